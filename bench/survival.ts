@@ -8,7 +8,7 @@
 import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
 import { Tinypool } from 'tinypool';
-import { keepWorkersToTheirThreads } from '../cli/host/worker-threads.ts';
+import { disableHelperThreads } from '../cli/host/worker-threads.ts';
 import { ConfigError } from '../sim/index.ts';
 import { columns } from './columns.ts';
 import { inPackage } from '../cli/host/package-paths.ts';
@@ -53,7 +53,7 @@ function whole(option: string, text: string): number {
 }
 
 function poolOf(jobs: number): Tinypool {
-  keepWorkersToTheirThreads();
+  disableHelperThreads();
   const filename = pathToFileURL(inPackage('dist/bench/survival/endure.js')).href;
   return new Tinypool({ filename, minThreads: jobs, maxThreads: jobs });
 }

@@ -2,14 +2,14 @@
 import yargs from 'yargs';
 import { VERSION } from '../sim/run/version.ts';
 import { COMMANDS, commandIn, type Call } from './commands/registry.ts';
-import { ASKS_COMPLETION, completions } from './commands/completion.ts';
+import { COMPLETION_FLAG, completions } from './commands/completion.ts';
 import { withCurrentFlags } from './args/deprecated-flags.ts';
 import { Exit, ExitCode } from './host/exit-codes.ts';
-import { commonOptions, optionsOf, withoutHelpAhead } from './args/known-options.ts';
-import { refuseMisread } from './args/misparsed-options.ts';
-import { above, CONFIGURATIONS } from './project/project.ts';
-import { refuseRepeated } from './args/repeated-options.ts';
-import { tellError } from './host/print-error.ts';
+import { commonOptions, optionsOf, withoutHelpCache } from './args/known-options.ts';
+import { rejectMisparsedOptions } from './args/misparsed-options.ts';
+import { findUp, CONFIGURATIONS } from './project/project.ts';
+import { rejectRepeatedOptions } from './args/repeated-options.ts';
+import { printError } from './host/print-error.ts';
 import { terminalOf, type Terminal } from './host/terminal.ts';
 import { usageText } from './commands/usage-errors.ts';
 
@@ -17,14 +17,14 @@ import { usageText } from './commands/usage-errors.ts';
 export async function main(argv: readonly string[], terminal?: Terminal): Promise<ExitCode> {
   const at = terminal ?? terminalOf(process, argv);
   try {
-    if (argv[0] === ASKS_COMPLETION) {
+    if (argv[0] === COMPLETION_FLAG) {
       const answers = await completions(argv.slice(1));
       if (answers.length > 0) at.out(answers.join('\n'));
       return ExitCode.asExpected;
     }
     return await execute(withHelpAsked(argv), at);
   } catch (error) {
-    return tellError(error, at);
+    return printError(error, at);
   }
 }
 
@@ -42,7 +42,7 @@ async function callOf(argv: readonly string[], known: readonly string[], termina
   const command = commandIn(argv);
   const isAsked = known.some((name) => name === 'bundled' || name === 'out');
   if (command === undefined || !isAsked || argv.includes('--help') || argv.includes('-h')) return { argv, terminal };
-  const root = above(process.cwd(), CONFIGURATIONS);
+  const root = findUp(process.cwd(), CONFIGURATIONS);
   if (root === undefined) return { argv, terminal };
   const { configurationIn, optionsFrom } = await import('./project/configuration.ts');
   const configuration = await configurationIn(root);
@@ -56,7 +56,7 @@ async function execute(typed: readonly string[], terminal: Terminal): Promise<Ex
   const known = named === undefined ? [] : optionsOf(named).map(({ name }) => name);
   const argv = withCurrentFlags(typed, known);
   const call = await callOf(argv, known, terminal);
-  const parser = commonOptions(withoutHelpAhead(yargs([...argv])))
+  const parser = commonOptions(withoutHelpCache(yargs([...argv])))
     .scriptName('orrery')
     // commands/usage-errors.ts matches yargs' English messages.
     .locale('en')
@@ -74,7 +74,10 @@ async function execute(typed: readonly string[], terminal: Terminal): Promise<Ex
     })
     .demandCommand(1, 'a command is required')
     .strict()
-    .check((given, options) => refuseRepeated(given, options) && refuseMisread(given, options, argv), true)
+    .check(
+      (given, options) => rejectRepeatedOptions(given, options) && rejectMisparsedOptions(given, options, argv),
+      true,
+    )
     .version(VERSION)
     .wrap(Math.min(120, process.stdout.columns ?? 100))
     .exitProcess(false)

@@ -1,9 +1,9 @@
 #!/usr/bin/env node
 /** The `orrery` executable. It handles `--version` before loading yargs, which takes about 100 ms. */
 import { VERSION } from '../sim/run/version.ts';
-import { keepCompiled, optimiseLater } from './host/v8-settings.ts';
+import { useCompileCache, optimiseLater } from './host/v8-settings.ts';
 import { restartWhenNeeded } from './host/node-flags.ts';
-import { oldBuildWarning } from './host/stale-build.ts';
+import { staleBuildWarning } from './host/stale-build.ts';
 
 // A closed pipe, as with `head`, or a closed terminal must not change the exit code or the files written.
 for (const stream of [process.stdout, process.stderr])
@@ -23,8 +23,8 @@ if (first === '--version' || first === '-V') {
   process.stdout.write(`${VERSION}\n`);
 } else {
   optimiseLater();
-  keepCompiled();
-  const warning = oldBuildWarning();
+  useCompileCache();
+  const warning = staleBuildWarning();
   // Completion scripts would treat the warning as a candidate.
   if (warning !== undefined && first !== '--get-yargs-completions') process.stderr.write(`${warning}\n`);
   restartWhenNeeded();

@@ -1,17 +1,17 @@
 /** The options of `orrery sweep`, `orrery compare` and `orrery capacity`. */
 import type { Argv } from 'yargs';
-import { FAULTS, PARAM, SCENARIO, words } from './shared-options.ts';
+import { FAULTS, PARAM, SCENARIO, repeatable } from './shared-options.ts';
 
 export const EXPERIMENT_REPORTERS = ['table', 'json', 'csv', 'html'] as const;
 
 /** The options that choose the output formats and files. */
-export interface OutletArguments {
+export interface OutputArguments {
   readonly reporter?: readonly string[] | undefined;
   readonly json: boolean;
   readonly out: string;
 }
 
-export interface ExperimentArguments extends OutletArguments {
+export interface ExperimentArguments extends OutputArguments {
   readonly seed?: string | undefined;
   readonly param?: readonly string[] | undefined;
   readonly faults?: string | undefined;
@@ -41,11 +41,11 @@ export interface CapacityArguments extends ExperimentArguments {
   readonly precision: number;
 }
 
-export const outletOptions = <T>(command: Argv<T>) =>
+export const outputOptions = <T>(command: Argv<T>) =>
   command
     .option('reporter', {
       alias: 'r',
-      ...words(`Output format: ${EXPERIMENT_REPORTERS.join(' | ')}. Use name=path to write a file. Repeatable`),
+      ...repeatable(`Output format: ${EXPERIMENT_REPORTERS.join(' | ')}. Use name=path to write a file. Repeatable`),
       defaultDescription: 'table',
     })
     .option('json', {
@@ -64,7 +64,7 @@ export const outletOptions = <T>(command: Argv<T>) =>
 const METRIC = 'Metric to report, such as goodput, ok, latency.p99, */attempts or database/cpu.queue.max. Repeatable';
 
 const shared = <T>(command: Argv<T>) =>
-  outletOptions(
+  outputOptions(
     command
       .option('seed', {
         type: 'string',
@@ -94,11 +94,11 @@ export const sweepOptions = <T>(command: Argv<T>) =>
     .positional('scenario', SCENARIO)
     .option('grid', {
       alias: 'g',
-      ...words(
+      ...repeatable(
         'Parameter values: name=v1,v2,… or name=from..to:step (1..5:1, 50/s..90/s:10/s). Repeatable; every combination runs',
       ),
     })
-    .option('metric', { alias: 'f', ...words(METRIC) });
+    .option('metric', { alias: 'f', ...repeatable(METRIC) });
 
 export const compareOptions = <T>(command: Argv<T>) =>
   shared(command)
@@ -110,9 +110,9 @@ export const compareOptions = <T>(command: Argv<T>) =>
     })
     .option(
       'with',
-      words('Set a parameter of the second scenario only: name=value. Repeatable; --param applies to both'),
+      repeatable('Set a parameter of the second scenario only: name=value. Repeatable; --param applies to both'),
     )
-    .option('metric', { alias: 'f', ...words(METRIC) });
+    .option('metric', { alias: 'f', ...repeatable(METRIC) });
 
 export const capacityOptions = <T>(command: Argv<T>) =>
   shared(command)
@@ -125,7 +125,7 @@ export const capacityOptions = <T>(command: Argv<T>) =>
         'Parameter that sets the load: a number, or a rate, count or duration in a YAML design, such as users.rate',
     })
     .option('slo', {
-      ...words('Service level objective, such as "latency.p99 <= 50ms" or "ok >= 0.999". Repeatable'),
+      ...repeatable('Service level objective, such as "latency.p99 <= 50ms" or "ok >= 0.999". Repeatable'),
       demandOption: true,
     })
     .option('from', {

@@ -1,7 +1,7 @@
 /** The options of `orrery init`. */
 import type { Argv } from 'yargs';
 
-export const RECIPES = ['github', 'gitlab', 'none'] as const;
+export const CI_SYSTEMS = ['github', 'gitlab', 'none'] as const;
 export const RUNNERS = ['node', 'vitest', 'jest'] as const;
 
 export const initOptions = <T>(command: Argv<T>) =>
@@ -15,8 +15,8 @@ export const initOptions = <T>(command: Argv<T>) =>
         'Write a scenario and a test in TypeScript instead of a YAML design (in JavaScript if the test runner needs it)',
     })
     .option('ci', {
-      choices: RECIPES,
-      default: 'github' as const satisfies (typeof RECIPES)[number],
+      choices: CI_SYSTEMS,
+      default: 'github' as const satisfies (typeof CI_SYSTEMS)[number],
       requiresArg: true,
       describe: 'CI system to write a workflow for',
     })

@@ -1,9 +1,9 @@
 /** The options of `orrery journey`. */
 import type { Argv } from 'yargs';
-import { outletOptions, type OutletArguments } from './experiment-options.ts';
+import { outputOptions, type OutputArguments } from './experiment-options.ts';
 import { PARAM } from './shared-options.ts';
 
-export interface JourneyArguments extends OutletArguments {
+export interface JourneyArguments extends OutputArguments {
   readonly designs?: readonly string[] | undefined;
   readonly seed: string;
   readonly param?: readonly string[] | undefined;
@@ -12,7 +12,7 @@ export interface JourneyArguments extends OutletArguments {
 }
 
 export const journeyOptions = <T>(command: Argv<T>) =>
-  outletOptions(
+  outputOptions(
     command
       .positional('designs', {
         type: 'string',

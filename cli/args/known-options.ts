@@ -65,7 +65,7 @@ function declared(command: Declaring | undefined, isPositional: boolean): readon
  * Stops yargs from formatting a command's help before each run. yargs caches it to show after a failure, which orrery
  * never does.
  */
-export function withoutHelpAhead<T>(parser: Argv<T>): Argv<T> {
+export function withoutHelpCache<T>(parser: Argv<T>): Argv<T> {
   (parser as unknown as Inside).getInternalMethods().getUsageInstance().cacheHelpMessage = () => undefined;
   return parser;
 }

@@ -7,7 +7,7 @@ import { checkOptionLimit } from './option-limits.ts';
  * A yargs `check`. yargs parses a non-numeric value as NaN, and `--no-seed` as `false`.
  * @throws ConfigError or Exit in these cases.
  */
-export function refuseMisread(
+export function rejectMisparsedOptions(
   given: Readonly<Record<string, unknown>>,
   options: unknown,
   argv: readonly string[],

@@ -6,7 +6,7 @@ import { expandRange } from './parse-range.ts';
  * Returns the values by parameter name. The scenario's parameters, `specs`, decide whether a comma is part of a value.
  * @throws ConfigError if an argument is invalid.
  */
-export function readGridWords(
+export function parseGridArguments(
   words: readonly string[],
   specs?: ParamSpecs,
 ): Readonly<Record<string, readonly unknown[]>> {

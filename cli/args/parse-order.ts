@@ -3,7 +3,7 @@ import { ConfigError, orderRules, parseDuration, type OrderOptions, type OrderRu
 import { Exit, ExitCode } from '../host/exit-codes.ts';
 import type { StrategyChoice } from './order-options.ts';
 import type { OrderArguments } from './order-options.ts';
-import { wholeNumber } from './parse-values.ts';
+import { requireInteger } from './parse-values.ts';
 
 /**
  * Returns the strategy.
@@ -16,18 +16,20 @@ export function strategyFrom(order: StrategyChoice['kind'], args: OrderArguments
     need('--deviations', deviations, '--order exhaustive');
     need('--no-prune', prune ? undefined : true, '--order exhaustive');
   }
-  const amount = runs === undefined ? {} : { runs: wholeNumber('--runs', runs, 1) };
+  const amount = runs === undefined ? {} : { runs: requireInteger('--runs', runs, 1) };
   switch (order) {
     case 'random':
       return { kind: order, options: amount };
     case 'pct':
       return {
         kind: order,
-        options: { ...amount, ...(depth === undefined ? {} : { depth: wholeNumber('--depth', depth, 1) }) },
+        options: { ...amount, ...(depth === undefined ? {} : { depth: requireInteger('--depth', depth, 1) }) },
       };
     case 'exhaustive': {
       const most =
-        deviations === undefined || deviations === Infinity ? deviations : wholeNumber('--deviations', deviations, 0);
+        deviations === undefined || deviations === Infinity
+          ? deviations
+          : requireInteger('--deviations', deviations, 0);
       return { kind: order, options: { prune, ...amount, ...(most === undefined ? {} : { deviations: most }) } };
     }
   }
@@ -35,9 +37,9 @@ export function strategyFrom(order: StrategyChoice['kind'], args: OrderArguments
 
 export function rulesFrom({ choices, drops, duplicates, timers, latency }: OrderArguments): OrderRules {
   const options: OrderOptions = {
-    ...(choices === undefined ? {} : { choices: wholeNumber('--choices', choices, 0) }),
-    ...(drops === undefined ? {} : { drops: wholeNumber('--drops', drops, 0) }),
-    ...(duplicates === undefined ? {} : { duplicates: wholeNumber('--duplicates', duplicates, 0) }),
+    ...(choices === undefined ? {} : { choices: requireInteger('--choices', choices, 0) }),
+    ...(drops === undefined ? {} : { drops: requireInteger('--drops', drops, 0) }),
+    ...(duplicates === undefined ? {} : { duplicates: requireInteger('--duplicates', duplicates, 0) }),
     ...(timers === undefined ? {} : { timers }),
     ...(latency === undefined ? {} : { latency: latencyFrom(latency) }),
   };
@@ -62,7 +64,7 @@ function need(option: string, value: unknown, other: string): void {
 }
 
 /** Rejects the options of an order search when `--order` is not given. */
-export function refuseOrderOptions({ prune, liveness, ...given }: OrderArguments): void {
+export function rejectOrderOptions({ prune, liveness, ...given }: OrderArguments): void {
   const names = [
     'runs',
     'depth',

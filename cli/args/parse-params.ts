@@ -4,7 +4,7 @@
  */
 import { byName, ConfigError } from '../../sim/index.ts';
 
-export function readParamWords(words: readonly string[]): Readonly<Record<string, unknown>> {
+export function parseParamArguments(words: readonly string[]): Readonly<Record<string, unknown>> {
   const params = byName<unknown>();
   for (const word of words) {
     const at = word.indexOf('=');

@@ -19,10 +19,10 @@ export function seedFrom(given: string | undefined): string {
 
 /** Parses `--time` into milliseconds of wall-clock time. */
 export const timeFrom = (word: string | undefined): number | undefined =>
-  word === undefined ? undefined : hostTime('--time', word);
+  word === undefined ? undefined : parseWallTime('--time', word);
 
 /** Parses a duration such as `2m` into milliseconds of wall-clock time. */
-export function hostTime(option: string, word: string): number {
+export function parseWallTime(option: string, word: string): number {
   const time = parseDuration(word, option) / 1_000;
   if (time > 0 && time < LONGEST) return time;
   throw new ConfigError(option, word, 'a duration above 0 and at most 24 days');
@@ -33,11 +33,11 @@ const LONGEST = 2 ** 31;
 
 /** Returns the number of runs to spend on shrinking one failure, or 0 if shrinking is off. */
 export function minimiseRunsFrom({ shrink, budget }: { readonly shrink: boolean; readonly budget: number }): number {
-  const runs = wholeNumber('--budget', budget);
+  const runs = requireInteger('--budget', budget);
   return shrink ? runs : 0;
 }
 
-export function wholeNumber(option: string, value: number, least = 1): number {
+export function requireInteger(option: string, value: number, least = 1): number {
   if (Number.isSafeInteger(value) && value >= least) return value;
   const most = value > Number.MAX_SAFE_INTEGER ? ` and at most ${Number.MAX_SAFE_INTEGER}` : '';
   throw new ConfigError(option, value, `an integer of at least ${least}${most}`);

@@ -5,7 +5,7 @@ import { ConfigError } from '../../sim/base/errors.ts';
  * A yargs `check`. yargs turns any repeated option into an array, even if it is not declared as one.
  * @throws ConfigError for such an option.
  */
-export function refuseRepeated(given: Readonly<Record<string, unknown>>, options: unknown): true {
+export function rejectRepeatedOptions(given: Readonly<Record<string, unknown>>, options: unknown): true {
   const { array: lists, key: names } = options as YargsOptions;
   for (const name of [...Object.keys(names), ...Object.keys(given)]) {
     const value = given[name];

@@ -2,12 +2,12 @@
 import type { Options } from 'yargs';
 
 /** Declares a repeatable string option, such as `-p a=1 -p b=2`. */
-export const words = (describe: string) =>
+export const repeatable = (describe: string) =>
   ({ type: 'string', array: true, nargs: 1, requiresArg: true, describe }) as const satisfies Options;
 
 export const PARAM = {
   alias: 'p',
-  ...words(
+  ...repeatable(
     'Set a parameter or any field of a YAML design: name=value, such as timeout=250ms or api.instances=3. Repeatable',
   ),
 } as const;

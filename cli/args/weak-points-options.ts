@@ -1,10 +1,10 @@
 /** The options of `orrery weak-points`. */
 import type { Argv } from 'yargs';
-import type { OutletArguments } from './experiment-options.ts';
-import { outletOptions } from './experiment-options.ts';
-import { PARAM, SCENARIO, words } from './shared-options.ts';
+import type { OutputArguments } from './experiment-options.ts';
+import { outputOptions } from './experiment-options.ts';
+import { PARAM, SCENARIO, repeatable } from './shared-options.ts';
 
-export interface WeakPointsArguments extends OutletArguments {
+export interface WeakPointsArguments extends OutputArguments {
   readonly scenario: string;
   readonly seed?: string | undefined;
   readonly param?: readonly string[] | undefined;
@@ -17,7 +17,7 @@ export interface WeakPointsArguments extends OutletArguments {
 }
 
 export const weakPointsOptions = <T>(command: Argv<T>) =>
-  outletOptions(
+  outputOptions(
     command
       .positional('scenario', SCENARIO)
       .option('seed', {
@@ -46,10 +46,10 @@ export const weakPointsOptions = <T>(command: Argv<T>) =>
       })
       .option(
         'shared',
-        words('Shared dependency, such as a certificate, whose nodes fail together: name=node,node. Repeatable'),
+        repeatable('Shared dependency, such as a certificate, whose nodes fail together: name=node,node. Repeatable'),
       )
       .option('clients', {
-        ...words('Client group whose requests count. Repeatable'),
+        ...repeatable('Client group whose requests count. Repeatable'),
         defaultDescription: 'each group separately',
       })
       .option('jobs', {

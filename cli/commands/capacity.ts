@@ -5,10 +5,10 @@ import { capacity, parseObjective, type Capacity, type Probe } from '../../sim/i
 import { inOwnTurn } from '../../programs/realm/own-turn.ts';
 import { capacityPage, capacityText, experimentCsv } from '../../reports/index.ts';
 import { ExitCode } from '../host/exit-codes.ts';
-import { deliver, experimentJson, outletsOf } from '../experiment/output.ts';
+import { deliver, experimentJson, outputTargetsOf } from '../experiment/output.ts';
 import { commandText, replicationOptions } from '../experiment/plan.ts';
 import { pageStyle } from '../html/write-reports.ts';
-import { readParamWords } from '../args/parse-params.ts';
+import { parseParamArguments } from '../args/parse-params.ts';
 import type { Terminal } from '../host/terminal.ts';
 import type { CapacityArguments } from '../args/experiment-options.ts';
 import { oneScenario } from '../args/parse-values.ts';
@@ -25,7 +25,7 @@ export async function findCapacity(
   terminal: Terminal,
 ): Promise<ExitCode> {
   const { scenario } = await oneScenario(args.scenario);
-  const outlets = outletsOf(args, `${scenario.name}-capacity`);
+  const outlets = outputTargetsOf(args, `${scenario.name}-capacity`);
   const { load, from, to, precision } = args;
   const isAdaptive = args.replications === undefined;
   const options = {
@@ -34,7 +34,7 @@ export async function findCapacity(
     precision,
     ...(isAdaptive ? { maxReplications: MAX_REPLICATIONS } : {}),
     objectives: args.slo.map((word) => parseObjective(word, '--slo')),
-    params: readParamWords(args.param ?? []),
+    params: parseParamArguments(args.param ?? []),
     ...(from === undefined ? {} : { from }),
     ...(to === undefined ? {} : { to }),
   };

@@ -4,7 +4,7 @@
  */
 import type { Operation } from '../../sim/history/operation.ts';
 import type { RecordedHistory } from '../../sim/history/read/recorded.ts';
-import { isSessionModel, type Judgement } from '../load/history-models.ts';
+import { isSessionModel, type HistoryVerdict } from '../load/history-models.ts';
 
 /** Maps each model that requires real-time order to the strongest model that requires only session order. */
 const WITHOUT_REAL_TIME: Readonly<Record<string, string>> = {
@@ -27,10 +27,14 @@ export function strongestDecidable(model: string, { isCompletionsOnly, isAnonymo
   return WITHOUT_REAL_TIME[model] ?? model;
 }
 
-type Decide = (model: string, operations: readonly Operation[]) => Promise<Judgement>;
+type Decide = (model: string, operations: readonly Operation[]) => Promise<HistoryVerdict>;
 
 /** Checks a history against a model without assuming an order that the file does not record. */
-export async function checkWithKnownOrder(history: RecordedHistory, model: string, decide: Decide): Promise<Judgement> {
+export async function checkWithKnownOrder(
+  history: RecordedHistory,
+  model: string,
+  decide: Decide,
+): Promise<HistoryVerdict> {
   const { operations, relaxed, isCompletionsOnly, isAnonymous } = history;
   // Session models ignore real time, and require that the operations of one client do not overlap.
   const certain = await decide(model, isSessionModel(model) ? operations : (relaxed ?? operations));
@@ -52,4 +56,8 @@ export async function checkWithKnownOrder(history: RecordedHistory, model: strin
   );
 }
 
-const undecided = ({ steps }: Judgement, message: string): Judgement => ({ status: 'undecided', message, steps });
+const undecided = ({ steps }: HistoryVerdict, message: string): HistoryVerdict => ({
+  status: 'undecided',
+  message,
+  steps,
+});

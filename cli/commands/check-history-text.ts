@@ -7,16 +7,16 @@ import type { Witness } from '../../sim/check/core/verdict.ts';
 import type { Operation } from '../../sim/history/operation.ts';
 import type { HistoryFormat } from '../../sim/history/read/history-format.ts';
 import type { RecordedHistory } from '../../sim/history/read/recorded.ts';
-import type { Judgement } from '../load/history-models.ts';
+import type { HistoryVerdict } from '../load/history-models.ts';
 
-export interface JudgedHistory {
+export interface CheckedHistory {
   readonly file: string;
   readonly format: HistoryFormat;
   readonly model: string;
   /** Whether the model was inferred from the format and the operations. */
   readonly inferred: boolean;
   readonly history: RecordedHistory;
-  readonly result: Judgement;
+  readonly result: HistoryVerdict;
 }
 
 /** The maximum number of operations, and of reasons, to print. The JSON output has all of them. */
@@ -24,7 +24,7 @@ const MOST_SHOWN = 40;
 
 const MARKS = { held: '✓', violated: '✗', undecided: '?' } as const;
 
-export function historyText(judged: JudgedHistory, paint: ChalkInstance): string {
+export function historyText(judged: CheckedHistory, paint: ChalkInstance): string {
   const { file, result, history } = judged;
   const model = judged.inferred ? `${judged.model} (inferred)` : judged.model;
   const { status, message, steps, witness } = result;
@@ -46,7 +46,7 @@ export interface Tally {
   readonly unreadable: number;
 }
 
-export function tallyOf(judged: readonly JudgedHistory[], unreadable: number): Tally {
+export function tallyOf(judged: readonly CheckedHistory[], unreadable: number): Tally {
   const count = { held: 0, violated: 0, undecided: 0 };
   for (const { result } of judged) count[result.status]++;
   return { histories: judged.length, ...count, unreadable };

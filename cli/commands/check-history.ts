@@ -6,7 +6,7 @@ import { autoDetectingReader, HISTORY_FORMATS, type HistoryFormat } from '../../
 import type { Operation } from '../../sim/history/operation.ts';
 import type { RecordedHistory } from '../../sim/history/read/recorded.ts';
 import { ExitCode } from '../host/exit-codes.ts';
-import { historyText, summaryText, tallyOf, type JudgedHistory } from './check-history-text.ts';
+import { historyText, summaryText, tallyOf, type CheckedHistory } from './check-history-text.ts';
 import { linesOf } from '../host/text-lines.ts';
 import type { Terminal } from '../host/terminal.ts';
 import { historyFiles } from '../load/history-files.ts';
@@ -14,10 +14,10 @@ import {
   assumedInitial,
   historyModel,
   inferredModel,
-  inWordsOf,
+  normaliseOperations,
   verifyModelName,
   type HistoryModel,
-  type Judgement,
+  type HistoryVerdict,
   type Settings,
 } from '../load/history-models.ts';
 import { impliedInitial, retypedValue } from '../load/implied-values.ts';
@@ -40,10 +40,10 @@ export async function checkHistories(args: CheckHistoryArguments, terminal: Term
   const format = formatNamed(args.format);
   const files = historyFiles(args.files);
   const paint = new Chalk({ level: terminal.colour ? 1 : 0 });
-  const judged: JudgedHistory[] = [];
+  const judged: CheckedHistory[] = [];
   let unreadable = 0;
   for (const file of files) {
-    let one: JudgedHistory;
+    let one: CheckedHistory;
     try {
       one = await judge(file, format, args.model, settings);
     } catch (error) {
@@ -90,7 +90,7 @@ async function judge(
   given: HistoryFormat | undefined,
   named: string | undefined,
   settings: Settings,
-): Promise<JudgedHistory> {
+): Promise<CheckedHistory> {
   const name = file === '-' ? 'stdin' : file;
   const reader = autoDetectingReader(name, given);
   for await (const lines of linesOf(file)) for (const line of lines) reader.line(line);
@@ -98,12 +98,12 @@ async function judge(
   const format = reader.format as HistoryFormat;
   const chosen = named ?? strongestDecidable(inferredModel(format, history.operations, name), history);
   const model = await historyModel(chosen, settings);
-  const operations = inWordsOf(model, history.operations);
+  const operations = normaliseOperations(model, history.operations);
   verifyNames({ ...history, operations }, model, chosen, name);
   const check: Check = (own) =>
     checkWithKnownOrder(history, chosen, async (other, timed) => {
       const one = await historyModel(other, own);
-      return decidedAt(name, history, () => one.decide(inWordsOf(one, timed)));
+      return decidedAt(name, history, () => one.decide(normaliseOperations(one, timed)));
     });
   const found = await check(settings);
   const isVacuous = found.status === 'held' && !operations.some(({ outcome }) => outcome === 'ok');
@@ -116,10 +116,10 @@ async function judge(
 }
 
 /** Checks the history with the chosen model. */
-type Check = (settings: Settings) => Promise<Judgement>;
+type Check = (settings: Settings) => Promise<HistoryVerdict>;
 
 /** Runs `decide`. Model errors name an operation id, so this adds the operation's file and line. */
-function decidedAt(name: string, { lines }: RecordedHistory, decide: () => Judgement): Judgement {
+function decidedAt(name: string, { lines }: RecordedHistory, decide: () => HistoryVerdict): HistoryVerdict {
   try {
     return decide();
   } catch (error) {
@@ -132,12 +132,12 @@ function decidedAt(name: string, { lines }: RecordedHistory, decide: () => Judge
 
 /** Adds a hint to a violation that may be caused by how the file was interpreted. */
 async function withReasonsTold(
-  found: Judgement,
+  found: HistoryVerdict,
   model: string,
   settings: Settings,
   operations: readonly Operation[],
   check: Check,
-): Promise<Judgement> {
+): Promise<HistoryVerdict> {
   const retyped = retypedValue(operations);
   if (retyped === undefined) return withInitialTold(found, model, settings, operations, check);
   const [read, written] = [retyped.read, retyped.written].map(canonicalJson);
@@ -149,16 +149,16 @@ async function withReasonsTold(
 
 /** Adds a hint about `--initial` to a violation that is caused by the model's default initial value. */
 async function withInitialTold(
-  found: Judgement,
+  found: HistoryVerdict,
   model: string,
   settings: Settings,
   operations: readonly Operation[],
   check: Check,
-): Promise<Judgement> {
+): Promise<HistoryVerdict> {
   const implied =
     settings.initial === undefined && assumedInitial(model) !== undefined ? impliedInitial(operations) : undefined;
   if (implied === undefined) return found;
-  let other: Judgement;
+  let other: HistoryVerdict;
   try {
     other = await check({ ...settings, initial: implied.value });
   } catch (error) {
@@ -188,7 +188,7 @@ function verifyNames(
   throw new ConfigError(`${file}:${lines[stranger.id]}: f`, stranger.f, expected);
 }
 
-function jsonOf({ file, format, model, inferred, history, result }: JudgedHistory): Readonly<Record<string, unknown>> {
+function jsonOf({ file, format, model, inferred, history, result }: CheckedHistory): Readonly<Record<string, unknown>> {
   const { status, message, steps, key, witness } = result;
   const shown = witness?.operations.map((id) => ({ ...history.operations[id], line: history.lines[id] }));
   const operations = history.operations.length;

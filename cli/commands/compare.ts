@@ -3,10 +3,10 @@ import { compareDesigns } from '../../sim/index.ts';
 import { inOwnTurn } from '../../programs/realm/own-turn.ts';
 import { comparisonPage, comparisonText, experimentCsv } from '../../reports/index.ts';
 import { ExitCode } from '../host/exit-codes.ts';
-import { deliver, experimentJson, outletsOf } from '../experiment/output.ts';
+import { deliver, experimentJson, outputTargetsOf } from '../experiment/output.ts';
 import { commandText, replicationOptions } from '../experiment/plan.ts';
 import { pageStyle } from '../html/write-reports.ts';
-import { readParamWords } from '../args/parse-params.ts';
+import { parseParamArguments } from '../args/parse-params.ts';
 import type { Terminal } from '../host/terminal.ts';
 import type { CompareArguments } from '../args/experiment-options.ts';
 import { oneScenario } from '../args/parse-values.ts';
@@ -17,11 +17,11 @@ export async function compareScenarios(
   terminal: Terminal,
 ): Promise<ExitCode> {
   const [{ scenario: a }, { scenario: b }] = [await oneScenario(args.first), await oneScenario(args.second)];
-  const params = readParamWords(args.param ?? []);
-  const own = readParamWords(args.with ?? []);
+  const params = parseParamArguments(args.param ?? []);
+  const own = parseParamArguments(args.with ?? []);
   const names: readonly [string, string] =
     a.name === b.name ? [a.name, `${b.name} ${withText(own)}`] : [a.name, b.name];
-  const outlets = outletsOf(args, `${a.name}-compare-${b.name}`);
+  const outlets = outputTargetsOf(args, `${a.name}-compare-${b.name}`);
   const options = { ...replicationOptions(args), ...(args.metric === undefined ? {} : { figures: args.metric }) };
   const { seed, replications = 0 } = options;
   terminal.err(`seed ${seed} · ${names.join(' | ')} · ${replications} pairs`);

@@ -13,7 +13,7 @@ import { optionsOf, type KnownOption } from '../args/known-options.ts';
 import type { ListedParam, ListedScenario } from '../load/scenario-list.ts';
 
 /** The first argument of a completion request. The scripts that yargs generates use the same one. */
-export const ASKS_COMPLETION = '--get-yargs-completions';
+export const COMPLETION_FLAG = '--get-yargs-completions';
 
 const FILES = '';
 

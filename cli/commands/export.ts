@@ -12,8 +12,8 @@ import {
 import { inOwnTurn } from '../../programs/realm/own-turn.ts';
 import { chromeTrace, metricsCsv, otlpSpans, shivizLog } from '../../reports/index.ts';
 import { ExitCode } from '../host/exit-codes.ts';
-import { writeWhole } from '../host/files.ts';
-import { readParamWords } from '../args/parse-params.ts';
+import { writeAtomically } from '../host/files.ts';
+import { parseParamArguments } from '../args/parse-params.ts';
 import { readFaults } from '../args/parse-faults.ts';
 import { readRepro } from '../load/read-repro.ts';
 import { scenarioFrom } from '../load/scenario-source.ts';
@@ -41,7 +41,7 @@ export async function exportRun(args: ExportArguments, terminal: Terminal): Prom
   const text = DOCUMENTS[args.format](result);
   if (args.file === undefined) terminal.out(text.trimEnd());
   else {
-    writeWhole(args.file, text.endsWith('\n') ? text : `${text}\n`);
+    writeAtomically(args.file, text.endsWith('\n') ? text : `${text}\n`);
     terminal.err(`${args.format} ${args.file} · digest ${result.digest}`);
   }
   return ExitCode.asExpected;
@@ -64,7 +64,7 @@ async function runOfScenario(args: ExportArguments, record: TraceOptions | undef
   return inOwnTurn(() =>
     run(scenario, {
       seed: args.seed ?? scenario.seed,
-      params: readParamWords(args.param ?? []),
+      params: parseParamArguments(args.param ?? []),
       ...(args.faults === undefined ? {} : { faults: readFaults(args.faults) }),
       ...(record === undefined ? {} : { record }),
     }),

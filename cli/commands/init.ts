@@ -7,19 +7,19 @@ import { dirname, join, relative, resolve } from 'node:path';
 import { ConfigError } from '../../sim/index.ts';
 import { quoted } from '../load/command-text.ts';
 import { ExitCode } from '../host/exit-codes.ts';
-import { checkWritable, writeWhole } from '../host/files.ts';
+import { checkWritable, writeAtomically } from '../host/files.ts';
 import { designPlan, nextCommands, posix, scenarioPlan, type CodePlan, type Plan } from '../project/init-plan.ts';
 import { STARTER_DESIGN } from '../project/templates/design.ts';
 import { starterScenario } from '../project/templates/scenario.ts';
-import { githubRecipe, gitlabRecipe } from '../project/templates/ci-workflows.ts';
+import { githubWorkflow, gitlabWorkflow } from '../project/templates/ci-workflows.ts';
 import { compilerText, EDITOR, IGNORED, packageText } from '../project/templates/settings.ts';
 import { environmentText, testText, type Runner } from '../project/templates/test.ts';
 import type { Terminal } from '../host/terminal.ts';
-import type { RECIPES } from '../args/init-options.ts';
+import type { CI_SYSTEMS } from '../args/init-options.ts';
 
 interface InitArguments {
   readonly folder: string;
-  readonly ci: (typeof RECIPES)[number];
+  readonly ci: (typeof CI_SYSTEMS)[number];
   readonly typescript: boolean;
   readonly test?: Runner | undefined;
 }
@@ -33,7 +33,7 @@ export function initProject({ folder, ci, typescript, test }: InitArguments, ter
     const shown = relative('.', path);
     if (isThere(path)) left.push(shown);
     else {
-      writeWhole(path, text);
+      writeAtomically(path, text);
       written.push(shown);
     }
   }
@@ -59,8 +59,8 @@ function filesOf(plan: Plan, ci: InitArguments['ci']): readonly File[] {
     [join(folder, '.gitignore'), IGNORED],
     [join(recipe.place, '.vscode/settings.json'), EDITOR],
   ];
-  if (ci === 'github') files.push([join(recipe.place, '.github/workflows/orrery.yml'), githubRecipe(recipe)]);
-  if (ci === 'gitlab') files.push([join(recipe.place, '.gitlab-ci.yml'), gitlabRecipe(recipe)]);
+  if (ci === 'github') files.push([join(recipe.place, '.github/workflows/orrery.yml'), githubWorkflow(recipe)]);
+  if (ci === 'gitlab') files.push([join(recipe.place, '.gitlab-ci.yml'), gitlabWorkflow(recipe)]);
   return files;
 }
 

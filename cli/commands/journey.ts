@@ -8,18 +8,18 @@ import { paramsOf } from '../../design/parameters.ts';
 import { journeyCsv, journeyPage, journeyText, type JourneyStep } from '../../reports/index.ts';
 import { ConfigError, findParam, readParams, type ParamSpecs } from '../../sim/index.ts';
 import { Exit, ExitCode } from '../host/exit-codes.ts';
-import { deliver, experimentJson, outletsOf } from '../experiment/output.ts';
+import { deliver, experimentJson, outputTargetsOf } from '../experiment/output.ts';
 import { commandText } from '../experiment/plan.ts';
 import { readText } from '../host/files.ts';
 import { inPackage } from '../host/package-paths.ts';
 import type { StepDone, StepTask } from '../experiment/journey-worker.ts';
 import { pageStyle } from '../html/write-reports.ts';
-import { readParamWords } from '../args/parse-params.ts';
-import { isDocument, readDesign } from '../load/yaml-designs.ts';
-import { keepWorkersToTheirThreads } from '../host/worker-threads.ts';
+import { parseParamArguments } from '../args/parse-params.ts';
+import { isYamlFile, readDesign } from '../load/yaml-designs.ts';
+import { disableHelperThreads } from '../host/worker-threads.ts';
 import type { Terminal } from '../host/terminal.ts';
 import type { JourneyArguments } from '../args/journey-options.ts';
-import { wholeNumber } from '../args/parse-values.ts';
+import { requireInteger } from '../args/parse-values.ts';
 
 const WORKER = pathToFileURL(inPackage('dist/cli/experiment/journey-worker.js')).href;
 
@@ -28,8 +28,8 @@ export async function showJourney(
   argv: readonly string[],
   terminal: Terminal,
 ): Promise<ExitCode> {
-  const outlets = outletsOf(args, 'journey');
-  const jobs = wholeNumber('--jobs', args.jobs ?? availableParallelism());
+  const outlets = outputTargetsOf(args, 'journey');
+  const jobs = requireInteger('--jobs', args.jobs ?? availableParallelism());
   const tasks = await tasksOf(args);
   const { seed } = args;
   terminal.err(`seed ${seed} · ${tasks.length} steps`);
@@ -62,11 +62,11 @@ async function tasksOf({ designs = [], seed, spike, param = [] }: JourneyArgumen
       : readdirSync(folder)
           .toSorted()
           .map((file) => join(folder, file));
-  const given = Object.entries(readParamWords(param));
+  const given = Object.entries(parseParamArguments(param));
   const tasks: StepTask[] = [];
   const unknown = new Map<string, ConfigError>();
   for (const path of paths) {
-    if (!isDocument(path)) throw new ConfigError('design', path, 'a YAML design (.yaml or .yml)');
+    if (!isYamlFile(path)) throw new ConfigError('design', path, 'a YAML design (.yaml or .yml)');
     const design = await readDesign(path);
     const specs = paramsOf(design);
     // A parameter applies to the steps that have its field.
@@ -107,7 +107,7 @@ async function measured(
   threads: number,
   terminal: Terminal,
 ): Promise<readonly JourneyStep[]> {
-  keepWorkersToTheirThreads();
+  disableHelperThreads();
   const pool = new Tinypool({
     filename: WORKER,
     runtime: 'worker_threads',

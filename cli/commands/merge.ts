@@ -16,7 +16,7 @@ import {
   withRepros,
   type SearchFile,
 } from '../search/search-file.ts';
-import { SmallFiles } from '../search/result-files.ts';
+import { ResultFiles } from '../search/result-files.ts';
 import type { Terminal } from '../host/terminal.ts';
 import type { PageKind } from '../args/shared-options.ts';
 
@@ -46,7 +46,7 @@ export async function mergeSearches(args: MergeArguments, terminal: Terminal): P
     terminal.err(`only ${merged.parts.length} of ${of} shards were merged; findings of the others are missing`);
   await deliverSearch(
     merged,
-    { files: new SmallFiles(target, one), one, pages: args.pages, json: args.json },
+    { files: new ResultFiles(target, one), one, pages: args.pages, json: args.json },
     terminal,
   );
   return searchExitCode(merged);

@@ -6,10 +6,10 @@ import { ConfigError } from '../../sim/index.ts';
 import { parseDesign } from '../../design/index.ts';
 import { counted } from '../../reports/base/quantity.ts';
 import { ExitCode } from '../host/exit-codes.ts';
-import { writeWhole } from '../host/files.ts';
-import { isDocument } from '../load/yaml-designs.ts';
+import { writeAtomically } from '../host/files.ts';
+import { isYamlFile } from '../load/yaml-designs.ts';
 import type { Terminal } from '../host/terminal.ts';
-import { readNamed, workbenchOf } from '../html/workbench.ts';
+import { readNamed, renderWorkbench } from '../html/workbench.ts';
 
 interface OpenArguments {
   readonly designs: readonly string[];
@@ -19,7 +19,7 @@ interface OpenArguments {
 
 export async function openDesigns({ designs, out, browser }: OpenArguments, terminal: Terminal): Promise<ExitCode> {
   for (const path of designs) {
-    if (!isDocument(path)) throw new ConfigError('design', path, 'a YAML design (.yaml or .yml)');
+    if (!isYamlFile(path)) throw new ConfigError('design', path, 'a YAML design (.yaml or .yml)');
   }
   const documents = designs.map(readNamed);
   for (const { file, name, text } of documents) {
@@ -28,7 +28,7 @@ export async function openDesigns({ designs, out, browser }: OpenArguments, term
       terminal.err(`warning: ${file} has ${counted(problems.length, 'problem')}; the workbench shows where`);
   }
   const page = resolve(out, `${documents[0]?.name ?? 'design'}.html`);
-  writeWhole(page, workbenchOf(documents));
+  writeAtomically(page, renderWorkbench(documents));
   terminal.out(page);
   if (browser) await show(page, terminal);
   return ExitCode.asExpected;

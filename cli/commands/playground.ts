@@ -7,10 +7,10 @@ import { join, resolve } from 'node:path';
 import { ConfigError } from '../../sim/index.ts';
 import type { Call } from './registry.ts';
 import { ExitCode } from '../host/exit-codes.ts';
-import { checkWritable, writeWhole } from '../host/files.ts';
+import { checkWritable, writeAtomically } from '../host/files.ts';
 import { inPackage } from '../host/package-paths.ts';
-import { isDocument } from '../load/yaml-designs.ts';
-import { readNamed, workbenchOf } from '../html/workbench.ts';
+import { isYamlFile } from '../load/yaml-designs.ts';
+import { readNamed, renderWorkbench } from '../html/workbench.ts';
 
 interface PlaygroundArguments {
   readonly folder: string;
@@ -25,7 +25,7 @@ export async function writePlayground(args: PlaygroundArguments, call: Call): Pr
   if (folder === '') throw new ConfigError('folder', folder, 'a folder, such as public');
   const documents = documentsIn(from).map(readNamed);
   checkWritable(folder, 'folder');
-  writeWhole(join(folder, 'index.html'), workbenchOf(documents, scenarios ? [SCENARIOS] : []));
+  writeAtomically(join(folder, 'index.html'), renderWorkbench(documents, scenarios ? [SCENARIOS] : []));
   const code = scenarios ? await writeScenarios(join(folder, 'scenarios'), call) : ExitCode.asExpected;
   call.terminal.out(resolve(folder, 'index.html'));
   return code;
@@ -38,7 +38,7 @@ function documentsIn(folder: string): readonly string[] {
   } catch {
     throw new ConfigError('--from', folder, 'a readable folder');
   }
-  const found = names.filter(isDocument).toSorted();
+  const found = names.filter(isYamlFile).toSorted();
   if (found.length === 0)
     throw new ConfigError('--from', folder, 'a folder that contains YAML designs (.yaml or .yml)');
   return found.map((name) => join(folder, name));

@@ -6,15 +6,15 @@ import type { ReportEntry } from '../../reports/index.ts';
 import { printable } from '../../reports/base/markup.ts';
 import { replayCommandFor } from '../load/command-text.ts';
 import { ExitCode } from '../host/exit-codes.ts';
-import { awayFromTheHost } from '../host/host-guard.ts';
+import { withHostGuard } from '../host/host-guard.ts';
 import { withPageEngine } from '../html/engine.ts';
 import { writeRunReport } from '../html/write-reports.ts';
 import { readRepro } from '../load/read-repro.ts';
 import { chosenReporters, folderOf, reportAll, reportEntry, type ReporterArguments } from '../run/reporters.ts';
 import { scenarioFrom } from '../load/scenario-source.ts';
 import type { Terminal } from '../host/terminal.ts';
-import { within } from '../host/timeout.ts';
-import { hostTime } from '../args/parse-values.ts';
+import { runWithTimeout } from '../host/timeout.ts';
+import { parseWallTime } from '../args/parse-values.ts';
 import type { PageKind } from '../args/shared-options.ts';
 
 export interface ReplayArguments extends ReporterArguments {
@@ -27,7 +27,7 @@ export interface ReplayArguments extends ReporterArguments {
 }
 
 export async function replayFile(args: ReplayArguments, terminal: Terminal): Promise<ExitCode> {
-  const limit = hostTime('--timeout', args.timeout);
+  const limit = parseWallTime('--timeout', args.timeout);
   const reporters = chosenReporters(args, process.env['GITHUB_ACTIONS'] === 'true');
   const path = args.file === 'last' ? join(args.out, 'last.repro.json') : args.file;
   const repro = readRepro(path);
@@ -42,7 +42,7 @@ export async function replayFile(args: ReplayArguments, terminal: Terminal): Pro
     `seed ${repro.seed} · ${repro.scenario} · ${repro.schedule.length} ${repro.schedule.length === 1 ? 'fault' : 'faults'}`,
   );
   const { outcome, result } = await inOwnTurn(() =>
-    awayFromTheHost(() => within(limit, () => replay(one.scenario, repro), one.scenario.name)),
+    withHostGuard(() => runWithTimeout(limit, () => replay(one.scenario, repro), one.scenario.name)),
   );
   const pages = folderOf(reporters, args.out);
   let entry: ReportEntry = { result, replayCommand: replayCommandFor(path) };

@@ -6,7 +6,7 @@ import { isBroken, type ReportEntry } from '../../reports/formats/entry.ts';
 import type { Call } from './registry.ts';
 import { Exit, ExitCode } from '../host/exit-codes.ts';
 import { resolveScenarios, type LoadedScenario } from '../load/load-scenario.ts';
-import { readParamWords } from '../args/parse-params.ts';
+import { parseParamArguments } from '../args/parse-params.ts';
 import { loadProject } from '../project/load-project.ts';
 import { projectAt, type Project } from '../project/project.ts';
 import { readFaults } from '../args/parse-faults.ts';
@@ -23,7 +23,7 @@ import { RunFiles } from '../run/output-files.ts';
 import type { RunPlan } from '../run/run-one.ts';
 import { runProgress } from '../run/progress.ts';
 import type { Terminal } from '../host/terminal.ts';
-import { hostTime, wholeNumber } from '../args/parse-values.ts';
+import { parseWallTime, requireInteger } from '../args/parse-values.ts';
 import type { PageKind } from '../args/shared-options.ts';
 
 export interface RunArguments extends ReporterArguments {
@@ -48,9 +48,9 @@ interface Settings {
 
 function settingsFrom(args: RunArguments): Settings {
   const reporters = chosenReporters(args, process.env['GITHUB_ACTIONS'] === 'true');
-  const params = readParamWords(args.param ?? []);
-  const jobs = wholeNumber('--jobs', args.jobs ?? availableParallelism());
-  const limit = hostTime('--timeout', args.timeout);
+  const params = parseParamArguments(args.param ?? []);
+  const jobs = requireInteger('--jobs', args.jobs ?? availableParallelism());
+  const limit = parseWallTime('--timeout', args.timeout);
   const faults = args.faults === undefined ? undefined : readFaults(args.faults);
   if (args.seed === '') throw new ConfigError('--seed', args.seed, 'a non-empty string');
   const pages = folderOf(reporters, args.out);

@@ -9,7 +9,7 @@ import { Exit, ExitCode } from '../host/exit-codes.ts';
 import { checkWritable } from '../host/files.ts';
 import type { LoadedScenario } from '../load/load-scenario.ts';
 import { withPageEngine } from '../html/engine.ts';
-import { readParamWords } from '../args/parse-params.ts';
+import { parseParamArguments } from '../args/parse-params.ts';
 import { readFaults } from '../args/parse-faults.ts';
 import { nameOfOrders } from '../html/file-names.ts';
 import { sourceFor } from '../load/scenario-source.ts';
@@ -17,14 +17,14 @@ import { runToEnd } from '../search/interruptible.ts';
 import type { OrderFile } from '../search/order-file.ts';
 import { OrderSearch, type OrderPlan } from '../search/order-search.ts';
 import { publishOrders } from '../search/publish-orders.ts';
-import type { OrderAnswer } from '../search/search-task.ts';
+import type { OrderResult } from '../search/search-task.ts';
 import type { StrategyChoice } from '../args/order-options.ts';
 import type { Terminal } from '../host/terminal.ts';
 import { rulesFrom, strategyFrom } from '../args/parse-order.ts';
 import type { SearchArguments } from '../args/search-options.ts';
-import { hostTime, minimiseRunsFrom, oneScenario, seedFrom, timeFrom } from '../args/parse-values.ts';
+import { parseWallTime, minimiseRunsFrom, oneScenario, seedFrom, timeFrom } from '../args/parse-values.ts';
 
-export async function searchTheOrders(
+export async function searchEventOrders(
   args: SearchArguments,
   order: StrategyChoice['kind'],
   terminal: Terminal,
@@ -74,10 +74,10 @@ const paintOf = ({ colour }: Terminal) => {
 async function planOf(args: SearchArguments, order: StrategyChoice['kind']): Promise<OrderPlan> {
   const strategy = strategyFrom(order, args);
   const rules = rulesFrom(args);
-  refuseWhatDrawsFaults(args);
+  rejectFaultSearchOptions(args);
   const one = await oneScenario(args.scenario);
   const seed = seedFrom(args.seed);
-  const params = readParams(one.scenario.params, readParamWords(args.param ?? []));
+  const params = readParams(one.scenario.params, parseParamArguments(args.param ?? []));
   const faults = args.faults === undefined ? undefined : readFaults(args.faults);
   const orders = { strategy, rules, faults, liveness: args.liveness };
   const name = nameOfOrders(one.scenario.name, seed, orders, changedParams(one.scenario, params));
@@ -90,12 +90,19 @@ async function planOf(args: SearchArguments, order: StrategyChoice['kind']): Pro
     time: timeFrom(args.time),
     bail: args.bail,
     minimiseRuns: minimiseRunsFrom(args),
-    limit: hostTime('--timeout', args.timeout),
+    limit: parseWallTime('--timeout', args.timeout),
   };
 }
 
 /** Rejects the options of a fault search. An order search has fixed faults and uses one worker. */
-function refuseWhatDrawsFaults({ profile, schedules, shard, jobs, checkDeterminism, futures }: SearchArguments): void {
+function rejectFaultSearchOptions({
+  profile,
+  schedules,
+  shard,
+  jobs,
+  checkDeterminism,
+  futures,
+}: SearchArguments): void {
   const given: readonly (readonly [option: string, isGiven: boolean, instead?: string])[] = [
     ['--profile', profile !== undefined, 'use --faults to set the faults'],
     ['--schedules', schedules !== undefined, 'use --runs to set the number of orders'],
@@ -121,7 +128,7 @@ function openingLine({ one, seed, strategy, rules, faults }: OrderPlan): string 
   return parts.join(' · ');
 }
 
-function fileOf({ summary, virtualTime, events }: OrderAnswer, { one }: OrderPlan, folder: string): OrderFile {
+function fileOf({ summary, virtualTime, events }: OrderResult, { one }: OrderPlan, folder: string): OrderFile {
   const source = sourceFor(one, folder);
   const { code: _, ...place } = source;
   return {

@@ -14,7 +14,7 @@ import { Exit, ExitCode } from '../host/exit-codes.ts';
 import { checkWritable } from '../host/files.ts';
 import type { Fleet } from '../fleet/open-fleet.ts';
 import type { LoadedScenario } from '../load/load-scenario.ts';
-import { readParamWords } from '../args/parse-params.ts';
+import { parseParamArguments } from '../args/parse-params.ts';
 import { nameOfSearch } from '../html/file-names.ts';
 import { sourceFor } from '../load/scenario-source.ts';
 import { checkSample, type DeterminismReport } from '../search/determinism-guard.ts';
@@ -22,28 +22,35 @@ import { runToEnd } from '../search/interruptible.ts';
 import { deliverSearch, searchExitCode } from '../search/report-search.ts';
 import { withRepros, type SearchFile } from '../search/search-file.ts';
 import { SearchRun, shareOf, type Observer, type SearchPlan, type Shard } from '../search/search-run.ts';
-import { SmallFiles } from '../search/result-files.ts';
+import { ResultFiles } from '../search/result-files.ts';
 import type { Terminal } from '../host/terminal.ts';
-import { within } from '../host/timeout.ts';
-import { refuseOrderOptions } from '../args/parse-order.ts';
+import { runWithTimeout } from '../host/timeout.ts';
+import { rejectOrderOptions } from '../args/parse-order.ts';
 import type { SearchArguments } from '../args/search-options.ts';
-import { searchTheOrders } from './search-orders.ts';
-import { hostTime, minimiseRunsFrom, oneScenario, seedFrom, timeFrom, wholeNumber } from '../args/parse-values.ts';
+import { searchEventOrders } from './search-orders.ts';
+import {
+  parseWallTime,
+  minimiseRunsFrom,
+  oneScenario,
+  seedFrom,
+  timeFrom,
+  requireInteger,
+} from '../args/parse-values.ts';
 
 const DEFAULT_SCHEDULES = 1_000;
 
 export async function searchScenario(args: SearchArguments, terminal: Terminal): Promise<ExitCode> {
   if (args.order !== undefined && args.fleet)
     throw new Exit(ExitCode.usage, '--fleet cannot be combined with --order: an order search runs on one machine');
-  if (args.order !== undefined) return searchTheOrders(args, args.order, terminal);
-  refuseOrderOptions(args);
+  if (args.order !== undefined) return searchEventOrders(args, args.order, terminal);
+  rejectOrderOptions(args);
   const local = planOf(args, await oneScenario(args.scenario));
   checkWritable(args.out, '--out');
   terminal.err(openingLine(local, args.fleet));
   const path = join(args.out, fileName(local));
   const fleet = args.fleet ? await fleetFor(local, `${path}.fleet`, args.jobs, terminal) : undefined;
   const plan = { ...local, workersFor: fleet?.workersFor };
-  const files = new SmallFiles(`${path}.search.json`, plan.one);
+  const files = new ResultFiles(`${path}.search.json`, plan.one);
   const { name } = plan.one.scenario;
   const observer: Observer = {
     keep: () => keep(search, plan, files, terminal),
@@ -75,7 +82,7 @@ async function fleetFor({ one }: SearchPlan, journalPath: string, most = Infinit
 }
 
 /** Saves the findings so far. A failed write is only a warning here; the final write reports it as an error. */
-function keep(search: SearchRun, plan: SearchPlan, files: SmallFiles, terminal: Terminal): void {
+function keep(search: SearchRun, plan: SearchPlan, files: ResultFiles, terminal: Terminal): void {
   try {
     files.write(fileOf(search, plan, dirname(files.path), { isOver: false }));
   } catch (error) {
@@ -116,11 +123,11 @@ function planOf(args: SearchArguments, one: LoadedScenario): SearchPlan {
   const { seed, time } = args;
   const schedules = schedulesFrom(args);
   const shard = shardOf(args.shard);
-  const params = readParams(one.scenario.params, readParamWords(args.param ?? []));
-  const limit = hostTime('--timeout', args.timeout);
+  const params = readParams(one.scenario.params, parseParamArguments(args.param ?? []));
+  const limit = parseWallTime('--timeout', args.timeout);
   // This is the first call that builds the scenario's world, so it needs the timeout. If it terminates once, it always
   // does.
-  const claimed = within(limit, () => nemesisOf(one.scenario, params).profiles, one.scenario.name);
+  const claimed = runWithTimeout(limit, () => nemesisOf(one.scenario, params).profiles, one.scenario.name);
   return {
     one,
     seed: seedFrom(seed),
@@ -132,19 +139,19 @@ function planOf(args: SearchArguments, one: LoadedScenario): SearchPlan {
     jobs: jobsFrom(args.jobs, shareOf(shard, schedules)),
     bail: args.bail,
     minimiseRuns: minimiseRunsFrom(args),
-    futures: wholeNumber('--futures', args.futures, 0),
+    futures: requireInteger('--futures', args.futures, 0),
     limit,
   };
 }
 
 function schedulesFrom({ schedules, time }: SearchArguments): number {
   if (schedules === undefined) return time === undefined ? DEFAULT_SCHEDULES : Infinity;
-  return schedules === Infinity ? schedules : wholeNumber('--schedules', schedules);
+  return schedules === Infinity ? schedules : requireInteger('--schedules', schedules);
 }
 
 /** Uses at most one worker per schedule, because starting a worker takes longer than most schedules. */
 const jobsFrom = (given: number | undefined, schedules: number): number =>
-  Math.max(1, Math.min(schedules, wholeNumber('--jobs', given ?? availableParallelism())));
+  Math.max(1, Math.min(schedules, requireInteger('--jobs', given ?? availableParallelism())));
 
 function profilesOf(
   scenario: Scenario,

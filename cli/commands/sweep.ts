@@ -3,11 +3,11 @@ import { sweepPoints, sweep, type SweepPoint } from '../../sim/index.ts';
 import { inOwnTurn } from '../../programs/realm/own-turn.ts';
 import { experimentCsv, sweepPage, sweepText } from '../../reports/index.ts';
 import { ExitCode } from '../host/exit-codes.ts';
-import { readGridWords } from '../args/parse-grid.ts';
-import { deliver, experimentJson, outletsOf } from '../experiment/output.ts';
+import { parseGridArguments } from '../args/parse-grid.ts';
+import { deliver, experimentJson, outputTargetsOf } from '../experiment/output.ts';
 import { commandText, replicationOptions } from '../experiment/plan.ts';
 import { pageStyle } from '../html/write-reports.ts';
-import { readParamWords } from '../args/parse-params.ts';
+import { parseParamArguments } from '../args/parse-params.ts';
 import type { Terminal } from '../host/terminal.ts';
 import type { SweepArguments } from '../args/experiment-options.ts';
 import { oneScenario } from '../args/parse-values.ts';
@@ -18,11 +18,11 @@ export async function sweepScenario(
   terminal: Terminal,
 ): Promise<ExitCode> {
   const { scenario } = await oneScenario(args.scenario);
-  const outlets = outletsOf(args, `${scenario.name}-sweep`);
+  const outlets = outputTargetsOf(args, `${scenario.name}-sweep`);
   const options = {
     ...replicationOptions(args),
-    grid: readGridWords(args.grid ?? [], scenario.params),
-    params: readParamWords(args.param ?? []),
+    grid: parseGridArguments(args.grid ?? [], scenario.params),
+    params: parseParamArguments(args.param ?? []),
     ...(args.metric === undefined ? {} : { figures: args.metric }),
   };
   const { seed, replications = 0 } = options;

@@ -17,13 +17,13 @@ import {
 } from '../../sim/index.ts';
 import { isSinglePointOfFailure, weakPointsCsv, weakPointsPage, weakPointsText } from '../../reports/index.ts';
 import { ExitCode } from '../host/exit-codes.ts';
-import { deliver, experimentJson, outletsOf } from '../experiment/output.ts';
+import { deliver, experimentJson, outputTargetsOf } from '../experiment/output.ts';
 import { commandText } from '../experiment/plan.ts';
 import { pageStyle } from '../html/write-reports.ts';
-import { readParamWords } from '../args/parse-params.ts';
+import { parseParamArguments } from '../args/parse-params.ts';
 import type { Terminal } from '../host/terminal.ts';
-import { StrikingPool } from '../experiment/weak-points-pool.ts';
-import { oneScenario, wholeNumber } from '../args/parse-values.ts';
+import { WeakPointsPool } from '../experiment/weak-points-pool.ts';
+import { oneScenario, requireInteger } from '../args/parse-values.ts';
 import type { WeakPointsArguments } from '../args/weak-points-options.ts';
 
 export async function findWeakPoints(
@@ -33,10 +33,10 @@ export async function findWeakPoints(
 ): Promise<ExitCode> {
   const one = await oneScenario(args.scenario);
   const { scenario } = one;
-  const outlets = outletsOf(args, `${scenario.name}-weak-points`);
-  const jobs = wholeNumber('--jobs', args.jobs ?? availableParallelism());
+  const outlets = outputTargetsOf(args, `${scenario.name}-weak-points`);
+  const jobs = requireInteger('--jobs', args.jobs ?? availableParallelism());
   const options: WeakPointsOptions = {
-    params: readParamWords(args.param ?? []),
+    params: parseParamArguments(args.param ?? []),
     shared: sharedIn(args.shared ?? []),
     ...(args.clients === undefined ? {} : { clients: args.clients }),
     ...(args.seed === undefined ? {} : { seed: args.seed }),
@@ -49,7 +49,7 @@ export async function findWeakPoints(
   terminal.err(`seed ${seed} · ${scenario.name} · each fault starts at ${at} and lasts ${length}`);
   if (without.violated.length > 0)
     terminal.err(`violated even without faults, and therefore ignored: ${without.violated.join(', ')}`);
-  const pool = new StrikingPool(one, without, jobs);
+  const pool = new WeakPointsPool(one, without, jobs);
   const damages: FaultImpact[] = [];
   const strikeAll = async (blows: readonly InjectedFault[]): Promise<void> => {
     const total = damages.length + blows.length;

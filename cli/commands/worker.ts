@@ -5,11 +5,11 @@ import { Exit, ExitCode } from '../host/exit-codes.ts';
 import { fleetAddress } from '../fleet/address.ts';
 import { openBroker } from '../fleet/broker.ts';
 import { FleetMember } from '../fleet/fleet-member.ts';
-import { Seal } from '../fleet/signature.ts';
+import { Signer } from '../fleet/signature.ts';
 import { resolveScenarios, type LoadedScenario } from '../load/load-scenario.ts';
 import { untilSignal } from '../search/interruptible.ts';
 import type { Terminal } from '../host/terminal.ts';
-import { wholeNumber } from '../args/parse-values.ts';
+import { requireInteger } from '../args/parse-values.ts';
 
 export interface WorkerArguments {
   readonly scenarios?: readonly string[] | undefined;
@@ -20,7 +20,7 @@ export interface WorkerArguments {
 const LEAVE_MS = 5_000;
 
 export async function workForFleet({ scenarios = [], jobs }: WorkerArguments, terminal: Terminal): Promise<ExitCode> {
-  const threads = wholeNumber('--jobs', jobs ?? availableParallelism(), 1);
+  const threads = requireInteger('--jobs', jobs ?? availableParallelism(), 1);
   const address = fleetAddress(process.env);
   // Report scenarios that fail to load now, rather than when a search requests them.
   if (scenarios.length > 0) await resolveScenarios(scenarios);
@@ -28,7 +28,7 @@ export async function workForFleet({ scenarios = [], jobs }: WorkerArguments, te
   const name = randomBytes(4).toString('hex');
   const member = new FleetMember({
     broker,
-    seal: new Seal(address.secret),
+    seal: new Signer(address.secret),
     name,
     threads,
     find: (scenario) => find(scenario, scenarios),

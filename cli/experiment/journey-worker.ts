@@ -4,7 +4,7 @@ import { machinesOf, scenarioOf, type Design, type ComponentMachines } from '../
 import { ConfigError, measureAvailability, SimulationError, type DataCentre, type Scenario } from '../../sim/index.ts';
 import { mapOf, type JourneyStep } from '../../reports/index.ts';
 import { messageOf } from '../host/error-location.ts';
-import { awayFromTheHost } from '../host/host-guard.ts';
+import { withHostGuard } from '../host/host-guard.ts';
 import { loadFile } from '../load/load-scenario.ts';
 
 export interface StepTask {
@@ -36,7 +36,7 @@ export default async function measure({ design, path, text, params, seed, crowd 
       params,
       counters: COUNTERS,
     };
-    const { calm, ...found } = await inOwnTurn(() => awayFromTheHost(() => measureAvailability(scenario, options)));
+    const { calm, ...found } = await inOwnTurn(() => withHostGuard(() => measureAvailability(scenario, options)));
     const map = mapOf(calm);
     return {
       ...found,

@@ -1,13 +1,13 @@
 /** Writes experiment results: `table`, `json` and `csv` to stdout or a file, and `html` to a file. */
 import { join } from 'node:path';
 import { ConfigError, nearest } from '../../sim/index.ts';
-import { EXPERIMENT_REPORTERS as FORMATS, type OutletArguments } from '../args/experiment-options.ts';
-import { writeWhole } from '../host/files.ts';
+import { EXPERIMENT_REPORTERS as FORMATS, type OutputArguments } from '../args/experiment-options.ts';
+import { writeAtomically } from '../host/files.ts';
 import type { Terminal } from '../host/terminal.ts';
 
 type Format = (typeof FORMATS)[number];
 
-export interface Outlet {
+export interface OutputTarget {
   readonly format: Format;
   /** The output file. If absent, the output goes to stdout. */
   readonly path?: string;
@@ -17,8 +17,8 @@ export interface Outlet {
  * Parses `--reporter name[=path]` and `--json`.
  * @throws ConfigError if a reporter is invalid.
  */
-export function outletsOf({ reporter, json, out }: OutletArguments, pageName: string): readonly Outlet[] {
-  const chosen = [...(reporter ?? (json ? [] : ['table'])), ...(json ? ['json'] : [])].map((word): Outlet => {
+export function outputTargetsOf({ reporter, json, out }: OutputArguments, pageName: string): readonly OutputTarget[] {
+  const chosen = [...(reporter ?? (json ? [] : ['table'])), ...(json ? ['json'] : [])].map((word): OutputTarget => {
     const [name = '', ...rest] = word.split('=');
     if (!FORMATS.includes(name as Format)) {
       const meant = nearest(name, FORMATS);
@@ -38,7 +38,7 @@ export function outletsOf({ reporter, json, out }: OutletArguments, pageName: st
 
 /** Renders and writes only the requested formats. */
 export function deliver(
-  outlets: readonly Outlet[],
+  outlets: readonly OutputTarget[],
   documents: Readonly<Record<Format, () => string>>,
   terminal: Terminal,
 ): void {
@@ -46,7 +46,7 @@ export function deliver(
     const text = documents[format]();
     if (path === undefined) terminal.out(text.trimEnd());
     else {
-      writeWhole(path, text.endsWith('\n') ? text : `${text}\n`);
+      writeAtomically(path, text.endsWith('\n') ? text : `${text}\n`);
       terminal.err(`${format} ${path}`);
     }
   }

@@ -5,16 +5,16 @@ import type { InjectedFault, FaultImpact, BaselineRun } from '../../sim/index.ts
 import { Exit, ExitCode } from '../host/exit-codes.ts';
 import { inPackage } from '../host/package-paths.ts';
 import type { LoadedScenario } from '../load/load-scenario.ts';
-import { keepWorkersToTheirThreads } from '../host/worker-threads.ts';
-import type { Struck, WeakPointsSetting } from './weak-points-worker.ts';
+import { disableHelperThreads } from '../host/worker-threads.ts';
+import type { FaultResult, WeakPointsSetting } from './weak-points-worker.ts';
 
 const WORKER = pathToFileURL(inPackage('dist/cli/experiment/weak-points-worker.js')).href;
 
-export class StrikingPool {
+export class WeakPointsPool {
   private readonly pool: Tinypool;
 
   constructor({ scenario, bundle, file }: LoadedScenario, without: BaselineRun, threads: number) {
-    keepWorkersToTheirThreads();
+    disableHelperThreads();
     const source = bundle === undefined || file === undefined ? {} : { source: { bundle, file } };
     const workerData: WeakPointsSetting = { scenario: scenario.name, without, ...source };
     this.pool = new Tinypool({
@@ -32,7 +32,7 @@ export class StrikingPool {
    * @throws Exit if the user's code throws under the fault.
    */
   async strike(blow: InjectedFault): Promise<FaultImpact> {
-    const struck = (await this.pool.run(blow)) as Struck;
+    const struck = (await this.pool.run(blow)) as FaultResult;
     if ('refused' in struck)
       throw new Exit(ExitCode.usage, `${blow.kind} ${blow.nodes.join(' + ')}: ${struck.refused}`);
     return struck;

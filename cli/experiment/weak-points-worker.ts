@@ -10,25 +10,25 @@ import {
   type BaselineRun,
 } from '../../sim/index.ts';
 import { messageOf } from '../host/error-location.ts';
-import { awayFromTheHost } from '../host/host-guard.ts';
-import { scenarioOfThread, type ScenarioSource } from '../load/worker-scenario.ts';
+import { withHostGuard } from '../host/host-guard.ts';
+import { loadWorkerScenario, type ScenarioSource } from '../load/worker-scenario.ts';
 
 export interface WeakPointsSetting extends ScenarioSource {
   readonly without: BaselineRun;
 }
 
 /** The result for one fault. An error in the user's code is returned, not thrown. */
-export type Struck = FaultImpact | { readonly refused: string };
+export type FaultResult = FaultImpact | { readonly refused: string };
 
 const setting = Tinypool.workerData as WeakPointsSetting;
-const scenario = scenarioOfThread(setting);
+const scenario = loadWorkerScenario(setting);
 // A load failure is reported by the first task that awaits the scenario.
 scenario.catch(() => undefined);
 
-export default async function strike(blow: InjectedFault): Promise<Struck> {
+export default async function strike(blow: InjectedFault): Promise<FaultResult> {
   try {
     const loaded = await scenario;
-    return await inOwnTurn(() => awayFromTheHost(() => faultImpact(loaded, blow, setting.without)));
+    return await inOwnTurn(() => withHostGuard(() => faultImpact(loaded, blow, setting.without)));
   } catch (error) {
     if (error instanceof ConfigError || error instanceof SimulationError) return { refused: messageOf(error) };
     throw error;

@@ -3,8 +3,8 @@
  * data.
  */
 import type { Broker } from './broker.ts';
-import { placeOf, type Announcement } from './messages.ts';
-import type { Seal } from './signature.ts';
+import { signatureContext, type Announcement } from './messages.ts';
+import type { Signer } from './signature.ts';
 
 /** The heartbeat interval, in milliseconds. */
 const BEAT_MS = 2_000;
@@ -20,10 +20,10 @@ export class Announcer {
   private beats = 0;
   private isBusy = false;
 
-  constructor({ searches }: Broker, seal: Seal, search: string, announcement: Announcement) {
+  constructor({ searches }: Broker, seal: Signer, search: string, announcement: Announcement) {
     this.searches = searches;
     this.search = search;
-    this.sealed = seal.close(placeOf(search), announcement);
+    this.sealed = seal.close(signatureContext(search), announcement);
     this.timer = setInterval(() => void this.beat(), BEAT_MS);
     void this.beat();
   }

@@ -22,7 +22,7 @@ const WORDS: Readonly<Record<string, string>> = {
 /** The codes of permanent errors. */
 const FINAL: readonly string[] = ['WRONGPASS', 'NOAUTH', 'NOPERM', '28P01', '28000', '3D000'];
 
-export interface Trouble {
+export interface BrokerError {
   readonly text: string;
   /** Whether the error is permanent, so that retrying is pointless. */
   readonly isFinal: boolean;
@@ -39,7 +39,7 @@ const NO_SUCH_DATABASE =
  * Classifies an error. Returns undefined if the broker is not at fault, as when a worker responds to a task whose lock
  * it has lost.
  */
-export function troubleIn(error: unknown): Trouble | undefined {
+export function classifyBrokerError(error: unknown): BrokerError | undefined {
   const { code, message = '' } = error as { readonly code?: unknown; readonly message?: string };
   if (/^(Missing (lock|key)|Connection is closed|Could not renew lock|could not renew lock)/.test(message))
     return undefined;

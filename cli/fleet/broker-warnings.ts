@@ -1,14 +1,14 @@
 /** Prints broker errors, and suppresses consecutive duplicates. */
 import { setTimeout as wait } from 'node:timers/promises';
 import { Exit, ExitCode } from '../host/exit-codes.ts';
-import { troubleIn } from './broker-errors.ts';
+import { classifyBrokerError } from './broker-errors.ts';
 
 /** An emitter of error events. */
-export interface Heard {
+export interface ErrorEmitter {
   on(event: 'error', listener: (error: Error) => void): unknown;
 }
 
-interface Opened extends Heard {
+interface Opened extends ErrorEmitter {
   waitUntilReady(): Promise<void>;
   close(): Promise<void>;
 }
@@ -16,7 +16,7 @@ interface Opened extends Heard {
 /** The retry interval for a connection that does not reconnect by itself, in milliseconds. */
 const AGAIN_MS = 2_000;
 
-export class Complaints {
+export class BrokerWarnings {
   private readonly tell: (line: string) => void;
   private told = '';
   /** Rejects the pending first connection. It is set only while that connection is being opened. */
@@ -27,7 +27,7 @@ export class Complaints {
   }
 
   take(error: unknown): void {
-    const trouble = troubleIn(error);
+    const trouble = classifyBrokerError(error);
     if (trouble === undefined) return;
     const { text, isFinal } = trouble;
     if (isFinal && this.refuse !== undefined)

@@ -3,11 +3,11 @@ import type * as Bullmq from 'bullmq';
 import type { Processor, Queue, QueueEvents, Worker, WorkerOptions } from 'bullmq';
 import { Exit, ExitCode } from '../host/exit-codes.ts';
 import type { FleetAddress, RedisAddress } from './address.ts';
-import { Complaints, type Heard } from './broker-warnings.ts';
+import { BrokerWarnings, type ErrorEmitter } from './broker-warnings.ts';
 import { isSelectError } from './broker-errors.ts';
 
 /** The payload of a job: a signed message (signature.ts). */
-export interface Parcel {
+export interface JobPayload {
   readonly sealed: string;
   /** The heartbeat counter of an announcement. It increases while the coordinator is alive. */
   readonly beat?: number;
@@ -15,15 +15,15 @@ export interface Parcel {
 
 export interface Broker {
   /** The queue in which workers discover searches. Each search is one job that is never consumed. */
-  readonly searches: Queue<Parcel, string>;
-  queue(name: string): Queue<Parcel, string>;
+  readonly searches: Queue<JobPayload, string>;
+  queue(name: string): Queue<JobPayload, string>;
   /** Subscribes to all past and future events of a queue. */
   events(name: string): QueueEvents;
   worker(
     name: string,
-    work: Processor<Parcel, string>,
+    work: Processor<JobPayload, string>,
     options: Omit<WorkerOptions, 'connection'>,
-  ): Worker<Parcel, string>;
+  ): Worker<JobPayload, string>;
 }
 
 /**
@@ -87,8 +87,8 @@ export async function openBroker({ place }: FleetAddress, tell: (line: string) =
   // Both backends have the same classes and differ only in their connection options.
   const classes = place.kind === 'redis' ? redis : (withBackend(createPostgresBackend) as unknown as typeof redis);
   const connection = connectionTo(place);
-  const complaints = new Complaints(tell);
-  const heard = <T extends Heard>(made: T): T => {
+  const complaints = new BrokerWarnings(tell);
+  const heard = <T extends ErrorEmitter>(made: T): T => {
     made.on('error', (error) => complaints.take(error));
     return made;
   };

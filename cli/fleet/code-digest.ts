@@ -41,12 +41,12 @@ const digestOf = (parts: readonly string[]): string =>
   createHash('sha256').update(parts.join('\n')).digest('hex').slice(0, 16);
 
 /** The build folders that contain a worker's modules. */
-const ROOMS = ['sim', 'models', 'scenarios', 'cli', 'chunks'];
+const BUILD_FOLDERS = ['sim', 'models', 'scenarios', 'cli', 'chunks'];
 
 /** Returns the digest of the build that is on disk now, which is what new threads load. */
 export function engineDigest(): string {
   return digestOf(
-    ROOMS.flatMap((room) => {
+    BUILD_FOLDERS.flatMap((room) => {
       const folder = inPackage(join('dist', room));
       const files = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.js'));
       return files.sort().map((file) => readFileSync(join(folder, file), 'utf8'));

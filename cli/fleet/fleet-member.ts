@@ -1,15 +1,15 @@
 /** A fleet worker. It polls for searches and joins those for which it has the same code. */
 import { dirname, join } from 'node:path';
 import type { LoadedScenario } from '../load/load-scenario.ts';
-import type { Broker, Parcel } from './broker.ts';
+import type { Broker, JobPayload } from './broker.ts';
 import { codeOf, differences, engineDigest, type Code } from './code-digest.ts';
-import { placeOf, queueOf, readAnnouncement } from './messages.ts';
+import { signatureContext, queueOf, readAnnouncement } from './messages.ts';
 import { Participation } from './participation.ts';
-import type { Seal } from './signature.ts';
+import type { Signer } from './signature.ts';
 
 export interface FleetMemberOptions {
   readonly broker: Broker;
-  readonly seal: Seal;
+  readonly seal: Signer;
   /** The name of this worker in the fleet. */
   readonly name: string;
   readonly threads: number;
@@ -78,7 +78,7 @@ export class FleetMember {
     }
   }
 
-  private async hear(search: string, { sealed, beat = 0 }: Parcel): Promise<void> {
+  private async hear(search: string, { sealed, beat = 0 }: JobPayload): Promise<void> {
     const known = this.searches.get(search) ?? { beat: -1, silent: 0, gone: 0, scenario: '' };
     const isNew = !this.searches.has(search);
     this.searches.set(search, known);
@@ -92,7 +92,7 @@ export class FleetMember {
   /** Joins a search. Returns undefined if this worker cannot join it. */
   private async join(search: string, sealed: string, known: Known): Promise<Participation | undefined> {
     const { broker, seal, name, threads, find, tell } = this.options;
-    const announcement = readAnnouncement(seal.open(placeOf(search), sealed));
+    const announcement = readAnnouncement(seal.open(signatureContext(search), sealed));
     if (announcement === undefined) {
       tell(
         'skipping a search: it is signed with a different secret (ORRERY_FLEET_SECRET, or the password if that is unset)',

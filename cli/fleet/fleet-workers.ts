@@ -5,20 +5,26 @@
 import { Exit, ExitCode } from '../host/exit-codes.ts';
 import type { Repeated } from '../search/double-run.ts';
 import { SearchPool } from '../search/search-pool.ts';
-import { Stop, type Inquiry, type Investigation, type Schedules, type SearchSetting } from '../search/search-task.ts';
-import { LostWorker, type Patience } from '../search/watchdog.ts';
+import {
+  Stop,
+  type InvestigationRequest,
+  type Investigation,
+  type Schedules,
+  type SearchSetting,
+} from '../search/search-task.ts';
+import { LostWorker, type TimeoutSource } from '../search/watchdog.ts';
 import type { Workers } from '../search/workers.ts';
 import type { Announcer } from './announcer.ts';
 import { Members } from './members.ts';
 import type { FleetTask } from './messages.ts';
-import type { Recollection } from './result-cache.ts';
-import { DeadlyTask, type TaskQueue } from './task-queue.ts';
+import type { ResultCache } from './result-cache.ts';
+import { PoisonTask, type TaskQueue } from './task-queue.ts';
 
 export interface FleetWorkersOptions {
   readonly setting: SearchSetting;
   readonly tasks: TaskQueue;
   readonly announcer: Announcer;
-  readonly recollection: Recollection;
+  readonly recollection: ResultCache;
   /** The approximate maximum number of fleet threads that the search may use. */
   readonly most: number;
   readonly tell: (line: string) => void;
@@ -55,7 +61,7 @@ export class FleetWorkers implements Workers {
     return Math.max(1, Math.min(this.options.most, this.members.threads));
   }
 
-  async schedules(indices: readonly number[], again: boolean, patience: Patience): Promise<Schedules> {
+  async schedules(indices: readonly number[], again: boolean, patience: TimeoutSource): Promise<Schedules> {
     const { recollection } = this.options;
     const known = recollection.outcomesOf(indices);
     const { outcomes, took } = await this.runOthers(indices, known, again, patience);
@@ -66,7 +72,7 @@ export class FleetWorkers implements Workers {
     return { outcomes: whole.map(({ outcome }) => outcome), took: whole.reduce((sum, one) => sum + one.took, 0) };
   }
 
-  async investigate(inquiry: Inquiry, patience: Patience): Promise<Investigation> {
+  async investigate(inquiry: InvestigationRequest, patience: TimeoutSource): Promise<Investigation> {
     const task: FleetTask = { kind: 'investigate', inquiry, patience: patience() };
     try {
       return await this.ask<Investigation>(task, (stop) => {
@@ -74,7 +80,7 @@ export class FleetWorkers implements Workers {
         return inquiry.minimiseRuns > 0 ? { begun: false, runs: 0 } : this.here().investigate(inquiry, patience);
       });
     } catch (error) {
-      throw error instanceof DeadlyTask ? new LostWorker(error.message, 1) : error;
+      throw error instanceof PoisonTask ? new LostWorker(error.message, 1) : error;
     }
   }
 
@@ -100,7 +106,7 @@ export class FleetWorkers implements Workers {
     indices: readonly number[],
     known: ReadonlyMap<number, unknown>,
     again: boolean,
-    patience: Patience,
+    patience: TimeoutSource,
   ): Promise<Schedules> {
     const others = indices.filter((index) => !known.has(index));
     if (others.length === 0) return { outcomes: [], took: 0 };
@@ -112,7 +118,7 @@ export class FleetWorkers implements Workers {
     }
   }
 
-  private async run(indices: readonly number[], again: boolean, patience: Patience): Promise<Schedules> {
+  private async run(indices: readonly number[], again: boolean, patience: TimeoutSource): Promise<Schedules> {
     const task: FleetTask = { kind: 'schedules', indices, patience: patience() };
     try {
       return await this.ask(task, (stop) => {
@@ -120,14 +126,14 @@ export class FleetWorkers implements Workers {
         return stop < Stop.everything ? undefined : this.here().schedules(indices, again, patience);
       });
     } catch (error) {
-      if (!(error instanceof DeadlyTask)) throw error;
+      if (!(error instanceof PoisonTask)) throw error;
       if (indices.length === 1) throw new LostWorker(error.message, 1);
       return this.oneByOne(indices, patience);
     }
   }
 
   /** Runs the schedules separately to find out which of them crashed the worker processes. */
-  private async oneByOne(indices: readonly number[], patience: Patience): Promise<Schedules> {
+  private async oneByOne(indices: readonly number[], patience: TimeoutSource): Promise<Schedules> {
     const done: Schedules[] = [];
     for (const [i, index] of indices.entries()) {
       try {

@@ -4,15 +4,18 @@ import { parseRepro, parseSchedule } from '../../sim/index.ts';
 import { recordOf } from '../../sim/base/record-schema.ts';
 import type { Repeated } from '../search/double-run.ts';
 import { count, coverage, divergence, finding, schedule } from '../search/search-schema.ts';
-import type { Inquiry, Investigation, Schedules, SearchSetting } from '../search/search-task.ts';
+import type { InvestigationRequest, Investigation, Schedules, SearchSetting } from '../search/search-task.ts';
 import type { Code } from './code-digest.ts';
 
 /** Returns the name of a search's task queue. */
 export const queueOf = (search: string): string => `orrery-search-${search}`;
 
 /** Returns the context that a signature covers: the search itself, one of its tasks, or that task's result. */
-export const placeOf = (search: string, task = '', direction: 'task' | 'answer' | 'search' = 'search'): string =>
-  [search, task, direction].join(' ');
+export const signatureContext = (
+  search: string,
+  task = '',
+  direction: 'task' | 'answer' | 'search' = 'search',
+): string => [search, task, direction].join(' ');
 
 /** Advertises a search to workers. */
 export interface Announcement {
@@ -27,7 +30,7 @@ export interface Announcement {
 
 export type FleetTask =
   | { readonly kind: 'schedules'; readonly indices: readonly number[]; readonly patience: number }
-  | { readonly kind: 'investigate'; readonly inquiry: Inquiry; readonly patience: number }
+  | { readonly kind: 'investigate'; readonly inquiry: InvestigationRequest; readonly patience: number }
   | { readonly kind: 'repeat'; readonly index: number };
 
 /** The result of a task. */
@@ -42,7 +45,7 @@ export type Result =
   /** An internal error in orrery. */
   | { readonly kind: 'failed'; readonly why: string };
 
-export interface Answer {
+export interface TaskResponse {
   /** The worker's name. `threads` is its number of threads. */
   readonly worker: string;
   readonly threads: number;
@@ -125,10 +128,10 @@ const asItCame =
 export const readAnnouncement = asItCame<Announcement>(announcement);
 export const readTask = asItCame<FleetTask>(task);
 
-const readAnyAnswer = asItCame<Answer>(answer);
+const readAnyAnswer = asItCame<TaskResponse>(answer);
 
 /** Returns the response if it is valid and matches this task and search seed, and undefined otherwise. */
-export function readAnswer(value: unknown, asked: FleetTask, seed: string): Answer | undefined {
+export function readResponse(value: unknown, asked: FleetTask, seed: string): TaskResponse | undefined {
   const read = readAnyAnswer(value);
   if (read === undefined) return undefined;
   const { result } = read;

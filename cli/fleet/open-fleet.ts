@@ -11,8 +11,8 @@ import { openBroker } from './broker.ts';
 import { codeOf } from './code-digest.ts';
 import { FleetWorkers } from './fleet-workers.ts';
 import { Journal } from './journal.ts';
-import { Recollection } from './result-cache.ts';
-import { Seal } from './signature.ts';
+import { ResultCache } from './result-cache.ts';
+import { Signer } from './signature.ts';
 import { TaskQueue } from './task-queue.ts';
 
 export interface FleetPlan {
@@ -38,7 +38,7 @@ const posix = (path: string): string => path.split(sep).join('/');
  */
 export async function openFleet({ one, journalPath, most, tell }: FleetPlan): Promise<Fleet> {
   const address = fleetAddress(process.env);
-  const seal = new Seal(address.secret);
+  const seal = new Signer(address.secret);
   const code = codeOf(one);
   const broker = await openBroker(address, tell);
   const way = one.file === undefined ? '' : posix(relative(dirname(one.file), '.'));
@@ -56,7 +56,7 @@ export async function openFleet({ one, journalPath, most, tell }: FleetPlan): Pr
         setting: whole,
         tasks: new TaskQueue({ broker, seal, search, seed: setting.seed, tell }),
         announcer: new Announcer(broker, seal, search, { code, setting, way }),
-        recollection: new Recollection(journal, seal, tell),
+        recollection: new ResultCache(journal, seal, tell),
         most,
         tell,
       });

@@ -4,13 +4,21 @@ import { Exit } from '../host/exit-codes.ts';
 import { SearchPool } from '../search/search-pool.ts';
 import type { SearchSetting } from '../search/search-task.ts';
 import { LostWorker } from '../search/watchdog.ts';
-import type { Broker, Parcel } from './broker.ts';
-import { HANDED_BACK, placeOf, queueOf, readTask, type Answer, type FleetTask, type Result } from './messages.ts';
-import type { Seal } from './signature.ts';
+import type { Broker, JobPayload } from './broker.ts';
+import {
+  HANDED_BACK,
+  signatureContext,
+  queueOf,
+  readTask,
+  type TaskResponse,
+  type FleetTask,
+  type Result,
+} from './messages.ts';
+import type { Signer } from './signature.ts';
 
 export interface ParticipationOptions {
   readonly broker: Broker;
-  readonly seal: Seal;
+  readonly seal: Signer;
   /** The id of the search in the fleet. `worker` is the id of this worker. */
   readonly search: string;
   readonly worker: string;
@@ -35,7 +43,7 @@ interface Threads {
 
 export class Participation {
   private readonly options: ParticipationOptions;
-  private readonly worker: Worker<Parcel, string>;
+  private readonly worker: Worker<JobPayload, string>;
   private threads: Threads;
   private isLeaving = false;
 
@@ -78,16 +86,20 @@ export class Participation {
     if (threads !== this.threads && threads.busy === 0) void threads.pool.end();
   }
 
-  private async answer(id: string, { sealed }: Parcel): Promise<string> {
+  private async answer(id: string, { sealed }: JobPayload): Promise<string> {
     const { seal, search, worker } = this.options;
-    const task = readTask(seal.open(placeOf(search, id, 'task'), sealed));
+    const task = readTask(seal.open(signatureContext(search, id, 'task'), sealed));
     // The coordinator rejects an empty response and sends the task again.
     if (task === undefined) return '';
     const { threads } = this;
     threads.busy++;
     try {
-      const answer: Answer = { worker, threads: threads.pool.size, result: await this.resultOf(task, threads.pool) };
-      return seal.close(placeOf(search, id, 'answer'), answer);
+      const answer: TaskResponse = {
+        worker,
+        threads: threads.pool.size,
+        result: await this.resultOf(task, threads.pool),
+      };
+      return seal.close(signatureContext(search, id, 'answer'), answer);
     } finally {
       threads.busy--;
       this.endIfIdle(threads);

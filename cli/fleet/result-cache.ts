@@ -1,10 +1,10 @@
 /** Caches results in the journal, so that a restarted coordinator does not repeat finished tasks. */
 import type { SearchOutcome } from '../../sim/index.ts';
 import type { Entry, Journal } from './journal.ts';
-import type { Answer, FleetTask, Result } from './messages.ts';
-import type { Seal } from './signature.ts';
+import type { TaskResponse, FleetTask, Result } from './messages.ts';
+import type { Signer } from './signature.ts';
 
-export interface Remembered {
+export interface CachedOutcome {
   readonly outcome: SearchOutcome;
   /** The approximate wall-clock time of the run, in milliseconds. */
   readonly took: number;
@@ -18,21 +18,21 @@ function keysOf(task: FleetTask): readonly string[] {
   return [`investigate ${index} ${minimiseRuns} ${futures} ${property}`];
 }
 
-export class Recollection {
-  private readonly seal: Seal;
+export class ResultCache {
+  private readonly seal: Signer;
   private readonly tell: (line: string) => void;
   private journal: Journal | undefined;
   /** The most recently read result, which often contains the next schedule too. */
   private last: { readonly sealed: string; readonly result: Result | undefined } | undefined;
 
-  constructor(journal: Journal, seal: Seal, tell: (line: string) => void) {
+  constructor(journal: Journal, seal: Signer, tell: (line: string) => void) {
     this.journal = journal;
     this.seal = seal;
     this.tell = tell;
   }
 
-  outcomesOf(indices: readonly number[]): Map<number, Remembered> {
-    const known = new Map<number, Remembered>();
+  outcomesOf(indices: readonly number[]): Map<number, CachedOutcome> {
+    const known = new Map<number, CachedOutcome>();
     for (const index of indices) {
       const result = this.resultFor(String(index));
       if (result?.kind !== 'schedules') continue;
@@ -67,7 +67,7 @@ export class Recollection {
     if (this.last?.sealed !== entry.sealed)
       this.last = {
         sealed: entry.sealed,
-        result: (this.seal.open(entry.place, entry.sealed) as Answer | undefined)?.result,
+        result: (this.seal.open(entry.place, entry.sealed) as TaskResponse | undefined)?.result,
       };
     return this.last.result;
   }

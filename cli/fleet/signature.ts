@@ -9,7 +9,7 @@ import { gunzipSync, gzipSync } from 'node:zlib';
 /** The maximum size of a decompressed message, in bytes. */
 const LARGEST = 2 ** 29;
 
-export class Seal {
+export class Signer {
   private readonly secret: string;
 
   constructor(secret: string) {

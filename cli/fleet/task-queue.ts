@@ -3,18 +3,18 @@
  * the broker losing its data, and an invalid result only costs time.
  */
 import type { Queue, QueueEvents } from 'bullmq';
-import type { Broker, Parcel } from './broker.ts';
+import type { Broker, JobPayload } from './broker.ts';
 import type { Entry } from './journal.ts';
-import { HANDED_BACK, placeOf, queueOf, readAnswer, type Answer, type FleetTask } from './messages.ts';
-import type { Seal } from './signature.ts';
+import { HANDED_BACK, signatureContext, queueOf, readResponse, type TaskResponse, type FleetTask } from './messages.ts';
+import type { Signer } from './signature.ts';
 
 export interface Received {
-  readonly answer: Answer;
+  readonly answer: TaskResponse;
   readonly entry: Entry;
 }
 
 /** Thrown when a task has crashed every worker that ran it. */
-export class DeadlyTask extends Error {}
+export class PoisonTask extends Error {}
 
 /** A task whose result is pending. */
 interface Open {
@@ -28,7 +28,7 @@ interface Open {
 
 export interface TaskQueueOptions {
   readonly broker: Broker;
-  readonly seal: Seal;
+  readonly seal: Signer;
   /** The id of the search in the fleet. */
   readonly search: string;
   /** The seed of the search. */
@@ -52,7 +52,7 @@ const ATTEMPTS = 50;
 
 export class TaskQueue {
   private readonly options: TaskQueueOptions;
-  private readonly queue: Queue<Parcel, string>;
+  private readonly queue: Queue<JobPayload, string>;
   private readonly events: QueueEvents;
   private readonly open = new Map<string, Open>();
   private readonly timer: NodeJS.Timeout;
@@ -71,7 +71,7 @@ export class TaskQueue {
 
   /**
    * Sends a task and returns its result. If `dropped` aborts, the promise never settles.
-   * @throws DeadlyTask if the task crashes every worker.
+   * @throws PoisonTask if the task crashes every worker.
    */
   ask(task: FleetTask, dropped: AbortSignal): Promise<Received> {
     return new Promise((settle, fail) => {
@@ -97,7 +97,7 @@ export class TaskQueue {
   /** Enqueues a task. This is idempotent while the broker still has a job with the same id. */
   private add(id: string, { task }: Open): void {
     const { seal, search } = this.options;
-    const sealed = seal.close(placeOf(search, id, 'task'), task);
+    const sealed = seal.close(signatureContext(search, id, 'task'), task);
     // Investigations go first, because the search cannot end without them.
     const lifo = task.kind !== 'schedules';
     const options = { jobId: id, lifo, attempts: ATTEMPTS, removeOnComplete: KEPT, removeOnFail: KEPT };
@@ -113,8 +113,8 @@ export class TaskQueue {
     const one = this.open.get(id);
     if (one === undefined) return;
     const { seal, search, seed, tell } = this.options;
-    const place = placeOf(search, id, 'answer');
-    const answer = readAnswer(seal.open(place, sealed), one.task, seed);
+    const place = signatureContext(search, id, 'answer');
+    const answer = readResponse(seal.open(place, sealed), one.task, seed);
     this.open.delete(id);
     if (answer !== undefined) return one.settle({ answer, entry: { place, sealed: sealed as string } });
     const refused = one.refused + 1;
@@ -133,7 +133,7 @@ export class TaskQueue {
     if (one === undefined) return;
     this.open.delete(id);
     if (reason === HANDED_BACK) this.send(one);
-    else one.fail(new DeadlyTask('ended the process of every worker that ran it'));
+    else one.fail(new PoisonTask('ended the process of every worker that ran it'));
   }
 
   /** Polls overdue tasks. A dropped connection can lose an event, and a broker restart can lose a task. */

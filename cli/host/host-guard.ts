@@ -24,7 +24,7 @@ const TIMERS: readonly Replaced[] = ['setTimeout', 'setInterval', 'setImmediate'
 }));
 
 /** Runs `work` with `process.exit`, `process.abort` and the host's timers blocked. */
-export function awayFromTheHost<T>(work: () => T): T {
+export function withHostGuard<T>(work: () => T): T {
   const restore = replace([...ENDS, ...TIMERS]);
   try {
     return work();
@@ -44,7 +44,9 @@ export async function withoutExit<T>(load: () => Promise<T>): Promise<T> {
 }
 
 /** Runs `work` and captures the first unhandled promise rejection, which would otherwise end the process. */
-export async function withStrays<T>(work: () => T): Promise<{ readonly result: T; readonly stray?: SimulationError }> {
+export async function catchUnhandledRejections<T>(
+  work: () => T,
+): Promise<{ readonly result: T; readonly stray?: SimulationError }> {
   let stray: SimulationError | undefined;
   const keep = (cause: unknown): void => {
     const what = cause instanceof Error ? `${cause.name}: ${cause.message}` : String(cause);

@@ -25,7 +25,7 @@ export function isNewNotice(line: string): boolean {
  * Restarts the command with the Node flags if they are missing, and then never returns. Call it before loading a
  * scenario that has programs.
  */
-export async function wantNodeFlags(): Promise<void> {
+export async function ensureNodeFlags(): Promise<void> {
   if (!restarts) return;
   // Imported lazily: every command loads this file, and that module pulls in the whole engine.
   const { hasInternals, NODE_FLAGS } = await import('../../programs/node/internals.ts');

@@ -3,12 +3,12 @@ import { Chalk } from 'chalk';
 import { ConfigError, SimulationError } from '../../sim/base/errors.ts';
 import { messageOf } from './error-location.ts';
 import { Exit, ExitCode } from './exit-codes.ts';
-import { harmless } from './sanitise.ts';
+import { sanitise } from './sanitise.ts';
 import type { Terminal } from './terminal.ts';
 
-export function tellError(error: unknown, terminal: Terminal): ExitCode {
+export function printError(error: unknown, terminal: Terminal): ExitCode {
   const { red } = new Chalk({ level: terminal.errColour === true ? 1 : 0 });
-  const tell = (who: string, message: string): void => terminal.err(`${red(who)} ${harmless(message)}`);
+  const tell = (who: string, message: string): void => terminal.err(`${red(who)} ${sanitise(message)}`);
   if (error instanceof Exit) {
     tell('orrery:', error.message);
     return error.code;

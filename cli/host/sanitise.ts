@@ -8,7 +8,7 @@ const PLAIN = /([\n\t])/;
 const COLOURED = new RegExp(`([\\n\\t]|${ESCAPE}\\[(?:1|2|22|3[1-3]|39)m)`);
 
 /** Escapes all other control and invisible characters, for example as `\u{1b}`. */
-export const harmless = (text: string, colour = false): string =>
+export const sanitise = (text: string, colour = false): string =>
   text
     .split(colour ? COLOURED : PLAIN)
     .map((part, i) => (i % 2 === 1 ? part : printable(part)))

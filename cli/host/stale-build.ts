@@ -33,7 +33,7 @@ const digestOf = (file: string): string | undefined =>
     : undefined;
 
 /** Returns a warning for stderr, or undefined if the build is up to date. */
-export function oldBuildWarning(): string | undefined {
+export function staleBuildWarning(): string | undefined {
   const [first, ...others] = changedSources();
   if (first === undefined) return undefined;
   const more = others.length === 0 ? '' : ` and ${others.length} more`;

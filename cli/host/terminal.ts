@@ -1,6 +1,6 @@
 /** The output streams of the command line: data goes to stdout, and progress to stderr. */
-import { takesColour } from './colour.ts';
-import { harmless } from './sanitise.ts';
+import { supportsColour } from './colour.ts';
+import { sanitise } from './sanitise.ts';
 
 export interface Terminal {
   /** Writes a line of data. */
@@ -37,16 +37,16 @@ interface Output {
 const RENEW = '\r\u001b[2K';
 
 export function terminalOf({ stdout, stderr, env }: Host, argv: readonly string[]): Terminal {
-  const colour = takesColour(stdout.isTTY === true, env, argv);
-  const errColour = takesColour(stderr.isTTY === true, env, argv);
+  const colour = supportsColour(stdout.isTTY === true, env, argv);
+  const errColour = supportsColour(stderr.isTTY === true, env, argv);
   // Output to a file or a pipe is not sanitised.
-  const data = (text: string): void => void stdout.write(stdout.isTTY === true ? harmless(text, colour) : text);
+  const data = (text: string): void => void stdout.write(stdout.isTTY === true ? sanitise(text, colour) : text);
   return {
     out: (text) => data(`${text}\n`),
     part: data,
-    err: (text) => void stderr.write(`${harmless(text, errColour)}\n`),
+    err: (text) => void stderr.write(`${sanitise(text, errColour)}\n`),
     ...(stderr.isTTY === true
-      ? { live: (text: string) => void stderr.write(`${RENEW}${harmless(text, errColour)}`) }
+      ? { live: (text: string) => void stderr.write(`${RENEW}${sanitise(text, errColour)}`) }
       : {}),
     colour,
     errColour,

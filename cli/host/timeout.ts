@@ -12,7 +12,7 @@ const itsGlobal = new Script('globalThis').runInThisContext() as object;
  * Runs `work` and returns its result. `name`, if given, prefixes the error message.
  * @throws SimulationError if it takes longer than `limit` milliseconds of wall-clock time.
  */
-export function within<T>(limit: number, work: () => T, name?: string): T {
+export function runWithTimeout<T>(limit: number, work: () => T, name?: string): T {
   Reflect.set(itsGlobal, WORK, work);
   try {
     return script.runInThisContext({ timeout: Math.ceil(limit) }) as T;

@@ -37,7 +37,7 @@ export function optimiseLightly(): void {
 }
 
 /** Enables Node's compile cache (Node 22.1 and later) for modules loaded from now on. */
-export function keepCompiled(): void {
+export function useCompileCache(): void {
   const { enableCompileCache } = nodeModule as { readonly enableCompileCache?: () => unknown };
   enableCompileCache?.();
 }

@@ -9,7 +9,7 @@
 import { setFlagsFromString } from 'node:v8';
 
 /** Applies to all workers started from now on. */
-export function keepWorkersToTheirThreads(): void {
+export function disableHelperThreads(): void {
   setFlagsFromString('--no-concurrent-recompilation');
   setFlagsFromString('--no-parallel-scavenge');
 }

@@ -11,14 +11,14 @@ import {
 import type { StrategyChoice } from '../args/order-options.ts';
 
 /** Makes a seed safe to use in a file name. */
-export const safe = (seed: string): string => seed.replace(/[^A-Za-z0-9._-]+/g, '_').slice(0, 40);
+export const safeFileName = (seed: string): string => seed.replace(/[^A-Za-z0-9._-]+/g, '_').slice(0, 40);
 
 /**
  * Returns `scenario-seed`. A run with custom parameters or faults also gets a digest of them, so that runs do not
  * overwrite each other.
  */
 export function nameOfRun(result: RunResult, varied: boolean): string {
-  const name = `${result.scenario}-${safe(result.seed)}`;
+  const name = `${result.scenario}-${safeFileName(result.seed)}`;
   return varied ? `${name}-${textDigest(canonicalJson([result.params, result.schedule])).slice(0, 6)}` : name;
 }
 
@@ -37,10 +37,10 @@ export function nameOfSearch(
   const params = Object.entries(changed).map(([name, value]) => `${name}_${value}`);
   return [
     scenario,
-    safe(seed),
-    ...(safe(seed) === seed ? [] : [digest(seed)]),
+    safeFileName(seed),
+    ...(safeFileName(seed) === seed ? [] : [digest(seed)]),
     ...profiles,
-    ...(params.length === 0 ? [] : [safe(params.join('-')), digest(changed)]),
+    ...(params.length === 0 ? [] : [safeFileName(params.join('-')), digest(changed)]),
   ].join('-');
 }
 

@@ -5,7 +5,7 @@
 import { readFileSync } from 'node:fs';
 import type { BuildOptions, Plugin } from 'esbuild';
 import { bundler } from '../load/bundler.ts';
-import { DOORS } from '../load/entry-points.ts';
+import { ENTRY_POINTS } from '../load/entry-points.ts';
 import { inPackage } from '../host/package-paths.ts';
 
 /** A scenario module, given by path or as code. */
@@ -66,7 +66,7 @@ self.orrery.serve(Object.values(scenario), self);`,
       }));
       // A user's bundle imports orrery's entry points as externals, by the URLs from which this process loaded them.
       build.onResolve({ filter: /^file:/ }, ({ path }) => {
-        const door = DOORS.find(({ url }) => url === path);
+        const door = ENTRY_POINTS.find(({ url }) => url === path);
         return door === undefined ? undefined : { path: inPackage(door.source), sideEffects: false };
       });
     },

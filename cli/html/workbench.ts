@@ -6,16 +6,16 @@ import { workbenchPage, type WorkbenchOptions } from '../../reports/workbench/do
 import type { NamedDocument } from '../../reports/workbench/messages.ts';
 import { readText } from '../host/files.ts';
 import { inPackage } from '../host/package-paths.ts';
-import { documentName } from '../load/yaml-designs.ts';
+import { designName } from '../load/yaml-designs.ts';
 
 export const readNamed = (path: string): NamedDocument => ({
   file: basename(path),
-  name: documentName(path),
+  name: designName(path),
   text: readText(path, 'design'),
 });
 
 /** Returns the page's HTML. `links` point to neighbouring pages. */
-export function workbenchOf(documents: readonly NamedDocument[], links: WorkbenchOptions['links'] = []): string {
+export function renderWorkbench(documents: readonly NamedDocument[], links: WorkbenchOptions['links'] = []): string {
   const part = (name: string): string => readFileSync(join(inPackage('dist/page'), name), 'utf8').trim();
   const assets = {
     script: part('workbench.js'),

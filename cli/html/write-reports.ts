@@ -40,11 +40,11 @@ import {
   type SearchEntry,
 } from '../../reports/index.ts';
 import type { PageKind } from '../args/shared-options.ts';
-import { writeWhole } from '../host/files.ts';
+import { writeAtomically } from '../host/files.ts';
 import { inPackage } from '../host/package-paths.ts';
 import type { LoadedScenario } from '../load/load-scenario.ts';
 import { sharedEngine } from './engine.ts';
-import { safe } from './file-names.ts';
+import { safeFileName } from './file-names.ts';
 import { sourceFor } from '../load/scenario-source.ts';
 
 /** A run with more events is traced only in its most relevant window, and the report says so. */
@@ -123,7 +123,7 @@ export interface PagePlace {
    * The function that writes each file.
    * @defaultValue Writes to disk.
    */
-  readonly write?: typeof writeWhole;
+  readonly write?: typeof writeAtomically;
   /**
    * The result of `runForPage`.
    * @defaultValue The run is repeated.
@@ -188,7 +188,11 @@ export function writeRunReport(folder: string, one: LoadedScenario, entry: RunEn
       `${result.scenario} is not deterministic: two runs had the digests ${result.digest} and ${recorded.digest}. ${why}`,
     );
   }
-  const { name = `${result.scenario}-${safe(result.seed)}`, index = 'index.html', write = writeWhole } = place;
+  const {
+    name = `${result.scenario}-${safeFileName(result.seed)}`,
+    index = 'index.html',
+    write = writeAtomically,
+  } = place;
   const found = place.found?.property === headline(result).verdict?.check ? place.found : undefined;
   const needed = found?.necessity ?? (kind === 'quick' ? undefined : necessityOf(one, result));
   const known = needed === undefined ? {} : { necessity: needed };
@@ -213,18 +217,18 @@ export function writeRunReport(folder: string, one: LoadedScenario, entry: RunEn
 }
 
 /** Writes the index of a suite. */
-export function writeSuite(folder: string, entries: readonly ReportEntry[], write = writeWhole): void {
+export function writeSuite(folder: string, entries: readonly ReportEntry[], write = writeAtomically): void {
   write(join(folder, 'index.html'), suiteIndex(entries, { assets: pageStyle() }));
 }
 
 /** Writes the HTML and Markdown reports of a search. */
 export function writeSearch(folder: string, name: string, entry: SearchEntry): void {
-  writeWhole(join(folder, `${name}.html`), searchPage(entry, pageStyle()));
-  writeWhole(join(folder, `${name}.md`), searchMarkdown(entry));
+  writeAtomically(join(folder, `${name}.html`), searchPage(entry, pageStyle()));
+  writeAtomically(join(folder, `${name}.md`), searchMarkdown(entry));
 }
 
 /** Writes the HTML and Markdown reports of an order search. */
 export function writeOrders(folder: string, name: string, entry: OrderEntry): void {
-  writeWhole(join(folder, `${name}.html`), orderPage(entry, pageStyle()));
-  writeWhole(join(folder, `${name}.md`), orderMarkdown(entry));
+  writeAtomically(join(folder, `${name}.html`), orderPage(entry, pageStyle()));
+  writeAtomically(join(folder, `${name}.md`), orderMarkdown(entry));
 }

@@ -4,7 +4,7 @@ import type { Plugin } from 'esbuild';
 import { readText } from '../host/files.ts';
 
 /** Reads a file in its detected encoding, or reports an error that names it. Files in packages are left to esbuild. */
-export const decodedText: Plugin = {
+export const encodingPlugin: Plugin = {
   name: 'orrery-decoded-text',
   setup(build) {
     build.onLoad({ filter: /\.[cm]?[jt]s$/i }, ({ path }) => {

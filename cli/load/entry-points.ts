@@ -10,7 +10,7 @@ import type { Plugin } from 'esbuild';
 import { nearest } from '../../sim/index.ts';
 import { inPackage } from '../host/package-paths.ts';
 
-export interface Door {
+export interface EntryPoint {
   /** The specifier that users import. */
   readonly name: string;
   /** The module's path in the package, without its extension. */
@@ -20,7 +20,7 @@ export interface Door {
   readonly url: string;
 }
 
-const door = (name: string, room: string, source = `${room}.ts`): Door => ({
+const door = (name: string, room: string, source = `${room}.ts`): EntryPoint => ({
   name,
   room,
   source,
@@ -32,7 +32,7 @@ const models = readdirSync(inPackage('models')).filter((room) => existsSync(inPa
 /** The subpaths of `orrery/models` that re-export names from other modules for compatibility. */
 const COMPATIBLE = ['applications', 'documents', 'parts'];
 
-export const DOORS: readonly Door[] = [
+export const ENTRY_POINTS: readonly EntryPoint[] = [
   door('orrery', 'sim/index'),
   ...['faults', 'check', 'search', 'experiment'].map((room) => door(`orrery/${room}`, `sim/${room}/index`)),
   door('orrery/models', 'models/index', 'compat/models.ts'),
@@ -50,7 +50,7 @@ export const DOORS: readonly Door[] = [
   door('orrery/programs', 'programs/index'),
 ];
 
-const PROGRAMS = DOORS.find(({ name }) => name === 'orrery/programs') as Door;
+const PROGRAMS = ENTRY_POINTS.find(({ name }) => name === 'orrery/programs') as EntryPoint;
 
 /** A placeholder for the scenario file's folder, so that a bundle has the same digest in any folder. */
 const FOLDER = 'orrery-folder:';
@@ -66,12 +66,12 @@ export const inFolder = (bundle: string, folder: string): string =>
  * If the path looks like an entry point in the sources or the build of a copy of this package, returns that entry point
  * and the copy's root.
  */
-function doorAt(file: string): { readonly door: Door; readonly root: string } | undefined {
+function entryPointAt(file: string): { readonly door: EntryPoint; readonly root: string } | undefined {
   const path = file
     .split(sep)
     .join('/')
     .replace(/(\/index)?(\.[cm]?[jt]s)?$/, '/index');
-  const door = DOORS.find(({ room }) => path.endsWith(`/${room}`));
+  const door = ENTRY_POINTS.find(({ room }) => path.endsWith(`/${room}`));
   return door && { door, root: path.slice(0, -door.room.length).replace(/\/dist\/$/, '/') };
 }
 
@@ -90,9 +90,9 @@ function isOrrery(root: string): boolean {
  * Returns the message for an unknown subpath, with a suggestion or the list of subpaths. The common prefix is ignored
  * when comparing names.
  */
-function noDoor(path: string): string {
+function unknownSubpathMessage(path: string): string {
   const house = path.startsWith('orrery/models/') ? 'orrery/models/' : 'orrery';
-  const names = DOORS.map(({ name }) => name).filter(
+  const names = ENTRY_POINTS.map(({ name }) => name).filter(
     (name) => name.startsWith('orrery/models/') === (house !== 'orrery'),
   );
   const meant = nearest(
@@ -110,7 +110,7 @@ import { machinesIn } from ${JSON.stringify(PROGRAMS.url)};
 export const machines = /* @__PURE__ */ machinesIn(${JSON.stringify(FOLDER + folder)});`;
 
 /** Marks the entry points as external, with the URLs from which this process loaded them. */
-export const throughDoors: Plugin = {
+export const entryPointPlugin: Plugin = {
   name: 'orrery-doors',
   setup(build) {
     const { absWorkingDir: root = '.' } = build.initialOptions;
@@ -121,11 +121,13 @@ export const throughDoors: Plugin = {
     build.onLoad({ filter: /.*/, namespace: 'programs' }, ({ path }) => ({ contents: programsSeenFrom(path) }));
     build.onResolve({ filter: /^file:/, namespace: 'programs' }, ({ path }) => ({ path, external: true }));
     build.onResolve({ filter: /^orrery(\/|$)/ }, ({ path }) => {
-      const found = DOORS.find(({ name }) => name === path);
-      return found === undefined ? { errors: [{ text: noDoor(path) }] } : { path: found.url, external: true };
+      const found = ENTRY_POINTS.find(({ name }) => name === path);
+      return found === undefined
+        ? { errors: [{ text: unknownSubpathMessage(path) }] }
+        : { path: found.url, external: true };
     });
     build.onResolve({ filter: /^\.{1,2}(\/|$)/ }, ({ path, resolveDir }) => {
-      const found = doorAt(resolve(resolveDir, path));
+      const found = entryPointAt(resolve(resolveDir, path));
       if (found === undefined) return undefined;
       if (isOrrery(found.root)) return { path: found.door.url, external: true };
       // This happens in a copied bundled scenario. A project may also have its own folders with these names, which

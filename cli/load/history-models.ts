@@ -16,7 +16,7 @@ export interface Settings {
   readonly initial?: unknown;
 }
 
-export interface Judgement {
+export interface HistoryVerdict {
   readonly status: Status;
   readonly message: string;
   /** The number of search steps, or 0 if no search was needed. */
@@ -28,7 +28,7 @@ export interface Judgement {
 export interface HistoryModel {
   /** The names of the operations that the model defines. */
   readonly operations: readonly string[];
-  decide(operations: readonly Operation[]): Judgement;
+  decide(operations: readonly Operation[]): HistoryVerdict;
 }
 
 function withInitial<T>(
@@ -148,7 +148,7 @@ async function isolationModel(name: (typeof ISOLATION)[number], settings: Settin
   const options = initial === undefined ? {} : { initial };
   const { checkTransactions } = await import('../../sim/check/transactions/check-transactions.ts');
   const level = spaced(name);
-  const decide = (history: readonly Operation[]): Judgement => {
+  const decide = (history: readonly Operation[]): HistoryVerdict => {
     const { weakest, refuted, anomalies, witness, ...rest } = checkTransactions(history, level, options);
     const facts = { ...witness?.facts, weakest, refuted, anomalies: anomalies.map((anomaly) => anomaly.name) };
     return { ...rest, steps: 0, ...(witness === undefined ? {} : { witness: { ...witness, facts } }) };
@@ -180,7 +180,10 @@ const SYNONYMS = new Map([
 ]);
 
 /** Renames the operations to the names that the model uses. */
-export function inWordsOf({ operations: known }: HistoryModel, operations: readonly Operation[]): readonly Operation[] {
+export function normaliseOperations(
+  { operations: known }: HistoryModel,
+  operations: readonly Operation[],
+): readonly Operation[] {
   if (operations.every(({ f }) => known.includes(f) || !SYNONYMS.has(f))) return operations;
   return operations.map((operation) => {
     const f = SYNONYMS.get(operation.f);
@@ -192,18 +195,21 @@ export function inWordsOf({ operations: known }: HistoryModel, operations: reado
  * The rules for inferring a model: at least one operation is in `any`, which is unique to the model, and all are in
  * `all`.
  */
-const TELLING: readonly { readonly model: string; readonly any: readonly string[]; readonly all: readonly string[] }[] =
-  [
-    { model: 'register', any: ['write', 'cas', 'put'], all: ['read', 'write', 'cas', 'get', 'put'] },
-    { model: 'append-store', any: ['append'], all: ['append', 'read', 'get', 'write', 'put'] },
-    { model: 'element-set', any: ['remove', 'contains'], all: ['add', 'remove', 'contains'] },
-    { model: 'fifo-queue', any: ['enqueue', 'dequeue'], all: ['enqueue', 'dequeue'] },
-    { model: 'fenced-lock', any: ['use'], all: ['acquire', 'use'] },
-    { model: 'unique-ids', any: ['generate'], all: ['generate'] },
-    { model: 'timestamp-oracle', any: ['timestamp'], all: ['timestamp'] },
-    // Choose the strongest level, as for data types. The verdict lists the weaker levels that are not refuted.
-    { model: 'strict-serializable', any: ['txn'], all: ['txn'] },
-  ];
+const INFERENCE_RULES: readonly {
+  readonly model: string;
+  readonly any: readonly string[];
+  readonly all: readonly string[];
+}[] = [
+  { model: 'register', any: ['write', 'cas', 'put'], all: ['read', 'write', 'cas', 'get', 'put'] },
+  { model: 'append-store', any: ['append'], all: ['append', 'read', 'get', 'write', 'put'] },
+  { model: 'element-set', any: ['remove', 'contains'], all: ['add', 'remove', 'contains'] },
+  { model: 'fifo-queue', any: ['enqueue', 'dequeue'], all: ['enqueue', 'dequeue'] },
+  { model: 'fenced-lock', any: ['use'], all: ['acquire', 'use'] },
+  { model: 'unique-ids', any: ['generate'], all: ['generate'] },
+  { model: 'timestamp-oracle', any: ['timestamp'], all: ['timestamp'] },
+  // Choose the strongest level, as for data types. The verdict lists the weaker levels that are not refuted.
+  { model: 'strict-serializable', any: ['txn'], all: ['txn'] },
+];
 
 /**
  * Infers the data type from the operations and returns its strongest model.
@@ -212,9 +218,9 @@ const TELLING: readonly { readonly model: string; readonly any: readonly string[
 export function inferredModel(format: HistoryFormat, operations: readonly Operation[], file: string): string {
   const names = [...new Set(operations.map(({ f }) => f))];
   const known = MODEL_OF[format];
-  const allowed = TELLING.find(({ model }) => model === known)?.all ?? [];
+  const allowed = INFERENCE_RULES.find(({ model }) => model === known)?.all ?? [];
   if (known !== undefined && names.every((f) => allowed.includes(f))) return known;
-  const told = TELLING.find(
+  const told = INFERENCE_RULES.find(
     ({ any, all }) => names.some((f) => any.includes(f)) && names.every((f) => all.includes(f)),
   );
   const found = told?.model ?? additive(names, operations) ?? known;

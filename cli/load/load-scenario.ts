@@ -13,13 +13,13 @@ import { pathToFileURL } from 'node:url';
 import { inspect } from 'node:util';
 import { ConfigError, nearest, type Scenario } from '../../sim/index.ts';
 import { bundler } from './bundler.ts';
-import { decodedText } from './encoding-plugin.ts';
+import { encodingPlugin } from './encoding-plugin.ts';
 import { inPackage } from '../host/package-paths.ts';
-import { DOORS, hasPrograms, inFolder, throughDoors } from './entry-points.ts';
+import { ENTRY_POINTS, hasPrograms, inFolder, entryPointPlugin } from './entry-points.ts';
 import { Exit, ExitCode } from '../host/exit-codes.ts';
 import { withoutExit } from '../host/host-guard.ts';
-import { wantNodeFlags } from '../host/node-flags.ts';
-import { documentModules, isDocument, readDesign } from './yaml-designs.ts';
+import { ensureNodeFlags } from '../host/node-flags.ts';
+import { yamlDesignPlugin, isYamlFile, readDesign } from './yaml-designs.ts';
 import { singleScenario } from './single-scenario.ts';
 import { terminalOf } from '../host/terminal.ts';
 
@@ -44,9 +44,9 @@ export interface LoadedScenario {
 const EXTENSIONS = ['.ts', '.mts', '.js', '.mjs'];
 
 /** Parses `path` or `path#name`. Returns undefined if the argument is a scenario name. */
-export function placeIn(word: string): { readonly path: string; readonly name?: string } | undefined {
+export function parseFileArgument(word: string): { readonly path: string; readonly name?: string } | undefined {
   const [, path = word, name] = existsSync(word) ? [] : (/^(.*)#([^#]*)$/.exec(word) ?? []);
-  if (!EXTENSIONS.includes(extname(path)) && !isDocument(path) && !/[\\/]/.test(word)) return undefined;
+  if (!EXTENSIONS.includes(extname(path)) && !isYamlFile(path) && !/[\\/]/.test(word)) return undefined;
   return name === undefined ? { path } : { path, name };
 }
 
@@ -57,20 +57,21 @@ export function placeIn(word: string): { readonly path: string; readonly name?: 
 const bundledScenarios = async (): Promise<readonly Scenario[]> => (await import('../../scenarios/index.ts')).scenarios;
 
 /** The scenarios whose names take precedence over the bundled ones. */
-export interface OwnScenarios {
+export interface ProjectScenarios {
   /** Called when a name is looked up. A file that fails to load does not block the others. */
   readonly load: () => Promise<{ readonly loaded: readonly LoadedScenario[]; readonly failures: readonly Error[] }>;
   /** Reports a shadowed name or a file that failed to load. */
   readonly tell: (line: string) => void;
 }
 
-const ownScenarios = new AsyncLocalStorage<OwnScenarios | undefined>();
+const ownScenarios = new AsyncLocalStorage<ProjectScenarios | undefined>();
 
 /**
  * Runs `work` with these scenarios taking precedence over the bundled ones. With undefined, names refer only to bundled
  * scenarios.
  */
-export const withOwnScenarios = <T>(own: OwnScenarios | undefined, work: () => T): T => ownScenarios.run(own, work);
+export const withProjectScenarios = <T>(own: ProjectScenarios | undefined, work: () => T): T =>
+  ownScenarios.run(own, work);
 
 /**
  * Resolves names, `*` patterns, paths and `path#name` to scenarios. Without arguments, returns all bundled scenarios.
@@ -81,7 +82,7 @@ export async function resolveScenarios(words: readonly string[]): Promise<Loaded
   if (named.length === 0) return (await bundledScenarios()).map((scenario) => ({ scenario }));
   const found: LoadedScenario[] = [];
   for (const word of named) {
-    for (const loaded of placeIn(word) === undefined ? await byName(word) : await byPath(word)) {
+    for (const loaded of parseFileArgument(word) === undefined ? await byName(word) : await byPath(word)) {
       if (!found.some((one) => isSame(one, loaded))) found.push(loaded);
     }
   }
@@ -93,8 +94,8 @@ const isSame = (a: LoadedScenario, b: LoadedScenario): boolean =>
   a.scenario === b.scenario || (!a.bundle && !b.bundle && a.scenario.name === b.scenario.name);
 
 async function byPath(word: string): Promise<LoadedScenario[]> {
-  const { path, name } = placeIn(word) ?? { path: word };
-  const instead = existsSync(path) ? undefined : await bundledInstead(path);
+  const { path, name } = parseFileArgument(word) ?? { path: word };
+  const instead = existsSync(path) ? undefined : await bundledFallback(path);
   const loaded = instead === undefined ? await loadFile(path) : [instead];
   if (name === undefined) return loaded;
   const one = loaded.filter(({ scenario }) => scenario.name === name);
@@ -110,7 +111,7 @@ async function byPath(word: string): Promise<LoadedScenario[]> {
  * Falls back to the bundled scenario named like a missing file, and reports that on stderr. A file can define several
  * scenarios, and a scenario may have moved since its path was stored.
  */
-export async function bundledInstead(path: string): Promise<LoadedScenario | undefined> {
+export async function bundledFallback(path: string): Promise<LoadedScenario | undefined> {
   const name = nameIn(path);
   const scenario = (await bundledScenarios()).find((one) => one.name === name);
   if (scenario === undefined) return undefined;
@@ -162,7 +163,7 @@ export async function loadFile(path: string): Promise<LoadedScenario[]> {
   const file = resolve(path);
   if (!existsSync(file)) throw new ConfigError('scenario file', path, 'an existing file');
   // Validate first, to report all problems under the path as typed. esbuild would use its own format.
-  if (isDocument(file)) await readDesign(file, path);
+  if (isYamlFile(file)) await readDesign(file, path);
   const { bundle, inputs } = await bundleOf(file);
   return (await loadBundle(bundle, path)).map((one) => ({ ...one, inputs }));
 }
@@ -187,7 +188,7 @@ export async function loadBundle(bundle: string, path: string): Promise<LoadedSc
 /** Removes the source map and the location of this Orrery instance from a bundle. */
 function placeless(bundle: string): string {
   let text = bundle.replace(/\n\/\/# sourceMappingURL=.*\n?$/, '');
-  for (const { name, url } of DOORS) text = text.replaceAll(JSON.stringify(url), JSON.stringify(name));
+  for (const { name, url } of ENTRY_POINTS) text = text.replaceAll(JSON.stringify(url), JSON.stringify(name));
   return text;
 }
 
@@ -228,7 +229,7 @@ async function bundleOf(file: string): Promise<{ readonly bundle: string; readon
       sourcesContent: false,
       outfile: join(dirname(file), 'scenario.mjs'),
       sourceRoot: pathToFileURL(`${dirname(file)}/`).href,
-      plugins: [throughDoors, documentModules, decodedText],
+      plugins: [entryPointPlugin, yamlDesignPlugin, encodingPlugin],
     });
     const inputs = Object.keys(built.metafile.inputs).map((path) => resolve(dirname(file), path));
     return { bundle: built.outputFiles[0]?.text ?? '', inputs };
@@ -243,7 +244,7 @@ async function bundleOf(file: string): Promise<{ readonly bundle: string; readon
 }
 
 async function importCode(code: string, path: string): Promise<unknown> {
-  if (hasPrograms(code)) await wantNodeFlags();
+  if (hasPrograms(code)) await ensureNodeFlags();
   const folder = mkdtempSync(join(tmpdir(), 'orrery-'));
   try {
     const module = join(folder, 'scenario.mjs');

@@ -7,16 +7,16 @@ import { dirname, relative, resolve, sep } from 'node:path';
 import { printable } from '../../reports/base/markup.ts';
 import { ConfigError, type ReproSource } from '../../sim/index.ts';
 import {
-  bundledInstead,
+  bundledFallback,
   loadFile,
   nameIn,
-  placeIn,
+  parseFileArgument,
   resolveScenarios,
-  withOwnScenarios,
+  withProjectScenarios,
   type LoadedScenario,
 } from './load-scenario.ts';
 import { isNewNotice } from '../host/node-flags.ts';
-import { isDocument, readDesign } from './yaml-designs.ts';
+import { isYamlFile, readDesign } from './yaml-designs.ts';
 import type { Terminal } from '../host/terminal.ts';
 
 const posix = (path: string): string => path.split(sep).join('/');
@@ -36,7 +36,7 @@ export function movedSource<T extends ReproSource>(source: T, from: string, to: 
   return source.file === undefined ? source : { ...source, file: posix(relative(to, resolve(from, source.file))) };
 }
 
-export interface Sought extends ReproSource {
+export interface StoredScenario extends ReproSource {
   /** The name of the scenario. */
   readonly scenario: string;
 }
@@ -47,7 +47,7 @@ export interface Sought extends ReproSource {
  * @throws ConfigError if the scenario is not found.
  */
 export async function scenarioFrom(
-  sought: Sought,
+  sought: StoredScenario,
   path: string,
   instead: string | undefined,
   terminal: Terminal,
@@ -55,9 +55,9 @@ export async function scenarioFrom(
   if (instead !== undefined) return named(await resolveScenarios([instead]), sought.scenario, '--scenario', instead);
   if (sought.file === undefined) {
     // resolveScenarios would load a path, and a stored file may only select code through `file`.
-    if (placeIn(sought.scenario) !== undefined)
+    if (parseFileArgument(sought.scenario) !== undefined)
       throw new ConfigError(`${path}: scenario`, sought.scenario, 'the name of a scenario, not a path');
-    const bundled = await withOwnScenarios(undefined, () => resolveScenarios([sought.scenario]));
+    const bundled = await withProjectScenarios(undefined, () => resolveScenarios([sought.scenario]));
     return named(bundled, sought.scenario, path, path);
   }
   const places = placesOf(sought, path);
@@ -69,7 +69,7 @@ export async function scenarioFrom(
     if (one !== undefined) return one;
     others ??= `${relative('.', place)} defines ${loaded.map(({ scenario }) => scenario.name).join(', ')}`;
   }
-  const bundled = nameIn(sought.file) === sought.scenario ? await bundledInstead(sought.file) : undefined;
+  const bundled = nameIn(sought.file) === sought.scenario ? await bundledFallback(sought.file) : undefined;
   if (bundled !== undefined) return bundled;
   const shown = places.map((place) => posix(relative('.', place))).join(', ');
   const what = `a file that defines the scenario ${sought.scenario}: ${others ?? `found none at ${shown}`}`;
@@ -85,7 +85,7 @@ async function announce(file: string, storedFile: string, terminal: Terminal): P
     if (isNewNotice(line)) terminal.err(line);
   };
   tell(file, storedFile);
-  if (!isDocument(file)) return;
+  if (!isYamlFile(file)) return;
   const { uses } = await readDesign(file);
   for (const used of Object.values(uses)) tell(relative('.', resolve(dirname(file), used)), file);
 }

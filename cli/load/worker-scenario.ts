@@ -9,7 +9,7 @@ export interface ScenarioSource {
   readonly source?: { readonly bundle: string; readonly file: string };
 }
 
-export async function scenarioOfThread({ source, scenario: name }: ScenarioSource): Promise<Scenario> {
+export async function loadWorkerScenario({ source, scenario: name }: ScenarioSource): Promise<Scenario> {
   const loaded = source === undefined ? await resolveScenarios([name]) : await loadBundle(source.bundle, source.file);
   const one = loaded.find((candidate) => candidate.scenario.name === name);
   if (one === undefined) throw new ConfigError('scenario', name, 'the scenario that the command started with');

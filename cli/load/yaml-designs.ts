@@ -9,10 +9,10 @@ import type { Design, Problem } from '../../design/index.ts';
 import { readText } from '../host/files.ts';
 import { Exit, ExitCode } from '../host/exit-codes.ts';
 
-export const isDocument = (path: string): boolean => ['.yaml', '.yml'].includes(extname(path).toLowerCase());
+export const isYamlFile = (path: string): boolean => ['.yaml', '.yml'].includes(extname(path).toLowerCase());
 
 /** `Flash Sale.orrery.yaml` → `flash-sale`. */
-export const documentName = (path: string): string =>
+export const designName = (path: string): string =>
   basename(path, extname(path))
     .replace(/\.orrery$/i, '')
     .normalize('NFKD')
@@ -28,7 +28,7 @@ export const documentName = (path: string): string =>
 export async function readDesign(path: string, given = path): Promise<Design> {
   // Imported lazily: a design can use any model, and most commands read no design.
   const { readDocument } = await import('../../design/index.ts');
-  const { design, problems: invalid } = readDocument(readText(path, 'design'), documentName(path));
+  const { design, problems: invalid } = readDocument(readText(path, 'design'), designName(path));
   const problems = invalid.length > 0 ? invalid : missingModules(design, dirname(path));
   if (problems.length === 0) return design;
   const lines = problems.map(
@@ -63,7 +63,7 @@ function moduleOf(design: Design): string {
   ].join('\n');
 }
 
-export const documentModules: Plugin = {
+export const yamlDesignPlugin: Plugin = {
   name: 'orrery-documents',
   setup(build) {
     build.onLoad({ filter: /\.ya?ml$/i }, async ({ path }) => {

@@ -4,7 +4,7 @@ import { join, relative, resolve } from 'node:path';
 import { checkOptions, ConfigError, oneOf, renamedTo, type OptionFields, type ProjectConfig } from '../../sim/index.ts';
 import { REPORTERS } from '../args/run-options.ts';
 import { PAGES } from '../args/shared-options.ts';
-import { hostTime, wholeNumber } from '../args/parse-values.ts';
+import { parseWallTime, requireInteger } from '../args/parse-values.ts';
 import { readJson } from '../host/files.ts';
 import { importFile } from '../load/load-scenario.ts';
 import { checkOptionLimit } from '../args/option-limits.ts';
@@ -58,11 +58,11 @@ function checked(given: unknown, where: string): Settings {
     if (!isTexts(reporters)) throw new ConfigError(`${where}.reporters`, reporters, 'a list of reporters');
     for (const word of reporters) oneOf(word.replace(/=.*/s, ''), REPORTERS, `${where}.reporters`);
   }
-  if (jobs !== undefined) wholeNumber(`${where}.jobs`, jobs);
+  if (jobs !== undefined) requireInteger(`${where}.jobs`, jobs);
   checkOptionLimit('jobs', jobs, `${where}.jobs`);
   if (timeout !== undefined && !isTexts([timeout]))
     throw new ConfigError(`${where}.timeout`, timeout, 'a duration such as 30s');
-  if (timeout !== undefined) hostTime(`${where}.timeout`, timeout);
+  if (timeout !== undefined) parseWallTime(`${where}.timeout`, timeout);
   if (pages !== undefined) oneOf(pages, PAGES.choices, `${where}.pages`);
   return config;
 }

@@ -7,7 +7,7 @@ import { dirname, join, relative, resolve, sep } from 'node:path';
 import { quoted } from '../load/command-text.ts';
 import { readJson } from '../host/files.ts';
 import { inPackage } from '../host/package-paths.ts';
-import { above } from './project.ts';
+import { findUp } from './project.ts';
 import type { Runner } from './templates/test.ts';
 
 export interface Plan {
@@ -17,7 +17,7 @@ export interface Plan {
   /** The test of a scenario in code. A YAML design has none. */
   readonly code?: CodePlan;
   readonly package: PackagePlan;
-  readonly recipe: RecipePlan;
+  readonly recipe: WorkflowPlan;
 }
 
 export interface CodePlan {
@@ -46,7 +46,7 @@ interface PackagePlan {
   readonly tool: Tool;
 }
 
-interface RecipePlan {
+interface WorkflowPlan {
   /** The folder in which the CI system looks for the workflow. */
   readonly root: string;
   /** The folder in which the workflow is written. Nothing is written outside the current folder and the named one. */
@@ -107,14 +107,14 @@ const dependenciesOf = ({ dependencies, devDependencies }: PackageJson): Readonl
 
 /** Returns the nearest folder that contains the file, searching upwards within the repository. */
 function nearestWith(folder: string, name: string): string | undefined {
-  const found = above(folder, [name, '.git']);
+  const found = findUp(folder, [name, '.git']);
   return found !== undefined && existsSync(join(found, name)) ? found : undefined;
 }
 
 /** Returns the plan for a YAML design. */
 export function designPlan(folder: string): Plan {
   const plan = { folder, design: 'first-design.orrery.yaml', package: packagePlan(folder) };
-  return { ...plan, recipe: recipeFor(plan) };
+  return { ...plan, recipe: workflowFor(plan) };
 }
 
 /** Returns the plan for a scenario in code, with a test for the given runner or else the project's. */
@@ -128,7 +128,7 @@ export function scenarioPlan(folder: string, asked?: Runner): Plan {
   const hasCompiler = nearestWith(folder, 'tsconfig.json') !== undefined;
   const code = { runner, typed, test, environment: 'first-design.environment.cjs', hasCompiler };
   const plan = { folder, design, code, package: packagePlan(folder, code) };
-  return { ...plan, recipe: recipeFor(plan) };
+  return { ...plan, recipe: workflowFor(plan) };
 }
 
 function packagePlan(folder: string, code?: CodePlan): PackagePlan {
@@ -145,7 +145,7 @@ function packagePlan(folder: string, code?: CodePlan): PackagePlan {
     script: code === undefined ? 'orrery run' : SCRIPTS[code.runner],
     dependencies: isNew ? { orrery: originFor(folder) } : {},
     missing: Object.entries(wanted).flatMap(([name, specifier]) =>
-      above(folder, [join('node_modules', name)]) === undefined ? specifier : [],
+      findUp(folder, [join('node_modules', name)]) === undefined ? specifier : [],
     ),
     wantsScript:
       code !== undefined && home === folder && /^$|no test specified/.test(packageAt(home).scripts?.['test'] ?? ''),
@@ -189,9 +189,9 @@ function originFor(folder: string): string {
   return `file:${posix(relative(folder, here))}`;
 }
 
-function recipeFor({ folder, code, package: packaged }: Omit<Plan, 'recipe'>): RecipePlan {
+function workflowFor({ folder, code, package: packaged }: Omit<Plan, 'recipe'>): WorkflowPlan {
   const { clean, exec } = packaged.tool;
-  const root = above(folder, ['.git']) ?? dirname(packaged.file);
+  const root = findUp(folder, ['.git']) ?? dirname(packaged.file);
   const isNear = root === folder || !relative('.', root).startsWith('..');
   return {
     root,

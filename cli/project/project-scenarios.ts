@@ -1,6 +1,6 @@
 /** Makes the project's scenarios available by name to a command. They are loaded on the first lookup. */
 import type { Terminal } from '../host/terminal.ts';
-import { withOwnScenarios } from '../load/load-scenario.ts';
+import { withProjectScenarios } from '../load/load-scenario.ts';
 import type { Configuration } from './configuration.ts';
 import { loadProject, type Loaded } from './load-project.ts';
 import { projectAt } from './project.ts';
@@ -16,5 +16,5 @@ export function inProject<T>({ configuration, terminal }: Context, work: () => T
     const project = projectAt(process.cwd(), configuration);
     return project === undefined ? { loaded: [], failures: [] } : loadProject(project);
   };
-  return withOwnScenarios({ load: () => (loading ??= load()), tell: terminal.err }, work);
+  return withProjectScenarios({ load: () => (loading ??= load()), tell: terminal.err }, work);
 }

@@ -28,7 +28,7 @@ const projectIn = (root: string, patterns: readonly string[]): Project => ({
 });
 
 /** Scans the project's files again. */
-export const lookAgain = ({ root, patterns }: Project): Project => projectIn(root, patterns);
+export const rescanProject = ({ root, patterns }: Project): Project => projectIn(root, patterns);
 
 /**
  * Returns the project that the configuration defines. Without one, returns the first of the folder, its package and its
@@ -39,7 +39,7 @@ export function projectAt(folder: string, configuration?: Configuration): Projec
     const { root, config } = configuration;
     return projectIn(root, [config.scenarios ?? USUAL].flat());
   }
-  const roots = new Set([folder, above(folder, ['package.json', '.git']), above(folder, ['.git'])]);
+  const roots = new Set([folder, findUp(folder, ['package.json', '.git']), findUp(folder, ['.git'])]);
   for (const root of roots) {
     const project = root === undefined ? undefined : projectIn(root, USUAL);
     if (project?.files.length) return project;
@@ -48,7 +48,7 @@ export function projectAt(folder: string, configuration?: Configuration): Projec
 }
 
 /** Returns the nearest folder that contains one of the names, searching upwards from `folder`. */
-export function above(folder: string, names: readonly string[]): string | undefined {
+export function findUp(folder: string, names: readonly string[]): string | undefined {
   if (names.some((name) => existsSync(join(folder, name)))) return folder;
-  return dirname(folder) === folder ? undefined : above(dirname(folder), names);
+  return dirname(folder) === folder ? undefined : findUp(dirname(folder), names);
 }

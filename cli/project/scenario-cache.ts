@@ -4,7 +4,7 @@ import { readFileSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { loadFile, type LoadedScenario } from '../load/load-scenario.ts';
 
-export interface FreshFile {
+export interface CachedFile {
   /** The scenarios. They are the same objects as before if nothing has changed. */
   readonly loaded: readonly LoadedScenario[];
   readonly failure?: Error;
@@ -13,7 +13,7 @@ export interface FreshFile {
   readonly inputs: readonly string[];
 }
 
-interface Known extends FreshFile {
+interface Known extends CachedFile {
   /** The digests of the inputs at load time. */
   readonly digests: ReadonlyMap<string, string>;
 }
@@ -25,10 +25,10 @@ const MOST_TRIES = 5;
 /** The placeholder digest of a file that was modified while it was read. */
 const UNSURE = 'unsure';
 
-export class FreshFiles {
+export class ScenarioCache {
   readonly #known = new Map<string, Known>();
 
-  async load(path: string): Promise<FreshFile> {
+  async load(path: string): Promise<CachedFile> {
     const file = resolve(path);
     const known = this.#known.get(file);
     const changed = [...(known?.digests ?? [])].filter(([input, digest]) => digestOf(input) !== digest);

@@ -2,12 +2,12 @@
 import { dirname, relative } from 'node:path';
 import { ConfigError } from '../../sim/index.ts';
 import { Exit, ExitCode } from '../host/exit-codes.ts';
-import { placeIn, resolveScenarios, type LoadedScenario } from '../load/load-scenario.ts';
-import { tellError } from '../host/print-error.ts';
+import { parseFileArgument, resolveScenarios, type LoadedScenario } from '../load/load-scenario.ts';
+import { printError } from '../host/print-error.ts';
 import type { Terminal } from '../host/terminal.ts';
 import { FolderWatch } from './folder-watch.ts';
-import { FreshFiles } from './scenario-cache.ts';
-import { lookAgain, type Project } from './project.ts';
+import { ScenarioCache } from './scenario-cache.ts';
+import { rescanProject, type Project } from './project.ts';
 
 export interface Watched {
   /** The scenario arguments as typed. If empty, the whole project is watched. */
@@ -48,10 +48,12 @@ export async function watchScenarios(watched: Watched, terminal: Terminal): Prom
       beginning = '';
       const isAlone = failures.length > 0 || touched.length === 0;
       if (heading !== '' && isAlone) terminal.err(heading);
-      for (const failure of failures) code = tellError(failure, terminal);
+      for (const failure of failures) code = printError(failure, terminal);
       if (touched.length > 0) {
         const of = isAlone || heading === '' ? undefined : heading;
-        const ended = await interruption.leftAlone(() => run(touched, of).catch((error) => tellError(error, terminal)));
+        const ended = await interruption.leftAlone(() =>
+          run(touched, of).catch((error) => printError(error, terminal)),
+        );
         if (failures.length === 0) code = ended;
       }
       if (heading !== '' || touched.length + failures.length > 0)
@@ -68,7 +70,7 @@ export async function watchScenarios(watched: Watched, terminal: Terminal): Prom
 async function targetsOf(words: readonly string[]): Promise<readonly Target[]> {
   const targets: Target[] = [];
   for (const word of words) {
-    const place = placeIn(word);
+    const place = parseFileArgument(word);
     if (place !== undefined) {
       targets.push({ path: place.path, ...(place.name === undefined ? {} : { names: new Set([place.name]) }) });
       continue;
@@ -91,7 +93,7 @@ const wantedOf = (
 
 class WatchedFiles {
   #source: Project | readonly Target[];
-  readonly #fresh = new FreshFiles();
+  readonly #fresh = new ScenarioCache();
   readonly #folders = new FolderWatch();
   #before: ReadonlySet<LoadedScenario> = new Set();
   #paths: ReadonlySet<string> | undefined;
@@ -110,7 +112,7 @@ class WatchedFiles {
   }
 
   async look(): Promise<Look> {
-    if ('root' in this.#source) this.#source = lookAgain(this.#source);
+    if ('root' in this.#source) this.#source = rescanProject(this.#source);
     const { targets, folders } = wantedOf(this.#source);
     const [all, failures, changed]: [Set<LoadedScenario>, Error[], Set<string>] = [new Set(), [], new Set()];
     for (const { path, names } of targets) {

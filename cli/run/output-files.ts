@@ -3,15 +3,15 @@
  * error.
  */
 import { ConfigError } from '../../sim/index.ts';
-import { writeWhole } from '../host/files.ts';
+import { writeAtomically } from '../host/files.ts';
 
 export class RunFiles {
   #first: string | undefined;
   #lost = 0;
 
-  readonly write: typeof writeWhole = (path, text) => {
+  readonly write: typeof writeAtomically = (path, text) => {
     try {
-      writeWhole(path, text);
+      writeAtomically(path, text);
     } catch (error) {
       if (!(error instanceof ConfigError)) throw error;
       this.#first ??= error.message;

@@ -13,7 +13,7 @@ import { printable } from '../../reports/base/markup.ts';
 import { runWarnings } from '../../reports/summary/warnings.ts';
 import { entryText, summaryText, type Paint } from '../../reports/formats/text.ts';
 import { REPORTERS } from '../args/run-options.ts';
-import { writeWhole } from '../host/files.ts';
+import { writeAtomically } from '../host/files.ts';
 import type { Terminal } from '../host/terminal.ts';
 
 export type ReporterName = (typeof REPORTERS)[number];
@@ -109,7 +109,7 @@ export function reportAll(
   entries: readonly ReportEntry[],
   reporters: readonly Reporter[],
   terminal: Terminal,
-  write = writeWhole,
+  write = writeAtomically,
 ): void {
   for (const { name, path, summary = entries.length === 1 } of reporters) {
     if (name === 'json') {
@@ -134,7 +134,7 @@ function deliverJson(
   parts: readonly string[],
   path: string | undefined,
   { out, part }: Terminal,
-  write: typeof writeWhole,
+  write: typeof writeAtomically,
 ): void {
   if (path !== undefined) write(path, [...parts, '\n']);
   else if (parts.length === 1 || part === undefined) out(parts.join(''));

@@ -2,9 +2,9 @@
 import type { ReportEntry } from '../../reports/index.ts';
 import { optimiseLightly } from '../host/v8-settings.ts';
 import type { LoadedScenario } from '../load/load-scenario.ts';
-import { runForEntry, unlessBroken, type RunPlan, type Write } from './run-one.ts';
+import { runForEntry, catchScenarioErrors, type RunPlan, type Write } from './run-one.ts';
 import type { RunTask } from './run-task.ts';
-import type { ThreadAnswer } from './run-threads.ts';
+import type { ThreadResult } from './run-threads.ts';
 import { mainModels } from '../load/single-scenario.ts';
 
 /** The time to start threads, in milliseconds. WITH_PAGE is the minimum time of a scenario with an HTML report. */
@@ -75,9 +75,9 @@ function taskFor(one: LoadedScenario, loaded: readonly LoadedScenario[]): RunTas
 }
 
 /** Prints the output and writes the files that the thread has captured. */
-async function entryFrom(answer: ThreadAnswer, one: LoadedScenario, plan: RunPlan, write: Write): Promise<ReportEntry> {
+async function entryFrom(answer: ThreadResult, one: LoadedScenario, plan: RunPlan, write: Write): Promise<ReportEntry> {
   if (answer === undefined) return runForEntry(one, plan, write);
-  return unlessBroken(one, plan, () => {
+  return catchScenarioErrors(one, plan, () => {
     if (answer instanceof Error) throw answer;
     for (const [stream, text] of answer.printed) process[stream].write(text);
     for (const [path, text] of answer.files) write(path, text);

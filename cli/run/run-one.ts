@@ -17,9 +17,9 @@ import { abridged } from './abridge.ts';
 import { commandFor, replayCommandFor } from '../load/command-text.ts';
 import type { PageKind } from '../args/shared-options.ts';
 import { messageOf } from '../host/error-location.ts';
-import type { writeWhole } from '../host/files.ts';
-import { awayFromTheHost, withStrays } from '../host/host-guard.ts';
-import { within } from '../host/timeout.ts';
+import type { writeAtomically } from '../host/files.ts';
+import { withHostGuard, catchUnhandledRejections } from '../host/host-guard.ts';
+import { runWithTimeout } from '../host/timeout.ts';
 import type { LoadedScenario } from '../load/load-scenario.ts';
 import type * as Pages from '../html/write-reports.ts';
 import { nameOfRun } from '../html/file-names.ts';
@@ -48,7 +48,7 @@ export interface RunPlan {
   readonly summary: boolean;
 }
 
-export type Write = typeof writeWhole;
+export type Write = typeof writeAtomically;
 
 /** `pages` holds the report folder and the functions that write reports. If undefined, none are written. */
 function runOne(
@@ -107,11 +107,13 @@ export async function runForEntry(one: LoadedScenario, plan: RunPlan, write: Wri
     plan.pages === undefined ? undefined : { ...(await import('../html/write-reports.ts')), folder: plan.pages };
   const began = performance.now();
   const { result, stray } = await inOwnTurn(() =>
-    withStrays(() =>
-      unlessBroken(one, plan, () => awayFromTheHost(() => within(plan.limit, () => runOne(one, plan, write, pages)))),
+    catchUnhandledRejections(() =>
+      catchScenarioErrors(one, plan, () =>
+        withHostGuard(() => runWithTimeout(plan.limit, () => runOne(one, plan, write, pages))),
+      ),
     ),
   );
-  const entry = unlessBroken(one, plan, () => {
+  const entry = catchScenarioErrors(one, plan, () => {
     if (stray !== undefined) throw stray;
     return result;
   });
@@ -119,7 +121,7 @@ export async function runForEntry(one: LoadedScenario, plan: RunPlan, write: Wri
 }
 
 /** Returns the result of `work`, or an entry that describes its error. */
-export function unlessBroken(one: LoadedScenario, plan: RunPlan, work: () => ReportEntry): ReportEntry {
+export function catchScenarioErrors(one: LoadedScenario, plan: RunPlan, work: () => ReportEntry): ReportEntry {
   try {
     return work();
   } catch (error) {

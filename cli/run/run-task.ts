@@ -14,7 +14,7 @@ export interface RunTask {
   readonly pageScript?: string;
 }
 
-export interface RunAnswer {
+export interface RunResponse {
   readonly entry: ReportEntry;
   /** The files to write, in order. Their contents are bytes, which transfer between threads without a copy. */
   readonly files: readonly (readonly [path: string, parts: readonly Uint8Array[]])[];

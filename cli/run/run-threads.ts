@@ -4,8 +4,8 @@ import { Worker } from 'node:worker_threads';
 import { SimulationError } from '../../sim/index.ts';
 import { inPackage } from '../host/package-paths.ts';
 import type { RunPlan } from './run-one.ts';
-import { READY, type RunAnswer, type RunBroken, type RunTask } from './run-task.ts';
-import { keepWorkersToTheirThreads } from '../host/worker-threads.ts';
+import { READY, type RunResponse, type RunBroken, type RunTask } from './run-task.ts';
+import { disableHelperThreads } from '../host/worker-threads.ts';
 import { TaskQueue } from '../host/task-queue.ts';
 
 const WORKER = pathToFileURL(inPackage('dist/cli/run/run-worker.js'));
@@ -14,17 +14,17 @@ const WORKER = pathToFileURL(inPackage('dist/cli/run/run-worker.js'));
  * An error means that the scenario failed or crashed the thread. Undefined means that the main thread must run the
  * scenario itself.
  */
-export type ThreadAnswer = RunAnswer | SimulationError | undefined;
+export type ThreadResult = RunResponse | SimulationError | undefined;
 
 class Thread {
   readonly #worker: Worker;
   #ready = false;
   #dead = false;
-  #tell: (answer: ThreadAnswer) => void = () => undefined;
+  #tell: (answer: ThreadResult) => void = () => undefined;
 
   constructor(plan: RunPlan) {
     this.#worker = new Worker(WORKER, { workerData: plan });
-    this.#worker.on('message', (message: RunAnswer | RunBroken | typeof READY | undefined) => {
+    this.#worker.on('message', (message: RunResponse | RunBroken | typeof READY | undefined) => {
       if (message === READY) this.#ready = true;
       else
         this.#tell(
@@ -39,7 +39,7 @@ class Thread {
     return this.#dead;
   }
 
-  run(task: RunTask): Promise<ThreadAnswer> {
+  run(task: RunTask): Promise<ThreadResult> {
     return new Promise((resolve) => {
       this.#tell = resolve;
       if (this.#dead) resolve(undefined);
@@ -70,13 +70,13 @@ export interface Threads {
 }
 
 /** Yields the results in task order, each as soon as it and all earlier ones are ready. */
-export async function* resultsInOrder({ count, kins, plan, taskOf }: Threads): AsyncGenerator<ThreadAnswer> {
-  keepWorkersToTheirThreads();
+export async function* resultsInOrder({ count, kins, plan, taskOf }: Threads): AsyncGenerator<ThreadResult> {
+  disableHelperThreads();
   const threads: Thread[] = [];
-  const settle: ((answer: ThreadAnswer) => void)[] = [];
+  const settle: ((answer: ThreadResult) => void)[] = [];
   const answers = Array.from(
     { length: kins.length },
-    (_, i) => new Promise<ThreadAnswer>((resolve) => (settle[i] = resolve)),
+    (_, i) => new Promise<ThreadResult>((resolve) => (settle[i] = resolve)),
   );
   const queue = new TaskQueue(kins);
   const work = async (lane: number): Promise<void> => {

@@ -7,7 +7,7 @@ import { loadBundle, resolveScenarios, type LoadedScenario } from '../load/load-
 import { runForEntry, type RunPlan, type Write } from './run-one.ts';
 import { SimulationError } from '../../sim/index.ts';
 import { messageOf } from '../host/error-location.ts';
-import { READY, type RunAnswer, type RunBroken, type RunTask } from './run-task.ts';
+import { READY, type RunResponse, type RunBroken, type RunTask } from './run-task.ts';
 
 const plan = workerData as RunPlan;
 let printed: [stream: 'stdout' | 'stderr', text: string][] = [];
@@ -45,7 +45,7 @@ async function answer(task: RunTask): Promise<void> {
     const write: Write = (path, text) => void files.push([path, [text].flat().map(bytesOf)]);
     const entry = one && (await runForEntry(one, plan, write));
     const handedOver = files.flatMap(([, parts]) => parts.map(({ buffer }) => buffer as ArrayBuffer));
-    parentPort?.postMessage(entry && ({ entry, files, printed } satisfies RunAnswer), handedOver);
+    parentPort?.postMessage(entry && ({ entry, files, printed } satisfies RunResponse), handedOver);
   } catch (error) {
     // Send simulation errors, because rerunning on the main thread only to report them could take as long again.
     const isBroken = error instanceof SimulationError;

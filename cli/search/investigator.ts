@@ -3,7 +3,7 @@ import { availableParallelism } from 'node:os';
 import { profileNamed, type Finding } from '../../sim/index.ts';
 import type { Examined, Wanted } from '../../sim/search/findings.ts';
 import type { LoadedScenario } from '../load/load-scenario.ts';
-import { unexplained } from './lost-schedule.ts';
+import { unshrunkFinding } from './lost-schedule.ts';
 import type { SearchFile } from './search-file.ts';
 import { SearchPool } from './search-pool.ts';
 import type { ShardRecord } from './shard-record.ts';
@@ -61,6 +61,6 @@ export class Investigator {
   private drawn(wanted: Wanted, why: string): Finding {
     const { seed, params } = this.options.search;
     const profile = profileNamed(this.profiles[wanted.index % this.profiles.length] as string);
-    return unexplained(this.options.one.scenario, { seed, params, profile }, wanted, why);
+    return unshrunkFinding(this.options.one.scenario, { seed, params, profile }, wanted, why);
   }
 }

@@ -29,7 +29,7 @@ export function lostSchedule(scenario: Scenario, options: SearchOptions, index: 
 }
 
 /** Returns the finding for a violation that cannot be shrunk, because an attempt killed or hung the worker. */
-export const unexplained = (
+export const unshrunkFinding = (
   scenario: Scenario,
   options: SearchOptions,
   { index, property }: { readonly index: number; readonly property: string },

@@ -9,7 +9,7 @@ import { Exit, ExitCode } from '../host/exit-codes.ts';
 import type { LoadedScenario } from '../load/load-scenario.ts';
 import type { Interruptible } from './interruptible.ts';
 import { SearchPool } from './search-pool.ts';
-import { ORDER_COUNTERS, Stop, type OrderAnswer, type OrderKeeping } from './search-task.ts';
+import { ORDER_COUNTERS, Stop, type OrderResult, type OrderReproTarget } from './search-task.ts';
 import type { StrategyChoice } from '../args/order-options.ts';
 import { LostWorker } from './watchdog.ts';
 
@@ -32,7 +32,7 @@ export interface OrderPlan {
   readonly minimiseRuns: number;
   /** The wall-clock timeout of one run, in milliseconds. */
   readonly limit: number;
-  readonly keep: OrderKeeping;
+  readonly keep: OrderReproTarget;
 }
 
 /** The timeout of one run while the search is stopping, in milliseconds. */
@@ -70,7 +70,7 @@ export class OrderSearch implements Interruptible {
    * Runs the search.
    * @throws Exit if a run kills or hangs the worker. Earlier findings are already on disk.
    */
-  async run(): Promise<OrderAnswer> {
+  async run(): Promise<OrderResult> {
     const { time, strategy, rules, faults, liveness, minimiseRuns, bail, keep } = this.plan;
     const timer = time === undefined ? undefined : setTimeout(() => this.stop(), time);
     try {

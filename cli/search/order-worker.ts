@@ -9,10 +9,10 @@ import {
   type Strategy,
 } from '../../sim/index.ts';
 import { messageOf } from '../host/error-location.ts';
-import { writeWhole } from '../host/files.ts';
-import type { OrderAnswer, OrderInquiry, SearchSetting } from './search-task.ts';
+import { writeAtomically } from '../host/files.ts';
+import type { OrderResult, OrderRequest, SearchSetting } from './search-task.ts';
 import type { StrategyChoice } from '../args/order-options.ts';
-import { Pulse } from './watchdog.ts';
+import { Heartbeat } from './watchdog.ts';
 
 function strategyOf(choice: StrategyChoice): Strategy {
   switch (choice.kind) {
@@ -25,13 +25,13 @@ function strategyOf(choice: StrategyChoice): Strategy {
   }
 }
 
-export function exploreTheOrders(
+export function runOrderSearch(
   scenario: Scenario,
   { seed, params }: SearchSetting,
-  { strategy, rules, faults, liveness, minimiseRuns, bail, counters, keep, pulse: buffer }: OrderInquiry,
+  { strategy, rules, faults, liveness, minimiseRuns, bail, counters, keep, pulse: buffer }: OrderRequest,
   stopped: () => boolean,
-): OrderAnswer {
-  const pulse = new Pulse(buffer);
+): OrderResult {
+  const pulse = new Heartbeat(buffer);
   // `stop` beats before each run. This first beat covers building the world for the scenario's faults.
   pulse.beat();
   const stop = (): boolean => {
@@ -55,7 +55,10 @@ export function exploreTheOrders(
     for (const { repro } of step.value.found ?? []) {
       kept++;
       if (repro !== undefined)
-        writeWhole(`${keep.path}-${kept}.repro.json`, `${JSON.stringify({ ...repro, ...keep.source }, null, 2)}\n`);
+        writeAtomically(
+          `${keep.path}-${kept}.repro.json`,
+          `${JSON.stringify({ ...repro, ...keep.source }, null, 2)}\n`,
+        );
     }
     shown.set([step.value.index + 1, virtualTime, violated.size]);
   }

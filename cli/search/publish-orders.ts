@@ -6,7 +6,7 @@ import { basename, dirname, join } from 'node:path';
 import { replay, type OrderFinding } from '../../sim/index.ts';
 import type { OrderEntry, OrderFindingEntry } from '../../reports/index.ts';
 import { replayCommandFor } from '../load/command-text.ts';
-import { writeWhole } from '../host/files.ts';
+import { writeAtomically } from '../host/files.ts';
 import type { PageKind } from '../args/shared-options.ts';
 import type { LoadedScenario } from '../load/load-scenario.ts';
 import { writeOrders, writeRunReport } from '../html/write-reports.ts';
@@ -20,7 +20,7 @@ export function publishOrders(file: OrderFile, path: string, one: LoadedScenario
     publishFinding(finding, { folder, name: `${name}-${i + 1}`, index: `${name}.html`, one, kind }),
   );
   const entry: OrderEntry = { summary: file, findings };
-  writeWhole(path, `${JSON.stringify(file, null, 2)}\n`);
+  writeAtomically(path, `${JSON.stringify(file, null, 2)}\n`);
   writeOrders(folder, name, entry);
   return entry;
 }
@@ -39,8 +39,8 @@ function publishFinding(finding: OrderFinding, { folder, name, index, one, kind 
   if (repro === undefined) return { finding };
   const text = `${JSON.stringify(repro, null, 2)}\n`;
   const path = join(folder, `${name}.repro.json`);
-  writeWhole(path, text);
-  writeWhole(join(folder, 'last.repro.json'), text);
+  writeAtomically(path, text);
+  writeAtomically(join(folder, 'last.repro.json'), text);
   const replayCommand = replayCommandFor(path);
   const { result } = replay(one.scenario, repro);
   const page = writeRunReport(folder, one, { result, replayCommand }, { name, index, kind });

@@ -9,14 +9,14 @@ import type { LoadedScenario } from '../load/load-scenario.ts';
 import type { PageKind } from '../args/shared-options.ts';
 import { writeRunReport, writeSearch } from '../html/write-reports.ts';
 import type { SearchFile } from './search-file.ts';
-import { runCommand, type KeptFinding, type SmallFiles } from './result-files.ts';
+import { runCommand, type KeptFinding, type ResultFiles } from './result-files.ts';
 
 const SUFFIX = /(\.search)?\.json$/;
 
 /** If `one` is undefined, the scenario is not available and the findings get no reports. */
 export function publish(
   file: SearchFile,
-  files: SmallFiles,
+  files: ResultFiles,
   one: LoadedScenario | undefined,
   kind: PageKind,
 ): SearchEntry {

@@ -9,10 +9,10 @@ import { withPageEngine } from '../html/engine.ts';
 import type { Terminal } from '../host/terminal.ts';
 import { publish, unpublished } from './publish.ts';
 import type { SearchFile } from './search-file.ts';
-import type { SmallFiles } from './result-files.ts';
+import type { ResultFiles } from './result-files.ts';
 
 export interface Outputs {
-  readonly files: SmallFiles;
+  readonly files: ResultFiles;
   /** The scenario, or undefined if it is not available. */
   readonly one: LoadedScenario | undefined;
   readonly pages: PageKind;

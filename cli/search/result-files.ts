@@ -6,7 +6,7 @@ import { rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { Finding } from '../../sim/index.ts';
 import { changedParams, commandFor, quoted, replayCommandFor } from '../load/command-text.ts';
-import { writeWhole } from '../host/files.ts';
+import { writeAtomically } from '../host/files.ts';
 import type { LoadedScenario } from '../load/load-scenario.ts';
 import { nameIn, type SearchFile } from './search-file.ts';
 
@@ -17,7 +17,7 @@ export interface KeptFinding {
   readonly replayCommand: string;
 }
 
-export class SmallFiles {
+export class ResultFiles {
   /** The path of the search file. The other files go in the same folder. */
   readonly path: string;
   private readonly one: LoadedScenario | undefined;
@@ -39,7 +39,7 @@ export class SmallFiles {
       const text = `${JSON.stringify(value, null, 2)}\n`;
       current.add(path);
       if (this.written.get(path) === text) return;
-      writeWhole(path, text);
+      writeAtomically(path, text);
       this.written.set(path, text);
     };
     const kept = file.findings.map((finding): KeptFinding => {

@@ -10,7 +10,7 @@ import {
   type SearchSummary,
 } from '../../sim/index.ts';
 import { recordOf } from '../../sim/base/record-schema.ts';
-import { safe } from '../html/file-names.ts';
+import { safeFileName } from '../html/file-names.ts';
 import { movedSource } from '../load/scenario-source.ts';
 import type { DeterminismReport } from './determinism-guard.ts';
 import { count, coverage, divergence, finding } from './search-schema.ts';
@@ -48,7 +48,7 @@ interface Part {
 }
 
 /** Returns the base name of a search's files. */
-export const nameIn = ({ name, scenario, seed }: SearchFile): string => name ?? `${scenario}-${safe(seed)}`;
+export const nameIn = ({ name, scenario, seed }: SearchFile): string => name ?? `${scenario}-${safeFileName(seed)}`;
 
 const schema = v.looseObject({
   schemaVersion: v.literal(SEARCH_SCHEMA_VERSION),

@@ -4,20 +4,20 @@ import { Tinypool } from 'tinypool';
 import { durationText } from '../../sim/index.ts';
 import { Exit, ExitCode } from '../host/exit-codes.ts';
 import { inPackage } from '../host/package-paths.ts';
-import { keepWorkersToTheirThreads } from '../host/worker-threads.ts';
+import { disableHelperThreads } from '../host/worker-threads.ts';
 import { compareRecordings, type Repeated } from './double-run.ts';
 import type {
-  Inquiry,
+  InvestigationRequest,
   Investigation,
-  OrderAnswer,
-  OrderInquiry,
+  OrderResult,
+  OrderRequest,
   Recording,
-  Refusal,
+  WorkerError,
   Schedules,
   SearchSetting,
   SearchTask,
 } from './search-task.ts';
-import { LostWorker, Pulse, watch, type Patience } from './watchdog.ts';
+import { LostWorker, Heartbeat, watch, type TimeoutSource } from './watchdog.ts';
 import type { Workers } from './workers.ts';
 
 const WORKER = pathToFileURL(inPackage('dist/cli/search/search-worker.js')).href;
@@ -52,7 +52,7 @@ export class SearchPool implements Workers {
 
   /** With `fresh`, each worker runs one task and is then discarded, so that no state carries over. */
   constructor(setting: SearchSetting, threads: number, { fresh = false }: { readonly fresh?: boolean } = {}) {
-    keepWorkersToTheirThreads();
+    disableHelperThreads();
     this.size = threads;
     this.setting = setting;
     this.pool = new Tinypool({
@@ -69,11 +69,11 @@ export class SearchPool implements Workers {
     });
   }
 
-  schedules(indices: readonly number[], again = false, patience: Patience = () => Infinity): Promise<Schedules> {
+  schedules(indices: readonly number[], again = false, patience: TimeoutSource = () => Infinity): Promise<Schedules> {
     return this.askWatched((pulse) => ({ kind: 'schedules', pulse, indices, again }), patience);
   }
 
-  investigate(inquiry: Inquiry, patience: Patience): Promise<Investigation> {
+  investigate(inquiry: InvestigationRequest, patience: TimeoutSource): Promise<Investigation> {
     return this.askWatched((pulse) => ({ kind: 'investigate', pulse, ...inquiry }), patience);
   }
 
@@ -89,7 +89,7 @@ export class SearchPool implements Workers {
    * Runs an order search.
    * @throws LostWorker if the worker dies or hangs.
    */
-  orders(inquiry: Omit<OrderInquiry, 'pulse'>, patience: Patience): Promise<OrderAnswer> {
+  orders(inquiry: Omit<OrderRequest, 'pulse'>, patience: TimeoutSource): Promise<OrderResult> {
     return this.askWatched((pulse) => ({ kind: 'orders', pulse, ...inquiry }), patience);
   }
 
@@ -103,9 +103,9 @@ export class SearchPool implements Workers {
 
   private async askWatched<T extends object>(
     taskFor: (pulse: SharedArrayBuffer) => SearchTask,
-    patience: Patience,
+    patience: TimeoutSource,
   ): Promise<T> {
-    const pulse = new Pulse();
+    const pulse = new Heartbeat();
     const watchdog = new AbortController();
     const done = watch(pulse, patience, () => watchdog.abort());
     try {
@@ -119,7 +119,7 @@ export class SearchPool implements Workers {
   }
 
   private async ask<T extends object>(task: SearchTask, signal?: AbortSignal): Promise<T> {
-    const answer = await this.answerTo<T | Refusal>(task, signal);
+    const answer = await this.answerTo<T | WorkerError>(task, signal);
     if ('refused' in answer) throw new Exit(ExitCode.usage, answer.refused);
     return answer;
   }

@@ -18,7 +18,7 @@ import { emptySummary, Tally } from '../../sim/search/tally.ts';
 import type { LoadedScenario } from '../load/load-scenario.ts';
 import type { SearchProgressInfo } from '../../reports/index.ts';
 import type { Interruptible } from './interruptible.ts';
-import { lostSchedule, unexplained } from './lost-schedule.ts';
+import { lostSchedule, unshrunkFinding } from './lost-schedule.ts';
 import { SearchPool } from './search-pool.ts';
 import { FailureLog, type ShardRecord } from './shard-record.ts';
 import { Stop, type Investigation, type SearchSetting } from './search-task.ts';
@@ -339,7 +339,7 @@ export class SearchRun implements Interruptible {
     } catch (error) {
       if (error instanceof LostWorker) {
         if (!inHaste) return this.investigate(wanted, true);
-        const finding = unexplained(this.plan.one.scenario, this.optionsAt(wanted.index), wanted, error.message);
+        const finding = unshrunkFinding(this.plan.one.scenario, this.optionsAt(wanted.index), wanted, error.message);
         this.findings.answer(wanted, { finding, runs: 0 });
         return this.keepFindings();
       }

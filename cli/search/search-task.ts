@@ -32,10 +32,10 @@ export const Stop = {
 export type SearchTask =
   /** Runs these schedules in order, or fewer if the search stops. */
   | ({ readonly kind: 'schedules' } & Batch)
-  | ({ readonly kind: 'investigate'; readonly pulse: SharedArrayBuffer } & Inquiry)
+  | ({ readonly kind: 'investigate'; readonly pulse: SharedArrayBuffer } & InvestigationRequest)
   /** Runs this schedule with tracing. */
   | { readonly kind: 'record'; readonly index: number }
-  | ({ readonly kind: 'orders' } & OrderInquiry);
+  | ({ readonly kind: 'orders' } & OrderRequest);
 
 export interface Batch {
   readonly indices: readonly number[];
@@ -46,7 +46,7 @@ export interface Batch {
 }
 
 /** A request to shrink the violation of one check in one schedule. */
-export interface Inquiry {
+export interface InvestigationRequest {
   readonly index: number;
   readonly property: string;
   /**
@@ -73,7 +73,7 @@ export interface Investigation {
 }
 
 /** A request to run a whole order search. The profiles in the settings are ignored. */
-export interface OrderInquiry {
+export interface OrderRequest {
   /** The buffer of a Pulse (watchdog.ts), which beats before each run. */
   readonly pulse: SharedArrayBuffer;
   readonly strategy: StrategyChoice;
@@ -86,11 +86,11 @@ export interface OrderInquiry {
   readonly bail: boolean;
   /** ORDER_COUNTERS shared doubles for progress output: runs, virtual time in µs, and violated checks. */
   readonly counters: SharedArrayBuffer;
-  readonly keep: OrderKeeping;
+  readonly keep: OrderReproTarget;
 }
 
 /** The location where the worker writes each finding's repro as soon as it is found. */
-export interface OrderKeeping {
+export interface OrderReproTarget {
   /** The path of a repro, without its number and extension. */
   readonly path: string;
   /** The scenario's source, as stored in a repro. */
@@ -99,7 +99,7 @@ export interface OrderKeeping {
 
 export const ORDER_COUNTERS = 3;
 
-export interface OrderAnswer {
+export interface OrderResult {
   readonly summary: OrderSummary;
   /** The total virtual time of all runs except those for shrinking, in µs. */
   readonly virtualTime: number;
@@ -116,6 +116,6 @@ export type Recording =
   | { readonly error: string };
 
 /** Returned instead of any result if the scenario or the settings are invalid in this worker. */
-export interface Refusal {
+export interface WorkerError {
   readonly refused: string;
 }

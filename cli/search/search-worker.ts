@@ -16,22 +16,22 @@ import { reachingTheHost } from '../../programs/realm/reached-host.ts';
 import { optionsOf } from '../../sim/search/trial.ts';
 import { messageOf } from '../host/error-location.ts';
 import { Exit } from '../host/exit-codes.ts';
-import { awayFromTheHost } from '../host/host-guard.ts';
-import { scenarioOfThread } from '../load/worker-scenario.ts';
-import { exploreTheOrders } from './order-worker.ts';
+import { withHostGuard } from '../host/host-guard.ts';
+import { loadWorkerScenario } from '../load/worker-scenario.ts';
+import { runOrderSearch } from './order-worker.ts';
 import {
   Stop,
   type Batch,
-  type Inquiry,
+  type InvestigationRequest,
   type Investigation,
-  type OrderAnswer,
+  type OrderResult,
   type Recording,
-  type Refusal,
+  type WorkerError,
   type Schedules,
   type SearchSetting,
   type SearchTask,
 } from './search-task.ts';
-import { Pulse } from './watchdog.ts';
+import { Heartbeat } from './watchdog.ts';
 
 const setting = Tinypool.workerData as SearchSetting;
 const stopFlag = new Int32Array(setting.stop);
@@ -41,15 +41,15 @@ const stopped = (): boolean => Atomics.load(stopFlag, 0) >= Stop.everything;
 const textOf = (error: Error): string => messageOf(error, setting.base);
 
 /** The scenario, loaded once for all tasks. */
-const scenario = scenarioOfThread(setting);
+const scenario = loadWorkerScenario(setting);
 // A load failure is reported by the first task that awaits the scenario.
 scenario.catch(() => undefined);
 
 /** Runs a task. User errors are returned, and only internal errors are thrown. */
-export default async function work(task: SearchTask): Promise<Answer | Refusal> {
+export default async function work(task: SearchTask): Promise<Answer | WorkerError> {
   try {
     const loaded = await scenario;
-    return await inOwnTurn(() => awayFromTheHost(() => answer(loaded, task)));
+    return await inOwnTurn(() => withHostGuard(() => answer(loaded, task)));
   } catch (error) {
     if (error instanceof ConfigError || error instanceof SimulationError || error instanceof Exit)
       return { refused: textOf(error) };
@@ -57,7 +57,7 @@ export default async function work(task: SearchTask): Promise<Answer | Refusal> 
   }
 }
 
-type Answer = Schedules | Investigation | Recording | OrderAnswer;
+type Answer = Schedules | Investigation | Recording | OrderResult;
 
 function answer(loaded: Scenario, task: SearchTask): Answer {
   switch (task.kind) {
@@ -68,7 +68,7 @@ function answer(loaded: Scenario, task: SearchTask): Answer {
     case 'record':
       return record(loaded, task.index);
     case 'orders':
-      return exploreTheOrders(loaded, setting, task, stopped);
+      return runOrderSearch(loaded, setting, task, stopped);
   }
 }
 
@@ -80,7 +80,7 @@ function optionsAt(index: number): SearchOptions {
 
 function runSchedules(loaded: Scenario, { indices, again = false, pulse: buffer }: Batch): Schedules {
   const began = performance.now();
-  const pulse = new Pulse(buffer);
+  const pulse = new Heartbeat(buffer);
   const outcomes = indices.flatMap((index) => {
     if (!again && schedulesStopped()) return [];
     pulse.beat();
@@ -89,9 +89,9 @@ function runSchedules(loaded: Scenario, { indices, again = false, pulse: buffer 
   return { outcomes, took: performance.now() - began };
 }
 
-function lookInto(loaded: Scenario, inquiry: Inquiry, buffer: SharedArrayBuffer): Investigation {
+function lookInto(loaded: Scenario, inquiry: InvestigationRequest, buffer: SharedArrayBuffer): Investigation {
   const { index, property, minimiseRuns, futures } = inquiry;
-  const pulse = new Pulse(buffer);
+  const pulse = new Heartbeat(buffer);
   // Called before each run.
   const stop = (): boolean => {
     pulse.beat();

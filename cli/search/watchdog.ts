@@ -7,14 +7,14 @@
  * Returns how many milliseconds a worker may go without starting a run. The value can shrink when the search is
  * stopping.
  */
-export interface Patience {
+export interface TimeoutSource {
   (): number;
 }
 
 const LOOK_MS = 250;
 
 /** A heartbeat in shared memory: the number of runs that the worker has started in this task. */
-export class Pulse {
+export class Heartbeat {
   readonly buffer: SharedArrayBuffer;
   readonly #begun: Int32Array;
 
@@ -48,7 +48,7 @@ export class LostWorker extends Error {
  * Calls `giveUp` if no run starts within `patience`. A task that is still queued never times out. Returns a function
  * that stops the watchdog.
  */
-export function watch(pulse: Pulse, patience: Patience, giveUp: () => void): () => void {
+export function watch(pulse: Heartbeat, patience: TimeoutSource, giveUp: () => void): () => void {
   let last = 0;
   let idle = 0;
   // Count ticks instead of reading the clock, so that time during system sleep does not count.

@@ -3,11 +3,11 @@
  * (../fleet/fleet-workers.ts).
  */
 import type { Repeated } from './double-run.ts';
-import type { Inquiry, Investigation, Schedules } from './search-task.ts';
-import type { Patience } from './watchdog.ts';
+import type { InvestigationRequest, Investigation, Schedules } from './search-task.ts';
+import type { TimeoutSource } from './watchdog.ts';
 
 /** The target size of one batch. */
-export interface Portion {
+export interface BatchSize {
   /** The wall-clock time, in milliseconds. */
   readonly time: number;
   readonly schedules: number;
@@ -16,17 +16,17 @@ export interface Portion {
 export interface Workers {
   /** The number of tasks that can run concurrently. For a fleet, it varies over time. */
   readonly size: number;
-  readonly portion: Portion;
+  readonly portion: BatchSize;
   /**
    * Runs these schedules. It runs fewer once the search is stopping, unless `again` is set.
    * @throws LostWorker if the worker dies, or starts no schedule within `patience`.
    */
-  schedules(indices: readonly number[], again: boolean, patience: Patience): Promise<Schedules>;
+  schedules(indices: readonly number[], again: boolean, patience: TimeoutSource): Promise<Schedules>;
   /**
    * Reproduces and shrinks a failure.
    * @throws LostWorker if the worker dies or hangs.
    */
-  investigate(inquiry: Inquiry, patience: Patience): Promise<Investigation>;
+  investigate(inquiry: InvestigationRequest, patience: TimeoutSource): Promise<Investigation>;
   /** Runs a schedule twice: in a used worker and in a fresh one. */
   repeat(index: number): Promise<Repeated>;
   /** Called whenever the stop flag changes. */

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { changedParams } from '../../cli/load/command-text.ts';
-import { readGridWords } from '../../cli/args/parse-grid.ts';
+import { parseGridArguments } from '../../cli/args/parse-grid.ts';
 import { ConfigError, readParams } from '../../sim/index.ts';
 import { scenarioIn } from '../design/small-designs.ts';
 import { attempt } from '../support/attempt-command.ts';
@@ -46,13 +46,13 @@ describe('--grid', () => {
     ['api.zones=east,west', ['east', 'west']],
     ['api.work=1,5ms', ['1', '5ms']],
   ])('reads %s', (word, values) => {
-    expect(Object.values(readGridWords([word], scenario.params))).toEqual([values]);
+    expect(Object.values(parseGridArguments([word], scenario.params))).toEqual([values]);
   });
 
   test.each(['users.rate=5/s..9ms:1/s', 'users.rate=5/s..9/s', 'api.work=2s..1s:1ms', 'api.work=1us..1h:1us', 'a=1'])(
     'rejects %s',
     (word) => {
-      expect(() => readGridWords([word], scenario.params)).toThrow(ConfigError);
+      expect(() => parseGridArguments([word], scenario.params)).toThrow(ConfigError);
     },
   );
 });

@@ -11,9 +11,9 @@ import { Redis } from '../../bench/fleet/redis.ts';
 import { fleetAddress, type RedisAddress } from '../../cli/fleet/address.ts';
 import { searchIdFrom } from '../../cli/fleet/announcer.ts';
 import { openBroker, type Broker } from '../../cli/fleet/broker.ts';
-import { HANDED_BACK, placeOf, queueOf } from '../../cli/fleet/messages.ts';
-import { Seal } from '../../cli/fleet/signature.ts';
-import { DeadlyTask, TaskQueue } from '../../cli/fleet/task-queue.ts';
+import { HANDED_BACK, signatureContext, queueOf } from '../../cli/fleet/messages.ts';
+import { Signer } from '../../cli/fleet/signature.ts';
+import { PoisonTask, TaskQueue } from '../../cli/fleet/task-queue.ts';
 import { describeIfPresent } from '../support/shared.ts';
 import { INITDB, startPostgres, type BrokerServer } from './postgres.ts';
 
@@ -24,14 +24,14 @@ const withoutEvents = (broker: Broker): Broker => ({ ...broker, events: (name) =
 
 /** Runs one task whose first attempts throw `errors`. Returns the result or the coordinator's error. */
 async function outcomeAfter(broker: Broker, search: string, errors: Error[]): Promise<unknown> {
-  const seal = new Seal('secret');
+  const seal = new Signer('secret');
   const tasks = new TaskQueue({ broker, seal, search, seed: 'x', tell: () => undefined });
   const worker = broker.worker(
     queueOf(search),
     async ({ id }) => {
       const error = errors.shift();
       if (error !== undefined) throw error;
-      return seal.close(placeOf(search, id, 'answer'), ANSWER);
+      return seal.close(signatureContext(search, id, 'answer'), ANSWER);
     },
     {},
   );
@@ -73,7 +73,7 @@ function describeOutcomes(start: () => Promise<BrokerServer>): void {
       outcomeAfter(used, `${by}-often`, handBacks(51)),
       outcomeAfter(used, `${by}-stalled`, [...handBacks(1), stalled]),
     ]);
-    expect(outcomes).toEqual([ANSWER, ANSWER, expect.any(DeadlyTask)]);
+    expect(outcomes).toEqual([ANSWER, ANSWER, expect.any(PoisonTask)]);
   });
 }
 

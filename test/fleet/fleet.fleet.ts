@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { fleetAddress } from '../../cli/fleet/address.ts';
 import { openBroker } from '../../cli/fleet/broker.ts';
-import { placeOf, queueOf } from '../../cli/fleet/messages.ts';
-import { Seal } from '../../cli/fleet/signature.ts';
+import { signatureContext, queueOf } from '../../cli/fleet/messages.ts';
+import { Signer } from '../../cli/fleet/signature.ts';
 import { TaskQueue } from '../../cli/fleet/task-queue.ts';
 import { BEATS, HASTY_STORE } from './designs.ts';
 import { Member } from '../../bench/fleet/member.ts';
@@ -123,14 +123,14 @@ test('a worker with a different scenario file reports why it does not join', asy
 test('a forged or corrupt result is rejected, and the task is sent again', async () => {
   const told: string[] = [];
   const address = fleetAddress(redis.env);
-  const seal = new Seal(address.secret);
+  const seal = new Signer(address.secret);
   const broker = await openBroker(address, (line) => void told.push(line));
   const tasks = new TaskQueue({ broker, seal, search: 'forged', seed: 'x', tell: (line) => void told.push(line) });
   const answer = { worker: 'w', threads: 1, result: { kind: 'repeat', done: { digest: 'abc' } } };
-  const forged = [new Seal('guessed').close(placeOf('forged', 't1', 'answer'), answer), 'text'];
+  const forged = [new Signer('guessed').close(signatureContext('forged', 't1', 'answer'), answer), 'text'];
   const worker = broker.worker(
     queueOf('forged'),
-    async ({ id }) => forged.shift() ?? seal.close(placeOf('forged', id, 'answer'), answer),
+    async ({ id }) => forged.shift() ?? seal.close(signatureContext('forged', id, 'answer'), answer),
     {},
   );
   const received = await tasks.ask({ kind: 'repeat', index: 3 }, new AbortController().signal);

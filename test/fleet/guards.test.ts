@@ -7,9 +7,9 @@ import fc from 'fast-check';
 import { fleetAddress } from '../../cli/fleet/address.ts';
 import { codeOf, differences } from '../../cli/fleet/code-digest.ts';
 import { Journal } from '../../cli/fleet/journal.ts';
-import { readAnswer, readTask, type FleetTask } from '../../cli/fleet/messages.ts';
-import { Seal } from '../../cli/fleet/signature.ts';
-import { troubleIn } from '../../cli/fleet/broker-errors.ts';
+import { readResponse, readTask, type FleetTask } from '../../cli/fleet/messages.ts';
+import { Signer } from '../../cli/fleet/signature.ts';
+import { classifyBrokerError } from '../../cli/fleet/broker-errors.ts';
 import { profileNamed, searchSchedules } from '../../sim/index.ts';
 import { scenarios } from '../../scenarios/index.ts';
 
@@ -20,16 +20,16 @@ describe('a signed message', () => {
   test('is accepted only with the same secret and context', () => {
     fc.assert(
       fc.property(fc.jsonValue(), fc.string(), fc.string(), (value, secret, place) => {
-        const sealed = new Seal(secret).close(place, value);
-        expect(new Seal(secret).open(place, sealed)).toEqual(JSON.parse(JSON.stringify(value)));
-        expect(new Seal(`${secret}.`).open(place, sealed)).toBeUndefined();
-        expect(new Seal(secret).open(`${place}.`, sealed)).toBeUndefined();
+        const sealed = new Signer(secret).close(place, value);
+        expect(new Signer(secret).open(place, sealed)).toEqual(JSON.parse(JSON.stringify(value)));
+        expect(new Signer(`${secret}.`).open(place, sealed)).toBeUndefined();
+        expect(new Signer(secret).open(`${place}.`, sealed)).toBeUndefined();
       }),
     );
   });
 
   test('is rejected after any change', () => {
-    const seal = new Seal('secret');
+    const seal = new Signer('secret');
     const sealed = seal.close('here', { runs: 3 });
     for (let i = 0; i < sealed.length; i++) {
       const other = sealed[i] === 'x' ? 'y' : 'x';
@@ -53,7 +53,7 @@ describe('a result', () => {
 
   test('is returned unchanged', () => {
     const came: unknown = JSON.parse(JSON.stringify(answer));
-    expect(JSON.stringify(readAnswer(came, task, seed))).toBe(JSON.stringify(answer));
+    expect(JSON.stringify(readResponse(came, task, seed))).toBe(JSON.stringify(answer));
   });
 
   test.each([
@@ -65,13 +65,13 @@ describe('a result', () => {
     ['numbers that are none', { events: 'many' }],
     ['more than there is to say', { extra: 1 }],
   ])('is rejected with %s', (_what, change) => {
-    expect(readAnswer(changed(change), task, seed)).toBeUndefined();
+    expect(readResponse(changed(change), task, seed)).toBeUndefined();
   });
 
   test('is rejected if it is incomplete or for another kind of task', () => {
     const short = { ...answer, result: { kind: 'schedules', done: { outcomes: outcomes.slice(1), took: 3 } } };
-    expect(readAnswer(short, task, seed)).toBeUndefined();
-    expect(readAnswer(answer, { kind: 'repeat', index: 4 }, seed)).toBeUndefined();
+    expect(readResponse(short, task, seed)).toBeUndefined();
+    expect(readResponse(answer, { kind: 'repeat', index: 4 }, seed)).toBeUndefined();
   });
 
   test('belongs to a task, which is validated too', () => {
@@ -134,7 +134,7 @@ describe('no secret is revealed', () => {
     ['28P01', 'no role "hidden"', 'refuses the user or the password', true],
     [undefined, 'what hidden is this?', 'an error without a code', false],
   ])('by a broker error: %s, %s', (code, message, text, isFinal) => {
-    const trouble = troubleIn(Object.assign(new Error(message), code === undefined ? {} : { code }));
+    const trouble = classifyBrokerError(Object.assign(new Error(message), code === undefined ? {} : { code }));
     expect(trouble).toEqual({ text: expect.stringContaining(text), isFinal });
     expect(trouble?.text).not.toContain('hidden');
   });

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import type { Page } from 'playwright-core';
-import { readNamed, workbenchOf } from '../../cli/html/workbench.ts';
+import { readNamed, renderWorkbench } from '../../cli/html/workbench.ts';
 import { parseDesign, scenarioOf } from '../../design/index.ts';
 import { encodeShareLink } from '../../reports/workbench/share.ts';
 import { run } from '../../sim/index.ts';
@@ -34,7 +34,7 @@ describeInBrowser('the workbench', (browser) => {
   const folder = mkdtempSync(join(tmpdir(), 'orrery-workbench-'));
   const write = (...names: readonly string[]): string => {
     const path = join(folder, `${names[0]}.html`);
-    writeFileSync(path, workbenchOf(names.map((name) => readNamed(join(EXAMPLES, name)))));
+    writeFileSync(path, renderWorkbench(names.map((name) => readNamed(join(EXAMPLES, name)))));
     return path;
   };
   let url: string;
@@ -110,7 +110,7 @@ describeInBrowser('the workbench', (browser) => {
 
   test('shows a hint for a design that has never run, and offers the map as a table', async () => {
     const path = join(folder, 'broken.html');
-    writeFileSync(path, workbenchOf([{ file: 'a.yaml', name: 'a', text: 'question: What?\n' }]));
+    writeFileSync(path, renderWorkbench([{ file: 'a.yaml', name: 'a', text: 'question: What?\n' }]));
     const { page, complaints, close } = await visit(browser(), pathToFileURL(path).href);
     expect(await page.locator('#fare').innerText()).toContain('cannot run yet');
     await page.locator('#text').fill(readFileSync(join(EXAMPLES, 'retries.yaml'), 'utf8'));
@@ -198,7 +198,9 @@ describeInBrowser('the workbench', (browser) => {
 });
 
 test('the workbench is self-contained', () => {
-  const page = workbenchOf([{ file: 'a.yaml', name: 'a', text: readFileSync(join(EXAMPLES, 'retries.yaml'), 'utf8') }]);
+  const page = renderWorkbench([
+    { file: 'a.yaml', name: 'a', text: readFileSync(join(EXAMPLES, 'retries.yaml'), 'utf8') },
+  ]);
   expect(page).toContain("default-src 'none'");
   expect(page).not.toMatch(/(src|href)="?https?:/);
 });

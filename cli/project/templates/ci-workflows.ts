@@ -12,7 +12,7 @@ const quoted = (text: string): string => JSON.stringify(text);
 
 const within = (folder: string, path: string): string => (folder === '' ? path : `${folder}/${path}`);
 
-export const githubRecipe = ({ commands, folder }: Steps): string => `name: orrery
+export const githubWorkflow = ({ commands, folder }: Steps): string => `name: orrery
 on: [push, pull_request]
 permissions:
   contents: read
@@ -33,7 +33,7 @@ ${commands.map((command) => `      - run: ${quoted(command)}`).join('\n')}
           path: ${quoted(within(folder, 'orrery-report'))}
 `;
 
-export const gitlabRecipe = ({ commands, folder }: Steps): string => `scenarios:
+export const gitlabWorkflow = ({ commands, folder }: Steps): string => `scenarios:
   image: node:lts
   script:
 ${[...(folder === '' ? [] : [`cd ${quoted(folder)}`]), ...commands].map((command) => `    - ${quoted(command)}`).join('\n')}
