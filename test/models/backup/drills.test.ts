@@ -1,4 +1,4 @@
-/** Drills: who has not tried to restore a backup does not know that it can be. */
+/** Restore drills, without which a backup is not known to be restorable. */
 import { expect, test } from '@jest/globals';
 import { crash, linearizable, ms, register, run, s, type Check, type RunResult } from '../../../sim/index.ts';
 import { backupsRestorable, drillsPass, meetsRpo, meetsRto, type BackupServerOptions } from '../../../models/index.ts';
@@ -16,7 +16,7 @@ const verdicts = (options: ServiceOptions, seed = 'drills'): string[] => {
   return result.verdicts.map(({ status, message }) => `${status}: ${message}`);
 };
 
-test('without drills nobody knows whether a backup can be restored', () => {
+test('without drills the backup checks are undecided', () => {
   expect(verdicts({})).toEqual([
     'undecided: nothing to judge: no drill has tried a copy',
     'undecided: nothing to judge: no drill has restored anything',
@@ -24,7 +24,7 @@ test('without drills nobody knows whether a backup can be restored', () => {
 });
 
 test.each<BackupServerOptions['log']>(['off', ms(100)])(
-  'a copy that is made while clients write is as good as the living store (log %s)',
+  'an online backup passes the checks of the live store (log %s)',
   (log) => {
     const backup = { log, full: s(3), incremental: ms(600), drills: s(1) } as const;
     expect(verdicts({ rate: 400, backup })).toEqual([
@@ -34,7 +34,7 @@ test.each<BackupServerOptions['log']>(['off', ms(100)])(
   },
 );
 
-test('a drill finds copies that a loss of power has damaged, and takes a full one in their place', () => {
+test('a drill finds backups damaged by a power failure and replaces them with a full backup', () => {
   const end = (drills: BackupServerOptions['drills']): RunResult =>
     run(
       service({
@@ -59,7 +59,7 @@ test('a drill finds copies that a loss of power has damaged, and takes a full on
   expect(end(s(1)).verdicts.map(({ status }) => status)).toEqual(['held', 'held', 'held']);
 });
 
-test('a run in which a store burns tells what was lost, and how long the return took', () => {
+test('a run that loses a store reports the data loss and the downtime', () => {
   const scenario = designOf(unreadBackup, 'unread-backup-drilled');
   const { figures = [] } = run(scenario, { seed: scenario.seed }).metrics;
   const told = figures.filter(({ value }) => Number(value) > 0).map(({ name }) => name);

@@ -1,4 +1,4 @@
-/** Options that make no sense are refused by name. */
+/** Invalid options are rejected, and the error names the option. */
 import { expect, test } from '@jest/globals';
 import type { NodeRef } from '../../../sim/index.ts';
 import { backupServer, drillsPass, meetsRpo, protectedStore, recoveryProxy } from '../../../models/index.ts';
@@ -23,6 +23,6 @@ test.each([
     () => drillsPass({ backup: node('b'), proxy: source, stores: [], checks: [] }),
     /^drillsPass.checks: .* at least one check/,
   ],
-])('%s is refused', (make, message) => {
+])('%s is rejected', (make, message) => {
   expect(make).toThrow(message);
 });

@@ -1,4 +1,4 @@
-/** What the loss of a store costs, and what brings it back. */
+/** The data loss and downtime caused by losing a store, and the ways to restore it. */
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import {
@@ -17,7 +17,7 @@ import {
 import { meetsRpo, meetsRto, type ProtectedStoreState, type ProxyState } from '../../../models/index.ts';
 import { service, type Service, type ServiceOptions } from './service.ts';
 
-/** Shows the end of a run to a test. */
+/** A check that passes the final view of a run to a test. */
 const atTheEnd = (look: (view: RunView) => void): Check => ({
   name: 'the end',
   kind: 'history',
@@ -33,7 +33,7 @@ const atTheEnd = (look: (view: RunView) => void): Check => ({
 interface End {
   readonly result: RunResult;
   readonly proxy: ProxyState;
-  /** The store in service. */
+  /** The active store. */
   readonly store: ProtectedStoreState;
 }
 
@@ -52,7 +52,7 @@ function endOf(options: ServiceOptions, seed = 'restore'): End {
   return { result, ...(end as Omit<End, 'result'>) };
 }
 
-/** Acknowledged writes that the store in service does not have, where each key is written once. */
+/** Returns the acknowledged writes that the active store lacks. Each key must be written only once. */
 const missingIn = ({ store, result }: End): readonly Operation[] =>
   result.operations.filter(
     ({ f, outcome, key, input }) => f === 'write' && outcome === 'ok' && store.rows.get(key) !== input,
@@ -63,7 +63,7 @@ const verdictsOf = ({ result }: End): string[] =>
 
 const burnt = [destroy({ node: 's1', at: s(5) })];
 
-test('a store that is lost comes back from its copy and the log, and the checks say what that cost', () => {
+test('a lost store is restored from its backup and the log, and the checks report RPO and RTO', () => {
   const checks = ({ proxy }: Service): Check[] => [
     meetsRpo({ proxy, objective: ms(250) }),
     meetsRto({ proxy, objective: s(2) }),
@@ -74,7 +74,7 @@ test('a store that is lost comes back from its copy and the log, and the checks 
   ]);
 });
 
-test('objectives that were missed are violated', () => {
+test('a missed RPO or RTO is a violation', () => {
   const checks = ({ proxy }: Service): Check[] => [
     meetsRpo({ proxy, objective: ms(50) }),
     meetsRto({ proxy, objective: s(1) }),
@@ -83,12 +83,12 @@ test('objectives that were missed are violated', () => {
   expect(verdicts.map((text) => text.split(':')[0])).toEqual(['violated', 'violated']);
 });
 
-test('a run in which no store was replaced says nothing of losses', () => {
+test('the RPO check is undecided if no store was replaced', () => {
   const end = endOf({ checks: ({ proxy }) => [meetsRpo({ proxy, objective: ms(50) })] });
   expect(verdictsOf(end)).toEqual(['undecided: nothing to judge: no store was replaced']);
 });
 
-test('the figure of a loss is what the restored store lacks of the acknowledged writes', () => {
+test('the loss metric counts the acknowledged writes that the restored store lacks', () => {
   const arbitrary = fc.record({
     seed: fc.string({ minLength: 1, maxLength: 4 }),
     at: fc.integer({ min: ms(500), max: s(7) }),
@@ -115,13 +115,13 @@ describe('a standby', () => {
     };
   };
 
-  test('is back the sooner, the hotter it is', () => {
+  test('recovers faster the hotter it is', () => {
     const [hot, warm, cold] = [withStandby('hot'), withStandby('warm'), withStandby('cold')];
     expect(hot.away).toBeLessThan(warm.away);
     expect(warm.away).toBeLessThan(cold.away);
   });
 
-  test('that is hot loses less than what the archive lacks', () => {
+  test('loses fewer writes when hot than a restore from the backup server does', () => {
     expect(withStandby('hot').lost).toBeLessThan(withStandby('cold').lost);
   });
 });
@@ -140,19 +140,19 @@ describe('a planned restore', () => {
     expect(result.verdicts.at(-1)?.status).toBe('held');
   });
 
-  test('loses what is written while the old store stays on', () => {
+  test('loses the writes accepted while the old store stays on', () => {
     const { proxy, result } = planned('on');
     expect(proxy.losses[0]?.operations).toBeGreaterThan(0);
     expect(result.verdicts.at(-1)?.status).toBe('violated');
   });
 
-  test('loses what the archive lacks when the old store is switched off', () => {
+  test('loses the writes missing from the backups when the old store is switched off', () => {
     const { proxy } = planned('off');
     expect(proxy.losses[0]?.time).toBeLessThanOrEqual(ms(250));
     expect(proxy.losses[0]?.operations).toBeGreaterThan(0);
   });
 
-  test('waits for an old store that is down, and drains it when it is back', () => {
+  test('waits for an old store that is down, and drains it when it restarts', () => {
     const { proxy } = endOf({
       proxy: { silence: 'never', planned: [{ at: s(5) }] },
       faults: [crash({ node: 's1', at: s(4.9), for: s(1) })],
@@ -162,7 +162,7 @@ describe('a planned restore', () => {
   });
 });
 
-test('a restore to a point in time has what was written until then, and nothing later', () => {
+test('point-in-time recovery restores all earlier writes and no later ones', () => {
   const arbitrary = fc.record({
     seed: fc.string({ minLength: 1, maxLength: 4 }),
     to: fc.integer({ min: ms(100), max: s(7) }),
@@ -174,7 +174,7 @@ test('a restore to a point in time has what was written until then, and nothing 
       const end = endOf({ once: true, backup, proxy: { planned: [{ at: s(8), to }] } }, seed);
       const missing = new Set(missingIn(end));
       const before = end.result.operations.filter(({ completedAt }) => completedAt <= to);
-      // What was on its way at that instant may be there or not.
+      // Writes in flight at that time may or may not be restored.
       const after = end.result.operations.filter(({ invokedAt }) => invokedAt > to && invokedAt < s(7.9));
       expect(before.filter((write) => missing.has(write))).toEqual([]);
       expect(after.filter((write) => !missing.has(write))).toEqual([]);
@@ -183,7 +183,7 @@ test('a restore to a point in time has what was written until then, and nothing 
   );
 });
 
-test('a deletion is undone, and what was written since stays', () => {
+test('a deletion is undone, and later writes are kept', () => {
   const deleted = { from: s(4), to: s(6) };
   const end = endOf({
     once: true,
@@ -195,7 +195,7 @@ test('a deletion is undone, and what was written since stays', () => {
   expect(missingIn(end)).toEqual([]);
 });
 
-test('a run that is recorded is the same run', () => {
+test('recording a run does not change its digest', () => {
   const scenario = service({
     store: { standby: 'hot' },
     backup: { full: s(3), incremental: ms(500), drills: s(1) },
@@ -206,7 +206,7 @@ test('a run that is recorded is the same run', () => {
   expect(run(scenario, { seed: 'record', record: true }).digest).toBe(run(scenario, { seed: 'record' }).digest);
 });
 
-test('news from before a store came into service does not make it a standby again', () => {
+test('a stale health check does not demote a promoted store', () => {
   const refused = Array.from({ length: 14 }, (_, i) => ms(5_000 + 25 * i)).map((at) => {
     const { result } = endOf({
       rate: 20,

@@ -1,4 +1,4 @@
-/** A service with two stores, a backup server and clients, of which each test says what it is about. */
+/** A configurable test service with two stores, a backup server and clients. */
 import {
   constant,
   ms,
@@ -34,10 +34,16 @@ export interface ServiceOptions {
   readonly backup?: Partial<BackupServerOptions>;
   readonly proxy?: Partial<RecoveryProxyOptions>;
   readonly keys?: number;
-  /** Clients only write, and each key once: what is lost leaves a gap. Default false. */
+  /**
+   * Whether clients only write, each key once, so that every lost write is visible.
+   * @defaultValue `false`
+   */
   readonly once?: boolean;
   readonly rate?: number;
-  /** When somebody removes the first ten keys. Default: never. */
+  /**
+   * The time at which a client deletes the first ten keys.
+   * @defaultValue Never.
+   */
   readonly deletes?: Micros;
   readonly faults?: readonly Fault[];
   readonly checks?: (nodes: Service) => readonly Check[];
@@ -53,7 +59,7 @@ const inserts: Pick<ClientOptions<KvProtocol>, 'operation'> = {
   operation: (_ctx, n) => ({ message: 'put', payload: { key: `k${n}`, value: n }, f: 'write', key: `k${n}`, input: n }),
 };
 
-/** Ten seconds; clients write until the ninth. */
+/** A ten-second scenario in which clients write for the first nine seconds. */
 export const service = ({ keys = 20, rate = 100, once = false, ...options }: ServiceOptions): Scenario =>
   defineScenario({
     name: 'service',

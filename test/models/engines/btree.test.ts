@@ -28,10 +28,10 @@ interface Shape {
 }
 
 interface Walked {
-  /** Invariants that do not hold. */
+  /** The violated invariants. */
   readonly wrong: readonly string[];
   readonly depth: number;
-  /** Rows of each leaf. */
+  /** The number of rows in each leaf. */
   readonly leaves: readonly number[];
 }
 
@@ -83,7 +83,7 @@ test.each([
   [3, 4],
   [4, 5],
   [5, 3],
-])('the structure is right after every change and every recovery, %d rows a leaf, fan-out %d', (leafRows, fanOut) => {
+])('the tree invariants hold after every change and recovery, %d rows per leaf, fan-out %d', (leafRows, fanOut) => {
   const engine = btree({ leafRows, fanOut, poolPages: 10, checkpointAfter: 7 });
   fc.assert(
     fc.property(CHANGES, (changes) => {
@@ -105,12 +105,12 @@ test.each([
   );
 });
 
-/** Keeps no log, which nobody reads here. */
+/** A disk that discards the log, which these tests never read. */
 class Forgetful extends CrashingDisk {
   override append(): void {}
 }
 
-/** A tree with so many keys. */
+/** Builds a tree with the given keys. */
 function grown(options: BtreeOptions, keys: Iterable<string>): Host {
   const engine = btree({ poolPages: 1_000_000, checkpointAfter: 1_000_000, protection: 'none', ...options });
   const host = driven(engine, new Forgetful());
@@ -122,7 +122,7 @@ function* ascending(count: number): Iterable<string> {
   for (let i = 0; i < count; i++) yield String(i).padStart(8, '0');
 }
 
-/** Keys in no order (xorshift, Marsaglia 2003). */
+/** Generates keys in pseudo-random order (xorshift, Marsaglia 2003). */
 function* scattered(count: number): Iterable<string> {
   for (let i = 0, x = 1; i < count; i++) {
     x ^= x << 13;
@@ -137,7 +137,7 @@ const fillOf = (host: Host): number => {
   return leaves.reduce((sum, rows) => sum + rows, 0) / (64 * leaves.length);
 };
 
-describe('[G3a] fill of leaves of 64 rows', () => {
+describe('[G3a] fill factor of leaves with 64 rows', () => {
   test('100,000 keys in random order', () => {
     expect(Math.abs(fillOf(grown({}, scattered(100_000))) - 0.694)).toBeLessThan(0.01);
   });
@@ -153,7 +153,7 @@ describe('[G3a] fill of leaves of 64 rows', () => {
   });
 });
 
-test('[G3a] steps from the root to a leaf are within the bounds of the fan-out', () => {
+test('[G3a] the height of the tree is within the bounds given by the fan-out', () => {
   for (const [fanOut, leafRows, count] of [
     [10, 10, 10_000],
     [20, 5, 8_000],
@@ -165,12 +165,12 @@ test('[G3a] steps from the root to a leaf are within the bounds of the fan-out',
   }
 });
 
-test('without protection a crash can tear pages of the tree or mix two instants', () => {
+test('without torn-page protection a crash can corrupt the tree', () => {
   const engine = btree({ leafRows: 2, fanOut: 3, poolPages: 12, checkpointAfter: 4, protection: 'none' });
   expect(() => crashLaw(engine as unknown as StorageEngine<EngineState>, 200, false)).toThrow('Property failed');
 });
 
-test('pages that are not in memory are read from the disk', () => {
+test('pages outside the buffer pool are read from disk', () => {
   const engine = btree({ leafRows: 4, fanOut: 4, poolPages: 10, checkpointAfter: 5 });
   const host = driven(engine);
   for (const key of ascending(200)) {

@@ -12,7 +12,7 @@ import {
 import { CrashingDisk } from './crashing-disk.ts';
 import { driven, finish, rest } from './driven-engine.ts';
 
-describe('[G2a] what levels may hold', () => {
+describe('[G2a] target sizes of levels', () => {
   test('static', () => {
     expect(staticTargets({ base: 10, ratio: 5, sizes: [0, 0, 0, 0] })).toEqual([10, 50, 250, 1250]);
   });
@@ -47,25 +47,25 @@ describe('[G2a] what levels may hold', () => {
     ]);
   });
 
-  test('space', () => {
+  test('space amplification', () => {
     expect(levelSpace([1, 10, 100, 1000])).toBeCloseTo(1.111, 3);
     expect(levelSpace([1, 10, 100, 200])).toBeCloseTo(1.555, 3);
   });
 });
 
-/** Memory tables that have been written when `flushes` of them, of distinct keys, have been flushed. */
+/** Returns the data written, in memtables, after `flushes` flushes of distinct keys. */
 function written(options: LsmOptions, flushes: number): { tables: number; runs: number[] } {
   const engine = lsm({ ...options, memoryRows: 2 });
   const host = driven(engine);
   for (let row = 0; row < 2 * flushes; row++) {
-    // Scattered over all keys.
+    // Spread the rows over the key space.
     engine.write(host, [[String((row * 7919) % 1_000_003), row]]);
     rest(host);
   }
   return { tables: host.state.work.written / 2, runs: host.state.levels.map(({ length }) => length) };
 }
 
-describe('[G2b] memory tables written by merges of whole levels; also T = 3, in no table', () => {
+describe('[G2b] write amplification of whole-level compaction, including the unpublished T = 3', () => {
   test.each([
     [10, 100, 300, 1_200],
     [10, 1_000, 4_000, 17_500],
@@ -76,7 +76,7 @@ describe('[G2b] memory tables written by merges of whole levels; also T = 3, in 
     expect(written({ compaction: 'levelled', gather: 0, ratio }, flushes).tables).toBe(levelled);
   });
 
-  test('runs of a tiered tree are the digits of the flushes', () => {
+  test('the run counts of a tiered tree are the digits of the flush count in base T', () => {
     expect(written({ compaction: 'tiered', ratio: 10 }, 237).runs).toEqual([7, 3, 2]);
     expect(written({ compaction: 'tiered', ratio: 4 }, 39).runs).toEqual([3, 1, 2]);
   });
@@ -89,11 +89,11 @@ describe('[G2b] memory tables written by merges of whole levels; also T = 3, in 
   });
 });
 
-describe('[G2c] reads in vain that filters are expected to leave', () => {
+describe('[G2c] expected Bloom filter false positives per lookup', () => {
   test.each([
     [10, 4, 10, 0.0328, 0.0117],
     [4, 6, 5, 0.543, 0.191],
-  ])('T = %d, %d levels, %d bits a key', (ratio, levels, bits, even, shared) => {
+  ])('T = %d, %d levels, %d bits per key', (ratio, levels, bits, even, shared) => {
     expect(Math.abs(falsePositivesUniform(levels, bits) / even - 1)).toBeLessThan(0.05);
     expect(Math.abs(falsePositivesOptimal(ratio, bits) / shared - 1)).toBeLessThan(0.05);
   });
@@ -119,7 +119,7 @@ describe('[G2c] reads in vain that filters are expected to leave', () => {
     },
   );
 
-  test('bits that are shared out are as many as those that are not', () => {
+  test('the optimal allocation uses as many bits as the uniform one', () => {
     for (const perKey of [0.5, 2, 10]) {
       const sizes = [3, 0, 40, 500, 6_000];
       const bits = optimalBitsPerKey(sizes, perKey).reduce((sum, each, i) => sum + each * (sizes[i] as number), 0);
@@ -128,8 +128,8 @@ describe('[G2c] reads in vain that filters are expected to leave', () => {
   });
 });
 
-describe('tables that are kept by their age', () => {
-  /** Writes two rows, as many as a memory table has, at each of these instants. */
+describe('age-based compaction', () => {
+  /** Writes one full memtable (two rows) at each of the given times. */
   const tablesAt = (options: LsmOptions, instants: readonly number[]) => {
     const engine = lsm({ ...options, memoryRows: 2, ratio: 3 });
     let now = 0;
@@ -147,10 +147,10 @@ describe('tables that are kept by their age', () => {
     };
   };
 
-  test('those of a window are merged when it is over, and then never again', () => {
+  test('the tables of a window are merged when it ends, and never again', () => {
     const compaction = 'time-window';
     expect(tablesAt({ compaction, window: 10 }, [1, 2]).tables).toEqual([2, 2]);
-    // As many as `ratio` that are alike do not wait for that.
+    // `ratio` tables of similar size are merged before the window ends.
     expect(tablesAt({ compaction, window: 10 }, [1, 2, 3, 4]).tables).toEqual([2, 6]);
     expect(tablesAt({ compaction, window: 10 }, [1, 2, 11, 21, 31, 32, 41])).toMatchObject({
       tables: [2, 4, 2, 2, 4],
@@ -158,7 +158,7 @@ describe('tables that are kept by their age', () => {
     });
   });
 
-  test('windows do not slow writes down, however many there are', () => {
+  test('the number of windows does not throttle writes', () => {
     const { tables, pressure } = tablesAt(
       { compaction: 'time-window', window: 10, gather: 1, slowFrom: 2, stopFrom: 3 },
       Array.from({ length: 50 }, (_, i) => 10 * i),
@@ -166,22 +166,22 @@ describe('tables that are kept by their age', () => {
     expect([tables.length, pressure]).toEqual([50, 'none']);
   });
 
-  test('a clock that goes back begins no older window', () => {
+  test('a clock that jumps backwards does not reopen an older window', () => {
     expect(tablesAt({ compaction: 'time-window', window: 10 }, [25, 5, 26, 31]).tables).toEqual([2, 6]);
   });
 
-  test('windows that are too old are dropped whole', () => {
+  test('expired windows are dropped whole', () => {
     const instants = [1, 2, 11, 21, 31];
     expect(tablesAt({ compaction: 'time-window', window: 10, keepWindows: 2 }, instants).rows).toEqual([6, 7, 8, 9]);
   });
 
-  test('first in, first out: each row is written once, and the last that have room are there', () => {
+  test('FIFO compaction writes each row once and keeps the newest rows that fit', () => {
     const { rows, written, tables } = tablesAt({ compaction: 'fifo', keepRows: 7 }, [1, 2, 3, 4, 5, 6]);
     expect([rows, written, tables]).toEqual([[6, 7, 8, 9, 10, 11], 12, [2, 2, 2]]);
   });
 });
 
-test('a removed row is not read at any step of the flush of its tombstone', () => {
+test("a deleted row stays invisible at every step of its tombstone's flush", () => {
   const engine = lsm({ memoryRows: 1 });
   const host = driven(engine);
   engine.write(host, [['a', 1]]);
@@ -204,10 +204,10 @@ describe("[G2d] the defaults are RocksDB's, counted in tables", () => {
   test.each([
     ['by default', 20, 36, {}],
     ['as in LevelDB', 8, 12, { slowFrom: 8, stopFrom: 12 }],
-  ])('%s %d tables slow writers, and %d stop them', (_, slow, stop, options) => {
+  ])('%s %d tables throttle writes, and %d stall them', (_, slow, stop, options) => {
     const engine = lsm({ memoryRows: 1, ...options });
     const host = driven(engine);
-    // A flush comes before any merge, and nothing else gets a turn here.
+    // Flushes take priority over compactions, and only flushes run here.
     const pressures = Array.from({ length: stop }, (_, row) => {
       engine.write(host, [[String(row), row]]);
       finish(host, engine.due(host)!);
@@ -217,7 +217,7 @@ describe("[G2d] the defaults are RocksDB's, counted in tables", () => {
   });
 });
 
-test('rows that are written over take less space with dynamic targets', () => {
+test('overwritten rows take less space with dynamic targets', () => {
   const mostSpace = (targets: 'static' | 'dynamic'): number => {
     const engine = lsm({ memoryRows: 2, ratio: 4, gather: 0, targets });
     const host = driven(engine);
@@ -233,6 +233,9 @@ test('rows that are written over take less space with dynamic targets', () => {
   expect(mostSpace('dynamic')).toBeLessThan(4 / 3);
 });
 
-test.each(['targets', 'dropsTables', 'dropsTombstones'])('an unknown word for %s is refused by name', (option) => {
-  expect(() => lsm({ [option]: 'soon' })).toThrow(`lsm.${option}`);
-});
+test.each(['targets', 'dropsTables', 'dropsTombstones'])(
+  "an unknown value for %s is rejected with the option's name",
+  (option) => {
+    expect(() => lsm({ [option]: 'soon' })).toThrow(`lsm.${option}`);
+  },
+);

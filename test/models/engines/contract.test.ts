@@ -1,4 +1,4 @@
-/** What every engine promises, held to a sorted map. */
+/** The contract of every engine, tested against a sorted map. */
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import type { ScanRange } from '../../../models/index.ts';
@@ -26,7 +26,7 @@ const ACTION = fc.oneof(
   { weight: 1, arbitrary: fc.constant({ rest: true }) },
 );
 
-/** The dumb reference. */
+/** The naive reference implementation. */
 const rowsWithin = (
   map: ReadonlyMap<string, unknown>,
   { from, before, backwards, most }: ScanRange,
@@ -39,7 +39,7 @@ const rowsWithin = (
 };
 
 describe.each(ALL_ENGINES)('%s', (_name, engine) => {
-  test('reads what a sorted map would, and a snapshot what it was', () => {
+  test('reads match a sorted map, and a snapshot keeps its original contents', () => {
     fc.assert(
       fc.property(fc.array(ACTION, { maxLength: 80, size: 'max' }), fc.nat(80), (actions, at) => {
         const host = driven(engine);
@@ -68,7 +68,7 @@ describe.each(ALL_ENGINES)('%s', (_name, engine) => {
     );
   });
 
-  test('has after a crash at any write what a prefix of the writes has made, with all that were durable', () => {
+  test('after a crash at any write, contains a prefix of the writes that includes all durable ones', () => {
     crashLaw(engine, 60);
   });
 });

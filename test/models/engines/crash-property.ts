@@ -1,4 +1,7 @@
-/** The law of every engine: whenever power is lost, what is there is what a prefix of the writes has made, with all that were durable. */
+/**
+ * The crash property of every engine: after a power failure it contains a prefix of the writes, including all durable
+ * ones.
+ */
 import fc from 'fast-check';
 import type { EngineState, StorageEngine } from '../../../models/index.ts';
 import { CrashingDisk, type Fate } from './crashing-disk.ts';
@@ -37,7 +40,7 @@ const FATES = fc.array(fc.constantFrom<Fate>('kept', 'kept', 'lost', 'torn'), {
   size: 'max',
 });
 
-/** Of one write at most is a part there: the one that was being written. */
+/** At most one write is torn: the one in progress. */
 const fateFrom = (fates: readonly Fate[]): ((place: number) => Fate) => {
   const torn = fates.indexOf('torn');
   return (place) => {
@@ -46,7 +49,10 @@ const fateFrom = (fates: readonly Fate[]): ((place: number) => Fate) => {
   };
 };
 
-/** Loses power after every write of the first life in turn; then there is a second one, which ends somewhere too, and a third look. */
+/**
+ * Cuts the power after each write of the first incarnation in turn, crashes a second incarnation too, and checks a
+ * third recovery.
+ */
 export function crashLaw(engine: StorageEngine<EngineState>, numRuns: number, shrinks = true): void {
   fc.assert(
     fc.property(

@@ -1,8 +1,10 @@
-/** A disk for engines, without a world around it: it can lose power after any write, and keep any part of what was not synced. */
+/**
+ * A standalone disk for engine tests. It can lose power after any write, and keep any subset of the unsynced writes.
+ */
 import type { EngineDisk } from '../../../models/index.ts';
 import { copyOf } from '../../../sim/base/json.ts';
 
-/** Thrown in the middle of whatever was being written. */
+/** Thrown from the write during which the power fails. */
 export class PowerLost extends Error {}
 
 interface Entry {
@@ -18,7 +20,7 @@ interface File {
 type Files = ReadonlyMap<string, File>;
 type Change = (files: Map<string, File>, isWhole: boolean) => void;
 
-/** What becomes of each write that was not synced. */
+/** The effect of a crash on an unsynced write. */
 export type Fate = 'kept' | 'lost' | 'torn';
 
 const EMPTY: File = { entries: [] };
@@ -27,7 +29,7 @@ export class CrashingDisk implements EngineDisk {
   private durable: Files;
   private cached: Map<string, File>;
   private pending: Change[] = [];
-  /** Writes so far, and how many it has power for. */
+  /** The number of writes so far. `power` is the number after which the power fails. */
   writes = 0;
   power = Infinity;
 
@@ -91,7 +93,7 @@ export class CrashingDisk implements EngineDisk {
     this.pending = [];
   }
 
-  /** The disk after a crash; `fate` is asked for each write that was not synced. */
+  /** Returns the disk after a crash. `fate` is called for each unsynced write. */
   crashed(fate: (place: number) => Fate): CrashingDisk {
     const files = new Map(this.durable);
     this.pending.forEach((change, i) => {
@@ -101,7 +103,7 @@ export class CrashingDisk implements EngineDisk {
     return new CrashingDisk(files);
   }
 
-  /** Spoils a record that was durable. */
+  /** Corrupts a durable record. */
   rot(file: string, index?: number): CrashingDisk {
     const files = new Map(this.durable);
     const { record, entries } = files.get(file) ?? EMPTY;

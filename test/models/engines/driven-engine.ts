@@ -1,4 +1,4 @@
-/** An engine that is driven by hand, and the map that it has to be like. */
+/** A manually driven engine, and the reference map that it must match. */
 import type { EngineChange, EngineHost, EngineState, EngineWork, StorageEngine } from '../../../models/index.ts';
 import { canonicalJson } from '../../../sim/base/json.ts';
 import { CrashingDisk, PowerLost, type Fate } from './crashing-disk.ts';
@@ -8,11 +8,11 @@ export interface Driven<S extends EngineState> extends EngineHost<S> {
   readonly disk: CrashingDisk;
 }
 
-/** Recovers the engine from a disk, up to where it can serve. */
+/** Recovers an engine from a disk until it is ready to serve. */
 export function driven<S extends EngineState>(
   engine: StorageEngine<S>,
   disk = new CrashingDisk(),
-  // Time goes by as something is written, and goes back with each new life.
+  // Time advances with each write, and resets at each restart.
   clock = (): number => disk.writes,
 ): Driven<S> {
   const state = engine.recovered(disk);
@@ -33,7 +33,7 @@ export function finish({ disk }: { readonly disk: CrashingDisk }, work: EngineWo
   for (const wait of work) if (wait === 'sync') disk.sync();
 }
 
-/** Does all that is due in the background. */
+/** Runs all background work that is due. */
 export function rest<S extends EngineState>(host: Driven<S>): void {
   for (;;) {
     const work = host.engine.due(host);
@@ -46,21 +46,24 @@ export type Step =
   | { readonly op: 'put'; readonly key: string; readonly value: unknown; readonly with?: string }
   | { readonly op: 'remove'; readonly key: string }
   | { readonly op: 'remove-range'; readonly from: string; readonly before: string }
-  /** Somebody waits until all is durable. */
+  /** Waits until all writes are durable. */
   | { readonly op: 'sync' }
-  /** The work in the background gets on, up to its next wait. */
+  /** Advances the background work to its next wait. */
   | { readonly op: 'work' };
 
 const textOf = (rows: Iterable<readonly [string, unknown]>): string =>
   canonicalJson([...rows].sort(([a], [b]) => (a < b ? -1 : 1)));
 
-/** What a life of an engine may leave behind: the map after each write, from the last that was durable on. */
+/**
+ * The result of one incarnation: its disk, and the allowed contents, which are the map after each write from the last
+ * durable one on.
+ */
 export interface Life {
   readonly disk: CrashingDisk;
   readonly possible: readonly ReadonlyMap<string, unknown>[];
 }
 
-/** Takes the steps until they are done or power is lost, after `power` writes to the disk. */
+/** Runs the steps until they are done, or until the power fails after `power` disk writes. */
 export function live<S extends EngineState>(
   engine: StorageEngine<S>,
   steps: readonly Step[],
@@ -94,7 +97,7 @@ export function live<S extends EngineState>(
       } else {
         const map = new Map(maps.at(-1));
         const changes: EngineChange[] = [[step.key, step.op === 'put' ? step.value : undefined]];
-        // Made together with another one, or not at all.
+        // A second change in the same atomic batch.
         if (step.op === 'put' && step.with !== undefined) changes.push([step.with, step.value]);
         for (const [key, value] of changes) {
           if (value === undefined) map.delete(key);
@@ -110,7 +113,7 @@ export function live<S extends EngineState>(
   return { disk, possible: maps.slice(durable) };
 }
 
-/** What is there after a crash; throws unless it is one of the possible maps. */
+/** Returns the contents after a crash. Throws unless they are one of the allowed maps. */
 export function survivors<S extends EngineState>(
   engine: StorageEngine<S>,
   { disk, possible }: Life,

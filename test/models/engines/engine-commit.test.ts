@@ -1,4 +1,4 @@
-/** When an engine's store answers, and what it does when its disk or its tables fall behind. */
+/** The commit policies of an engine store, and its behaviour on fsync failures and write stalls. */
 import { expect, test } from '@jest/globals';
 import { constant, ms, s, us, type Context, type Flow, type NodeRef } from '../../../sim/index.ts';
 import { crash, restart } from '../../../sim/world/lifecycle.ts';
@@ -27,7 +27,7 @@ const powerCut = (world: World, at: number): void => {
   restart(world, world.named('store'));
 };
 
-/** Puts 1, 2, … one after the other until `until`; then says how many were acknowledged and what is there. */
+/** Puts 1, 2, … sequentially until `until`, then logs the number of acknowledged puts and the stored value. */
 const counts = (until: number): Body =>
   function* (store, ctx, log) {
     let acknowledged = 0;
@@ -41,7 +41,7 @@ const counts = (until: number): Body =>
     log(`${acknowledged} acknowledged, ${String(value ?? 'none')} there`);
   };
 
-test('a flush every so often bounds what a crash loses of what was acknowledged', () => {
+test('a periodic fsync bounds the acknowledged writes that a crash loses', () => {
   const world = bench({ fsync: 'interval', every: ms(100) }, counts(ms(950)));
   powerCut(world, ms(1_000));
   drive(world, s(5));
@@ -51,14 +51,14 @@ test('a flush every so often bounds what a crash loses of what was acknowledged'
   expect(Number(there)).toBeGreaterThan(700);
 });
 
-test('without flushes a crash loses all that was acknowledged', () => {
+test('without fsync a crash loses all acknowledged writes', () => {
   const world = bench({ fsync: 'never' }, counts(ms(950)));
   powerCut(world, ms(1_000));
   drive(world, s(5));
   expect(linesOf(world)[0]).toMatch(/^[89]\d\d acknowledged, none there$/);
 });
 
-/** Writes while syncs fail, and again when they work. */
+/** Writes while fsync fails, and again after it works. */
 const failedSync: Body = function* (store, ctx, log) {
   yield* ctx.sleep(ms(500));
   for (const value of ['during', 'after']) {
@@ -91,11 +91,11 @@ test('a failed fsync is final until a restart', () => {
   expect(withFailedSync('stop')).toEqual(['during fsync-failed', 'after storage-failed', 'during gone', 'after gone']);
 });
 
-test('a store that syncs again after a failed fsync acknowledges what is lost', () => {
+test('a store that retries a failed fsync acknowledges lost writes', () => {
   expect(withFailedSync('retry')).toEqual(['during ok', 'after ok', 'during gone', 'after gone']);
 });
 
-test('a shared flush waits for more writes only when enough others are about', () => {
+test('a group commit waits for more writes only when enough others are waiting', () => {
   const tookWith = (siblings: number): string => {
     const world = bench({ groupDelay: ms(5), siblings }, function* (store, ctx, log) {
       yield* ctx.sleep(ms(100));
@@ -106,18 +106,18 @@ test('a shared flush waits for more writes only when enough others are about', (
     drive(world, s(1));
     return linesOf(world)[0] as string;
   };
-  // The first two flush at once and share what comes next with the third; or the third waits.
+  // Either the first two sync immediately and the third shares the next fsync, or the third waits.
   expect(tookWith(5)).toBe('20 ms');
   expect(tookWith(0)).toBe('15 ms');
 });
 
-test('writes wait when tables are merged more slowly than rows come in', () => {
+test('writes stall when background work is slower than the write rate', () => {
   const slowest = (rowTime: number): number => {
     let most = 0;
     const world = bench(
       { engine: lsm({ memoryRows: 20, gather: 2, ratio: 2 }), rowTime, fsync: 'never' },
       function* (store, ctx) {
-        // The disk is made ready first.
+        // Wait for recovery to prepare the disk.
         yield* ctx.sleep(ms(100));
         for (let n = 0; n < 400; n++) {
           const since = ctx.clock.monotonic;
@@ -133,6 +133,6 @@ test('writes wait when tables are merged more slowly than rows come in', () => {
     return most;
   };
   expect(slowest(us(1))).toBe(0);
-  // A flush of 20 rows takes 100 ms, and the next 20 come within 60.
+  // A flush of 20 rows takes 100 ms, and the next 20 rows arrive within 60 ms.
   expect(slowest(ms(5))).toBeGreaterThan(ms(40));
 });

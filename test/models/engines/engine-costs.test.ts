@@ -1,4 +1,4 @@
-/** What an engine has cost, in the result of every run with a store that it serves. */
+/** The amplification and stall metrics that every run with an engine store reports. */
 import { expect, test } from '@jest/globals';
 import {
   btree,
@@ -28,7 +28,7 @@ import { runner } from '../../support/bare-world.ts';
 
 type Body = (store: NodeRef<KvProtocol>, ctx: Context<string[]>) => Flow<unknown>;
 
-/** The store's figures by name after a run in which `body` is its only client. */
+/** Returns the store's metrics by name after a run in which `body` is its only client. */
 function costs(
   engine: unknown,
   body: Body,
@@ -58,10 +58,10 @@ function costs(
 
 const keyOf = (row: number): string => String((row * 7919) % 1_000_003);
 
-/** 100 memory tables of 2 rows, of distinct keys, then a read of each. */
+/** Writes 100 memtables of 2 distinct rows each, then reads every row. */
 const putsThenGets: Body = function* (store, ctx) {
   for (let row = 0; row < 200; row++) {
-    // A crash finds nobody waiting.
+    // Pause so that no request is in flight during the crash.
     yield* ctx.sleep(row === 100 ? s(3) : ms(50));
     yield* ctx.call(store, 'put', { key: keyOf(row), value: row });
   }
@@ -71,32 +71,29 @@ const putsThenGets: Body = function* (store, ctx) {
 test.each([
   ['tiered', 3.6],
   ['levelled', 7.66],
-] as const)(
-  '[G2b] a %s tree has written each row %d times, whatever crashes there were between',
-  (compaction, each) => {
-    const engine = lsm({ compaction, ratio: 4, memoryRows: 2, gather: 0, cacheBlocks: 0 });
-    for (const faults of [[], [crash({ node: 'store', at: s(6), for: ms(100) })]]) {
-      const figures = costs(engine, putsThenGets, faults);
-      expect(figures.get('write amplification')).toBe(each);
-      expect(figures.get('space amplification')).toBe(1);
-      // One table has the key; filters of others say "maybe" now and then.
-      expect(figures.get('read amplification')).toBeGreaterThanOrEqual(1);
-      expect(figures.get('read amplification')).toBeLessThan(1.1);
-      expect(figures.get('seconds of write stall')).toBe(0);
-    }
-  },
-);
+] as const)('[G2b] a %s tree writes each row %d times, also across crashes', (compaction, each) => {
+  const engine = lsm({ compaction, ratio: 4, memoryRows: 2, gather: 0, cacheBlocks: 0 });
+  for (const faults of [[], [crash({ node: 'store', at: s(6), for: ms(100) })]]) {
+    const figures = costs(engine, putsThenGets, faults);
+    expect(figures.get('write amplification')).toBe(each);
+    expect(figures.get('space amplification')).toBe(1);
+    // One table has the key, and the filters of the others give occasional false positives.
+    expect(figures.get('read amplification')).toBeGreaterThanOrEqual(1);
+    expect(figures.get('read amplification')).toBeLessThan(1.1);
+    expect(figures.get('seconds of write stall')).toBe(0);
+  }
+});
 
-test('rows that an LSM tree has in memory do not make its tables seem smaller than their rows', () => {
+test("rows in the memtable do not push an LSM tree's space amplification below 1", () => {
   for (const memoryRows of [150, 1_000])
     expect(costs(lsm({ memoryRows }), putsThenGets).get('space amplification')).toBe(1);
 });
 
-test('the name of an engine is refused in its place', () => {
+test("an engine's name is rejected in place of an engine", () => {
   expect(() => engineStore({ engine: 'lsm' })).toThrow('engineStore.engine: got "lsm", expected a storage engine');
 });
 
-test('a B+ tree reads nothing that it has in memory, and leaves pages half full', () => {
+test('a B+ tree reads no cached page from disk, and leaves pages half full', () => {
   const figures = costs(btree({ leafRows: 4, checkpointAfter: 10 }), putsThenGets);
   expect(figures.get('read amplification')).toBe(0);
   expect(figures.get('write amplification')).toBeGreaterThan(1);
@@ -104,7 +101,7 @@ test('a B+ tree reads nothing that it has in memory, and leaves pages half full'
   expect(figures.get('space amplification')).toBeLessThan(2);
 });
 
-test('writes that wait for flushes are told in seconds', () => {
+test('write stalls are reported in seconds', () => {
   const body: Body = function* (store, ctx) {
     for (let row = 0; row < 60; row++) {
       ctx.spawn(putting(store, ctx, row));
@@ -114,13 +111,13 @@ test('writes that wait for flushes are told in seconds', () => {
   const slow = diskSlow({ node: 'store', at: s(1), for: s(4), factor: 1_000 });
   const engine = lsm({ memoryRows: 2 });
   expect(costs(engine, body).get('seconds of write stall')).toBe(0);
-  // A flush takes 2 s, and some twenty writes come meanwhile.
+  // A flush takes 2 s, and about twenty writes arrive meanwhile.
   const stalled = costs(engine, body, [slow]).get('seconds of write stall');
   expect(stalled).toBeGreaterThan(5);
   expect(stalled).toBeLessThan(60);
 });
 
-test('a read takes the time of each block that is not in memory, and none of those that are', () => {
+test('a read takes time for each uncached block and none for cached ones', () => {
   const times: number[] = [];
   const body: Body = function* (store, ctx) {
     for (let row = 0; row < 64; row++) yield* ctx.call(store, 'put', { key: `${100 + row}`, value: row });

@@ -62,7 +62,7 @@ describe.each(ENGINES)('%s', (_name, engine) => {
     ]);
   });
 
-  test('a range that is removed takes no other rows with it, and is gone after a crash too', () => {
+  test('a range deletion affects no other rows and survives a crash', () => {
     const world = bench({ engine }, function* (store, ctx, log) {
       yield* ctx.call(store, 'ask', { op: 'write', key: 'b', value: 'b', operation: 'first', token: 1 });
       for (const key of ['a', 'b', 'c', 'd']) yield* ctx.call(store, 'put', { key, value: key });
@@ -82,7 +82,7 @@ describe.each(ENGINES)('%s', (_name, engine) => {
     expect(linesOf(world)).toEqual([left, left, []]);
   });
 
-  test('a scan has the rows of users in order, and no others', () => {
+  test('a scan returns only user rows, in order', () => {
     const world = bench({ engine }, function* (store, ctx, log) {
       for (const key of ['b', '', 'l', 'a', 'c', 'é']) yield* ctx.call(store, 'put', { key, value: key });
       yield* ctx.call(store, 'ask', { op: 'write', key: 'd', value: 'd', operation: 'first', token: 1 });
@@ -114,7 +114,7 @@ describe.each(ENGINES)('%s', (_name, engine) => {
             yield* ctx.call(store, 'put', { key, value }, { deadline: ms(20) });
             acknowledged.set(key, value);
           } catch {
-            // It may have taken effect or not.
+            // The write may or may not have taken effect.
           }
         }
         yield* ctx.sleep(s(1));
@@ -140,7 +140,7 @@ describe.each(ENGINES)('%s', (_name, engine) => {
     }
   });
 
-  test('knows an operation again after a crash, and does not undo what was written since', () => {
+  test('recognises an idempotency key after a crash, and does not overwrite later writes', () => {
     const world = bench({ engine }, function* (store, ctx, log) {
       yield* ctx.call(store, 'ask', { op: 'write', key: 'a', value: 1, operation: 'first' });
       yield* ctx.call(store, 'ask', { op: 'write', key: 'a', value: 2, operation: 'second' });
@@ -157,7 +157,7 @@ describe.each(ENGINES)('%s', (_name, engine) => {
   });
 });
 
-test('a bad option is refused by name', () => {
+test('an invalid option is rejected with its name', () => {
   const [, engine] = ENGINES[0] as (typeof ENGINES)[number];
   expect(() => engineStore({ engine, fsync: 'allways' as never })).toThrow(/engineStore\.fsync.*always/s);
   expect(() => engineStore({ engine, sync: 'always' } as never)).toThrow(/sync/);

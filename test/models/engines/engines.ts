@@ -1,4 +1,4 @@
-/** The engines that the contract and the crash law are tried with: small enough for flushes, merges and splits within a few writes. */
+/** The engines for the contract and crash tests, sized so that a few writes cause flushes, compactions and splits. */
 import { btree, lsm, type EngineState, type StorageEngine } from '../../../models/index.ts';
 
 import { timeSeriesOfRows } from './time-series-rows.ts';
@@ -20,5 +20,5 @@ export const ENGINES: readonly (readonly [name: string, engine: StorageEngine<En
   ],
 ];
 
-/** With those that do not take every row by themselves. */
+/** Also includes the engines that need an adapter to store arbitrary rows. */
 export const ALL_ENGINES: typeof ENGINES = [...ENGINES, ['time series', timeSeriesOfRows]];

@@ -1,11 +1,11 @@
-/** Storage engines against published figures, and their crash law for many sequences. */
+/** Validates storage engines against published figures, and tests their crash property on many sequences. */
 import { describe, test } from '@jest/globals';
 import { bloomFilter, mayContain, optimalBitsPerKey } from '../../../models/index.ts';
 import { judge } from '../oracle-table.ts';
 import { crashLaw } from './crash-property.ts';
 import { ALL_ENGINES } from './engines.ts';
 
-/** Filters that say "maybe" to an absent key, of one for each level. */
+/** Returns the false positives per lookup of a missing key, with one filter per level. */
 function falseReads(sizes: readonly number[], bits: readonly number[], seed: number): number {
   const filters = sizes.map((size, level) => {
     const keys = Array.from({ length: size }, (_, i) => `${seed}/${level}/${i}`);
@@ -17,11 +17,11 @@ function falseReads(sizes: readonly number[], bits: readonly number[], seed: num
   return maybe / asked;
 }
 
-describe('[G2c] reads in vain of an absent key, 10 seeds of 20,000 keys', () => {
+describe('[G2c] false positives per lookup of a missing key, 10 seeds of 20,000 keys', () => {
   test.each([
     [10, 4, 10, 0.0328, 0.0117],
     [4, 6, 5, 0.543, 0.191],
-  ])('T = %d, %d levels, %d bits a key', (ratio, levels, perKey, even, shared) => {
+  ])('T = %d, %d levels, %d bits per key', (ratio, levels, perKey, even, shared) => {
     const sizes = Array.from({ length: levels }, (_, i) => 20 * ratio ** i);
     const seeds = Array.from({ length: 10 }, (_, seed) => seed);
     const same = sizes.map(() => perKey);
@@ -43,6 +43,6 @@ describe('[G2c] reads in vain of an absent key, 10 seeds of 20,000 keys', () => 
   });
 });
 
-describe('[G1] after a crash at any write there is a prefix with all that was durable, 1,000 sequences', () => {
+describe('[G1] a crash at any write leaves a prefix that includes all durable writes, 1,000 sequences', () => {
   test.each(ALL_ENGINES)('%s', (_name, engine) => crashLaw(engine, 1_000));
 });

@@ -1,11 +1,11 @@
-/** A disk that is full at any write: what is refused has changed nothing, and what was there stays. */
+/** A disk that fills up at any write: a rejected write changes nothing, and existing data is kept. */
 import { describe, expect, test } from '@jest/globals';
 import { CallError, reject } from '../../../sim/index.ts';
 import { CrashingDisk } from './crashing-disk.ts';
 import { driven, rest } from './driven-engine.ts';
 import { ENGINES } from './engines.ts';
 
-/** Takes so many writes, then none until there is room again; removing always works. */
+/** A disk that accepts `room` writes and then rejects the rest. Deletions always succeed. */
 class FillingDisk extends CrashingDisk {
   room = Infinity;
 
@@ -25,7 +25,7 @@ class FillingDisk extends CrashingDisk {
   }
 }
 
-/** False when the disk was full. */
+/** Returns false if the disk was full. */
 function attempt(act: () => void): boolean {
   try {
     act();
@@ -37,7 +37,7 @@ function attempt(act: () => void): boolean {
 }
 
 describe.each(ENGINES)('%s', (_name, engine) => {
-  test('refuses what has no room in the middle of a flush, a merge or a split, and loses nothing', () => {
+  test('loses nothing when the disk fills up during a flush, a compaction or a split', () => {
     let [refused, interrupted] = [0, 0];
     for (let room = 0; room < 60; room += 2) {
       const disk = new FillingDisk();
@@ -54,7 +54,7 @@ describe.each(ENGINES)('%s', (_name, engine) => {
         if (!attempt(() => rest(host))) interrupted++;
         expect(new Map(engine.scan(host))).toEqual(map);
       }
-      // A crash while it is full, then room again.
+      // Crash while the disk is full, then free some space.
       disk.sync();
       const after = driven(
         engine,

@@ -1,4 +1,4 @@
-/** [G1b] Latency of commits that arrive at random, and how many share an fsync. */
+/** [G1b] The latency of randomly arriving commits, and the number of commits per fsync. */
 import { describe, test } from '@jest/globals';
 import { constant, ms, type NodeRef } from '../../../sim/index.ts';
 import { World } from '../../../sim/world/world.ts';
@@ -10,7 +10,7 @@ const FSYNC = ms(10);
 const COMMITS = 20_000;
 
 interface Measured {
-  /** In units of an fsync. */
+  /** The latency, in units of one fsync. */
   readonly latency: number;
   readonly perFsync: number;
 }
@@ -47,13 +47,13 @@ function measured(load: number, fsync: 'always' | 'group', seed: string): Measur
   return { latency: waited / done / FSYNC, perFsync: done / ends.size };
 }
 
-describe('[G1b] 10 seeds of 20,000 commits; also a = 0.7, in no table', () => {
+describe('[G1b] 10 seeds of 20,000 commits, including the unpublished a = 0.7', () => {
   test.each([
     [0.5, 1.226, 1.107],
     [0.7, 1 + 0.7 / (2 * (0.7 + Math.exp(-0.7))), 0.7 + Math.exp(-0.7)],
     [1, 1.366, 1.368],
     [2, 1.468, 2.135],
-  ])('a shared fsync, a = %d', (load, latency, perFsync) => {
+  ])('group commit, a = %d', (load, latency, perFsync) => {
     const runs = seedsFor(`group ${load}`, 10).map((seed) => measured(load, 'group', seed));
     judge([
       {
@@ -71,7 +71,7 @@ describe('[G1b] 10 seeds of 20,000 commits; also a = 0.7, in no table', () => {
     ]);
   });
 
-  test.each([0.5, 0.7])('an fsync for each, a = %d', (load) => {
+  test.each([0.5, 0.7])('one fsync per commit, a = %d', (load) => {
     const runs = seedsFor(`always ${load}`, 10).map((seed) => measured(load, 'always', seed));
     judge([
       {

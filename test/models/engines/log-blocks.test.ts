@@ -2,11 +2,11 @@ import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { crc32c, LOG_BLOCK_BYTES, logBlocks, logContents } from '../../../models/index.ts';
 
-/** A record whose bytes tell it from others. */
+/** Returns a record with distinctive contents. */
 const record = (length: number, seed = 1): Uint8Array =>
   Uint8Array.from({ length }, (_, i) => (i * 31 + seed * 7 + (i >>> 8)) & 0xff);
 
-/** Quick to compare. */
+/** Converts bytes to a string, which is faster to compare. */
 const textOf = (bytes: Uint8Array): string => Buffer.from(bytes).toString('latin1');
 
 const read = (file: Uint8Array) => {
@@ -16,7 +16,7 @@ const read = (file: Uint8Array) => {
 
 const lengths = (records: readonly Uint8Array[]): number[] => records.map(({ length }) => length);
 
-/** Length and kind of each fragment, and where it begins. */
+/** Returns the offset, length and type of each fragment. */
 function fragments(file: Uint8Array): [at: number, length: number, kind: number][] {
   const found: [number, number, number][] = [];
   for (let at = 0; at < file.length;) {
@@ -53,7 +53,7 @@ describe('[G1a] the format of a log', () => {
     expect(read(file)).toEqual({ records: records.map(textOf), damage: [] });
   });
 
-  test('a record that would have only a header in a block has an empty first fragment there', () => {
+  test('a record starts with an empty fragment if only its header fits in the block', () => {
     const tight = logBlocks([record(LOG_BLOCK_BYTES - 14), record(10)]);
     expect(fragments(tight).slice(1)).toEqual([
       [LOG_BLOCK_BYTES - 7, 0, 2],
@@ -62,7 +62,7 @@ describe('[G1a] the format of a log', () => {
     expect(lengths(logContents(tight).records)).toEqual([LOG_BLOCK_BYTES - 14, 10]);
   });
 
-  test('a last record that is cut short is left out, and is no damage', () => {
+  test('a truncated last record is dropped and not reported as damage', () => {
     const texts = records.map(textOf);
     expect(read(file.subarray(0, file.length - 1))).toEqual({ records: texts.slice(0, 2), damage: [] });
     expect(read(file.subarray(0, 2 * LOG_BLOCK_BYTES))).toEqual({ records: texts.slice(0, 1), damage: [] });
@@ -79,7 +79,7 @@ describe('[G1a] the format of a log', () => {
   test('the beginning of one record is never joined to the end of another', () => {
     const long = [record(40_000, 4), record(40_000, 5), record(10, 6)];
     const spoilt = logBlocks(long);
-    // The block with the end of the first and the beginning of the second.
+    // Corrupt the block that holds the end of the first record and the start of the second.
     spoilt[LOG_BLOCK_BYTES + 8] = (spoilt[LOG_BLOCK_BYTES + 8] as number) ^ 1;
     const { records: left, damage } = read(spoilt);
     expect(left).toEqual([textOf(record(10, 6))]);
@@ -87,7 +87,7 @@ describe('[G1a] the format of a log', () => {
   });
 });
 
-test('whatever happens to a byte, what is read was written', () => {
+test('after corruption of any byte, only records that were written are read', () => {
   const sizes = fc.array(fc.oneof(fc.nat(50), fc.integer({ min: 30_000, max: 70_000 })), {
     minLength: 1,
     maxLength: 6,

@@ -1,10 +1,10 @@
-/** [G1c] What each recovery mode does about a damaged log. */
+/** [G1c] The handling of a damaged log in each recovery mode. */
 import { describe, expect, test } from '@jest/globals';
 import { lsm, type LogRecovery } from '../../../models/index.ts';
 import type { CrashingDisk } from './crashing-disk.ts';
 import { driven } from './driven-engine.ts';
 
-/** Records 1 to 3 and 4 to 6 in two segments, each after the segment's head. */
+/** Writes records 1 to 3 and 4 to 6 to two segments, each after the segment's header. */
 function written(): { disk: CrashingDisk; segments: readonly [string, string] } {
   const engine = lsm();
   const first = driven(engine);
@@ -27,7 +27,7 @@ const keysOr = (disk: CrashingDisk, recovery: LogRecovery): string => {
     .scan(host)
     .map(([key]) => key)
     .join('');
-  // What was left out stays away.
+  // Discarded records must not reappear.
   const again = driven(
     engine,
     host.disk.crashed(() => 'kept'),
@@ -66,7 +66,7 @@ describe('[G1c] a log with a damaged record in the middle', () => {
   });
 });
 
-test('a log that is whole is read whole in every mode', () => {
+test('an intact log is read completely in every mode', () => {
   for (const mode of ['point-in-time', 'tolerate-tail', 'absolute', 'skip-damaged'] as const)
     expect(keysOr(written().disk, mode)).toBe('abcdef');
 });

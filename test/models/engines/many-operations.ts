@@ -1,4 +1,7 @@
-/** Many operations against one engine, on a disk and processor that are never the bottleneck: what is measured is this program. */
+/**
+ * Runs many operations against one engine with an unconstrained simulated disk and CPU, to measure the simulator's own
+ * cost.
+ */
 import { choice, constant, count, defineScenario, holds, ms, s, sometimes, us, type NodeRef } from 'orrery';
 import {
   btree,
@@ -16,7 +19,7 @@ import {
 
 const SERIES = 100;
 
-/** Five samples a millisecond, and as many reads of the latest one of a series. */
+/** Generates five samples per millisecond, and as many reads of a series' latest sample. */
 function sampleOperation(_ctx, n) {
   const [series, time] = [`s${(n >> 1) % SERIES}`, Math.floor(n / 10)];
   if (n % 2 === 1) return { message: 'latest', payload: { series, at: time, lookback: 200 } };
@@ -37,7 +40,7 @@ export default defineScenario({
     const workload = openLoop({ gap: us(100), operations: params.operations });
     const disk = { fsync: constant(us(100)) };
     if (params.engine === 'time-series') {
-      // Samples are its keys: it keeps them for as long as so many take to come.
+      // Samples are this engine's keys, so set the retention to the time in which that many arrive.
       const retention = ms(Math.max(200, Math.ceil(params.keys / 5)));
       const series = timeSeriesStore({ engine: timeSeries({ interval: '200ms', retention }), rowTime: 0 });
       const store = world.node('store', { actor: series, disk });

@@ -1,6 +1,6 @@
 /**
- * Memory, and how the cost of an operation grows with the number of keys. `ORRERY_OPERATIONS=1000000 npm run validate -- many-operations` runs it in full, which
- * takes ten minutes; without it a sample runs.
+ * Measures memory, and how the cost of an operation grows with the number of keys. `ORRERY_OPERATIONS=1000000 npm run
+ * validate -- many-operations` runs the full test, which takes ten minutes. By default a smaller sample runs.
  */
 import { spawnSync } from 'node:child_process';
 import { expect, test } from '@jest/globals';
@@ -8,7 +8,7 @@ import { reportTiming } from '../../support/report-timing.ts';
 import { buildSync } from 'esbuild';
 
 const OPERATIONS = Number(process.env['ORRERY_OPERATIONS'] ?? 50_000);
-/** Each process says at its end what it has taken: processor time in µs, memory in MiB. */
+/** Makes each process print its CPU time in µs and its peak memory in MiB when it exits. */
 const METER = `
   import { peakMemory } from './bench/memory.ts';
   process.on('exit', () => {
@@ -26,9 +26,9 @@ const RATIO = 10;
 const MEMORY_ROWS = 1_000;
 
 interface Taken {
-  /** CPU time of an operation, µs. */
+  /** The CPU time per operation, in µs. */
   readonly cost: number;
-  /** MiB. */
+  /** The peak memory, in MiB. */
   readonly peak: number;
   readonly written: number;
   readonly read: number;
@@ -66,7 +66,7 @@ const log = (base: number, n: number): number => Math.max(1, Math.ceil(Math.log(
 test.each([
   [
     'lsm',
-    // A row is merged into a level at most as often as that is larger than the one before; each level has one run, and level 0 some.
+    // A row is rewritten in a level at most `ratio` times. Each level has one run, except level 0, which has a few.
     (keys: number) => ({
       written: 1 + RATIO * log(RATIO, keys / MEMORY_ROWS),
       read: 4 + log(RATIO, keys / MEMORY_ROWS),
@@ -74,15 +74,16 @@ test.each([
   ],
   [
     'btree',
-    // A put changes a leaf, and now and then a neighbour; a read goes from the root to a leaf.
+    // A put changes a leaf and occasionally a sibling. A read follows the path from the root to a leaf.
     (keys: number) => ({ written: 1.1 * LEAF_ROWS, read: 1 + log(LEAF_ROWS / 2, keys / LEAF_ROWS) }),
   ],
   [
     'time-series',
-    // A sample goes to a block, and is written again with each merge: three blocks become one. A read is of one interval, which two blocks cover.
+    // A sample is written to a block, and again in each merge of three blocks. A read covers one interval, which spans
+    // two blocks.
     () => ({ written: 1 + log(3, OPERATIONS / 2_000), read: 2 }),
   ],
-])('%s: an operation costs no more than the formula of the structure, in less than 1 GiB', (engine, most) => {
+])('%s: an operation stays within the theoretical cost, in less than 1 GiB', (engine, most) => {
   const [few, many] = [OPERATIONS / 100, OPERATIONS].map((keys) => ({ keys, ...taken(engine, keys) })) as [
     Taken & { keys: number },
     Taken & { keys: number },
@@ -92,7 +93,8 @@ test.each([
     expect(written).toBeLessThanOrEqual(most(keys).written);
     expect(read).toBeLessThanOrEqual(most(keys).read);
   }
-  // Time grows no faster than what is written: a step that takes as long as the tree is large would make it a hundred times as much.
+  // Time must grow no faster than the data written. A step that is linear in the tree size would cost a hundred times
+  // as much.
   const growth = (1 + many.written) / (1 + few.written);
   console.log(`${engine}: ${[few, many].map((one) => JSON.stringify(one)).join(' ')}`);
   const max = Number((1.5 * Math.max(1, growth)).toFixed(2));

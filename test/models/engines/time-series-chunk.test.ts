@@ -2,7 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { decodeSamples, encodeSamples, type Sample } from '../../../models/index.ts';
 
-/** Seconds of a day. */
+/** Converts a time of day to seconds. */
 const at = (hours: number, minutes: number, seconds: number): number => (hours * 60 + minutes) * 60 + seconds;
 
 const START = at(2, 0, 0);
@@ -11,7 +11,7 @@ const START = at(2, 0, 0);
 const everyMinute = (count: number, valueAt: (i: number) => number): readonly Sample[] =>
   Array.from({ length: count }, (_, i) => [START + i * 60, valueAt(i)]);
 
-describe('[G4a] bits of a chunk', () => {
+describe('[G4a] the size of a chunk in bits', () => {
   test("the paper's example: 142 for the first sample, then 10, then 15", () => {
     const samples: readonly Sample[] = [
       [at(2, 1, 2), 12],
@@ -43,7 +43,7 @@ describe('[G4a] bits of a chunk', () => {
     [2_048, 16],
     [-2_048, 36],
     [2_049, 36],
-  ])('a difference of %d between differences takes %d', (difference, bits) => {
+  ])('a delta-of-delta of %d takes %d bits', (difference, bits) => {
     const samples: readonly Sample[] = [
       [5_000, 1],
       [10_000 + difference, 1],
@@ -53,7 +53,7 @@ describe('[G4a] bits of a chunk', () => {
   });
 });
 
-/** Doubles by their bits, so that there are as many of each exponent. */
+/** Generates doubles from random bits, so that all exponents are equally likely. */
 const ANY_DOUBLE = fc.oneof(
   fc.constantFrom(NaN, Infinity, -Infinity, 0, -0, Number.MIN_VALUE, Number.MAX_VALUE, 1, -1),
   fc.double(),
@@ -61,7 +61,7 @@ const ANY_DOUBLE = fc.oneof(
 );
 const STEP = fc.oneof(fc.constant(60), fc.integer({ min: 1, max: 5_000 }), fc.integer({ min: 1, max: 2 ** 31 }));
 
-test('what is decoded is what was encoded, whatever the doubles', () => {
+test('encoding and decoding round-trips any doubles', () => {
   fc.assert(
     fc.property(
       fc.integer({ min: 0, max: 2 ** 52 }),
@@ -70,7 +70,7 @@ test('what is decoded is what was encoded, whatever the doubles', () => {
       (start, first, steps) => {
         let time = start + first;
         const samples = steps.map(([step, value], i): Sample => [(time += i === 0 ? 0 : step), value]);
-        // `toEqual` tells -0 from 0, and takes NaN for itself.
+        // `toEqual` distinguishes -0 from 0, and treats NaN as equal to itself.
         expect(decodeSamples(encodeSamples(start, samples))).toEqual(samples);
       },
     ),
@@ -83,6 +83,6 @@ test.each([
   ['a first time too far behind it', [[100 + 2 ** 14, 1]], /samples\[0\]/],
   ['a time that is not whole', [[100.5, 1]], /samples\[0\].*100\.5/],
   ['the same time twice', [[100, 1], [100, 2]], /samples\[1\].*from 101/], // prettier-ignore
-])('%s is refused', (_name, samples, message) => {
+])('%s is rejected', (_name, samples, message) => {
   expect(() => encodeSamples(100, samples as unknown as Sample[])).toThrow(message);
 });

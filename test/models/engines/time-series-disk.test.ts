@@ -1,4 +1,4 @@
-/** [G4b] What Prometheus' documentation says of its store: blocks, and how much disk they take. */
+/** [G4b] Block ranges and disk usage, compared with Prometheus' documentation. */
 import { beforeAll, describe, expect, test } from '@jest/globals';
 import { blockRanges, sampleKey, timeSeries, type EngineChange, type TimeSeriesState } from '../../../models/index.ts';
 import { RandomStream } from '../../../sim/random/stream.ts';
@@ -17,14 +17,17 @@ test.each([
   expect(blockRanges({ interval: 2 * HOUR, retention })).toEqual(hours.map((range) => range * HOUR));
 });
 
-describe('20 days of ten series, a sample a minute, with the defaults', () => {
+describe('20 days of ten series, one sample per minute, with the defaults', () => {
   const random = new RandomStream('machines', 'values');
   const counters = [0, 0, 0];
   let host: Driven<TimeSeriesState>;
-  /** How old the newest sample was of each block that went, when it did; and the longest time that was on disk. */
+  /** The age of each deleted block's newest sample at the time of deletion, and the longest time span on disk. */
   const agesAtTheEnd: number[] = [];
 
-  /** As the paper found it, half of the values are those before them. The others: requests by a few a minute, and loads in whole percents. */
+  /**
+   * As in the paper, half of the values repeat the previous one. The others are slowly growing request counters and
+   * integer load percentages.
+   */
   const valuesAt = (): readonly number[] => {
     for (const i of counters.keys()) counters[i]! += random.int(10);
     return [1, 0, 16, 8_192, 1, ...counters, 20 + random.int(40), random.int(101)];
@@ -46,13 +49,13 @@ describe('20 days of ten series, a sample a minute, with the defaults', () => {
     }
   });
 
-  test('a block goes when all of it has expired, and not long after', () => {
+  test('a block is deleted soon after all its samples have expired', () => {
     expect(agesAtTheEnd.length).toBeGreaterThan(3);
     expect(Math.min(...agesAtTheEnd)).toBeGreaterThanOrEqual(RETENTION);
     expect(Math.max(...agesAtTheEnd)).toBeLessThanOrEqual(RETENTION + 4 * HOUR);
   });
 
-  test('a sample takes 1 to 2 bytes, and the disk has retention · samples a second · bytes, and up to one block more', () => {
+  test('a sample takes 1 to 2 bytes, and disk usage is retention · sample rate · sample size, plus up to one block', () => {
     const { blocks } = host.state;
     const bytes = blocks.reduce((sum, block) => sum + block.bytes, 0);
     const covered = (blocks.at(-1)?.before ?? 0) - (blocks[0]?.from ?? 0);

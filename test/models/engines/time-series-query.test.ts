@@ -3,44 +3,44 @@ import { counterIncrease, counterRate, downsample, type Sample } from '../../../
 
 const MINUTE = 60_000;
 
-/** Samples five minutes apart, from 0 on. */
+/** Returns samples five minutes apart, starting at time 0. */
 const each5 = (...values: readonly number[]): readonly Sample[] => values.map((value, i) => [i * 5 * MINUTE, value]);
 const rising = (from: number): readonly Sample[] => each5(...Array.from({ length: 11 }, (_, i) => from + i * 10));
 
-describe('[J1b] growth of a counter', () => {
+describe('[J1b] the increase of a counter', () => {
   const window = { from: -50 * MINUTE, to: 50 * MINUTE };
 
   test.each([
     [0, 100],
     [10, 105],
     [1, 101],
-  ])('from %d on: %d', (from, grown) => {
+  ])('starting at %d: %d', (from, grown) => {
     expect(counterIncrease(rising(from), window)).toBeCloseTo(grown, 9);
   });
 
-  test('a reset begins again at 0', () => {
+  test('a counter reset restarts from 0', () => {
     expect(counterIncrease(each5(0, 1, 2, 3, 2, 3, 4), { from: 0, to: 30 * MINUTE })).toBeCloseTo(7, 9);
   });
 });
 
-test('windows that lie beside each other count no growth twice', () => {
+test('adjacent windows count no increase twice', () => {
   const samples = each5(...Array.from({ length: 13 }, (_, i) => 1_000 + i));
   const windows = [0, 20, 40].map((from) => ({ from: from * MINUTE, to: (from + 20) * MINUTE }));
   const grown = windows.map((window) => counterIncrease(samples, window) ?? NaN);
   expect(grown).toEqual([4, 4, 4]);
 });
 
-test('the rate is the growth in each second of the window', () => {
+test('the rate is the increase per second', () => {
   expect(counterRate(rising(0), { from: 0, to: 10 * MINUTE })).toBeCloseTo(20 / 600, 9);
 });
 
-test('one sample says nothing of growth', () => {
+test('a single sample gives no increase', () => {
   expect(counterIncrease(each5(3), { from: -1, to: MINUTE })).toBeUndefined();
   expect(counterRate([], { from: 0, to: MINUTE })).toBeUndefined();
   expect(() => counterIncrease([], { from: 5, to: 5 })).toThrow(/counterIncrease\.to.*above 5/s);
 });
 
-test('a long range as one summary a step, without those that are empty', () => {
+test('downsampling returns one summary per non-empty step', () => {
   const samples: readonly Sample[] = [
     [10, 4],
     [99, -2],

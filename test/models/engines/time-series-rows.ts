@@ -1,4 +1,6 @@
-/** A time-series store for tests that have rows of any kind: keys and values stand for samples, in the same order. */
+/**
+ * Adapts a time-series engine for tests with arbitrary rows, by mapping keys and values to samples in the same order.
+ */
 import {
   sampleKey,
   timeSeries,
@@ -9,7 +11,9 @@ import {
 } from '../../../models/index.ts';
 import { canonicalJson } from '../../../sim/base/json.ts';
 
-/** All keys that tests use, in order; some lie in one series, so far apart that chunks, blocks and merges come about. */
+/**
+ * All keys that the tests use, in order. Some map to one series, far enough apart to produce chunks, blocks and merges.
+ */
 const KEYS = [...'abcdefghijklmnop', '', 'constructor', '__proto__', 'é', '\u{1f600}'].sort();
 const TIMES = 7;
 
@@ -20,7 +24,7 @@ const keyOf = (row: string): string => {
 };
 const ROWS = new Map(KEYS.map((row) => [keyOf(row), row]));
 
-/** Values by the number that stands for them. */
+/** The values, indexed by the number that represents them. */
 const values: unknown[] = [];
 const numberOf = (value: unknown): number => {
   const text = canonicalJson(value);

@@ -25,7 +25,7 @@ const bench = (options: TimeSeriesStoreOptions, body: Body, seed = 'series'): Wo
 const linesOf = (world: World): unknown[] =>
   (world.named('app').state as string[]).map((line) => JSON.parse(line) as unknown);
 
-test('samples that are taken are there for ranges, growth and summaries', () => {
+test('accepted samples appear in ranges, increases and summaries', () => {
   const world = bench({}, function* (store, ctx, log) {
     const samples = [100, 200, 300, 400].map((time, i) => ({ series: 'open', time, value: i * 2 }));
     log(yield* ctx.call(store, 'append', { samples }));
@@ -44,7 +44,7 @@ test('samples that are taken are there for ranges, growth and summaries', () => 
   ]);
 });
 
-test('the latest sample is not believed for ever', () => {
+test('the latest sample becomes stale after the lookback', () => {
   const world = bench({}, function* (store, ctx, log) {
     yield* ctx.call(store, 'append', { samples: [{ series: 'cpu', time: 1_000, value: 7 }] });
     for (const at of [999, 1_000, 300_999, 301_000]) log(yield* ctx.call(store, 'latest', { series: 'cpu', at }));
@@ -55,7 +55,7 @@ test('the latest sample is not believed for ever', () => {
   expect(linesOf(world)).toEqual([{ sample: null }, { sample }, { sample }, { sample: null }, { sample: null }]);
 });
 
-test('of what is sent together the answer names those refused, and the others are taken', () => {
+test('the response to a batch lists the rejected samples, and the others are stored', () => {
   const world = bench({ ahead: '1s', epoch: 5_000 }, function* (store, ctx, log) {
     const samples = [5_000, 4_000, 7_000, 5_001].map((time, value) => ({ series: 'cpu', time, value }));
     const { refused } = yield* ctx.call(store, 'append', { samples });
@@ -69,7 +69,7 @@ test('of what is sent together the answer names those refused, and the others ar
   ]);
 });
 
-test('a time before 0, from a clock that was set back, is late and stops nobody', () => {
+test('a negative timestamp is rejected as late and does not affect other samples', () => {
   const world = bench({}, function* (store, ctx, log) {
     const samples = [-1, 0].map((time) => ({ series: 'cpu', time, value: 1 }));
     const { refused } = yield* ctx.call(store, 'append', { samples });
@@ -79,7 +79,7 @@ test('a time before 0, from a clock that was set back, is late and stops nobody'
   expect(linesOf(world)).toEqual([[[-1, 'late-sample', true]]]);
 });
 
-test.each(['always', 'group'] as const)('with fsync %s every sample that was taken survives crashes', (fsync) => {
+test.each(['always', 'group'] as const)('with fsync %s every accepted sample survives crashes', (fsync) => {
   const engine = timeSeries({ interval: '20ms', retention: '1h' });
   for (let seed = 1; seed <= 15; seed++) {
     const taken: number[] = [];
@@ -90,7 +90,7 @@ test.each(['always', 'group'] as const)('with fsync %s every sample that was tak
           yield* ctx.call(store, 'append', { samples: [{ series: 'cpu', time, value: i }] }, { deadline: ms(20) });
           taken.push(time);
         } catch {
-          // It may be there or not.
+          // The sample may or may not be stored.
         }
       }
       yield* ctx.sleep(s(1));
@@ -109,7 +109,7 @@ test.each(['always', 'group'] as const)('with fsync %s every sample that was tak
   }
 });
 
-test('a bad option is refused by name', () => {
+test('an invalid option is rejected with its name', () => {
   expect(() => timeSeriesStore({ fsync: 'allways' as never })).toThrow(/timeSeriesStore\.fsync.*always/s);
   expect(() => timeSeriesStore({ ahed: '1s' } as never)).toThrow(/ahed.*ahead/s);
 });

@@ -15,7 +15,7 @@ const valueAt = (host: Store, series: string, time: number): unknown => host.eng
 
 const spansOf = ({ state: { blocks } }: Store): unknown => blocks.map(({ from, before }) => [from, before]);
 
-/** What was thrown. */
+/** Returns the error that `act` throws. */
 const refusal = (act: () => void): unknown => {
   try {
     act();
@@ -26,7 +26,7 @@ const refusal = (act: () => void): unknown => {
 };
 
 describe('late samples', () => {
-  test('one that is older than the newest of its series is refused, and nothing of its write is kept', () => {
+  test('a sample older than the newest of its series is rejected, together with its whole write', () => {
     const host = storeOf();
     put(host, 'cpu', 50, 1);
     const write = (): void => host.engine.write(host, [[sampleKey('cpu', 60), 2], [sampleKey('cpu', 40), 3]]); // prettier-ignore
@@ -37,14 +37,14 @@ describe('late samples', () => {
     expect(host.engine.scan(host)).toEqual([[sampleKey('cpu', 50), 1]]);
   });
 
-  test('a series that begins may be half an interval behind the others', () => {
+  test('a new series may be half an interval behind the others', () => {
     const host = storeOf();
     put(host, 'cpu', 250, 1);
     put(host, 'disk', 200, 1);
     expect(refusal(() => put(host, 'net', 199, 1))).toMatchObject({ code: 'late-sample' });
   });
 
-  test('within the window they find their places, in blocks too', () => {
+  test('samples within the out-of-order window are stored in order, also in blocks', () => {
     const host = storeOf({ outOfOrder: '400ms' });
     for (const time of [10, 30, 110, 310]) put(host, 'cpu', time, time);
     rest(host);
@@ -58,8 +58,8 @@ describe('late samples', () => {
   });
 });
 
-describe('samples that are there already', () => {
-  test('the same value changes nothing, however late it comes', () => {
+describe('duplicate samples', () => {
+  test('the same value changes nothing, however late it arrives', () => {
     const host = storeOf();
     for (const time of [10, 110, 310]) put(host, 'cpu', time, NaN);
     rest(host);
@@ -68,7 +68,7 @@ describe('samples that are there already', () => {
     expect(host.disk.writes).toBe(writes);
   });
 
-  test('another value is refused, or replaces the first', () => {
+  test('a different value is rejected, or replaces the first', () => {
     const [refusing, replacing] = [storeOf({ outOfOrder: '1s' }), storeOf({ outOfOrder: '1s', duplicates: 'replace' })];
     for (const host of [refusing, replacing]) {
       for (const time of [10, 310]) put(host, 'cpu', time, 1);
@@ -81,8 +81,8 @@ describe('samples that are there already', () => {
   });
 });
 
-describe('the number of series', () => {
-  test('a new one over the limit is refused, and those that there are go on', () => {
+describe('the series limit', () => {
+  test('a new series over the limit is rejected, and existing ones continue', () => {
     const host = storeOf({ mostSeries: 2 });
     put(host, 'user="1"', 10, 1);
     put(host, 'user="2"', 10, 1);
@@ -94,7 +94,7 @@ describe('the number of series', () => {
     expect(host.engine.scan(host)).toHaveLength(3);
   });
 
-  test('one whose samples are all in blocks leaves room', () => {
+  test('a series whose samples are all in blocks no longer counts', () => {
     const host = storeOf({ mostSeries: 2 });
     put(host, 'old', 10, 1);
     for (const time of [10, 210]) put(host, 'cpu', time, 1);
@@ -105,7 +105,7 @@ describe('the number of series', () => {
 });
 
 describe('retention', () => {
-  test('a block goes when all of it has expired, and not before', () => {
+  test('a block is deleted when all its samples have expired, and not before', () => {
     const host = storeOf({ retention: '300ms' });
     const spans: unknown[] = [];
     for (let time = 0; time <= 650; time += 50) {
@@ -114,14 +114,14 @@ describe('retention', () => {
       if (time % 100 === 50) spans.push(host.state.blocks.map(({ from }) => from));
     }
     expect(spans).toEqual([[], [0], [0, 100], [0, 100, 200], [100, 200, 300], [200, 300, 400], [300, 400, 500]]);
-    // What is not needed any more has left the disk.
+    // Obsolete files must be gone from the disk.
     const left = Array.from({ length: 20 }, (_, i) => `block-${i}`).filter(
       (file) => host.disk.read(file) !== undefined,
     );
     expect(left).toHaveLength(3);
   });
 
-  test('the oldest go when there are more bytes than there is room for', () => {
+  test('the oldest blocks are deleted when the size limit is exceeded', () => {
     const host = storeOf({ keepBytes: 60 });
     for (let time = 0; time <= 950; time += 50) put(host, 'cpu', time, 0);
     rest(host);
@@ -130,7 +130,7 @@ describe('retention', () => {
   });
 });
 
-test('any doubles at any times come back after a crash, from head and blocks', () => {
+test('any doubles at any times survive a crash, in the head and in blocks', () => {
   const samples = fc.uniqueArray(fc.tuple(fc.constantFrom('a', 'b@1', ''), fc.nat(2_000), fc.double()), {
     selector: ([series, time]) => sampleKey(series, time),
     maxLength: 60,
@@ -158,7 +158,7 @@ test('any doubles at any times come back after a crash, from head and blocks', (
 test.each([
   ['a key that names no instant', 'cpu', 1, /"cpu" is no key/],
   ['a value that is no number', sampleKey('cpu', 1), '1', /string.*a number/],
-])('%s is refused', (_name, key, value, message) => {
+])('%s is rejected', (_name, key, value, message) => {
   const host = storeOf();
   expect(refusal(() => host.engine.write(host, [[key, value]]))).toMatchObject({
     code: 'not-a-sample',
@@ -166,7 +166,7 @@ test.each([
   });
 });
 
-test('a restart replays what is in no block, however long the store has run', () => {
+test('a restart replays only the samples outside blocks, however long the store has run', () => {
   const host = storeOf({ retention: '100s' });
   const replayed: number[] = [];
   for (let time = 0; time < 3_000; time += 10) {
@@ -180,7 +180,7 @@ test('a restart replays what is in no block, however long the store has run', ()
     expect(blocks).toEqual(host.state.blocks);
     replayed.push(head.get('cpu')?.samples.size ?? 0);
   }
-  // An interval and a half, ten samples each.
+  // One and a half intervals of ten samples each.
   expect(Math.max(...replayed)).toBe(15);
   const segments = Array.from({ length: 50 }, (_, i) => host.disk.log(`wal-${i}`)).filter(({ length }) => length > 0);
   expect(segments).toHaveLength(1);
@@ -202,6 +202,6 @@ test.each([
   [{ outOfOrderWindow: '1s' }, /outOfOrder/],
   [{ mostSeries: 0 }, /timeSeries\.mostSeries/],
   [{ duplicates: 'keep' }, /timeSeries\.duplicates.*refuse, replace/s],
-])('options %j are refused by name', (options, message) => {
+])("options %j are rejected with the option's name", (options, message) => {
   expect(() => timeSeries(options as TimeSeriesOptions)).toThrow(message);
 });

@@ -4,7 +4,7 @@ import { lsm } from '../../../models/index.ts';
 import { nextUniversalMerge, universalSettings } from '../../../models/engines/universal-compaction.ts';
 import { driven, rest } from './driven-engine.ts';
 
-/** The sizes of the runs after each flush of one row, newest first. */
+/** Returns the sizes of the runs, newest first, after each flush of one row. */
 function runsAfterEach(flushes, options) {
   const engine = lsm({ compaction: 'universal', memoryRows: 1, ...options });
   const host = driven(engine);
@@ -39,7 +39,7 @@ test.each([
   expect(nextUniversalMerge(sizes, 4, universalSettings())?.runs).toBe(runs);
 });
 
-test('no more runs are left than are gathered', () => {
+test('the number of runs never stays above the compaction trigger', () => {
   const law = fc.property(fc.integer({ min: 1, max: 6 }), fc.integer({ min: 2, max: 9 }), (gather, minMergeWidth) => {
     const counts = runsAfterEach(40, { gather, universal: { minMergeWidth } }).map((runs) => runs.split(' ').length);
     expect(Math.max(...counts)).toBeLessThanOrEqual(gather);
@@ -50,6 +50,6 @@ test('no more runs are left than are gathered', () => {
 test.each([
   { compaction: 'universal', stopFrom: 4 },
   { compaction: 'tiered', ratio: 40 },
-])('%j is refused: writers would stop before a merge is due', (options) =>
+])('%j is rejected, because writes would stall before a compaction is due', (options) =>
   expect(() => lsm(options)).toThrow('lsm.stopFrom'),
 );

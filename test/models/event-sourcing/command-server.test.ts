@@ -40,7 +40,7 @@ const rules = {
 
 type Office = NodeRef<CommandProtocol<Booking>>;
 
-/** Box offices that sell seats of one hall, and customers who ask them in turn. */
+/** Builds box offices that sell the seats of one hall, and customers who use them in turn. */
 function theatre(
   own: Partial<CommandServerOptions<Hall, Booking>>,
   customer: (office: Office, ctx: Parameters<Asking>[1], log: (line: unknown) => void) => ReturnType<Asking>,
@@ -73,12 +73,12 @@ test.each(['decide-again', 'append-again'] as const)('two offices that %s after 
   if (conflicts === 'decide-again') expect(soldIn(world)).toBe(SEATS);
   else {
     expect(soldIn(world)).toBeGreaterThan(SEATS);
-    // Each of the others may have looked when one seat was left.
+    // Each of the other customers may have read the stream when one seat was left.
     expect(soldIn(world)).toBeLessThanOrEqual(SEATS + 8 - 1);
   }
 });
 
-test('a command that is sent again happens once, whatever crashes', () => {
+test('a retried command takes effect once, despite crashes', () => {
   const crashes = fc.array(fc.tuple(fc.constantFrom('east', 'west', 'store'), fc.integer({ min: 1, max: 300 })), {
     maxLength: 6,
   });
@@ -112,7 +112,7 @@ test('a command that is sent again happens once, whatever crashes', () => {
   );
 });
 
-test('a server that has crashed reads a long stream from its last snapshot', () => {
+test('a restarted server reads a long stream from its last snapshot', () => {
   const decide = () => [{ type: 'sold' }];
   const world = theatre(
     { decide, snapshotEvery: 20 },
@@ -135,7 +135,7 @@ test('a server that has crashed reads a long stream from its last snapshot', () 
   expect(read.value).toBeLessThanOrEqual(99 + 40);
 });
 
-test('who names the position of what was just written reads it, or hears that it is not there yet', () => {
+test('a client that passes the position of its write reads that write or gets not-yet', () => {
   const world = theatre(
     {},
     function* (office, ctx, log) {
@@ -155,7 +155,7 @@ test('who names the position of what was just written reads it, or hears that it
   expect(linesOf(world)).toEqual([0, 'not-yet', 3]);
 });
 
-test('a refusal comes from the rules, and is definite', () => {
+test('a rejection by the business rules is definite', () => {
   const world = theatre(
     { commandOf: () => ({ seats: 11 }) },
     function* (office, ctx, log) {

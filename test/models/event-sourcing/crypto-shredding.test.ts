@@ -17,7 +17,7 @@ import {
 import { drive, runner } from '../../support/bare-world.ts';
 import { storeBench, type Asking, type Store } from './store-bench.ts';
 
-test('what is sealed is read with its key and name, and with no other', () => {
+test('sealed data can only be decrypted with its own key and event id', () => {
   fc.assert(
     fc.property(fc.jsonValue(), fc.string(), fc.string(), (value, key, name) => {
       const sealed = seal(value, key, name);
@@ -34,7 +34,7 @@ interface Parcel {
   readonly address: string;
 }
 
-/** Where parcels go, and how many were sent. */
+/** The view: the delivery addresses and the number of parcels sent. */
 type Book = { sent: number; addresses: Record<string, string> };
 
 const parcels: Fold<Book> = {
@@ -51,7 +51,7 @@ interface Nodes {
   readonly book: NodeRef<ProjectionProtocol>;
 }
 
-/** A shop that sends parcels, whose log tells of addresses in sealed form only. `work` gets its nodes. */
+/** Builds a shop that sends parcels and logs addresses only in encrypted form. `work` receives its nodes. */
 function postOffice(
   work: (nodes: Nodes, ctx: Parameters<Asking>[1], log: (line: string) => void) => ReturnType<Asking>,
 ): World {
@@ -66,7 +66,7 @@ function postOffice(
   return world;
 }
 
-/** All that the machines know, in memory and on their disks. */
+/** Returns the contents of every node's memory and disk. */
 const everything = (world: World): string =>
   world.nodes
     .filter(({ id }) => id !== 'office')
@@ -75,7 +75,7 @@ const everything = (world: World): string =>
 
 const retry = fixedBackoff({ attempts: 50, base: ms(10) });
 
-test('when a key is thrown away and the view is built anew, nobody knows the address any more', () => {
+test('after a key is deleted and the view is rebuilt, no node holds the address', () => {
   const world = postOffice(function* ({ keys, shop, book }, ctx, log) {
     for (const [i, to] of ['ann', 'bob', 'ann'].entries()) {
       const command = { to, address: `${to}'s mews` };
@@ -104,7 +104,7 @@ test('when a key is thrown away and the view is built anew, nobody knows the add
   expect((world.named('book').state as { view: Book }).view.sent).toBe(3);
 });
 
-test('what was sealed can be read after every crash of the key store, until the person is forgotten', () => {
+test('sealed data stays readable across crashes of the key store, until the person is forgotten', () => {
   const crashes = fc.array(fc.integer({ min: 1, max: 400 }), { minLength: 1, maxLength: 8 });
   fc.assert(
     fc.property(crashes, (instants) => {

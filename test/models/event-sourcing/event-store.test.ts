@@ -6,13 +6,13 @@ import type { Appended, EventStoreState, ExpectedVersion } from '../../../models
 import { drive } from '../../support/bare-world.ts';
 import { codeOr, events, linesOf, storeBench, type Asking } from './store-bench.ts';
 
-/** Numbers of the events of one append, and what it expects. */
+/** The event numbers and the expected version of one append. */
 type Append = readonly [readonly number[], ExpectedVersion];
 
 const each = (count: number): Append[] =>
   Array.from({ length: count }, (_, n) => [[n], n === 0 ? 'no-stream' : n - 1] as const);
 
-/** What came of the last append, and how many events the stream has then. */
+/** Returns the outcome of the last append, and the resulting length of the stream. */
 function after(appends: readonly Append[]): unknown {
   const world = storeBench({}, [
     function* (store, ctx, log) {
@@ -29,8 +29,8 @@ function after(appends: readonly Append[]): unknown {
 
 const [STORED, REPEATED, REFUSED] = [false, true, 'wrong-version'];
 
-// The cases of EventStoreDB's own tests.
-describe('[C5a] an append is judged by the version that it expects', () => {
+// These cases come from EventStoreDB's own tests.
+describe('[C5a] an append is checked against its expected version', () => {
   test.each<[string, Append[], unknown, number]>([
     ['6 events, then 0 as the first', [...each(6), [[0], 'no-stream']], REPEATED, 6],
     ['6 events, then 0 anywhere', [...each(6), [[0], 'any']], REPEATED, 6],
@@ -49,7 +49,7 @@ describe('[C5a] an append is judged by the version that it expects', () => {
   ])('%s', (_name, appends, outcome, length) => expect(after(appends)).toEqual([outcome, length])); // prettier-ignore
 });
 
-test('a refused append names the version that the stream has', () => {
+test('a rejected append reports the current version of the stream', () => {
   const world = storeBench({}, [
     function* (store, ctx, log) {
       yield* ctx.call(store, 'append', { stream: 'cart', events: events(0, 1) });
@@ -77,7 +77,7 @@ test.each([
   ],
   [{ expected: 'no-steam' }, 'did you mean "no-stream"?'],
   [{ expected: -1 }, 'expected: got -1, expected a version from 0, or one of any, no-stream, stream-exists'],
-])('an append that makes no sense is refused and stops nobody: %j', (wrong, message) => {
+])('an invalid append is rejected and does not block others: %j', (wrong, message) => {
   const world = storeBench({}, [
     function* (store, ctx, log) {
       try {
@@ -92,14 +92,14 @@ test.each([
   expect(linesOf(world)).toEqual([expect.stringContaining(message), 0]);
 });
 
-/** Appends an event to a stream of its own at an instant, with a transaction that stays open until another. */
+/** Appends one event to its own stream after a delay. */
 const writer = (stream: string, wait: number): Asking =>
   function* (store, ctx, log) {
     yield* ctx.sleep(wait);
     log(yield* ctx.call(store, 'append', { stream, events: [{ id: stream, type: 'happened' }] }));
   };
 
-/** Notes the positions in the order in which it hears of them, and asks only for what is behind the last. */
+/** Logs positions in the order in which it receives them, and only requests events after the last one. */
 const naiveFollower: Asking = function* (store, ctx, log) {
   for (let after = 0; ;) {
     const { events: found } = yield* ctx.call(store, 'follow', { after, most: 10, wait: ms(500) });
@@ -110,7 +110,7 @@ const naiveFollower: Asking = function* (store, ctx, log) {
 
 describe('the global order', () => {
   const heard = (numbered: 'at-insert' | 'at-commit'): unknown[] => {
-    // An append every 2 ms, open for up to 20: many overtake others.
+    // One append every 2 ms, each open for up to 20 ms, so many commit out of order.
     const open = { kind: 'uniform', min: 0, max: ms(20) } as const;
     const apps = [naiveFollower, ...Array.from({ length: 20 }, (_, i) => writer(`s${i}`, i * ms(2)))];
     const world = storeBench({ numbered, open }, apps);
@@ -119,14 +119,15 @@ describe('the global order', () => {
     return linesOf(world);
   };
 
-  test('has events that commit behind others which followers have seen, when numbers are taken at the insert', () => {
+  test('has events that commit below positions already seen, when positions are assigned at insert', () => {
     const positions = heard('at-insert') as number[];
     expect(positions.length).toBeLessThan(20);
   });
 
-  test('has none in a log', () => expect(heard('at-commit')).toEqual(Array.from({ length: 20 }, (_, i) => i + 1)));
+  test('has no such events when positions are assigned at commit', () =>
+    expect(heard('at-commit')).toEqual(Array.from({ length: 20 }, (_, i) => i + 1)));
 
-  test('keeps a number empty when its writer loses a race', () => {
+  test('has a gap where a writer lost a race', () => {
     const open = constant(ms(5));
     const racing: Asking = function* (store, ctx, log) {
       const own = [{ id: ctx.self.id, type: 'happened' }];
@@ -144,7 +145,7 @@ describe('the global order', () => {
   });
 });
 
-test('what was answered survives crashes, and streams stand in the global order by their versions', () => {
+test('acknowledged appends survive crashes, and the global order respects stream versions', () => {
   const crashes = fc.array(fc.integer({ min: 5, max: 900 }), { minLength: 1, maxLength: 5 });
   const numbering = fc.constantFrom('at-insert' as const, 'at-commit' as const);
   fc.assert(

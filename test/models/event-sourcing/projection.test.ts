@@ -37,16 +37,16 @@ describe('[C5b] gaps in the global order', () => {
     expect(followed([[1, 10], [4, 20], [2, 30]])).toEqual({ position: 4, gaps: new Map([[3, 20]]) }); // prettier-ignore
   });
 
-  test('are given up when they are too far back', () =>
+  test("are dropped when they are too far behind", () =>
     expect([...followed([[4, 10], [6, 20]], 3).gaps.keys()]).toEqual([3, 5])); // prettier-ignore
 
-  test('are given up when the event behind them is too old', () => {
+  test('are dropped when the event that revealed them is too old', () => {
     const state = followed([[2, 10], [4, 20]]); // prettier-ignore
     dropOldGaps(state, 20);
     expect([...state.gaps.keys()]).toEqual([3]);
   });
 
-  test('are not seen, although later positions are', () => {
+  test('do not count as seen, although later positions do', () => {
     const state = followed([[3, 10]]);
     expect([1, 2, 3, 4].map((position) => hasFollowed(state, position))).toEqual([false, false, true, false]);
   });
@@ -61,7 +61,7 @@ const sales: Fold<Sold> = {
   },
 };
 
-/** Sells one of a thing `count` times, with a rest before each. */
+/** Sells an item `count` times, with a pause before each sale. */
 const seller = (
   thing: string,
   { count, first = 0, rest = 0 }: { count: number; first?: number; rest?: number },
@@ -95,12 +95,12 @@ function foldOf(world: World): Sold {
   return sold;
 }
 
-// Axon's reason for remembering gaps.
-test('[C5b] a projection that asks for what is behind its last position loses an event when two writers overlap', () => {
+// This is why Axon tracks gaps.
+test('[C5b] a projection without gap tracking loses an event when two writers overlap', () => {
   const seen = (gaps: 'remembered' | 'skipped') => {
     const lost: boolean[] = [];
     for (let seed = 1; seed <= 20; seed++) {
-      // The second takes its number a little later, and commits first half of the time.
+      // The second writer takes its position slightly later, and commits first half of the time.
       const world = shop(
         { gaps },
         [seller('tea', { count: 1 }), seller('rum', { count: 1, first: us(50) })],
@@ -127,7 +127,7 @@ const fallOver = (world: World, name: string, instants: readonly number[]): void
 
 const busy = ['tea', 'rum', 'tea', 'jam'].map((thing) => seller(thing, { count: 100, rest: ms(2) }));
 
-test('a view that is kept together with its position is the fold of the log, whatever crashes', () => {
+test('a view stored together with its position equals the fold of the log, despite crashes', () => {
   const crashes = fc.array(fc.integer({ min: 5, max: 1_000 }), { maxLength: 5 });
   fc.assert(
     fc.property(
@@ -148,7 +148,7 @@ test('a view that is kept together with its position is the fold of the log, wha
   );
 });
 
-test('a view that is kept apart from its position counts again after a crash', () => {
+test('a view stored separately from its position counts events twice after a crash', () => {
   const world = shop({ keeps: 'apart' }, busy);
   fallOver(world, 'sales', [400]);
   drive(world, s(10));
@@ -156,9 +156,9 @@ test('a view that is kept apart from its position counts again after a crash', (
   expect(sold['tea']).toBeGreaterThan(truth['tea'] as number);
 });
 
-test('after a crash a projection reads on from its last record, not from the beginning', () => {
+test('after a crash a projection resumes from its last snapshot', () => {
   const world = shop({ snapshotEvery: 50 }, busy);
-  // All 400 are sold, and the last record is of the 350th event or later.
+  // All 400 are sold, and the last snapshot includes at least 350 events.
   fallOver(world, 'sales', [5_000]);
   drive(world, s(10));
   const applied = world.metrics.counter('sales', 'applied').value;
@@ -167,11 +167,11 @@ test('after a crash a projection reads on from its last record, not from the beg
   expect(viewOf(world)).toEqual({ tea: 200, rum: 100, jam: 100 });
 });
 
-describe('a view that is built anew beside the running one', () => {
-  // Behind the store and five others.
+describe('an online rebuild of a view', () => {
+  // Its index follows the store and five other nodes.
   const report = { id: 'sales', index: 6 } as NodeRef<ProjectionProtocol>;
 
-  /** In pairs. */
+  /** A reducer that counts in pairs. */
   const pairs: Fold<Sold> = {
     initial: () => ({}),
     apply(sold, { stream }) {
@@ -185,7 +185,7 @@ describe('a view that is built anew beside the running one', () => {
       yield* ctx.call(report, 'rebuild', {}, { deadline: ms(50), retry: fixedBackoff({ attempts: 50, base: ms(10) }) });
     };
 
-  test('ends with what the revised rules make of the log, whatever crashes', () => {
+  test('ends with the revised rules applied to the whole log, despite crashes', () => {
     const crashes = fc.array(fc.integer({ min: 5, max: 1_000 }), { maxLength: 5 });
     fc.assert(
       fc.property(
@@ -205,7 +205,7 @@ describe('a view that is built anew beside the running one', () => {
     );
   });
 
-  test('takes its place when it has seen as much, so that nobody goes back in time', () => {
+  test('replaces the old view once it has caught up, so reads stay monotonic', () => {
     const reader: Asking = function* (_store, ctx, log) {
       yield* ctx.sleep(ms(300));
       yield* ctx.call(report, 'rebuild', {});
@@ -221,7 +221,7 @@ describe('a view that is built anew beside the running one', () => {
     expect(viewOf(world)).toEqual(foldOf(world));
   });
 
-  test('has what the first has missed', () => {
+  test('includes the events that the old view missed', () => {
     const late: Asking = rebuilder(s(3));
     const world = shop({ gaps: 'skipped' }, [...busy, late]);
     drive(world, s(2));

@@ -24,7 +24,7 @@ const orders: Asking = function* (store, ctx) {
   }
 };
 
-/** A service that sends a parcel for each order, and is down for 20 ms at each of these instants. */
+/** Builds a service that sends a parcel for each order, and is down for 20 ms at each of the given times. */
 function shipping(crashes: readonly number[], own: Partial<ReactorOptions> = {}): World {
   const world = storeBench({}, [orders], `crashes ${crashes.join(' ')}`);
   const carrier = world.node('carrier', { actor: courier() });
@@ -60,8 +60,8 @@ const shippedOrders = (world: World): string[] =>
 const parcels = (world: World): string[] =>
   [...(world.named('carrier').state as CourierState).sent.values()].map(({ of }) => of);
 
-describe('a service that reacts to events', () => {
-  test('does what each asks for once, and says so once, whenever it crashes', () => {
+describe('a reactor', () => {
+  test('handles each event once and appends its result once, despite crashes', () => {
     const CRASHES = fc.array(fc.integer({ min: ms(1), max: ms(600) }), { maxLength: 6 });
     fc.assert(
       fc.property(CRASHES, (crashes) => {
@@ -74,7 +74,7 @@ describe('a service that reacts to events', () => {
     );
   });
 
-  test('reacts to the events of a stream one after the other, if it is to', () => {
+  test('handles the events of a stream sequentially with inOrder', () => {
     const finished = (inOrder: boolean): readonly (number | undefined)[] => {
       const done: number[] = [];
       const burst: Asking = function* (store, ctx) {
@@ -102,7 +102,7 @@ describe('a service that reacts to events', () => {
     expect(finished(false)).toHaveLength(10);
   });
 
-  test('forgets what a crash interrupts when it takes note of events first', () => {
+  test('loses the reactions that a crash interrupts when it checkpoints first', () => {
     const left = [ms(55), ms(155), ms(255), ms(355)].map(
       (at) => ORDERS - shippedOrders(shipping([at, at + ms(37)], { remembers: 'first' })).length,
     );

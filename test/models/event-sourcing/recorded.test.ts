@@ -12,7 +12,7 @@ const guests: Fold<Guests> = {
   },
 };
 
-test('a run in which views are rebuilt and guests forgotten is the same while it is recorded', () => {
+test('recording does not change a run with rebuilds and forgotten persons', () => {
   const scenario = defineScenario({
     name: 'guest-book',
     question: 'Does the guest book count every guest?',

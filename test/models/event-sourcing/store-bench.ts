@@ -1,4 +1,4 @@
-/** An event store in a world driven by hand, and a flow that asks it. */
+/** An event store in a manually driven world, with flows that send it requests. */
 import { CallError, constant, us, type Context, type Flow, type NodeRef } from '../../../sim/index.ts';
 import type { Op } from '../../../sim/world/op.ts';
 import { World } from '../../../sim/world/world.ts';
@@ -8,7 +8,7 @@ import { runner } from '../../support/bare-world.ts';
 export type Store = NodeRef<EventStoreProtocol>;
 export type Asking = (store: Store, ctx: Context<string[]>, log: (line: unknown) => void) => Flow<unknown>;
 
-/** Each of `apps` runs as a flow on a node of its own: `app1`, `app2`, … */
+/** Runs each of `apps` as a flow on its own node: `app1`, `app2`, … */
 export function storeBench(options: EventStoreOptions, apps: readonly Asking[], seed = 'events'): World {
   const world = new World({ seed });
   world.links({ latency: constant(us(100)) });
@@ -21,10 +21,10 @@ export function storeBench(options: EventStoreOptions, apps: readonly Asking[], 
 export const linesOf = (world: World, node = 'app1'): unknown[] =>
   (world.named(node).state as string[]).map((line) => JSON.parse(line) as unknown);
 
-/** Events `e0`, `e1`, … by their numbers. */
+/** Returns the events `e0`, `e1`, … with the given numbers. */
 export const events = (...numbers: readonly number[]) => numbers.map((n) => ({ id: `e${n}`, type: 'happened' }));
 
-/** What came of a call: its answer, or the word of its refusal. */
+/** Returns the response to a call, or its error code. */
 export function* codeOr<T>(call: Op<T>): Flow<T | string> {
   try {
     return yield* call;

@@ -28,7 +28,7 @@ const takings: Fold<{ pieces: number; cents: number }> = {
 
 const upcasts: Upcasts = {
   sold: [
-    // At first everybody bought one.
+    // In revision 0, every sale was for one piece.
     (data) => ({ ...(data as { euros: number }), pieces: 1 }),
     (data) => {
       const { euros, pieces } = data as { euros: number; pieces: number };
@@ -37,7 +37,7 @@ const upcasts: Upcasts = {
   ],
 };
 
-test('a view reads events of every revision by the latest rules, and the log stays as it is', () => {
+test('a view upcasts events of every revision, and the log is unchanged', () => {
   const written = [
     { id: 'a', type: 'sold', data: { euros: 3 } },
     { id: 'b', type: 'sold', revision: 1, data: { euros: 4, pieces: 2 } },
@@ -58,14 +58,14 @@ test('a view reads events of every revision by the latest rules, and the log sta
   expect(kept).toMatchObject(written);
 });
 
-test('an event from the future is not misread', () => {
+test('an event with a newer revision than the reader knows is an error', () => {
   const event = { id: 'e', type: 'sold', revision: 3, stream: 'till', version: 0, position: 1, at: ms(1) };
   expect(() => upcasting(upcasts, takings).apply(takings.initial(), event)).toThrow(
     'event e (sold) has revision 3, and the upcasts of its reader lead to 2',
   );
 });
 
-test('what is no function is refused by its place', () => {
+test('an upcaster that is not a function is rejected with its index', () => {
   expect(() => upcasting({ sold: [1] } as never, takings)).toThrow(ConfigError);
   expect(() => upcasting({ sold: [1] } as never, takings)).toThrow('upcasting.sold[0]');
 });

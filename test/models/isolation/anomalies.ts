@@ -1,9 +1,9 @@
-/** The anomalies that isolation levels are told apart by: a schedule that provokes each, and how one sees that it has come about. */
+/** The anomalies that distinguish isolation levels, and how to detect each in the schedule that provokes it. */
 import type { PlayedSchedule } from '../../../models/index.ts';
 
 export const ROWS = { 1: 10, 2: 20 } as const;
 
-/** What a transaction saw of a row in each of its reads. */
+/** Returns the values that a transaction read from a row. */
 export const seen = ({ steps }: PlayedSchedule, transaction: string, key: string): unknown[] =>
   steps.flatMap((step) =>
     step.transaction === transaction && step.outcome === 'done' && step.statement.startsWith('r')
@@ -14,7 +14,7 @@ export const seen = ({ steps }: PlayedSchedule, transaction: string, key: string
 const bothCommit = ({ transactions }: PlayedSchedule): boolean =>
   transactions['T1'] === 'committed' && transactions['T2'] === 'committed';
 
-/** Whether a schedule of this name has shown what it is named after. */
+/** For each anomaly, a test of whether its schedule exhibited it. */
 export const SHOWN: Readonly<Record<string, (played: PlayedSchedule) => boolean>> = {
   G0: ({ rows }) => !['11,21', '12,22'].includes(`${String(rows['1'])},${String(rows['2'])}`),
   G1a: (played) => seen(played, 'T2', '1').includes(101),

@@ -1,35 +1,36 @@
 /**
- * How often transactions wait and deadlock, computed instead of counted: all states of a small system with strict two-phase locking, and how
- * likely each is in the long run. Rows differ only in who holds and who wants them, so there are few.
+ * Computes the exact wait and deadlock rates of a small system with strict two-phase locking, from the stationary
+ * distribution of its states. Rows differ only in their holders and waiters, so there are few states.
  *
- * Workers take turns. At its turn a worker that waits does nothing; one that has all its locks commits, begins anew, and takes its first.
+ * Workers take turns. A waiting worker skips its turn. A worker that has all its locks commits, starts a new
+ * transaction and requests its first lock.
  */
 
 export interface LockLoad {
-  /** Transactions always at work. */
+  /** The number of concurrent transactions. */
   readonly size: number;
-  /** Locks that each takes, one a turn, of rows that are all equally likely. */
+  /** The number of locks per transaction. It requests one per turn, on a uniformly random row. */
   readonly locks: number;
   readonly rows: number;
 }
 
-/** Per transaction. */
+/** Rates per transaction. */
 export interface LockRates {
   readonly waits: number;
   readonly deadlocks: number;
 }
 
 interface Worker {
-  /** Locks that it has asked for. */
+  /** The number of locks that the worker has requested. */
   taken: number;
   held: number[];
-  /** The row that it waits for. */
+  /** The row that the worker is waiting for. */
   wants?: number;
 }
 
 interface System {
   readonly workers: Worker[];
-  /** Who waits, in the order in which they began to. */
+  /** The waiting workers, in arrival order. */
   queue: number[];
 }
 
@@ -41,7 +42,7 @@ interface Step {
   readonly deadlocks: number;
 }
 
-/** Rows get new names in the order in which they come up, those that are wanted before the others. */
+/** Canonicalises a state by renumbering rows in order of appearance, with requested rows first. */
 function plain({ workers, queue }: System): System {
   const names = new Map<number, number>();
   const nameOf = (row: number): number => names.get(row) ?? names.set(row, names.size).size - 1;
@@ -54,7 +55,7 @@ function plain({ workers, queue }: System): System {
   return { workers: renamed, queue: [...queue] };
 }
 
-/** Whom a worker waits for: who holds the row, and who has waited for it longer. */
+/** Returns the workers that block a worker: the holder of the row, and earlier waiters. */
 const blockers = ({ workers, queue }: System, at: number, row: number): number[] => {
   const place = queue.indexOf(at);
   const before = place < 0 ? queue : queue.slice(0, place);
@@ -77,7 +78,7 @@ function goOn(system: System): void {
   }
 }
 
-/** The workers of a cycle that one waits in, itself first. */
+/** Returns the wait-for cycle that starts at a worker, if there is one. */
 function cycleOf(system: System, from: number): readonly number[] | undefined {
   const seen = new Set<number>();
   const search = (at: number, way: readonly number[]): readonly number[] | undefined => {
@@ -93,14 +94,14 @@ function cycleOf(system: System, from: number): readonly number[] | undefined {
   return search(from, []);
 }
 
-/** Drops what a worker has, and lets others go on. */
+/** Releases a worker's locks and unblocks the others. */
 function begins(system: System, at: number): void {
   system.workers[at] = { taken: 0, held: [] };
   system.queue = system.queue.filter((other) => other !== at);
   goOn(system);
 }
 
-/** A worker asks for a row. */
+/** Makes a worker request a row. */
 function asks(before: System, at: number, row: number): { readonly after: System } & Omit<Step, 'to' | 'chance'> {
   const after = structuredClone(before);
   const worker = after.workers[at] as Worker;
@@ -120,7 +121,7 @@ function asks(before: System, at: number, row: number): { readonly after: System
   return { after, begun: deadlocks, waits: 1, deadlocks };
 }
 
-/** What a turn of one worker can lead to. */
+/** Returns the possible outcomes of one worker's turn. */
 function turn(given: System, at: number, { locks, rows }: LockLoad): (Omit<Step, 'to'> & { readonly after: System })[] {
   const worker = given.workers[at] as Worker;
   if (worker.wants !== undefined) return [{ after: given, chance: 1, begun: 0, waits: 0, deadlocks: 0 }];
@@ -135,7 +136,7 @@ function turn(given: System, at: number, { locks, rows }: LockLoad): (Omit<Step,
   });
 }
 
-/** Rounds until the beginning is forgotten, and until the rates are known. */
+/** The number of rounds for warm-up, and again for measuring the rates. */
 const ROUNDS = 600;
 
 export function exactRates(load: LockLoad): LockRates {

@@ -1,4 +1,7 @@
-/** Each level keeps what it promises in every random run, and shows in some what it permits: the isolation checker judges. */
+/**
+ * Uses the isolation checker to verify that each level prevents its anomalies in every random run, and shows the
+ * allowed ones in some.
+ */
 import { describe, expect, test } from '@jest/globals';
 import {
   mysql,
@@ -55,17 +58,17 @@ describe('deadlocks', () => {
     expect(reasons(twoPhaseLocking({ deadlocks }))).toEqual([deadlocks]);
   });
 
-  test('a cycle is found in the graph, so nobody waits for a limit', () => {
+  test('the wait-for graph detects cycles, so no transaction times out', () => {
     expect(reasons(twoPhaseLocking())).toEqual(['deadlock']);
   });
 
-  test('without a graph the limit ends them', () => {
+  test('without a graph, the lock timeout resolves them', () => {
     expect(reasons(twoPhaseLocking({ deadlocks: 'timeout' }))).toEqual(['timeout']);
   });
 });
 
 test.each([postgres('serializable'), mysql(), twoPhaseLocking(), optimisticValidation()])(
-  '$name forgets transactions and locks when nobody is left',
+  '$name keeps no transactions or locks once all have finished',
   (rules) => {
     for (const seed of SEEDS)
       expect(randomTransactions(rules, seed).left).toEqual({ transactions: 0, locks: 0, waiting: 0 });

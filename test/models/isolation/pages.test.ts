@@ -10,7 +10,7 @@ function read(rows, page) {
   return outcome.rows.map(([key]) => key);
 }
 
-test('pages behind the last key are the whole list, in the order of keys', () => {
+test('keyset pagination returns the whole list in key order', () => {
   const keys = fc.uniqueArray(fc.string({ maxLength: 3 }).map((end) => `a${end}`));
   fc.assert(
     fc.property(keys, fc.integer({ min: 1, max: 5 }), (list, most) => {
@@ -29,7 +29,7 @@ test('pages behind the last key are the whole list, in the order of keys', () =>
   );
 });
 
-test('a page of one row, and one of no rows, are refused', () => {
+test('a page without a predicate, and a page of size 0, are rejected', () => {
   const state = isolationState([]);
   const asked = (statement) => () => table.execute(state, table.begin(state), { op: 'read', ...statement });
   expect(asked({ key: 'a', page: { most: 1 } })).toThrow('a predicate `where` beside it');

@@ -1,4 +1,4 @@
-/** What levels of real stores prevent, by the schedules of Hermitage. */
+/** The anomalies that real databases prevent at each level, tested with Hermitage's schedules. */
 import { readFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
 import { mysql, playSchedule, postgres, sqlServer, type IsolationRules } from '../../../models/index.ts';
@@ -28,7 +28,7 @@ describeIfPresent(FILE, '[E13a] published levels', () => {
     Object.entries(anomalies).map(([anomaly, mark]) => ({ store, level, anomaly, mark })),
   );
 
-  // `r` and `s`: these schedules have readers and rows that are there, for which both mean prevented.
+  // The marks `r` and `s` both mean prevented here, because these schedules use readers and existing rows.
   test.each(cells)('$store, $level: $anomaly is $mark', ({ store, level, anomaly, mark }) => {
     const rules = (STORES[store] as (level: string) => IsolationRules)(level.replace(/,.*|\*$/g, ''));
     const played = playSchedule(rules, ROWS, schedules[anomaly] as readonly string[]);

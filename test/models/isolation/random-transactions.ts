@@ -1,4 +1,4 @@
-/** Random transactions on lists, a step of anybody at a time, as a history for the isolation checker. */
+/** Runs randomly interleaved list-append transactions, and returns a history for the isolation checker. */
 import { isolationState, TransactionTable, type IsolationRules, type StatementOutcome } from '../../../models/index.ts';
 import type { Operation } from '../../../sim/index.ts';
 import { numbers } from '../../check/register-histories.ts';
@@ -19,7 +19,7 @@ const CLIENTS = 4;
 export interface RandomRun {
   readonly operations: readonly Operation[];
   readonly aborted: readonly string[];
-  /** What the table still remembers when nobody is left. */
+  /** The state that the table still holds after all transactions have finished. */
   readonly left: { readonly transactions: number; readonly locks: number; readonly waiting: number };
 }
 
@@ -75,7 +75,7 @@ export function randomTransactions(rules: IsolationRules, seed: number, count = 
   for (let isLast = false; !isLast || running.size > 0;) {
     const client = below(CLIENTS);
     if (operations.length === count && running.size === 0) {
-      // Reads all, so that the order of every append is known.
+      // Read every list, so that the order of all appends is known.
       begin(
         client,
         KEYS.map((key): Micro => ['r', key, null]),

@@ -1,4 +1,4 @@
-/** Schedules of a few statements: who waits, who is aborted and by which rule, what each read saw. */
+/** Short schedules that show which transactions wait, which abort and why, and what each read returns. */
 import { describe, expect, test } from '@jest/globals';
 import {
   mysql,
@@ -11,7 +11,7 @@ import {
 } from '../../../models/index.ts';
 import { ROWS } from './anomalies.ts';
 
-/** `T1 r1: 10`, one line a step. */
+/** Formats each step as one line, such as `T1 r1: 10`. */
 const told = (rules: IsolationRules, schedule: readonly string[], rows: Readonly<Record<string, unknown>> = ROWS) =>
   playSchedule(rules, rows, schedule).steps.map(({ transaction, statement, outcome, rows: seen, behind, why }) => {
     const what = seen?.map(([key, value]) => `${key}=${String(value)}`).join(' ') ?? behind?.join(' ') ?? why ?? '';
@@ -20,7 +20,7 @@ const told = (rules: IsolationRules, schedule: readonly string[], rows: Readonly
 
 const LOST_UPDATE = ['T1 r1', 'T2 r1', 'T1 w1=11', 'T2 w1=12', 'T1 c', 'T2 c'];
 
-describe('[E13b] two transactions that change what both have read', () => {
+describe('[E13b] lost update', () => {
   test('PostgreSQL, repeatable read: the second writer waits, and is aborted when the first commits', () => {
     expect(told(postgres('repeatable read'), LOST_UPDATE)).toEqual([
       'T1 r1: done 1=10',
@@ -42,7 +42,7 @@ describe('[E13b] two transactions that change what both have read', () => {
     ]);
   });
 
-  test('SQL Server, repeatable read: both have locked it to read, and one is aborted', () => {
+  test('SQL Server, repeatable read: both hold read locks, and one is aborted', () => {
     expect(told(sqlServer('repeatable read'), LOST_UPDATE).slice(2, 5)).toEqual([
       'T1 w1=11: waits T2',
       'T2 w1=12: waits T1',
@@ -50,7 +50,7 @@ describe('[E13b] two transactions that change what both have read', () => {
     ]);
   });
 
-  test('a locking read lets the second one wait before it has read anything', () => {
+  test('a locking read makes the second transaction wait before it reads', () => {
     expect(told(postgres(), ['T1 lock 1', 'T2 lock 1', 'T1 w1+=1', 'T1 c', 'T2 w1+=1', 'T2 c'])).toEqual([
       'T1 lock 1: done 1=10',
       'T2 lock 1: waits T1',
@@ -70,8 +70,8 @@ describe('[E13b] two transactions that change what both have read', () => {
   });
 });
 
-describe('[E13b] what a level prevents only sometimes', () => {
-  test('MySQL, repeatable read: who writes meets rows that it does not see', () => {
+describe('[E13b] anomalies that a level prevents only sometimes', () => {
+  test('MySQL, repeatable read: a write affects rows that the snapshot does not show', () => {
     const schedule = ['T1 r value=30', 'T2 insert 3=30 c', 'T1 r value=30', 'T1 set value=30 to 31', 'T1 r value=31'];
     expect(told(mysql('repeatable read'), schedule).slice(3)).toEqual([
       'T1 r value=30: done',
@@ -80,7 +80,7 @@ describe('[E13b] what a level prevents only sometimes', () => {
     ]);
   });
 
-  test('SQL Server, repeatable read: new rows are not locked out, and what came with them is seen', () => {
+  test("SQL Server, repeatable read: phantoms are not locked out, and their transaction's other writes are visible", () => {
     const schedule = ['T1 r value=30', 'T2 insert 3=30 w1=12 c', 'T1 r1'];
     expect(told(sqlServer('repeatable read'), schedule).at(-1)).toBe('T1 r1: done 1=12');
     expect(told(sqlServer('serializable'), schedule).slice(1)).toEqual([
@@ -90,13 +90,13 @@ describe('[E13b] what a level prevents only sometimes', () => {
   });
 });
 
-test('[E13b] a write by a predicate that had to wait finds other rows in PostgreSQL than in MySQL', () => {
+test('[E13b] a predicate write that had to wait matches different rows in PostgreSQL and MySQL', () => {
   const schedule = ['T1 w1=20 w2=30', 'T2 delete value=20', 'T1 c', 'T2 c'];
   expect(playSchedule(postgres('read committed'), ROWS, schedule).rows).toEqual({ 1: 20, 2: 30 });
   expect(playSchedule(mysql('read committed'), ROWS, schedule).rows).toEqual({ 2: 30 });
 });
 
-describe('by age', () => {
+describe('deadlock prevention by age', () => {
   const schedule = ['T1 r1', 'T2 w2=21', 'T1 w2=22', 'T2 w1=12', 'T1 c', 'T2 c'];
 
   test('wait-die: the older waits, the younger is aborted', () => {
@@ -107,7 +107,7 @@ describe('by age', () => {
     ]);
   });
 
-  test('wound-wait: the older takes what the younger holds', () => {
+  test('wound-wait: the older aborts the younger and takes its lock', () => {
     expect(told(twoPhaseLocking({ deadlocks: 'wound-wait' }), schedule).slice(2, 4)).toEqual([
       'T1 w2=22: done 2=22',
       'T2 w1=12: aborted wound-wait',
@@ -129,7 +129,7 @@ describe('[E13d] serializable snapshot isolation', () => {
   const aborts = (schedule: readonly string[], rows: Readonly<Record<string, unknown>>): boolean =>
     Object.values(playSchedule(postgres('serializable'), rows, schedule).transactions).includes('aborted');
 
-  test('of two that turn pears to apples and apples to pears one is aborted exactly when they overlap', () => {
+  test('of two transactions that swap pears and apples, one is aborted exactly when they overlap', () => {
     const all = interleavings(['T1 set value=pear to apple', 'T1 c'], ['T2 set value=apple to pear', 'T2 c']);
     const rows = { 1: 'apple', 2: 'pear', 3: 'apple', 4: 'pear' };
     expect(all).toHaveLength(6);
@@ -137,7 +137,7 @@ describe('[E13d] serializable snapshot isolation', () => {
     expect(all.filter(overlaps)).toHaveLength(4);
   });
 
-  test('of two that take money from one account each, and look at both, one is aborted when they overlap', () => {
+  test('of two transactions that each debit one account and read both, one is aborted when they overlap', () => {
     const all = interleavings(['T1 w1+=-200', 'T1 r1 r2', 'T1 c'], ['T2 w2+=-200', 'T2 r1 r2', 'T2 c']);
     const rows = { 1: 600, 2: 600 };
     expect(all).toHaveLength(20);
@@ -145,7 +145,7 @@ describe('[E13d] serializable snapshot isolation', () => {
     expect(all.filter(overlaps)).toHaveLength(18);
   });
 
-  test('who only reads can be the one that makes a cycle', () => {
+  test('a read-only transaction can close a cycle', () => {
     const schedule = ['T2 r1 r2', 'T1 r2 w2=20 c', 'T3 r1 r2 c', 'T2 w1=-11 c'];
     const { transactions } = playSchedule(postgres('serializable'), { 1: 0, 2: 0 }, schedule);
     expect(transactions).toEqual({ T1: 'committed', T2: 'aborted', T3: 'committed' });
@@ -154,29 +154,29 @@ describe('[E13d] serializable snapshot isolation', () => {
   });
 });
 
-test.each(['T1', 'T1 x1', 'T1 r1,r2', 'r1', 'T1 w1', 'T1 r1 nonsense'])('%s is no schedule', (line) => {
+test.each(['T1', 'T1 x1', 'T1 r1,r2', 'r1', 'T1 w1', 'T1 r1 nonsense'])('%s is not a valid schedule', (line) => {
   expect(() => playSchedule(postgres(), ROWS, [line])).toThrow(/schedule: got .*expected a transaction and its/);
 });
 
-describe('what is typed', () => {
-  test('rollback takes back, as abort does', () => {
+describe('schedule syntax', () => {
+  test('rollback is a synonym of abort', () => {
     expect(playSchedule(postgres(), ROWS, ['T1 w1=11', 'T1 rollback', 'T1 c']).rows).toEqual(ROWS);
   });
 
-  test('a word that begins with an r is no read', () => {
+  test('an arbitrary word that starts with r is not a read', () => {
     expect(() => playSchedule(postgres(), ROWS, ['T1 read 1'])).toThrow('a transaction and its statements');
   });
 
-  test('a row whose name begins with value is no predicate', () => {
+  test('a key that starts with value is not a predicate', () => {
     expect(told(postgres(), ['T1 r value1'], { value1: 7 })).toEqual(['T1 r value1: done value1=7']);
   });
 
-  test('the name of a level is refused in place of its rules', () => {
+  test("a level's name is rejected in place of its rules", () => {
     expect(() => playSchedule('serializable', ROWS, [])).toThrow("such as postgres('serializable')");
   });
 });
 
-test('a transaction that was wounded between statements ends as aborted, by that rule', () => {
+test('a transaction wounded between statements ends as aborted by wound-wait', () => {
   const schedule = ['T1 r2', 'T2 w1=5', 'T1 w1=6 c'];
   const { steps, transactions } = playSchedule(twoPhaseLocking({ deadlocks: 'wound-wait' }), ROWS, schedule);
   expect(steps.at(-1)).toMatchObject({ transaction: 'T2', outcome: 'aborted', why: 'wound-wait' });
@@ -188,7 +188,7 @@ test('PostgreSQL aborts a locking read of a row that satisfies its predicate in 
   expect(steps.at(-1)).toBe('T1 lock value=10: aborted changed since the snapshot');
 });
 
-test('a scan that gets further and then closes a cycle is found to be deadlocked', () => {
+test('a scan that advances and then closes a cycle is detected as a deadlock', () => {
   const schedule = ['T3 w1=11', 'T2 w2=21', 'T1 w3=31', 'T1 r value=99', 'T2 r3', 'T3 c', 'T1 c', 'T2 c'];
   const steps = told(twoPhaseLocking(), schedule, { 1: 10, 2: 20, 3: 30 });
   expect(steps.filter((step) => step.includes('aborted'))).toEqual(['T1 r value=99: aborted deadlock']);

@@ -1,4 +1,6 @@
-/** Levels that are called serializable against the dumb oracle: the committed transactions in each order, one after the other. */
+/**
+ * Tests serializable levels against a brute-force oracle that runs the committed transactions in every serial order.
+ */
 import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import {
@@ -27,7 +29,7 @@ const FORMS = [
 const small = fc.integer({ min: 1, max: 3 });
 const statement = fc.tuple(fc.constantFrom(...FORMS), small, small).map(([form, a, b]) => form(a, b));
 const lines = fc.array(fc.tuple(small, statement), { minLength: 3, maxLength: 9 });
-/** Each transaction commits somewhere behind its last statement. */
+/** Each transaction commits at some point after its last statement. */
 const schedules = fc.tuple(lines, fc.array(fc.nat(3), { minLength: 3, maxLength: 3 })).map(([drawn, waits]) => {
   const schedule = drawn.map(([transaction, text]) => `T${transaction} ${text}`);
   for (const [i, wait] of waits.entries())
@@ -40,7 +42,7 @@ const ordersOf = (names) =>
     ? [names]
     : names.flatMap((name, i) => ordersOf(names.toSpliced(i, 1)).map((rest) => [name, ...rest]));
 
-/** What these transactions have read and written, and what is there in the end. */
+/** Returns the reads and writes of the given transactions, and the final rows. */
 const seenBy = ({ steps, rows }, names) => ({
   rows,
   seen: names.map((name) =>

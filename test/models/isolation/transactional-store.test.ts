@@ -1,4 +1,4 @@
-/** The store in a world: clients that try again, crashes, time limits, and what any part can be asked. */
+/** The store in a simulated world: client retries, crashes, timeouts and generic requests. */
 import { describe, expect, test } from '@jest/globals';
 import {
   increments,
@@ -44,7 +44,7 @@ interface Setting {
   readonly rows?: Readonly<Record<string, unknown>>;
   readonly faults?: readonly Fault[];
   readonly checks?: readonly Check[];
-  /** Done once when the others have finished. */
+  /** A transaction that runs once after all others have finished. */
   readonly last?: NextTransaction;
 }
 
@@ -97,7 +97,7 @@ describe('a bank', () => {
   };
 
   test.each([postgres('serializable'), mysql('serializable'), twoPhaseLocking(), optimisticValidation()])(
-    'keeps its sum under $name, over crashes and doubled messages, and everybody sees it',
+    'keeps its total under $name despite crashes and duplicated messages, and every report sees it',
     (level) => {
       const { sum, totals, count } = bank(level, FAULTS);
       expect({ sum, totals: [...totals] }).toEqual({ sum: 400, totals: [400] });
@@ -105,7 +105,7 @@ describe('a bank', () => {
     },
   );
 
-  test('shows sums that never were under read committed', () => {
+  test('reports inconsistent totals under read committed', () => {
     expect(bank(postgres('read committed'), []).totals.size).toBeGreaterThan(1);
   });
 });
@@ -118,14 +118,14 @@ describe('a counter', () => {
     return done - Number(committed['counter']);
   };
 
-  test('loses updates that are read and then written, where the level permits it', () => {
+  test('loses updates with read then write, if the level allows it', () => {
     expect(lost(postgres(), 'read then write')).toBeGreaterThan(0);
     expect(lost(mysql(), 'read then write')).toBeGreaterThan(0);
     expect(lost(postgres('repeatable read'), 'read then write')).toBe(0);
     expect(lost(sqlServer('repeatable read'), 'read then write')).toBe(0);
   });
 
-  test.each(['locking read', 'compare and set', 'atomic'] as const)('loses none by %s', (by) => {
+  test.each(['locking read', 'compare and set', 'atomic'] as const)('loses no updates with %s', (by) => {
     expect(lost(postgres(), by)).toBe(0);
     expect(lost(mysql(), by)).toBe(0);
   });
@@ -133,7 +133,7 @@ describe('a counter', () => {
 
 describe('histories', () => {
   const rows = { x: [], y: [], z: [] };
-  // The order of appends that nobody has read is not known.
+  // The order of appends is unknown unless a transaction reads them.
   const last: NextTransaction = () => ({
     f: 'txn',
     input: Object.keys(rows).map((key) => ['r', key, null]),
@@ -149,19 +149,19 @@ describe('histories', () => {
     { level: postgres('serializable'), keeps: 'serializable' },
     { level: twoPhaseLocking({ deadlocks: 'wound-wait' }), keeps: 'strict serializable' },
     { level: optimisticValidation(), keeps: 'strict serializable' },
-  ] as const)('$level.name: $keeps, also over a crash and doubled messages', ({ level, keeps }) => {
+  ] as const)('$level.name: $keeps, despite a crash and duplicated messages', ({ level, keeps }) => {
     const checks = [isolation(keeps)];
     const { result } = database({ level, rows, work: listTransactions(), faults: FAULTS, checks, last });
     expect(result.verdicts.find(({ check }) => check === keeps)).toMatchObject({ status: 'held' });
   });
 
-  test('a recorded run is the same', () => {
+  test('recording a run does not change its digest', () => {
     const setting = { level: postgres('serializable'), rows, work: listTransactions(), faults: FAULTS };
     expect(database(setting, 'x', true).result.digest).toBe(database(setting).result.digest);
   });
 });
 
-describe('one client after another', () => {
+describe('sequential clients', () => {
   const logOf = (
     level: IsolationRules,
     body: (ctx: Context<string[]>, store: NodeRef<TransactionalStoreProtocol>, log: (line: string) => void) => Flow,
@@ -185,7 +185,7 @@ describe('one client after another', () => {
     return lines;
   };
 
-  test('who falls silent loses its locks after a while', () => {
+  test('an idle transaction loses its locks after the timeout', () => {
     const lines = logOf(postgres(), function* body(ctx, store, log) {
       const { transaction } = yield* ctx.call(store, 'begin', {});
       yield* ctx.call(store, 'write', { transaction, seq: 1, key: 'x', value: 2 });
@@ -196,7 +196,7 @@ describe('one client after another', () => {
     expect(lines).toEqual(['x is 1', 'late']);
   });
 
-  test('what any part can be asked is done once for each operation', () => {
+  test('a generic request takes effect once per idempotency key', () => {
     const lines = logOf(twoPhaseLocking(), function* body(ctx, store, log) {
       yield* ctx.call(store, 'ask', { op: 'write', key: 'x', value: 5, operation: 'a' });
       yield* ctx.call(store, 'ask', { op: 'write', key: 'x', value: 6, operation: 'b' });
@@ -209,7 +209,7 @@ describe('one client after another', () => {
 });
 
 test.each([twoPhaseLocking(), { ...sqlServer('serializable'), looksAfter: ms(20) }])(
-  'under $name no deadlock stays that scans run into while they wait',
+  'under $name, deadlocks that waiting scans run into are resolved',
   (level) => {
     const work = (random) => {
       const [own, other, scans] = ['abc'[random.between(0, 2)], 'abc'[random.between(0, 2)], random.next() < 0.5];

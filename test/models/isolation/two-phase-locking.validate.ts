@@ -1,10 +1,12 @@
 /**
- * How often two-phase locking waits and deadlocks: Gray and Reuter 1992, Gray, Helland, O'Neil and Shasha, SIGMOD 1996.
+ * The wait and deadlock rates of two-phase locking (Gray and Reuter 1992; Gray, Helland, O'Neil and Shasha, SIGMOD
+ * 1996).
  *
- * Of M transactions with A of N locks each, one waits at its i-th lock, holding i-1, for another that holds h, with a chance of h/N; that one then
- * runs into one of those i-1 with a chance of (A-h)(i-1)/N. With h from 1 to A alike, and all i and others summed up, a transaction ends so
- * (M-1)·A(A-1)²(A+1)/12N² times: Gray's A⁴/N² with a smaller constant. That leaves out longer cycles and crowded tables, so it is for rare waits;
- * small systems are computed exactly.
+ * Consider M transactions that each lock A of N rows. At its i-th lock, a transaction holds i-1 locks, and waits for
+ * another one that holds h with probability h/N. That one then needs one of the i-1 with probability (A-h)(i-1)/N. With
+ * h uniform from 1 to A, summed over all i and all other transactions, the deadlock rate per transaction is
+ * (M-1)·A(A-1)²(A+1)/12N²: Gray's A⁴/N² with a smaller constant. This ignores longer cycles and high contention, so it
+ * only applies when waits are rare. Small systems are computed exactly.
  */
 import { expect, test } from '@jest/globals';
 import { isolationState, TransactionTable, twoPhaseLocking } from '../../../models/index.ts';
@@ -12,7 +14,10 @@ import { numbers } from '../../check/register-histories.ts';
 import { judge, type Cell } from '../oracle-table.ts';
 import { exactRates, type LockLoad, type LockRates } from './exact-rates.ts';
 
-/** Per transaction, over `count` of them. Each worker has its own place within the time unit, so nobody acts at once with another. */
+/**
+ * Measures the rates per transaction over `count` transactions. Each worker has its own offset within a time unit, so
+ * no two act simultaneously.
+ */
 function rates({ size, locks, rows }: LockLoad, count: number, seed: number): LockRates {
   const below = numbers(seed);
   const table = new TransactionTable(twoPhaseLocking({ predicates: false }));
@@ -59,7 +64,7 @@ function rates({ size, locks, rows }: LockLoad, count: number, seed: number): Lo
   return { waits: waits / begun, deadlocks: deadlocks / begun };
 }
 
-/** Transactions for each seed: `ORRERY_TRANSACTIONS=200000` makes a million of each load. */
+/** The number of transactions per seed. `ORRERY_TRANSACTIONS=200000` gives a million per load. */
 const COUNT = Number(process.env['ORRERY_TRANSACTIONS'] ?? 30_000);
 const SEEDS = [1, 2, 3, 4, 5];
 const TOTAL = COUNT * SEEDS.length;
@@ -67,7 +72,9 @@ const TOTAL = COUNT * SEEDS.length;
 const measured = (load: LockLoad, luck: number): readonly LockRates[] =>
   SEEDS.map((seed) => rates(load, COUNT, seed + luck * SEEDS.length));
 
-/** Deadlocks of all seeds together. They are rare and nearly independent, so of n expected ones some √n more or fewer come. */
+/**
+ * Pools the deadlocks of all seeds. They are rare and nearly independent, so a count with mean n varies by about √n.
+ */
 const deadlocks = (name: string, runs: readonly LockRates[], published: number): Cell => ({
   name,
   published,
@@ -96,12 +103,12 @@ test('[E13e] two-phase locking: waits and deadlocks per transaction', () => {
 test.each([
   { size: 2, locks: 4, rows: 40 },
   { size: 3, locks: 2, rows: 10 },
-])('[E13e] $size × $locks of $rows rows deadlock as often as they must', (load) => {
+])('[E13e] $size × $locks of $rows rows deadlock at the exact rate', (load) => {
   const expected = exactRates(load);
   const name = `${load.size} × ${load.locks} of ${load.rows} rows`;
   const runs = measured(load, 2);
   const cell = deadlocks(`[E13e] deadlocks, ${name}`, runs, expected.deadlocks);
-  // Who overlooks one deadlock in eight, or sees one that is none as often, is told.
+  // The tolerance must be tight enough to detect one missed or false deadlock in eight.
   expect(cell.absolute).toBeLessThan(expected.deadlocks / 8);
   judge([
     cell,
@@ -114,7 +121,7 @@ test.each([
   ]);
 });
 
-test('[E13e] where waits are rare the exact rates are those of pairs', () => {
+test('[E13e] when waits are rare, the exact rates match the pairwise formula', () => {
   const load = { size: 2, locks: 4, rows: 2_000 };
   expect(exactRates(load).deadlocks / pairwise(load)).toBeCloseTo(1, 2);
 });

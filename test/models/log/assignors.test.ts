@@ -40,7 +40,7 @@ describe('[S7] Kafka’s own examples: two consumers, two topics of three partit
   test('round robin', () => expect(roundRobinAssignor.assign(two, topics)).toEqual(roundRobin));
 
   // KIP-54's examples for the sticky assignor.
-  test('sticky moves only what the lost member had, where round robin moves more', () => {
+  test("sticky moves only the departed member's partitions, while round robin moves more", () => {
     const four = { t0: 2, t1: 2, t2: 2, t3: 2 };
     const all = Object.keys(four);
     const first = stickyAssignor.assign(
@@ -77,7 +77,7 @@ describe.each(ASSIGNORS.map((assignor) => ({ name: assignor.name, assignor })))(
     );
   });
 
-  test('is as even as it says when all subscribe to the same', () => {
+  test('is as balanced as documented when all subscriptions are identical', () => {
     fc.assert(
       fc.property(names, counts, (who, topics) => {
         const shares = loads(assignor.assign(everywhere(who), topics));
@@ -89,7 +89,7 @@ describe.each(ASSIGNORS.map((assignor) => ({ name: assignor.name, assignor })))(
 });
 
 describe('sticky', () => {
-  test('takes nothing from those who stay when a member leaves', () => {
+  test('moves no partitions of the remaining members when a member leaves', () => {
     fc.assert(
       fc.property(names, counts, (who, topics) => {
         const before = stickyAssignor.assign(everywhere(who), topics);
@@ -100,7 +100,7 @@ describe('sticky', () => {
     );
   });
 
-  test('moves no more than the newcomer’s share when a member comes', () => {
+  test('moves no more than the new member’s share when a member joins', () => {
     fc.assert(
       fc.property(names, counts, (who, topics) => {
         const before = stickyAssignor.assign(everywhere(who), topics);
@@ -112,7 +112,7 @@ describe('sticky', () => {
     );
   });
 
-  test('lets the first keep what two believe to have', () => {
+  test('gives a partition that two members claim to the first', () => {
     const both = ['a', 'b'].map((member) => subscribed(member, ['t0'], ['t0-0', 't0-1']));
     expect(stickyAssignor.assign(both, { t0: 2 })).toEqual({ a: ['t0-0'], b: ['t0-1'] });
   });

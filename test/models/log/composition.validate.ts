@@ -1,4 +1,4 @@
-/** A replicated log whose consumers write to a store through what can stand before it, in every order. */
+/** A replicated log whose consumers write to a store through chains of intermediate components, in every order. */
 import { describe, expect, test } from '@jest/globals';
 import {
   always,
@@ -37,10 +37,10 @@ const orders = (parts: readonly Part[]): Part[][] => [
   [],
   ...parts.flatMap((first) => orders(parts.filter((part) => part !== first)).map((rest) => [first, ...rest])),
 ];
-/** Every pair in both orders, and all four in two. */
+/** Every pair in both orders, and all four components in two orders. */
 const CHAINS = orders(PARTS).filter(({ length }, at, all) => length < 3 || at === 4 || at === all.length - 1);
 
-/** Three brokers with two producers, two consumers of a group → parts → store. */
+/** Runs three brokers, two producers and a group of two consumers → components → store. */
 function consumed(order: readonly Part[], faults: readonly Fault[], record = false): RunResult {
   const scenario = defineScenario({
     name: 'log-before',
@@ -89,7 +89,7 @@ const ok = ({ operations }: RunResult, f: string): number =>
 describe.each(CHAINS.map((order) => [['consumer', ...order, 'store'].join(' → '), order] as const))(
   '%s',
   (_name, order) => {
-    test('every message of the log has its effect once, and none is done again', () => {
+    test('every message takes effect exactly once, without reprocessing', () => {
       const result = consumed(order, []);
       expect(result.verdicts.filter(({ status }) => status !== 'held')).toEqual([]);
       expect(ok(result, 'publish')).toBeGreaterThan(100);
@@ -97,7 +97,7 @@ describe.each(CHAINS.map((order) => [['consumer', ...order, 'store'].join(' → 
       expect(result.operations.filter(({ f, outcome }) => f === 'process' && outcome !== 'ok')).toEqual([]);
     });
 
-    test('slow and crashing stores, consumers and parts lose nothing and repeat nothing, on either path', () => {
+    test('slow and crashing stores, consumers and components cause no loss or duplicates, with and without recording', () => {
       const faults = [
         slow({ node: 'store', at: s(1), for: ms(800), factor: 20 }),
         crash({ node: 'store', at: s(2.2), for: ms(300) }),

@@ -1,4 +1,4 @@
-/** The parts of the replicated log that can be judged without a world: epochs, files, sequences, elections. */
+/** Unit tests for the parts of the replicated log that need no world: epochs, files, sequences and elections. */
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import type { DiskView } from '../../../sim/index.ts';
@@ -20,7 +20,7 @@ const record = (
   message: { id: `${offset}@${epoch}`, key: '', body: null, stamp },
 });
 
-/** A log whose records have these epochs. */
+/** Returns a log whose records have these epochs. */
 const logOf = (epochs: readonly number[]): LogRecord[] =>
   epochs.map((epoch, i) => record(i, epoch, epochs[i - 1] ?? 0));
 const risingEpochs = fc
@@ -39,7 +39,7 @@ describe('leader epochs', () => {
 });
 
 describe('a log on disk', () => {
-  /** Appends in rising epochs, now and then after a truncation, as a replica does. */
+  /** Generates appends in increasing epochs with occasional truncations, as on a replica. */
   const histories = fc.array(
     fc.record({
       cut: fc.option(fc.nat(3), { freq: 3 }),
@@ -50,7 +50,7 @@ describe('a log on disk', () => {
     { maxLength: 25 },
   );
 
-  test('whatever a crash keeps of the unsynced records is a log that follows from itself, with all that was synced', () => {
+  test('any unsynced records that survive a crash give a consistent log that includes all synced records', () => {
     fc.assert(
       fc.property(histories, (steps) => {
         const log: LogRecord[] = [];
@@ -64,7 +64,7 @@ describe('a log on disk', () => {
           const next = record(log.length, epoch, lastEpoch(log));
           log.push(next);
           file.push(next);
-          // What is cut off later was not confirmed by this replica alone: only the common part must stay.
+          // Records that are truncated later were never committed, so only the common prefix must survive.
           synced = flushes ? [...log] : synced.filter((one, i) => log[i] === one);
           if (flushes) durable = file.length;
         }
@@ -79,7 +79,7 @@ describe('a log on disk', () => {
 });
 
 describe('producer sequences', () => {
-  test('are the same read from the log as kept while it grew, and know the last five again', () => {
+  test('are the same when rebuilt from the log, and deduplicate the last five messages', () => {
     fc.assert(
       fc.property(fc.array(fc.constantFrom('x' as const, 'y' as const), { maxLength: 30 }), (writers) => {
         const sent = { x: 0, y: 0 };
@@ -121,7 +121,7 @@ describe('election', () => {
     (id: string) =>
       who.includes(id);
 
-  test('takes the first replica in sync, in a new epoch', () => {
+  test('picks the first in-sync replica, in a new epoch', () => {
     expect(reelected(at(['a', 'b', 'c']), alive('b', 'c'), false)).toMatchObject({
       leader: 'b',
       leaderEpoch: 2,
@@ -129,7 +129,7 @@ describe('election', () => {
     });
   });
 
-  test('a follower that dies leaves the in-sync replicas, and the epoch stays', () => {
+  test('a dead follower leaves the in-sync replicas without changing the epoch', () => {
     expect(reelected(at(['a', 'b', 'c']), alive('a', 'c'), false)).toMatchObject({
       leader: 'a',
       leaderEpoch: 1,
@@ -138,7 +138,7 @@ describe('election', () => {
     expect(reelected(at(['a', 'b']), alive('a', 'b', 'c'), false)).toBeUndefined();
   });
 
-  test('with too few in sync those that fell out last are eligible, and others are not', () => {
+  test('below the minimum ISR, only the replicas that left last are eligible', () => {
     const alone = withInSync(at(['a', 'b']), ['a']);
     expect(alone).toMatchObject({ isr: ['a'], elr: ['b'] });
     expect(reelected(alone, alive('b', 'c'), false)).toMatchObject({ leader: 'b', isr: ['b'], elr: ['a'] });
@@ -146,13 +146,13 @@ describe('election', () => {
     expect(withInSync(alone, ['a', 'c'])).toMatchObject({ elr: [] });
   });
 
-  test('unclean, it takes any that is alive when nobody else is', () => {
+  test('unclean election picks any live replica if there is no other candidate', () => {
     const alone = withInSync(at(['a', 'b']), ['a']);
     expect(reelected(alone, alive('c'), true)).toMatchObject({ leader: 'c', leaderEpoch: 2, isr: ['c'], elr: [] });
     expect(reelected(alone, alive('b', 'c'), true)).toMatchObject({ leader: 'b' });
   });
 
-  test('a replica that has lost part of its log is eligible no more, unless nobody else is', () => {
+  test('a replica that lost part of its log is no longer eligible, unless it is the only candidate', () => {
     const offline = at([], { elr: ['a', 'b'] });
     expect(withoutEligible(offline, 'a')).toMatchObject({ elr: ['b'] });
     expect(withoutEligible({ ...offline, elr: ['b'] }, 'b')).toBeUndefined();

@@ -19,11 +19,11 @@ import { drive } from '../../support/bare-world.ts';
 import { cluster, type Cluster } from './small-cluster.ts';
 
 interface Group extends Cluster {
-  /** A member of group `g`. */
+  /** Adds a member to group `g`. */
   member(name: string, options?: Partial<LogConsumerOptions>): void;
 }
 
-/** A log of `count` partitions with a producer until `until`. */
+/** Builds a log with `count` partitions and a producer that runs until `until`. */
 function group(
   count: number,
   until: Duration,
@@ -44,7 +44,7 @@ function group(
   return { ...log, member };
 }
 
-/** What was dealt with under `key`, in order. */
+/** Returns the messages processed under `key`, in order. */
 const processed = (world: World, key = 'g'): unknown[] =>
   world.history.operations
     .filter((op) => op.f === 'process' && op.key === key && op.outcome === 'ok')
@@ -53,11 +53,11 @@ const published = (world: World): unknown[] =>
   world.history.operations.filter(({ f }) => f === 'publish').map(({ input }) => input);
 
 describe('a consumer', () => {
-  test('[KIP-320] goes back to where the log of a new leader differs from what it has read, and skips nothing', () => {
+  test("[KIP-320] rewinds to where a new leader's log diverges, and skips nothing", () => {
     const { world, brokers, replica, member } = group(1, s(12), { minInSync: 1, uncleanElection: true });
     member('c');
     world.node('listener', { actor: ephemeralSubscriber({ brokers, partitions: ['t-0'] }) });
-    // The leader goes on alone, and is lost: what only it has had is gone, and others take the offsets.
+    // The leader continues alone and is then lost. Its unreplicated records vanish, and their offsets are reused.
     const cut = partitionPartial({
       at: s(2),
       for: s(3),
@@ -86,7 +86,7 @@ describe('a consumer', () => {
     expect([missed('g'), missed('listener')]).toEqual([[], []]);
   });
 
-  test('with criteria has every message that meets them, over a crash too, and no other', () => {
+  test('with a filter processes exactly the matching messages, also across a crash', () => {
     const { world, brokers, member } = group(2, s(6));
     const criteria = { key: [{ prefix: 'k1' }, 'k3'] };
     member('picky', { group: 'picky', criteria });
@@ -105,7 +105,7 @@ describe('a consumer', () => {
     expect(processed(world, 'listener').length).toBeGreaterThan(10);
   });
 
-  test('that finishes long work while its group rebalances stays a member, and nobody does the work again', () => {
+  test('stays a member while it finishes long work during a rebalance, and the work is not repeated', () => {
     const { world, member } = group(2, s(1), {}, { rebalanceTimeout: '10s' });
     member('a', { work: constant(s(3)), maxPoll: 1 });
     member('b');
@@ -119,7 +119,7 @@ describe('a consumer', () => {
     expect(new Set(all).size).toBe(all.length);
   });
 
-  test('[KIP-62] that works on one batch for longer than its poll interval leaves the group to the others', () => {
+  test('[KIP-62] leaves the group when one batch exceeds its poll interval', () => {
     const { world, member } = group(2, s(1));
     member('stuck', { work: constant(s(3600)), maxPollInterval: '2s' });
     member('b');
@@ -132,7 +132,7 @@ describe('a consumer', () => {
   test.each([
     ['earliest', (first: number) => first === 0],
     ['latest', (first: number) => first > 50],
-  ] as const)('of a group that has committed nothing starts at the %s message', (offsetReset, isThere) => {
+  ] as const)('starts at the %s message if its group has no committed offset', (offsetReset, isThere) => {
     const { world, member } = group(1, s(6));
     member('c', { offsetReset });
     world.start();

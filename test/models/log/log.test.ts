@@ -63,7 +63,7 @@ const message = (id: string, stamp: Produce['message']['stamp'] = null): Produce
   stamp,
 });
 
-/** Runs `body` on a node of its own. */
+/** Runs `body` on its own node. */
 function client(world: World, body: (ctx: Context<object>) => Flow): void {
   const actor = defineActor<object, object>({
     role: 'client',
@@ -87,7 +87,7 @@ const produce = (ctx: Context<object>, to: NodeRef<LogBrokerProtocol>, id: strin
   codeOf(ctx.call(to, 'produce', { partition: 't-0', message: message(id), acks }, { deadline: s(2) }) as never);
 
 describe('brokers', () => {
-  test('a record is on all in-sync replicas when acks = all is answered, and only then given to consumers', () => {
+  test('a record is on all in-sync replicas when acks=all returns, and only then visible to consumers', () => {
     const { world, brokers, replica } = cluster();
     const [b1, b2] = brokers as [NodeRef<LogBrokerProtocol>, NodeRef<LogBrokerProtocol>];
     const seen: unknown[] = [];
@@ -103,7 +103,7 @@ describe('brokers', () => {
     expect(seen).toEqual(['not-leader', 'ok', [1, 1, 1], ['m'], 'offset-out-of-range']);
   });
 
-  test('with too few in sync acks = all is refused, acks = 1 taken and kept from consumers', () => {
+  test('below the minimum ISR, acks=all is rejected and acks=1 is accepted but hidden from consumers', () => {
     const { world, brokers, replica } = cluster({ minInSync: 3 });
     const b1 = brokers[0] as NodeRef<LogBrokerProtocol>;
     const seen: unknown[] = [];
@@ -119,7 +119,7 @@ describe('brokers', () => {
     expect(replica('b1').metadata?.isr).toEqual(['b1', 'b2']);
   });
 
-  test('a follower that comes back catches up, and is in sync again', () => {
+  test('a restarted follower catches up and rejoins the ISR', () => {
     const { world, brokers, replica } = cluster();
     client(world, function* (ctx) {
       for (let i = 0; i < 40; i++) {
@@ -138,7 +138,7 @@ describe('brokers', () => {
     expect(replica('b3').log).toHaveLength(40);
   });
 
-  test('a new leader goes on in a higher epoch, and the old one cuts off what only it has', () => {
+  test('a new leader continues in a higher epoch, and the old one truncates its unreplicated records', () => {
     const { world, brokers, replica } = cluster();
     client(world, function* (ctx) {
       yield* ctx.sleep(ms(400));
@@ -148,7 +148,7 @@ describe('brokers', () => {
     });
     drive(world, ms(600));
     crash(world, world.named('b1'));
-    // As if the leader had got one more on disk before it crashed.
+    // Simulate one more record that the leader wrote to disk before it crashed.
     const orphan = record(3, 1, 1);
     world.named('b1').disk.append('log-t-0', orphan);
     drive(world, ms(650));
@@ -167,7 +167,7 @@ describe('brokers', () => {
   test.each([
     ['always', 5],
     ['background', 0],
-  ] as const)('fsync %s: after a power failure of all brokers %d of 5 messages are there', (fsync, left) => {
+  ] as const)('fsync %s: %d of 5 messages survive a power failure of all brokers', (fsync, left) => {
     const { world, brokers, replica } = cluster({}, { fsync, flushEvery: s(60) });
     client(world, function* (ctx) {
       yield* ctx.sleep(ms(400));
@@ -180,7 +180,7 @@ describe('brokers', () => {
     expect(['b1', 'b2', 'b3'].map((name) => replica(name).log.length)).toEqual([left, left, left]);
   });
 
-  test('a broker does not answer readers that have heard of a later leader epoch than it has (KIP-320)', () => {
+  test('a broker rejects readers that know a later leader epoch (KIP-320)', () => {
     const { world, brokers } = cluster();
     const seen: unknown[] = [];
     client(world, function* (ctx) {
@@ -197,7 +197,7 @@ describe('brokers', () => {
     expect(seen).toEqual([leader, behind, follower, behind, follower, behind]);
   });
 
-  test('a partition without a leader gets one when the controller is back, though all brokers were there all the time', () => {
+  test('a leaderless partition gets a leader when the controller restarts, even if no broker restarted', () => {
     const { world, replica } = cluster();
     drive(world, ms(500));
     const brokers = ['b1', 'b2', 'b3'].map((name) => world.named(name));
@@ -215,7 +215,7 @@ describe('brokers', () => {
     expect(replica(leaderOf() as string).role).toBe('leader');
   });
 
-  test('the controller keeps epochs and in-sync replicas over a crash', () => {
+  test('the controller keeps epochs and in-sync replicas across a crash', () => {
     const { world } = cluster({}, {}, 2);
     drive(world, s(1));
     crash(world, world.named('b1'));
@@ -231,7 +231,10 @@ describe('brokers', () => {
 });
 
 describe('producers', () => {
-  /** One producer over a network that loses and delays; what the partition holds at the end, by the producer's own numbers. */
+  /**
+   * Runs one producer over a lossy, slow network, and returns the partition's final contents as the producer's message
+   * numbers.
+   */
   function sent(options: Partial<LogProducerOptions>): {
     readonly state: LogProducerState;
     readonly numbers: number[];
@@ -260,14 +263,14 @@ describe('producers', () => {
   const inOrder = (numbers: readonly number[]): boolean =>
     numbers.every((n, i) => i === 0 || n > (numbers[i - 1] as number));
 
-  test('idempotent, with five under way, every message is there once and in order', () => {
+  test('idempotent with five in flight: every message is stored once and in order', () => {
     const { state, numbers } = sent({ maxInFlight: 5 });
     expect(state.published).toBeGreaterThan(120);
     expect(state.acknowledged).toBe(state.published);
     expect(numbers).toEqual(Array.from({ length: state.published }, (_, i) => i + 1));
   });
 
-  test('not idempotent, with five under way, messages are there twice and overtake each other', () => {
+  test('not idempotent with five in flight: messages are duplicated and reordered', () => {
     const { state, numbers } = sent({ idempotent: false, maxInFlight: 5 });
     expect(state.acknowledged).toBe(state.published);
     expect(new Set(numbers).size).toBe(state.published);
@@ -275,19 +278,19 @@ describe('producers', () => {
     expect(inOrder([...new Set(numbers)])).toBe(false);
   });
 
-  test('not idempotent, with one under way, first copies are in order', () => {
+  test('not idempotent with one in flight: the first copies are in order', () => {
     const { numbers, state } = sent({ idempotent: false, maxInFlight: 1 });
     expect(inOrder([...new Set(numbers)])).toBe(true);
     expect(numbers.length).toBeGreaterThan(state.published);
   });
 
-  test('with acks = 0 the producer never learns what was lost', () => {
+  test('with acks=0 the producer never learns of lost messages', () => {
     const { state, numbers } = sent({ acks: 'none' });
     expect(state.acknowledged).toBe(state.published);
     expect(new Set(numbers).size).toBeLessThan(state.published * 0.95);
   });
 
-  test('an idempotent producer that gives up starts over with a new id, and loses nothing after it', () => {
+  test('an idempotent producer takes a new id after a delivery timeout, and loses no later messages', () => {
     const { state, numbers } = sent({ maxInFlight: 5, deliveryTimeout: '100ms' });
     expect(state.lanes['t-0']?.renewals).toBeGreaterThan(0);
     expect(new Set(numbers).size).toBeGreaterThanOrEqual(state.acknowledged);
@@ -296,7 +299,7 @@ describe('producers', () => {
 });
 
 describe('subscriptions', () => {
-  test('a durable one gets what came while it was away, an ephemeral one does not', () => {
+  test('a durable subscription receives messages published while it was down, and an ephemeral one does not', () => {
     const { world, brokers } = cluster({}, {}, 2);
     const partitions = partitionsOf('t', 2);
     const coordinator: NodeRef<GroupCoordinatorProtocol> = world.node('coordinator', {
@@ -330,7 +333,7 @@ describe('subscriptions', () => {
     expect(since.filter((id) => !got('ephemeral').has(id))).toEqual([]);
   });
 
-  test('the coordinator refuses commits of an earlier generation, and keeps offsets and generations over a crash', () => {
+  test('the coordinator rejects commits from an earlier generation, and keeps offsets and generations across a crash', () => {
     const world = newWorld();
     const coordinator: NodeRef<GroupCoordinatorProtocol> = world.node('coordinator', {
       actor: groupCoordinator({ topics: { t: 2 }, initialDelay: 0 }),
@@ -354,7 +357,7 @@ describe('subscriptions', () => {
       seen.push(yield* join('a'), yield* commit('a', 1, 7), yield* commit('a', 1, 5));
       const both = ctx.all([join('b'), join('a', 1)]);
       seen.push(yield* both, yield* commit('a', 1, 8), yield* beat('a', 2));
-      // b says nothing any more.
+      // b stops sending heartbeats.
       for (let i = 0; i < 8; i++) {
         yield* ctx.sleep(ms(200));
         if ((yield* beat('a', 2)) !== 'ok') break;
@@ -386,8 +389,8 @@ describe('subscriptions', () => {
   });
 });
 
-test('a consumer that a deposed leader could send back to its own end does nothing again', () => {
-  // b2 never hears that it leads no more; from 13 s on nobody publishes, and consumers look around.
+test('a deposed leader does not make a consumer rewind and reprocess messages', () => {
+  // b2 never learns that it was deposed. Publishing stops at 13 s, and the idle consumers refresh their metadata.
   const all = ['store', 'b1', 'b3', 'controller', 'p1', 'billing2'];
   const { operations } = run(rebalanceIdempotent, {
     seed: 'survive/1437',
@@ -407,7 +410,7 @@ test('a consumer that a deposed leader could send back to its own end does nothi
   expect(processed.filter(({ outcome, invokedAt }) => outcome !== 'ok' && invokedAt > s(13.2))).toEqual([]);
 });
 
-test('names the option that is wrong', () => {
+test('an error names the invalid option', () => {
   const brokers = newWorld().refs<LogBrokerProtocol>('b', 3);
   const controller = {} as ControllerRef;
   const partitions = ['t-0'];
@@ -459,6 +462,6 @@ test.each([
   ['groupCoordinator.sessionTimeout: got 0, expected a duration above 0', coordinator({ sessionTimeout: 0 })],
   ['groupCoordinator.assignor: got "range", expected one such as rangeAssignor', coordinator({ assignor: 'range' })],
   ['groupCoordinator.rebalanceTimeout: got 0, expected a duration above 0', coordinator({ rebalanceTimeout: 0 })],
-])('an option that makes no sense is refused: %s', (message, make) => {
+])('an invalid option is rejected: %s', (message, make) => {
   expect(make).toThrow(message);
 });

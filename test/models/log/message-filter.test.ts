@@ -14,11 +14,11 @@ test.each([
   ['a field that is not there', { colour: [{ exists: false }] }, true],
   ['nothing, said so', { gift: [null] }, true],
   ['a name that every object has', { toString: [{ exists: true }] }, false],
-] as const)('criteria ask for %s', (_what, criteria, fits) => {
+] as const)('a filter tests for %s', (_what, criteria, fits) => {
   expect(criteriaOf(criteria, 'x')(order)).toBe(fits);
 });
 
-test('criteria that nobody can read are refused, with their field', () => {
+test("a malformed filter is rejected with the field's name", () => {
   expect(() => criteriaOf({ country: 'de' } as never, 'x.criteria')).toThrow(/x\.criteria\.country.*a list/);
   expect(() => criteriaOf({ total: [{ above: 3 }] } as never, 'x.criteria')).toThrow(/total.*prefix, from, below/);
 });
@@ -29,6 +29,6 @@ test.each([
   ['from', { from: '100' }],
   ['exists', { exists: 'yes' }],
   ['below', { from: 5, below: 3 }],
-])('a criterion with %s that says something else is refused', (field, criterion) => {
+])('a criterion with an invalid %s is rejected', (field, criterion) => {
   expect(() => criteriaOf({ country: [criterion] } as never, 'x.criteria')).toThrow(`x.criteria.country.${field}`);
 });

@@ -4,7 +4,7 @@ import { defineActor, s, World } from '../../../sim/index.ts';
 import { crash } from '../../../sim/world/lifecycle.ts';
 import { drive } from '../../support/bare-world.ts';
 
-/** Takes itself for the leader. */
+/** A broker that believes it is the leader. */
 const broker = (leaderEpoch) =>
   defineActor({
     role: 'broker',
@@ -16,7 +16,7 @@ test.each([
   ['leader', 'gone', 'deposed'],
   ['deposed', 'leader', 'gone'],
   ['gone', 'deposed', 'leader'],
-])('a writer learns of the leader at its first asking of %s, %s and %s', (...names) => {
+])('a writer finds the leader in its first metadata round of %s, %s and %s', (...names) => {
   const world = new World({ seed: 'leaders' });
   const brokers = names.map((id) => world.node(id, { actor: broker(id === 'leader' ? 2 : 1) }));
   let learnt;

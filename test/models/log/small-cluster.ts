@@ -1,4 +1,4 @@
-/** A replicated log of one topic, `t`, for tests of its parts. */
+/** A replicated log with one topic, `t`, for tests. */
 import { constant, type NodeRef } from '../../../sim/index.ts';
 import {
   logBroker,
@@ -20,7 +20,7 @@ export interface Cluster {
   replica(name: string, partition?: string): Replica;
 }
 
-/** A controller and three brokers, 1 ms apart; b1 leads `t-0` at first. */
+/** Builds a controller and three brokers, 1 ms apart. Initially b1 leads `t-0`. */
 export function cluster(
   controlled: Partial<LogControllerOptions> = {},
   broker: Partial<LogBrokerOptions> = {},

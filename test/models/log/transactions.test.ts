@@ -1,4 +1,4 @@
-/** Transactions over partitions: all of a transaction's messages count, or none. */
+/** Transactions across partitions: either all messages of a transaction are visible, or none. */
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { CallError, constant, defineActor, ms, s, type Context, type Flow, type NodeRef } from '../../../sim/index.ts';
@@ -73,7 +73,7 @@ const consuming = (
     actor: logConsumer({ brokers, coordinator: groups, group, topics: ['t'], work: constant(0), ...options }),
   });
 
-/** What a client has done, by its own steps. */
+/** Runs `body` as a client on its own node. */
 function client(world: World, name: string, body: (ctx: Context<LeaderCache>) => Flow): void {
   const actor = defineActor<LeaderCache, object>({
     role: 'client',
@@ -102,7 +102,7 @@ const published = (world: World, outcome: string): unknown[] =>
   world.history.operations.filter((op) => op.f === 'publish' && op.outcome === outcome).map(({ input }) => input);
 
 describe('transactional producers', () => {
-  test('consumers of committed messages get what was committed and nothing else, through crashes of every part', () => {
+  test('read-committed consumers get exactly the committed messages, despite crashes of every node', () => {
     const parts = transactionCluster();
     const { world } = parts;
     producing(parts, 'p', { abortShare: 0.3 });
@@ -127,7 +127,7 @@ describe('transactional producers', () => {
     expect(processed(world, 'hasty').filter((id) => aborted?.includes(id)).length).toBeGreaterThan(20);
   });
 
-  test('an open transaction holds back what comes behind it, and only from consumers of committed messages', () => {
+  test('an open transaction blocks later messages, but only for read-committed consumers', () => {
     const parts = transactionCluster();
     const { world, transactions, brokers } = parts;
     const seen: unknown[] = [];
@@ -150,7 +150,7 @@ describe('transactional producers', () => {
     expect(processed(world, 'careful')).toEqual(['slow', 'quick']);
   });
 
-  test('markers are no messages to a subscriber without a group', () => {
+  test('an ephemeral subscriber skips transaction markers', () => {
     const parts = transactionCluster();
     const { world, brokers, partitions } = parts;
     producing(parts, 'p', { until: s(2) });
@@ -165,7 +165,7 @@ describe('transactional producers', () => {
 describe('fencing', () => {
   const message = (id: string): { id: string; key: string; body: null } => ({ id, key: '', body: null });
 
-  test('a new instance of a transactional id shuts out the old one, whose open transaction is aborted', () => {
+  test('a new instance of a transactional id fences the old one and aborts its open transaction', () => {
     const parts = transactionCluster();
     const { world, transactions, brokers } = parts;
     const own = { transactions, brokers };
@@ -195,7 +195,7 @@ describe('fencing', () => {
     expect(processed(world, 'careful')).toEqual(['heir']);
   });
 
-  test('a transaction that stays open is aborted after the timeout, and readers go on', () => {
+  test('an open transaction is aborted after the timeout, and readers resume', () => {
     const parts = transactionCluster({ timeout: s(1) });
     const { world, transactions, brokers } = parts;
     const own = { transactions, brokers };
@@ -217,7 +217,7 @@ describe('fencing', () => {
     expect(seen).toEqual([[], ['other'], 'invalid-transaction-state']);
   });
 
-  test('what was committed is told to every partition, though the coordinator crashes and leaders are away', () => {
+  test('a commit reaches every partition, although the coordinator crashes and leaders are down', () => {
     const parts = transactionCluster();
     const { world, transactions, brokers } = parts;
     const own = { transactions, brokers };
@@ -245,7 +245,10 @@ describe('fencing', () => {
 });
 
 describe('processors', () => {
-  /** How many messages have so many answers, when one of two processors crashes at work and the other is paused for longer than its session. */
+  /**
+   * Counts the inputs by their number of outputs, when one of two processors crashes and the other is paused beyond its
+   * session timeout.
+   */
   function answers(options: (parts: TransactionCluster) => Partial<LogProcessorOptions>): Record<number, number> {
     const parts = transactionCluster();
     const { world, brokers, groups } = parts;
@@ -280,23 +283,23 @@ describe('processors', () => {
     return shares;
   }
 
-  test('with transactions each message has one answer', () => {
+  test('with transactions each input has exactly one output', () => {
     const counts = answers(({ transactions }) => ({ transactions }));
     expect(counts).toEqual({ 1: expect.any(Number) });
     expect(counts[1]).toBeGreaterThan(200);
   });
 
-  test('offsets committed after the answers: some messages have two', () => {
+  test('committing offsets after the outputs duplicates some outputs', () => {
     const counts = answers(() => ({ commit: 'after' }));
     expect(counts).toEqual({ 1: expect.any(Number), 2: expect.any(Number), 3: expect.any(Number) });
   });
 
-  test('offsets committed before the answers: some messages have none', () => {
+  test('committing offsets before the outputs loses some outputs', () => {
     const counts = answers(() => ({ commit: 'before' }));
     expect(Object.keys(counts)).toEqual(['0', '1']);
   });
 
-  test('a group stands where a committed transaction says, and what comes behind its end is refused', () => {
+  test("a committed transaction sets the group's offsets, and offsets that arrive after its end are rejected", () => {
     const { world, groups } = transactionCluster();
     const seen: unknown[] = [];
     client(world, 'c', function* (ctx) {
@@ -333,7 +336,7 @@ describe('processors', () => {
   });
 });
 
-test('a replica that notes records one by one knows what the whole log says', () => {
+test("a replica's incremental transaction state matches the whole log", () => {
   const step = fc.record({
     id: fc.constantFrom('a', 'b', 'c'),
     does: fc.constantFrom('write', 'write', 'commit', 'abort'),
@@ -375,6 +378,6 @@ test.each([
   [{ abortShare: 2 }, /transactionalProducer.abortShare/],
   [{ messages: 0 }, /transactionalProducer.messages/],
   [{ partitions: [] }, /transactionalProducer.partitions/],
-])('a producer with %j is refused by name', (wrong, name) => {
+])("a producer with %j is rejected with the option's name", (wrong, name) => {
   expect(() => producing(transactionCluster(), 'p', wrong)).toThrow(name);
 });

@@ -16,7 +16,7 @@ import {
   workQueue,
 } from '../../../models/index.ts';
 
-/** A check that hands over the states of nodes when the run ends. */
+/** A check that captures the states of the nodes at the end of the run. */
 const statesAtEnd = () => {
   const states = {};
   const check = {
@@ -38,7 +38,7 @@ const rowsOf = (states, store, begins) =>
     .filter(([key, versions]) => key.startsWith(begins) && versions.at(-1).value !== null)
     .map(([key, versions]) => [key.slice(begins.length), versions.at(-1).value]);
 
-/** Notes each event that it takes from the queue. */
+/** A consumer that records each event that it receives from the queue. */
 const reader = (queue) =>
   defineActor({
     role: 'reader',
@@ -85,37 +85,34 @@ function orders(reads, faults, relays = ['relay']) {
   return states;
 }
 
-test.each(['table', 'log'])(
-  'a relay that reads the %s sends each event, and those of one thing in their order',
-  (reads) => {
-    const crashes = fc.array(
-      fc.record({ node: fc.constantFrom('relay', 'shop', 'store'), at: fc.integer({ min: 500, max: 3500 }) }),
-      {
-        maxLength: 4,
-      },
-    );
-    fc.assert(
-      fc.property(crashes, (drawn) => {
-        const states = orders(
-          reads,
-          drawn.map(({ node, at }) => crash({ node, at: ms(at), for: ms(100) })),
-        );
-        const committed = rowsOf(states, 'store', 'order/');
-        const { seen } = states.reader;
-        expect(committed.length).toBeGreaterThan(50);
-        for (const key of ['k1', 'k2', 'k3']) {
-          const sent = seen.filter(([thing]) => thing === key).map(([, id]) => id);
-          expect([...new Set(sent)]).toEqual(committed.filter(([, thing]) => thing === key).map(([id]) => id));
-        }
-        expect(rowsOf(states, 'store', 'outbox/')).toEqual([]);
-      }),
-      { seed: 7, numRuns: 8 },
-    );
-  },
-);
+test.each(['table', 'log'])('a relay that reads the %s publishes every event, in order for each aggregate', (reads) => {
+  const crashes = fc.array(
+    fc.record({ node: fc.constantFrom('relay', 'shop', 'store'), at: fc.integer({ min: 500, max: 3500 }) }),
+    {
+      maxLength: 4,
+    },
+  );
+  fc.assert(
+    fc.property(crashes, (drawn) => {
+      const states = orders(
+        reads,
+        drawn.map(({ node, at }) => crash({ node, at: ms(at), for: ms(100) })),
+      );
+      const committed = rowsOf(states, 'store', 'order/');
+      const { seen } = states.reader;
+      expect(committed.length).toBeGreaterThan(50);
+      for (const key of ['k1', 'k2', 'k3']) {
+        const sent = seen.filter(([thing]) => thing === key).map(([, id]) => id);
+        expect([...new Set(sent)]).toEqual(committed.filter(([, thing]) => thing === key).map(([id]) => id));
+      }
+      expect(rowsOf(states, 'store', 'outbox/')).toEqual([]);
+    }),
+    { seed: 7, numRuns: 8 },
+  );
+});
 
 test.each(['table', 'log'])(
-  'two relays that read the %s at once lose no event, and keep the order of a thing',
+  'two concurrent relays that read the %s lose no event and keep the order of each aggregate',
   (reads) => {
     const states = orders(reads, [crash({ node: 'relay', at: s(1), for: ms(300) })], ['relay', 'second']);
     const committed = rowsOf(states, 'store', 'order/');
@@ -127,7 +124,7 @@ test.each(['table', 'log'])(
   },
 );
 
-test('a service is read as it was written, and a write that comes again is the same', () => {
+test('a service returns what was written, and a retried write has no further effect', () => {
   const { operations } = run(
     defineScenario({
       name: 'notes',
@@ -154,7 +151,7 @@ test('a service is read as it was written, and a write that comes again is the s
   expect(operations.filter(({ f }) => f === 'read').map(({ output }) => output)).toEqual([null, 'b']);
 });
 
-test('a service that has its hands full refuses what comes, and does the rest', () => {
+test('an overloaded service rejects new requests and completes the others', () => {
   const { operations } = run(
     defineScenario({
       name: 'crowd',
@@ -177,7 +174,7 @@ test('a service that has its hands full refuses what comes, and does the rest', 
   expect(ends.sort()).toEqual([...Array(7).fill('fail'), ...Array(3).fill('ok')]);
 });
 
-/** Hands out each event twice, the second time after a while, as two messages. */
+/** A queue that delivers each event twice as separate messages, the second time after a delay. */
 const repeating = (count, delay) =>
   defineActor({
     role: 'queue',
@@ -203,12 +200,13 @@ const repeating = (count, delay) =>
     },
   });
 
-describe('[C3a] an inbox that keeps ids for a while', () => {
-  // As SQS' deduplication within 5 minutes, a hundred times as fast: a repeat after an exponential delay of mean m counts again with e^(-W/m).
+describe('[C3a] an inbox whose ids expire', () => {
+  // This is SQS's 5-minute deduplication window W, a hundred times as fast. A duplicate with an exponential delay of
+  // mean m takes effect again with probability e^(-W/m).
   test.each([
     [ms(1_200), 0.0821],
     [ms(3_000), 0.3679],
-  ])('lets those repeats through that come later, mean delay %d µs', (mean, share) => {
+  ])('lets through duplicates that arrive after the window, mean delay %d µs', (mean, share) => {
     const count = 1_500;
     const { states, check } = statesAtEnd();
     run(
@@ -240,7 +238,7 @@ describe('[C3a] an inbox that keeps ids for a while', () => {
 test.each([
   [299, 1],
   [301, 2],
-])('[C3a] in a window of 5 minutes an event that comes again after %d s has had %d effects', (after, effects) => {
+])('[C3a] with a window of 5 minutes, an event repeated after %d s has %d effects', (after, effects) => {
   const { states, check } = statesAtEnd();
   const scenario = defineScenario({
     name: 'window',
@@ -268,7 +266,7 @@ test.each([
   expect(rowsOf(states, 'store', 'bill/')).toEqual([['e', effects]]);
 });
 
-describe('rows by the beginning of their keys', () => {
+describe('key prefix predicates', () => {
   const played = (rules) => {
     const table = new TransactionTable(rules);
     const state = isolationState([
@@ -282,9 +280,9 @@ describe('rows by the beginning of their keys', () => {
     return [outcome, inserted.outcome.kind, elsewhere.outcome.kind];
   };
 
-  test('are found', () => expect(played(postgres())[0]).toEqual({ kind: 'done', rows: [['a/1', 1]] }));
+  test('find the matching rows', () => expect(played(postgres())[0]).toEqual({ kind: 'done', rows: [['a/1', 1]] }));
 
-  test('lock out new ones where predicates are locked, and no others', () => {
+  test('block matching inserts only under predicate locking', () => {
     expect(played(twoPhaseLocking()).slice(1)).toEqual(['waits', 'done']);
     expect(played(postgres()).slice(1)).toEqual(['done', 'done']);
   });

@@ -1,4 +1,4 @@
-/** A work queue behind what can stand in front of it, in every order. */
+/** A work queue behind chains of intermediate components, in every order. */
 import { describe, expect, test } from '@jest/globals';
 import {
   constant,
@@ -44,7 +44,7 @@ interface ChainOptions {
   readonly record?: boolean;
 }
 
-/** Producer → parts → broker, each 1 ms from the next; two consumers at the broker. */
+/** Runs producer → components → broker, each 1 ms from the next, with two consumers at the broker. */
 function published(
   order: readonly Part[],
   { faults = [], every = constant(ms(20)), record = false }: ChainOptions,
@@ -104,7 +104,7 @@ describe.each(
     (order) => [['producer', ...order, 'queue'].join(' → '), order] as const,
   ),
 )('%s', (_name, order) => {
-  test('a publish takes a round trip more for each part, and each message is worked on once', () => {
+  test('each component adds a round trip to a publish, and each message is processed once', () => {
     const result = published(order, {});
     expect(result.status).toBe('held');
     const took = result.operations.filter(({ f }) => f === 'publish').map((op) => op.completedAt - op.invokedAt);
@@ -112,7 +112,7 @@ describe.each(
     expect(result.operations.filter(({ f }) => f === 'process')).toHaveLength(took.length);
   });
 
-  test('a slow and a crashing broker lose nothing that was acknowledged, on either path', () => {
+  test('a slow and crashing broker loses no acknowledged message, with and without recording', () => {
     const faults = [
       slow({ node: 'broker', at: s(1), for: ms(800), factor: 20 }),
       crash({ node: 'broker', at: s(2.5), for: ms(400) }),

@@ -50,7 +50,7 @@ describe('work queue', () => {
     );
   });
 
-  test('gives a message to somebody else after the visibility timeout, and refuses the first receipt then', () => {
+  test('redelivers a message after the visibility timeout, and then rejects the first receipt', () => {
     const seen: unknown[] = [];
     const state = withBroker({ visibilityTimeout: '300ms' }, function* (ask) {
       yield* ask.publish('m');
@@ -71,7 +71,7 @@ describe('work queue', () => {
   test.each([
     ['', 'ok'],
     ['lane', 'expired'],
-  ])('takes a late acknowledgement until the message is delivered again, but not in a group: "%s"', (group, answer) => {
+  ])('accepts a late acknowledgement until the redelivery, but not in a group: "%s"', (group, answer) => {
     const seen: unknown[] = [];
     withBroker({ visibilityTimeout: '100ms', maxAttempts: 1 }, function* (ask, ctx) {
       yield* ask.publish('job', 0, group);
@@ -82,7 +82,7 @@ describe('work queue', () => {
     expect(seen).toEqual([answer]);
   });
 
-  test('a lone consumer whose work takes longer than the visibility timeout does each message once', () => {
+  test('a single consumer that is slower than the visibility timeout processes each message once', () => {
     const world = newWorld();
     const broker: NodeRef<QueueProtocol> = world.node('broker', { actor: workQueue({ visibilityTimeout: '1s' }) });
     world.node('p', { actor: queueProducer({ broker, every: constant(ms(200)), until: s(1) }) });
@@ -94,7 +94,7 @@ describe('work queue', () => {
     expect(effects).toEqual([...finished]);
   });
 
-  test('sets a message aside after its last attempt', () => {
+  test('dead-letters a message after its last attempt', () => {
     const state = withBroker({ visibilityTimeout: '100ms', maxAttempts: 3 }, function* (ask) {
       yield* ask.publish('poison');
       for (let i = 0; i < 10; i++) yield* ask.receive(ms(200));
@@ -103,7 +103,7 @@ describe('work queue', () => {
     expect(state.inFlight).toEqual({});
   });
 
-  test('pushes back when it is full, counting what is in flight', () => {
+  test('applies backpressure when it is full, counting messages in flight', () => {
     const answers: string[] = [];
     withBroker({ capacity: 2 }, function* (ask) {
       answers.push(yield* ask.publish('a'), yield* ask.publish('b'), yield* ask.publish('c'));
@@ -113,7 +113,7 @@ describe('work queue', () => {
     expect(answers).toEqual(['ok', 'ok', 'queue-full', 'queue-full', 'ok', 'ok']);
   });
 
-  test('holds a publish up until there is room, and refuses it when that takes too long', () => {
+  test('blocks a publish until there is space, and rejects it if that takes too long', () => {
     const answers: [string, number][] = [];
     withBroker({ capacity: 1, fullWait: '300ms' }, function* (ask, ctx) {
       yield* ask.publish('a');
@@ -135,7 +135,7 @@ describe('work queue', () => {
     ]);
   });
 
-  test('gives a consumer that asks for it more time, and nothing to one that asks too late', () => {
+  test('extends the visibility timeout on request, unless it has already expired', () => {
     const seen: unknown[] = [];
     withBroker({ visibilityTimeout: '100ms' }, function* (ask, ctx) {
       yield* ask.publish('m');
@@ -156,7 +156,7 @@ describe('work queue', () => {
     expect(seen).toEqual([undefined, undefined, undefined, undefined, undefined, 2, 'expired', 'ok']);
   });
 
-  test('refuses a message that has both a group and a priority', () => {
+  test('rejects a message that has both a group and a priority', () => {
     const answers: string[] = [];
     withBroker({}, function* (ask) {
       answers.push(yield* ask.publish('a', 1, 'g'), yield* ask.publish('b', 1), yield* ask.publish('c', 0, 'g'));
@@ -164,7 +164,7 @@ describe('work queue', () => {
     expect(answers).toEqual(['group-priority', 'ok', 'ok']);
   });
 
-  test('delivers a group one after the other, in order, whatever is acknowledged and whatever times out', () => {
+  test('delivers a group in FIFO order, one at a time, under any acknowledgements and timeouts', () => {
     const steps = fc.array(fc.constantFrom('receive', 'acknowledge', 'wait'), { minLength: 5, maxLength: 40 });
     const groups = fc.array(fc.constantFrom('g', 'h', ''), { minLength: 1, maxLength: 12 });
     fc.assert(
@@ -182,7 +182,7 @@ describe('work queue', () => {
               const got = yield* ask.receive();
               if (got === undefined) continue;
               const group = groupOf(got.id);
-              // Nobody else of the group is in flight, and everything before it is done.
+              // No other message of the group is in flight, and all earlier ones are finished.
               if (group !== '') {
                 expect([...held.keys()].map(groupOf)).not.toContain(group);
                 const before = of.flatMap((other, i) => (other === group && i < Number(got.id) ? [i] : []));
@@ -203,7 +203,7 @@ describe('work queue', () => {
     );
   });
 
-  test('at most once, a message is gone when it is delivered, also over a crash', () => {
+  test('at most once: a delivered message is never redelivered, even after a crash', () => {
     const seen: unknown[] = [];
     const state = withBroker({ delivery: 'at-most-once', visibilityTimeout: '100ms' }, function* (ask, ctx) {
       yield* ask.publish('m');
@@ -215,7 +215,7 @@ describe('work queue', () => {
     expect([...state.finished]).toEqual(['m']);
   });
 
-  test('wakes a waiting consumer as a message comes', () => {
+  test('wakes a waiting consumer when a message arrives', () => {
     const waited: number[] = [];
     withBroker({}, function* (ask, ctx) {
       ctx.spawn(
@@ -233,7 +233,7 @@ describe('work queue', () => {
   });
 
   test.each(['at-least-once', 'at-most-once'] as const)(
-    '%s: answers a copy of a request in the same way, and an older one with nothing',
+    '%s: gives a duplicate request the same response, and an older request no message',
     (delivery) => {
       const seen: (string | undefined)[] = [];
       const state = withBroker({ delivery }, function* (ask) {
@@ -249,7 +249,7 @@ describe('work queue', () => {
     },
   );
 
-  test('gives copies that wait the same message, and none to one that waits longer than its session', () => {
+  test('gives waiting duplicates the same message, and none to a request that its session has superseded', () => {
     const seen: [string, string | undefined][] = [];
     const state = withBroker({}, function* (ask, ctx) {
       function* asking(name: string, after: number, wait: number, seq: number): Flow {
@@ -300,7 +300,7 @@ describe('work queue', () => {
     ['queueProducer.priorities: got [1], expected none with groups', producer({ priorities: [1], groups: ['a'] })],
     ['queueProducer.groups: got "ab", expected a list of names', producer({ groups: 'ab' })],
     ['queueProducer.deadline: got 0, expected a duration above 0', producer({ deadline: 0 })],
-  ])('names the option that is wrong: %s', (message, make) => {
+  ])('an error names the invalid option: %s', (message, make) => {
     expect(make).toThrow(message);
   });
 });
@@ -372,7 +372,7 @@ describe('a queue with producers and consumers', () => {
     },
   );
 
-  test('at most once: no schedule makes anybody do a message twice, and without faults all are done', () => {
+  test('at most once: no schedule causes duplicate processing, and without faults every message is processed', () => {
     const scenario = queueScenario({ delivery: 'at-most-once' });
     const processed = (options: Parameters<typeof run>[1]): readonly unknown[] =>
       run(scenario, options).operations.flatMap(({ f, outcome, input }) =>
@@ -390,7 +390,7 @@ describe('a queue with producers and consumers', () => {
     expect(verdict(scenario, { seed: 'cut', faults: [cut] })).toMatchObject({ status: 'violated' });
   });
 
-  test('a network that doubles everything hands no message to nobody', () => {
+  test('duplicating every request leaves no message undelivered', () => {
     const doubled = [duplicate({ at: s(0), from: '*', to: '*', probability: 1 })];
     const result = run(queueScenario({ visibilityTimeout: '500ms' }, { parallel: 3 }), {
       seed: 'doubled',
@@ -402,11 +402,11 @@ describe('a queue with producers and consumers', () => {
     const waits = by('process').map(({ input, invokedAt }) => invokedAt - (publishedAt.get(input) ?? 0));
     expect(waits.length).toBeGreaterThan(300);
     expect(waits).toHaveLength(publishedAt.size);
-    // Nothing has to come back first.
+    // No message has to wait for a visibility timeout.
     expect(Math.max(...waits)).toBeLessThan(ms(500));
   });
 
-  test('group commit flushes far less often than once a message', () => {
+  test('group commit syncs far less often than once per message', () => {
     const flushed = (fsync: 'always' | 'group'): number => {
       const { operations } = run(queueScenario({ fsync, groupEvery: '20ms' }), { seed: 'group' });
       const waits = operations.filter(({ f }) => f === 'publish').map((op) => op.completedAt - op.invokedAt);
@@ -415,7 +415,7 @@ describe('a queue with producers and consumers', () => {
     expect(flushed('group')).toBeGreaterThan(flushed('always') * 3);
   });
 
-  test('a consumer that is slower than the visibility timeout does the work of another again', () => {
+  test('a consumer that is slower than the visibility timeout causes duplicate processing', () => {
     const slow = queueScenario({ visibilityTimeout: '20ms' }, { work: constant(ms(30)), parallel: 4 }, true);
     expect(verdict(slow, { seed: 'slow' })).toMatchObject({
       status: 'violated',
@@ -423,8 +423,8 @@ describe('a queue with producers and consumers', () => {
     });
   });
 
-  test('a lost acknowledgement brings the message back; an idempotent consumer skips it', () => {
-    // Both consumers are cut off again and again: now and then one has had its effect and cannot say so.
+  test('a lost acknowledgement causes a redelivery, which an idempotent consumer skips', () => {
+    // Both consumers are partitioned repeatedly, so that one sometimes applies an effect but cannot acknowledge it.
     const cuts = (cut: string[]) =>
       Array.from({ length: 12 }, (_, i) => partition({ at: s(1) + i * ms(311), for: ms(60), groups: [cut, ['*']] }));
     const quick = { visibilityTimeout: '200ms' };
@@ -436,7 +436,7 @@ describe('a queue with producers and consumers', () => {
     expect(result.verdicts[0]).toMatchObject({ status: 'held' });
   });
 
-  test('poison ends in the dead-letter queue and holds up nobody', () => {
+  test('a poison message ends in the dead-letter queue and blocks no others', () => {
     const result = run(queueScenario({ visibilityTimeout: '200ms', maxAttempts: 3 }, { poison: 0.1 }), {
       seed: 'poison',
     });
@@ -448,7 +448,7 @@ describe('a queue with producers and consumers', () => {
     expect([...failed.values()].every((times) => times === 3)).toBe(true);
   });
 
-  test('a broker whose disk fails to sync accepts nothing more, and has lost nothing after its restart', () => {
+  test('a broker whose fsync fails rejects further requests, and has lost nothing after its restart', () => {
     const faults = [
       fsyncFail({ node: 'broker', at: s(2), for: ms(500) }),
       crash({ node: 'broker', at: s(3), for: ms(200) }),

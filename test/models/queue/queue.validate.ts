@@ -1,4 +1,7 @@
-/** A work queue with priorities is M/M/c with priorities: Erlang C, and Cobham’s formula for two classes, whichever way it is asked. */
+/**
+ * A work queue with priorities is an M/M/c priority queue, so it must match Erlang C and Cobham’s formula for two
+ * classes.
+ */
 import { describe, test } from '@jest/globals';
 import { constant, defineScenario, exponential, holds, ms, run, s, type NodeRef } from '../../../sim/index.ts';
 import {
@@ -17,18 +20,20 @@ const SERVICE = ms(10);
 interface Waits {
   readonly high: number;
   readonly low: number;
-  /** Share of all messages that found no consumer free. */
+  /** The fraction of messages that found no idle consumer. */
   readonly held: number;
 }
 
 interface Station {
-  /** Arrivals per service time. */
+  /** The arrivals per service time. */
   readonly high: number;
   readonly low: number;
   readonly consumers: number;
 }
 
-/** Mean times from publish to the beginning of the work, in service times, at a broker that costs no time itself. */
+/**
+ * Measures the mean wait from publish to the start of processing, in service times, with a broker that takes no time.
+ */
 function waits({ high, low, consumers }: Station, seed: string): Waits {
   const scenario = defineScenario({
     name: 'queueing',
@@ -78,13 +83,16 @@ function waits({ high, low, consumers }: Station, seed: string): Waits {
   };
 }
 
-/** Mean wait with priorities that do not interrupt (Cobham, 1954), service mean 1: R / (1 − s₁), R / ((1 − s₁)(1 − s₂)). */
+/**
+ * The mean waits under non-preemptive priorities (Cobham, 1954) with mean service time 1: R / (1 − s₁) and R / ((1 −
+ * s₁)(1 − s₂)).
+ */
 function cobham(high: number, low: number): { readonly high: number; readonly low: number } {
   const residual = high + low;
   return { high: residual / (1 - high), low: residual / ((1 - high) * (1 - high - low)) };
 }
 
-/** Probability of waiting with c servers and offered load a (Erlang C). */
+/** The probability of waiting with c servers and offered load a (Erlang C). */
 function erlangC(c: number, a: number): number {
   let blocked = 1;
   for (let k = 1; k <= c; k++) blocked = (a * blocked) / (k + a * blocked);
@@ -94,8 +102,8 @@ function erlangC(c: number, a: number): number {
 const agrees = (name: string, published: number, figures: readonly number[], tolerance: number): void =>
   judge([{ name, published, figures, tolerance }]);
 
-describe('[Q7] two classes of priority, one consumer', () => {
-  // The published ones, and one more.
+describe('[Q7] two priority classes, one consumer', () => {
+  // The published cases, and one more.
   test.each([
     [0.2, 0.5, 0.875, 2.91667],
     [0.4, 0.4, 1.33333, 6.66667],
@@ -126,7 +134,7 @@ describe('[Q2] several consumers, one class', () => {
     [3, 0.8, 0.647191, 1.07865],
     [5, 0.8, 0.554113, 0.554113],
     [4, 0.7, erlangC(4, 2.8), erlangC(4, 2.8) / (4 - 2.8)],
-  ])('%d consumers at %d', (consumers, load, held, wait) => {
+  ])('%d consumers at utilisation %d', (consumers, load, held, wait) => {
     const cell = `Q2 queue (${consumers}, ${load})`;
     const figures = seedsFor(cell, 10).map((seed) => waits({ high: 0, low: load * consumers, consumers }, seed));
     agrees(

@@ -1,4 +1,4 @@
-/** A client that asks a broker by hand, for tests of what the broker answers. */
+/** A scripted client for testing a broker's responses. */
 import { constant, defineActor, s, type CallError, type Context, type Flow, type NodeRef } from '../../../sim/index.ts';
 import {
   workQueue,
@@ -9,7 +9,7 @@ import {
 } from '../../../models/index.ts';
 import { drive, newWorld } from '../../support/bare-world.ts';
 
-/** Runs `body` as a client of a broker, 1 ms away, that syncs in no time, and returns the broker's last state. */
+/** Runs `body` as the client of a broker that is 1 ms away and syncs instantly. Returns the broker's final state. */
 export function withBroker(
   options: WorkQueueOptions,
   body: (ask: Asks, ctx: Context<object>) => Flow,

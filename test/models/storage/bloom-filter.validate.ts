@@ -1,9 +1,9 @@
-/** Bloom filters against the closed form. */
+/** Validates Bloom filters against the closed-form false positive rate. */
 import { describe, test } from '@jest/globals';
 import { bloomFilter, falsePositiveRate, mayContain } from '../../../models/index.ts';
 import { judge } from '../oracle-table.ts';
 
-/** The share of keys that were not put in and that the filter does not deny. */
+/** Measures the false positive rate. */
 function falsePositives(
   bitsPerKey: number,
   hashes: number,
@@ -12,13 +12,13 @@ function falsePositives(
 ): number {
   const keys = Array.from({ length: many }, (_, i) => `set ${seed}/${i}`);
   const filter = bloomFilter(keys, { bitsPerKey, hashes });
-  // False positives are rare: so many lookups give some hundreds of them.
+  // False positives are rare, so this many lookups give a few hundred.
   let maybe = 0;
   for (let i = 0; i < asked; i++) if (mayContain(filter, `other ${seed}/${i}`)) maybe++;
   return maybe / asked;
 }
 
-describe('[K5] false positives of a Bloom filter; also (9, 4), in no table', () => {
+describe('[K5] false positives of a Bloom filter, including the unpublished (9, 4)', () => {
   test.each([
     [8, 5, 0.02168],
     [8, 6, 0.02158],
@@ -32,10 +32,10 @@ describe('[K5] false positives of a Bloom filter; also (9, 4), in no table', () 
     judge([{ name: `[K5] m/n ${bitsPerKey}, k ${hashes}`, published, figures, tolerance: 0.05 }]);
   });
 
-  test('also of few keys with many bits', () => {
+  test('also for few keys with many bits', () => {
     const few = { many: 30, asked: 20_000 };
     const figures = Array.from({ length: 300 }, (_, seed) => falsePositives(16, 11, seed, few));
-    // The formula is that of many keys.
+    // The formula assumes many keys.
     judge([{ name: '[K5] 30 keys', published: falsePositiveRate(16, 11), figures, tolerance: 0.1 }]);
   });
 });

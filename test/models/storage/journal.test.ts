@@ -14,7 +14,7 @@ const diskWith = (records) => ({
   truncate: (_file, length) => records.splice(length),
 });
 
-test('a journal recovers what lies before the first lost record, and goes on from there', () => {
+test('a journal recovers the records before the first lost one, and continues from there', () => {
   const law = fc.property(fc.array(fc.boolean()), (survives) => {
     const steps = survives.map((_, step) => step);
     const before = diskWith([]);

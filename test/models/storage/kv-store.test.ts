@@ -52,7 +52,7 @@ test('get, put, cas, add and remove', () => {
   ]);
 });
 
-test('adding to what is no number is refused and changes nothing', () => {
+test('adding to a value that is not a number is rejected and changes nothing', () => {
   const lines = linesOf({}, function* (store, ctx, log) {
     yield* ctx.call(store, 'put', { key: 'a', value: 'text' });
     try {
@@ -66,7 +66,10 @@ test('adding to what is no number is refused and changes nothing', () => {
 });
 
 describe('durability', () => {
-  /** Acknowledged values of `a`, in order; the store crashes while it is at it, and the last line is what it then holds. */
+  /**
+   * Writes increasing values to `a` while the store crashes. Returns the last acknowledged value and the one stored
+   * afterwards.
+   */
   const crashed = (
     options: KvStoreOptions,
     at: number,
@@ -98,7 +101,7 @@ describe('durability', () => {
     return result;
   };
 
-  test('with fsync always no acknowledged write is lost, wherever the crash hits and whatever the log has been through', () => {
+  test('with fsync always, no crash loses an acknowledged write, also during log compaction', () => {
     fc.assert(
       fc.property(
         fc.integer({ min: 1_000, max: 100_000 }),
@@ -114,7 +117,7 @@ describe('durability', () => {
     );
   });
 
-  test('what is acknowledged after a torn record survives the next crash', () => {
+  test('a write acknowledged after a torn record survives the next crash', () => {
     const world = new World({ seed: 'torn' });
     world.links({ latency: constant(ms(1)) });
     const store = world.node('store', { actor: kvStore(), disk: { fsync: constant(ms(10)), crashKeeps: 'torn' } });
@@ -144,14 +147,14 @@ describe('durability', () => {
     expect([...(world.named('store').state as KvStoreState).values.keys()]).toEqual(['before', 'after']);
   });
 
-  test('with fsync never it is', () => {
+  test('with fsync never, a crash can lose acknowledged writes', () => {
     const lost = Array.from({ length: 20 }, (_, i) => crashed({ fsync: 'never' }, ms(30), `never/${i}`)).filter(
       ({ acknowledged, held }) => held < acknowledged,
     );
     expect(lost.length).toBeGreaterThan(5);
   });
 
-  test('a read is answered when what it has seen is durable', () => {
+  test('a read waits until the data that it returns is durable', () => {
     const lines = linesOf({}, function* (store, ctx, log) {
       ctx.spawn(
         (function* (): Flow {
@@ -162,11 +165,11 @@ describe('durability', () => {
       yield* ctx.call(store, 'get', { key: 'a' });
       log(String(ctx.clock.monotonic));
     });
-    // The read comes 100 µs after the write, whose fsync ends 500 µs after it; the read's own joins the next group.
+    // The read arrives 100 µs after the write, whose fsync takes 500 µs. The read's own fsync joins the next group.
     expect(lines).toEqual(['3000']);
   });
 
-  test('after a failed fsync it refuses everything until it is restarted', () => {
+  test('after a failed fsync the store rejects all requests until it restarts', () => {
     const world = bench({}, function* (store, ctx, log) {
       for (let value = 1; value <= 4; value++) {
         try {
@@ -191,7 +194,7 @@ describe('durability', () => {
     expect(world.named('app').state).toEqual(['1 ok', '2 fsync-failed', '3 storage-failed', '4 ok']);
   });
 
-  test('a full disk refuses the write and keeps the old value', () => {
+  test('a full disk rejects the write and keeps the old value', () => {
     const world = bench({}, function* (store, ctx, log) {
       yield* ctx.call(store, 'put', { key: 'a', value: 'old' });
       yield* ctx.sleep(s(1));

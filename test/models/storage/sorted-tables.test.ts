@@ -1,4 +1,4 @@
-/** Sorted tables and Bloom filters. */
+/** SSTables and Bloom filters. */
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { ConfigError } from '../../../sim/index.ts';
@@ -18,7 +18,7 @@ const rows = fc.dictionary(key, fc.option(fc.nat(9)), { maxKeys: 12 });
 const tableOf = (row: Record<string, number | null>, serial = 1) => sortedTable(serial, Object.entries(row));
 
 describe('a Bloom filter', () => {
-  test('never denies a key that was put in', () => {
+  test('has no false negatives', () => {
     fc.assert(
       fc.property(fc.array(fc.string()), fc.integer({ min: 1, max: 20 }), (keys, bitsPerKey) => {
         const filter = bloomFilter(keys, { bitsPerKey });
@@ -27,7 +27,7 @@ describe('a Bloom filter', () => {
     );
   });
 
-  test('without keys denies all', () => {
+  test('matches no key when it is empty', () => {
     expect(mayContain(bloomFilter([]), 'a')).toBe(false);
   });
 
@@ -36,17 +36,17 @@ describe('a Bloom filter', () => {
     [10, 7],
     [16, 11],
     [0.1, 1],
-  ])('of %d bits for each key is best with %d hashes', (bitsPerKey, hashes) => {
+  ])('with %d bits per key is optimal with %d hashes', (bitsPerKey, hashes) => {
     expect(optimalHashCount(bitsPerKey)).toBe(hashes);
   });
 
-  test.each([{ bitsPerKey: 0 }, { bitsPerKey: NaN }, { hashes: 0 }, { hashes: 1.5 }])('refuses %j', (options) => {
+  test.each([{ bitsPerKey: 0 }, { bitsPerKey: NaN }, { hashes: 0 }, { hashes: 1.5 }])('rejects %j', (options) => {
     expect(() => bloomFilter(['a'], options)).toThrow(ConfigError);
   });
 });
 
-describe('a sorted table', () => {
-  test('has the rows it was made of, and no others', () => {
+describe('an SSTable', () => {
+  test('contains exactly the rows that it was built from', () => {
     fc.assert(
       fc.property(rows, key, (row, asked) => {
         expect(valueIn(tableOf(row), asked)).toBe(Object.hasOwn(row, asked) ? row[asked] : undefined);
@@ -54,27 +54,27 @@ describe('a sorted table', () => {
     );
   });
 
-  test('hides what older ones say of its keys; merged, they say the same', () => {
+  test('shadows older tables, and merging them gives the same result', () => {
     fc.assert(
       fc.property(fc.array(rows, { maxLength: 5 }), key, (all, asked) => {
         const tables = all.map((row, i) => tableOf(row, i));
         const newest = all.find((row) => Object.hasOwn(row, asked))?.[asked];
         expect(lookUp(tables, asked).value).toBe(newest);
         expect(mergedRows(tables, false).get(asked)).toBe(newest);
-        // Behind the oldest one there is nothing that a tombstone could hide.
+        // A tombstone in the oldest table has nothing left to hide.
         expect(mergedRows(tables, true).get(asked)).toBe(newest ?? undefined);
       }),
     );
   });
 
-  test('is read only when its filter allows for the key, and the older ones only until one has it', () => {
+  test('is only read if its filter matches, and a lookup stops at the first hit', () => {
     const tables = [tableOf({ a: 1 }), tableOf({ b: 2 }), tableOf({ a: 3, b: 3 })];
     expect(lookUp(tables, 'a')).toEqual({ value: 1, read: 1 });
     expect(lookUp(tables, 'b')).toEqual({ value: 2, read: 1 });
   });
 });
 
-test('three tables are seldom read for a key that none of them has', () => {
+test('three tables are rarely read for a missing key', () => {
   const tables = [1, 2, 3].map((serial) =>
     sortedTable(
       serial,
@@ -93,11 +93,11 @@ describe('size-tiered compaction', () => {
     [[20, 90, 20, 90], 2, undefined],
     [[0, 0, 0], 3, { from: 0, to: 3 }],
     [[5, 5, 200, 200], 2, { from: 0, to: 2 }],
-  ])('of tables with %j rows, from %d on, takes %j', (sizes, fanIn, run) => {
+  ])('for tables with %j rows and fan-in %d, picks %j', (sizes, fanIn, run) => {
     expect(runToMerge(sizes, fanIn)).toEqual(run);
   });
 
-  test('keeps the number of tables within the tiers that the data fill', () => {
+  test('bounds the number of tables by the number of tiers', () => {
     fc.assert(
       fc.property(fc.integer({ min: 2, max: 6 }), fc.integer({ min: 1, max: 400 }), (fanIn, flushes) => {
         let sizes: number[] = [];

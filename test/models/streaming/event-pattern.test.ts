@@ -6,7 +6,7 @@ const event = (id, time, value, key = 'ann') => ({ id: `${id}`, key, time, value
 const idsOf = (matches) =>
   matches.map(({ key, events }) => `${key}: ${events.map(({ id }) => id).join(' ')}`).toSorted();
 
-/** Somebody who has all events before him: from each that fits the first step he looks for the next ones. */
+/** A batch reference that starts at each event matching the first step and searches for the following ones. */
 function found({ steps, within }, events) {
   const sorted = events.toSorted((a, b) => a.time - b.time || (a.id < b.id ? -1 : 1));
   return sorted.flatMap((first, i) => {
@@ -26,7 +26,7 @@ const rising = eventPattern({
   within: 20,
 });
 
-test('matches are those that somebody finds who has seen all events in time, whatever their order', () => {
+test('the matches equal the batch reference over all on-time events, in any arrival order', () => {
   const steps = fc.array(
     fc.oneof(
       { weight: 4, arbitrary: fc.record({ key: fc.constantFrom('a', 'b'), time: fc.nat(60), value: fc.nat(9) }) },
@@ -60,7 +60,7 @@ test('a small payment and then a large one are found although the large one arri
   expect(idsOf(matchPattern(smallThenLarge, state, 13))).toEqual(['ann: small large']);
 });
 
-test('the last event comes at most so long after the first', () => {
+test('a match must complete within the time limit', () => {
   const matches = [15, 16].map((time) => {
     const state = emptyPatternState();
     for (const one of [event('small', 5, 1), event('large', time, 9)]) addToPattern(state, one);
@@ -69,12 +69,12 @@ test('the last event comes at most so long after the first', () => {
   expect(matches).toEqual([1, 0]);
 });
 
-test('an event that is older than the watermark is missed', () => {
+test('an event that is older than the watermark is dropped', () => {
   const state = emptyPatternState();
   matchPattern(smallThenLarge, state, 10);
   expect([addToPattern(state, event(1, 9, 1)), addToPattern(state, event(2, 10, 1))]).toEqual([false, true]);
 });
 
-test('a pattern without steps is refused', () => {
+test('a pattern without steps is rejected', () => {
   expect(() => eventPattern({ steps: [], within: '1s' })).toThrow(/eventPattern\.steps.*at least one step/s);
 });

@@ -20,7 +20,7 @@ import {
 
 const SECOND = tumblingWindows('1s');
 
-/** Two sources, two workers, a sink: how they stand at the end, and what the windows of all recorded events make. */
+/** Runs two sources, two workers and a sink, and returns their final states. */
 function processed({ worker = {}, source = {}, devices = {}, faults = [], until = s(6), duration = s(10), watch }) {
   const end = {};
   run(
@@ -75,7 +75,7 @@ const eventsOf = (source, length = Infinity) =>
 const textOf = ({ key, start, end, value }) => `${key} ${start}–${end}: ${value}`;
 const found = ({ sink }) => [...sink.rows.values()].map(textOf).toSorted();
 
-/** What is in time is all but what the sink knows to be missed. */
+/** Computes the expected results from all events except those that the sink knows were too late. */
 function expected({ s1, s2, sink }, rule = {}) {
   const missed = new Set(sink.missed.map(({ id, start }) => `${id} ${start}`));
   return windowResults(
@@ -87,43 +87,43 @@ function expected({ s1, s2, sink }, rule = {}) {
     .toSorted();
 }
 
-test('each window’s result is what its events make', () => {
+test('each window’s result is the aggregate of its events', () => {
   const end = processed({});
   expect(expected(end).length).toBeGreaterThan(20);
   expect(found(end)).toEqual(expected(end));
   expect(end.sink.missed).toEqual([]);
 });
 
-describe('events that come later than the watermark allows for', () => {
+describe('events that arrive behind the watermark', () => {
   const late = { devices: { delay: uniform(0, ms(900)) }, source: { outOfOrder: ms(50) } };
 
-  test('are missed, and named, when windows take none', () => {
+  test('are dropped and reported without allowed lateness', () => {
     const end = processed(late);
     expect(end.sink.missed.length).toBeGreaterThan(20);
     expect(found(end)).toEqual(expected(end));
   });
 
-  test('change the answers of windows that are kept for long enough', () => {
+  test('update the results of windows within the allowed lateness', () => {
     const end = processed({ ...late, worker: { lateness: s(1) } });
     expect(end.sink.missed).toEqual([]);
     expect(found(end)).toEqual(expected(end));
   });
 });
 
-describe('a source without events', () => {
+describe('an idle source', () => {
   const quiet = { devices: { s2: { until: s(1.5) } } };
   const newest = (end) => Math.max(...[...end.sink.rows.values()].map((row) => row.end));
 
-  test('holds back the answers of all', () => {
+  test('holds back all results', () => {
     expect(newest(processed({ ...quiet, source: { idleAfter: undefined } }))).toBe(s(1));
   });
 
-  test('does not when its watermark follows its clock', () => {
+  test('holds back nothing when its watermark follows its clock', () => {
     expect(newest(processed(quiet))).toBe(s(6));
   });
 });
 
-/** Short lives, at moments that fall between outputs, checkpoints and deliveries. */
+/** Frequent crashes, timed to fall between outputs, checkpoints and deliveries. */
 const diesOften = (node) =>
   Array.from({ length: 12 }, (_, i) => crash({ node, at: s(1) + i * ms(373), for: ms(60 + 17 * i) }));
 
@@ -134,12 +134,12 @@ describe('a crash', () => {
     expect(end.sink.missed).toEqual([]);
   });
 
-  test('makes a worker that answers before its checkpoint say things twice', () => {
+  test('duplicates results if the worker emits before its checkpoint', () => {
     const end = processed({ faults: diesOften('w1'), worker: { answers: 'at-once' } });
     expect([...end.sink.rows.values()].some(({ answers }) => answers > 1)).toBe(true);
   });
 
-  test('makes a worker forget events whose places it has written without its state', () => {
+  test('loses events if the worker saves its positions separately from its state', () => {
     const end = processed({ faults: diesOften('w1'), worker: { positions: 'apart' } });
     const sum = (texts) => texts.reduce((total, text) => total + Number(text.split(': ')[1]), 0);
     expect(sum(found(end))).toBeLessThan(sum(expected(end)));
@@ -160,7 +160,7 @@ test.each([
   expect(found(end)).toEqual(expected(end, rule));
 });
 
-test('a pattern is found once each time, whoever crashes', () => {
+test('each match of a pattern is reported once, despite crashes of any node', () => {
   const isSmall = ({ value }) => value < 5;
   const pattern = eventPattern({ steps: [isSmall, (event) => !isSmall(event)], within: '200ms' });
   const end = processed({
@@ -179,7 +179,7 @@ test('a pattern is found once each time, whoever crashes', () => {
   expect(rows.toSorted()).toEqual(matches.toSorted());
 });
 
-test('the table is at every moment what stands before one cut through all sources', () => {
+test('the table always reflects a consistent cut through all sources', () => {
   const seen = new Set();
   const windowing = tumblingWindows('100ms');
   const watch = (view) => {
@@ -201,13 +201,13 @@ test('the table is at every moment what stands before one cut through all source
     const complete = windowResults({ windowing, aggregate: 'sum' }, events).filter((w) => w.end <= watermark);
     expect(found({ sink })).toEqual(complete.map(textOf).toSorted());
   };
-  // Barriers come to one source long before the other.
+  // Barriers reach one source long before the other.
   const delay = linkDelay({ from: 'coordinator', to: 's2', at: 0, for: s(10), extra: constant(ms(150)) });
   processed({ watch, worker: { windowing }, faults: [delay, ...diesOften('w1')] });
   expect(seen.size).toBeGreaterThan(8);
 });
 
-test('an event without a time is refused, and holds up nobody', () => {
+test('an event without a time is rejected and does not stall the stream', () => {
   const { operation } = recordedEvents({ keys: 4 });
   const does = {
     operation(ctx, n, draws) {
@@ -221,7 +221,7 @@ test('an event without a time is refused, and holds up nobody', () => {
   expect(found(end)).toEqual(expected(end));
 });
 
-describe('a worker is refused', () => {
+describe('a worker is rejected', () => {
   const node = { id: 'n', index: 0 };
   const options = { sources: [node], sink: node, windowing: SECOND };
   test.each([

@@ -13,7 +13,7 @@ import {
 
 const event = (id, time, value = 1, key = 'ann') => ({ id: `${id}`, key, time, value });
 
-/** A reader of answers: adds each up, and takes off what it stands in place of. */
+/** A consumer of results that adds each one and subtracts the one that it retracts. */
 function reader() {
   const rows = new Map();
   const read = (answers) => {
@@ -50,7 +50,7 @@ const steps = fc.array(
   { maxLength: 60 },
 );
 
-test('each window’s last answer is what all events make that were not too late for it, whatever their order', () => {
+test('each window’s final result aggregates all events that were not too late, in any arrival order', () => {
   fc.assert(
     fc.property(rules, steps, (rule, given) => {
       const state = emptyWindows();
@@ -73,7 +73,7 @@ test('each window’s last answer is what all events make that were not too late
   );
 });
 
-test('an event is missed by no window that the watermark has not passed by more than the lateness', () => {
+test('a window only drops an event once the watermark has passed it by the allowed lateness', () => {
   fc.assert(
     fc.property(rules, fc.nat(60), fc.nat(60), (rule, watermark, time) => {
       const state = emptyWindows();
@@ -87,12 +87,12 @@ test('an event is missed by no window that the watermark has not passed by more 
 });
 
 describe('an event belongs', () => {
-  test('to one tumbling window, which does not have its own end', () => {
+  test('to one tumbling window, whose end is exclusive', () => {
     expect(windowsAt(tumblingWindows(10), 9)).toEqual([{ start: 0, end: 10 }]);
     expect(windowsAt(tumblingWindows(10), 10)).toEqual([{ start: 10, end: 20 }]);
   });
 
-  test('to as many sliding windows as begin within one size', () => {
+  test('to every sliding window that starts within one window size', () => {
     expect(windowsAt(slidingWindows(10, 5), 12)).toEqual([
       { start: 5, end: 15 },
       { start: 10, end: 20 },
@@ -100,7 +100,7 @@ describe('an event belongs', () => {
   });
 });
 
-test('an event between two sessions joins them, and withdraws their answers', () => {
+test('an event between two sessions merges them and retracts their results', () => {
   const rule = { windowing: sessionWindows(10), aggregate: 'count', lateness: 100 } as const;
   const state = emptyWindows();
   for (const time of [0, 15]) addToWindows(rule, state, event(time, time));
@@ -112,12 +112,12 @@ test('an event between two sessions joins them, and withdraws their answers', ()
   ]);
 });
 
-test('windows that would leave out events are refused', () => {
+test('window definitions with gaps are rejected', () => {
   expect(() => slidingWindows('1s', '2s')).toThrow(/slidingWindows\.every.*at most the size/s);
   expect(() => tumblingWindows(0)).toThrow(/tumblingWindows\.size/);
 });
 
-test('an event of a session that is forgotten opens no second one', () => {
+test('a late event of a discarded session does not open a second one', () => {
   const rule = { windowing: sessionWindows(10), aggregate: 'count', lateness: 0 } as const;
   const state = emptyWindows();
   addToWindows(rule, state, event(0, 0));

@@ -1,4 +1,4 @@
-/** Atomic commitment and sagas: what each costs, what it promises, what it does when somebody is away. */
+/** Atomic commit and sagas: their message costs, their guarantees and their behaviour when nodes are down. */
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import {
@@ -53,7 +53,7 @@ const lostDecisionForced = designOf(lostDecisionDesigns, 'lost-decision-forced')
 const PROTOCOLS = ['two-phase', 'three-phase'] as const;
 type Protocol = (typeof PROTOCOLS)[number];
 
-/** `tm` and p1, p2, …, each with an account `<name>/a` of 100. */
+/** Adds the coordinator `tm` and participants p1, p2, …, each with an account `<name>/a` that holds 100. */
 function placed(world: WorldBuilder, protocol: Protocol, size: number): NodeRef<TransactionProtocol> {
   const tm = world.ref<TransactionProtocol>('tm');
   const participants = world.refs<ParticipantProtocol & ThreePhaseProtocol>('p', size);
@@ -70,7 +70,7 @@ function placed(world: WorldBuilder, protocol: Protocol, size: number): NodeRef<
 
 const change = (at: string, by: number): AccountChange => ({ at, account: `${at}/a`, by });
 
-/** `committed`, or why not. */
+/** Runs a transaction and returns `committed` or the error code. */
 function* transact(
   ctx: Context<string[]>,
   tm: NodeRef<TransactionProtocol>,
@@ -86,14 +86,14 @@ function* transact(
 
 interface Tried {
   readonly log: readonly string[];
-  /** States at the end, by node; of those that are up. */
+  /** The final state of each node that is up. */
   readonly states: Readonly<Record<string, unknown>>;
   readonly result: RunResult;
 }
 
 type Body = (ctx: Context<string[]>, log: (line: string) => void) => Flow;
 
-/** Runs `body` as a client 1 ms away from everybody. */
+/** Runs `body` as a client that is 1 ms away from every node. */
 function observed(place: (world: WorldBuilder) => Body, faults: readonly Fault[] = [], duration = s(3)): Tried {
   const states: Record<string, unknown> = {};
   const witness: Check = {
@@ -154,7 +154,7 @@ describe.each(PROTOCOLS)('%s commit', (protocol) => {
     for (const id of ['p1', 'p2', 'p3']) expect(participant(done, id).locks).toEqual({});
   });
 
-  test('refuses a transaction whose accounts another one has locked, and one with a participant that it does not know', () => {
+  test('rejects a transaction with locked accounts, and one with an unknown participant', () => {
     const done = tried(protocol, function* (ctx, tm, log) {
       yield* ctx.sleep(ms(10));
       const both = [1, 2].map(() => transact(ctx, tm, change('p1', -10), change('p2', 10)));
@@ -166,7 +166,7 @@ describe.each(PROTOCOLS)('%s commit', (protocol) => {
     expect(balances(done)).toEqual([90, 110, 100]);
   });
 
-  test('leaves nobody in doubt about a transaction with a participant that it does not know', () => {
+  test('leaves no participant in doubt about a transaction with an unknown participant', () => {
     const done = tried(protocol, function* (ctx, tm, log) {
       yield* ctx.sleep(ms(10));
       log(yield* transact(ctx, tm, change('p0', -10), change('p1', 10)));
@@ -176,7 +176,7 @@ describe.each(PROTOCOLS)('%s commit', (protocol) => {
     expect(done.log).toEqual(['aborted', 'committed']);
   });
 
-  test('gives no id twice, restarts of the coordinator included', () => {
+  test('never reuses an id, even across coordinator restarts', () => {
     const done = tried(
       protocol,
       function* (ctx, tm) {
@@ -192,35 +192,39 @@ describe.each(PROTOCOLS)('%s commit', (protocol) => {
     expect(['tm.1.', 'tm.2.'].map((life) => ids.some((id) => id.startsWith(life)))).toEqual([true, true]);
   });
 
-  test.each([2, 4])('costs its messages for %d participants, and two for the client [P5]', (size) => {
-    const sent = (operations: number): number => {
-      const all = Array.from({ length: size }, (_, i) => change(`p${i + 1}`, 0));
-      const body = function* (
-        ctx: Context<string[]>,
-        tm: NodeRef<TransactionProtocol>,
-        log: (line: string) => void,
-      ): Flow {
-        yield* ctx.sleep(ms(10));
-        for (let i = 0; i < operations; i++) {
-          log(yield* transact(ctx, tm, ...all));
-          yield* ctx.sleep(ms(5));
-        }
+  test.each([2, 4])(
+    'sends the expected number of messages for %d participants, plus two for the client [P5]',
+    (size) => {
+      const sent = (operations: number): number => {
+        const all = Array.from({ length: size }, (_, i) => change(`p${i + 1}`, 0));
+        const body = function* (
+          ctx: Context<string[]>,
+          tm: NodeRef<TransactionProtocol>,
+          log: (line: string) => void,
+        ): Flow {
+          yield* ctx.sleep(ms(10));
+          for (let i = 0; i < operations; i++) {
+            log(yield* transact(ctx, tm, ...all));
+            yield* ctx.sleep(ms(5));
+          }
+        };
+        const { log, result } = tried(protocol, body, [], size);
+        expect(log.filter((line) => line === 'committed')).toHaveLength(operations);
+        return result.network.sent;
       };
-      const { log, result } = tried(protocol, body, [], size);
-      expect(log.filter((line) => line === 'committed')).toHaveLength(operations);
-      return result.network.sent;
-    };
-    expect((sent(60) - sent(10)) / 50).toBe((protocol === 'two-phase' ? 4 : 6) * size + 2);
-  });
+      expect((sent(60) - sent(10)) / 50).toBe((protocol === 'two-phase' ? 4 : 6) * size + 2);
+    },
+  );
 
-  test('a participant that comes back with its vote learns the decision', () => {
+  test('a participant that restarts after its vote learns the decision', () => {
     const done = tried(
       protocol,
       function* (ctx, tm, log) {
         yield* ctx.sleep(ms(10));
         log(yield* transact(ctx, tm, change('p1', -40), change('p2', 40)));
       },
-      // The request arrives at 11 ms, the proposal at 12, the vote at 13.1; the next phase would come at 14.
+      // The request arrives at 11 ms, the proposal at 12 ms and the vote at 13.1 ms. The next phase would arrive at 14
+      // ms.
       [crash({ node: 'p2', at: us(12_900), for: ms(300) })],
     );
     expect(done.log).toEqual(['committed']);
@@ -228,7 +232,10 @@ describe.each(PROTOCOLS)('%s commit', (protocol) => {
   });
 });
 
-/** A transfer whose coordinator crashes when all have voted and nobody has heard the decision; it is away for `away`. */
+/**
+ * Runs a transfer whose coordinator crashes after all votes but before it sends the decision, and stays down for
+ * `away`.
+ */
 const blocked = (protocol: Protocol, away: number): Tried =>
   tried(
     protocol,
@@ -264,7 +271,7 @@ describe('without its coordinator', () => {
     expect([...participant(done, 'p1').decided.keys()]).toEqual(['tm.1.1']);
   });
 
-  test('the participants of three-phase commit end what its coordinator has no room to write down', () => {
+  test("the participants of three-phase commit end a transaction that the coordinator's full disk cannot record", () => {
     const done = tried(
       'three-phase',
       function* (ctx, tm, log) {
@@ -299,7 +306,7 @@ describe('without its coordinator', () => {
           yield* ctx.sleep(ms(10));
           log(yield* transact(ctx, tm, change('p1', -40), change('p2', 20), change('p3', 20)));
         },
-        // All votes have arrived; what comes next does not reach p3.
+        // All votes have arrived, but the next phase does not reach p3.
         [partition({ groups: [['p3'], ['*']], at: us(13_600), for: s(1) })],
       );
       return ['p1', 'p2', 'p3'].map((id) => participant(done, id).outcomes.get('tm.1.1'));
@@ -321,13 +328,13 @@ const crashesOf = (nodes: readonly string[]) =>
 const failuresOf = ({ verdicts }: RunResult): string[] =>
   verdicts.filter(({ status, kind }) => status !== 'held' && kind !== 'sometimes').map(({ check }) => check);
 
-describe('whatever crashes, and when', () => {
+describe('under any crashes', () => {
   const nodes = ['tm', 'p1', 'p2', 'p3'];
   test.each([
     ['two-phase commit', lostDecisionForced, nodes],
     ['three-phase commit', blockedCommitThreePhase, nodes],
     ['sagas', halfDoneSagaLogged, ['orders', 'payments', 'vouchers', 'stock', 'shipping']],
-  ] as const)('the promise is kept by %s', (_name, scenario, names) => {
+  ] as const)('%s keeps its guarantee', (_name, scenario, names) => {
     fc.assert(
       fc.property(crashesOf(names), fc.nat(), (plans, seed) => {
         const faults = plans.map(({ node, at, for: length }) => crash({ node, at: ms(at), for: ms(length) }));
@@ -338,7 +345,7 @@ describe('whatever crashes, and when', () => {
   });
 });
 
-/** Steps a, b, c, of which b decides; c's service has so many pieces, b's so many. */
+/** Runs sagas with the steps a, b and c, where b is the pivot and its service has `stockB` items. */
 function ordered(
   { stockB = 9, log = 'durable' }: { readonly stockB?: number; readonly log?: 'durable' | 'none' },
   orders: number,
@@ -368,7 +375,7 @@ function ordered(
 const service = ({ states }: Tried, name: string): SagaParticipantState => states[`s${name}`] as SagaParticipantState;
 
 describe('a saga', () => {
-  test('is done whole, or undone, last step first', () => {
+  test('completes all steps, or compensates them in reverse order', () => {
     const done = ordered({ stockB: 1 }, 2);
     expect(done.log).toEqual(['completed', 'compensated']);
     expect(['a', 'b', 'c'].map((name) => service(done, name).stock)).toEqual([8, 0, 8]);
@@ -379,20 +386,20 @@ describe('a saga', () => {
     ]);
   });
 
-  test('turns back when a step before the pivot does not answer, and cancels that step for good', () => {
+  test('compensates when a step before the pivot times out, and cancels that step permanently', () => {
     const done = ordered({}, 1, [isolate({ node: 'sa', at: ms(5), for: s(1) })]);
     expect(done.log).toEqual(['compensated']);
     expect(service(done, 'a').fates.get('order 1 a')).toBe('cancelled');
     expect(service(done, 'a').stock).toBe(9);
   });
 
-  test('goes on behind the pivot for as long as it takes', () => {
+  test('retries a step after the pivot indefinitely', () => {
     const done = ordered({}, 1, [isolate({ node: 'sc', at: ms(5), for: ms(1_500) })]);
     expect(done.log).toEqual(['completed']);
     expect(['a', 'b', 'c'].map((name) => service(done, name).stock)).toEqual([8, 8, 8]);
   });
 
-  test('waits for room on a disk that is full', () => {
+  test('waits for space on a full disk', () => {
     const done = ordered({}, 1, [diskFull({ node: 'o', at: us(13_500), for: ms(400) })]);
     expect(done.log).toEqual(['completed']);
     expect(['a', 'b', 'c'].map((name) => service(done, name).stock)).toEqual([8, 8, 8]);
@@ -401,7 +408,7 @@ describe('a saga', () => {
   test.each([
     ['durable', ['completed'], [8, 8, 8]],
     ['none', [], [8, 8, 9]],
-  ] as const)('is taken up again after a crash of the orchestrator with a log: %s', (log, ended, left) => {
+  ] as const)('after a crash of the orchestrator, resumes only with a log: %s', (log, ended, left) => {
     const done = ordered({ log }, 1, [crash({ node: 'o', at: us(13_500), for: ms(50) })]);
     const { sagas } = done.states['o'] as SagaOrchestratorState;
     expect([...sagas.values()].map(({ outcome }) => outcome)).toEqual(ended);
@@ -409,14 +416,14 @@ describe('a saga', () => {
   });
 });
 
-test('a coordinator refuses a way to decide that it does not know', () => {
+test('a coordinator rejects an unknown decision mode', () => {
   const decision = 'force' as 'forced';
   expect(() => twoPhaseCoordinator({ participants: [], decision })).toThrow(
     'twoPhaseCoordinator.decision: got "force", expected one of forced, lazy; did you mean "forced"?',
   );
 });
 
-test('an orchestrator refuses a log that it does not know', () => {
+test('an orchestrator rejects an unknown log mode', () => {
   const steps = [{ name: 'a', at: { id: 'a', index: 0 } }];
   expect(() => sagaOrchestrator({ steps, log: 'duarble' as 'durable' })).toThrow(
     'sagaOrchestrator.log: got "duarble", expected one of durable, none; did you mean "durable"?',

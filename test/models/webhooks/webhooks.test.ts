@@ -13,7 +13,7 @@ import {
 } from '../../../sim/index.ts';
 import { requestMix, client, openLoop, webhookReceiver, webhookSender } from '../../../models/index.ts';
 
-/** How sender and receiver stand at the end, and what they have counted. */
+/** Returns the final states and counters of the sender and the receiver. */
 function delivered({ sender = {}, receiver = {}, faults = [], rate = 20 }) {
   const end = {};
   run(
@@ -56,7 +56,7 @@ function delivered({ sender = {}, receiver = {}, faults = [], rate = 20 }) {
 
 const away = (from, seconds) => crash({ node: 'shop', at: s(from), for: s(seconds) });
 
-test('every accepted event arrives once, over an outage of the endpoint and a crash of the sender', () => {
+test('every accepted event takes effect once, despite an endpoint outage and a sender crash', () => {
   const { shop, sender, asked } = delivered({
     faults: [away(1, 3), crash({ node: 'sender', at: s(2), for: ms(100) })],
   });
@@ -65,7 +65,7 @@ test('every accepted event arrives once, over an outage of the endpoint and a cr
   expect(sender.accepted.size).toBeGreaterThan(asked.length - 10);
 });
 
-test('events of one key arrive in their order when that is asked for', () => {
+test('with ordered, the events of one key arrive in order', () => {
   const { shop, asked } = delivered({
     sender: { ordered: true },
     faults: [away(1, 1)],
@@ -82,7 +82,7 @@ test('events of one key arrive in their order when that is asked for', () => {
 describe('an endpoint that fails many times in a row', () => {
   const faults = [away(1, 3)];
 
-  test('is switched off: it gets few calls while it is away, and everything when it is back', () => {
+  test('is disabled: it gets few calls while it is down, and every event once it recovers', () => {
     const failures = (sender) => delivered({ sender, faults }).failures;
     const off = delivered({ sender: { offAfter: 5, lookAgain: ms(500) }, faults });
     expect(off.sender.pending.size).toBe(0);
@@ -90,29 +90,29 @@ describe('an endpoint that fails many times in a row', () => {
     expect(failures({ offAfter: 5, lookAgain: ms(500) })).toBeLessThan(failures({}) / 4);
   });
 
-  test('is not called for what comes while it is off', () => {
-    // Calls that were under way when it was switched off, and one each second.
+  test('is not called for events accepted while it is disabled', () => {
+    // Allow for the calls in flight when it was disabled, plus one probe per second.
     const { failures, sender } = delivered({ sender: { offAfter: 5, lookAgain: s(1) }, faults, rate: 100 });
     expect(failures).toBeLessThanOrEqual(5 + 7 + 3);
     expect(sender.pending.size).toBe(0);
   });
 });
 
-test('an event is given up after its attempts, and named', () => {
+test('an event is dropped and listed once its attempts run out', () => {
   const retry = fixedBackoff({ attempts: 2, base: ms(100) });
   const { shop, sender } = delivered({ sender: { retry }, faults: [away(1, 3)] });
   expect(sender.givenUp.length).toBeGreaterThan(20);
   expect(shop.effects.length + sender.givenUp.length).toBe(sender.accepted.size);
 });
 
-test('an event that cannot be written off, since the disk is full, is tried on', () => {
+test('an event is retried further if a full disk prevents recording that it was dropped', () => {
   const retry = fixedBackoff({ attempts: 2, base: ms(100) });
   const faults = [away(0.5, 3), diskFull({ node: 'sender', at: ms(750), for: s(1) })];
   const { sender } = delivered({ sender: { retry }, faults });
   expect(sender.pending.size).toBe(0);
 });
 
-test('a call that was signed too long ago is refused', () => {
+test('a request with an expired signature is rejected', () => {
   const faults = [clockOffset({ node: 'shop', at: s(1), for: s(3), by: s(400) })];
   const { shop, sender, failures } = delivered({ faults });
   expect(failures).toBeGreaterThan(20);
