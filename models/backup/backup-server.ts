@@ -234,7 +234,7 @@ class BackupJobs {
   }
 
   private *takeFull(ctx: BackupContext): Flow {
-    const { rows, ...copy } = yield* ctx.call(this.source, 'copy', {}, { deadline: DEADLINE });
+    const { rows, ...copy } = yield* ctx.call(this.source, 'copy', {}, { timeout: DEADLINE });
     const name = newName(ctx);
     const backup: Backup = {
       ...copy,
@@ -270,7 +270,7 @@ class BackupJobs {
     const before = ctx.state.backups.at(-1);
     if (before === undefined) return yield* this.takeFull(ctx);
     const { timeline, position: after } = before;
-    const all = yield* ctx.call(this.source, 'changes', { timeline, position: after }, { deadline: DEADLINE });
+    const all = yield* ctx.call(this.source, 'changes', { timeline, position: after }, { timeout: DEADLINE });
     const last = all.at(-1);
     if (last === undefined) return;
     const changes = lastChanges(all);
@@ -290,7 +290,7 @@ class BackupJobs {
     if (newest === undefined) return;
     const { timeline } = newest;
     const position = ctx.state.shipped;
-    const changes = yield* ctx.call(this.source, 'changes', { timeline, position }, { deadline: DEADLINE });
+    const changes = yield* ctx.call(this.source, 'changes', { timeline, position }, { timeout: DEADLINE });
     // A concurrent shipment or a new full backup finished first.
     const { shipped, backups } = ctx.state;
     if (shipped !== position || backups.findLast(({ kind }) => kind === 'full')?.file !== newest.file) return;

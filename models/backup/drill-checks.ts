@@ -16,8 +16,9 @@ import type { Point } from './protocol.ts';
 import type { ProxyState } from './proxy-state.ts';
 import type { ProtectedStoreState } from './store-state.ts';
 
-/** The default check names. A scenario uses them to expect a violation. */
+/** The default name of `backupsRestorable`. A scenario uses it to expect a violation. */
 export const BACKUPS_RESTORABLE = 'every backup that is kept can be restored';
+/** The default name of `drillsPass`. */
 export const DRILLS_PASS = 'a restored store passes the checks of the living one';
 
 export interface BackupsRestorableOptions {

@@ -19,8 +19,9 @@ import {
 } from '../../sim/index.ts';
 import type { ProxyState } from './proxy-state.ts';
 
-/** The default check names. A scenario uses them to expect a violation. */
+/** The default name of `meetsRpo`. A scenario uses it to expect a violation. */
 export const MEETS_RPO = 'loss is within the objective';
+/** The default name of `meetsRto`. */
 export const MEETS_RTO = 'return is within the objective';
 
 export interface MeetsRpoOptions {

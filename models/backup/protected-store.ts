@@ -23,6 +23,7 @@ import {
   parseDuration,
   parsePeriod,
   reject,
+  renamedTo,
   s,
   us,
   wholeNumber,
@@ -90,6 +91,8 @@ export interface ProtectedStoreOptions {
    * The CPU time of one operation.
    * @defaultValue No CPU time.
    */
+  readonly serviceTime?: Distribution;
+  /** @deprecated Use `serviceTime`. */
   readonly service?: Distribution;
   /**
    * The number of recent changes that the store retains for log shipping. At least 1. A reader that is further behind
@@ -111,7 +114,8 @@ const PROTECTED_STORE_OPTIONS: OptionFields<ProtectedStoreOptions> = {
   refresh: true,
   startTime: true,
   rowTime: true,
-  service: true,
+  serviceTime: true,
+  service: renamedTo('serviceTime'),
   keepLog: true,
   role: true,
 };
@@ -127,8 +131,8 @@ const COPY_DEADLINE = s(10);
  *
  * @throws ConfigError if an option is invalid.
  */
-export function protectedStore(options: ProtectedStoreOptions): Actor<ProtectedStoreState, ProtectedStoreProtocol> {
-  checkOptions(options, PROTECTED_STORE_OPTIONS, 'protectedStore');
+export function protectedStore(given: ProtectedStoreOptions): Actor<ProtectedStoreState, ProtectedStoreProtocol> {
+  const options = checkOptions(given, PROTECTED_STORE_OPTIONS, 'protectedStore');
   const store = new ReplicaStore(options);
   return defineActor<ProtectedStoreState, ProtectedStoreProtocol>({
     role: options.role ?? 'store',
@@ -173,22 +177,22 @@ class ReplicaStore {
   private readonly refresh: Micros;
   private readonly startTime: Micros;
   private readonly rowTime: Micros;
-  private readonly service: Sampler | undefined;
+  private readonly serviceTime: Sampler | undefined;
 
   constructor(options: ProtectedStoreOptions) {
-    const { standby = 'cold', keepLog = 10_000, service } = options;
+    const { standby = 'cold', keepLog = 10_000, serviceTime } = options;
     this.options = options;
     this.standby = oneOf(standby, ['hot', 'warm', 'cold'], 'protectedStore.standby');
     this.refresh = parsePeriod(options.refresh ?? (standby === 'hot' ? ms(50) : s(1)), 'protectedStore.refresh');
     this.startTime = parseDuration(options.startTime ?? s(1), 'protectedStore.startTime');
     this.rowTime = parseDuration(options.rowTime ?? us(10), 'protectedStore.rowTime');
     this.keepLog = wholeNumber(keepLog, 'protectedStore.keepLog');
-    this.service = service === undefined ? undefined : compile(service, 'protectedStore.service');
+    this.serviceTime = serviceTime === undefined ? undefined : compile(serviceTime, 'protectedStore.serviceTime');
   }
 
   *perform({ timeline, message, payload }: Of<'perform'>, ctx: StoreContext): Flow<To<'perform'>> {
     ctx.count(message);
-    if (this.service !== undefined) yield* ctx.work(this.service.sample(ctx.random));
+    if (this.serviceTime !== undefined) yield* ctx.work(this.serviceTime.sample(ctx.random));
     const { state } = ctx;
     if (state.failed) throw reject('storage-failed', `the disk of ${ctx.self.id} failed to sync: restart it`);
     if (state.timeline !== timeline || state.drained)
@@ -266,11 +270,11 @@ class ReplicaStore {
     let news: Restorable;
     try {
       if (target !== '') throw reject('log-gone');
-      const changes = yield* ctx.call(source, 'changes', { timeline, position }, { deadline: COPY_DEADLINE });
+      const changes = yield* ctx.call(source, 'changes', { timeline, position }, { timeout: COPY_DEADLINE });
       news = { timeline, position: changes.at(-1)?.position ?? position, changes };
     } catch (error) {
       if (!(error instanceof CallError) || error.code !== 'log-gone') throw error;
-      const copy = yield* ctx.call(source, 'copy', {}, { deadline: COPY_DEADLINE });
+      const copy = yield* ctx.call(source, 'copy', {}, { timeout: COPY_DEADLINE });
       news = { timeline: copy.timeline, position: copy.position, copy, changes: [] };
     }
     yield* this.take(news, held, '', ctx);
@@ -302,7 +306,7 @@ class ReplicaStore {
     const { timeline, position, target } = held;
     const wanted = targetText(request);
     const asked = { ...request, ...(target === wanted ? { after: { timeline, position } } : {}) };
-    const news = yield* ctx.call(this.options.backup, 'restorable', asked, { deadline: COPY_DEADLINE });
+    const news = yield* ctx.call(this.options.backup, 'restorable', asked, { timeout: COPY_DEADLINE });
     yield* this.take(news, held, wanted, ctx);
   }
 

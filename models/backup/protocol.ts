@@ -57,6 +57,7 @@ export interface RestoreRequest extends Target {
   readonly until?: number;
 }
 
+/** The messages of a backup server. */
 export interface ArchiveProtocol {
   /** Returns the data for a restore. Rejects with `nothing-to-restore` if no backup can provide it. */
   restorable(request: RestoreRequest): Restorable;
@@ -71,6 +72,7 @@ export interface StandbyProtocol {
   adopt(order: { readonly timeline: number }): Record<never, never>;
 }
 
+/** The messages of a protected store. */
 export interface ProtectedStoreProtocol extends SourceProtocol, StandbyProtocol {
   /** Executes a client request. Rejects unless this store is active on the given timeline. */
   perform(request: { readonly timeline: number; readonly message: KvMessage; readonly payload: unknown }): {

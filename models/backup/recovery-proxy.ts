@@ -20,6 +20,7 @@ import {
   parseDuration,
   parsePeriod,
   reject,
+  renamedTo,
   s,
   type Actor,
   type Duration,
@@ -44,6 +45,7 @@ import {
   type ProxyState,
 } from './proxy-state.ts';
 
+/** A failover or restore that an operator has scheduled. */
 export interface PlannedRestore {
   /** The time of the restore, on the proxy's clock. */
   readonly at: Duration;
@@ -76,6 +78,8 @@ export interface RecoveryProxyOptions {
    * happen.
    * @defaultValue `'500ms'`
    */
+  readonly failoverAfter?: Duration | 'never';
+  /** @deprecated Use `failoverAfter`. */
   readonly silence?: Duration | 'never';
   /**
    * The planned restores, in time order.
@@ -91,15 +95,19 @@ export interface RecoveryProxyOptions {
    * The timeout for a forwarded request. Must be positive.
    * @defaultValue `'1s'`
    */
+  readonly timeout?: Duration;
+  /** @deprecated Use `timeout`. */
   readonly deadline?: Duration;
 }
 
 const RECOVERY_PROXY_OPTIONS: OptionFields<RecoveryProxyOptions> = {
   stores: 'a list of at least two nodes',
-  silence: true,
+  failoverAfter: true,
+  silence: renamedTo('failoverAfter'),
   planned: true,
   every: true,
-  deadline: true,
+  timeout: true,
+  deadline: renamedTo('timeout'),
 };
 
 const PLANNED_FIELDS: OptionFields<PlannedRestore> = { at: 'a duration such as "8s"', old: true, to: true, undo: true };
@@ -108,6 +116,7 @@ const UNDO_FIELDS: OptionFields<NonNullable<PlannedRestore['undo']>> = {
   to: 'a duration such as "5s"',
 };
 
+/** The messages of a recovery proxy: key-value requests from clients, and requests for backups. */
 export type RecoveryProxyProtocol = KvProtocol & SourceProtocol;
 
 interface Step extends Target {
@@ -130,8 +139,8 @@ const RESTORE_DEADLINE = s(30);
  *
  * @throws ConfigError if an option is invalid.
  */
-export function recoveryProxy(options: RecoveryProxyOptions): Actor<ProxyState, RecoveryProxyProtocol> {
-  checkOptions(options, RECOVERY_PROXY_OPTIONS, 'recoveryProxy');
+export function recoveryProxy(given: RecoveryProxyOptions): Actor<ProxyState, RecoveryProxyProtocol> {
+  const options = checkOptions(given, RECOVERY_PROXY_OPTIONS, 'recoveryProxy');
   const proxy = new FailoverProxy(options);
   const pass =
     <M extends KvMessage>(message: M) =>
@@ -168,19 +177,26 @@ export function recoveryProxy(options: RecoveryProxyOptions): Actor<ProxyState, 
 /** The behaviour of a proxy. It holds only options, no state. */
 class FailoverProxy {
   private readonly stores: readonly NodeRef<ProtectedStoreProtocol>[];
-  private readonly silence: Micros;
+  private readonly failoverAfter: Micros;
   private readonly planned: readonly Step[];
   private readonly every: Micros;
-  private readonly deadline: Micros;
+  private readonly timeout: Micros;
 
-  constructor({ stores, silence = ms(500), planned = [], every = ms(100), deadline = s(1) }: RecoveryProxyOptions) {
+  constructor({
+    stores,
+    failoverAfter = ms(500),
+    planned = [],
+    every = ms(100),
+    timeout = s(1),
+  }: RecoveryProxyOptions) {
     if (stores.length < 2) throw new ConfigError('recoveryProxy.stores', stores, 'at least two nodes');
     checkDistinctNodes(stores, 'recoveryProxy.stores');
     this.stores = stores;
-    this.silence = silence === 'never' ? Infinity : parseDuration(silence, 'recoveryProxy.silence');
+    this.failoverAfter =
+      failoverAfter === 'never' ? Infinity : parseDuration(failoverAfter, 'recoveryProxy.failoverAfter');
     this.planned = planned.map((step, i) => stepFrom(step, `recoveryProxy.planned[${i}]`));
     this.every = parsePeriod(every, 'recoveryProxy.every');
-    this.deadline = parsePeriod(deadline, 'recoveryProxy.deadline');
+    this.timeout = parsePeriod(timeout, 'recoveryProxy.timeout');
   }
 
   /** Returns the store to back up. Rejects if the active store is lost. */
@@ -196,7 +212,7 @@ class FailoverProxy {
       if (!isOpen) throw reject('restoring', 'no store is active');
       const store = this.stores[serving] as NodeRef<ProtectedStoreProtocol>;
       const request = { timeline, message, payload };
-      const { reply, position } = yield* ctx.call(store, 'perform', request, { deadline: this.deadline });
+      const { reply, position } = yield* ctx.call(store, 'perform', request, { timeout: this.timeout });
       if (ctx.state.timeline !== timeline || ctx.state.isOff)
         throw reject('replaced', `${store.id} was replaced before it responded`, undefined, false);
       recordResponse(ctx);
@@ -219,7 +235,7 @@ class FailoverProxy {
       const { done, heardAt } = ctx.state;
       const step = this.planned[done];
       if (step !== undefined && now >= step.at) yield* this.replace(step, true, ctx);
-      else if (now - heardAt >= this.silence) yield* this.replace({ at: now, old: 'off' }, false, ctx);
+      else if (now - heardAt >= this.failoverAfter) yield* this.replace({ at: now, old: 'off' }, false, ctx);
     }
   }
 
@@ -262,7 +278,7 @@ class FailoverProxy {
       const reached = yield* this.restored(store, step, ctx);
       yield* this.assign({ ...assignmentOf(ctx.state), issued: ctx.state.issued + 1 }, ctx);
       const timeline = ctx.state.issued;
-      yield* ctx.call(store, 'adopt', { timeline }, { deadline: RESTORE_DEADLINE });
+      yield* ctx.call(store, 'adopt', { timeline }, { timeout: RESTORE_DEADLINE });
       const done = ctx.state.done + (isPlanned ? 1 : 0);
       yield* this.assign({ serving: chosen, timeline, issued: timeline, done }, ctx, reached);
     } catch (error) {
@@ -280,12 +296,12 @@ class FailoverProxy {
   private *restored(store: NodeRef<ProtectedStoreProtocol>, step: Step, ctx: ProxyContext): Flow<Point> {
     const { old, to, undo } = step;
     const target: Target = { ...(to === undefined ? {} : { to }), ...(undo === undefined ? {} : { undo }) };
-    const reached = yield* ctx.call(store, 'restore', target, { deadline: RESTORE_DEADLINE });
+    const reached = yield* ctx.call(store, 'restore', target, { timeout: RESTORE_DEADLINE });
     if (old !== 'drained') return reached;
     const { timeline } = ctx.state;
     ctx.update((state) => void (state.isOpen = false));
-    const { position } = yield* ctx.call(this.source(ctx), 'drain', { timeline }, { deadline: this.deadline });
-    return yield* ctx.call(store, 'restore', { ...target, until: position }, { deadline: RESTORE_DEADLINE });
+    const { position } = yield* ctx.call(this.source(ctx), 'drain', { timeline }, { timeout: this.timeout });
+    return yield* ctx.call(store, 'restore', { ...target, until: position }, { timeout: RESTORE_DEADLINE });
   }
 
   /** Persists the assignment before applying it, so that a restarted proxy never returns to a replaced store. */
@@ -307,11 +323,11 @@ const assignmentOf = ({ serving, timeline, issued, done }: ProxyState): Assignme
 function* isReady(
   store: NodeRef<ProtectedStoreProtocol>,
   news: { readonly serving: string; readonly timeline: number; readonly next: string },
-  deadline: Micros,
+  timeout: Micros,
   ctx: ProxyContext,
 ): Flow<boolean> {
   try {
-    const { ready } = yield* ctx.call(store, 'health', news, { deadline });
+    const { ready } = yield* ctx.call(store, 'health', news, { timeout });
     return ready;
   } catch (error) {
     if (!(error instanceof CallError)) throw error;

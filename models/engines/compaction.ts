@@ -27,7 +27,7 @@ export interface CompactionSettings {
    * The number of runs in level 0 that triggers a merge with level 1. With 0, memtables are flushed directly into level
    * 1. Only for `levelled`.
    */
-  readonly gather: number;
+  readonly compactionTrigger: number;
   /** Selects `staticTargets` or `dynamicTargets` as the level size limits. Only for `levelled`. */
   readonly targets: 'static' | 'dynamic';
 }
@@ -56,13 +56,13 @@ export interface Merge {
  * first.
  */
 export function nextMerge(levels: readonly (readonly number[])[], settings: CompactionSettings): Merge | undefined {
-  const { compaction, ratio, gather } = settings;
+  const { compaction, ratio, compactionTrigger } = settings;
   const targets = compaction === 'levelled' ? levelTargets(levels, settings) : [];
   for (const [from, runs] of levels.entries()) {
     if (runs.length === 0) continue;
     const into = from + 1;
     if (compaction === 'levelled') {
-      const isFull = from === 0 ? runs.length >= gather : sum(runs) >= (targets[from - 1] as number);
+      const isFull = from === 0 ? runs.length >= compactionTrigger : sum(runs) >= (targets[from - 1] as number);
       if (isFull) return { from, runs: runs.length, also: into, into };
     } else if (runs.length >= ratio) {
       const oldest = { from, runs: ratio, into };

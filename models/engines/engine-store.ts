@@ -19,6 +19,7 @@ import {
   oneOf,
   parseDuration,
   reject,
+  renamedTo,
   us,
   wholeNumber,
   type Actor,
@@ -92,6 +93,8 @@ export interface EngineStoreOptions<S extends EngineState> {
    * The CPU time of one operation.
    * @defaultValue No CPU time.
    */
+  readonly serviceTime?: Distribution;
+  /** @deprecated Use `serviceTime`. */
   readonly service?: Distribution;
   /**
    * The CPU time to compact or write one row or page in the background.
@@ -127,7 +130,8 @@ const ENGINE_STORE_OPTIONS: OptionFields<EngineStoreOptions<EngineState>> = {
   siblings: true,
   every: true,
   afterFailedSync: true,
-  service: true,
+  serviceTime: true,
+  service: renamedTo('serviceTime'),
   rowTime: true,
   readTime: true,
   slowBy: true,
@@ -170,9 +174,9 @@ export const EMPTY_DISK: Pick<EngineDisk, 'read' | 'log' | 'damage'> = {
  * summary shows write, read and space amplification, and the total seconds of write stalls.
  */
 export function engineStore<S extends EngineState>(
-  options: EngineStoreOptions<S>,
+  given: EngineStoreOptions<S>,
 ): Actor<EngineStoreState<S>, KvProtocol & ComponentProtocol & ScanProtocol> {
-  checkOptions(options, ENGINE_STORE_OPTIONS, 'engineStore');
+  const options = checkOptions(given, ENGINE_STORE_OPTIONS, 'engineStore');
   const { engine } = options;
   const store = new EngineServer(options);
   const fresh = (disk: Pick<EngineDisk, 'read' | 'log' | 'damage'>): EngineStoreState<S> => {
@@ -296,7 +300,7 @@ interface Written<R> {
 export class EngineServer<S extends EngineState> {
   private readonly engine: StorageEngine<S>;
   private readonly commit: CommitSettings;
-  private readonly service: Sampler | undefined;
+  private readonly serviceTime: Sampler | undefined;
   private readonly rowTime: Micros;
   private readonly readTime: Micros;
   private readonly slowBy: Micros;
@@ -316,7 +320,8 @@ export class EngineServer<S extends EngineState> {
       every: numberWithin(timeOf('every', ms(200)), `${where}.every`, { above: 0 }),
       afterFailedSync: oneOf(afterFailedSync, ['stop', 'retry'], `${where}.afterFailedSync`),
     };
-    this.service = options.service === undefined ? undefined : compile(options.service, `${where}.service`);
+    this.serviceTime =
+      options.serviceTime === undefined ? undefined : compile(options.serviceTime, `${where}.serviceTime`);
     this.rowTime = timeOf('rowTime', us(1));
     this.readTime = timeOf('readTime', 0);
     this.slowBy = timeOf('slowBy', ms(1));
@@ -396,7 +401,7 @@ export class EngineServer<S extends EngineState> {
 
   private *begin(name: string, ctx: StoreContext<S>): Flow {
     ctx.count(name);
-    if (this.service !== undefined) yield* ctx.work(this.service.sample(ctx.random));
+    if (this.serviceTime !== undefined) yield* ctx.work(this.serviceTime.sample(ctx.random));
     const { refused } = ctx.state.engine;
     if (refused !== undefined) throw reject('storage-refused', refused);
     while (!ctx.state.ready && !ctx.state.failed) yield* signalled(ctx, READY);

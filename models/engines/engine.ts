@@ -58,6 +58,7 @@ export interface RowRange {
   readonly before?: string;
 }
 
+/** A range of keys to scan, with a direction and a limit. */
 export interface ScanRange extends RowRange {
   /**
    * Whether to scan in descending key order.
@@ -99,6 +100,7 @@ export interface EngineMetrics {
   readonly spaceAmplification: number;
 }
 
+/** A storage engine: a crash-safe sorted map on a disk. Implement it to run a custom engine in `engineStore`. */
 export interface StorageEngine<S extends EngineState = EngineState> {
   /** The name of the engine: `lsm`, `btree` or `time-series`. */
   readonly name: string;

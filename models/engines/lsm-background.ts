@@ -83,7 +83,7 @@ export function* flush(host: Host, settings: LsmSettings): EngineWork {
   }
   const { levels, since, frozenRemoved: removed = [] } = host.state;
   const frozen = [...(host.state.frozen as Map<string, Cell>)].sort(([a], [b]) => (a < b ? -1 : 1));
-  const into = settings.compaction === 'levelled' && settings.gather === 0 ? 1 : 0;
+  const into = settings.compaction === 'levelled' && settings.compactionTrigger === 0 ? 1 : 0;
   const below = into === 1 ? (levels[1] ?? []) : [];
   const merged = mergedRows(below, { rows: frozen, removed });
   yield merged.rows.length;
@@ -98,7 +98,7 @@ export function* mergeRuns(host: Host, merge: Merge, settings: LsmSettings): Eng
   const end = tables.length - older;
   const inputs = [...tables.slice(end - runs, end), ...(also === undefined ? [] : (levels[also] ?? []))];
   const merged = mergedRows(inputs);
-  const mayFlush = settings.compaction !== 'levelled' || settings.gather > 0;
+  const mayFlush = settings.compaction !== 'levelled' || settings.compactionTrigger > 0;
   for (let left = merged.rows.length; left > 0; left -= TURN) {
     yield Math.min(left, TURN);
     while (mayFlush && isFull(host.state, settings)) yield* flush(host, settings);

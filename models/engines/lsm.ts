@@ -14,6 +14,7 @@ import {
   numberWithin,
   oneOf,
   parsePeriod,
+  renamedTo,
   s,
   wholeNumber,
   type Duration,
@@ -79,6 +80,8 @@ export interface LsmOptions {
    * level 1. For `universal`, it is the number of runs at which compaction starts.
    * @defaultValue `4`
    */
+  readonly compactionTrigger?: number;
+  /** @deprecated Use `compactionTrigger`. */
   readonly gather?: number;
   /**
    * The size limits of the levels in `levelled` compaction. `static`: each is `ratio` times the previous one.
@@ -144,7 +147,8 @@ const LSM_OPTIONS: OptionFields<LsmOptions> = {
   keepWindows: true,
   keepRows: true,
   memoryRows: true,
-  gather: true,
+  compactionTrigger: true,
+  gather: renamedTo('compactionTrigger'),
   targets: true,
   dropsTables: true,
   dropsTombstones: true,
@@ -195,9 +199,9 @@ export function lsm(options: LsmOptions = {}): StorageEngine<LsmState> {
   };
 }
 
-function settingsFrom(options: LsmOptions): LsmSettings {
-  checkOptions(options, LSM_OPTIONS, 'lsm');
-  const { compaction = 'levelled', memoryRows = 1_000, gather = 4, slowFrom = 20, stopFrom = 36 } = options;
+function settingsFrom(given: LsmOptions): LsmSettings {
+  const options = checkOptions(given, LSM_OPTIONS, 'lsm');
+  const { compaction = 'levelled', memoryRows = 1_000, compactionTrigger = 4, slowFrom = 20, stopFrom = 36 } = options;
   const { bitsPerKey = 10, filters = 'even', recovery = 'point-in-time' } = options;
   const { targets = 'static', dropsTables = 'after-manifest', dropsTombstones = 'oldest-table' } = options;
   const { blockRows = 64, cacheBlocks = 1_000 } = options;
@@ -208,7 +212,7 @@ function settingsFrom(options: LsmOptions): LsmSettings {
   // If writes stalled at fewer tables than a compaction needs, they would wait forever.
   const merging =
     compaction === 'universal'
-      ? Math.max(2, gather + 1)
+      ? Math.max(2, compactionTrigger + 1)
       : compaction === 'levelled' || compaction === 'fifo'
         ? 0
         : ratio;
@@ -220,12 +224,12 @@ function settingsFrom(options: LsmOptions): LsmSettings {
     keepWindows: wholeNumber(keepWindows, 'lsm.keepWindows', { most: Infinity }),
     keepRows: wholeNumber(keepRows, 'lsm.keepRows'),
     memoryRows: wholeNumber(memoryRows, 'lsm.memoryRows'),
-    gather: wholeNumber(gather, 'lsm.gather', { least: 0 }),
+    compactionTrigger: wholeNumber(compactionTrigger, 'lsm.compactionTrigger', { least: 0 }),
     targets: oneOf(targets, ['static', 'dynamic'], 'lsm.targets'),
     dropsTables: oneOf(dropsTables, ['after-manifest', 'before-manifest'], 'lsm.dropsTables'),
     dropsTombstones: oneOf(dropsTombstones, ['oldest-table', 'any-merge'], 'lsm.dropsTombstones'),
     slowFrom: wholeNumber(slowFrom, 'lsm.slowFrom', { most: Infinity }),
-    stopFrom: wholeNumber(stopFrom, 'lsm.stopFrom', { least: Math.max(1, gather, merging), most: Infinity }),
+    stopFrom: wholeNumber(stopFrom, 'lsm.stopFrom', { least: Math.max(1, compactionTrigger, merging), most: Infinity }),
     bitsPerKey: numberWithin(bitsPerKey, 'lsm.bitsPerKey', { above: 0, most: 1_000 }),
     filters,
     blockRows: wholeNumber(blockRows, 'lsm.blockRows'),
@@ -252,7 +256,7 @@ function due(host: Host, settings: LsmSettings): EngineWork | undefined {
   const sizes = state.levels.map((tables) => tables.map(({ keys }) => keys.length));
   const merge =
     settings.compaction === 'universal'
-      ? nextUniversalMerge(sizes[0] ?? [], settings.gather, settings.universal)
+      ? nextUniversalMerge(sizes[0] ?? [], settings.compactionTrigger, settings.universal)
       : nextMerge(sizes, settings);
   return merge === undefined ? undefined : mergeRuns(host, merge, settings);
 }

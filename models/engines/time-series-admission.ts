@@ -15,7 +15,7 @@ export interface SampleRefusal {
 /** The decision on a sample. `same` means that an identical sample is already stored. */
 export type SampleVerdict = 'taken' | 'same' | SampleRefusal;
 
-type Limits = Pick<TimeSeriesSettings, 'interval' | 'outOfOrder' | 'duplicates' | 'mostSeries'>;
+type Limits = Pick<TimeSeriesSettings, 'interval' | 'outOfOrder' | 'duplicates' | 'maxSeries'>;
 
 /**
  * Validates a batch of samples in order, as if each accepted sample had already been written. It does not change the
@@ -58,7 +58,7 @@ export class Admission {
     { series, time }: SampleChange,
     { last, present }: { readonly last: number | undefined; readonly present: number | undefined },
   ): SampleRefusal | undefined {
-    const { outOfOrder, interval, duplicates, mostSeries } = this.limits;
+    const { outOfOrder, interval, duplicates, maxSeries } = this.limits;
     const name = JSON.stringify(series);
     if (present !== undefined && duplicates === 'refuse')
       return { code: 'duplicate-sample', message: `${name} already has a different value at ${time}: ${present}` };
@@ -68,10 +68,10 @@ export class Admission {
       const message = `${name} at ${time} is too late: ${ofSeries}the newest sample overall is at ${this.newest}, and the out-of-order window is ${outOfOrder} ms`;
       return { code: 'late-sample', message };
     }
-    if (last === undefined && this.series >= mostSeries)
+    if (last === undefined && this.series >= maxSeries)
       return {
         code: 'too-many-series',
-        message: `${name} would exceed the limit of ${mostSeries} series`,
+        message: `${name} would exceed the limit of ${maxSeries} series`,
       };
     return undefined;
   }

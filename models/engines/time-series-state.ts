@@ -13,7 +13,7 @@ export interface TimeSeriesSettings {
   readonly keepBytes: number;
   readonly outOfOrder: number;
   readonly duplicates: 'refuse' | 'replace';
-  readonly mostSeries: number;
+  readonly maxSeries: number;
   readonly recovery: LogRecovery;
 }
 

@@ -18,6 +18,7 @@ import {
   type Actor,
   type Duration,
   type OptionFields,
+  renamedTo,
 } from '../../sim/index.ts';
 import { NO_COMMITS } from './engine-commit.ts';
 import { costsOf } from './engine-costs.ts';
@@ -47,6 +48,7 @@ interface SeriesRange extends TimeRange {
   readonly series: string;
 }
 
+/** The messages of a time-series store. */
 export interface TimeSeriesProtocol {
   /** Appends samples. Every sample that the response does not list was accepted. */
   append(payload: { readonly samples: readonly SourceSample[] }): { readonly refused: readonly RejectedSample[] };
@@ -68,7 +70,16 @@ export interface TimeSeriesProtocol {
 
 type Committed = Pick<
   EngineStoreOptions<TimeSeriesState>,
-  'fsync' | 'groupDelay' | 'siblings' | 'every' | 'afterFailedSync' | 'service' | 'rowTime' | 'slowBy' | 'role'
+  | 'fsync'
+  | 'groupDelay'
+  | 'siblings'
+  | 'every'
+  | 'afterFailedSync'
+  | 'serviceTime'
+  | 'service'
+  | 'rowTime'
+  | 'slowBy'
+  | 'role'
 >;
 
 export interface TimeSeriesStoreOptions extends Committed {
@@ -81,6 +92,8 @@ export interface TimeSeriesStoreOptions extends Committed {
    * The maximum time by which a sample may be ahead of this node's clock.
    * @defaultValue `'10m'`, as in Prometheus.
    */
+  readonly maxAhead?: Duration;
+  /** @deprecated Use `maxAhead`. */
   readonly ahead?: Duration;
   /**
    * The timestamp that corresponds to clock time 0, in milliseconds. A positive epoch allows clocks to be set back
@@ -98,7 +111,8 @@ export interface TimeSeriesStoreOptions extends Committed {
 
 const TIME_SERIES_STORE_OPTIONS: OptionFields<TimeSeriesStoreOptions> = {
   engine: true,
-  ahead: true,
+  maxAhead: true,
+  ahead: renamedTo('maxAhead'),
   epoch: true,
   stampedBy: true,
   fsync: true,
@@ -106,7 +120,8 @@ const TIME_SERIES_STORE_OPTIONS: OptionFields<TimeSeriesStoreOptions> = {
   siblings: true,
   every: true,
   afterFailedSync: true,
-  service: true,
+  serviceTime: true,
+  service: renamedTo('serviceTime'),
   rowTime: true,
   slowBy: true,
   role: true,
@@ -121,13 +136,14 @@ const LOOKBACK = 300_000;
  * `write stall`, in µs.
  */
 export function timeSeriesStore(
-  options: TimeSeriesStoreOptions = {},
+  given: TimeSeriesStoreOptions = {},
 ): Actor<EngineStoreState<TimeSeriesState>, TimeSeriesProtocol> {
-  checkOptions(options, TIME_SERIES_STORE_OPTIONS, 'timeSeriesStore');
-  const { engine = timeSeries(), ahead = '10m', epoch = 0, stampedBy = 'source', ...others } = options;
+  const options = checkOptions(given, TIME_SERIES_STORE_OPTIONS, 'timeSeriesStore');
+  const { engine = timeSeries(), maxAhead = '10m', epoch = 0, stampedBy = 'source', ...others } = options;
   const stamps = oneOf(stampedBy, ['source', 'store'], 'timeSeriesStore.stampedBy') === 'store';
   const latest =
-    parseDuration(ahead, 'timeSeriesStore.ahead') / 1_000 + numberWithin(epoch, 'timeSeriesStore.epoch', { least: 0 });
+    parseDuration(maxAhead, 'timeSeriesStore.maxAhead') / 1_000 +
+    numberWithin(epoch, 'timeSeriesStore.epoch', { least: 0 });
   const store = new EngineServer<TimeSeriesState>({ ...others, engine }, 'timeSeriesStore');
   const fresh = (disk: Pick<EngineDisk, 'read' | 'log' | 'damage'>): EngineStoreState<TimeSeriesState> => ({
     ...NO_COMMITS,

@@ -24,6 +24,7 @@ import {
   oneOf,
   parseDuration,
   reject,
+  renamedTo,
   wholeNumber,
   type Duration,
   type OptionFields,
@@ -90,6 +91,8 @@ export interface TimeSeriesOptions {
    * rejected. A series stops counting once all its samples are in blocks.
    * @defaultValue `150_000`
    */
+  readonly maxSeries?: number;
+  /** @deprecated Use `maxSeries`. */
   readonly mostSeries?: number;
   /**
    * The recovery mode for a damaged WAL.
@@ -104,12 +107,14 @@ const TIME_SERIES_OPTIONS: OptionFields<TimeSeriesOptions> = {
   keepBytes: true,
   outOfOrder: true,
   duplicates: true,
-  mostSeries: true,
+  maxSeries: true,
+  mostSeries: renamedTo('maxSeries'),
   recovery: true,
 };
 
 type Host = EngineHost<TimeSeriesState>;
 
+/** A storage engine for samples, as returned by `timeSeries`. */
 export interface TimeSeriesEngine extends StorageEngine<TimeSeriesState> {
   /** Validates changes without applying them. Each verdict assumes that the earlier accepted changes were applied. */
   judged(host: Host, changes: readonly EngineChange[]): readonly SampleVerdict[];
@@ -187,9 +192,9 @@ export function readSamples(host: Host, series: string, range?: TimeRange): read
   return samples;
 }
 
-function settingsFrom(options: TimeSeriesOptions): TimeSeriesSettings {
-  checkOptions(options, TIME_SERIES_OPTIONS, 'timeSeries');
-  const { keepBytes = Infinity, duplicates = 'refuse', mostSeries = 150_000, recovery = 'point-in-time' } = options;
+function settingsFrom(given: TimeSeriesOptions): TimeSeriesSettings {
+  const options = checkOptions(given, TIME_SERIES_OPTIONS, 'timeSeries');
+  const { keepBytes = Infinity, duplicates = 'refuse', maxSeries = 150_000, recovery = 'point-in-time' } = options;
   const interval = milliseconds(options.interval ?? '2h', 'timeSeries.interval', [ms(1), ms(2 ** 31)]);
   const retention = milliseconds(options.retention ?? '360h', 'timeSeries.retention', [ms(interval)]);
   return {
@@ -199,7 +204,7 @@ function settingsFrom(options: TimeSeriesOptions): TimeSeriesSettings {
     keepBytes: numberWithin(keepBytes, 'timeSeries.keepBytes', { above: 0, most: Infinity }),
     outOfOrder: milliseconds(options.outOfOrder ?? 0, 'timeSeries.outOfOrder', [0, ms(retention)]),
     duplicates: oneOf(duplicates, ['refuse', 'replace'], 'timeSeries.duplicates'),
-    mostSeries: wholeNumber(mostSeries, 'timeSeries.mostSeries', { most: Infinity }),
+    maxSeries: wholeNumber(maxSeries, 'timeSeries.maxSeries', { most: Infinity }),
     recovery: checkRecovery(recovery, 'timeSeries.recovery'),
   };
 }

@@ -48,10 +48,10 @@ export function universalSettings(options: UniversalOptions = {}): Required<Univ
 /** Returns the next compaction, or undefined if none is due. `sizes` lists the row count of each run, newest first. */
 export function nextUniversalMerge(
   sizes: readonly number[],
-  gather: number,
+  compactionTrigger: number,
   { sizeRatio, minMergeWidth, maxSizeAmplificationPercent }: Required<UniversalOptions>,
 ): Merge | undefined {
-  if (sizes.length < Math.max(2, gather)) return undefined;
+  if (sizes.length < Math.max(2, compactionTrigger)) return undefined;
   const merge = (first: number, runs: number): Merge => ({
     from: 0,
     into: 0,
@@ -64,7 +64,7 @@ export function nextUniversalMerge(
     const runs = alikeRuns(sizes.slice(first), sizeRatio);
     if (runs >= minMergeWidth) return merge(first, runs);
   }
-  const surplus = sizes.length - Math.max(1, gather);
+  const surplus = sizes.length - Math.max(1, compactionTrigger);
   return surplus > 0 ? merge(0, surplus + 1) : undefined;
 }
 

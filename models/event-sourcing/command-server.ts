@@ -21,6 +21,7 @@ import {
   oneOf,
   parsePeriod,
   reject,
+  renamedTo,
   wholeNumber,
 } from '../../sim/index.ts';
 import type {
@@ -51,6 +52,7 @@ export interface DecidedEvent extends Omit<NewEvent, 'id' | 'personal'> {
 }
 
 export interface CommandServerOptions<V, C> extends Fold<V> {
+  /** The `eventStore` that holds the streams. */
   readonly store: NodeRef<EventStoreProtocol>;
   /**
    * Returns the events that a command produces, given the current state of its stream. The list may be empty. Throw
@@ -92,11 +94,15 @@ export interface CommandServerOptions<V, C> extends Fold<V> {
    * The CPU time of one decision.
    * @defaultValue `'1ms'`
    */
+  readonly serviceTime?: Distribution;
+  /** @deprecated Use `serviceTime`. */
   readonly service?: Distribution;
   /**
    * The timeout for a request to the store. Must be positive.
    * @defaultValue `'200ms'`
    */
+  readonly timeout?: Duration;
+  /** @deprecated Use `timeout`. */
   readonly deadline?: Duration;
   /**
    * The role of the node.
@@ -116,11 +122,14 @@ const OPTIONS: OptionFields<CommandServerOptions<unknown, unknown>> = {
   repeats: true,
   attempts: true,
   snapshotEvery: true,
-  service: true,
-  deadline: true,
+  serviceTime: true,
+  service: renamedTo('serviceTime'),
+  timeout: true,
+  deadline: renamedTo('timeout'),
   role: true,
 };
 
+/** The messages of a command server. */
 export interface CommandProtocol<C> extends ComponentProtocol {
   /**
    * Executes a command. `operation` is the idempotency key, which every retry must reuse. Returns the version and
@@ -158,15 +167,15 @@ type ServerContext<V> = Context<CommandServerState<V>>;
  * @throws ConfigError if an option is invalid.
  */
 export function commandServer<V, C>(
-  options: CommandServerOptions<V, C>,
+  given: CommandServerOptions<V, C>,
 ): Actor<CommandServerState<V>, CommandProtocol<C>> {
-  checkOptions(options, OPTIONS, 'commandServer');
-  const desk = new CommandHandler(options);
+  const options = checkOptions(given, OPTIONS, 'commandServer');
+  const handler = new CommandHandler(options);
   return defineActor<CommandServerState<V>, CommandProtocol<C>>({
     role: options.role ?? 'server',
     init: () => ({ streams: new Map() }),
-    flows: { command: (asked, ctx) => desk.command(asked, ctx) },
-    doors: { ask: (asked, ctx) => desk.ask(asked, ctx) },
+    flows: { command: (asked, ctx) => handler.command(asked, ctx) },
+    doors: { ask: (asked, ctx) => handler.ask(asked, ctx) },
   });
 }
 
@@ -177,8 +186,8 @@ class CommandHandler<V, C> {
   private readonly knowsRepeats: boolean;
   private readonly attempts: number;
   private readonly snapshotEvery: number;
-  private readonly service: Sampler;
-  private readonly deadline: Micros;
+  private readonly serviceTime: Sampler;
+  private readonly timeout: Micros;
 
   constructor(options: CommandServerOptions<V, C>) {
     const { conflicts = 'decide-again', attempts = 10, snapshotEvery = 100 } = options;
@@ -188,8 +197,8 @@ class CommandHandler<V, C> {
     this.knowsRepeats = oneOf(options.repeats ?? 'known', ['known', 'new'], 'commandServer.repeats') === 'known';
     this.attempts = wholeNumber(attempts, 'commandServer.attempts');
     this.snapshotEvery = wholeNumber(snapshotEvery, 'commandServer.snapshotEvery');
-    this.service = compile(options.service ?? '1ms', 'commandServer.service');
-    this.deadline = parsePeriod(options.deadline ?? ms(200), 'commandServer.deadline');
+    this.serviceTime = compile(options.serviceTime ?? '1ms', 'commandServer.serviceTime');
+    this.timeout = parsePeriod(options.timeout ?? ms(200), 'commandServer.timeout');
   }
 
   *ask(asked: ComponentRequest, ctx: ServerContext<V>): Flow<ComponentResponse> {
@@ -208,7 +217,7 @@ class CommandHandler<V, C> {
     let decided: readonly DecidedEvent[] | undefined;
     for (let attempt = 1; attempt <= this.attempts; attempt++) {
       yield* this.readOn(stream, ctx);
-      yield* ctx.work(this.service.sample(ctx.random));
+      yield* ctx.work(this.serviceTime.sample(ctx.random));
       const { value, version, position, done } = ctx.state.streams.get(stream) as Known<V>;
       const before = done.get(operation);
       if (before !== undefined && this.knowsRepeats) return copyOf(before);
@@ -235,7 +244,7 @@ class CommandHandler<V, C> {
         throw new ConfigError('commandServer.keys', keys, 'a keyStore node, because an event contains personal data');
       const { person, value } = personal;
       try {
-        const { key } = yield* ctx.call(keys, 'keyFor', { person }, { deadline: this.deadline });
+        const { key } = yield* ctx.call(keys, 'keyFor', { person }, { timeout: this.timeout });
         events.push({ ...event, id, personal: { person, sealed: seal(value, key, id) } });
       } catch (error) {
         if (!(error instanceof CallError)) throw error;
@@ -256,7 +265,7 @@ class CommandHandler<V, C> {
     const expected = version < 0 ? 'no-stream' : version;
     try {
       const payload = { stream, expected, events: copyOf(events) } as const;
-      const done = yield* ctx.call(this.options.store, 'append', payload, { deadline: this.deadline });
+      const done = yield* ctx.call(this.options.store, 'append', payload, { timeout: this.timeout });
       ctx.count('done');
       return { version: done.version, position: done.position };
     } catch (error) {
@@ -274,7 +283,7 @@ class CommandHandler<V, C> {
     let found: readonly StoredEvent[];
     try {
       const payload = { stream, from: known.version + 1 };
-      found = (yield* ctx.call(this.options.store, 'read', payload, { deadline: this.deadline })).events;
+      found = (yield* ctx.call(this.options.store, 'read', payload, { timeout: this.timeout })).events;
     } catch (error) {
       if (!(error instanceof CallError)) throw error;
       throw reject('not-read', `${stream}: ${error}`);

@@ -45,12 +45,12 @@ export function unseal(sealed: string, key: string, name: string): unknown {
 export function* decryptEvents(
   events: readonly StoredEvent[],
   keys: NodeRef<KeyStoreProtocol> | undefined,
-  deadline: Micros,
+  timeout: Micros,
   ctx: Pick<Context, 'call'>,
 ): Flow<readonly StoredEvent[]> {
   const persons = [...new Set(events.flatMap(({ personal }) => personal?.person ?? []))];
   if (keys === undefined || persons.length === 0) return events;
-  const answer = yield* ctx.call(keys, 'keys', { persons }, { deadline });
+  const answer = yield* ctx.call(keys, 'keys', { persons }, { timeout });
   const known = new Map(persons.map((person, i) => [person, answer.keys[i] ?? null]));
   return events.map((event) => {
     const { id, personal } = event;

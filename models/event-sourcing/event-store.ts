@@ -86,7 +86,7 @@ const LOG = numberedFile<AppendRecord>('events');
  */
 export function eventStore(options: EventStoreOptions = {}): Actor<EventStoreState, EventStoreProtocol> {
   checkOptions(options, OPTIONS, 'eventStore');
-  const desk = new Appender(options);
+  const appender = new Appender(options);
   return defineActor<EventStoreState, EventStoreProtocol>({
     role: options.role ?? 'store',
     init: () => booted([]),
@@ -100,10 +100,10 @@ export function eventStore(options: EventStoreOptions = {}): Actor<EventStoreSta
       },
     },
     flows: {
-      append: (asked, ctx) => desk.append(asked, ctx),
+      append: (asked, ctx) => appender.append(asked, ctx),
       follow: (asked, ctx) => follow(asked, ctx),
     },
-    doors: { ask: (asked, ctx) => desk.ask(asked, ctx) },
+    doors: { ask: (asked, ctx) => appender.ask(asked, ctx) },
   });
 }
 

@@ -25,6 +25,7 @@ export interface KeyStoreState {
   broken: boolean;
 }
 
+/** The messages of a key store. */
 export interface KeyStoreProtocol {
   /** Returns the key of each person, in order. A key is null if it was deleted or never existed. */
   keys(payload: { readonly persons: readonly string[] }): { readonly keys: readonly (string | null)[] };

@@ -1,12 +1,17 @@
 /** The simplest projection of an event store: the last value that `ask` wrote to each key. */
-import { checkOptions, type Actor, type OptionFields } from '../../sim/index.ts';
+import { checkOptions, type Actor, type OptionFields, renamedTo } from '../../sim/index.ts';
 import { projection, type ProjectionOptions, type ProjectionProtocol, type ProjectionState } from './projection.ts';
 import { ASKED } from './stored-event.ts';
 
 /** The options of `latestValues`. They have the same meaning as in `projection`. */
-export type LatestValuesOptions = Pick<ProjectionOptions<unknown>, 'store' | 'gaps' | 'service'>;
+export type LatestValuesOptions = Pick<ProjectionOptions<unknown>, 'store' | 'gaps' | 'serviceTime' | 'service'>;
 
-const OPTIONS: OptionFields<LatestValuesOptions> = { store: 'an eventStore node', gaps: true, service: true };
+const OPTIONS: OptionFields<LatestValuesOptions> = {
+  store: 'an eventStore node',
+  gaps: true,
+  serviceTime: true,
+  service: renamedTo('serviceTime'),
+};
 
 /**
  * Creates a `projection` that serves the latest value of each key, slightly behind the event store.
@@ -14,15 +19,15 @@ const OPTIONS: OptionFields<LatestValuesOptions> = { store: 'an eventStore node'
  * @throws ConfigError if an option is invalid.
  */
 export function latestValues(
-  options: LatestValuesOptions,
+  given: LatestValuesOptions,
 ): Actor<ProjectionState<Map<string, unknown>>, ProjectionProtocol> {
-  checkOptions(options, OPTIONS, 'latestValues');
+  const options = checkOptions(given, OPTIONS, 'latestValues');
   return projection<Map<string, unknown>>({
     ...options,
     initial: () => new Map(),
     apply(values, { type, stream, data }) {
       if (type === ASKED) values.set(stream, data);
     },
-    look: (values, key) => values.get(key) ?? null,
+    query: (values, key) => values.get(key) ?? null,
   });
 }

@@ -11,7 +11,7 @@ export interface Following<S> {
   /** The time for which a gap is requested before it is dropped. */
   readonly gapTimeout: Micros;
   /** The request timeout, in addition to the long-poll time. */
-  readonly deadline: Micros;
+  readonly timeout: Micros;
 }
 
 /** The long-poll time: how long the store waits for an event before it returns none. */
@@ -22,12 +22,12 @@ const WAIT = ms(500);
  * @throws CallError if the store does not respond.
  */
 export function* nextEvents<S>(
-  { store, followedOf, most, gapTimeout, deadline }: Following<S>,
+  { store, followedOf, most, gapTimeout, timeout }: Following<S>,
   ctx: Context<S>,
 ): Flow<readonly StoredEvent[]> {
   const since = ctx.clock.wall - gapTimeout;
   if (followedOf(ctx.state).gaps.size > 0) ctx.update((state) => dropOldGaps(followedOf(state), since));
   const { position: after, gaps } = followedOf(ctx.state);
   const request = { after, gaps: [...gaps.keys()], most, wait: WAIT };
-  return (yield* ctx.call(store, 'follow', request, { deadline: WAIT + deadline })).events;
+  return (yield* ctx.call(store, 'follow', request, { timeout: WAIT + timeout })).events;
 }

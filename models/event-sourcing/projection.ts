@@ -25,6 +25,7 @@ import {
   oneOf,
   parsePeriod,
   reject,
+  renamedTo,
   s,
   us,
   wholeNumber,
@@ -53,9 +54,12 @@ import { decryptEvents } from './encryption.ts';
 import type { EventStoreProtocol, StoredEvent } from './stored-event.ts';
 
 export interface ProjectionOptions<V> extends Fold<V> {
+  /** The `eventStore` to subscribe to. */
   readonly store: NodeRef<EventStoreProtocol>;
   /** Returns the view's value for a key. Required. */
-  readonly look: (view: V, key: string) => unknown;
+  readonly query?: (view: V, key: string) => unknown;
+  /** @deprecated Use `query`. */
+  readonly look?: (view: V, key: string) => unknown;
   /**
    * The reducer for rebuilt views.
    * @defaultValue The same `initial` and `apply`.
@@ -89,6 +93,8 @@ export interface ProjectionOptions<V> extends Fold<V> {
    * twice after a crash.
    * @defaultValue `'together'`
    */
+  readonly checkpoint?: 'together' | 'apart';
+  /** @deprecated Use `checkpoint`. */
   readonly keeps?: 'together' | 'apart';
   /**
    * The number of events between snapshots. At least 1.
@@ -104,11 +110,15 @@ export interface ProjectionOptions<V> extends Fold<V> {
    * The CPU time to apply one event.
    * @defaultValue `'20us'`
    */
+  readonly serviceTime?: Distribution;
+  /** @deprecated Use `serviceTime`. */
   readonly service?: Distribution;
   /**
    * The timeout for a request to the store, in addition to the long-poll time. Must be positive.
    * @defaultValue `'200ms'`
    */
+  readonly timeout?: Duration;
+  /** @deprecated Use `timeout`. */
   readonly deadline?: Duration;
 }
 
@@ -116,17 +126,21 @@ const OPTIONS: OptionFields<ProjectionOptions<unknown>> = {
   store: 'an eventStore node',
   initial: 'a function that returns the empty view',
   apply: 'a function that applies an event to the view',
-  look: 'a function that returns the value of a key in the view',
+  query: 'a function that returns the value of a key in the view',
+  look: renamedTo('query'),
   revised: true,
   keys: true,
   gaps: true,
   maxGapOffset: true,
   gapTimeout: true,
-  keeps: true,
+  checkpoint: true,
+  keeps: renamedTo('checkpoint'),
   snapshotEvery: true,
   batch: true,
-  service: true,
-  deadline: true,
+  serviceTime: true,
+  service: renamedTo('serviceTime'),
+  timeout: true,
+  deadline: renamedTo('timeout'),
 };
 
 export interface ProjectionState<V> extends TrackedView<V> {
@@ -135,6 +149,7 @@ export interface ProjectionState<V> extends TrackedView<V> {
   beside?: Rebuilt<V>;
 }
 
+/** The messages of a projection. */
 export interface ProjectionProtocol extends ComponentProtocol {
   /**
    * Returns the view's value for a key. For read-your-writes, pass the `position` of an event: the view then waits up
@@ -161,8 +176,8 @@ const [KEPT, VIEW, FOLLOWED] = ['kept', 'view', 'followed'];
  *
  * @throws ConfigError if an option is invalid.
  */
-export function projection<V>(options: ProjectionOptions<V>): Actor<ProjectionState<V>, ProjectionProtocol> {
-  checkOptions(options, OPTIONS, 'projection');
+export function projection<V>(given: ProjectionOptions<V>): Actor<ProjectionState<V>, ProjectionProtocol> {
+  const options = checkOptions(given, OPTIONS, 'projection');
   const projector = new Projector(options);
   return defineActor<ProjectionState<V>, ProjectionProtocol>({
     role: 'projection',
@@ -189,26 +204,28 @@ export function projection<V>(options: ProjectionOptions<V>): Actor<ProjectionSt
 /** The behaviour of a projection. It holds only options, no state. */
 class Projector<V> {
   private readonly options: ProjectionOptions<V>;
+  private readonly query: (view: V, key: string) => unknown;
   private readonly remembersGaps: boolean;
   private readonly keepsTogether: boolean;
   private readonly maxGapOffset: number;
   private readonly gapTimeout: Micros;
   private readonly snapshotEvery: number;
   private readonly batch: number;
-  private readonly service: Sampler;
-  private readonly deadline: Micros;
+  private readonly serviceTime: Sampler;
+  private readonly timeout: Micros;
 
   constructor(options: ProjectionOptions<V>) {
-    const { gaps = 'remembered', keeps = 'together', gapTimeout = s(60), deadline = ms(200) } = options;
+    const { gaps = 'remembered', checkpoint = 'together', gapTimeout = s(60), timeout = ms(200) } = options;
     this.options = options;
+    this.query = options.query as Projector<V>['query'];
     this.remembersGaps = oneOf(gaps, ['remembered', 'skipped'], 'projection.gaps') === 'remembered';
-    this.keepsTogether = oneOf(keeps, ['together', 'apart'], 'projection.keeps') === 'together';
+    this.keepsTogether = oneOf(checkpoint, ['together', 'apart'], 'projection.checkpoint') === 'together';
     this.maxGapOffset = wholeNumber(options.maxGapOffset ?? 10_000, 'projection.maxGapOffset');
     this.gapTimeout = parsePeriod(gapTimeout, 'projection.gapTimeout');
     this.snapshotEvery = wholeNumber(options.snapshotEvery ?? 100, 'projection.snapshotEvery');
     this.batch = wholeNumber(options.batch ?? 100, 'projection.batch');
-    this.service = compile(options.service ?? { kind: 'constant', value: us(20) }, 'projection.service');
-    this.deadline = parsePeriod(deadline, 'projection.deadline');
+    this.serviceTime = compile(options.serviceTime ?? { kind: 'constant', value: us(20) }, 'projection.serviceTime');
+    this.timeout = parsePeriod(timeout, 'projection.timeout');
   }
 
   fresh(): ProjectionState<V> {
@@ -285,13 +302,13 @@ class Projector<V> {
   }
 
   private *step(courseOf: (state: ProjectionState<V>) => TrackedView<V>, ctx: ProjectionContext<V>): Flow {
-    const { gapTimeout, deadline } = this;
+    const { gapTimeout, timeout } = this;
     const followedOf = (state: ProjectionState<V>): SubscriptionPosition => courseOf(state).followed;
-    const following = { store: this.options.store, followedOf, most: this.batch, gapTimeout, deadline };
+    const following = { store: this.options.store, followedOf, most: this.batch, gapTimeout, timeout };
     const found = yield* nextEvents(following, ctx);
     if (found.length === 0) return;
-    const events = yield* decryptEvents(found, this.options.keys, this.deadline, ctx);
-    for (const _ of events) yield* ctx.work(this.service.sample(ctx.random));
+    const events = yield* decryptEvents(found, this.options.keys, this.timeout, ctx);
+    for (const _ of events) yield* ctx.work(this.serviceTime.sample(ctx.random));
     ctx.update((state) => {
       const course = courseOf(state);
       const { revised } = this.options;
@@ -325,6 +342,6 @@ class Projector<V> {
       hasFollowed(followed, position),
     );
     const { view, followed } = ctx.state;
-    return { value: copyOf(this.options.look(view, key)), position: followed.position };
+    return { value: copyOf(this.query(view, key)), position: followed.position };
   }
 }

@@ -9,6 +9,7 @@ import {
   type Distribution,
   type Flow,
   type OptionFields,
+  renamedTo,
 } from '../../sim/index.ts';
 import type { ComponentRequest } from '../base/component-request.ts';
 import { Downstream } from '../server/downstream.ts';
@@ -27,16 +28,20 @@ export interface ReactorState extends Guarded {
   unfinished?: string[];
 }
 
+/** The context that a custom reaction receives. */
 export type ReactorContext = Context<ReactorState>;
 
 /** Handles an event and returns the events to append to its stream. If it throws a CallError, it is retried. */
 export type Reaction = (event: StoredEvent, ctx: ReactorContext) => Flow<readonly Omit<DecidedEvent, 'personal'>[]>;
 
+/** A declarative reaction: spend CPU time, call other services, then append an event. */
 export interface ReactionTask {
   /**
    * The CPU time to handle the event.
    * @defaultValue `'1ms'`
    */
+  readonly serviceTime?: Distribution;
+  /** @deprecated Use `serviceTime`. */
   readonly service?: Distribution;
   /**
    * The downstream calls to make, as in a server. They use the event's id as their idempotency key.
@@ -50,7 +55,12 @@ export interface ReactionTask {
   readonly appends?: string;
 }
 
-const TASK_OPTIONS: OptionFields<ReactionTask> = { service: true, calls: true, appends: true };
+const TASK_OPTIONS: OptionFields<ReactionTask> = {
+  serviceTime: true,
+  service: renamedTo('serviceTime'),
+  calls: true,
+  appends: true,
+};
 
 /** Converts tasks to reactions. It holds only options, no state. */
 export class ReactionTasks {
@@ -58,15 +68,15 @@ export class ReactionTasks {
   private places = 0;
 
   /** @throws ConfigError if the task is invalid. */
-  reaction(errand: ReactionTask, where: string): Reaction {
-    checkOptions(errand, TASK_OPTIONS, where);
-    const { calls = [], appends } = errand;
-    const service = compile(errand.service ?? '1ms', `${where}.service`);
+  reaction(given: ReactionTask, where: string): Reaction {
+    const task = checkOptions(given, TASK_OPTIONS, where);
+    const { calls = [], appends } = task;
+    const serviceTime = compile(task.serviceTime ?? '1ms', `${where}.serviceTime`);
     const downstream = new Downstream<ReactorState>(calls, false, this.places, `${where}.calls`);
     this.places += calls.length;
     this.downstreams.push(downstream);
     return function* ({ id, stream, data }, ctx) {
-      yield* ctx.work(service.sample(ctx.random));
+      yield* ctx.work(serviceTime.sample(ctx.random));
       const value = typeof data === 'string' || typeof data === 'number' ? { value: data } : {};
       const payload: ComponentRequest = { op: 'do', operation: id, key: stream, ...value };
       const made = downstream.make({ payload, expires: Infinity, asked: true }, ctx);

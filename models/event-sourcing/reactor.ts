@@ -15,6 +15,7 @@ import {
   ms,
   oneOf,
   parsePeriod,
+  renamedTo,
   wholeNumber,
   type Actor,
   type Duration,
@@ -29,6 +30,7 @@ import { ReactionTasks, type ReactionTask, type Reaction, type ReactorContext, t
 import type { EventStoreProtocol, StoredEvent } from './stored-event.ts';
 
 export interface ReactorOptions {
+  /** The `eventStore` to subscribe to and append to. */
   readonly store: NodeRef<EventStoreProtocol>;
   /** The handler for each event type. */
   readonly reactions: Readonly<Record<string, Reaction | ReactionTask>>;
@@ -36,11 +38,15 @@ export interface ReactorOptions {
    * When the checkpoint is written: after handling the events (at-least-once) or before (at-most-once).
    * @defaultValue `'afterwards'`
    */
+  readonly checkpoint?: 'afterwards' | 'first';
+  /** @deprecated Use `checkpoint`. */
   readonly remembers?: 'afterwards' | 'first';
   /**
    * The maximum number of events that are handled concurrently. At least 1.
    * @defaultValue `20`
    */
+  readonly concurrency?: number;
+  /** @deprecated Use `concurrency`. */
   readonly atOnce?: number;
   /**
    * Whether the events of one stream are handled sequentially.
@@ -51,6 +57,8 @@ export interface ReactorOptions {
    * The timeout for a request to the store, in addition to the long-poll time. Must be positive.
    * @defaultValue `'200ms'`
    */
+  readonly timeout?: Duration;
+  /** @deprecated Use `timeout`. */
   readonly deadline?: Duration;
   /**
    * The role of the node.
@@ -62,10 +70,13 @@ export interface ReactorOptions {
 const OPTIONS: OptionFields<ReactorOptions> = {
   store: 'an eventStore node',
   reactions: 'an object with a function or task for each event type',
-  remembers: true,
-  atOnce: true,
+  checkpoint: true,
+  remembers: renamedTo('checkpoint'),
+  concurrency: true,
+  atOnce: renamedTo('concurrency'),
   inOrder: true,
-  deadline: true,
+  timeout: true,
+  deadline: renamedTo('timeout'),
   role: true,
 };
 
@@ -83,46 +94,46 @@ const MAX_GAP_OFFSET = 10_000;
  *
  * @throws ConfigError if an option is invalid.
  */
-export function reactor(options: ReactorOptions): Actor<ReactorState, Record<never, never>> {
-  checkOptions(options, OPTIONS, 'reactor');
-  const desk = new EventHandler(options);
+export function reactor(given: ReactorOptions): Actor<ReactorState, Record<never, never>> {
+  const options = checkOptions(given, OPTIONS, 'reactor');
+  const handler = new EventHandler(options);
   const begun = (
     ctx: ReactorContext,
     followed: SubscriptionPosition = { position: 0, gaps: new Map() },
   ): ReactorState => ({
     followed,
-    ...desk.errands.initial(ctx),
+    ...handler.tasks.initial(ctx),
   });
   return defineActor<ReactorState, Record<never, never>>({
     role: options.role ?? 'reactor',
     init: (ctx) => begun(ctx),
     recover: (disk, ctx) => begun(ctx, disk.read<SubscriptionPosition>(FOLLOWED)),
-    start: (_state, ctx) => void ctx.spawn(desk.works(ctx)),
+    start: (_state, ctx) => void ctx.spawn(handler.works(ctx)),
   });
 }
 
 /** The behaviour of a reactor. It holds only options, no state. */
 class EventHandler {
-  readonly errands = new ReactionTasks();
+  readonly tasks = new ReactionTasks();
   private readonly store: NodeRef<EventStoreProtocol>;
   private readonly reactions: ReadonlyMap<string, Reaction>;
   private readonly isFirst: boolean;
-  private readonly atOnce: number;
+  private readonly concurrency: number;
   private readonly inOrder: boolean;
-  private readonly deadline: Micros;
+  private readonly timeout: Micros;
 
-  constructor({ store, reactions, remembers = 'afterwards', atOnce = 20, ...rest }: ReactorOptions) {
+  constructor({ store, reactions, checkpoint = 'afterwards', concurrency = 20, ...rest }: ReactorOptions) {
     this.store = store;
     this.reactions = new Map(
       Object.entries(reactions).map(([type, reaction]) => [
         type,
-        typeof reaction === 'function' ? reaction : this.errands.reaction(reaction, `reactor.reactions.${type}`),
+        typeof reaction === 'function' ? reaction : this.tasks.reaction(reaction, `reactor.reactions.${type}`),
       ]),
     );
-    this.isFirst = oneOf(remembers, ['afterwards', 'first'], 'reactor.remembers') === 'first';
-    this.atOnce = wholeNumber(atOnce, 'reactor.atOnce');
+    this.isFirst = oneOf(checkpoint, ['afterwards', 'first'], 'reactor.checkpoint') === 'first';
+    this.concurrency = wholeNumber(concurrency, 'reactor.concurrency');
     this.inOrder = rest.inOrder ?? false;
-    this.deadline = parsePeriod(rest.deadline ?? ms(200), 'reactor.deadline');
+    this.timeout = parsePeriod(rest.timeout ?? ms(200), 'reactor.timeout');
   }
 
   *works(ctx: ReactorContext): Flow {
@@ -138,9 +149,9 @@ class EventHandler {
   }
 
   private *step(ctx: ReactorContext): Flow {
-    const { store, atOnce: most, deadline } = this;
+    const { store, concurrency: most, timeout } = this;
     const followedOf = ({ followed }: ReactorState): SubscriptionPosition => followed;
-    const found = yield* nextEvents({ store, followedOf, most, gapTimeout: GAP_TIMEOUT, deadline }, ctx);
+    const found = yield* nextEvents({ store, followedOf, most, gapTimeout: GAP_TIMEOUT, timeout }, ctx);
     const events = found.filter(({ position }) => !hasFollowed(ctx.state.followed, position));
     if (events.length === 0) return;
     if (this.isFirst) {
@@ -175,7 +186,7 @@ class EventHandler {
         ctx.count('reactions');
         if (decided.length === 0) return;
         const events = decided.map((one, i) => ({ ...one, id: `${event.id}/${ctx.self.id}/${i}` }));
-        yield* ctx.call(this.store, 'append', { stream: event.stream, events }, { deadline: this.deadline });
+        yield* ctx.call(this.store, 'append', { stream: event.stream, events }, { timeout: this.timeout });
         return;
       } catch (error) {
         if (!(error instanceof CallError)) throw error;

@@ -20,6 +20,7 @@ export interface NewEvent {
   readonly personal?: Personal;
 }
 
+/** An event as the store returns it. */
 export interface StoredEvent extends NewEvent {
   /** The stream of the event, such as `cart-7`. */
   readonly stream: string;

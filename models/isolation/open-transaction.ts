@@ -1,5 +1,5 @@
 /** The client side of a transaction: a sequence of statements followed by a commit. */
-import { CallError, checkOptions, copyOf, reject } from '../../sim/index.ts';
+import { CallError, checkOptions, copyOf, reject, renamedTo } from '../../sim/index.ts';
 import type { Context, Flow, Micros, NodeRef, OptionFields } from '../../sim/index.ts';
 import type { RowLock, RowPredicate, RowStatement } from './statement.ts';
 import type { RowsResponse, TransactionalStoreProtocol } from './store-protocol.ts';
@@ -21,14 +21,14 @@ export type TransactionEnd<T> =
 export class OpenTransaction {
   private readonly ctx: ClientContext;
   private readonly store: NodeRef<TransactionalStoreProtocol>;
-  private readonly deadline: Micros;
+  private readonly timeout: Micros;
   private readonly name: string;
   private seq = 0;
 
-  constructor(ctx: ClientContext, store: NodeRef<TransactionalStoreProtocol>, deadline: Micros, name: string) {
+  constructor(ctx: ClientContext, store: NodeRef<TransactionalStoreProtocol>, timeout: Micros, name: string) {
     this.ctx = ctx;
     this.store = store;
-    this.deadline = deadline;
+    this.timeout = timeout;
     this.name = name;
   }
 
@@ -53,7 +53,7 @@ export class OpenTransaction {
   /** Executes any statement, and returns the rows that it read or wrote. */
   *execute({ op, ...asked }: RowStatement): Flow<Rows> {
     const payload = { transaction: this.name, seq: ++this.seq, ...asked };
-    const answer = yield* this.ctx.call(this.store, op, payload as never, { deadline: this.deadline });
+    const answer = yield* this.ctx.call(this.store, op, payload as never, { timeout: this.timeout });
     return (answer as RowsResponse).rows;
   }
 
@@ -66,13 +66,15 @@ export class OpenTransaction {
   /** Commits all writes atomically. */
   *commit(): Flow {
     const payload = { transaction: this.name, seq: ++this.seq };
-    yield* this.ctx.call(this.store, 'commit', payload, { deadline: this.deadline });
+    yield* this.ctx.call(this.store, 'commit', payload, { timeout: this.timeout });
   }
 }
 
 export interface TransactOptions {
   /** The timeout for each statement, in microseconds. Required. */
-  readonly deadline: Micros;
+  readonly timeout?: Micros;
+  /** @deprecated Use `timeout`. */
+  readonly deadline?: Micros;
   /**
    * The age returned by an earlier attempt, so that a retry keeps its priority.
    * @defaultValue The transaction is the youngest.
@@ -80,22 +82,27 @@ export interface TransactOptions {
   readonly age?: number;
 }
 
-const TRANSACT_OPTIONS: OptionFields<TransactOptions> = { deadline: 'a duration in microseconds', age: true };
+const TRANSACT_OPTIONS: OptionFields<TransactOptions> = {
+  timeout: 'a duration in microseconds',
+  deadline: renamedTo('timeout'),
+  age: true,
+};
 
 /** Runs one attempt of a transaction and returns its outcome. Pass the returned `age` to the next attempt. */
 export function* transact<T>(
   ctx: ClientContext,
   store: NodeRef<TransactionalStoreProtocol>,
   work: (transaction: OpenTransaction) => Flow<T>,
-  options: TransactOptions,
+  given: TransactOptions,
 ): Flow<TransactionEnd<T> & { readonly age?: number }> {
-  checkOptions(options, TRANSACT_OPTIONS, 'transact');
-  const { deadline, age } = options;
+  const options = checkOptions(given, TRANSACT_OPTIONS, 'transact');
+  const { age } = options;
+  const timeout = options.timeout as Micros;
   let begun: { readonly transaction: string; readonly age: number } | undefined;
   let isCommitting = false;
   try {
-    begun = yield* ctx.call(store, 'begin', age === undefined ? {} : { age }, { deadline });
-    const transaction = new OpenTransaction(ctx, store, deadline, begun.transaction);
+    begun = yield* ctx.call(store, 'begin', age === undefined ? {} : { age }, { timeout });
+    const transaction = new OpenTransaction(ctx, store, timeout, begun.transaction);
     const result = yield* work(transaction);
     isCommitting = true;
     yield* transaction.commit();
@@ -113,7 +120,9 @@ export function* transact<T>(
 
 export interface CommittedOptions {
   /** The timeout for each statement, in microseconds. Required. */
-  readonly deadline: Micros;
+  readonly timeout?: Micros;
+  /** @deprecated Use `timeout`. */
+  readonly deadline?: Micros;
   /**
    * The maximum number of attempts if the store aborts the transaction. At least 1.
    * @defaultValue `1`
@@ -121,7 +130,11 @@ export interface CommittedOptions {
   readonly attempts?: number;
 }
 
-const COMMITTED_OPTIONS: OptionFields<CommittedOptions> = { deadline: 'a duration in microseconds', attempts: true };
+const COMMITTED_OPTIONS: OptionFields<CommittedOptions> = {
+  timeout: 'a duration in microseconds',
+  deadline: renamedTo('timeout'),
+  attempts: true,
+};
 
 /**
  * Runs a transaction, retries it if it is aborted, and returns the result of `work` once it has committed.
@@ -134,7 +147,6 @@ export function* committed<T>(
   work: (transaction: OpenTransaction) => Flow<T>,
   options: CommittedOptions,
 ): Flow<T> {
-  checkOptions(options, COMMITTED_OPTIONS, 'committed');
   return yield* retryAborted(store.id, (attempt) => transact(ctx, store, work, attempt), options);
 }
 
@@ -142,10 +154,13 @@ export function* committed<T>(
 export function* retryAborted<T>(
   store: string,
   once: (options: TransactOptions) => Flow<TransactionEnd<T> & { readonly age?: number }>,
-  { deadline, attempts = 1 }: CommittedOptions,
+  given: CommittedOptions,
 ): Flow<T> {
+  const options = checkOptions(given, COMMITTED_OPTIONS, 'committed');
+  const { attempts = 1 } = options;
+  const timeout = options.timeout as Micros;
   for (let attempt = 1, age: number | undefined; ; attempt++) {
-    const end = yield* once(age === undefined ? { deadline } : { deadline, age });
+    const end = yield* once(age === undefined ? { timeout } : { timeout, age });
     if (end.outcome === 'ok') return end.result;
     if (!end.isAborted || attempt >= attempts)
       throw reject('not-committed', `${store}: ${end.why}`, undefined, end.outcome === 'fail');

@@ -15,6 +15,7 @@ import {
   oneOf,
   parseDuration,
   parsePeriod,
+  renamedTo,
   wholeNumber,
 } from '../../sim/index.ts';
 import type {
@@ -32,9 +33,11 @@ import { DatabaseClient, type DatabaseClientState, type DatabaseNodes } from './
 import type { OpenTransaction } from './open-transaction.ts';
 import type { RowPage } from './statement.ts';
 
+/** A pagination method: LIMIT and OFFSET, a keyset cursor, or one snapshot for all pages. */
 export type Paging = 'offset' | 'cursor' | 'snapshot';
 
 export interface PageReaderOptions {
+  /** The database to read. */
   readonly store: DatabaseNodes;
   /** The key prefix of the rows in the list. */
   readonly list: string;
@@ -52,11 +55,15 @@ export interface PageReaderOptions {
    * The think time between pages.
    * @defaultValue `'20ms'`
    */
+  readonly think?: Distribution;
+  /** @deprecated Use `think`. */
   readonly look?: Distribution;
   /**
    * The timeout for each statement. Must be positive.
    * @defaultValue `'500ms'`
    */
+  readonly timeout?: Duration;
+  /** @deprecated Use `timeout`. */
   readonly deadline?: Duration;
   /**
    * The time, on the node's own clock, after which it starts no new pass through the list.
@@ -70,8 +77,10 @@ const OPTIONS: OptionFields<PageReaderOptions> = {
   list: 'the key prefix of the list',
   by: true,
   size: true,
-  look: true,
-  deadline: true,
+  think: true,
+  look: renamedTo('think'),
+  timeout: true,
+  deadline: renamedTo('timeout'),
   until: true,
 };
 
@@ -88,8 +97,8 @@ type ReaderContext = Context<PageReaderState>;
  *
  * @throws ConfigError if an option is invalid.
  */
-export function pageReader(options: PageReaderOptions): Actor<PageReaderState, Record<never, never>> {
-  checkOptions(options, OPTIONS, 'pageReader');
+export function pageReader(given: PageReaderOptions): Actor<PageReaderState, Record<never, never>> {
+  const options = checkOptions(given, OPTIONS, 'pageReader');
   const reader = new Paginator(options);
   return defineActor<PageReaderState, Record<never, never>>({
     role: 'reader',
@@ -104,17 +113,17 @@ class Paginator {
   private readonly list: string;
   private readonly by: Paging;
   private readonly size: number;
-  private readonly look: Sampler;
-  private readonly deadline: Micros;
+  private readonly think: Sampler;
+  private readonly timeout: Micros;
   private readonly until: Micros;
 
-  constructor({ store, list, by = 'cursor', size = 10, look, deadline, until }: PageReaderOptions) {
+  constructor({ store, list, by = 'cursor', size = 10, think, timeout, until }: PageReaderOptions) {
     this.store = new DatabaseClient(store, 'pageReader.store');
     this.list = list;
     this.by = oneOf(by, ['offset', 'cursor', 'snapshot'], 'pageReader.by');
     this.size = wholeNumber(size, 'pageReader.size');
-    this.look = compile(look ?? constant(ms(20)), 'pageReader.look');
-    this.deadline = parsePeriod(deadline ?? ms(500), 'pageReader.deadline');
+    this.think = compile(think ?? constant(ms(20)), 'pageReader.think');
+    this.timeout = parsePeriod(timeout ?? ms(500), 'pageReader.timeout');
     this.until = until === undefined ? Infinity : parseDuration(until, 'pageReader.until');
   }
 
@@ -126,7 +135,7 @@ class Paginator {
       // Reads change nothing, so an unfinished pass is a definite failure.
       if (shown === undefined) ctx.completed(operation, 'fail', 'the store did not answer');
       else ctx.completed(operation, 'ok', shown, this.store.primary(ctx) as NodeRef);
-      yield* ctx.sleep(this.look.sample(ctx.random));
+      yield* ctx.sleep(this.think.sample(ctx.random));
     }
   }
 
@@ -140,7 +149,7 @@ class Paginator {
       if (page === undefined) return undefined;
       shown.push(...page);
       if (page.length < this.size) return shown;
-      yield* ctx.sleep(this.look.sample(ctx.random));
+      yield* ctx.sleep(this.think.sample(ctx.random));
     }
   }
 
@@ -150,7 +159,7 @@ class Paginator {
       const page = yield* this.page(transaction, shown);
       shown.push(...page);
       if (page.length < this.size) return shown;
-      yield* ctx.sleep(this.look.sample(ctx.random));
+      yield* ctx.sleep(this.think.sample(ctx.random));
     }
   }
 
@@ -163,7 +172,7 @@ class Paginator {
   }
 
   private *inTransaction<T>(work: (transaction: OpenTransaction) => Flow<T>, ctx: ReaderContext): Flow<T | undefined> {
-    const end = yield* this.store.transact(ctx, work, { deadline: this.deadline });
+    const end = yield* this.store.transact(ctx, work, { timeout: this.timeout });
     return end.outcome === 'ok' ? end.result : undefined;
   }
 }

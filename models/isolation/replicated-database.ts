@@ -48,6 +48,7 @@ import {
 } from './transaction-manager.ts';
 import type { Rows } from './transaction-table.ts';
 
+/** The messages of a replicated database: transactions and replication. */
 export interface ReplicatedDatabaseProtocol extends TransactionalStoreProtocol, ReplicationProtocol {}
 
 export interface ReplicatedDatabaseOptions
@@ -94,16 +95,16 @@ export const rowsAfter = (log: readonly LogEntry[]): ReadonlyMap<string, unknown
  * @throws ConfigError if an option is invalid.
  */
 export function replicatedDatabase(
-  options: ReplicatedDatabaseOptions,
+  given: ReplicatedDatabaseOptions,
 ): Actor<ReplicatedDatabaseState, ReplicatedDatabaseProtocol> {
-  checkOptions(options, OPTIONS, 'replicatedDatabase');
+  const options = checkOptions(given, OPTIONS, 'replicatedDatabase');
   const { nodes, replication = 'sync', lag = 0, onReplicaLoss = 'continue', changeFeed = false } = options;
   if (changeFeed && replication === 'async')
     throw new ConfigError('replicatedDatabase.changeFeed', changeFeed, "false, or replication: 'sync' or 'semi-sync'");
   const group = nodes as PrimaryReplicaOptions['nodes'];
   const settings = replicaSettings({ nodes: group, failover: 'operator', replication, lag, onReplicaLoss });
-  const desk = new TransactionManager(options, replicatedLog(settings), 'replicatedDatabase');
-  const [replica, store] = [replicaHandlers(settings), transactionHandlers(desk)];
+  const manager = new TransactionManager(options, replicatedLog(settings), 'replicatedDatabase');
+  const [replica, store] = [replicaHandlers(settings), transactionHandlers(manager)];
   const byPrimary = servedByLeader<ReplicatedDatabaseState>(nodes, settings.patience, otherPrimary);
   const booted = (state: ReplicaState): ReplicatedDatabaseState => ({
     ...state,
@@ -121,7 +122,7 @@ export function replicatedDatabase(
     flows: { ...replica.flows, ...store.flows },
     doors: {
       ...replica.doors,
-      ask: (asked, ctx) => byPrimary('ask', { ...asked, passOn: true }, ctx, (own) => desk.ask(own, ctx)),
+      ask: (asked, ctx) => byPrimary('ask', { ...asked, passOn: true }, ctx, (own) => manager.ask(own, ctx)),
       *changes(asked, ctx) {
         if (!changeFeed) throw reject('no-change-feed', 'replicatedDatabase.changeFeed is off');
         return yield* changes(asked, settings, ctx);

@@ -4,11 +4,13 @@ import {
   type Check,
   type NodeRef,
   type OptionFields,
+  renamedTo,
   type RunView,
   type Verdict,
 } from '../../sim/index.ts';
 
 export interface RowsShownOnceOptions {
+  /** The name of the check. */
   readonly name: string;
   /**
    * The reader to check.
@@ -19,10 +21,17 @@ export interface RowsShownOnceOptions {
    * The keys of the rows that exist for the whole run.
    * @defaultValue The check assumes that no row is deleted, and expects every row of a reader's previous pass.
    */
+  readonly stableRows?: readonly string[];
+  /** @deprecated Use `stableRows`. */
   readonly staying?: readonly string[];
 }
 
-const OPTIONS: OptionFields<RowsShownOnceOptions> = { name: 'the name of the check', reader: true, staying: true };
+const OPTIONS: OptionFields<RowsShownOnceOptions> = {
+  name: 'the name of the check',
+  reader: true,
+  stableRows: true,
+  staying: renamedTo('stableRows'),
+};
 
 /**
  * Checks that pagination neither skips nor repeats a row that exists throughout. The check is not evaluated if no pass
@@ -30,8 +39,8 @@ const OPTIONS: OptionFields<RowsShownOnceOptions> = { name: 'the name of the che
  *
  * @throws ConfigError if an option is invalid.
  */
-export function rowsShownOnce(options: RowsShownOnceOptions): Check {
-  checkOptions(options, OPTIONS, 'rowsShownOnce');
+export function rowsShownOnce(given: RowsShownOnceOptions): Check {
+  const options = checkOptions(given, OPTIONS, 'rowsShownOnce');
   return {
     name: options.name,
     kind: 'history',
@@ -40,7 +49,7 @@ export function rowsShownOnce(options: RowsShownOnceOptions): Check {
   };
 }
 
-function verdictOf({ operations }: RunView, { name, reader, staying }: RowsShownOnceOptions): Verdict {
+function verdictOf({ operations }: RunView, { name, reader, stableRows }: RowsShownOnceOptions): Verdict {
   const common = { check: name, kind: 'history' } as const;
   const lists = operations.filter(
     ({ f, outcome, client }) =>
@@ -52,7 +61,7 @@ function verdictOf({ operations }: RunView, { name, reader, staying }: RowsShown
     const keys = output as readonly string[];
     const shown = new Map<string, number>();
     for (const key of keys) shown.set(key, (shown.get(key) ?? 0) + 1);
-    const owed = staying ?? shownBefore.get(client) ?? [];
+    const owed = stableRows ?? shownBefore.get(client) ?? [];
     shownBefore.set(client, keys);
     if (owed.length > 0) judged++;
     const wrong = owed.find((key) => shown.get(key) !== 1);

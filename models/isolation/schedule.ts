@@ -25,6 +25,7 @@ export interface PlayedStatement {
   readonly why?: string;
 }
 
+/** The result of `playSchedule`. */
 export interface PlayedSchedule {
   /** The outcomes of the statements, in the order in which they occurred. */
   readonly steps: readonly PlayedStatement[];

@@ -89,6 +89,7 @@ export interface RowDelete {
   readonly where?: RowPredicate;
 }
 
+/** Any statement that a transaction can run. */
 export type RowStatement = RowRead | RowWrite | RowInsert | RowDelete;
 
 const FIELDS = {

@@ -15,6 +15,7 @@ import {
   ms,
   parseDuration,
   parsePeriod,
+  renamedTo,
   wholeNumber,
 } from '../../sim/index.ts';
 import type {
@@ -42,6 +43,7 @@ export interface TransactionWork extends Invocation {
 export type NextTransaction = (random: RandomStream, name: string) => TransactionWork;
 
 export interface TransactionClientOptions {
+  /** The database that runs the transactions. */
   readonly store: NodeRef<TransactionalStoreProtocol>;
   /** The workload, such as `listTransactions()` or `increments()`. */
   readonly work: NextTransaction;
@@ -54,6 +56,8 @@ export interface TransactionClientOptions {
    * The timeout for each statement. Must be positive.
    * @defaultValue `'2s'`
    */
+  readonly timeout?: Duration;
+  /** @deprecated Use `timeout`. */
   readonly deadline?: Duration;
   /**
    * The think time between transactions.
@@ -71,7 +75,8 @@ const CLIENT_OPTIONS: OptionFields<TransactionClientOptions> = {
   store: 'a transactional store',
   work: 'a function that generates transactions, such as listTransactions()',
   attempts: true,
-  deadline: true,
+  timeout: true,
+  deadline: renamedTo('timeout'),
   think: true,
   until: true,
 };
@@ -89,13 +94,13 @@ export interface TransactionClientState {
  * @throws ConfigError if an option is invalid.
  */
 export function transactionClient(
-  options: TransactionClientOptions,
+  given: TransactionClientOptions,
 ): Actor<TransactionClientState, Record<never, never>> {
-  checkOptions(options, CLIENT_OPTIONS, 'transactionClient');
+  const options = checkOptions(given, CLIENT_OPTIONS, 'transactionClient');
   const { store, work, attempts = 10 } = options;
   if (typeof store?.id !== 'string') throw new ConfigError('transactionClient.store', store, 'a node');
   wholeNumber(attempts, 'transactionClient.attempts');
-  const deadline = parsePeriod(options.deadline ?? '2s', 'transactionClient.deadline');
+  const timeout = parsePeriod(options.timeout ?? '2s', 'transactionClient.timeout');
   const until = options.until === undefined ? Infinity : parseDuration(options.until, 'transactionClient.until');
   const pause = compile(options.think ?? exponential({ mean: ms(20) }), 'transactionClient.think');
   const backoff = fullJitter({ attempts, base: ms(5), cap: ms(200) });
@@ -107,7 +112,7 @@ export function transactionClient(
     let wait = 0;
     for (let attempt = 1, age: number | undefined; ; attempt++) {
       ctx.count('attempts');
-      const end = yield* transact(ctx, store, run, age === undefined ? { deadline } : { deadline, age });
+      const end = yield* transact(ctx, store, run, age === undefined ? { timeout } : { timeout, age });
       if (end.outcome === 'ok') {
         ctx.completed(id, 'ok', end.result, store as NodeRef);
         return;

@@ -1,5 +1,5 @@
 /** Runs the transactions of a store's clients: sessions, connections, CPU time and lock waits. A `CommitLog` makes the commits durable. */
-import { CallError, compile, copyOf, parsePeriod, reject, wholeNumber } from '../../sim/index.ts';
+import { CallError, compile, copyOf, parsePeriod, reject, renamedTo, wholeNumber } from '../../sim/index.ts';
 import type { Distribution, Duration, Flow, Micros, OptionFields, Sampler } from '../../sim/index.ts';
 import type { ComponentResponse, ComponentRequest } from '../base/component-request.ts';
 import { signalWithin } from '../base/wait-for-signal.ts';
@@ -25,6 +25,8 @@ export interface TransactionOptions {
    * The CPU time of one query: a statement of a transaction, or a whole `ask`. Begin and commit take none.
    * @defaultValue No CPU time.
    */
+  readonly serviceTime?: Distribution;
+  /** @deprecated Use `serviceTime`. */
   readonly service?: Distribution;
   /**
    * The maximum number of connections. At least 1. A transaction holds a connection from its first statement to its
@@ -37,7 +39,8 @@ export interface TransactionOptions {
 export const TRANSACTION_OPTIONS: OptionFields<TransactionOptions> = {
   level: true,
   idleTimeout: true,
-  service: true,
+  serviceTime: true,
+  service: renamedTo('serviceTime'),
   maxConnections: true,
 };
 
@@ -61,7 +64,7 @@ const MAX_ATTEMPTS = 20;
 export class TransactionManager {
   private readonly table: TransactionTable;
   private readonly idleTimeout: Micros;
-  private readonly service: Sampler | undefined;
+  private readonly serviceTime: Sampler | undefined;
   private readonly maxConnections: number | undefined;
   private readonly log: CommitLog;
 
@@ -70,11 +73,11 @@ export class TransactionManager {
    * @throws ConfigError if an option is invalid.
    */
   constructor(options: TransactionOptions, log: CommitLog, where: string) {
-    const { level = postgres(), idleTimeout = '5s', service, maxConnections } = options;
+    const { level = postgres(), idleTimeout = '5s', serviceTime, maxConnections } = options;
     this.log = log;
     this.table = new TransactionTable(level, `${where}.level`);
     this.idleTimeout = parsePeriod(idleTimeout, `${where}.idleTimeout`);
-    this.service = service === undefined ? undefined : compile(service, `${where}.service`);
+    this.serviceTime = serviceTime === undefined ? undefined : compile(serviceTime, `${where}.serviceTime`);
     this.maxConnections =
       maxConnections === undefined ? undefined : wholeNumber(maxConnections, `${where}.maxConnections`);
   }
@@ -141,7 +144,7 @@ export class TransactionManager {
 
   /** Takes a connection if the transaction has none yet, and spends the service time. */
   private *run({ transaction }: InTransaction, id: number, ctx: StoreContext): Flow {
-    const { maxConnections, service } = this;
+    const { maxConnections, serviceTime } = this;
     const { connections } = ctx.state;
     if (maxConnections !== undefined && connections?.has(id) !== true && (connections?.size ?? 0) >= maxConnections) {
       ctx.update((state) => this.abort(state, transaction, ctx));
@@ -154,7 +157,7 @@ export class TransactionManager {
     };
     mark(true);
     try {
-      if (service !== undefined) yield* ctx.work(service.sample(ctx.random));
+      if (serviceTime !== undefined) yield* ctx.work(serviceTime.sample(ctx.random));
     } finally {
       mark(false);
     }
@@ -296,25 +299,25 @@ function disconnect(id: number | undefined, ctx: StoreContext): void {
 }
 
 /** Fields of an actor's definition. The order of the handlers determines message numbers, and so digests. */
-export function transactionHandlers(desk: TransactionManager) {
+export function transactionHandlers(manager: TransactionManager) {
   type State = TransactionalStoreState;
   const statement =
     <O extends RowStatement['op']>(op: O) =>
     ({ transaction, seq, ...asked }: InTransaction & object, ctx: StoreContext): Flow<RowsResponse> =>
-      desk.execute({ transaction, seq }, { op, ...asked } as unknown as RowStatement, ctx);
+      manager.execute({ transaction, seq }, { op, ...asked } as unknown as RowStatement, ctx);
   return {
     on: {
-      begin: (state: State, { age }: { readonly age?: number }, ctx: StoreContext) => desk.begin(state, age, ctx),
+      begin: (state: State, { age }: { readonly age?: number }, ctx: StoreContext) => manager.begin(state, age, ctx),
       abort: (state: State, { transaction }: { readonly transaction: string }, ctx: StoreContext) =>
-        desk.abort(state, transaction, ctx),
+        manager.abort(state, transaction, ctx),
     },
     flows: {
       read: statement('read'),
       write: statement('write'),
       insert: statement('insert'),
       delete: statement('delete'),
-      commit: (asked: InTransaction, ctx: StoreContext) => desk.commit(asked, ctx),
+      commit: (asked: InTransaction, ctx: StoreContext) => manager.commit(asked, ctx),
     },
-    timers: { idle: (state: State, ctx: StoreContext) => desk.endIdle(state, ctx) },
+    timers: { idle: (state: State, ctx: StoreContext) => manager.endIdle(state, ctx) },
   };
 }

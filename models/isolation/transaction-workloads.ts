@@ -4,6 +4,7 @@ import {
   ConfigError,
   oneOf,
   checkFraction,
+  renamedTo,
   wholeNumber,
   type Flow,
   type OptionFields,
@@ -96,6 +97,8 @@ export interface TransfersOptions {
    * The maximum amount of one transfer.
    * @defaultValue `10`
    */
+  readonly maxAmount?: number;
+  /** @deprecated Use `maxAmount`. */
   readonly most?: number;
   /**
    * The fraction of transactions that sum all accounts, from 0 to 1. Their length grows with the number of accounts.
@@ -106,7 +109,8 @@ export interface TransfersOptions {
 
 const TRANSFERS: OptionFields<TransfersOptions> = {
   accounts: 'a list of at least two accounts',
-  most: true,
+  maxAmount: true,
+  most: renamedTo('maxAmount'),
   reports: true,
 };
 
@@ -114,11 +118,11 @@ const TRANSFERS: OptionFields<TransfersOptions> = {
  * Creates a bank workload, in which `transfer` transactions move money between two accounts and `total` transactions
  * sum all accounts. The true sum never changes, so any other total reveals an inconsistent read.
  */
-export function transfers(options: TransfersOptions): NextTransaction {
-  checkOptions(options, TRANSFERS, 'transfers');
-  const { accounts, most = 10, reports = 0.5 } = options;
+export function transfers(given: TransfersOptions): NextTransaction {
+  const options = checkOptions(given, TRANSFERS, 'transfers');
+  const { accounts, maxAmount = 10, reports = 0.5 } = options;
   if (accounts.length < 2) throw new ConfigError('transfers.accounts', accounts, 'a list of at least two accounts');
-  wholeNumber(most, 'transfers.most');
+  wholeNumber(maxAmount, 'transfers.maxAmount');
   checkFraction(reports, 'transfers.reports');
   return (random) => {
     if (random.chance(reports)) {
@@ -133,7 +137,7 @@ export function transfers(options: TransfersOptions): NextTransaction {
     }
     const from = random.int(accounts.length);
     const to = (from + 1 + random.int(accounts.length - 1)) % accounts.length;
-    const amount = 1 + random.int(most);
+    const amount = 1 + random.int(maxAmount);
     const [giver, taker] = [accounts[from] as string, accounts[to] as string];
     return {
       f: 'transfer',

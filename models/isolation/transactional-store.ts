@@ -71,10 +71,10 @@ const LOG = numberedFile<CommitRecord>('commits');
  * @throws ConfigError if an option is invalid.
  */
 export function transactionalStore(
-  options: TransactionalStoreOptions = {},
+  given: TransactionalStoreOptions = {},
 ): Actor<TransactionalStoreState, TransactionalStoreProtocol> {
-  checkOptions(options, STORE_OPTIONS, 'transactionalStore');
-  const desk = new TransactionManager(options, localLog(options), 'transactionalStore');
+  const options = checkOptions(given, STORE_OPTIONS, 'transactionalStore');
+  const manager = new TransactionManager(options, localLog(options), 'transactionalStore');
   const rows = Object.entries(options.rows ?? {});
   const booted = (life: string, committed: readonly CommitRecord[]): TransactionalStoreState => {
     const latest = new Map(rows);
@@ -86,12 +86,12 @@ export function transactionalStore(
       : state;
   };
   return defineActor<TransactionalStoreState, TransactionalStoreProtocol>({
-    ...transactionHandlers(desk),
+    ...transactionHandlers(manager),
     role: options.role ?? 'store',
     init: (ctx) => booted(ctx.self.id, []),
     recover: (disk, ctx) => booted(nextIncarnation(ctx), LOG.recovered(disk)),
     start: (state, ctx) => LOG.cut(ctx.disk, state.logged),
-    doors: { ask: (asked, ctx) => desk.ask(asked, ctx), changes },
+    doors: { ask: (asked, ctx) => manager.ask(asked, ctx), changes },
     phase: ({ table }) => (table.waiting.length > 0 ? 'waiting' : 'store'),
   });
 }

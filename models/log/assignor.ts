@@ -2,6 +2,7 @@
 import { byName } from '../../sim/index.ts';
 import { partitionsOf } from './cluster-metadata.ts';
 
+/** A group member and the topics that it subscribes to. */
 export interface MemberSubscription {
   readonly member: string;
   readonly topics: readonly string[];
@@ -12,6 +13,7 @@ export interface MemberSubscription {
 /** The partitions assigned to each member. */
 export type Assignment = Record<string, string[]>;
 
+/** A strategy that assigns partitions to the members of a consumer group. */
 export interface Assignor {
   readonly name: string;
   /**

@@ -1,6 +1,7 @@
 /** Partition metadata, and the protocol between the brokers and the controller. */
 import type { NodeRef } from '../../sim/index.ts';
 
+/** The replicas, leader and epochs of a partition, as decided by the controller. */
 export interface PartitionMetadata {
   /** The name of the partition, in the form `topic-number`. */
   readonly partition: string;
@@ -64,6 +65,7 @@ export interface AlterPartition {
   readonly isr: LiveBrokers;
 }
 
+/** The messages that brokers send to the controller. */
 export interface LogControllerProtocol {
   /** Registers a new incarnation of a broker. The broker loses all leaderships and leaves every ISR. */
   register(request: Registration): ClusterMetadata & { readonly brokerEpoch: number };
@@ -81,6 +83,7 @@ export interface MetadataListener {
   metadataChanged(news: ClusterMetadata & { readonly brokerEpoch: number }): void;
 }
 
+/** A reference to a `logController` node. */
 export type ControllerRef = NodeRef<LogControllerProtocol>;
 
 /** Returns the names of a topic's partitions: `topic-0`, `topic-1`, … */

@@ -39,7 +39,9 @@ export interface EphemeralSubscriberState extends LeaderCache {
 }
 
 export interface EphemeralSubscriberOptions {
+  /** The brokers of the cluster. */
   readonly brokers: Brokers;
+  /** The partitions to read. */
   readonly partitions: readonly string[];
   /**
    * The maximum time that a fetch waits for a message.
@@ -142,7 +144,7 @@ function* readOnce(partition: string, { brokers, wait, fits }: Settings, ctx: Su
   const offset = ctx.state.positions[partition] ?? Number.MAX_SAFE_INTEGER;
   const leaderEpoch = knownEpoch(ctx.state, partition, readIn(ctx.state, partition));
   const request = { partition, offset, wait, leaderEpoch };
-  const { records } = yield* ctx.call(leader, 'fetch', request, { deadline: wait + ms(500) });
+  const { records } = yield* ctx.call(leader, 'fetch', request, { timeout: wait + ms(500) });
   if (records.length === 0) yield* refreshLeaders(brokers, ctx);
   for (const { offset: at, epoch, message } of records) {
     if (message.marker !== undefined || !fits(message)) {

@@ -66,6 +66,7 @@ export interface Joined {
   readonly epochs: Readonly<Record<string, number>>;
 }
 
+/** The messages of a consumer group coordinator. */
 export interface GroupCoordinatorProtocol {
   /**
    * Joins the group and waits for the next generation. `generation` is the member's previous generation, initially 0.
@@ -91,6 +92,7 @@ export interface GroupCoordinatorProtocol {
   leave(request: Membership): void;
 }
 
+/** A reference to a `groupCoordinator` node. */
 export type CoordinatorRef = NodeRef<GroupCoordinatorProtocol>;
 
 export interface GroupCoordinatorOptions {

@@ -71,7 +71,7 @@ function* join(settings: MemberSettings, ctx: ConsumerContext): Flow<Joined> {
         coordinator,
         'join',
         { ...membership(ctx.state, settings), topics },
-        { deadline: JOIN_TIMEOUT },
+        { timeout: JOIN_TIMEOUT },
       );
     } catch (error) {
       if (!(error instanceof CallError)) throw error;
@@ -112,7 +112,7 @@ function* heartbeat(settings: MemberSettings, ctx: ConsumerContext): Flow<Standi
     return 'gone';
   }
   try {
-    yield* ctx.call(coordinator, 'heartbeat', own, { deadline: REQUEST_TIMEOUT });
+    yield* ctx.call(coordinator, 'heartbeat', own, { timeout: REQUEST_TIMEOUT });
   } catch (error) {
     if (!(error instanceof CallError)) throw error;
     if (error.code === 'rebalance-in-progress') return 'rebalancing';
@@ -149,7 +149,7 @@ export function* committed(
     epochs: { [partition]: epoch },
   };
   try {
-    yield* ctx.call(coordinator, 'commit', request, { deadline: REQUEST_TIMEOUT });
+    yield* ctx.call(coordinator, 'commit', request, { timeout: REQUEST_TIMEOUT });
   } catch (error) {
     if (!(error instanceof CallError)) throw error;
     yield* ctx.sleep(RETRY_BACKOFF);

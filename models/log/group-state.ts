@@ -1,4 +1,9 @@
-/** The in-memory and on-disk state of a group coordinator. */
+/**
+ * The in-memory and on-disk state of a group coordinator.
+ *
+ * This log layout is frozen: stored repros from release 0.1.0 depend on its digests. New models should use `Journal`
+ * (storage/journal.ts) or `LogFile` (storage/log-file.ts).
+ */
 import { byName } from '../../sim/index.ts';
 import type { Context, DiskView } from '../../sim/index.ts';
 import type { TransactionName, TransactionOutcome } from './partition-transactions.ts';
@@ -13,6 +18,7 @@ export interface GroupMember {
   assigned: string[];
 }
 
+/** The coordinator's state of one consumer group. */
 export interface ConsumerGroup {
   /** The generation, which increases with every rebalance. */
   generation: number;

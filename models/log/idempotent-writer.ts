@@ -70,7 +70,7 @@ export class IdempotentWriter<S extends LeaderCache> {
     const leader = yield* findLeader(partition, this.#brokers, this.#ctx);
     if (leader === undefined) throw reject('no-leader', `${partition} has no leader`);
     try {
-      yield* this.#ctx.call(leader, 'produce', { partition, message, acks: 'all' }, { deadline: ATTEMPT_TIMEOUT });
+      yield* this.#ctx.call(leader, 'produce', { partition, message, acks: 'all' }, { timeout: ATTEMPT_TIMEOUT });
     } catch (error) {
       yield* askAllForLeaders(this.#brokers, this.#ctx);
       throw error;

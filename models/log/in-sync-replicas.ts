@@ -109,7 +109,7 @@ export function* changeInSync(partition: string, epoch: number, settings: Broker
     const request = { broker: ctx.self.id, brokerEpoch, partition, leaderEpoch: epoch, partitionEpoch, isr };
     try {
       const answer = yield* ctx.call(settings.controller, 'alterPartition', request, {
-        deadline: settings.requestTimeout,
+        timeout: settings.requestTimeout,
       });
       ctx.update((state) => {
         const replica = state.replicas[partition] as Replica;

@@ -52,7 +52,13 @@ import {
   type Replica,
 } from './replica-state.ts';
 
-export interface LogBrokerOptions extends Pick<BrokerSettings, 'controller' | 'brokers' | 'partitions'> {
+export interface LogBrokerOptions {
+  /** The `logController` node. */
+  readonly controller: BrokerSettings['controller'];
+  /** All brokers of the cluster, including this one. */
+  readonly brokers: BrokerSettings['brokers'];
+  /** The names of the partitions (see `partitionsOf`). */
+  readonly partitions: BrokerSettings['partitions'];
   /**
    * When the broker confirms a record. `always`: once it is on disk. `background`: immediately, and the disk is synced
    * every `flushEvery`.
@@ -209,7 +215,7 @@ const stateWith = ({ partitions }: BrokerSettings, replica: (partition: string) 
 function* session(settings: BrokerSettings, ctx: BrokerContext): Flow {
   const { controller, heartbeatEvery, requestTimeout, fsync } = settings;
   const intact = fsync === 'always';
-  const deadline = { deadline: requestTimeout };
+  const callOptions = { timeout: requestTimeout };
   let incarnation = ctx.random.uint32().toString(36);
   let answered = true;
   while (!ctx.state.broken) {
@@ -223,8 +229,11 @@ function* session(settings: BrokerSettings, ctx: BrokerContext): Flow {
       }
       const answer =
         brokerEpoch === 0
-          ? yield* ctx.call(controller, 'register', { broker, incarnation, intact }, deadline)
-          : { ...(yield* ctx.call(controller, 'heartbeat', { broker, brokerEpoch, answered }, deadline)), brokerEpoch };
+          ? yield* ctx.call(controller, 'register', { broker, incarnation, intact }, callOptions)
+          : {
+              ...(yield* ctx.call(controller, 'heartbeat', { broker, brokerEpoch, answered }, callOptions)),
+              brokerEpoch,
+            };
       answered = true;
       ctx.update((state) => {
         state.brokerEpoch = answer.brokerEpoch;

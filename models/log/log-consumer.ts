@@ -133,7 +133,7 @@ function* handle(partition: string, { message: { id } }: LogRecord, settings: Se
       return;
     }
     try {
-      const first = yield* ctx.call(store, 'apply', { id, by, once: idempotent }, { deadline: REQUEST_TIMEOUT });
+      const first = yield* ctx.call(store, 'apply', { id, by, once: idempotent }, { timeout: REQUEST_TIMEOUT });
       ctx.completed(operation, first.by === by ? 'ok' : 'fail', first.by === by ? undefined : 'done before', store);
       return;
     } catch (error) {

@@ -54,6 +54,7 @@ import {
 import { withInSync } from './election.ts';
 
 export interface LogControllerOptions {
+  /** The brokers of the cluster. */
   readonly brokers: readonly NodeRef<MetadataListener>[];
   /** The names of the partitions (see `partitionsOf`). */
   readonly partitions: readonly string[];

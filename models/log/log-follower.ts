@@ -48,7 +48,7 @@ function* align(partition: string, leaderEpoch: number, settings: BrokerSettings
     const epoch = lastEpoch((ctx.state.replicas[partition] as Replica).log);
     if (epoch === 0) return;
     const request = { partition, leaderEpoch, epoch };
-    const theirs = yield* ctx.call(leader, 'offsetForLeaderEpoch', request, { deadline: settings.requestTimeout });
+    const theirs = yield* ctx.call(leader, 'offsetForLeaderEpoch', request, { timeout: settings.requestTimeout });
     const done = ctx.update((state) => {
       if (!hasRole(state, partition, 'follower', leaderEpoch)) return true;
       const replica = state.replicas[partition] as Replica;
@@ -64,8 +64,8 @@ function* fetchOnce(partition: string, leaderEpoch: number, settings: BrokerSett
   const offset = (ctx.state.replicas[partition] as Replica).log.length;
   const { brokerEpoch } = ctx.state;
   const request = { partition, leaderEpoch, offset, broker: ctx.self.id, brokerEpoch };
-  const deadline = settings.fetchWait + GRACE;
-  const fetched = yield* ctx.call(leaderOf(partition, settings, ctx), 'fetchReplica', request, { deadline });
+  const timeout = settings.fetchWait + GRACE;
+  const fetched = yield* ctx.call(leaderOf(partition, settings, ctx), 'fetchReplica', request, { timeout });
   if (!hasRole(ctx.state, partition, 'follower', leaderEpoch)) return;
   ctx.update((state) => take(state.replicas[partition] as Replica, fetched, ctx));
   if (fetched.records.length > 0) yield* flush(partition, settings, ctx);

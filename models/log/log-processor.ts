@@ -207,7 +207,7 @@ function* placed({ partition, settings, ctx }: Task): Flow {
   const { coordinator, group } = settings;
   const request = { group, partitions: [partition] };
   const known = yield* retryUntilFinal(
-    () => ctx.call(coordinator, 'committed', request, { deadline: ATTEMPT_TIMEOUT }),
+    () => ctx.call(coordinator, 'committed', request, { timeout: ATTEMPT_TIMEOUT }),
     ctx,
   );
   const cursor = cursorAt(known.offsets[partition] ?? 0, known.epochs[partition] ?? 0, settings);

@@ -21,6 +21,7 @@ import {
   oneOf,
   parseDuration,
   parsePeriod,
+  renamedTo,
   wholeNumber,
   type Actor,
   type Context,
@@ -55,6 +56,7 @@ export interface LogProducerState extends LeaderCache {
 }
 
 export interface LogProducerOptions {
+  /** The brokers of the cluster. */
   readonly brokers: Brokers;
   /** The partitions of the topic to write to. */
   readonly partitions: readonly string[];
@@ -87,6 +89,8 @@ export interface LogProducerOptions {
    * The timeout for one attempt. It should exceed the brokers' `requestTimeout`.
    * @defaultValue `'1500ms'`
    */
+  readonly timeout?: Duration;
+  /** @deprecated Use `timeout`. */
   readonly deadline?: Duration;
   /**
    * Kafka's `delivery.timeout.ms`. After this time the producer stops retrying a message, or drops it if it is still
@@ -109,7 +113,8 @@ const LOG_PRODUCER_OPTIONS: OptionFields<LogProducerOptions> = {
   maxInFlight: true,
   every: true,
   keys: true,
-  deadline: true,
+  timeout: true,
+  deadline: renamedTo('timeout'),
   deliveryTimeout: true,
   until: true,
 };
@@ -127,7 +132,7 @@ interface Settings {
   readonly maxInFlight: number;
   readonly every: Sampler;
   readonly keys: number;
-  readonly deadline: Micros;
+  readonly timeout: Micros;
   readonly deliveryTimeout: Micros;
   readonly until: Micros;
 }
@@ -138,8 +143,8 @@ interface Settings {
  *
  * @throws ConfigError if an option is invalid.
  */
-export function logProducer(options: LogProducerOptions): Actor<LogProducerState, Record<never, never>> {
-  checkOptions(options, LOG_PRODUCER_OPTIONS, 'logProducer');
+export function logProducer(given: LogProducerOptions): Actor<LogProducerState, Record<never, never>> {
+  const options = checkOptions(given, LOG_PRODUCER_OPTIONS, 'logProducer');
   const settings = settingsOf(options);
   const { partitions, maxInFlight } = settings;
   const stateOf = (session: string): LogProducerState => ({
@@ -176,11 +181,11 @@ function settingsOf(options: LogProducerOptions): Settings {
   const every = compile(options.every ?? exponential({ mean: ms(50) }), 'logProducer.every');
   if (!(every.mean > 0))
     throw new ConfigError('logProducer.every', options.every, 'a distribution with a mean above 0');
-  const deadline = parsePeriod(options.deadline ?? '1500ms', 'logProducer.deadline');
+  const timeout = parsePeriod(options.timeout ?? '1500ms', 'logProducer.timeout');
   wholeNumber(keys, 'logProducer.keys');
   const deliveryTimeout = parsePeriod(options.deliveryTimeout ?? '20s', 'logProducer.deliveryTimeout');
   const until = options.until === undefined ? Infinity : parseDuration(options.until, 'logProducer.until');
-  return { brokers, partitions, acks, idempotent, maxInFlight, every, keys, deadline, deliveryTimeout, until };
+  return { brokers, partitions, acks, idempotent, maxInFlight, every, keys, timeout, deliveryTimeout, until };
 }
 
 function* publishing({ every, until, keys, partitions, deliveryTimeout }: Settings, ctx: ProducerContext): Flow {
@@ -222,9 +227,9 @@ function* sending(partition: string, worker: number, settings: Settings, ctx: Pr
   }
 }
 
-function* waiting(signal: string, patience: Duration, ctx: ProducerContext): Flow {
+function* waiting(signal: string, maxWait: Duration, ctx: ProducerContext): Flow {
   try {
-    yield* ctx.wait(signal, patience);
+    yield* ctx.wait(signal, maxWait);
   } catch (error) {
     if (!(error instanceof CallError && error.kind === 'timeout')) throw error;
   }
@@ -235,7 +240,7 @@ function* delivered(
   partition: string,
   first: LogMessage,
   expires: number,
-  { brokers, acks, deadline }: Settings,
+  { brokers, acks, timeout }: Settings,
   ctx: ProducerContext,
 ): Flow<{ readonly outcome: 'ok' | 'fail' | 'info'; readonly why?: string }> {
   let message = first;
@@ -254,7 +259,7 @@ function* delivered(
     }
     const alone = isAlone(ctx.state, partition);
     try {
-      yield* ctx.call(leader, 'produce', request, { deadline });
+      yield* ctx.call(leader, 'produce', request, { timeout });
       return { outcome: 'ok' };
     } catch (error) {
       if (!(error instanceof CallError)) throw error;

@@ -14,6 +14,7 @@ import { IdempotentWriter } from './idempotent-writer.ts';
 import { emptyLeaderCache, type Brokers, type LeaderCache } from './partition-leaders.ts';
 
 export interface LogPublisherOptions {
+  /** The brokers of the cluster. */
   readonly brokers: Brokers;
   /** The partitions of the topic to write to. The request's key selects one. */
   readonly partitions: readonly string[];

@@ -23,6 +23,7 @@ export interface ProducerStamp {
   readonly sequence: number;
 }
 
+/** A message with its offset and leader epoch, as stored in a partition. */
 export interface LogRecord {
   readonly offset: number;
   /** The leader epoch in which the record was appended, counting from 1. */

@@ -13,7 +13,9 @@ import { nameOf, type TransactionName, type TransactionOutcome } from './partiti
 import type { TransactionCoordinatorProtocol, TransactionCoordinatorRef } from './transaction-coordinator.ts';
 
 export interface TransactionParties {
+  /** The brokers of the cluster. */
   readonly brokers: Brokers;
+  /** The `transactionCoordinator` node. */
   readonly transactions: TransactionCoordinatorRef;
 }
 
@@ -27,7 +29,7 @@ export function* newInstance(
   ctx: Pick<Context, 'sleep' | 'call'>,
 ): Flow<TransactionName> {
   const ask = (): Op<{ readonly epoch: number }> =>
-    ctx.call(transactions, 'initProducer', { transactionalId }, { deadline: ATTEMPT_TIMEOUT });
+    ctx.call(transactions, 'initProducer', { transactionalId }, { timeout: ATTEMPT_TIMEOUT });
   const { epoch } = yield* retryUntilFinal(ask, ctx);
   return { transactionalId, epoch };
 }
@@ -63,7 +65,7 @@ export class LogTransaction<S extends LeaderCache> {
     yield* this.#ask('addToTransaction', { ...this.#name, groups: [request.group] });
     const all = { ...request, transaction: this.#name };
     yield* retryUntilFinal(
-      () => this.#ctx.call(coordinator, 'commitInTransaction', all, { deadline: ATTEMPT_TIMEOUT }),
+      () => this.#ctx.call(coordinator, 'commitInTransaction', all, { timeout: ATTEMPT_TIMEOUT }),
       this.#ctx,
     );
   }
@@ -82,7 +84,7 @@ export class LogTransaction<S extends LeaderCache> {
     request: Payload<TransactionCoordinatorProtocol, M>,
   ): Flow<Reply<TransactionCoordinatorProtocol, M>> {
     return retryUntilFinal(
-      () => this.#ctx.call(this.#transactions, message, request, { deadline: ATTEMPT_TIMEOUT }),
+      () => this.#ctx.call(this.#transactions, message, request, { timeout: ATTEMPT_TIMEOUT }),
       this.#ctx,
     );
   }

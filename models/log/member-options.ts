@@ -19,9 +19,13 @@ import type { MemberSettings } from './group-member.ts';
 import type { Brokers } from './partition-leaders.ts';
 
 export interface GroupMemberOptions {
+  /** The brokers of the cluster. */
   readonly brokers: Brokers;
+  /** The `groupCoordinator` node. */
   readonly coordinator: CoordinatorRef;
+  /** The name of the consumer group. */
   readonly group: string;
+  /** The topics to subscribe to. */
   readonly topics: readonly string[];
   /**
    * The time to process one message.

@@ -75,7 +75,7 @@ export function* askAllForLeaders<S extends LeaderCache>(brokers: Brokers, ctx: 
 function* askBroker<S extends LeaderCache>(broker: NodeRef<LogBrokerProtocol>, ctx: Context<S>): Flow {
   ctx.update((state) => void (state.askedAt = ctx.clock.monotonic));
   try {
-    const answer = yield* ctx.call(broker, 'metadata', undefined, { deadline: ms(200) });
+    const answer = yield* ctx.call(broker, 'metadata', undefined, { timeout: ms(200) });
     ctx.update((state) => {
       for (const news of answer) noteLeader(state.leaders, news);
     });

@@ -107,7 +107,7 @@ export function* poll(partition: string, settings: ReaderSettings, ctx: Consumer
         ...(isolation === 'committed' && { isolation }),
       };
       const { records, aborted = [] } = yield* ctx.call(from, 'fetch', request, {
-        deadline: fetchWait + REQUEST_TIMEOUT,
+        timeout: fetchWait + REQUEST_TIMEOUT,
       });
       ctx.update((state) => void (cursorIn(state, partition).validIn = leaderEpoch));
       // A follower with no new records may be lagging, so go back to the leader.

@@ -10,12 +10,14 @@ import { byName, reject } from '../../sim/index.ts';
 import type { LogMessage, LogRecord } from './log-record.ts';
 import type { Replica } from './replica-state.ts';
 
+/** Identifies a transaction by its transactional id and epoch. */
 export interface TransactionName {
   readonly transactionalId: string;
   /** The producer epoch. It increases with every transaction and every new instance of the id. */
   readonly epoch: number;
 }
 
+/** The way in which a transaction ended. */
 export type TransactionOutcome = 'commit' | 'abort';
 
 export interface PartitionTransactions {

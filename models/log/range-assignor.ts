@@ -7,6 +7,7 @@
 import { partitionsOf } from './cluster-metadata.ts';
 import { emptyAssignment, sortedMembers, sortedTopics, type Assignor } from './assignor.ts';
 
+/** Assigns each member a contiguous range of each topic's partitions, like Kafka's RangeAssignor. */
 export const rangeAssignor: Assignor = {
   name: 'range',
   assign(members, topics) {

@@ -44,6 +44,6 @@ export function* commonEnd<S extends LeaderCache>(
   if (leader === undefined) return undefined;
   const { leaderEpoch = 0 } = ctx.state.leaders[partition] ?? {};
   const request = { partition, leaderEpoch, epoch };
-  const end = yield* ctx.call(leader, 'offsetForLeaderEpoch', request, { deadline: REQUEST_TIMEOUT });
+  const end = yield* ctx.call(leader, 'offsetForLeaderEpoch', request, { timeout: REQUEST_TIMEOUT });
   return { offset: end.endOffset, epoch: end.epoch, validIn: leaderEpoch };
 }

@@ -6,6 +6,7 @@ import type { LogBrokerProtocol } from './log-protocol.ts';
 import { epochAt, type LogRecord } from './log-record.ts';
 import type { PartitionTransactions } from './partition-transactions.ts';
 
+/** A broker's replica of one partition. */
 export interface Replica {
   readonly partition: string;
   /** The metadata from the controller, or null if none has arrived since the last start. */

@@ -5,6 +5,7 @@
  */
 import { emptyAssignment, everyPartition, sortedMembers, type Assignor } from './assignor.ts';
 
+/** Assigns partitions to members in turn, like Kafka's RoundRobinAssignor. */
 export const roundRobinAssignor: Assignor = {
   name: 'round-robin',
   assign(members, topics) {

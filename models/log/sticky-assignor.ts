@@ -17,6 +17,7 @@ import {
   type MemberSubscription,
 } from './assignor.ts';
 
+/** Balances partitions while moving as few as possible, like Kafka's StickyAssignor. */
 export const stickyAssignor: Assignor = {
   name: 'sticky',
   assign(members, topics) {

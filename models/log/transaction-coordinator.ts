@@ -45,6 +45,7 @@ export interface TransactionTargets {
   readonly groups?: readonly string[];
 }
 
+/** The messages that producers send to a transaction coordinator. */
 export interface TransactionCoordinatorProtocol {
   /**
    * Starts a new instance of a transactional id. It waits until the previous instance's transaction has ended, and
@@ -65,6 +66,7 @@ export interface TransactionCoordinatorProtocol {
   endTransaction(request: TransactionName & { readonly outcome: TransactionOutcome }): { readonly epoch: number };
 }
 
+/** A reference to a `transactionCoordinator` node. */
 export type TransactionCoordinatorRef = NodeRef<TransactionCoordinatorProtocol>;
 
 export interface TransactionCoordinatorOptions extends MarkerSettings {

@@ -17,6 +17,7 @@ import {
 } from './transaction-state.ts';
 
 export interface MarkerSettings {
+  /** The brokers of the cluster. */
   readonly brokers: Brokers;
   /**
    * The `groupCoordinator` where consumer groups commit their offsets.
@@ -74,7 +75,7 @@ function* marked(
     const leader = yield* findLeader(partition, brokers, ctx);
     try {
       if (leader !== undefined) {
-        yield* ctx.call(leader, 'produce', { partition, message, acks: 'all' }, { deadline: DEADLINE });
+        yield* ctx.call(leader, 'produce', { partition, message, acks: 'all' }, { timeout: DEADLINE });
         ctx.update((state) => settled(state, transaction.transactionalId, { partition }, ctx));
         return;
       }
@@ -99,7 +100,7 @@ function* toldGroup(
         groups as CoordinatorRef,
         'transactionEnded',
         { group, transaction, outcome },
-        { deadline: DEADLINE },
+        { timeout: DEADLINE },
       );
       ctx.update((state) => settled(state, transaction.transactionalId, { group }, ctx));
       return;

@@ -5,6 +5,7 @@ import { syncOrStop } from '../base/sync-or-stop.ts';
 import { emptyLeaderCache, type LeaderCache } from './partition-leaders.ts';
 import type { TransactionOutcome } from './partition-transactions.ts';
 
+/** The coordinator's state of one transactional id. */
 export interface TransactionalId {
   /** The epoch of the transaction that is open or ending, or else of the next one. */
   epoch: number;

@@ -40,6 +40,7 @@ export interface TransactionalProducerState extends LeaderCache {
 }
 
 export interface TransactionalProducerOptions extends TransactionParties {
+  /** The partitions to write to. */
   readonly partitions: readonly string[];
   /**
    * The transactional id.

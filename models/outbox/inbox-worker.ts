@@ -18,6 +18,7 @@ import {
   exponential,
   ms,
   parsePeriod,
+  renamedTo,
   wholeNumber,
 } from '../../sim/index.ts';
 import type {
@@ -33,12 +34,14 @@ import type {
 } from '../../sim/index.ts';
 import { DatabaseClient, type DatabaseClientState, type DatabaseNodes } from '../isolation/database-client.ts';
 import type { OpenTransaction } from '../isolation/open-transaction.ts';
+import { consume, type ProcessOutcome } from '../queue/consumer-loop.ts';
 import type { Delivered } from '../queue/queue-state.ts';
 import type { QueueProtocol } from '../queue/work-queue.ts';
 import { nextIncarnation } from '../base/next-incarnation.ts';
 import type { OutboxEvent } from './outbox-event.ts';
 
 export interface InboxWorkerOptions {
+  /** The queue to consume. */
   readonly queue: NodeRef<QueueProtocol>;
   /** The database that stores the effects and the inbox. */
   readonly store: DatabaseNodes;
@@ -72,11 +75,15 @@ export interface InboxWorkerOptions {
    * The CPU time to process one event.
    * @defaultValue Exponential with a mean of 2 ms.
    */
+  readonly serviceTime?: Distribution;
+  /** @deprecated Use `serviceTime`. */
   readonly service?: Distribution;
   /**
    * The number of events that are processed concurrently. At least 1.
    * @defaultValue `1`
    */
+  readonly concurrency?: number;
+  /** @deprecated Use `concurrency`. */
   readonly atOnce?: number;
   /**
    * The long-poll time of a receive request. Must be positive. After a failure, the worker pauses for a 25th of this
@@ -88,6 +95,8 @@ export interface InboxWorkerOptions {
    * The timeout for each statement and acknowledgement. Must be positive.
    * @defaultValue `'200ms'`
    */
+  readonly timeout?: Duration;
+  /** @deprecated Use `timeout`. */
   readonly deadline?: Duration;
 }
 
@@ -99,10 +108,13 @@ const OPTIONS: OptionFields<InboxWorkerOptions> = {
   effect: true,
   group: true,
   record: true,
-  service: true,
-  atOnce: true,
+  serviceTime: true,
+  service: renamedTo('serviceTime'),
+  concurrency: true,
+  atOnce: renamedTo('concurrency'),
   wait: true,
-  deadline: true,
+  timeout: true,
+  deadline: renamedTo('timeout'),
 };
 
 export interface InboxWorkerState extends DatabaseClientState {
@@ -127,17 +139,17 @@ const idOf = ({ id, body }: Delivered): string => (body as Partial<OutboxEvent> 
  *
  * @throws ConfigError if an option is invalid.
  */
-export function inboxWorker(options: InboxWorkerOptions): Actor<InboxWorkerState, Record<never, never>> {
-  checkOptions(options, OPTIONS, 'inboxWorker');
+export function inboxWorker(given: InboxWorkerOptions): Actor<InboxWorkerState, Record<never, never>> {
+  const options = checkOptions(given, OPTIONS, 'inboxWorker');
   const worker = new Inbox(options);
-  const atOnce = wholeNumber(options.atOnce ?? 1, 'inboxWorker.atOnce');
+  const concurrency = wholeNumber(options.concurrency ?? 1, 'inboxWorker.concurrency');
   const named = (session: string): InboxWorkerState => ({ session, done: 0, skipped: 0 });
   return defineActor<InboxWorkerState, Record<never, never>>({
     role: 'worker',
     init: (ctx) => named(ctx.self.id),
     recover: (_disk, ctx) => named(nextIncarnation(ctx)),
     start(_state, ctx) {
-      for (let lane = 1; lane <= atOnce; lane++) ctx.spawn(worker.works(lane, ctx));
+      for (let lane = 1; lane <= concurrency; lane++) ctx.spawn(worker.works(lane, ctx));
       if (worker.forgets) ctx.spawn(worker.cleansUp(ctx));
     },
   });
@@ -151,45 +163,43 @@ class Inbox {
   /** The key prefix of the inbox rows. */
   private readonly prefix: string;
   private readonly store: DatabaseClient;
-  private readonly service: Sampler;
-  private readonly deadline: Micros;
+  private readonly serviceTime: Sampler;
+  private readonly timeout: Micros;
   private readonly wait: Micros;
   private readonly keepFor: Micros;
 
   constructor(options: InboxWorkerOptions) {
-    const { keepFor, deadline, effect = 'bill', group } = options;
+    const { keepFor, timeout, effect = 'bill', group } = options;
     this.options = options;
     this.store = new DatabaseClient(options.store, 'inboxWorker.store');
     this.effect = effect;
     this.prefix = group === undefined ? 'inbox/' : `inbox:${group}/`;
-    this.service = compile(options.service ?? exponential({ mean: ms(2) }), 'inboxWorker.service');
-    this.deadline = parsePeriod(deadline ?? ms(200), 'inboxWorker.deadline');
+    this.serviceTime = compile(options.serviceTime ?? exponential({ mean: ms(2) }), 'inboxWorker.serviceTime');
+    this.timeout = parsePeriod(timeout ?? ms(200), 'inboxWorker.timeout');
     this.wait = parsePeriod(options.wait ?? ms(500), 'inboxWorker.wait');
     this.keepFor = keepFor === undefined ? Infinity : parsePeriod(keepFor, 'inboxWorker.keepFor');
     this.forgets = this.keepFor !== Infinity;
   }
 
-  *works(lane: number, ctx: WorkerContext): Flow {
-    const { queue } = this.options;
-    for (let seq = 1; ; seq++) {
-      try {
-        const request = {
-          consumer: ctx.self.id,
-          wait: this.wait,
-          asks: { session: `${ctx.state.session}/${lane}`, seq },
-        };
-        const message = yield* ctx.call(queue, 'receive', request, { deadline: this.wait + ms(200) });
-        if (message !== undefined) yield* this.handle(message, lane, ctx);
-      } catch (error) {
-        if (!(error instanceof CallError)) throw error;
-        ctx.count('failures');
-        yield* ctx.sleep(Math.ceil(this.wait / 25));
-      }
-    }
+  works(lane: number, ctx: WorkerContext): Flow {
+    return consume(
+      {
+        queue: this.options.queue,
+        session: `${ctx.state.session}/${lane}`,
+        wait: this.wait,
+        ackTimeout: this.timeout,
+        process: (message) => this.handle(message, lane, ctx),
+        onFailure: () => {
+          ctx.count('failures');
+          return Math.ceil(this.wait / 25);
+        },
+      },
+      ctx,
+    );
   }
 
-  private *handle(message: Delivered, lane: number, ctx: WorkerContext): Flow {
-    const { id, receipt } = message;
+  private *handle(message: Delivered, lane: number, ctx: WorkerContext): Flow<ProcessOutcome> {
+    const { id } = message;
     const { queue, record = false } = this.options;
     const operation = record
       ? ctx.invoked({ f: 'process', key: queue.id, input: id, background: true }, String(lane))
@@ -202,11 +212,11 @@ class Inbox {
       throw error;
     }
     if (operation !== undefined) ctx.completed(operation, 'ok');
-    yield* ctx.call(queue, 'acknowledge', { id, receipt }, { deadline: this.deadline });
+    return 'done';
   }
 
   private *process(id: string, ctx: WorkerContext): Flow {
-    yield* ctx.work(this.service.sample(ctx.random));
+    yield* ctx.work(this.serviceTime.sample(ctx.random));
     const now = ctx.clock.wall;
     const isNew = yield* this.transaction((transaction) => this.apply(transaction, id, now), ctx);
     ctx.update((state) => void (isNew ? state.done++ : state.skipped++));
@@ -245,6 +255,6 @@ class Inbox {
   }
 
   private transaction<T>(work: (transaction: OpenTransaction) => Flow<T>, ctx: WorkerContext): Flow<T> {
-    return this.store.committed(ctx, work, { deadline: this.deadline });
+    return this.store.committed(ctx, work, { timeout: this.timeout });
   }
 }

@@ -1,6 +1,7 @@
 /** An event in an outbox table, with the columns that Debezium's event router reads. */
 import type { Rows } from '../isolation/transaction-table.ts';
 
+/** An event in an outbox table. */
 export interface OutboxEvent {
   /** The unique id of the event. Consumers use it to detect duplicates. */
   readonly id: string;

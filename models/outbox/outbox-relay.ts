@@ -8,7 +8,16 @@
  *
  * An event that the queue rejects blocks all events found after it.
  */
-import { CallError, checkOptions, defineActor, ms, oneOf, parsePeriod, wholeNumber } from '../../sim/index.ts';
+import {
+  CallError,
+  checkOptions,
+  defineActor,
+  ms,
+  oneOf,
+  parsePeriod,
+  renamedTo,
+  wholeNumber,
+} from '../../sim/index.ts';
 import type { Actor, Context, Duration, Flow, Micros, NodeRef, OptionFields } from '../../sim/index.ts';
 import { DatabaseClient, type DatabaseClientState, type DatabaseNodes } from '../isolation/database-client.ts';
 import type { OpenTransaction } from '../isolation/open-transaction.ts';
@@ -19,6 +28,7 @@ import { eventsIn, OUTBOX, type OutboxEvent } from './outbox-event.ts';
 export interface OutboxRelayOptions {
   /** The database that contains the outbox. */
   readonly store: DatabaseNodes;
+  /** The queue to publish to. */
   readonly queue: NodeRef<QueueProtocol>;
   /**
    * How the relay finds events: by polling the `table`, or by CDC from the `log`, which requires a store with
@@ -40,6 +50,8 @@ export interface OutboxRelayOptions {
    * The timeout for each statement and publish request. Must be positive.
    * @defaultValue `'200ms'`
    */
+  readonly timeout?: Duration;
+  /** @deprecated Use `timeout`. */
   readonly deadline?: Duration;
 }
 
@@ -49,7 +61,8 @@ const OPTIONS: OptionFields<OutboxRelayOptions> = {
   reads: true,
   interval: true,
   batch: true,
-  deadline: true,
+  timeout: true,
+  deadline: renamedTo('timeout'),
 };
 
 export interface OutboxRelayState extends DatabaseClientState {
@@ -71,8 +84,8 @@ const POSITION = 'position';
  *
  * @throws ConfigError if an option is invalid.
  */
-export function outboxRelay(options: OutboxRelayOptions): Actor<OutboxRelayState, Record<never, never>> {
-  checkOptions(options, OPTIONS, 'outboxRelay');
+export function outboxRelay(given: OutboxRelayOptions): Actor<OutboxRelayState, Record<never, never>> {
+  const options = checkOptions(given, OPTIONS, 'outboxRelay');
   const relay = new Relay(options);
   return defineActor<OutboxRelayState, Record<never, never>>({
     role: 'relay',
@@ -89,15 +102,15 @@ class Relay {
   private readonly readsLog: boolean;
   private readonly interval: Micros;
   private readonly batch: number;
-  private readonly deadline: Micros;
+  private readonly timeout: Micros;
 
-  constructor({ store, queue, reads = 'table', interval, batch = 100, deadline }: OutboxRelayOptions) {
+  constructor({ store, queue, reads = 'table', interval, batch = 100, timeout }: OutboxRelayOptions) {
     this.store = new DatabaseClient(store, 'outboxRelay.store');
     this.queue = queue;
     this.readsLog = oneOf(reads, ['table', 'log'], 'outboxRelay.reads') === 'log';
     this.interval = parsePeriod(interval ?? ms(50), 'outboxRelay.interval');
     this.batch = wholeNumber(batch, 'outboxRelay.batch');
-    this.deadline = parsePeriod(deadline ?? ms(200), 'outboxRelay.deadline');
+    this.timeout = parsePeriod(timeout ?? ms(200), 'outboxRelay.timeout');
   }
 
   *works(ctx: RelayContext): Flow {
@@ -144,7 +157,7 @@ class Relay {
     const { batch: most, interval: wait } = this;
     const node = this.store.primary(ctx);
     try {
-      return (yield* ctx.call(node, 'changes', { from, most, wait }, { deadline: wait + this.deadline })).commits;
+      return (yield* ctx.call(node, 'changes', { from, most, wait }, { timeout: wait + this.timeout })).commits;
     } catch (error) {
       if (error instanceof CallError) this.store.avoid(node, ctx);
       throw error;
@@ -171,7 +184,7 @@ class Relay {
     const { id, aggregateid: group } = event;
     for (;;) {
       try {
-        yield* ctx.call(this.queue, 'publish', { id, body: event, group }, { deadline: this.deadline });
+        yield* ctx.call(this.queue, 'publish', { id, body: event, group }, { timeout: this.timeout });
         ctx.update((state) => state.sent++);
         ctx.count('sent');
         return;
@@ -184,7 +197,7 @@ class Relay {
   }
 
   private transaction<T>(work: (transaction: OpenTransaction) => Flow<T>, ctx: RelayContext): Flow<T> {
-    return this.store.committed(ctx, work, { deadline: this.deadline });
+    return this.store.committed(ctx, work, { timeout: this.timeout });
   }
 }
 

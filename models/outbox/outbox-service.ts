@@ -18,6 +18,7 @@ import {
   oneOf,
   parsePeriod,
   reject,
+  renamedTo,
   wholeNumber,
 } from '../../sim/index.ts';
 import type {
@@ -38,6 +39,7 @@ import type { QueueProtocol } from '../queue/work-queue.ts';
 import { ownName } from '../replication/ask-group.ts';
 import { OUTBOX, type OutboxEvent } from './outbox-event.ts';
 
+/** How a service publishes events: through a transactional outbox, or by a dual write after or before the commit. */
 export type PublishMode = 'outbox' | 'after-commit' | 'before-commit';
 
 export interface OutboxServiceOptions {
@@ -47,6 +49,8 @@ export interface OutboxServiceOptions {
    * When and how events are published.
    * @defaultValue `'outbox'`
    */
+  readonly publish?: PublishMode;
+  /** @deprecated Use `publish`. */
   readonly announce?: PublishMode;
   /**
    * The queue for dual writes. It is required with `after-commit` and `before-commit`, and not allowed with `outbox`,
@@ -62,6 +66,8 @@ export interface OutboxServiceOptions {
    * The CPU time of one request.
    * @defaultValue `'1ms'`
    */
+  readonly serviceTime?: Distribution;
+  /** @deprecated Use `serviceTime`. */
   readonly service?: Distribution;
   /**
    * The maximum number of requests in progress. Further ones are rejected with `overloaded`. At least 1.
@@ -72,6 +78,8 @@ export interface OutboxServiceOptions {
    * The timeout for each statement and publish request. Must be positive.
    * @defaultValue `'200ms'`
    */
+  readonly timeout?: Duration;
+  /** @deprecated Use `timeout`. */
   readonly deadline?: Duration;
   /**
    * The role of the node.
@@ -82,12 +90,15 @@ export interface OutboxServiceOptions {
 
 const OPTIONS: OptionFields<OutboxServiceOptions> = {
   store: 'a transactionalStore node',
-  announce: true,
+  publish: true,
+  announce: renamedTo('publish'),
   queue: true,
   entity: true,
-  service: true,
+  serviceTime: true,
+  service: renamedTo('serviceTime'),
   maxInFlight: true,
-  deadline: true,
+  timeout: true,
+  deadline: renamedTo('timeout'),
   role: true,
 };
 
@@ -109,19 +120,19 @@ type ServerContext = Context<OutboxServiceState>;
  *
  * @throws ConfigError if an option is invalid.
  */
-export function outboxService(options: OutboxServiceOptions): Actor<OutboxServiceState, ComponentProtocol> {
-  checkOptions(options, OPTIONS, 'outboxService');
-  const announce = options.announce ?? 'outbox';
-  oneOf(announce, ['outbox', 'after-commit', 'before-commit'], 'outboxService.announce');
-  if ((announce === 'outbox') === (options.queue !== undefined))
+export function outboxService(given: OutboxServiceOptions): Actor<OutboxServiceState, ComponentProtocol> {
+  const options = checkOptions(given, OPTIONS, 'outboxService');
+  const publish = options.publish ?? 'outbox';
+  oneOf(publish, ['outbox', 'after-commit', 'before-commit'], 'outboxService.publish');
+  if ((publish === 'outbox') === (options.queue !== undefined))
     throw new ConfigError(
       'outboxService.queue',
       options.queue,
-      announce === 'outbox'
+      publish === 'outbox'
         ? 'no queue, because a relay publishes the events of an outbox'
-        : `a queue, because publish is '${announce}'`,
+        : `a queue, because publish is '${publish}'`,
     );
-  const server = new Service(options, announce);
+  const server = new Service(options, publish);
   return defineActor<OutboxServiceState, ComponentProtocol>({
     role: options.role ?? 'server',
     init: () => ({ busy: 0 }),
@@ -132,21 +143,21 @@ export function outboxService(options: OutboxServiceOptions): Actor<OutboxServic
 /** The behaviour of the service. It holds only options, no state. */
 class Service {
   private readonly options: OutboxServiceOptions;
-  private readonly announce: PublishMode;
+  private readonly mode: PublishMode;
   private readonly store: DatabaseClient;
-  private readonly service: Sampler;
+  private readonly serviceTime: Sampler;
   private readonly maxInFlight: number;
-  private readonly deadline: Micros;
+  private readonly timeout: Micros;
   private readonly entity: string;
 
-  constructor(options: OutboxServiceOptions, announce: PublishMode) {
+  constructor(options: OutboxServiceOptions, mode: PublishMode) {
     this.options = options;
     this.store = new DatabaseClient(options.store, 'outboxService.store');
-    this.announce = announce;
-    this.service = compile(options.service ?? '1ms', 'outboxService.service');
+    this.mode = mode;
+    this.serviceTime = compile(options.serviceTime ?? '1ms', 'outboxService.serviceTime');
     const { maxInFlight } = options;
     this.maxInFlight = maxInFlight === undefined ? Infinity : wholeNumber(maxInFlight, 'outboxService.maxInFlight');
-    this.deadline = parsePeriod(options.deadline ?? ms(200), 'outboxService.deadline');
+    this.timeout = parsePeriod(options.timeout ?? ms(200), 'outboxService.timeout');
     this.entity = options.entity ?? 'order';
   }
 
@@ -155,7 +166,7 @@ class Service {
     if (busy >= this.maxInFlight) throw reject('overloaded', `${ctx.self.id} has ${busy} requests in progress`);
     ctx.update((state) => state.busy++);
     try {
-      yield* ctx.work(this.service.sample(ctx.random));
+      yield* ctx.work(this.serviceTime.sample(ctx.random));
       return asked.op === 'read' ? yield* this.look(asked, ctx) : yield* this.take(asked, ctx);
     } finally {
       ctx.update((state) => state.busy--);
@@ -178,9 +189,9 @@ class Service {
       type: `${entity}-${op}`,
       payload: value ?? key,
     };
-    if (this.announce === 'before-commit') yield* this.publish(event, ctx);
+    if (this.mode === 'before-commit') yield* this.publish(event, ctx);
     const isNew = yield* this.committed((transaction) => this.keep(transaction, event, op), ctx);
-    if (this.announce === 'after-commit' && isNew) yield* this.publish(event, ctx);
+    if (this.mode === 'after-commit' && isNew) yield* this.publish(event, ctx);
     ctx.count('done');
     return { by: ctx.self.id };
   }
@@ -196,15 +207,15 @@ class Service {
     const added = yield* transaction.execute({ op: 'insert', ...named });
     const isNew = added.length > 0;
     if (isNew && isWrite) yield* transaction.write(`${this.entity}/${aggregateid}`, payload);
-    if (isNew && this.announce === 'outbox') yield* transaction.write(`${OUTBOX}${event.id}`, event);
+    if (isNew && this.mode === 'outbox') yield* transaction.write(`${OUTBOX}${event.id}`, event);
     return isNew;
   }
 
   private *committed<T>(work: (transaction: OpenTransaction) => Flow<T>, ctx: ServerContext): Flow<T> {
     try {
-      return yield* this.store.committed(ctx, work, { deadline: this.deadline, attempts: ATTEMPTS });
+      return yield* this.store.committed(ctx, work, { timeout: this.timeout, attempts: ATTEMPTS });
     } catch (error) {
-      if (this.announce !== 'before-commit' || !(error instanceof CallError)) throw error;
+      if (this.mode !== 'before-commit' || !(error instanceof CallError)) throw error;
       // The failure is indefinite: the event is already published, whatever happened to the row.
       throw reject(error.code, error.message, undefined, false);
     }
@@ -217,7 +228,7 @@ class Service {
         queue as NodeRef<QueueProtocol>,
         'publish',
         { id: event.id, body: event },
-        { deadline: this.deadline },
+        { timeout: this.timeout },
       );
     } catch (error) {
       if (!(error instanceof CallError)) throw error;

@@ -12,6 +12,7 @@
 import { defineActor, reject, type Actor, type Context, type Flow, byName } from '../../sim/index.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
 
+/** A request to apply the side effect of a message. */
 export interface Effect {
   /** The id of the message. */
   readonly id: string;
@@ -21,6 +22,7 @@ export interface Effect {
   readonly once: boolean;
 }
 
+/** The messages of an effect store. */
 export interface EffectStoreProtocol {
   /**
    * Applies an effect durably. Returns the attempt whose effect counts, which with `once` is the first one, also on a
@@ -41,6 +43,7 @@ export interface EffectStoreState {
 
 const EFFECTS = 'effects';
 
+/** Creates a store for the side effects of consumers, which gives exactly-once processing when they are idempotent. */
 export function effectStore(): Actor<EffectStoreState, EffectStoreProtocol> {
   return defineActor<EffectStoreState, EffectStoreProtocol>({
     role: 'store',

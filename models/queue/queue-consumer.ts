@@ -19,6 +19,7 @@ import {
   parseDuration,
   parsePeriod,
   checkFraction,
+  renamedTo,
   wholeNumber,
   type Actor,
   type Context,
@@ -33,6 +34,7 @@ import {
 import { inShare } from '../hashing/in-share.ts';
 import { nextIncarnation } from '../base/next-incarnation.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
+import { consume, type ProcessOutcome } from './consumer-loop.ts';
 import type { EffectStoreProtocol } from './effect-store.ts';
 import type { Delivered } from './queue-state.ts';
 import type { QueueProtocol } from './work-queue.ts';
@@ -53,6 +55,7 @@ export interface ConsumerState {
 }
 
 export interface ConsumerOptions {
+  /** The queue to consume. */
   readonly broker: NodeRef<QueueProtocol>;
   /**
    * The time to process one message.
@@ -90,7 +93,11 @@ export interface ConsumerOptions {
    * The number of messages that are processed concurrently. At least 1.
    * @defaultValue `1`
    */
+  readonly concurrency?: number;
+  /** @deprecated Use `concurrency`. */
   readonly parallel?: number;
+  /** @deprecated Use `concurrency`. */
+  readonly atOnce?: number;
 }
 
 const CONSUMER_OPTIONS: OptionFields<ConsumerOptions> = {
@@ -101,7 +108,9 @@ const CONSUMER_OPTIONS: OptionFields<ConsumerOptions> = {
   extendEvery: true,
   poison: true,
   wait: true,
-  parallel: true,
+  concurrency: true,
+  parallel: renamedTo('concurrency'),
+  atOnce: renamedTo('concurrency'),
 };
 
 const DONE = 'done';
@@ -112,7 +121,7 @@ interface Settings {
   readonly store: NodeRef<EffectStoreProtocol> | undefined;
   readonly idempotent: boolean;
   readonly poison: number;
-  readonly parallel: number;
+  readonly concurrency: number;
   readonly work: Sampler;
   readonly wait: Micros;
   readonly extendEvery: Micros;
@@ -124,8 +133,8 @@ interface Settings {
  *
  * @throws ConfigError if an option is invalid.
  */
-export function queueConsumer(options: ConsumerOptions): Actor<ConsumerState, Record<never, never>> {
-  checkOptions(options, CONSUMER_OPTIONS, 'queueConsumer');
+export function queueConsumer(given: ConsumerOptions): Actor<ConsumerState, Record<never, never>> {
+  const options = checkOptions(given, CONSUMER_OPTIONS, 'queueConsumer');
   const settings = settingsOf(options);
   return defineActor<ConsumerState, Record<never, never>>({
     role: 'consumer',
@@ -136,41 +145,40 @@ export function queueConsumer(options: ConsumerOptions): Actor<ConsumerState, Re
       return consumerNamed(nextIncarnation(ctx), done);
     },
     start(_state, ctx) {
-      for (let worker = 1; worker <= settings.parallel; worker++) ctx.spawn(consuming(worker, settings, ctx));
+      for (let worker = 1; worker <= settings.concurrency; worker++) ctx.spawn(consuming(worker, settings, ctx));
     },
   });
 }
 
 function settingsOf(options: ConsumerOptions): Settings {
-  const { broker, store, idempotent = false, poison = 0, parallel = 1 } = options;
+  const { broker, store, idempotent = false, poison = 0, concurrency = 1 } = options;
   const work = compile(options.work ?? exponential({ mean: ms(10) }));
   const wait = parseDuration(options.wait ?? ms(500), 'queueConsumer.wait');
 
   const extendEvery =
     options.extendEvery === undefined ? Infinity : parsePeriod(options.extendEvery, 'queueConsumer.extendEvery');
-  wholeNumber(parallel, 'queueConsumer.parallel');
+  wholeNumber(concurrency, 'queueConsumer.concurrency');
   checkFraction(poison, 'queueConsumer.poison');
-  return { broker, store, idempotent, poison, parallel, work, wait, extendEvery };
+  return { broker, store, idempotent, poison, concurrency, work, wait, extendEvery };
 }
 
-function* consuming(worker: number, settings: Settings, ctx: ConsumerContext): Flow {
-  const { broker, wait } = settings;
-  const session = `${ctx.state.session}/${worker}`;
-  for (let seq = 1; !ctx.state.broken; seq++) {
-    try {
-      const request = { consumer: ctx.self.id, wait, asks: { session, seq } };
-      const message = yield* ctx.call(broker, 'receive', request, { deadline: wait + ms(200) });
-      if (message !== undefined) yield* handle(message, worker, settings, ctx);
-    } catch (error) {
-      if (!(error instanceof CallError)) throw error;
-      yield* ctx.sleep(ms(50));
-    }
-  }
+function consuming(worker: number, settings: Settings, ctx: ConsumerContext): Flow {
+  return consume(
+    {
+      queue: settings.broker,
+      session: `${ctx.state.session}/${worker}`,
+      wait: settings.wait,
+      isRunning: () => !ctx.state.broken,
+      process: (message) => handle(message, worker, settings, ctx),
+      onFailure: () => ms(50),
+    },
+    ctx,
+  );
 }
 
-function* handle(message: Delivered, worker: number, settings: Settings, ctx: ConsumerContext): Flow {
+function* handle(message: Delivered, worker: number, settings: Settings, ctx: ConsumerContext): Flow<ProcessOutcome> {
   const { broker, store, poison } = settings;
-  const { id, receipt } = message;
+  const { id } = message;
   if (ctx.state.done.has(id)) {
     ctx.update((state) => state.skipped++);
   } else {
@@ -178,14 +186,14 @@ function* handle(message: Delivered, worker: number, settings: Settings, ctx: Co
     yield* working(message, settings, ctx);
     if (inShare(id, poison)) {
       ctx.completed(operation, 'fail', 'poison');
-      return;
+      return 'skipped';
     }
     if (store === undefined) {
-      yield* take(id, settings, ctx);
+      yield* applyLocally(id, settings, ctx);
       ctx.completed(operation, 'ok', undefined, ctx.self);
-    } else yield* hand(id, operation, store, settings, ctx);
+    } else yield* applyInStore(id, operation, store, settings, ctx);
   }
-  yield* ctx.call(broker, 'acknowledge', { id, receipt }, { deadline: ms(200) });
+  return 'done';
 }
 
 function* working({ id, receipt }: Delivered, { broker, work, extendEvery }: Settings, ctx: ConsumerContext): Flow {
@@ -201,7 +209,7 @@ function* working({ id, receipt }: Delivered, { broker, work, extendEvery }: Set
 /**
  * Applies the effect in the store. If the store does not respond, the message is not acknowledged and is redelivered.
  */
-function* hand(
+function* applyInStore(
   id: string,
   operation: number,
   to: NodeRef<EffectStoreProtocol>,
@@ -210,7 +218,7 @@ function* hand(
 ): Flow {
   const by = ctx.update((state) => `${state.session}/${++state.begun}`);
   try {
-    const first = yield* ctx.call(to, 'apply', { id, by, once: idempotent }, { deadline: ms(200) });
+    const first = yield* ctx.call(to, 'apply', { id, by, once: idempotent }, { timeout: ms(200) });
     const own = first.by === by;
     ctx.update((state) => (own ? void state.effects.push(id) : state.skipped++));
     ctx.completed(operation, own ? 'ok' : 'fail', own ? undefined : 'done before', to);
@@ -221,7 +229,7 @@ function* hand(
 }
 
 /** Applies the effect locally. An idempotent consumer also makes the message id durable. */
-function* take(id: string, { idempotent }: Settings, ctx: ConsumerContext): Flow {
+function* applyLocally(id: string, { idempotent }: Settings, ctx: ConsumerContext): Flow {
   if (idempotent) ctx.disk.append(DONE, id);
   ctx.update((state) => {
     state.effects.push(id);

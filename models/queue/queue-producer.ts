@@ -20,6 +20,7 @@ import {
   type Flow,
   type NodeRef,
   type OptionFields,
+  renamedTo,
 } from '../../sim/index.ts';
 import { sequentialLoop } from '../base/sequential-loop.ts';
 import { nextIncarnation } from '../base/next-incarnation.ts';
@@ -33,6 +34,7 @@ export interface ProducerState {
 }
 
 export interface ProducerOptions {
+  /** The queue to publish to. */
   readonly broker: NodeRef<QueueProtocol>;
   /**
    * The time between messages.
@@ -54,6 +56,8 @@ export interface ProducerOptions {
    * The timeout for one attempt. Must be positive.
    * @defaultValue `'200ms'`
    */
+  readonly timeout?: Duration;
+  /** @deprecated Use `timeout`. */
   readonly deadline?: Duration;
   /**
    * The maximum number of attempts per message, 50 ms apart. The broker deduplicates them by message id.
@@ -72,7 +76,8 @@ const PRODUCER_OPTIONS: OptionFields<ProducerOptions> = {
   every: true,
   priorities: true,
   groups: true,
-  deadline: true,
+  timeout: true,
+  deadline: renamedTo('timeout'),
   attempts: true,
   until: true,
 };
@@ -83,11 +88,11 @@ const PRODUCER_OPTIONS: OptionFields<ProducerOptions> = {
  *
  * @throws ConfigError if an option is invalid.
  */
-export function queueProducer(options: ProducerOptions): Actor<ProducerState, Record<never, never>> {
-  checkOptions(options, PRODUCER_OPTIONS, 'queueProducer');
+export function queueProducer(given: ProducerOptions): Actor<ProducerState, Record<never, never>> {
+  const options = checkOptions(given, PRODUCER_OPTIONS, 'queueProducer');
   const { broker, priorities = [0], groups = [], attempts = 5 } = options;
   const every = compile(options.every ?? exponential({ mean: ms(20) }));
-  const deadline = parsePeriod(options.deadline ?? ms(200), 'queueProducer.deadline');
+  const timeout = parsePeriod(options.timeout ?? ms(200), 'queueProducer.timeout');
   const until = options.until === undefined ? Infinity : parseDuration(options.until, 'queueProducer.until');
   const retry = fixedBackoff({ attempts, base: ms(50) });
   if (!Array.isArray(priorities) || priorities.length === 0 || !priorities.every(Number.isFinite))
@@ -104,7 +109,7 @@ export function queueProducer(options: ProducerOptions): Actor<ProducerState, Re
     const operation = ctx.invoked({ f: 'publish', key: group === '' ? broker.id : group, input: id });
     try {
       const attempt = () =>
-        ctx.call(broker, 'publish', { id, body: { from: ctx.self.id }, priority, group }, { deadline });
+        ctx.call(broker, 'publish', { id, body: { from: ctx.self.id }, priority, group }, { timeout });
       yield* ctx.retry({ ...retry, retryable: (error) => (definite &&= error.definite) || true }, attempt);
       ctx.completed(operation, 'ok', undefined, broker);
       ctx.update((state) => state.acknowledged++);

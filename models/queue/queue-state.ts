@@ -7,6 +7,7 @@
 import { byName } from '../../sim/index.ts';
 import type { Context, DiskView } from '../../sim/index.ts';
 
+/** A message as the broker stores it. */
 export interface QueuedMessage {
   /** A unique id that the producer assigns. */
   readonly id: string;

@@ -17,6 +17,7 @@ import {
   exponential,
   ms,
   parseDuration,
+  renamedTo,
   wholeNumber,
   type Actor,
   type Context,
@@ -33,6 +34,8 @@ import { Downstream } from '../server/downstream.ts';
 import type { DownstreamCall } from '../server/server-options.ts';
 import type { Guard } from '../server/server-state.ts';
 import { nextIncarnation } from '../base/next-incarnation.ts';
+import { consume, type ProcessOutcome } from './consumer-loop.ts';
+import type { Delivered } from './queue-state.ts';
 import type { MessageBody, QueueProtocol } from './work-queue.ts';
 
 export interface QueueWorkerOptions {
@@ -45,6 +48,8 @@ export interface QueueWorkerOptions {
    * The CPU time of one job.
    * @defaultValue `'1ms'`
    */
+  readonly serviceTime?: Distribution;
+  /** @deprecated Use `serviceTime`. */
   readonly service?: Distribution;
   /**
    * The downstream calls to make for each job.
@@ -55,6 +60,8 @@ export interface QueueWorkerOptions {
    * The number of jobs that are processed concurrently. At least 1.
    * @defaultValue `1`
    */
+  readonly concurrency?: number;
+  /** @deprecated Use `concurrency`. */
   readonly atOnce?: number;
   /**
    * The long-poll time of a receive request.
@@ -90,9 +97,11 @@ export interface QueueWorkerOptions {
 
 const QUEUE_WORKER_OPTIONS: OptionFields<QueueWorkerOptions> = {
   queue: true,
-  service: true,
+  serviceTime: true,
+  service: renamedTo('serviceTime'),
   calls: true,
-  atOnce: true,
+  concurrency: true,
+  atOnce: renamedTo('concurrency'),
   wait: true,
   pause: true,
   from: true,
@@ -131,17 +140,17 @@ interface Job {
  *
  * @throws ConfigError if an option is invalid.
  */
-export function queueWorker(options: QueueWorkerOptions): Actor<WorkerState, Record<never, never>> {
-  checkOptions(options, QUEUE_WORKER_OPTIONS, 'queueWorker');
+export function queueWorker(given: QueueWorkerOptions): Actor<WorkerState, Record<never, never>> {
+  const options = checkOptions(given, QUEUE_WORKER_OPTIONS, 'queueWorker');
   const worker = new Worker(options);
-  const atOnce = wholeNumber(options.atOnce ?? 1, 'queueWorker.atOnce');
+  const concurrency = wholeNumber(options.concurrency ?? 1, 'queueWorker.concurrency');
   return defineActor<WorkerState, Record<never, never>>({
     role: options.role ?? 'worker',
     init: (ctx) => worker.initial(ctx.self.id, ctx),
     recover: (_disk, ctx) => worker.initial(nextIncarnation(ctx), ctx),
     start(_state, ctx) {
-      if (options.queue !== undefined) ctx.gauge('concurrency.size', atOnce);
-      for (let lane = 1; lane <= atOnce; lane++) ctx.spawn(worker.works(lane, ctx));
+      if (options.queue !== undefined) ctx.gauge('concurrency.size', concurrency);
+      for (let lane = 1; lane <= concurrency; lane++) ctx.spawn(worker.works(lane, ctx));
     },
     phase: ({ busy }) => (busy > 0 ? 'working' : 'idle'),
   });
@@ -150,7 +159,7 @@ export function queueWorker(options: QueueWorkerOptions): Actor<WorkerState, Rec
 /** The behaviour of a worker. It holds only options, no state. */
 class Worker {
   private readonly options: QueueWorkerOptions;
-  private readonly service: ReturnType<typeof compile>;
+  private readonly serviceTime: ReturnType<typeof compile>;
   private readonly pause: ReturnType<typeof compile>;
   private readonly wait: Micros;
   private readonly from: Micros;
@@ -162,7 +171,7 @@ class Worker {
     const { lock, until } = options;
     this.lock = lock && new LockClient(lock, 'queueWorker.lock');
     this.options = options;
-    this.service = compile(options.service ?? '1ms', 'queueWorker.service');
+    this.serviceTime = compile(options.serviceTime ?? '1ms', 'queueWorker.serviceTime');
     this.pause = compile(options.pause ?? exponential({ mean: ms(10) }), 'queueWorker.pause');
     this.wait = parseDuration(options.wait ?? '1s', 'queueWorker.wait');
     this.from = parseDuration(options.from ?? 0, 'queueWorker.from');
@@ -179,26 +188,33 @@ class Worker {
     const { queue } = this.options;
     const early = this.from - ctx.clock.monotonic;
     if (early > 0) yield* ctx.sleep(early);
-    for (let seq = 1; ctx.clock.monotonic < this.until; seq++) {
-      const isDone: boolean = yield* queue === undefined
-        ? this.ownJobs(lane, ctx)
-        : this.takeOne(queue, { lane, seq }, ctx);
-      if (!isDone || queue === undefined) yield* ctx.sleep(this.pause.sample(ctx.random));
+    const isRunning = (): boolean => ctx.clock.monotonic < this.until;
+    const pause = (): Micros => this.pause.sample(ctx.random);
+    if (queue !== undefined) {
+      const session = `${ctx.state.session}/${lane}`;
+      const process = (message: Delivered): Flow<ProcessOutcome> => this.process(message, lane, ctx);
+      return yield* consume({ queue, session, wait: this.wait, isRunning, process, onFailure: pause }, ctx);
+    }
+    while (isRunning()) {
+      yield* this.ownJobs(lane, ctx);
+      yield* ctx.sleep(pause());
     }
   }
 
   /** Runs one generated job or, with a lock, as many as fit before the lock must be released. */
-  private *ownJobs(lane: number, ctx: WorkerContext): Flow<boolean> {
+  private *ownJobs(lane: number, ctx: WorkerContext): Flow {
     const { lock } = this;
-    if (lock === undefined) return yield* this.perform(this.ownJob(ctx), undefined, lane, ctx);
+    if (lock === undefined) {
+      yield* this.perform(this.ownJob(ctx), undefined, lane, ctx);
+      return;
+    }
     const held = yield* taken(lock, ctx);
-    if (held === undefined) return false;
+    if (held === undefined) return;
     while (ctx.clock.monotonic < Math.min(held.giveBackAt, this.until))
       if (!(yield* this.perform(this.ownJob(ctx), held, lane, ctx))) break;
     yield* lock.giveBack(held, ctx);
     // Other workers poll for the lock, so without a pause this one would usually reacquire it first.
     yield* ctx.sleep(TURN);
-    return true;
   }
 
   private ownJob(ctx: WorkerContext): Job {
@@ -206,28 +222,12 @@ class Worker {
     return { id, body: { op: 'do' } };
   }
 
-  /** False when something has gone wrong: the message comes again. */
-  private *takeOne(
-    queue: NodeRef<QueueProtocol>,
-    { lane, seq }: { readonly lane: number; readonly seq: number },
-    ctx: WorkerContext,
-  ): Flow<boolean> {
-    const asks = { session: `${ctx.state.session}/${lane}`, seq };
-    try {
-      const request = { consumer: ctx.self.id, wait: this.wait, asks };
-      const message = yield* ctx.call(queue, 'receive', request, { deadline: this.wait + ms(200) });
-      if (message === undefined) return true;
-      const { id, receipt } = message;
-      const held = this.lock === undefined ? undefined : yield* this.lock.take(ctx);
-      const isDone = yield* this.perform({ id, body: message.body as MessageBody }, held, lane, ctx);
-      if (held !== undefined) yield* (this.lock as LockClient).giveBack(held, ctx);
-      if (!isDone) return false;
-      yield* ctx.call(queue, 'acknowledge', { id, receipt }, { deadline: ms(200) });
-      return true;
-    } catch (error) {
-      if (!(error instanceof CallError)) throw error;
-      return false;
-    }
+  /** Processes a message from the queue, holding the lock if there is one. */
+  private *process({ id, body }: Delivered, lane: number, ctx: WorkerContext): Flow<ProcessOutcome> {
+    const held = this.lock === undefined ? undefined : yield* this.lock.take(ctx);
+    const isDone = yield* this.perform({ id, body: body as MessageBody }, held, lane, ctx);
+    if (held !== undefined) yield* (this.lock as LockClient).giveBack(held, ctx);
+    return isDone ? 'done' : 'failed';
   }
 
   private *perform(job: Job, held: HeldLock | undefined, lane: number, ctx: WorkerContext): Flow<boolean> {
@@ -260,7 +260,7 @@ class Worker {
   }
 
   private *serve(job: Job, ctx: WorkerContext): Flow {
-    yield* ctx.work(this.service.sample(ctx.random));
+    yield* ctx.work(this.serviceTime.sample(ctx.random));
     yield* this.call({ ...job.body, op: 'do', operation: job.id }, ctx);
   }
 
@@ -273,7 +273,7 @@ class Worker {
   private *underLock({ token }: HeldLock, job: Job, ctx: WorkerContext): Flow {
     const { resource: key } = this.lock as LockClient;
     yield* this.call({ op: 'read', key, token }, ctx);
-    yield* ctx.work(this.service.sample(ctx.random));
+    yield* ctx.work(this.serviceTime.sample(ctx.random));
     yield* this.call({ op: 'write', key, value: job.id, operation: job.id, token }, ctx);
   }
 }

@@ -36,6 +36,7 @@ import {
   parseDuration,
   parsePeriod,
   reject,
+  renamedTo,
   wholeNumber,
   type Actor,
   type Distribution,
@@ -64,6 +65,7 @@ import {
   type QueueState,
 } from './queue-state.ts';
 
+/** The messages of a work queue. */
 export interface QueueProtocol extends ComponentProtocol {
   /**
    * Enqueues a message. Publishing the same id again succeeds and has no effect. Rejects with `queue-full`, or with
@@ -164,6 +166,8 @@ export interface WorkQueueOptions {
    * The CPU time to enqueue, deliver or acknowledge a message.
    * @defaultValue No CPU time.
    */
+  readonly serviceTime?: Distribution;
+  /** @deprecated Use `serviceTime`. */
   readonly service?: Distribution;
 }
 
@@ -176,7 +180,8 @@ const WORK_QUEUE_OPTIONS: OptionFields<WorkQueueOptions> = {
   capacity: true,
   fullWait: true,
   dedupeWindow: true,
-  service: true,
+  serviceTime: true,
+  service: renamedTo('serviceTime'),
 };
 
 interface Settings {
@@ -188,7 +193,7 @@ interface Settings {
   readonly maxAttempts: number;
   readonly capacity: number;
   readonly dedupeWindow: number;
-  readonly service: Sampler | undefined;
+  readonly serviceTime: Sampler | undefined;
   readonly delay: QueueDelay;
 }
 
@@ -206,8 +211,8 @@ const ROOM = 'room';
  *
  * @throws ConfigError if an option is invalid.
  */
-export function workQueue(options: WorkQueueOptions = {}): Actor<QueueState, QueueProtocol> {
-  checkOptions(options, WORK_QUEUE_OPTIONS, 'workQueue');
+export function workQueue(given: WorkQueueOptions = {}): Actor<QueueState, QueueProtocol> {
+  const options = checkOptions(given, WORK_QUEUE_OPTIONS, 'workQueue');
   const settings = settingsOf(options);
   return defineActor<QueueState, QueueProtocol>({
     role: 'broker',
@@ -257,9 +262,10 @@ function settingsOf(options: WorkQueueOptions): Settings {
   const visibilityTimeout = parsePeriod(options.visibilityTimeout ?? '1s', 'workQueue.visibilityTimeout');
   const groupEvery = parsePeriod(options.groupEvery ?? '10ms', 'workQueue.groupEvery');
   const fullWait = parseDuration(options.fullWait ?? 0, 'workQueue.fullWait');
-  const service = options.service === undefined ? undefined : compile(options.service, 'workQueue.service');
+  const serviceTime =
+    options.serviceTime === undefined ? undefined : compile(options.serviceTime, 'workQueue.serviceTime');
   const limits = { maxAttempts, capacity, dedupeWindow, visibilityTimeout, fullWait };
-  return { delivery, fsync, groupEvery, service, ...limits, delay: new QueueDelay() };
+  return { delivery, fsync, groupEvery, serviceTime, ...limits, delay: new QueueDelay() };
 }
 
 const stop = (state: QueueState): void => {
@@ -295,8 +301,8 @@ function* flush(ctx: QueueContext): Flow {
 }
 
 /** Spends the broker's CPU time for one message. */
-function* handled({ service }: Settings, ctx: QueueContext): Flow {
-  if (service !== undefined) yield* ctx.work(service.sample(ctx.random));
+function* handled({ serviceTime }: Settings, ctx: QueueContext): Flow {
+  if (serviceTime !== undefined) yield* ctx.work(serviceTime.sample(ctx.random));
 }
 
 function* publish(request: PublishRequest, settings: Settings, ctx: QueueContext): Flow {

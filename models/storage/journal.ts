@@ -17,6 +17,7 @@ export interface JournalledState {
   journalled?: number;
 }
 
+/** A write-ahead log (WAL) for a custom actor, whose state is rebuilt after a crash by replaying its records. */
 export class Journal<S extends JournalledState, R> {
   readonly initial: () => S;
   private readonly log: LogFile<{ readonly n: number; readonly record: R }>;

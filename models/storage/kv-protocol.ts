@@ -6,12 +6,14 @@
 /** Any JSON value. The models compare values by their canonical JSON. */
 export type KvValue = unknown;
 
+/** The response to a `get`. */
 export interface KvFound {
   readonly found: boolean;
   /** The value. Absent if the key was not found. */
   readonly value?: KvValue;
 }
 
+/** The messages of a key-value store. */
 export interface KvProtocol {
   get(payload: { readonly key: string }): KvFound;
   put(payload: { readonly key: string; readonly value: KvValue }): Record<never, never>;

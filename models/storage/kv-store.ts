@@ -29,6 +29,7 @@ import {
   defineActor,
   oneOf,
   reject,
+  renamedTo,
   wholeNumber,
   type OptionFields,
 } from '../../sim/index.ts';
@@ -47,6 +48,8 @@ export interface KvStoreOptions {
    * The CPU time of one operation.
    * @defaultValue No CPU time.
    */
+  readonly serviceTime?: Distribution;
+  /** @deprecated Use `serviceTime`. */
   readonly service?: Distribution;
   /**
    * The log is compacted when its records exceed the number of keys by this many. At least 1.
@@ -67,7 +70,8 @@ export interface KvStoreOptions {
 
 const KV_STORE_OPTIONS: OptionFields<KvStoreOptions> = {
   fsync: true,
-  service: true,
+  serviceTime: true,
+  service: renamedTo('serviceTime'),
   compactAfter: true,
   fencing: true,
   role: true,
@@ -114,8 +118,8 @@ type StoreContext = Context<KvStoreState>;
  *
  * @throws ConfigError if an option is invalid.
  */
-export function kvStore(options: KvStoreOptions = {}): Actor<KvStoreState, KvStoreProtocol> {
-  checkOptions(options, KV_STORE_OPTIONS, 'store');
+export function kvStore(given: KvStoreOptions = {}): Actor<KvStoreState, KvStoreProtocol> {
+  const options = checkOptions(given, KV_STORE_OPTIONS, 'store');
   const store = new KvTable(options);
   return defineActor<KvStoreState, KvStoreProtocol>({
     role: options.role ?? 'store',
@@ -164,7 +168,7 @@ const found = (state: KvStoreState, key: string): KvFound =>
 /** The behaviour of a store. It holds only options, no state. */
 class KvTable {
   private readonly durable: boolean;
-  private readonly service: Sampler | undefined;
+  private readonly serviceTime: Sampler | undefined;
   private readonly compactAfter: number;
   private readonly fencing: boolean;
 
@@ -173,7 +177,8 @@ class KvTable {
     oneOf(fsync, ['always', 'never'], 'store.fsync');
     wholeNumber(compactAfter, 'store.compactAfter');
     this.durable = fsync === 'always';
-    this.service = options.service === undefined ? undefined : compile(options.service, 'store.service');
+    this.serviceTime =
+      options.serviceTime === undefined ? undefined : compile(options.serviceTime, 'store.serviceTime');
     this.compactAfter = compactAfter;
     this.fencing = options.fencing ?? false;
   }
@@ -197,7 +202,7 @@ class KvTable {
 
   *serve<R>(name: string, ctx: StoreContext, act: (state: KvStoreState) => R): Flow<R> {
     ctx.count(name);
-    if (this.service !== undefined) yield* ctx.work(this.service.sample(ctx.random));
+    if (this.serviceTime !== undefined) yield* ctx.work(this.serviceTime.sample(ctx.random));
     if (ctx.state.failed) throw reject('storage-failed', `the disk of ${ctx.self.id} failed to sync: restart it`);
     const reply = ctx.update(act);
     if (this.durable && ctx.disk.unsynced > 0) yield* this.synced(ctx);

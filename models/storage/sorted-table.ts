@@ -47,6 +47,7 @@ export function valueIn<V>({ keys, values }: SortedTable<V>, key: string): V | n
   return keys[low] === key ? values[low] : undefined;
 }
 
+/** The result of `lookUp`. */
 export interface LookUp<V> {
   /** The value, null for a tombstone, or undefined if no table contains the key. */
   readonly value: V | null | undefined;
@@ -77,6 +78,7 @@ export function mergedRows<V>(tables: readonly SortedTable<V>[], oldest: boolean
   return rows;
 }
 
+/** A range of adjacent tables to compact. */
 export interface Run {
   /** The index of the first table. */
   readonly from: number;

@@ -9,6 +9,7 @@ import type { Actor, Context, Duration, Flow, Micros, NodeRef, OptionFields } fr
 import type { EventSourceProtocol } from './stream-protocol.ts';
 
 export interface CheckpointCoordinatorOptions {
+  /** The `eventSource` nodes that receive the barriers. */
   readonly sources: readonly NodeRef<EventSourceProtocol>[];
   /**
    * The interval between checkpoints. Must be positive.
@@ -67,7 +68,7 @@ function* begins(
 function* barrierIn(source: NodeRef<EventSourceProtocol>, checkpoint: number, ctx: Context): Flow<number> {
   for (;;) {
     try {
-      return yield* ctx.call(source, 'barrier', { checkpoint }, { deadline: ms(200) });
+      return yield* ctx.call(source, 'barrier', { checkpoint }, { timeout: ms(200) });
     } catch (error) {
       if (!(error instanceof CallError)) throw error;
       ctx.count('failures');

@@ -28,11 +28,13 @@ const OPTIONS: OptionFields<EventPatternOptions> = {
   within: 'a duration above 0',
 };
 
+/** A validated pattern, as returned by `eventPattern`. */
 export interface EventPattern {
   readonly steps: readonly PatternStep[];
   readonly within: Micros;
 }
 
+/** A complete match of a pattern. */
 export interface PatternMatch {
   readonly key: string;
   /** The matching event for each step. */

@@ -14,8 +14,10 @@ import type { Micros } from '../../sim/index.ts';
 import type { TimedEvent } from './timed-event.ts';
 import { windowsAt, type TimeWindow, type Windowing } from './windowing.ts';
 
+/** The function that combines the events of a window. */
 export type Aggregate = 'count' | 'sum' | 'min' | 'max';
 
+/** The windows, aggregate function and allowed lateness of an aggregation. */
 export interface WindowRule {
   readonly windowing: Windowing;
   readonly aggregate: Aggregate;
@@ -23,6 +25,7 @@ export interface WindowRule {
   readonly lateness: Micros;
 }
 
+/** A result or retraction that a window emits. */
 export interface WindowOutput extends TimeWindow {
   readonly key: string;
   /** The aggregate. It is absent in a pure retraction, when a session has merged into a longer one. */
@@ -36,6 +39,7 @@ interface OpenWindow extends TimeWindow {
   answered: number | undefined;
 }
 
+/** The state of an aggregation: its watermark and the open windows of each key. */
 export interface KeyedWindows {
   watermark: Micros;
   open: Map<string, OpenWindow[]>;
@@ -50,6 +54,7 @@ export interface WindowUpdate {
   readonly missed: readonly TimeWindow[];
 }
 
+/** Returns the initial state of a window aggregation. */
 export const emptyWindows = (): KeyedWindows => ({ watermark: 0, open: new Map() });
 
 const MERGES: Readonly<Record<Aggregate, (a: number, b: number) => number>> = {
@@ -59,6 +64,10 @@ const MERGES: Readonly<Record<Aggregate, (a: number, b: number) => number>> = {
   max: Math.max,
 };
 
+/**
+ * Adds an event to its windows. Returns the updates to windows that have already fired, and the windows that it
+ * missed.
+ */
 export function addToWindows(rule: WindowRule, state: KeyedWindows, event: TimedEvent): WindowUpdate {
   const { windowing, aggregate, lateness } = rule;
   const oldest = state.watermark - lateness;

@@ -19,6 +19,7 @@ export interface RecordedEventsOptions {
 
 const OPTIONS: OptionFields<RecordedEventsOptions> = { keys: true, delay: true };
 
+/** The client options that `recordedEvents` returns. */
 export type RecordedEvents = Required<Pick<ClientOptions<EventSourceProtocol>, 'operation'>>;
 
 /**

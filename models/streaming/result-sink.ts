@@ -22,6 +22,7 @@ export interface ResultSinkOptions {
 
 const OPTIONS: OptionFields<ResultSinkOptions> = { workers: true };
 
+/** The current result of one window in the sink. */
 export interface ResultRow extends WindowResult {
   value: number;
   /** The number of results that currently count for this window. More than one indicates a duplicate. */

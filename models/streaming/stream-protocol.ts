@@ -13,6 +13,7 @@ export type StreamEntry =
   | { readonly kind: 'watermark'; readonly time: Micros }
   | { readonly kind: 'barrier'; readonly checkpoint: number };
 
+/** The messages of an event source. */
 export interface EventSourceProtocol extends ComponentProtocol {
   /** Appends an event durably. Duplicates are detected by id. */
   record(event: TimedEvent): void;
@@ -28,6 +29,7 @@ export interface MissedEvent {
   readonly start: Micros;
 }
 
+/** A batch of results from a worker to the sink. */
 export interface WindowDelivery {
   readonly worker: string;
   /**
@@ -44,6 +46,7 @@ export interface WindowDelivery {
   readonly missed: readonly MissedEvent[];
 }
 
+/** The messages of a result sink. */
 export interface ResultSinkProtocol {
   /** Stores a batch of results durably. */
   deliver(delivery: WindowDelivery): void;

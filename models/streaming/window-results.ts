@@ -3,6 +3,7 @@ import type { Aggregate } from './keyed-windows.ts';
 import type { TimedEvent } from './timed-event.ts';
 import { windowsAt, type TimeWindow, type Windowing } from './windowing.ts';
 
+/** The aggregate of one key in one window. */
 export interface WindowResult extends TimeWindow {
   readonly key: string;
   readonly value: number;

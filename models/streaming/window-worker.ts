@@ -24,6 +24,7 @@ import {
   oneOf,
   parseDuration,
   parsePeriod,
+  renamedTo,
   us,
   wholeNumber,
 } from '../../sim/index.ts';
@@ -62,7 +63,9 @@ import type { TimedEvent } from './timed-event.ts';
 import type { Windowing } from './windowing.ts';
 
 export interface WindowWorkerOptions {
+  /** The `eventSource` nodes to read. */
   readonly sources: readonly NodeRef<EventSourceProtocol>[];
+  /** The `resultSink` node that receives the results. */
   readonly sink: NodeRef<ResultSinkProtocol>;
   /** The windows to aggregate over. Required unless `pattern` is given. */
   readonly windowing?: Windowing;
@@ -86,11 +89,17 @@ export interface WindowWorkerOptions {
    * @defaultValue `1`
    */
   readonly part?: number;
+  /**
+   * The number of hash partitions of the keys.
+   * @defaultValue `1`
+   */
   readonly parts?: number;
   /**
    * When results are emitted: with each checkpoint (exactly-once), or at once (at-least-once).
    * @defaultValue `'with-checkpoint'`
    */
+  readonly emit?: 'with-checkpoint' | 'at-once';
+  /** @deprecated Use `emit`. */
   readonly answers?: 'with-checkpoint' | 'at-once';
   /**
    * Whether the source positions are saved atomically with the state, or separately, which loses events in a crash.
@@ -106,6 +115,8 @@ export interface WindowWorkerOptions {
    * The CPU time to process one entry.
    * @defaultValue `'20us'`
    */
+  readonly serviceTime?: Distribution;
+  /** @deprecated Use `serviceTime`. */
   readonly service?: Distribution;
 }
 
@@ -119,9 +130,11 @@ const OPTIONS: OptionFields<WindowWorkerOptions> = {
   pollEvery: true,
   part: true,
   parts: true,
-  answers: true,
+  emit: true,
+  answers: renamedTo('emit'),
   positions: true,
-  service: true,
+  serviceTime: true,
+  service: renamedTo('serviceTime'),
 };
 
 interface Input {
@@ -159,8 +172,8 @@ const PAUSE = ms(20);
  *
  * @throws ConfigError if an option is invalid.
  */
-export function windowWorker(options: WindowWorkerOptions): Actor<WindowWorkerState, Record<never, never>> {
-  checkOptions(options, OPTIONS, 'windowWorker');
+export function windowWorker(given: WindowWorkerOptions): Actor<WindowWorkerState, Record<never, never>> {
+  const options = checkOptions(given, OPTIONS, 'windowWorker');
   const worker = new Worker(options);
   return defineActor<WindowWorkerState, Record<never, never>>({
     role: 'worker',
@@ -216,20 +229,19 @@ class Worker {
   private readonly isAtOnce: boolean;
   private readonly isApart: boolean;
   private readonly pollEvery: Micros;
-  private readonly service: Sampler;
+  private readonly serviceTime: Sampler;
 
   constructor(options: WindowWorkerOptions) {
-    const { sources, answers, positions } = options;
+    const { sources, emit, positions } = options;
     if (sources.length === 0) throw new ConfigError('windowWorker.sources', sources, 'at least one source');
     this.options = options;
     this.operator = options.pattern === undefined ? windowOperator(options) : patternOperator(options.pattern);
     this.parts = wholeNumber(options.parts ?? 1, 'windowWorker.parts');
     this.part = wholeNumber(options.part ?? 1, 'windowWorker.part', { most: this.parts });
-    this.isAtOnce =
-      oneOf(answers ?? 'with-checkpoint', ['with-checkpoint', 'at-once'], 'windowWorker.answers') === 'at-once';
+    this.isAtOnce = oneOf(emit ?? 'with-checkpoint', ['with-checkpoint', 'at-once'], 'windowWorker.emit') === 'at-once';
     this.isApart = oneOf(positions ?? 'with-state', ['with-state', 'apart'], 'windowWorker.positions') === 'apart';
     this.pollEvery = parsePeriod(options.pollEvery ?? PAUSE, 'windowWorker.pollEvery');
-    this.service = compile(options.service ?? constant(us(20)), 'windowWorker.service');
+    this.serviceTime = compile(options.serviceTime ?? constant(us(20)), 'windowWorker.serviceTime');
   }
 
   fresh(): WindowWorkerState {
@@ -270,7 +282,7 @@ class Worker {
     const source = this.options.sources[i] as NodeRef<EventSourceProtocol>;
     let entries: readonly StreamEntry[];
     try {
-      entries = yield* ctx.call(source, 'read', { from: position, most: MOST }, { deadline: ms(100) });
+      entries = yield* ctx.call(source, 'read', { from: position, most: MOST }, { timeout: ms(100) });
     } catch (error) {
       if (!(error instanceof CallError)) throw error;
       ctx.count('failures');
@@ -279,7 +291,7 @@ class Worker {
     if (entries.length === 0) return 0;
     const end = entries.findIndex(({ kind }) => kind === 'barrier') + 1;
     const taken = end === 0 ? entries : entries.slice(0, end);
-    yield* ctx.work(Math.round(this.service.sample(ctx.random) * taken.length));
+    yield* ctx.work(Math.round(this.serviceTime.sample(ctx.random) * taken.length));
     ctx.update((state) => {
       for (const entry of taken) this.take(state, i, entry, ctx);
     });
@@ -324,7 +336,7 @@ class Worker {
     const delivery = { worker: ctx.self.id, batch, answers, missed, ...(life === undefined ? {} : { life }) };
     for (;;) {
       try {
-        yield* ctx.call(this.options.sink, 'deliver', delivery, { deadline: ms(200) });
+        yield* ctx.call(this.options.sink, 'deliver', delivery, { timeout: ms(200) });
         break;
       } catch (error) {
         if (!(error instanceof CallError)) throw error;

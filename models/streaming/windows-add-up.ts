@@ -9,8 +9,11 @@ import { windowResults, type WindowResult } from './window-results.ts';
 import { windowsAt, type TimeWindow, type Windowing } from './windowing.ts';
 
 export interface WindowsAddUpOptions {
+  /** The name of the check. */
   readonly name: string;
+  /** The `eventSource` nodes. */
   readonly sources: readonly NodeRef[];
+  /** The `resultSink` node. */
   readonly sink: NodeRef;
   /** The window definition that the workers use. */
   readonly windowing: Windowing;

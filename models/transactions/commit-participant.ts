@@ -48,17 +48,17 @@ export function commitParticipant<P>(options: CommitParticipantOptions<P>, field
 }
 
 /**
- * Starts resolving each transaction that has been in doubt for `patience`, and immediately each one that was recovered
+ * Starts resolving each transaction that has been in doubt for `maxWait`, and immediately each one that was recovered
  * after a crash.
  */
 export function resolveInDoubt(
   state: CommitParticipantState,
-  patience: Micros,
+  maxWait: Micros,
   ctx: ParticipantContext,
   resolve: (id: string) => Flow,
 ): void {
   if (state.broken) return;
-  const before = ctx.clock.monotonic - patience;
+  const before = ctx.clock.monotonic - maxWait;
   for (const [id, { stage, since, recovered }] of state.pending) {
     const waits = stage === 'prepared' || stage === 'precommitted';
     if (waits && (recovered || since <= before)) ctx.spawn(resolve(id));

@@ -21,6 +21,7 @@ export interface Proposal {
   readonly changes: readonly AccountChange[];
 }
 
+/** The response to a transaction that committed. */
 export interface Committed {
   readonly id: string;
 }

@@ -16,14 +16,14 @@ export function* allVoteYes(
   { id, participants }: Begun,
   changes: readonly AccountChange[],
   asked: readonly NodeRef<VoterProtocol>[],
-  deadline: Micros,
+  timeout: Micros,
   ctx: CoordinatorContext,
 ): Flow<boolean> {
   const coordinator = ctx.self;
   const votes = yield* ctx.all(
     asked.map((ref) => {
       const own = changes.filter(({ at }) => at === ref.id);
-      return attempt(ctx.call(ref, 'prepare', { id, coordinator, participants, changes: own }, { deadline }));
+      return attempt(ctx.call(ref, 'prepare', { id, coordinator, participants, changes: own }, { timeout }));
     }),
   );
   return asked.length === participants.length && votes.every((vote) => vote === 'yes');

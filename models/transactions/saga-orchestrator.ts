@@ -24,6 +24,7 @@ import {
   oneOf,
   parseDuration,
   reject,
+  renamedTo,
   wholeNumber,
   type Actor,
   type Context,
@@ -38,6 +39,7 @@ import { unlessDiskFull } from '../base/unless-disk-full.ts';
 import { attempt } from './attempt.ts';
 import type { SagaStepProtocol } from './saga-participant.ts';
 
+/** A step of a saga: its name, and the service that performs and compensates it. */
 export interface SagaStep {
   readonly name: string;
   readonly at: NodeRef<SagaStepProtocol>;
@@ -45,6 +47,7 @@ export interface SagaStep {
 
 export type SagaOutcome = 'completed' | 'compensated';
 
+/** The messages that clients send to a saga orchestrator. */
 export interface SagaProtocol {
   /** Runs a saga and responds when it has ended. The client chooses the id, which is its idempotency key. */
   order(request: { readonly id: string }): SagaOutcome;
@@ -80,6 +83,8 @@ export interface SagaOrchestratorOptions {
    * The timeout for one attempt at a step.
    * @defaultValue `'100ms'`
    */
+  readonly timeout?: Duration;
+  /** @deprecated Use `timeout`. */
   readonly deadline?: Duration;
   /**
    * The number of attempts at a step before the pivot, after which the saga is compensated. At least 1.
@@ -92,7 +97,8 @@ const SAGA_ORCHESTRATOR_OPTIONS: OptionFields<SagaOrchestratorOptions> = {
   steps: 'a list of steps',
   pivot: true,
   log: true,
-  deadline: true,
+  timeout: true,
+  deadline: renamedTo('timeout'),
   attempts: true,
 };
 
@@ -101,7 +107,7 @@ interface Settings {
   /** The index of the pivot step. */
   readonly pivot: number;
   readonly durable: boolean;
-  readonly deadline: Micros;
+  readonly timeout: Micros;
   readonly attempts: number;
 }
 
@@ -120,8 +126,8 @@ const endOf = (id: string): string => `end of ${id}`;
  *
  * @throws ConfigError if an option is invalid.
  */
-export function sagaOrchestrator(options: SagaOrchestratorOptions): Actor<SagaOrchestratorState, SagaProtocol> {
-  checkOptions(options, SAGA_ORCHESTRATOR_OPTIONS, 'sagaOrchestrator');
+export function sagaOrchestrator(given: SagaOrchestratorOptions): Actor<SagaOrchestratorState, SagaProtocol> {
+  const options = checkOptions(given, SAGA_ORCHESTRATOR_OPTIONS, 'sagaOrchestrator');
   const settings = settingsOf(options);
   return defineActor<SagaOrchestratorState, SagaProtocol>({
     role: 'orchestrator',
@@ -149,12 +155,12 @@ function settingsOf(options: SagaOrchestratorOptions): Settings {
   const pivot = options.pivot === undefined ? steps.length - 1 : names.indexOf(options.pivot);
   if (pivot < 0) throw new ConfigError('sagaOrchestrator.pivot', options.pivot, `a step: ${names.join(', ')}`);
   wholeNumber(attempts, 'sagaOrchestrator.attempts');
-  const deadline = parseDuration(options.deadline ?? '100ms', 'sagaOrchestrator.deadline');
+  const timeout = parseDuration(options.timeout ?? '100ms', 'sagaOrchestrator.timeout');
   return {
     steps,
     pivot,
     durable: oneOf(log, ['durable', 'none'], 'sagaOrchestrator.log') === 'durable',
-    deadline,
+    timeout,
     attempts,
   };
 }
@@ -218,10 +224,10 @@ function* drive(id: string, settings: Settings, ctx: OrchestratorContext): Flow 
 
 /** Performs a step and returns whether it succeeded. It only gives up after `attempts` on a step before the pivot. */
 function* performed(id: string, index: number, settings: Settings, ctx: OrchestratorContext): Flow<boolean> {
-  const { steps, pivot, attempts, deadline } = settings;
+  const { steps, pivot, attempts, timeout } = settings;
   const { name, at } = steps[index] as SagaStep;
   for (let n = 1; ; n++) {
-    const answer = yield* attempt(ctx.call(at, 'perform', { saga: id, step: name }, { deadline }));
+    const answer = yield* attempt(ctx.call(at, 'perform', { saga: id, step: name }, { timeout }));
     if (answer === 'done') return true;
     if (answer === 'refused' && index <= pivot) return false;
     if (index < pivot && n >= attempts) return false;
@@ -231,10 +237,10 @@ function* performed(id: string, index: number, settings: Settings, ctx: Orchestr
 
 /** Compensates every step that may have been performed, in reverse order. Each is retried until it is acknowledged. */
 function* undoAll(id: string, settings: Settings, ctx: OrchestratorContext): Flow {
-  const { steps, deadline } = settings;
+  const { steps, timeout } = settings;
   for (let index = (ctx.state.sagas.get(id)?.done ?? 0) - 1; index >= 0; index--) {
     const { name, at } = steps[index] as SagaStep;
-    while ((yield* attempt(ctx.call(at, 'compensate', { saga: id, step: name }, { deadline }))) === undefined)
+    while ((yield* attempt(ctx.call(at, 'compensate', { saga: id, step: name }, { timeout }))) === undefined)
       yield* ctx.sleep(PAUSE);
     yield* keep({ event: 'step', id, done: index }, false, settings, ctx);
   }

@@ -21,6 +21,7 @@ import {
 } from '../../sim/index.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
 
+/** The messages that an orchestrator sends to a saga participant. */
 export interface SagaStepProtocol {
   /** Performs a step. `refused` means that it was not performed and never will be. */
   perform(request: { readonly saga: string; readonly step: string }): 'done' | 'refused';

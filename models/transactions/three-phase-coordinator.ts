@@ -17,6 +17,7 @@ import {
   type Micros,
   type NodeRef,
   type OptionFields,
+  renamedTo,
 } from '../../sim/index.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
 import { attempt } from './attempt.ts';
@@ -44,22 +45,26 @@ import {
 import { allVoteYes, refsOf, abortAndReject } from './coordinator-steps.ts';
 
 export interface ThreePhaseCoordinatorOptions {
+  /** All participants that a transaction can involve. */
   readonly participants: readonly NodeRef<ThreePhaseProtocol>[];
   /**
    * The time after which a participant that has not responded is treated as crashed.
    * @defaultValue `'80ms'`
    */
+  readonly timeout?: Duration;
+  /** @deprecated Use `timeout`. */
   readonly deadline?: Duration;
 }
 
 const THREE_PHASE_COORDINATOR_OPTIONS: OptionFields<ThreePhaseCoordinatorOptions> = {
   participants: 'a list of participants',
-  deadline: true,
+  timeout: true,
+  deadline: renamedTo('timeout'),
 };
 
 interface Settings {
   readonly participants: readonly NodeRef<ThreePhaseProtocol>[];
-  readonly deadline: Micros;
+  readonly timeout: Micros;
 }
 
 /**
@@ -69,12 +74,12 @@ interface Settings {
  * @throws ConfigError if an option is invalid.
  */
 export function threePhaseCoordinator(
-  options: ThreePhaseCoordinatorOptions,
+  given: ThreePhaseCoordinatorOptions,
 ): Actor<CommitCoordinatorState, ThreePhaseCoordinatorProtocol> {
-  checkOptions(options, THREE_PHASE_COORDINATOR_OPTIONS, 'threePhaseCoordinator');
+  const options = checkOptions(given, THREE_PHASE_COORDINATOR_OPTIONS, 'threePhaseCoordinator');
   const settings: Settings = {
     participants: options.participants,
-    deadline: parseDuration(options.deadline ?? '80ms', 'threePhaseCoordinator.deadline'),
+    timeout: parseDuration(options.timeout ?? '80ms', 'threePhaseCoordinator.timeout'),
   };
   return defineActor<CommitCoordinatorState, ThreePhaseCoordinatorProtocol>({
     role: 'coordinator',
@@ -104,13 +109,13 @@ export function threePhaseCoordinator(
 
 function* transact(
   changes: readonly AccountChange[],
-  { participants: all, deadline }: Settings,
+  { participants: all, timeout }: Settings,
   ctx: CoordinatorContext,
 ): Flow<Committed> {
   const begun = ctx.update((state) => beginTransaction(state, changes, ctx));
   const { id, participants } = begun;
   const asked = refsOf(participants, all);
-  if (!(yield* allVoteYes(begun, changes, asked, deadline, ctx))) {
+  if (!(yield* allVoteYes(begun, changes, asked, timeout, ctx))) {
     yield* decide(begun, 'aborted', ctx);
     return abortAndReject(id, asked, ctx);
   }
@@ -118,9 +123,9 @@ function* transact(
     const own = state.transactions.get(id);
     if (own !== undefined) own.stage = 'precommitting';
   });
-  yield* ctx.all(asked.map((ref) => attempt(ctx.call(ref, 'precommit', { id }, { deadline }))));
+  yield* ctx.all(asked.map((ref) => attempt(ctx.call(ref, 'precommit', { id }, { timeout }))));
   yield* decide(begun, 'committed', ctx);
-  for (const ref of asked) ctx.spawn(attempt(ctx.call(ref, 'commit', { id }, { deadline })));
+  for (const ref of asked) ctx.spawn(attempt(ctx.call(ref, 'commit', { id }, { timeout })));
   return { id };
 }
 

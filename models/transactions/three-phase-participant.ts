@@ -26,6 +26,7 @@ import {
   type Micros,
   type NodeRef,
   type OptionFields,
+  renamedTo,
 } from '../../sim/index.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
 import type { CommitOutcome, Standing, StandingProtocol, ThreePhaseProtocol } from './commit-protocol.ts';
@@ -60,19 +61,22 @@ export interface ThreePhaseParticipantOptions extends CommitParticipantOptions<T
    * The time after which a node that has not responded is treated as crashed.
    * @defaultValue `'60ms'`
    */
+  readonly requestTimeout?: Duration;
+  /** @deprecated Use `requestTimeout`. */
   readonly deadline?: Duration;
 }
 
 const THREE_PHASE_PARTICIPANT_OPTIONS: OptionFields<ThreePhaseParticipantOptions> = {
   ...COMMIT_PARTICIPANT_OPTIONS,
   timeout: true,
-  deadline: true,
+  requestTimeout: true,
+  deadline: renamedTo('requestTimeout'),
 };
 
 interface Settings {
   readonly participants: readonly NodeRef<ThreePhaseProtocol>[];
   readonly timeout: Micros;
-  readonly deadline: Micros;
+  readonly requestTimeout: Micros;
 }
 
 /**
@@ -82,13 +86,13 @@ interface Settings {
  * @throws ConfigError if an option is invalid.
  */
 export function threePhaseParticipant(
-  options: ThreePhaseParticipantOptions,
+  given: ThreePhaseParticipantOptions,
 ): Actor<CommitParticipantState, ThreePhaseProtocol> {
-  checkOptions(options, THREE_PHASE_PARTICIPANT_OPTIONS, 'threePhaseParticipant');
+  const options = checkOptions(given, THREE_PHASE_PARTICIPANT_OPTIONS, 'threePhaseParticipant');
   const settings: Settings = {
     participants: options.participants,
     timeout: parseDuration(options.timeout ?? '300ms', 'threePhaseParticipant.timeout'),
-    deadline: parseDuration(options.deadline ?? '60ms', 'threePhaseParticipant.deadline'),
+    requestTimeout: parseDuration(options.requestTimeout ?? '60ms', 'threePhaseParticipant.requestTimeout'),
   };
   const { timeout } = settings;
   if (timeout < 2) throw new ConfigError('threePhaseParticipant.timeout', timeout, 'a duration of at least 2us');
@@ -151,7 +155,7 @@ function* terminate(id: string, settings: Settings, ctx: ParticipantContext): Fl
   const { recovered } = own;
   const coordinator = own.coordinator as NodeRef<StandingProtocol>;
   const others = othersOf(own.participants, settings.participants, ctx);
-  const answers = yield* ctx.all([coordinator, ...others].map((ref) => ask(ref, id, settings.deadline, ctx)));
+  const answers = yield* ctx.all([coordinator, ...others].map((ref) => ask(ref, id, settings.requestTimeout, ctx)));
   const known = answers.find(({ standing }) => standing?.knows === 'committed' || standing?.knows === 'aborted');
   if (known?.standing !== undefined) return yield* conclude(id, known.standing.knows as CommitOutcome, ctx);
   if (recovered) return yield* afterTotalFailure(id, answers, ctx);
@@ -180,7 +184,7 @@ function* backUp(
   id: string,
   up: readonly Answer[],
   others: readonly NodeRef<ThreePhaseProtocol>[],
-  { deadline }: Settings,
+  { requestTimeout }: Settings,
   ctx: ParticipantContext,
 ): Flow {
   const outcome = isPrecommitted(id, up, ctx) ? 'committed' : 'aborted';
@@ -190,12 +194,17 @@ function* backUp(
     const uncertain = others.filter((ref) =>
       up.some(({ name, standing }) => name === ref.id && standing?.knows === 'uncertain'),
     );
-    yield* ctx.all(uncertain.map((ref) => attempt(ctx.call(ref, 'precommit', { id }, { deadline }))));
+    yield* ctx.all(uncertain.map((ref) => attempt(ctx.call(ref, 'precommit', { id }, { timeout: requestTimeout }))));
   }
   yield* conclude(id, outcome, ctx, true);
   for (const ref of others) ctx.send(ref, DECISIONS[outcome], { id });
 }
 
-function* ask(ref: NodeRef<StandingProtocol>, id: string, deadline: Micros, ctx: ParticipantContext): Flow<Answer> {
-  return { name: ref.id, standing: yield* attempt(ctx.call(ref, 'stateOf', { id }, { deadline })) };
+function* ask(
+  ref: NodeRef<StandingProtocol>,
+  id: string,
+  requestTimeout: Micros,
+  ctx: ParticipantContext,
+): Flow<Answer> {
+  return { name: ref.id, standing: yield* attempt(ctx.call(ref, 'stateOf', { id }, { timeout: requestTimeout })) };
 }

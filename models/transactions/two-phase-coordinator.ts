@@ -25,6 +25,7 @@ import {
   type Micros,
   type NodeRef,
   type OptionFields,
+  renamedTo,
 } from '../../sim/index.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
 import type { AccountChange, Committed, CoordinatorProtocol, ParticipantProtocol } from './commit-protocol.ts';
@@ -44,6 +45,7 @@ import {
 import { allVoteYes, refsOf, abortAndReject } from './coordinator-steps.ts';
 
 export interface TwoPhaseCoordinatorOptions {
+  /** All participants that a transaction can involve. */
   readonly participants: readonly NodeRef<ParticipantProtocol>[];
   /**
    * How the commit decision is logged. `forced` makes it durable before it is sent. `lazy` sends it immediately, so a
@@ -55,19 +57,22 @@ export interface TwoPhaseCoordinatorOptions {
    * The timeout for a vote, and for the acknowledgement of a commit before it is resent.
    * @defaultValue `'150ms'`
    */
+  readonly timeout?: Duration;
+  /** @deprecated Use `timeout`. */
   readonly deadline?: Duration;
 }
 
 const TWO_PHASE_COORDINATOR_OPTIONS: OptionFields<TwoPhaseCoordinatorOptions> = {
   participants: 'a list of participants',
   decision: true,
-  deadline: true,
+  timeout: true,
+  deadline: renamedTo('timeout'),
 };
 
 interface Settings {
   readonly participants: readonly NodeRef<ParticipantProtocol>[];
   readonly forced: boolean;
-  readonly deadline: Micros;
+  readonly timeout: Micros;
 }
 
 /**
@@ -76,13 +81,13 @@ interface Settings {
  * @throws ConfigError if an option is invalid.
  */
 export function twoPhaseCoordinator(
-  options: TwoPhaseCoordinatorOptions,
+  given: TwoPhaseCoordinatorOptions,
 ): Actor<CommitCoordinatorState, CoordinatorProtocol> {
-  checkOptions(options, TWO_PHASE_COORDINATOR_OPTIONS, 'twoPhaseCoordinator');
+  const options = checkOptions(given, TWO_PHASE_COORDINATOR_OPTIONS, 'twoPhaseCoordinator');
   const settings: Settings = {
     participants: options.participants,
     forced: oneOf(options.decision ?? 'forced', ['forced', 'lazy'], 'twoPhaseCoordinator.decision') === 'forced',
-    deadline: parseDuration(options.deadline ?? '150ms', 'twoPhaseCoordinator.deadline'),
+    timeout: parseDuration(options.timeout ?? '150ms', 'twoPhaseCoordinator.timeout'),
   };
   return defineActor<CommitCoordinatorState, CoordinatorProtocol>({
     role: 'coordinator',
@@ -98,9 +103,9 @@ export function twoPhaseCoordinator(
     },
     start(state, ctx) {
       ctx.spawn(openEpoch(ctx));
-      const { participants: all, deadline } = settings;
+      const { participants: all, timeout } = settings;
       for (const [id, { participants }] of state.transactions)
-        ctx.spawn(spread(id, refsOf(participants, all), deadline, ctx));
+        ctx.spawn(spread(id, refsOf(participants, all), timeout, ctx));
     },
     on: {
       inquire(state, { id, participants }, ctx) {
@@ -120,17 +125,17 @@ export function twoPhaseCoordinator(
 
 function* transact(
   changes: readonly AccountChange[],
-  { participants: all, forced, deadline }: Settings,
+  { participants: all, forced, timeout }: Settings,
   ctx: CoordinatorContext,
 ): Flow<Committed> {
   const begun = ctx.update((state) => beginTransaction(state, changes, ctx));
   const { id, participants } = begun;
   const asked = refsOf(participants, all);
-  if (!(yield* allVoteYes(begun, changes, asked, deadline, ctx)) || !(yield* decideToCommit(begun, forced, ctx))) {
+  if (!(yield* allVoteYes(begun, changes, asked, timeout, ctx)) || !(yield* decideToCommit(begun, forced, ctx))) {
     ctx.update((state) => keepOutcome(state, id, 'aborted', participants, ctx.clock.monotonic));
     return abortAndReject(id, asked, ctx);
   }
-  ctx.spawn(spread(id, asked, deadline, ctx));
+  ctx.spawn(spread(id, asked, timeout, ctx));
   return { id };
 }
 
@@ -149,10 +154,10 @@ function* decideToCommit({ id, participants }: Begun, forced: boolean, ctx: Coor
 function* spread(
   id: string,
   participants: readonly NodeRef<ParticipantProtocol>[],
-  deadline: Micros,
+  timeout: Micros,
   ctx: CoordinatorContext,
 ): Flow {
-  yield* ctx.all(participants.map((ref) => tell(ref, id, deadline, ctx)));
+  yield* ctx.all(participants.map((ref) => tell(ref, id, timeout, ctx)));
   // This record is optional and not synced: without it, the commit is merely resent after a crash.
   written({ event: 'end', id }, ctx);
   ctx.update((state) => ended(state, id, ctx));
@@ -164,10 +169,10 @@ function ended(state: CommitCoordinatorState, id: string, ctx: CoordinatorContex
   if (own !== undefined) keepOutcome(state, id, 'committed', own.participants, ctx.clock.monotonic);
 }
 
-function* tell(ref: NodeRef<ParticipantProtocol>, id: string, deadline: Micros, ctx: CoordinatorContext): Flow {
+function* tell(ref: NodeRef<ParticipantProtocol>, id: string, timeout: Micros, ctx: CoordinatorContext): Flow {
   for (;;) {
     try {
-      return yield* ctx.call(ref, 'commit', { id }, { deadline });
+      return yield* ctx.call(ref, 'commit', { id }, { timeout });
     } catch (error) {
       if (!(error instanceof CallError)) throw error;
       yield* ctx.sleep(ms(50));

@@ -23,6 +23,7 @@ import {
   type Micros,
   type NodeRef,
   type OptionFields,
+  renamedTo,
 } from '../../sim/index.ts';
 import type { InquiryProtocol, CommitOutcome, ParticipantProtocol } from './commit-protocol.ts';
 import { attempt } from './attempt.ts';
@@ -46,19 +47,22 @@ export interface TwoPhaseParticipantOptions extends CommitParticipantOptions<Par
    * The timeout for one inquiry.
    * @defaultValue `'100ms'`
    */
+  readonly timeout?: Duration;
+  /** @deprecated Use `timeout`. */
   readonly deadline?: Duration;
 }
 
 const TWO_PHASE_PARTICIPANT_OPTIONS: OptionFields<TwoPhaseParticipantOptions> = {
   ...COMMIT_PARTICIPANT_OPTIONS,
   askAfter: true,
-  deadline: true,
+  timeout: true,
+  deadline: renamedTo('timeout'),
 };
 
 interface Settings {
   readonly participants: readonly NodeRef<ParticipantProtocol>[];
   readonly askAfter: Micros;
-  readonly deadline: Micros;
+  readonly timeout: Micros;
 }
 
 /**
@@ -67,13 +71,13 @@ interface Settings {
  * @throws ConfigError if an option is invalid.
  */
 export function twoPhaseParticipant(
-  options: TwoPhaseParticipantOptions,
+  given: TwoPhaseParticipantOptions,
 ): Actor<CommitParticipantState, ParticipantProtocol> {
-  checkOptions(options, TWO_PHASE_PARTICIPANT_OPTIONS, 'twoPhaseParticipant');
+  const options = checkOptions(given, TWO_PHASE_PARTICIPANT_OPTIONS, 'twoPhaseParticipant');
   const settings: Settings = {
     participants: options.participants,
     askAfter: parsePeriod(options.askAfter ?? '250ms', 'twoPhaseParticipant.askAfter'),
-    deadline: parseDuration(options.deadline ?? '100ms', 'twoPhaseParticipant.deadline'),
+    timeout: parseDuration(options.timeout ?? '100ms', 'twoPhaseParticipant.timeout'),
   };
   const shared = commitParticipant(options, 'twoPhaseParticipant');
   return defineActor<CommitParticipantState, ParticipantProtocol>({
@@ -109,7 +113,7 @@ function* resolve(id: string, settings: Settings, ctx: ParticipantContext): Flow
   const names = [...own.participants];
   let answer: CommitOutcome | 'undecided' | undefined;
   try {
-    answer = yield* ctx.call(coordinator, 'inquire', { id, participants: names }, { deadline: settings.deadline });
+    answer = yield* ctx.call(coordinator, 'inquire', { id, participants: names }, { timeout: settings.timeout });
   } catch (error) {
     if (!(error instanceof CallError)) throw error;
     answer = yield* askParticipants(id, names, settings, ctx);
@@ -122,10 +126,10 @@ function* resolve(id: string, settings: Settings, ctx: ParticipantContext): Flow
 function* askParticipants(
   id: string,
   names: readonly string[],
-  { participants, deadline }: Settings,
+  { participants, timeout }: Settings,
   ctx: ParticipantContext,
 ): Flow<CommitOutcome | undefined> {
   const others = othersOf(names, participants, ctx);
-  const answers = yield* ctx.all(others.map((ref) => attempt(ctx.call(ref, 'outcomeOf', { id }, { deadline }))));
+  const answers = yield* ctx.all(others.map((ref) => attempt(ctx.call(ref, 'outcomeOf', { id }, { timeout }))));
   return answers.find((answer) => answer === 'committed' || answer === 'aborted');
 }

@@ -1,6 +1,7 @@
 /** A webhook request from a sender to an endpoint. */
 import type { ComponentProtocol } from '../base/component-request.ts';
 
+/** One attempt to deliver an event. */
 export interface WebhookCall {
   /** The id of the event. It is the same in every attempt, so the receiver uses it as an idempotency key. */
   readonly id: string;

@@ -5,7 +5,18 @@
  * are detected by id. With `after-answering`, the endpoint acknowledges first and processes later, as many do to
  * respond quickly. A crash in between loses the event, because the sender will not retry it.
  */
-import { checkOptions, compile, constant, defineActor, ms, oneOf, parsePeriod, reject, s } from '../../sim/index.ts';
+import {
+  checkOptions,
+  compile,
+  constant,
+  defineActor,
+  ms,
+  oneOf,
+  parsePeriod,
+  reject,
+  renamedTo,
+  s,
+} from '../../sim/index.ts';
 import type { Actor, Context, Distribution, Duration, Flow, Micros, OptionFields, Sampler } from '../../sim/index.ts';
 import { ownName } from '../replication/ask-group.ts';
 import { Journal } from '../storage/journal.ts';
@@ -26,6 +37,8 @@ export interface WebhookReceiverOptions {
    * The CPU time to process one event.
    * @defaultValue `'1ms'`
    */
+  readonly serviceTime?: Distribution;
+  /** @deprecated Use `serviceTime`. */
   readonly service?: Distribution;
   /**
    * The maximum age of a request's signature. Older requests are rejected. Must be positive.
@@ -37,7 +50,8 @@ export interface WebhookReceiverOptions {
 const OPTIONS: OptionFields<WebhookReceiverOptions> = {
   stores: true,
   idempotent: true,
-  service: true,
+  serviceTime: true,
+  service: renamedTo('serviceTime'),
   tolerance: true,
 };
 
@@ -68,8 +82,8 @@ const JOURNAL = new Journal<WebhookReceiverState, string>(
  *
  * @throws ConfigError if an option is invalid.
  */
-export function webhookReceiver(options: WebhookReceiverOptions = {}): Actor<WebhookReceiverState, WebhookProtocol> {
-  checkOptions(options, OPTIONS, 'webhookReceiver');
+export function webhookReceiver(given: WebhookReceiverOptions = {}): Actor<WebhookReceiverState, WebhookProtocol> {
+  const options = checkOptions(given, OPTIONS, 'webhookReceiver');
   const receiver = new Receiver(options);
   return defineActor<WebhookReceiverState, WebhookProtocol>({
     role: 'endpoint',
@@ -89,14 +103,14 @@ export function webhookReceiver(options: WebhookReceiverOptions = {}): Actor<Web
 class Receiver {
   private readonly answersFirst: boolean;
   private readonly idempotent: boolean;
-  private readonly service: Sampler;
+  private readonly serviceTime: Sampler;
   private readonly tolerance: Micros;
 
-  constructor({ stores = 'before-answering', idempotent = true, service, tolerance }: WebhookReceiverOptions) {
+  constructor({ stores = 'before-answering', idempotent = true, serviceTime, tolerance }: WebhookReceiverOptions) {
     this.answersFirst =
       oneOf(stores, ['before-answering', 'after-answering'], 'webhookReceiver.stores') === 'after-answering';
     this.idempotent = idempotent;
-    this.service = compile(service ?? constant(ms(1)), 'webhookReceiver.service');
+    this.serviceTime = compile(serviceTime ?? constant(ms(1)), 'webhookReceiver.serviceTime');
     this.tolerance = parsePeriod(tolerance ?? s(300), 'webhookReceiver.tolerance');
   }
 
@@ -119,7 +133,7 @@ class Receiver {
   }
 
   private *apply(id: string, ctx: ReceiverContext): Flow {
-    yield* ctx.work(this.service.sample(ctx.random));
+    yield* ctx.work(this.serviceTime.sample(ctx.random));
     yield* JOURNAL.perform(ctx, ({ known }) => {
       const isKnown = this.idempotent && known.has(id);
       ctx.count(isKnown ? 'repeats' : 'effects');

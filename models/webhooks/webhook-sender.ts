@@ -19,6 +19,7 @@ import {
   equalJitter,
   ms,
   parsePeriod,
+  renamedTo,
   s,
   wholeNumber,
 } from '../../sim/index.ts';
@@ -37,6 +38,8 @@ export interface WebhookSenderOptions {
    * Whether to deliver events as generic `ask` requests, which every component accepts.
    * @defaultValue `false`
    */
+  readonly useAsk?: boolean;
+  /** @deprecated Use `useAsk`. */
   readonly asks?: boolean;
   /**
    * The retry policy, which sets the backoff and the number of attempts.
@@ -47,6 +50,8 @@ export interface WebhookSenderOptions {
    * The timeout for a call to the endpoint. Must be positive.
    * @defaultValue `'5s'`
    */
+  readonly timeout?: Duration;
+  /** @deprecated Use `timeout`. */
   readonly deadline?: Duration;
   /**
    * Whether the events of one key are delivered in order.
@@ -57,22 +62,30 @@ export interface WebhookSenderOptions {
    * The number of consecutive failures after which the endpoint is disabled. At least 1.
    * @defaultValue `Infinity`
    */
+  readonly disableAfter?: number;
+  /** @deprecated Use `disableAfter`. */
   readonly offAfter?: number;
   /**
    * The interval between probes of a disabled endpoint. Must be positive.
    * @defaultValue `'1m'`
    */
+  readonly probeEvery?: Duration;
+  /** @deprecated Use `probeEvery`. */
   readonly lookAgain?: Duration;
 }
 
 const OPTIONS: OptionFields<WebhookSenderOptions> = {
   endpoint: 'a webhookReceiver node or a list of nodes',
-  asks: true,
+  useAsk: true,
+  asks: renamedTo('useAsk'),
   retry: true,
-  deadline: true,
+  timeout: true,
+  deadline: renamedTo('timeout'),
   ordered: true,
-  offAfter: true,
-  lookAgain: true,
+  disableAfter: true,
+  offAfter: renamedTo('disableAfter'),
+  probeEvery: true,
+  lookAgain: renamedTo('probeEvery'),
 };
 
 interface PendingEvent {
@@ -117,8 +130,8 @@ const AT_ONCE = 8;
  *
  * @throws ConfigError if an option is invalid.
  */
-export function webhookSender(options: WebhookSenderOptions): Actor<WebhookSenderState, ComponentProtocol> {
-  checkOptions(options, OPTIONS, 'webhookSender');
+export function webhookSender(given: WebhookSenderOptions): Actor<WebhookSenderState, ComponentProtocol> {
+  const options = checkOptions(given, OPTIONS, 'webhookSender');
   const sender = new Sender(options);
   return defineActor<WebhookSenderState, ComponentProtocol>({
     role: 'sender',
@@ -157,26 +170,27 @@ const JOURNAL = new Journal<WebhookSenderState, LogRecord>('events', nothingPend
 /** The behaviour of a sender. It holds only options, no state. */
 class Sender {
   private readonly addresses: readonly NodeRef<WebhookProtocol>[];
-  private readonly asks: boolean;
+  private readonly useAsk: boolean;
   private readonly retry: RetryPolicy;
-  private readonly deadline: Micros;
+  private readonly timeout: Micros;
   private readonly ordered: boolean;
-  private readonly offAfter: number;
-  private readonly lookAgain: Micros;
+  private readonly disableAfter: number;
+  private readonly probeEvery: Micros;
 
   constructor(options: WebhookSenderOptions) {
-    const { endpoint, ordered = false, offAfter = Infinity } = options;
+    const { endpoint, ordered = false, disableAfter = Infinity } = options;
     this.addresses = Array.isArray(endpoint) ? endpoint : [endpoint as NodeRef<WebhookProtocol>];
     if (this.addresses.length === 0) throw new ConfigError('webhookSender.endpoint', endpoint, 'at least one node');
-    this.asks = options.asks ?? false;
+    this.useAsk = options.useAsk ?? false;
     this.retry = options.retry ?? equalJitter({ attempts: 16, base: s(1), cap: s(3_600) });
-    this.offAfter = offAfter === Infinity ? offAfter : wholeNumber(offAfter, 'webhookSender.offAfter');
-    this.deadline = parsePeriod(options.deadline ?? s(5), 'webhookSender.deadline');
-    this.lookAgain = parsePeriod(options.lookAgain ?? s(60), 'webhookSender.lookAgain');
+    this.disableAfter =
+      disableAfter === Infinity ? disableAfter : wholeNumber(disableAfter, 'webhookSender.disableAfter');
+    this.timeout = parsePeriod(options.timeout ?? s(5), 'webhookSender.timeout');
+    this.probeEvery = parsePeriod(options.probeEvery ?? s(60), 'webhookSender.probeEvery');
     this.ordered = ordered;
   }
 
-  readonly isOff = (failures: number): boolean => failures >= this.offAfter;
+  readonly isOff = (failures: number): boolean => failures >= this.disableAfter;
 
   *accept(asked: ComponentRequest, ctx: SenderContext): Flow<ComponentResponse> {
     const { op, operation = ownName(ctx), value } = asked;
@@ -227,11 +241,11 @@ class Sender {
     const { key, body } = ctx.state.pending.get(id) as PendingEvent;
     const address = ctx.state.address ?? 0;
     const endpoint = this.addresses[address] as NodeRef<WebhookProtocol>;
-    const { deadline } = this;
+    const { timeout } = this;
     try {
-      if (this.asks) {
-        yield* ctx.call(endpoint, 'ask', { op: 'do', key, operation: id, value: body as string }, { deadline });
-      } else yield* ctx.call(endpoint, 'deliver', { id, key, body, signedAt: ctx.clock.wall }, { deadline });
+      if (this.useAsk) {
+        yield* ctx.call(endpoint, 'ask', { op: 'do', key, operation: id, value: body as string }, { timeout });
+      } else yield* ctx.call(endpoint, 'deliver', { id, key, body, signedAt: ctx.clock.wall }, { timeout });
       ctx.count('delivered');
       ctx.update((state) => {
         if (state.broken) return;
@@ -259,7 +273,7 @@ class Sender {
     const event = state.pending.get(id) as PendingEvent;
     state.failures++;
     if (this.isOff(state.failures)) {
-      event.due = ctx.clock.monotonic + this.lookAgain;
+      event.due = ctx.clock.monotonic + this.probeEvery;
       // One call probes the endpoint, and the other events wait for its result.
       for (const other of state.pending.values()) other.due = Math.max(other.due, event.due);
       return;

@@ -18,8 +18,8 @@ const verdicts = (options: ServiceOptions, seed = 'drills'): string[] => {
 
 test('without drills the backup checks are undecided', () => {
   expect(verdicts({})).toEqual([
-    'undecided: nothing to judge: no drill has tried a copy',
-    'undecided: nothing to judge: no drill has restored anything',
+    'undecided: not evaluated: no drill tested a backup',
+    'undecided: not evaluated: no drill restored any data',
   ]);
 });
 

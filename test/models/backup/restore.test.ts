@@ -70,7 +70,7 @@ test('a lost store is restored from its backup and the log, and the checks repor
   ];
   expect(verdictsOf(endOf({ faults: burnt, checks }))).toEqual([
     'held: 7 acknowledged writes of 168ms are lost with the store that was replaced at 6.5117 s',
-    'held: nobody was served for 1.527s at most',
+    'held: the service was down for 1.527s at most',
   ]);
 });
 
@@ -85,7 +85,7 @@ test('a missed RPO or RTO is a violation', () => {
 
 test('the RPO check is undecided if no store was replaced', () => {
   const end = endOf({ checks: ({ proxy }) => [meetsRpo({ proxy, objective: ms(50) })] });
-  expect(verdictsOf(end)).toEqual(['undecided: nothing to judge: no store was replaced']);
+  expect(verdictsOf(end)).toEqual(['undecided: not evaluated: no store was replaced']);
 });
 
 test('the loss metric counts the acknowledged writes that the restored store lacks', () => {
@@ -154,7 +154,7 @@ describe('a planned restore', () => {
 
   test('waits for an old store that is down, and drains it when it restarts', () => {
     const { proxy } = endOf({
-      proxy: { silence: 'never', planned: [{ at: s(5) }] },
+      proxy: { failoverAfter: 'never', planned: [{ at: s(5) }] },
       faults: [crash({ node: 's1', at: s(4.9), for: s(1) })],
     });
     expect(proxy.losses.map(({ operations }) => operations)).toEqual([0]);

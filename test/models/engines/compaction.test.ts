@@ -73,7 +73,7 @@ describe('[G2b] write amplification of whole-level compaction, including the unp
     [3, 9, 27, 45],
   ])('T = %d, %d flushes', (ratio, flushes, tiered, levelled) => {
     expect(written({ compaction: 'tiered', ratio }, flushes).tables).toBe(tiered);
-    expect(written({ compaction: 'levelled', gather: 0, ratio }, flushes).tables).toBe(levelled);
+    expect(written({ compaction: 'levelled', compactionTrigger: 0, ratio }, flushes).tables).toBe(levelled);
   });
 
   test('the run counts of a tiered tree are the digits of the flush count in base T', () => {
@@ -160,7 +160,7 @@ describe('age-based compaction', () => {
 
   test('the number of windows does not throttle writes', () => {
     const { tables, pressure } = tablesAt(
-      { compaction: 'time-window', window: 10, gather: 1, slowFrom: 2, stopFrom: 3 },
+      { compaction: 'time-window', window: 10, compactionTrigger: 1, slowFrom: 2, stopFrom: 3 },
       Array.from({ length: 50 }, (_, i) => 10 * i),
     );
     expect([tables.length, pressure]).toEqual([50, 'none']);
@@ -197,7 +197,7 @@ describe("[G2d] the defaults are RocksDB's, counted in tables", () => {
   });
 
   test('each level holds ten times as much as the one before', () => {
-    const depths = [9, 10, 99, 100].map((flushes) => written({ gather: 0 }, flushes).runs.length - 1);
+    const depths = [9, 10, 99, 100].map((flushes) => written({ compactionTrigger: 0 }, flushes).runs.length - 1);
     expect(depths).toEqual([1, 2, 2, 3]);
   });
 
@@ -219,7 +219,7 @@ describe("[G2d] the defaults are RocksDB's, counted in tables", () => {
 
 test('overwritten rows take less space with dynamic targets', () => {
   const mostSpace = (targets: 'static' | 'dynamic'): number => {
-    const engine = lsm({ memoryRows: 2, ratio: 4, gather: 0, targets });
+    const engine = lsm({ memoryRows: 2, ratio: 4, compactionTrigger: 0, targets });
     const host = driven(engine);
     const spaces = Array.from({ length: 600 }, (_, row) => {
       engine.write(host, [[String(row % 140), row]]);

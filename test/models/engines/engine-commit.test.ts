@@ -115,7 +115,7 @@ test('writes stall when background work is slower than the write rate', () => {
   const slowest = (rowTime: number): number => {
     let most = 0;
     const world = bench(
-      { engine: lsm({ memoryRows: 20, gather: 2, ratio: 2 }), rowTime, fsync: 'never' },
+      { engine: lsm({ memoryRows: 20, compactionTrigger: 2, ratio: 2 }), rowTime, fsync: 'never' },
       function* (store, ctx) {
         // Wait for recovery to prepare the disk.
         yield* ctx.sleep(ms(100));

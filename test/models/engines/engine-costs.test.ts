@@ -72,7 +72,7 @@ test.each([
   ['tiered', 3.6],
   ['levelled', 7.66],
 ] as const)('[G2b] a %s tree writes each row %d times, also across crashes', (compaction, each) => {
-  const engine = lsm({ compaction, ratio: 4, memoryRows: 2, gather: 0, cacheBlocks: 0 });
+  const engine = lsm({ compaction, ratio: 4, memoryRows: 2, compactionTrigger: 0, cacheBlocks: 0 });
   for (const faults of [[], [crash({ node: 'store', at: s(6), for: ms(100) })]]) {
     const figures = costs(engine, putsThenGets, faults);
     expect(figures.get('write amplification')).toBe(each);
@@ -128,7 +128,7 @@ test('a read takes time for each uncached block and none for cached ones', () =>
       times.push(Math.floor((ctx.clock.monotonic - before) / ms(100)));
     }
   };
-  const engine = lsm({ memoryRows: 64, gather: 0, blockRows: 32, cacheBlocks: 1 });
+  const engine = lsm({ memoryRows: 64, compactionTrigger: 0, blockRows: 32, cacheBlocks: 1 });
   const figures = costs(engine, body, [], { readTime: ms(100) });
   expect(times).toEqual([1, 0, 1, 1, 1]);
   expect(figures.get('read amplification')).toBe(0.8);

@@ -7,11 +7,11 @@ const general = <S extends EngineState>(engine: StorageEngine<S>): StorageEngine
   engine as unknown as StorageEngine<EngineState>;
 
 export const ENGINES: readonly (readonly [name: string, engine: StorageEngine<EngineState>])[] = [
-  ['levelled', general(lsm({ memoryRows: 2, ratio: 2, gather: 2 }))],
-  ['levelled without level 0', general(lsm({ memoryRows: 2, ratio: 2, gather: 0 }))],
+  ['levelled', general(lsm({ memoryRows: 2, ratio: 2, compactionTrigger: 2 }))],
+  ['levelled without level 0', general(lsm({ memoryRows: 2, ratio: 2, compactionTrigger: 0 }))],
   ['tiered', general(lsm({ compaction: 'tiered', memoryRows: 2, ratio: 2 }))],
   ['lazy-levelled', general(lsm({ compaction: 'lazy-levelled', memoryRows: 2, ratio: 2, filters: 'shared' }))],
-  ['universal', general(lsm({ compaction: 'universal', memoryRows: 2, gather: 3 }))],
+  ['universal', general(lsm({ compaction: 'universal', memoryRows: 2, compactionTrigger: 3 }))],
   ['time windows', general(lsm({ compaction: 'time-window', window: 12, memoryRows: 2, ratio: 2 }))],
   ['B+ tree with page images', general(btree({ leafRows: 2, fanOut: 3, poolPages: 12, checkpointAfter: 4 }))],
   [

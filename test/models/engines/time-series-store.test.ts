@@ -56,7 +56,7 @@ test('the latest sample becomes stale after the lookback', () => {
 });
 
 test('the response to a batch lists the rejected samples, and the others are stored', () => {
-  const world = bench({ ahead: '1s', epoch: 5_000 }, function* (store, ctx, log) {
+  const world = bench({ maxAhead: '1s', epoch: 5_000 }, function* (store, ctx, log) {
     const samples = [5_000, 4_000, 7_000, 5_001].map((time, value) => ({ series: 'cpu', time, value }));
     const { refused } = yield* ctx.call(store, 'append', { samples });
     log(refused.map(({ time, code }) => [time, code]));
@@ -111,5 +111,5 @@ test.each(['always', 'group'] as const)('with fsync %s every accepted sample sur
 
 test('an invalid option is rejected with its name', () => {
   expect(() => timeSeriesStore({ fsync: 'allways' as never })).toThrow(/timeSeriesStore\.fsync.*always/s);
-  expect(() => timeSeriesStore({ ahed: '1s' } as never)).toThrow(/ahed.*ahead/s);
+  expect(() => timeSeriesStore({ maxAhed: '1s' } as never)).toThrow(/maxAhed.*maxAhead/s);
 });

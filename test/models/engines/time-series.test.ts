@@ -83,7 +83,7 @@ describe('duplicate samples', () => {
 
 describe('the series limit', () => {
   test('a new series over the limit is rejected, and existing ones continue', () => {
-    const host = storeOf({ mostSeries: 2 });
+    const host = storeOf({ maxSeries: 2 });
     put(host, 'user="1"', 10, 1);
     put(host, 'user="2"', 10, 1);
     expect(refusal(() => put(host, 'user="3"', 10, 1))).toMatchObject({
@@ -95,7 +95,7 @@ describe('the series limit', () => {
   });
 
   test('a series whose samples are all in blocks no longer counts', () => {
-    const host = storeOf({ mostSeries: 2 });
+    const host = storeOf({ maxSeries: 2 });
     put(host, 'old', 10, 1);
     for (const time of [10, 210]) put(host, 'cpu', time, 1);
     rest(host);
@@ -200,7 +200,7 @@ test.each([
   [{ retention: '1h' }, /timeSeries\.retention.*1h.*from 120m/s],
   [{ outOfOrder: '400h' }, /timeSeries\.outOfOrder/],
   [{ outOfOrderWindow: '1s' }, /outOfOrder/],
-  [{ mostSeries: 0 }, /timeSeries\.mostSeries/],
+  [{ maxSeries: 0 }, /timeSeries\.maxSeries/],
   [{ duplicates: 'keep' }, /timeSeries\.duplicates.*refuse, replace/s],
 ])("options %j are rejected with the option's name", (options, message) => {
   expect(() => timeSeries(options as TimeSeriesOptions)).toThrow(message);

@@ -16,7 +16,10 @@ function runsAfterEach(flushes, options) {
 }
 
 test("runs grow as in the example of RocksDB's wiki, Universal Compaction", () => {
-  const runs = runsAfterEach(27, { gather: 5, universal: { sizeRatio: 0, maxSizeAmplificationPercent: 1e6 } });
+  const runs = runsAfterEach(27, {
+    compactionTrigger: 5,
+    universal: { sizeRatio: 0, maxSizeAmplificationPercent: 1e6 },
+  });
   expect([5, 9, 12, 14, 15, 16, 20, 26, 27].map((flushes) => runs[flushes - 1])).toEqual([
     '5',
     '4 5',
@@ -40,10 +43,16 @@ test.each([
 });
 
 test('the number of runs never stays above the compaction trigger', () => {
-  const law = fc.property(fc.integer({ min: 1, max: 6 }), fc.integer({ min: 2, max: 9 }), (gather, minMergeWidth) => {
-    const counts = runsAfterEach(40, { gather, universal: { minMergeWidth } }).map((runs) => runs.split(' ').length);
-    expect(Math.max(...counts)).toBeLessThanOrEqual(gather);
-  });
+  const law = fc.property(
+    fc.integer({ min: 1, max: 6 }),
+    fc.integer({ min: 2, max: 9 }),
+    (compactionTrigger, minMergeWidth) => {
+      const counts = runsAfterEach(40, { compactionTrigger, universal: { minMergeWidth } }).map(
+        (runs) => runs.split(' ').length,
+      );
+      expect(Math.max(...counts)).toBeLessThanOrEqual(compactionTrigger);
+    },
+  );
   fc.assert(law, { seed: 21, numRuns: 20 });
 });
 

@@ -66,10 +66,10 @@ test('a rejected append reports the current version of the stream', () => {
 });
 
 test.each([
-  [{ stream: '' }, 'stream: got "", expected a name that is not empty'],
+  [{ stream: '' }, 'stream: got "", expected a non-empty string'],
   [{ events: [] }, 'events: expected at least one'],
-  [{ events: events(1, 1) }, 'events[1].id: "e1" comes twice in one append'],
-  [{ events: [{ id: 'a' }] }, 'events[0].type: got undefined, expected a text that is not empty'],
+  [{ events: events(1, 1) }, 'events[1].id: "e1" occurs twice in one append'],
+  [{ events: [{ id: 'a' }] }, 'events[0].type: got undefined, expected a non-empty string'],
   [{ events: [{ id: 'a', type: 'b', revision: -1 }] }, 'events[0].revision: got -1, expected a whole number from 0'],
   [
     { events: [{ id: 'a', type: 'b', personal: { person: 'ann', value: 1 } }] },

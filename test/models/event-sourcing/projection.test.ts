@@ -83,7 +83,7 @@ const seller = (
 function shop(own: Partial<ProjectionOptions<Sold>>, sellers: readonly Asking[], seed?: string): World {
   const world = storeBench({ open: { kind: 'uniform', min: 0, max: ms(10) } }, sellers, seed);
   const store = world.named('store').ref as Store;
-  world.node('sales', { actor: projection({ ...sales, store, look: (sold, key) => sold[key] ?? 0, ...own }) });
+  world.node('sales', { actor: projection({ ...sales, store, query: (sold, key) => sold[key] ?? 0, ...own }) });
   return world;
 }
 
@@ -149,7 +149,7 @@ test('a view stored together with its position equals the fold of the log, despi
 });
 
 test('a view stored separately from its position counts events twice after a crash', () => {
-  const world = shop({ keeps: 'apart' }, busy);
+  const world = shop({ checkpoint: 'apart' }, busy);
   fallOver(world, 'sales', [400]);
   drive(world, s(10));
   const [sold, truth] = [viewOf(world), foldOf(world)];

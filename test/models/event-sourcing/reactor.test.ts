@@ -104,9 +104,9 @@ describe('a reactor', () => {
 
   test('loses the reactions that a crash interrupts when it checkpoints first', () => {
     const left = [ms(55), ms(155), ms(255), ms(355)].map(
-      (at) => ORDERS - shippedOrders(shipping([at, at + ms(37)], { remembers: 'first' })).length,
+      (at) => ORDERS - shippedOrders(shipping([at, at + ms(37)], { checkpoint: 'first' })).length,
     );
     expect(Math.max(...left)).toBeGreaterThan(0);
-    expect(shippedOrders(shipping([], { remembers: 'first' }))).toHaveLength(ORDERS);
+    expect(shippedOrders(shipping([], { checkpoint: 'first' }))).toHaveLength(ORDERS);
   });
 });

@@ -34,7 +34,8 @@ function rates({ size, locks, rows }: LockLoad, count: number, seed: number): Lo
     begun++;
   };
   while (begun < count) {
-    if (workers.every(({ isWaiting }) => isWaiting)) throw new Error('everybody waits, and no deadlock was found');
+    if (workers.every(({ isWaiting }) => isWaiting))
+      throw new Error('all transactions wait, and no deadlock was found');
     for (const at of order) {
       const worker = workers[at] as (typeof workers)[number];
       if (worker.isWaiting) continue;

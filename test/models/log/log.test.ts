@@ -448,7 +448,7 @@ test.each([
   ['logProducer.acks: got 1, expected one of none, leader, all', producer({ acks: 1 })],
   ['logProducer.partitions: got "t-0", expected a list of names', producer({ partitions: 't-0' })],
   ['logProducer.every: got 0, expected a distribution with a mean above 0', producer({ every: 0 })],
-  ['logProducer.deadline: got 0, expected a duration above 0', producer({ deadline: 0 })],
+  ['logProducer.timeout: got 0, expected a duration above 0', producer({ timeout: 0 })],
   ['logProducer.deliveryTimeout: got 0, expected a duration above 0', producer({ deliveryTimeout: 0 })],
   [
     'logConsumer.commit: got "After", expected one of before, after; did you mean "after"?',

@@ -292,14 +292,14 @@ describe('work queue', () => {
     ['workQueue.fsync: got "alway", expected one of always, group, never; did you mean', queue({ fsync: 'alway' })],
     ['workQueue.delivery: got "once", expected one of at-least-once, at-most-once', queue({ delivery: 'once' })],
     ['queueConsumer.extendEvery: got 0, expected a duration above 0', consumer({ extendEvery: 0 })],
-    ['queueConsumer.parallel: got 0, expected a whole number of at least 1', consumer({ parallel: 0 })],
-    ['queueConsumer.parallel: got NaN, expected a whole number of at least 1', consumer({ parallel: NaN })],
+    ['queueConsumer.concurrency: got 0, expected a whole number of at least 1', consumer({ concurrency: 0 })],
+    ['queueConsumer.concurrency: got NaN, expected a whole number of at least 1', consumer({ concurrency: NaN })],
     ['queueConsumer.poison: got 2, expected a share from 0 to 1', consumer({ poison: 2 })],
     ['queueProducer.priorities: got [null], expected a list of at least one number', producer({ priorities: [NaN] })],
     ['queueProducer.priorities: got [], expected a list of at least one number', producer({ priorities: [] })],
     ['queueProducer.priorities: got [1], expected none with groups', producer({ priorities: [1], groups: ['a'] })],
     ['queueProducer.groups: got "ab", expected a list of names', producer({ groups: 'ab' })],
-    ['queueProducer.deadline: got 0, expected a duration above 0', producer({ deadline: 0 })],
+    ['queueProducer.timeout: got 0, expected a duration above 0', producer({ timeout: 0 })],
   ])('an error names the invalid option: %s', (message, make) => {
     expect(make).toThrow(message);
   });
@@ -392,7 +392,7 @@ describe('a queue with producers and consumers', () => {
 
   test('duplicating every request leaves no message undelivered', () => {
     const doubled = [duplicate({ at: s(0), from: '*', to: '*', probability: 1 })];
-    const result = run(queueScenario({ visibilityTimeout: '500ms' }, { parallel: 3 }), {
+    const result = run(queueScenario({ visibilityTimeout: '500ms' }, { concurrency: 3 }), {
       seed: 'doubled',
       faults: doubled,
     });
@@ -416,7 +416,7 @@ describe('a queue with producers and consumers', () => {
   });
 
   test('a consumer that is slower than the visibility timeout causes duplicate processing', () => {
-    const slow = queueScenario({ visibilityTimeout: '20ms' }, { work: constant(ms(30)), parallel: 4 }, true);
+    const slow = queueScenario({ visibilityTimeout: '20ms' }, { work: constant(ms(30)), concurrency: 4 }, true);
     expect(verdict(slow, { seed: 'slow' })).toMatchObject({
       status: 'violated',
       message: expect.stringMatching(/processed twice/),

@@ -55,7 +55,12 @@ function waits({ high, low, consumers }: Station, seed: string): Waits {
         const actor = queueProducer({ broker, every, priorities: [priority], until: s(250) });
         world.node<ProducerState, Nothing>(name, { actor });
       }
-      const actor = queueConsumer({ broker, work: exponential({ mean: SERVICE }), parallel: consumers, wait: '10s' });
+      const actor = queueConsumer({
+        broker,
+        work: exponential({ mean: SERVICE }),
+        concurrency: consumers,
+        wait: '10s',
+      });
       world.node<ConsumerState, Nothing>('w', { actor });
       return {};
     },

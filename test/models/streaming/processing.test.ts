@@ -135,7 +135,7 @@ describe('a crash', () => {
   });
 
   test('duplicates results if the worker emits before its checkpoint', () => {
-    const end = processed({ faults: diesOften('w1'), worker: { answers: 'at-once' } });
+    const end = processed({ faults: diesOften('w1'), worker: { emit: 'at-once' } });
     expect([...end.sink.rows.values()].some(({ answers }) => answers > 1)).toBe(true);
   });
 

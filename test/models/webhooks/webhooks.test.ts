@@ -84,15 +84,15 @@ describe('an endpoint that fails many times in a row', () => {
 
   test('is disabled: it gets few calls while it is down, and every event once it recovers', () => {
     const failures = (sender) => delivered({ sender, faults }).failures;
-    const off = delivered({ sender: { offAfter: 5, lookAgain: ms(500) }, faults });
+    const off = delivered({ sender: { disableAfter: 5, probeEvery: ms(500) }, faults });
     expect(off.sender.pending.size).toBe(0);
     expect(off.shop.effects).toHaveLength(off.sender.accepted.size);
-    expect(failures({ offAfter: 5, lookAgain: ms(500) })).toBeLessThan(failures({}) / 4);
+    expect(failures({ disableAfter: 5, probeEvery: ms(500) })).toBeLessThan(failures({}) / 4);
   });
 
   test('is not called for events accepted while it is disabled', () => {
     // Allow for the calls in flight when it was disabled, plus one probe per second.
-    const { failures, sender } = delivered({ sender: { offAfter: 5, lookAgain: s(1) }, faults, rate: 100 });
+    const { failures, sender } = delivered({ sender: { disableAfter: 5, probeEvery: s(1) }, faults, rate: 100 });
     expect(failures).toBeLessThanOrEqual(5 + 7 + 3);
     expect(sender.pending.size).toBe(0);
   });
