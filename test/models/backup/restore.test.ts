@@ -69,7 +69,7 @@ test('a lost store is restored from its backup and the log, and the checks repor
     meetsRto({ proxy, objective: s(2) }),
   ];
   expect(verdictsOf(endOf({ faults: burnt, checks }))).toEqual([
-    'held: 7 acknowledged writes of 168ms are lost with the store that was replaced at 6.5117 s',
+    'held: 7 acknowledged writes spanning 168ms were lost in the failover at 6.5117 s',
     'held: the service was down for 1.527s at most',
   ]);
 });

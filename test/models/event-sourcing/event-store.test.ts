@@ -70,13 +70,13 @@ test.each([
   [{ events: [] }, 'events: expected at least one'],
   [{ events: events(1, 1) }, 'events[1].id: "e1" occurs twice in one append'],
   [{ events: [{ id: 'a' }] }, 'events[0].type: got undefined, expected a non-empty string'],
-  [{ events: [{ id: 'a', type: 'b', revision: -1 }] }, 'events[0].revision: got -1, expected a whole number from 0'],
+  [{ events: [{ id: 'a', type: 'b', revision: -1 }] }, 'events[0].revision: got -1, expected a non-negative integer'],
   [
     { events: [{ id: 'a', type: 'b', personal: { person: 'ann', value: 1 } }] },
-    'events[0].personal: expected a person',
+    'events[0].personal: expected { person, sealed }',
   ],
   [{ expected: 'no-steam' }, 'did you mean "no-stream"?'],
-  [{ expected: -1 }, 'expected: got -1, expected a version from 0, or one of any, no-stream, stream-exists'],
+  [{ expected: -1 }, 'expected: got -1, expected a non-negative integer or one of any, no-stream, stream-exists'],
 ])('an invalid append is rejected and does not block others: %j', (wrong, message) => {
   const world = storeBench({}, [
     function* (store, ctx, log) {

@@ -61,7 +61,7 @@ test('a view upcasts events of every revision, and the log is unchanged', () => 
 test('an event with a newer revision than the reader knows is an error', () => {
   const event = { id: 'e', type: 'sold', revision: 3, stream: 'till', version: 0, position: 1, at: ms(1) };
   expect(() => upcasting(upcasts, takings).apply(takings.initial(), event)).toThrow(
-    'event e (sold) has revision 3, and the upcasts of its reader lead to 2',
+    "event e (sold) has revision 3, but the reader's upcasts only reach revision 2",
   );
 });
 

@@ -32,6 +32,6 @@ test('keyset pagination returns the whole list in key order', () => {
 test('a page without a predicate, and a page of size 0, are rejected', () => {
   const state = isolationState([]);
   const asked = (statement) => () => table.execute(state, table.begin(state), { op: 'read', ...statement });
-  expect(asked({ key: 'a', page: { most: 1 } })).toThrow('a predicate `where` beside it');
+  expect(asked({ key: 'a', page: { most: 1 } })).toThrow('unless the statement has a predicate `where`');
   expect(asked({ where: { startsWith: 'a' }, page: { most: 0 } })).toThrow('statement read.page.most: got 0');
 });

@@ -460,7 +460,10 @@ test.each([
   ['logBroker.partitions: got "t-0", expected a list of names', broker({ partitions: 't-0' })],
   ['logBroker.maxRecords: got 1.5, expected a whole number of at least 1', broker({ maxRecords: 1.5 })],
   ['groupCoordinator.sessionTimeout: got 0, expected a duration above 0', coordinator({ sessionTimeout: 0 })],
-  ['groupCoordinator.assignor: got "range", expected one such as rangeAssignor', coordinator({ assignor: 'range' })],
+  [
+    'groupCoordinator.assignor: got "range", expected an assignor such as rangeAssignor',
+    coordinator({ assignor: 'range' }),
+  ],
   ['groupCoordinator.rebalanceTimeout: got 0, expected a duration above 0', coordinator({ rebalanceTimeout: 0 })],
 ])('an invalid option is rejected: %s', (message, make) => {
   expect(make).toThrow(message);
