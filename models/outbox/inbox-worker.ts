@@ -181,8 +181,8 @@ class Inbox {
     this.forgets = this.keepFor !== Infinity;
   }
 
-  works(lane: number, ctx: WorkerContext): Flow {
-    return consume(
+  *works(lane: number, ctx: WorkerContext): Flow {
+    yield* consume(
       {
         queue: this.options.queue,
         session: `${ctx.state.session}/${lane}`,

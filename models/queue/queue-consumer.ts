@@ -162,8 +162,8 @@ function settingsOf(options: ConsumerOptions): Settings {
   return { broker, store, idempotent, poison, concurrency, work, wait, extendEvery };
 }
 
-function consuming(worker: number, settings: Settings, ctx: ConsumerContext): Flow {
-  return consume(
+function* consuming(worker: number, settings: Settings, ctx: ConsumerContext): Flow {
+  yield* consume(
     {
       queue: settings.broker,
       session: `${ctx.state.session}/${worker}`,
