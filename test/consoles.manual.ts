@@ -9,7 +9,7 @@ import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { PAGES } from './support/manual-pages.ts';
 
-const EXAMPLE = /<!-- example: (\S+) -->\n```(?:ts|js|yaml)\n([\s\S]*?)```/g;
+const EXAMPLE = /<!-- example: (\S+) -->\n```(?:ts|js|json|yaml)\n([\s\S]*?)```/g;
 const CONSOLE = /<!-- console -->\n```console\n([\s\S]*?)```/g;
 /** How far a search is, with the time that it has taken. */
 const PROGRESS = /^ +[\d,]+ schedules? .* \d+:\d\d$/;

@@ -1,6 +1,13 @@
-import { readdirSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 
-/** What users read, by path from the root. */
-export const PAGES = ['README.md', ...readdirSync('docs').map((name) => `docs/${name}`)].filter((path) =>
-  path.endsWith('.md'),
-);
+/** The paths of the pages that users read, relative to the repository. */
+export const PAGES = [
+  'README.md',
+  'CONTRIBUTING.md',
+  'CHANGELOG.md',
+  ...readdirSync('docs', { recursive: true }).map((name) => `docs/${name}`),
+]
+  .filter((path) => path.endsWith('.md'))
+  .sort();
+
+export const isGenerated = (path) => readFileSync(path, 'utf8').startsWith('<!-- Generated');

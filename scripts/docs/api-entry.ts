@@ -1,0 +1,130 @@
+/** Formats the reference entry of one export as Markdown. */
+import type { Function as FunctionNode, Node } from '@babel/types';
+import { docOf, nameOf, sourceOf, type Declaration, type SourceFile } from './declarations.ts';
+import { optionsOf, type Option } from './options.ts';
+
+const oneLine = (text: string): string =>
+  text
+    .replace(/\/\*\*[\s\S]*?\*\//g, '')
+    .replace(/\breadonly /g, '')
+    .replace(/\s+/g, ' ')
+    .trim();
+
+/** Returns a doc comment as Markdown. Outside of code, `<` is escaped so that it does not start an HTML tag. */
+export const markdownOf = (doc: string): string =>
+  doc
+    .replace(/\s*@(module|defaultValue)\b[^@]*/g, ' ')
+    .replace(/\{@link ([^}]+)\}/g, '`$1`')
+    .replace(/\s*@throws\b/g, '\n\nThrows')
+    .replace(/\s*@returns\b/g, '\n\nReturns')
+    .replace(/\s*@param (\w+)/g, '\n\n`$1`:')
+    .replace(/\s*@example\b */g, '\n\n')
+    .replace(/(```[\s\S]*?```|`[^`]*`)|<(?=\w)/g, (_, code: string | undefined) => code ?? '&lt;')
+    .trim();
+
+export const tableRow = (cells: readonly string[]): string =>
+  `| ${cells.map((cell) => cell.replace(/\s+/g, ' ').replaceAll('|', '\\|')).join(' | ')} |`;
+
+export const table = (header: readonly string[], rows: readonly (readonly string[])[]): string =>
+  [tableRow(header), `|${header.map(() => '---').join('|')}|`, ...rows.map(tableRow)].join('\n');
+
+const isDeprecated = ({ doc }: { readonly doc: string }): boolean => doc.includes('@deprecated');
+
+export function optionTable(options: readonly Option[]): string {
+  const rows = options
+    .filter((option) => !isDeprecated(option))
+    .map(({ name, type, isOptional, doc }) => {
+      const fallback = /@defaultValue\s+([^@]*)/.exec(doc)?.[1] ?? (isOptional ? '' : 'Required');
+      return [`\`${name}\``, `\`${oneLine(type).replaceAll('`', "'")}\``, markdownOf(fallback), markdownOf(doc)];
+    });
+  return rows.length === 0 ? '' : table(['Option', 'Type', 'Default', 'Description'], rows);
+}
+
+export function functionOf({ node }: Pick<Declaration, 'node'>): FunctionNode | undefined {
+  const value = node.type === 'VariableDeclarator' ? node.init : node;
+  const types = ['FunctionDeclaration', 'TSDeclareFunction', 'ArrowFunctionExpression', 'ClassMethod'];
+  return types.includes(value?.type ?? '') ? (value as FunctionNode) : undefined;
+}
+
+const annotationOf = (node: Node | null | undefined): Node | undefined =>
+  node?.type === 'TSTypeAnnotation' ? node.typeAnnotation : undefined;
+
+export const returnTypeOf = (file: SourceFile, fn: FunctionNode): string => {
+  const type = annotationOf(fn.returnType);
+  return type === undefined ? '' : oneLine(sourceOf(file, type));
+};
+
+interface Parameter {
+  readonly text: string;
+  readonly options: readonly Option[];
+}
+
+function parameterOf(file: SourceFile, node: Node): Parameter {
+  const target = node.type === 'AssignmentPattern' ? node.left : node;
+  const type = 'typeAnnotation' in target ? annotationOf(target.typeAnnotation) : undefined;
+  const typeText = type === undefined ? '' : oneLine(sourceOf(file, type));
+  const isOptions =
+    target.type === 'ObjectPattern' ||
+    /Options\b|^(Timed|Instant|ScenarioSpec|ProjectConfig)/.test(typeText) ||
+    /^(options|given|fault)$/.test(nameOf(target));
+  const name =
+    target.type === 'RestElement' ? `...${nameOf(target.argument)}` : isOptions ? 'options' : nameOf(target) || 'value';
+  const isOptional = node.type === 'AssignmentPattern' || ('optional' in target && target.optional === true);
+  return {
+    text: `${name}${isOptional ? '?' : ''}${typeText === '' ? '' : `: ${typeText}`}`,
+    options: isOptions && type !== undefined ? optionsOf(file, type) : [],
+  };
+}
+
+export const parametersOf = (file: SourceFile, fn: FunctionNode): Parameter[] =>
+  fn.params.map((node) => parameterOf(file, node));
+
+function signature(name: string, file: SourceFile, fn: FunctionNode): string {
+  const returned = returnTypeOf(file, fn);
+  return `${name}(${parametersOf(file, fn)
+    .map(({ text }) => text)
+    .join(', ')})${returned === '' ? '' : `: ${returned}`}`;
+}
+
+/** The documented public members of a class. */
+function memberTable({ file, node }: Declaration): string {
+  if (node.type !== 'ClassDeclaration') return '';
+  const rows = node.body.body.flatMap((member) => {
+    if (member.type !== 'ClassMethod' && member.type !== 'ClassProperty') return [];
+    const doc = docOf(file, member);
+    if (
+      doc === '' ||
+      isDeprecated({ doc }) ||
+      doc.includes('@internal') ||
+      (member.accessibility ?? 'public') !== 'public'
+    )
+      return [];
+    const name = nameOf(member.key);
+    const isCalled = member.type === 'ClassMethod' && member.kind !== 'get';
+    return [[`\`${isCalled ? signature(name, file, member) : name}\``, markdownOf(doc)]];
+  });
+  return rows.length === 0 ? '' : table(['Member', 'Description'], rows);
+}
+
+export const paragraphs = (...parts: readonly string[]): string => parts.filter((part) => part !== '').join('\n\n');
+
+/** Returns the heading, description, signature and options of an export. Options for which `isShown` is false are left out. */
+export function apiEntry(
+  name: string,
+  declaration: Declaration,
+  isShown: (option: Option) => boolean = () => true,
+): string {
+  const { file, node, doc } = declaration;
+  const fn = functionOf(declaration);
+  const options =
+    fn === undefined
+      ? [node.type === 'TSInterfaceDeclaration' ? optionsOf(file, node) : []]
+      : parametersOf(file, fn).map((one) => one.options);
+  return paragraphs(
+    `### ${name}`,
+    markdownOf(doc),
+    fn === undefined ? '' : `\`\`\`ts\n${signature(name, file, fn)}\n\`\`\``,
+    ...options.map((list) => optionTable(list.filter(isShown))),
+    memberTable(declaration),
+  );
+}

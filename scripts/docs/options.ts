@@ -1,0 +1,62 @@
+/** Lists the properties of an options type, including inherited ones. */
+import type { Node } from '@babel/types';
+import { docOf, findDeclaration, nameOf, sourceOf, type SourceFile } from './declarations.ts';
+
+export interface Option {
+  readonly name: string;
+  readonly type: string;
+  readonly isOptional: boolean;
+  readonly doc: string;
+}
+
+/** Returns the properties of a type. A union has those of all its members. */
+export function optionsOf(file: SourceFile, node: Node): Option[] {
+  const all = (nodes: readonly Node[]): Option[] => {
+    const options = nodes.flatMap((one) => optionsOf(file, one));
+    return options.filter(({ name }, i) => options.findIndex((other) => other.name === name) === i);
+  };
+  switch (node.type) {
+    case 'TSInterfaceDeclaration':
+      return all([...node.body.body, ...(node.extends ?? [])]);
+    case 'TSTypeLiteral':
+      return all(node.members);
+    case 'TSIntersectionType':
+    case 'TSUnionType':
+      return all(node.types);
+    case 'TSTypeAliasDeclaration':
+    case 'TSParenthesizedType':
+      return optionsOf(file, node.typeAnnotation);
+    case 'TSTypeReference':
+      return referencedOptions(file, nameOf(node.typeName), node.typeParameters?.params ?? []);
+    case 'TSExpressionWithTypeArguments':
+      return referencedOptions(file, nameOf(node.expression), node.typeParameters?.params ?? []);
+    case 'TSPropertySignature':
+    case 'TSMethodSignature': {
+      const declared = node.type === 'TSPropertySignature' ? node.typeAnnotation?.typeAnnotation : undefined;
+      const type = declared === undefined ? 'function' : sourceOf(file, declared);
+      return [{ name: nameOf(node.key), type, isOptional: node.optional === true, doc: docOf(file, node) }];
+    }
+    default:
+      return [];
+  }
+}
+
+function referencedOptions(file: SourceFile, name: string, [base, keys]: readonly Node[]): Option[] {
+  const inherited = (): Option[] => (base === undefined ? [] : optionsOf(file, base));
+  const isListed = (option: Option): boolean => keys !== undefined && keysOf(file, keys).includes(option.name);
+  if (name === 'Pick') return inherited().filter(isListed);
+  if (name === 'Omit') return inherited().filter((option) => !isListed(option));
+  if (name === 'Readonly') return inherited();
+  if (name === 'Partial' || name === 'Required')
+    return inherited().map((option) => ({ ...option, isOptional: name === 'Partial' }));
+  const declaration = findDeclaration(file, name);
+  return declaration === undefined ? [] : optionsOf(declaration.file, declaration.node);
+}
+
+function keysOf(file: SourceFile, node: Node): string[] {
+  if (node.type === 'TSUnionType') return node.types.flatMap((one) => keysOf(file, one));
+  if (node.type === 'TSLiteralType') return [nameOf(node.literal)];
+  if (node.type === 'TSTypeOperator') return optionsOf(file, node.typeAnnotation).map(({ name }) => name);
+  const alias = node.type === 'TSTypeReference' ? findDeclaration(file, nameOf(node.typeName)) : undefined;
+  return alias?.node.type === 'TSTypeAliasDeclaration' ? keysOf(alias.file, alias.node.typeAnnotation) : [];
+}

@@ -1,0 +1,10 @@
+/** Collects all generated pages of the manual. test/reference.manual.ts compares them with docs/ and can rewrite them. */
+import { apiPages } from './api.ts';
+
+const NOTICE = '<!-- Generated from the source. To update it, run `npm run docs`. -->';
+
+/** Returns the Markdown of each page by its path. */
+export async function generatedPages(): Promise<Record<string, string>> {
+  const pages = { ...apiPages() };
+  return Object.fromEntries(Object.entries(pages).map(([path, text]) => [path, `${NOTICE}\n${text.trimEnd()}\n`]));
+}
