@@ -8,7 +8,11 @@ const headings = (page) => [...withoutCode(page).matchAll(/^#+ (.*)/gm)].map(([,
 const anchors = (page) => headings(page).map((text) => text.replace(/[^\w -]/g, '').replaceAll(' ', '-'));
 
 test.each(PAGES)('every link in %s leads to an existing file and heading', (page) => {
-  const links = [...withoutCode(page).replace(/`[^`\n]*`/g, '').matchAll(/\]\((?!https?:)([^)#]*)#?([^)]*)\)/g)];
+  const links = [
+    ...withoutCode(page)
+      .replace(/`[^`\n]*`/g, '')
+      .matchAll(/\]\((?!https?:)([^)#]*)#?([^)]*)\)/g),
+  ];
   const broken = links.filter(([, path, anchor]) => {
     const target = path === '' ? page : join(dirname(page), path);
     return !existsSync(target) || (anchor !== '' && !anchors(target).includes(anchor));
@@ -19,6 +23,7 @@ test.each(PAGES)('every link in %s leads to an existing file and heading', (page
 test('every page can be reached from the README', () => {
   const reached = new Set(['README.md']);
   for (const page of reached)
-    for (const [, path] of withoutCode(page).matchAll(/\]\((?!https?:)([^)#]+\.md)/g)) reached.add(join(dirname(page), path));
+    for (const [, path] of withoutCode(page).matchAll(/\]\((?!https?:)([^)#]+\.md)/g))
+      reached.add(join(dirname(page), path));
   expect(PAGES.filter((page) => !reached.has(page))).toEqual([]);
 });

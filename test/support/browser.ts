@@ -1,45 +1,7 @@
-/** A real browser for tests: the Chromium of the machine, driven through playwright-core. Nothing is ever downloaded. */
-import { existsSync } from 'node:fs';
+/** Runs a group of tests with a real browser. */
 import { afterAll, beforeAll, describe, test } from '@jest/globals';
-import { type Browser, chromium } from 'playwright-core';
-
-/** The headless shell first, as Playwright has it: the whole browser starts two processes for its toolbar with every context. */
-const PLACES = ['chromium-headless-shell', 'chromium', 'chromium-browser', 'google-chrome'].map(
-  (name) => `/usr/bin/${name}`,
-);
-
-/** No sandbox, because tests run as root in containers; the rest keeps the browser from talking to anybody. */
-const ARGUMENTS = [
-  '--no-sandbox',
-  '--disable-gpu',
-  '--disable-quic',
-  '--no-first-run',
-  '--disable-background-networking',
-  '--disable-component-update',
-  '--disable-sync',
-];
-
-/**
- * Path of a Chromium: $CHROMIUM, else the usual places. Without one: undefined, or an Error where ORRERY_REQUIRE_BROWSER or
- * CI is set, so that a build machine cannot pass by skipping.
- */
-export function browserPath(environment: NodeJS.ProcessEnv = process.env, exists = existsSync): string | undefined {
-  const wanted = environment['CHROMIUM'];
-  if (wanted !== undefined && wanted !== '' && !exists(wanted)) throw new Error(`CHROMIUM: there is no file ${wanted}`);
-  const path = [wanted, ...PLACES].find((place) => place !== undefined && place !== '' && exists(place));
-  if (path === undefined && (isSet(environment['ORRERY_REQUIRE_BROWSER']) || isSet(environment['CI']))) {
-    throw new Error(`a browser is required here: install chromium, or set CHROMIUM (looked at ${PLACES.join(', ')})`);
-  }
-  return path;
-}
-
-const isSet = (value: string | undefined): boolean => !['', '0', 'false', undefined].includes(value);
-
-/** A running browser, which the caller closes; undefined where there is none (see browserPath). */
-export async function launchBrowser(): Promise<Browser | undefined> {
-  const executablePath = browserPath();
-  return executablePath === undefined ? undefined : chromium.launch({ executablePath, args: ARGUMENTS });
-}
+import type { Browser } from 'playwright-core';
+import { browserPath, launchBrowser } from './chromium.ts';
 
 /** `describe` with one browser for the whole group; without a browser one skipped test says so (see browserPath). */
 export function describeInBrowser(name: string, body: (browser: () => Browser) => void): void {

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { browserPath } from './browser.ts';
+import { browserPath } from './chromium.ts';
 
 const nowhere = (): boolean => false;
 const only =

@@ -7,6 +7,7 @@ import { deadExports } from './dead-exports.ts';
 import { directions } from './directions.ts';
 import { docComments } from './doc-comments.ts';
 import { findingText, type Rule } from './finding.ts';
+import { folderCycles } from './folder-cycles.ts';
 import { notesToSelf, outsidePaths, switchedOffTests } from './left-overs.ts';
 import { parseModule } from './module.ts';
 import { names } from './names.ts';
@@ -353,6 +354,15 @@ describe('doc comments', () => {
   });
 });
 
+test('folders that import each other are found, even through types or a subfolder', () => {
+  const down = { 'cli/a.ts': `import { b } from './args/b.ts';` };
+  expect(placesOf(folderCycles, { ...down, 'cli/args/b.ts': `import { c } from './c.ts';` })).toEqual([]);
+  expect(placesOf(folderCycles, { ...down, 'cli/args/b.ts': `import type { D } from '../d.ts';` })).toEqual([
+    'cli/a.ts:1',
+    'cli/args/b.ts:1',
+  ]);
+});
+
 test('a syntax error names the file', () => {
   expect(() => parseModule('sim/base/a.ts', 'const = 1')).toThrow('sim/base/a.ts: cannot be parsed');
 });
@@ -370,6 +380,7 @@ describe('the tree', () => {
     Object.entries({
       directions,
       cycles,
+      folderCycles,
       banned,
       fileSizes,
       functionSizes,

@@ -1,0 +1,44 @@
+/** Takes the pictures of the manual, by running its example and opening the results in Chromium: `npm run docs:screenshots`. */
+import { spawnSync } from 'node:child_process';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { launchBrowser } from '../../test/support/chromium.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'orrery-screenshots-'));
+
+/** Runs a command that writes to the folder `out`, and returns the first HTML file there whose name matches. */
+function htmlFrom(command: string, out: string, name: RegExp): string {
+  const args = [resolve('dist/cli/orrery.js'), ...command.split(' '), '--out', out];
+  const { status, stderr } = spawnSync(process.execPath, args, { cwd: folder, encoding: 'utf8' });
+  // A search exits with 1 when it finds a violation.
+  if (status !== 0 && status !== 1) throw new Error(`orrery ${command} failed: ${stderr}`);
+  const file = readdirSync(join(folder, out))
+    .sort()
+    .find((one) => name.test(one));
+  if (file === undefined) throw new Error(`orrery ${command} wrote no file that matches ${name}`);
+  return join(folder, out, file);
+}
+
+const browser = await launchBrowser();
+try {
+  if (browser === undefined) throw new Error('Chromium was not found. Install it, or set CHROMIUM to its path.');
+  const [, design = ''] = /```yaml\n([\s\S]*?)```/.exec(readFileSync('docs/getting-started.md', 'utf8')) ?? [];
+  writeFileSync(join(folder, 'orders.yaml'), design);
+  const pictures = {
+    report: htmlFrom('search orders.yaml --seed 1 --profile crashes --schedules 20', 'search', /_\d+\.html$/),
+    workbench: htmlFrom(`open ${resolve('examples/designs/bookshop.yaml')}`, 'open', /\.html$/),
+    gallery: htmlFrom('run --bundled --reporter html --pages quick', 'run', /^index\.html$/),
+  };
+  for (const [name, file] of Object.entries(pictures)) {
+    const page = await browser.newPage({ viewport: { width: 1280, height: 760 }, colorScheme: 'light' });
+    await page.goto(pathToFileURL(file).href);
+    // The report and the workbench run the simulation after they have loaded.
+    await page.waitForTimeout(8000);
+    await page.screenshot({ path: `docs/images/${name}.png` });
+  }
+} finally {
+  await browser?.close();
+  rmSync(folder, { recursive: true, force: true });
+}
