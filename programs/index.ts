@@ -1,7 +1,9 @@
 /**
- * Programs for Node, as they are, on the machines of a simulated world.
+ * Runs unmodified Node programs on the machines of a simulated world.
  *
- *     build: ({ world }) => machines(world, { db: { main: 'server.js' }, web: { main: 'app.js' } }),
+ * ```ts
+ * build: ({ world }) => machines(world, { db: { main: 'server.js' }, web: { main: 'app.js' } }),
+ * ```
  *
  * @module orrery/programs
  */

@@ -1,4 +1,4 @@
-/** Places a machine for each program in a scenario's world. */
+/** Adds a machine for each program to a scenario's world. */
 import { existsSync, statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -17,22 +17,37 @@ import type { Program } from './machine/machine.ts';
 import { packageAbove } from './modules/source.ts';
 
 export interface ProgramOptions {
-  /** The file that starts the program, JavaScript or TypeScript: a path from the scenario's file, or a URL. */
+  /** The program's entry file, in JavaScript or TypeScript: a path relative to the scenario file, or a URL. */
   readonly main: string | URL;
-  /** The words after it on a command line. Default none. */
+  /**
+   * The command-line arguments.
+   * @defaultValue `[]`
+   */
   readonly args?: readonly string[];
-  /** Its environment; nothing of the host's is in it. Default none. */
+  /**
+   * The environment variables. The host's environment is not inherited.
+   * @defaultValue `{}`
+   */
   readonly env?: Readonly<Record<string, string>>;
-  /** Its working directory. Default: the folder of the nearest package.json above `main`. */
+  /**
+   * The working directory.
+   * @defaultValue The folder of the nearest package.json above `main`.
+   */
   readonly cwd?: string;
-  /** What it asks of others and what becomes the history that checks judge: `httpCalls()`, `redisCommands()`. Default nothing. */
+  /**
+   * The outgoing calls to record in the history that checks evaluate, such as `httpCalls()` or `redisCommands()`.
+   * @defaultValue `[]`
+   */
   readonly records?: readonly Recording[];
-  /** Clock, disk, zone and so on of its machine. With a `supervisor` the program is started again when it ends. */
+  /**
+   * The clock, disk, zone and other settings of the machine. With a `supervisor`, the program is restarted when it
+   * exits.
+   */
   readonly node?: Omit<NodeOptions<ProgramState, ProgramProtocol>, 'actor'>;
 }
 
 const PROGRAM: OptionFields<ProgramOptions> = {
-  main: 'a file that starts the program',
+  main: 'the path of the entry file',
   args: true,
   env: true,
   cwd: true,
@@ -43,15 +58,15 @@ const PROGRAM: OptionFields<ProgramOptions> = {
 export type Machines<K extends string> = { readonly [N in K]: NodeRef<ProgramProtocol> };
 
 /**
- * A node for each program, by its name, under which the programs find each other:
- * `machines(world, { db: { main: 'server.js' }, web: { main: 'app.js', env: { PORT: '80' } } })`.
+ * Adds one node per program. The keys are the host names by which the programs reach each other: `machines(world, { db:
+ * { main: 'server.js' }, web: { main: 'app.js', env: { PORT: '80' } } })`.
  */
 export type PlaceMachines = <K extends string>(
   world: WorldBuilder,
   programs: Readonly<Record<K, ProgramOptions>>,
 ) => Machines<K>;
 
-/** `machines` for a scenario in `folder`: relative paths begin there. */
+/** Returns a `machines` function that resolves relative paths against `folder`. */
 export const machinesIn =
   (folder: string): PlaceMachines =>
   (world, programs) => {
@@ -73,10 +88,13 @@ export const machinesIn =
     return nodes as Machines<keyof typeof programs>;
   };
 
-/** Relative paths begin at the working directory; in a scenario file that the command loads, at that file. */
+/**
+ * Adds one simulated machine per Node program: `machines(world, { db: { main: 'server.js' } })`. Paths are relative to
+ * the scenario file if the command line loaded it, and otherwise to the working directory.
+ */
 export const machines: PlaceMachines = (world, programs) => machinesIn(process.cwd())(world, programs);
 
-/** 10.0.0.1 and so on. */
+/** Returns the address of the i-th machine, starting at 10.0.0.1. */
 const addressOf = (i: number): string => `10.0.${Math.floor((i + 1) / 256)}.${(i + 1) % 256}`;
 
 function checkPrograms(programs: Readonly<Record<string, ProgramOptions>>): void {
@@ -84,7 +102,7 @@ function checkPrograms(programs: Readonly<Record<string, ProgramOptions>>): void
     throw new ConfigError(
       'machines',
       programs,
-      "programs by the names of their machines: { db: { main: 'server.js' } }",
+      "an object that maps machine names to programs, such as { db: { main: 'server.js' } }",
     );
 }
 
@@ -96,8 +114,8 @@ function programFrom(given: ProgramOptions, where: string, folder: string): Prog
   const root = packageAbove(main)?.folder ?? dirname(main);
   const { args = [], env = {}, cwd = root, records = [] } = given;
   for (const [i, word] of args.entries())
-    if (typeof word !== 'string') throw new ConfigError(`${where}.args[${i}]`, word, 'a text');
+    if (typeof word !== 'string') throw new ConfigError(`${where}.args[${i}]`, word, 'a string');
   for (const [name, value] of Object.entries(env))
-    if (typeof value !== 'string') throw new ConfigError(`${where}.env.${name}`, value, 'a text');
+    if (typeof value !== 'string') throw new ConfigError(`${where}.env.${name}`, value, 'a string');
   return { main, root, seenFrom: folder, args, env, cwd: resolve(folder, cwd), records };
 }

@@ -1,7 +1,10 @@
 /**
- * Runs of a scenario file from a test: Jest, Vitest and node:test run without the flags that programs need, so a thread that has them does it.
+ * Runs a scenario file from a test. Jest, Vitest and node:test lack the Node flags that programs need, so the run
+ * happens in a worker thread that has them.
  *
- *     expect(await runFile('shop.scenario.ts', { seed: '1', faults })).toHold();
+ * ```ts
+ * expect(await runFile('shop.scenario.ts', { seed: '1', faults })).toHold();
+ * ```
  */
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -11,9 +14,15 @@ import { inBuild } from './node/in-build.ts';
 import { NODE_FLAGS } from './node/internals.ts';
 
 export interface RunFileOptions extends Pick<RunOptions, 'params' | 'faults' | 'noise' | 'record'> {
-  /** Default: the scenario's own. */
+  /**
+   * The seed of the run.
+   * @defaultValue The scenario's own seed.
+   */
   readonly seed?: string;
-  /** Name of the scenario, in a file that holds many. Default: the first. */
+  /**
+   * The name of the scenario, if the file exports several.
+   * @defaultValue The first one.
+   */
   readonly scenario?: string;
 }
 
@@ -26,20 +35,23 @@ const OPTIONS: OptionFields<RunFileOptions> = {
   record: true,
 };
 
-/** What the thread answers (cli/run/file-worker.ts). */
+/** The response of the worker thread (cli/run/file-worker.ts). */
 export type FileAnswer = { readonly result: RunResult } | { readonly error: string };
 
-/** One for each file, which is loaded once. They end with the process. */
+/** Each file is loaded once, in its own thread. The threads end with the process. */
 const threads = new Map<string, FileThread>();
 
-/** A path is one from the working directory. Rejects when the file cannot be loaded or a run breaks off. */
+/**
+ * Runs a scenario file or YAML design in a worker thread and returns its result. A relative path starts at the working
+ * directory. The promise is rejected if the file cannot be loaded or the run aborts.
+ */
 export async function runFile(file: string | URL, options: RunFileOptions = {}): Promise<RunResult> {
   checkOptions(options, OPTIONS, 'runFile');
   const path = file instanceof URL ? fileURLToPath(file) : resolve(file);
   let thread = threads.get(path);
   if (thread === undefined) threads.set(path, (thread = new FileThread(path, () => threads.delete(path))));
   const answer = await thread.run(options);
-  // It says what it is of, as on the command line.
+  // The message already names its source, as on the command line.
   if ('error' in answer) throw new Error(answer.error);
   return answer.result;
 }
@@ -59,10 +71,10 @@ class FileThread {
       while (this.waiting.length > 0) this.answered({ error: why });
     };
     this.worker.on('error', ({ message }: Error) => fail(message));
-    this.worker.on('exit', (code_) => fail(`its thread ended with exit code ${code_}`));
+    this.worker.on('exit', (code_) => fail(`the worker thread exited with code ${code_}`));
   }
 
-  /** One after the other. */
+  /** Queues a run. Runs are executed in order. */
   run(options: RunFileOptions): Promise<FileAnswer> {
     return new Promise((tell) => {
       this.waiting.push(tell);

@@ -1,4 +1,6 @@
-/** The `console` of one machine: Node's own on the machine's output, with timers that go by the machine's clock. */
+/**
+ * A machine's `console`. It is Node's Console on the machine's output streams, and its timers use the machine's clock.
+ */
 import { Console } from 'node:console';
 import type { Output } from './output.ts';
 
@@ -20,7 +22,7 @@ export function makeConsole(stdout: Output, stderr: Output, now: () => number): 
     timeEnd: (label = 'default') => {
       if (tell(label)) begun.delete(label);
     },
-    // Its own constructor, which some packages use to make another.
+    // Some packages use this constructor to create another console.
     Console,
   });
 }

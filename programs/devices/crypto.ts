@@ -1,4 +1,7 @@
-/** `node:crypto` of one machine: real hashes and ciphers, randomness from the machine's own stream; what works on a thread works at once. */
+/**
+ * A machine's `node:crypto`. Hashes and ciphers are real, random numbers come from the machine's seeded stream, and
+ * thread-pool work runs synchronously.
+ */
 import * as hostCrypto from 'node:crypto';
 import type { EventLoop } from '../machine/event-loop.ts';
 
@@ -11,7 +14,7 @@ export interface CryptoOf {
 type Done = (error: Error | null, value?: unknown) => void;
 type View = ArrayBufferView | ArrayBufferLike;
 
-/** Their randomness is OpenSSL's own. */
+/** Key generation is not supported, because it uses OpenSSL's own random numbers. */
 const KEYS = [
   ...['generateKeyPair', 'generateKeyPairSync', 'generateKey', 'generateKeySync'],
   ...['generatePrime', 'generatePrimeSync', 'createDiffieHellman', 'getDiffieHellman', 'createECDH'],
@@ -78,7 +81,7 @@ const keysRefused = (refusal: CryptoOf['refusal']): Readonly<Record<string, () =
     KEYS.map((name) => [
       name,
       () => {
-        throw refusal(`crypto.${name}`, 'make the keys beforehand and read them from a file');
+        throw refusal(`crypto.${name}`, 'generate the keys in advance and read them from a file');
       },
     ]),
   );
@@ -93,7 +96,7 @@ function derivations(soon: (done: Done, act: () => unknown) => void): Readonly<R
   );
 }
 
-/** The Web's crypto works on threads. Its digest, which many clients use, is made at once; the rest says so. */
+/** Web Crypto uses threads. Only `digest`, which many clients need, is supported, and it runs synchronously. */
 function subtleOf(refusal: CryptoOf['refusal']): object {
   const digest = async (algorithm: string | { readonly name: string }, data: View): Promise<ArrayBuffer> => {
     const name = (typeof algorithm === 'string' ? algorithm : algorithm.name).toLowerCase().replace('-', '');

@@ -1,14 +1,17 @@
 /**
- * The files of one machine on its simulated disk.
+ * Stores a machine's files on its simulated disk.
  *
- * Each change of a file is a record there, so that a crash keeps of what was not synced nothing, a part, or a torn end. A machine that starts
- * again finds what the records say.
+ * Each change to a file is one disk record, so a crash can lose unsynced changes, keep some of them, or tear the last
+ * one. After a restart the files are rebuilt from the surviving records.
  */
 import { relative, resolve, sep } from 'node:path';
 import { Image } from './image.ts';
 import { Change, fileSystemOf, newVolume, type FileChange, type FileSystem, type Volume } from './volume.ts';
 
-/** One change. `file` is relative to the program's folder, so that a run is the same wherever that lies. `data` is latin1 text. */
+/**
+ * One change to a file. `file` is relative to the program's folder, so the run does not depend on that folder's
+ * location. `data` is latin1 text.
+ */
 export type FileRecord =
   | { readonly op: 'write'; readonly file: string; readonly at: number; readonly data: string }
   | { readonly op: 'folder'; readonly file: string }
@@ -16,13 +19,13 @@ export type FileRecord =
   | { readonly op: 'move'; readonly file: string; readonly to: string };
 
 export interface Storage {
-  /** What is left of former lives. */
+  /** The records that survive from earlier incarnations. */
   readonly records: readonly FileRecord[];
   /** Throws when the disk is full. */
   append(record: FileRecord): void;
-  /** Tells when everything written so far is durable, or that the disk has failed. */
+  /** Calls `done` when everything written so far is durable, or when the sync has failed. */
   flush(done: (isDurable: boolean) => void): void;
-  /** The program waits in its place until everything written so far is durable. */
+  /** Blocks the program until everything written so far is durable. */
   block(): void;
 }
 
@@ -35,9 +38,9 @@ export interface FilesOf {
 
 export interface Files {
   readonly fs: FileSystem;
-  /** Sizes of the files that the program has written, by their paths. */
+  /** The size of each file that the program has written, by path. */
   readonly sizes: Readonly<Record<string, number>>;
-  /** Whether they are others than when it was last set to false. */
+  /** Whether any file has changed since this flag was last cleared. */
   hasChanged: boolean;
 }
 
@@ -131,14 +134,14 @@ function store(storage: Storage, record: FileRecord): void {
   }
 }
 
-/** `fsync` takes its time and may fail. */
+/** Adds an `fsync` that takes simulated time and can fail. */
 function withSync(fs: FileSystem, volume: Volume, storage: Storage): FileSystem {
   const failure = (): NodeJS.ErrnoException =>
     Object.assign(new Error('EIO: i/o error, fsync'), { errno: -5, code: 'EIO', syscall: 'fsync' });
   const sync = (_file: number, done: (error: Error | null) => void): void =>
     storage.flush((isDurable) => done(isDurable ? null : failure()));
   const syncNow = (): void => storage.block();
-  // A FileHandle asks its volume.
+  // A FileHandle calls the methods of its volume.
   Object.assign(volume, { fsync: sync, fdatasync: sync });
   return Object.assign(fs, { fsync: sync, fdatasync: sync, fsyncSync: syncNow, fdatasyncSync: syncNow });
 }

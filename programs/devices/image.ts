@@ -1,6 +1,6 @@
 /**
- * What is on a machine's disk before it first starts: the program's folder and its packages, as they lie on the host. A file is read from
- * there when the program first asks for it, and whatever the program does to it stays in the simulation.
+ * The initial contents of a machine's disk: the program's folder and its packages. A file is copied from the host on
+ * first access, and the program's changes never reach the host.
  */
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join, sep } from 'node:path';
@@ -10,14 +10,14 @@ export class Image {
   private readonly volume: Volume;
   private readonly root: string;
   private readonly removed = new Set<string>();
-  /** True while a file is copied from the host: that is no change. */
+  /** True while a file is being copied from the host. Such a write is not recorded as a change. */
   isLending = false;
 
   constructor(volume: Volume, root: string) {
     this.volume = volume;
     this.root = root;
     const { _core: core } = volume;
-    // Each call with a path comes through here.
+    // Every call that takes a path goes through this method.
     const stepsOf = core.filenameToSteps.bind(core);
     core.filenameToSteps = (name) => {
       const steps = stepsOf(name);
@@ -26,7 +26,7 @@ export class Image {
     };
   }
 
-  /** The program has removed it: the host's is not to come back. */
+  /** Records that the program removed a file, so that it is not copied from the host again. */
   remove(path: string): void {
     this.removed.add(path);
   }
@@ -41,7 +41,7 @@ export class Image {
     this.isLending = true;
     try {
       if (this.has(path)) this.copy(path);
-      // Where a file is to be created, its folder has to be there.
+      // The parent folder must exist before a file can be created in it.
       else if (this.has(dirname(path))) this.volume.mkdirSync(dirname(path), { recursive: true });
     } finally {
       this.isLending = false;

@@ -1,11 +1,11 @@
-/** `node:os` and `performance` of one machine. */
+/** A machine's `node:os` and `performance`. */
 import * as hostOs from 'node:os';
 import { performance as hostPerformance } from 'node:perf_hooks';
 
 export interface OsOf {
   readonly name: string;
   readonly address: string;
-  /** µs since the machine began. */
+  /** Returns the microseconds since the machine booted. */
   readonly monotonic: () => number;
 }
 
@@ -45,7 +45,7 @@ interface Entry {
   readonly detail: null;
 }
 
-/** `now`: ms since the machine began; `origin`: when that was, ms since 1970. */
+/** `now` returns the milliseconds since boot, and `origin` is the boot time in milliseconds since 1970. */
 export function makePerformance(now: () => number, origin: number): object {
   let entries: readonly Entry[] = [];
   const add = (entry: Omit<Entry, 'detail'>): Entry => {

@@ -1,8 +1,8 @@
-/** `process.stdout` and `process.stderr` of one machine: whole lines are printed, the rest waits for its end. */
+/** A machine's `process.stdout` and `process.stderr`. Output is buffered until a line is complete. */
 import { Writable } from 'node:stream';
 
 export interface Output extends Writable {
-  /** Prints what has no end of line yet. */
+  /** Prints the incomplete last line. */
   finishLine(): void;
 }
 

@@ -1,4 +1,4 @@
-/** The `process` of one machine. */
+/** A machine's `process` object. */
 import { EventEmitter } from 'node:events';
 import { Readable } from 'node:stream';
 import type { Output } from './output.ts';
@@ -9,7 +9,7 @@ export interface ProcessOf {
   readonly cwd: string;
   readonly stdout: Output;
   readonly stderr: Output;
-  /** µs since the machine began. Read by the program's own code. */
+  /** Returns the microseconds since the machine booted. The program's own code calls it. */
   readonly monotonic: () => number;
   readonly refusal: (what: string, instead: string) => Error;
   /** Ends the program. Never returns. */
@@ -21,14 +21,14 @@ export interface ProcessOf {
 const hostProcess = process;
 const SHARED = ['version', 'versions', 'arch', 'platform', 'release', 'config', 'features', 'execPath', 'nextTick'];
 const OWN_PID = 1000;
-/** Exit codes of a process that a signal ends: 128 and the signal's number. */
+/** The exit code of a process that a signal ends is 128 plus the signal's number. */
 const SIGNALS: Readonly<Record<string, number>> = { SIGHUP: 129, SIGINT: 130, SIGKILL: 137, SIGTERM: 143 };
 
 export type MachineProcess = EventEmitter & { exitCode: number | undefined };
 
 export function makeProcess(of: ProcessOf): MachineProcess {
   const { cwd, refusal, exit } = of;
-  // Clients look at the name of its class to see whether they run in Node.
+  // Client libraries check this class name to detect Node.
   const prototype = Object.create(EventEmitter.prototype, { constructor: { value: { name: 'process' } } }) as object;
   const own = Object.create(Object.create(prototype) as object) as MachineProcess;
   EventEmitter.call(own);
@@ -51,7 +51,7 @@ export function makeProcess(of: ProcessOf): MachineProcess {
     ...{ getuid: () => 1000, geteuid: () => 1000, getgid: () => 1000, getegid: () => 1000, umask: () => 0o22 },
     cwd: () => cwd,
     chdir: () => {
-      throw refusal('process.chdir', 'give the program its `cwd`');
+      throw refusal('process.chdir', "set the program's `cwd` option");
     },
     exit: (code: number = own.exitCode ?? 0) => exit(Number(code)),
     abort: () => exit(134),
@@ -62,10 +62,10 @@ export function makeProcess(of: ProcessOf): MachineProcess {
     },
     getBuiltinModule: (id: string) => of.builtin(id),
     binding: () => {
-      throw refusal('process.binding', "use the modules of Node's library");
+      throw refusal('process.binding', "use Node's public modules");
     },
     dlopen: () => {
-      throw refusal('a native addon', 'use a version in JavaScript or WebAssembly');
+      throw refusal('a native addon', 'use a JavaScript or WebAssembly version');
     },
     setUncaughtExceptionCaptureCallback: () => undefined,
     hasUncaughtExceptionCaptureCallback: () => false,
@@ -84,7 +84,7 @@ function clocksOf(monotonic: () => number): object {
   return { hrtime: Object.assign(hrtime, { bigint: nanos }), uptime: () => monotonic() / 1e6 };
 }
 
-/** The same on every host. */
+/** Returns fixed values, so that resource usage is the same on every host. */
 function usageOf(): object {
   const memory = { rss: 50_000_000, heapTotal: 30_000_000, heapUsed: 20_000_000, external: 1_000_000, arrayBuffers: 0 };
   return {

@@ -1,16 +1,16 @@
-/** A file system in memory, with Node's interface: memfs, of which a few inner parts are used by name. */
+/** An in-memory file system with Node's interface. It uses memfs, including a few of its internals. */
 import type * as fs from 'node:fs';
 import { inBuild } from '../node/in-build.ts';
 import { nodeRequire } from '../node/internals.ts';
 
-/** As `node:fs`, as far as it is called here. */
+/** The file system has the interface of `node:fs`. */
 export type FileSystem = typeof fs;
 
 export const Change = { create: 0, remove: 1, modify: 2, move: 4 } as const;
 
 export interface FileChange {
   readonly type: number;
-  /** The path's parts, after an empty one. */
+  /** The segments of the path. The first one is empty. */
   readonly steps: readonly string[];
   readonly oldSteps?: readonly string[];
   readonly node: { isDirectory(): boolean; getBuffer(): Uint8Array };
@@ -30,20 +30,20 @@ interface Memfs {
   readonly createFsFromVolume: (volume: Volume) => FileSystem;
 }
 
-/** The build puts the package into one file. */
+/** The build bundles memfs into one file. */
 const load = (): Memfs => nodeRequire(inBuild('programs/memfs.cjs') ?? 'memfs') as Memfs;
 
 let memfs: Memfs | undefined;
 
 const FIRST_DESCRIPTOR = 0x7fffffff;
 
-/** Numbers of open files are counted for all volumes together: each run counts anew. */
+/** Resets the file descriptor counter, which all volumes share, so that each run starts from the same number. */
 export function resetDescriptors(): void {
   memfs ??= load();
   new memfs.Volume()._core.constructor.fd = FIRST_DESCRIPTOR;
 }
 
-/** `process`: whose working directory and user count. */
+/** Creates a volume that takes its working directory and user from `process`. */
 export function newVolume(process: object): Volume {
   memfs ??= load();
   const volume = new memfs.Volume();

@@ -1,15 +1,17 @@
 /**
- * HTTP requests of a program as operations: GET reads what the path names, PUT writes it, DELETE writes null, so that
- * `linearizable(register())` judges a service that keeps values by their paths. Others go by the names of their methods.
+ * Records a program's HTTP requests as operations.
+ *
+ * GET is a read of the path, PUT is a write, and DELETE writes null, so `linearizable(register())` can check a service
+ * that stores values by path. Other requests are named after their method.
  */
 import { checkOptions, type Invocation, type OptionFields } from '../../sim/index.ts';
 import { neverArrived, plain, type Ending, type OpenOperation, type Recorder, type Recording } from './recorder.ts';
 
 export interface HttpCall {
   readonly method: string;
-  /** `http://store:80/cart?user=1` */
+  /** The full URL, such as `http://store:80/cart?user=1`. */
   readonly url: URL;
-  /** The request's body: what JSON says, or text; null when there is none. */
+  /** The request body: parsed JSON, plain text, or null if it is empty. */
   readonly body: unknown;
 }
 
@@ -19,9 +21,15 @@ export interface HttpAnswer {
 }
 
 export interface HttpCallsOptions {
-  /** The operation that a request is; undefined: none. Default: by method and path. */
+  /**
+   * Maps a request to an operation, or to undefined to leave it out of the history.
+   * @defaultValue By method and path.
+   */
   readonly operation?: (call: HttpCall) => Invocation | undefined;
-  /** What an answer means. Default: a status below 400 is ok with its body, 404 is null to who reads, others below 500 have failed. */
+  /**
+   * Maps a response to the operation's outcome and output.
+   * @defaultValue A status below 400 is ok, 404 is a read of null, other 4xx fail, and 5xx are indefinite.
+   */
   readonly ending?: (answer: HttpAnswer, call: HttpCall) => readonly [ending: Ending, output?: unknown];
 }
 
@@ -41,6 +49,7 @@ function byStatus({ status, body }: HttpAnswer, { method }: HttpCall): readonly 
   return [status < 500 ? 'fail' : 'info', `status ${status}`];
 }
 
+/** Records the HTTP requests of a program in the history: GET as a read of the path, and PUT and DELETE as writes. */
 export function httpCalls(options: HttpCallsOptions = {}): Recording {
   checkOptions(options, OPTIONS, 'httpCalls');
   const { operation = byMethod, ending = byStatus } = options;
@@ -76,7 +85,7 @@ export function httpCalls(options: HttpCallsOptions = {}): Recording {
   };
 }
 
-/** Without a copy of the request where it is plain to see. */
+/** Describes a fetch call. It copies the request only if the body is not a plain string. */
 async function callFrom(...[input, init = {}]: Parameters<typeof fetch>): Promise<HttpCall> {
   const { body, method = 'GET' } = init;
   if (!(input instanceof Request) && (body === undefined || body === null || typeof body === 'string'))
@@ -97,7 +106,7 @@ function watchResponse(response: Response, followed: Followed): void {
     );
 }
 
-/** One that has begun. Whatever comes first ends it. */
+/** An operation in progress. The first response or error completes it. */
 class Followed {
   private readonly operation: OpenOperation;
   private readonly ending: (answer: HttpAnswer) => readonly [Ending, unknown?];
@@ -133,7 +142,7 @@ function bodyOf(text: string): unknown {
 type Emit = (event: string, ...args: unknown[]) => boolean;
 type Take = (chunk?: unknown, ...rest: unknown[]) => unknown;
 
-/** As Node's http.ClientRequest. */
+/** The part of Node's http.ClientRequest that is used here. */
 interface ClientRequest {
   readonly method: string;
   readonly protocol: string;
@@ -153,7 +162,7 @@ interface Incoming {
 const textOf = (chunk: unknown): string =>
   typeof chunk === 'string' ? chunk : chunk instanceof Uint8Array ? Buffer.from(chunk).toString('utf8') : '';
 
-/** Listens in on what passes, and changes nothing of it: a listener of our own would change how Node treats the answer. */
+/** Observes a request by wrapping its methods. Adding an event listener would change how Node handles the response. */
 function watch(request: ClientRequest, begin: (call: HttpCall) => Followed | undefined | 'withheld'): ClientRequest {
   const { write, end, emit } = request;
   let sent = '';

@@ -1,10 +1,10 @@
 /**
- * The history of a run as programs' clients see it. What a client asks of a service becomes an operation by itself, without a change in
- * the program: see http-calls.ts, redis-commands.ts, sql-queries.ts.
+ * Records the calls of client libraries as the history of a run, without changes to the program. See http-calls.ts,
+ * redis-commands.ts and sql-queries.ts.
  */
 import type { Invocation } from '../../sim/index.ts';
 
-/** info: it is unknown whether the request has taken effect. */
+/** The outcome of an operation. `info` means that the request may or may not have taken effect. */
 export type Ending = 'ok' | 'fail' | 'info';
 
 export interface OpenOperation {
@@ -12,27 +12,30 @@ export interface OpenOperation {
 }
 
 export interface Recorder {
-  /** Undefined: this run is to go without the operation, and whoever asked for it hears nothing more. */
+  /**
+   * Starts an operation. Returns undefined if shrinking has removed it from this run; its caller then never gets a
+   * response.
+   */
   begin(invocation: Invocation): OpenOperation | undefined;
 }
 
-/** Makes operations out of what a program asks of others. */
+/** Hooks that turn a program's outgoing calls into operations. */
 export interface Recording {
-  /** The program's `http`, before anybody uses it. */
+  /** Instruments the program's `http` module before its first use. */
   http?(module: Record<string, unknown>, recorder: Recorder): void;
-  /** The program's `fetch`. */
+  /** Wraps the program's `fetch`. */
   fetch?(given: typeof fetch, recorder: Recorder): typeof fetch;
-  /** What a file of a package exports, when it has been loaded. */
+  /** Instruments the exports of a package file after it has been loaded. */
   module?(file: string, exports: unknown, recorder: Recorder): void;
 }
 
-/** Hears what becomes of a request. */
+/** Receives the outcome of a request. */
 export interface Listener {
   answered(answer: unknown): void;
   failed(error: unknown): void;
 }
 
-/** A promise in the place of `answer`, for whoever has asked. */
+/** Returns a promise that settles like `answer`, after notifying the listener. */
 export async function followed<T>(listener: Listener, answer: T): Promise<Awaited<T>> {
   let settled: Awaited<T>;
   try {
@@ -45,10 +48,10 @@ export async function followed<T>(listener: Listener, answer: T): Promise<Awaite
   return settled;
 }
 
-/** What a client hears whose operation is withheld. */
+/** Returns a promise that never settles, for an operation that shrinking has removed. */
 export const silence = (): Promise<never> => new Promise(() => undefined);
 
-/** Does `work` as an operation. */
+/** Runs `work` and records it as an operation. */
 export async function recorded<T>(
   recorder: Recorder,
   invocation: Invocation,
@@ -68,13 +71,13 @@ export async function recorded<T>(
   }
 }
 
-/** Values as checks compare them: a text that is a number is one, as a counter's is. */
+/** Normalises a value for checks. A numeric string becomes a number, because Redis returns counters as strings. */
 export function plain(value: unknown): unknown {
   if (Buffer.isBuffer(value)) return plain(value.toString());
   if (typeof value === 'string' && value !== '' && String(Number(value)) === value) return Number(value);
   return value === undefined || value === null ? null : (JSON.parse(JSON.stringify(value)) as unknown);
 }
 
-/** Whether nothing has reached the other side, so that nothing can have happened there. */
+/** Whether the request certainly did not reach the server, and so had no effect. */
 export const neverArrived = (error: unknown): boolean =>
   ['ECONNREFUSED', 'ENOTFOUND'].includes(String((error as NodeJS.ErrnoException | undefined)?.code));

@@ -1,7 +1,9 @@
 /**
- * Commands of the Redis clients `ioredis` and `redis` as operations: GET reads, SET and DEL write, INCR and its kin add, so that
- * `linearizable(register())` and `linearizable(counter())` judge them. One that a client sends again by itself stays one operation, and
- * those of a transaction end with its EXEC.
+ * Records the commands of the Redis clients `ioredis` and `redis` as operations.
+ *
+ * GET is a read, SET and DEL are writes, and INCR and similar commands are additions, for `linearizable(register())`
+ * and `linearizable(counter())`. A command that the client resends automatically stays one operation. The commands of a
+ * transaction complete with its EXEC.
  */
 import { checkOptions, type Invocation, type OptionFields } from '../../sim/index.ts';
 import { meaningOf, type RedisCommand, type RedisMeaning } from './redis-meaning.ts';
@@ -18,12 +20,17 @@ import {
 } from './recorder.ts';
 
 export interface RedisCommandsOptions {
-  /** The operation that a command is, such as `['SET', 'lock', 'me', 'NX']`; undefined: none. Default: by its name. */
+  /**
+   * Maps a command, such as `['SET', 'lock', 'me', 'NX']`, to an operation, or to undefined to leave it out of the
+   * history.
+   * @defaultValue By command name.
+   */
   readonly operation?: (command: RedisCommand) => Invocation | undefined;
 }
 
 const OPTIONS: OptionFields<RedisCommandsOptions> = { operation: true };
 
+/** Records the Redis commands of `ioredis` and `redis` in the history, as reads, writes and additions. */
 export function redisCommands(options: RedisCommandsOptions = {}): Recording {
   checkOptions(options, OPTIONS, 'redisCommands');
   return {
@@ -40,10 +47,13 @@ export function redisCommands(options: RedisCommandsOptions = {}): Recording {
   };
 }
 
-/** An answer that says no has changed nothing; a lost connection leaves open what has happened. */
+/** An error reply means that nothing changed. After a lost connection the effect is unknown. */
 const endingOf = (error: unknown): Ending => (neverArrived(error) || isAnswer(error) ? 'fail' : 'info');
 
-/** Whether a server has said it: the clients have classes for that, which do not all have names of their own. */
+/**
+ * Whether an error is a reply from the server. It checks the prototype chain, because not all of the clients' error
+ * subclasses have their own name.
+ */
 function isAnswer(error: unknown): boolean {
   for (let at = error as object | null; at instanceof Object; at = Object.getPrototypeOf(at) as object | null)
     if (['ReplyError', 'ErrorReply'].includes(at.constructor.name)) return true;
@@ -52,7 +62,7 @@ function isAnswer(error: unknown): boolean {
 
 const messageOf = (error: unknown): string | undefined => (error as Error | undefined)?.message;
 
-/** A command that was sent, with the operations that it is. */
+/** A command that has been sent, and its operations. */
 class Sent {
   private readonly operations: readonly OpenOperation[];
   private readonly meaning: RedisMeaning;
@@ -72,17 +82,17 @@ class Sent {
   failed(error: unknown): void {
     for (const operation of this.operations) operation.end(endingOf(error), messageOf(error));
   }
-  /** It waited for an EXEC that did not execute it. */
+  /** Fails the command because its transaction was not executed. */
   discarded(): void {
     for (const operation of this.operations) operation.end('fail', 'the transaction was not executed');
   }
 }
 
-/** What the program's clients say to servers, each over a connection of its own. */
+/** Tracks the commands and open transactions of each client connection. */
 class Conversations {
   private readonly recorder: Recorder;
   private readonly operation: RedisCommandsOptions['operation'];
-  /** Commands of the transaction that is open on a connection. */
+  /** The commands of each connection's open transaction. */
   private readonly transactions = new WeakMap<object, Sent[]>();
 
   constructor(recorder: Recorder, operation: RedisCommandsOptions['operation']) {
@@ -90,7 +100,7 @@ class Conversations {
     this.operation = operation;
   }
 
-  /** Undefined: nobody needs to hear what becomes of it. */
+  /** Records a command. Returns undefined if its reply does not need to be observed. */
   send(connection: object, command: RedisCommand): Listener | undefined | 'withheld' {
     const name = String(command[0]).toUpperCase();
     const transaction = this.transactions.get(connection);
@@ -108,7 +118,7 @@ class Conversations {
     for (const invocation of meaning.invocations) {
       const operation = this.recorder.begin(invocation);
       if (operation === undefined) {
-        // What is not sent has no effect.
+        // A command that is not sent has no effect.
         for (const one of operations) one.end('fail');
         return 'withheld';
       }
@@ -116,13 +126,16 @@ class Conversations {
     }
     const sent = new Sent(operations, meaning);
     if (transaction === undefined) return operations.length === 0 ? undefined : sent;
-    // Its first answer only says that it waits for EXEC.
+    // The first reply only confirms that the command is queued until EXEC.
     transaction.push(sent);
     return undefined;
   }
 }
 
-/** What becomes of them is known with the answer to EXEC: none of the replies when it was refused, or the answer is that to DISCARD. */
+/**
+ * Completes the commands of a transaction from the reply to EXEC. An aborted or discarded transaction has no array of
+ * replies.
+ */
 const ended = (transaction: readonly Sent[]): Listener => ({
   answered(replies) {
     for (const [i, sent] of transaction.entries())
@@ -149,12 +162,12 @@ function watchIoRedis(prototype: IoRedisClient, conversations: Conversations): v
   const { sendCommand } = prototype;
   const seen = new WeakSet<object>();
   prototype.sendCommand = function (command, stream) {
-    // What waits for a connection, or is sent again after one was lost, comes here once more, as the same object.
+    // A command that was queued offline or is resent after a reconnect passes here again, as the same object.
     const listener = seen.has(command) ? undefined : conversations.send(this, [command.name, ...command.args]);
     seen.add(command);
     if (listener === undefined) return sendCommand.call(this, command, stream);
     if (listener === 'withheld') return silence();
-    // A callback or a pipeline hears the command itself, and nobody would look after another promise.
+    // A callback or pipeline observes the command directly, so a wrapping promise could be rejected without a handler.
     const isHeard = command.callback !== undefined || stream !== undefined;
     const answer = sendCommand.call(this, command, stream);
     if (!isHeard) return followed(listener, answer);
@@ -166,10 +179,10 @@ function watchIoRedis(prototype: IoRedisClient, conversations: Conversations): v
   };
 }
 
-/** Each connection of the client `redis` has one. */
+/** The command queue of one connection of the `redis` client. */
 interface RedisQueue {
   addCommand(command: RedisCommand, ...rest: readonly unknown[]): Promise<unknown>;
-  /** Since version 6, for transactions and pipelines. */
+  /** Queues a transaction or pipeline. It exists from version 6. */
   addBatch?(commands: readonly { readonly args: RedisCommand }[], ...rest: readonly unknown[]): Promise<unknown>[];
 }
 
@@ -184,7 +197,7 @@ function watchRedis(prototype: RedisQueue, conversations: Conversations): void {
   if (addBatch === undefined) return;
   prototype.addBatch = function (commands, ...rest) {
     const listeners = commands.map(({ args }) => conversations.send(this, args));
-    // It goes out as a whole or not at all.
+    // A batch is sent completely or not at all.
     if (listeners.includes('withheld')) return commands.map(silence);
     const answers = addBatch.call(this, commands, ...rest);
     return answers.map((answer, i) => {

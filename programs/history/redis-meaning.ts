@@ -1,16 +1,16 @@
-/** What commands of Redis do to keys, and what their answers say. */
+/** Maps Redis commands to operations on keys, and interprets their replies. */
 import type { Invocation } from '../../sim/index.ts';
 import { plain } from './recorder.ts';
 
-/** Its name and what follows: `['SET', 'tea', '3']`. */
+/** A command name followed by its arguments: `['SET', 'tea', '3']`. */
 export type RedisCommand = readonly unknown[];
 
 export interface RedisMeaning {
-  /** None: the command is no operation. */
+  /** The operations of the command. The list is empty if the command is not recorded. */
   readonly invocations: readonly Invocation[];
-  /** Whether an answer that is no error says that nothing was done. */
+  /** Whether a reply that is not an error means that nothing was done. */
   readonly isRefused?: (reply: unknown) => boolean;
-  /** What the operations have returned, in their order. Default: the answer. */
+  /** Returns the output of each operation, in order. By default it is the reply. */
   readonly outputs?: (reply: unknown) => readonly unknown[];
 }
 
@@ -30,7 +30,7 @@ const isNothing = (reply: unknown): boolean => reply === null || reply === undef
 
 function set([key, value, ...options]: Words): RedisMeaning {
   const words = options.map((option) => String(option).toUpperCase());
-  // With GET the answer is the value before, and nothing says whether a condition was met but that value.
+  // With GET the reply is the previous value, and only that value shows whether the condition was met.
   const meaning = one(write(key, value));
   if (!words.includes('GET')) return { ...meaning, isRefused: isNothing };
   if (words.includes('NX')) return { ...meaning, isRefused: (reply) => !isNothing(reply) };
@@ -58,7 +58,7 @@ const MEANINGS: Readonly<Record<string, (words: Words) => RedisMeaning>> = {
 
 const NONE: RedisMeaning = { invocations: [] };
 
-/** `operation`: what the scenario's author says that a command is. */
+/** Returns the operations of a command. `operation` is the scenario's own mapping, if it has one. */
 export function meaningOf(
   [name, ...words]: RedisCommand,
   operation?: (command: RedisCommand) => Invocation | undefined,

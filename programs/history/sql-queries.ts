@@ -1,4 +1,4 @@
-/** Queries of the PostgreSQL client `pg` as operations, as the scenario says. */
+/** Records the queries of the PostgreSQL client `pg` as operations. The scenario says what each query means. */
 import { checkOptions, ConfigError, type Invocation, type OptionFields } from '../../sim/index.ts';
 import { followed, neverArrived, plain, silence, type Ending, type Listener, type Recording } from './recorder.ts';
 
@@ -9,12 +9,15 @@ export interface SqlQuery {
 
 export interface SqlAnswer {
   readonly rows: readonly Readonly<Record<string, unknown>>[];
-  /** Rows that the query has read or changed. */
+  /** The number of rows that the query read or changed. */
   readonly rowCount: number | null;
 }
 
 export interface SqlQueriesOptions {
-  /** What an answer means, such as that a row was not there to be changed. Default: ok, with its rows. */
+  /**
+   * Maps a result to the operation's outcome and output, for example to fail an update that matched no row.
+   * @defaultValue Ok, with the rows as output.
+   */
   readonly ending?: (answer: SqlAnswer, query: SqlQuery) => readonly [ending: Ending, output?: unknown];
 }
 
@@ -24,13 +27,16 @@ interface Client {
   query(...args: readonly unknown[]): unknown;
 }
 
-/** `operation`: what a query is; undefined: no operation. */
+/**
+ * Records SQL queries of `pg` in the history. `operation` maps a query to an operation, or to undefined to leave it
+ * out.
+ */
 export function sqlQueries(
   operation: (query: SqlQuery) => Invocation | undefined,
   options: SqlQueriesOptions = {},
 ): Recording {
   if (typeof operation !== 'function')
-    throw new ConfigError('sqlQueries', operation, 'a function from a query to the operation that it is');
+    throw new ConfigError('sqlQueries', operation, 'a function that maps a query to an operation');
   checkOptions(options, OPTIONS, 'sqlQueries');
   const { ending = ({ rows }) => ['ok', rows] } = options;
   return {
@@ -44,7 +50,7 @@ export function sqlQueries(
         if (query === undefined || invocation === undefined) return send.apply(this, [...args]);
         const begun = recorder.begin(invocation);
         const place = args.findIndex((one) => typeof one === 'function');
-        // With a callback, as a pool has one, nobody waits for what this returns.
+        // A caller that passes a callback, as a pool does, ignores the return value.
         if (begun === undefined) return place < 0 ? silence() : undefined;
         const listener: Listener = {
           answered(answer) {
@@ -70,7 +76,7 @@ const heardBy =
     callback(error, answer);
   };
 
-/** Undefined: a query object of the program's own, such as a cursor, which reports by its events. */
+/** Returns undefined for a custom query object, such as a cursor, which reports through events. */
 function queryFrom([first, second]: readonly unknown[]): SqlQuery | undefined {
   const given = (typeof first === 'string' ? { text: first } : first) as Partial<SqlQuery & { submit: unknown }> | null;
   if (given === undefined || given === null || typeof given.submit === 'function') return undefined;
@@ -78,10 +84,12 @@ function queryFrom([first, second]: readonly unknown[]): SqlQuery | undefined {
   return { text: given.text ?? '', values: values ?? [] };
 }
 
-/** Codes of errors after which nobody knows what has become of the query: the connection was lost behind a proxy, a commit was not confirmed. */
+/**
+ * Error codes after which the effect of a query is unknown: a connection lost behind a proxy, or an unconfirmed commit.
+ */
 const UNKNOWN = /^(08|40003$)/;
 
-/** The server's own refusals have a severity. */
+/** An error that the server sent has a severity. */
 function endingOf(error: unknown): Ending {
   const { severity, code = '' } = error as { readonly severity?: string; readonly code?: string };
   return neverArrived(error) || (severity !== undefined && !UNKNOWN.test(code)) ? 'fail' : 'info';

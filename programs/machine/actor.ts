@@ -1,6 +1,6 @@
 /**
- * A machine that runs a program, as an actor: segments are ordinary messages, the event loop is one named timer, lines of output are notes,
- * files are records on the node's disk. So every fault, check and search works on it.
+ * The actor that runs a program. TCP segments are ordinary messages, the event loop is one named timer, and files are
+ * records on the node's disk, so all faults, checks and searches apply to it.
  */
 import {
   defineActor,
@@ -25,34 +25,34 @@ import { StartUpLog } from './start-up-log.ts';
 
 export type ProgramProtocol = { readonly [K in SegmentKind]: (segment: Segment) => void };
 
-/** What checks and pages see of a program. */
+/** The state of a program that checks and reports can see. */
 export interface ProgramState {
-  /** null while it runs. */
+  /** The exit code, or null while the program runs. */
   exitCode: number | null;
-  /** Its last lines. */
+  /** The last lines of its output. */
   output: string[];
-  /** Ports that it listens on. */
+  /** The ports on which it listens. */
   ports: number[];
-  /** Its open connections: `33000 → db:6379`. */
+  /** Its open connections, such as `33000 → db:6379`. */
   connections: string[];
-  /** Sizes of the files that it has written, by their paths from its folder. */
+  /** The size of each file that it has written, by path relative to its folder. */
   files: Record<string, number>;
-  /** What it has told about itself: `orrery.publish({ leads: true })`. */
+  /** The values that it has published with `orrery.publish({ leads: true })`. */
   facts: Readonly<Record<string, unknown>>;
-  /** Of everything that it has sent, read and written. */
+  /** A hash of everything that it has sent, read and printed. */
   digest: number;
 }
 
-/** The programs of one world. */
+/** All programs of one world. */
 export interface Park {
-  /** Identifies the run. Its time is the true time, which the clock of a machine may not show. */
+  /** Identifies the run. Its time is true time, which can differ from a machine's clock. */
   readonly world: { readonly now: Micros };
   readonly programs: Readonly<Record<string, Program>>;
   readonly addresses: Addresses;
   readonly nodes: Readonly<Record<string, NodeRef<ProgramProtocol>>>;
-  /** Nodes whose process is started again when it ends. */
+  /** The nodes whose process is restarted when it exits. */
   readonly supervised: ReadonlySet<string>;
-  /** What runs on each node in its present life. */
+  /** The current incarnation of each node's program. */
   readonly running: Map<string, Hosted>;
 }
 
@@ -61,10 +61,10 @@ type Ctx = Context<ProgramState>;
 const LINES = 30;
 const LOG = 'files';
 const WAKE = 'event loop';
-/** The wall clock begins at a fixed day, so that dates look like dates. */
+/** The wall clock starts on a fixed day, so that dates look realistic. */
 const EPOCH = Date.UTC(2030, 0, 1) * 1_000;
 
-/** One life of a program on its node. */
+/** One incarnation of a program on its node. */
 class Hosted implements Host, Storage, Recorder {
   readonly name: string;
   readonly records: readonly FileRecord[];
@@ -77,11 +77,14 @@ class Hosted implements Host, Storage, Recorder {
   private readonly park: Park;
   private readonly ctx: Ctx;
   private readonly byAddress: Readonly<Record<string, NodeRef<ProgramProtocol>>>;
-  /** While the program waits in its place: what it has done and what has come since. */
+  /** While the program is blocked in a synchronous fsync, this holds its outgoing actions and incoming events. */
   private held: (() => void)[] | undefined;
   private state: ProgramState | undefined;
   private armed: number | undefined;
-  /** Operations of one session follow each other: those that a program has open at once are in sessions of their own. */
+  /**
+   * Which sessions are busy. The operations of a session must be sequential, so concurrent operations use separate
+   * sessions.
+   */
   private readonly sessions: boolean[] = [];
 
   constructor(park: Park, ctx: Ctx) {
@@ -90,7 +93,7 @@ class Hosted implements Host, Storage, Recorder {
     this.name = ctx.self.id;
     this.startUps = park.running.get(this.name)?.startUps ?? new StartUpLog();
     this.records = ctx.disk.log<FileRecord>(LOG);
-    // A torn record would hide all that this life writes behind it.
+    // A torn record would hide everything that this incarnation appends after it.
     if (ctx.disk.damage().length > 0) ctx.disk.truncate(LOG, this.records.length);
     const { addresses, nodes, programs } = park;
     this.byAddress = Object.fromEntries(
@@ -103,7 +106,7 @@ class Hosted implements Host, Storage, Recorder {
     };
   }
 
-  // One event.
+  // Event handling.
 
   boot(state: ProgramState): void {
     this.startUps.booted(this.park.world.now);
@@ -112,7 +115,7 @@ class Hosted implements Host, Storage, Recorder {
     this.isBooting = false;
   }
 
-  /** The program runs until nothing more follows at once, and says when it wants to go on. */
+  /** Runs the program until it has no immediate work, then sets the timer for its next task. */
   step(state: ProgramState, act: (machine: Machine) => void): void {
     const { machine, ctx } = this;
     const before = this.state;
@@ -166,7 +169,7 @@ class Hosted implements Host, Storage, Recorder {
     if (this.state !== undefined) this.state.facts = { ...this.state.facts, ...facts };
   }
 
-  // The host of a machine.
+  // The Host interface.
 
   monotonic(): number {
     return this.ctx.clock.monotonic;
@@ -196,13 +199,13 @@ class Hosted implements Host, Storage, Recorder {
     this.ctx.note(`the program has ended with exit code ${code}`);
     if (this.park.supervised.has(this.name)) this.ctx.exit(`exit code ${code}`);
   }
-  /** What leaves the machine waits while the program does. */
+  /** Runs an outgoing action, or defers it while the program is blocked. */
   private out(act: () => void): void {
     if (this.held === undefined) act();
     else this.held.push(act);
   }
 
-  // Its clients.
+  // The Recorder interface.
 
   begin(invocation: Invocation): OpenOperation | undefined {
     let session = this.sessions.indexOf(false);
@@ -228,7 +231,7 @@ class Hosted implements Host, Storage, Recorder {
     }
   }
 
-  // Its disk.
+  // The Storage interface.
 
   append(record: FileRecord): void {
     this.ctx.disk.append(LOG, record);
@@ -248,7 +251,7 @@ class Hosted implements Host, Storage, Recorder {
       const held = this.held ?? [];
       this.held = undefined;
       this.step(state, (machine) => {
-        // One of them may wait again: the others then wait with it.
+        // If one action blocks again, the remaining ones are deferred again.
         for (const act of held) this.out(act);
         if (this.held === undefined) machine.wake();
       });
@@ -287,7 +290,7 @@ export function programActor(park: Park): Actor<ProgramState, ProgramProtocol> &
   const actor = defineActor<ProgramState, ProgramProtocol>({
     role: 'program',
     init: fresh,
-    // What the program finds on its disk is its own affair.
+    // The program recovers its own state from its files.
     recover: fresh,
     start(state, ctx) {
       if (!begun.has(park.world)) beginRun(park.world);

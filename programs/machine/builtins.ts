@@ -1,10 +1,13 @@
-/** What a program gets for the modules of Node's library: the machine's own, the real ones where they are pure, or a refusal. */
+/**
+ * Resolves Node's built-in modules for a program: to the machine's own version, to the real module if it is pure, or to
+ * a stub that throws.
+ */
 import { isBuiltin } from 'node:module';
 import type { Library } from '../node/library.ts';
 import { sharedModule } from '../realm/turn.ts';
 import { REFUSED, refusedModule } from './refusal.ts';
 
-/** These touch nothing outside of their program. */
+/** These modules have no effects outside the program. */
 const PURE: ReadonlySet<string> = new Set([
   ...['assert', 'assert/strict', 'async_hooks', 'buffer', 'constants', 'diagnostics_channel', 'domain', 'events'],
   ...['path', 'path/posix', 'path/win32', 'punycode', 'querystring', 'readline', 'readline/promises'],
@@ -14,7 +17,10 @@ const PURE: ReadonlySet<string> = new Set([
 
 type Exports = Readonly<Record<string, unknown>>;
 
-/** `own`: makes the modules that differ from machine to machine, by their names, when they are first asked for. */
+/**
+ * Returns a resolver of built-in modules. `own` has a factory for each machine-specific module, which is called on
+ * first use.
+ */
 export function makeBuiltins(
   own: Readonly<Record<string, () => unknown>>,
   library: () => Library,

@@ -1,25 +1,25 @@
-/** The event loop of one machine: what is to be done, and when, on the machine's own clock. */
+/** A machine's event loop: a queue of tasks that are scheduled on the machine's own clock. */
 import { SimulationError } from '../../sim/index.ts';
 
 export interface Task {
-  /** µs on the monotonic clock. */
+  /** When the task is due, in microseconds on the monotonic clock. */
   readonly due: number;
   readonly act: () => void;
-  /** Whether it comes in a round of the loop before sockets are looked at, as timers do. */
+  /** Whether the task runs before the poll phase of a loop iteration, as timers do. */
   readonly isEarly: boolean;
 }
 
-/** Callbacks at one instant after which time is taken to stand still. */
+/** After this many callbacks at one instant, the program is considered stuck. */
 const MOST_AT_ONCE = 100_000;
 
-/** More than a segment takes that a machine sends to itself, µs. */
+/** The duration of the poll phase in microseconds. It is longer than the delivery of a loopback segment. */
 const POLL = 3;
 
 export class EventLoop {
-  /** Sorted by when they are due; those of one instant by when they were posted. */
+  /** The tasks, sorted by due time and then by insertion order. */
   private readonly tasks: Task[] = [];
   private closing: (() => void)[] = [];
-  /** Whether sockets are still to be looked at in this round. */
+  /** Whether the poll phase of this iteration is still to come. */
   isBeforePoll = true;
   private readonly name: string;
   private readonly clock: () => number;
@@ -29,27 +29,27 @@ export class EventLoop {
     this.clock = clock;
   }
 
-  /** µs on the machine's monotonic clock. */
+  /** The time on the machine's monotonic clock, in microseconds. */
   get now(): number {
     return this.clock();
   }
 
-  /** When the next task is due; undefined: there is none. */
+  /** The due time of the next task, or undefined if there is none. */
   get due(): number | undefined {
     return this.tasks[0]?.due;
   }
 
-  /** Does `act` in an event of its own, `delay` µs from now. */
+  /** Schedules `act` as a separate event, `delay` microseconds from now. */
   after(delay: number, act: () => void): Task {
     return this.put({ due: this.clock() + delay, act, isEarly: false });
   }
 
-  /** At once, in the same part of the round. */
+  /** Schedules `act` for now, in the current phase of the loop. */
   soon(act: () => void): Task {
     return this.put({ due: this.clock(), act, isEarly: this.isBeforePoll });
   }
 
-  /** For timers. */
+  /** Schedules a timer callback. */
   at(due: number, act: () => void): Task {
     return this.put({ due, act, isEarly: true });
   }
@@ -62,14 +62,16 @@ export class EventLoop {
     return task;
   }
 
-  /** Something is closed, and `done` hears of it at the end of the round. Who closed last is told first, as in libuv. */
+  /**
+   * Schedules a close callback for the end of the iteration. The last handle to close is notified first, as in libuv.
+   */
   close(done: () => void): void {
     this.closing.push(done);
     if (this.closing.length > 1) return;
     this.after(this.isBeforePoll ? POLL : 0, () => {
       const now = this.closing.reverse();
       this.closing = [];
-      // Each in an event of its own, before anything else.
+      // Each callback runs as a separate event, before all other tasks.
       for (const [i, act] of now.entries()) this.tasks.splice(i, 0, { due: this.clock(), act, isEarly: false });
     });
   }
@@ -84,13 +86,13 @@ export class EventLoop {
     this.closing = [];
   }
 
-  /** Does what is due, each in a `turn` of its own. */
+  /** Runs each task that is due in its own turn. */
   run(turn: (act: () => void) => void): void {
     for (let done = 0; ; done++) {
       const next = this.tasks[0];
       if (next === undefined || next.due > this.clock()) return;
       if (done === MOST_AT_ONCE) {
-        const what = `${this.name}: ${MOST_AT_ONCE} callbacks at one instant: its time does not move on`;
+        const what = `${this.name} ran ${MOST_AT_ONCE} callbacks at one instant, so virtual time cannot advance`;
         throw new SimulationError('programs', what);
       }
       this.tasks.shift();

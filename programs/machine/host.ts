@@ -1,24 +1,24 @@
-/** What the simulated world gives to a machine. */
+/** The services that the simulated world provides to a machine. */
 import type { Segment } from '../network/segment.ts';
 
 export type OutputStream = 'stdout' | 'stderr';
 
 export interface Host {
-  /** The machine's name, which others find it by. */
+  /** The machine's host name. */
   readonly name: string;
-  /** Clocks as the machine sees them, µs: since it began, and since 1970. */
+  /** The machine's clocks in microseconds: `monotonic` since boot, and `wall` since 1970. */
   monotonic(): number;
   wall(): number;
-  /** From 0 (included) to 1 (not included). */
+  /** Returns a random number in [0, 1). */
   random(): number;
   send(peer: string, segment: Segment): void;
-  /** A whole line of output. */
+  /** Prints one complete line. */
   print(line: string, stream: OutputStream): void;
-  /** The run depends on it: the version or digest of something by its name. */
+  /** Records the version or digest of something that the run depends on. */
   uses(name: string, version: string): void;
-  /** The program has ended by itself. */
+  /** Reports that the program has exited. */
   exited(code: number): void;
 }
 
-/** Addresses by names of machines. */
+/** The IP address of each machine, by name. */
 export type Addresses = Readonly<Record<string, string>>;

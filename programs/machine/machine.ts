@@ -1,8 +1,8 @@
 /**
  * A simulated machine that runs an unmodified Node program.
  *
- * The simulation drives it: `boot`, `receive` and `wake` return when everything that follows at once has happened, and `due` says when it
- * wants to be woken.
+ * The simulation drives it. `boot`, `receive` and `wake` return when no immediate work is left, and `due` is the time
+ * of the next wake-up.
  */
 import { dirname, relative, sep } from 'node:path';
 import { SimulationError } from '../../sim/index.ts';
@@ -35,16 +35,16 @@ import type { Addresses, Host, OutputStream } from './host.ts';
 import { refusal } from './refusal.ts';
 
 export interface Program {
-  /** Absolute path of the file that starts it. */
+  /** The absolute path of the entry file. */
   readonly main: string;
   readonly args: readonly string[];
   readonly env: Readonly<Record<string, string>>;
   readonly cwd: string;
-  /** Folder of its package. */
+  /** The folder of the program's package. */
   readonly root: string;
-  /** Folder that repros name its files from. */
+  /** The folder to which the file names in repros are relative. */
   readonly seenFrom: string;
-  /** What of its doing becomes the history. */
+  /** The recorders that turn the program's calls into the history. */
   readonly records: readonly Recording[];
 }
 
@@ -54,11 +54,11 @@ export interface Surroundings {
   readonly recorder: Recorder;
 }
 
-/** Thrown by `process.exit`, so that nothing after it happens. */
+/** `process.exit` throws this to stop the code that follows it. */
 const EXIT = Symbol('the program has ended');
-/** Looks at the clock within one callback, after which a program is taken to wait for time to pass. */
+/** A program that reads the clock this often in one callback is considered to be busy-waiting. */
 const MOST_LOOKS = 1_000_000;
-/** Lines of a stack that lead through the simulation. */
+/** Matches the stack frames of the simulator itself. */
 const OWN_FRAME = new RegExp(`^\\s+at .*${dirname(import.meta.url).replace(/[.*+?^${}()|[\]\\]/g, '\\$&')}`);
 const FNV_PRIME = 0x01000193;
 
@@ -82,7 +82,7 @@ export class Machine implements Inhabitant, Network {
   lastError: string | undefined;
   /** Whether the main module is an ES module that is still being evaluated, such as during a top-level `await`. */
   isEvaluating = false;
-  /** Of everything that it has sent, read and written. */
+  /** A hash of everything that the program has sent, read and printed. */
   digest = 0;
   private readonly host: Host;
   private readonly recorder: Recorder;
@@ -96,7 +96,7 @@ export class Machine implements Inhabitant, Network {
   private readonly timers: TimersBinding;
   private readonly builtin: (request: string) => unknown;
   private looks = 0;
-  /** What ends the whole run, whoever catches it in the program. */
+  /** An error that ends the whole run, even if the program catches it. */
   private broken: SimulationError | undefined;
 
   constructor(host: Host, program: Program, { addresses, storage, recorder }: Surroundings) {
@@ -128,7 +128,7 @@ export class Machine implements Inhabitant, Network {
     });
   }
 
-  // Driven by the simulation.
+  // Called by the simulation.
 
   boot(): void {
     this.turn(() => {
@@ -140,13 +140,13 @@ export class Machine implements Inhabitant, Network {
   }
 
   receive(segment: Segment): void {
-    // The kernel of a machine whose program has ended still answers.
+    // The kernel still responds after the program has exited.
     if (this.exitCode !== undefined) return this.tcp.receive(segment);
     this.turn(() => (segment.kind === 'datagram' ? this.udp : this.tcp).receive(segment));
     this.wake();
   }
 
-  /** Does what is due by now. */
+  /** Runs the tasks that are due. */
   wake(): void {
     this.loop.run((act) => this.turn(act));
   }
@@ -170,7 +170,7 @@ export class Machine implements Inhabitant, Network {
     if (this.exitCode === undefined) this.tcp.settle();
   }
 
-  // For the realm.
+  // Called by the realm.
 
   wallMs(): number {
     return Math.floor(this.looked(this.host.wall()) / 1_000);
@@ -182,7 +182,7 @@ export class Machine implements Inhabitant, Network {
 
   uncaught(error: unknown): void {
     if (error === EXIT || this.exitCode !== undefined) return;
-    // The simulation's own: a mistake of the scenario, or an operation that this run is to go without.
+    // These errors belong to the simulation: an operation that shrinking has removed, or a mistake in the scenario.
     if (isWithheld(error)) return;
     if (error instanceof SimulationError) {
       this.broken ??= error;
@@ -199,7 +199,7 @@ export class Machine implements Inhabitant, Network {
     else this.uncaught(reason);
   }
 
-  // For sockets.
+  // Called by sockets.
 
   route(address: string): string | undefined {
     if (/^(127\.|0\.0\.0\.0$|::1?$)/.test(address)) return this.address;
@@ -233,7 +233,7 @@ export class Machine implements Inhabitant, Network {
     return refusal(what, instead);
   }
 
-  // The program's surroundings.
+  // The program's environment.
 
   private makeProcess(): MachineProcess {
     const { args, env, cwd, main } = this.program;
@@ -288,7 +288,7 @@ export class Machine implements Inhabitant, Network {
       platform: 'linux',
       language: 'en-US',
     };
-    // Loaded when it is first asked for: it takes as long as everything else together.
+    // fetch is loaded on first use, because that takes as long as loading everything else.
     for (const name of FROM_FETCH)
       Object.defineProperty(globals, name, {
         configurable: true,
@@ -323,7 +323,8 @@ export class Machine implements Inhabitant, Network {
       recording.http?.(this.library('http') as Record<string, unknown>, this.recorder);
       if (recording.fetch !== undefined) this.globals['fetch'] = this.recordedFetch(recording.fetch);
     }
-    // A promise job, as in Node: what the program puts off by process.nextTick comes after its first promises.
+    // The import starts in a promise job, as in Node, so the program's process.nextTick callbacks run after its first
+    // promises.
     this.isEvaluating = isModule(main);
     if (this.isEvaluating)
       void Promise.resolve()
@@ -332,31 +333,31 @@ export class Machine implements Inhabitant, Network {
     else commonJs.load(main);
   }
 
-  /** Files of packages are told by their lock file. */
+  /** Records a source file as a dependency of the run. The lock file stands for the files of packages. */
   private usesFile(file: string): void {
     if (file.includes(`${sep}node_modules${sep}`)) return;
     const name = relative(this.program.seenFrom, file).split(sep).join('/');
     this.host.uses(name, sourceOf(file).digest);
   }
 
-  /** Loads the library's when it is first called. */
+  /** Returns a recording fetch that loads Node's implementation on first use. */
   private recordedFetch(watch: NonNullable<Recording['fetch']>): typeof fetch {
     const given = Object.getOwnPropertyDescriptor(this.globals, 'fetch') as PropertyDescriptor;
     let own: typeof fetch | undefined;
     return (...args) => (own ??= watch((given.get?.() ?? given.value) as typeof fetch, this.recorder))(...args);
   }
 
-  /** Whoever waits by looking at the clock would wait for ever. */
+  /** Counts reads of the clock. Time does not advance within a callback, so a busy-wait would never end. */
   private looked(time: number): number {
     if (++this.looks <= MOST_LOOKS) return time;
-    const what = `${this.host.name} looks at its clock over and over within one callback, and time stands still meanwhile`;
-    this.broken = new SimulationError('programs', `${what}: let it wait with a timer`);
+    const what = `${this.host.name} busy-waits on its clock, but virtual time does not advance within a callback`;
+    this.broken = new SimulationError('programs', `${what}: wait with a timer instead`);
     throw this.broken;
   }
 
   private print(line: string, stream: OutputStream): void {
     if (this.exitCode !== undefined || OWN_FRAME.test(line)) return;
-    // The same wherever the program lies.
+    // Paths are made relative, so that output does not depend on the program's location.
     const text = line.replaceAll(`file://${this.program.root}/`, './').replaceAll(`${this.program.root}/`, './');
     if (stream === 'stderr' && /^[^\s}\]]/.test(text)) this.lastError = text;
     this.fold(text);
@@ -369,7 +370,7 @@ export class Machine implements Inhabitant, Network {
     this.digest = digest;
   }
 
-  // The end of the program.
+  // Exit handling.
 
   private turnWithin(act: () => void): void {
     try {
@@ -392,7 +393,7 @@ export class Machine implements Inhabitant, Network {
   }
 }
 
-/** What the simulation throws at an operation that this run is to go without. */
+/** Whether the simulation threw this error because shrinking has removed the operation. */
 export const isWithheld = (error: unknown): boolean =>
   (error as { readonly constructor?: { readonly name?: string } } | undefined)?.constructor?.name ===
   'OperationWithheld';

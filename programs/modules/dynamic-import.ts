@@ -1,4 +1,7 @@
-/** `import()` in a program: the text of a module is compiled once for all machines, so that the one whose code runs has to be asked. */
+/**
+ * Implements `import()` for programs. A module is compiled once for all machines, so the import is routed to the
+ * current machine.
+ */
 import { currentMachine, type Inhabitant } from '../realm/turn.ts';
 
 /** Links and evaluates a module. */
@@ -8,12 +11,12 @@ const importers = new WeakMap<Inhabitant, Importer>();
 
 export const setImporter = (machine: Inhabitant, importer: Importer): void => void importers.set(machine, importer);
 
-/** For modules at `from`, a URL. */
+/** Returns the `import()` function of the module with the URL `from`. */
 export const importFromCurrent =
   (from: string) =>
   (specifier: string): Promise<object> => {
     const machine = currentMachine();
     const importer = machine === undefined ? undefined : importers.get(machine);
-    if (importer === undefined) throw new Error(`import(${specifier}) when no machine is at work`);
+    if (importer === undefined) throw new Error(`import(${specifier}) was called outside of a machine`);
     return importer(specifier, from);
   };

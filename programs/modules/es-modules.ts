@@ -1,6 +1,6 @@
 /**
- * ES modules of one machine: `SourceTextModule`s of the main context, linked from files that are read at once, so that import(), top-level
- * await and cycles are promise jobs and nothing else.
+ * Loads the ES modules of one machine as `SourceTextModule`s of the main context. Files are read synchronously, so
+ * import(), top-level await and cycles need only promise jobs.
  */
 import { createRequire } from 'node:module';
 import { dirname } from 'node:path';
@@ -11,7 +11,10 @@ import type { CommonJs, Loading } from './required-modules.ts';
 import { importFromCurrent } from './dynamic-import.ts';
 import { isModule, remembered, sourceOf, typeScriptFile } from './source.ts';
 
-/** The C++ side of a module. `module.link` needs promises, and `require` of an ES module has no time for them. */
+/**
+ * The native side of a module. It is used directly because `module.link` is asynchronous and `require` of an ES module
+ * cannot wait.
+ */
 interface Wrap {
   getModuleRequests(): readonly { readonly specifier: string }[];
   link(...parts: readonly unknown[]): void;
@@ -31,7 +34,7 @@ interface SyntheticModule extends VmModule {
   setExport(name: string, value: unknown): void;
 }
 
-/** Behind --experimental-vm-modules. */
+/** These classes need --experimental-vm-modules. */
 const { SourceTextModule, SyntheticModule } = vm as unknown as {
   readonly SourceTextModule: new (text: string, options: object) => VmModule;
   readonly SyntheticModule: new (
@@ -54,7 +57,10 @@ const LINKS_BY_NAME = process.versions.node.startsWith('20.');
 
 let nothing: VmModule | undefined;
 
-/** Node 20 holds on to what a module was linked with, where no collector sees that it leads back: its machine would stay for ever. */
+/**
+ * Unlinks a module. Node 20 keeps native references to linked modules, which would prevent their machine from being
+ * garbage-collected.
+ */
 function forgetLinks(module: VmModule): void {
   if (!(module instanceof SourceTextModule)) return;
   const empty = wrapOf((nothing ??= new SourceTextModule('', {})));
@@ -77,14 +83,14 @@ export class EsModules {
   private readonly byUrl = new Map<string, VmModule>();
   private readonly linked = new Set<VmModule>();
   private readonly evaluated = new Map<VmModule, Promise<VmModule>>();
-  /** Set once both kinds of modules are there: each can load the other. */
+  /** The CommonJS loader. It is set after construction, because each loader needs the other. */
   commonJs: CommonJs | undefined;
 
   constructor(given: Loading) {
     this.given = given;
   }
 
-  /** As `import()`. */
+  /** Implements `import()`. */
   async import(specifier: string, from: string): Promise<VmModule> {
     this.given.loading();
     const module = this.ready(this.moduleFor(specifier, from));
@@ -93,7 +99,7 @@ export class EsModules {
     return done;
   }
 
-  /** As `require` of an ES module. */
+  /** Implements `require` of an ES module. */
   require(file: string): unknown {
     const module = this.ready(this.moduleFor(pathToFileURL(file).href, 'file:///'));
     if (module.status === 'linked') evaluateNow(module, file);
@@ -182,7 +188,7 @@ interface Lexed {
 
 let lexer: ((text: string) => Lexed) | undefined;
 
-/** The running Node's own: a part of its library in JavaScript, or since Node 24 a binding. */
+/** Returns the running Node's CommonJS lexer, which is JavaScript before Node 24 and a native binding since. */
 function lexerOfNode(): (text: string) => Lexed {
   const { natives } = bindingOf<{ readonly natives: Readonly<Record<string, string>> }>('builtins');
   const id = 'internal/deps/cjs-module-lexer/lexer';
@@ -196,7 +202,7 @@ function lexerOfNode(): (text: string) => Lexed {
 
 const exported = new Map<string, readonly string[]>();
 
-/** Names that a CommonJS file exports, as Node finds them without running it. */
+/** Returns the names that a CommonJS file exports, found by static analysis as in Node. */
 function exportsOf(file: string): readonly string[] {
   let names = exported.get(file);
   if (names === undefined) exported.set(file, (names = findExports(file, new Set())));
@@ -214,7 +220,7 @@ function findExports(file: string, seen: Set<string>): readonly string[] {
       return [];
     }
   });
-  // Since Node 23 it is a name of its own.
+  // Since Node 23, `module.exports` is also a named export.
   const whole = Number.parseInt(process.versions.node, 10) >= 23 ? ['module.exports'] : [];
   return [...new Set([...exports, ...more, ...whole])];
 }

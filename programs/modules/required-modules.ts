@@ -1,4 +1,6 @@
-/** CommonJS modules of one machine: unmodified files, compiled once a process and evaluated once in each life of the machine. */
+/**
+ * Loads the CommonJS modules of one machine. Each file is compiled once per process and evaluated once per incarnation.
+ */
 import { readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
@@ -7,12 +9,12 @@ import { importFromCurrent } from './dynamic-import.ts';
 import { isModule, resolveRequired, sourceOf } from './source.ts';
 
 export interface Loading {
-  /** A module of Node's library; undefined: the request names no such module. */
+  /** Returns a built-in module, or undefined if the request does not name one. */
   readonly builtin: (request: string) => unknown;
   readonly refusal: (what: string, instead: string) => Error;
-  /** Told of each module that begins to be loaded, and of its file. */
+  /** Called before a module is loaded, with its file. */
   readonly loading: (file?: string) => void;
-  /** Told of each that was. */
+  /** Called after a module has been loaded. */
   readonly loaded: (file: string, exports: unknown) => void;
 }
 
@@ -58,18 +60,18 @@ export class CommonJs {
   private readonly requireModule: (file: string) => unknown;
   private main: Module | undefined;
 
-  /** `requireModule`: loads an ES module at once. */
+  /** `requireModule` loads an ES module synchronously. */
   constructor(given: Loading, requireModule: (file: string) => unknown) {
     this.given = given;
     this.requireModule = requireModule;
   }
 
-  /** Exports of a file, which is evaluated unless it was. */
+  /** Returns the exports of a file, evaluating it on first use. */
   load(file: string, parent?: Module): unknown {
     const known = this.cache[file];
     if (known !== undefined) return known.exports;
     if (file.endsWith('.node'))
-      throw this.given.refusal(`the native addon ${file}`, 'use a version in JavaScript or WebAssembly');
+      throw this.given.refusal(`the native addon ${file}`, 'use a JavaScript or WebAssembly version');
     const module = moduleAt(file, parent);
     this.cache[file] = module;
     if (parent === undefined && this.main === undefined) this.main = module;
@@ -86,7 +88,7 @@ export class CommonJs {
     return module.exports;
   }
 
-  /** As `module.createRequire`: that of the host would hand out the real network. */
+  /** Implements `module.createRequire`. The host's version would expose the real network. */
   createRequire(from: string | URL): Require {
     return this.requireFor(moduleAt(String(from).startsWith('file:') ? fileURLToPath(from) : String(from)));
   }

@@ -1,4 +1,6 @@
-/** Files of programs: their text, what kind of module each is, and how they find each other. Read once for all machines of a process. */
+/**
+ * Reads, classifies and resolves the source files of programs. The results are cached for all machines of a process.
+ */
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -8,13 +10,13 @@ import { asHost } from '../realm/turn.ts';
 
 interface Source {
   readonly text: string;
-  /** Tells whether the file has changed. */
+  /** A hash of the file, used to detect changes. */
   readonly digest: string;
 }
 
 const sources = new Map<string, Source>();
 
-/** 16 hexadecimal digits. */
+/** Returns a hash of 16 hexadecimal digits. */
 const digestOf = (text: string): string => createHash('sha256').update(text).digest('hex').slice(0, 16);
 
 const TYPESCRIPT: ReadonlySet<string> = new Set(['.ts', '.mts', '.cts', '.tsx']);
@@ -33,7 +35,7 @@ export function sourceOf(file: string): Source {
 
 type Transform = (text: string, options: Readonly<Record<string, unknown>>) => { readonly code: string };
 
-/** Types are dropped and not checked. */
+/** Strips the types without checking them. */
 function withoutTypes(text: string, file: string): string {
   const options = {
     loader: file.endsWith('x') ? 'tsx' : 'ts',
@@ -55,13 +57,13 @@ interface Contextify {
   containsModuleSyntax(text: string, file: string): boolean;
 }
 
-/** As the running Node finds it out. */
+/** Detects ES module syntax in the same way as the running Node. */
 const hasModuleSyntax = (text: string, file: string): boolean =>
   bindingOf<Contextify>('contextify').containsModuleSyntax(text, file);
 
 const kinds = new Map<string, boolean>();
 
-/** Whether a file is an ES module: by its ending, by the nearest package.json, or by how it is written. */
+/** Whether a file is an ES module, according to its extension, the nearest package.json or its syntax. */
 export function isModule(file: string): boolean {
   let kind = kinds.get(file);
   if (kind === undefined) kinds.set(file, (kind = findKind(file)));
@@ -75,7 +77,7 @@ function findKind(file: string): boolean {
   const type = packageAbove(file)?.type;
   if (type !== undefined) return type === 'module';
   const text = readFileSync(file, 'utf8');
-  // What looks like one may stand in a comment.
+  // The pattern can also match inside a comment, so Node confirms it.
   return SYNTAX.test(text) && (ending !== '.js' || hasModuleSyntax(text, file));
 }
 
@@ -102,7 +104,7 @@ export function packageAbove(file: string): Package | undefined {
 
 const resolved = new Map<string, string>();
 
-/** What `find` finds, remembered for all machines. */
+/** Returns the result of `find`, cached for all machines. */
 export function remembered(from: string, request: string, find: () => string): string {
   const key = `${from}\0${request}`;
   let file = resolved.get(key);
@@ -112,7 +114,7 @@ export function remembered(from: string, request: string, find: () => string): s
 
 const ENDINGS = ['.ts', '.mts', '.cts', '.tsx', '/index.ts'];
 
-/** What a file of TypeScript means by a relative path: `./shop`, `./shop.js` and `./shop.ts` are the same file. */
+/** Resolves a relative import of a TypeScript file, where `./shop`, `./shop.js` and `./shop.ts` name the same file. */
 export function typeScriptFile(from: string, request: string): string | undefined {
   if (!/^\.{1,2}(\/|$)/.test(request) || !isTypeScript(from)) return undefined;
   const path = join(dirname(from), request);
@@ -122,13 +124,13 @@ export function typeScriptFile(from: string, request: string): string | undefine
   return ending === undefined ? undefined : stem + ending;
 }
 
-/** The file that `require(request)` in `from` means. Throws as Node does. */
+/** Resolves `require(request)` in the file `from`. It throws the same errors as Node. */
 export const resolveRequired = (from: string, request: string): string =>
   remembered(from, request, () => typeScriptFile(from, request) ?? createRequire(from).resolve(request));
 
 const LOCK_FILES = ['package-lock.json', 'pnpm-lock.yaml', 'yarn.lock', 'bun.lock'];
 
-/** The nearest file that says which versions of packages are installed. */
+/** Returns the nearest lock file in or above a folder. */
 export function lockFileAbove(folder: string): string | undefined {
   const found = LOCK_FILES.map((name) => join(folder, name)).find((file) => existsSync(file));
   return found ?? (folder === dirname(folder) ? undefined : lockFileAbove(dirname(folder)));

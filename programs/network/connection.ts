@@ -1,40 +1,42 @@
 /**
- * One end of a TCP connection, with the figures of Linux: sequence numbers, acknowledgements, windows, retransmission with exponential
- * back-off, resets. Segments may be lost, doubled, late or overtaken, as any message of the simulation.
+ * One end of a TCP connection, with Linux's default values: sequence numbers, acknowledgements, windows, retransmission
+ * with exponential backoff, and resets. Segments can be lost, duplicated, delayed or reordered like any simulated
+ * message.
  *
- * Left out: congestion control, since links have a bandwidth and no routers, and keep-alive probes.
+ * Keep-alive probes are not modelled. Neither is congestion control, because links have a fixed bandwidth and no
+ * routers.
  */
 import type { Task } from '../machine/event-loop.ts';
 import type { Network } from './network.ts';
 import type { Segment, SegmentKind } from './segment.ts';
 
-/** As with segmentation offload. */
+/** The maximum segment size, as with segmentation offload. */
 const MOST_IN_SEGMENT = 64 * 1024;
 export const SEND_BUFFER = 4 * 1024 * 1024;
 const RECEIVE_BUFFER = 6 * 1024 * 1024;
-/** In place of congestion control. */
+/** This fixed limit replaces congestion control. */
 const MOST_IN_FLIGHT = 1024 * 1024;
 /** tcp_syn_retries: an unanswered attempt ends after 127 s. */
 const OPENING = { first: 1_000_000, retries: 6 };
-/** tcp_retries2: silence ends a connection after some 15 minutes. */
+/** tcp_retries2: a connection without acknowledgements fails after about 15 minutes. */
 const OPEN = { first: 200_000, retries: 15 };
 const LONGEST_WAIT = 120_000_000;
 
 export type Failure = 'refused' | 'reset' | 'timeout';
 
-/** Who uses a connection: the program's socket. */
+/** The program's socket, which receives the events of a connection. */
 export interface Reader {
   readonly isReading: boolean;
   opened(): void;
   received(text: string): void;
-  /** The peer sends nothing more. */
+  /** The peer has closed its side of the connection. */
   ended(): void;
   failed(failure: Failure, wasOpening: boolean): void;
-  /** The peer has received so many bytes in all. */
+  /** The peer has acknowledged this many bytes in total. */
   acknowledged(bytes: number): void;
 }
 
-/** What was sent and is not acknowledged. `data` undefined: the end of the stream, which counts as a byte. */
+/** An unacknowledged segment. If `data` is undefined it is the FIN, which counts as one byte. */
 interface Piece {
   readonly seq: number;
   readonly data: string | undefined;
@@ -50,12 +52,12 @@ export interface Ends {
 
 export type ConnectionState = 'connecting' | 'accepting' | 'open' | 'closed';
 
-/** Those of one machine. */
+/** The connections of one machine. */
 export interface ConnectionTable {
   readonly all: Map<string, Connection>;
-  /** Those that owe the peer an acknowledgement at the end of the turn. */
+  /** The connections that must send an acknowledgement at the end of the turn. */
   readonly owing: Set<Connection>;
-  /** Whether one has come or gone. */
+  /** Whether a connection has been opened or closed. */
   hasChanged: boolean;
 }
 
@@ -68,14 +70,14 @@ export class Connection implements Ends {
   state: ConnectionState;
   /** Absent once the program has closed the socket. */
   reader: Reader | undefined;
-  /** Bytes that the program has given. */
+  /** The number of bytes that the program has written. */
   taken = 0;
-  /** Of these, bytes that the peer has not acknowledged. */
+  /** The number of written bytes that the peer has not acknowledged. */
   queued = 0;
 
   private readonly network: Network;
   private readonly table: ConnectionTable;
-  /** undefined stands for the end. */
+  /** The data that has not been sent. Undefined marks the FIN. */
   private readonly unsent: (string | undefined)[] = [];
   private readonly flying: Piece[] = [];
   private nextSeq = 0;
@@ -86,7 +88,7 @@ export class Connection implements Ends {
 
   private expected = 0;
   private readonly early = new Map<number, Segment>();
-  /** Received and not read yet; undefined stands for the end. */
+  /** The data that the program has not read. Undefined marks the FIN. */
   private readonly inbox: (string | undefined)[] = [];
   private unread = 0;
   private peerEnded = false;
@@ -105,9 +107,9 @@ export class Connection implements Ends {
     this.watch();
   }
 
-  // What the program does.
+  // Calls from the program.
 
-  /** A letter a byte. */
+  /** Sends a latin1 string, one character per byte. */
   write(bytes: string): void {
     for (let at = 0; at < bytes.length; at += MOST_IN_SEGMENT) this.unsent.push(bytes.slice(at, at + MOST_IN_SEGMENT));
     this.taken += bytes.length;
@@ -115,7 +117,7 @@ export class Connection implements Ends {
     this.pump();
   }
 
-  /** The program sends nothing more. */
+  /** Closes the sending side. */
   end(): void {
     if (this.ownEnded) return;
     this.ownEnded = true;
@@ -123,7 +125,7 @@ export class Connection implements Ends {
     this.pump();
   }
 
-  /** The program has closed the socket: the connection lives on until all is sent. */
+  /** Closes the socket. The connection stays until all data has been sent. */
   close(): void {
     this.reader = undefined;
     if (this.state === 'closed') return;
@@ -139,7 +141,7 @@ export class Connection implements Ends {
     this.over();
   }
 
-  /** Hands over what has come, as long as the program reads. */
+  /** Delivers the received data while the program is reading. */
   deliver(): void {
     while (this.reader?.isReading === true && this.inbox.length > 0) {
       const next = this.inbox.shift();
@@ -147,24 +149,24 @@ export class Connection implements Ends {
         this.reader.ended();
         continue;
       }
-      // Who has half of the window to offer again says so.
+      // Send a window update if more than half of the receive buffer was in use.
       if (this.unread > RECEIVE_BUFFER / 2) this.table.owing.add(this);
       this.unread -= next.length;
       this.reader.received(next);
     }
   }
 
-  /** At the end of a turn: an acknowledgement that no data has carried goes by itself. */
+  /** At the end of a turn, sends an acknowledgement unless a data segment has carried it. */
   settle(): void {
     if (this.table.owing.has(this) && this.state === 'open') this.say('ack');
   }
 
-  // What comes from the peer.
+  // Segments from the peer.
 
   receive(segment: Segment): void {
     const { kind } = segment;
     if (kind === 'reset') return this.fail(this.state === 'connecting' ? 'refused' : 'reset');
-    // The answer to the first one was lost.
+    // The response to the first connect was lost.
     if (kind === 'connect') return this.say('accept');
     if (this.state === 'connecting' && kind !== 'accept') return;
     if (this.state === 'open' && kind === 'accept') return this.say('ack');
@@ -237,7 +239,7 @@ export class Connection implements Ends {
     while (this.unsent.length > 0) {
       const next = this.unsent[0];
       const room = Math.min(MOST_IN_FLIGHT, this.peerWindow) - (this.nextSeq - this.ackedSeq);
-      // One goes out even into a closed window, and is repeated until there is room.
+      // One segment is sent even into a closed window, and is retransmitted until the window opens.
       if (lengthOf(next) > room && this.flying.length > 0) break;
       this.unsent.shift();
       const piece = { data: next, seq: this.nextSeq };
@@ -252,7 +254,7 @@ export class Connection implements Ends {
     this.say(piece.data === undefined ? 'end' : 'data', piece);
   }
 
-  /** Keeps the timer of retransmission while something is unanswered. */
+  /** Starts the retransmission timer if a segment is unacknowledged. */
   private watch(): void {
     if (this.state === 'closed' || this.retry !== undefined) return;
     const opening = this.state !== 'open';
@@ -275,7 +277,7 @@ export class Connection implements Ends {
     this.retry = undefined;
   }
 
-  // The end.
+  // Closing.
 
   private fail(failure: Failure): void {
     const wasOpening = this.state === 'connecting';

@@ -1,4 +1,4 @@
-/** What every socket has that Node's library works with: a place in the chain of asynchronous events. */
+/** The base class of socket handles. It provides the async context that Node's library expects. */
 import { AsyncResource } from 'node:async_hooks';
 
 export class Handle {

@@ -1,10 +1,13 @@
-/** Looking up names (`cares_wrap`): the simulation's own table answers, and no question reaches a real name server. */
+/**
+ * Replaces the DNS binding (`cares_wrap`). Names are resolved from the simulation's table, and no query reaches a real
+ * name server.
+ */
 import { bindingOf } from '../node/internals.ts';
 import { uv } from '../node/uv.ts';
 import type { Network } from './network.ts';
 import type { Request } from './tcp-binding.ts';
 
-/** Seconds that an answer may be kept. */
+/** The TTL of a response, in seconds. */
 const TIME_TO_LIVE = 60;
 
 interface CaresWrap {

@@ -1,4 +1,4 @@
-/** What sockets need of their machine. */
+/** The services that a machine provides to its sockets. */
 import type { EventLoop } from '../machine/event-loop.ts';
 import type { Segment } from './segment.ts';
 
@@ -6,17 +6,20 @@ export interface Network {
   readonly loop: EventLoop;
   /** The machine's own address. */
   readonly address: string;
-  /** Address of the machine that `address` leads to, the machine itself for a loopback address; undefined: there is no way. */
+  /**
+   * Returns the address of the machine that `address` reaches, or undefined if there is no route. A loopback address
+   * reaches this machine.
+   */
   route(address: string): string | undefined;
-  /** Address by name. */
+  /** Resolves a host name. */
   lookUp(name: string): string | undefined;
-  /** Name by address. */
+  /** Returns the host name of an address. */
   nameOf(address: string): string | undefined;
-  /** All other machines. */
+  /** The addresses of all other machines. */
   readonly others: readonly string[];
   transmit(peer: string, segment: Segment): void;
-  /** Text that a program has read from a socket. */
+  /** Adds data that the program has read from a socket to the machine's digest. */
   heard(text: string): void;
-  /** An error that says what cannot run here. */
+  /** Creates the error for an unsupported feature. */
   refusal(what: string, instead: string): Error;
 }

@@ -1,8 +1,8 @@
 /**
- * The classes that Node's own lib/net.js finds below it (`tcp_wrap`, `stream_wrap`), on simulated connections.
+ * Implements the bindings of Node's lib/net.js (`tcp_wrap`, `stream_wrap`) on simulated connections.
  *
- * Names and the meaning of each call are Node's. A write that fits into the buffer is done at once; one that does not is reported when the
- * peer has made room.
+ * Names and semantics follow Node. A write that fits into the send buffer completes immediately. A larger one completes
+ * when the peer has acknowledged enough data.
  */
 import { AsyncResource } from 'node:async_hooks';
 import { bindingOf } from '../node/internals.ts';
@@ -17,13 +17,15 @@ interface StreamWrap {
   readonly kReadBytesOrError: number;
   readonly kArrayBufferOffset: number;
   readonly kBytesWritten: number;
-  /** Until Node 22, whether the last write goes on; since 24, the number of its error. */
+  /**
+   * The slot that says whether the last write is asynchronous, up to Node 22. Node 24 stores its error number there.
+   */
   readonly kLastWriteWasAsync?: number;
   readonly kLastWriteErr?: number;
   readonly streamBaseState: Int32Array;
 }
 
-/** A request that Node hands in, to hear when it is done. */
+/** An asynchronous request from Node, with its completion callback. */
 export class Request extends AsyncResource {
   oncomplete?: (...answer: unknown[]) => void;
 
@@ -57,12 +59,12 @@ export interface SocketName {
   family?: string;
 }
 
-/** What the handles of one machine share, and the numbers that Node reads after each call of them. */
+/** The state that a machine's handles share, including the result array that Node reads after each call. */
 class Sockets {
   readonly network: Network;
   readonly tcp: Tcp;
   readonly state: Int32Array;
-  /** For an accepted connection: of the class that Node knows. */
+  /** Creates the handle of an accepted connection, using the class that Node knows. */
   newHandle: () => TcpHandle = () => new TcpHandle(this, CLIENT);
   private readonly stream: StreamWrap;
 
@@ -73,7 +75,7 @@ class Sockets {
     this.state = new Int32Array(stream.streamBaseState.length);
   }
 
-  /** So many bytes were read, or an error. */
+  /** Reports the number of bytes read, or an error number. */
   read(size: number): void {
     this.state[this.stream.kReadBytesOrError] = size;
     this.state[this.stream.kArrayBufferOffset] = 0;
@@ -192,7 +194,7 @@ class TcpHandle extends Handle implements Reader, Listener {
       else this.readInto(bytes);
     });
   }
-  /** Into the buffer that the program has given. */
+  /** Copies received data into the program's own buffer. */
   private readInto(bytes: Buffer): void {
     for (let at = 0; at < bytes.length;) {
       const buffer = this.ownBuffer as Uint8Array;
@@ -218,7 +220,7 @@ class TcpHandle extends Handle implements Reader, Listener {
     connection.write(bytes);
     this.bytesWritten += bytes.length;
     if (connection.queued <= SEND_BUFFER) return 0;
-    // Since Node 24 the request is made here, where it is needed.
+    // Since Node 24 the binding creates the request, and only if the write is asynchronous.
     const own = request ?? new WriteRequest();
     this.sockets.wrote(bytes.length, request !== null);
     this.writes.push({ request: own, until: connection.taken });
@@ -257,7 +259,7 @@ class TcpHandle extends Handle implements Reader, Listener {
     return 0;
   }
 
-  // The end.
+  // Closing.
 
   close(done?: () => void): void {
     if (this.port !== undefined) this.sockets.tcp.unlisten(this.port, this);
@@ -270,7 +272,7 @@ class TcpHandle extends Handle implements Reader, Listener {
     return 0;
   }
 
-  // What it is, and what changes nothing here.
+  // Addresses, and socket options that have no effect here.
 
   getsockname(out: SocketName): number {
     Object.assign(out, {
@@ -296,7 +298,7 @@ class TcpHandle extends Handle implements Reader, Listener {
   }
 }
 
-/** The bindings by their names. */
+/** Returns the bindings, by name. */
 export function tcpBindings(network: Network, tcp: Tcp): Readonly<Record<string, object>> {
   const stream = bindingOf<StreamWrap>('stream_wrap');
   const sockets = new Sockets(network, tcp, stream);

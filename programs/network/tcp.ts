@@ -1,12 +1,12 @@
-/** TCP of one machine: its ports and connections. */
+/** A machine's TCP stack: its listening ports and its connections. */
 import { uv } from '../node/uv.ts';
 import { Connection, keyOf, type ConnectionTable, type Ends, type Reader } from './connection.ts';
 import type { Network } from './network.ts';
 import type { Segment } from './segment.ts';
 
-/** Takes connections that come to a port. */
+/** Accepts the connections to a port. */
 export interface Listener {
-  /** Who reads from the connection; called once it is open. */
+  /** Called when a connection is open. It must set the connection's reader. */
   accept(connection: Connection): void;
 }
 
@@ -24,7 +24,7 @@ export class Tcp {
     this.network = network;
   }
 
-  /** Whether ports or connections are others than when it was last set to false. */
+  /** Whether ports or connections have changed since this flag was last cleared. */
   get hasChanged(): boolean {
     return this.portsChanged || this.table.hasChanged;
   }
@@ -41,7 +41,7 @@ export class Tcp {
     return this.listeners.keys();
   }
 
-  /** A port that nobody uses. */
+  /** Returns an unused ephemeral port. */
   freePort(): number {
     const used = new Set([...this.listeners.keys(), ...[...this.table.all.values()].map(({ port }) => port)]);
     do this.lastPort = this.lastPort >= LAST_FREE_PORT ? FIRST_FREE_PORT : this.lastPort + 1;
@@ -49,7 +49,7 @@ export class Tcp {
     return this.lastPort;
   }
 
-  /** 0, or the number of an error. */
+  /** Returns 0, or a libuv error number. */
   listen(port: number, listener: Listener): number {
     if (this.listeners.has(port)) return uv('EADDRINUSE');
     this.listeners.set(port, listener);
@@ -92,12 +92,12 @@ export class Tcp {
     };
   }
 
-  /** The end of a turn. */
+  /** Sends the pending acknowledgements at the end of a turn. */
   settle(): void {
     for (const connection of this.table.owing) connection.settle();
   }
 
-  /** The program has ended, and its machine lives on: every peer hears of it. */
+  /** Resets every connection. It is called when the program exits while its machine stays up. */
   closeAll(): void {
     this.listeners.clear();
     this.portsChanged = true;

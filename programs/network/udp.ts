@@ -1,4 +1,7 @@
-/** UDP of one machine, below Node's lib/dgram.js: a datagram is one message, and may be lost, doubled or overtaken. */
+/**
+ * A machine's UDP stack, used by Node's lib/dgram.js. A datagram is one message, and can be lost, duplicated or
+ * reordered.
+ */
 import { AsyncResource } from 'node:async_hooks';
 import { bindingOf } from '../node/internals.ts';
 import { uv } from '../node/uv.ts';
@@ -62,7 +65,7 @@ class UdpHandle extends Handle {
     this.peer = undefined;
     return 0;
   }
-  /** What it returns is one more than the bytes that are sent: Node's sign for "done at once". */
+  /** Returns the number of bytes sent plus one, which is how Node marks a synchronous send. */
   send(_request: object, parts: readonly (string | Uint8Array)[], _count: number, ...to: unknown[]): number {
     const [port, address] =
       typeof to[0] === 'number' ? (to as [number, string]) : [this.peer?.port, this.peer?.address];
@@ -139,7 +142,7 @@ class SendRequest extends AsyncResource {
   }
 }
 
-/** The bindings by their names. */
+/** Returns the bindings, by name. */
 export function udpBindings(udp: Udp): Readonly<Record<string, object>> {
   class UDP extends UdpHandle {
     constructor() {

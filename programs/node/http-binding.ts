@@ -1,4 +1,4 @@
-/** `internalBinding('http_parser')`: the real parser, with a list of waiting connections that goes by the machine's clock. */
+/** Replaces `internalBinding('http_parser')`. The parser is real, but connection timeouts use the machine's clock. */
 import type { EventLoop } from '../machine/event-loop.ts';
 import { bindingOf } from './internals.ts';
 
@@ -16,7 +16,7 @@ interface ParserClass {
   readonly kOnMessageComplete: number;
 }
 
-/** Connections of a server by the moment at which their request began; undefined: they are idle. */
+/** A server's connections, each with the start time of its current request, or undefined if it is idle. */
 class ConnectionsList {
   readonly since = new Map<object, number | undefined>();
   all(): object[] {
@@ -42,10 +42,10 @@ export function httpBinding(loop: EventLoop): object {
   return { ...given, HTTPParser: parserClass(given.HTTPParser, now), ConnectionsList: OwnList };
 }
 
-/** Node keeps a parser until it is closed, and a parser keeps its machine. */
+/** The open parsers. Node keeps a parser until it is closed, and a parser keeps its machine alive. */
 const open = new Set<Parser>();
 
-/** Lets go of the machines of runs that are over. */
+/** Closes all parsers, so that the machines of finished runs can be garbage-collected. */
 export function closeParsers(): void {
   for (const parser of open) parser.close();
 }
@@ -68,7 +68,7 @@ function parserClass(given: ParserClass, now: () => number): ParserClass {
       if (this.list === undefined) return;
       this.list.since.set(this, now());
       this[kOnMessageBegin] = () => void this.list?.since.set(this, now());
-      // Node uses a parser again for the next connection.
+      // Node reuses a parser for the next connection.
       if (this.isWatched) return;
       this.isWatched = true;
       const complete = this[kOnMessageComplete] as (() => unknown) | undefined;

@@ -1,11 +1,11 @@
 /**
- * What the running Node keeps to itself: the sources of its library and the bindings below them. A process or thread that was started with
- * NODE_FLAGS can reach them; nothing here looks before a program boots, so that a scenario can be read without the flags.
+ * Gives access to the running Node's internal modules and bindings, which requires NODE_FLAGS. They are first accessed
+ * when a program boots, so a scenario can be loaded without the flags.
  */
 import { createRequire } from 'node:module';
 import { ConfigError } from '../../sim/index.ts';
 
-/** Options of Node under which programs can run. */
+/** The Node flags that programs need. */
 export const NODE_FLAGS: readonly string[] = [
   '--expose-internals',
   '--experimental-vm-modules',
@@ -13,7 +13,7 @@ export const NODE_FLAGS: readonly string[] = [
   '--disable-warning=internal/test/binding',
 ];
 
-/** Node's own modules by their ids, its private ones included. */
+/** Requires Node's modules, including internal ones. */
 export const nodeRequire: NodeJS.Require = createRequire(import.meta.url);
 
 interface Internals {
@@ -28,7 +28,7 @@ function internals(): Internals {
   try {
     found = nodeRequire('internal/test/binding') as Internals;
   } catch {
-    const expected = `a process with them: the orrery command starts one by itself; node ${NODE_FLAGS.slice(0, 2).join(' ')} is one`;
+    const expected = `access to them. Use the orrery command or runFile, or start node with ${NODE_FLAGS.slice(0, 2).join(' ')}`;
     throw new ConfigError("Node's internals", undefined, expected);
   }
   return found;
@@ -44,8 +44,8 @@ export function hasInternals(): boolean {
   }
 }
 
-/** A binding of Node in C++. `T` is the part of it that is used. */
+/** Returns a native binding. `T` describes the part that the caller uses. */
 export const bindingOf = <T extends object>(name: string): T => internals().internalBinding(name) as T;
 
-/** What Node's library uses in place of globals. */
+/** Returns the copies of the built-ins that Node's library uses instead of globals. */
 export const primordials = (): object => internals().primordials;

@@ -1,8 +1,8 @@
 /**
- * Node's own JavaScript library, evaluated afresh for one machine on simulated bindings.
+ * Evaluates Node's own JavaScript library for one machine, on simulated bindings.
  *
- * What touches the outside (timers, net, dns, http, zlib, fetch …) is made anew for each machine, from the sources that the running Node
- * carries with it; what is pure (events, streams, buffers …) is the real thing.
+ * Modules with side effects (timers, net, dns, http, zlib, fetch) are evaluated separately for each machine, from the
+ * sources inside the running Node. Pure modules (events, streams, buffers) are shared.
  */
 import { compileFunction } from 'node:vm';
 import { KeptRef, SilentRegistry } from '../realm/host-only.ts';
@@ -23,7 +23,7 @@ const PARAMETERS = ['exports', 'require', 'module', 'process', 'internalBinding'
 type Wrapper = (...given: unknown[]) => void;
 type Exports = Readonly<Record<string, unknown>>;
 
-/** One function a module, called once for each machine. */
+/** Each module is compiled to one function, which is called once per machine. */
 const compiled = new Map<string, Wrapper>();
 
 function wrapperOf(id: string): Wrapper {
@@ -38,10 +38,10 @@ function wrapperOf(id: string): Wrapper {
 
 let ours: object | undefined;
 
-/** Node's sources look at what was there when it began and not at globals: they get the machines' clock and dice here. */
+/** Returns primordials with the simulated clock and random numbers. Node's library uses these instead of globals. */
 function primordialsOfMachines(): object {
   if (ours !== undefined) return ours;
-  // The originals first, in Node's own order: internals that stay real refer to them, in circles.
+  // Load the real modules first, in Node's order, because shared internal modules have circular references to them.
   for (const id of ['http', 'https', 'tls', 'zlib', 'dns', 'internal/deps/undici/undici']) sharedModule(id);
   ours = Object.create(null, {
     ...Object.getOwnPropertyDescriptors(primordials()),
@@ -58,14 +58,14 @@ function primordialsOfMachines(): object {
 
 export interface LibraryOf {
   readonly process: object;
-  /** In place of Node's, by name. */
+  /** The bindings that replace Node's, by name. */
   readonly bindings: Readonly<Record<string, object>>;
-  /** Modules that the machine makes itself, such as crypto. */
+  /** Returns a module that the machine implements itself, such as crypto. */
   readonly own: (id: string) => unknown;
   readonly refusal: (what: string, instead: string) => Error;
 }
 
-/** What `require` gives to Node's own modules on one machine. */
+/** The `require` function of Node's own modules on one machine. */
 export type Library = (id: string) => Exports;
 
 export function makeLibrary({ process, bindings, own, refusal }: LibraryOf): Library {
@@ -87,7 +87,7 @@ export function makeLibrary({ process, bindings, own, refusal }: LibraryOf): Lib
   return load;
 }
 
-/** OpenSSL draws its own random numbers, so an encrypted connection could not be repeated. */
+/** Disables TLS. OpenSSL uses its own random numbers, so an encrypted connection could not be replayed. */
 function refuseTls(tls: Exports, refusal: LibraryOf['refusal']): void {
   for (const name of ['connect', 'createServer'])
     Object.assign(tls, {

@@ -1,4 +1,4 @@
-/** `internalBinding('timers')`: libuv's one timer and its immediates, as events of the simulation. */
+/** Replaces `internalBinding('timers')`: libuv's timer and immediates become simulated events. */
 import type { EventLoop, Task } from '../machine/event-loop.ts';
 import { bindingOf } from './internals.ts';
 
@@ -7,13 +7,16 @@ export interface TimerCallbacks {
   processImmediate(): void;
 }
 
-/** A round of the event loop, µs: whoever polls with setImmediate must not stop time. */
+/**
+ * The duration of a loop iteration in microseconds. It is not zero, so that polling with setImmediate lets time
+ * advance.
+ */
 const ROUND = 1;
 const COUNT = 0;
 
 export interface TimersBinding {
   readonly binding: object;
-  /** Called once the library is there. */
+  /** Called after Node's timer module has been loaded. */
   readonly start: (callbacks: TimerCallbacks) => void;
 }
 
@@ -31,7 +34,7 @@ export function timersBinding(loop: EventLoop): TimersBinding {
   };
   const fire = (): void => {
     timer = undefined;
-    // Negative: nothing that it would keep the process alive for.
+    // A negative result means that only unreferenced timers remain.
     const next = Math.abs(callbacks.processTimers(now()));
     if (next !== 0) schedule(Math.max(1, next - now()));
   };

@@ -1,4 +1,4 @@
-/** Numbers of errors as Node's library has them from libuv. */
+/** Provides libuv's error numbers. */
 import { bindingOf } from './internals.ts';
 
 type ErrorName =

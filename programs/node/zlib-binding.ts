@@ -1,4 +1,7 @@
-/** `internalBinding('zlib')`: works at once instead of on a thread, and reports in an event of its own. */
+/**
+ * Replaces `internalBinding('zlib')`. It compresses synchronously instead of on a thread, and reports completion in a
+ * separate event.
+ */
 import type { EventLoop } from '../machine/event-loop.ts';
 import { bindingOf } from './internals.ts';
 

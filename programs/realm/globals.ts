@@ -1,18 +1,20 @@
 /**
- * Globals that differ between machines ask the current one. The host's own code sees what it always saw.
+ * Replaces machine-specific globals with getters that delegate to the current machine. Host code still sees the
+ * original values.
  *
- * They are looked after at the start of each run: whoever runs scenarios may have put others in their place meanwhile.
+ * The getters are reinstalled before each run, because the caller may have replaced them.
  */
 import { currentMachine, pin, type Inhabitant } from './turn.ts';
 import { replaceHostOnly } from './host-only.ts';
 
-/** Made by a machine, or by the modules that it has loaded. */
+/** The globals that a machine, or a module that it loaded, has defined. */
 const perMachine = new Set<PropertyKey>([
   ...['process', 'console', 'performance', 'crypto', 'navigator', 'orrery'],
   ...['setTimeout', 'clearTimeout', 'setInterval', 'clearInterval', 'setImmediate', 'clearImmediate'],
   ...['AbortController', 'AbortSignal', 'fetch', 'Headers', 'Request', 'Response', 'FormData'],
   ...['WebSocket', 'MessageEvent', 'EventSource', 'CloseEvent'],
-  // Where each copy of undici looks for the connections of the one before it, and the host's would lead to the real network.
+  // Copies of undici share their connection pool through these symbols, and the host's pool would reach the real
+  // network.
   ...['undici.globalDispatcher.1', 'undici.globalDispatcher.2', 'undici.globalOrigin.1'].map((name) =>
     Symbol.for(name),
   ),
@@ -23,7 +25,7 @@ const asks = new WeakSet<object>();
 let ofTheHost: ReadonlySet<PropertyKey> | undefined;
 let count = 0;
 
-/** Before a run. */
+/** Installs the getters. Call it before each run. */
 export function shareGlobals(): void {
   if (ofTheHost === undefined) {
     replaceHostOnly();
@@ -40,7 +42,7 @@ function askCurrent(name: PropertyKey): void {
   const was = Object.getOwnPropertyDescriptor(globalThis, name);
   if (was?.get !== undefined && asks.has(was.get)) return;
   if (was?.configurable === false) return pin(name);
-  // Node makes some of them when they are first looked at, and would put them in the place of the question.
+  // Node defines some globals lazily on first access, which would overwrite the getter, so read the value first.
   let own: unknown = Reflect.get(globalThis, name);
   const get = (): unknown => {
     const machine = currentMachine();
@@ -59,7 +61,10 @@ function askCurrent(name: PropertyKey): void {
   });
 }
 
-/** What modules have made global becomes their machine's: some keep their connections there, others count how often they were loaded. */
+/**
+ * Moves the globals that modules have just defined to their machine. Some modules keep connections or load counters
+ * there.
+ */
 export function adoptGlobals(machine: Inhabitant): void {
   machine.hasLoaded = false;
   const names = Reflect.ownKeys(globalThis);
@@ -75,17 +80,20 @@ export function adoptGlobals(machine: Inhabitant): void {
   count = Reflect.ownKeys(globalThis).length;
 }
 
-/** A global that a machine defines for good could not be taken back later: it is the machine's from the beginning. */
+/**
+ * Replaces `Object.defineProperty`. A non-configurable global could not be moved later, so it is defined on the machine
+ * from the start.
+ */
 function defineForCurrent<T>(target: T, name: PropertyKey, descriptor: PropertyDescriptor & ThisType<unknown>): T {
   const machine = currentMachine();
   if ((target as unknown) !== globalThis) return define(target, name, descriptor);
   if (machine === undefined) {
     if (!perMachine.has(name) || !('value' in descriptor)) return define(target, name, descriptor);
-    // The host keeps its own behind the question who is current.
+    // Store the host's value through the setter, so that the getter stays in place.
     Reflect.set(globalThis, name, descriptor.value);
     return target;
   }
-  // One that the host has defined for good holds the machine's value now.
+  // A non-configurable global of the host holds the machine's value during its turn.
   if (Object.getOwnPropertyDescriptor(globalThis, name)?.configurable === false) {
     Reflect.set(globalThis, name, descriptor.value);
     return target;

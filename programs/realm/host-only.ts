@@ -1,13 +1,13 @@
 /**
- * What a program could see of the host through functions that all machines share: its clock and dice, the moment of a garbage collection,
- * the background thread that compiles WebAssembly.
+ * Replaces shared built-ins through which a program could observe the host: its clock, its random numbers, garbage
+ * collection and background compilation of WebAssembly.
  */
 import { createHash } from 'node:crypto';
 import { setFlagsFromString } from 'node:v8';
 import { currentMachine } from './turn.ts';
 import { VirtualDate, HostDate } from './virtual-date.ts';
 
-/** Once a process. */
+/** Installs the replacements. Call it once per process. */
 export function replaceHostOnly(): void {
   globalThis.Date = VirtualDate;
   HostDate.prototype.constructor = VirtualDate;
@@ -17,11 +17,12 @@ export function replaceHostOnly(): void {
   replaceCompilation();
   replaceFormats();
   takeErrors();
-  // V8's cache of compiled scripts would keep each ES module of each run, and with it its machine. It never has a second use for one.
+  // V8's compilation cache would keep every ES module of every run alive, and its machine with it. The entries are
+  // never reused.
   setFlagsFromString('--no-compilation-cache');
 }
 
-/** When memory is collected is the host's affair: what would be emptied then is kept, and what would be called never is. */
+/** Garbage collection is not deterministic, so a `WeakRef` never clears and finalizers never run. */
 export class KeptRef {
   readonly #target: object;
   constructor(target: object) {
@@ -54,10 +55,12 @@ type WebAssemblyApi = Record<'compile' | 'instantiate', unknown> & {
   readonly Instance: new (module: object, imports: unknown) => object;
 };
 
-/** By the digest of their bytes: a compiled module has no state, and a database takes seconds to compile. */
+/**
+ * Compiled WebAssembly modules, by the hash of their bytes. They are stateless, and compiling a database takes seconds.
+ */
 const compiled = new Map<string, object>();
 
-/** On this thread and at once. */
+/** Makes WebAssembly compilation synchronous. */
 function replaceCompilation(): void {
   const api = (globalThis as unknown as { readonly WebAssembly: WebAssemblyApi }).WebAssembly;
   const compile = (bytes: unknown): object => {
@@ -82,7 +85,7 @@ function replaceCompilation(): void {
   };
 }
 
-/** Without a date they would tell the host's. */
+/** Makes date formatters default to the simulated time instead of the host's. */
 function replaceFormats(): void {
   const { prototype } = Intl.DateTimeFormat;
   const { get } = Object.getOwnPropertyDescriptor(prototype, 'format') as { get: () => (date: unknown) => string };
@@ -99,7 +102,9 @@ function replaceFormats(): void {
   };
 }
 
-/** Errors and rejections that nobody handles end the process in which they happen: the simulated one. */
+/**
+ * Routes uncaught errors and unhandled rejections to the current machine, so that they end only the simulated process.
+ */
 function takeErrors(): void {
   const { emit } = process;
   const take = (event: string | symbol, [first, second]: readonly unknown[]): boolean => {

@@ -1,7 +1,7 @@
 const hostImmediate = setImmediate;
 
 /**
- * Does `work` in a callback of the event loop, where a run with programs can begin; after an `await` it cannot:
+ * Runs `work` in a new event-loop callback. A run with programs cannot start directly after an `await`, so use
  * `await inOwnTurn(() => run(scenario, { seed: '1' }))`.
  */
 export const inOwnTurn = <T>(work: () => T): Promise<T> =>

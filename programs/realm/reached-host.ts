@@ -1,19 +1,22 @@
 /**
- * Finds out what of the host a program reaches: a thread or a file that the simulation does not know, and that no event of it waits for. Node
- * tells of each when it begins, with its type; to be told costs time, so that only a check of determinism asks.
+ * Detects host resources, such as threads or files, that a program uses outside the simulation's control. It uses async
+ * hooks, which are slow, so only the determinism check enables it.
  */
 import { createHook } from 'node:async_hooks';
 import { currentMachine } from './turn.ts';
 
-/** What begins on a thread, in the kernel or in another process. */
+/** Matches the async resources that run on a thread, in the kernel or in another process. */
 const REAL =
   /^(FS|FILEHANDLE|STATWATCHER|DIRHANDLE|PROCESSWRAP|WORKER|MESSAGEPORT|SIGNALWRAP|TTYWRAP|GETADDRINFO|QUERYWRAP|BLOB|.*(REQUEST|JOB)$)/;
-/** Simulated, though they have Node's names. */
+/** Matches the simulated resources that use Node's type names. */
 const OWN = /^(HTTP|TCP|UDP|WRITE|SHUTDOWN|UNDICI)/;
-/** It had ended when the function returned. */
+/** Matches the stack frame of a synchronous call, which finishes before it returns. */
 const AT_ONCE = /\w+Sync \(/;
 
-/** `result` is what `work` gives; `reached` names each kind once: `CHECKPRIMEREQUEST at /shop/keys.js:3:9`. */
+/**
+ * Runs `work` and returns its result. `reached` lists each kind of host resource once, such as
+ * `CHECKPRIMEREQUEST at /shop/keys.js:3:9`.
+ */
 export function reachingTheHost<T>(work: () => T): { readonly result: T; readonly reached: readonly string[] } {
   const reached = new Map<string, string>();
   const hook = createHook({

@@ -1,37 +1,37 @@
 /**
- * One JavaScript realm, many machines, one of them current.
+ * Runs many machines in one JavaScript realm by tracking which machine is current.
  *
- * A simulation does one event at a time, and everything that follows from an event at once (ticks, promise jobs) is done before the next
- * one begins. So whatever code runs, it belongs to the current machine, and a global that differs between machines asks which one that is.
- * Contexts of node:vm would give each machine a realm of its own, in which `buffer instanceof Uint8Array` is false.
+ * The simulation handles one event at a time, and runs all its ticks and promise jobs before the next. Any code that
+ * runs therefore belongs to the current machine, and machine-specific globals delegate to it. Separate node:vm contexts
+ * are not used, because `buffer instanceof Uint8Array` would be false in them.
  */
 import { executionAsyncId } from 'node:async_hooks';
 import { SimulationError } from '../../sim/index.ts';
 import { bindingOf, nodeRequire } from '../node/internals.ts';
 
-/** What the realm has to know of a machine. */
+/** The part of a machine that the realm uses. */
 export interface Inhabitant {
-  /** Its own values of the globals that differ between machines. */
+  /** The machine's values of the machine-specific globals. */
   readonly globals: Record<string, unknown>;
-  /** Set when a module has been evaluated, which may have made globals. */
+  /** Set when a module has been evaluated, because it may have defined globals. */
   hasLoaded: boolean;
-  /** Its wall clock, ms since 1970. */
+  /** Returns the machine's wall clock, in milliseconds since 1970. */
   wallMs(): number;
   random(): number;
-  /** An error that nobody caught. */
+  /** Handles an uncaught error. */
   uncaught(error: unknown): void;
-  /** A promise was rejected and nobody handles it. */
+  /** Handles an unhandled rejection. */
   rejected(reason: unknown, promise: Promise<unknown>): void;
 }
 
 let current: Inhabitant | undefined;
 
-/** Globals that the host has defined for good: no getter can take their place, so that each turn exchanges their values. */
+/** The host's non-configurable globals. They cannot have getters, so each turn swaps their values. */
 const pinned: string[] = [];
 
 export const pin = (name: PropertyKey): void => void (pinned.includes(name as string) || pinned.push(name as string));
 
-/** Gives the pinned globals to another, and what they were to the one before. */
+/** Saves the values of the pinned globals in `from`, and sets them to the values in `to`. */
 function exchange(from: Record<string, unknown>, to: Record<string, unknown>): void {
   for (const name of pinned) {
     from[name] = Reflect.get(globalThis, name);
@@ -41,10 +41,10 @@ function exchange(from: Record<string, unknown>, to: Record<string, unknown>): v
 
 const ofTheHost: Record<string, unknown> = {};
 
-/** Whose code runs; undefined: the host's own. */
+/** Returns the machine whose code is running, or undefined for host code. */
 export const currentMachine = (): Inhabitant | undefined => current;
 
-/** Does `work` as the host, whoever is current: tools of the host must not find a machine's process. */
+/** Runs `work` with the host's globals, so that host tools do not see a machine's `process`. */
 export function asHost<T>(work: () => T): T {
   const before = current;
   if (before === undefined) return work();
@@ -58,7 +58,10 @@ export function asHost<T>(work: () => T): T {
   }
 }
 
-/** A module of Node that all machines share. It is evaluated once, and must not take what it finds then from the machine that asks first. */
+/**
+ * Loads a Node module that all machines share. It is evaluated with the host's globals, so it captures nothing from the
+ * first machine that needs it.
+ */
 export const sharedModule = (id: string): unknown => asHost(() => nodeRequire(id));
 
 interface AsyncWrap {
@@ -70,7 +73,7 @@ interface Draining {
   /** Runs ticks and promise jobs until none is left, as Node does after each callback of the event loop. */
   readonly drain: () => void;
   readonly depth: () => number;
-  /** Leaves asynchronous contexts until so many are left. An error that is thrown through one does not, and Node would abort at the next. */
+  /** Exits async contexts until `depth` remain. A thrown error leaves its context open, which would make Node abort. */
   readonly unwind: (depth: number) => void;
 }
 
@@ -96,7 +99,7 @@ export const drainer = (): (() => void) => (draining ??= drainingOfNode()).drain
 /** Called after a turn in which modules were evaluated. */
 export type AfterLoading = (machine: Inhabitant) => void;
 
-/** One callback of the event loop on `machine`, and whatever follows from it at once. */
+/** Runs one event-loop callback on `machine`, followed by all its ticks and promise jobs. */
 export function turn(machine: Inhabitant, act: () => void, afterLoading: AfterLoading): void {
   const { drain, depth, unwind } = (draining ??= drainingOfNode());
   const before = current;
@@ -123,13 +126,13 @@ export function turn(machine: Inhabitant, act: () => void, afterLoading: AfterLo
   }
 }
 
-/** Throws inside a promise job: V8 does not begin the queue of jobs that it is in the middle of. */
+/** Throws if it is called inside a promise job, where V8 cannot drain the job queue. */
 export function assertDrainable(): void {
   const { drain } = (draining ??= drainingOfNode());
   let drained = false;
   queueMicrotask(() => (drained = true));
   drain();
   if (drained) return;
-  const how = 'await inOwnTurn(() => run(scenario, options)), inOwnTurn of orrery/programs';
+  const how = 'use await inOwnTurn(() => run(scenario, options)), with inOwnTurn from orrery/programs';
   throw new SimulationError('programs', `a run with programs cannot begin after an await: ${how}`);
 }
