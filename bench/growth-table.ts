@@ -1,6 +1,6 @@
 /** The table of growth: what an event costs and what an actor needs as the world grows, and how many links it used. */
 import { columns } from './columns.ts';
-import type { GrowthLine } from './row.ts';
+import type { GrowthLine } from './base/row.ts';
 
 const HEADER = ['load', 'actors', 'ns', 'growth', '(min–max)', 'booted', 'after', 'events', 'links used', 'per actor'];
 const LEFT = new Set([0]);

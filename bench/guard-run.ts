@@ -1,7 +1,7 @@
 /** Measures what the guard judges. */
 import { ConfigError } from '../sim/base/errors.ts';
 import { best, judge, middle, ratiosOf, REWRITE, type Judgement, type Ratios } from './guard.ts';
-import type { Measured, Row, Scale } from './row.ts';
+import type { Measured, Row, Scale } from './base/row.ts';
 
 /**
  * Rows that cover the paths of the engine: queue, timers, network, calls, flows, CPU, metrics, the recorded path. Each beside a bare

@@ -6,8 +6,8 @@
  */
 import { columns } from './columns.ts';
 import { ConfigError } from '../sim/base/errors.ts';
-import type { Entry } from './row.ts';
-import { median } from './statistics.ts';
+import type { Entry } from './base/row.ts';
+import { median } from './base/statistics.ts';
 
 /** Ratio by row and by work. */
 export type Ratios = Readonly<Record<string, Readonly<Record<string, number>>>>;

@@ -8,7 +8,7 @@ import { machine, machineText } from './machine.ts';
 import { measureApart, measureHere, RowFailure } from './measure-apart.ts';
 import { HELP, readOptions, rowsNamed, type Options } from './options.ts';
 import { inPackage } from '../cli/host/package-paths.ts';
-import { isMet, type Line, type Measured, type Row, type Scale } from './row.ts';
+import { isMet, type Line, type Measured, type Row, type Scale } from './base/row.ts';
 import { ROWS } from './rows.ts';
 import { searchTable } from './search-table.ts';
 import { summary, table } from './table.ts';

@@ -3,8 +3,8 @@
  * always of one kind in a run would be of ten kinds here, and memory would be everybody's.
  */
 import { execFileSync } from 'node:child_process';
-import { peakMemory } from './memory.ts';
-import type { Measured, Row, Scale } from './row.ts';
+import { peakMemory } from './base/memory.ts';
+import type { Measured, Row, Scale } from './base/row.ts';
 
 /** Set in the processes that measure. */
 const MEASURING = 'ORRERY_BENCH_ROW';

@@ -9,7 +9,7 @@ import type { Hunted } from './mutants/hunt.ts';
 import { huntMutant } from './mutants/hunt-mutant.ts';
 import type { Mutant } from './mutants/mutant.ts';
 import { MUTANTS, WITHIN } from './mutants/mutants.ts';
-import { median } from './statistics.ts';
+import { median } from './base/statistics.ts';
 
 const MINIMISE_RUNS = 100;
 const HEADER = [

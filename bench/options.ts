@@ -1,7 +1,7 @@
 /** The options of `npm run bench`. */
 import { parseArgs } from 'node:util';
 import { ConfigError } from '../sim/base/errors.ts';
-import type { Row } from './row.ts';
+import type { Row } from './base/row.ts';
 
 export type Task = 'measure' | 'guard' | 'write-baseline' | 'help';
 

@@ -1,5 +1,5 @@
 /** The rows of the benchmark, in the order of the table. */
-import type { Row } from './row.ts';
+import type { Row } from './base/row.ts';
 import { boots } from './workloads/boot.ts';
 import { digest } from './workloads/digest.ts';
 import { flows } from './workloads/flows.ts';

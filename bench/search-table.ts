@@ -1,6 +1,6 @@
 /** The table of searches: schedules a second of each scenario, with one worker and with two. */
 import { columns } from './columns.ts';
-import type { SearchLine } from './row.ts';
+import type { SearchLine } from './base/row.ts';
 
 const HEADER = ['schedules a second', '1 worker', '2 workers', 'speed-up', '(min–max)', ''];
 const LEFT = new Set([0, 5]);

@@ -1,7 +1,7 @@
 /** The benchmark's main table, as text. */
 import { columns } from './columns.ts';
-import { isMet, type Line, type Unit } from './row.ts';
-import type { Spread } from './statistics.ts';
+import { isMet, type Line, type Unit } from './base/row.ts';
+import type { Spread } from './base/statistics.ts';
 
 const HEADER = ['work', 'ns', 'reference', 'result', '(min–max)', 'budget', 'peak MiB', ''];
 const LEFT = new Set([0, 7]);

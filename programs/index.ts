@@ -10,11 +10,11 @@
 export { httpCalls, type HttpAnswer, type HttpCall, type HttpCallsOptions } from './history/http-calls.ts';
 export type { Ending, OpenOperation, Recorder, Recording } from './history/recorder.ts';
 export { redisCommands, type RedisCommandsOptions } from './history/redis-commands.ts';
-export type { RedisCommand } from './history/redis-meaning.ts';
+export type { RedisCommand } from './history/redis-operations.ts';
 export { sqlQueries, type SqlAnswer, type SqlQueriesOptions, type SqlQuery } from './history/sql-queries.ts';
 export { machines, machinesIn, type Machines, type PlaceMachines, type ProgramOptions } from './machines.ts';
 export type { ProgramProtocol, ProgramState } from './machine/actor.ts';
 export type { Segment, SegmentKind } from './network/segment.ts';
 export { runFile, type RunFileOptions } from './run-file.ts';
-export { NODE_FLAGS } from './node/internals.ts';
+export { NODE_FLAGS } from './realm/internals.ts';
 export { inOwnTurn } from './realm/own-turn.ts';

@@ -12,7 +12,7 @@ import {
   type WorldBuilder,
 } from '../sim/index.ts';
 import type { Recording } from './history/recorder.ts';
-import { programActor, type Park, type ProgramProtocol, type ProgramState } from './machine/actor.ts';
+import { programActor, type ProgramWorld, type ProgramProtocol, type ProgramState } from './machine/actor.ts';
 import type { Program } from './machine/machine.ts';
 import { packageAbove } from './modules/source.ts';
 
@@ -73,7 +73,7 @@ export const machinesIn =
     checkPrograms(programs);
     const names = Object.keys(programs) as (keyof typeof programs)[];
     const nodes = Object.fromEntries(names.map((name) => [name, world.ref<ProgramProtocol>(name)]));
-    const park: Park = {
+    const park: ProgramWorld = {
       world: world as World,
       programs: Object.fromEntries(
         names.map((name) => [name, programFrom(programs[name], `machines.${name}`, folder)]),

@@ -29,7 +29,7 @@ const PRODUCT = [
 const BENCH = [
   'bench/main.ts',
   'bench/fleet.ts',
-  'bench/program-requests.ts',
+  'bench/workloads/program-requests.ts',
   'bench/search-pool.ts',
   'bench/mutants.ts',
   'bench/survival.ts',

@@ -1,6 +1,6 @@
 /** The hunting program, with one file's text changed on the way in. */
 import { readFileSync } from 'node:fs';
-import { bundled } from '../bundled.ts';
+import { bundled } from '../base/bundled.ts';
 import { inPackage, scenarioFile } from '../../cli/host/package-paths.ts';
 import { mutated, type Mutant } from './mutant.ts';
 

@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import { nemesisOf, readParams, searchSchedules, type NemesisProfile, type Scenario } from '../../sim/index.ts';
 import { scenarios } from '../../scenarios/index.ts';
-import { bundled } from '../bundled.ts';
+import { bundled } from '../base/bundled.ts';
 import { inPackage, scenarioFile } from '../../cli/host/package-paths.ts';
 import { SEED, type Task } from './ledger.ts';
 

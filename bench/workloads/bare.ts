@@ -1,5 +1,5 @@
 /** The bare loop with nothing in it: pops an event and pushes one an exponential time later ("hold"). Counted: events. */
-import type { Contestant } from '../contest.ts';
+import type { Contestant } from '../base/contest.ts';
 import { ObjectHeap } from '../reference/object-heap.ts';
 import { TypedHeap } from '../reference/typed-heap.ts';
 import { Draws } from './draws.ts';

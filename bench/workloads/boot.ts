@@ -1,9 +1,9 @@
 /** Building and starting a world of many nodes, each with a state and a timer. */
 import { defineActor, World } from '../../sim/index.ts';
-import { contest } from '../contest.ts';
-import { peakMemory } from '../memory.ts';
-import type { Row } from '../row.ts';
-import { spreadOf } from '../statistics.ts';
+import { contest } from '../base/contest.ts';
+import { peakMemory } from '../base/memory.ts';
+import type { Row } from '../base/row.ts';
+import { spreadOf } from '../base/statistics.ts';
 
 const actor = defineActor<{ ticks: number }, object>({
   role: 'idle',

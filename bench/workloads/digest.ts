@@ -1,8 +1,8 @@
 /** What the digest, which is always on, takes of a run: the ring with it and without. */
 import { Digest, type World } from '../../sim/index.ts';
-import { contest } from '../contest.ts';
-import type { Row } from '../row.ts';
-import { perRound, spreadOf } from '../statistics.ts';
+import { contest } from '../base/contest.ts';
+import type { Row } from '../base/row.ts';
+import { perRound, spreadOf } from '../base/statistics.ts';
 import { driven } from './drive.ts';
 import { ringTime, ringWorld } from './ring.ts';
 

@@ -2,7 +2,7 @@
 import { runUntil } from '../../sim/kernel/engine.ts';
 import { limitsFrom } from '../../sim/kernel/limits.ts';
 import type { World } from '../../sim/world/world.ts';
-import type { Contestant } from '../contest.ts';
+import type { Contestant } from '../base/contest.ts';
 import type { TypedHeap } from '../reference/typed-heap.ts';
 
 const LIMITS = limitsFrom({ maxEvents: 1_000_000_000 });

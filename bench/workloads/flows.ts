@@ -3,7 +3,7 @@
  * answers at once, exponential latency. The bare loop has the two messages of each call. Counted: calls.
  */
 import { defineActor, exponential, World, type Context, type Flow, type NodeRef } from '../../sim/index.ts';
-import type { Contestant } from '../contest.ts';
+import type { Contestant } from '../base/contest.ts';
 import { TypedHeap } from '../reference/typed-heap.ts';
 import { Draws } from './draws.ts';
 import { advance } from './drive.ts';

@@ -4,10 +4,10 @@
  * for nearly every message; 100 nodes soon know all of theirs.
  */
 import { defineActor, World, type NodeRef } from '../../sim/index.ts';
-import { contest, type Contestant } from '../contest.ts';
-import { peakMemory } from '../memory.ts';
-import type { Row } from '../row.ts';
-import { perRound, spreadOf } from '../statistics.ts';
+import { contest, type Contestant } from '../base/contest.ts';
+import { peakMemory } from '../base/memory.ts';
+import type { Row } from '../base/row.ts';
+import { perRound, spreadOf } from '../base/statistics.ts';
 import { driven } from './drive.ts';
 
 const SECONDS = 60;

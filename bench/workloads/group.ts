@@ -6,9 +6,9 @@ import { defineScenario, exponential, holds, ms, s, sometimes, type NodeRef, typ
 import { kvClient, primaryReplica, primaryStore, type ReplicaProtocol } from '../../models/index.ts';
 import { replicatedGroupChecks } from '../../scenarios/worlds/replicated-group.ts';
 import { run } from '../../sim/run/run.ts';
-import { contest } from '../contest.ts';
-import type { Row } from '../row.ts';
-import { perRound, spreadOf } from '../statistics.ts';
+import { contest } from '../base/contest.ts';
+import type { Row } from '../base/row.ts';
+import { perRound, spreadOf } from '../base/statistics.ts';
 import { bareLoop } from './bare.ts';
 
 const NODES = 5;

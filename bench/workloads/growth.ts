@@ -5,10 +5,10 @@
  * ten times the actors would have a hundred times the links or the memory.
  */
 import { CallError, defineActor, exponential, World, type Context, type Flow, type NodeRef } from '../../sim/index.ts';
-import { contest } from '../contest.ts';
-import { memoryInUse } from '../memory.ts';
-import type { GrowthLine, Row, Scale } from '../row.ts';
-import { perRound, spreadOf } from '../statistics.ts';
+import { contest } from '../base/contest.ts';
+import { memoryInUse } from '../base/memory.ts';
+import type { GrowthLine, Row, Scale } from '../base/row.ts';
+import { perRound, spreadOf } from '../base/statistics.ts';
 import { advance, driven } from './drive.ts';
 import { ringTime, ringWorld } from './ring.ts';
 

@@ -3,7 +3,7 @@
  * arms it again, so that of the timeouts none is ever due. Counted: timers and deliveries.
  */
 import { defineActor, exponential, World, type NodeRef } from '../../sim/index.ts';
-import type { Contestant } from '../contest.ts';
+import type { Contestant } from '../base/contest.ts';
 import { TypedHeap } from '../reference/typed-heap.ts';
 import { Draws } from './draws.ts';
 import { driven, looped } from './drive.ts';

@@ -1,9 +1,9 @@
 /** The register checker on real logs whose values repeat (a search), and on a long history whose values are unique. */
 import type { Operation } from '../../sim/index.ts';
 import { checkRegister } from '../../sim/check/linearizability/linearizable-register.ts';
-import { contest } from '../contest.ts';
-import type { Line, Row, Scale } from '../row.ts';
-import { spreadOf } from '../statistics.ts';
+import { contest } from '../base/contest.ts';
+import type { Line, Row, Scale } from '../base/row.ts';
+import { spreadOf } from '../base/statistics.ts';
 import { busyHistory, etcdHistories } from './register-histories.ts';
 
 function timed(

@@ -1,7 +1,7 @@
 /** A long run without a trace keeps nothing of what has happened: a million deliveries, and what the process needed. */
-import { peakMemory } from '../memory.ts';
-import type { Row } from '../row.ts';
-import { spreadOf } from '../statistics.ts';
+import { peakMemory } from '../base/memory.ts';
+import type { Row } from '../base/row.ts';
+import { spreadOf } from '../base/statistics.ts';
 import { advance } from './drive.ts';
 import { ringTime, ringWorld } from './ring.ts';
 

@@ -7,7 +7,7 @@ import { constant, exponential, World } from '../../sim/index.ts';
 import { client } from '../../models/client/client.ts';
 import { openLoop } from '../../models/client/workload.ts';
 import { serverNode, type ServiceProtocol } from '../../models/server/server.ts';
-import type { Contestant } from '../contest.ts';
+import type { Contestant } from '../base/contest.ts';
 import { TypedHeap } from '../reference/typed-heap.ts';
 import { Draws } from './draws.ts';
 import { advance } from './drive.ts';

@@ -2,11 +2,11 @@
  * The same work in other simulators, where they are installed: SimPy (Python) and ns-3 (C++). Each turn starts the peer's program
  * from bench/peers, which times itself from its first event on, so that neither the start of Python nor the building counts.
  */
-import type { Contestant, Timed } from '../contest.ts';
-import { contest } from '../contest.ts';
-import { findNs3, findSimPy, timedBy, type Peer } from '../peers.ts';
-import type { Line, Row, Scale } from '../row.ts';
-import { perRound, spreadOf } from '../statistics.ts';
+import type { Contestant, Timed } from '../base/contest.ts';
+import { contest } from '../base/contest.ts';
+import { findNs3, findSimPy, timedBy, type Peer } from '../base/peers.ts';
+import type { Line, Row, Scale } from '../base/row.ts';
+import { perRound, spreadOf } from '../base/statistics.ts';
 import { mm1 } from './mm1.ts';
 import { timers } from './timers.ts';
 

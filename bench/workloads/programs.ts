@@ -4,10 +4,10 @@
  */
 import { execFileSync } from 'node:child_process';
 import { inPackage } from '../../cli/host/package-paths.ts';
-import { NODE_FLAGS } from '../../programs/node/internals.ts';
-import type { RequestCosts } from '../program-requests.ts';
-import type { Line, Row } from '../row.ts';
-import { perRound, spreadOf } from '../statistics.ts';
+import { NODE_FLAGS } from '../../programs/realm/internals.ts';
+import type { RequestCosts } from './program-requests.ts';
+import type { Line, Row } from '../base/row.ts';
+import { perRound, spreadOf } from '../base/statistics.ts';
 
 const REQUESTS = 1_000;
 /** After so many rounds the real requests have stopped getting cheaper, and after so many the simulated ones. */
@@ -33,7 +33,7 @@ export const programs: Row = {
     const all = WARM_UP + 4 * rounds;
     const args = [
       ...NODE_FLAGS,
-      inPackage('dist/bench/program-requests.js'),
+      inPackage('dist/bench/workloads/program-requests.js'),
       String(all),
       String(Math.round(REQUESTS * size)),
     ];

@@ -3,7 +3,7 @@
  * exponential latency. The bare loop has the same messages and latencies, and no nodes, links, causes or digest.
  */
 import { defineActor, exponential, World, type NodeRef } from '../../sim/index.ts';
-import type { Contestant } from '../contest.ts';
+import type { Contestant } from '../base/contest.ts';
 import { TypedHeap } from '../reference/typed-heap.ts';
 import { Draws } from './draws.ts';
 import { driven, looped } from './drive.ts';

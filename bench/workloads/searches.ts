@@ -3,8 +3,8 @@ import { SearchPool } from '../../cli/search/search-pool.ts';
 import type { SearchSetting } from '../../cli/search/search-task.ts';
 import { scenarios } from '../../scenarios/index.ts';
 import { nemesisOf, readParams, type Scenario } from '../../sim/index.ts';
-import type { Row, Scale, SearchLine } from '../row.ts';
-import { perRound, spreadOf } from '../statistics.ts';
+import type { Row, Scale, SearchLine } from '../base/row.ts';
+import { perRound, spreadOf } from '../base/statistics.ts';
 
 /** Host time of all turns of all scenarios together, and the longest of a turn, ms: the row takes no longer as scenarios are added. */
 const ALL_TURNS_MS = 80_000;

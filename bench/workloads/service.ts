@@ -14,9 +14,9 @@ import { loadBalancer } from '../../models/balancer/load-balancer.ts';
 import { serverNode, type ServiceProtocol } from '../../models/server/server.ts';
 import type { KvProtocol } from '../../models/storage/kv-protocol.ts';
 import { kvStore } from '../../models/storage/kv-store.ts';
-import { contest } from '../contest.ts';
-import type { Row } from '../row.ts';
-import { spreadOf } from '../statistics.ts';
+import { contest } from '../base/contest.ts';
+import type { Row } from '../base/row.ts';
+import { spreadOf } from '../base/statistics.ts';
 import { bareLoop } from './bare.ts';
 import { advance } from './drive.ts';
 

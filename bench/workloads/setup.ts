@@ -3,9 +3,9 @@ import { World } from '../../sim/index.ts';
 import { run } from '../../sim/run/run.ts';
 import { scenarios } from '../../scenarios/index.ts';
 import type { Scenario } from '../../sim/index.ts';
-import { contest } from '../contest.ts';
-import type { Row } from '../row.ts';
-import { spreadOf } from '../statistics.ts';
+import { contest } from '../base/contest.ts';
+import type { Row } from '../base/row.ts';
+import { spreadOf } from '../base/statistics.ts';
 
 const WORLDS = 100;
 /** Five replicas and five clients. */

@@ -1,9 +1,9 @@
 /** How long the command line takes to answer, as a multiple of a Node process that does nothing. */
 import { execFileSync } from 'node:child_process';
 import { inPackage } from '../../cli/host/package-paths.ts';
-import { contest, type Contestant } from '../contest.ts';
-import type { Line, Row } from '../row.ts';
-import { perRound, spreadOf } from '../statistics.ts';
+import { contest, type Contestant } from '../base/contest.ts';
+import type { Line, Row } from '../base/row.ts';
+import { perRound, spreadOf } from '../base/statistics.ts';
 
 const node = (...words: readonly string[]): Contestant => ({
   run() {

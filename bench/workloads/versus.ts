@@ -1,7 +1,7 @@
 /** The common kind of row: the engine against a bare loop that does the same work. */
-import { contest, type Contestant } from '../contest.ts';
-import type { Line, Row, Scale } from '../row.ts';
-import { perRound, spreadOf } from '../statistics.ts';
+import { contest, type Contestant } from '../base/contest.ts';
+import type { Line, Row, Scale } from '../base/row.ts';
+import { perRound, spreadOf } from '../base/statistics.ts';
 
 export interface Versus {
   readonly name: string;

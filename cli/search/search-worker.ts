@@ -12,7 +12,7 @@ import {
   type SearchOptions,
 } from '../../sim/index.ts';
 import { inOwnTurn } from '../../programs/realm/own-turn.ts';
-import { reachingTheHost } from '../../programs/realm/reached-host.ts';
+import { reachingTheHost } from '../../programs/realm/host-resources.ts';
 import { optionsOf } from '../../sim/search/trial.ts';
 import { messageOf } from '../host/error-location.ts';
 import { Exit } from '../host/exit-codes.ts';

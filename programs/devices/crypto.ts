@@ -3,7 +3,7 @@
  * thread-pool work runs synchronously.
  */
 import * as hostCrypto from 'node:crypto';
-import type { EventLoop } from '../machine/event-loop.ts';
+import type { EventLoop } from '../realm/event-loop.ts';
 
 export interface CryptoOf {
   readonly loop: EventLoop;

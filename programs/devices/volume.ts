@@ -1,7 +1,7 @@
 /** An in-memory file system with Node's interface. It uses memfs, including a few of its internals. */
 import type * as fs from 'node:fs';
 import { inBuild } from '../node/in-build.ts';
-import { nodeRequire } from '../node/internals.ts';
+import { nodeRequire } from '../realm/internals.ts';
 
 /** The file system has the interface of `node:fs`. */
 export type FileSystem = typeof fs;

@@ -6,7 +6,7 @@
  * transaction complete with its EXEC.
  */
 import { checkOptions, type Invocation, type OptionFields } from '../../sim/index.ts';
-import { meaningOf, type RedisCommand, type RedisMeaning } from './redis-meaning.ts';
+import { redisOperations, type RedisCommand, type RedisOperations } from './redis-operations.ts';
 import {
   followed,
   neverArrived,
@@ -65,9 +65,9 @@ const messageOf = (error: unknown): string | undefined => (error as Error | unde
 /** A command that has been sent, and its operations. */
 class Sent {
   private readonly operations: readonly OpenOperation[];
-  private readonly meaning: RedisMeaning;
+  private readonly meaning: RedisOperations;
 
-  constructor(operations: readonly OpenOperation[], meaning: RedisMeaning) {
+  constructor(operations: readonly OpenOperation[], meaning: RedisOperations) {
     this.operations = operations;
     this.meaning = meaning;
   }
@@ -113,7 +113,7 @@ class Conversations {
   }
 
   private begin(command: RedisCommand, transaction: Sent[] | undefined): Listener | undefined | 'withheld' {
-    const meaning = meaningOf(command, this.operation);
+    const meaning = redisOperations(command, this.operation);
     const operations: OpenOperation[] = [];
     for (const invocation of meaning.invocations) {
       const operation = this.recorder.begin(invocation);

@@ -44,7 +44,7 @@ export interface ProgramState {
 }
 
 /** All programs of one world. */
-export interface Park {
+export interface ProgramWorld {
   /** Identifies the run. Its time is true time, which can differ from a machine's clock. */
   readonly world: { readonly now: Micros };
   readonly programs: Readonly<Record<string, Program>>;
@@ -53,7 +53,7 @@ export interface Park {
   /** The nodes whose process is restarted when it exits. */
   readonly supervised: ReadonlySet<string>;
   /** The current incarnation of each node's program. */
-  readonly running: Map<string, Hosted>;
+  readonly running: Map<string, Incarnation>;
 }
 
 type Ctx = Context<ProgramState>;
@@ -65,7 +65,7 @@ const WAKE = 'event loop';
 const EPOCH = Date.UTC(2030, 0, 1) * 1_000;
 
 /** One incarnation of a program on its node. */
-class Hosted implements Host, Storage, Recorder {
+class Incarnation implements Host, Storage, Recorder {
   readonly name: string;
   readonly records: readonly FileRecord[];
   readonly machine: Machine;
@@ -74,7 +74,7 @@ class Hosted implements Host, Storage, Recorder {
   private isBooting = false;
   /** Whether it has listened on a port or completed an operation. */
   private hasWorked = false;
-  private readonly park: Park;
+  private readonly park: ProgramWorld;
   private readonly ctx: Ctx;
   private readonly byAddress: Readonly<Record<string, NodeRef<ProgramProtocol>>>;
   /** While the program is blocked in a synchronous fsync, this holds its outgoing actions and incoming events. */
@@ -87,7 +87,7 @@ class Hosted implements Host, Storage, Recorder {
    */
   private readonly sessions: boolean[] = [];
 
-  constructor(park: Park, ctx: Ctx) {
+  constructor(park: ProgramWorld, ctx: Ctx) {
     this.park = park;
     this.ctx = ctx;
     this.name = ctx.self.id;
@@ -283,8 +283,8 @@ const fresh = (): ProgramState => ({
   digest: 0,
 });
 
-export function programActor(park: Park): Actor<ProgramState, ProgramProtocol> & ReportsStartUp {
-  const hosted = (ctx: Ctx): Hosted => park.running.get(ctx.self.id) as Hosted;
+export function programActor(park: ProgramWorld): Actor<ProgramState, ProgramProtocol> & ReportsStartUp {
+  const hosted = (ctx: Ctx): Incarnation => park.running.get(ctx.self.id) as Incarnation;
   const take = (state: ProgramState, segment: Segment, ctx: Ctx): void =>
     hosted(ctx).step(state, (machine) => machine.receive(segment));
   const actor = defineActor<ProgramState, ProgramProtocol>({
@@ -294,7 +294,7 @@ export function programActor(park: Park): Actor<ProgramState, ProgramProtocol> &
     recover: fresh,
     start(state, ctx) {
       if (!begun.has(park.world)) beginRun(park.world);
-      const life = new Hosted(park, ctx);
+      const life = new Incarnation(park, ctx);
       park.running.set(ctx.self.id, life);
       life.boot(state);
     },

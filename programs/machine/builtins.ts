@@ -5,7 +5,7 @@
 import { isBuiltin } from 'node:module';
 import type { Library } from '../node/library.ts';
 import { sharedModule } from '../realm/turn.ts';
-import { REFUSED, refusedModule } from './refusal.ts';
+import { REFUSED, refusedModule } from './unsupported.ts';
 
 /** These modules have no effects outside the program. */
 const PURE: ReadonlySet<string> = new Set([

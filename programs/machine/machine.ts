@@ -17,7 +17,7 @@ import { CommonJs } from '../modules/required-modules.ts';
 import { setImporter } from '../modules/dynamic-import.ts';
 import { EsModules } from '../modules/es-modules.ts';
 import { isModule, lockFileAbove, sourceOf } from '../modules/source.ts';
-import { namesBinding } from '../network/names-binding.ts';
+import { namesBinding } from '../network/dns-binding.ts';
 import type { Network } from '../network/network.ts';
 import type { Segment } from '../network/segment.ts';
 import { tcpBindings } from '../network/tcp-binding.ts';
@@ -28,11 +28,11 @@ import { makeLibrary, type Library } from '../node/library.ts';
 import { timersBinding, type TimerCallbacks, type TimersBinding } from '../node/timers-binding.ts';
 import { zlibBinding } from '../node/zlib-binding.ts';
 import { adoptGlobals } from '../realm/globals.ts';
-import { drainer, sharedModule, turn, type Inhabitant } from '../realm/turn.ts';
+import { drainer, sharedModule, turn, type RealmMachine } from '../realm/turn.ts';
 import { makeBuiltins } from './builtins.ts';
-import { EventLoop } from './event-loop.ts';
+import { EventLoop } from '../realm/event-loop.ts';
 import type { Addresses, Host, OutputStream } from './host.ts';
-import { refusal } from './refusal.ts';
+import { refusal } from './unsupported.ts';
 
 export interface Program {
   /** The absolute path of the entry file. */
@@ -69,7 +69,7 @@ const FROM_FETCH = [
   ...['fetch', 'Headers', 'Request', 'Response', 'FormData', 'WebSocket', 'MessageEvent', 'CloseEvent', 'EventSource'],
 ];
 
-export class Machine implements Inhabitant, Network {
+export class Machine implements RealmMachine, Network {
   readonly globals: Record<string, unknown> = {};
   hasLoaded = false;
   readonly loop: EventLoop;

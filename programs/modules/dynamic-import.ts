@@ -2,14 +2,14 @@
  * Implements `import()` for programs. A module is compiled once for all machines, so the import is routed to the
  * current machine.
  */
-import { currentMachine, type Inhabitant } from '../realm/turn.ts';
+import { currentMachine, type RealmMachine } from '../realm/turn.ts';
 
 /** Links and evaluates a module. */
 export type Importer = (specifier: string, from: string) => Promise<object>;
 
-const importers = new WeakMap<Inhabitant, Importer>();
+const importers = new WeakMap<RealmMachine, Importer>();
 
-export const setImporter = (machine: Inhabitant, importer: Importer): void => void importers.set(machine, importer);
+export const setImporter = (machine: RealmMachine, importer: Importer): void => void importers.set(machine, importer);
 
 /** Returns the `import()` function of the module with the URL `from`. */
 export const importFromCurrent =

@@ -6,7 +6,7 @@ import { createRequire } from 'node:module';
 import { dirname } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import * as vm from 'node:vm';
-import { bindingOf, nodeRequire } from '../node/internals.ts';
+import { bindingOf, nodeRequire } from '../realm/internals.ts';
 import type { CommonJs, Loading } from './required-modules.ts';
 import { importFromCurrent } from './dynamic-import.ts';
 import { isModule, remembered, sourceOf, typeScriptFile } from './source.ts';

@@ -5,7 +5,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, extname, join } from 'node:path';
-import { bindingOf, nodeRequire } from '../node/internals.ts';
+import { bindingOf, nodeRequire } from '../realm/internals.ts';
 import { asHost } from '../realm/turn.ts';
 
 interface Source {

@@ -6,7 +6,7 @@
  * Keep-alive probes are not modelled. Neither is congestion control, because links have a fixed bandwidth and no
  * routers.
  */
-import type { Task } from '../machine/event-loop.ts';
+import type { Task } from '../realm/event-loop.ts';
 import type { Network } from './network.ts';
 import type { Segment, SegmentKind } from './segment.ts';
 

@@ -1,5 +1,5 @@
 /** The services that a machine provides to its sockets. */
-import type { EventLoop } from '../machine/event-loop.ts';
+import type { EventLoop } from '../realm/event-loop.ts';
 import type { Segment } from './segment.ts';
 
 export interface Network {

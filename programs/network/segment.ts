@@ -26,7 +26,7 @@ const HEADERS = 66;
 export const sizeOf = ({ data }: Segment): number => HEADERS + (data?.length ?? 0);
 
 /** Converts bytes to the `data` of a segment. */
-export const lettersOf = ({ buffer, byteOffset, byteLength }: Uint8Array): string =>
+export const toLatin1 = ({ buffer, byteOffset, byteLength }: Uint8Array): string =>
   Buffer.from(buffer, byteOffset, byteLength).toString('latin1');
 
 const BEYOND_ASCII = /[\u0080-\uffff]/;

@@ -5,12 +5,12 @@
  * when the peer has acknowledged enough data.
  */
 import { AsyncResource } from 'node:async_hooks';
-import { bindingOf } from '../node/internals.ts';
+import { bindingOf } from '../realm/internals.ts';
 import { uv } from '../node/uv.ts';
 import { SEND_BUFFER, type Connection, type Failure, type Reader } from './connection.ts';
 import { Handle } from './handle.ts';
 import type { Network } from './network.ts';
-import { encoded, lettersOf } from './segment.ts';
+import { encoded, toLatin1 } from './segment.ts';
 import type { Listener, Tcp } from './tcp.ts';
 
 interface StreamWrap {
@@ -211,7 +211,7 @@ class TcpHandle extends Handle implements Reader, Listener {
   // Writing.
 
   writeBuffer(request: Request | null, bytes: Uint8Array): number | Request {
-    return this.write(request, lettersOf(bytes));
+    return this.write(request, toLatin1(bytes));
   }
   private write(request: Request | null, bytes: string): number | Request {
     const { connection } = this;
@@ -236,7 +236,7 @@ class TcpHandle extends Handle implements Reader, Listener {
     let bytes = '';
     for (let i = 0; i < chunks.length; i += areBuffers ? 1 : 2) {
       const chunk = chunks[i] as string | Uint8Array;
-      bytes += typeof chunk === 'string' ? encoded(chunk, chunks[i + 1] as BufferEncoding) : lettersOf(chunk);
+      bytes += typeof chunk === 'string' ? encoded(chunk, chunks[i + 1] as BufferEncoding) : toLatin1(chunk);
     }
     return this.write(request, bytes);
   }

@@ -3,7 +3,7 @@
  * reordered.
  */
 import { AsyncResource } from 'node:async_hooks';
-import { bindingOf } from '../node/internals.ts';
+import { bindingOf } from '../realm/internals.ts';
 import { uv } from '../node/uv.ts';
 import { Handle } from './handle.ts';
 import type { Network } from './network.ts';

@@ -1,6 +1,6 @@
 /** Replaces `internalBinding('http_parser')`. The parser is real, but connection timeouts use the machine's clock. */
-import type { EventLoop } from '../machine/event-loop.ts';
-import { bindingOf } from './internals.ts';
+import type { EventLoop } from '../realm/event-loop.ts';
+import { bindingOf } from '../realm/internals.ts';
 
 interface Parser {
   initialize(type: number, resource: object, ...rest: unknown[]): void;

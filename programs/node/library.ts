@@ -5,10 +5,10 @@
  * sources inside the running Node. Pure modules (events, streams, buffers) are shared.
  */
 import { compileFunction } from 'node:vm';
-import { KeptRef, SilentRegistry } from '../realm/host-only.ts';
+import { KeptRef, SilentRegistry } from '../realm/deterministic-builtins.ts';
 import { sharedModule } from '../realm/turn.ts';
 import { VirtualDate } from '../realm/virtual-date.ts';
-import { bindingOf, primordials } from './internals.ts';
+import { bindingOf, primordials } from '../realm/internals.ts';
 
 const FRESH: ReadonlySet<string> = new Set([
   ...['timers', 'internal/timers', 'timers/promises', 'internal/abort_controller'],

@@ -1,6 +1,6 @@
 /** Replaces `internalBinding('timers')`: libuv's timer and immediates become simulated events. */
-import type { EventLoop, Task } from '../machine/event-loop.ts';
-import { bindingOf } from './internals.ts';
+import type { EventLoop, Task } from '../realm/event-loop.ts';
+import { bindingOf } from '../realm/internals.ts';
 
 export interface TimerCallbacks {
   processTimers(now: number): number;

@@ -1,5 +1,5 @@
 /** Provides libuv's error numbers. */
-import { bindingOf } from './internals.ts';
+import { bindingOf } from '../realm/internals.ts';
 
 type ErrorName =
   | 'EADDRINUSE'

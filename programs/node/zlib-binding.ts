@@ -2,8 +2,8 @@
  * Replaces `internalBinding('zlib')`. It compresses synchronously instead of on a thread, and reports completion in a
  * separate event.
  */
-import type { EventLoop } from '../machine/event-loop.ts';
-import { bindingOf } from './internals.ts';
+import type { EventLoop } from '../realm/event-loop.ts';
+import { bindingOf } from '../realm/internals.ts';
 
 interface Stream {
   init(...args: unknown[]): unknown;

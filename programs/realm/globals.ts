@@ -4,8 +4,8 @@
  *
  * The getters are reinstalled before each run, because the caller may have replaced them.
  */
-import { currentMachine, pin, type Inhabitant } from './turn.ts';
-import { replaceHostOnly } from './host-only.ts';
+import { currentMachine, pin, type RealmMachine } from './turn.ts';
+import { replaceHostOnly } from './deterministic-builtins.ts';
 
 /** The globals that a machine, or a module that it loaded, has defined. */
 const perMachine = new Set<PropertyKey>([
@@ -65,7 +65,7 @@ function askCurrent(name: PropertyKey): void {
  * Moves the globals that modules have just defined to their machine. Some modules keep connections or load counters
  * there.
  */
-export function adoptGlobals(machine: Inhabitant): void {
+export function adoptGlobals(machine: RealmMachine): void {
   machine.hasLoaded = false;
   const names = Reflect.ownKeys(globalThis);
   if (names.length === count) return;

@@ -7,10 +7,10 @@
  */
 import { executionAsyncId } from 'node:async_hooks';
 import { SimulationError } from '../../sim/index.ts';
-import { bindingOf, nodeRequire } from '../node/internals.ts';
+import { bindingOf, nodeRequire } from './internals.ts';
 
 /** The part of a machine that the realm uses. */
-export interface Inhabitant {
+export interface RealmMachine {
   /** The machine's values of the machine-specific globals. */
   readonly globals: Record<string, unknown>;
   /** Set when a module has been evaluated, because it may have defined globals. */
@@ -24,7 +24,7 @@ export interface Inhabitant {
   rejected(reason: unknown, promise: Promise<unknown>): void;
 }
 
-let current: Inhabitant | undefined;
+let current: RealmMachine | undefined;
 
 /** The host's non-configurable globals. They cannot have getters, so each turn swaps their values. */
 const pinned: string[] = [];
@@ -42,7 +42,7 @@ function exchange(from: Record<string, unknown>, to: Record<string, unknown>): v
 const ofTheHost: Record<string, unknown> = {};
 
 /** Returns the machine whose code is running, or undefined for host code. */
-export const currentMachine = (): Inhabitant | undefined => current;
+export const currentMachine = (): RealmMachine | undefined => current;
 
 /** Runs `work` with the host's globals, so that host tools do not see a machine's `process`. */
 export function asHost<T>(work: () => T): T {
@@ -97,10 +97,10 @@ function drainingOfNode(): Draining {
 export const drainer = (): (() => void) => (draining ??= drainingOfNode()).drain;
 
 /** Called after a turn in which modules were evaluated. */
-export type AfterLoading = (machine: Inhabitant) => void;
+export type AfterLoading = (machine: RealmMachine) => void;
 
 /** Runs one event-loop callback on `machine`, followed by all its ticks and promise jobs. */
-export function turn(machine: Inhabitant, act: () => void, afterLoading: AfterLoading): void {
+export function turn(machine: RealmMachine, act: () => void, afterLoading: AfterLoading): void {
   const { drain, depth, unwind } = (draining ??= drainingOfNode());
   const before = current;
   const began = depth();

@@ -4,9 +4,9 @@ import fc from 'fast-check';
 import { baselineText, best, guardText, judge, MARGIN, middle, ratiosOf, readBaseline } from '../../bench/guard.ts';
 import { guard, GUARDED, newBaseline } from '../../bench/guard-run.ts';
 import { readOptions } from '../../bench/options.ts';
-import type { Entry, Line, Row } from '../../bench/row.ts';
+import type { Entry, Line, Row } from '../../bench/base/row.ts';
 import { ROWS } from '../../bench/rows.ts';
-import { spreadOf } from '../../bench/statistics.ts';
+import { spreadOf } from '../../bench/base/statistics.ts';
 
 const lineOf = (ratio: number, work = 'work'): Line => ({
   work,

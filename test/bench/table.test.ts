@@ -1,12 +1,12 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { contest } from '../../bench/contest.ts';
+import { contest } from '../../bench/base/contest.ts';
 import { TypedHeap } from '../../bench/reference/typed-heap.ts';
 import { ObjectHeap } from '../../bench/reference/object-heap.ts';
 import { growthTable } from '../../bench/growth-table.ts';
-import { isMet, type GrowthLine, type Line, type SearchLine } from '../../bench/row.ts';
+import { isMet, type GrowthLine, type Line, type SearchLine } from '../../bench/base/row.ts';
 import { searchTable } from '../../bench/search-table.ts';
-import { median, perRound, spreadOf } from '../../bench/statistics.ts';
+import { median, perRound, spreadOf } from '../../bench/base/statistics.ts';
 import { summary, table } from '../../bench/table.ts';
 import { busyHistory } from '../../bench/workloads/register-histories.ts';
 import { checkRegister } from '../../sim/check/linearizability/linearizable-register.ts';

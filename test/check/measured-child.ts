@@ -2,7 +2,7 @@
  * Checks one large history twice in a separate process, and prints the CPU time and the peak memory of the first check.
  */
 import { writeSync } from 'node:fs';
-import { peakMemory } from '../../bench/memory.ts';
+import { peakMemory } from '../../bench/base/memory.ts';
 import { checkRegister } from '../../sim/check/linearizability/linearizable-register.ts';
 import { checkTransactions } from '../../sim/check/transactions/check-transactions.ts';
 import { cpuTime, pace } from '../support/pace.ts';

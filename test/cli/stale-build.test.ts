@@ -19,7 +19,7 @@ beforeEach(() => {
   for (const folder of ['sim', 'bench', 'scripts', 'dist']) mkdirSync(join(root, folder));
   writeFileSync(join(root, 'scripts/build.mjs'), '');
   const built = Object.fromEntries(
-    ['bench/row.ts', 'sim/run/run.ts', 'sim/world.ts'].map((file) => [file, digestOf(file)]),
+    ['bench/base/row.ts', 'sim/run/run.ts', 'sim/world.ts'].map((file) => [file, digestOf(file)]),
   );
   for (const file of Object.keys(built)) writeFileSync(join(root, file), file);
   writeFileSync(join(root, 'dist/build.json'), JSON.stringify(built));
@@ -32,7 +32,7 @@ test('a freshly built checkout has no changes', () => {
 
 test('sources that were edited or deleted after the build are listed, but benchmarks are not', () => {
   write('sim/run/run.ts', 'edited');
-  write('bench/row.ts', 'edited');
+  write('bench/base/row.ts', 'edited');
   rmSync(join(root, 'sim/world.ts'));
   expect(changedSources(root)).toEqual(['sim/run/run.ts', 'sim/world.ts']);
 });

@@ -5,7 +5,7 @@ import { plain } from './recorder.ts';
 /** A command name followed by its arguments: `['SET', 'tea', '3']`. */
 export type RedisCommand = readonly unknown[];
 
-export interface RedisMeaning {
+export interface RedisOperations {
   /** The operations of the command. The list is empty if the command is not recorded. */
   readonly invocations: readonly Invocation[];
   /** Whether a reply that is not an error means that nothing was done. */
@@ -19,16 +19,16 @@ type Words = readonly unknown[];
 const read = (key: unknown): Invocation => ({ f: 'read', key: String(key) });
 const write = (key: unknown, input: unknown): Invocation => ({ f: 'write', key: String(key), input: plain(input) });
 const add = (key: unknown, input: number): Invocation => ({ f: 'add', key: String(key), input });
-const remove = (keys: Words): RedisMeaning => ({ invocations: keys.map((key) => write(key, null)) });
-const one = (invocation: Invocation): RedisMeaning => ({ invocations: [invocation] });
+const remove = (keys: Words): RedisOperations => ({ invocations: keys.map((key) => write(key, null)) });
+const one = (invocation: Invocation): RedisOperations => ({ invocations: [invocation] });
 
-const pairs = (words: Words): RedisMeaning => ({
+const pairs = (words: Words): RedisOperations => ({
   invocations: words.flatMap((key, i) => (i % 2 === 0 ? [write(key, words[i + 1])] : [])),
 });
 
 const isNothing = (reply: unknown): boolean => reply === null || reply === undefined;
 
-function set([key, value, ...options]: Words): RedisMeaning {
+function set([key, value, ...options]: Words): RedisOperations {
   const words = options.map((option) => String(option).toUpperCase());
   // With GET the reply is the previous value, and only that value shows whether the condition was met.
   const meaning = one(write(key, value));
@@ -37,7 +37,7 @@ function set([key, value, ...options]: Words): RedisMeaning {
   return words.includes('XX') ? { ...meaning, isRefused: isNothing } : meaning;
 }
 
-const MEANINGS: Readonly<Record<string, (words: Words) => RedisMeaning>> = {
+const MEANINGS: Readonly<Record<string, (words: Words) => RedisOperations>> = {
   GET: ([key]) => one(read(key)),
   MGET: (keys) => ({ invocations: keys.map(read), outputs: (reply) => reply as readonly unknown[] }),
   SET: set,
@@ -56,13 +56,13 @@ const MEANINGS: Readonly<Record<string, (words: Words) => RedisMeaning>> = {
   DECRBY: ([key, amount]) => one(add(key, -Number(amount))),
 };
 
-const NONE: RedisMeaning = { invocations: [] };
+const NONE: RedisOperations = { invocations: [] };
 
 /** Returns the operations of a command. `operation` is the scenario's own mapping, if it has one. */
-export function meaningOf(
+export function redisOperations(
   [name, ...words]: RedisCommand,
   operation?: (command: RedisCommand) => Invocation | undefined,
-): RedisMeaning {
+): RedisOperations {
   const known = MEANINGS[String(name).toUpperCase()]?.(words);
   if (operation === undefined) return known ?? NONE;
   const invocation = operation([name, ...words]);

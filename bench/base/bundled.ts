@@ -1,6 +1,6 @@
 /** Programs made of the package's own TypeScript. */
 import { build, type BuildOptions } from 'esbuild';
-import { inPackage } from '../cli/host/package-paths.ts';
+import { inPackage } from '../../cli/host/package-paths.ts';
 
 /** One module with all that it needs. What is given comes on top of how the package is compiled. */
 export async function bundled(options: BuildOptions): Promise<string> {

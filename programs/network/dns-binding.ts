@@ -2,7 +2,7 @@
  * Replaces the DNS binding (`cares_wrap`). Names are resolved from the simulation's table, and no query reaches a real
  * name server.
  */
-import { bindingOf } from '../node/internals.ts';
+import { bindingOf } from '../realm/internals.ts';
 import { uv } from '../node/uv.ts';
 import type { Network } from './network.ts';
 import type { Request } from './tcp-binding.ts';
