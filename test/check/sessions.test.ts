@@ -151,7 +151,7 @@ describe('undecided results', () => {
       steps: 2,
     });
     expect(() => checkSequential(operations, { budget: 0 })).toThrow(
-      'budget: got 0, expected an integer of moves of at least 1',
+      'budget: got 0, expected an integer number of search steps of at least 1',
     );
   });
 
