@@ -32,6 +32,7 @@ import { isFinalRejection } from '../base/retry-until-response.ts';
 export type OnTimeout = 'same-payment' | 'new-payment' | 'no';
 
 export interface CardMerchantOptions {
+  /** The card provider that processes the payments. */
   readonly provider: NodeRef<CardProtocol>;
   /**
    * How to handle a provider request that gets no response: retry the same payment, start a new payment, or treat it as

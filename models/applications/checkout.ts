@@ -23,7 +23,9 @@ import { retryUntilResponse } from '../base/retry-until-response.ts';
 import type { WarehouseProtocol } from './warehouse.ts';
 
 export interface CheckoutOptions {
+  /** The warehouse that holds the stock. */
   readonly warehouse: NodeRef<WarehouseProtocol>;
+  /** The card provider that processes the payments. */
   readonly provider: NodeRef<CardProtocol>;
   /**
    * Whether to reserve the item before payment (`reserve`), or only to check that it is in stock (`look-first`).

@@ -18,6 +18,7 @@ export interface Ledger {
   entries: Set<string>;
 }
 
+/** Creates an empty double-entry ledger. */
 export const emptyLedger = (): Ledger => ({ balances: new Map(), entries: new Set() });
 
 /**

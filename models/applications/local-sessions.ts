@@ -15,7 +15,7 @@ export interface LocalSessionsOptions {
   readonly servers: readonly NodeRef[];
 }
 
-const OWN_SESSIONS_OPTIONS: OptionFields<LocalSessionsOptions> = { servers: 'a list of at least one server' };
+const OPTIONS: OptionFields<LocalSessionsOptions> = { servers: 'a list of at least one server' };
 
 interface Sessions {
   /**
@@ -35,7 +35,7 @@ const rings = new WeakMap<LocalSessionsOptions['servers'], ReturnType<typeof has
  * @throws ConfigError if an option is invalid.
  */
 export function localSessions(options: LocalSessionsOptions): Policy<Sessions> {
-  checkOptions(options, OWN_SESSIONS_OPTIONS, 'ownSessions');
+  checkOptions(options, OPTIONS, 'localSessions');
   const { servers } = options;
   const ring = rings.get(servers) ?? hashRing({ members: servers.map(({ id }) => id) });
   rings.set(servers, ring);

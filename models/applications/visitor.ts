@@ -18,6 +18,7 @@ import type { Actor, Context, Distribution, Duration, Flow, Micros, NodeRef } fr
 import type { WebProtocol } from './web-server.ts';
 
 export interface VisitorOptions {
+  /** The web servers to send requests to, at least one. */
   readonly servers: readonly NodeRef<WebProtocol>[];
   /**
    * The think time between requests.

@@ -21,6 +21,7 @@ import {
 } from '../../sim/index.ts';
 
 export interface StickTableOptions {
+  /** Selects a stick table in the load balancer. */
   readonly kind: 'table';
   /** Returns the session id of a request, or `''` if it has none. */
   readonly sessionOf: (message: string, payload: unknown) => string;
@@ -37,6 +38,7 @@ export interface StickTableOptions {
 }
 
 export interface StickyCookieOptions {
+  /** Selects a cookie that the client returns. */
   readonly kind: 'cookie';
   /** Returns the backend name in a request's cookie, or undefined if there is no cookie. */
   readonly read: (message: string, payload: unknown) => string | undefined;

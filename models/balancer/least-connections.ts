@@ -1,3 +1,5 @@
+import type { BackendView, BalancerPolicy } from './policy.ts';
+
 /**
  * Creates a load balancing policy that picks the backend with the fewest in-flight requests. This is "join the shortest
  * queue" if the load balancer sees every request. With weights, it compares in-flight requests per unit of weight, as
@@ -8,8 +10,6 @@
  * requests. Ties are broken at random, because taking the first would favour low indices and synchronise several load
  * balancers.
  */
-import type { BackendView, BalancerPolicy } from './policy.ts';
-
 export const leastConnections = (): BalancerPolicy<Record<never, never>> => ({
   name: 'least-connections',
   init: () => ({}),

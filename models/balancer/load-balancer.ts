@@ -43,7 +43,9 @@ import { TlsTerminator, type TlsOptions, type TlsSessions } from './tls.ts';
 import { VrrpRouter, type VrrpAdvertisement, type VrrpOptions, type VrrpState } from './vrrp.ts';
 
 export interface LoadBalancerOptions<P, S> {
+  /** The nodes to spread requests over, at least one. */
   readonly backends: readonly NodeRef<P>[];
+  /** The balancing policy, such as `roundRobin()` or `leastConnections()`. */
   readonly policy: BalancerPolicy<S>;
   /**
    * The relative capacity of each backend. Every policy except round robin supports weights.

@@ -1,11 +1,11 @@
+import type { BackendView, BalancerPolicy } from './policy.ts';
+
 /**
  * Creates a load balancing policy that picks a backend at random, in proportion to the weights. It needs no state or
  * coordination, so many independent load balancers behave like one. Under Poisson arrivals each backend is a separate
  * M/M/1 queue with mean 1/(1−ρ). This is the worst result among the policies that use every backend, and the baseline
  * for the others.
  */
-import type { BackendView, BalancerPolicy } from './policy.ts';
-
 export const randomBackend = (): BalancerPolicy<Record<never, never>> => ({
   name: 'random',
   init: () => ({}),

@@ -10,6 +10,7 @@ export interface RoundRobinState {
   next: number;
 }
 
+/** Creates a round robin load balancing policy, which sends requests to the backends in turn. */
 export const roundRobin = (): BalancerPolicy<RoundRobinState> => ({
   name: 'round-robin',
   ignoresWeights: true,

@@ -18,6 +18,7 @@ import type { Context, Duration, Micros, NodeRef } from '../../sim/index.ts';
 import type { VirtualAddressProtocol } from './virtual-address.ts';
 
 export interface VrrpOptions {
+  /** The `virtualAddress` node that the routers share. */
   readonly address: NodeRef<VirtualAddressProtocol>;
   /** The other routers that share the address. */
   readonly peers: readonly NodeRef[];

@@ -21,6 +21,7 @@ export interface ArcState {
 
 const size = (order: KeyOrder): number => order.places.size;
 
+/** Creates an ARC (adaptive replacement cache) eviction policy, which balances recency and frequency. */
 export const arc = (): EvictionPolicy<ArcState> => ({
   name: 'arc',
   init: (capacity) => ({ t1: noKeys(), t2: noKeys(), b1: noKeys(), b2: noKeys(), target: 0, capacity }),

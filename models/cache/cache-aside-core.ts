@@ -10,6 +10,7 @@ import type { CacheTier } from './cache-tier.ts';
 import { TierHealth, type ServerHealth } from './tier-health.ts';
 
 export interface AsideOptions {
+  /** The cache servers and the mapping of keys to them, such as `singleCache(…)`. */
   readonly tier: CacheTier;
   /**
    * How a write updates the cache: delete the key afterwards (`drop`), delete it beforehand (`drop-first`, which is

@@ -23,6 +23,7 @@ import type { KvFound, KvProtocol, KvValue } from '../storage/kv-protocol.ts';
 import { ASIDE_OPTIONS, Aside, type AsideOptions, type AsideState } from './cache-aside-core.ts';
 
 export interface CacheAsideOptions extends AsideOptions {
+  /** The key-value store that holds the data. */
   readonly store: NodeRef<KvProtocol>;
   /**
    * The timeout for each call to the store.

@@ -54,6 +54,7 @@ export interface CacheServerProtocol {
 export interface CacheServerOptions<S> extends ExpiryOptions {
   /** The maximum number of keys, at least 1. */
   readonly capacity: number;
+  /** The eviction policy, such as `lru()`. */
   readonly policy: EvictionPolicy<S>;
   /**
    * The kind of lease tokens that guard fills. With `none`, every fill is accepted.

@@ -57,9 +57,11 @@ export interface CacheProtocol extends KvProtocol {
 }
 
 export interface CacheOptions<S> extends ExpiryOptions {
+  /** The key-value store that holds the data. */
   readonly store: NodeRef<KvProtocol>;
   /** The maximum number of keys, at least 1. */
   readonly capacity: number;
+  /** The eviction policy, such as `lru()`. */
   readonly policy: EvictionPolicy<S>;
   /**
    * The refresh policy, which decides when values are loaded and protects against cache stampedes.

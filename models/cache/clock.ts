@@ -12,6 +12,7 @@ export interface ClockState {
   marked: Set<string>;
 }
 
+/** Creates a CLOCK (second-chance) eviction policy, which approximates LRU cheaply. */
 export const clock = (): EvictionPolicy<ClockState> => ({
   name: 'clock',
   init: () => ({ circle: noKeys(), marked: new Set() }),

@@ -29,6 +29,7 @@ export interface FeedProtocol<K = string> {
 }
 
 export interface FeedOptions<K = string> {
+  /** The nodes that receive the invalidations. */
   readonly subscribers: readonly NodeRef<FeedProtocol<K>>[];
   /**
    * The number of recent invalidations that are retained for catching up, at least 1.

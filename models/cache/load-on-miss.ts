@@ -1,10 +1,10 @@
+import type { RefreshPolicy } from './refresh-policy.ts';
+
 /**
  * Creates a refresh policy without stampede protection: every reader that finds a key missing or expired loads it. If a
  * key has λ requests per second and takes L seconds to load, its expiry causes λL concurrent loads. A slow store
  * increases L and makes the stampede worse.
  */
-import type { RefreshPolicy } from './refresh-policy.ts';
-
 export const loadOnMiss = (): RefreshPolicy => ({
   name: 'load-on-miss',
   shares: false,

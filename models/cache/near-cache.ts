@@ -38,6 +38,7 @@ export interface NearCacheOptions<S> extends Omit<ExpiryOptions, 'renewOnHit'> {
   readonly remote: NodeRef<CacheProtocol>;
   /** The maximum number of keys, at least 1. */
   readonly capacity: number;
+  /** The eviction policy, such as `lru()`. */
   readonly policy: EvictionPolicy<S>;
   /**
    * How stale values are detected: by invalidation messages only (`messages`), or also by polling for missed ones

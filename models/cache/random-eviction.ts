@@ -11,6 +11,7 @@ export interface RandomEvictionState {
   places: Map<string, number>;
 }
 
+/** Creates an eviction policy that evicts a key at random. */
 export const randomEviction = (): EvictionPolicy<RandomEvictionState> => ({
   name: 'random',
   init: () => ({ keys: [], places: new Map() }),

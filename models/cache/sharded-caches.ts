@@ -10,6 +10,7 @@ import type { Placement } from '../hashing/placement.ts';
 import type { CacheServerRef, CacheTier } from './cache-tier.ts';
 
 export interface ShardedCachesOptions {
+  /** The cache servers. */
   readonly servers: readonly CacheServerRef[];
   /** The placement of keys, such as a hash ring. Its members must be the names of the servers. */
   readonly placement: Placement;

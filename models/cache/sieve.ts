@@ -20,6 +20,7 @@ function leave(state: SieveState, key: string): void {
   state.marked.delete(key);
 }
 
+/** Creates a SIEVE eviction policy, which quickly evicts keys that are accessed only once. */
 export const sieve = (): EvictionPolicy<SieveState> => ({
   name: 'sieve',
   init: () => ({ line: noKeys(), marked: new Set(), hand: undefined }),

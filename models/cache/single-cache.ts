@@ -1,6 +1,6 @@
-/** Creates a cache tier with a single server. While that server is down, there is no cache. */
 import type { CacheServerRef, CacheTier } from './cache-tier.ts';
 
+/** Creates a cache tier with a single server. While that server is down, there is no cache. */
 export const singleCache = (server: CacheServerRef): CacheTier => ({
   name: 'single',
   servers: [server],

@@ -38,9 +38,11 @@ import { DirtyKeys, type Dirty, type DirtyState } from './dirty-keys.ts';
 import type { EvictionPolicy } from './policy.ts';
 
 export interface WriteBehindOptions<S> {
+  /** The key-value store that holds the data. */
   readonly store: NodeRef<KvProtocol>;
   /** The maximum number of clean keys, at least 1. Dirty keys do not count towards it. */
   readonly capacity: number;
+  /** The eviction policy, such as `lru()`. */
   readonly policy: EvictionPolicy<S>;
   /**
    * Whether to log writes on the local disk, so that acknowledged writes survive a crash.

@@ -60,6 +60,7 @@ export interface CdnCacheProtocol extends UpstreamProtocol, PurgedProtocol {
 export interface CdnCacheOptions<S> extends HttpRulesOptions, RequestRulesOptions, UpstreamOptions {
   /** The maximum number of URLs, at least 1. */
   readonly capacity: number;
+  /** The eviction policy, such as `lru()`. */
   readonly policy: EvictionPolicy<S>;
   /**
    * Whether concurrent misses for a URL wait for one fetch (request collapsing).

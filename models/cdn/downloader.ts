@@ -30,6 +30,7 @@ import { strongTag } from './byte-ranges.ts';
 import { lowerCased, type HttpHeaders, type HttpProtocol, type HttpResponse } from './http-message.ts';
 
 export interface DownloaderOptions {
+  /** The cache or origin to download from. */
   readonly from: NodeRef<HttpProtocol>;
   /** The URLs to download in turn, repeatedly. At least one is required. */
   readonly urls: readonly string[];

@@ -82,6 +82,7 @@ export type OperationSource<P> = (
 export interface ClientOptions<P> {
   /** The node or nodes to send operations to. With several, `routing` selects one. */
   readonly target: NodeRef<P> | readonly NodeRef<P>[];
+  /** The schedule of operations: `openLoop(…)` or `closedLoop(…)`. */
   readonly workload: Workload;
   /** Generates the request for each operation. Operation numbers increase. */
   readonly operation: OperationSource<P>;

@@ -135,6 +135,7 @@ export function diurnal(options: DiurnalOptions): RateShape {
 export interface FlashCrowdOptions {
   /** The rate before the spike and long after it, in operations per second. */
   readonly base: number;
+  /** The rate at the top of the spike, in operations per second. It must be at least `base`. */
   readonly peak: number;
   /** The time at which the spike starts. */
   readonly at: Duration;

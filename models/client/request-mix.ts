@@ -42,7 +42,7 @@ export interface RequestMixOptions {
   readonly people?: number;
 }
 
-const ASKS_OPTIONS: OptionFields<RequestMixOptions> = {
+const OPTIONS: OptionFields<RequestMixOptions> = {
   keys: true,
   skew: true,
   reads: true,
@@ -64,7 +64,7 @@ export type RequestMix = Required<Pick<ClientOptions<ComponentProtocol>, 'operat
  * @throws ConfigError if an option is invalid.
  */
 export function requestMix(given: RequestMixOptions = {}): RequestMix {
-  const options = checkOptions(given, ASKS_OPTIONS, 'requestMix');
+  const options = checkOptions(given, OPTIONS, 'requestMix');
   const { skew = 0, reads = 0.5, sideEffects = false, users } = options;
   checkFraction(reads, 'requestMix.reads');
   if (users !== undefined) wholeNumber(users, 'requestMix.users');

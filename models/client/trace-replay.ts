@@ -55,21 +55,22 @@ interface ReplayState {
  * @throws ConfigError if an option is invalid.
  */
 export function replayTrace(options: ReplayOptions): AnyArrivals {
-  checkOptions(options, REPLAY_OPTIONS, 'replayed');
+  checkOptions(options, REPLAY_OPTIONS, 'replayTrace');
   const { recording, speed = 1, repeat } = options;
   const { length } = recording;
-  if (length === 0) throw new ConfigError('replayed.recording', recording, 'at least one entry');
+  if (length === 0) throw new ConfigError('replayTrace.recording', recording, 'at least one entry');
   const wrong = recording.findIndex(({ at }, i) => !(at >= (recording[i - 1]?.at ?? 0) && at <= NEVER));
   if (wrong >= 0)
     throw new ConfigError(
-      `replayed.recording[${wrong}].at`,
+      `replayTrace.recording[${wrong}].at`,
       recording[wrong]?.at,
       'a time no earlier than the previous entry',
     );
-  numberWithin(speed, 'replayed.speed', { above: 0 });
+  numberWithin(speed, 'replayTrace.speed', { above: 0 });
   const last = recording[length - 1] as RecordedRequest;
-  const period = repeat === undefined ? NEVER : parseDuration(repeat, 'replayed.repeat');
-  if (period <= last.at) throw new ConfigError('replayed.repeat', repeat, `longer than the recording, ${last.at} µs`);
+  const period = repeat === undefined ? NEVER : parseDuration(repeat, 'replayTrace.repeat');
+  if (period <= last.at)
+    throw new ConfigError('replayTrace.repeat', repeat, `longer than the recording, ${last.at} µs`);
   const timeOf = (index: number): number => {
     if (index >= length && repeat === undefined) return NEVER;
     return (Math.floor(index / length) * period + (recording[index % length] as RecordedRequest).at) / speed;

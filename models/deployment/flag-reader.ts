@@ -4,6 +4,7 @@ import type { Context, Duration, Flow, Micros, NodeRef, OptionFields } from '../
 import type { FlagProtocol } from './flag-store.ts';
 
 export interface FlagOptions {
+  /** The `flagStore` node to poll. */
   readonly from: NodeRef<FlagProtocol>;
   /**
    * The polling interval. Must be positive.

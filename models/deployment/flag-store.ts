@@ -5,8 +5,11 @@ import { checkOptions, ConfigError, defineActor, oneOf, parseDuration } from '..
 import type { Actor, Duration, OptionFields } from '../../sim/index.ts';
 
 export interface FlagSwitch {
+  /** The time of the change. */
   readonly at: Duration;
+  /** The name of the flag. */
   readonly flag: string;
+  /** The new value of the flag. */
   readonly isOn: boolean;
 }
 

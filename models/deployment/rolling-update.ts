@@ -5,6 +5,7 @@
 import { checkOptions, ConfigError, wholeNumber, type OptionFields } from '../../sim/index.ts';
 
 export interface RollingUpdateOptions {
+  /** The desired number of instances. */
   readonly replicas: number;
   /**
    * The maximum number of extra instances (`maxSurge`): a number, or a percentage such as `'25%'`, which is rounded up.

@@ -37,8 +37,11 @@ export interface CanaryOptions {
 }
 
 export interface RolloutOptions extends AlertRollbackOptions {
+  /** The `versionedServer` nodes to update. */
   readonly servers: readonly NodeRef<DeployProtocol>[];
+  /** The version that the servers run now, which a rollback restores. */
   readonly from: string;
+  /** The version to release. */
   readonly to: string;
   /** The time at which the release starts. */
   readonly at: Duration;

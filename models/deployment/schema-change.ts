@@ -23,12 +23,15 @@ export type SchemaStep =
   | { readonly drop: string };
 
 export interface SchemaChangeOptions {
+  /** The `columnTable` node to migrate. */
   readonly table: NodeRef<ColumnTableProtocol>;
+  /** The `versionedServer` nodes that use the table. */
   readonly servers: readonly VersionedRef[];
   /** The version that the servers run initially. */
   readonly from: string;
   /** The time at which the migration starts. */
   readonly at: Duration;
+  /** The steps of the migration, in order. */
   readonly steps: readonly SchemaStep[];
   /**
    * The deployment strategy for `release` steps.

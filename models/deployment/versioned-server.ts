@@ -66,6 +66,7 @@ export interface ServerVersion {
 
 /** The error rate and service time of a version while a feature flag is on. */
 export interface FlaggedBehaviour extends Pick<ServerVersion, 'errorRate' | 'serviceTime' | 'service'> {
+  /** The name of the feature flag. */
   readonly flag: string;
 }
 

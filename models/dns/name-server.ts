@@ -28,7 +28,9 @@ import type { HealthReport, NameAnswer, NameQuestion, NameServerProtocol } from 
 import { checkRecord, type AddressRecord, type RoutingPolicy } from './routing-policies.ts';
 
 export interface NamedRecords {
+  /** The addresses of the name, at least one. */
   readonly records: readonly AddressRecord[];
+  /** The routing policy, such as `weightedRouting()`. */
   readonly routing: RoutingPolicy;
   /**
    * The TTL of answers for this name.
@@ -51,12 +53,17 @@ export interface FailBackOptions {
 }
 
 export interface NameServerOptions {
+  /** The records of each name. */
   readonly zone: Readonly<Record<string, NamedRecords>>;
   /**
    * An address is healthy while more than this fraction of the reporting checkers say so, from 0 to 1.
    * @defaultValue `0.18`
    */
   readonly healthyShare?: number;
+  /**
+   * How a recovered address returns to service.
+   * @defaultValue Immediately, with its full share.
+   */
   readonly failBack?: FailBackOptions;
   /**
    * The role of the node.

@@ -11,7 +11,9 @@ import type { Actor, Context, Duration, Flow, Micros, NodeRef, OptionFields } fr
 import type { ResolverProtocol } from './dns-protocol.ts';
 
 export interface NamedAddressOptions {
+  /** The DNS name of the service. */
   readonly name: string;
+  /** The resolver to query. */
   readonly resolver: NodeRef<ResolverProtocol>;
   /** The region of the client. */
   readonly region: string;

@@ -6,6 +6,7 @@ import { checkOptions, ConfigError, numberWithin, renamedTo, wholeNumber } from 
 import type { NodeRef, OptionFields, RandomStream } from '../../sim/index.ts';
 
 export interface AddressRecord {
+  /** The node that the record points to. */
   readonly target: NodeRef;
   /** The region of the target, for latency, proximity and geolocation routing. */
   readonly region?: string;

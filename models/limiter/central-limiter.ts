@@ -25,7 +25,9 @@ import { GATE_OPTIONS, Gate, openGate, type Arrival, type Decision, type GateOpt
 import type { LimitStoreProtocol } from './limit-store.ts';
 
 export interface CentralLimiterOptions<P> extends GateOptions<P> {
+  /** The `limitStore` node that the gateways share. */
   readonly store: NodeRef<LimitStoreProtocol>;
+  /** How requests are counted in the store: `scripted()`, `atomicIncrement(…)` or `readThenWrite(…)`. */
   readonly counting: Counting;
   /**
    * What to do if the store does not respond: admit the request (`open`), or reject it with `limiter-unavailable`

@@ -49,6 +49,7 @@ const COMMON_OPTIONS: OptionFields<CommonOptions<never>> = { ...GATE_OPTIONS, af
 
 /** The options of a rate limiter with one limit, either global or per key. */
 export interface LimiterOptions<P, S> extends CommonOptions<P> {
+  /** The rate limiting algorithm, such as `tokenBucket({ rate: 10 })`. */
   readonly policy: LimiterPolicy<S>;
 }
 
@@ -59,6 +60,7 @@ const LIMITER_OPTIONS: OptionFields<LimiterOptions<never, never>> = {
 
 /** The options of a rule-based rate limiter. Here, `keyOf` only selects the queue that a request waits in. */
 export interface RuleLimiterOptions<P> extends CommonOptions<P> {
+  /** The rules, as returned by `parseLimitRules`. */
   readonly rules: LimitRules;
   /** Returns the descriptors of a request, such as its user or path. Each descriptor matches at most one rule. */
   readonly descriptorsOf: (message: string, payload: unknown) => readonly Descriptor[];

@@ -1,12 +1,12 @@
+import { copyOf } from '../../sim/index.ts';
+import type { Counting } from './counting.ts';
+import type { LimiterPolicy } from './policy.ts';
+
 /**
  * Creates a counting method with a race condition: the gateway reads the count, decides, and writes it back. Concurrent
  * updates between the two steps are lost, whether they come from other gateways or from this one, so the limit is
  * exceeded by the number of racing requests. An admitted request takes two round trips, and a rejected one takes one.
  */
-import { copyOf } from '../../sim/index.ts';
-import type { Counting } from './counting.ts';
-import type { LimiterPolicy } from './policy.ts';
-
 export const readThenWrite = <S>(policy: LimiterPolicy<S>): Counting => ({
   name: 'read-then-write',
   *decide({ key, cost }, store, timeout, ctx) {

@@ -1,10 +1,10 @@
+import type { Counting } from './counting.ts';
+
 /**
  * Creates a counting method in which the store counts and decides atomically, like a Lua script in Redis. It takes one
  * round trip and works with any policy. The policy's guarantee holds across all gateways, and only the store's clock
  * matters.
  */
-import type { Counting } from './counting.ts';
-
 export const scripted = (): Counting => ({
   name: 'scripted',
   *decide({ key, cost }, store, timeout, ctx) {

@@ -24,6 +24,7 @@ import type { LimitStoreProtocol } from './limit-store.ts';
 import { WINDOW_OPTIONS, readWindow, type WindowOptions } from './window-options.ts';
 
 export interface SyncedLimiterOptions<P> extends GateOptions<P>, WindowOptions {
+  /** The `limitStore` node that the gateways share. */
   readonly store: NodeRef<LimitStoreProtocol>;
   /**
    * The interval between syncs with the store. Must be positive.

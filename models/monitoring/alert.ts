@@ -57,9 +57,11 @@ export function nextAlertState(
 }
 
 export interface FailingAlertOptions extends AlertTiming {
+  /** The name of the alert. */
   readonly name: string;
   /** The error rate above which the alert fires, from 0 to 1. */
   readonly share: number;
+  /** The window over which the error rate is measured. */
   readonly over: Duration;
 }
 
@@ -88,11 +90,13 @@ export function failingAlert(options: FailingAlertOptions): AlertRule {
 }
 
 export interface BurnRateAlertOptions extends AlertTiming {
+  /** The name of the alert. */
   readonly name: string;
   /** The SLO: the fraction of requests that should succeed, such as 0.999. */
   readonly objective: number;
   /** The burn rate above which the alert fires. For example, 14.4 spends 2% of a monthly error budget in an hour. */
   readonly threshold: number;
+  /** The long window over which the burn rate is measured. */
   readonly long: Duration;
   /**
    * The short window, in which the burn rate must also be exceeded, so that the alert clears quickly.

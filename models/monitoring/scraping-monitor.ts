@@ -287,7 +287,7 @@ class ScrapingMonitor {
     });
     ctx.count(isUp ? 'scrapes' : 'failed scrapes');
     ctx.gauge('series', series);
-    if (series > this.memory) ctx.exit(`out of memory: ${series} series, and there is room for ${this.memory}`);
+    if (series > this.memory) ctx.exit(`out of memory: ${series} series exceed the limit of ${this.memory}`);
   }
 
   private *evaluations(group: RuleGroup, ctx: MonitorContext): Flow {

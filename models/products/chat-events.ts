@@ -56,6 +56,7 @@ const said = (data: ChatMessage): DecidedEvent => ({ type: 'said', data });
 /** The kind of a receipt, which covers all messages of a chat up to a position. */
 export type Mark = 'delivered' | 'read';
 
+/** Returns the key of a user's delivery or read receipt for a chat. */
 export const receiptKey = (chat: string, mark: Mark, who: string): string => `${chat}/${mark}/${who}`;
 
 /**

@@ -5,9 +5,11 @@ import type { ChessProtocol } from './chess-server.ts';
 import { retryUntilResponse } from '../base/retry-until-response.ts';
 
 export interface ChessPlayerOptions {
+  /** The chess server. */
   readonly server: NodeRef<ChessProtocol>;
   /** The name of the game, which both players must use. */
   readonly game: string;
+  /** The side that this client plays. */
   readonly plays: 'white' | 'black';
   /**
    * The think time before each move.

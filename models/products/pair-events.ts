@@ -17,6 +17,7 @@ interface Pair {
   isMatch: boolean;
 }
 
+/** The event-sourced command handler for a pair of users. The second like creates the match. */
 export const PAIRS: Pick<CommandServerOptions<Pair, SwipeCommand>, 'initial' | 'apply' | 'decide'> = {
   initial: () => ({ likes: new Set(), isMatch: false }),
   apply(pair, { type, data }) {

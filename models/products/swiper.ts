@@ -34,6 +34,7 @@ import { nextIncarnation } from '../base/next-incarnation.ts';
 import { pairOf, type SwipeCommand } from './pair-events.ts';
 
 export interface SwiperOptions {
+  /** The name of the user. */
   readonly name: string;
   /** The node that accepts swipes. */
   readonly swipes: NodeRef<CommandProtocol<SwipeCommand>>;

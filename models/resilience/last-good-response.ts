@@ -25,7 +25,7 @@ export interface LastGoodResponseOptions {
   readonly name?: string;
 }
 
-const LAST_GOOD_ANSWER_OPTIONS: OptionFields<LastGoodResponseOptions> = { maxAge: true, keys: true, name: true };
+const OPTIONS: OptionFields<LastGoodResponseOptions> = { maxAge: true, keys: true, name: true };
 
 /** The last successful response for each key, oldest first. */
 export type LastGoodState = Map<string, { answer: unknown; at: Micros }>;
@@ -36,7 +36,7 @@ export type LastGoodState = Map<string, { answer: unknown; at: Micros }>;
  * @throws ConfigError if an option is invalid.
  */
 export function lastGoodResponse(options: LastGoodResponseOptions = {}): Policy<LastGoodState> {
-  checkOptions(options, LAST_GOOD_ANSWER_OPTIONS, 'lastGoodAnswer');
+  checkOptions(options, OPTIONS, 'lastGoodResponse');
   const { name = 'last-good', keys = 1_000 } = options;
   const maxAge = options.maxAge === undefined ? Infinity : parseDuration(options.maxAge, `${name}.maxAge`);
   wholeNumber(keys, `${name}.keys`, { most: Infinity });

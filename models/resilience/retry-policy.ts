@@ -24,7 +24,7 @@ export interface RetryPolicyOptions {
   readonly name?: string;
 }
 
-const RETRY_AROUND_OPTIONS: OptionFields<RetryPolicyOptions> = {
+const OPTIONS: OptionFields<RetryPolicyOptions> = {
   backoff: 'a retry policy, such as fullJitter({ attempts: 3 })',
   budget: true,
   name: true,
@@ -41,7 +41,7 @@ export interface RetryState {
  * @throws ConfigError if an option is invalid.
  */
 export function retryPolicy(options: RetryPolicyOptions): Policy<RetryState> {
-  checkOptions(options, RETRY_AROUND_OPTIONS, 'retry');
+  checkOptions(options, OPTIONS, 'retry');
   const { backoff, name = 'retry' } = options;
   checkMethods(backoff, ['delay'], `${name}.backoff`, 'a retry policy, such as fullJitter({ attempts: 3 })');
   const budget = options.budget && retryBudget(options.budget);

@@ -18,7 +18,7 @@ export interface TimeoutPolicyOptions {
   readonly name?: string;
 }
 
-const TIME_LIMIT_OPTIONS: OptionFields<TimeoutPolicyOptions> = { after: 'a duration such as "250ms"', name: true };
+const OPTIONS: OptionFields<TimeoutPolicyOptions> = { after: 'a duration such as "250ms"', name: true };
 
 /**
  * Creates a policy that applies an overall timeout to a call and all policies inside it. Counter: `<name>` for calls
@@ -26,7 +26,7 @@ const TIME_LIMIT_OPTIONS: OptionFields<TimeoutPolicyOptions> = { after: 'a durat
  * @throws ConfigError if an option is invalid.
  */
 export function timeoutPolicy(options: TimeoutPolicyOptions): Policy<null> {
-  checkOptions(options, TIME_LIMIT_OPTIONS, 'timeout');
+  checkOptions(options, OPTIONS, 'timeout');
   const { after, name = 'timeout' } = options;
   const limit = parsePeriod(after, `${name}.after`);
   return {

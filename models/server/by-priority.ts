@@ -17,6 +17,7 @@ export interface ByPriorityOptions {
 
 const BY_PRIORITY_OPTIONS: OptionFields<ByPriorityOptions> = { preemptive: true };
 
+/** Creates a priority queue discipline, optionally with pre-emption. */
 export function byPriority(options: ByPriorityOptions = {}): QueueDiscipline<QueuedRequest[]> {
   checkOptions(options, BY_PRIORITY_OPTIONS, 'byPriority');
   const { preemptive = false } = options;

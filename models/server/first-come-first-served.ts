@@ -1,9 +1,9 @@
+import { removeTicket, shifted, type QueueDiscipline, type QueuedRequest } from './discipline.ts';
+
 /**
  * Creates a FIFO queue discipline. Under overload, every request waits for the whole queue, so the server works on the
  * oldest requests.
  */
-import { removeTicket, shifted, type QueueDiscipline, type QueuedRequest } from './discipline.ts';
-
 export const firstComeFirstServed = (): QueueDiscipline<QueuedRequest[]> => ({
   name: 'first-come-first-served',
   init: () => [],

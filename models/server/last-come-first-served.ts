@@ -1,10 +1,10 @@
+import { EMPTY_QUEUE, copied, removeTicket, type QueueDiscipline, type QueuedRequest } from './discipline.ts';
+
 /**
  * Creates a non-pre-emptive LIFO queue discipline. It has the same mean wait as FIFO but a much heavier tail. Under
  * overload it serves new requests, whose callers are still waiting. Old requests starve, so combine it with a queue
  * timeout.
  */
-import { EMPTY_QUEUE, copied, removeTicket, type QueueDiscipline, type QueuedRequest } from './discipline.ts';
-
 export const lastComeFirstServed = (): QueueDiscipline<QueuedRequest[]> => ({
   name: 'last-come-first-served',
   init: () => [],

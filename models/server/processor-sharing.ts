@@ -1,3 +1,5 @@
+import { removeTicket, shifted, type QueueDiscipline, type QueuedRequest } from './discipline.ts';
+
 /**
  * Creates a processor sharing discipline: all requests are served at once, each with an equal share of the workers and
  * at most one worker. This models a time-sliced CPU or a shared link with infinitely small slices. M/G/1-PS has the
@@ -7,8 +9,6 @@
  * No request queues, so `queue` limits how many share the workers. Their combined work runs as one job on the node's
  * CPU, which shows one busy worker. A slow or paused node therefore slows it too.
  */
-import { removeTicket, shifted, type QueueDiscipline, type QueuedRequest } from './discipline.ts';
-
 export const processorSharing = (): QueueDiscipline<QueuedRequest[]> => ({
   name: 'processor-sharing',
   init: () => [],

@@ -42,6 +42,10 @@ export interface DownstreamCall {
   readonly timeout?: Duration;
   /** @deprecated Use `timeout`. */
   readonly deadline?: Duration;
+  /**
+   * The retry policy, such as `fullJitter()`.
+   * @defaultValue No retries.
+   */
   readonly retry?: RetryPolicy;
   /**
    * Whether the request succeeds even if this call fails.
@@ -160,6 +164,10 @@ export interface ServerOptions {
    * @defaultValue None.
    */
   readonly calls?: readonly DownstreamCall[];
+  /**
+   * Whether the downstream calls run concurrently instead of in sequence.
+   * @defaultValue `false`
+   */
   readonly parallel?: boolean;
   /**
    * The fraction of requests that fail after their local work, from 0 to 1.

@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { CallError, crash, defineActor, defineScenario, holds, ms, run, s } from '../../../sim/index.ts';
 import { cardProvider, emptyLedger, postEntry, sumOfBalances } from '../../../models/index.ts';
 
-test('a ledger balances after any entries, and one that is posted again changes nothing', () => {
+test('a ledger balances after any entries, and posting is idempotent', () => {
   const accounts = fc.constantFrom('bank', 'sales', 'constructor', '__proto__');
   const entry = fc.record({
     id: fc.integer({ max: 9, min: 0 }).map(String),
@@ -35,13 +35,13 @@ test('a ledger balances after any entries, and one that is posted again changes 
   );
 });
 
-test('an entry that does not add up is refused, and posts nothing', () => {
+test('an unbalanced entry is rejected and posts nothing', () => {
   const ledger = emptyLedger();
   expect(() => postEntry(ledger, { id: 'a', postings: { bank: 5, sales: -4 } })).toThrow('amounts that add up to 0');
   expect(ledger.balances.size).toBe(0);
 });
 
-/** What the provider answers, one request after another; a number waits for so many seconds. */
+/** Sends the requests in order and returns the provider's responses. A number waits for that many seconds. */
 function answers(options, requests, faults = []) {
   const told = [];
   run(
@@ -93,7 +93,7 @@ describe('a card provider', () => {
   const capture = (id, amount) => ['capture', { id, amount }];
   const refund = (id, amount) => ['refund', { id, amount }];
 
-  test('captures in parts, never more than was authorised, and each under its name once', () => {
+  test('captures in parts, idempotently, and never more than was authorised', () => {
     const requests = [
       authorise(100),
       capture('a', 60),
@@ -105,7 +105,7 @@ describe('a card provider', () => {
     expect(answers({}, requests)).toEqual(['ok', 'ok', 'ok', 'too-much', 'ok', 'too-much']);
   });
 
-  test('refunds never more than was captured', () => {
+  test('never refunds more than was captured', () => {
     const requests = [
       authorise(100),
       refund('x', 1),
@@ -117,19 +117,19 @@ describe('a card provider', () => {
     expect(answers({}, requests)).toEqual(['ok', 'too-much', 'ok', 'too-much', 'ok', 'ok']);
   });
 
-  test('refuses a capture when the authorisation is over or given back, and gives back none that was captured', () => {
+  test('rejects a capture after expiry or void, and a void after a capture', () => {
     expect(answers({ holdFor: '2s' }, [authorise(5), 3, capture('a', 5)])).toEqual(['ok', 'expired']);
     expect(answers({}, [authorise(5), ['void', {}], capture('a', 5)])).toEqual(['ok', 'ok', 'voided']);
     expect(answers({}, [authorise(5), capture('a', 5), ['void', {}]])).toEqual(['ok', 'ok', 'captured']);
     expect(answers({}, [capture('a', 5)])).toEqual(['unknown']);
   });
 
-  test('takes back what is disputed once', () => {
+  test('charges back a disputed payment once', () => {
     const requests = [authorise(5), capture('a', 5), ['dispute', {}], ['dispute', {}], refund('x', 1)];
     expect(answers({}, requests)).toEqual(['ok', 'ok', 'ok', 'ok', 'too-much']);
   });
 
-  test('knows after a crash what it has answered', () => {
+  test('remembers acknowledged requests after a crash', () => {
     const requests = [authorise(5), capture('a', 5), 2, capture('a', 5), capture('b', 1)];
     expect(answers({}, requests, [crash({ node: 'provider', at: s(1), for: ms(100) })])).toEqual([
       'ok',

@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { constant, crash, defineScenario, holds, linkDelay, ms, run, s, uniform } from '../../../sim/index.ts';
 import { requestMix, cardProvider, checkout, client, eventStore, openLoop, warehouse } from '../../../models/index.ts';
 
-/** How many are sold when so many customers order one piece each, about at the same time. */
+/** Returns the number of items sold when the customers each order one at about the same time. */
 function sold(goods, { stock: pieces, customers, seed }) {
   let count = 0;
   run(
@@ -42,7 +42,7 @@ function sold(goods, { stock: pieces, customers, seed }) {
   return count;
 }
 
-test('[I3a] who looks first and takes later sells at most S + c - 1, and sometimes more than S; who reserves never does', () => {
+test('[I3a] check-then-take sells at most S + c - 1 and sometimes more than S, and reserving never oversells', () => {
   let most = 0;
   const rush = fc.record({
     stock: fc.integer({ min: 1, max: 5 }),
@@ -62,7 +62,7 @@ test('[I3a] who looks first and takes later sells at most S + c - 1, and sometim
   expect(most).toBeGreaterThan(0);
 });
 
-test('an order ends as others have been told, although it could end better after a crash', () => {
+test('an order keeps its published outcome, even if it could succeed after a crash', () => {
   const end = {};
   run(
     defineScenario({
@@ -80,7 +80,8 @@ test('an order ends as others have been told, although it could end better after
         world.node('other', { actor: client({ operation: reserve, target: stock, workload: once(0) }) });
         world.node('ann', { actor: client({ ...requestMix({ does: true }), target: till, workload: once(ms(500)) }) });
       },
-      // The event is stored, the till dies before it hears of that, and the piece is free again when it is back.
+      // The event is stored, the checkout crashes before the acknowledgement, and the item is free again when it
+      // restarts.
       faults: () => [
         linkDelay({ from: 'events', to: 'till', at: 0, for: s(1), extra: constant(ms(150)) }),
         crash({ node: 'till', at: ms(600), for: s(1) }),

@@ -3,7 +3,7 @@ import { s } from '../../../sim/index.ts';
 import { warehouse } from '../../../models/index.ts';
 import { drive, newWorld, runner } from '../../support/bare-world.ts';
 
-test('late copies of its requests sell nothing to an order that was told that its reservation is over', () => {
+test('delayed duplicate requests sell nothing to an order whose reservation has expired', () => {
   const world = newWorld();
   const stock = world.node('stock', { actor: warehouse({ stock: 1, expiresAfter: s(1) }) });
   const shop = runner(function* (ctx, log) {

@@ -24,7 +24,7 @@ interface Bench {
   state(): LoadBalancerState<unknown>;
 }
 
-/** A client, a balancer, and servers that take 5 ms; 100 requests a second. */
+/** A client at 100 requests per second, a load balancer, and servers that take 5 ms. */
 function bench(options: Partial<LoadBalancerOptions<ServiceProtocol, unknown>> = {}, servers = 3, rate = 100): Bench {
   const world = new World({ seed: 'balancer' });
   world.links({ latency: { kind: 'constant', value: 500 } });
@@ -61,19 +61,20 @@ describe('the load balancer', () => {
     expect(count('ejected', 'lb')).toBeGreaterThan(1);
   });
 
-  test('passes a timeout on when the message may have taken effect, and ejects the backend', () => {
+  test('returns a timeout if the request may have taken effect, and ejects the backend', () => {
     const { world, count } = bench();
     drive(world, s(5));
     crash(world, world.named('s1'));
     drive(world, s(25));
-    // Ejected after 3 timeouts, then for 5 s, 10 s, ...: all but a few requests go to the other two.
+    // The backend is ejected after 3 timeouts, for 5 s, then 10 s, and so on, so almost all requests go to the other
+    // two.
     expect(count('info')).toBeGreaterThanOrEqual(3);
     expect(count('info')).toBeLessThan(25);
     expect(count('fail')).toBe(0);
     expect(count('ok') + count('info')).toBe(count('offered'));
   });
 
-  test('repeats a definite refusal on another backend', () => {
+  test('retries a definite rejection on another backend', () => {
     const world = new World({ seed: 'refusals' });
     const refusing = world.node('s1', serverNode({ errorRate: 1 }));
     const healthy = world.node('s2', serverNode());
@@ -85,7 +86,7 @@ describe('the load balancer', () => {
     expect(world.metrics.counter('lb', 'ejected').value).toBe(0);
   });
 
-  test('takes a backend back after its ejection', () => {
+  test('restores a backend after its ejection', () => {
     const { world, state } = bench({ idempotent: ['request'] });
     drive(world, s(2));
     crash(world, world.named('s1'));
@@ -97,8 +98,9 @@ describe('the load balancer', () => {
     expect(world.metrics.counter('s1', 'served').value).toBeGreaterThan(before + 100);
   });
 
-  test('finds a dead backend by probes within (k−1)·interval + timeout … k·interval + timeout', () => {
-    // Law L7: interval 1 s, 2 failures, timeout 400 ms; the crash at 40 phases of the interval.
+  test('detects a dead backend by probes within (k−1)·interval + timeout … k·interval + timeout', () => {
+    // Law L7, with a 1 s interval, 2 failures and a 400 ms timeout. The crash happens at 40 offsets within the
+    // interval.
     const found: number[] = [];
     for (let phase = 0; phase < 40; phase++) {
       const { world, state } = bench(
@@ -119,7 +121,7 @@ describe('the load balancer', () => {
     expect(Math.abs(mean - 1_900)).toBeLessThan(19);
   });
 
-  test('uses a backend again when its probes succeed, and all of them when none is left', () => {
+  test('restores a backend when its probes succeed, and uses all backends when none is healthy', () => {
     const active = { interval: ms(200), timeout: ms(50), down: 2, up: 2 };
     const { world, state, count } = bench({ active, passive: false, idempotent: ['request'] });
     drive(world, s(2));
@@ -135,7 +137,7 @@ describe('the load balancer', () => {
     expect(count('info')).toBe(failed);
   });
 
-  test('probes go on after the balancer has crashed and come back', () => {
+  test('resumes probing after a restart', () => {
     const { world, count } = bench({ active: { interval: ms(200) } });
     drive(world, s(2));
     crash(world, world.named('lb'));
@@ -143,12 +145,12 @@ describe('the load balancer', () => {
     const before = count('probes', 'lb');
     restart(world, world.named('lb'));
     drive(world, s(5));
-    expect(count('probes', 'lb')).toBe(before + 3 * 9); // booted at 3.1 s, then every 200 ms; the last answers are due after 5 s
+    expect(count('probes', 'lb')).toBe(before + 3 * 9); // booted at 3.1 s, then probes every 200 ms; the last responses are due after 5 s
     drive(world, s(25));
     expect(count('ok') + count('fail') + count('info')).toBe(count('offered'));
   });
 
-  test('says what is wrong with its options', () => {
+  test('rejects invalid options', () => {
     expect(() => loadBalancer({ backends: [], policy: roundRobin() })).toThrow(
       'balancer.backends: got [], expected at least one backend',
     );
@@ -178,12 +180,15 @@ describe('the load balancer', () => {
       'balancer.affinity.kind: got "cookies", expected one of table, cookie; did you mean "cookie"?',
     ],
     [{ affinity: { kind: 'table' } }, 'balancer.affinity.sessionOf: got undefined, expected a function'],
-  ])('refuses %j: %s', (options, message) => {
+  ])('rejects %j: %s', (options, message) => {
     expect(() => bench(options as never)).toThrow(message);
   });
 });
 
-/** Backends that answer at once with their names, or as told; and one-request-at-a-time access to the balancer. */
+/**
+ * Backends that respond immediately with their names unless they are faulty, and helpers that send one request at a
+ * time.
+ */
 interface Echo {
   ask(payload: object): { readonly by: string; readonly cookie?: string };
   health(payload: object): true;
@@ -191,12 +196,12 @@ interface Echo {
 
 interface Probe {
   readonly world: World;
-  /** What the backends with these names do: refuse, or never answer. */
+  /** The faulty backends by name, which either reject requests or never respond. */
   readonly faulty: Map<string, 'refuses' | 'silent'>;
   state(): LoadBalancerState<unknown>;
-  /** Asks now, waits for the answer: who answered, or the code of the failure. */
+  /** Sends one request and returns the backend that responded, or the error code. */
   ask(payload?: object): string;
-  /** Who answered so many requests, 10 ms apart. */
+  /** Sends `count` requests 10 ms apart and returns the backends that responded. */
   answers(count: number, payload?: object): string[];
   count(name: string): number;
 }
@@ -251,8 +256,8 @@ function probe(options: Partial<LoadBalancerOptions<Echo, unknown>> = {}, server
   };
 }
 
-describe('passive health', () => {
-  test('ejections grow by one base time each, up to the longest, and quiet intervals take them back', () => {
+describe('passive health checks', () => {
+  test('each ejection is one base time longer, up to the maximum, and quiet intervals shorten it again', () => {
     const passive = { failures: 1, ejectFor: '1s', longest: '3s', interval: '5s' } as const;
     const { faulty, state, ask, world } = probe({ passive, idempotent: ['ask'] }, 2);
     const ejection = (): number => {
@@ -269,7 +274,7 @@ describe('passive health', () => {
     expect(ejection()).toBe(2);
   });
 
-  test('no more than the share is out at a time', () => {
+  test('at most maxEjected of the backends are ejected at once', () => {
     const passive = { failures: 1, ejectFor: '10s' } as const;
     const out = (maxEjected: number): number => {
       const { faulty, state, answers, world } = probe({ passive: { ...passive, maxEjected }, idempotent: ['ask'] }, 5);
@@ -298,7 +303,7 @@ describe('passive health', () => {
     expect(ejected()).toBe(out);
   });
 
-  test('refusals eject only when they count', () => {
+  test('rejections cause an ejection only with countRejections', () => {
     for (const refusals of [false, true]) {
       const { faulty, answers, count } = probe({ passive: { failures: 3, refusals }, attempts: 1 });
       faulty.set('s1', 'refuses');
@@ -312,7 +317,7 @@ describe('passive health', () => {
     const { faulty, ask, count, state, world } = probe({ passive, attempts: 1 }, 6);
     let asked = 0;
     while (count('ejected') === 0 && asked < 1_000) {
-      // s1 is asked by every sixth request.
+      // s1 receives every sixth request.
       if (asked++ % 12 === 0) faulty.set('s1', 'refuses');
       else if (asked % 12 > 6) faulty.delete('s1');
       ask();
@@ -322,8 +327,8 @@ describe('passive health', () => {
   });
 });
 
-describe('panic', () => {
-  test('below the threshold all are used, above it the healthy ones', () => {
+describe('panic mode', () => {
+  test('uses all backends below the threshold, and only the healthy ones above it', () => {
     const passive = { failures: 1, ejectFor: '10s', maxEjected: 1 } as const;
     for (const [panic, used] of [
       [0.3, 1],
@@ -343,7 +348,7 @@ describe('panic', () => {
 });
 
 describe('slow start', () => {
-  test('a backend that comes back gets its share step by step', () => {
+  test('a recovered backend regains its traffic gradually', () => {
     const slowStart = { window: '10s', minimum: 0.1 } as const;
     const policy = randomBackend() as BalancerPolicy<unknown>;
     const { faulty, answers, ask, state, world } = probe(
@@ -363,7 +368,8 @@ describe('slow start', () => {
       while (world.now < from) ask();
       return answers(150).filter((by) => by === 's1').length / 150;
     };
-    // 150 requests take 2 s. Weights 0.1…0.2 to 1 give shares around 0.13, 0.33…0.41, and a half.
+    // 150 requests take 2 s. As the weight grows from 0.1…0.2 to 1, the fraction is about 0.13, then 0.33…0.41, then
+    // 0.5.
     const [early, middle, late] = [shareOf(back), shareOf(back + s(5)), shareOf(back + s(11))] as const;
     const error = 4 * Math.sqrt(0.25 / 150);
     expect(Math.abs(early - 0.13)).toBeLessThan(error);
@@ -381,7 +387,7 @@ describe('content routing', () => {
     { path: '/api/reports', pool: 'reports' },
   ]);
 
-  test('the longest path wins, then a header, by whole elements', () => {
+  test('the longest path wins, matched by whole segments, and then a header', () => {
     const poolOf = (path?: string, headers?: Record<string, string>) =>
       routes('ask', { ...(path === undefined ? {} : { path }), ...(headers === undefined ? {} : { headers }) });
     expect([poolOf(), poolOf('/'), poolOf('/apiary'), poolOf('/api'), poolOf('/api/orders/7')]).toEqual([
@@ -397,7 +403,7 @@ describe('content routing', () => {
     expect(() => contentRouting([{ path: '/api/', pool: 'api' }])).toThrow('contentRouting[0].path');
   });
 
-  test('a request goes to its pool only, even when all of that is down; one of no pool is refused', () => {
+  test('a request stays in its pool even if the whole pool is down, and one without a pool is rejected', () => {
     const world = probe().world;
     const ref = (id: string): NodeRef<Echo> => ({ id, index: world.named(id).index });
     const pools = { api: [ref('s1')], web: [ref('s2'), ref('s3')] };
@@ -418,7 +424,7 @@ describe('content routing', () => {
 describe('session affinity', () => {
   const sessionOf = (_message: string, payload: unknown): string => (payload as { session?: string }).session ?? '';
 
-  test('a stick table keeps a session with its backend until that is away, and moves it for good', () => {
+  test('a stick table keeps a session on its backend until that fails, then moves it permanently', () => {
     const { answers, faulty, count } = probe({
       affinity: { kind: 'table', sessionOf },
       idempotent: ['ask'],
@@ -436,7 +442,7 @@ describe('session affinity', () => {
     expect(count('rebound')).toBe(1);
   });
 
-  test('the table forgets what is old, the longest unseen beyond its size, and everything in a crash', () => {
+  test('the stick table drops expired sessions, the least recently used beyond its size, and all in a crash', () => {
     const { answers, state, world, ask } = probe({ affinity: { kind: 'table', sessionOf, size: 3, expire: '2s' } });
     for (const session of ['a', 'b', 'c', 'a', 'd']) ask({ session });
     expect([...state().sessions.keys()]).toEqual(['c', 'a', 'd']);
@@ -449,7 +455,7 @@ describe('session affinity', () => {
     expect(state().sessions.size).toBe(0);
   });
 
-  test('a cookie keeps the session, also through a crash of the balancer', () => {
+  test('a cookie keeps the session across a crash of the load balancer', () => {
     const { ask, world, faulty } = probe({
       affinity: {
         kind: 'cookie',
@@ -469,7 +475,7 @@ describe('session affinity', () => {
   });
 });
 
-test('least connections, active and passive health, slow start and a stick table give the same run on the recorded path', () => {
+test('least connections, health checks, slow start and a stick table give the same run with tracing', () => {
   const digests = [undefined, new Trace({})].map((trace) => {
     const world = new World({ seed: 'recorded', trace });
     const backends = Array.from({ length: 4 }, (_, i) => world.node(`s${i + 1}`, serverNode({ service: '5ms' })));

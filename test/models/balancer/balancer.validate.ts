@@ -1,4 +1,4 @@
-/** Balancers, piece by piece: published sequences, balls in bins, and detection times. */
+/** Validates load balancer components against published sequences, balls-into-bins results and detection times. */
 import { describe, expect, test } from '@jest/globals';
 import { RandomStream, ms, s } from '../../../sim/index.ts';
 import { crash } from '../../../sim/world/lifecycle.ts';
@@ -30,7 +30,7 @@ test.each([
   ]);
 });
 
-describe('[L7] detection by probes, crash at 100 phases of the interval; also (4, 3, 1), which is in no table', () => {
+describe('[L7] detection by probes, with a crash at 100 offsets in the interval; also the unpublished case (4, 3, 1)', () => {
   test.each([
     [5, 2, 2, 7, 9.5, 12],
     [10, 3, 5, 25, 30, 35],
@@ -44,7 +44,7 @@ describe('[L7] detection by probes, crash at 100 phases of the interval; also (4
       const backends = [1, 2].map((n) => world.node(`s${n}`, serverNode()));
       const active = { interval: s(interval), timeout: s(timeout), down };
       world.node('lb', { actor: loadBalancer<ServiceProtocol, object>({ backends, policy: roundRobin(), active }) });
-      // Probes take half a millisecond to get there.
+      // Probes take half a millisecond to arrive.
       const at = 2 * s(interval) + Math.round(((i + 0.5) / phases) * s(interval)) + 500;
       drive(world, at);
       crash(world, world.named('s1'));
@@ -75,8 +75,8 @@ describe('[L7] detection by probes, crash at 100 phases of the interval; also (4
   });
 });
 
-describe('[L8] balls in bins, as many as bins, 10 × 100,000; d = 4 is in no table', () => {
-  /** The fluid limit: s(i+1)' = s(i)^d − s(i+1)^d, from time 0 to 1, by Runge and Kutta. */
+describe('[L8] n balls into n bins, 10 × 100,000; d = 4 is unpublished', () => {
+  /** Integrates the fluid limit s(i+1)' = s(i)^d − s(i+1)^d from time 0 to 1 with the Runge-Kutta method. */
   const fluid = (d: number): readonly number[] => {
     let level = [1, 0, 0, 0, 0, 0, 0];
     const slope = (at: readonly number[]): number[] =>

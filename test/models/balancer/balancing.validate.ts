@@ -1,4 +1,7 @@
-/** Load balancing against Mitzenmacher's table and limits, and the order of the policies. Ten seeds a cell. */
+/**
+ * Validates load balancing against Mitzenmacher's table and limits, and the ranking of the policies. Each cell uses ten
+ * seeds.
+ */
 import { describe, expect, test } from '@jest/globals';
 import { leastConnections, powerOfChoices, randomBackend, roundRobin } from '../../../models/index.ts';
 import type { BalancerPolicy } from '../../../models/index.ts';
@@ -7,18 +10,18 @@ import { queuesUnder } from './jump-chain.ts';
 import { judge, seedsFor, tell } from '../oracle-table.ts';
 import { balanced } from '../station.ts';
 
-/** Share of the queues with at least i jobs, with n → ∞ and d choices: λ^((d^i − 1)/(d − 1)). */
+/** Returns the fraction of queues with at least i jobs, for n → ∞ and d choices: λ^((d^i − 1)/(d − 1)). */
 const tailOf = (load: number, choices: number): readonly number[] =>
   Array.from({ length: 12 }, (_, i) => load ** (choices === 1 ? i : (choices ** i - 1) / (choices - 1)));
 
-/** Mean response with n → ∞ and d choices: Σ λ^((d^i − d)/(d − 1)). */
+/** Returns the mean response time for n → ∞ and d choices: Σ λ^((d^i − d)/(d − 1)). */
 function limitOf(load: number, choices = 2): number {
   let sum = 0;
   for (let i = 1; i < 60; i++) sum += load ** ((choices ** i - choices) / (choices - 1));
   return sum;
 }
 
-describe('[L2] the power of two choices; also at 0.6, with three choices, and 20 and 300 queues, which are in no table', () => {
+describe('[L2] the power of two choices; also the unpublished cases of load 0.6, three choices, and 20 and 300 queues', () => {
   const runs = (load: number, n: number, time: number, choices = 2) =>
     seedsFor(`l2/${load}/${n}/${choices}`, 24).map((seed) =>
       queuesUnder(powerOfChoices({ choices }), { seed, load, n, time, from: tailOf(load, choices) }),
@@ -71,7 +74,7 @@ describe('[L2] the power of two choices; also at 0.6, with three choices, and 20
   test.each([
     [0.7, 1.6211, 15_000],
     [0.9, 2.6564, 60_000],
-  ])('100 servers behind the balancer at %d, through clients and network', (load, published, jobs) => {
+  ])('100 servers behind the load balancer at %d, with clients and a network', (load, published, jobs) => {
     const figures = seedsFor(`l2/world/${load}`, 10).map((seed) =>
       balanced({ seed, load: load * 100, jobs, servers: 100, warmUp: 0.3 }, powerOfChoices()),
     );
@@ -79,7 +82,7 @@ describe('[L2] the power of two choices; also at 0.6, with three choices, and 20
   });
 });
 
-describe('[L3] the order of the policies over five servers at 0.8', () => {
+describe('[L3] the ranking of the policies for five servers at 0.8', () => {
   test('M/M/n ≤ least connections ≤ two choices ≤ random, least connections ≤ round robin ≤ random', () => {
     const seeds = seedsFor('l3/five', 10);
     const mean = (policy: BalancerPolicy<unknown>): number => {

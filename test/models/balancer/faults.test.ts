@@ -1,4 +1,4 @@
-/** Every policy, with everything switched on, under random crashes, pauses and slow servers. */
+/** Tests every policy with all features enabled, under random crashes, pauses and slow servers. */
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { constant, exponential, fixedBackoff, ms, s } from '../../../sim/index.ts';
@@ -47,7 +47,8 @@ interface Incident {
 }
 
 /**
- * A pair of balancers with an address, pools, sticky sessions, slow start and both kinds of health checks, before four servers.
+ * Builds a VRRP pair of load balancers in front of four servers, with pools, sticky sessions, slow start and both kinds
+ * of health checks.
  */
 function world(policy: AnyPolicy, seed: string, trace?: Trace): World {
   const one = new World({ seed, trace });
@@ -122,7 +123,7 @@ function visit(one: World, { node: id, what, at, length }: Incident): void {
   one.at(ms(at + length), { fire: () => act(false) });
 }
 
-/** Whether nothing goes on at some instant between two rounds of probes. */
+/** Returns whether the node is idle at some instant between two rounds of probes. */
 function rests(one: World, id: string): boolean {
   const until = one.now + ms(100);
   while (one.named(id).flows.count > 0 && one.now < until) drive(one, one.now + ms(1));
@@ -130,7 +131,7 @@ function rests(one: World, id: string): boolean {
 }
 
 describe.each(POLICIES.map((make) => [make().name, make] as const))('%s', (_name, make) => {
-  test('completes every request once, leaves nothing behind, and runs alike on both paths', () => {
+  test('completes every request once, leaks nothing, and runs the same with and without tracing', () => {
     fc.assert(
       fc.property(fc.array(incident, { maxLength: 6 }), fc.string({ minLength: 1 }), (incidents, seed) => {
         const digests = [undefined, new Trace({})].map((trace) => {

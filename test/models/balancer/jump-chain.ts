@@ -1,32 +1,35 @@
 /**
- * Queues under a balancing policy as a jump chain: thousands of queues for a long time, and nothing but the policy is
- * simulated.
+ * Simulates queues under a balancing policy as a jump chain. Only the policy runs, so thousands of queues can be
+ * simulated for a long time.
  */
 import { RandomStream } from '../../../sim/index.ts';
 import type { BalancerPolicy } from '../../../models/index.ts';
 
 export interface QueuesRun {
   readonly seed: string;
-  /** Arrivals per queue and mean service time. */
+  /** The arrivals per queue per mean service time. */
   readonly load: number;
   readonly n: number;
-  /** Mean service times that are measured, after a third as many that are not. */
+  /** The measured duration in mean service times. A warm-up of a third of that comes first. */
   readonly time: number;
-  /** Share of the queues that begin with at least i jobs. Default: all begin empty. */
+  /**
+   * The fraction of queues that start with at least i jobs.
+   * @defaultValue All start empty.
+   */
   readonly from?: readonly number[];
 }
 
 export interface QueuesMeasured {
-  /** Mean time in the system, in mean service times, by Little's law. */
+  /** The mean time in the system, in mean service times, by Little's law. */
   readonly response: number;
-  /** Share of the queues with at least i jobs, in the mean over time. */
+  /** The time-averaged fraction of queues with at least i jobs. */
   readonly atLeast: readonly number[];
 }
 
 /**
- * n exponential servers of rate 1 with Poisson arrivals, uniformised: each step is an arrival, which the policy places, or the
- * end of a service at any of the queues, to no effect where it is empty. Steps are equally long on average, so means over steps
- * are means over time.
+ * Simulates n exponential servers of rate 1 with Poisson arrivals, by uniformisation. Each step is an arrival, which
+ * the policy places, or a departure from a random queue, which has no effect if that is empty. Steps have the same mean
+ * length, so averages over steps are averages over time.
  */
 export function queuesUnder<S>(
   policy: BalancerPolicy<S>,
@@ -40,7 +43,7 @@ export function queuesUnder<S>(
   const placing = { key: '', now: 0, random };
   const arrives = load / (1 + load);
   const perTime = n * (1 + load);
-  /** Of each length, how many queues have it or more. */
+  /** For each length, the number of queues that are at least that long. */
   const longer = new Int32Array(1_000);
   const sums = new Float64Array(12);
   for (const { inFlight } of queues) for (let i = 1; i <= inFlight; i++) longer[i] = (longer[i] as number) + 1;
@@ -65,7 +68,7 @@ export function queuesUnder<S>(
     }
     if (step < 0) continue;
     total += present;
-    // Queue lengths change slowly: a look each hundredth of a mean service time or so is enough.
+    // Queue lengths change slowly, so sampling once every n steps is enough.
     if (step % n === 0) for (let i = 1; i < sums.length; i++) sums[i] = (sums[i] as number) + (longer[i] as number);
   }
   const looks = Math.ceil(measured / n);

@@ -1,4 +1,4 @@
-/** Redundant balancers: one address that moves (VRRP), or two that clients know. */
+/** Tests redundant load balancers: active-passive with a virtual address (VRRP), and active-active. */
 import { describe, expect, test } from '@jest/globals';
 import { fixedBackoff, ms, s } from '../../../sim/index.ts';
 import type { NodeRef } from '../../../sim/index.ts';
@@ -12,7 +12,7 @@ import { drive } from '../../support/bare-world.ts';
 
 interface Pair {
   readonly world: World;
-  /** Names of the balancers that are master now. */
+  /** Returns the names of the load balancers that are currently master. */
   masters(): string[];
   owner(): string | undefined;
   count(name: string): number;
@@ -21,7 +21,10 @@ interface Pair {
 const LATENCY = 500;
 const request = () => ({ message: 'request', payload: {} }) as const;
 
-/** Two balancers, lb1 preferred, one address; adverts every 100 ms, so master-down is 300 ms and a skew. */
+/**
+ * Builds two load balancers that share an address, with lb1 preferred. They advertise every 100 ms, so master-down is
+ * 300 ms plus the skew.
+ */
 function pair(options: Partial<VrrpOptions> = {}, seed = 'pair', trace?: Trace): Pair {
   const world = new World({ seed, trace });
   world.links({ latency: { kind: 'constant', value: LATENCY } });
@@ -53,15 +56,15 @@ function pair(options: Partial<VrrpOptions> = {}, seed = 'pair', trace?: Trace):
   };
 }
 
-/** Runs until the address is at `id`; returns how long that took. */
+/** Runs until `id` owns the address, and returns the elapsed time. */
 function until(one: Pair, id: string, most = s(5)): number {
   const from = one.world.now;
   while (one.owner() !== id && one.world.now < from + most) drive(one.world, one.world.now + ms(1));
   return one.world.now - from;
 }
 
-describe('active and passive: VRRP', () => {
-  test('the one with the higher priority becomes master, and the only one', () => {
+describe('active-passive with VRRP', () => {
+  test('the higher priority becomes the only master', () => {
     const one = pair();
     // 3 · 100 ms + (256 − 200) / 256 · 100 ms = 321.875 ms
     expect(until(one, 'lb1')).toBe(ms(323));
@@ -70,7 +73,7 @@ describe('active and passive: VRRP', () => {
     expect(one.world.metrics.counter('lb2', 'takeovers').value).toBe(0);
   });
 
-  test('a crash of the master costs between 2 and 3 intervals and the skew, and no request that is tried again', () => {
+  test('failover takes between 2 and 3 intervals plus the skew, and loses no request that is retried', () => {
     for (const phase of [0, 20, 40, 60, 80, 99]) {
       const one = pair();
       drive(one.world, s(3) + ms(phase));
@@ -85,7 +88,7 @@ describe('active and passive: VRRP', () => {
     }
   });
 
-  test('the preferred one takes the address back when it returns, unless it may not', () => {
+  test('the preferred router takes the address back when it recovers, unless pre-emption is off', () => {
     for (const preempt of [true, false]) {
       const one = pair({ preempt });
       drive(one.world, s(2));
@@ -97,7 +100,7 @@ describe('active and passive: VRRP', () => {
     }
   });
 
-  test('a master that was paused too long finds that it is one no more', () => {
+  test('a master that was paused for too long resolves the conflict with its successor', () => {
     const one = pair({ preempt: false, priority: 100 });
     drive(one.world, s(2));
     const [first] = one.masters() as [string];
@@ -106,12 +109,12 @@ describe('active and passive: VRRP', () => {
     const [second] = one.masters().filter((id) => id !== first) as [string];
     resume(one.world, one.world.named(first));
     drive(one.world, s(5));
-    // Equal priorities: the greater name stays.
+    // With equal priorities, the greater name stays master.
     expect(one.masters()).toEqual([[first, second].sort()[1]]);
     expect(one.owner()).toBe(one.masters()[0]);
   });
 
-  test('two that cannot hear each other are both master, and one again afterwards', () => {
+  test('partitioned routers both become master, and one steps down after the partition', () => {
     const one = pair();
     drive(one.world, s(2));
     const cut: Condition = {
@@ -128,7 +131,7 @@ describe('active and passive: VRRP', () => {
     expect(one.masters()).toEqual(['lb1']);
   });
 
-  test('a backup refuses what reaches it', () => {
+  test('a backup rejects the requests that reach it', () => {
     const one = pair();
     const { world } = one;
     const target = { id: 'lb2', index: world.named('lb2').index } as NodeRef<ServiceProtocol>;
@@ -145,7 +148,7 @@ describe('active and passive: VRRP', () => {
     );
   });
 
-  test('is the same run on the recorded path', () => {
+  test('gives the same run with tracing', () => {
     const digests = [undefined, new Trace({})].map((trace) => {
       const one = pair({}, 'recorded', trace);
       drive(one.world, s(2));
@@ -158,15 +161,15 @@ describe('active and passive: VRRP', () => {
     expect(digests[1]).toBe(digests[0]);
   });
 
-  test('wrong options are named', () => {
+  test('rejects invalid options', () => {
     expect(() => pair({ priority: 255 })).toThrow('vrrp.priority: got 255, expected a whole number from 1 to 254');
     expect(() => pair({ peers: [] })).toThrow('vrrp.peers');
     expect(() => pair({ interval: 0 })).toThrow('vrrp.interval');
   });
 });
 
-describe('active and active: clients know both', () => {
-  test('a crash of one costs nobody a request that is tried again at the other', () => {
+describe('active-active, with clients that know both', () => {
+  test('a crash of one load balancer loses no request that is retried at the other', () => {
     const world = new World({ seed: 'both' });
     world.links({ latency: { kind: 'constant', value: LATENCY } });
     const backends = [1, 2].map((i) => world.node(`s${i}`, serverNode({ service: '1ms' })));

@@ -39,7 +39,7 @@ const broken = (now = 0) => ({ ok: false, refused: false, latency: 1, now });
 describe.each(POLICIES.map((make, i) => [`${i + 1}: ${make().name}`, make] as const))(
   'the contract of balancing policies: %s',
   (_name, make) => {
-    test('picks one of the candidates, whichever they are and whatever ended before', () => {
+    test('picks one of the candidates, for any candidates and earlier outcomes', () => {
       const candidates = fc.uniqueArray(
         fc.record({ index: fc.nat(6), inFlight: fc.nat(5), weight: fc.double({ min: 0.1, max: 4, noNaN: true }) }),
         { selector: ({ index }) => index, minLength: 1 },
@@ -65,13 +65,13 @@ describe.each(POLICIES.map((make, i) => [`${i + 1}: ${make().name}`, make] as co
       );
     });
 
-    test('draws nothing when there is one candidate', () => {
+    test('uses no random numbers when there is one candidate', () => {
       const random = new RandomStream('seed', 'policy');
       make().pick(make().init(views(3)), [view(1)], placing(random));
       expect(random.next()).toBe(new RandomStream('seed', 'policy').next());
     });
 
-    test('uses every one of equal backends', () => {
+    test('uses all backends when they are equal', () => {
       const policy = make();
       const state = policy.init(views(5));
       const random = new RandomStream('seed', 'policy');
@@ -84,7 +84,7 @@ describe.each(POLICIES.map((make, i) => [`${i + 1}: ${make().name}`, make] as co
       expect(used.size).toBe(5);
     });
 
-    test('its state is plain data and belongs to one balancer', () => {
+    test('has plain-data state that is not shared between load balancers', () => {
       const state = make().init(views(3));
       expect(JSON.parse(JSON.stringify(state))).toEqual(state);
       const policy = make();
@@ -95,7 +95,7 @@ describe.each(POLICIES.map((make, i) => [`${i + 1}: ${make().name}`, make] as co
   },
 );
 
-/** The names a, b, c, … of so many choices in a row, while all are candidates and none fails. */
+/** Returns the names (a, b, c, …) of `length` consecutive picks, with all backends available. */
 function sequence(policy: AnyPolicy, weights: readonly number[], length: number): string {
   const all = weights.map((weight, i) => view(i, 0, weight));
   const state = policy.init(all as readonly BackendIdentity[]);
@@ -108,7 +108,7 @@ describe('round robin', () => {
     expect(sequence(roundRobin() as AnyPolicy, [1, 1, 1, 1], 12)).toBe('abcdabcdabcd');
   });
 
-  test('skips a backend that is away and goes on behind it', () => {
+  test('skips an unavailable backend and continues with the next', () => {
     const policy = roundRobin();
     const state = policy.init(views(3));
     const random = new RandomStream('s', 'n');
@@ -123,12 +123,12 @@ describe('smooth weighted round robin', () => {
     [[4, 2, 1], 'abacaba'],
     [[3, 2, 1], 'abacba'],
     [[5, 3, 2], 'abcaabacba'],
-  ])('[L4] %j gives the published sequence, again and again', (weights, expected) => {
+  ])('[L4] %j repeats the published sequence', (weights, expected) => {
     const policy = smoothWeightedRoundRobin() as AnyPolicy;
     expect(sequence(policy, weights, 2 * expected.length)).toBe(expected + expected);
   });
 
-  test('[L4] current weights are those of the commit message', () => {
+  test("[L4] the current weights match NGINX's commit message", () => {
     const policy = smoothWeightedRoundRobin();
     const all = [5, 1, 1].map((weight, i) => view(i, 0, weight));
     const state = policy.init(all);
@@ -136,11 +136,11 @@ describe('smooth weighted round robin', () => {
       policy.pick(state, all, placing(new RandomStream('s', 'n')));
       return state.current.join(' ');
     });
-    // Of each pair of lines in the message the second: the first is before the chosen one has paid.
+    // These are the second lines of each pair in the message. The first lines are from before the total is subtracted.
     expect(after).toEqual(['-2 1 1', '-4 2 2', '1 -4 3', '-1 -3 4', '4 -2 -2', '2 -1 -1', '0 0 0']);
   });
 
-  test('is fair over any whole round, and never far from it in between', () => {
+  test('is exactly fair over a whole round, and nearly fair within one', () => {
     const weights = fc.array(fc.integer({ min: 1, max: 9 }), { minLength: 1, maxLength: 5 });
     fc.assert(
       fc.property(weights, (all) => {
@@ -154,7 +154,7 @@ describe('smooth weighted round robin', () => {
     );
   });
 
-  test('a failure lowers the effective weight for a while, a refusal does not', () => {
+  test('a failure lowers the effective weight temporarily, and a rejection does not', () => {
     const policy = smoothWeightedRoundRobin({ maxFails: 2 });
     const all = [view(0, 0, 4), view(1, 0, 4)];
     const state = policy.init(all);
@@ -169,7 +169,7 @@ describe('smooth weighted round robin', () => {
   });
 });
 
-/** How often each of three candidates is chosen in 30,000, where nothing ends. */
+/** Returns the fraction of 30,000 picks that each of three candidates gets, with no request finishing. */
 function shares(policy: AnyPolicy, all: readonly BackendView[]): number[] {
   const random = new RandomStream('shares', 'n');
   const state = policy.init(all);
@@ -181,7 +181,7 @@ function shares(policy: AnyPolicy, all: readonly BackendView[]): number[] {
   return counts.map((n) => n / 30_000);
 }
 
-/** 4 standard deviations of a binomial share with n = 30,000. */
+/** Four standard deviations of a binomial proportion with n = 30,000. */
 const near = (p: number): number => 4 * Math.sqrt((p * (1 - p)) / 30_000);
 
 describe('least connections', () => {
@@ -190,28 +190,28 @@ describe('least connections', () => {
       expect(Math.abs(share - 1 / 3)).toBeLessThan(near(1 / 3));
   });
 
-  test('counts requests in progress per weight', () => {
+  test('compares in-flight requests per unit of weight', () => {
     const random = new RandomStream('s', 'n');
     expect(leastConnections().pick({}, [view(0, 2, 1), view(1, 5, 3), view(2, 2, 1)], placing(random))).toBe(1);
   });
 });
 
 describe('random and the power of choices', () => {
-  test('random goes by weight', () => {
+  test('random respects the weights', () => {
     shares(randomBackend() as AnyPolicy, [view(0, 0, 3), view(1, 0, 2), view(2, 0, 5)]).forEach((share, i) => {
       const p = [0.3, 0.2, 0.5][i] as number;
       expect(Math.abs(share - p)).toBeLessThan(near(p));
     });
   });
 
-  test('two choices are two different backends: the most loaded of three is never chosen, the least loaded two times in three', () => {
+  test('two choices are distinct: of three backends, the most loaded is never picked, and the least loaded two times in three', () => {
     const [idle, middle, busy] = shares(powerOfChoices() as AnyPolicy, [view(0, 0), view(1, 1), view(2, 5)]);
     expect(busy).toBe(0);
     expect(Math.abs((idle as number) - 2 / 3)).toBeLessThan(near(2 / 3));
     expect(Math.abs((middle as number) - 1 / 3)).toBeLessThan(near(1 / 3));
   });
 
-  test('ties among the drawn are fair, one choice is random, and as many as there are is least connections', () => {
+  test('ties are broken fairly, one choice is random, and sampling all is least connections', () => {
     for (const share of shares(powerOfChoices() as AnyPolicy, [view(0), view(1), view(2)]))
       expect(Math.abs(share - 1 / 3)).toBeLessThan(near(1 / 3));
     for (const share of shares(powerOfChoices({ choices: 1 }) as AnyPolicy, [view(0), view(1, 9), view(2)]))
@@ -221,11 +221,11 @@ describe('random and the power of choices', () => {
     ]);
   });
 
-  test('[L8] balls in bins, quickly: 10,000 balls, two choices each', () => {
+  test('[L8] balls into bins, short version: 10,000 balls with two choices each', () => {
     const bins = new Array<number>(10_000).fill(0);
     const policy = powerOfChoices();
     const random = new RandomStream('l8', 'n');
-    // A view reads its bin, so that a ball costs no more than its two draws.
+    // Each view reads its bin lazily, so a ball costs only its two samples.
     const all = bins.map((_, index) => ({
       index,
       id: '',
@@ -249,7 +249,7 @@ describe('peak EWMA', () => {
   const pick = (state: ReturnType<typeof both.init>, now: number, candidates = all): number =>
     both.pick(state, candidates, placing(new RandomStream('s', `${now}`), '', now));
 
-  test('leaves a backend as soon as one answer was slow, and tries it again when that has decayed', () => {
+  test('leaves a backend after one slow response, and tries it again when that has decayed', () => {
     const state = both.init(all);
     both.ended?.(state, 0, ok(ms(5), s(1)));
     both.ended?.(state, 1, ok(ms(5), s(1)));
@@ -268,7 +268,7 @@ describe('peak EWMA', () => {
     expect(answers(s(40), s(60))).toEqual(new Set([0, 1]));
   });
 
-  test('the average rises at once and falls with e^(−time/decay)', () => {
+  test('the average rises immediately and decays with e^(−time/decay)', () => {
     const state = both.init(all);
     both.ended?.(state, 0, ok(1_000, 0));
     both.ended?.(state, 0, ok(200, s(10)));
@@ -278,7 +278,7 @@ describe('peak EWMA', () => {
     expect(state.cost[0]).toBe(5_000);
   });
 
-  test('costs grow with the requests in progress and shrink with the weight', () => {
+  test('the cost grows with in-flight requests and shrinks with the weight', () => {
     const state = both.init(all);
     both.ended?.(state, 0, ok(1_000, 0));
     both.ended?.(state, 1, ok(2_000, 0));
@@ -287,7 +287,7 @@ describe('peak EWMA', () => {
     expect(pick(state, 0, [view(0, 1), view(1, 1, 4)])).toBe(1);
   });
 
-  test('a backend that never answered is tried with one request at a time', () => {
+  test('a backend that has never responded gets one request at a time', () => {
     const state = both.init(all);
     both.ended?.(state, 0, ok(1_000, 0));
     expect(pick(state, 0)).toBe(1);
@@ -314,9 +314,9 @@ describe('hashing policies', () => {
     return { own: count((index) => index === 2) / 1_000, others: count((index) => index !== 2) / 1_000 };
   };
 
-  test('the same source has the same backend; when one goes, source hash moves most of the others too, consistent hash none', () => {
+  test('a source keeps its backend; removing a backend moves most other sources with source hashing, and none with consistent hashing', () => {
     const naive = moved(sourceHash() as AnyPolicy);
-    expect(Math.abs(naive.others - 0.6)).toBeLessThan(0.07); // of 4/5, 1/4 happen to stay
+    expect(Math.abs(naive.others - 0.6)).toBeLessThan(0.07); // of the other 4/5, a quarter stay by chance
     for (const policy of [consistentHash(), consistentHash({ placement: (members) => maglev({ members }) })]) {
       const { own, others } = moved(policy as AnyPolicy);
       expect(others).toBe(0);
@@ -324,7 +324,7 @@ describe('hashing policies', () => {
     }
   });
 
-  test('with bounded loads a hot key spills over to the next in its order', () => {
+  test('with bounded loads, a hot key spills over to its next backend', () => {
     const policy = consistentHash({ factor: 1.5 });
     const state = policy.init(views(4));
     const random = new RandomStream('s', 'n');
@@ -337,11 +337,11 @@ describe('hashing policies', () => {
       );
       inFlight[chosen] = (inFlight[chosen] as number) + 1;
     }
-    // Nobody has more than ⌈1.5 · 40 / 4⌉ = 15.
+    // No backend has more than ⌈1.5 · 40 / 4⌉ = 15.
     expect([...inFlight].sort((a, b) => b - a)).toEqual([15, 15, 10, 0]);
   });
 
-  test('wrong options are named', () => {
+  test('rejects invalid options', () => {
     expect(() => consistentHash({ factor: 1 })).toThrow('consistentHash.factor: got 1');
     expect(() => powerOfChoices({ choices: 0 })).toThrow('powerOfChoices.choices');
     expect(() => peakEwma({ decay: 0 })).toThrow('peakEwma.decay');

@@ -9,7 +9,10 @@ interface Echo {
   health(payload: object): true;
 }
 
-/** How many of 2,000 requests each of `servers` backends answers while those in `down` fail their probes; refusals by their codes. */
+/**
+ * Counts how many of 2,000 requests each backend serves while those in `down` fail their probes. Rejections are counted
+ * by code.
+ */
 function shares(
   servers: number,
   down: readonly string[],
@@ -67,7 +70,7 @@ function shares(
 
 describe('priority levels', () => {
   const levels = [0, 0, 0, 0, 0, 1, 1, 1, 1, 1];
-  /** The share of level 0. */
+  /** Returns the fraction of requests that level 0 serves. */
   const first = (down: number[], overProvisioning?: number): number => {
     const priorities = { levels, ...(overProvisioning === undefined ? {} : { overProvisioning }) };
     const names = down.map((i) => `s${i}`);
@@ -77,7 +80,7 @@ describe('priority levels', () => {
     return of([1, 2, 3, 4, 5]) / 2_000;
   };
 
-  test('the first takes all while it is healthy enough, and then as much as its health times 1.4', () => {
+  test('the first level takes all traffic while it is healthy enough, and then 1.4 times its healthy fraction', () => {
     expect(first([])).toBe(1);
     expect(first([1])).toBe(1);
     expect(Math.abs(first([1, 2]) - 0.84)).toBeLessThan(0.03);
@@ -85,12 +88,12 @@ describe('priority levels', () => {
     expect(first([1, 2, 3, 4, 5])).toBe(0);
   });
 
-  test('that are not healthy enough together share the load by their health', () => {
+  test('split the load by health when they are not healthy enough together', () => {
     // 28 % and 56 %.
     expect(Math.abs(first([1, 2, 3, 4, 6, 7, 8]) - 1 / 3)).toBeLessThan(0.04);
   });
 
-  test('are refused with the wrong number of levels', () => {
+  test('reject invalid options', () => {
     expect(() => first([], 0.5)).toThrow('balancer.priorities.overProvisioning: got 0.5');
     expect(() => shares(2, [], () => ({ priorities: { levels: [0] } }))).toThrow('expected 2 levels, one for each');
   });
@@ -99,7 +102,7 @@ describe('priority levels', () => {
 test.each([
   ['none', { 'no-route': 2_000 }],
   ['any', { s1: expect.any(Number), s2: expect.any(Number) }],
-] as const)('a request of no subset goes to %s', (fallback, expected) => {
+] as const)('a request that matches no pool goes to %s', (fallback, expected) => {
   const options = (backends: readonly NodeRef<Echo>[]) => ({
     pools: { one: [backends[0] as NodeRef<Echo>] },
     poolOf: (_message: string, payload: unknown) => (payload as { pool?: string }).pool,

@@ -1,4 +1,4 @@
-/** What a balancer does besides balancing: it ends encryption, and repeats replies. */
+/** Tests TLS termination and the response cache of the load balancer. */
 import { describe, expect, test } from '@jest/globals';
 import { constant, defineActor, ms, s, type Context, type Flow } from '../../../sim/index.ts';
 import { loadBalancer, roundRobin, type LoadBalancerOptions } from '../../../models/index.ts';
@@ -10,7 +10,9 @@ interface Clock {
   ask(payload: { readonly who: string; readonly key: string }): { readonly n: number };
 }
 
-/** A backend that counts its answers, and one client that asks as it is told: `who key` or a pause. */
+/**
+ * Builds a backend that numbers its responses, and a client that follows a script of `client key` requests and pauses.
+ */
 function asked(options: Partial<LoadBalancerOptions<Clock, unknown>>, acts: readonly string[], until = s(100)) {
   const world = new World({ seed: 'edge' });
   world.links({ latency: constant(ms(1)) });
@@ -46,7 +48,7 @@ function asked(options: Partial<LoadBalancerOptions<Clock, unknown>>, acts: read
   };
 }
 
-describe('encryption that ends at a balancer', () => {
+describe('TLS termination', () => {
   const tls = {
     clientOf: (_message: string, payload: unknown) => (payload as { readonly who: string }).who,
     handshake: constant(ms(5)),
@@ -55,14 +57,14 @@ describe('encryption that ends at a balancer', () => {
     sessionsFor: '30s',
   } as const;
 
-  test('costs a handshake once, little when a connection was idle, and a handshake again when the session is forgotten', () => {
+  test('costs one handshake, a cheap resumption after an idle period, and another handshake after the session expires', () => {
     const run = asked({ tls }, ['ann k', 'ann k', 'bob k', '15s', 'ann k', '40s', 'ann k']);
     run.end();
     expect(run.seen).toEqual(['1 after 9 ms', '2 after 4 ms', '3 after 9 ms', '4 after 5 ms', '5 after 9 ms']);
     expect([run.count('handshakes'), run.count('resumptions')]).toEqual([3, 1]);
   });
 
-  test('costs a handshake for everybody after a crash', () => {
+  test('costs every client a full handshake after a crash', () => {
     const run = asked({ tls }, ['ann k', 'bob k', '5s', 'ann k', 'bob k']);
     drive(run.world, s(2));
     crash(run.world, run.world.named('lb'));
@@ -72,7 +74,7 @@ describe('encryption that ends at a balancer', () => {
   });
 });
 
-describe('replies that a balancer repeats', () => {
+describe('the response cache', () => {
   const cached = {
     keyOf: (_message: string, payload: unknown) => {
       const { key } = payload as { readonly key: string };
@@ -82,14 +84,14 @@ describe('replies that a balancer repeats', () => {
     most: 2,
   } as const;
 
-  test('are those of the last two seconds, for whoever asks the same', () => {
+  test('serves identical requests from any client for its TTL', () => {
     const run = asked({ cached }, ['ann k', 'bob k', 'bob private', 'bob private', '2s', 'ann k']);
     run.end();
     expect(run.seen.map((line) => line[0])).toEqual(['1', '1', '2', '3', '4']);
     expect(run.count('cached')).toBe(1);
   });
 
-  test('are no more than it has room for', () => {
+  test('holds at most maxEntries responses', () => {
     const run = asked({ cached }, ['ann a', 'ann b', 'ann c', 'ann c', 'ann b', 'ann a']);
     run.end();
     expect(run.seen.map((line) => line[0])).toEqual(['1', '2', '3', '3', '2', '4']);
@@ -101,6 +103,6 @@ test.each([
   [{ tls: { clientOf: () => '', idle: 0 } }, 'balancer.tls.idle'],
   [{ cached: { keyOf: 'k' } }, 'balancer.cached.keyOf'],
   [{ cached: { keyOf: () => '', most: 0 } }, 'balancer.cached.most'],
-])('%j is refused by name', (options, field) => {
+])('%j is rejected with the field name', (options, field) => {
   expect(() => asked(options as never, [])).toThrow(field);
 });

@@ -1,4 +1,4 @@
-/** Three designs as a user writes them: parts in a row, and no adapter between them. */
+/** Tests three designs as a user would write them, with components chained without adapters. */
 import { describe, expect, test } from '@jest/globals';
 import {
   latencySlo,
@@ -37,7 +37,7 @@ import {
 
 const statusOf = ({ verdicts }, check) => verdicts.find((verdict) => verdict.check === check)?.status;
 
-/** Three API servers with a cache and a replicated store, behind a balancer. */
+/** Three API servers with a cache and a replicated store, behind a load balancer. */
 const shop = (cached) =>
   defineScenario({
     name: 'shop',
@@ -81,8 +81,8 @@ const shop = (cached) =>
     checks: () => [linearizable(register()), latencySlo({ within: '250ms', share: 0.9 })],
   });
 
-describe('parts that plug together', () => {
-  test('what a replicated store promises holds for clients behind a balancer and three servers', () => {
+describe('chained components', () => {
+  test('a replicated store is linearizable for clients behind a load balancer and three servers', () => {
     const result = run(shop(false), { seed: '1' });
     expect(statusOf(result, 'linearizable register')).toBe('held');
     expect(result.verdicts.filter(({ status }) => status !== 'held')).toEqual([]);
@@ -91,7 +91,7 @@ describe('parts that plug together', () => {
     ).toBeGreaterThan(500);
   });
 
-  test('a cache on the call makes it quicker, and stale', () => {
+  test('a cache on the call makes reads faster, and stale', () => {
     const result = run(shop(true), { seed: '1' });
     const hits = result.metrics.counters
       .filter(({ name }) => name === 'hits')
@@ -131,7 +131,7 @@ describe('parts that plug together', () => {
       ],
     });
 
-  test('a slow provider charges twice when it ignores the names of operations, and once when it keeps them', () => {
+  test('a slow provider charges twice if it ignores idempotency keys, and once if it stores them', () => {
     expect(statusOf(run(checkout('ignored'), { seed: '1' }), 'charged once')).toBe('violated');
     expect(statusOf(run(checkout('durable'), { seed: '1' }), 'charged once')).toBe('held');
   });
@@ -181,7 +181,7 @@ describe('parts that plug together', () => {
     return { memory, result };
   };
 
-  test('a paused holder writes late, unless the store checks tokens', () => {
+  test('a paused lock holder writes late unless the store checks fencing tokens', () => {
     const seeds = Array.from({ length: 12 }, (_, i) => String(i));
     const late = seeds.filter((seed) => editing(false, seed).memory.overtaken > 0);
     expect(late.length).toBeGreaterThan(0);

@@ -12,38 +12,41 @@ const PARTS = {
   ],
 };
 
-test.each(Object.entries(PARTS))('%s takes requests without a name for as many things', (_name, [made, effectsOf]) => {
-  let effects;
-  run(
-    defineScenario({
-      name: 'unnamed',
-      question: 'How often is it done?',
-      duration: s(1),
-      recovery: false,
-      build({ world }) {
-        const target = world.node('part', { actor: made(world) });
-        world.node('nobody', { actor: courier() });
-        const operation = () => ({ message: 'ask', payload: { op: 'do', key: 'k' }, f: 'do' });
-        const workload = openLoop({ gap: '10ms', operations: 3 });
-        world.node('ann', { actor: client({ operation, target, workload }) });
-        return {};
-      },
-      checks: () => [
-        {
-          name: 'end',
-          kind: 'history',
-          promise: 'none',
-          begin: (view) => ({
-            finish() {
-              effects = effectsOf(view.state('part'));
-              return { check: 'end', kind: 'history', status: 'held', message: '' };
-            },
-          }),
+test.each(Object.entries(PARTS))(
+  '%s treats requests without an idempotency key as distinct',
+  (_name, [made, effectsOf]) => {
+    let effects;
+    run(
+      defineScenario({
+        name: 'unnamed',
+        question: 'How often is it done?',
+        duration: s(1),
+        recovery: false,
+        build({ world }) {
+          const target = world.node('part', { actor: made(world) });
+          world.node('nobody', { actor: courier() });
+          const operation = () => ({ message: 'ask', payload: { op: 'do', key: 'k' }, f: 'do' });
+          const workload = openLoop({ gap: '10ms', operations: 3 });
+          world.node('ann', { actor: client({ operation, target, workload }) });
+          return {};
         },
-      ],
-      expect: holds(),
-    }),
-    { seed: '1' },
-  );
-  expect(effects).toBe(3);
-});
+        checks: () => [
+          {
+            name: 'end',
+            kind: 'history',
+            promise: 'none',
+            begin: (view) => ({
+              finish() {
+                effects = effectsOf(view.state('part'));
+                return { check: 'end', kind: 'history', status: 'held', message: '' };
+              },
+            }),
+          },
+        ],
+        expect: holds(),
+      }),
+      { seed: '1' },
+    );
+    expect(effects).toBe(3);
+  },
+);

@@ -1,4 +1,4 @@
-/** Caches beside the store: tokens and the races that they cure, tiers of several servers, near caches. */
+/** Tests cache-aside: its races and lease tokens, tiers of several servers, and near caches. */
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { ConfigError, constant, ms, s, type NodeRef } from '../../../sim/index.ts';
@@ -45,11 +45,14 @@ interface AsideWorld {
   readonly options?: Partial<CacheAsideOptions>;
   readonly servers?: number;
   readonly tier?: (servers: readonly CacheServerRef[]) => CacheTier;
-  /** How long what b asks of the store is on its way. Default 1 ms. */
+  /**
+   * The latency of b's requests to the store.
+   * @defaultValue 1 ms.
+   */
   readonly toStore?: number;
 }
 
-/** Two applications, 1 ms from everything; what the store answers to `a` takes as long as `late` says. */
+/** Builds two applications that are 1 ms from everything. The store's responses to `a` take `late`. */
 function aside(body: Body, setting: AsideWorld = {}, late = ms(1), incident: (world: World) => void = () => {}) {
   const { server, options, servers = 1, tier = ([first]) => singleCache(first as CacheServerRef) } = setting;
   const world = new World({ seed: 'aside' });
@@ -86,7 +89,7 @@ const read = function* (front: Kv, ctx: Context<string[]>): Flow<unknown> {
 };
 
 describe('the races of cache-aside', () => {
-  /** a misses and is answered 20 ms late; b writes and deletes meanwhile. What does b read afterwards? */
+  /** a misses and gets the store's response 20 ms late. Meanwhile b writes and deletes the key, and later reads it. */
   const delayedFill: Body = function* (a, b, ctx, log) {
     yield* write(b, ctx, 'old');
     yield* ctx.all([read(a, ctx), after(ms(6), ctx, write(b, ctx, 'new'))]);
@@ -98,7 +101,7 @@ describe('the races of cache-aside', () => {
     ['shared', false, 'new'],
     ['exclusive', false, 'new'],
     ['exclusive', true, 'new'],
-  ] as const)('a fill that comes late, with tokens %s, strict %s: %s is read', (tokens, strict, seen) => {
+  ] as const)('a late fill with tokens %s and strict %s: %s is read', (tokens, strict, seen) => {
     const { lines, count } = aside(delayedFill, { server: { tokens }, options: { strict } }, ms(20));
     expect(lines).toEqual([seen]);
     expect(count('refused', 'k1')).toBe(tokens === 'none' ? 0 : 1);
@@ -118,7 +121,7 @@ describe('the races of cache-aside', () => {
     expect(aside(body, { options: { onWrite }, toStore: ms(10) }).lines).toEqual([seen]);
   });
 
-  /** a's write is first in the store, its answer last at a: setting, a overwrites what b has set. */
+  /** a's write reaches the store first, but its response arrives last, so a's set overwrites b's. */
   test.each([
     ['none', 'first'],
     ['shared', 'second'],
@@ -134,7 +137,7 @@ describe('the races of cache-aside', () => {
 });
 
 describe('leases', () => {
-  test('of a hundred readers one asks the store, and the others wait for it', () => {
+  test('one of a hundred readers queries the store, and the others wait for it', () => {
     const loads = (tokens: 'none' | 'exclusive'): number => {
       const { world, count } = aside(
         function* (a, b, ctx) {
@@ -148,7 +151,7 @@ describe('leases', () => {
     expect([loads('none'), loads('exclusive')]).toEqual([100, 1]);
   });
 
-  test('a token of somebody who never fills is void after a while, and not valid after a crash of the cache', () => {
+  test('an unused token expires, and no token is valid after a crash of the cache', () => {
     const world = new World({ seed: 'tokens' });
     const server = world.node('k1', {
       actor: cacheServer({ capacity: 10, policy: lru(), tokens: 'exclusive', tokenFor: ms(100) }),
@@ -181,7 +184,7 @@ describe('leases', () => {
     expect(world.named('app').state).toEqual(['token', 'wait', 'token', 'false', 'true', 'hit', 'token', 'false']);
   });
 
-  test('there are never more tokens than places', () => {
+  test('the number of tokens never exceeds the capacity', () => {
     const world = new World({ seed: 'many' });
     const server = world.node('k1', { actor: cacheServer({ capacity: 7, policy: lru(), tokens: 'shared' }) });
     world.node('app', {
@@ -197,7 +200,7 @@ describe('leases', () => {
 });
 
 describe('strict cache-aside', () => {
-  test('rather fails than reads past a cache that is away, and does not acknowledge what may still be cached', () => {
+  test('fails instead of bypassing an unavailable cache, and does not acknowledge a write whose key may still be cached', () => {
     const outcomes = (strict: boolean): string[] => {
       const setting = { server: { tokens: 'exclusive' as const }, options: { strict, cacheDeadline: ms(5) } };
       const body: Body = function* (a, _b, ctx, log) {
@@ -226,7 +229,7 @@ describe('tiers', () => {
   const moved = (tier: CacheTier, away: string): number =>
     keys.filter((key) => home(tier, key) !== away && home(tier, key) !== home(tier, key, [away])).length / keys.length;
 
-  test('[B4] when one of eight is away a ring moves nobody else’s keys, modulo six of seven', () => {
+  test('[B4] when one of eight servers is down, a ring moves no other server’s keys, and modulo moves six in seven', () => {
     const ring = shardedCaches({ servers: refs, placement: hashRing({ members: names }) });
     const naive = shardedCaches({ servers: refs, placement: modulo({ members: names }) });
     const own = keys.filter((key) => home(ring, key) === 'k3').length / keys.length;
@@ -235,7 +238,7 @@ describe('tiers', () => {
     expect(Math.abs(moved(naive, 'k3') - 6 / 8)).toBeLessThan(0.03);
   });
 
-  test('nobody is sent to a server that is away, and to nobody when all are', () => {
+  test('never return a server that is down, and return none if all are down', () => {
     const placement = hashRing({ members: names });
     const tiers = [shardedCaches({ servers: refs, placement }), replicatedCaches(refs), singleCache(refs[0] as never)];
     fc.assert(
@@ -251,7 +254,7 @@ describe('tiers', () => {
     );
   });
 
-  test('replicas are read each by its own readers, and a write reaches them all', () => {
+  test('each replica serves its own readers, and a write reaches all replicas', () => {
     const { held, count } = aside(
       function* (a, b, ctx) {
         yield* read(a, ctx);
@@ -266,7 +269,7 @@ describe('tiers', () => {
     expect(count('drops', 'k1') + count('drops', 'k2')).toBe(2);
   });
 
-  test('a server that fails three times in a row is away for a while, and its keys have another home', () => {
+  test('a server that fails three times in a row is ejected temporarily, and its keys move to another', () => {
     const { count, held } = aside(
       function* (a, _b, ctx) {
         for (let i = 0; i < 40; i++) yield* ctx.call(a, 'get', { key: `k${i % 10}` });
@@ -281,11 +284,11 @@ describe('tiers', () => {
     );
     expect([count('away', 'a'), count('past-the-cache', 'a')]).toEqual([1, 3]);
     expect(held('k2').length + held('k3').length).toBe(10);
-    // Ten keys once each, and three more while nobody knew.
+    // Each of ten keys is loaded once, plus three loads before the failure was detected.
     expect(count('get', 'store')).toBe(13);
   });
 
-  test('say what is wrong with their options', () => {
+  test('reject invalid options', () => {
     expect(() => replicatedCaches([])).toThrow(ConfigError);
     expect(() => shardedCaches({ servers: refs, placement: modulo({ members: ['k1', 'x'] }) })).toThrow(/placement/);
     const options = { tier: replicatedCaches(refs), store: {} as Kv };
@@ -304,7 +307,7 @@ describe('near caches', () => {
     readonly incident?: (world: World) => void;
     readonly until?: number;
   }
-  /** Near caches n1 and n2, 1 ms from the shared cache, which is 1 ms from the store. */
+  /** Builds the near caches n1 and n2, 1 ms from the shared cache, which is 1 ms from the store. */
   const nearWorld = (
     body: (near: readonly Kv[], ctx: Context<string[]>, log: (line: string) => void) => Flow<unknown>,
     { near: options = {}, shared = {}, incident = () => {}, until = s(5) }: NearWorld = {},
@@ -330,7 +333,7 @@ describe('near caches', () => {
     ];
     return { world, count, held, lines: world.named('app').state as string[] };
   };
-  /** What the shared cache sends to n1 is lost. */
+  /** Drops the messages from the shared cache to n1. */
   const cutOff = (world: World, from: number, until: number): void => {
     const condition: Condition = {
       name: 'cut',
@@ -342,7 +345,7 @@ describe('near caches', () => {
     world.at(until, { fire: () => world.network.lift(condition) });
   };
 
-  test('a hit costs no message; a write elsewhere makes it miss', () => {
+  test('a hit needs no message, and a write elsewhere causes a miss', () => {
     const { count, lines } = nearWorld(function* ([n1, n2], ctx, log) {
       yield* ctx.sleep(ms(10));
       const timed = function* (): Flow {
@@ -360,7 +363,7 @@ describe('near caches', () => {
     expect([count('hits', 'n1'), count('hits', 'shared')]).toEqual([2, 0]);
   });
 
-  test('of what was lost a synced one learns by asking, and one that relies on messages never', () => {
+  test('a synced cache recovers lost invalidations by polling, and one that relies on messages does not', () => {
     const seen = (coherence: 'messages' | 'synced'): string[] =>
       nearWorld(
         function* ([n1, n2], ctx, log) {
@@ -382,7 +385,7 @@ describe('near caches', () => {
     expect(seen('synced').slice(1)).toEqual(['new', 'new']);
   });
 
-  test('a time to live bounds it too', () => {
+  test('a TTL also bounds staleness', () => {
     const { lines } = nearWorld(
       function* ([n1, n2], ctx, log) {
         yield* ctx.sleep(ms(10));
@@ -399,7 +402,7 @@ describe('near caches', () => {
     expect(lines).toEqual(['null', 'new']);
   });
 
-  test('cut off for longer than it trusts it serves nothing of its own', () => {
+  test('a cache that is partitioned for longer than trust serves no hits', () => {
     const { count, lines } = nearWorld(
       function* ([n1], ctx, log) {
         yield* ctx.sleep(ms(10));
@@ -416,7 +419,7 @@ describe('near caches', () => {
     expect([lines, count('distrusted', 'n1')]).toEqual([['timeout'], 1]);
   });
 
-  test('when the shared cache has crashed, or forgotten what was missed, everything is dropped', () => {
+  test('everything is dropped if the shared cache crashed or no longer has the missed invalidations', () => {
     const fill = function* (near: readonly Kv[], ctx: Context<string[]>): Flow {
       yield* ctx.sleep(ms(10));
       for (const key of ['a', 'b', 'c']) yield* ctx.call(near[0] as Kv, 'get', { key });
@@ -441,7 +444,7 @@ describe('near caches', () => {
     expect([forgotten.held('n1'), forgotten.count('cleared', 'n1')]).toEqual([[], 2]);
   });
 
-  test('what the shared cache evicts or lets expire is dropped near too', () => {
+  test('a key that the shared cache evicts or expires is dropped from the near cache too', () => {
     const { held, world } = nearWorld(
       function* ([n1], ctx) {
         yield* ctx.sleep(ms(10));
@@ -453,7 +456,7 @@ describe('near caches', () => {
     expect([...(world.named('shared').state as CacheState<KeyOrder>).table.entries.keys()]).toEqual(['c', 'd']);
   });
 
-  test('say what is wrong with their options', () => {
+  test('reject invalid options', () => {
     const make = (options: object) => () => nearCache({ remote: {} as never, capacity: 1, policy: lru(), ...options });
     expect(make({ coherence: 'eventual' })).toThrow(/nearCache\.coherence/);
     expect(make({ trust: 1 })).toThrow(/nearCache\.trust/);

@@ -1,4 +1,4 @@
-/** Runs of caches that oracles are compared with: tables without a simulation around them, and small worlds. */
+/** Cache runs to compare with oracles: bare tables without a simulation, and small simulated systems. */
 import { NEVER, RandomStream, compile, constant, exponential, ms, s } from '../../../sim/index.ts';
 import { World } from '../../../sim/world/world.ts';
 import {
@@ -18,7 +18,7 @@ import {
 import type { CacheServerProtocol, EvictionPolicy, KvProtocol, Zipf } from '../../../models/index.ts';
 import { drive } from '../../support/bare-world.ts';
 
-/** Misses on a string of pages, separated by blanks. */
+/** Returns the number of misses for a space-separated reference string. */
 export function missesOn<S>(pages: string, frames: number, policy: EvictionPolicy<S>): number {
   const shape = new CacheShape<number, S>(frames, policy);
   const table = shape.empty();
@@ -33,7 +33,7 @@ export function missesOn<S>(pages: string, frames: number, policy: EvictionPolic
   return misses;
 }
 
-/** Hit ratio over `requests` independent references, after `warmUp`, by default a tenth as many. */
+/** Returns the hit ratio over `requests` independent references, after a warm-up that defaults to a tenth as many. */
 export function hitRatio<S>(
   law: Zipf,
   capacity: number,
@@ -56,7 +56,7 @@ export function hitRatio<S>(
   return hits / requests;
 }
 
-/** Hit ratio of one key with Poisson requests, `load` of them in a time to live, over `requests`. */
+/** Returns the hit ratio of one key over `requests` Poisson requests, with `load` requests per TTL. */
 export function ttlHitRatio(load: number, renewOnHit: boolean, seed: string, requests: number): number {
   const shape = new CacheShape<number, unknown>(1, fifo() as EvictionPolicy<unknown>);
   const table = shape.empty();
@@ -82,7 +82,7 @@ export function ttlHitRatio(load: number, renewOnHit: boolean, seed: string, req
 const KEYS = 20;
 const PERIODS = 100;
 
-/** Poisson writes of twenty keys, `load` of each between two flushes, which are a second apart. */
+/** Builds Poisson writes to twenty keys, with `load` writes per key between flushes, which are a second apart. */
 function writeBehindWorld(load: number, seed: string): World {
   const world = new World({ seed });
   world.links({ latency: constant(ms(1)) });
@@ -95,10 +95,12 @@ function writeBehindWorld(load: number, seed: string): World {
   return world;
 }
 
-/** Writes of a key between two flushes, and what of them reaches the store; the first two periods are left out. */
+/**
+ * Returns the writes per key and flush interval, and how many reach the store. The first two intervals are excluded.
+ */
 export function writesOfStore(load: number, seed: string): { readonly written: number; readonly flushed: number } {
   const world = writeBehindWorld(load, seed);
-  // A flush takes milliseconds: half a second later it is over.
+  // A flush takes milliseconds, so it has finished half a second later.
   const half = ms(500);
   const count = (node: string, name: string): number => world.metrics.counter(node, name).value;
   drive(world, s(2));
@@ -112,7 +114,7 @@ export function writesOfStore(load: number, seed: string): { readonly written: n
   return { written: writes / samples, flushed: (count('store', 'cas') - flushed) / samples };
 }
 
-/** Writes of a key that a crash at a random instant loses: those since the last flush. */
+/** Returns the writes per key that a crash at a random time loses, which are those since the last flush. */
 export function unflushed(load: number, seed: string): number {
   const world = writeBehindWorld(load, seed);
   const instants = new RandomStream(seed, 'instants');
@@ -127,7 +129,10 @@ export function unflushed(load: number, seed: string): number {
   return lost / (KEYS * (PERIODS - 2));
 }
 
-/** Most reads of the store in any tenth of a second, times ten: 2,000 reads a second of ten keys that are written now and then. */
+/**
+ * Returns the peak store reads per second, measured over 100 ms, for 2,000 reads per second of ten keys that are
+ * written occasionally.
+ */
 export function herdPeaks(tokens: 'none' | 'exclusive', seed: string): number {
   const world = new World({ seed });
   world.links({ latency: constant(ms(1)), transport: 'stream' });
@@ -146,7 +151,7 @@ export function herdPeaks(tokens: 'none' | 'exclusive', seed: string): number {
   world.node('app', { actor: client({ target: applications, workload, record: false, ...operations }) });
   let peak = 0;
   let before = 0;
-  // The cache is cold before the first second is over.
+  // The cache is cold during the first second.
   for (let tenth = 1; tenth <= 100; tenth++) {
     drive(world, ms(100 * tenth));
     const now = world.metrics.counter('store', 'get').value;

@@ -1,4 +1,4 @@
-/** The cache that sits in the way: reads, writes, races, refresh policies. */
+/** Tests the read-through cache: reads, writes, races and refresh policies. */
 import { describe, expect, test } from '@jest/globals';
 import { RandomStream, constant, ms, s } from '../../../sim/index.ts';
 import { crash, restart } from '../../../sim/world/lifecycle.ts';
@@ -18,7 +18,7 @@ import type { Context } from '../../../sim/world/context.ts';
 import type { Flow, NodeRef } from '../../../sim/world/actor.ts';
 import { drive, runner } from '../../support/bare-world.ts';
 
-/** A store 1 ms away behind a cache 1 ms away; `body` runs on a node beside them. */
+/** Builds a cache that is 1 ms from both the store and the node that runs `body`. */
 const bench = (
   options: Partial<CacheOptions<KeyOrder>>,
   body: (front: NodeRef<CacheProtocol>, ctx: Context<string[]>, log: (line: string) => void) => Flow<unknown>,
@@ -64,7 +64,7 @@ describe('the cache', () => {
     expect([count('hits'), count('misses')]).toEqual([2, 3]);
   });
 
-  test('with onWrite update the next read hits what was written', () => {
+  test('with onWrite update, the next read hits the written value', () => {
     const { lines, count } = bench({ onWrite: 'update' }, function* (front, ctx, log) {
       yield* ctx.call(front, 'put', { key: 'k', value: 'new' });
       log(JSON.stringify(yield* ctx.call(front, 'get', { key: 'k' })));
@@ -75,7 +75,7 @@ describe('the cache', () => {
     expect(count('hits')).toBe(2);
   });
 
-  test('a value is served for its time to live and not longer', () => {
+  test('a value is served for its TTL and no longer', () => {
     const { lines } = bench({ ttl: ms(100) }, function* (front, ctx, log) {
       yield* ctx.call(front, 'get', { key: 'k' });
       for (const wait of [90, 20]) {
@@ -88,10 +88,10 @@ describe('the cache', () => {
     expect(lines).toEqual(['2000', '4000']);
   });
 
-  /** A read that misses, overtaken by a write: the store answers the read with the old value before it takes the write. */
+  /** A write overtakes a read that missed: the store returns the old value before it applies the write. */
   function* overtaken(front: NodeRef<CacheProtocol>, ctx: Context<string[]>, log: (line: string) => void): Flow {
     yield* ctx.call(front, 'put', { key: 'k', value: 'old' });
-    // The read reaches the store first; its answer passes the write's on the way back.
+    // The read reaches the store first, but its response arrives after the write's.
     const read = function* (): Flow {
       yield* ctx.call(front, 'get', { key: 'k' });
     };
@@ -108,7 +108,7 @@ describe('the cache', () => {
     world.links({ latency: { kind: 'constant', value: 1_000 } });
     const store = world.ref<CacheProtocol>('store');
     const front = world.node('cache', { actor: cache({ store, capacity: 10, policy: lru(), fillGuard }) });
-    // Replies to reads are slow on the way back: they carry the old value past the write's acknowledgement.
+    // Responses to reads are slow, so the old value arrives after the write's acknowledgement.
     world.node(store, {
       actor: {
         role: 'slow-reader',
@@ -133,11 +133,11 @@ describe('the cache', () => {
     return world.named('app').state as string[];
   };
 
-  test('a read overtaken by a write does not pin the old value', () => {
+  test('a read overtaken by a write does not cache the old value', () => {
     expect(race(true)).toEqual(['new']);
   });
 
-  test('without the guard it does', () => {
+  test('without fillGuard, a read overtaken by a write caches the old value', () => {
     expect(race(false)).toEqual(['old']);
   });
 
@@ -187,11 +187,11 @@ describe('refresh policies', () => {
   const random = new RandomStream('refresh', 'steps');
   const at = (policy: RefreshPolicy, now: number): string => policy.step(value, now, random);
 
-  test.each([loadOnMiss(), singleFlight(), xFetch()])('$name loads what has expired', (policy) => {
+  test.each([loadOnMiss(), singleFlight(), xFetch()])('$name loads an expired value', (policy) => {
     expect([at(policy, 0), at(policy, 1_000), policy.grace]).toEqual(['serve', 'load', 0]);
   });
 
-  test('stale while revalidate serves it once more and has it loaded behind', () => {
+  test('stale-while-revalidate serves an expired value and reloads it in the background', () => {
     const policy = staleWhileRevalidate({ for: '500us' });
     expect([at(policy, 999), at(policy, 1_000), policy.grace, policy.shares]).toEqual([
       'serve',
@@ -201,7 +201,7 @@ describe('refresh policies', () => {
     ]);
   });
 
-  test('refresh ahead has it loaded behind when it is late in its time', () => {
+  test('refresh-ahead reloads in the background late in the TTL', () => {
     const policy = refreshAhead({ after: 0.8 });
     expect([at(policy, 799), at(policy, 800), at(policy, 999), at(policy, 1_000)]).toEqual([
       'serve',
@@ -225,7 +225,7 @@ describe('refresh policies', () => {
     expect(Math.abs(loads / n - p)).toBeLessThan(4 * Math.sqrt((p * (1 - p)) / n));
   });
 
-  /** A key asked for every millisecond for two seconds; loads take 20 ms, values live for 100 ms. */
+  /** Requests one key every millisecond for two seconds. Loads take 20 ms, and the TTL is 100 ms. */
   const stream = (refresh: RefreshPolicy) => {
     const { count, world, lines } = bench(
       { refresh, ttl: ms(100) },
@@ -246,30 +246,30 @@ describe('refresh policies', () => {
     return { loads: world.metrics.counter('store', 'get').value, waited: lines.length, stale: count('stale') };
   };
 
-  test('of a key asked for every millisecond that takes 22 to load, everybody loads; single flight: one, and all wait', () => {
+  test('with a request every millisecond and 22 ms loads, every reader loads, but with single flight one loads and the others wait', () => {
     const none = stream(loadOnMiss());
     const single = stream(singleFlight());
-    // Twenty-two loads, twenty of them for readers who came while the first was under way, every 120 ms.
+    // Every 120 ms there are 22 loads, twenty of them for readers that arrived during the first.
     expect(none.loads).toBeGreaterThan(300);
     expect(single.loads).toBeLessThan(20);
     for (const { waited, stale } of [none, single]) expect([waited > 300, stale]).toEqual([true, 0]);
   });
 
-  test('stale while revalidate and refresh ahead: nobody waits, one load for each value', () => {
+  test('with stale-while-revalidate and refresh-ahead, no reader waits and each value is loaded once', () => {
     for (const refresh of [staleWhileRevalidate({ for: ms(100) }), refreshAhead({ after: 0.7 })]) {
       const { loads, waited, stale } = stream(refresh);
       expect([waited, loads <= 50, stale > 0]).toEqual([0, true, refresh.grace > 0]);
     }
   });
 
-  test('XFetch: few wait and few load', () => {
+  test('with XFetch, few readers wait and few load', () => {
     const { loads, waited } = stream(xFetch());
     const none = stream(loadOnMiss());
     expect(loads).toBeLessThan(none.loads / 2);
     expect(waited).toBeLessThan(none.waited / 2);
   });
 
-  test('say what is wrong with their options', () => {
+  test('reject invalid options', () => {
     const store = { id: 's', index: 0 };
     expect(() => cache({ store, capacity: 1, policy: lru(), onWrite: 'updat' as never })).toThrow(
       'cache.onWrite: got "updat", expected one of invalidate, update; did you mean "update"?',
@@ -284,7 +284,7 @@ describe('refresh policies', () => {
   });
 });
 
-test('a warm cache has loaded its first keys before anybody asks, after each boot', () => {
+test('a warmed cache loads its keys before the first request, after every boot', () => {
   const { world, count } = bench({ warm: ['a', 'b'] }, function* (front, ctx) {
     yield* ctx.sleep(ms(50));
     for (const key of ['a', 'b', 'c']) yield* ctx.call(front, 'get', { key });

@@ -1,6 +1,7 @@
 /**
- * Caches against closed forms: hit ratios under Zipf popularity (Che's approximation for LRU, the exact law of FIFO and random eviction,
- * perfect LFU; 10 seeds × 400,000 requests), values that expire, what write-behind saves and loses, what leases save.
+ * Validates caches against closed forms: hit ratios under Zipf popularity (Che's approximation for LRU, the exact law
+ * of FIFO and random eviction, and perfect LFU; 10 seeds × 400,000 requests), TTL expiry, the savings and losses of
+ * write-behind, and the savings of leases.
  */
 import { describe, expect, test } from '@jest/globals';
 import { fifo, lfu, lru, randomEviction, zipf, type EvictionPolicy } from '../../../models/index.ts';
@@ -22,7 +23,7 @@ const computed = ([count, alpha, capacity]: readonly [number, number, number]): 
   return [count, alpha, capacity, ...ratios];
 };
 
-test('the closed forms of the tests give the published figures', () => {
+test('the closed forms in these tests reproduce the published values', () => {
   for (const row of published) {
     const [, , , ofLru, ofFifo, ofLfu] = computed([row[0], row[1], row[2]]);
     expect(ofLru).toBeCloseTo(row[3], 4);
@@ -31,9 +32,9 @@ test('the closed forms of the tests give the published figures', () => {
   }
 });
 
-describe('[C1] hit ratios; also (500, 0.9, 50) and (2000, 0.6, 300), which are in no table', () => {
+describe('[C1] hit ratios; also the unpublished cases (500, 0.9, 50) and (2000, 0.6, 300)', () => {
   const rows = [...published, computed([500, 0.9, 50]), computed([2_000, 0.6, 300])];
-  test.each(rows)('%d keys, exponent %d, %d places', (count, alpha, capacity, ofLru, ofFifo, ofLfu) => {
+  test.each(rows)('%d keys, exponent %d, capacity %d', (count, alpha, capacity, ofLru, ofFifo, ofLfu) => {
     const law = zipf(count, alpha);
     const cell = <S>(policy: EvictionPolicy<S>, figure: number, warmUp?: number) => {
       const name = `[C1] ${policy.name} N=${count} α=${alpha} C=${capacity}`;
@@ -41,13 +42,13 @@ describe('[C1] hit ratios; also (500, 0.9, 50) and (2000, 0.6, 300), which are i
       return { name, published: figure, figures, absolute: 0.003 };
     };
     const perfect = lfu({ counts: 'for-ever' });
-    // It learns what is popular by counting: a tenth of the row's 4,000,000 requests are for that.
+    // LFU has to learn the popularity, so a tenth of the row's 4,000,000 requests is warm-up.
     const counting = cell(perfect, ofLfu, 400_000);
     judge([cell(lru(), ofLru), cell(fifo(), ofFifo), cell(randomEviction(), ofFifo), counting]);
   });
 });
 
-describe('[C4] the hit ratio of a value that expires; also λT = 0.4 and 3', () => {
+describe('[C4] the hit ratio with a TTL; also λT = 0.4 and 3', () => {
   test.each([0.1, 0.4, 1, 3, 10])('λT = %d', (load) => {
     const cell = (renews: boolean, figure: number) => {
       const name = `[C4] λT=${load}, ${renews ? 'renewed on hits' : 'not renewed'}`;
@@ -77,7 +78,7 @@ describe('[C6] write-behind, a flush every second; also λT = 2.5', () => {
   });
 });
 
-test('[C7] leases cut the peak of what a herd asks of the store at least tenfold', () => {
+test('[C7] leases reduce the peak store load of a stampede at least tenfold', () => {
   const [none, leases] = ['none', 'exclusive'].map((tokens) => herdPeaks(tokens as 'none' | 'exclusive', 'herd'));
   tell(`[C7] peak reads of the store a second: ${none} without leases, ${leases} with (17,000 and 1,300 at Facebook)`);
   expect((none as number) / (leases as number)).toBeGreaterThanOrEqual(10);

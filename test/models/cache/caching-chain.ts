@@ -1,4 +1,4 @@
-/** A client, a limiter, a balancer, a caching strategy and a store, each on a node of its own, 1 ms apart. */
+/** Builds a client, a rate limiter, a load balancer, a caching strategy and a store, on separate nodes 1 ms apart. */
 import { expect } from '@jest/globals';
 import fc from 'fast-check';
 import { constant, fixedBackoff, ms, s } from '../../../sim/index.ts';
@@ -19,7 +19,7 @@ import { drive } from '../../support/bare-world.ts';
 import { befall, incidents } from '../../support/incident.ts';
 import type { Strategy } from './caching-strategies.ts';
 
-/** Longer after the last operation than the limiter's deadline, 30 s. */
+/** A time that is more than the limiter's 30 s timeout after the last operation. */
 export const AT_REST = s(45);
 
 export function chainWith(place: Strategy['place'], seed: string, trace?: Trace): World {
@@ -38,7 +38,10 @@ export function chainWith(place: Strategy['place'], seed: string, trace?: Trace)
   return world;
 }
 
-/** Under crashes, pauses and overload every operation completes once and nothing is left behind, on both paths alike. */
+/**
+ * Asserts that every operation completes once and nothing leaks under crashes, pauses and overload, with and without
+ * tracing.
+ */
 export function expectOneCompletionEach({ place, endless = 0 }: Strategy, numRuns: number): void {
   fc.assert(
     fc.property(incidents(10, 600), fc.string({ minLength: 1 }), (befalling, seed) => {

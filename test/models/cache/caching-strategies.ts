@@ -1,4 +1,4 @@
-/** Every caching strategy in front of a store, each on nodes of its own: `front`, and what is behind it. */
+/** Every caching strategy in front of a store. Each places a node named `front` and any others that it needs. */
 import { ms, type Actor, type NodeRef, type WorldBuilder } from '../../../sim/index.ts';
 import {
   cache,
@@ -24,9 +24,12 @@ export type Kv = NodeRef<KvProtocol>;
 
 export interface Strategy {
   readonly place: (world: WorldBuilder, store: Kv) => Kv;
-  /** Nothing stale is ever read, whatever happens at the same time; without a journal, as long as it does not crash. */
+  /** True if reads are never stale under concurrency. Without a journal, this assumes no crash. */
   readonly linearizable: boolean;
-  /** Flows that never end, on the node in front. Default 0. */
+  /**
+   * The number of flows on the front node that never end.
+   * @defaultValue `0`
+   */
   readonly endless?: number;
 }
 

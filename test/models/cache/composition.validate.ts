@@ -1,6 +1,6 @@
 /**
- * Caching strategies behind a limiter and a balancer: forty chains of incidents each, on both paths. And each of those that are
- * linearizable under random fault schedules.
+ * Validates caching strategies behind a rate limiter and a load balancer with forty fault sequences each, with and
+ * without tracing. The linearizable strategies are also checked under random fault schedules.
  */
 import { describe, expect, test } from '@jest/globals';
 import {
@@ -20,12 +20,9 @@ import type { KvProtocol } from '../../../models/index.ts';
 import { expectOneCompletionEach } from './caching-chain.ts';
 import { STRATEGIES, type Strategy } from './caching-strategies.ts';
 
-test.each(Object.entries(STRATEGIES))(
-  '%s: every operation completes once and nothing is left behind',
-  (_name, strategy) => {
-    expectOneCompletionEach(strategy, 40);
-  },
-);
+test.each(Object.entries(STRATEGIES))('%s: every operation completes once and nothing leaks', (_name, strategy) => {
+  expectOneCompletionEach(strategy, 40);
+});
 
 const comesBack = FAULT_FAMILIES.filter((family) => !['corruption', 'permanent'].includes(family));
 const withoutCrashes = comesBack.filter((family) => family !== 'crash' && family !== 'zone' && family !== 'disk');
@@ -67,7 +64,7 @@ describe.each(sound)('%s', (name, strategy) => {
   });
 });
 
-test('cache-aside without leases is not, and that is found', () => {
+test('the search finds that cache-aside without leases is not linearizable', () => {
   const scenario = scenarioOf(STRATEGIES['cache-aside'] as Strategy, true);
   const outcomes = searchSchedules(scenario, { seed: 'linearizable', profile: profileNamed('network'), count: 100 });
   expect([...outcomes].some(({ violated }) => violated.includes('linearizable register'))).toBe(true);

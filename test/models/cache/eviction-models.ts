@@ -1,7 +1,7 @@
-/** Eviction policies as plainly as they can be written: arrays, searched from one end to the other. */
+/** Reference implementations of the eviction policies, using arrays and linear search. */
 
 export interface PlainCache {
-  /** Whether it was there; brings it in. */
+  /** Accesses a key and inserts it on a miss. Returns whether it was a hit, and any evicted key. */
   ask(key: string): { readonly hit: boolean; readonly evicted?: string };
   remove(key: string): void;
 }
@@ -11,7 +11,7 @@ const without = (line: string[], key: string): void => {
   if (at >= 0) line.splice(at, 1);
 };
 
-/** LRU and FIFO: one line, the next victim first. */
+/** LRU and FIFO as one list, with the next victim first. */
 const oneLine =
   (moves: boolean) =>
   (capacity: number): PlainCache => {
@@ -29,7 +29,7 @@ const oneLine =
     };
   };
 
-/** The least count goes; of equals the one that has had it for longest. */
+/** Evicts the lowest count. A tie evicts the key that has had that count the longest. */
 const counting =
   (forEver: boolean) =>
   (capacity: number): PlainCache => {
@@ -84,7 +84,7 @@ const secondChance = (capacity: number): PlainCache => {
   };
 };
 
-/** The hand is a place in the line of the oldest to the newest. */
+/** SIEVE, with the hand as an index into the list from oldest to newest. */
 const sieving = (capacity: number): PlainCache => {
   const line: { key: string; mark: boolean }[] = [];
   let hand = 0;
@@ -101,7 +101,7 @@ const sieving = (capacity: number): PlainCache => {
         return { hit: true };
       }
       let evicted: string | undefined;
-      // The hand that has gone past the newest waits at the oldest.
+      // After the newest key, the hand wraps around to the oldest.
       if (line.length === capacity) {
         while ((line[hand] as { mark: boolean }).mark) {
           (line[hand] as { mark: boolean }).mark = false;
@@ -120,7 +120,9 @@ const sieving = (capacity: number): PlainCache => {
   };
 };
 
-/** The full version of the paper, Kin a quarter and Kout half of the capacity; the newest first, as there. */
+/**
+ * The full 2Q of the paper, with Kin a quarter and Kout half of the capacity. Lists are newest first, as in the paper.
+ */
 const twoQueues = (capacity: number): PlainCache => {
   const a1in: string[] = [];
   const a1out: string[] = [];
@@ -158,7 +160,9 @@ const twoQueues = (capacity: number): PlainCache => {
   };
 };
 
-/** ARC(c) of the paper, figure 4, case by case; the most recently used first. It knows no removals. */
+/**
+ * ARC(c) from figure 4 of the paper, case by case, with the most recently used key first. It does not support removals.
+ */
 const adaptive = (c: number): PlainCache => {
   const [t1, t2, b1, b2]: [string[], string[], string[], string[]] = [[], [], [], []];
   let p = 0;
@@ -207,7 +211,7 @@ const adaptive = (c: number): PlainCache => {
   };
 };
 
-/** By the policy's name. */
+/** The reference implementations, by policy name. */
 export const PLAIN: Readonly<Record<string, (capacity: number) => PlainCache>> = {
   lru: oneLine(true),
   fifo: oneLine(false),
@@ -219,7 +223,10 @@ export const PLAIN: Readonly<Record<string, (capacity: number) => PlainCache>> =
   arc: adaptive,
 };
 
-/** The fewest misses that any policy can have on a string of pages: evict what is needed again last (L. Belady, 1966). */
+/**
+ * Returns the optimal number of misses for a reference string: evict the page that is needed furthest in the future (L.
+ * Belady, 1966).
+ */
 export function fewestMisses(pages: readonly string[], frames: number): number {
   const cached: string[] = [];
   let misses = 0;

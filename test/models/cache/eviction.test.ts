@@ -1,4 +1,4 @@
-/** Who leaves a full cache, and when values are over. */
+/** Tests eviction policies and expiry. */
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { NEVER, RandomStream, s } from '../../../sim/index.ts';
@@ -48,7 +48,7 @@ const steps = fc.array(step, { maxLength: 120 });
 const places = fc.integer({ min: 1, max: 7 });
 
 describe.each(POLICIES)('the contract of eviction policies: %s', (name, make) => {
-  test('knows the keys that came and have not gone, and evicts one of them, each once', () => {
+  test('tracks exactly the cached keys, and evicts each of them once', () => {
     fc.assert(
       fc.property(steps, places, (acts, capacity) => {
         const policy = make();
@@ -73,7 +73,7 @@ describe.each(POLICIES)('the contract of eviction policies: %s', (name, make) =>
     );
   });
 
-  test('a table never holds more than its capacity and serves what it was given', () => {
+  test('a table never exceeds its capacity and returns the values that were stored', () => {
     fc.assert(
       fc.property(steps, places, (acts, capacity) => {
         const shape = new CacheShape<string, unknown>(capacity, make());
@@ -88,7 +88,7 @@ describe.each(POLICIES)('the contract of eviction policies: %s', (name, make) =>
     );
   });
 
-  test('an expired value is not served and makes room', () => {
+  test('an expired value is not served and frees its slot', () => {
     const shape = new CacheShape<number, unknown>(2, make());
     const table = shape.empty();
     shape.insert(table, 'a', entryOf(1, 10), random);
@@ -101,7 +101,7 @@ describe.each(POLICIES)('the contract of eviction policies: %s', (name, make) =>
   const plain = PLAIN[name];
   if (plain === undefined) return;
 
-  test('hits, misses and evicts as the policy written down plainly does', () => {
+  test('hits, misses and evicts like the reference implementation', () => {
     fc.assert(
       fc.property(fc.array(step, { maxLength: 200 }), places, (acts, capacity) => {
         const policy = make();
@@ -110,7 +110,7 @@ describe.each(POLICIES)('the contract of eviction policies: %s', (name, make) =>
         const reference = plain(capacity);
         for (const { act, key: k } of acts) {
           if (act === 'remove') {
-            // ARC's paper has none.
+            // The ARC paper has no removals.
             if (name === 'arc' || !known.delete(k)) continue;
             policy.removed(state, k);
             reference.remove(k);
@@ -130,15 +130,12 @@ describe.each(POLICIES)('the contract of eviction policies: %s', (name, make) =>
   });
 });
 
-describe('[C3] the classic page strings', () => {
+describe('[C3] the classic reference strings', () => {
   // With 4 frames FIFO misses more of the same string than with 3: Belady’s anomaly.
-  test.each(PAGE_STRINGS)(
-    '%s: FIFO, LRU and the fewest possible miss as published',
-    (_what, pages, frames, published) => {
-      const misses = [missesOn(pages, frames, fifo()), missesOn(pages, frames, lru())];
-      expect([...misses, fewestMisses(pages.split(' '), frames)]).toEqual(published);
-    },
-  );
+  test.each(PAGE_STRINGS)('%s: FIFO, LRU and the optimum miss as published', (_what, pages, frames, published) => {
+    const misses = [missesOn(pages, frames, fifo()), missesOn(pages, frames, lru())];
+    expect([...misses, fewestMisses(pages.split(' '), frames)]).toEqual(published);
+  });
   test('LRU never misses more with more frames, on any string', () => {
     fc.assert(
       fc.property(fc.array(fc.nat(7), { maxLength: 80 }), fc.integer({ min: 1, max: 7 }), (pages, frames) => {
@@ -147,7 +144,7 @@ describe('[C3] the classic page strings', () => {
       }),
     );
   });
-  test.each(POLICIES)('%s never misses less than the fewest possible', (_name, make) => {
+  test.each(POLICIES)('%s never misses less than the optimum', (_name, make) => {
     fc.assert(
       fc.property(fc.array(fc.nat(7), { maxLength: 60 }), fc.integer({ min: 1, max: 5 }), (numbers, frames) => {
         const pages = numbers.map(String);
@@ -159,37 +156,37 @@ describe('[C3] the classic page strings', () => {
   });
 });
 
-describe('[C1] Zipf hit ratios, quickly (the full runs are in cache.validate.ts)', () => {
+describe('[C1] Zipf hit ratios, short version (the full runs are in cache.validate.ts)', () => {
   test.each([
     ['lru', lru, 0.37779],
     ['fifo', fifo, 0.33368],
     ['random', randomEviction, 0.33368],
     ['perfect lfu', () => lfu({ counts: 'for-ever' }), 0.52583],
-  ] as const)('%s, 1,000 keys, exponent 0.8, 100 places', (_name, make, published) => {
+  ] as const)('%s, 1,000 keys, exponent 0.8, capacity 100', (_name, make, published) => {
     const ratio = hitRatio(zipf(1_000, 0.8), 100, make() as EvictionPolicy<unknown>, 'c1-quick', 100_000);
     expect(Math.abs(ratio - published)).toBeLessThan(0.006);
   });
 
-  test('what is cleverer than LRU hits more often where popularity is skewed and fixed', () => {
+  test('the advanced policies beat LRU under skewed, fixed popularity', () => {
     const ratio = (make: () => EvictionPolicy<unknown>): number =>
       hitRatio(zipf(1_000, 0.8), 100, make(), 'clever', 60_000);
     const plain = ratio(lru as () => EvictionPolicy<unknown>);
     for (const make of [lfu, twoQueue, arc, tinyLfu, sieve, clock] as (() => EvictionPolicy<unknown>)[]) {
       const name = make().name;
       if (name !== 'clock') expect([name, ratio(make) > plain + 0.02]).toEqual([name, true]);
-      // CLOCK is an LRU that is cheaper.
+      // CLOCK only approximates LRU.
       else expect(Math.abs(ratio(make) - plain)).toBeLessThan(0.02);
     }
   });
 
-  test('a scan empties LRU, and passes by 2Q, ARC and W-TinyLFU', () => {
+  test('a scan flushes LRU, but not 2Q, ARC or W-TinyLFU', () => {
     const survivors = (make: () => EvictionPolicy<unknown>): number => {
       const shape = new CacheShape<number, unknown>(20, make());
       const table = shape.empty();
       const ask = (k: string): void => {
         if (shape.lookup(table, k, 0) === undefined) shape.insert(table, k, entryOf(0), random);
       };
-      // Five keys that are asked for all the time, between others, so that every policy has come to know them.
+      // Access five hot keys repeatedly between others, so that every policy learns them.
       for (let i = 0; i < 300; i++) {
         ask(`hot${i % 5}`);
         ask(`other${i % 40}`);
@@ -202,7 +199,7 @@ describe('[C1] Zipf hit ratios, quickly (the full runs are in cache.validate.ts)
       expect([make().name, survivors(make)]).toEqual([make().name, 5]);
   });
 
-  test('W-TinyLFU forgets what was popular once, and in-cache LFU does not', () => {
+  test('W-TinyLFU forgets old popularity, and in-cache LFU does not', () => {
     const late = (make: () => EvictionPolicy<unknown>): number => {
       const shape = new CacheShape<number, unknown>(50, make());
       const table = shape.empty();
@@ -220,7 +217,7 @@ describe('[C1] Zipf hit ratios, quickly (the full runs are in cache.validate.ts)
     expect(late(lfu as () => EvictionPolicy<unknown>)).toBeLessThan(0.5);
   });
 
-  test('the sampler draws each rank with its probability', () => {
+  test('the sampler returns each rank with its probability', () => {
     const law = zipf(5, 1);
     const draws = new RandomStream('zipf', 'ranks');
     const counts = [0, 0, 0, 0, 0];
@@ -237,12 +234,12 @@ describe('[C1] Zipf hit ratios, quickly (the full runs are in cache.validate.ts)
 });
 
 describe('expiry', () => {
-  test('[C4] a value that is asked for λ times in its time to live: λT/(1+λT), renewed on hits 1−e^(−λT)', () => {
+  test('[C4] with λT requests per TTL, the hit ratio is λT/(1+λT), or 1−e^(−λT) if hits renew it', () => {
     expect(Math.abs(ttlHitRatio(1, false, 'c4-quick', 100_000) - 0.5)).toBeLessThan(0.01);
     expect(Math.abs(ttlHitRatio(1, true, 'c4-quick', 100_000) - 0.632121)).toBeLessThan(0.01);
   });
 
-  test('jitter shortens a time to live by at most its share, and spreads what came together', () => {
+  test('jitter shortens a TTL by at most its fraction, and spreads out simultaneous fills', () => {
     fc.assert(
       fc.property(fc.integer({ min: 1, max: 1_000_000 }), fc.double({ min: 0, max: 1, noNaN: true }), (ttl, jitter) => {
         const expiry = new Expiry({ ttl, jitter }, 'test');
@@ -259,7 +256,7 @@ describe('expiry', () => {
     }
   });
 
-  test('says what is wrong with its options', () => {
+  test('rejects invalid options', () => {
     expect(() => new Expiry({ ttl: 0 }, 'cache')).toThrow(/cache\.ttl.*above 0/);
     expect(() => new Expiry({ jitter: 2 }, 'cache')).toThrow(/cache\.jitter.*from 0 to 1/);
     expect(() => lfu({ counts: 'often' as never })).toThrow(/lfu\.counts/);

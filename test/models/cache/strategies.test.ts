@@ -1,4 +1,4 @@
-/** What every caching strategy owes whoever stands in front of it, and what each does besides. */
+/** Tests the contract that all caching strategies share, and the specifics of write-behind. */
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { constant, linearizable, ms, register, s, us, type NodeRef } from '../../../sim/index.ts';
@@ -27,7 +27,7 @@ interface Bench {
 
 type Body = (front: Kv, ctx: Context<string[]>, log: (line: string) => void) => Flow<unknown>;
 
-/** A store 1 ms behind the front, which is 1 ms away from whoever runs `body`. */
+/** Builds a front node that is 1 ms from both the store and the node that runs `body`. */
 function bench(place: Strategy['place'], body: Body, until = s(20)): Bench {
   const world = new World({ seed: 'strategies' });
   world.links({ latency: constant(ms(1)), transport: 'stream' });
@@ -66,7 +66,7 @@ function* replies(
 }
 
 describe.each(table)('the contract of caching strategies: $name', ({ place, linearizable: sound }) => {
-  test('one client sees of it what it would see of the store', () => {
+  test('a single client sees the same results as from the store', () => {
     fc.assert(
       fc.property(fc.array(operation, { maxLength: 25 }), (operations) => {
         const body: Body = (front, ctx, log) => replies(operations, front, ctx, log);
@@ -143,7 +143,7 @@ describe('write-behind', () => {
     );
   const values = (world: World): unknown => Object.fromEntries((world.named('store').state as KvStoreState).values);
 
-  test('writes of a key between two flushes become one, and the last one wins', () => {
+  test('writes to a key between flushes are coalesced, and the last one wins', () => {
     const { world, count } = behindBench({}, function* (front, ctx) {
       for (let i = 1; i <= 9; i++) yield* ctx.call(front, 'put', { key: 'k', value: i });
     });
@@ -151,7 +151,7 @@ describe('write-behind', () => {
     expect([count('cas', 'store'), values(world)]).toEqual([1, { k: 9 }]);
   });
 
-  test('a write is acknowledged before the store hears of it, a hundred of them too', () => {
+  test('a hundred writes are acknowledged before they reach the store', () => {
     const { lines, world } = behindBench({ batch: 30 }, function* (front, ctx, log) {
       const from = ctx.clock.monotonic;
       yield* ctx.all(Array.from({ length: 100 }, (_, i) => ctx.call(front, 'put', { key: `k${i}`, value: i })));
@@ -162,7 +162,7 @@ describe('write-behind', () => {
   });
 
   test.each([false, true])(
-    'a crash between two flushes loses what was acknowledged unless there is a journal: %s',
+    'a crash between flushes loses acknowledged writes unless there is a journal: %s',
     (journal) => {
       const { world, lines } = behindBench(
         { journal, every: ms(50) },
@@ -192,7 +192,7 @@ describe('write-behind', () => {
     },
   );
 
-  test('the journal stays short, and what it holds is found after any crash', () => {
+  test('the journal stays short and is recovered after any crash', () => {
     const { world } = behindBench(
       { journal: true, every: ms(5) },
       function* (front, ctx) {
@@ -212,7 +212,7 @@ describe('write-behind', () => {
     ]);
   });
 
-  test('when as many keys are dirty as may be, writes of others wait for a flush', () => {
+  test('at the dirty limit, writes to other keys wait for a flush', () => {
     const { lines, count } = behindBench({ mostDirty: 3, every: s(5) }, function* (front, ctx, log) {
       for (const k of ['a', 'b', 'c', 'a', 'd']) {
         const from = ctx.clock.monotonic;
@@ -220,18 +220,18 @@ describe('write-behind', () => {
         log(`${k} ${ctx.clock.monotonic - from}`);
       }
     });
-    // Flushed at once: 2 ms for a look at the store, 2 ms for a write, two syncs of half a millisecond for the three of them.
+    // The flush starts immediately: 2 ms to read the store, 2 ms to write, and two syncs of 0.5 ms for the three keys.
     expect(lines).toEqual(['a 2000', 'b 2000', 'c 2000', 'a 2000', 'd 7000']);
     expect(count('held-up')).toBe(1);
   });
 
-  test('a flush that was given up and arrives late does not undo a later one', () => {
+  test('a timed-out flush that arrives late does not undo a later one', () => {
     const world = new World({ seed: 'late' });
     const store = world.ref<KvProtocol>('store');
     const front = world.node<WriteBehindState<KeyOrder>, KvProtocol>('front', {
       actor: writeBehind({ store, capacity: 10, policy: lru(), deadline: ms(30), every: ms(40) }),
     });
-    // It carries out the first write that it is asked for 300 ms later.
+    // This store delays the first write by 300 ms.
     type Late = { value: unknown; asked: number; refused: number };
     world.node(store, {
       actor: {
@@ -262,7 +262,7 @@ describe('write-behind', () => {
     expect(world.named('store').state).toEqual({ value: 'second', asked: 2, refused: 1 });
   });
 
-  test('after a failed fsync it refuses everything until it is restarted', () => {
+  test('rejects all requests after a failed fsync until it restarts', () => {
     const { world, lines } = behindBench(
       { journal: true },
       function* (front, ctx, log) {
@@ -289,7 +289,7 @@ describe('write-behind', () => {
     expect(lines.slice(-3)).toEqual(['ok', 'ok', 'ok']);
   });
 
-  test('says what is wrong with its options', () => {
+  test('rejects invalid options', () => {
     const make = (options: object) => () => writeBehind({ store: {} as Kv, capacity: 1, policy: lru(), ...options });
     expect(make({ batch: 0 })).toThrow(/writeBehind\.batch.*at least 1/);
     expect(make({ mostDirty: 1.5 })).toThrow(/writeBehind\.mostDirty/);

@@ -1,4 +1,4 @@
-/** Plays cases of HTTP caching: a client, a cache, and an origin that answers as the case says. */
+/** Runs HTTP caching test cases with a client, a cache, and an origin that responds as the case specifies. */
 import { constant, defineActor, hours, ms, s, type NodeRef } from '../../../sim/index.ts';
 import { cdnCache, lru } from '../../../models/index.ts';
 import type { CdnCacheOptions, CdnCacheProtocol, HttpRequest, HttpResponse, KeyOrder } from '../../../models/index.ts';
@@ -6,29 +6,29 @@ import { httpDate } from '../../../models/cdn/http-date.ts';
 import { World } from '../../../sim/world/world.ts';
 import { drive, runner } from '../../support/bare-world.ts';
 
-/** A number is a date, in seconds from now. */
+/** A header field. A numeric value is a date, in seconds from now. */
 type Field = readonly [name: string, value: string | number, ...rest: unknown[]];
 
-/** One request, what the origin answers if it is asked, and what is expected. */
+/** One request, the origin's response if the request reaches it, and the expected result. */
 export interface Step {
   readonly request_method?: string;
   readonly request_headers?: readonly Field[];
   readonly query_arg?: string;
   readonly filename?: string;
   readonly response_body?: string | null;
-  /** Seconds that the origin takes. */
+  /** The origin's response time in seconds. */
   readonly response_pause?: number;
   /** `Location` and `Content-Location` are relative to the request's URL. */
   readonly magic_locations?: boolean;
   /** Dates in the request are relative to the previous response. */
   readonly magic_ims?: boolean;
-  /** Fields whose dates have the obsolete format. */
+  /** The fields whose dates use the obsolete format. */
   readonly rfc850date?: readonly string[];
   readonly response_status?: readonly [number, string];
   readonly response_headers?: readonly Field[];
-  /** The origin hangs up. */
+  /** The origin closes the connection. */
   readonly disconnect?: boolean;
-  /** Three seconds pass after the answer. */
+  /** Three seconds pass after the response. */
   readonly pause_after?: boolean;
   readonly expected_type?: 'cached' | 'not_cached' | 'etag_validated' | 'lm_validated';
   readonly expected_status?: number | null;
@@ -53,7 +53,10 @@ const ANSWERED = 'client-request-count';
 /** Cases start late enough for recent dates to be after 1970. */
 const START = hours(12);
 
-/** What the origin was asked, and what the client got: undefined where the cache failed. */
+/**
+ * Returns the requests that the origin saw and the responses that the client got. A response is undefined if the cache
+ * failed.
+ */
 export function played(
   steps: readonly Step[],
   options: Partial<CdnCacheOptions<KeyOrder>> = {},
@@ -126,14 +129,14 @@ const obsoleteDate = (date: string): string =>
       `${WEEKDAYS.find((name) => name.startsWith(weekday))}, ${day}-${month}-`,
   );
 
-/** What is not as expected, in words; empty: the cache passes. */
+/** Returns a description of each failed expectation, or an empty list if the cache passes. */
 export function broken(steps: readonly Step[], options: Partial<CdnCacheOptions<KeyOrder>> = {}): string[] {
   const { seen, answers } = played(steps, options);
   return steps.flatMap((step, i) => {
     const number = i + 1;
     const answer = answers[i] as HttpResponse;
     const asked = seen.find((one) => one.step === number);
-    // Behind the back of a client that is served a stale answer the origin is asked too.
+    // The origin also gets a background request when the client is served a stale response.
     const isFresh =
       answer.headers[ANSWERED] === String(number) || (answer.headers[ANSWERED] === undefined && asked !== undefined);
     const madeAt = seen.find((one) => String(one.step) === answer.headers[ANSWERED])?.at ?? 0;

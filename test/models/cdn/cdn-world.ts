@@ -1,4 +1,4 @@
-/** A small network: clients, edges, perhaps a shield, an origin, and its store. */
+/** A small CDN with clients, edges, an optional shield, an origin and its store. */
 import { constant, ms, s, type Distribution, type NodeRef } from '../../../sim/index.ts';
 import { cdnCache, kvStore, lru, webOrigin } from '../../../models/index.ts';
 import type {
@@ -18,13 +18,13 @@ export type Edge = NodeRef<CdnCacheProtocol>;
 interface CdnWorldOptions {
   readonly edges?: number;
   readonly shield?: boolean;
-  /** Caches are told of purges, and ask what they have missed. */
+  /** Whether caches receive purges and poll for missed ones. */
   readonly synced?: boolean;
   readonly headers?: HttpHeaders;
   readonly edge?: Partial<CdnCacheOptions<KeyOrder>>;
   readonly origin?: Partial<WebOriginOptions>;
   readonly secondOrigin?: boolean;
-  /** What the origin takes for a request. */
+  /** The origin's service time. */
   readonly service?: Distribution;
   readonly seed?: string;
 }
@@ -35,7 +35,7 @@ export interface CdnWorld {
   count(node: string, name: string): number;
 }
 
-/** Messages take a millisecond. */
+/** Builds the CDN, with a latency of 1 ms on every link. */
 export function cdnWorld(options: CdnWorldOptions = {}): CdnWorld {
   const { edges = 1, shield = false, headers = { 'cache-control': 'max-age=60' }, seed = 'cdn' } = options;
   const world = new World({ seed });
@@ -68,7 +68,7 @@ export function cdnWorld(options: CdnWorldOptions = {}): CdnWorld {
   return { world, edges: refs, count: (node, name) => world.metrics.counter(node, name).value };
 }
 
-/** Does what `body` says, and returns what it has logged by `until`. */
+/** Runs `body` and returns what it has logged by `until`. */
 export function told(
   { world }: CdnWorld,
   body: (ctx: Ctx, log: (line: string) => void) => Generator<never, unknown, never>,

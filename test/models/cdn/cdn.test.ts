@@ -13,7 +13,7 @@ function* asksOnce(ctx: Pick<Context, 'call'>, edge: Edge): Flow {
   yield* ctx.call(edge, 'ask', read('k'));
 }
 
-/** What reads at the edges give, one after the other, and what is done between them. */
+/** A step of a test script: a message to send to one of the edges. */
 type Act = (edges: readonly Edge[]) => readonly [edge: Edge, message: 'ask' | 'purge' | 'request', payload: unknown];
 
 function played(cdn: CdnWorld, acts: readonly (Act | string)[], until?: number): unknown[] {
@@ -38,7 +38,7 @@ const at =
   (i: number, message: 'ask' | 'purge' | 'request', payload: unknown): Act =>
   (edges) => [edges[i] as Edge, message, payload];
 
-test('a change at one edge is seen there at once, and at another when its copy is stale or purged', () => {
+test('a write through one edge is visible there immediately, and at another edge after expiry or a purge', () => {
   const cdn = cdnWorld({ edges: 2, headers: { 'cache-control': 'max-age=5' } });
   const seen = played(cdn, [
     at(0, 'ask', write('k', 'old')),
@@ -72,7 +72,7 @@ describe('purges', () => {
     expect(seen.at(-1)).toBe(next);
   });
 
-  test('what is being fetched when its purge comes is not kept', () => {
+  test('a response that is being fetched when its purge arrives is not stored', () => {
     const cdn = cdnWorld({ headers, service: constant(ms(100)) });
     told(cdn, function* (ctx): Flow {
       const [edge] = cdn.edges as [Edge];
@@ -86,7 +86,7 @@ describe('purges', () => {
   });
 });
 
-describe('[A3f] a cold object that 3 edges are asked for 20 times at once', () => {
+describe('[A3f] a cold object with 20 concurrent requests at each of 3 edges', () => {
   const asked = (options: Parameters<typeof cdnWorld>[0]): number => {
     const cdn = cdnWorld({ edges: 3, service: constant(ms(100)), ...options });
     told(cdn, function* (ctx): Flow {
@@ -99,12 +99,12 @@ describe('[A3f] a cold object that 3 edges are asked for 20 times at once', () =
     expect([asked({ edge: { collapses: false } }), asked({}), asked({ shield: true })]).toEqual([60, 3, 1]);
   });
 
-  test('costs 60 when the answer is private, and nobody waits for anybody once that is known', () => {
+  test('costs 60 if the response is private, and requests stop waiting for each other once that is known', () => {
     expect(asked({ headers: { 'cache-control': 'private' } })).toBe(60);
   });
 });
 
-describe("[A3d] Varnish's grace, with a time to live of 2 s and a grace of 10 s", () => {
+describe('[A3d] the grace mode of Varnish, with a TTL of 2 s and a grace of 10 s', () => {
   const edge = { staleWhileRevalidate: s(10), keep: s(60) };
   const after = (pause: string): unknown[] => {
     const cdn = cdnWorld({ edges: 2, edge, headers: { 'cache-control': 'max-age=2' } });
@@ -120,11 +120,11 @@ describe("[A3d] Varnish's grace, with a time to live of 2 s and a grace of 10 s"
     return [seen[3], seen[4], cdn.count('e1', 'fetches')];
   };
 
-  test('within it the old answer comes at once, with one fetch behind it', () => {
+  test('within the grace period, the stale response is served immediately with one background fetch', () => {
     expect(after('5s')).toEqual(['old', 'new', 2]);
   });
 
-  test('past it whoever asks waits for the new one', () => {
+  test('after the grace period, the request waits for the new response', () => {
     expect(after('13s')).toEqual(['new', 'new', 2]);
   });
 });
@@ -139,7 +139,7 @@ describe('while the origin is down', () => {
     return cdn.world.named('client').state;
   };
 
-  test('a stale answer is served for as long as it allows, and then none', () => {
+  test('a stale response is served only for as long as it allows', () => {
     expect(seen({ headers: { 'cache-control': 'max-age=1, stale-if-error=10' } })).toEqual([
       'done',
       '200',
@@ -148,7 +148,7 @@ describe('while the origin is down', () => {
     ]);
   });
 
-  test('a second origin answers', () => {
+  test('a secondary origin takes over', () => {
     expect(seen({ headers: { 'cache-control': 'no-store' }, secondOrigin: true })).toEqual([
       'done',
       '200',
@@ -158,7 +158,7 @@ describe('while the origin is down', () => {
   });
 });
 
-test('caches that ask what they have missed see a change that went past them, also after a restart of the origin', () => {
+test('caches that poll for purges see a write that bypassed them, even after the origin restarts', () => {
   const cdn = cdnWorld({ edges: 2, synced: true });
   const look = at(0, 'ask', read('k'));
   const acts = [at(0, 'ask', write('k', 'a')), look, at(1, 'ask', write('k', 'b')), '1s', look, '4s', look];
@@ -167,11 +167,11 @@ test('caches that ask what they have missed see a change that went past them, al
   restart(cdn.world, cdn.world.named('origin'));
   drive(cdn.world, s(20));
   expect(cdn.world.named('client').state).toEqual(['done', 'a', 'done', 'b', 'b']);
-  // Everything is asked for again.
+  // Everything is fetched again.
   expect(cdn.count('e1', 'fetches')).toBe(3);
 });
 
-test('a versioned page is never old, and each version is fetched once', () => {
+test('a versioned resource is never stale, and each version is fetched once', () => {
   const cdn = cdnWorld({ edges: 2, origin: { versioned: true } });
   const look = at(0, 'ask', read('k'));
   const seen = played(cdn, [at(0, 'ask', write('k', 'a')), look, look, at(1, 'ask', write('k', 'b')), look, look]);
@@ -184,7 +184,7 @@ describe('[A3e] with the defaults of CloudFront', () => {
   const get = at(0, 'request', { method: 'GET', url: '/k' });
   const put = at(0, 'ask', write('k', 'v'));
 
-  test('an answer that says nothing is kept for a day', () => {
+  test('a response without caching headers is cached for a day', () => {
     const cdn = cdnWorld({ edge, headers: {} });
     played(cdn, [put, get, '86398s', get, '4s', get], hours(24));
     expect(cdn.count('e1', 'fetches')).toBe(1);
@@ -192,7 +192,7 @@ describe('[A3e] with the defaults of CloudFront', () => {
     expect(cdn.count('e1', 'fetches')).toBe(2);
   });
 
-  test('an error is kept for ten seconds', () => {
+  test('an error is cached for ten seconds', () => {
     const everyThreeSeconds = Array.from({ length: 5 }, () => ({
       response_status: [503, ''] as const,
       pause_after: true,
@@ -200,13 +200,13 @@ describe('[A3e] with the defaults of CloudFront', () => {
     expect(playedCase(everyThreeSeconds, edge).seen.map(({ step }) => step)).toEqual([1, 5]);
   });
 
-  test('a least time to live keeps even what must not be stored', () => {
+  test('a minimum TTL caches even no-store responses', () => {
     const cdn = cdnWorld({ edge: { ...edge, minTtl: '5s' }, headers: { 'cache-control': 'no-store' } });
     played(cdn, [put, get, '3s', get, '3s', get]);
     expect(cdn.count('e1', 'fetches')).toBe(2);
   });
 
-  test('each read gives a silent origin three attempts of ten seconds, and no write goes to the second one', () => {
+  test('each read gives an unresponsive origin three attempts of ten seconds, and writes do not fail over', () => {
     const cdn = cdnWorld({ edge, secondOrigin: true, service: hours(1) });
     const lines = told(
       cdn,

@@ -1,4 +1,4 @@
-/** Two tiers of caches against their closed forms: what reaches an origin, and how much an edge serves; and tiers that are full. */
+/** Validates two cache tiers against closed forms for origin load and edge hit ratio, including tiers that are full. */
 import { describe, test } from '@jest/globals';
 import { RandomStream, s } from '../../../sim/index.ts';
 import { requestMix, client, lru, openLoop, zipf, type Zipf } from '../../../models/index.ts';
@@ -10,12 +10,12 @@ import { cdnWorld } from './cdn-world.ts';
 const TTL = 1_000;
 
 interface Tiers {
-  /** Requests that reach the origin in a time to live. */
+  /** The requests that reach the origin per TTL. */
   readonly origin: number;
   readonly edgeHits: number;
 }
 
-/** One page, Poisson requests at each of `edges`, `load` of them in a time to live, for so many of these times. */
+/** Simulates one resource for `times` TTLs, with `load` Poisson requests per TTL at each edge. */
 function tiers(edges: number, load: number, shield: boolean, seed: string, times: number): Tiers {
   const cdn = cdnWorld({ edges, shield, seed, headers: { 'cache-control': `max-age=${TTL}` } });
   for (const [i, target] of cdn.edges.entries()) {
@@ -28,7 +28,7 @@ function tiers(edges: number, load: number, shield: boolean, seed: string, times
   return { origin: cdn.count('origin', 'requests') / times, edgeHits: hits / (hits + total('misses')) };
 }
 
-describe('[A3b] requests that reach the origin in a time to live; also 4 edges with load 3', () => {
+describe('[A3b] requests that reach the origin per TTL; also 4 edges with load 3', () => {
   test.each([
     [10, 0.1],
     [10, 1],
@@ -65,7 +65,7 @@ describe('[A3b] requests that reach the origin in a time to live; also 4 edges w
   });
 });
 
-/** Shares of `requests` that edges, and of the rest that the shield, have in store. */
+/** Returns the hit ratio of the edges, and the shield's hit ratio for their misses. */
 function fullTiers(law: Zipf, seed: string, requests: number): { readonly edge: number; readonly shield: number } {
   const random = new RandomStream(seed, 'references');
   const tier = (capacity: number) => {

@@ -1,4 +1,4 @@
-/** What HTTP lets a shared cache do, case by case (RFC 9111, 5861, 9213). */
+/** Tests the rules for shared HTTP caches, case by case (RFC 9111, 5861, 9213). */
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { s } from '../../../sim/index.ts';
@@ -179,7 +179,7 @@ test('after a 304 the stored body is served with the new fields, and is fresh ag
   expect(answers[2]).toMatchObject({ status: 200, body: 'body 1', headers: { 'x-who': 'bob', etag: '"a"' } });
 });
 
-test('fields of one connection are neither kept nor passed on', () => {
+test('hop-by-hop fields are neither stored nor forwarded', () => {
   const fields = [
     ['Connection', 'X-Hop'],
     ['X-Hop', '1'],
@@ -191,7 +191,7 @@ test('fields of one connection are neither kept nor passed on', () => {
 });
 
 describe('dates', () => {
-  test('are written as HTTP wants them', () => {
+  test('are formatted as HTTP requires', () => {
     expect([0, s(784_111_777), s(951_782_400)].map(httpDate)).toEqual([
       'Thu, 01 Jan 1970 00:00:00 GMT',
       'Sun, 06 Nov 1994 08:49:37 GMT',
@@ -199,7 +199,7 @@ describe('dates', () => {
     ]);
   });
 
-  test('are those of the calendar, and are read as they are written', () => {
+  test('match the calendar and survive a round trip', () => {
     fc.assert(
       fc.property(fc.integer({ min: -62_000_000_000, max: 250_000_000_000 }), (seconds) => {
         const text = httpDate(s(seconds));
@@ -209,19 +209,19 @@ describe('dates', () => {
     );
   });
 
-  test.each(['Sunday, 06-Nov-94 08:49:37 GMT', 'Sun Nov  6 08:49:37 1994'])('%s is one of them', (text) => {
+  test.each(['Sunday, 06-Nov-94 08:49:37 GMT', 'Sun Nov  6 08:49:37 1994'])('%s is a valid date', (text) => {
     expect(parseHttpDate(text)).toBe(s(784_111_777));
   });
 
   test.each(['', '0', 'Sun, 06 Nov 1994', 'Sun, 32 Nov 1994 08:49:37 GMT', 'Sun, 06 Nov 1994 25:49:37 GMT'])(
-    '“%s” is not',
+    '“%s” is not a valid date',
     (text) => {
       expect(parseHttpDate(text)).toBeUndefined();
     },
   );
 });
 
-test('of two directives of one name the first counts, and in a structured field the last', () => {
+test('the first of two repeated directives wins, but the last in a structured field', () => {
   expect(directivesOf('Max-Age=1, max-age=2, private="a, b", x').get('max-age')).toBe('1');
   expect([...directivesOf('private="a, b", x')]).toEqual([
     ['private', 'a, b'],
@@ -234,6 +234,6 @@ test('of two directives of one name the first counts, and in a structured field 
   expect(targetedDirectives('Max-Age=1')).toBeUndefined();
 });
 
-test('directives to overlook are a list', () => {
+test('ignoreDirectives must be a list', () => {
   expect(() => played([], { overlooks: 'no-store' as never })).toThrow(/overlooks: got "no-store", expected a list/);
 });

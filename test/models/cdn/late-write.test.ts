@@ -3,7 +3,7 @@ import { defineActor, ms, s } from '../../../sim/index.ts';
 import { cdnCache, lru, webOrigin } from '../../../models/index.ts';
 import { drive, newWorld, runner } from '../../support/bare-world.ts';
 
-/** Reads are answered at once, and no write takes effect in the first two seconds. */
+/** A store that serves reads immediately but applies no write in the first two seconds. */
 const slowToWrite = defineActor({
   role: 'store',
   init: () => ({ value: 'old' }),
@@ -18,7 +18,7 @@ const slowToWrite = defineActor({
   },
 });
 
-test('a write that takes effect after the origin has given it up is purged then', () => {
+test('a write that takes effect after the origin has timed out is purged again', () => {
   const world = newWorld();
   const edge = world.ref('edge');
   const target = world.node('store', { actor: slowToWrite });

@@ -1,4 +1,7 @@
-/** Cases of github.com/http-tests/cache-tests, and how eight products did, where the folder of outside cases is. */
+/**
+ * Runs the cases of github.com/http-tests/cache-tests and compares the results of eight products, if the folder of
+ * external cases is present.
+ */
 import { existsSync, readFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
 import { cdnProducts } from '../../../models/index.ts';
@@ -25,7 +28,10 @@ const VERDICTS: Readonly<Record<string, boolean>> = {
   no: false,
 };
 
-/** Varnish was tested without its own grace, and kept what it can ask about: else no answer would ever be stale there. */
+/**
+ * Varnish was tested without its default grace and with a keep period. Otherwise none of its responses would ever be
+ * stale.
+ */
 const SET = { varnish: { defaultTtl: 0, staleWhileRevalidate: 0, keep: '60s' } } as const;
 
 describeIfPresent(path, '[A3a] published cases of HTTP caching', () => {
@@ -35,7 +41,7 @@ describeIfPresent(path, '[A3a] published cases of HTTP caching', () => {
 
   const { cloudFront: _untested, trafficServer, ...others } = cdnProducts;
   test.each(Object.entries({ ...others, trafficserver: trafficServer }))(
-    '%s passes and fails the cases that it was found to',
+    '%s passes and fails the same cases as in the published results',
     (name, product) => {
       const own = { ...product, deadline: '1s', ...(name === 'varnish' ? SET.varnish : {}) } as const;
       const judged = cases().filter(({ results }) => VERDICTS[results[name] ?? ''] !== undefined);

@@ -1,4 +1,4 @@
-/** Parts of pages, as RFC 9110 and 9111 have them, from the origin and from a cache. */
+/** Tests range requests (RFC 9110 and 9111) at the origin and through a cache. */
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { type Flow } from '../../../sim/index.ts';
@@ -6,7 +6,7 @@ import type { HttpResponse } from '../../../models/index.ts';
 import { missingIn, partOf, rangeIn, mergePieces, wholeOf } from '../../../models/cdn/byte-ranges.ts';
 import { cdnWorld, told, type CdnWorld, type Edge } from './cdn-world.ts';
 
-describe('a range of a page of 10,000 bytes', () => {
+describe('a range of a body of 10,000 bytes', () => {
   test.each([
     ['bytes=0-499', [0, 499]],
     ['bytes=500-999', [500, 999]],
@@ -17,7 +17,7 @@ describe('a range of a page of 10,000 bytes', () => {
     ['bytes=-20000', [0, 9_999]],
     ['bytes=10000-', 'none'],
     ['bytes=-0', 'none'],
-    // Not understood, and so not there.
+    // An unsupported range is ignored.
     ['bytes=5-4', undefined],
     ['bytes=0-1,5-9', undefined],
     ['lines=0-4', undefined],
@@ -29,7 +29,7 @@ describe('a range of a page of 10,000 bytes', () => {
   });
 });
 
-test('a part belongs to the same page by a strong tag, or by a date that cannot have been passed', () => {
+test('If-Range matches by a strong ETag or a strong modification date', () => {
   const headers = {
     etag: '"a"',
     'last-modified': 'Sun, 06 Nov 1994 08:49:37 GMT',
@@ -50,7 +50,7 @@ test('a part belongs to the same page by a strong tag, or by a date that cannot 
 
 const TEXT = 'abcdefghijklmnopqrstuvwxyz';
 
-test('pieces come to the whole when nothing is missing, in whatever order they come', () => {
+test('parts merge into the whole body when none is missing, in any order', () => {
   const range = fc.tuple(fc.nat(25), fc.nat(25)).map(([a, b]) => [Math.min(a, b), Math.max(a, b)] as const);
   fc.assert(
     fc.property(fc.array(range, { minLength: 1, maxLength: 12 }), (ranges) => {
@@ -69,7 +69,10 @@ test('pieces come to the whole when nothing is missing, in whatever order they c
 
 type Wish = Readonly<Record<string, string>>;
 
-/** What an edge answers to one request after the other. A text is written first; `write:…` writes another one past the edge. */
+/**
+ * Writes a body and returns an edge's responses to a sequence of requests. `write:…` writes another body, bypassing the
+ * edge.
+ */
 function answers(cdn: CdnWorld, wishes: readonly (Wish | string)[]): HttpResponse[] {
   const seen: HttpResponse[] = [];
   const [edge, other] = cdn.edges as readonly [Edge, Edge];
@@ -93,7 +96,7 @@ describe.each(['whole', 'pieces'] as const)('an edge that fetches the %s', (rang
   const world = (control = 'max-age=60'): CdnWorld =>
     cdnWorld({ edges: 2, edge, headers: { 'cache-control': control } });
 
-  test('answers with the part that is asked for, from the origin and from its store', () => {
+  test('returns the requested range, from the origin and from the cache', () => {
     const part = { Range: 'bytes=0-2' };
     const cdn = world();
     const seen = answers(cdn, [part, part, { range: 'bytes=-1' }, { range: 'bytes=26-' }, {}, part]);
@@ -107,7 +110,7 @@ describe.each(['whole', 'pieces'] as const)('an edge that fetches the %s', (rang
     ]);
   });
 
-  test('answers with the whole page to who has pieces of another one', () => {
+  test('returns the whole body to a client that has parts of another version', () => {
     const [first] = answers(world(), [{ range: 'bytes=0-2' }]);
     const etag = first?.headers['etag'] as string;
     const rest = { range: 'bytes=3-', 'if-range': etag };
@@ -117,7 +120,7 @@ describe.each(['whole', 'pieces'] as const)('an edge that fetches the %s', (rang
     ]);
   });
 
-  test('never mixes two pages, whatever is asked for and when', () => {
+  test('never mixes two versions, for any sequence of requests', () => {
     const wish = fc.oneof(
       fc.tuple(fc.nat(11), fc.nat(11)).map(([a, b]) => ({ range: `bytes=${Math.min(a, b)}-${Math.max(a, b)}` })),
       fc.constant<Wish>({}),
@@ -141,14 +144,14 @@ describe.each(['whole', 'pieces'] as const)('an edge that fetches the %s', (rang
   });
 });
 
-test('two pieces and what was between them are the whole page, for which nobody is asked any more', () => {
+test('two parts and the gap between them form the whole body, which is then served from the cache', () => {
   const cdn = cdnWorld({ edges: 2, edge: { ranges: 'pieces' } });
   const seen = answers(cdn, [{ range: 'bytes=0-9' }, { range: 'bytes=20-25' }, {}, {}, { range: 'bytes=9-20' }]);
   expect(seen.slice(2).map(shown)).toEqual([`200 ${TEXT}`, `200 ${TEXT}`, '206 bytes 9-20/26 jklmnopqrstu']);
   expect([cdn.count('e1', 'fetches'), cdn.count('e1', 'hits')]).toEqual([3, 2]);
 });
 
-test('pieces that are stale are served again when they are still so', () => {
+test('stale parts are served again after revalidation', () => {
   const cdn = cdnWorld({ edges: 2, edge: { ranges: 'pieces' }, headers: { 'cache-control': 'max-age=1' } });
   const part = { range: 'bytes=3-5' };
   expect(answers(cdn, [part, '3s', part]).map(shown)).toEqual(['206 bytes 3-5/26 def', '206 bytes 3-5/26 def']);

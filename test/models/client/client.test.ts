@@ -26,7 +26,7 @@ import {
 } from '../../../models/index.ts';
 import { drive } from '../../support/bare-world.ts';
 
-/** A service that answers each request as the script says, the last word for ever. */
+/** A service that responds to each request as a script says, and then repeats the last entry. */
 type Answer = 'ok' | 'refuse' | 'silence';
 interface Scripted {
   ask(payload: { readonly n: number }): { readonly n: number; readonly by: string };
@@ -79,10 +79,10 @@ describe('outcomes', () => {
     [['silence'], 'info', 3],
     [['refuse', 'ok'], 'ok', 2],
     [['silence', 'ok'], 'ok', 2],
-    // A refusal does not take back what an earlier attempt may have done.
+    // A later rejection does not rule out that an earlier attempt took effect.
     [['silence', 'refuse'], 'info', 3],
     [['refuse', 'silence', 'refuse'], 'info', 3],
-  ])('answers %j end as %s after %d attempts', (answers, outcome, attempts) => {
+  ])('responses %j end as %s after %d attempts', (answers, outcome, attempts) => {
     const { world, count, operations } = bench(answers, { retry: fixedBackoff({ attempts: 3, base: ms(10) }) });
     drive(world, s(2));
     expect(operations.map((op) => op.outcome)).toEqual([outcome]);
@@ -94,7 +94,7 @@ describe('outcomes', () => {
     ]);
   });
 
-  test('an answer can mean a failure', () => {
+  test('a response can be recorded as a failure', () => {
     const outcome = () => ({ outcome: 'fail', output: 'not-swapped' }) as const;
     const { world, operations, count } = bench(['ok'], { outcome });
     drive(world, s(1));
@@ -102,22 +102,22 @@ describe('outcomes', () => {
     expect(count('fail')).toBe(1);
   });
 
-  test('what is not retryable is not retried', () => {
+  test('an error that is not retryable is not retried', () => {
     const retry = immediateRetry({ attempts: 5, retryable: (error) => error.definite });
     const { world, count } = bench(['silence'], { retry });
     drive(world, s(2));
     expect(count('attempts')).toBe(1);
   });
 
-  test('who answered is in the history', () => {
+  test('the history records which node responded', () => {
     const { world, operations } = bench(['ok']);
     drive(world, s(1));
     expect(operations[0]).toMatchObject({ node: 's1', output: { by: 's1' }, invokedAt: 10_000, completedAt: 12_000 });
   });
 });
 
-describe('deadlines', () => {
-  test('the overall deadline cuts attempts short and forbids waits that would pass it', () => {
+describe('timeouts', () => {
+  test('the overall timeout shortens attempts and prevents backoffs that would exceed it', () => {
     const retry = fixedBackoff({ attempts: 100, base: ms(10) });
     const { world, count, operations } = bench(['silence'], { retry, overall: ms(250) });
     drive(world, s(5));
@@ -126,7 +126,7 @@ describe('deadlines', () => {
     expect(operations[0]?.completedAt).toBe(ms(10) + ms(250));
   });
 
-  test('waits follow the retry policy', () => {
+  test('backoff follows the retry policy', () => {
     const { world, operations } = bench(['refuse'], { retry: exponentialBackoff({ attempts: 4, base: ms(10) }) });
     drive(world, s(1));
     expect(operations[0]?.completedAt).toBe(ms(10) + 4 * ms(2) + ms(10 + 20 + 40));
@@ -135,19 +135,19 @@ describe('deadlines', () => {
 
 describe('targets', () => {
   const ten = openLoop({ gap: '10ms', operations: 10 });
-  test('rotate: in turn, operation by operation', () => {
+  test('rotate: uses the next target for each operation', () => {
     const { world, asked } = bench(['ok'], { workload: ten }, 2);
     drive(world, s(1));
     expect([asked('s1'), asked('s2')]).toEqual([5, 5]);
   });
-  test('sticky: stays with whoever answered, and leaves it when it fails', () => {
+  test('sticky: stays with the target that responded until it fails', () => {
     const { world, asked } = bench(['ok'], { workload: ten, routing: 'sticky', retry: immediateRetry() }, 2);
     drive(world, ms(55));
     crash(world, world.named('s1'));
     drive(world, s(1));
     expect(asked('s2')).toBe(5);
   });
-  test('a refusal can point elsewhere', () => {
+  test('a rejection can redirect to another node', () => {
     const world = new World({ seed: 'redirect' });
     const leader = world.node<{ asked: number }, Scripted>('s2', { actor: scripted(['ok']) });
     const follower = world.node<object, Scripted>('s1', {
@@ -174,7 +174,7 @@ describe('targets', () => {
 });
 
 describe('the open loop', () => {
-  test('does not wait for answers', () => {
+  test('does not wait for responses', () => {
     const { world, asked } = bench(['silence'], {
       workload: openLoop({ gap: '10ms', operations: 50 }),
       deadline: s(10),
@@ -183,7 +183,7 @@ describe('the open loop', () => {
     expect(asked('s1')).toBe(50);
   });
 
-  test('Poisson arrivals come at the rate asked for, with exponential gaps', () => {
+  test('Poisson arrivals have the requested rate and exponential gaps', () => {
     const { world, operations } = bench(['ok'], { workload: openLoop({ rate: 333 }) });
     drive(world, s(20));
     const gaps = operations.map((op, i) => op.invokedAt - (operations[i - 1]?.invokedAt ?? 0));
@@ -194,7 +194,7 @@ describe('the open loop', () => {
     expect(square / (mean * mean)).toBeCloseTo(2, 0);
   });
 
-  test('a gap that is no whole number of microseconds does not drift', () => {
+  test('a gap with a fraction of a microsecond does not drift', () => {
     const { world, operations } = bench(['ok'], {
       workload: openLoop({ gap: { kind: 'uniform', min: 1_000, max: 1_001 } }),
     });
@@ -202,16 +202,16 @@ describe('the open loop', () => {
     expect(Math.abs(operations.length - s(3) / 1_000.5)).toBeLessThan(3);
   });
 
-  test('with few connections latency counts from the intended arrival', () => {
+  test('with limited concurrency, latency counts from the intended start', () => {
     const workload = openLoop({ gap: '10ms', operations: 10, concurrency: 1 });
     const { world, count } = bench(['ok'], { workload, deadline: s(1) }, 1, ms(28));
     drive(world, s(2));
     const latency = world.metrics.histogram('c', 'latency');
-    // Each takes 30 ms and they come every 10: the last one waits for nine others and itself, 300 − 90 ms.
+    // Each takes 30 ms and one arrives every 10 ms, so the last waits for nine others and itself: 300 − 90 ms.
     expect([latency.min, latency.max, count('ok')]).toEqual([30_000, 210_000, 10]);
   });
 
-  test('a paused client catches up, and its users have waited', () => {
+  test('a paused client catches up, and the pause counts towards latency', () => {
     const { world, operations } = bench(['ok'], { workload: openLoop({ gap: '10ms', operations: 20 }) });
     drive(world, ms(55));
     pause(world, world.named('c'), { count: 0 });
@@ -256,20 +256,20 @@ describe('the open loop', () => {
 });
 
 describe('the closed loop', () => {
-  test('each user has one operation in progress, and thinks between two', () => {
+  test('each user has one operation in progress, and thinks between operations', () => {
     const { world, asked, operations } = bench(['ok'], { workload: closedLoop({ users: 3, think: '8ms' }) });
     drive(world, ms(99));
-    expect(asked('s1')).toBe(30); // every 10 ms each
+    expect(asked('s1')).toBe(30); // each user sends every 10 ms
     expect(new Set(operations.map((op) => op.client))).toEqual(new Set(['c', 'c/1', 'c/2']));
   });
 
-  test('asks for less when the service is slow, as the response time law says: X = N / (R + Z)', () => {
+  test('sends less when the service is slow, by the response time law X = N / (R + Z)', () => {
     const { world, count } = bench(['ok'], { workload: closedLoop({ users: 5, think: '70ms' }) }, 1, ms(28));
     drive(world, s(10));
     expect(Math.abs(count('ok') - (5 * 10_000) / 100)).toBeLessThanOrEqual(5);
   });
 
-  test('the users share the number of operations', () => {
+  test('the operation limit applies to all users together', () => {
     const { world, count } = bench(['ok'], { workload: closedLoop({ users: 4, operations: 10 }) });
     drive(world, s(1));
     expect(count('ok')).toBe(10);
@@ -281,7 +281,7 @@ describe('crash and restart', () => {
     ['open', openLoop({ gap: '10ms' })],
     ['closed', closedLoop({ users: 2, think: '8ms' })],
   ])(
-    'a client with an %s loop loses its operations as info and begins anew, with numbers never used before',
+    'a client with an %s loop records lost operations as info and restarts with new operation numbers',
     (_kind, workload) => {
       const { world, operations, count } = bench(['ok'], { workload }, 1, ms(3));
       drive(world, ms(134));
@@ -300,7 +300,7 @@ describe('crash and restart', () => {
 });
 
 describe('the retry budget', () => {
-  test('retries are at most the initial tokens plus the share of the requests', () => {
+  test('retries are at most the initial tokens plus the fraction of the requests', () => {
     const options = {
       retry: immediateRetry({ attempts: 10 }),
       budget: { share: 0.1, initial: 5 },
@@ -386,7 +386,7 @@ describe('operations on a store', () => {
     return { world, operations: world.history.operations };
   };
 
-  test('shares and keys are as asked, written values unique', () => {
+  test('the operation mix and keys match the options, and written values are unique', () => {
     const { operations } = kvBench({ keys: 4, readShare: 0.3, casShare: 0.2 });
     const share = (f: string): number => operations.filter((op) => op.f === f).length / operations.length;
     const tolerance = 4 * Math.sqrt(0.25 / operations.length);
@@ -400,14 +400,14 @@ describe('operations on a store', () => {
     expect(operations.some((op) => op.f === 'cas' && op.outcome === 'ok')).toBe(true);
   });
 
-  test('a read gives the value, null for an absent key', () => {
+  test('a read returns the value, or null for an absent key', () => {
     const { operations } = kvBench({ readShare: 0.9 });
     const reads = operations.filter((op) => op.f === 'read' && op.outcome === 'ok').map((op) => op.output);
     expect(reads[0]).toBeNull();
     expect(String(reads.at(-1))).toMatch(/^c-\d+$/);
   });
 
-  test('a hot key draws its share', () => {
+  test('a hot key gets its fraction of the requests', () => {
     const world = new World({ seed: 'hot' });
     const target = world.node('store', { actor: kvStore() });
     world.node('c', { actor: client({ target, workload: openLoop({ rate: 500 }), ...kvOperations({ keys: 100 }) }) });
@@ -418,7 +418,7 @@ describe('operations on a store', () => {
     expect(operations.filter((op) => op.key === 'k7').length / operations.length).toBeGreaterThan(0.45);
   });
 
-  test('wrong options are named', () => {
+  test('rejects invalid options', () => {
     expect(() => kvOperations({ readShare: 0.8, casShare: 0.3 })).toThrow(/kvOperations.casShare: got 0.3/);
     expect(() => kvOperations({ keys: ['a', 'a'] })).toThrow('kvOperations.keys');
     expect(() => openLoop({})).toThrow('either rate (operations a second) or gap');
@@ -457,11 +457,11 @@ describe('operations on a store', () => {
     ['retry.base: got Infinity, expected a duration', () => fixedBackoff({ base: Infinity })],
     ['retry.base: got 1.5, expected a duration', () => fixedBackoff({ base: 1.5 })],
     ['retry.cap: got 1000, expected a duration of at least base (50000)', () => fixedBackoff({ cap: '1ms' })],
-  ])('an option that makes no sense is refused: %s', (message, make) => {
+  ])('an invalid option is rejected: %s', (message, make) => {
     expect(make).toThrow(message);
   });
 
-  test('a backoff takes durations as text', () => {
+  test('a backoff accepts durations as strings', () => {
     expect(fixedBackoff({ base: '100ms' }).delay(1, 0, {} as never)).toBe(ms(100));
   });
 });

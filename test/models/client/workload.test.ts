@@ -26,11 +26,11 @@ interface Generated {
   readonly from?: number;
   readonly until: number;
   readonly seed?: string;
-  /** By instant. */
+  /** The traffic multiplier at each time. */
   readonly factor?: (t: number) => number;
 }
 
-/** The arrivals of a workload, as a client would place them, in µs. */
+/** Returns the arrival times of a workload in µs, as a client would schedule them. */
 function arrivalsOf({ arrivals }: Workload, { from = 0, until, seed = 'w', factor = () => 1 }: Generated): number[] {
   const draws = new KeyedRandom(seed, 'gaps');
   const shared = new KeyedRandom(seed, 'shared');
@@ -47,7 +47,7 @@ function arrivalsOf({ arrivals }: Workload, { from = 0, until, seed = 'w', facto
 const within = (times: readonly number[], from: number, to: number): number =>
   times.filter((t) => t >= from && t < to).length;
 
-/** ∫ rate, by the midpoint rule. */
+/** Integrates the rate by the midpoint rule. */
 function expected(shape: RateShape, from: number, to: number): number {
   const pieces = 2_000;
   let sum = 0;
@@ -82,7 +82,7 @@ const SHAPES: readonly (readonly [string, RateShape])[] = [
 ];
 
 describe.each(SHAPES)('the contract of rate shapes: %s', (_name, shape) => {
-  test('its bounds are bounds, and end later than they begin', () => {
+  test('its bounds are never exceeded and are valid for a positive time', () => {
     fc.assert(
       fc.property(fc.integer({ min: 0, max: s(40) }), fc.double({ min: 0, max: 1, noNaN: true }), (t, part) => {
         const { rate, until } = shape.bound(t);
@@ -95,7 +95,7 @@ describe.each(SHAPES)('the contract of rate shapes: %s', (_name, shape) => {
     );
   });
 
-  test('arrivals come as often as it says, in every second of it', () => {
+  test('arrivals match the rate in every second', () => {
     const seeds = ['a', 'b', 'c', 'd'];
     const all = seeds.map((seed) => arrivalsOf(openLoop({ rate: shape }), { until: s(20), seed }));
     let squares = 0;
@@ -114,13 +114,13 @@ describe.each(SHAPES)('the contract of rate shapes: %s', (_name, shape) => {
     const factor = (t: number): number => (t >= s(5) && t < s(10) ? 3 : 1);
     const times = arrivalsOf(openLoop({ rate: shape }), { until: s(20), factor });
     const mean = 3 * expected(shape, s(5), s(10));
-    // One gap that began before the spike has its own length still.
+    // The gap that started before the spike keeps its original length.
     expect(Math.abs(within(times, s(5), s(10)) - mean)).toBeLessThan(4 * Math.sqrt(mean) + 0.02 * mean);
   });
 });
 
 describe('rate shapes', () => {
-  test('have the values that they are described by', () => {
+  test('have the documented values', () => {
     const day = diurnal({ mean: 100, swing: 0.5, period: '24h' });
     expect([6, 18, 30].map((hour) => Math.round(day.at(hour * 3600 * s(1))))).toEqual([150, 50, 150]);
     const slope = ramp([
@@ -136,7 +136,7 @@ describe('rate shapes', () => {
     expect([0, s(2), s(9)].map(steps([['2s', 7]]).at)).toEqual([0, 7, 7]);
   });
 
-  test('wrong options are named', () => {
+  test('reject invalid options', () => {
     expect(() => steps([])).toThrow('steps');
     expect(() =>
       ramp([
@@ -151,7 +151,7 @@ describe('rate shapes', () => {
     expect(() => sumOf([])).toThrow('sumOf');
   });
 
-  test('a rate that ends makes no arrival for ever, in finite time', () => {
+  test('arrival generation terminates for a rate that falls to zero', () => {
     const ended = flashCrowd({ base: 0, peak: 100, at: 0, halfLife: '10ms' });
     expect(arrivalsOf(openLoop({ rate: ended }), { until: NEVER }).length).toBeGreaterThan(10);
   });
@@ -182,7 +182,7 @@ describe('bursts', () => {
     expect(Math.abs(variance / mean / dispersion - 1)).toBeLessThan(0.12);
   });
 
-  test('on and off: nothing comes while it is off', () => {
+  test('an on-off process has no arrivals while it is off', () => {
     const onOff = openLoop({
       arrivals: bursts([
         { rate: 500, lasts: '1s' },
@@ -194,7 +194,7 @@ describe('bursts', () => {
     expect(Math.abs(times.length - 5_000)).toBeLessThan(4 * Math.sqrt(5_000));
   });
 
-  test('phases stay where they are when the load changes, or when the client begins in the middle', () => {
+  test('phases do not move when the load changes or the client starts late', () => {
     const quiet = openLoop({
       arrivals: bursts([
         { rate: 400, lasts: exponential({ mean: '1s' }) },
@@ -208,19 +208,19 @@ describe('bursts', () => {
       { until: s(60), from: s(30) },
     ]) {
       const stray = arrivalsOf(quiet, other).filter((t) => !busySeconds.has(Math.floor(t / ms(100))));
-      // A tenth of a second at the edge of a phase may have had no arrival at the lower rate.
+      // At the lower rate, the 100 ms at the edge of a phase may have had no arrival.
       expect(stray.length).toBeLessThan(60);
     }
   });
 
-  test('wrong options are named', () => {
+  test('reject invalid options', () => {
     expect(() => bursts([])).toThrow('bursts');
     expect(() => bursts([{ rate: 0, lasts: '1s' }])).toThrow('at least one phase with a rate above 0');
     expect(() => bursts([{ rate: 1, lasts: 0 }])).toThrow('bursts[0].lasts');
   });
 });
 
-describe('every process', () => {
+describe('every arrival process', () => {
   const processes: readonly (readonly [string, AnyArrivals])[] = [
     ['poisson', openLoop({ rate: 100 }).arrivals],
     ['renewal', openLoop({ gap: '10ms' }).arrivals],
@@ -234,7 +234,7 @@ describe('every process', () => {
     ...SHAPES.map(([name, shape]) => [name, openLoop({ rate: shape }).arrivals] as const),
     ['replayed', replayTrace({ recording: [{ at: 0 }, { at: ms(10) }, { at: ms(10) }], repeat: '15ms' })],
   ];
-  test.each(processes)('%s: goes forward, is the same again, and keeps plain data', (_name, arrivals) => {
+  test.each(processes)('%s: moves forward in time, is deterministic, and has plain-data state', (_name, arrivals) => {
     const loop = openLoop({ arrivals });
     const times = arrivalsOf(loop, { until: s(5) });
     expect(times.every((t, i) => t >= (times[i - 1] ?? 0))).toBe(true);
@@ -244,7 +244,7 @@ describe('every process', () => {
   });
 
   test.each(processes.filter(([name]) => name !== 'replayed'))(
-    '%s: draws for an arrival are its own: another number of draws before changes nothing but the instant',
+    '%s: each arrival has its own random source, independent of earlier samples',
     (_name, arrivals) => {
       const drawn: number[] = [];
       const spied = (n: number): RandomSource => {
@@ -262,7 +262,7 @@ describe('every process', () => {
 
 const request = () => ({ message: 'request', payload: {} }) as const;
 
-/** One client with the workload and a server with so many workers; what the history has. */
+/** Builds one client with the workload and a server with the given number of workers. */
 function played(
   workload: Workload,
   {
@@ -279,7 +279,7 @@ function played(
   return world;
 }
 
-describe('replay', () => {
+describe('trace replay', () => {
   test.each(['\n', '\r\n', '\r', '\u2028'])('lines may end with %j, and seconds may have an exponent', (end) => {
     expect(parseRecording(['\ufeff# log', '5e-05 /a', '.5 /b # slow', '2.', ''].join(end))).toEqual([
       { at: 50, key: '/a' },
@@ -290,7 +290,7 @@ describe('replay', () => {
 
   const recording = parseRecording('# seconds key\n0 /a\n0.5 /b  # twice\n\n0.5 /a b\n2.25\n');
 
-  test('reads a recording', () => {
+  test('parses a trace', () => {
     expect(recording).toEqual([
       { at: 0, key: '/a' },
       { at: 500_000, key: '/b' },
@@ -302,7 +302,7 @@ describe('replay', () => {
     expect(() => parseRecording('soon')).toThrow('recording: line 1');
   });
 
-  test('sends each request when it was, with its key, from the beginning of the workload on', () => {
+  test('sends each request at its recorded time with its key, relative to the start of the workload', () => {
     const world = new World({ seed: 'replay' });
     world.links({ latency: constant(0) });
     const target = world.node('s', serverNode());
@@ -319,7 +319,7 @@ describe('replay', () => {
     ]);
   });
 
-  test('faster, again and again, and on where it would be after a restart', () => {
+  test('can speed up, repeat, and resume at the right position after a restart', () => {
     const times = (options: { speed?: number; repeat?: string }, from = 0): number[] =>
       arrivalsOf(openLoop({ arrivals: replayTrace({ recording, ...options }) }), { until: s(8), from }).map(
         (t) => t / s(1),
@@ -346,17 +346,17 @@ describe('replay', () => {
     expect(second.history.operations.map(({ invokedAt }) => invokedAt)).toEqual(again.map(({ at }) => at));
   });
 
-  test('wrong options are named', () => {
-    expect(() => replayTrace({ recording: [] })).toThrow('replayed.recording');
-    expect(() => replayTrace({ recording: [{ at: 5 }, { at: 4 }] })).toThrow('replayed.recording[1].at');
-    expect(() => replayTrace({ recording, repeat: '2s' })).toThrow('replayed.repeat');
-    expect(() => replayTrace({ recording, speed: 0 })).toThrow('replayed.speed');
+  test('rejects invalid options', () => {
+    expect(() => replayTrace({ recording: [] })).toThrow('replayTrace.recording');
+    expect(() => replayTrace({ recording: [{ at: 5 }, { at: 4 }] })).toThrow('replayTrace.recording[1].at');
+    expect(() => replayTrace({ recording, repeat: '2s' })).toThrow('replayTrace.repeat');
+    expect(() => replayTrace({ recording, speed: 0 })).toThrow('replayTrace.speed');
     expect(() => openLoop({ rate: 5, arrivals: replayTrace({ recording }) })).toThrow('either rate');
   });
 });
 
 describe('coordinated omission', () => {
-  /** A server of one worker that answers in 1 ms, but once stands still for a second. */
+  /** A server with one worker that responds in 1 ms but stalls once for a second. */
   const stalled = (workload: Workload): World => {
     const world = played(workload, { workers: 1 });
     drive(world, s(5));
@@ -371,11 +371,12 @@ describe('coordinated omission', () => {
     return [0.9, 0.95, 0.97, 0.99, 0.999].find((q) => latency.quantile(q) > ms(20)) ?? 1;
   };
 
-  test('a closed loop that waits hides the stall; with a pace it counts all who would have come', () => {
+  test('a closed loop hides the stall, but with a pace it counts all requests that were due', () => {
     const naive = stalled(closedLoop({ think: '9ms', until: '10s' }));
     const paced = stalled(closedLoop({ pace: '10ms', until: '10s' }));
     const open = stalled(openLoop({ gap: '10ms', until: '10s', concurrency: 1 }));
-    // One of 901 operations is slow; or the hundred that were due in that second, a tenth of all.
+    // Without a pace, one of 901 operations is slow. With it, the hundred that were due in that second are, which is a
+    // tenth.
     expect(naive.metrics.counter('c', 'offered').value).toBe(901);
     expect(slowShare(naive)).toBe(0.999);
     for (const world of [paced, open]) {
@@ -385,7 +386,7 @@ describe('coordinated omission', () => {
     }
   });
 
-  test('users with a pace are evenly apart, and on time while answers are', () => {
+  test('paced users are evenly staggered, and on time while responses are fast', () => {
     const world = played(closedLoop({ users: 4, pace: '100ms', until: '300ms' }));
     drive(world, s(1));
     expect(world.history.operations.map(({ invokedAt }) => invokedAt / ms(1))).toEqual([
@@ -412,7 +413,7 @@ test.each([
   ],
   ['a replay', openLoop({ arrivals: replayTrace({ recording: [{ at: 0 }, { at: 700 }], repeat: '11ms' }) })],
   ['a pace', closedLoop({ users: 3, pace: '20ms' })],
-])('%s is the same run on the recorded path', (_name, workload) => {
+])('%s gives the same run with tracing', (_name, workload) => {
   const digests = [undefined, new Trace({})].map((trace) => {
     const world = played(workload, { service: '8ms', workers: 1, ...(trace === undefined ? {} : { trace }) });
     drive(world, ms(1_200));

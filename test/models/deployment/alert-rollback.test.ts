@@ -17,7 +17,10 @@ import { drive, newWorld, runner } from '../../support/bare-world.ts';
 const VERSIONS = { old: {}, new: {} };
 const FIRING: AlertNotification = { name: 'ShopFails', isFiring: true, labels: { job: 'shop' } };
 
-/** Four servers that get another version after a second, each of which takes as long to start; `told` says what the release hears, by second. */
+/**
+ * Builds four servers that take a second to start and get a new version after a second. `told` lists the alerts that
+ * the rollout receives, by second.
+ */
 function releasing(
   told: readonly (readonly [second: number, alert: AlertNotification])[],
   own: Partial<RolloutOptions> = {},
@@ -48,21 +51,21 @@ const OUT = ['done', 'new new new new'];
 describe.each([
   ['in place', {}],
   ['with a strategy', { strategy: rolling() }],
-])('a release %s is taken back', (_way, own) => {
-  test('when an alert fires while it goes on', () => {
+])('a release %s is rolled back', (_way, own) => {
+  test('when an alert fires during the release', () => {
     expect(releasing([[3, FIRING]], own).end(20)).toEqual(BACK);
   });
 
-  test('when an alert fires while it bakes, and not later', () => {
+  test('when an alert fires during the bake time, but not later', () => {
     expect(releasing([[12, FIRING]], { ...own, bake: s(10) }).end(30)).toEqual(BACK);
     expect(releasing([[25, FIRING]], { ...own, bake: s(10) }).end(40)).toEqual(OUT);
   });
 
-  test('only by alerts that are meant', () => {
+  test('only by the selected alerts', () => {
     expect(releasing([[3, FIRING]], { ...own, alerts: ['DiskFull'] }).end(20)).toEqual(OUT);
   });
 
-  test('only by alerts that have begun to fire since', () => {
+  test('only by alerts that started firing after the release began', () => {
     const resolved = { ...FIRING, isFiring: false };
     const other = { ...FIRING, labels: { job: 'till' } };
     expect(
@@ -96,7 +99,7 @@ describe.each([
   });
 });
 
-test('a release that bakes when its controller crashes can still be called off', () => {
+test('a release can still be rolled back if its controller crashes during the bake time', () => {
   const { world, end } = releasing([[14, FIRING]], { strategy: rolling(), bake: s(10) });
   expect(end(10)).toEqual(['baking', 'new new new new']);
   crash(world, world.named('release'));
@@ -104,7 +107,7 @@ test('a release that bakes when its controller crashes can still be called off',
   expect(end(30)).toEqual(BACK);
 });
 
-test('a server to which an order comes late gets the old version again', () => {
+test('a server that receives a delayed deployment is rolled back again', () => {
   const { world, end, servers } = releasing([[3, FIRING]], { strategy: rolling(), bake: s(20) });
   const late = runner(function* (ctx, log) {
     yield* ctx.sleep(s(12));
@@ -117,7 +120,7 @@ test('a server to which an order comes late gets the old version again', () => {
   expect(world.named('late').state).toEqual(['taken']);
 });
 
-test('blue/green starts the old version again when it has stopped, before anybody is sent there', () => {
+test('blue-green restarts a stopped old version before it switches traffic back', () => {
   const { world, server } = releasing([], { at: s(1_000) });
   const [blue, green] = [server('blue'), server('green', true)];
   const split = world.node('split', { actor: trafficSplit({ sides: { live: blue, next: green } }) });

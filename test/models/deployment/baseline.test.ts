@@ -16,10 +16,10 @@ function stageAfter(errorRate) {
   return world.named('release').state.stage;
 }
 
-test('servers of later steps are not blamed for being colder than the baseline', () => {
+test('servers of later steps are not penalised for being colder than the baseline', () => {
   expect(stageAfter(0)).toBe('done');
 });
 
-test('a bad version is taken back beside a baseline', () => {
+test('a bad version is rolled back when compared with a baseline', () => {
   expect(stageAfter(0.4)).toBe('taken back');
 });

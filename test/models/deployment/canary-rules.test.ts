@@ -3,10 +3,10 @@ import fc from 'fast-check';
 import { canaryAnalysis, canaryUpdate } from '../../../models/index.ts';
 import { RandomStream } from '../../../sim/random/stream.ts';
 
-/** So many, all of which serve unless it says otherwise. */
+/** Builds an instance count. All instances are ready by default. */
 const of = (instances: number, ready = instances) => ({ instances, ready });
 
-describe('[A13c] servers of two versions are counted as Argo Rollouts counts them', () => {
+describe('[A13c] the instance counts of two versions match Argo Rollouts', () => {
   const next = (replicas, weight, surge, unavailable, stable, canary) => {
     const counts = canaryUpdate({ replicas, surge, unavailable }).next(weight, stable, canary);
     return [counts.stable, counts.canary];
@@ -33,13 +33,13 @@ describe('[A13c] servers of two versions are counted as Argo Rollouts counts the
     },
   );
 
-  test('on the way back a new server has to serve before another one stops', () => {
+  test('in a rollback, a stable server must be ready before a canary stops', () => {
     expect(next(4, 0, 1, 0, of(0), of(4))).toEqual([1, 4]);
     expect(next(4, 0, 1, 0, of(1, 0), of(4))).toEqual([1, 4]);
     expect(next(4, 0, 1, 0, of(1), of(4))).toEqual([1, 3]);
   });
 
-  test('from anywhere they arrive, with no more than may run and no fewer than may serve', () => {
+  test('reach the goal from any state, within the surge and availability limits', () => {
     const part = fc.nat(4);
     fc.assert(
       fc.property(fc.integer({ min: 1, max: 30 }), fc.nat(100), part, part, (replicas, weight, surge, missing) => {
@@ -61,16 +61,16 @@ describe('[A13c] servers of two versions are counted as Argo Rollouts counts the
     [3, 50, 2],
     [6, 25, 2],
     [15, 30, 5],
-  ])('of two equally near counts the canary gets the larger: %d replicas, %d %%', (replicas, weight, canary) => {
+  ])('a tie gives the canary the larger count: %d replicas, %d %%', (replicas, weight, canary) => {
     expect(canaryUpdate({ replicas, surge: 0, unavailable: 1 }).wanted(weight).canary).toBe(canary);
   });
 
-  test('a weight is per cent', () => {
+  test('a weight must be a percentage', () => {
     expect(() => canaryUpdate({ replicas: 2 }).wanted(101)).toThrow('0 to 100');
   });
 });
 
-describe('measurements are judged as Argo Rollouts judges them', () => {
+describe('measurements are assessed as in Argo Rollouts', () => {
   const verdict = (options, text: string) => {
     const names = { s: 'successful', f: 'failed', i: 'inconclusive', e: 'error' } as const;
     return canaryAnalysis(options).assess([...text].map((letter) => names[letter]));
@@ -94,14 +94,14 @@ describe('measurements are judged as Argo Rollouts judges them', () => {
     expect(verdict(options, measurements)).toBe(expected);
   });
 
-  test('a share between good and bad is inconclusive, and too few answers are an error', () => {
+  test('a success rate between the thresholds is inconclusive, and too few requests are an error', () => {
     const { measure } = canaryAnalysis({ successRate: 0.99, failureRate: 0.95, requests: 100 });
     const of100 = (failed: number) => measure({ served: 100, failed });
     expect([of100(1), of100(2), of100(5), of100(6)]).toEqual(['successful', 'inconclusive', 'inconclusive', 'failed']);
     expect(measure({ served: 99, failed: 99 })).toBe('error');
   });
 
-  test('with a baseline only the failures count that are more than its share', () => {
+  test('with a baseline, only failures above its rate count', () => {
     const { measure } = canaryAnalysis({ successRate: 0.95, requests: 20 });
     const baseline = { served: 50, failed: 10 };
     const of100 = (failed: number) => measure({ served: 100, failed }, baseline);
@@ -109,29 +109,32 @@ describe('measurements are judged as Argo Rollouts judges them', () => {
     expect(measure({ served: 100, failed: 0 }, { served: 19, failed: 0 })).toBe('error');
   });
 
-  // More than one failure in a hundred requests: the binomial law.
+  // The probability of more than 1% failures follows the binomial distribution.
   test.each([
     [600, 0.005, 0.0331],
     [600, 0.01, 0.394],
     [600, 0.02, 0.956],
     [100, 0.02, 0.597],
     [200, 0.03, 0.9407],
-  ])('[A13e] of %d requests with an error rate of %d it sees as many as %d', (requests, errorRate, expected) => {
-    const { measure } = canaryAnalysis({ requests });
-    const runs = 2_000;
-    let seen = 0;
-    for (let seed = 0; seed < 10; seed++) {
-      const random = new RandomStream(`${seed}`, 'answers');
-      for (let run = 0; run < runs / 10; run++) {
-        let failed = 0;
-        for (let i = 0; i < requests; i++) failed += Number(random.chance(errorRate));
-        seen += Number(measure({ served: requests, failed }) === 'failed');
+  ])(
+    '[A13e] with %d requests and an error rate of %d, a measurement fails with probability %d',
+    (requests, errorRate, expected) => {
+      const { measure } = canaryAnalysis({ requests });
+      const runs = 2_000;
+      let seen = 0;
+      for (let seed = 0; seed < 10; seed++) {
+        const random = new RandomStream(`${seed}`, 'answers');
+        for (let run = 0; run < runs / 10; run++) {
+          let failed = 0;
+          for (let i = 0; i < requests; i++) failed += Number(random.chance(errorRate));
+          seen += Number(measure({ served: requests, failed }) === 'failed');
+        }
       }
-    }
-    expect(Math.abs(seen / runs - expected)).toBeLessThan(4 * Math.sqrt((expected * (1 - expected)) / runs));
-  });
+      expect(Math.abs(seen / runs - expected)).toBeLessThan(4 * Math.sqrt((expected * (1 - expected)) / runs));
+    },
+  );
 
-  test('options that contradict each other are refused', () => {
+  test('contradictory options are rejected', () => {
     expect(() => canaryAnalysis({ successRate: 0.9, failureRate: 0.95 })).toThrow('canaryAnalysis.failureRate');
     expect(() => canaryAnalysis({ failureLimit: -1 })).toThrow('canaryAnalysis.failureLimit');
     expect(() => canaryAnalysis({ failurelimit: 1 } as never)).toThrow('failureLimit');

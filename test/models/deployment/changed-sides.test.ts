@@ -5,7 +5,7 @@ import designs from '../../../scenarios/changed-sides.ts';
 
 const [drawn, pinned] = designs;
 
-/** The sides of the trial, and what divides requests between them: each may crash several times, and comes back. */
+/** Generates crashes of the two sides and the traffic split. Each may crash several times, and always restarts. */
 const crashes = fc.array(
   fc.record({
     node: fc.constantFrom('live', 'next', 'split'),
@@ -15,7 +15,7 @@ const crashes = fc.array(
   { maxLength: 6 },
 );
 
-/** Whether somebody was answered by the old version after the new one, and how many by the new one. */
+/** Returns whether a user saw the old version after the new one, and how many requests the new one served. */
 function trial(design: (typeof designs)[number] | undefined, faults: readonly Parameters<typeof crash>[0][]) {
   if (design === undefined) throw new Error('there is no such design');
   const { verdicts, operations } = run(design, { seed: 'trial', faults: faults.map((one) => crash(one)) });
@@ -23,7 +23,7 @@ function trial(design: (typeof designs)[number] | undefined, faults: readonly Pa
   return { status: first?.status, tried: operations.filter(({ output }) => output === 'next').length };
 }
 
-test('[A13f] who tries a new version keeps it, whatever crashes and comes back', () => {
+test('[A13f] a user who gets the new version keeps it across any crashes', () => {
   fc.assert(
     fc.property(crashes, (faults) => {
       expect(trial(pinned, faults).status).toBe('held');
@@ -32,7 +32,7 @@ test('[A13f] who tries a new version keeps it, whatever crashes and comes back',
   );
 });
 
-test('[A13f] half of all requests is not half of all people', () => {
+test('[A13f] half of the requests is not half of the users', () => {
   expect(trial(pinned, []).tried).toBeGreaterThan(100);
   expect(trial(drawn, []).status).toBe('violated');
 });

@@ -12,10 +12,10 @@ import {
 import { scenarios } from '../../../scenarios/index.ts';
 import { newWorld, drive } from '../../support/bare-world.ts';
 
-/** So many, all of which serve unless it says otherwise. */
+/** Builds an instance count. All instances are ready by default. */
 const of = (instances: number, ready = instances) => ({ instances, ready });
 
-describe('[A13a] a rolling update goes as Kubernetes reckons', () => {
+describe('[A13a] a rolling update matches Kubernetes', () => {
   const surge = rollingUpdate({ replicas: 10, surge: 2, unavailable: 0 });
   const missing = rollingUpdate({ replicas: 10, surge: 0, unavailable: 2 });
 
@@ -32,11 +32,11 @@ describe('[A13a] a rolling update goes as Kubernetes reckons', () => {
     [of(10), of(0), 8],
     [of(10, 8), of(0), 8],
     [of(8), of(2, 0), 8],
-  ])('%j and %j leave %d old ones, with 2 that may be missing', (old, fresh, expected) => {
+  ])('%j and %j leave %d old instances, with 2 unavailable allowed', (old, fresh, expected) => {
     expect(missing.left(old, fresh)).toBe(expected);
   });
 
-  /** Steps until nothing changes; new ones are ready after a wave, or never. */
+  /** Steps until nothing changes. New instances become ready after one wave, or never. */
   function rolled(options, getsReady = true) {
     const update = rollingUpdate(options);
     let [old, fresh, ready, waves] = [options.replicas, 0, 0, 0];
@@ -54,7 +54,7 @@ describe('[A13a] a rolling update goes as Kubernetes reckons', () => {
     }
   }
 
-  test('and stands still when new ones never get ready', () => {
+  test('stalls if new instances never become ready', () => {
     expect(rolled({ replicas: 10, surge: 3, unavailable: 2 }, false)).toMatchObject({ old: 8, fresh: 5 });
   });
 
@@ -67,13 +67,13 @@ describe('[A13a] a rolling update goes as Kubernetes reckons', () => {
     expect(rolled(options)).toEqual({ old: 0, fresh: options.replicas, waves });
   });
 
-  test('both parts cannot be nothing, and other words are refused', () => {
+  test('progresses if both limits are 0, and rejects malformed limits', () => {
     expect(rolled({ replicas: 2, surge: 0, unavailable: 0 })).toMatchObject({ old: 0, fresh: 2 });
     expect(() => rollingUpdate({ replicas: 2, surge: 'some' })).toThrow('a share such as 25%');
   });
 });
 
-/** How a release ends: three servers, 200 requests a second. */
+/** Returns the outcome of a release to three servers at 200 requests per second. */
 function ended(versions, own = {}) {
   const world = newWorld();
   const servers = ['s1', 's2', 's3'].map((name) =>
@@ -97,25 +97,25 @@ describe('a release', () => {
     expect(ended({ old: {}, new: { service: constant(ms(2)) } }, { canary })).toEqual(['done', 'new', 'new', 'new']);
   });
 
-  test('is taken back when the canary fails requests', () => {
+  test('is rolled back if the canary fails requests', () => {
     expect(ended({ old: {}, new: { errorRate: 0.3 } }, { canary })).toEqual(['taken back', 'old', 'old', 'old']);
   });
 
-  test('is taken back when the canary never gets ready', () => {
+  test('is rolled back if the canary never becomes ready', () => {
     expect(ended({ old: {}, new: { getsReady: false } }, { canary })).toEqual(['taken back', 'old', 'old', 'old']);
   });
 
-  test('breaks off at a version that servers do not have', () => {
+  test('aborts if the servers do not have the version', () => {
     expect(() => ended({ old: {}, nwe: {} })).toThrow('the version released: got "new", expected one that s1 has');
   });
 
-  test('reaches everybody, whatever it does, when nobody looks', () => {
+  test('reaches every server without a canary, even if the version is bad', () => {
     expect(ended({ old: {}, new: { errorRate: 0.3 } })).toEqual(['done', 'new', 'new', 'new']);
   });
 });
 
-test('a version that fails 2 % of its requests is stopped as often as the binomial law says', () => {
-  // Judged after 100 requests, of which at most 1 may fail: 1 − 0.98^100 − 100 · 0.02 · 0.98^99.
+test('a version that fails 2% of its requests is stopped with the binomial probability', () => {
+  // The canary is evaluated after 100 requests, of which at most 1 may fail: 1 − 0.98^100 − 100 · 0.02 · 0.98^99.
   const expected = 1 - 0.98 ** 100 - 100 * 0.02 * 0.98 ** 99;
   const runs = 200;
   const design = scenarios.find(({ name }) => name === 'bad-release-canary');

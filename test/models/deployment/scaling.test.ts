@@ -27,7 +27,7 @@ import {
 import { drive, runner } from '../../support/bare-world.ts';
 
 describe('[D1] the number of replicas', () => {
-  test('is what Kubernetes’ documentation says; also cells that it does not', () => {
+  test('matches the Kubernetes documentation, and further cases', () => {
     expect([desiredReplicas(1, 200, 100), desiredReplicas(4, 50, 100)]).toEqual([2, 2]);
     expect([desiredReplicas(3, 90, 50), desiredReplicas(10, 105, 100), desiredReplicas(10, 111, 100)]).toEqual([
       6, 10, 12,
@@ -41,8 +41,8 @@ describe('[D1] the number of replicas', () => {
   });
 });
 
-describe('a machine with more workers', () => {
-  /** Requests a second that `n` workers do when there is always one waiting, of 10 ms of work each. */
+describe('a server with more workers', () => {
+  /** Returns the throughput of `n` saturated workers for requests of 10 ms each. */
   function throughput(n: number, scalability: Scalability): number {
     const world = new World({ seed: 'usl' });
     world.links({ latency: constant(0) });
@@ -59,13 +59,13 @@ describe('a machine with more workers', () => {
     [{ contention: 0.02 }, 'Amdahl'],
     [{ contention: 0.05, coherence: 0.002 }, 'Gunther'],
     [{}, 'no hindrance'],
-  ])('does as much as the Universal Scalability Law says: %j (%s)', (scalability, _whose) => {
+  ])('follows the Universal Scalability Law: %j (%s)', (scalability, _whose) => {
     for (const n of [1, 2, 4, 8, 16, 32]) {
       expect(throughput(n, scalability) / 100 / relativeCapacity(n, scalability)).toBeCloseTo(1, 1.7);
     }
   });
 
-  test('does most with √((1 − σ) / κ) workers, and less with more', () => {
+  test('peaks at √((1 − σ) / κ) workers', () => {
     const scalability = { contention: 0.05, coherence: 0.005 };
     const done = [10, 14, 20, 32].map((n) => throughput(n, scalability));
     expect(done[1]).toBeGreaterThan(done[0] as number);
@@ -73,14 +73,14 @@ describe('a machine with more workers', () => {
     expect(done[3]).toBeLessThan(done[2] as number);
   });
 
-  test('hinders itself by a share, or says which option is none', () => {
+  test('rejects coefficients outside 0 to 1', () => {
     expect(() => serverNode({ scalability: { contention: 1.5 } })).toThrow(/scalability\.contention/);
     expect(() => relativeCapacity(2, { coherence: -1 })).toThrow(/scalability\.coherence/);
   });
 });
 
 describe('an autoscaled pool', () => {
-  /** Requests of 100 ms each, at a rate that is 10 until 20 s, then 40, and 10 again from 60 s on. */
+  /** Requests take 100 ms each. The rate is 10 per second until 20 s, then 40, and 10 again from 60 s. */
   const pool = () => {
     const world = new World({ seed: 'pool' });
     world.links({ latency: constant(ms(1)) });
@@ -97,7 +97,7 @@ describe('an autoscaled pool', () => {
     return { world, wanted: () => state().wanted, ready: () => world.metrics.gauge('pool', 'ready').value };
   };
 
-  test('grows after the next look, serves with more after they have started, and shrinks when that is stable', () => {
+  test('scales up at the next evaluation, uses replicas once they have started, and scales down after stabilisation', () => {
     const { world, wanted, ready } = pool();
     const seen: Record<number, number> = {};
     for (const at of [19, 24, 26, 29, 62, 79, 86]) {
@@ -117,14 +117,14 @@ describe('an autoscaled pool', () => {
     drive(world, s(40));
     crash(world, world.named('r1'));
     drive(world, s(50));
-    // One request a second finds out whether it is back.
+    // One request per second probes whether the replica has recovered.
     expect(world.metrics.counter('c0', 'info').value + world.metrics.counter('c1', 'info').value).toBeLessThan(25);
     restart(world, world.named('r1'));
     drive(world, s(55));
     expect(world.metrics.counter('c1', 'ok').value).toBeGreaterThan(900);
   });
 
-  test('options that make no sense are named', () => {
+  test('rejects invalid options', () => {
     expect(() => autoscaledPool({ replicas: [], target: 1 })).toThrow('pool.min');
     expect(() => autoscaledPool({ replicas: [{ id: 'a', index: 0 }], target: 0 })).toThrow('pool.target');
     expect(() => autoscaledPool({ replicas: [{ id: 'a', index: 0 }], target: Infinity, tolerance: 9 })).toThrow(
@@ -137,7 +137,7 @@ describe('an autoscaled pool', () => {
 });
 
 describe('payments', () => {
-  /** A payment each ten seconds, or a crash and restart then, or a day of waiting; what was answered. */
+  /** Runs one step every ten seconds (a payment, a crash and restart, or a day's wait) and returns the responses. */
   function pay(keys: NonNullable<PaymentsOptions['keys']>, steps: readonly (Payment | 'crash' | 'a day')[]) {
     const world = new World({ seed: 'pay' });
     world.links({ latency: constant(ms(1)) });
@@ -166,13 +166,13 @@ describe('payments', () => {
   }
   const one: Payment = { order: 'o1', amount: 5, key: 'k1' };
 
-  test('with a key take effect once, and say the same again', () => {
+  test('with an idempotency key take effect once and repeat their response', () => {
     expect(pay('durable', [one, one, 'crash', one]).answers).toEqual(['ch-1', 'ch-1', 'ch-1']);
     expect(pay('in-memory', [one, one, 'crash', one]).answers).toEqual(['ch-1', 'ch-1', 'ch-2']);
     expect(pay('ignored', [one, one]).state.charged.get('o1')).toBe(2);
   });
 
-  test('a key is for one payment, and not for ever', () => {
+  test('an idempotency key applies to one payment, and expires', () => {
     expect(pay('durable', [one, { ...one, amount: 6 }, { order: 'o2', amount: 5 }]).answers).toEqual([
       'ch-1',
       'key-reused',
@@ -183,7 +183,7 @@ describe('payments', () => {
   });
 });
 
-test('a visitor of a stateless site is known to every server, of a stateful one to his own', () => {
+test('a visitor stays logged in on any stateless server, but only on one stateful server', () => {
   const loggedOut = (shared: boolean): number => {
     const world = new World({ seed: 'web' });
     world.links({ latency: constant(ms(1)) });

@@ -13,7 +13,7 @@ import {
 import { drive, newWorld, runner } from '../../support/bare-world.ts';
 
 describe('a table whose columns change', () => {
-  /** What each of these calls says, with a crash of the table before the last one. */
+  /** Returns the result of each call, with a crash of the table before the last one. */
   function said(calls: readonly (readonly [keyof ColumnTableProtocol, object])[]) {
     const world = newWorld();
     const table = world.node('table', { actor: columnTable({ columns: ['name'] }) });
@@ -36,7 +36,7 @@ describe('a table whose columns change', () => {
     return answers;
   }
 
-  test('refuses what names a column that is not there, and keeps the rest over a crash', () => {
+  test('rejects requests for a missing column, and keeps its data across a crash', () => {
     const write = (values: object) => ['upsert', { key: 'k', values }] as const;
     expect(
       said([
@@ -51,7 +51,7 @@ describe('a table whose columns change', () => {
     ).toEqual([undefined, 'no-such-column', undefined, undefined, undefined, 'no-such-column', { value: 3 }]);
   });
 
-  test('copies rows that differ, also those that somebody has written to the old column since', () => {
+  test('backfills rows that differ, including those written to the old column in the meantime', () => {
     const copy = ['copyColumn', { from: 'name', to: 'full', rows: 1 }] as const;
     expect(
       said([
@@ -67,10 +67,10 @@ describe('a table whose columns change', () => {
   });
 });
 
-describe('a change of the schema', () => {
+describe('a schema migration', () => {
   const STEPS = [{ add: 'full' }, { release: 'new' }, { drop: 'name' }];
 
-  /** Two servers and their table. A change begins after a second. */
+  /** Builds two servers and their table. The migration starts after a second. */
   function changing({ steps = STEPS, getsReady = true, disk = {}, ...own }) {
     const world = newWorld();
     const table = world.node('table', { actor: columnTable({ columns: ['name'] }) });
@@ -82,7 +82,7 @@ describe('a change of the schema', () => {
     return { world, done, versions: () => servers.map(({ id }) => world.named(id).state.version) };
   }
 
-  test('goes on with the step that it was at when its controller comes back', () => {
+  test('resumes its current step when its controller restarts', () => {
     const { world, done } = changing({});
     drive(world, ms(1_500));
     expect(done()).toBe(1);
@@ -92,7 +92,7 @@ describe('a change of the schema', () => {
     expect([done(), world.named('table').state.columns, world.named('s2').state.version]).toEqual([3, ['full'], 'new']);
   });
 
-  test('releases no former version when a crash has torn the note of the last step', () => {
+  test('does not redeploy an earlier version when a crash tears the record of the last step', () => {
     const disk = { fsync: constant(s(1)), crashKeeps: 'torn' };
     const { world, done, versions } = changing({ disk, steps: [{ release: 'new' }, { release: 'old' }] as never });
     drive(world, s(1));
@@ -103,21 +103,21 @@ describe('a change of the schema', () => {
     expect(versions()).toEqual(['old', 'old']);
   });
 
-  test('takes back a version that its strategy finds bad, and goes no further', () => {
+  test('rolls back a version that its strategy finds bad, and stops', () => {
     const strategy = rolling({ progressDeadline: s(5), takesBack: true });
     const { world, done, versions } = changing({ getsReady: false, strategy });
     drive(world, s(60));
     expect([done(), versions()]).toEqual([1, ['old', 'old']]);
   });
 
-  test('goes no further when there is nothing to copy from', () => {
+  test('stops if the source column of a backfill does not exist', () => {
     const { world, done } = changing({ steps: [{ copy: { from: 'nmae', to: 'name' } }] as never });
     drive(world, s(2));
-    // Nobody asks again.
+    // The backfill is not retried.
     expect([done(), world.queue.size]).toEqual([0, 0]);
   });
 
-  test('names a step that is none, and what a version needs', () => {
+  test('rejects an invalid step, and a version without the options that it needs', () => {
     const ref = { id: 'x', index: 0 };
     const plan = { table: ref, servers: [ref], from: 'old', at: 0 };
     expect(() => schemaChange({ ...plan, steps: [{ rename: 'a' } as never] })).toThrow(
@@ -133,7 +133,7 @@ describe('a change of the schema', () => {
   });
 });
 
-test('flags are as they were switched', () => {
+test('flags follow their scheduled changes', () => {
   const world = newWorld();
   const switches = [
     { at: s(2), flag: 'a', isOn: false },

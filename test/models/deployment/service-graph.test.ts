@@ -5,7 +5,7 @@ import { World } from '../../../sim/world/world.ts';
 import { serviceGraph, type ServiceGraph, type ServiceProtocol } from '../../../models/index.ts';
 import { drive, runner } from '../../support/bare-world.ts';
 
-/** So many requests at once to the first node of `entry`, 1 ms away from everything; how and when (ms) each ended. */
+/** Sends concurrent requests to the first node of `entry`, with 1 ms links. Returns each outcome and its time in ms. */
 function ask(graph: ServiceGraph, entry: string, requests = 1) {
   const world = new World({ seed: 'graph' });
   world.links({ latency: constant(ms(1)) });
@@ -46,13 +46,13 @@ describe('a service graph', () => {
     ]);
   });
 
-  test('adds up calls one after the other, takes the slowest of those in parallel', () => {
+  test('adds the latencies of sequential calls, and takes the slowest of parallel ones', () => {
     expect(ask({ front: { calls: ['a', 'b'] }, ...LEAVES }, 'front').lines).toEqual(['ok 37']);
     expect(ask({ front: { calls: ['a', 'b'], parallel: true }, ...LEAVES }, 'front').lines).toEqual(['ok 25']);
     expect(ask({ front: { calls: [{ to: 'a', times: 3 }] }, ...LEAVES }, 'front').lines).toEqual(['ok 39']);
   });
 
-  test('spreads calls over replicas in turn, or makes them to each', () => {
+  test('spreads calls over replicas in turn, or calls each replica', () => {
     const graph = {
       front: { servers: 4, calls: ['leaf'] },
       leaf: { replicas: 2, service: '10ms' },
@@ -63,7 +63,7 @@ describe('a service graph', () => {
     expect([each.lines, each.count('leaf1', 'served'), each.count('leaf2', 'served')]).toEqual([['ok 15'], 1, 1]);
   });
 
-  test('a caller does not wait for an event, nor does its failure matter', () => {
+  test('an asynchronous call neither delays nor fails its caller', () => {
     const graph = {
       front: { calls: [{ to: 'a', async: true }] },
       a: { service: '10ms', errorRate: 1 },
@@ -72,7 +72,7 @@ describe('a service graph', () => {
     expect([lines, count('a', 'failed'), count('front', 'async-failed')]).toEqual([['ok 3'], 1, 1]);
   });
 
-  test('only a share of the requests makes a call that says so', () => {
+  test('a call with a share is made by only that fraction of the requests', () => {
     const { count } = ask(
       { front: { servers: 500, calls: [{ to: 'a', share: 0.2 }] }, a: { servers: 500 } },
       'front',
@@ -82,7 +82,7 @@ describe('a service graph', () => {
     expect(count('a', 'served')).toBeLessThan(140);
   });
 
-  test('threads are held while answers are awaited: a slow leaf fills the caller’s pool', () => {
+  test('threads are held during downstream calls, so a slow leaf exhausts the caller’s pool', () => {
     const graph = {
       front: { threads: 2, service: '1ms', calls: ['leaf'] },
       leaf: { servers: 9, service: '100ms' },
@@ -96,7 +96,7 @@ describe('a service graph', () => {
     ]);
   });
 
-  test('what makes no sense is named', () => {
+  test('rejects an invalid graph', () => {
     expect(() => ask({ front: { calls: ['leav'] }, leaf: {} }, 'front')).toThrow('services.front.calls[0]: got "leav"');
     expect(() => ask({ front: { calls: ['leav'] }, leaf: {} }, 'front')).toThrow('did you mean leaf?');
     expect(() => ask({ a: { calls: ['b'] }, b: { calls: ['c'] }, c: { calls: ['a'] } }, 'a')).toThrow('a → b → c → a');

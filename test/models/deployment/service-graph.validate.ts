@@ -1,4 +1,4 @@
-/** Service graphs against closed forms: fan-out, fork and join, availability in series and in parallel. */
+/** Validates service graphs against closed forms: fan-out, fork-join, and availability in series and in parallel. */
 import { describe, test } from '@jest/globals';
 import { constant, exponential, immediateRetry, mixture, ms, s } from '../../../sim/index.ts';
 import { runUntil } from '../../../sim/kernel/engine.ts';
@@ -8,7 +8,7 @@ import { client, openLoop, retryPolicy, serviceGraph, type ServiceGraph } from '
 import { judge, seedsFor } from '../oracle-table.ts';
 
 const SEEDS = 10;
-/** `jobs` Poisson requests to `front`, without distances. */
+/** Sends `jobs` Poisson requests to `front`, with no network latency. */
 function load(seed: string, graph: ServiceGraph, rate: number, jobs: number): World {
   const world = new World({ seed });
   world.links({ latency: constant(0) });
@@ -24,12 +24,12 @@ function load(seed: string, graph: ServiceGraph, rate: number, jobs: number): Wo
 
 const instant = { servers: 100_000, service: constant(0) } as const;
 
-describe('[T1] one slow answer makes the request slow', () => {
+describe('[T1] one slow response makes the request slow', () => {
   test.each([
     [0.01, 100, 0.633968, 2_000],
     [1e-4, 2_000, 0.181277, 200],
     [0.05, 20, 1 - 0.95 ** 20, 4_000],
-  ])('each of %d slow, fan-out of %d', (p, n, slow, jobs) => {
+  ])('each leaf is slow with probability %d, fan-out of %d', (p, n, slow, jobs) => {
     const leaf = {
       servers: 100_000,
       service: mixture([
@@ -40,13 +40,13 @@ describe('[T1] one slow answer makes the request slow', () => {
     const front = { ...instant, parallel: true, calls: [{ to: 'leaf', times: n, deadline: '10h' }] };
     const figures = seedsFor(`t1/${p}`, SEEDS).map((seed) => {
       const latency = load(seed, { front, leaf }, 100, jobs).metrics.histogram('client', 'latency');
-      // Two latencies only: the mean says how many had the longer one.
+      // There are only two latencies, so the mean gives the fraction of slow requests.
       return (latency.mean - ms(1)) / (s(1) - ms(1));
     });
     judge([{ name: `[T1] P(slow), p ${p}, n ${n}`, published: slow, figures, tolerance: 0.01 }]);
   });
 
-  test.each([3, 5, 10])('the slowest of %d exponential answers', (n) => {
+  test.each([3, 5, 10])('the slowest of %d exponential responses', (n) => {
     let harmonic = 0;
     for (let i = 1; i <= n; i++) harmonic += 1 / i;
     const leaf = { servers: 100_000, service: exponential({ mean: ms(100) }) };
@@ -58,7 +58,7 @@ describe('[T1] one slow answer makes the request slow', () => {
   });
 });
 
-describe('[T2] fork and join of two M/M/1; also at 0.6, which is in no table', () => {
+describe('[T2] fork-join of two M/M/1 queues; also the unpublished load 0.6', () => {
   test.each([
     [0.5, 2.875, 40_000],
     [0.6, (12 - 0.6) / (8 * 0.4), 40_000],

@@ -18,7 +18,7 @@ import { newWorld, drive } from '../../support/bare-world.ts';
 const START_UP = s(10);
 const GOOD = { old: {}, new: {} };
 
-/** Ten servers that serve and some that are spare; a release begins after a second. */
+/** Builds ten serving servers and some spares. The release starts after a second. */
 function releasing({ strategy, spare = 0, replicas = 10, versions = GOOD, server = {} }) {
   const world = newWorld();
   const servers = Array.from({ length: replicas + spare }, (_, i) =>
@@ -30,7 +30,7 @@ function releasing({ strategy, spare = 0, replicas = 10, versions = GOOD, server
   const states = () => servers.map(({ id }) => world.named(id).state);
   const count = (version: string) => states().filter((state) => state?.version === version).length;
   const stage = () => (world.named('release').state as RolloutState).stage;
-  /** The fewest that serve and the most that run, over the whole release; and when it was over. */
+  /** Returns the minimum ready count and the maximum running count during the release, and its end time. */
   const watch = (until: number) => {
     let [least, most, over] = [Infinity, 0, Infinity];
     for (let at = s(1); at <= until; at += ms(100)) {
@@ -60,32 +60,32 @@ describe('a rolling release', () => {
     },
   );
 
-  test('never has fewer servers than it may, nor more', () => {
+  test('stays within the unavailability and surge limits', () => {
     const { least, most } = releasing({ strategy: rolling({ surge: 2, unavailable: 1 }), spare: 2 }).watch(s(70));
     expect([least, most]).toEqual([9, 12]);
   });
 
-  test('stands still when new servers never get ready, and says so after the deadline', () => {
+  test('stalls if new servers never become ready, and reports stuck after the progress deadline', () => {
     const strategy = rolling({ surge: 3, unavailable: 2, progressDeadline: s(30) });
     const release = releasing({ strategy, spare: 3, versions: { old: {}, new: { getsReady: false } } });
     release.watch(s(60));
     expect([release.count('old'), release.count('new'), release.stage()]).toEqual([8, 5, 'stuck']);
   });
 
-  test('takes the version back then if it is to', () => {
+  test('rolls back after the progress deadline if rollBack is set', () => {
     const strategy = rolling({ progressDeadline: s(15), takesBack: true });
     const release = releasing({ strategy, spare: 3, versions: { old: {}, new: { getsReady: false } } });
     release.watch(s(60));
     expect([release.count('old'), release.count('new'), release.stage()]).toEqual([10, 0, 'taken back']);
   });
 
-  test('counts a server when it has been ready for long enough', () => {
+  test('counts a server only after minReady', () => {
     const strategy = rolling({ surge: 0, unavailable: 5, minReady: s(20) });
     const { over } = releasing({ strategy }).watch(s(70));
     expect(Math.round((over - s(1)) / s(10))).toBe(6);
   });
 
-  test('goes on where it was after a crash of its controller, and stays ended', () => {
+  test('resumes after a crash of its controller, and stays finished', () => {
     const release = releasing({ strategy: rolling(), spare: 3 });
     const controller = release.world.named('release');
     drive(release.world, s(15));
@@ -99,7 +99,7 @@ describe('a rolling release', () => {
     expect(release.stage()).toBe('done');
   });
 
-  test('is not over while nobody knows what runs on a server', () => {
+  test('does not finish while the version of a server is unknown', () => {
     const release = releasing({ strategy: rolling({ surge: 1 }), replicas: 4, spare: 1 });
     const away = release.world.named('s2');
     drive(release.world, ms(500));
@@ -111,16 +111,16 @@ describe('a rolling release', () => {
     expect([release.count('old'), release.stage()]).toEqual([0, 'done']);
   });
 
-  test('breaks off at a version that servers do not have', () => {
+  test('aborts if the servers do not have the version', () => {
     const release = releasing({ strategy: rolling(), versions: { old: {}, nwe: {} } });
     expect(() => drive(release.world, s(60))).toThrow('the version released: got "new", expected one that s1 has');
   });
 
-  test('has longer to get on than a server needs to count', () => {
+  test('requires a progress deadline longer than minReady', () => {
     expect(() => rolling({ minReady: '10m' })).toThrow('rolling.progressDeadline: got undefined, expected longer');
   });
 
-  test('needs servers for what it is to have on top', () => {
+  test('requires spare servers for its surge', () => {
     expect(() => releasing({ strategy: rolling({ surge: 2 }), spare: 1 })).toThrow(
       'rollout.servers: got 11, expected 12: 10 replicas and the surge',
     );
@@ -130,7 +130,7 @@ describe('a rolling release', () => {
   });
 });
 
-describe('a canary in steps', () => {
+describe('a stepped canary', () => {
   const steps = [{ weight: 20 }, { pause: s(30) }, { weight: 50 }, { pause: s(30) }];
 
   test('has its share of the servers at each step, and all in the end', () => {
@@ -149,7 +149,7 @@ describe('a canary in steps', () => {
     ]);
   });
 
-  /** With 20 requests a second, divided among those that are ready. */
+  /** Runs a release with 20 requests per second, spread over the ready servers. */
   const judged = (errorRate: number, analysis = {}) => {
     const strategy = steppedCanary({ steps, surge: 2, analysis: { interval: s(5), ...analysis } });
     const release = releasing({ strategy, spare: 2, versions: { old: {}, new: { errorRate } } });
@@ -160,24 +160,24 @@ describe('a canary in steps', () => {
     return [release.count('old'), release.count('new'), release.stage()];
   };
 
-  test('is taken back when more measurements fail than may', () => {
+  test('is rolled back when too many measurements fail', () => {
     expect(judged(0.3)).toEqual([10, 0, 'taken back']);
     expect(judged(0)).toEqual([0, 10, 'done']);
   });
 
-  test('is taken back when there is nothing to measure for too long, and waits when it is neither good nor bad', () => {
+  test('is rolled back after too many empty measurements, and pauses when they are inconclusive', () => {
     expect(judged(0, { requests: 1_000 })).toEqual([10, 0, 'taken back']);
     expect(judged(0.3, { failureRate: 0.1 })).toEqual([8, 2, 'stuck']);
   });
 
-  test('starts those anew that it is compared with, also one that goes down in between', () => {
+  test('restarts its baseline servers, including one that crashes in between', () => {
     const analysis = { interval: s(60) };
     const strategy = steppedCanary({ steps: [{ weight: 25 }, { pause: s(30) }], analysis, baseline: 1 });
     const { world, count } = releasing({ strategy, replicas: 4, spare: 1 });
     const compared = world.named('s4');
     drive(world, s(1));
     while (compared.state.version !== '') drive(world, world.now + 100);
-    // It has just said so, and hears nothing any more.
+    // The server has just sent its report, and receives nothing further.
     drive(world, world.now + ms(103));
     crash(world, compared);
     drive(world, s(5));
@@ -186,7 +186,7 @@ describe('a canary in steps', () => {
     expect([compared.state.version, count('old'), count('new')]).toEqual(['old', 3, 1]);
   });
 
-  test('has steps of one kind each', () => {
+  test('rejects invalid steps', () => {
     expect(() => steppedCanary({ steps: [{ weight: 20, pause: s(1) } as never] })).toThrow('steppedCanary.steps[0]');
     expect(() => steppedCanary({ steps: [{ weight: 120 }] })).toThrow('steppedCanary.steps[0].weight: got 120');
     expect(() => steppedCanary({ steps: [{ wait: s(1) } as never] })).toThrow('wait');
@@ -194,7 +194,7 @@ describe('a canary in steps', () => {
 });
 
 describe('region by region', () => {
-  /** How many of two servers in each of three regions have the new version at each of these seconds. */
+  /** Returns how many of the two servers in each of three regions run the new version at each of these seconds. */
   const spread = (errorRate: number, seconds: readonly number[]) => {
     const world = newWorld();
     const versions = { old: {}, new: { errorRate } };
@@ -221,20 +221,20 @@ describe('region by region', () => {
     ]);
   });
 
-  test('a bad one reaches no other region', () => {
+  test('a bad version reaches no other region', () => {
     expect(spread(0.2, [5, 30])).toEqual([
       [2, 0, 0],
       [0, 0, 0],
     ]);
   });
 
-  test('every server of the rollout is in one region', () => {
+  test('every server of the rollout must be in exactly one region', () => {
     const servers = [{ id: 'a', index: 0 }];
     expect(() => regionByRegion({ regions: [servers, servers] }).fits(1, 1)).toThrow('regionByRegion.regions');
   });
 });
 
-test('a version is recreated when no old server is left, and nobody serves meanwhile', () => {
+test('recreate starts the new version after all old servers have stopped, with downtime in between', () => {
   const release = releasing({ strategy: recreate(), spare: 1, server: { drain: s(2) } });
   drive(release.world, s(2));
   expect([release.count('old'), release.count('new')]).toEqual([10, 0]);
@@ -245,8 +245,8 @@ test('a version is recreated when no old server is left, and nobody serves meanw
   expect(over).toBeLessThan(s(14));
 });
 
-describe('a server that gets another version', () => {
-  /** What becomes of requests of 50 ms each, 100 a second, when the only server gets another version after a second. */
+describe('a server that is redeployed', () => {
+  /** Returns the outcomes of 50 ms requests at 100 per second, when the only server is redeployed after a second. */
   function counted(server) {
     const world = newWorld();
     const versions = { old: { service: constant(ms(50)) }, new: {} };
@@ -263,7 +263,7 @@ describe('a server that gets another version', () => {
     return { cutOff: of('s', 'cut-off'), unknown: of('users', 'info') };
   }
 
-  test('answers what it works on, unless its grace is over', () => {
+  test('finishes its running requests unless the grace period ends first', () => {
     expect(counted({})).toEqual({ cutOff: 0, unknown: 0 });
     expect(counted({ grace: ms(50) })).toEqual({ cutOff: 0, unknown: 0 });
     const { cutOff, unknown } = counted({ grace: 0 });
@@ -272,7 +272,7 @@ describe('a server that gets another version', () => {
   });
 });
 
-test('a server that has just been started is slow, and counts what is late as a failure', () => {
+test('a newly started server is slow, and reports late responses as failures', () => {
   const world = newWorld();
   const server = { warmUp: { for: s(10), factor: 5 }, late: ms(15), startUp: ms(1) };
   const target = world.node('s', {
@@ -284,14 +284,14 @@ test('a server that has just been started is slow, and counts what is late as a 
   world.node('users', { actor: client({ ...requestMix({ does: true }), target, workload, deadline: s(1) }) });
   drive(world, s(20));
   const { served, failed } = world.named('s').state;
-  // 25 ms at first and 5 ms after ten seconds: 15 ms half-way.
+  // Requests take 25 ms at first and 5 ms after ten seconds, so 15 ms halfway.
   expect([served, Math.round(failed / 10)]).toEqual([179, 4]);
   expect(() => versionedServer({ versions: { old: {} }, version: 'old', warmUp: { for: s(1), factor: 0.5 } })).toThrow(
     'versionedServer.warmUp.factor',
   );
 });
 
-test('options that a strategy replaces are refused', () => {
+test('options that a strategy replaces are rejected', () => {
   const servers = [{ id: 's', index: 0 }];
   const plan = { servers, from: 'old', to: 'new', at: 0, strategy: rolling() };
   expect(() => rollout({ ...plan, atOnce: 2 })).toThrow('rollout.atOnce: got 2, expected nothing with a strategy');

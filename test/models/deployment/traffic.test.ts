@@ -22,7 +22,7 @@ import { drive, newWorld, runner } from '../../support/bare-world.ts';
 
 const userOf = (_message: string, ask: ComponentRequest) => (ask.operation as string).split('-')[0] as string;
 
-/** Two sides of three servers each behind a split, and ten users with ten requests a second each. */
+/** Builds two sides of three servers behind a traffic split, and ten users at ten requests per second each. */
 function service(versions, options = {}, isSpare = true) {
   const world = newWorld();
   const side = (name: string, spare: boolean) => {
@@ -46,7 +46,7 @@ function service(versions, options = {}, isSpare = true) {
   return { world, split, live, next, versionsOf, sum, seen };
 }
 
-/** A release under way: its stage and what runs on both sides at each of these seconds. */
+/** Runs a release and returns its stage and the versions on both sides at each of these seconds. */
 function released(strategyOf, versions, seconds, options = {}) {
   const at = service(versions, options);
   const strategy = strategyOf({ split: at.split, servers: at.next.servers });
@@ -63,10 +63,10 @@ function released(strategyOf, versions, seconds, options = {}) {
 const GOOD = { old: {}, new: {} };
 const BAD = { old: {}, new: { errorRate: 0.3 } };
 
-describe('blue/green', () => {
+describe('blue-green', () => {
   const analysis = { interval: s(5) };
 
-  test('switches at once and stops the old version when it has been warm for a while', () => {
+  test('switches all traffic at once and stops the old version after keepWarm', () => {
     const { stages, sum } = released((sides) => blueGreen(sides), GOOD, [10, 40]);
     expect(stages).toEqual([
       ['rolling', 'old', 'new'],
@@ -75,18 +75,18 @@ describe('blue/green', () => {
     expect(sum('fail')).toBe(0);
   });
 
-  test('goes back with one message when answers are bad', () => {
+  test('rolls back with one message if requests fail', () => {
     const { stages, seen } = released((sides) => blueGreen({ ...sides, analysis }), BAD, [9, 60]);
     expect(stages).toEqual([
       ['taking back', 'old', 'new'],
       ['taken back', 'old', ''],
     ]);
-    // From the switch after a good second to the first look: five seconds of a hundred requests each.
+    // From the switch, after about a second, to the first measurement: five seconds at 100 requests per second.
     expect(seen().next.served).toBeGreaterThan(450);
     expect(seen().next.served).toBeLessThan(550);
   });
 
-  test('leaves everything as it is when the new version never gets ready', () => {
+  test('changes nothing if the new version never becomes ready', () => {
     const pace = { progressDeadline: s(5), takesBack: true, keepWarm: 0 };
     const { stages, seen } = released(
       (sides) => blueGreen({ ...sides, ...pace }),
@@ -98,7 +98,7 @@ describe('blue/green', () => {
 });
 
 describe('[A13d] a canary that gets a growing share of the requests', () => {
-  test('has the weights that Flagger gives', () => {
+  test('uses the same weights as Flagger', () => {
     expect(stepWeights(20, 50)).toEqual([20, 40, 60]);
     expect(stepWeights(2, 50)).toHaveLength(25);
     expect(() => stepWeights(0, 50)).toThrow('trafficCanary.stepWeight');
@@ -107,7 +107,7 @@ describe('[A13d] a canary that gets a growing share of the requests', () => {
   const canary = (own) => (sides) => trafficCanary({ ...sides, interval: s(10), stepWeight: 10, ...own });
 
   test('passes after interval · maxWeight / stepWeight', () => {
-    // Ready after 2 s; the rollout's own servers begin to change when it has passed.
+    // The canary is ready after 2 s. The rollout's own servers start to change once it has passed.
     const { stages } = released(canary({ maxWeight: 50 }), GOOD, [50, 70]);
     expect(stages).toEqual([
       ['rolling', 'old', 'new'],
@@ -115,7 +115,7 @@ describe('[A13d] a canary that gets a growing share of the requests', () => {
     ]);
   });
 
-  test('is taken back after interval · threshold', () => {
+  test('is rolled back after interval · threshold', () => {
     const { stages } = released(canary({ threshold: 3 }), BAD, [31, 35]);
     expect(stages).toEqual([
       ['rolling', 'old', 'new'],
@@ -123,7 +123,7 @@ describe('[A13d] a canary that gets a growing share of the requests', () => {
     ]);
   });
 
-  test('goes on when the split has crashed, which counts from 0 then', () => {
+  test('continues after a crash of the split resets its counts', () => {
     const at = service(GOOD);
     const strategy = trafficCanary({ split: at.split, servers: at.next.servers, interval: s(10), stepWeight: 25 });
     const plan = { servers: at.live.servers, from: 'old', to: 'new', at: s(1), strategy };
@@ -135,14 +135,14 @@ describe('[A13d] a canary that gets a growing share of the requests', () => {
     expect((at.world.named('release').state as RolloutState).stage).toBe('done');
   });
 
-  test('is taken back on the other servers also while a canary is down', () => {
+  test('is rolled back on the other servers even while a canary is down', () => {
     const at = service({ old: {}, new: {} });
     const pace = { interval: s(2), maxWeight: 10, progressDeadline: s(5), takesBack: true };
     const strategy = trafficCanary({ split: at.split, servers: at.next.servers, ...pace });
     const plan = { servers: at.live.servers, from: 'old', to: 'new', at: s(1), strategy };
     at.world.node('release', { actor: rollout(plan) });
     drive(at.world, s(4) + ms(600));
-    // Promoted by now: the first of the rollout's own servers changes, and one does not come back.
+    // Promotion has started: the first of the rollout's own servers is changing, and one server does not restart.
     crash(at.world, at.world.named('live2'));
     crash(at.world, at.world.named('next1'));
     drive(at.world, s(15));
@@ -152,14 +152,14 @@ describe('[A13d] a canary that gets a growing share of the requests', () => {
     expect(at.versionsOf(at.live)).toEqual(['old', 'old', 'old']);
   });
 
-  test('is first tried with copies, whose answers nobody gets', () => {
+  test('is first tested with mirrored traffic, whose responses are discarded', () => {
     const { stages, sum, seen } = released(canary({ mirror: true }), BAD, [20]);
     expect(stages).toEqual([['taken back', 'old', '']]);
     expect(sum('fail')).toBe(0);
     expect(seen().next.failed / seen().next.served).toBeCloseTo(0.3, 1);
   });
 
-  test('[A13f] is for testers only, for as many checks as it is told', () => {
+  test('[A13f] serves only testers, for the given number of checks', () => {
     const isTester = (message: string, ask: ComponentRequest) => userOf(message, ask) === 'u10';
     const { stages, world, sum } = released(canary({ iterations: 2, threshold: 9 }), BAD, [30, 100], { isTester });
     expect(stages[0]).toEqual(['rolling', 'old', 'new']);
@@ -169,7 +169,7 @@ describe('[A13d] a canary that gets a growing share of the requests', () => {
 });
 
 describe('a traffic split', () => {
-  /** How often each of ten users changes sides who asks ten times at every one of these weights of the new side. */
+  /** Returns how often each of ten users changes sides, with ten requests at each of these weights of the new side. */
   function changes(weights: readonly number[], options = {}) {
     const { world, split } = service(GOOD, options, false);
     const seen: string[][] = Array.from({ length: 10 }, () => []);
@@ -187,24 +187,24 @@ describe('a traffic split', () => {
     return seen.map((sides) => sides.filter((side, i) => i > 0 && side !== sides[i - 1]).length);
   }
 
-  test('[A13f] sends a user to both sides in turn, unless a session is pinned', () => {
+  test('[A13f] sends a user to both sides unless sessions are pinned', () => {
     expect(Math.min(...changes([50]))).toBeGreaterThan(0);
     expect(changes([50], { sessionOf: userOf })).toEqual(Array(10).fill(0));
   });
 
-  test('moves a session once at most while the weight grows', () => {
+  test('moves a session at most once while the weight grows', () => {
     const moves = changes([0, 10, 20, 40, 60, 80, 100], { sessionOf: userOf });
     expect(moves).toEqual(Array(10).fill(1));
   });
 
-  test('has the weights that it is given', () => {
+  test('follows its weights', () => {
     const { world, seen } = service(GOOD, { weights: { live: 3, next: 1 } }, false);
     drive(world, s(30));
     const { live, next } = seen();
     expect(next.served / (live.served + next.served)).toBeCloseTo(0.25, 1);
   });
 
-  test('keeps its route over a crash, and refuses sides that it does not have', () => {
+  test('keeps its route across a crash, and rejects unknown sides', () => {
     const { world, split } = service(GOOD);
     const log: string[] = [];
     const caller = runner(function* (ctx) {
@@ -224,13 +224,13 @@ describe('a traffic split', () => {
     expect(log[0]).toContain('nxt');
   });
 
-  test('counts late answers as bad ones', () => {
+  test('counts late responses as failures', () => {
     const { world, seen } = service({ old: { service: constant(ms(30)) } }, { late: ms(20) });
     drive(world, s(2));
     expect(seen().live.failed).toBe(seen().live.served);
   });
 
-  test('names what is wrong with its options', () => {
+  test('rejects invalid options', () => {
     const sides = { live: { id: 'a', index: 0 } };
     expect(() => trafficSplit({ sides: {} })).toThrow('trafficSplit.sides');
     expect(() => trafficSplit({ sides, weights: { life: 1 } })).toThrow('trafficSplit.weights');

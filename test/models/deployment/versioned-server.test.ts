@@ -6,7 +6,7 @@ import { drive, newWorld, runner } from '../../support/bare-world.ts';
 
 const versions = { old: {}, new: {} };
 
-/** A server whose flushes take 100 ms, and somebody who tells it to run `new`, as often as it takes. */
+/** Builds a server whose fsync takes 100 ms, and a node that deploys `new` to it `times` times. */
 function deployed(times = 1) {
   const world = newWorld();
   const disk = { fsync: constant(ms(100)), crashKeeps: 'nothing' } as const;
@@ -32,8 +32,8 @@ function deployed(times = 1) {
   return { world, server, restarted, log: () => world.named('asker').state };
 }
 
-describe('a version that a server says it runs', () => {
-  test('is on its disk already', () => {
+describe('the version that a server reports', () => {
+  test('is already durable', () => {
     const { world, server, restarted } = deployed();
     drive(world, ms(90));
     expect((server.state as VersionedServerState).version).toBe('old');
@@ -42,7 +42,7 @@ describe('a version that a server says it runs', () => {
     expect(restarted()).toBe('new');
   });
 
-  test('is never one that its disk has not taken, however often it is told', () => {
+  test('is never one that failed to persist, however often it is deployed', () => {
     const { world, server, restarted, log } = deployed(2);
     drive(world, 0);
     server.disk.faults.failing.push({ count: 0 } as never);
@@ -52,7 +52,7 @@ describe('a version that a server says it runs', () => {
     expect(restarted()).toBe('old');
   });
 
-  test('comes back when a crash has torn the note of the next one', () => {
+  test('is restored when a crash tears the record of the next one', () => {
     const world = newWorld();
     const disk = { crashKeeps: 'torn' } as const;
     const ref = world.node('s', { disk, actor: versionedServer({ versions, version: 'old', spare: true }) });
@@ -73,7 +73,7 @@ describe('a version that a server says it runs', () => {
   });
 });
 
-/** How long a request takes that a server gets after two seconds, and how it ends. */
+/** Returns the latency and outcome of a request that the server receives after two seconds. */
 function asked(options, between: (world, server) => void, op = 'write') {
   const world = newWorld();
   const table = world.node('table', {
@@ -99,7 +99,7 @@ function asked(options, between: (world, server) => void, op = 'write') {
   return world.named('asker').state;
 }
 
-test('a server that comes back from a crash is as slow as one that has just been started', () => {
+test('a server that restarts after a crash warms up like a newly started one', () => {
   const restarts = (world) => {
     drive(world, s(1));
     crash(world, world.named('s'));
@@ -110,7 +110,7 @@ test('a server that comes back from a crash is as slow as one that has just been
   expect(asked({ warmUp }, restarts, 'do')).toEqual(['done after 22 ms']);
 });
 
-test('a server that stops cuts off what waits for its table, too', () => {
+test('a stopping server also aborts requests that are waiting for its table', () => {
   const stops = (world, ref) => {
     const stopper = runner(function* (ctx) {
       yield* ctx.sleep(s(2) + ms(50));
@@ -122,7 +122,7 @@ test('a server that stops cuts off what waits for its table, too', () => {
   expect(asked({ grace: ms(20) }, stops)[0]).toMatch(/^cut-off after 7\d ms/);
 });
 
-test('a server answers with what it has asked others, whatever its version', () => {
+test('a server returns its downstream response, whatever its version', () => {
   const world = newWorld();
   const store = world.node('store', { actor: kvStore() });
   const actor = versionedServer({ versions, version: 'old', calls: [{ target: store }] });

@@ -35,7 +35,7 @@ interface Options extends Partial<NameServerOptions> {
   readonly regions?: readonly string[];
 }
 
-/** Sites a and b, of which a is first; checkers as they are by default. */
+/** Builds the sites a (primary) and b, with default health checkers. */
 function named({
   routing = failoverRouting(),
   ttl = '60s',
@@ -53,7 +53,7 @@ function named({
   return { world, names };
 }
 
-/** Who is answered, every second, by second. */
+/** Resolves the name every second and returns the answers. */
 function answers({ world, names }: ReturnType<typeof named>, until: number, ask: NodeRef<ResolverProtocol> = names) {
   const seen: string[] = [];
   const actor = runner(function* (ctx): Flow {
@@ -75,7 +75,7 @@ const kill = (world: World, id: string) => crash(world, world.named(id));
 const revive = (world: World, id: string) => restart(world, world.named(id));
 
 describe('[A2a] health', () => {
-  test('the only site that may serve a region is answered although it is unhealthy and that of another one is not', () => {
+  test('the only site for a region is returned even if it is unhealthy and another region is healthy', () => {
     const dns = named({ routing: geolocationRouting(), regions: ['', 'elsewhere'] });
     const run = answers(dns, 200);
     kill(dns.world, 'a');
@@ -83,7 +83,7 @@ describe('[A2a] health', () => {
     expect(new Set(run.seen)).toEqual(new Set(['a']));
   });
 
-  test('a dead site is left after three checks in a row, 30 s apart, and the time that the last one waits', () => {
+  test('a dead site is removed after three consecutive checks 30 s apart, plus the timeout of the last', () => {
     const dns = named({ checkers: 1 });
     const run = answers(dns, 300);
     run.to(100);
@@ -120,7 +120,7 @@ describe('[A2a] health', () => {
     expect(run.seen.at(-1)).toBe(who);
   });
 
-  test('when nobody is healthy everybody is', () => {
+  test('fails open when no site is healthy', () => {
     const dns = named();
     const run = answers(dns, 200);
     run.to(1);
@@ -132,7 +132,7 @@ describe('[A2a] health', () => {
   });
 });
 
-test('a site that is back gets its share little by little, after a while in which it has to stay well', () => {
+test('a recovered site regains its traffic gradually after a quiet period', () => {
   const dns = named({ routing: weightedRouting(), failBack: { quiet: '100s', over: '1000s' } });
   const run = answers(dns, 2_600);
   run.to(1);
@@ -148,7 +148,7 @@ test('a site that is back gets its share little by little, after a while in whic
   expect(share(1_600, 2_600)).toBeCloseTo(0.5, 1);
 });
 
-test('a site that has to be seen well more often comes back later', () => {
+test('a higher up threshold delays the return of a site', () => {
   const backAfter = (up: number): number => {
     const dns = named({ checkers: 0 });
     const targets = ['a', 'b'].map((id) => dns.world.named(id) as unknown as NodeRef<CheckedProtocol>);
@@ -164,7 +164,7 @@ test('a site that has to be seen well more often comes back later', () => {
   expect(Math.round((backAfter(20) - backAfter(3)) / 10)).toBe(17);
 });
 
-test('a drained site is not answered, although it is well', () => {
+test('a drained site is not returned, although it is healthy', () => {
   const dns = named();
   dns.world.node('operator', {
     actor: runner(function* (ctx): Flow {
@@ -179,7 +179,7 @@ test('a drained site is not answered, although it is well', () => {
   expect(run.seen.at(-1)).toBe('a');
 });
 
-test('a resolver asks again when its answer is over, and not before; some hold it longer', () => {
+test('a resolver queries again only after the TTL, or after its minimum TTL', () => {
   const asked = (holds: string): number => {
     const dns = named({ ttl: '10s', checkers: 0 });
     const own = dns.world.node('resolver', { actor: resolver({ servers: [dns.names], holds }) });
@@ -189,7 +189,7 @@ test('a resolver asks again when its answer is over, and not before; some hold i
   expect([asked('0s'), asked('50s')]).toEqual([10, 2]);
 });
 
-test('who is connected stays where they are for as long as that answers', () => {
+test('a connected client keeps its address for as long as that responds', () => {
   const dns = named({ ttl: '1s', checkers: 0 });
   const own = dns.world.node('resolver', { actor: resolver({ servers: [dns.names] }) });
   const address = (connectedFor?: string): NodeRef<SiteProtocol> =>

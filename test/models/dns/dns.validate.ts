@@ -1,4 +1,7 @@
-/** How soon the questions of a resolver's clients get a new answer, against the closed form (10 seeds × 30 resolvers × 40 changes). */
+/**
+ * Validates how quickly a resolver's clients get a new answer, against the closed form (10 seeds × 30 resolvers × 40
+ * changes).
+ */
 import { describe, test } from '@jest/globals';
 import { constant, ms, s, type NodeRef } from '../../../sim/index.ts';
 import { client, failoverRouting, nameServer, openLoop, resolver } from '../../../models/index.ts';
@@ -11,7 +14,10 @@ const TTL = 100;
 const RESOLVERS = 30;
 const CHANGES = 40;
 
-/** Share of the resolvers that would still answer with the old address `after` seconds after each change; `load` questions in a time to live. */
+/**
+ * Returns the fraction of resolvers that still return the old address `after` seconds after a change, with `load`
+ * queries per TTL.
+ */
 function oldAnswers(load: number, after: number, seed: string): number {
   const world = new World({ seed });
   world.links({ latency: constant(ms(1)) });
@@ -39,13 +45,13 @@ function oldAnswers(load: number, after: number, seed: string): number {
   return old / RESOLVERS / CHANGES;
 }
 
-describe('[A2b] questions that are still answered with the old address; also 3 in a time to live, at a quarter of it', () => {
+describe('[A2b] queries that still get the old address; also 3 per TTL, a quarter of a TTL later', () => {
   test.each([
     [1, 0],
     [10, 0],
     [10, 0.5],
     [3, 0.25],
-  ])('%d questions in a time to live, %d of it later', (load, share) => {
+  ])('%d queries per TTL, %d TTLs later', (load, share) => {
     const name = `[A2b] a=${load} s=${share}·TTL`;
     const figures = seedsFor(name, 10).map((seed) => oldAnswers(load, share * TTL, seed));
     judge([{ name, published: (load / (1 + load)) * (1 - share), figures, tolerance: 0.02 }]);

@@ -1,4 +1,4 @@
-/** [A2a] Which record is answered. */
+/** [A2a] Tests which record each routing policy returns. */
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { RandomStream, type NodeRef } from '../../../sim/index.ts';
@@ -21,7 +21,7 @@ const at = (id: string, rest: Partial<AddressRecord> = {}): AddressRecord => ({
 const chosen = (policy: RoutingPolicy, records: readonly AddressRecord[], from = 'here', seed = '1'): string[] =>
   policy.choose(records, from, new RandomStream(seed, 'routing')).map(({ target }) => target.id);
 
-test('weights 1 and 255 give the first one in 256', () => {
+test('weights 1 and 255 return the first record once in 256', () => {
   const random = new RandomStream('1', 'weights');
   const records = [at('a', { weight: 1 }), at('b', { weight: 255 })];
   const policy = weightedRouting();
@@ -31,7 +31,7 @@ test('weights 1 and 255 give the first one in 256', () => {
   expect(Math.abs(first - 1_000)).toBeLessThan(4 * Math.sqrt(1_000));
 });
 
-test('a record without weight is answered when there is no other', () => {
+test('a record with weight 0 is returned if there is no other', () => {
   const none = at('a', { weight: 0 });
   expect(chosen(weightedRouting(), [none])).toEqual(['a']);
   fc.assert(
@@ -50,22 +50,22 @@ describe('proximity', () => {
     expect(chosen(policy, [at('near'), at('far', { bias })])).toEqual([best]);
   });
 
-  test('a bias below 0 sends away', () => {
+  test('a negative bias diverts traffic', () => {
     expect(chosen(policy, [at('near', { bias: -50 }), at('far')])).toEqual(['far']);
   });
 });
 
-test('latency goes by the table of who asks, failover by the order, geolocation by the region', () => {
+test('latency routing uses the table, failover the order, and geolocation the region', () => {
   const records = [at('a'), at('b')];
   const latencies = { x: { a: 9, b: 1 }, y: { a: 1, b: 9 } };
   expect(['x', 'y'].flatMap((from) => chosen(latencyRouting(latencies), records, from))).toEqual(['b', 'a']);
   expect(chosen(failoverRouting(), records)).toEqual(['a']);
   expect(chosen(geolocationRouting(), records, 'b')).toEqual(['b']);
-  // Data that may not leave their region are asked for nowhere else.
+  // Requests never go to another region.
   expect(chosen(geolocationRouting(), records, 'c')).toEqual([]);
 });
 
-test('several answers are at most eight, each once', () => {
+test('a multivalue answer has at most eight distinct addresses', () => {
   const records = Array.from({ length: 10 }, (_, i) => at(`s${i}`));
   const answer = chosen(multivalueRouting(), records);
   expect([answer.length, new Set(answer).size]).toEqual([8, 8]);

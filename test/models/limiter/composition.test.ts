@@ -1,4 +1,7 @@
-/** Every limiter in front of every kind of backend: latencies add up, each request completes once, nothing is left behind. */
+/**
+ * Tests every rate limiter in front of every kind of backend: latencies add up, each request completes once, and
+ * nothing leaks.
+ */
 import { describe, expect, test } from '@jest/globals';
 import { linearizable, ms, register, s } from '../../../sim/index.ts';
 import { inAnyWindow, requestsWithin } from '../../../models/index.ts';
@@ -25,7 +28,7 @@ describe.each(PAIRS)('$name', ({ limiting, backend }) => {
     expectOneCompletionEach(chain, true);
   });
 
-  test('over its limit it refuses, holds the limit, and nothing refused goes further', () => {
+  test('rejects requests over its limit, and forwards none of them', () => {
     const chain = chainOf(limiting, backend, { gap: '4ms', operations: 250, limit: 30 });
     drive(chain.world, AT_REST);
     const { operations } = chain.world.history;
@@ -33,7 +36,7 @@ describe.each(PAIRS)('$name', ({ limiting, backend }) => {
     expect(chain.count('fail')).toBeGreaterThan(100);
     expect(chain.count('ok')).toBe(chain.count('admitted', 'limiter'));
     expect(chain.count('ok') + chain.count('fail')).toBe(250);
-    // All operations together, whatever their keys.
+    // Count all operations together, regardless of their keys.
     const all = operations.map((op) => ({ ...op, key: '' }));
     const most = 30 * (limiting.times ?? Infinity);
     if (most < Infinity) {

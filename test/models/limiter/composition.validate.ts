@@ -1,4 +1,4 @@
-/** Every limiter in front of every kind of backend, while things go wrong. */
+/** Validates every rate limiter in front of every kind of backend under faults. */
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { Trace } from '../../../sim/trace/trace.ts';
@@ -7,7 +7,7 @@ import { befall, incidents } from '../../support/incident.ts';
 import { AT_REST, PAIRS, chainOf, expectOneCompletionEach } from './limited-chain.ts';
 
 describe.each(PAIRS)('$name', ({ limiting, backend }) => {
-  test('under crashes, pauses and overload every operation completes once, the same on both paths', () => {
+  test('every operation completes once under crashes, pauses and overload, with and without tracing', () => {
     const names = ['client', 'limiter', ...backend.parts];
     const property = fc.property(incidents(names.length, 900), fc.string({ minLength: 1 }), (befalling, seed) => {
       const hexes = [undefined, new Trace({})].map((trace) => {

@@ -1,4 +1,4 @@
-/** What limiters do besides counting: headers, graces, lines, crashes; and gateways that count together. */
+/** Tests rate limiter headers, grace periods, queues and crashes, and gateways that share counts. */
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { NEVER, constant, defineActor, ms, s, uniform } from '../../../sim/index.ts';
@@ -34,7 +34,7 @@ import type {
 } from '../../../models/index.ts';
 import { drive, runner } from '../../support/bare-world.ts';
 
-/** Answers with when it was asked. */
+/** A service that responds with the time at which it received the request. */
 interface Echo {
   ask(payload: { readonly n: number }): { readonly n: number; readonly at: number };
 }
@@ -47,7 +47,9 @@ const echo = defineActor<number, Echo>({
 
 type Gateway = (target: NodeRef<Echo>, options: Partial<GateOptions<Echo>>) => Actor<never, Echo>;
 
-/** A caller that asks at given instants, a gate and an echo, a millisecond apart; what became of each question. */
+/**
+ * Sends requests at the given times through a gateway to an echo service, with 1 ms links, and returns their outcomes.
+ */
 function asked(gate: Gateway, instants: readonly number[], options: Partial<GateOptions<Echo>> = {}) {
   const world = new World({ seed: 'gate' });
   world.links({ latency: constant(ms(1)) });
@@ -81,7 +83,7 @@ const by =
   (target, options) =>
     limiter({ target, policy, ...options }) as unknown as Actor<never, Echo>;
 const together = (n: number): number[] => Array.from({ length: n }, () => 0);
-/** From the caller through the gate to the echo. */
+/** The latency from the caller through the gateway to the echo service. */
 const WAY = ms(2);
 
 describe('headers', () => {
@@ -94,7 +96,7 @@ describe('headers', () => {
   ] as readonly LimiterPolicy<unknown>[];
 
   test.each(policies.map((policy) => [policy.name, policy] as const))(
-    '%s: limit, remaining and reset on replies, retry-after on refusals',
+    '%s: limit, remaining and reset on responses, and retry-after on rejections',
     (_name, policy) => {
       const { replies } = asked(by(policy), together(3), { headers: true });
       const [first, second, third] = replies as { rateLimit: object; n: number }[];
@@ -105,46 +107,48 @@ describe('headers', () => {
       expect(first?.n).toBe(0);
       const { limit, remaining, resetAfter, retryAfter } = third as unknown as RateLimited;
       expect([limit, remaining, retryAfter > 0, retryAfter <= resetAfter]).toEqual([2, 0, true, true]);
-      // Who waits for as long passes.
+      // A request that waits exactly that long passes.
       const { ends } = asked(by(policy), [0, 0, 0, retryAfter, retryAfter - 1]);
       expect(ends.map((end) => typeof end)).toEqual(['number', 'number', 'string', 'number', 'string']);
     },
   );
 
-  test('replies pass as they are when nobody asked for headers', () => {
+  test('responses are unchanged without the headers option', () => {
     expect(asked(by(tokenBucket({ rate: 1 })), [0]).replies).toEqual([{ n: 0, at: WAY }]);
   });
 });
 
 describe('over the limit', () => {
-  test('a leaking bucket holds requests back and sends them on at its rate, in order', () => {
+  test('a leaky bucket delays requests and forwards them in order at its rate', () => {
     const { ends } = asked(by(leakingBucket({ rate: 10, queue: 3 })), [0, 0, 0, ms(50), ms(50)]);
     expect(ends).toEqual([WAY, WAY + ms(100), WAY + ms(200), WAY + ms(300), 'rate-limited']);
   });
 
-  test('a soft limit with a grace lets pass for so long, and grants it again after as long without excess', () => {
+  test('a soft limit allows excess for its grace period, which resets after the same time without excess', () => {
     const instants = [0, ms(10), ms(200), ms(310), ms(400), ms(600), ms(1_100), ms(1_390), ms(1_420)];
     const policy = slidingWindowLog({ limit: 1, window: '10s' });
     const { ends, count } = asked(by(policy), instants, { soft: '300ms' });
-    // The excess begins at 10 ms, and goes on as long as no 300 ms pass without: until 600 ms. The next begins at 1,100.
+    // The excess starts at 10 ms and continues until 600 ms, because no gap reaches 300 ms. The next starts at 1,100
+    // ms.
     const passes = [true, true, true, false, false, false, true, true, false];
     expect(ends.map((end) => end !== 'rate-limited')).toEqual(passes);
     expect([count('admitted'), count('limited')]).toEqual([1, 8]);
   });
 
-  test('a line keeps the order of arrival, gives way at the limit’s rate, refuses beyond its places and its patience', () => {
+  test('a queue is FIFO, drains at the limit’s rate, and rejects beyond its capacity and maxWait', () => {
     const policy = slidingWindowLog({ limit: 1, window: '100ms' });
     const { ends, count, world } = asked(by(policy), [0, 1, 2, 3, 4, ms(100) + 1], {
       enqueue: { places: 3, longest: '250ms' },
     });
     const passed = [WAY, WAY + ms(100), WAY + ms(200)];
-    // The fourth is first in line at 200 ms and would have to wait until 300; the fifth found no place; the last would pass at 300.
+    // The fourth reaches the head at 200 ms and would have to wait until 300 ms. The fifth finds the queue full. The
+    // last passes at 300 ms.
     expect(ends).toEqual([...passed, 'rate-limited', 'rate-limited', WAY + ms(300)]);
     expect([count('admitted'), count('limited'), count('enqueued')]).toEqual([4, 2, 4]);
     expect((world.named('gate').state as LimiterState<unknown>).lines.size).toBe(0);
   });
 
-  test('whatever comes, a line passes requests in their order, each once, and nothing is left in it', () => {
+  test('for any arrivals, a queue forwards requests in order, once each, and ends empty', () => {
     const property = fc.property(
       fc.array(fc.nat(900_000), { minLength: 1, maxLength: 40 }),
       fc.integer({ min: 1, max: 5 }),
@@ -165,7 +169,7 @@ describe('over the limit', () => {
     fc.assert(property, { numRuns: 40 });
   });
 
-  test('options that make no sense are refused by name', () => {
+  test('rejects invalid options', () => {
     const policy = tokenBucket({ rate: 1 });
     const made = (options: object) => () => limiter({ target: { id: 'x', index: 0 }, policy, ...options });
     expect(made({ enqueue: { places: 0 } })).toThrow('limiter.enqueue.places: got 0, expected a whole number');
@@ -217,7 +221,7 @@ test.each([
   expect(passed.filter((at) => at > s(1) + ms(205)).length).toBeGreaterThan(9);
 });
 
-/** Four gateways, one tenant who asks `rate` times a second for 10 s, a store within `latency`. */
+/** Builds four gateways, a store at `latency`, and one tenant that sends `rate` requests per second for 10 s. */
 function gateways(
   actor: (target: NodeRef<Echo>, store: NodeRef<LimitStoreProtocol>) => object,
   rate: number,
@@ -244,7 +248,7 @@ const central =
 describe('gateways that count in one store', () => {
   const anySecond = requestsWithin(inAnyWindow(50, '1s'));
 
-  test('a script admits as one limiter would: 50 in any second, and as many as that', () => {
+  test('scripted counting admits exactly 50 in any second, like a single limiter', () => {
     const { world, judged, ok, count } = gateways(central(scripted()), 300);
     drive(world, s(12));
     expect(judged(anySecond).status).toBe('held');
@@ -252,7 +256,7 @@ describe('gateways that count in one store', () => {
     expect(count('admitted') + count('limited')).toBe(world.history.operations.length);
   });
 
-  test('get, then set, loses what others set meanwhile; the more so the farther the store', () => {
+  test('read-then-write loses concurrent updates, and more so with a distant store', () => {
     const passed = [uniform(10, 20), uniform(1_000, 2_000), uniform(5_000, 10_000)].map((latency) => {
       const { world, judged, ok } = gateways(central(readThenWrite(slidingWindowLog({ limit: 50 }))), 300, latency);
       drive(world, s(12));
@@ -264,11 +268,11 @@ describe('gateways that count in one store', () => {
     expect(passed[2]?.[0]).toBeGreaterThan(1.2 * (passed[1]?.[0] ?? NaN));
   });
 
-  test('an atomic increment admits exactly the limit in each window, and twice that across an edge', () => {
+  test('an atomic increment admits exactly the limit in each window, and twice that across a boundary', () => {
     const { world, judged } = gateways(central(atomicIncrement({ limit: 50 })), 300);
     drive(world, s(12));
     const ends = world.history.operations.filter(({ outcome }) => outcome === 'ok');
-    // Requests that were under way at an edge may be of either window; here none is.
+    // A request in flight at a boundary could belong to either window. Here there is none.
     for (let w = 0; w < 10; w++)
       expect(ends.filter(({ invokedAt }) => Math.floor(invokedAt / s(1)) === w).length).toBeLessThanOrEqual(51);
     expect(ends.length).toBe(500);
@@ -292,7 +296,7 @@ describe('gateways that count in one store', () => {
   });
 });
 
-describe('gateways that count for themselves', () => {
+describe('gateways with local counts', () => {
   const most = (actor: (target: NodeRef<Echo>, store: NodeRef<LimitStoreProtocol>) => object): number => {
     const { world } = gateways(actor, 400);
     drive(world, s(12));
@@ -300,7 +304,7 @@ describe('gateways that count for themselves', () => {
     return Math.max(...ok.map((at) => ok.filter((other) => Math.floor(other / s(1)) === Math.floor(at / s(1))).length));
   };
 
-  test('each with the whole limit: four times the limit; exchanged every so often: the less, the more often', () => {
+  test('admit four times the limit without syncing, and less the more often they sync', () => {
     const alone = most((target) => limiter({ target, policy: fixedWindow({ limit: 50 }) }));
     const [rarely, often, always] = ['500ms', '50ms', '5ms'].map((every) =>
       most((target, store) => syncedLimiter({ target, store, limit: 50, every })),
@@ -312,7 +316,7 @@ describe('gateways that count for themselves', () => {
     expect([always >= 50, often > always, rarely > often]).toEqual([true, true, true]);
   });
 
-  test('without the store each goes on with what it knows, and they agree again when it is back', () => {
+  test('use their last known total while the store is down, and agree again when it recovers', () => {
     const { world, count } = gateways(
       (target, store) => syncedLimiter({ target, store, limit: 50, every: '50ms' }),
       400,
@@ -333,7 +337,7 @@ describe('gateways that count for themselves', () => {
   });
 });
 
-describe('the check of rate bounds', () => {
+describe('the rate bound check', () => {
   const op = (invokedAt: number, completedAt: number, rest: Partial<Operation> = {}): Operation =>
     ({
       id: invokedAt,
@@ -347,7 +351,7 @@ describe('the check of rate bounds', () => {
     }) as Operation;
   const judge = (check: Check, operations: readonly Operation[]) => check.begin({ operations } as never).finish();
 
-  test('accuses when no choice of instants explains what was let through, and names the fullest stretch', () => {
+  test('reports a violation if no timing explains the admitted requests, and names the fullest interval', () => {
     const check = requestsWithin(inAnyWindow(2, 100));
     expect(judge(check, [op(0, 10), op(20, 50), op(60, 99)])).toMatchObject({
       status: 'violated',
@@ -364,7 +368,7 @@ describe('the check of rate bounds', () => {
     ).toBe('held');
   });
 
-  test('a limiter that keeps its promise is never accused, one that breaks it is when answers take no time', () => {
+  test('never reports a limiter that keeps its bound, and reports one that breaks it if responses are instant', () => {
     const step = fc.record({ gap: fc.nat(60), before: fc.nat(40), after: fc.nat(40) });
     const bounds = [
       {

@@ -1,4 +1,4 @@
-/** A client, any limiter, any kind of backend and a store, each on a node of its own, 1 ms apart. */
+/** Builds a client, any rate limiter, any kind of backend and a store, on separate nodes 1 ms apart. */
 import { expect } from '@jest/globals';
 import { constant, fixedBackoff, ms, s, us, type Actor, type NodeRef } from '../../../sim/index.ts';
 import type { Trace } from '../../../sim/trace/trace.ts';
@@ -42,9 +42,9 @@ import type {
 
 type Kv = NodeRef<KvProtocol>;
 interface Limiting {
-  /** Round trips to its store that a request waits for. */
+  /** The number of round trips to the limiter's store that a request waits for. */
   readonly trips?: number;
-  /** In any second at most so many times the limit; no promise if it is left out. */
+  /** The most admitted in any second, as a multiple of the limit. It is absent if there is no guarantee. */
   readonly times?: number;
   readonly actor: (target: Kv, limit: number, world: World) => Actor<never, KvProtocol>;
 }
@@ -99,7 +99,7 @@ const LIMITERS: Readonly<Record<string, Limiting>> = {
 };
 
 interface Backend {
-  /** Names of its nodes on the way to the store, from the front. */
+  /** The names of the nodes on the path to the store, front first. */
   readonly parts: readonly string[];
   readonly place: (world: World, store: Kv) => Kv;
 }
@@ -164,8 +164,8 @@ export function chainOf(limiting: Limiting, backend: Backend, options: Options =
 }
 
 /**
- * offered = ok + fail + info + open, in the counters and in the history; at rest no flow, queue, line or count of anything is
- * left.
+ * Asserts that offered = ok + fail + info + open, in the counters and in the history. At rest, no flow, queue or count
+ * may remain.
  */
 export function expectOneCompletionEach({ world, count }: ReturnType<typeof chainOf>, atRest: boolean): void {
   const { operations } = world.history;

@@ -17,7 +17,7 @@ import {
 import type { LimiterOptions, LimiterPolicy, LimiterState, ServiceProtocol } from '../../../models/index.ts';
 import { drive } from '../../support/bare-world.ts';
 
-/** Each policy with the most that it promises to let through in any stretch of `t` µs, both ends included. */
+/** A policy with the maximum that it may admit in any closed interval of `t` µs. */
 interface Promised {
   readonly name: string;
   readonly make: () => LimiterPolicy<unknown>;
@@ -58,7 +58,7 @@ const sliding = (limit: number, window: number, rounding: 'none' | 'down'): Prom
   promised(
     `sliding window counter ${limit} in ${window} µs, rounding ${rounding}`,
     () => slidingWindowCounter({ limit, window, rounding }),
-    // Also that of a token bucket; within one window 2 · limit − 1.
+    // The token bucket bound also applies. Within one window, the bound is 2 · limit − 1.
     (t) =>
       (rounding === 'down' ? 1 : 0) +
       Math.min(limit + Math.floor((limit * t) / window), t < window ? Math.max(limit, 2 * limit - 1) : Infinity),
@@ -86,7 +86,7 @@ describe.each(POLICIES.map((policy) => [policy.name, policy] as const))(
   (_name, { make, most }) => {
     const gaps = fc.array(fc.nat(200_000), { minLength: 1, maxLength: 200 });
 
-    test('lets no more through than it promises in any stretch of time', () => {
+    test('never exceeds its bound in any interval', () => {
       fc.assert(
         fc.property(gaps, (steps) => {
           const policy = make();
@@ -111,7 +111,7 @@ describe.each(POLICIES.map((policy) => [policy.name, policy] as const))(
       );
     });
 
-    test('a refused request passes after retryAfter, and not a microsecond earlier', () => {
+    test('a rejected request passes after retryAfter, and not a microsecond earlier', () => {
       fc.assert(
         fc.property(gaps, fc.integer({ min: 1, max: 3 }), (steps, cost) => {
           const policy = make();
@@ -130,7 +130,7 @@ describe.each(POLICIES.map((policy) => [policy.name, policy] as const))(
       );
     });
 
-    test('says how many more would pass at once', () => {
+    test('reports how many more requests would pass immediately', () => {
       const policy = make();
       const state = policy.init(0);
       let last = policy.limit;
@@ -142,7 +142,7 @@ describe.each(POLICIES.map((policy) => [policy.name, policy] as const))(
       expect(policy.admit(state, 0, 1).admitted).toBe(false);
     });
 
-    test('is as good as new after resetAfter, not before, and in any case after its memory', () => {
+    test('becomes idle exactly after resetAfter, and always within its memory', () => {
       fc.assert(
         fc.property(gaps, fc.integer({ min: 1, max: 3 }), (steps, cost) => {
           const policy = make();
@@ -159,7 +159,7 @@ describe.each(POLICIES.map((policy) => [policy.name, policy] as const))(
       );
     });
 
-    test('is as good as new after a long time, and can take a request dearer than its limit never', () => {
+    test('is idle after a long time, and never admits a request that costs more than its limit', () => {
       const policy = make();
       const state = policy.init(0);
       policy.admit(state, 5, 1);
@@ -184,7 +184,7 @@ describe('[R1] Amazon API Gateway’s worked examples: 10,000 a second, burst 5,
     const policy = tokenBucket({ rate: 10_000, burst: 5_000 }) as LimiterPolicy<unknown>;
     return [policy, policy.init(0)];
   };
-  /** The examples count whole milliseconds: what comes within one is taken as of its start. */
+  /** The examples count whole milliseconds, so requests within one arrive at its start. */
   const MS = 1;
 
   test('10 in each millisecond: all 10,000', () => {
@@ -217,20 +217,17 @@ describe('[R3] bounds', () => {
     [100, 50, 10, 1_050],
     [40, 5, 3, 125],
     [1_000, 1, 2, 2_001],
-  ])(
-    'rate %d, burst %d, %d s: at most %d, and exactly that many when asked all the time',
-    (rate, burst, seconds, most) => {
-      const policy = tokenBucket({ rate, burst }) as LimiterPolicy<unknown>;
-      const state = policy.init(0);
-      let passed = 0;
-      for (let now = 0; now <= s(seconds); now += 250) while (policy.admit(state, now, 1).admitted) passed++;
-      expect(passed).toBe(most);
-    },
-  );
+  ])('rate %d, burst %d, %d s: at most %d, and exactly that many under saturation', (rate, burst, seconds, most) => {
+    const policy = tokenBucket({ rate, burst }) as LimiterPolicy<unknown>;
+    const state = policy.init(0);
+    let passed = 0;
+    for (let now = 0; now <= s(seconds); now += 250) while (policy.admit(state, now, 1).admitted) passed++;
+    expect(passed).toBe(most);
+  });
 });
 
-describe('[R3] what comes at once, at the worst instants', () => {
-  /** Lets through: `first` requests asked for at `at[0]`, then at each later instant as many as pass. */
+describe('[R3] bursts at the worst times', () => {
+  /** Sends as many requests as will pass at each of the times, and returns the total admitted. */
   const through = (policy: object, instants: readonly number[]): number => {
     const { init, admit } = policy as LimiterPolicy<unknown>;
     const state = init(0);
@@ -239,13 +236,13 @@ describe('[R3] what comes at once, at the worst instants', () => {
     return passed;
   };
   const edge = [s(1) - 1, s(1)];
-  /** From just before the edge on, all the time, for a window in all. */
+  /** Continuous requests for one window, starting just before a boundary. */
   const after = [s(1) - 1, ...Array.from({ length: 2_000 }, (_, i) => s(1) + i * 500), s(2) - 2];
 
-  test.each([100, 17, 1])('a limit of %d: fixed window 2 L across an edge', (limit) => {
+  test.each([100, 17, 1])('a limit of %d: the fixed window admits 2 L across a boundary', (limit) => {
     expect(through(fixedWindow({ limit }), edge)).toBe(2 * limit);
   });
-  test.each([100, 17, 1])('a limit of %d: sliding log L, whatever the instants', (limit) => {
+  test.each([100, 17, 1])('a limit of %d: the sliding log admits L for any timing', (limit) => {
     expect(through(slidingWindowLog({ limit }), edge)).toBe(limit);
     expect(through(slidingWindowLog({ limit }), after)).toBe(limit);
   });
@@ -253,7 +250,7 @@ describe('[R3] what comes at once, at the worst instants', () => {
     [100, 199],
     [17, 33],
     [2, 3],
-  ])('a limit of %d: sliding counter %d in a window, L across the edge itself', (limit, most) => {
+  ])('a limit of %d: the sliding counter admits %d in a window, and L across the boundary itself', (limit, most) => {
     expect(through(slidingWindowCounter({ limit }), edge)).toBe(limit);
     expect(through(slidingWindowCounter({ limit }), after)).toBe(most);
   });
@@ -267,7 +264,7 @@ describe('[R3] what comes at once, at the worst instants', () => {
         (steps, rate, burst) => {
           const policy = tokenBucket({ rate, burst });
           const state = policy.init(0);
-          // ITU-T I.371: a theoretical arrival time, here in parts of a microsecond as many as the rate.
+          // ITU-T I.371: the theoretical arrival time, here in units of 1/rate µs.
           let due = -burst * s(1);
           let now = 0;
           for (const step of steps) {
@@ -292,7 +289,7 @@ describe('[R4] worked examples of the sliding window counter', () => {
     expect(slidingWindowEstimate(previous, current, s(elapsed), s(window))).toBe(estimate);
   });
 
-  test('7 a minute at 6.5: one more passes if the fraction is dropped, as in the book, and none if it counts', () => {
+  test('at an estimate of 6.5 with a limit of 7, one more passes if it is rounded down, as in the book, and otherwise none', () => {
     const passed = (['none', 'down'] as const).map((rounding) => {
       const policy = slidingWindowCounter({ limit: 7, window: '1m', rounding });
       const state = policy.init(0);
@@ -307,26 +304,26 @@ describe('[R4] worked examples of the sliding window counter', () => {
   });
 });
 
-test('a leaking bucket sends a burst on one by one, at its rate', () => {
+test('a leaky bucket forwards a burst one request at a time, at its rate', () => {
   const policy = leakingBucket({ rate: 10, queue: 4 });
   const state = policy.init(0);
   const delays = Array.from({ length: 6 }, () => policy.admit(state, s(1), 1)).map((a) => (a.admitted ? a.delay : -1));
   expect(delays).toEqual([0, ms(100), ms(200), ms(300), ms(400), -1]);
-  // Half a request has leaked by then: the next finds a place when it has leaked wholly.
+  // Only half a request has leaked by then. The next one fits once a whole request has leaked.
   expect(policy.admit(state, s(1) + ms(50), 1)).toMatchObject({ admitted: false, retryAfter: ms(50) });
   expect(policy.admit(state, s(1) + ms(100), 1)).toMatchObject({ admitted: true, delay: ms(400) });
 });
 
-test('a token bucket does not drift: a billion requests’ worth of odd gaps later the count is exact', () => {
+test('a token bucket does not drift: the count is exact after many irregular gaps', () => {
   const policy = tokenBucket({ rate: 3, per: '1s', burst: 2 });
   const state = policy.init(0);
   let passed = 0;
   for (let now = 0; now < s(100_000); now += 333_331) if (policy.admit(state, now, 1).admitted) passed++;
-  // Asked slightly more often than it drips: all but (offered − 2 − 300,000) pass.
+  // Requests arrive slightly faster than tokens, so all but (offered − 2 − 300,000) pass.
   expect(passed).toBe(300_001);
 });
 
-test('an option that makes no sense is refused by name', () => {
+test('rejects invalid options', () => {
   expect(() => tokenBucket({ rate: 0.5 })).toThrow('tokenBucket.rate: got 0.5, expected a whole number of tokens');
   expect(() => tokenBucket({ rate: 1, burst: 0 })).toThrow('tokenBucket.burst');
   expect(() => tokenBucket({ rate: 1, per: 0 })).toThrow('tokenBucket.per');
@@ -355,7 +352,7 @@ describe('the limiter proxy', () => {
     return { world, count, state: () => world.named('gate').state as LimiterState<unknown> };
   };
 
-  test('refuses definitely with the time to wait, and what it refuses never reaches the service', () => {
+  test('rejects definitely with a retry-after time, and rejected requests never reach the service', () => {
     const { world, count } = bench();
     drive(world, s(10));
     expect(count('gate', 'admitted')).toBeLessThanOrEqual(10 + 50 * 10);
@@ -365,27 +362,27 @@ describe('the limiter proxy', () => {
     expect(world.history.operations.find((op) => op.outcome === 'fail')?.error).toBe('rate-limited');
   });
 
-  test('counts each key alone', () => {
+  test('counts each key separately', () => {
     const { world, count } = bench({ keyOf: (_message, payload) => (payload as { key: string }).key });
     drive(world, s(10));
-    expect(count('gate', 'limited')).toBe(0); // 33 a second each, 50 allowed
+    expect(count('gate', 'limited')).toBe(0); // each key sends 33 per second, and 50 are allowed
   });
 
-  test('soft: counts what is over the limit and lets it pass', () => {
+  test('a soft limit counts excess requests and forwards them', () => {
     const { world, count } = bench({ soft: true });
     drive(world, s(10));
     expect(count('gate', 'limited')).toBeGreaterThan(400);
     expect(count('c', 'fail')).toBe(0);
   });
 
-  test('forgets keys that are as good as new', () => {
+  test('removes idle keys', () => {
     let n = 0;
     const { world, state } = bench({ keys: 10, keyOf: () => `k${n++}` });
     drive(world, s(10));
     expect(state().counts.size).toBeLessThan(60);
   });
 
-  test('a step of the wall clock changes nothing', () => {
+  test('is unaffected by a jump of the wall clock', () => {
     const plain = bench();
     const stepped = bench();
     drive(stepped.world, s(2));

@@ -1,6 +1,6 @@
 /**
- * Rate limiters against the published figures: requests at exact instants through a limiter in a world, who is let through
- * counted.
+ * Validates rate limiters against published values, by sending requests at exact times through a simulated limiter and
+ * counting those that pass.
  */
 import { test } from '@jest/globals';
 import { constant, defineActor, ms, s, type Flow } from '../../../sim/index.ts';
@@ -28,7 +28,7 @@ interface Batch {
   readonly length?: number;
 }
 
-/** When the requests that are let through arrive behind a limiter, links taking no time. */
+/** Returns the times at which admitted requests arrive behind a limiter, with no network latency. */
 function through(policy: object, batches: readonly Batch[]): readonly number[] {
   const world = new World({ seed: 'oracle' });
   world.links({ latency: constant(0) });
@@ -63,7 +63,7 @@ function through(policy: object, batches: readonly Batch[]): readonly number[] {
   return arrivals;
 }
 
-/** The most in any window of `length` µs. */
+/** Returns the largest number of arrivals in any window of `length` µs. */
 function mostIn(arrivals: readonly number[], length: number): number {
   let first = 0;
   return arrivals.reduce((most, at, last) => {
@@ -126,13 +126,13 @@ const all = (rate: number, from: number, length: number): Batch => ({
   from,
   length,
 });
-/** All the time, at far more than the limit. */
+/** Continuous requests far above the limit. */
 const flood = (seconds: number): readonly Batch[] => [{ count: 1_000, from: 0 }, all(4_000, 0, s(seconds))];
 const EDGE = (limit: number): readonly Batch[] => [
   { count: limit * 2, from: s(1) - 1 },
   { count: limit * 2, from: s(1) },
 ];
-/** The limit just before an edge, then all the time for as long as belongs to one window with it. */
+/** A full limit just before a boundary, then continuous requests for the rest of that window. */
 const WORST = (limit: number): readonly Batch[] => [{ count: limit, from: s(1) - 1 }, all(20 * limit, s(1), s(1) - 1)];
 
 test.each([
@@ -140,7 +140,7 @@ test.each([
   [40, 5, 3],
   [250, 1, 4],
 ])('[R3] token bucket, r = %d, b = %d, t = %d s: b + r t', (rate, burst, seconds) => {
-  // The window includes both ends: the token that comes in at its last instant passes too.
+  // The window includes both ends, so the token that arrives at its last instant is used too.
   const arrivals = through(tokenBucket({ rate, burst }), [...flood(seconds), { count: 10, from: s(seconds) }]);
   judge([
     {

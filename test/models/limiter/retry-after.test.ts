@@ -7,7 +7,7 @@ import { respectRetryAfter } from '../../../models/index.ts';
 const random = new RandomStream('retry-after', 'test');
 const limited = (retryAfter: number) => reject('rate-limited', 'over the limit', { retryAfter });
 
-/** Between attempts that all fail so. */
+/** Returns the delays between attempts that all fail with this error. */
 function waits(policy: RetryPolicy, error: CallError): readonly number[] {
   const seen: number[] = [];
   const nap = (wait: number) => {
@@ -21,20 +21,20 @@ function waits(policy: RetryPolicy, error: CallError): readonly number[] {
   return seen;
 }
 
-test('who is refused waits for as long as the refusal says, and for as long as the policy says on top', () => {
+test('a rate-limited client waits for Retry-After plus the backoff', () => {
   const policy = respectRetryAfter(fixedBackoff({ attempts: 4, base: ms(50) }));
   expect(policy.attempts).toBe(4);
   expect(waits(policy, limited(s(2)))).toEqual(Array(3).fill(s(2) + ms(50)));
   expect(waits(policy, reject('busy'))).toEqual(Array(3).fill(ms(50)));
 });
 
-test('what a refusal says does not make the waits of the policy longer', () => {
+test('Retry-After does not increase the backoff itself', () => {
   const policy = respectRetryAfter(decorrelatedJitter({ attempts: 4, base: ms(50), cap: s(60) }));
-  // At most three times as long as the one before it: 150, 450, 1350 ms.
+  // Each backoff is at most three times the previous one: 150, 450, 1350 ms.
   expect(Math.max(...waits(policy, limited(s(10))))).toBeLessThanOrEqual(s(10) + ms(1_350));
 });
 
-test('what will never pass is not tried again, nor what the policy gives up', () => {
+test('a request is not retried if it can never pass or if the policy excludes its error', () => {
   const isRefused = (code: string) => respectRetryAfter(fixedBackoff({ retryable: (error) => error.code !== code }));
   expect([limited(NEVER), limited(1), reject('busy')].map((error) => isRefused('busy').retryable?.(error))).toEqual([
     false,

@@ -1,4 +1,4 @@
-/** Rules that change while gateways run. */
+/** Tests rate limit rules that change at run time. */
 import { expect, test } from '@jest/globals';
 import { constant, ms, s, type Flow, type NodeRef } from '../../../sim/index.ts';
 import {
@@ -20,7 +20,9 @@ descriptors:
     rate_limit: { unit: second, requests_per_unit: 0 }
 `;
 
-/** Five gateways that look every ten seconds; which of them refuse ann and bob, every second, as two digits for each second. */
+/**
+ * Runs five gateways that poll every ten seconds. For each second, two digits give how many of them reject ann and bob.
+ */
 function refusals(texts: Readonly<Record<number, string>>, until: number) {
   const world = new World({ seed: 'rules' });
   world.links({ latency: constant(ms(1)) });
@@ -64,7 +66,7 @@ function refusals(texts: Readonly<Record<number, string>>, until: number) {
   };
 }
 
-test('hold everywhere ten seconds after the change, and until then here and there', () => {
+test('new rules apply everywhere within ten seconds, and inconsistently until then', () => {
   const { seen, count } = refusals({ 20: refusing('bob') }, 40);
   expect(new Set(seen.slice(0, 19))).toEqual(new Set(['50']));
   expect(new Set(seen.slice(30))).toEqual(new Set(['05']));
@@ -74,7 +76,7 @@ test('hold everywhere ten seconds after the change, and until then here and ther
   expect(count('changes')).toBe(5);
 });
 
-test('are read once, although gateways that share them do not know the same', () => {
+test('rules are parsed once, although gateways that share them run different versions', () => {
   let read = 0;
   const policyOf = ({ requests, per }) => {
     read++;
@@ -103,7 +105,7 @@ test('are read once, although gateways that share them do not know the same', ()
   expect(read).toBe(4);
 });
 
-test('stay as they are when the new text is none', () => {
+test('rules stay unchanged if the new text is invalid', () => {
   const { seen, count } = refusals({ 5: 'domain: [', 25: refusing('bob') }, 40);
   expect(new Set(seen.slice(0, 24))).toEqual(new Set(['50']));
   expect(seen.at(-1)).toBe('05');

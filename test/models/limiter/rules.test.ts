@@ -47,11 +47,11 @@ descriptors:
     rate_limit: { unit: hour, requests_per_unit: 1000 }
 `;
 
-/** user=ann / path=/login,address=a → entries. */
+/** Parses text such as `path=/login,address=a` into descriptor entries. */
 const descriptor = (text: string): Descriptor =>
   text.split(',').map((entry) => ({ key: entry.split('=')[0] ?? '', value: entry.split('=')[1] ?? '' }));
 
-describe('which rule a descriptor falls under', () => {
+describe('matching descriptors to rules', () => {
   const rules = parseLimitRules(SHOP);
 
   test.each([
@@ -75,7 +75,7 @@ describe('which rule a descriptor falls under', () => {
     expect(rules.match(descriptor(text))).toBeUndefined();
   });
 
-  test('a rule without a value counts each value alone, and no two lists of entries share a count', () => {
+  test('a rule without a value counts each value separately, and different descriptors never share a count', () => {
     const entry = fc.record({ key: fc.constantFrom('user'), value: fc.string() });
     fc.assert(
       fc.property(entry, entry, (a, b) => {
@@ -155,7 +155,7 @@ test.each([
     'rules.descriptors[0].shadow_mode: got true, expected a rate_limit for it to count',
   ],
   ['domain: a\ndomain: b', 'rules:2:1: got "domain: b", expected YAML: Map keys must be unique'],
-])('%j is refused: %s', (text, message) => {
+])('%j is rejected: %s', (text, message) => {
   expect(() => parseLimitRules(text)).toThrow(message);
 });
 
@@ -165,7 +165,7 @@ test.each([
   ['a*b*a', 'abba', 'aba-'],
   ['a*a', 'aa', 'a'],
   ['a*b', 'a*b', 'ab*'],
-])('in the value "%s" an asterisk stands for any text: it is for %s and not for %s', (value, fitting, other) => {
+])('in the value "%s", an asterisk is a wildcard: it matches %s but not %s', (value, fitting, other) => {
   const rules = parseLimitRules(`domain: d
 descriptors: [{ key: k, value: "${value}", rate_limit: { unit: day, requests_per_unit: 2 } }]`);
   expect(rules.match([{ key: 'k', value: fitting }])?.limit.name).toBe(`d.k=${value}`);
@@ -177,7 +177,7 @@ test('units may be in upper case', () => {
   expect(parseLimitRules(text).limits[0]?.per).toBe(s(60));
 });
 
-test('an alias repeats what it stands for', () => {
+test('a YAML alias repeats its anchor', () => {
   const text = `domain: a
 descriptors:
   - { key: b, rate_limit: &few { unit: day, requests_per_unit: 2 } }
@@ -188,7 +188,7 @@ descriptors:
   ]);
 });
 
-test('whatever the text, it is read or refused with the name that the caller gave it', () => {
+test('any text is either parsed or rejected with the source name that the caller gave', () => {
   const line = fc.constantFrom(
     'domain: a',
     'descriptors:',
@@ -228,7 +228,7 @@ describe('a limiter with rules', () => {
     expect(made).not.toThrow();
   });
 
-  test('names the rule that its policy cannot count', () => {
+  test('names the rule that its policy does not support', () => {
     const policyOf = ({ requests, per }: { requests: number; per: number }) =>
       slidingWindowCounter({ limit: requests, window: per }) as LimiterPolicy<unknown>;
     expect(() => ruleLimiter({ target, rules: daily, descriptorsOf: () => [], policyOf })).toThrow(
@@ -237,7 +237,7 @@ describe('a limiter with rules', () => {
     );
   });
 
-  test('refuses the text of rules where rules are due', () => {
+  test('rejects rules that have not been parsed', () => {
     expect(() => ruleLimiter({ target, rules: SHOP as never, descriptorsOf: () => [] })).toThrow(
       'expected what parseLimitRules reads from a text',
     );
@@ -246,7 +246,7 @@ describe('a limiter with rules', () => {
     );
   });
 
-  test('refuses a descriptor where a list of them is due', () => {
+  test('rejects a single descriptor instead of a list', () => {
     const descriptorsOf = () => descriptor('user=ann') as never;
     const { world, clientOf } = bench(SHOP, { descriptorsOf });
     clientOf('ann', 'user=ann');
@@ -277,7 +277,7 @@ describe('a limiter with rules', () => {
     return { world, clientOf, count, state: () => world.named('gate').state as LimiterState<unknown> };
   };
 
-  test('counts each value of a rule alone, in windows of the rule’s unit, and exempts what has no limit', () => {
+  test('counts each value separately in windows of the rule’s unit, and exempts values without a limit', () => {
     const { world, clientOf, count } = bench(SHOP);
     for (const user of ['ann', 'bob', 'batch', 'trial-1']) clientOf(user, `user=${user}`);
     drive(world, s(10));
@@ -286,17 +286,17 @@ describe('a limiter with rules', () => {
     expect(count('ann', 'fail')).toBe(count('ann', 'offered') - 100);
   });
 
-  test('a request that one of its rules refuses counts for none of them', () => {
+  test('a request that one rule rejects counts against none', () => {
     const { world, clientOf, count } = bench(SHOP);
     clientOf('both', 'path=/login;path=/login,address=a');
     clientOf('path', 'path=/login');
     drive(world, s(10));
-    // 5 of the 30 have gone to the address; what it was refused has taken nothing of the other 25.
+    // The address used 5 of the 30. Its rejected requests took nothing from the other 25.
     expect(count('both', 'ok')).toBe(5);
     expect(count('path', 'ok')).toBe(25);
   });
 
-  test('a rule of 0 requests lets nothing through, whatever counts the others', () => {
+  test('a rule of 0 requests rejects everything, with any policy', () => {
     const none = 'domain: a\ndescriptors: [{ key: user, rate_limit: { unit: second, requests_per_unit: 0 } }]';
     const policyOf = ({ requests, per }: { requests: number; per: number }) =>
       slidingWindowLog({ limit: requests, window: per }) as LimiterPolicy<unknown>;
@@ -308,7 +308,7 @@ describe('a limiter with rules', () => {
     }
   });
 
-  test('a shadow counts and refuses nobody', () => {
+  test('shadow mode counts but never rejects', () => {
     const { world, clientOf, count } = bench(SHOP, {}, 200);
     clientOf('c', 'path=/search');
     drive(world, s(10));
@@ -316,7 +316,7 @@ describe('a limiter with rules', () => {
     expect(count('gate', 'shadowed')).toBe(count('c', 'offered') - 1_000);
   });
 
-  test('counts by any policy', () => {
+  test('works with any policy', () => {
     const policyOf = ({ requests, per }: { requests: number; per: number }) =>
       slidingWindowLog({ limit: requests, window: per }) as LimiterPolicy<unknown>;
     const { world, clientOf, count, state } = bench(SHOP, { policyOf });
@@ -329,7 +329,7 @@ describe('a limiter with rules', () => {
     expect(state().counts.size).toBe(22);
   });
 
-  test('forgets counts that are as good as new', () => {
+  test('removes idle counts', () => {
     const { world, count, clientOf, state } = bench(SHOP, { keys: 3 });
     let n = 0;
     const key = (): string => `user=guest${n++}`;

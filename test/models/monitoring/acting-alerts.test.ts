@@ -1,4 +1,4 @@
-/** Alerts that act: what those do of whom a monitor tells them. */
+/** Tests the nodes that act on a monitor's alerts. */
 import { describe, expect, test } from '@jest/globals';
 import { s, type NodeRef } from '../../../sim/index.ts';
 import type { World } from '../../../sim/world/world.ts';
@@ -16,7 +16,7 @@ import {
 } from '../../../models/index.ts';
 import { drive, newWorld, runner } from '../../support/bare-world.ts';
 
-/** Tells a node of alerts, each at its second. */
+/** Sends alerts to a node at the given seconds. */
 function tells(
   world: World,
   to: NodeRef,
@@ -33,8 +33,11 @@ function tells(
 
 const firing = (name: string): AlertNotification => ({ name, isFiring: true });
 
-describe('an autoscaled pool that listens to alerts', () => {
-  /** Replicas wanted at these seconds; a look each second, a replica starts in half a second. */
+describe('an autoscaled pool that scales on alerts', () => {
+  /**
+   * Returns the desired replica count at these seconds. The pool evaluates every second, and a replica starts in half a
+   * second.
+   */
   function wanted(seconds: readonly number[], own: Partial<AutoscaledPoolOptions<unknown>>): readonly number[] {
     const world = newWorld();
     const replicas = [1, 2, 3, 4, 5, 6].map((i) => world.node(`r${i}`, serverNode()) as NodeRef);
@@ -50,11 +53,11 @@ describe('an autoscaled pool that listens to alerts', () => {
     });
   }
 
-  test('grows at each look while one fires, and shrinks some time after', () => {
+  test('grows at each evaluation while an alert fires, and shrinks afterwards', () => {
     expect(wanted([1.9, 2.1, 3.1, 4.1, 5.1], { adds: 2 })).toEqual([1, 3, 5, 5, 1]);
   });
 
-  test('grows on while an alert fires for another instance', () => {
+  test('keeps growing while an alert fires for another instance', () => {
     const world = newWorld();
     const replicas = [1, 2, 3, 4].map((i) => world.node(`r${i}`, serverNode()) as NodeRef);
     const times = { every: s(1), startUp: 0, stabilise: s(1) };
@@ -73,7 +76,7 @@ describe('an autoscaled pool that listens to alerts', () => {
     expect((world.named('pool').state as AutoscaledPoolState).wanted).toBe(4);
   });
 
-  test('shrinks again when nobody repeats an alert that was to be repeated', () => {
+  test('shrinks again when an alert expires without being repeated', () => {
     const world = newWorld();
     const replicas = [1, 2, 3, 4].map((i) => world.node(`r${i}`, serverNode()) as NodeRef);
     const times = { every: s(1), startUp: 0, stabilise: s(1) };
@@ -86,13 +89,13 @@ describe('an autoscaled pool that listens to alerts', () => {
     expect(wanted).toEqual([4, 1]);
   });
 
-  test('does not care for others than it is to listen to', () => {
+  test('ignores alerts that are not in its list', () => {
     expect(wanted([3.1], { adds: 2, alerts: ['errors'] })).toEqual([1]);
   });
 });
 
 describe('a failover operator', () => {
-  test('promotes another node when it is told of an alert', () => {
+  test('promotes another node when it receives an alert', () => {
     const world = newWorld();
     const nodes = world.refs<ReplicaProtocol>('n', 3);
     const actor = primaryReplica({ nodes, failover: 'operator', replication: 'semi-sync' });

@@ -12,7 +12,7 @@ import {
 const MINUTE = 60_000_000;
 const SECOND = 1_000_000;
 
-/** What an alert says at each sample. */
+/** Returns the state of an alert after each sample. */
 function told(samples: readonly boolean[], every: number, rule: Pick<AlertRule, 'for' | 'keepFiringFor'>): string[] {
   let state: AlertState = { firing: false };
   return samples.map((isTrue, i) => {
@@ -22,7 +22,7 @@ function told(samples: readonly boolean[], every: number, rule: Pick<AlertRule, 
 }
 
 describe('[J1a] an alert', () => {
-  test('is pending for as long as it has to hold, and fires then', () => {
+  test('is pending for its for duration, and then fires', () => {
     const down = Array.from({ length: 7 }, () => true);
     expect(told(down, MINUTE, { for: 5 * MINUTE, keepFiringFor: 0 }).slice(4)).toEqual(['pending', 'firing', 'firing']);
     const low = [75, 85, 95, 105, 105, 95, 85].map((x) => x < 100);
@@ -31,7 +31,7 @@ describe('[J1a] an alert', () => {
     );
   });
 
-  test('goes on firing for a while after it has ended', () => {
+  test('keeps firing for a while after its condition ends', () => {
     const high = [75, 85, 70, 70, 10, 10, 10].map((x) => x > 50);
     expect(told(high, MINUTE, { for: MINUTE, keepFiringFor: MINUTE })).toEqual(
       ['pending', 'firing', 'firing', 'firing', 'firing', '-', '-'], // prettier-ignore
@@ -39,7 +39,10 @@ describe('[J1a] an alert', () => {
   });
 });
 
-/** Seconds from the first failure to the alert, and from the last one to its end; each second a request, the first hours without a failure. */
+/**
+ * Returns the seconds from the first failure to the alert, and from the last failure to its resolution. There is one
+ * request per second, and no failure in the first hours.
+ */
 function noticed(errors: number, rule: AlertRule, lasts: number): { readonly after: number; readonly over: number } {
   let marks: readonly ProbeMark[] = [];
   let state: AlertState = { firing: false };
@@ -48,7 +51,7 @@ function noticed(errors: number, rule: AlertRule, lasts: number): { readonly aft
   const end = start + lasts;
   for (let second = 0; second < end + 3_700 && over === Infinity; second++) {
     const isBad = second >= start && second < end;
-    // A failure every so often, as the ratio wants it.
+    // Spread the failures evenly at the error rate.
     const isFailed = isBad && Math.floor((second + 1) * errors) > Math.floor(second * errors);
     const at = second * SECOND;
     marks = recordProbe(marks, at, isFailed, rule.window);
@@ -68,8 +71,8 @@ describe('[J1c] a burn-rate alert', () => {
     [1, 51.8],
     [0.1, 8.64 * 60],
     [0.02, 43.2 * 60],
-  ])('fires when the table says where %d of the requests fail', (errors, expected) => {
-    // One evaluation, or one failure, either way.
+  ])('fires at the published time for an error rate of %d', (errors, expected) => {
+    // Allow one evaluation or one failure of difference.
     expect(Math.abs(noticed(errors, page, 3_000).after - expected)).toBeLessThanOrEqual(1 + 1 / errors);
   });
 
@@ -77,9 +80,9 @@ describe('[J1c] a burn-rate alert', () => {
     expect(noticed(0.01, page, 7_200).after).toBe(Infinity);
   });
 
-  test('over six hours notices one failure in a hundred after 3.6 hours', () => {
+  test('with a six-hour window, detects a 1% error rate after 3.6 hours', () => {
     const slow = burnRateAlert({ name: 'budget', objective: 0.999, threshold: 6, long: '6h', short: '30m' });
-    // A hundred requests a minute, of which one fails from the seventh hour on.
+    // There are 100 requests per minute, and one of them fails from the seventh hour on.
     const marks = Array.from({ length: 720 }, (_, i) => ({
       at: i * MINUTE,
       asked: i * 100,
@@ -91,14 +94,14 @@ describe('[J1c] a burn-rate alert', () => {
     expect(Math.abs(first - 420 - 3.6 * 60)).toBeLessThanOrEqual(1);
   });
 
-  test('without a short stretch goes on for nearly an hour', () => {
+  test('without a short window, keeps firing for nearly an hour', () => {
     const alone = burnRateAlert({ name: 'budget', objective: 0.999, threshold: 36, long: '1h', short: '1h' });
     const { after, over } = noticed(1, alone, 600);
     expect(Math.abs(after - 2.16 * 60)).toBeLessThanOrEqual(1);
     expect(over / 60).toBeCloseTo(57.8, 1);
   });
 
-  test('clears soon, since the short stretch is over soon', () => {
+  test('clears quickly because of the short window', () => {
     expect(Math.abs(noticed(1, page, 600).over - 4.93 * 60)).toBeLessThanOrEqual(2);
   });
 });

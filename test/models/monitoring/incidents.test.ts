@@ -5,7 +5,7 @@ import { alertMetrics } from '../../../models/monitoring/incidents.ts';
 
 const SECOND = 1_000_000;
 
-/** Ten requests a second for twenty seconds; those that begin within a stretch fail. */
+/** Generates ten requests per second for twenty seconds. Those that start in a bad interval fail. */
 const asked = (...bad: readonly (readonly [from: number, to: number])[]): readonly Operation[] =>
   Array.from({ length: 200 }, (_, i) => {
     const second = i / 10;
@@ -13,7 +13,7 @@ const asked = (...bad: readonly (readonly [from: number, to: number])[]): readon
     return { invokedAt: second * SECOND, outcome: isBad ? 'info' : 'ok' } as Operation;
   });
 
-/** An alert that fires in these stretches. */
+/** Builds the end of a run in which an alert fired during these intervals. */
 const end = (operations: readonly Operation[], ...firing: readonly (readonly [from: number, to: number])[]) => ({
   operations,
   now: 20 * SECOND,
@@ -22,8 +22,8 @@ const end = (operations: readonly Operation[], ...firing: readonly (readonly [fr
   disk: {} as never,
 });
 
-describe('the figures of alerts', () => {
-  test('are undefined where there was nothing to notice', () => {
+describe('alert quality metrics', () => {
+  test('are undefined if there was no incident', () => {
     expect(alertMetrics(['a'], 0.05, end(asked(), [2, 3]))).toEqual({
       'seconds to detect': undefined,
       'seconds to clear': undefined,
@@ -32,7 +32,7 @@ describe('the figures of alerts', () => {
     });
   });
 
-  test('tell how late an alert was, at the beginning and at the end', () => {
+  test('measure the time to detect and the time to clear', () => {
     expect(alertMetrics(['a'], 0.05, end(asked([3, 6.1], [12, 13]), [4.5, 8], [16, 17]))).toEqual({
       'seconds to detect': 1.5,
       'seconds to clear': 2,
@@ -47,7 +47,7 @@ test.each([
   [2, 1],
   [2, 0.3],
   [200, 0.08],
-])('an outage at %d requests a second, of which %d fail, is one incident whatever its lulls', (rate, share) => {
+])('an outage at %d requests per second with an error rate of %d is one incident despite its lulls', (rate, share) => {
   fc.assert(
     fc.property(fc.nat(), (seed) => {
       const random = new RandomStream(String(seed), 'requests');
@@ -58,7 +58,7 @@ test.each([
       });
       const figures = alertMetrics(['a'], 0.05, { ...end(operations, [160, 430]), now: 500 * SECOND });
       expect(figures['incidents unnoticed']).toBe(0);
-      // From the first request that failed: of one in ten at 20 a second that is within seconds.
+      // Detection counts from the first failed request, which comes within seconds at these rates.
       expect(figures['seconds to detect']).toBeGreaterThan(45);
       expect(figures['seconds to clear']).toBeLessThan(45);
     }),

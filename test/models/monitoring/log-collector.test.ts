@@ -13,7 +13,7 @@ import {
 } from '../../../models/index.ts';
 import { drive, newWorld, runner } from '../../support/bare-world.ts';
 
-/** Somebody asks a shop, which asks its database, at these instants; both are collected every second. */
+/** A client calls a shop at these times, and the shop calls its database. Both logs are collected every second. */
 function shop(instants: readonly number[], clock = {}) {
   const world = newWorld();
   const database = world.node('database', { ...serverNode({ service: constant(ms(2)) }), clock });
@@ -39,8 +39,8 @@ function shop(instants: readonly number[], clock = {}) {
   return { world, logs, state, about };
 }
 
-describe('what happened to a request', () => {
-  test('is told by each service on its way', () => {
+describe('the log of a request', () => {
+  test('has lines from each service on its path', () => {
     const { world, about } = shop([ms(100)]);
     drive(world, s(2));
     expect(about('ann-0')).toEqual([
@@ -52,7 +52,7 @@ describe('what happened to a request', () => {
     ]);
   });
 
-  test('is not told by who has crashed since the lines were fetched last', () => {
+  test('lacks the lines of a node that crashed since the last pull', () => {
     const { world, about } = shop([ms(100), ms(1_500)]);
     drive(world, s(1.8));
     crash(world, world.named('database'));
@@ -62,7 +62,7 @@ describe('what happened to a request', () => {
     expect(about('ann-1')).toEqual(['shop: ask from ann', 'shop: ask to database', 'shop: ask answered']);
   });
 
-  test('says why a call has failed', () => {
+  test('shows why a call failed', () => {
     const { world, about } = shop([ms(1_200)]);
     drive(world, s(1.1));
     crash(world, world.named('database'));
@@ -70,13 +70,13 @@ describe('what happened to a request', () => {
     expect(about('ann-0').slice(2)).toEqual(['shop: ask to database failed: timeout', 'shop: ask refused: timeout']);
   });
 
-  test('is in the order of clocks, which may be wrong', () => {
+  test('is ordered by the clocks of the nodes, which may be skewed', () => {
     const { world, about } = shop([ms(100)], { offset: -ms(500) });
     drive(world, s(2));
     expect(about('ann-0')[0]).toBe('database: ask from shop');
   });
 
-  test('can be asked', () => {
+  test('can be queried by message', () => {
     const { world, logs } = shop([ms(100)]);
     const asker = runner(function* (ctx, log) {
       yield* ctx.sleep(s(2));
@@ -88,7 +88,7 @@ describe('what happened to a request', () => {
   });
 });
 
-test('a line is fetched once, also when an answer with lines is lost', () => {
+test('a line is collected once, even if a response with lines is lost', () => {
   const { world, state } = shop(Array.from({ length: 40 }, (_, i) => ms(100 * (i + 1))));
   for (const at of [1.0005, 2.0005, 3.0005]) {
     drive(world, s(at));
@@ -100,7 +100,7 @@ test('a line is fetched once, also when an answer with lines is lost', () => {
   expect(new Set(all).size).toBe(all.length);
 });
 
-test('the trail of a release is what has really happened', () => {
+test('the audit trail of a release matches what happened', () => {
   const world = newWorld();
   const versions = { old: {}, new: {} };
   const server = world.node('server', { actor: versionedServer({ versions, version: 'old', startUp: s(1) }) });
@@ -122,14 +122,14 @@ test('the trail of a release is what has really happened', () => {
   expect(world.named('server').state.version).toBe('old');
 });
 
-test('without a collector nothing is written down', () => {
+test('nothing is logged without a collector', () => {
   const world = newWorld();
   world.node('server', serverNode({}));
   drive(world, s(1));
   expect(world.logs).toBeUndefined();
 });
 
-test('a collector needs somebody to collect from', () => {
+test('a collector needs at least one node', () => {
   expect(() => logCollector({ from: [] })).toThrow('logCollector.from');
   expect(() => logCollector({ form: [] } as never)).toThrow('from');
 });

@@ -7,7 +7,7 @@ import { parseExpression } from '../../../models/monitoring/promql/parse.ts';
 
 const read = (text: string): Expression => parseExpression(text, 'expr');
 
-/** Fully in parentheses, so that it does not lean on what binds more. */
+/** Formats an expression fully parenthesised, so that it does not depend on precedence. */
 function written(expression: Expression): string {
   const grouped = ({ only, labels }: Grouping, [yes, no]: readonly [string, string]): string =>
     `${only ? yes : no} (${labels.join(', ')})`;
@@ -86,11 +86,11 @@ const { vector } = fc.letrec<{ vector: Expression; scalar: Expression }>((tie) =
 }));
 
 describe('an expression', () => {
-  test('is read as it was written, whatever it is made of', () => {
+  test('survives a round trip through formatting and parsing', () => {
     fc.assert(fc.property(vector, (expression) => expect(read(written(expression))).toEqual(expression)));
   });
 
-  test('of any characters is read or refused with its place, and nothing else happens', () => {
+  test('of arbitrary characters is either parsed or rejected with its position', () => {
     const pieces = fc.constantFrom('sum', 'by', '(', ')', '{', '}', '[5m]', 'a', '"b"', '=', '=~', '+', '-', '1', ',', 'rate', ' ', '"', '\\', '^', 'and', 'bool', 'on', '[', '#', '\n'); // prettier-ignore
     fc.assert(
       fc.property(fc.array(pieces, { maxLength: 12 }), (parts) => {
@@ -135,7 +135,7 @@ describe('an expression', () => {
     ['a b', 'expr:1:3', 'an operator'],
     ['"a"', 'expr:1:1', 'a metric'],
     ['', 'expr:1:1', 'a metric'],
-  ])('%s is refused at %s', (text, place, expected) => {
+  ])('%s is rejected at %s', (text, place, expected) => {
     expect(() => read(text)).toThrow(
       expect.objectContaining({ field: place, expected: expect.stringContaining(expected) }),
     );

@@ -4,7 +4,7 @@ import { given, load, MINUTE } from './series.ts';
 
 const steps = (from: number, by: number, n = 11): number[] => Array.from({ length: n }, (_, i) => from + by * i);
 
-describe('a counter that is looked at every five minutes', () => {
+describe('a counter that is scraped every five minutes', () => {
   const counters = load(5 * MINUTE, {
     'n{from="0"}': steps(0, 10),
     'n{from="10"}': steps(10, 10),
@@ -12,7 +12,7 @@ describe('a counter that is looked at every five minutes', () => {
     'n{from="reset"}': [...steps(0, 18, 6), ...steps(0, 18, 5)],
   });
 
-  test('is stretched by half an interval where it begins within the range, and never below 0', () => {
+  test('is extrapolated by half an interval if it starts within the range, but never below 0', () => {
     expect(given('increase(n[100m])', 50 * MINUTE, counters)).toEqual({
       '{from="0"}': 100,
       '{from="10"}': expect.closeTo(105),
@@ -21,14 +21,14 @@ describe('a counter that is looked at every five minutes', () => {
     });
   });
 
-  test('is stretched to the ends of the range where samples are near', () => {
+  test('is extrapolated to the ends of the range if samples are close to them', () => {
     expect(given('increase(n{from=~"0|reset"}[50m])', 50 * MINUTE, counters)).toEqual({
       '{from="0"}': 100,
       '{from="reset"}': expect.closeTo(160),
     });
   });
 
-  test('begins again at 0 when it is lower than it was', () => {
+  test('is treated as reset when it decreases', () => {
     const restarted = load(5 * MINUTE, { n: [0, 1, 2, 3, 2, 3, 4] });
     expect(given('increase(n[30m])', 30 * MINUTE, restarted)).toEqual({ '': expect.closeTo(7) });
   });
@@ -37,7 +37,7 @@ describe('a counter that is looked at every five minutes', () => {
     expect(given('rate(n[5m])', 50 * MINUTE, counters)).toEqual({});
   });
 
-  test('is counted by the second in a rate', () => {
+  test('has a rate per second', () => {
     const window = load(5 * MINUTE, { n: steps(0, 80) });
     expect(given('rate(n[50m])', 50 * MINUTE, window)).toEqual({ '': expect.closeTo(0.266_666_67, 8) });
   });
@@ -63,12 +63,12 @@ describe('a histogram', () => {
     });
   });
 
-  test('has no quantile without a bucket for all values', () => {
+  test('has no quantile without a +Inf bucket', () => {
     expect(given('histogram_quantile(0.5, b{le!="+Inf"})', 0, buckets)).toEqual({ '': Number.NaN });
   });
 });
 
-describe('the present value of a series', () => {
+describe('the current value of a series', () => {
   const series = load(MINUTE, { a: [7, null, 9], b: [1, 2] });
 
   test.each([
@@ -78,11 +78,11 @@ describe('the present value of a series', () => {
     [6 * MINUTE - 1, { a: 9, b: 2 }],
     [6 * MINUTE, { a: 9 }],
     [7 * MINUTE, {}],
-  ])('at %d is its last sample, unless that is too old or the series is gone', (at, expected) => {
+  ])('at %d is its last sample, unless that is too old or stale', (at, expected) => {
     expect(given('{__name__=~".+"}', at, series)).toEqual(expected);
   });
 
-  test('of a range leaves out where it was gone', () => {
+  test('in a range excludes staleness markers', () => {
     expect(given('count_over_time(a[5m])', 2 * MINUTE, series)).toEqual({ '': 2 });
   });
 });
@@ -136,30 +136,30 @@ describe('operators', () => {
     expect(given(expression, 0, requests)).toEqual(expected);
   }); // prettier-ignore
 
-  test('do not guess which of several series belongs to one', () => {
+  test('reject ambiguous matches', () => {
     expect(() => given('n / on (job) n', 0, requests)).toThrow(EvaluationError);
   });
 
-  test('do not give two results one name', () => {
+  test('reject two results with the same labels', () => {
     const two = load(MINUTE, { a: [1], b: [2] });
     expect(() => given('-{__name__=~"a|b"}', 0, two)).toThrow('two results');
   });
 });
 
 describe('as in Prometheus', () => {
-  test('what is no number says nothing in a minimum or a maximum over time, as long as there is another one', () => {
+  test('min_over_time and max_over_time ignore NaN if there is another value', () => {
     const ratios = load(MINUTE, { r: [Number.NaN, 3, Number.NaN, 2] });
     expect(given('min_over_time(r[5m])', 4 * MINUTE, ratios)).toEqual({ '': 2 });
     expect(given('max_over_time(r[5m])', 4 * MINUTE, ratios)).toEqual({ '': 3 });
   });
 
-  test('nothing on the left matches nothing, however many series there are on the right', () => {
+  test('an empty left side matches nothing, even with duplicates on the right', () => {
     const many = load(MINUTE, { 'b{job="x", i="1"}': [1], 'b{job="x", i="2"}': [1] });
     expect(given('a / on (job) b', 0, many)).toEqual({});
   });
 
   test.each(['[[:alpha:]]+', String.raw`\\Aabc`, String.raw`\\pL+`])(
-    'an expression that means something else in JavaScript is refused: %s',
+    'a regular expression that means something else in JavaScript is rejected: %s',
     (form) => {
       expect(() => given(`a{j=~"${form}"}`, 0, [])).toThrow('a regular expression that RE2 and JavaScript both have');
     },

@@ -11,7 +11,7 @@ import {
 import { labelsText } from '../../../models/monitoring/promql/labels.ts';
 import { drive, newWorld } from '../../support/bare-world.ts';
 
-/** Counts ten requests a second, and one that has failed. */
+/** A server that counts ten requests per second and one failure. */
 const busy: Actor<Record<never, never>, Record<never, never>> = {
   role: 'server',
   init: () => ({}),
@@ -37,7 +37,7 @@ const rules = (...lines: readonly string[]): string =>
 interface Watched {
   readonly world: World;
   readonly state: () => ScrapingMonitorState;
-  /** The last value of each series of a metric. */
+  /** Returns the last value of each series of a metric. */
   readonly last: (metric: string) => Readonly<Record<string, number | null | undefined>>;
 }
 
@@ -54,8 +54,8 @@ function watched(text: string, more: Partial<Parameters<typeof scrapingMonitor>[
   return { world, state, last };
 }
 
-describe('a monitor that scrapes', () => {
-  test('names what it finds by conventions, with the job and the instance', () => {
+describe('a scraping monitor', () => {
+  test('names series by Prometheus conventions, with job and instance labels', () => {
     const { world, last } = watched(rules('{ record: x, expr: 1 }'));
     drive(world, s(3.05));
     expect(last('requests_total')).toEqual({
@@ -66,18 +66,18 @@ describe('a monitor that scrapes', () => {
     expect(last('x')).toEqual({ x: 1 });
   });
 
-  test('knows a restart by a counter that has gone down, and counts on', () => {
+  test('handles a counter reset after a restart', () => {
     const { world, last } = watched(rules('{ record: r, expr: "increase(requests_total[10s])" }'));
     drive(world, s(4.05));
     crash(world, world.named('a'));
     restart(world, world.named('a'));
     drive(world, s(10.05));
-    // A tenth of a second of booting, and what was counted since the last look.
+    // It misses 100 ms of boot time and the increments since the last scrape.
     expect(last('r')['r{code="200", instance="a", job="web"}']).toBeGreaterThan(95);
     expect(last('r')['r{code="200", instance="a", job="web"}']).toBeLessThan(101);
   });
 
-  test('takes what a dead process has told for gone, and says that it is down', () => {
+  test('marks the series of a dead process as stale, and reports it as down', () => {
     const { world, last } = watched(rules('{ record: n, expr: count(requests_total) }'));
     drive(world, s(3.05));
     expect(last('n')).toEqual({ n: 2 });
@@ -88,7 +88,7 @@ describe('a monitor that scrapes', () => {
     expect(last('n')).toEqual({ n: 1 });
   });
 
-  test('tells others of an alert with its labels, again while it fires, and when it has ended', () => {
+  test('sends an alert with its labels, repeats it while it fires, and resolves it', () => {
     const alert = '{ alert: Down, expr: up == 0, for: 1s, labels: { severity: page, who: "{{ $labels.instance }}" } }';
     const world = newWorld();
     const server = world.node('a', { actor: busy });
@@ -107,20 +107,20 @@ describe('a monitor that scrapes', () => {
     expect((world.named('m').state as ScrapingMonitorState).told).toHaveLength(2);
   });
 
-  test('keeps nothing of a look that brings more samples than it may', () => {
+  test('discards a scrape that exceeds the sample limit', () => {
     const { world, last } = watched(rules('{ record: x, expr: 1 }'), { sampleLimit: 1 });
     drive(world, s(2.05));
     expect(last('up')).toMatchObject({ 'up{instance="a", job="web"}': 0 });
     expect(last('requests_total')).toEqual({});
   });
 
-  test('is killed by series that do not fit into its memory', () => {
+  test('runs out of memory with too many series', () => {
     const { world } = watched(rules('{ record: x, expr: 1 }'), { memory: 5 });
     drive(world, s(2));
     expect(world.named('m').status).toBe('crashed');
   });
 
-  test('goes on when a rule cannot be evaluated', () => {
+  test('continues when a rule cannot be evaluated', () => {
     const { world, last } = watched(rules('{ record: x, expr: up / on (job) up }', '{ record: y, expr: sum(up) }'));
     drive(world, s(2.05));
     expect(last('x')).toEqual({});
@@ -141,7 +141,7 @@ describe('rules', () => {
     ['groups: [{ name: a, limit: 3, rules: [] }]', 'rules.groups[0].limit', 'interval'],
     ['groups: [{ name: a, rules: [] }, { name: a, rules: [] }]', 'rules.groups[1].name', 'a name of its own'],
     ['groups: [', 'rules:', 'YAML'],
-  ])('%s is refused at %s', (text, field, expected) => {
+  ])('%s is rejected at %s', (text, field, expected) => {
     const make = () => scrapingMonitor({ jobs: { a: [{ id: 'a', index: 0 }] }, rules: text });
     expect(make).toThrow(
       expect.objectContaining({ field: expect.stringContaining(field), message: expect.stringContaining(expected) }),

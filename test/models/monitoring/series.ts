@@ -1,4 +1,4 @@
-/** Series as Prometheus' own tests write them, and what an expression gives on them. */
+/** Helpers that load series in the style of Prometheus' own tests and evaluate expressions on them. */
 import { vectorOf } from '../../../models/monitoring/promql/evaluate.ts';
 import { NAME, labelsText, labelIn } from '../../../models/monitoring/promql/labels.ts';
 import { parseExpression } from '../../../models/monitoring/promql/parse.ts';
@@ -6,7 +6,10 @@ import type { Series } from '../../../models/monitoring/promql/sample.ts';
 
 export const MINUTE = 60_000_000;
 
-/** A selector and its samples: `errors_total{job="a"}`, [0, 10, null]; null: the series was gone. A hole is a failed look. */
+/**
+ * Maps a selector to its samples, such as `errors_total{job="a"}` to [0, 10, null]. Null is a staleness marker, and a
+ * hole is a failed scrape.
+ */
 export type Loaded = Readonly<Record<string, readonly (number | null | undefined)[]>>;
 
 export function load(every: number, loaded: Loaded): readonly Series[] {
@@ -23,7 +26,7 @@ export function load(every: number, loaded: Loaded): readonly Series[] {
   });
 }
 
-/** What an expression gives, by the text of its labels; a number has none. */
+/** Evaluates an expression and returns its values by formatted labels. A scalar has no labels. */
 export function given(expression: string, at: number, series: readonly Series[], lookback = 5 * MINUTE) {
   const samples = {
     of: (metric: string | undefined) =>

@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { defineScenario, holds, ms, run, s } from '../../../sim/index.ts';
 import { callerIdentification, client, openLoop } from '../../../models/index.ts';
 
-/** What callers hear who ask the front one after the other, 100 ms apart. */
+/** Sends requests to the front 100 ms apart and returns the responses. */
 function heard(asked, options) {
   const scenario = defineScenario({
     name: 'phones',
@@ -24,7 +24,7 @@ function heard(asked, options) {
 const mark = (by) => ({ op: 'write', key: '+1', operation: by, value: by });
 const look = { op: 'read', key: '+1' };
 
-test('a number is known by all who have marked it, each counted once however often he sends it', () => {
+test('a lookup returns every user who reported the number, once each despite retries', () => {
   const answers = heard([look, mark('ann'), mark('ann'), mark('bob'), look, look, look], { shownFor: '1ms' });
   expect(answers[0] ?? []).toEqual([]);
   expect(answers.slice(4)).toEqual([
@@ -34,7 +34,7 @@ test('a number is known by all who have marked it, each counted once however oft
   ]);
 });
 
-test('bad options are refused by name', () => {
+test('rejects invalid options', () => {
   expect(() => heard([look], { marks: 'counted' })).toThrow('callerIdentification.marks');
   expect(() => heard([look], { regions: 0 })).toThrow('callerIdentification.regions');
   expect(() => heard([look], { region: 2 })).toThrow('did you mean "regions"?');

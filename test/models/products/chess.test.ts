@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { constant, crash, defineScenario, diskSlow, holds, loss, ms, pause, run, s } from '../../../sim/index.ts';
 import { chessClub } from '../../../models/index.ts';
 
-/** How one game ends, in which each player thinks for 100 ms before each of his ten moves. */
+/** Returns the result of a game in which each player thinks for 100 ms before each of ten moves. */
 function played(options, faults = []) {
   let end;
   const scenario = defineScenario({
@@ -33,23 +33,23 @@ function played(options, faults = []) {
 
 const slowDisk = ({ server }) => diskSlow({ node: server, at: 0, for: s(20), factor: 300 });
 
-test('time that the server takes to write a move down is nobody’s', () => {
+test('the time to store a move is charged to neither player', () => {
   expect(played({ time: '1.5s' }, [slowDisk])).toMatchObject({ moves: 20, made: 20 });
   expect(played({ time: '1.5s', clock: 'until-stored' }, [slowDisk]).flagged).toBeDefined();
 });
 
-test('who thinks for longer than he has loses', () => {
+test('a player who runs out of time loses', () => {
   expect(played({ time: '600ms' })).toMatchObject({ flagged: 0 });
 });
 
-test('a server that is stopped for longer than players have costs them a tick', () => {
+test('a server pause longer than the game time costs the players only a tick', () => {
   expect(played({ time: '1.6s' }, [({ server }) => pause({ node: server, at: s(1), for: s(5) })])).toMatchObject({
     moves: 20,
     made: 20,
   });
 });
 
-test('a move whose answer is lost counts once, and a crash takes back none', () => {
+test('a move whose response is lost counts once, and a crash loses no move', () => {
   const faults = [
     ({ server, players }) => loss({ from: server, to: players, at: 0, for: s(8), probability: 0.4 }),
     ({ server }) => crash({ node: server, at: s(2), for: ms(300) }),
@@ -57,14 +57,14 @@ test('a move whose answer is lost counts once, and a crash takes back none', () 
   expect(played({ time: '1m' }, faults)).toMatchObject({ moves: 20, made: 20 });
 });
 
-test('who has been away goes on with the game, and not from its beginning', () => {
+test('a restarted player resumes the game instead of starting again', () => {
   const away = ({ players: [white] }) => crash({ node: white, at: s(1.5), for: ms(100) });
   const { moves, made, left } = played({ time: '3s' }, [away]);
   expect({ moves, made }).toEqual({ moves: 20, made: 20 });
   expect(left[0]).toBeGreaterThan(s(1.5));
 });
 
-test('bad options are refused by name', () => {
+test('rejects invalid options', () => {
   expect(() => played({ time: 0 })).toThrow('chessServer.time');
   expect(() => played({ games: 0 })).toThrow('chessClub.games');
   expect(() => played({ clock: 'sundial' })).toThrow('chessServer.clock');

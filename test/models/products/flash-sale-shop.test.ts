@@ -5,7 +5,7 @@ import { requestMix, client, flashSaleShop, openLoop, warehouse } from '../../..
 const counted = ({ metrics }, node, name) =>
   metrics.counters.find((counter) => counter.scope === node && counter.name === name)?.value ?? 0;
 
-/** A second in which so many people, or one alone, try to buy. */
+/** Runs one second in which the given number of users try to buy. */
 const rush = (people, options) =>
   run(
     defineScenario({
@@ -25,22 +25,23 @@ const rush = (people, options) =>
     { seed: '1' },
   );
 
-test('the waiting room lets in no more than the till can bear, and sends away who would wait for too long', () => {
+test('the waiting room admits only what the checkout can sustain, and rejects requests that would wait too long', () => {
   const result = rush(100_000, { ordersPerSecond: 50 });
-  // One at once, 50 a second for the second that they come in, and for the one that the last of them waits.
+  // One is admitted immediately, then 50 per second during the second of arrivals and the second that the last one
+  // waits.
   const admitted = counted(result, 'waiting-room', 'admitted');
   expect(admitted).toBeGreaterThan(90);
   expect(admitted).toBeLessThanOrEqual(1 + 50 * 2);
   expect(counted(result, 'waiting-room', 'limited')).toBe(200 - admitted);
 });
 
-test('the gate lets nobody ask as often as a machine does', () => {
+test('the gate rate-limits each user', () => {
   const result = rush(1, {});
   expect(counted(result, 'gate', 'admitted')).toBeLessThanOrEqual(5 + 5);
   expect(counted(result, 'gate', 'limited')).toBeGreaterThan(180);
 });
 
-test('asked as any other part, a warehouse says what is free, and sells no more than that', () => {
+test('through generic requests, a warehouse reports its free stock and never oversells', () => {
   const { operations } = run(
     defineScenario({
       name: 'stock',
@@ -63,7 +64,7 @@ test('asked as any other part, a warehouse says what is free, and sells no more 
   expect([operations[0].output.value, operations[5].output.value]).toEqual([2, 0]);
 });
 
-test('bad options are refused by name', () => {
+test('rejects invalid options', () => {
   expect(() => rush(1, { stock: 'guessed' })).toThrow('flashSaleShop.stock');
   expect(() => rush(1, { pieces: -1 })).toThrow('flashSaleShop.pieces');
   expect(() => rush(1, { ordersPerSecnd: 1 })).toThrow('did you mean "ordersPerSecond"?');

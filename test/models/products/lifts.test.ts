@@ -5,7 +5,7 @@ import { requestMix, client, floorsInOrder, liftDispatch, openLoop } from '../..
 
 const FLOORS = 10;
 
-/** Floors that one lift passes until it has been at all of them, when nobody else calls. */
+/** Returns the number of floors that one lift passes to serve all the calls, with no new calls. */
 function way(order, start, calls) {
   const waiting = new Set(calls);
   let { floor, isGoingUp } = start;
@@ -20,7 +20,7 @@ function way(order, start, calls) {
   return passed;
 }
 
-test('who looks ahead turns once: no more than one way up and one down', () => {
+test('look reverses once, so it travels at most one round trip', () => {
   const start = fc.record({ floor: fc.nat(FLOORS - 1), isGoingUp: fc.boolean() });
   fc.assert(
     fc.property(start, fc.uniqueArray(fc.nat(FLOORS - 1), { minLength: 1 }), (from, calls) => {
@@ -32,7 +32,7 @@ test('who looks ahead turns once: no more than one way up and one down', () => {
   );
 });
 
-test('each order has every floor once, and the one where the lift is first', () => {
+test('each order lists every floor once, starting with the current floor', () => {
   for (const order of ['nearest', 'scan', 'look'])
     for (let floor = 0; floor < FLOORS; floor++) {
       const floors = floorsInOrder(order, { floor, isGoingUp: true }, FLOORS);
@@ -43,7 +43,7 @@ test('each order has every floor once, and the one where the lift is first', () 
     }
 });
 
-/** The floors at which a single lift stops, in that order, when these are called at once. */
+/** Returns the floors at which a single lift stops, in order, when these are called together. */
 function stops(order, floors, faults = [], options = {}) {
   const scenario = defineScenario({
     name: 'building',
@@ -71,24 +71,24 @@ function stops(order, floors, faults = [], options = {}) {
   };
 }
 
-test('a lift takes the calls in its order, and one that scans goes on to the last floor', () => {
-  // It is on its way to the fourth floor when the others call.
+test('a lift serves calls in its order, and scan continues to the last floor', () => {
+  // The lift is on its way to floor 4 when the other calls arrive.
   const calls = [4, 3, 7, 1];
   expect(stops('nearest', calls)).toEqual({ at: [4, 3, 1, 7], passed: 4 + 1 + 2 + 6 });
   expect(stops('look', calls)).toEqual({ at: [4, 7, 3, 1], passed: 4 + 3 + 4 + 2 });
   expect(stops('scan', calls)).toEqual({ at: [4, 7, 3, 1], passed: 4 + 3 + 2 + 6 + 2 });
 });
 
-test('the call that a lift had when it lost power comes again', () => {
+test('the call of a lift that lost power is redelivered', () => {
   expect(stops('look', [4, 7], [crash({ node: 'lift1', at: s(3), for: s(1) })]).at).toEqual([7, 4]);
 });
 
-test('a call is answered by one lift, however long that takes', () => {
+test('a call is served by one lift, however long that takes', () => {
   const slowly = { lifts: 3, perFloor: '15s', stop: '12s' };
   expect(stops('look', [2, 1], [], slowly).at.toSorted()).toEqual([1, 2]);
 });
 
-test('bad options are refused by name', () => {
+test('rejects invalid options', () => {
   const made = (options) => () => liftDispatch({ refs: () => ['l'], node: () => ({ id: 'calls' }) }, options);
   expect(made({ order: 'fifo' })).toThrow('lift.order');
   expect(made({ floors: 1 })).toThrow('lift.floors');

@@ -1,4 +1,7 @@
-/** Matches that both miss who look for the other's like before they write their own, against the closed form (10 seeds × 2,000 pairs). */
+/**
+ * Validates the rate of missed matches when each user reads before writing a like, against the closed form (10 seeds ×
+ * 2,000 pairs).
+ */
 import { test } from '@jest/globals';
 import { constant, s, us, type Flow, type NodeRef } from '../../../sim/index.ts';
 import { commandServer, eventsOf, eventStore, PAIRS } from '../../../models/index.ts';
@@ -8,10 +11,10 @@ import { drive, runner } from '../../support/bare-world.ts';
 import { judge, seedsFor } from '../oracle-table.ts';
 
 const PAIRS_OF_PEOPLE = 2_000;
-/** Both swipe at some moment of it. */
+/** Both users swipe at a random time in this window. */
 const WINDOW = s(10);
 
-/** Share of pairs who like each other and are no match, when `delay` lies between a look and what is written after it. */
+/** Returns the fraction of mutual likes that do not become a match, with `delay` between the read and the write. */
 function missed(seed: string, delay: number, conflicts: 'append-again' | 'decide-again'): number {
   const world = new World({ seed });
   world.links({ latency: constant(us(1)) });

@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { constant, crash, defineScenario, holds, linkDelay, ms, run, s } from '../../../sim/index.ts';
 import { matching } from '../../../models/index.ts';
 
-test('a phone that has been restarted swipes anew, and each swipe counts', () => {
+test('a restarted phone swipes again, and each swipe counts', () => {
   let events;
   const { operations } = run(
     defineScenario({
@@ -15,7 +15,7 @@ test('a phone that has been restarted swipes anew, and each swipe counts', () =>
         matching(world, { people: ['ann', 'bob', 'cy', 'dan'], limit: 50, phone });
         return {};
       },
-      // The view that it asks has not heard of its last swipe, and shows that profile again.
+      // The view does not have the last swipe yet, so it shows that profile again.
       faults: () => [
         linkDelay({ from: 'pairs', to: 'profiles', at: 0, for: s(4), extra: constant(ms(150)) }),
         crash({ node: 'ann-swipes', at: ms(1_215), for: ms(20) }),

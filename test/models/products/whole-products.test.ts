@@ -4,7 +4,7 @@ import { CHATS, chat, matching, pairOf, PAIRS, messagePosition, type SwipeComman
 
 const newWorld = (): World => new World({ seed: 'products' });
 
-describe('bad options of', () => {
+describe('invalid options of', () => {
   test.each([
     ['a chat', () => chat(newWorld(), { users: { ann: -1 } }), 'chat.users.ann'],
     ['a chat', () => chat(newWorld(), { users: {}, sorts: 'clock' as never }), 'chat.sorts'],
@@ -13,7 +13,7 @@ describe('bad options of', () => {
     ['matching', () => matching(newWorld(), { people: ['ann'] }), 'matching.people'],
     ['matching', () => matching(newWorld(), { people: ['ann', 'bob'], limit: 0 }), 'matching.limit'],
     ['matching', () => matching(newWorld(), { people: ['ann', 'bob'], phone: { likes: 2 } }), 'swiper.likes'],
-  ])('%s are refused by name (%#)', (_what, made, field) => {
+  ])('%s are rejected with the field name (%#)', (_what, made, field) => {
     expect(made).toThrow(field);
   });
 });
@@ -22,17 +22,17 @@ test.each([
   ['friends/3/ann', 'friends', 3],
   ['work/lunch/12/ann', 'work/lunch', 12],
   ['work/lunch/12/work/lunch', 'work/lunch', 12],
-])('a copy %s tells where its message stands', (copy, name, place) => {
+])('the message id %s gives its chat and position', (copy, name, place) => {
   expect(messagePosition(copy)).toEqual({ chat: name, place });
 });
 
-test('whoever is not in a chat cannot say anything there', () => {
+test('only members can send messages to a chat', () => {
   const say = { does: 'say', who: 'eve', text: 'hello' } as const;
   expect(() => CHATS.decide(new Set(['ann']), say)).toThrow('eve is not in this chat');
 });
 
-describe('what happens between two people', () => {
-  /** Types of what the commands come to, one after the other. */
+describe('the events of a pair', () => {
+  /** Runs the commands in order and returns the types of the resulting events. */
   const after = (...commands: readonly (readonly [SwipeCommand['does'], string])[]): readonly string[] => {
     const pair = PAIRS.initial();
     return commands.flatMap(([does, by], version) => {
@@ -44,15 +44,15 @@ describe('what happens between two people', () => {
     });
   };
 
-  test('the second like is a match, once', () => {
+  test('the second like creates one match', () => {
     expect(after(['like', 'ann'], ['like', 'bob'], ['like', 'ann'])).toEqual(['liked', 'liked', 'matched', 'liked']);
   });
 
-  test('a like that was taken back makes none', () => {
+  test('an undone like creates no match', () => {
     expect(after(['like', 'ann'], ['undo', 'ann'], ['like', 'bob'])).toEqual(['liked', 'undone', 'liked']);
   });
 
-  test('a match cannot be taken back by a swipe', () => {
+  test('a match cannot be undone', () => {
     expect(() => after(['like', 'ann'], ['like', 'bob'], ['undo', 'ann'])).toThrow('have been told');
   });
 });

@@ -1,4 +1,7 @@
-/** Policies among other parts: client → limiter → sidecar with every policy → balancer → cache → store, and around the calls of a server. */
+/**
+ * Tests policies in a chain (client → limiter → sidecar with every policy → balancer → cache → store) and around a
+ * server's calls.
+ */
 import { describe, expect, test } from '@jest/globals';
 import { constant, fullJitter, immediateRetry, ms, s, type NodeRef } from '../../../sim/index.ts';
 import { Trace } from '../../../sim/trace/trace.ts';
@@ -36,7 +39,7 @@ const policies = (): Policy[] => [
   bulkhead({ limit: 50, queue: 10 }),
 ];
 
-/** Each part on a node of its own, 1 ms apart; the store takes 5 ms. */
+/** Places each component on its own node, 1 ms apart. The store takes 5 ms. */
 function chain(order: readonly ('limiter' | 'sidecar' | 'balancer')[], seed = 'chain', trace?: Trace): World {
   const world = new World({ seed, ...(trace === undefined ? {} : { trace }) });
   world.links({ latency: constant(ms(1)) });
@@ -85,7 +88,7 @@ describe.each(ORDERS.map((order) => [['client', ...order, 'store'].join(' → ')
       expect(latency.quantile(0.5)).toBeLessThan(1.01 * latency.min);
     });
 
-    test('under a crash of the store every operation ends once, and nothing is left behind', () => {
+    test('every operation ends once and nothing leaks when the store crashes', () => {
       const hexes = [undefined, new Trace({})].map((trace) => {
         const world = chain(order, 'crash', trace);
         drive(world, s(1));
@@ -115,7 +118,7 @@ describe('around the calls of a server and of a client', () => {
       ...rest,
     });
 
-  test('a breaker and a fallback keep the server answering while its dependency is down', () => {
+  test('a circuit breaker and a fallback keep the server responding while its dependency is down', () => {
     const world = new World({ seed: 'server' });
     world.links({ latency: constant(ms(1)) });
     const database = world.node('database', serverNode({ servers: 4, service: '5ms' }));
@@ -140,7 +143,7 @@ describe('around the calls of a server and of a client', () => {
     expect(marks?.find(({ scope, name }) => scope === 'server' && name === 'database breaker')?.value).toBe('closed');
   });
 
-  test('a client that hedges and sends deadlines along is served by the other server, and the slow one is told to forget', () => {
+  test('a client that hedges and propagates deadlines is served by the other server, and cancels the slow request', () => {
     const world = new World({ seed: 'client' });
     world.links({ latency: constant(ms(1)) });
     const targets = ['s1', 's2'].map((name) =>
@@ -168,7 +171,7 @@ describe('around the calls of a server and of a client', () => {
     expect([s1.inFlight, s1.busy, s1.queue]).toEqual([0, 0, []]);
   });
 
-  test('admission guards the server itself', () => {
+  test('admission policies protect the server itself', () => {
     const world = new World({ seed: 'admission' });
     world.links({ latency: constant(0) });
     const target = world.node('server', serverNode({ service: '50ms', admission: [bulkhead({ limit: 2 })] }));

@@ -1,4 +1,4 @@
-/** What every policy promises, and all of them together. */
+/** Tests the contract of every policy, alone and in combination. */
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { fullJitter, ms, s, uniform } from '../../../sim/index.ts';
@@ -84,7 +84,7 @@ describe.each(Object.entries(POLICIES))('%s', (_name, policies) => {
   };
   const us = (n: number): number => n;
 
-  test('every request ends once, nothing is left behind, and both paths agree, whatever crashes, pauses or is slow', () => {
+  test('every request ends once, nothing leaks, and tracing changes nothing, under crashes, pauses and slow nodes', () => {
     const incident = fc.record({
       node: fc.constantFrom('s1', 's2', 'proxy'),
       what: fc.constantFrom('crash', 'pause', 'slow'),

@@ -1,6 +1,7 @@
 /**
- * Clients that update one row with optimistic concurrency: read its version, write if it is still the same, back off and begin anew if it is
- * not. The simulation of M. Brooker's "Exponential Backoff And Jitter" (AWS Architecture Blog, 2015).
+ * Clients that update one row with optimistic concurrency: read the version, write if it is unchanged, and otherwise
+ * back off and retry. This is the simulation in M. Brooker's "Exponential Backoff And Jitter" (AWS Architecture Blog,
+ * 2015).
  */
 import { defineActor, ms, normal, reject, type RetryPolicy } from '../../../sim/index.ts';
 import { runUntil } from '../../../sim/kernel/engine.ts';
@@ -12,7 +13,7 @@ interface Row {
   write(payload: { readonly version: number }): void;
 }
 
-/** When the last client was done, ms, and how many writes were tried. */
+/** Returns the time in ms at which the last client finished, and the number of attempted writes. */
 export function optimisticWriters(seed: string, clients: number, retry: RetryPolicy): { ms: number; calls: number } {
   const world = new World({ seed });
   world.links({ latency: normal({ mean: ms(10), sd: ms(2) }) });

@@ -30,7 +30,7 @@ import {
 } from '../../../models/index.ts';
 import { drive, runner } from '../../support/bare-world.ts';
 
-/** What the scripted callee does with a request: an answer after so many ms, or a refusal. */
+/** The scripted callee's behaviour for a request: respond after a number of ms, or reject it. */
 interface Script {
   readonly takes?: number;
   readonly fails?: boolean;
@@ -44,7 +44,7 @@ interface Scripted {
   }): string;
 }
 
-/** Requests at given instants (ms) through a sidecar to callees (1 ms away each) that do what a script says. */
+/** Sends requests at the given times (ms) through a sidecar to scripted callees that are 1 ms away. */
 function bench(
   policies: readonly Policy[],
   asks: readonly {
@@ -107,7 +107,7 @@ function bench(
   return {
     world,
     lines: world.named('app').state as string[],
-    /** When (ms) the callees were asked what. */
+    /** The requests that the callees received, with their times in ms. */
     seen,
     count: (name: string) => world.metrics.counter('proxy', name).value,
     state: <S>(place = 0) => (world.named('proxy').state as SidecarState).policies[place] as S,
@@ -118,8 +118,8 @@ const every = (gap: number, count: number, from = 0) =>
   Array.from({ length: count }, (_, i) => ({ at: from + i * gap }));
 const words = (lines: readonly string[]): string[] => lines.map((line) => line.split(' ').slice(1, -1).join(' '));
 
-describe('a time limit', () => {
-  test('ends the call, with all that stands inside, and sends along what is left', () => {
+describe('a timeout policy', () => {
+  test('ends the call including all inner retries, and propagates the remaining time', () => {
     const retry = retryPolicy({ backoff: fixedBackoff({ attempts: 9, base: ms(20) }) });
     const { lines, seen, count } = bench([timeoutPolicy({ after: '50ms' }), retry], [{ at: 0 }], () => ({
       takes: 5,
@@ -130,7 +130,7 @@ describe('a time limit', () => {
     expect(count('retry')).toBe(1);
   });
 
-  test('a slow answer is a timeout at its very end', () => {
+  test('a slow response times out exactly at the limit', () => {
     expect(bench([timeoutPolicy({ after: '50ms' })], [{ at: 0 }], () => ({ takes: 500 })).lines).toEqual([
       '0 timeout 52',
     ]);
@@ -138,7 +138,7 @@ describe('a time limit', () => {
 });
 
 describe('retries around a call', () => {
-  test('wait as the backoff says, go to the next target, and stop at their number', () => {
+  test('follow the backoff, go to the next target, and stop at the attempt limit', () => {
     const { lines, seen } = bench(
       [retryPolicy({ backoff: fixedBackoff({ attempts: 3, base: ms(5) }) })],
       [{ at: 0 }],
@@ -149,7 +149,7 @@ describe('retries around a call', () => {
     expect(seen).toEqual(['2 0@0', '19 0@1', '36 0@0']);
   });
 
-  test('are at most what the budget can pay', () => {
+  test('are limited by the retry budget', () => {
     const { count } = bench(
       [retryPolicy({ backoff: fixedBackoff({ attempts: 3, base: 0, cap: 0 }), budget: { share: 0.1, initial: 2 } })],
       every(1, 100),
@@ -164,13 +164,13 @@ describe('a circuit breaker', () => {
   const breaker = (options: Parameters<typeof circuitBreaker>[0] = {}) =>
     circuitBreaker({ trip: consecutiveFailures({ failures: 3 }), openFor: '100ms', probes: 2, ...options } as never);
 
-  test('opens after failures in a row, refuses, probes, and closes when the probes succeed', () => {
-    // Fails before 200 ms: requests come every 20 ms and take 5.
+  test('opens after consecutive failures, rejects calls, probes, and closes when the probes succeed', () => {
+    // The callee fails before 200 ms. Requests arrive every 20 ms and take 5 ms.
     const { lines, seen, world, count } = bench([breaker()], every(20, 22), (n) => ({ takes: 5, fails: n * 20 < 200 }));
     const outcome = words(lines);
     expect(outcome.slice(0, 3)).toEqual(['failed', 'failed', 'failed']);
     expect(outcome.slice(3, 8)).toEqual(Array(5).fill('breaker-open'));
-    // 49 + 100 ms: the first request after that is a probe, fails, and opens it again.
+    // The first request after 49 + 100 ms is a probe, which fails and reopens the circuit.
     expect(outcome[8]).toBe('failed');
     expect(outcome.slice(9, 14)).toEqual(Array(5).fill('breaker-open'));
     expect(outcome.slice(14)).toEqual(Array.from({ length: 8 }, (_, i) => `answer ${i + 14}@0`));
@@ -187,7 +187,7 @@ describe('a circuit breaker', () => {
     ]);
   });
 
-  test('half-open lets only so many probes through, and waits for them', () => {
+  test('allows only a limited number of probes while half-open, and waits for them', () => {
     const { lines } = bench(
       [breaker()],
       [{ at: 0 }, { at: 1 }, { at: 2 }, { at: 150 }, { at: 151 }, { at: 152 }, { at: 230 }],
@@ -204,7 +204,7 @@ describe('a circuit breaker', () => {
     ]);
   });
 
-  test('does not judge what began before it last changed', () => {
+  test('ignores calls that started before its last state change', () => {
     // The slow failures of the first requests end while it is half-open.
     const { state } = bench(
       [breaker()],
@@ -214,7 +214,7 @@ describe('a circuit breaker', () => {
     expect(state<CircuitBreakerState<unknown>>().mode).toBe('closed');
   });
 
-  test('by error rate: opens at the share of failures in the last calls, not before the minimum', () => {
+  test('with a count window, opens at the error rate but not before the minimum number of calls', () => {
     const trip = errorRate({ size: 10, minimumCalls: 6, failureRate: 0.5 });
     const failing = (pattern: string) =>
       words(
@@ -234,7 +234,7 @@ describe('a circuit breaker', () => {
     expect(failing('x.....x.x....x..x..x').includes('breaker-open')).toBe(false);
   });
 
-  test('by error rate in time: what is older than the window does not count', () => {
+  test('with a time window, ignores calls that are older than the window', () => {
     const trip = errorRate({ window: 'time', size: 2, minimumCalls: 4, failureRate: 0.5 });
     const at = [0, 100, 200, 4000, 4100, 4200, 4300, 4400];
     const asks = at.map((instant) => ({ at: instant }));
@@ -254,13 +254,13 @@ describe('a circuit breaker', () => {
     ]);
   });
 
-  test('slow calls count when the rule says so', () => {
+  test('counts slow calls if the rule is configured to', () => {
     const trip = errorRate({ size: 4, minimumCalls: 4, slowRate: 0.5, slowAfter: '30ms' });
     const { lines } = bench([breaker({ trip } as never)], every(100, 5), (n) => ({ takes: n < 2 ? 5 : 50 }));
     expect(words(lines)).toEqual(['answer 0@0', 'answer 1@0', 'answer 2@0', 'answer 3@0', 'breaker-open']);
   });
 
-  test('the sliding counts are those of the obvious reckoning', () => {
+  test('the sliding counts match a brute-force calculation', () => {
     const calls = fc.array(fc.record({ gap: fc.nat(3_000), ok: fc.boolean() }), { maxLength: 60 });
     fc.assert(
       fc.property(
@@ -288,7 +288,7 @@ describe('a circuit breaker', () => {
 });
 
 describe('a bulkhead', () => {
-  test('lets so many in, queues so many, in order, and refuses the rest', () => {
+  test('admits up to its limit, queues in order, and rejects the rest', () => {
     const { lines } = bench([bulkhead({ limit: 2, queue: 1 })], every(0, 5));
     expect(lines).toEqual([
       '3 bulkhead-full 2',
@@ -299,7 +299,7 @@ describe('a bulkhead', () => {
     ]);
   });
 
-  test('nobody waits for longer than maxWait or the caller’s own time', () => {
+  test('no call waits longer than maxWait or its own deadline', () => {
     const { lines } = bench(
       [bulkhead({ limit: 1, queue: 9, maxWait: '15ms' })],
       [{ at: 0 }, { at: 0 }, { at: 0 }, { at: 0, within: ms(5) }],
@@ -330,7 +330,7 @@ describe('a bulkhead', () => {
   });
 });
 
-test('a shedder lets the important in until the very last place', () => {
+test('a load shedder admits the top priority up to the full limit', () => {
   const asks = [0, 1, 1, 1, 0, 0, 2, 0].map((priority) => ({ at: 0, priority }));
   const { lines } = bench([loadShedder({ limit: 4, shares: [1, 0.5, 0.25] })], asks);
   expect(lines.filter((line) => line.includes('shed')).map((line) => Number(line[0]))).toEqual([2, 3, 6, 7]);
@@ -342,7 +342,7 @@ describe('[S2] client-side throttling', () => {
     expect(rejectionProbability(10, 5, 2)).toBe(0);
   });
 
-  test('is nothing while all is well, and lets up when the callee does', () => {
+  test('rejects nothing while the callee is healthy, and recovers when the callee does', () => {
     expect(bench([adaptiveThrottle({ window: '10s' })], every(10, 300)).count('throttle refused')).toBe(0);
     const policies = [adaptiveThrottle({ window: '2s', maxRejection: 0.8 })];
     const { lines } = bench(policies, every(10, 3_000), (n) => ({ takes: 1, fails: n < 1_000 }));
@@ -355,7 +355,7 @@ describe('[S2] client-side throttling', () => {
 });
 
 describe('a hedge', () => {
-  test('goes to the next target when the answer takes long, and the first answer wins', () => {
+  test('goes to the next target when the response is slow, and the first response wins', () => {
     const { lines, seen, count } = bench(
       [hedge({ after: '20ms' })],
       [{ at: 0 }, { at: 200 }],
@@ -367,7 +367,7 @@ describe('a hedge', () => {
     expect([count('hedge'), count('hedge won')]).toEqual([1, 1]);
   });
 
-  test('a failure is hedged at once, and only both failing is a failure', () => {
+  test('is sent immediately after a failure, and the call fails only if both fail', () => {
     const { lines } = bench(
       [hedge({ after: '1s' })],
       [{ at: 0 }, { at: 100 }],
@@ -377,7 +377,7 @@ describe('a hedge', () => {
     expect(lines).toEqual(['0 answer 0@1 26', '1 all-failed 126']);
   });
 
-  test('without budget there is none, and the first failure is the failure', () => {
+  test('is not sent without budget, and the first error is returned', () => {
     const { lines, count } = bench([hedge({ after: '5ms', budget: { share: 0, initial: 0 } })], every(50, 3), () => ({
       fails: true,
     }));
@@ -385,7 +385,7 @@ describe('a hedge', () => {
     expect(count('hedge')).toBe(0);
   });
 
-  test('what a loser holds is given back', () => {
+  test('releases the resources of the losing request', () => {
     const { lines, state } = bench(
       [hedge({ after: '5ms' }), bulkhead({ limit: 2 })],
       every(100, 4),
@@ -397,7 +397,7 @@ describe('a hedge', () => {
   });
 });
 
-test('tied requests are begun by one server, and the other forgets them', () => {
+test('tied requests start at one server and are cancelled at the other', () => {
   const world = new World({ seed: 'tied' });
   world.links({ latency: constant(100) });
   const targets = ['s1', 's2'].map((name) =>
@@ -419,7 +419,7 @@ test('tied requests are begun by one server, and the other forgets them', () => 
 });
 
 describe('fallbacks', () => {
-  test('answer something lesser instead of failing', () => {
+  test('return a substitute response instead of failing', () => {
     const { lines, count } = bench([fallback({ answer: () => 'nothing new' })], every(50, 2), (n) => ({
       fails: n === 1,
     }));
@@ -427,7 +427,7 @@ describe('fallbacks', () => {
     expect(count('fallback')).toBe(1);
   });
 
-  test('the last good answer to the same key, while it is not too old', () => {
+  test('return the last good response for the same key unless it is too old', () => {
     const asks = [
       { at: 0, key: 'a' },
       { at: 50, key: 'a' },
@@ -439,7 +439,7 @@ describe('fallbacks', () => {
   });
 });
 
-test('options that make no sense are named', () => {
+test('invalid options are rejected', () => {
   expect(() => circuitBreaker({ probes: 0 })).toThrow('breaker.probes: got 0');
   expect(() => bulkhead({ limit: 0 })).toThrow('limit: got 0');
   expect(() => errorRate({ failureRate: 0 })).toThrow('breaker.failureRate');

@@ -1,4 +1,4 @@
-/** Resilience against published figures. */
+/** Validates resilience policies against published values. */
 import { describe, expect, test } from '@jest/globals';
 import {
   constant,
@@ -33,8 +33,8 @@ import { judge, seedsFor, tell } from '../oracle-table.ts';
 const finish = (world: World, until: number): void =>
   void runUntil(world.queue, until, limitsFrom({ maxEvents: 1e9 }), () => world.dispatch());
 
-describe('[S1] backoff under optimistic concurrency; 400 seeds a cell', () => {
-  // The first wait of the blog's exponential curve is base · 2¹, of ours base · 2⁰.
+describe('[S1] backoff under optimistic concurrency; 400 seeds per cell', () => {
+  // The blog's first exponential delay is base · 2¹, and ours is base · 2⁰.
   const doubling = { attempts: 10_000, base: ms(10), cap: s(2) };
   const policies: Readonly<Record<string, RetryPolicy>> = {
     none: immediateRetry({ attempts: 10_000 }),
@@ -89,7 +89,7 @@ describe('[S1] backoff under optimistic concurrency; 400 seeds a cell', () => {
   });
 });
 
-describe('[S2] client-side throttling; also (4, 1.5), which is in no table', () => {
+describe('[S2] client-side throttling; also the unpublished case (4, 1.5)', () => {
   test.each([
     [3, 2],
     [5, 2],
@@ -101,7 +101,7 @@ describe('[S2] client-side throttling; also (4, 1.5), which is in no table', () 
     const figures = seedsFor(`s2/${x}/${multiplier}`, 10).map((seed) => {
       const world = new World({ seed });
       world.links({ latency: constant(0) });
-      // Its queue is never empty: it takes 50 a second and refuses the rest at once.
+      // The server is saturated: it accepts 50 requests per second and rejects the rest immediately.
       const target = world.node('server', serverNode({ service: constant(s(1) / capacity), queue: 100 }));
       const proxy = world.node('proxy', {
         actor: sidecar<ServiceProtocol>({
@@ -175,7 +175,7 @@ describe('[S4] retries', () => {
   });
 });
 
-/** A proxy in front of servers, and a client; `jobs` requests. */
+/** Sends `jobs` requests from a client through a proxy to replicated servers. */
 function replicated(
   seed: string,
   policies: Parameters<typeof sidecar<ServiceProtocol>>[0]['policies'],
@@ -196,8 +196,8 @@ function replicated(
   return world;
 }
 
-describe('[T4] the tail at scale, in shape', () => {
-  // Slowness is a server's own and independent: one request in a hundred takes a hundred times as long.
+describe('[T4] the tail at scale, qualitatively', () => {
+  // Slowness is independent per server: one request in a hundred takes a hundred times as long.
   const server: ServerOptions = {
     servers: 50,
     service: mixture([
@@ -207,7 +207,7 @@ describe('[T4] the tail at scale, in shape', () => {
   };
   const options = { servers: 100, rate: 500, jobs: 50_000, server };
 
-  test('a hedge after the 95th percentile adds at most 5 % of requests and cuts the 99.9th percentile more than fivefold', () => {
+  test('hedging at p95 adds at most 5% of requests and cuts p99.9 more than fivefold', () => {
     const plain = replicated('t4', [], options);
     const hedged = replicated('t4', [hedge()], options);
     const p999 = (world: World): number => world.metrics.histogram('client', 'latency').quantile(0.999);

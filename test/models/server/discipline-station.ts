@@ -1,4 +1,4 @@
-/** A station with classes of requests, made of the public client and server models. */
+/** A queueing station with request classes, built from the public client and server models. */
 import { exponential, ms, s } from '../../../sim/index.ts';
 import type { Distribution } from '../../../sim/index.ts';
 import { runUntil } from '../../../sim/kernel/engine.ts';
@@ -16,26 +16,29 @@ export interface RequestClass {
   readonly load: number;
   readonly priority?: number;
   readonly key?: string;
-  /** How long its callers wait, in mean service times. */
+  /** The callers' timeout, in mean service times. */
   readonly within?: number;
 }
 
 export interface ClassedStation {
   readonly seed: string;
   readonly classes: readonly RequestClass[];
-  /** Jobs of all classes. */
+  /** The total number of jobs across all classes. */
   readonly jobs: number;
   readonly server?: Omit<ServerOptions, 'service'>;
-  /** Default: exponential. */
+  /**
+   * The service time distribution.
+   * @defaultValue Exponential.
+   */
   readonly service?: Distribution;
   readonly trace?: Trace;
 }
 
 export interface ClassedRun {
   readonly world: World;
-  /** Mean time in the system of each class, in mean service times, of those served. */
+  /** The mean time in the system of each class's served requests, in mean service times. */
   readonly sojourn: readonly number[];
-  /** Share of each class that was not served. */
+  /** The fraction of each class that was not served. */
   readonly lost: readonly number[];
   readonly served: readonly number[];
   readonly offered: readonly number[];

@@ -68,7 +68,7 @@ describe.each(table)('%s', (_name, make) => {
     pick: fc.nat(),
   });
 
-  test('gives back every request that entered exactly once, and none that has left', () => {
+  test('returns every request that entered exactly once, and none that has left', () => {
     fc.assert(
       fc.property(fc.array(event, { maxLength: 60 }), (events) => {
         const discipline = make();
@@ -103,7 +103,7 @@ describe.each(table)('%s', (_name, make) => {
     );
   });
 
-  test('in a server every request ends once and both paths agree, whatever crashes, pauses or is slow', () => {
+  test('in a server, every request ends once and tracing changes nothing, under crashes, pauses and slow nodes', () => {
     const incident = fc.record({
       what: fc.constantFrom<Incident['what']>('crash', 'pause', 'slow'),
       at: fc.integer({ min: 20, max: 300 }),
@@ -163,7 +163,10 @@ describe.each(table)('%s', (_name, make) => {
   });
 });
 
-/** Requests at given instants (ms) to a server without distance; how and when (ms) each ended, in that order. */
+/**
+ * Sends requests at the given times (ms) to a server with no network latency. Returns each outcome and its time, in
+ * order of completion.
+ */
 function served(
   options: ServerOptions,
   requests: readonly (ServiceRequest & { readonly at?: number })[],
@@ -195,24 +198,24 @@ function served(
 
 const orderOf = (lines: readonly string[]): number[] => lines.map((line) => Number(line.split(' ')[0]));
 
-describe('the order', () => {
+describe('the order of service', () => {
   const at = (n: number): { at: number }[] => Array.from({ length: n }, (_, i) => ({ at: i }));
 
-  test('last come first served leaves the oldest for last', () => {
+  test('LIFO serves the oldest last', () => {
     expect(orderOf(served({ discipline: lastComeFirstServed() }, at(4)).lines)).toEqual([0, 3, 2, 1]);
   });
 
-  test('adaptive LIFO is first come first served while the queue is short, and the other way round when it is not', () => {
+  test('adaptive LIFO is FIFO while the queue is short, and LIFO when it is long', () => {
     expect(orderOf(served({ discipline: adaptiveLifo({ threshold: 3 }) }, at(4)).lines)).toEqual([0, 1, 2, 3]);
     expect(orderOf(served({ discipline: adaptiveLifo({ threshold: 2 }) }, at(6)).lines)).toEqual([0, 5, 4, 3, 1, 2]);
   });
 
-  test('priority goes before order, and does not interrupt', () => {
+  test('priority overrides arrival order, without pre-emption', () => {
     const { lines } = served({ discipline: byPriority() }, [{ priority: 1 }, { priority: 1 }, { priority: 0, at: 5 }]);
     expect(lines).toEqual(['0 ok 10', '2 ok 20', '1 ok 30']);
   });
 
-  test('pre-emptive priority interrupts, and the interrupted goes on from where it stood', () => {
+  test('pre-emptive priority interrupts a request, which later resumes where it stopped', () => {
     const { lines } = served({ discipline: byPriority({ preemptive: true }) }, [
       { priority: 2 },
       { priority: 2 },
@@ -222,19 +225,20 @@ describe('the order', () => {
     expect(lines).toEqual(['3 ok 18', '2 ok 24', '0 ok 30', '1 ok 40']);
   });
 
-  test('what is interrupted on a node that has become slow goes on at that speed', () => {
-    // Work of 10: 3.5 done in 4 ms; the important one takes 20 from there; 6.5 left take 13.
+  test('a pre-empted request on a slowed node resumes at the slower speed', () => {
+    // Of 10 ms of work, 3.5 is done after 4 ms. The important request then takes 20 ms, and the remaining 6.5 takes 13
+    // ms.
     const requests = [{ priority: 1 }, { priority: 0, at: 4 }];
     expect(served({ discipline: byPriority({ preemptive: true }) }, requests, 3).lines).toEqual(['1 ok 24', '0 ok 37']);
   });
 
-  test('with two workers the one who came last among the least important gives way', () => {
+  test('with two workers, the latest of the least important requests is pre-empted', () => {
     const requests = [{ priority: 1 }, { priority: 1 }, { priority: 0, at: 3 }];
     const { lines } = served({ servers: 2, discipline: byPriority({ preemptive: true }) }, requests);
     expect(lines).toEqual(['0 ok 10', '2 ok 13', '1 ok 17']);
   });
 
-  test('earliest deadline first, and what has expired is not begun', () => {
+  test('earliest deadline first does not start expired requests', () => {
     const requests = [{}, { within: ms(100) }, { within: ms(35) }, {}, { within: ms(18) }];
     const { lines } = served({ discipline: earliestDeadlineFirst() }, requests);
     expect(orderOf(lines.filter((line) => line.includes('ok')))).toEqual([0, 4, 2, 1, 3]);
@@ -261,7 +265,7 @@ describe('the order', () => {
   });
 
   test('processor sharing serves all at once, each at its share', () => {
-    // Alone for 4 ms, then two at half speed, then three at a third: 4 + 2·… by hand.
+    // Calculated by hand: one request alone for 4 ms, then two at half speed, then three at a third.
     const { lines } = served({ discipline: processorSharing() }, [{}, { at: 4 }, { at: 8 }]);
     expect(lines).toEqual(['0 ok 20', '1 ok 28', '2 ok 30']);
     expect(
@@ -270,14 +274,14 @@ describe('the order', () => {
   });
 });
 
-describe('whoever does not wait', () => {
-  test('is refused when the queue is full, by its own limit, by its patience', () => {
+describe('a request that cannot wait', () => {
+  test('is rejected by a full queue, the queue timeout or its own maxWait', () => {
     const { lines } = served({ queue: 1, discipline: lastComeFirstServed() }, [{}, {}, {}]);
     expect(lines).toEqual(['2 queue-full 0', '0 ok 10', '1 ok 20']);
     expect(served({ patience: constant(ms(7)) }, [{}, {}]).lines).toEqual(['1 queue-timeout 7', '0 ok 10']);
   });
 
-  test('can be taken back while it queues, and is refused when that came first', () => {
+  test('can be cancelled while it is queued, and is rejected if the cancellation came first', () => {
     const world = new World({ seed: 'cancel' });
     world.links({ latency: constant(0) });
     const target = world.node('server', serverNode({ service: '10ms', cancellable: true }));
@@ -304,13 +308,13 @@ describe('whoever does not wait', () => {
     expect(world.named('app').state).toEqual(['waiting cancelled 3', 'early cancelled 3', 'served ok']);
   });
 
-  test('CoDel drops one when the wait has been too long for an interval, and then ever more often', () => {
+  test('CoDel drops a request after an interval of excess delay, and then at an increasing rate', () => {
     const discipline = codel({ target: '5ms', interval: '100ms' });
     const state = discipline.init();
     const dropped: number[] = [];
     let ticket = 0;
     for (let now = 0; now < s(1); now += ms(2)) {
-      // Twice as many come as are served, so that the wait only grows.
+      // Requests arrive twice as fast as they are served, so the delay only grows.
       for (let i = 0; i < 2; i++) discipline.enter(state, item(ticket++, { arrived: now }), now);
       for (const _ of discipline.next(state, now).drop) dropped.push(now / 1000);
     }
@@ -321,7 +325,7 @@ describe('whoever does not wait', () => {
     expect(gaps.slice(0, 6)).toEqual([1, 2, 3, 4, 5, 6].map((n) => expect.closeTo(100 / Math.sqrt(n), -1)));
   });
 
-  test('controlled delay is patient after a burst and short when the queue stands', () => {
+  test('controlled delay uses a long timeout for a burst and a short one for a standing queue', () => {
     const discipline = controlledDelay({ target: '5ms', interval: '100ms' });
     const state = discipline.init();
     expect(discipline.patience?.(state, ms(1_000))).toBe(ms(100));
@@ -333,7 +337,7 @@ describe('whoever does not wait', () => {
   });
 });
 
-test('options that make no sense are named', () => {
+test('invalid options are rejected', () => {
   expect(() => codel({ target: '10ms', interval: '10ms' })).toThrow('codel.interval');
   expect(() => deficitRoundRobin({ weights: { a: 0 } })).toThrow('deficitRoundRobin.weights.a');
   expect(() => adaptiveLifo({ threshold: -1 })).toThrow('adaptiveLifo.threshold');

@@ -1,4 +1,4 @@
-/** Queue disciplines against queueing theory. Ten seeds a cell; run lengths stand with the cells. */
+/** Validates queue disciplines against queueing theory. Each cell uses ten seeds and states its run length. */
 import { describe, expect, test } from '@jest/globals';
 import { constant, erlang, exponential, mixture, type Distribution } from '../../../sim/index.ts';
 import {
@@ -20,7 +20,7 @@ import { judge, seedsFor } from '../oracle-table.ts';
 const SEEDS = 10;
 const of = (runs: readonly ClassedRun[], figure: (run: ClassedRun) => number): number[] => runs.map(figure);
 
-describe('[Q7] two priorities (Cobham); also (0.1, 0.7), which is in no table', () => {
+describe('[Q7] two priorities (Cobham); also the unpublished case (0.1, 0.7)', () => {
   const loads: readonly (readonly [number, number])[] = [
     [0.2, 0.5],
     [0.4, 0.4],
@@ -92,7 +92,7 @@ describe('[Q7] two priorities (Cobham); also (0.1, 0.7), which is in no table', 
   });
 });
 
-describe('[Q5] M/G/1; also uniform work, which is in no table', () => {
+describe('[Q5] M/G/1; also the unpublished case of uniform service times', () => {
   // H2 with balanced means: p of one rate, 1 − p of another.
   const hyper = (cv2: number): Distribution => {
     const p = (1 + Math.sqrt((cv2 - 1) / (cv2 + 1))) / 2;
@@ -127,7 +127,7 @@ describe('[Q5] M/G/1; also uniform work, which is in no table', () => {
   });
 });
 
-describe('processor sharing: the mean time of M/M/1, whatever the law of the work', () => {
+describe('processor sharing has the mean time of M/M/1 for any service time distribution', () => {
   const laws: readonly (readonly [string, Distribution])[] = [
     ['D', constant(SERVICE)],
     ['M', exponential({ mean: SERVICE })],
@@ -181,7 +181,7 @@ describe('processor sharing: the mean time of M/M/1, whatever the law of the wor
   });
 });
 
-describe('the mean wait is the same for every discipline that does not look at the work (M/M/1 at 0.8)', () => {
+describe('the mean wait is the same for every discipline that ignores service times (M/M/1 at 0.8)', () => {
   const disciplines = [
     lastComeFirstServed(),
     deficitRoundRobin(),
@@ -204,7 +204,7 @@ describe('[Q4a] balking: M/M/1/K with the queue in the state', () => {
     [1, 10],
     [2, 10],
     [0.9, 4],
-  ])('load %d, %d places', (rho, K) => {
+  ])('load %d, capacity %d', (rho, K) => {
     const form = mmck(1, rho, K);
     const runs = seedsFor(`balk/${rho}/${K}`, SEEDS).map((seed) =>
       classedStation({
@@ -257,7 +257,7 @@ describe('reneging: M/M/c+M (Erlang A)', () => {
   });
 });
 
-test('fair queueing gives flows with requests work by their weights, whatever they ask for', () => {
+test('fair queueing serves backlogged flows by their weights, regardless of their demand', () => {
   for (const [name, discipline] of [
     ['DRR', deficitRoundRobin({ weights: { a: 3 } })],
     ['SFQ', startTimeFair({ weights: { a: 3 } })],
@@ -285,7 +285,7 @@ test('fair queueing gives flows with requests work by their weights, whatever th
   }
 });
 
-test('under overload CoDel and controlled delay keep the wait of those served short, first come first served does not', () => {
+test('under overload, CoDel and controlled delay keep the wait of served requests short, and FIFO does not', () => {
   const wait = (discipline: QueueDiscipline): number =>
     seedsFor(`overload/${discipline.name}`, 3)
       .map((seed) =>

@@ -9,8 +9,8 @@ const expectAgreement = (cell: Cell): void => {
   expect(agrees ? 'agrees' : line).toBe('agrees');
 };
 
-describe('queueing theory, quickly (the full runs are in queueing.validate.ts)', () => {
-  test('the closed forms of the tests give the published figures of Q1, Q2, Q4a and L3', () => {
+describe('queueing theory, short version (the full runs are in queueing.validate.ts)', () => {
+  test('the closed forms in these tests reproduce the published values of Q1, Q2, Q4a and L3', () => {
     expect(mmck(1, 0.8).sojourn).toBeCloseTo(5, 4);
     expect(mmck(2, 0.8).waits).toBeCloseTo(0.711111, 5);
     expect(mmck(100, 0.95).queueing).toBeCloseTo(0.101291, 5);
@@ -45,7 +45,7 @@ describe('queueing theory, quickly (the full runs are in queueing.validate.ts)',
     expectAgreement({ name: 'T', published: 2.56307, figures: runs.map((run) => run.sojourn), tolerance: 0.02 });
   });
 
-  test('[L3] least connections over two servers at 0.7, and worse policies are worse', () => {
+  test('[L3] least connections over two servers at 0.7 beats the simpler policies', () => {
     const seeds = seedsFor('l3-quick', 10);
     const least = seeds.map((seed) => balanced({ seed, load: 1.4, jobs: 2_500 }, leastConnections()));
     const inTurn = seeds.map((seed) => balanced({ seed, load: 1.4, jobs: 2_500 }, roundRobin()));

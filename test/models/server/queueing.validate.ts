@@ -1,4 +1,4 @@
-/** The public models against queueing theory. Ten seeds a cell; run lengths stand with the cells. */
+/** Validates the public models against queueing theory. Each cell uses ten seeds and states its run length. */
 import { describe, expect, test } from '@jest/globals';
 import { leastConnections, roundRobin } from '../../../models/index.ts';
 import { mmck, shortestQueue } from '../closed-forms.ts';
@@ -10,7 +10,7 @@ const runs = (name: string, run: (seed: string) => Measured): Measured[] => seed
 const of = (measured: readonly Measured[], quantity: 'sojourn' | 'queueing' | 'waits' | 'loss' | 'present'): number[] =>
   measured.map((m) => m[quantity]);
 
-describe('[Q1] M/M/1; also at 0.6 and 0.85, which are in no table', () => {
+describe('[Q1] M/M/1; also the unpublished loads 0.6 and 0.85', () => {
   test.each([
     [0.5, 60_000],
     [0.6, 60_000],
@@ -33,7 +33,7 @@ describe('[Q1] M/M/1; also at 0.6 and 0.85, which are in no table', () => {
   });
 });
 
-describe('[Q2] M/M/c; also (4, 0.7) and (8, 0.85), which are in no table', () => {
+describe('[Q2] M/M/c; also the unpublished cases (4, 0.7) and (8, 0.85)', () => {
   const rows: readonly (readonly [number, number, number, number, number, number])[] = [
     [2, 0.8, 0.711111, 1.77778, 2.77778, 100_000],
     [3, 0.8, 0.647191, 1.07865, 2.07865, 100_000],
@@ -55,7 +55,7 @@ describe('[Q2] M/M/c; also (4, 0.7) and (8, 0.85), which are in no table', () =>
   });
 });
 
-describe('[Q4a] M/M/1/K; also (0.7, 3) and (1.5, 8), which are in no table', () => {
+describe('[Q4a] M/M/1/K; also the unpublished cases (0.7, 3) and (1.5, 8)', () => {
   const rows: readonly (readonly [number, number, number, number, number])[] = [
     [0.5, 5, 0.015873, 0.904762, 1.83871],
     [0.8, 5, 0.0888195, 1.86833, 2.56307],
@@ -67,7 +67,7 @@ describe('[Q4a] M/M/1/K; also (0.7, 3) and (1.5, 8), which are in no table', () 
     [0.7, 3, mmck(1, 0.7, 3).loss, mmck(1, 0.7, 3).present, mmck(1, 0.7, 3).sojourn],
     [1.5, 8, mmck(1, 1.5, 8).loss, mmck(1, 1.5, 8).present, mmck(1, 1.5, 8).sojourn],
   ];
-  test.each(rows)('load %d, %d places, 10 × 60,000 jobs', (rho, K, loss, present, sojourn) => {
+  test.each(rows)('load %d, capacity %d, 10 × 60,000 jobs', (rho, K, loss, present, sojourn) => {
     const measured = runs(`q4a/${rho}/${K}`, (seed) => station({ seed, load: rho, jobs: 60_000, queue: K - 1 }));
     judge([
       { name: `[Q4a] M/M/1/${K} ${rho} loss`, published: loss, figures: of(measured, 'loss'), tolerance: 0.02 },
@@ -77,7 +77,7 @@ describe('[Q4a] M/M/1/K; also (0.7, 3) and (1.5, 8), which are in no table', () 
   });
 });
 
-describe('[L3] least connections; also (2, 0.6) and (3, 0.6), which are in no table', () => {
+describe('[L3] least connections; also the unpublished cases (2, 0.6) and (3, 0.6)', () => {
   const rows: readonly (readonly [2 | 3, number, number, number])[] = [
     [2, 0.5, 1.426321, 60_000],
     [2, 0.7, 2.108197, 60_000],

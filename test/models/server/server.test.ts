@@ -20,7 +20,7 @@ interface Bench {
   state(): ServerState;
 }
 
-/** `requests` at once, 1 ms away from a server; each line says how and when (µs) one ended. */
+/** Sends concurrent requests to a server 1 ms away. Each line gives one outcome and its time in µs. */
 function bench(
   options: ServerOptions,
   requests: readonly ServiceRequest[],
@@ -68,16 +68,16 @@ function* ask(
 const asks = (n: number, request: ServiceRequest = {}): ServiceRequest[] => Array.from({ length: n }, () => request);
 
 describe('the queue', () => {
-  test('is first come first served over its workers', () => {
+  test('is FIFO across its workers', () => {
     expect(bench({ servers: 2 }, asks(4)).lines).toEqual(['0 ok 12000', '1 ok 12000', '2 ok 22000', '3 ok 22000']);
   });
 
-  test('refuses beyond its places, at once', () => {
+  test('rejects requests immediately when it is full', () => {
     const { lines } = bench({ queue: 1 }, asks(4));
     expect(lines).toEqual(['2 queue-full 2000', '3 queue-full 2000', '0 ok 12000', '1 ok 22000']);
   });
 
-  test('a limit on queueing time refuses what waited too long and serves the rest in order', () => {
+  test('with maxQueueTime, rejects requests that waited too long and serves the rest in order', () => {
     const { lines, count, state } = bench({ maxQueueTime: '15ms', queue: 3 }, asks(5));
     expect(lines).toEqual([
       '4 queue-full 2000',
@@ -89,34 +89,34 @@ describe('the queue', () => {
     expect([count('shed'), state().busy, state().inFlight, state().queue]).toEqual([3, 0, 0, []]);
   });
 
-  test('with a limit on queueing time that nothing reaches it is the same queue', () => {
+  test('is unchanged by a maxQueueTime that is never reached', () => {
     const limited = bench({ servers: 2, maxQueueTime: '1s' }, asks(6)).lines;
     expect(limited).toEqual(bench({ servers: 2 }, asks(6)).lines);
   });
 
-  test('a limit on requests in progress refuses at the door', () => {
+  test('with maxInFlight, rejects requests on arrival', () => {
     const { lines } = bench({ maxInFlight: 2, servers: 2 }, asks(3));
     expect(lines).toEqual(['2 overloaded 2000', '0 ok 12000', '1 ok 12000']);
   });
 });
 
 describe('deadlines', () => {
-  test('a request leaves the queue when its caller has no time left, and its work is not done', () => {
+  test('a request leaves the queue at its deadline, and its work is not done', () => {
     const { lines, count, world } = bench({}, [{}, { within: ms(5) }, {}]);
     expect(lines).toEqual(['1 expired 7000', '0 ok 12000', '2 ok 22000']);
     expect(count('expired')).toBe(1);
     expect(world.metrics.gauge('s', 'cpu.busy').toJSON().mean).toBeCloseTo(20 / 20_000, 6);
   });
 
-  test('what is expired on arrival is not begun', () => {
+  test('a request that has expired on arrival is not started', () => {
     expect(bench({}, [{ within: 0 }]).lines).toEqual(['0 expired 2000']);
   });
 
-  test('work in progress for a caller who has gone burns its time', () => {
+  test('work that has started continues after its deadline', () => {
     expect(bench({}, [{ within: ms(5) }, {}]).lines).toEqual(['0 expired 7000', '1 ok 22000']);
   });
 
-  test('time left is passed on further down', () => {
+  test('the remaining time is propagated downstream', () => {
     const { lines, world } = bench({}, [{ within: ms(15) }], s(10), (w) => ({
       calls: [{ target: w.node('db', serverNode({ service: '50ms' })) }],
     }));
@@ -126,33 +126,33 @@ describe('deadlines', () => {
   });
 });
 
-describe('calls further down', () => {
+describe('downstream calls', () => {
   const twoBelow = (w: World) => [
     { target: w.node('db1', serverNode({ service: '20ms' })) },
     { target: w.node('db2', serverNode({ service: '30ms' })) },
   ];
 
-  test('add up one after the other', () => {
+  test('add their latencies when sequential', () => {
     expect(bench({}, asks(1), s(10), (w) => ({ calls: twoBelow(w) })).lines).toEqual(['0 ok 66000']);
   });
 
-  test('in parallel the slowest counts', () => {
+  test('take as long as the slowest when parallel', () => {
     expect(bench({}, asks(1), s(10), (w) => ({ calls: twoBelow(w), parallel: true })).lines).toEqual(['0 ok 44000']);
   });
 
   const failing = (w: World) => w.node('db', serverNode({ service: '20ms', errorRate: 1 }));
 
-  test('a failure further down is the request’s failure', () => {
+  test('fail the request when they fail', () => {
     expect(bench({}, asks(1), s(10), (w) => ({ calls: [{ target: failing(w) }] })).lines).toEqual(['0 error 34000']);
   });
 
-  test('unless the answer is optional', () => {
+  test('do not fail the request if they are optional', () => {
     expect(bench({}, asks(1), s(10), (w) => ({ calls: [{ target: failing(w), optional: true }] })).lines).toEqual([
       '0 ok 34000',
     ]);
   });
 
-  test('are retried as asked', () => {
+  test('are retried by their retry policy', () => {
     const retry = immediateRetry({ attempts: 3 });
     const { lines, count } = bench({}, asks(1), s(10), (w) => ({ calls: [{ target: failing(w), retry }] }));
     expect(lines).toEqual(['0 error 78000']);
@@ -160,7 +160,7 @@ describe('calls further down', () => {
   });
 });
 
-test('a crash loses queue and work, and the restarted server starts empty', () => {
+test('a crash loses the queue and running work, and the restarted server starts empty', () => {
   const { world, state } = bench({ maxQueueTime: '5s' }, asks(5), ms(500));
   drive(world, ms(15));
   expect([state().busy, (state().queue as unknown[]).length]).toEqual([1, 3]);
@@ -179,7 +179,7 @@ test('a crash loses queue and work, and the restarted server starts empty', () =
   ]);
 });
 
-test('options that make no sense are named', () => {
+test('rejects invalid options', () => {
   expect(() => serverNode({ servers: 0 })).toThrow('server.servers: got 0, expected a whole number of at least 1');
   expect(() => serverNode({ errorRate: 2 })).toThrow('server.errorRate');
   expect(() => serverNode({ queue: -1 })).toThrow('server.queue');
