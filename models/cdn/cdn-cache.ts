@@ -136,12 +136,21 @@ const OPTIONS: OptionFields<CdnCacheOptions<never>> = {
   role: true,
 };
 
-/** Presets use the current option names. A deprecated name that is given beside a preset overrides the preset's value. */
+/** The preset options that have a deprecated name, with that name. */
+const PRESET_ALIASES = { timeout: 'deadline', ignoreDirectives: 'overlooks' };
+
+/**
+ * Resolves an option that is given under both names because a preset was spread beside it. As with any spread, the
+ * later property wins.
+ */
 function withPresetOverrides<S>(given: CdnCacheOptions<S>): CdnCacheOptions<S> {
   if (typeof given !== 'object' || given === null) return given;
   const options: Record<string, unknown> = { ...given };
-  if (options['deadline'] !== undefined) delete options['timeout'];
-  if (options['overlooks'] !== undefined) delete options['ignoreDirectives'];
+  const order = Object.keys(options);
+  for (const [name, alias] of Object.entries(PRESET_ALIASES)) {
+    if (options[name] === undefined || options[alias] === undefined) continue;
+    delete options[order.indexOf(name) < order.indexOf(alias) ? name : alias];
+  }
   return options as unknown as CdnCacheOptions<S>;
 }
 

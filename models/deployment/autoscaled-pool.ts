@@ -134,7 +134,7 @@ const SUSPECT_FOR = 1_000_000;
 export function autoscaledPool<P>(given: AutoscaledPoolOptions<P>): Actor<AutoscaledPoolState, P> {
   const options = checkOptions(given, AUTOSCALED_POOL_OPTIONS, 'pool');
   const { replicas, target, min = 1, tolerance = 0.1 } = options;
-  wholeNumber(min, 'pool.min', { most: replicas.length }, 'an integer number of replicas');
+  wholeNumber(min, 'pool.min', { most: replicas.length });
   numberWithin(target, 'pool.target', { above: 0 });
   numberWithin(tolerance, 'pool.tolerance', { least: 0 });
   const every = parsePeriod(options.every ?? '15s', 'pool.every');
@@ -147,10 +147,7 @@ export function autoscaledPool<P>(given: AutoscaledPoolOptions<P>): Actor<Autosc
     startUp: parseDuration(options.startUp ?? '30s', 'pool.startUp'),
     stabilise: parseDuration(options.stabilise ?? '5m', 'pool.stabilise'),
     timeout: parsePeriod(options.timeout ?? '1s', 'pool.timeout'),
-    adds:
-      options.scaleOnAlert === undefined
-        ? 0
-        : wholeNumber(options.scaleOnAlert, 'pool.scaleOnAlert', {}, 'an integer number of replicas'),
+    adds: options.scaleOnAlert === undefined ? 0 : wholeNumber(options.scaleOnAlert, 'pool.scaleOnAlert'),
   });
   const listening = {
     on: {

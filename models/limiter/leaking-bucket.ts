@@ -49,7 +49,7 @@ export function leakingBucket(options: LeakingBucketOptions): LimiterPolicy<Leak
   checkOptions(options, LEAKING_BUCKET_OPTIONS, 'leakingBucket');
   const { rate, queue = rate } = options;
   const request = parsePeriod(options.per ?? '1s', 'leakingBucket.per');
-  wholeNumber(rate, 'leakingBucket.rate', {}, 'an integer number of requests');
+  wholeNumber(rate, 'leakingBucket.rate');
   const full = (queue + 1) * request;
   if (!Number.isInteger(queue) || queue < 0 || full > NEVER) {
     const most = Math.floor(NEVER / request) - 1;

@@ -50,7 +50,7 @@ export function tokenBucket(options: TokenBucketOptions): LimiterPolicy<TokenBuc
   checkOptions(options, TOKEN_BUCKET_OPTIONS, 'tokenBucket');
   const { rate, burst = rate } = options;
   const token = parsePeriod(options.per ?? '1s', 'tokenBucket.per');
-  wholeNumber(rate, 'tokenBucket.rate', {}, 'an integer number of tokens');
+  wholeNumber(rate, 'tokenBucket.rate');
   const full = burst * token;
   if (!Number.isInteger(burst) || burst < 1 || full > NEVER) {
     throw new ConfigError('tokenBucket.burst', burst, `an integer from 1 to ${Math.floor(NEVER / token)}`);

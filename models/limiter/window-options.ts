@@ -27,6 +27,6 @@ export function readWindow(
   const { limit } = options;
   const window = parsePeriod(options.window ?? '1s', `${policy}.window`);
   const most = mostOf(window);
-  wholeNumber(limit, `${policy}.limit`, { most }, 'an integer number of requests');
+  wholeNumber(limit, `${policy}.limit`, { most });
   return { limit, window };
 }

@@ -154,7 +154,7 @@ describe('the load balancer', () => {
     expect(() => loadBalancer({ backends: [], policy: roundRobin() })).toThrow(
       'balancer.backends: got [], expected at least one backend',
     );
-    expect(() => bench({ weights: [1, 0, 1] })).toThrow(/balancer.weights.*3 numbers above 0/);
+    expect(() => bench({ weights: [1, 0, 1] })).toThrow(/balancer.weights.*3 positive numbers/);
     expect(() => bench({ attempts: 0 })).toThrow('balancer.attempts');
     expect(() => bench({ panic: 2 })).toThrow('balancer.panic');
     expect(() => bench({ passive: { maxEjected: 1.5 } })).toThrow('balancer.passive.maxEjected');
@@ -169,11 +169,11 @@ describe('the load balancer', () => {
     [{ policy: 'round-robin' }, 'balancer.policy: got "round-robin", expected a policy, such as roundRobin()'],
     [{ policy: roundRobin }, 'expected a policy, such as roundRobin()'],
     [{ keyOf: 'user' }, 'balancer.keyOf: got "user", expected a function'],
-    [{ deadline: 0 }, 'balancer.deadline: got 0, expected a duration above 0'],
+    [{ deadline: 0 }, 'balancer.timeout: got 0, expected a duration above 0'],
     [{ idempotent: 'request' }, 'balancer.idempotent: got "request", expected a list of messages'],
     [
       { weights: [1, 2, 1] },
-      'balancer.weights: got [1,2,1], expected none with round-robin: smoothWeightedRoundRobin, leastConnections,',
+      'balancer.weights: got [1,2,1], expected no weights with round-robin; the policies that support weights are smoothWeightedRoundRobin, leastConnections,',
     ],
     [
       { affinity: { kind: 'cookies' } },

@@ -162,7 +162,7 @@ describe('active-passive with VRRP', () => {
   });
 
   test('rejects invalid options', () => {
-    expect(() => pair({ priority: 255 })).toThrow('vrrp.priority: got 255, expected a whole number from 1 to 254');
+    expect(() => pair({ priority: 255 })).toThrow('vrrp.priority: got 255, expected an integer from 1 to 254');
     expect(() => pair({ peers: [] })).toThrow('vrrp.peers');
     expect(() => pair({ interval: 0 })).toThrow('vrrp.interval');
   });

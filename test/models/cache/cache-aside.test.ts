@@ -461,6 +461,6 @@ describe('near caches', () => {
     expect(make({ coherence: 'eventual' })).toThrow(/nearCache\.coherence/);
     expect(make({ trust: 1 })).toThrow(/nearCache\.trust/);
     const none = { store: {} as Kv, capacity: 1, policy: lru(), feed: { subscribers: [], remembers: 0 } };
-    expect(() => cache(none)).toThrow(/cache\.feed\.remembers/);
+    expect(() => cache(none)).toThrow(/cache\.feed\.retain/);
   });
 });

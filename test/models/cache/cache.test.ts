@@ -276,7 +276,9 @@ describe('refresh policies', () => {
     );
     const made = (options: object) => () => cache({ store, capacity: 1, policy: lru(), ...options });
     expect(made({ policy: 'lru' })).toThrow('cache.policy: got "lru", expected an eviction policy, such as lru()');
-    expect(made({ refresh: 'xfetch' })).toThrow('cache.refresh: got "xfetch", expected one such as xFetch()');
+    expect(made({ refresh: 'xfetch' })).toThrow(
+      'cache.refresh: got "xfetch", expected a refresh policy, such as xFetch()',
+    );
     expect(made({ warm: 'abc' })).toThrow('cache.warm: got "abc", expected a list of keys');
     expect(() => refreshAhead({ after: 2 })).toThrow(/refreshAhead\.after/);
     expect(() => xFetch({ beta: 0 })).toThrow(/xFetch\.beta/);

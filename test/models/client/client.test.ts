@@ -421,7 +421,7 @@ describe('operations on a store', () => {
   test('rejects invalid options', () => {
     expect(() => kvOperations({ readShare: 0.8, casShare: 0.3 })).toThrow(/kvOperations.casShare: got 0.3/);
     expect(() => kvOperations({ keys: ['a', 'a'] })).toThrow('kvOperations.keys');
-    expect(() => openLoop({})).toThrow('either rate (operations a second) or gap');
+    expect(() => openLoop({})).toThrow('exactly one of rate (operations per second), gap');
     expect(() => closedLoop({ users: 0 })).toThrow('workload.users');
     expect(() => retryBudget({ share: 1.5 })).toThrow('budget.share');
   });
@@ -447,13 +447,13 @@ describe('operations on a store', () => {
     ['client.retry: got 3, expected a retry policy', made({ retry: 3 })],
     ['client.policies: got "bulkhead", expected a list of policies', made({ policies: 'bulkhead' })],
     ['client.policies[0]: got "bulkhead", expected a policy, such as bulkhead()', made({ policies: ['bulkhead'] })],
-    ['workload.rate: got {}, expected a number of operations a second', () => openLoop({ rate: {} as never })],
+    ['workload.rate: got {}, expected a rate per second', () => openLoop({ rate: {} as never })],
     ['workload.arrivals: got "bursts", expected a process', () => openLoop({ arrivals: 'bursts' as never })],
-    ['client.deadline: got 0, expected a duration above 0', made({ deadline: 0 })],
-    ['client.overall: got 0, expected a duration above 0', made({ overall: 0 })],
-    ['workload.until: got "1s", expected an instant after from', () => openLoop({ rate: 1, from: '5s', until: '1s' })],
-    ['workload.until: got "5s", expected an instant after from', () => closedLoop({ from: '5s', until: '5s' })],
-    ['workload.rate: got "9", expected a number of operations a second', () => openLoop({ rate: '9' as never })],
+    ['client.timeout: got 0, expected a duration above 0', made({ deadline: 0 })],
+    ['client.overallTimeout: got 0, expected a duration above 0', made({ overall: 0 })],
+    ['workload.until: got "1s", expected a time after from', () => openLoop({ rate: 1, from: '5s', until: '1s' })],
+    ['workload.until: got "5s", expected a time after from', () => closedLoop({ from: '5s', until: '5s' })],
+    ['workload.rate: got "9", expected a rate per second', () => openLoop({ rate: '9' as never })],
     ['retry.base: got Infinity, expected a duration', () => fixedBackoff({ base: Infinity })],
     ['retry.base: got 1.5, expected a duration', () => fixedBackoff({ base: 1.5 })],
     ['retry.cap: got 1000, expected a duration of at least base (50000)', () => fixedBackoff({ cap: '1ms' })],

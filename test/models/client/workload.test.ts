@@ -351,7 +351,7 @@ describe('trace replay', () => {
     expect(() => replayTrace({ recording: [{ at: 5 }, { at: 4 }] })).toThrow('replayTrace.recording[1].at');
     expect(() => replayTrace({ recording, repeat: '2s' })).toThrow('replayTrace.repeat');
     expect(() => replayTrace({ recording, speed: 0 })).toThrow('replayTrace.speed');
-    expect(() => openLoop({ rate: 5, arrivals: replayTrace({ recording }) })).toThrow('either rate');
+    expect(() => openLoop({ rate: 5, arrivals: replayTrace({ recording }) })).toThrow('exactly one of rate');
   });
 });
 

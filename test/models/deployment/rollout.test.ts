@@ -69,7 +69,7 @@ describe('[A13a] a rolling update matches Kubernetes', () => {
 
   test('progresses if both limits are 0, and rejects malformed limits', () => {
     expect(rolled({ replicas: 2, surge: 0, unavailable: 0 })).toMatchObject({ old: 0, fresh: 2 });
-    expect(() => rollingUpdate({ replicas: 2, surge: 'some' })).toThrow('a share such as 25%');
+    expect(() => rollingUpdate({ replicas: 2, surge: 'some' })).toThrow('a percentage such as 25%');
   });
 });
 
@@ -106,7 +106,9 @@ describe('a release', () => {
   });
 
   test('aborts if the servers do not have the version', () => {
-    expect(() => ended({ old: {}, nwe: {} })).toThrow('the version released: got "new", expected one that s1 has');
+    expect(() => ended({ old: {}, nwe: {} })).toThrow(
+      'the version released: got "new", expected a version that s1 has',
+    );
   });
 
   test('reaches every server without a canary, even if the version is bad', () => {

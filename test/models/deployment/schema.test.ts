@@ -128,7 +128,7 @@ describe('a schema migration', () => {
     );
     expect(() => schemaChange({ ...plan, steps: [], strategy: 'rolling' as never })).toThrow('schemaChange.strategy');
     expect(() => versionedServer({ versions: { old: { reads: 'a' } }, version: 'old' })).toThrow(
-      'versionedServer.table: got undefined, expected what old needs',
+      'versionedServer.table: got undefined, expected a value, because version old needs it',
     );
   });
 });

@@ -102,7 +102,7 @@ describe('a service graph', () => {
     expect(() => ask({ a: { calls: ['b'] }, b: { calls: ['c'] }, c: { calls: ['a'] } }, 'a')).toThrow('a → b → c → a');
     expect(() => ask({ a: { replicas: 0 } }, 'a')).toThrow('services.a.replicas: got 0');
     const front = (calls: unknown) => () => ask({ front: { calls: calls as never }, leaf: {} }, 'front');
-    expect(front('leaf')).toThrow('services.front.calls: got "leaf", expected a list of names');
+    expect(front('leaf')).toThrow('services.front.calls: got "leaf", expected a list of service names');
     expect(front([{}])).toThrow('services.front.calls[0].to: got undefined, expected the name of a service');
     expect(front([{ to: 'leaf', replicas: 'all' }])).toThrow(
       'services.front.calls[0].replicas: got "all", expected one of one, each',

@@ -113,7 +113,9 @@ describe('a rolling release', () => {
 
   test('aborts if the servers do not have the version', () => {
     const release = releasing({ strategy: rolling(), versions: { old: {}, nwe: {} } });
-    expect(() => drive(release.world, s(60))).toThrow('the version released: got "new", expected one that s1 has');
+    expect(() => drive(release.world, s(60))).toThrow(
+      'the version released: got "new", expected a version that s1 has',
+    );
   });
 
   test('requires a progress deadline longer than minReady', () => {
@@ -122,10 +124,10 @@ describe('a rolling release', () => {
 
   test('requires spare servers for its surge', () => {
     expect(() => releasing({ strategy: rolling({ surge: 2 }), spare: 1 })).toThrow(
-      'rollout.servers: got 11, expected 12: 10 replicas and the surge',
+      'rollout.servers: got 11, expected 12: 10 replicas plus the surge',
     );
     expect(() => releasing({ strategy: rolling({ unavailable: 0 }) })).toThrow('rollout.servers');
-    expect(() => rolling({ surge: 'some' }).fits(2, 2)).toThrow('a share such as 25%');
+    expect(() => rolling({ surge: 'some' }).fits(2, 2)).toThrow('a percentage such as 25%');
     expect(() => rolling({ maxSurge: 2 } as never)).toThrow('rolling.maxSurge');
   });
 });
@@ -294,7 +296,9 @@ test('a newly started server is slow, and reports late responses as failures', (
 test('options that a strategy replaces are rejected', () => {
   const servers = [{ id: 's', index: 0 }];
   const plan = { servers, from: 'old', to: 'new', at: 0, strategy: rolling() };
-  expect(() => rollout({ ...plan, atOnce: 2 })).toThrow('rollout.atOnce: got 2, expected nothing with a strategy');
+  expect(() => rollout({ ...plan, atOnce: 2 })).toThrow(
+    'rollout.batchSize: got 2, expected no value when a strategy is given',
+  );
   expect(() => rollout({ ...plan, strategy: 'rolling' as never })).toThrow('rollout.strategy');
   expect(() => rollout({ ...plan, replicas: 2 })).toThrow('rollout.replicas');
 });

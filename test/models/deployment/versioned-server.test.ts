@@ -139,6 +139,6 @@ test('a server returns its downstream response, whatever its version', () => {
   expect(world.named('asker').state).toEqual(Array(2).fill({ by: 's', value: 'one' }));
   const table = world.ref('table');
   expect(() => versionedServer({ versions, version: 'old', table, calls: [{ target: store }] })).toThrow(
-    /versionedServer\.calls.*beside a table/s,
+    /versionedServer\.calls.*not both/s,
   );
 });

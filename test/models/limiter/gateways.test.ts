@@ -172,7 +172,7 @@ describe('over the limit', () => {
   test('rejects invalid options', () => {
     const policy = tokenBucket({ rate: 1 });
     const made = (options: object) => () => limiter({ target: { id: 'x', index: 0 }, policy, ...options });
-    expect(made({ enqueue: { places: 0 } })).toThrow('limiter.enqueue.places: got 0, expected a whole number');
+    expect(made({ enqueue: { places: 0 } })).toThrow('limiter.enqueue.capacity: got 0, expected an integer');
     expect(made({ enqueue: { places: 1, longest: 'soon' } })).toThrow('limiter.enqueue.longest: got "soon"');
     expect(made({ soft: 'often' })).toThrow('limiter.soft: got "often"');
     expect(made({ soft: true, enqueue: { places: 1 } })).toThrow('limiter.enqueue: got {"places":1}, expected nothing');
@@ -355,8 +355,7 @@ describe('the rate bound check', () => {
     const check = requestsWithin(inAnyWindow(2, 100));
     expect(judge(check, [op(0, 10), op(20, 50), op(60, 99)])).toMatchObject({
       status: 'violated',
-      message:
-        '3 requests were let through between 0.0000 s and 0.0001 s; 2 are allowed in 99us (at most 2 in any 100us)',
+      message: '3 requests were admitted between 0.0000 s and 0.0001 s; 2 are allowed in 99us (at most 2 in any 100us)',
       witness: { operations: [0, 20, 60], at: 99 },
     });
     expect(judge(check, [op(0, 10), op(20, 50), op(60, 100)]).status).toBe('held');

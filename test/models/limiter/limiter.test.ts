@@ -324,14 +324,12 @@ test('a token bucket does not drift: the count is exact after many irregular gap
 });
 
 test('rejects invalid options', () => {
-  expect(() => tokenBucket({ rate: 0.5 })).toThrow('tokenBucket.rate: got 0.5, expected a whole number of tokens');
+  expect(() => tokenBucket({ rate: 0.5 })).toThrow('tokenBucket.rate: got 0.5, expected an integer');
   expect(() => tokenBucket({ rate: 1, burst: 0 })).toThrow('tokenBucket.burst');
   expect(() => tokenBucket({ rate: 1, per: 0 })).toThrow('tokenBucket.per');
-  expect(() => leakingBucket({ rate: 0 })).toThrow('leakingBucket.rate: got 0, expected a whole number of requests');
+  expect(() => leakingBucket({ rate: 0 })).toThrow('leakingBucket.rate: got 0, expected an integer of requests');
   expect(() => leakingBucket({ rate: 1, queue: -1 })).toThrow('leakingBucket.queue: got -1');
-  expect(() => fixedWindow({ limit: 1.5 })).toThrow(
-    'fixedWindow.limit: got 1.5, expected a whole number of requests from 1',
-  );
+  expect(() => fixedWindow({ limit: 1.5 })).toThrow('fixedWindow.limit: got 1.5, expected an integer from 1');
   expect(() => slidingWindowLog({ limit: 1, window: 0 })).toThrow('slidingWindowLog.window: got 0');
   expect(() => slidingWindowCounter({ limit: 1, rounding: 'up' as never })).toThrow(
     'slidingWindowCounter.rounding: got "up", expected one of none, down',

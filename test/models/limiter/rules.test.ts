@@ -107,8 +107,11 @@ test.each([
   ['', 'rules: got null, expected an object with domain and descriptors'],
   ['domain: a\ndescriptors: []', 'rules.descriptors: got [], expected a list of at least one'],
   ['domain: a\ndescriptors: [7]', 'rules.descriptors[0]: got 7, expected a descriptor: an object with key'],
-  ['domain: a\ndescriptors: [{ value: b }]', 'rules.descriptors[0].key: got undefined, expected the name of what'],
-  ['domain: a\ndescriptors: [{ key: b, value: 404 }]', 'rules.descriptors[0].value: got 404, expected text'],
+  [
+    'domain: a\ndescriptors: [{ value: b }]',
+    'rules.descriptors[0].key: got undefined, expected the name of the attribute',
+  ],
+  ['domain: a\ndescriptors: [{ key: b, value: 404 }]', 'rules.descriptors[0].value: got 404, expected a string'],
   ['domain: a\ndescriptor: []', 'rules.descriptor: got [], expected only the fields domain, descriptors'],
   [
     'domain: a\ndescriptors: [{ key: b, ratelimit: 1 }]',
@@ -120,7 +123,7 @@ test.each([
   ],
   [
     'domain: a\ndescriptors: [{ key: b, rate_limit: { unit: day, requests_per_unit: 0.5 } }]',
-    'rules.descriptors[0].rate_limit.requests_per_unit: got 0.5, expected a whole number of requests of at least 0',
+    'rules.descriptors[0].rate_limit.requests_per_unit: got 0.5, expected an integer of at least 0',
   ],
   [
     'domain: a\ndescriptors: [{ key: b, rate_limit: { unit: day } }]',
@@ -136,23 +139,23 @@ test.each([
   ],
   [
     'domain: a\ndescriptors: [{ key: b, value: c }, { key: b }, { key: b, value: c }]',
-    'rules.descriptors[2]: got {"key":"b","value":"c"}, expected another key and value than rules.descriptors[0]',
+    'rules.descriptors[2]: got {"key":"b","value":"c"}, expected a key and value that differ from rules.descriptors[0]',
   ],
   ['domain: a\ndescriptors: [{ key: b', 'rules:2:23: got "descriptors: [{ key: b", expected YAML: Flow map'],
   ['domain: a\ndescriptors: [{ key: b }]\n---\ndomain: c', 'rules:3:1: got "---", expected YAML: one document only'],
-  ['domain: \ufffd\ufffd\ndescriptors: []', 'rules:1:9: got "domain: \ufffd\ufffd", expected YAML: text in UTF-8 only'],
+  ['domain: \ufffd\ufffd\ndescriptors: []', 'rules:1:9: got "domain: \ufffd\ufffd", expected YAML: valid UTF-8'],
   ['domain: !!foo a\ndescriptors: [{ key: b }]', 'rules:1:9: got "domain: !!foo a", expected YAML: Unresolved tag'],
   [
     'domain: a\ndescriptors: &d [{ key: b, descriptors: *d }]',
-    'rules:2:41: got "descriptors: &d [{ key: b, descriptors: *d }]", expected YAML: an alias of something that it is',
+    'rules:2:41: got "descriptors: &d [{ key: b, descriptors: *d }]", expected YAML: an alias that does not refer to a node that contains it',
   ],
   [
     'domain: a\ndescriptors: [{ key: b, shadow_mode: true }]',
-    'rules.descriptors[0].shadow_mode: got true, expected a rate_limit for it to count',
+    'rules.descriptors[0].shadow_mode: got true, expected a rate_limit with unit and requests_per_unit',
   ],
   [
     'domain: a\ndescriptors: [{ key: b, shadow_mode: true, rate_limit: { unlimited: true } }]',
-    'rules.descriptors[0].shadow_mode: got true, expected a rate_limit for it to count',
+    'rules.descriptors[0].shadow_mode: got true, expected a rate_limit with unit and requests_per_unit',
   ],
   ['domain: a\ndomain: b', 'rules:2:1: got "domain: b", expected YAML: Map keys must be unique'],
 ])('%j is rejected: %s', (text, message) => {
@@ -232,14 +235,14 @@ describe('a limiter with rules', () => {
     const policyOf = ({ requests, per }: { requests: number; per: number }) =>
       slidingWindowCounter({ limit: requests, window: per }) as LimiterPolicy<unknown>;
     expect(() => ruleLimiter({ target, rules: daily, descriptorsOf: () => [], policyOf })).toThrow(
-      'limiter.rules a.user: got {"requests":100000,"per":"1440m"}, expected what policyOf can count ' +
-        '(slidingWindowCounter.limit: got 100000, expected a whole number of requests from 1 to 52124)',
+      'limiter.rules a.user: got {"requests":100000,"per":"1440m"}, expected a limit that policyOf supports ' +
+        '(slidingWindowCounter.limit: got 100000, expected an integer from 1 to 52124)',
     );
   });
 
   test('rejects rules that have not been parsed', () => {
     expect(() => ruleLimiter({ target, rules: SHOP as never, descriptorsOf: () => [] })).toThrow(
-      'expected what parseLimitRules reads from a text',
+      'expected the result of parseLimitRules',
     );
     expect(() => ruleLimiter({ target, rules: daily, descriptorsOf: 'user' as never })).toThrow(
       'limiter.descriptorsOf: got "user", expected a function',

@@ -115,7 +115,7 @@ test('the audit trail of a release matches what happened', () => {
   drive(world, s(12));
   expect(auditTrail(world.named('logs').state as LogCollectorState).map(({ text }) => text)).toEqual([
     'releases new in place of old',
-    'the alert ShopFails calls the release off',
+    'the alert ShopFails aborts the release',
     'new: taking back',
     'new: taken back',
   ]);

@@ -161,7 +161,9 @@ describe('as in Prometheus', () => {
   test.each(['[[:alpha:]]+', String.raw`\\Aabc`, String.raw`\\pL+`])(
     'a regular expression that means something else in JavaScript is rejected: %s',
     (form) => {
-      expect(() => given(`a{j=~"${form}"}`, 0, [])).toThrow('a regular expression that RE2 and JavaScript both have');
+      expect(() => given(`a{j=~"${form}"}`, 0, [])).toThrow(
+        'a regular expression that means the same in RE2 and JavaScript',
+      );
     },
   );
 });

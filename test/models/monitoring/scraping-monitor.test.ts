@@ -136,10 +136,14 @@ describe('rules', () => {
     ['groups: [{ name: a, rules: [{ alert: A, record: b, expr: up }] }]', 'rules.groups[0].rules[0]', 'either'],
     ['groups: [{ name: a, rules: [{ alert: A, expr: "up[5m]" }] }]', 'rules.groups[0].rules[0].expr', 'not a range'],
     ['groups: [{ name: a, rules: [{ alert: A, expr: up, for: 5 }] }]', 'rules.groups[0].rules[0].for', 'a duration'],
-    ['groups: [{ name: a, rules: [{ record: a, expr: up, for: 5m }] }]', 'rules.groups[0].rules[0].for', 'only alerts'],
+    [
+      'groups: [{ name: a, rules: [{ record: a, expr: up, for: 5m }] }]',
+      'rules.groups[0].rules[0].for',
+      'only alerting rules',
+    ],
     ['groups: [{ name: a, rules: [{ alert: A, exp: up }] }]', 'rules.groups[0].rules[0].exp', 'expr'],
     ['groups: [{ name: a, limit: 3, rules: [] }]', 'rules.groups[0].limit', 'interval'],
-    ['groups: [{ name: a, rules: [] }, { name: a, rules: [] }]', 'rules.groups[1].name', 'a name of its own'],
+    ['groups: [{ name: a, rules: [] }, { name: a, rules: [] }]', 'rules.groups[1].name', 'a unique name'],
     ['groups: [', 'rules:', 'YAML'],
   ])('%s is rejected at %s', (text, field, expected) => {
     const make = () => scrapingMonitor({ jobs: { a: [{ id: 'a', index: 0 }] }, rules: text });

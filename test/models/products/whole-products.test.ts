@@ -53,6 +53,6 @@ describe('the events of a pair', () => {
   });
 
   test('a match cannot be undone', () => {
-    expect(() => after(['like', 'ann'], ['like', 'bob'], ['undo', 'ann'])).toThrow('have been told');
+    expect(() => after(['like', 'ann'], ['like', 'bob'], ['undo', 'ann'])).toThrow('have already matched');
   });
 });

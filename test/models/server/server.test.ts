@@ -180,7 +180,7 @@ test('a crash loses the queue and running work, and the restarted server starts 
 });
 
 test('rejects invalid options', () => {
-  expect(() => serverNode({ servers: 0 })).toThrow('server.servers: got 0, expected a whole number of at least 1');
+  expect(() => serverNode({ servers: 0 })).toThrow('server.servers: got 0, expected an integer of at least 1');
   expect(() => serverNode({ errorRate: 2 })).toThrow('server.errorRate');
   expect(() => serverNode({ queue: -1 })).toThrow('server.queue');
   expect(() => serverNode({ calls: [{ target: [] }] })).toThrow('server.calls[0].target: got [], expected a node');
