@@ -55,7 +55,7 @@ const PENALTY = 2 ** 47;
 export function peakEwma(options: PeakEwmaOptions = {}): BalancerPolicy<PeakEwmaState> {
   checkOptions(options, PEAK_EWMA_OPTIONS, 'peakEwma');
   const decay = parsePeriod(options.decay ?? '10s', 'peakEwma.decay');
-  const choices = wholeNumber(options.choices ?? 2, 'peakEwma.choices', { most: Infinity });
+  const choices = wholeNumber(options.choices ?? 2, 'peakEwma.choices', { max: Infinity });
   const observe = ({ cost, at }: PeakEwmaState, index: number, latency: number, now: Micros): number => {
     const old = cost[index] as number;
     const kept = maths.exp(-Math.max(0, now - (at[index] as number)) / decay);

@@ -27,7 +27,7 @@ const POWER_OF_CHOICES_OPTIONS: OptionFields<PowerOfChoicesOptions> = { choices:
  */
 export function powerOfChoices(options: PowerOfChoicesOptions = {}): BalancerPolicy<Record<never, never>> {
   checkOptions(options, POWER_OF_CHOICES_OPTIONS, 'powerOfChoices');
-  const choices = wholeNumber(options.choices ?? 2, 'powerOfChoices.choices', { most: Infinity });
+  const choices = wholeNumber(options.choices ?? 2, 'powerOfChoices.choices', { max: Infinity });
   return {
     name: 'power-of-choices',
     init: () => ({}),

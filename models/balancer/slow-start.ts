@@ -49,7 +49,7 @@ export function slowStart(options: SlowStartOptions): SlowStart {
   const window = parsePeriod(options.window ?? '30s', 'balancer.slowStart.window');
   const { aggression = 1, minimum = 0.1 } = options;
   numberWithin(aggression, 'balancer.slowStart.aggression', { above: 0 });
-  numberWithin(minimum, 'balancer.slowStart.minimum', { above: 0, most: 1 }, 'a fraction');
+  numberWithin(minimum, 'balancer.slowStart.minimum', { above: 0, max: 1 }, 'a fraction');
   return {
     window,
     share(since) {

@@ -72,7 +72,7 @@ export class VrrpRouter {
     checkOptions(options, VRRP_OPTIONS, 'vrrp');
     const { priority = 100, peers } = options;
     this.options = options;
-    wholeNumber(priority, 'vrrp.priority', { most: 254 });
+    wholeNumber(priority, 'vrrp.priority', { max: 254 });
     if (peers.length === 0) throw new ConfigError('vrrp.peers', peers, 'at least one other router');
     this.priority = priority;
     this.interval = parsePeriod(options.interval ?? '1s', 'vrrp.interval');

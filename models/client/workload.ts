@@ -113,7 +113,7 @@ function spanOf(options: Span): Pick<Workload, 'operations' | 'from' | 'until'> 
   const until = options.until === undefined ? Infinity : parseDuration(options.until, 'workload.until');
   if (until <= from) throw new ConfigError('workload.until', options.until, `a time after from (${from} µs)`);
   return {
-    operations: wholeNumber(options.operations ?? Infinity, 'workload.operations', { most: Infinity }),
+    operations: wholeNumber(options.operations ?? Infinity, 'workload.operations', { max: Infinity }),
     from,
     until,
   };
@@ -141,7 +141,7 @@ export function openLoop(options: OpenLoopOptions): Workload {
     think: () => 0,
     pace: undefined,
     users: 0,
-    concurrency: wholeNumber(concurrency, 'workload.concurrency', { most: Infinity }),
+    concurrency: wholeNumber(concurrency, 'workload.concurrency', { max: Infinity }),
     ...spanOf(options),
   };
 }

@@ -26,8 +26,8 @@ const HEAD = 65_536;
  * @throws ConfigError if an argument is out of range.
  */
 export function zipf(count: number, alpha: number): Zipf {
-  wholeNumber(count, 'zipf.count', { most: MAX_COUNT });
-  numberWithin(alpha, 'zipf.alpha', { least: 0, most: 10 }, 'an exponent');
+  wholeNumber(count, 'zipf.count', { max: MAX_COUNT });
+  numberWithin(alpha, 'zipf.alpha', { least: 0, max: 10 }, 'an exponent');
   const tabled = count > MAX_EXACT ? HEAD : count;
   const upTo = new Float64Array(tabled);
   let head = 0;

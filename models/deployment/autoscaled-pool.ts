@@ -134,7 +134,7 @@ const SUSPECT_FOR = 1_000_000;
 export function autoscaledPool<P>(given: AutoscaledPoolOptions<P>): Actor<AutoscaledPoolState, P> {
   const options = checkOptions(given, AUTOSCALED_POOL_OPTIONS, 'pool');
   const { replicas, target, min = 1, tolerance = 0.1 } = options;
-  wholeNumber(min, 'pool.min', { most: replicas.length });
+  wholeNumber(min, 'pool.min', { max: replicas.length });
   numberWithin(target, 'pool.target', { above: 0 });
   numberWithin(tolerance, 'pool.tolerance', { least: 0 });
   const every = parsePeriod(options.every ?? '15s', 'pool.every');

@@ -41,13 +41,13 @@ export class InPlace {
     this.from = from;
     this.to = to;
     this.at = parseDuration(at, 'rollout.at');
-    this.batchSize = wholeNumber(batchSize, 'rollout.batchSize', { most: servers.length });
+    this.batchSize = wholeNumber(batchSize, 'rollout.batchSize', { max: servers.length });
     this.maxWait = parsePeriod(maxWait, 'rollout.maxWait');
     if (canary === undefined) return;
     checkOptions(canary, CANARY, 'rollout.canary');
     const { servers: first = 1, requests = 100, failures = 0.01 } = canary;
     this.canary = {
-      servers: wholeNumber(first, 'rollout.canary.servers', { most: servers.length }),
+      servers: wholeNumber(first, 'rollout.canary.servers', { max: servers.length }),
       requests: wholeNumber(requests, 'rollout.canary.requests'),
       failures: checkFraction(failures, 'rollout.canary.failures'),
     };

@@ -148,7 +148,7 @@ class ByStrategy {
           'no value when a strategy is given, because the strategy has its own options',
         );
     checkStrategy(strategy, 'rollout.strategy');
-    this.replicas = wholeNumber(options.replicas ?? servers.length, 'rollout.replicas', { most: servers.length });
+    this.replicas = wholeNumber(options.replicas ?? servers.length, 'rollout.replicas', { max: servers.length });
     strategy.fits(servers.length, this.replicas);
     this.options = options;
     this.strategy = strategy;

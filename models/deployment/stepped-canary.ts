@@ -80,7 +80,7 @@ export function steppedCanary(given: SteppedCanaryOptions): RolloutStrategy {
     fits(servers, replicas) {
       updateOf(servers, replicas);
       checkSurge(options, servers, replicas, 'steppedCanary');
-      wholeNumber(baseline, 'steppedCanary.baseline', { least: 0, most: replicas - 1 });
+      wholeNumber(baseline, 'steppedCanary.baseline', { least: 0, max: replicas - 1 });
     },
     *release(release) {
       if (baseline === 0) return yield* withAnalysis(release.fleet, analysis, requestCounter(release), climb(release));

@@ -27,6 +27,6 @@ export function readWindow(
   const { limit } = options;
   const window = parsePeriod(options.window ?? '1s', `${policy}.window`);
   const most = mostOf(window);
-  wholeNumber(limit, `${policy}.limit`, { most });
+  wholeNumber(limit, `${policy}.limit`, { max: most });
   return { limit, window };
 }

@@ -224,8 +224,8 @@ class ScrapingMonitor {
     const rounds = this.groups.map((group) => group.every ?? this.evaluatesEvery);
     this.lasts = REPEATS * Math.max(this.tellsAgain, ...rounds);
     this.drops = options.dropLabels ?? [];
-    this.sampleLimit = wholeNumber(options.sampleLimit ?? Infinity, `${where}.sampleLimit`, { most: Infinity });
-    this.memory = wholeNumber(options.maxSeries ?? Infinity, `${where}.maxSeries`, { most: Infinity });
+    this.sampleLimit = wholeNumber(options.sampleLimit ?? Infinity, `${where}.sampleLimit`, { max: Infinity });
+    this.memory = wholeNumber(options.maxSeries ?? Infinity, `${where}.maxSeries`, { max: Infinity });
   }
 
   get alerts(): readonly string[] {

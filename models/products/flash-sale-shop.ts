@@ -86,7 +86,7 @@ export function flashSaleShop(world: Pick<WorldBuilder, 'node'>, options: FlashS
   const pages = ['page1', 'page2'].map((name) => world.node(name, serverNode({ role: 'page', ...shown })));
 
   // Payment and checkout, and shipping for paid orders.
-  const cards = world.node('cards', { actor: cardProvider({ declines: 0.05, service: constant(ms(2)) }) });
+  const cards = world.node('cards', { actor: cardProvider({ declines: 0.05, serviceTime: constant(ms(2)) }) });
   const orders = world.node('orders', { actor: eventStore() });
   const carrier = world.node('carrier', { actor: courier({ role: 'carrier' }) });
   const packing = reactor({
@@ -114,7 +114,7 @@ export function flashSaleShop(world: Pick<WorldBuilder, 'node'>, options: FlashS
   const waiting = limiter({
     target: tillNode,
     policy: tokenBucket({ rate, burst: 1 }),
-    enqueue: { places: 10_000, longest: '1s' },
+    enqueue: { capacity: 10_000, maxWait: '1s' },
     role: 'waiting-room',
   });
   const waitingRoom = world.node('waiting-room', { actor: waiting });

@@ -54,7 +54,7 @@ export function bulkhead<S = null>(options: BulkheadOptions<S> = {}): Policy<Bul
   const given = options.limit ?? 25;
   const limit = typeof given === 'number' ? (fixedLimit(given) as unknown as ConcurrencyLimit<S>) : given;
   checkMethods(limit, ['init', 'current'], `${name}.limit`, 'an integer of at least 1, or a limit such as aimdLimit()');
-  if (queue !== 0) wholeNumber(queue, `${name}.queue`, { most: Infinity });
+  if (queue !== 0) wholeNumber(queue, `${name}.queue`, { max: Infinity });
   const maxWait = options.maxWait === undefined ? Infinity : parsePeriod(options.maxWait, `${name}.maxWait`);
   const rooms = new Rooms(limit, queue, maxWait);
   return {

@@ -16,7 +16,7 @@ export interface ConcurrencyLimit<S = unknown> {
  * @throws ConfigError unless `limit` is an integer of at least 1.
  */
 export function fixedLimit(limit: number): ConcurrencyLimit<null> {
-  wholeNumber(limit, 'limit', { most: Infinity });
+  wholeNumber(limit, 'limit', { max: Infinity });
   return { name: 'fixed', init: () => null, current: () => limit, ended: () => {} };
 }
 
@@ -46,7 +46,7 @@ export const ADAPTIVE_BOUNDS_OPTIONS: OptionFields<AdaptiveBounds> = { initial: 
  * @throws ConfigError if they are inconsistent.
  */
 export function checkedBounds({ initial = 20, min = 1, max = 200 }: AdaptiveBounds): Required<AdaptiveBounds> {
-  wholeNumber(min, 'limit.min', { most: Infinity });
+  wholeNumber(min, 'limit.min', { max: Infinity });
   if (!(max >= min)) throw new ConfigError('limit.max', max, `at least limit.min (${min})`);
   if (!(initial >= min && initial <= max)) throw new ConfigError('limit.initial', initial, `from ${min} to ${max}`);
   return { initial, min, max };

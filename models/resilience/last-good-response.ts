@@ -39,7 +39,7 @@ export function lastGoodResponse(options: LastGoodResponseOptions = {}): Policy<
   checkOptions(options, OPTIONS, 'lastGoodResponse');
   const { name = 'last-good', keys = 1_000 } = options;
   const maxAge = options.maxAge === undefined ? Infinity : parseDuration(options.maxAge, `${name}.maxAge`);
-  wholeNumber(keys, `${name}.keys`, { most: Infinity });
+  wholeNumber(keys, `${name}.keys`, { max: Infinity });
   return {
     name,
     init: () => new Map(),

@@ -38,7 +38,7 @@ const LOAD_SHEDDER_OPTIONS: OptionFields<LoadShedderOptions> = {
 export function loadShedder(options: LoadShedderOptions): Policy<{ inFlight: number }> {
   checkOptions(options, LOAD_SHEDDER_OPTIONS, 'shedder');
   const { limit, shares = [1, 0.9, 0.75, 0.5], name = 'shedder' } = options;
-  wholeNumber(limit, `${name}.limit`, { most: Infinity });
+  wholeNumber(limit, `${name}.limit`, { max: Infinity });
   if (shares.length === 0 || shares.some((share, p) => !(share >= 0 && share <= (shares[p - 1] ?? 1))))
     throw new ConfigError(`${name}.shares`, shares, 'a non-empty list of fractions from 0 to 1 that do not increase');
   const levels = shares.map((share) => Math.floor(share * limit + 1e-9));

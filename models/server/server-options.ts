@@ -261,7 +261,7 @@ export interface ServerSettings {
  */
 export function settingsOf(options: ServerOptions): ServerSettings {
   const { threads, discipline, maxWait, cancellable = false, maxQueueTime } = options;
-  const servers = wholeNumber(options.servers ?? 1, 'server.servers', { most: Infinity });
+  const servers = wholeNumber(options.servers ?? 1, 'server.servers', { max: Infinity });
   if (discipline !== undefined)
     checkMethods(discipline, ['init', 'next'], 'server.discipline', 'a discipline, such as lastComeFirstServed()');
   const holdsThread = threads !== undefined;
@@ -274,14 +274,14 @@ export function settingsOf(options: ServerOptions): ServerSettings {
   }
   return {
     servers,
-    capacity: holdsThread ? wholeNumber(threads, 'server.threads', { most: Infinity }) : servers,
+    capacity: holdsThread ? wholeNumber(threads, 'server.threads', { max: Infinity }) : servers,
     holdsThread,
-    places: wholeNumber(options.queue ?? Infinity, 'server.queue', { least: 0, most: Infinity }),
+    places: wholeNumber(options.queue ?? Infinity, 'server.queue', { least: 0, max: Infinity }),
     discipline,
     service: compile(options.serviceTime ?? '1ms', 'server.serviceTime'),
     slowdown: options.scalability && slowdownOf(options.scalability),
     errorRate: checkFraction(options.errorRate ?? 0, 'server.errorRate'),
-    maxInFlight: wholeNumber(options.maxInFlight ?? Infinity, 'server.maxInFlight', { most: Infinity }),
+    maxInFlight: wholeNumber(options.maxInFlight ?? Infinity, 'server.maxInFlight', { max: Infinity }),
     maxQueueTime: maxQueueTime === undefined ? NEVER : parseDuration(maxQueueTime, 'server.maxQueueTime'),
     patience: maxWait === undefined ? undefined : compile(maxWait, 'server.maxWait'),
     cancellable,

@@ -65,7 +65,7 @@ function answers(options, requests, faults = []) {
                   }
                   const [message, payload] = request;
                   try {
-                    yield* ctx.call(provider, message, { payment: 'p', ...payload }, { deadline: s(1) });
+                    yield* ctx.call(provider, message, { payment: 'p', ...payload }, { timeout: s(1) });
                     told.push('ok');
                   } catch (error) {
                     if (!(error instanceof CallError)) throw error;

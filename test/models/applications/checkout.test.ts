@@ -19,7 +19,7 @@ function sold(goods, { stock: pieces, customers, seed }) {
         const target = world.node('shop', { actor: checkout({ warehouse: stock, provider, goods }) });
         const workload = openLoop({ gap: constant(s(1)), until: s(1.5) });
         for (const ref of world.refs('c', customers))
-          world.node(ref, { actor: client({ ...requestMix({ does: true }), target, workload }) });
+          world.node(ref, { actor: client({ ...requestMix({ sideEffects: true }), target, workload }) });
         return {};
       },
       checks: () => [
@@ -78,7 +78,9 @@ test('an order keeps its published outcome, even if it could succeed after a cra
         const reserve = () => ({ message: 'reserve', payload: { order: 'other' }, f: 'reserve' });
         const once = (from) => openLoop({ gap: constant(ms(1)), from, operations: 1 });
         world.node('other', { actor: client({ operation: reserve, target: stock, workload: once(0) }) });
-        world.node('ann', { actor: client({ ...requestMix({ does: true }), target: till, workload: once(ms(500)) }) });
+        world.node('ann', {
+          actor: client({ ...requestMix({ sideEffects: true }), target: till, workload: once(ms(500)) }),
+        });
       },
       // The event is stored, the checkout crashes before the acknowledgement, and the item is free again when it
       // restarts.

@@ -29,12 +29,12 @@ function bench(options: Partial<LoadBalancerOptions<ServiceProtocol, unknown>> =
   const world = new World({ seed: 'balancer' });
   world.links({ latency: { kind: 'constant', value: 500 } });
   const backends = Array.from({ length: servers }, (_, i) =>
-    world.node(`s${i + 1}`, serverNode({ service: '5ms', servers: 4 })),
+    world.node(`s${i + 1}`, serverNode({ serviceTime: '5ms', servers: 4 })),
   );
   const policy = roundRobin() as BalancerPolicy<unknown>;
-  const target = world.node('lb', { actor: loadBalancer({ backends, policy, deadline: ms(100), ...options }) });
+  const target = world.node('lb', { actor: loadBalancer({ backends, policy, timeout: ms(100), ...options }) });
   const operation = () => ({ message: 'request', payload: {} }) as const;
-  world.node('c', { actor: client({ target, workload: openLoop({ rate, until: '20s' }), operation, deadline: '2s' }) });
+  world.node('c', { actor: client({ target, workload: openLoop({ rate, until: '20s' }), operation, timeout: '2s' }) });
   return {
     world,
     backends,
@@ -225,7 +225,7 @@ function probe(options: Partial<LoadBalancerOptions<Echo, unknown>> = {}, server
   });
   const backends = Array.from({ length: servers }, (_, i) => world.node(`s${i + 1}`, { actor: echo }));
   const policy = roundRobin() as BalancerPolicy<unknown>;
-  const target = world.node('lb', { actor: loadBalancer({ backends, policy, deadline: ms(20), ...options }) });
+  const target = world.node('lb', { actor: loadBalancer({ backends, policy, timeout: ms(20), ...options }) });
   const asker = world.node('asker', { actor: { role: 'asker', init: () => ({}) } });
   world.start();
   const ask = (payload: object = {}): string => {
@@ -234,7 +234,7 @@ function probe(options: Partial<LoadBalancerOptions<Echo, unknown>> = {}, server
     const { ctx } = world.named(asker.id) as unknown as { ctx: Context };
     function* asking() {
       try {
-        const reply = yield* ctx.call(target, 'ask', payload, { deadline: s(5) });
+        const reply = yield* ctx.call(target, 'ask', payload, { timeout: s(5) });
         answer = reply.cookie === undefined ? reply.by : `${reply.by} with ${reply.cookie}`;
       } catch (error) {
         answer = (error as { code: string }).code;
@@ -305,7 +305,7 @@ describe('passive health checks', () => {
 
   test('rejections cause an ejection only with countRejections', () => {
     for (const refusals of [false, true]) {
-      const { faulty, answers, count } = probe({ passive: { failures: 3, refusals }, attempts: 1 });
+      const { faulty, answers, count } = probe({ passive: { failures: 3, countRejections: refusals }, attempts: 1 });
       faulty.set('s1', 'refuses');
       const failed = answers(30).filter((answer) => answer === 'no').length;
       expect([failed, count('ejected')]).toEqual(refusals ? [3, 1] : [10, 0]);
@@ -478,12 +478,12 @@ describe('session affinity', () => {
 test('least connections, health checks, slow start and a stick table give the same run with tracing', () => {
   const digests = [undefined, new Trace({})].map((trace) => {
     const world = new World({ seed: 'recorded', trace });
-    const backends = Array.from({ length: 4 }, (_, i) => world.node(`s${i + 1}`, serverNode({ service: '5ms' })));
+    const backends = Array.from({ length: 4 }, (_, i) => world.node(`s${i + 1}`, serverNode({ serviceTime: '5ms' })));
     const target = world.node('lb', {
       actor: loadBalancer({
         backends,
         policy: leastConnections(),
-        deadline: ms(50),
+        timeout: ms(50),
         idempotent: ['request'],
         active: { interval: '200ms', timeout: '50ms' },
         passive: { ejectFor: '300ms', successRate: { backends: 2, requests: 10 }, interval: '500ms' },

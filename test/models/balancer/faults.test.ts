@@ -54,9 +54,9 @@ function world(policy: AnyPolicy, seed: string, trace?: Trace): World {
   const one = new World({ seed, trace });
   one.links({ latency: constant(ms(1)) });
   const backends = NODES.slice(2).map((id) =>
-    one.node(id, serverNode({ servers: 2, queue: 10, service: exponential({ mean: '6ms' }) })),
+    one.node(id, serverNode({ servers: 2, queue: 10, serviceTime: exponential({ mean: '6ms' }) })),
   );
-  const address = one.node('address', { actor: virtualAddress<ServiceProtocol>({ deadline: '1s' }) });
+  const address = one.node('address', { actor: virtualAddress<ServiceProtocol>({ timeout: '1s' }) });
   const routers = one.refs<ServiceProtocol>('lb', 2);
   const keyOf = (_message: string, payload: unknown): string => (payload as { key: string }).key;
   routers.forEach((ref, i) => {
@@ -64,7 +64,7 @@ function world(policy: AnyPolicy, seed: string, trace?: Trace): World {
       backends,
       policy,
       ...(policy.ignoresWeights === true ? {} : { weights: [1, 2, 1, 3] }),
-      deadline: ms(60),
+      timeout: ms(60),
       idempotent: ['request'],
       keyOf,
       pools: { all: backends, few: backends.slice(2) },
@@ -79,7 +79,7 @@ function world(policy: AnyPolicy, seed: string, trace?: Trace): World {
         failures: 2,
         ejectFor: ms(150),
         interval: ms(300),
-        refusals: true,
+        countRejections: true,
         successRate: { requests: 5, backends: 3 },
       },
       slowStart: { window: ms(200) },
@@ -99,7 +99,7 @@ function world(policy: AnyPolicy, seed: string, trace?: Trace): World {
   ]);
   const workload = openLoop({ arrivals, from: '200ms', until: '1500ms' });
   const retry = fixedBackoff({ attempts: 3, base: ms(20) });
-  one.node('c', { actor: client<ServiceProtocol>({ target: address, workload, operation, retry, deadline: ms(150) }) });
+  one.node('c', { actor: client<ServiceProtocol>({ target: address, workload, operation, retry, timeout: ms(150) }) });
   return one;
 }
 

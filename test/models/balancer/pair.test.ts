@@ -28,7 +28,7 @@ const request = () => ({ message: 'request', payload: {} }) as const;
 function pair(options: Partial<VrrpOptions> = {}, seed = 'pair', trace?: Trace): Pair {
   const world = new World({ seed, trace });
   world.links({ latency: { kind: 'constant', value: LATENCY } });
-  const backends = [1, 2].map((i) => world.node(`s${i}`, serverNode({ service: '1ms' })));
+  const backends = [1, 2].map((i) => world.node(`s${i}`, serverNode({ serviceTime: '1ms' })));
   const address = world.node('address', { actor: virtualAddress<ServiceProtocol>() });
   const routers = world.refs<ServiceProtocol>('lb', 2);
   routers.forEach((ref, i) => {
@@ -42,7 +42,7 @@ function pair(options: Partial<VrrpOptions> = {}, seed = 'pair', trace?: Trace):
       target: address,
       operation: request,
       retry,
-      deadline: '150ms',
+      timeout: '150ms',
       workload: openLoop({ rate: 100, from: '1s' }),
     }),
   });
@@ -172,13 +172,13 @@ describe('active-active, with clients that know both', () => {
   test('a crash of one load balancer loses no request that is retried at the other', () => {
     const world = new World({ seed: 'both' });
     world.links({ latency: { kind: 'constant', value: LATENCY } });
-    const backends = [1, 2].map((i) => world.node(`s${i}`, serverNode({ service: '1ms' })));
+    const backends = [1, 2].map((i) => world.node(`s${i}`, serverNode({ serviceTime: '1ms' })));
     const actor = loadBalancer<ServiceProtocol, object>({ backends, policy: roundRobin() });
     const target = [1, 2].map((i) => world.node(`lb${i}`, { actor }));
     const retry = fixedBackoff({ attempts: 2, base: ms(1) });
     const workload = openLoop({ rate: 200, until: '4s' });
     world.node('c', {
-      actor: client<ServiceProtocol>({ target, operation: request, retry, deadline: '50ms', workload }),
+      actor: client<ServiceProtocol>({ target, operation: request, retry, timeout: '50ms', workload }),
     });
     drive(world, s(1));
     const forwarded = (id: string): number => world.metrics.counter(id, 'forwarded').value;

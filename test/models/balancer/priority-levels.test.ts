@@ -54,7 +54,7 @@ function shares(
             for (let i = 0; i < 2_000; i++) {
               let by: string;
               try {
-                ({ by } = yield* ctx.call(target, 'ask', pool === undefined ? {} : { pool }, { deadline: ms(100) }));
+                ({ by } = yield* ctx.call(target, 'ask', pool === undefined ? {} : { pool }, { timeout: ms(100) }));
               } catch (error) {
                 by = (error as CallError).code;
               }

@@ -102,7 +102,7 @@ test.each([
   [{ tls: {} }, 'balancer.tls.clientOf'],
   [{ tls: { clientOf: () => '', idle: 0 } }, 'balancer.tls.idle'],
   [{ cached: { keyOf: 'k' } }, 'balancer.cached.keyOf'],
-  [{ cached: { keyOf: () => '', most: 0 } }, 'balancer.cached.most'],
+  [{ cached: { keyOf: () => '', most: 0 } }, 'balancer.cached.maxEntries'],
 ])('%j is rejected with the field name', (options, field) => {
   expect(() => asked(options as never, [])).toThrow(field);
 });

@@ -64,7 +64,7 @@ const shop = (cached) =>
         ...(cached ? { cached: { tier: singleCache(redis) } } : {}),
       };
       const api = ['api.1', 'api.2', 'api.3'].map((id) =>
-        world.node(id, serverNode({ service: '1ms', servers: 2, calls: [call] })),
+        world.node(id, serverNode({ serviceTime: '1ms', servers: 2, calls: [call] })),
       );
       const nginx = world.node('nginx', { actor: loadBalancer({ backends: api, policy: leastConnections() }) });
       world.node('shoppers', {
@@ -107,14 +107,17 @@ describe('chained components', () => {
       expect: holds(),
       build({ world }) {
         const orders = world.node('orders', { actor: workQueue({ visibilityTimeout: '5s' }) });
-        const provider = world.node('provider', { cpu: { servers: 100 }, actor: payments({ keys, service: '100ms' }) });
+        const provider = world.node('provider', {
+          cpu: { servers: 100 },
+          actor: payments({ keys, serviceTime: '100ms' }),
+        });
         for (const id of ['lambda.1', 'lambda.2'])
           world.node(id, {
-            actor: queueWorker({ queue: orders, atOnce: 5, calls: [{ target: provider, deadline: '3s' }] }),
+            actor: queueWorker({ queue: orders, atOnce: 5, calls: [{ target: provider, timeout: '3s' }] }),
           });
         world.node('shop', {
           actor: client({
-            ...requestMix({ does: true }),
+            ...requestMix({ sideEffects: true }),
             target: orders,
             workload: openLoop({ rate: 5, until: '30s' }),
           }),
@@ -154,7 +157,7 @@ describe('chained components', () => {
               until: '18s',
               service: exponential({ mean: '20ms' }),
               lock: { service: locks, resource: 'document' },
-              calls: [{ target: document, deadline: '100ms' }],
+              calls: [{ target: document, timeout: '100ms' }],
             }),
           });
         return { document };

@@ -276,7 +276,7 @@ describe('tiers', () => {
       },
       {
         servers: 3,
-        options: { awayFor: s(5) },
+        options: { ejectFor: s(5) },
         tier: (servers) => shardedCaches({ servers, placement: hashRing({ members: servers.map(({ id }) => id) }) }),
       },
       ms(1),
@@ -414,7 +414,7 @@ describe('near caches', () => {
           log(String(error).split(':')[0] as string);
         }
       },
-      { near: { deadline: ms(50) }, incident: (world) => cutOff(world, ms(50), s(2)) },
+      { near: { timeout: ms(50) }, incident: (world) => cutOff(world, ms(50), s(2)) },
     );
     expect([lines, count('distrusted', 'n1')]).toEqual([['timeout'], 1]);
   });

@@ -150,7 +150,7 @@ describe('the cache', () => {
   });
 
   test('single flight shares a failure too', () => {
-    const { lines } = bench({ refresh: singleFlight(), deadline: ms(1) }, function* (front, ctx, log) {
+    const { lines } = bench({ refresh: singleFlight(), timeout: ms(1) }, function* (front, ctx, log) {
       const results = yield* ctx.all(
         Array.from({ length: 3 }, () =>
           (function* (): Flow<string> {

@@ -34,7 +34,7 @@ export function chainWith(place: Strategy['place'], seed: string, trace?: Trace)
   const retry = fixedBackoff({ attempts: 3, base: ms(20), retryable: (error) => error.definite });
   const workload = openLoop({ gap: '8ms', operations: 80 });
   const operations = kvOperations({ keys: 6, readShare: 0.7, casShare: 0.1 });
-  world.node('client', { actor: client({ target, workload, deadline: '100ms', retry, ...operations }) });
+  world.node('client', { actor: client({ target, workload, timeout: '100ms', retry, ...operations }) });
   return world;
 }
 

@@ -40,7 +40,7 @@ const scenarioOf = ({ place }: Strategy, survivesCrashes: boolean) =>
       for (const name of ['c1', 'c2', 'c3']) {
         const workload = openLoop({ rate: 40, until: s(5) });
         const operations = kvOperations({ keys: 4, readShare: 0.6, casShare: 0.1 });
-        world.node(name, { actor: client<KvProtocol>({ target, workload, deadline: ms(400), ...operations }) });
+        world.node(name, { actor: client<KvProtocol>({ target, workload, timeout: ms(400), ...operations }) });
       }
       return {};
     },

@@ -213,7 +213,7 @@ describe('write-behind', () => {
   });
 
   test('at the dirty limit, writes to other keys wait for a flush', () => {
-    const { lines, count } = behindBench({ mostDirty: 3, every: s(5) }, function* (front, ctx, log) {
+    const { lines, count } = behindBench({ maxDirty: 3, every: s(5) }, function* (front, ctx, log) {
       for (const k of ['a', 'b', 'c', 'a', 'd']) {
         const from = ctx.clock.monotonic;
         yield* ctx.call(front, 'put', { key: k, value: 1 });
@@ -229,7 +229,7 @@ describe('write-behind', () => {
     const world = new World({ seed: 'late' });
     const store = world.ref<KvProtocol>('store');
     const front = world.node<WriteBehindState<KeyOrder>, KvProtocol>('front', {
-      actor: writeBehind({ store, capacity: 10, policy: lru(), deadline: ms(30), every: ms(40) }),
+      actor: writeBehind({ store, capacity: 10, policy: lru(), timeout: ms(30), every: ms(40) }),
     });
     // This store delays the first write by 300 ms.
     type Late = { value: unknown; asked: number; refused: number };

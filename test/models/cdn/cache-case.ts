@@ -88,7 +88,7 @@ export function played(
   });
   const upstreams = [world.node('origin', { actor: origin })] as unknown as CdnCacheOptions<KeyOrder>['upstreams'];
   const cache = world.node('cache', {
-    actor: cdnCache({ upstreams, capacity: 10, policy: lru(), deadline: s(8), ...options }),
+    actor: cdnCache({ upstreams, capacity: 10, policy: lru(), timeout: s(8), ...options }),
   }) as NodeRef<CdnCacheProtocol>;
   const answers: HttpResponse[] = [];
   const client = runner(function* (ctx) {
@@ -98,7 +98,7 @@ export function played(
       const url = filename === undefined ? `/case?${query}` : `/case/${filename}`;
       const now = step.magic_ims === true ? (seen.at(-1)?.at ?? 0) : ctx.clock.wall;
       const headers = { ...fields(step.request_headers, step, now, url), [STEP]: String(i + 1) };
-      answers.push(yield* ctx.call(cache, 'request', { method, url, headers }, { deadline: s(40) }));
+      answers.push(yield* ctx.call(cache, 'request', { method, url, headers }, { timeout: s(40) }));
       if (step.pause_after === true) yield* ctx.sleep(s(3));
     }
   });

@@ -48,7 +48,7 @@ export function cdnWorld(options: CdnWorldOptions = {}): CdnWorld {
     actor: webOrigin({
       target,
       headers,
-      service,
+      serviceTime: service,
       ...(synced ? { purges: { subscribers: refs } } : {}),
       ...options.origin,
     }),

@@ -132,7 +132,7 @@ describe('[A3d] the grace mode of Varnish, with a TTL of 2 s and a grace of 10 s
 describe('while the origin is down', () => {
   const get = at(0, 'request', { method: 'GET', url: '/k' });
   const seen = (options: Parameters<typeof cdnWorld>[0]): unknown => {
-    const cdn = cdnWorld({ edge: { deadline: ms(100) }, ...options });
+    const cdn = cdnWorld({ edge: { timeout: ms(100) }, ...options });
     played(cdn, [at(0, 'ask', write('k', 'v')), get, '5s', get, '10s', get], s(2));
     crash(cdn.world, cdn.world.named('origin'));
     drive(cdn.world, s(30));

@@ -235,7 +235,7 @@ test('the first of two repeated directives wins, but the last in a structured fi
 });
 
 test('ignoreDirectives must be a list', () => {
-  expect(() => played([], { overlooks: 'no-store' as never })).toThrow(
+  expect(() => played([], { ignoreDirectives: 'no-store' as never })).toThrow(
     /ignoreDirectives: got "no-store", expected a list/,
   );
 });

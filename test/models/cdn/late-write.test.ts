@@ -24,7 +24,7 @@ test('a write that takes effect after the origin has timed out is purged again',
   const target = world.node('store', { actor: slowToWrite });
   const headers = { 'cache-control': 'max-age=60' };
   const origin = world.node('origin', {
-    actor: webOrigin({ target, headers, deadline: ms(300), purges: { subscribers: [edge] } }),
+    actor: webOrigin({ target, headers, timeout: ms(300), purges: { subscribers: [edge] } }),
   });
   world.node(edge, { actor: cdnCache({ upstreams: [origin], capacity: 1, policy: lru() }) });
   const reader = runner(function* (ctx, log) {

@@ -57,7 +57,7 @@ const bench = (answers: readonly Answer[], options: Partial<ClientOptions<Script
     target: targets,
     workload: openLoop({ gap: '10ms', operations: 1 }),
     operation: (_ctx, n) => ({ message: 'ask', payload: { n } }),
-    deadline: ms(100),
+    timeout: ms(100),
     ...options,
   });
   world.node('c', { actor });
@@ -119,7 +119,7 @@ describe('outcomes', () => {
 describe('timeouts', () => {
   test('the overall timeout shortens attempts and prevents backoffs that would exceed it', () => {
     const retry = fixedBackoff({ attempts: 100, base: ms(10) });
-    const { world, count, operations } = bench(['silence'], { retry, overall: ms(250) });
+    const { world, count, operations } = bench(['silence'], { retry, overallTimeout: ms(250) });
     drive(world, s(5));
     // Attempts at 0, 110, 220 ms; the last one has 30 ms left.
     expect(count('attempts')).toBe(3);
@@ -177,7 +177,7 @@ describe('the open loop', () => {
   test('does not wait for responses', () => {
     const { world, asked } = bench(['silence'], {
       workload: openLoop({ gap: '10ms', operations: 50 }),
-      deadline: s(10),
+      timeout: s(10),
     });
     drive(world, s(1));
     expect(asked('s1')).toBe(50);
@@ -204,7 +204,7 @@ describe('the open loop', () => {
 
   test('with limited concurrency, latency counts from the intended start', () => {
     const workload = openLoop({ gap: '10ms', operations: 10, concurrency: 1 });
-    const { world, count } = bench(['ok'], { workload, deadline: s(1) }, 1, ms(28));
+    const { world, count } = bench(['ok'], { workload, timeout: s(1) }, 1, ms(28));
     drive(world, s(2));
     const latency = world.metrics.histogram('c', 'latency');
     // Each takes 30 ms and one arrives every 10 ms, so the last waits for nine others and itself: 300 − 90 ms.
@@ -319,7 +319,7 @@ describe('the retry budget', () => {
         fc.integer({ min: 0, max: 1_000 }),
         fc.nat(20),
         (acts, thousandths, initial) => {
-          const budget = retryBudget({ share: thousandths / 1_000, initial, most: 20 });
+          const budget = retryBudget({ share: thousandths / 1_000, initial, max: 20 });
           let level = budget.initial;
           let requests = 0;
           let retries = 0;

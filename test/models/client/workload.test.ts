@@ -274,8 +274,8 @@ function played(
 ) {
   const world = new World({ seed, trace });
   world.links({ latency: constant(0) });
-  const target = world.node('s', serverNode({ servers: workers, service }));
-  world.node('c', { actor: client<ServiceProtocol>({ target, workload, operation: request, deadline: '10s' }) });
+  const target = world.node('s', serverNode({ servers: workers, serviceTime: service }));
+  world.node('c', { actor: client<ServiceProtocol>({ target, workload, operation: request, timeout: '10s' }) });
   return world;
 }
 

@@ -79,11 +79,11 @@ function ended(versions, own = {}) {
   const servers = ['s1', 's2', 's3'].map((name) =>
     world.node(name, { actor: versionedServer({ versions, version: 'old', startUp: ms(200) }) }),
   );
-  const release = rollout({ servers, from: 'old', to: 'new', at: s(1), patience: s(3), ...own });
+  const release = rollout({ servers, from: 'old', to: 'new', at: s(1), maxWait: s(3), ...own });
   world.node('release', { actor: release });
   const workload = openLoop({ rate: 200 });
   world.node('users', {
-    actor: client({ ...requestMix({ does: true }), target: servers, workload, deadline: ms(100) }),
+    actor: client({ ...requestMix({ sideEffects: true }), target: servers, workload, timeout: ms(100) }),
   });
   drive(world, s(12));
   const { stage } = world.named('release').state as RolloutState;
@@ -131,7 +131,7 @@ test('a version that fails 2% of its requests is stopped with the binomial proba
     one.node('release', { actor: rollout({ servers: [server], from: 'old', to: 'new', at: ms(10), canary }) });
     const workload = openLoop({ rate: 20 });
     one.node('users', {
-      actor: client({ ...requestMix({ does: true }), target: server, workload, deadline: ms(100) }),
+      actor: client({ ...requestMix({ sideEffects: true }), target: server, workload, timeout: ms(100) }),
     });
     drive(one, s(8));
     stopped += Number((one.named('release').state as RolloutState).stage === 'taken back');

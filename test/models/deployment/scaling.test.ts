@@ -46,7 +46,7 @@ describe('a server with more workers', () => {
   function throughput(n: number, scalability: Scalability): number {
     const world = new World({ seed: 'usl' });
     world.links({ latency: constant(0) });
-    const target = world.node('server', serverNode({ servers: n, service: constant(ms(10)), scalability }));
+    const target = world.node('server', serverNode({ servers: n, serviceTime: constant(ms(10)), scalability }));
     const operation = () => ({ message: 'request', payload: {} }) as const;
     const workload = closedLoop({ users: n, think: constant(0) });
     world.node('users', { actor: client({ target, workload, operation, record: false }) });
@@ -85,7 +85,7 @@ describe('an autoscaled pool', () => {
     const world = new World({ seed: 'pool' });
     world.links({ latency: constant(ms(1)) });
     const replicas = world.refs<ServiceProtocol>('r', 6);
-    for (const ref of replicas) world.node(ref, serverNode({ servers: 10, service: '100ms' }));
+    for (const ref of replicas) world.node(ref, serverNode({ servers: 10, serviceTime: '100ms' }));
     const actor = autoscaledPool({ replicas, target: 1, every: '5s', startUp: '3s', stabilise: '20s' });
     const target = world.node('pool', { actor });
     const operation = () => ({ message: 'request', payload: {} }) as const;

@@ -104,7 +104,7 @@ describe('a schema migration', () => {
   });
 
   test('rolls back a version that its strategy finds bad, and stops', () => {
-    const strategy = rolling({ progressDeadline: s(5), takesBack: true });
+    const strategy = rolling({ progressDeadline: s(5), rollBack: true });
     const { world, done, versions } = changing({ getsReady: false, strategy });
     drive(world, s(60));
     expect([done(), versions()]).toEqual([1, ['old', 'old']]);

@@ -17,7 +17,7 @@ function ask(graph: ServiceGraph, entry: string, requests = 1) {
         Array.from({ length: requests }, function* (): Flow {
           let ended = 'ok';
           try {
-            yield* ctx.call(target, 'request', {}, { deadline: '10s' });
+            yield* ctx.call(target, 'request', {}, { timeout: '10s' });
           } catch (error) {
             ended = (error as CallError).code;
           }
@@ -55,7 +55,7 @@ describe('a service graph', () => {
   test('spreads calls over replicas in turn, or calls each replica', () => {
     const graph = {
       front: { servers: 4, calls: ['leaf'] },
-      leaf: { replicas: 2, service: '10ms' },
+      leaf: { replicas: 2, serviceTime: '10ms' },
     } satisfies ServiceGraph;
     const inTurn = ask(graph, 'front', 4);
     expect([inTurn.count('leaf1', 'served'), inTurn.count('leaf2', 'served')]).toEqual([2, 2]);
@@ -66,7 +66,7 @@ describe('a service graph', () => {
   test('an asynchronous call neither delays nor fails its caller', () => {
     const graph = {
       front: { calls: [{ to: 'a', async: true }] },
-      a: { service: '10ms', errorRate: 1 },
+      a: { serviceTime: '10ms', errorRate: 1 },
     } satisfies ServiceGraph;
     const { lines, count } = ask(graph, 'front');
     expect([lines, count('a', 'failed'), count('front', 'async-failed')]).toEqual([['ok 3'], 1, 1]);
@@ -84,11 +84,11 @@ describe('a service graph', () => {
 
   test('threads are held during downstream calls, so a slow leaf exhausts the caller’s pool', () => {
     const graph = {
-      front: { threads: 2, service: '1ms', calls: ['leaf'] },
-      leaf: { servers: 9, service: '100ms' },
+      front: { threads: 2, serviceTime: '1ms', calls: ['leaf'] },
+      leaf: { servers: 9, serviceTime: '100ms' },
     } satisfies ServiceGraph;
     expect(ask(graph, 'front', 4).lines).toEqual(['ok 105', 'ok 106', 'ok 208', 'ok 209']);
-    expect(ask({ ...graph, front: { service: '1ms', calls: ['leaf'] } }, 'front', 4).lines).toEqual([
+    expect(ask({ ...graph, front: { serviceTime: '1ms', calls: ['leaf'] } }, 'front', 4).lines).toEqual([
       'ok 105',
       'ok 106',
       'ok 107',

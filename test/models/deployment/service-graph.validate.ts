@@ -15,7 +15,7 @@ function load(seed: string, graph: ServiceGraph, rate: number, jobs: number): Wo
   const target = serviceGraph(world, graph)['front'] ?? [];
   const operation = () => ({ message: 'request', payload: {} }) as const;
   const workload = openLoop({ rate, operations: jobs });
-  world.node('client', { actor: client({ target, workload, operation, record: false, deadline: '10h' }) });
+  world.node('client', { actor: client({ target, workload, operation, record: false, timeout: '10h' }) });
   world.start();
   const until = Math.ceil((jobs / rate) * s(1)) + s(100);
   runUntil(world.queue, until, limitsFrom({ maxEvents: 1e9 }), () => world.dispatch());

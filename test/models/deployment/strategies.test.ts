@@ -73,7 +73,7 @@ describe('a rolling release', () => {
   });
 
   test('rolls back after the progress deadline if rollBack is set', () => {
-    const strategy = rolling({ progressDeadline: s(15), takesBack: true });
+    const strategy = rolling({ progressDeadline: s(15), rollBack: true });
     const release = releasing({ strategy, spare: 3, versions: { old: {}, new: { getsReady: false } } });
     release.watch(s(60));
     expect([release.count('old'), release.count('new'), release.stage()]).toEqual([10, 0, 'taken back']);
@@ -157,7 +157,9 @@ describe('a stepped canary', () => {
     const release = releasing({ strategy, spare: 2, versions: { old: {}, new: { errorRate } } });
     const workload = openLoop({ gap: constant(ms(50)) });
     const target = release.servers;
-    release.world.node('users', { actor: client({ ...requestMix({ does: true }), target, workload, deadline: s(1) }) });
+    release.world.node('users', {
+      actor: client({ ...requestMix({ sideEffects: true }), target, workload, timeout: s(1) }),
+    });
     drive(release.world, s(130));
     return [release.count('old'), release.count('new'), release.stage()];
   };
@@ -206,7 +208,9 @@ describe('region by region', () => {
     const strategy = regionByRegion({ regions, bake: s(20), analysis: { interval: s(5) } });
     world.node('release', { actor: rollout({ servers: refs, from: 'old', to: 'new', at: s(1), strategy }) });
     const workload = openLoop({ gap: constant(ms(20)) });
-    world.node('users', { actor: client({ ...requestMix({ does: true }), target: refs, workload, deadline: s(1) }) });
+    world.node('users', {
+      actor: client({ ...requestMix({ sideEffects: true }), target: refs, workload, timeout: s(1) }),
+    });
     return seconds.map((second) => {
       drive(world, s(second));
       const has = refs.filter(({ id }) => world.named(id).state.version === 'new').length;
@@ -259,7 +263,7 @@ describe('a server that is redeployed', () => {
     const strategy = recreate();
     world.node('release', { actor: rollout({ servers: [target], from: 'old', to: 'new', at: s(1), strategy }) });
     const workload = openLoop({ gap: constant(ms(10)), until: s(3) });
-    world.node('users', { actor: client({ ...requestMix({ does: true }), target, workload, deadline: s(1) }) });
+    world.node('users', { actor: client({ ...requestMix({ sideEffects: true }), target, workload, timeout: s(1) }) });
     drive(world, s(5));
     const of = (node: string, name: string) => world.metrics.counter(node, name).value;
     return { cutOff: of('s', 'cut-off'), unknown: of('users', 'info') };
@@ -278,12 +282,12 @@ test('a newly started server is slow, and reports late responses as failures', (
   const world = newWorld();
   const server = { warmUp: { for: s(10), factor: 5 }, late: ms(15), startUp: ms(1) };
   const target = world.node('s', {
-    actor: versionedServer({ versions: { old: {}, new: { service: ms(5) } }, version: 'old', ...server }),
+    actor: versionedServer({ versions: { old: {}, new: { serviceTime: ms(5) } }, version: 'old', ...server }),
   });
   const strategy = recreate();
   world.node('release', { actor: rollout({ servers: [target], from: 'old', to: 'new', at: 0, strategy }) });
   const workload = openLoop({ gap: constant(ms(100)), from: s(1), until: s(19) });
-  world.node('users', { actor: client({ ...requestMix({ does: true }), target, workload, deadline: s(1) }) });
+  world.node('users', { actor: client({ ...requestMix({ sideEffects: true }), target, workload, timeout: s(1) }) });
   drive(world, s(20));
   const { served, failed } = world.named('s').state;
   // Requests take 25 ms at first and 5 ms after ten seconds, so 15 ms halfway.
@@ -296,7 +300,7 @@ test('a newly started server is slow, and reports late responses as failures', (
 test('options that a strategy replaces are rejected', () => {
   const servers = [{ id: 's', index: 0 }];
   const plan = { servers, from: 'old', to: 'new', at: 0, strategy: rolling() };
-  expect(() => rollout({ ...plan, atOnce: 2 })).toThrow(
+  expect(() => rollout({ ...plan, batchSize: 2 })).toThrow(
     'rollout.batchSize: got 2, expected no value when a strategy is given',
   );
   expect(() => rollout({ ...plan, strategy: 'rolling' as never })).toThrow('rollout.strategy');

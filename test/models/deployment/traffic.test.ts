@@ -37,7 +37,9 @@ function service(versions, options = {}, isSpare = true) {
   const split = world.node('split', { actor: trafficSplit({ sides, ...options }) });
   for (let i = 1; i <= 10; i++) {
     const workload = openLoop({ gap: ms(100) });
-    world.node(`u${i}`, { actor: client({ ...requestMix({ does: true }), target: split, workload, deadline: s(1) }) });
+    world.node(`u${i}`, {
+      actor: client({ ...requestMix({ sideEffects: true }), target: split, workload, timeout: s(1) }),
+    });
   }
   const versionsOf = ({ servers }) => servers.map(({ id }) => world.named(id).state.version);
   const sum = (name: string, of = 10) =>

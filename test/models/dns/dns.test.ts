@@ -49,7 +49,8 @@ function named({
   const sites = ['a', 'b'].map((id) => world.node(id, { actor: site }));
   const records = sites.map((target, i) => ({ target: target as NodeRef, ...(regions && { region: regions[i] }) }));
   const names = world.node('names', { actor: nameServer({ zone: { shop: { records, routing, ttl } }, ...options }) });
-  for (let i = 1; i <= checkers; i++) world.node(`k${i}`, { actor: healthChecker({ targets: sites, tells: [names] }) });
+  for (let i = 1; i <= checkers; i++)
+    world.node(`k${i}`, { actor: healthChecker({ targets: sites, notify: [names] }) });
   return { world, names };
 }
 
@@ -152,7 +153,7 @@ test('a higher up threshold delays the return of a site', () => {
   const backAfter = (up: number): number => {
     const dns = named({ checkers: 0 });
     const targets = ['a', 'b'].map((id) => dns.world.named(id) as unknown as NodeRef<CheckedProtocol>);
-    dns.world.node('k', { actor: healthChecker({ targets, tells: [dns.names], interval: '10s', up }) });
+    dns.world.node('k', { actor: healthChecker({ targets, notify: [dns.names], interval: '10s', up }) });
     const run = answers(dns, 500);
     run.to(1);
     kill(dns.world, 'a');
@@ -182,7 +183,7 @@ test('a drained site is not returned, although it is healthy', () => {
 test('a resolver queries again only after the TTL, or after its minimum TTL', () => {
   const asked = (holds: string): number => {
     const dns = named({ ttl: '10s', checkers: 0 });
-    const own = dns.world.node('resolver', { actor: resolver({ servers: [dns.names], holds }) });
+    const own = dns.world.node('resolver', { actor: resolver({ servers: [dns.names], minTtl: holds }) });
     answers(dns, 100, own).end();
     return dns.world.metrics.counter('names', 'answers').value;
   };

@@ -61,7 +61,7 @@ function asked(gate: Gateway, instants: readonly number[], options: Partial<Gate
       const one = function* (n: number): Flow {
         yield* ctx.sleep(instants[n] as number);
         try {
-          const reply = yield* ctx.call(target, 'ask', { n }, { deadline: '20s' });
+          const reply = yield* ctx.call(target, 'ask', { n }, { timeout: '20s' });
           replies[n] = reply;
           ends[n] = reply.at;
         } catch (error) {
@@ -138,7 +138,7 @@ describe('over the limit', () => {
   test('a queue is FIFO, drains at the limit’s rate, and rejects beyond its capacity and maxWait', () => {
     const policy = slidingWindowLog({ limit: 1, window: '100ms' });
     const { ends, count, world } = asked(by(policy), [0, 1, 2, 3, 4, ms(100) + 1], {
-      enqueue: { places: 3, longest: '250ms' },
+      enqueue: { capacity: 3, maxWait: '250ms' },
     });
     const passed = [WAY, WAY + ms(100), WAY + ms(200)];
     // The fourth reaches the head at 200 ms and would have to wait until 300 ms. The fifth finds the queue full. The
@@ -155,7 +155,7 @@ describe('over the limit', () => {
       (times, places) => {
         const instants = times.toSorted((a, b) => a - b);
         const policy = tokenBucket({ rate: 5, burst: 2 });
-        const { ends, count, world } = asked(by(policy), instants, { enqueue: { places, longest: '700ms' } });
+        const { ends, count, world } = asked(by(policy), instants, { enqueue: { capacity: places, maxWait: '700ms' } });
         const passed = ends.filter((end) => typeof end === 'number');
         expect(passed).toEqual(passed.toSorted((a, b) => a - b));
         expect(count('admitted')).toBe(passed.length);

@@ -157,7 +157,13 @@ export function chainOf(limiting: Limiting, backend: Backend, options: Options =
   const retry = fixedBackoff({ attempts: 2, base: ms(20), retryable: (error) => error.definite });
   const workload = openLoop({ gap, operations });
   world.node('client', {
-    actor: client<KvProtocol>({ target, workload, deadline, retry, ...kvOperations({ keys: 6, readShare: 0.7 }) }),
+    actor: client<KvProtocol>({
+      target,
+      workload,
+      timeout: deadline,
+      retry,
+      ...kvOperations({ keys: 6, readShare: 0.7 }),
+    }),
   });
   const count = (name: string, node = 'client'): number => world.metrics.counter(node, name).value;
   return { world, count, parts: ['limiter', ...backend.parts] };

@@ -341,7 +341,7 @@ describe('the limiter proxy', () => {
   const bench = (options: Partial<LimiterOptions<ServiceProtocol, unknown>> = {}, rate = 100) => {
     const world = new World({ seed: 'limiter' });
     world.links({ latency: { kind: 'constant', value: 500 } });
-    const service = world.node('s', serverNode({ service: '1ms' }));
+    const service = world.node('s', serverNode({ serviceTime: '1ms' }));
     const policy = tokenBucket({ rate: 50, burst: 10 }) as LimiterPolicy<unknown>;
     const target = world.node('gate', { actor: limiter({ target: service, policy, ...options }) });
     const operation = (_ctx: unknown, n: number) => ({ message: 'request', payload: { key: `user${n % 3}` } }) as const;

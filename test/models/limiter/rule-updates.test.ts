@@ -26,7 +26,7 @@ descriptors:
 function refusals(texts: Readonly<Record<number, string>>, until: number) {
   const world = new World({ seed: 'rules' });
   world.links({ latency: constant(ms(1)) });
-  const target = world.node('service', serverNode({ servers: 8, service: ms(1) }));
+  const target = world.node('service', serverNode({ servers: 8, serviceTime: ms(1) }));
   const from = world.node('store', { actor: kvStore() }) as NodeRef as NodeRef<ComponentProtocol>;
   const gates = Array.from({ length: 5 }, (_, i) =>
     world.node(`g${i}`, {

@@ -261,7 +261,7 @@ describe('a limiter with rules', () => {
   const bench = (text: string, options: Partial<RuleLimiterOptions<ServiceProtocol>> = {}, rate = 100) => {
     const world = new World({ seed: 'rules' });
     world.links({ latency: constant(500) });
-    const service = world.node('s', serverNode({ service: '1ms', servers: 4 }));
+    const service = world.node('s', serverNode({ serviceTime: '1ms', servers: 4 }));
     const rules = parseLimitRules(text);
     const descriptorsOf = (_message: string, payload: unknown): readonly Descriptor[] =>
       String((payload as { key: string }).key)

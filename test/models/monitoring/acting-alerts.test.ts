@@ -54,14 +54,14 @@ describe('an autoscaled pool that scales on alerts', () => {
   }
 
   test('grows at each evaluation while an alert fires, and shrinks afterwards', () => {
-    expect(wanted([1.9, 2.1, 3.1, 4.1, 5.1], { adds: 2 })).toEqual([1, 3, 5, 5, 1]);
+    expect(wanted([1.9, 2.1, 3.1, 4.1, 5.1], { scaleOnAlert: 2 })).toEqual([1, 3, 5, 5, 1]);
   });
 
   test('keeps growing while an alert fires for another instance', () => {
     const world = newWorld();
     const replicas = [1, 2, 3, 4].map((i) => world.node(`r${i}`, serverNode()) as NodeRef);
     const times = { every: s(1), startUp: 0, stabilise: s(1) };
-    const pool = world.node('pool', { actor: autoscaledPool({ replicas, target: 1, adds: 1, ...times }) });
+    const pool = world.node('pool', { actor: autoscaledPool({ replicas, target: 1, scaleOnAlert: 1, ...times }) });
     const of = (instance: string, isFiring: boolean): AlertNotification => ({
       name: 'slow',
       isFiring,
@@ -80,7 +80,7 @@ describe('an autoscaled pool that scales on alerts', () => {
     const world = newWorld();
     const replicas = [1, 2, 3, 4].map((i) => world.node(`r${i}`, serverNode()) as NodeRef);
     const times = { every: s(1), startUp: 0, stabilise: s(1) };
-    const pool = world.node('pool', { actor: autoscaledPool({ replicas, target: 1, adds: 1, ...times }) });
+    const pool = world.node('pool', { actor: autoscaledPool({ replicas, target: 1, scaleOnAlert: 1, ...times }) });
     tells(world, pool as NodeRef, [[0.5, { ...firing('slow'), lasts: s(4) }]]);
     const wanted = [s(4.2), s(9)].map((at) => {
       drive(world, at);
@@ -90,7 +90,7 @@ describe('an autoscaled pool that scales on alerts', () => {
   });
 
   test('ignores alerts that are not in its list', () => {
-    expect(wanted([3.1], { adds: 2, alerts: ['errors'] })).toEqual([1]);
+    expect(wanted([3.1], { scaleOnAlert: 2, alerts: ['errors'] })).toEqual([1]);
   });
 });
 

@@ -16,16 +16,16 @@ import { drive, newWorld, runner } from '../../support/bare-world.ts';
 /** A client calls a shop at these times, and the shop calls its database. Both logs are collected every second. */
 function shop(instants: readonly number[], clock = {}) {
   const world = newWorld();
-  const database = world.node('database', { ...serverNode({ service: constant(ms(2)) }), clock });
+  const database = world.node('database', { ...serverNode({ serviceTime: constant(ms(2)) }), clock });
   const front = world.node(
     'shop',
-    serverNode({ service: constant(ms(1)), calls: [{ target: database, deadline: ms(50) }] }),
+    serverNode({ serviceTime: constant(ms(1)), calls: [{ target: database, timeout: ms(50) }] }),
   );
   const customer = runner(function* (ctx, log) {
     for (const [i, at] of instants.entries()) {
       yield* ctx.sleep(at - ctx.clock.monotonic);
       try {
-        yield* ctx.call(front, 'ask', { op: 'do', operation: `ann-${i}` }, { deadline: ms(100) });
+        yield* ctx.call(front, 'ask', { op: 'do', operation: `ann-${i}` }, { timeout: ms(100) });
       } catch (error) {
         log(String(error));
       }

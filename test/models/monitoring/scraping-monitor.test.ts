@@ -94,7 +94,7 @@ describe('a scraping monitor', () => {
     const server = world.node('a', { actor: busy });
     const pager = world.node('pager', { actor: told });
     const jobs = { web: [server] };
-    world.node('m', { actor: scrapingMonitor({ jobs, rules: rules(alert), tells: [pager], tellsAgain: '2s' }) });
+    world.node('m', { actor: scrapingMonitor({ jobs, rules: rules(alert), notify: [pager], resendInterval: '2s' }) });
     drive(world, s(3.05));
     crash(world, world.named('a'));
     drive(world, s(8.05));
@@ -115,7 +115,7 @@ describe('a scraping monitor', () => {
   });
 
   test('runs out of memory with too many series', () => {
-    const { world } = watched(rules('{ record: x, expr: 1 }'), { memory: 5 });
+    const { world } = watched(rules('{ record: x, expr: 1 }'), { maxSeries: 5 });
     drive(world, s(2));
     expect(world.named('m').status).toBe('crashed');
   });

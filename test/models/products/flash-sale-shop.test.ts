@@ -16,7 +16,12 @@ const rush = (people, options) =>
       build({ world }) {
         const { gate } = flashSaleShop(world, { pieces: 1_000, ...options });
         const workload = openLoop({ gap: '5ms', operations: 200 });
-        const buyers = client({ ...requestMix({ does: true, people }), target: gate, workload, deadline: '5s' });
+        const buyers = client({
+          ...requestMix({ sideEffects: true, users: people }),
+          target: gate,
+          workload,
+          timeout: '5s',
+        });
         world.node('buyers', { actor: buyers });
       },
       checks: () => [],

@@ -29,7 +29,7 @@ function missed(seed: string, delay: number, conflicts: 'append-again' | 'decide
       yield* ctx.sleep(ctx.random.int(WINDOW));
       const command: SwipeCommand = { does: 'like', by, of: by === 'ann' ? 'bob' : 'ann' };
       const payload = { stream: `pair ${pair}`, operation: `${by} ${pair}`, command };
-      yield* ctx.call(server as NodeRef<CommandProtocol<SwipeCommand>>, 'command', payload, { deadline: s(20) });
+      yield* ctx.call(server as NodeRef<CommandProtocol<SwipeCommand>>, 'command', payload, { timeout: s(20) });
     });
   for (let pair = 1; pair <= PAIRS_OF_PEOPLE; pair++)
     for (const by of ['ann', 'bob'] as const) world.node(`${by}${pair}`, { actor: swipe(pair, by) });

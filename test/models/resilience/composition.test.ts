@@ -61,7 +61,7 @@ function chain(order: readonly ('limiter' | 'sidecar' | 'balancer')[], seed = 'c
     target,
     ...kvOperations({ keys: 5 }),
     workload: openLoop({ rate: 100, operations: 200 }),
-    deadline: '400ms',
+    timeout: '400ms',
   });
   world.node('client', { actor });
   return world;
@@ -121,7 +121,7 @@ describe('around the calls of a server and of a client', () => {
   test('a circuit breaker and a fallback keep the server responding while its dependency is down', () => {
     const world = new World({ seed: 'server' });
     world.links({ latency: constant(ms(1)) });
-    const database = world.node('database', serverNode({ servers: 4, service: '5ms' }));
+    const database = world.node('database', serverNode({ servers: 4, serviceTime: '5ms' }));
     const around = [
       fallback({ answer: () => ({ by: 'nobody' }) }),
       circuitBreaker({ openFor: '200ms', probes: 1 }),
@@ -147,7 +147,7 @@ describe('around the calls of a server and of a client', () => {
     const world = new World({ seed: 'client' });
     world.links({ latency: constant(ms(1)) });
     const targets = ['s1', 's2'].map((name) =>
-      world.node(name, serverNode({ servers: 2, service: '5ms', cancellable: true })),
+      world.node(name, serverNode({ servers: 2, serviceTime: '5ms', cancellable: true })),
     );
     const actor = client<ServiceProtocol>({
       target: targets,
@@ -155,8 +155,8 @@ describe('around the calls of a server and of a client', () => {
       operation: () => ({ message: 'request', payload: {} }),
       policies: [hedge({ after: '20ms', budget: { share: 1 } })],
       retry: immediateRetry({ attempts: 2 }),
-      deadline: '300ms',
-      overall: '500ms',
+      timeout: '300ms',
+      overallTimeout: '500ms',
       propagates: true,
       cancels: true,
     });
@@ -174,7 +174,7 @@ describe('around the calls of a server and of a client', () => {
   test('admission policies protect the server itself', () => {
     const world = new World({ seed: 'admission' });
     world.links({ latency: constant(0) });
-    const target = world.node('server', serverNode({ service: '50ms', admission: [bulkhead({ limit: 2 })] }));
+    const target = world.node('server', serverNode({ serviceTime: '50ms', admission: [bulkhead({ limit: 2 })] }));
     world.node('client', { actor: load(target) });
     drive(world, s(20));
     expect(world.metrics.gauge('server', 'bulkhead').toJSON().max).toBe(2);

@@ -65,21 +65,26 @@ describe.each(Object.entries(POLICIES))('%s', (_name, policies) => {
     const targets = ['s1', 's2'].map((name) =>
       world.node(
         name,
-        serverNode({ servers: 2, service: { kind: 'exponential', mean: ms(8) }, errorRate: 0.05, cancellable: true }),
+        serverNode({
+          servers: 2,
+          serviceTime: { kind: 'exponential', mean: ms(8) },
+          errorRate: 0.05,
+          cancellable: true,
+        }),
       ),
     );
     const proxy = world.node('proxy', {
       actor: sidecar<ServiceProtocol>({
         targets,
         policies: policies(),
-        deadline: '100ms',
+        timeout: '100ms',
         propagates: true,
         cancels: true,
       }),
     });
     const operation = (_ctx: unknown, n: number) => ({ message: 'request', payload: { priority: n % 3 } }) as const;
     const workload = openLoop({ rate: 250, operations: 60 });
-    world.node('client', { actor: client<ServiceProtocol>({ target: proxy, operation, workload, deadline: '1s' }) });
+    world.node('client', { actor: client<ServiceProtocol>({ target: proxy, operation, workload, timeout: '1s' }) });
     return world;
   };
   const us = (n: number): number => n;

@@ -82,7 +82,7 @@ function bench(
     actor: sidecar<Scripted>({
       targets,
       policies,
-      deadline: options.deadline ?? '1s',
+      timeout: options.deadline ?? '1s',
       propagates: true,
       keyOf: (_, payload) => (payload as { key?: string }).key ?? '',
     }),
@@ -94,7 +94,7 @@ function bench(
           yield* ctx.sleep(ms(at));
           let ended: string;
           try {
-            ended = yield* ctx.call(proxy, 'ask', { n: n ?? i, ...rest }, { deadline: '1h' });
+            ended = yield* ctx.call(proxy, 'ask', { n: n ?? i, ...rest }, { timeout: '1h' });
           } catch (error) {
             ended = (error as CallError).code;
           }
@@ -401,14 +401,14 @@ test('tied requests start at one server and are cancelled at the other', () => {
   const world = new World({ seed: 'tied' });
   world.links({ latency: constant(100) });
   const targets = ['s1', 's2'].map((name) =>
-    world.node(name, serverNode({ service: { kind: 'exponential', mean: ms(10) }, cancellable: true })),
+    world.node(name, serverNode({ serviceTime: { kind: 'exponential', mean: ms(10) }, cancellable: true })),
   );
   const proxy = world.node('proxy', {
-    actor: sidecar<ServiceProtocol>({ targets, policies: [tiedRequests({ delay: '1ms' })], deadline: '10s' }),
+    actor: sidecar<ServiceProtocol>({ targets, policies: [tiedRequests({ delay: '1ms' })], timeout: '10s' }),
   });
   const operation = () => ({ message: 'request', payload: {} }) as const;
   world.node('client', {
-    actor: client({ target: proxy, operation, workload: openLoop({ rate: 150, until: '5s' }), deadline: '20s' }),
+    actor: client({ target: proxy, operation, workload: openLoop({ rate: 150, until: '5s' }), timeout: '20s' }),
   });
   drive(world, s(40));
   const count = (node: string, name: string): number => world.metrics.counter(node, name).value;

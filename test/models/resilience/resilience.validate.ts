@@ -102,11 +102,11 @@ describe('[S2] client-side throttling; also the unpublished case (4, 1.5)', () =
       const world = new World({ seed });
       world.links({ latency: constant(0) });
       // The server is saturated: it accepts 50 requests per second and rejects the rest immediately.
-      const target = world.node('server', serverNode({ service: constant(s(1) / capacity), queue: 100 }));
+      const target = world.node('server', serverNode({ serviceTime: constant(s(1) / capacity), queue: 100 }));
       const proxy = world.node('proxy', {
         actor: sidecar<ServiceProtocol>({
           targets: [target],
-          deadline: '1h',
+          timeout: '1h',
           policies: [adaptiveThrottle({ multiplier, window: '20s' })],
         }),
       });
@@ -141,11 +141,11 @@ describe('[S4] retries', () => {
     let target = world.node('leaf', serverNode({ errorRate: 1 }));
     const retry = immediateRetry({ attempts });
     for (let layer = 1; layer < layers; layer++) {
-      target = world.node(`layer${layer}`, serverNode({ calls: [{ target, retry, deadline: '1h' }] }));
+      target = world.node(`layer${layer}`, serverNode({ calls: [{ target, retry, timeout: '1h' }] }));
     }
     const operation = () => ({ message: 'request', payload: {} }) as const;
     const workload = openLoop({ rate: 1, operations: 1 });
-    world.node('client', { actor: client({ target, workload, operation, retry, deadline: '1h' }) });
+    world.node('client', { actor: client({ target, workload, operation, retry, timeout: '1h' }) });
     world.start();
     finish(world, s(3600));
     expect(world.metrics.counter('leaf', 'failed').value).toBe(calls);
@@ -186,11 +186,11 @@ function replicated(
   const targets = Array.from({ length: options.servers }, (_, i) =>
     world.node(`s${i + 1}`, serverNode(options.server)),
   );
-  const actor = sidecar<ServiceProtocol>({ targets, policies, deadline: '1h', cancels: options.cancels ?? false });
+  const actor = sidecar<ServiceProtocol>({ targets, policies, timeout: '1h', cancels: options.cancels ?? false });
   const target = world.node('proxy', { actor });
   const operation = () => ({ message: 'request', payload: {} }) as const;
   const workload = openLoop({ rate: options.rate, operations: options.jobs });
-  world.node('client', { actor: client({ target, workload, operation, record: false, deadline: '1h' }) });
+  world.node('client', { actor: client({ target, workload, operation, record: false, timeout: '1h' }) });
   world.start();
   finish(world, Math.ceil((options.jobs / options.rate) * s(1)) + s(30));
   return world;
@@ -200,7 +200,7 @@ describe('[T4] the tail at scale, qualitatively', () => {
   // Slowness is independent per server: one request in a hundred takes a hundred times as long.
   const server: ServerOptions = {
     servers: 50,
-    service: mixture([
+    serviceTime: mixture([
       { weight: 99, of: exponential({ mean: ms(5) }) },
       { weight: 1, of: constant(ms(1_800)) },
     ]),
@@ -226,7 +226,7 @@ describe('[T4] the tail at scale, qualitatively', () => {
       servers: 10,
       rate: 700,
       jobs: 50_000,
-      server: { service: exponential({ mean: ms(10) }), cancellable: true } satisfies ServerOptions,
+      server: { serviceTime: exponential({ mean: ms(10) }), cancellable: true } satisfies ServerOptions,
     };
     const plain = replicated('tied', [], busy);
     const tied = replicated('tied', [tiedRequests({ delay: '1ms' })], busy);

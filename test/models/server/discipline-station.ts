@@ -50,7 +50,10 @@ export interface ClassedRun {
 export function classedStation({ seed, classes, jobs, server = {}, service, trace }: ClassedStation): ClassedRun {
   const world = new World({ seed, ...(trace === undefined ? {} : { trace }) });
   world.links({ latency: { kind: 'constant', value: 0 } });
-  const target = world.node('server', serverNode({ ...server, service: service ?? exponential({ mean: SERVICE }) }));
+  const target = world.node(
+    'server',
+    serverNode({ ...server, serviceTime: service ?? exponential({ mean: SERVICE }) }),
+  );
   const load = classes.reduce((sum, kind) => sum + kind.load, 0);
   const until = Math.round((jobs * SERVICE) / load);
   for (const [i, { load: own, priority, key, within }] of classes.entries()) {
@@ -62,7 +65,7 @@ export function classedStation({ seed, classes, jobs, server = {}, service, trac
     const actor = client({
       target,
       record: false,
-      deadline: '1000h',
+      timeout: '1000h',
       workload: openLoop({ rate: (own * s(1)) / SERVICE }),
       operation: () => ({ message: 'request', payload }),
     });

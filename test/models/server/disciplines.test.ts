@@ -133,7 +133,7 @@ describe.each(table)('%s', (_name, make) => {
                 payload: { priority: n % 3, key: `k${n % 2}`, ...(n % 4 === 0 && { within: ms(50) }) },
               }) as const;
             const workload = openLoop({ rate: 180, operations: 60 });
-            world.node('client', { actor: client<ServiceProtocol>({ target, operation, workload, deadline: '5s' }) });
+            world.node('client', { actor: client<ServiceProtocol>({ target, operation, workload, timeout: '5s' }) });
             const node = world.named('server');
             for (const incident of incidents)
               befall(world, world.named('server'), incident, { lasts: 60, slowdown: 4 });
@@ -174,7 +174,7 @@ function served(
 ) {
   const world = new World({ seed: 'served' });
   world.links({ latency: constant(0) });
-  const target = world.node('server', serverNode({ service: '10ms', ...options }));
+  const target = world.node('server', serverNode({ serviceTime: '10ms', ...options }));
   world.node('app', {
     actor: runner(function* (ctx, log) {
       yield* ctx.all(
@@ -182,7 +182,7 @@ function served(
           yield* ctx.sleep(ms(at));
           let ended = 'ok';
           try {
-            yield* ctx.call(target, 'request', request, { deadline: '100s' });
+            yield* ctx.call(target, 'request', request, { timeout: '100s' });
           } catch (error) {
             ended = (error as CallError).code;
           }
@@ -278,13 +278,13 @@ describe('a request that cannot wait', () => {
   test('is rejected by a full queue, the queue timeout or its own maxWait', () => {
     const { lines } = served({ queue: 1, discipline: lastComeFirstServed() }, [{}, {}, {}]);
     expect(lines).toEqual(['2 queue-full 0', '0 ok 10', '1 ok 20']);
-    expect(served({ patience: constant(ms(7)) }, [{}, {}]).lines).toEqual(['1 queue-timeout 7', '0 ok 10']);
+    expect(served({ maxWait: constant(ms(7)) }, [{}, {}]).lines).toEqual(['1 queue-timeout 7', '0 ok 10']);
   });
 
   test('can be cancelled while it is queued, and is rejected if the cancellation came first', () => {
     const world = new World({ seed: 'cancel' });
     world.links({ latency: constant(0) });
-    const target = world.node('server', serverNode({ service: '10ms', cancellable: true }));
+    const target = world.node('server', serverNode({ serviceTime: '10ms', cancellable: true }));
     world.node('app', {
       actor: runner(function* (ctx, log) {
         const ask = function* (id: string): Flow {

@@ -243,7 +243,7 @@ describe('reneging: M/M/c+M (Erlang A)', () => {
         seed,
         classes: [{ load: rho * c }],
         jobs: 30_000,
-        server: { servers: c, patience: exponential({ mean: Math.round(SERVICE / theta) }) },
+        server: { servers: c, maxWait: exponential({ mean: Math.round(SERVICE / theta) }) },
       }),
     );
     judge([

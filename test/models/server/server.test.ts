@@ -29,7 +29,7 @@ function bench(
 ): Bench {
   const world = new World({ seed: 'server' });
   world.links({ latency: constant(ms(1)) });
-  const target = world.node('s', serverNode({ service: '10ms', ...options, ...place?.(world) }));
+  const target = world.node('s', serverNode({ serviceTime: '10ms', ...options, ...place?.(world) }));
   world.node('app', {
     actor: runner(function* (ctx, log) {
       yield* ctx.all(requests.map((request, i) => ask(target, ctx, request, i, deadline, log)));
@@ -58,7 +58,7 @@ function* ask(
 ): Flow {
   let ended = 'ok';
   try {
-    yield* ctx.call(target, 'request', request, { deadline });
+    yield* ctx.call(target, 'request', request, { timeout: deadline });
   } catch (error) {
     ended = (error as CallError).code;
   }
@@ -118,7 +118,7 @@ describe('deadlines', () => {
 
   test('the remaining time is propagated downstream', () => {
     const { lines, world } = bench({}, [{ within: ms(15) }], s(10), (w) => ({
-      calls: [{ target: w.node('db', serverNode({ service: '50ms' })) }],
+      calls: [{ target: w.node('db', serverNode({ serviceTime: '50ms' })) }],
     }));
     expect(lines).toEqual(['0 timeout 17000']);
     drive(world, s(1));
@@ -128,8 +128,8 @@ describe('deadlines', () => {
 
 describe('downstream calls', () => {
   const twoBelow = (w: World) => [
-    { target: w.node('db1', serverNode({ service: '20ms' })) },
-    { target: w.node('db2', serverNode({ service: '30ms' })) },
+    { target: w.node('db1', serverNode({ serviceTime: '20ms' })) },
+    { target: w.node('db2', serverNode({ serviceTime: '30ms' })) },
   ];
 
   test('add their latencies when sequential', () => {
@@ -140,7 +140,7 @@ describe('downstream calls', () => {
     expect(bench({}, asks(1), s(10), (w) => ({ calls: twoBelow(w), parallel: true })).lines).toEqual(['0 ok 44000']);
   });
 
-  const failing = (w: World) => w.node('db', serverNode({ service: '20ms', errorRate: 1 }));
+  const failing = (w: World) => w.node('db', serverNode({ serviceTime: '20ms', errorRate: 1 }));
 
   test('fail the request when they fail', () => {
     expect(bench({}, asks(1), s(10), (w) => ({ calls: [{ target: failing(w) }] })).lines).toEqual(['0 error 34000']);
