@@ -169,7 +169,7 @@ describe('the load balancer', () => {
     [{ policy: 'round-robin' }, 'balancer.policy: got "round-robin", expected a policy, such as roundRobin()'],
     [{ policy: roundRobin }, 'expected a policy, such as roundRobin()'],
     [{ keyOf: 'user' }, 'balancer.keyOf: got "user", expected a function'],
-    [{ deadline: 0 }, 'balancer.timeout: got 0, expected a duration above 0'],
+    [{ timeout: 0 }, 'balancer.timeout: got 0, expected a duration above 0'],
     [{ idempotent: 'request' }, 'balancer.idempotent: got "request", expected a list of messages'],
     [
       { weights: [1, 2, 1] },
@@ -258,7 +258,7 @@ function probe(options: Partial<LoadBalancerOptions<Echo, unknown>> = {}, server
 
 describe('passive health checks', () => {
   test('each ejection is one base time longer, up to the maximum, and quiet intervals shorten it again', () => {
-    const passive = { failures: 1, ejectFor: '1s', longest: '3s', interval: '5s' } as const;
+    const passive = { failures: 1, ejectFor: '1s', maxEjectFor: '3s', interval: '5s' } as const;
     const { faulty, state, ask, world } = probe({ passive, idempotent: ['ask'] }, 2);
     const ejection = (): number => {
       const backend = state().backends[0];
@@ -313,7 +313,7 @@ describe('passive health checks', () => {
   });
 
   test('a backend that fails half of the time, never in a row, is ejected for its success rate', () => {
-    const passive = { failures: 5, refusals: true, interval: '2s', successRate: { requests: 20 } } as const;
+    const passive = { failures: 5, countRejections: true, interval: '2s', successRate: { requests: 20 } } as const;
     const { faulty, ask, count, state, world } = probe({ passive, attempts: 1 }, 6);
     let asked = 0;
     while (count('ejected') === 0 && asked < 1_000) {

@@ -52,13 +52,13 @@ const shop = (cached) =>
         nodes: postgres,
         failover: 'operator',
         replication: 'semi-sync',
-        service: '2ms',
+        serviceTime: '2ms',
       });
       for (const node of postgres) world.node(node, { actor: replica });
       world.node('operator', { actor: failoverOperator({ nodes: postgres }) });
       const call = {
         target: postgres,
-        deadline: '400ms',
+        timeout: '400ms',
         routing: 'sticky',
         policies: [nextAddress({ addresses: 3 })],
         ...(cached ? { cached: { tier: singleCache(redis) } } : {}),

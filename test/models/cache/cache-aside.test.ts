@@ -202,7 +202,7 @@ describe('leases', () => {
 describe('strict cache-aside', () => {
   test('fails instead of bypassing an unavailable cache, and does not acknowledge a write whose key may still be cached', () => {
     const outcomes = (strict: boolean): string[] => {
-      const setting = { server: { tokens: 'exclusive' as const }, options: { strict, cacheDeadline: ms(5) } };
+      const setting = { server: { tokens: 'exclusive' as const }, options: { strict, cacheTimeout: ms(5) } };
       const body: Body = function* (a, _b, ctx, log) {
         yield* ctx.sleep(ms(50));
         for (const flow of [write(a, ctx, 1), read(a, ctx)]) {
@@ -460,7 +460,7 @@ describe('near caches', () => {
     const make = (options: object) => () => nearCache({ remote: {} as never, capacity: 1, policy: lru(), ...options });
     expect(make({ coherence: 'eventual' })).toThrow(/nearCache\.coherence/);
     expect(make({ trust: 1 })).toThrow(/nearCache\.trust/);
-    const none = { store: {} as Kv, capacity: 1, policy: lru(), feed: { subscribers: [], remembers: 0 } };
+    const none = { store: {} as Kv, capacity: 1, policy: lru(), feed: { subscribers: [], retain: 0 } };
     expect(() => cache(none)).toThrow(/cache\.feed\.retain/);
   });
 });

@@ -292,7 +292,7 @@ describe('write-behind', () => {
   test('rejects invalid options', () => {
     const make = (options: object) => () => writeBehind({ store: {} as Kv, capacity: 1, policy: lru(), ...options });
     expect(make({ batch: 0 })).toThrow(/writeBehind\.batch.*at least 1/);
-    expect(make({ mostDirty: 1.5 })).toThrow(/writeBehind\.maxDirty/);
+    expect(make({ maxDirty: 1.5 })).toThrow(/writeBehind\.maxDirty/);
     expect(make({ capacity: 0 })).toThrow(/capacity/);
     expect(make({ every: 0 })).toThrow('writeBehind.every: got 0, expected a duration above 0');
     expect(make({ every: 'soon' })).toThrow(/writeBehind\.every/);

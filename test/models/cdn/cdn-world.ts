@@ -57,7 +57,7 @@ export function cdnWorld(options: CdnWorldOptions = {}): CdnWorld {
   const own = {
     capacity: 100,
     policy: lru(),
-    deadline: s(2),
+    timeout: s(2),
     ...(synced ? { purges: { log: origin } } : {}),
     ...options.edge,
   };

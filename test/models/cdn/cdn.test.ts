@@ -214,7 +214,7 @@ describe('[A3e] with the defaults of CloudFront', () => {
         for (const asked of [read('k'), read('l'), write('k', 'v')]) {
           let end = 'answered';
           try {
-            yield* ctx.call(cdn.edges[0], 'ask', asked, { deadline: s(100) });
+            yield* ctx.call(cdn.edges[0], 'ask', asked, { timeout: s(100) });
           } catch {
             end = 'failed';
           }

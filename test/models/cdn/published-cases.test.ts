@@ -43,7 +43,7 @@ describeIfPresent(path, '[A3a] published cases of HTTP caching', () => {
   test.each(Object.entries({ ...others, trafficserver: trafficServer }))(
     '%s passes and fails the same cases as in the published results',
     (name, product) => {
-      const own = { ...product, deadline: '1s', ...(name === 'varnish' ? SET.varnish : {}) } as const;
+      const own = { ...product, timeout: '1s', ...(name === 'varnish' ? SET.varnish : {}) } as const;
       const judged = cases().filter(({ results }) => VERDICTS[results[name] ?? ''] !== undefined);
       const found = judged.map(({ id, requests }) => [id, broken(requests, own).length === 0]);
       expect(found).toEqual(judged.map(({ id, results }) => [id, VERDICTS[results[name] as string]]));

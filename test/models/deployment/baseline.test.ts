@@ -6,8 +6,8 @@ import { drive, newWorld } from '../../support/bare-world.ts';
 
 function stageAfter(errorRate) {
   const world = newWorld();
-  const versions = { old: { service: ms(3) }, new: { service: ms(3), errorRate } };
-  const server = { versions, warmUp: { for: s(10), factor: 4 }, late: ms(10) };
+  const versions = { old: { serviceTime: ms(3) }, new: { serviceTime: ms(3), errorRate } };
+  const server = { versions, warmUp: { for: s(10), factor: 4 }, maxLatency: ms(10) };
   const servers = rolloutService({ world, duration: s(30), servers: 8, spare: 2, server, rate: 100 });
   const steps = [{ weight: 20 }, { pause: s(8) }, { weight: 50 }, { pause: s(5) }];
   const strategy = steppedCanary({ steps, analysis: { interval: s(2), successRate: 0.75 }, baseline: 1 });

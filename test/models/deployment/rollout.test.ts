@@ -94,7 +94,12 @@ describe('a release', () => {
   const canary = { requests: 100, failures: 0.05 };
 
   test('of a good version reaches every server', () => {
-    expect(ended({ old: {}, new: { service: constant(ms(2)) } }, { canary })).toEqual(['done', 'new', 'new', 'new']);
+    expect(ended({ old: {}, new: { serviceTime: constant(ms(2)) } }, { canary })).toEqual([
+      'done',
+      'new',
+      'new',
+      'new',
+    ]);
   });
 
   test('is rolled back if the canary fails requests', () => {

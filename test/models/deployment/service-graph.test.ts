@@ -34,7 +34,7 @@ function ask(graph: ServiceGraph, entry: string, requests = 1) {
   };
 }
 
-const LEAVES = { a: { service: '10ms' }, b: { service: '20ms' } } as const;
+const LEAVES = { a: { serviceTime: '10ms' }, b: { serviceTime: '20ms' } } as const;
 
 describe('a service graph', () => {
   test('has a node for each replica, in the role of its service', () => {

@@ -22,7 +22,7 @@ function load(seed: string, graph: ServiceGraph, rate: number, jobs: number): Wo
   return world;
 }
 
-const instant = { servers: 100_000, service: constant(0) } as const;
+const instant = { servers: 100_000, serviceTime: constant(0) } as const;
 
 describe('[T1] one slow response makes the request slow', () => {
   test.each([
@@ -32,12 +32,12 @@ describe('[T1] one slow response makes the request slow', () => {
   ])('each leaf is slow with probability %d, fan-out of %d', (p, n, slow, jobs) => {
     const leaf = {
       servers: 100_000,
-      service: mixture([
+      serviceTime: mixture([
         { weight: 1 - p, of: constant(ms(1)) },
         { weight: p, of: constant(s(1)) },
       ]),
     };
-    const front = { ...instant, parallel: true, calls: [{ to: 'leaf', times: n, deadline: '10h' }] };
+    const front = { ...instant, parallel: true, calls: [{ to: 'leaf', times: n, timeout: '10h' }] };
     const figures = seedsFor(`t1/${p}`, SEEDS).map((seed) => {
       const latency = load(seed, { front, leaf }, 100, jobs).metrics.histogram('client', 'latency');
       // There are only two latencies, so the mean gives the fraction of slow requests.
@@ -49,8 +49,8 @@ describe('[T1] one slow response makes the request slow', () => {
   test.each([3, 5, 10])('the slowest of %d exponential responses', (n) => {
     let harmonic = 0;
     for (let i = 1; i <= n; i++) harmonic += 1 / i;
-    const leaf = { servers: 100_000, service: exponential({ mean: ms(100) }) };
-    const front = { ...instant, parallel: true, calls: [{ to: 'leaf', times: n, deadline: '10h' }] };
+    const leaf = { servers: 100_000, serviceTime: exponential({ mean: ms(100) }) };
+    const front = { ...instant, parallel: true, calls: [{ to: 'leaf', times: n, timeout: '10h' }] };
     const figures = seedsFor(`t1/max/${n}`, SEEDS).map(
       (seed) => load(seed, { front, leaf }, 100, 10_000).metrics.histogram('client', 'latency').mean / ms(100),
     );
@@ -65,8 +65,8 @@ describe('[T2] fork-join of two M/M/1 queues; also the unpublished load 0.6', ()
     [0.8, 7, 60_000],
     [0.9, 13.875, 120_000],
   ])('load %d', (rho, published, jobs) => {
-    const leaf = { replicas: 2, service: exponential({ mean: ms(10) }) };
-    const front = { ...instant, parallel: true, calls: [{ to: 'leaf', replicas: 'each', deadline: '10h' }] } as const;
+    const leaf = { replicas: 2, serviceTime: exponential({ mean: ms(10) }) };
+    const front = { ...instant, parallel: true, calls: [{ to: 'leaf', replicas: 'each', timeout: '10h' }] } as const;
     const figures = seedsFor(`t2/${rho}`, SEEDS).map(
       (seed) => load(seed, { front, leaf }, rho * 100, jobs).metrics.histogram('client', 'latency').mean / ms(10),
     );

@@ -255,7 +255,7 @@ describe('a server that is redeployed', () => {
   /** Returns the outcomes of 50 ms requests at 100 per second, when the only server is redeployed after a second. */
   function counted(server) {
     const world = newWorld();
-    const versions = { old: { service: constant(ms(50)) }, new: {} };
+    const versions = { old: { serviceTime: constant(ms(50)) }, new: {} };
     const target = world.node('s', {
       cpu: { servers: 100 },
       actor: versionedServer({ versions, version: 'old', startUp: ms(1), ...server }),
@@ -280,7 +280,7 @@ describe('a server that is redeployed', () => {
 
 test('a newly started server is slow, and reports late responses as failures', () => {
   const world = newWorld();
-  const server = { warmUp: { for: s(10), factor: 5 }, late: ms(15), startUp: ms(1) };
+  const server = { warmUp: { for: s(10), factor: 5 }, maxLatency: ms(15), startUp: ms(1) };
   const target = world.node('s', {
     actor: versionedServer({ versions: { old: {}, new: { serviceTime: ms(5) } }, version: 'old', ...server }),
   });

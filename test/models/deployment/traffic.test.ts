@@ -89,7 +89,7 @@ describe('blue-green', () => {
   });
 
   test('changes nothing if the new version never becomes ready', () => {
-    const pace = { progressDeadline: s(5), takesBack: true, keepWarm: 0 };
+    const pace = { progressDeadline: s(5), rollBack: true, keepWarm: 0 };
     const { stages, seen } = released(
       (sides) => blueGreen({ ...sides, ...pace }),
       { old: {}, new: { getsReady: false } },
@@ -139,7 +139,7 @@ describe('[A13d] a canary that gets a growing share of the requests', () => {
 
   test('is rolled back on the other servers even while a canary is down', () => {
     const at = service({ old: {}, new: {} });
-    const pace = { interval: s(2), maxWeight: 10, progressDeadline: s(5), takesBack: true };
+    const pace = { interval: s(2), maxWeight: 10, progressDeadline: s(5), rollBack: true };
     const strategy = trafficCanary({ split: at.split, servers: at.next.servers, ...pace });
     const plan = { servers: at.live.servers, from: 'old', to: 'new', at: s(1), strategy };
     at.world.node('release', { actor: rollout(plan) });
@@ -227,7 +227,7 @@ describe('a traffic split', () => {
   });
 
   test('counts late responses as failures', () => {
-    const { world, seen } = service({ old: { service: constant(ms(30)) } }, { late: ms(20) });
+    const { world, seen } = service({ old: { serviceTime: constant(ms(30)) } }, { maxLatency: ms(20) });
     drive(world, s(2));
     expect(seen().live.failed).toBe(seen().live.served);
   });

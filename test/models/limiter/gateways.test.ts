@@ -172,13 +172,15 @@ describe('over the limit', () => {
   test('rejects invalid options', () => {
     const policy = tokenBucket({ rate: 1 });
     const made = (options: object) => () => limiter({ target: { id: 'x', index: 0 }, policy, ...options });
-    expect(made({ enqueue: { places: 0 } })).toThrow('limiter.enqueue.capacity: got 0, expected an integer');
-    expect(made({ enqueue: { places: 1, longest: 'soon' } })).toThrow('limiter.enqueue.longest: got "soon"');
+    expect(made({ enqueue: { capacity: 0 } })).toThrow('limiter.enqueue.capacity: got 0, expected an integer');
+    expect(made({ enqueue: { capacity: 1, maxWait: 'soon' } })).toThrow('limiter.enqueue.maxWait: got "soon"');
     expect(made({ soft: 'often' })).toThrow('limiter.soft: got "often"');
-    expect(made({ soft: true, enqueue: { places: 1 } })).toThrow('limiter.enqueue: got {"places":1}, expected nothing');
+    expect(made({ soft: true, enqueue: { capacity: 1 } })).toThrow(
+      'limiter.enqueue: got {"capacity":1}, expected no queue',
+    );
     expect(made({ policy: 'tokenBucket' })).toThrow('limiter.policy: got "tokenBucket", expected one such as token');
     expect(made({ keyOf: 'user' })).toThrow('limiter.keyOf: got "user", expected a function');
-    expect(made({ deadline: 0 })).toThrow('limiter.deadline: got 0, expected a duration above 0');
+    expect(made({ timeout: 0 })).toThrow('limiter.timeout: got 0, expected a duration above 0');
     expect(() => limitStore({ policy: 'tokenBucket' as never })).toThrow('limitStore.policy: got "tokenBucket"');
     expect(() =>
       centralLimiter({ target: { id: 'x', index: 0 }, store: { id: 's', index: 1 }, counting: 'scripted' as never }),

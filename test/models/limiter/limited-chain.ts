@@ -73,7 +73,7 @@ const LIMITERS: Readonly<Record<string, Limiting>> = {
   'sliding window log with a line': local(
     (limit) => slidingWindowLog({ limit }),
     { times: 1 },
-    { enqueue: { places: 4, longest: '80ms' } },
+    { enqueue: { capacity: 4, maxWait: '80ms' } },
   ),
   rules: {
     times: 2,

@@ -25,7 +25,7 @@ export interface ClassedStation {
   readonly classes: readonly RequestClass[];
   /** The total number of jobs across all classes. */
   readonly jobs: number;
-  readonly server?: Omit<ServerOptions, 'service'>;
+  readonly server?: Omit<ServerOptions, 'serviceTime'>;
   /**
    * The service time distribution.
    * @defaultValue Exponential.

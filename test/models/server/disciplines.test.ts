@@ -123,7 +123,7 @@ describe.each(table)('%s', (_name, make) => {
               service,
               discipline: make(),
               queue: 20,
-              patience: exponential({ mean: ms(200) }),
+              maxWait: exponential({ mean: ms(200) }),
               cancellable: true,
             };
             const target = world.node('server', serverNode(options));
