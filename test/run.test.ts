@@ -99,7 +99,7 @@ describe('a run', () => {
   test('meets its expectation when every check holds', () => {
     const result = toy();
     expect(result).toMatchObject({ status: 'held', expectation: { met: true } });
-    expect(result.verdicts.map(({ check }) => check)).toContain('goodput returns');
+    expect(result.verdicts.map(({ check }) => check)).toContain('goodput recovers');
   });
 
   test('meets its expectation when the check that it names is violated', () => {
@@ -117,7 +117,7 @@ describe('a run', () => {
   });
 
   test.each([
-    [{ seed: '' }, 'seed: got "", expected a non-empty text'],
+    [{ seed: '' }, 'seed: got "", expected a non-empty string'],
     [{ seed: 'x', params: { gap: 'soon' } }, 'params.gap: got "soon", expected a duration'],
     [{ seed: 'x', params: { gapp: 1 } }, 'params.gapp: got 1, expected one of the parameters gap, limit, faulty'],
     [{ seed: 'x', limits: { maxEvents: 0 } }, 'limits.maxEvents: got 0, expected an integer of at least 1'],
@@ -239,7 +239,7 @@ describe('state checks', () => {
   test('eventually accepts a condition that is true when its window starts, but not one that was true only earlier', () => {
     expect(quiet('2s')).toEqual([
       ['held', 'at 3.0000 s'],
-      ['violated', expect.stringContaining('a is idle had not come true')],
+      ['violated', expect.stringContaining('a is idle had not become true')],
     ]);
   });
 
@@ -251,12 +251,12 @@ describe('state checks', () => {
   test('goodput that does not recover is a violation', () => {
     const scenario = { ...toyScenario, checks: () => [] };
     const result = run(scenario, { seed: 'x', faults: [pause({ node: 'client', at: '3s', for: '1s' })] });
-    expect(result.verdicts.map(({ check, status }) => [check, status])).toEqual([['goodput returns', 'held']]);
+    expect(result.verdicts.map(({ check, status }) => [check, status])).toEqual([['goodput recovers', 'held']]);
     const cut = run(
       { ...scenario, build: ({ world, ...rest }) => toyScenario.build({ ...rest, world: slowAfter(world) }) },
       { seed: 'x', params: { faulty: true } },
     );
-    expect(cut.verdicts[0]).toMatchObject({ check: 'goodput returns', status: 'violated' });
+    expect(cut.verdicts[0]).toMatchObject({ check: 'goodput recovers', status: 'violated' });
   });
 });
 
@@ -303,7 +303,7 @@ describe('a repro', () => {
   });
 
   test.each([
-    ['violated', [], 'expected the checks that were'],
+    ['violated', [], 'expected the ids of the violated checks'],
     ['held', ['all are counted'], 'expected none, as status is held'],
   ])('is rejected if its status is %s and its violated checks are %j', (status, violated, message) => {
     expect(() => parseRepro({ ...reproOf(toy()), status, violated })).toThrow(message);
@@ -389,8 +389,8 @@ describe('a scenario', () => {
 
   test.each([
     ['name', 'Not Kebab', 'a short kebab-case name'],
-    ['question', '', 'one line that says what the scenario answers'],
-    ['build', undefined, 'a function that places the nodes'],
+    ['question', '', 'one line that states the question'],
+    ['build', undefined, 'a function that adds the nodes'],
     ['checks', [], 'a function that returns the checks'],
     ['expect', undefined, 'holds(), violates(check)'],
     ['recovery', 'soon', 'a duration'],

@@ -148,7 +148,7 @@ describe('a sweep', () => {
     [{ grid: { gap: ['soon'] } }, /params\.gap.*soon/],
     [{ grid: { gap: ['1ms'] }, params: { gap: '2ms' } }, /params\.gap.*does not vary/],
     [{ grid: {}, replications: 0 }, /replications.*0.*from 1 to 100000/],
-    [{ grid: {}, figures: ['latency.p98'] }, /figures.*latency\.p98.*did you mean "latency\.p9/],
+    [{ grid: {}, metrics: ['latency.p98'] }, /metrics.*latency\.p98.*did you mean "latency\.p9/],
     [{ grid: {}, seed: '' }, /seed.*non-empty/],
     [{ grid: { limit: Array.from({ length: 10_001 }, (_, i) => i + 1) } }, /grid.*10001.*at most 10000/],
   ])('rejects %j', (options, message) => {
@@ -270,13 +270,13 @@ describe('capacity', () => {
   });
 
   test.each([
-    [{ load: 'rates' }, /load.*rates.*a number: rate, attempts.*did you mean "rate/],
+    [{ load: 'rates' }, /load.*rates.*a numeric parameter: rate, attempts.*did you mean "rate/],
     [{ load: 'faultFor' }, /load.*faultFor/],
     [{ objectives: [] }, /at least one objective/],
     [{ precision: 0 }, /precision/],
     [{ from: 100, to: 50 }, /to.*50.*more than from/],
     [{ to: 1000 }, /to.*1000.*at most 225|to.*1000.*from 1 to 225/],
-    [{ objectives: [parseObjective('latenci.p99 <= 1')] }, /figures.*latenci.p99.*did you mean "latency\.p99/],
+    [{ objectives: [parseObjective('latenci.p99 <= 1')] }, /metrics.*latenci.p99.*did you mean "latency\.p99/],
   ])('rejects %j', (options, message) => {
     expect(() => find(options)).toThrow(message);
   });
@@ -365,7 +365,7 @@ describe('a service that stops for two seconds', () => {
     ['a paced closed loop', closedLoop({ users: 1, pace: '10ms' })],
   ])('is slow for %s: latency counts from when a request was due', (_name, workload) => {
     const result = run(stopped(workload), { seed: 'stopped' });
-    expect(result.verdicts).toMatchObject([{ check: 'requests are answered in time', status: 'violated' }]);
+    expect(result.verdicts).toMatchObject([{ id: 'requests are answered in time', status: 'violated' }]);
     expect(runMetrics(result).get('latency.p95')).toBeGreaterThan(s(1));
     // `intendedAt` is present only if the operation started late.
     for (const { intendedAt, invokedAt } of result.operations) expect(intendedAt ?? -1).toBeLessThan(invokedAt);
@@ -373,7 +373,7 @@ describe('a service that stops for two seconds', () => {
 
   test('is slow for closed-loop users, because their unsent requests count too', () => {
     const result = run(stopped(closedLoop({ users: 1, think: '9ms' })), { seed: 'stopped' });
-    expect(result.verdicts).toMatchObject([{ check: 'requests are answered in time', status: 'violated' }]);
+    expect(result.verdicts).toMatchObject([{ id: 'requests are answered in time', status: 'violated' }]);
     expect(runMetrics(result).get('latency.p95')).toBeGreaterThan(s(1));
   });
 });

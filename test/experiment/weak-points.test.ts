@@ -86,7 +86,7 @@ describe('weak points', () => {
       checks: () => [],
       expect: holds(),
     });
-    expect(() => baselineRun(silent)).toThrow('one whose clients are answered');
+    expect(() => baselineRun(silent)).toThrow('a scenario with successful requests');
   });
 });
 

@@ -207,7 +207,7 @@ describe('a series of levels', () => {
     const series = new LevelSeries();
     series.set(10, 1);
     expect(() => series.set(9, 1)).toThrow('time went back from 10 to 9 us');
-    expect(() => series.set(11, -1)).toThrow('level -1, expected none below 0');
+    expect(() => series.set(11, -1)).toThrow('level -1, expected at least 0');
   });
 });
 

@@ -326,7 +326,7 @@ describe('an invalid distribution is rejected with its path', () => {
           [1, 2],
         ],
       },
-      'latency.points[1][1]: got 2, expected values that never fall',
+      'latency.points[1][1]: got 2, expected non-decreasing values',
     ],
     [{ kind: 'mixture', parts: [] }, 'latency.parts: got []'],
     [{ kind: 'mixture', parts: [{ weight: 0, of: 1 }] }, 'latency.parts[0].weight: got 0'],

@@ -84,7 +84,7 @@ describe('a user’s project', () => {
 
   test('passes its correct design under random schedules', () => {
     expect(told).toContain('PASS ./store.test.ts');
-    expect(told).toContain('✓ the store is linearizable and comes back, whatever breaks');
+    expect(told).toContain('✓ the store is linearizable and recovers under any faults');
   });
 
   test('reports a naive design’s violation with the shrunk schedule, the seed and the replay command', () => {

@@ -260,7 +260,7 @@ describe('the rules of flows and steps', () => {
         const nap = ctx.sleep(1);
         yield* ctx.all([nap, nap]);
       }),
-    ).toThrow('waited for once only');
+    ).toThrow('awaited only once');
   });
 
   test('a step must not call ctx.update', () => {
