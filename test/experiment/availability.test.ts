@@ -13,7 +13,7 @@ function availabilityOf(step: string, change = (text: string): string => text): 
   const file = readdirSync(FOLDER).find((name) => name.endsWith(`${step}.yaml`)) as string;
   const text = readFileSync(`${FOLDER}/${file}`, 'utf8')
     .replace('200/s | 2000/s', '20/s')
-    .replace('run: 8s', 'run: 5s');
+    .replace('duration: 8s', 'duration: 5s');
   const { design, problems } = parseDesign(change(text), step);
   expect(problems).toEqual([]);
   return measureAvailability(scenarioOf(design), { machines: machinesOf(design), sites: [], seed: '1' });
@@ -30,7 +30,7 @@ test.each([
 });
 
 test('machines that fail more often make a system less available', () => {
-  const often = availabilityOf('database-apart', (text) => text.replace('every 199h', 'every 9h'));
+  const often = availabilityOf('database-apart', (text) => text.replace('mtbf: 199h', 'mtbf: 9h'));
   expect(often.availability).toBeCloseTo(0.99 * 0.9, 6);
 });
 

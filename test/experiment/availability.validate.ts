@@ -7,12 +7,12 @@ import { crash, measureAvailability, RandomStream, run, s, schedule, type Fault 
 const design = (length: string) =>
   parseDesign(
     `question: x
-run: ${length}
-parts:
-  users: { is: clients, rate: 10/s, calls: front }
-  front: { is: balancer, probes: every 100ms, calls: web }
-  web: { is: server, copies: 2, fails: every 90s, repaired: after 10s, calls: data }
-  data: { is: store, fails: every 190s, repaired: after 10s }
+duration: ${length}
+components:
+  users: { type: clients, rate: 10/s, calls: front }
+  front: { type: load balancer, health check: every 100ms, calls: web }
+  web: { type: server, instances: 2, mtbf: 90s, mttr: 10s, calls: data }
+  data: { type: kv store, mtbf: 190s, mttr: 10s }
 `,
     'random-failures',
   ).design;

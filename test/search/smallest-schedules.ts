@@ -1,7 +1,7 @@
 /** The expected shrinking results for the naive designs. */
 
 /**
- * The number of faults in the smallest known failing schedule, by design and check. The canary fails without any fault.
+ * The number of faults in the smallest known failing schedule, by design and check id. The canary fails without any fault.
  */
 export const SMALLEST: Readonly<Record<string, Readonly<Record<string, number>>>> = {
   'asymmetric-partition': { 'no acknowledged write is lost': 1 },

@@ -10,7 +10,7 @@ import { inShard } from '../support/shard.ts';
 
 const SCHEDULES = Number(process.env.ORRERY_SCHEDULES ?? 4);
 if (!Number.isSafeInteger(SCHEDULES) || SCHEDULES < 1)
-  throw new Error('ORRERY_SCHEDULES: a whole number of at least 1');
+  throw new Error('ORRERY_SCHEDULES: expected an integer of at least 1');
 
 const sound = scenarios.filter((scenario) => scenario.expect(readParams(scenario.params)).kind === 'holds');
 

@@ -1,0 +1,14 @@
+import { expect, test } from '@jest/globals';
+import { scenarios } from '../../scenarios/index.ts';
+import { readParams } from '../../sim/index.ts';
+import { namedCheck } from './named-check.ts';
+import { SMALLEST } from './smallest-schedules.ts';
+
+test('every expected violation of a bundled design has a smallest known schedule', () => {
+  const missing = scenarios.flatMap((scenario) => {
+    const expected = scenario.expect(readParams(scenario.params));
+    const ids = expected.kind === 'violates' ? expected.checks.map((name) => namedCheck(scenario, name).id) : [];
+    return ids.filter((id) => SMALLEST[scenario.name]?.[id] === undefined).map((id) => `${scenario.name}: ${id}`);
+  });
+  expect(missing).toEqual([]);
+});
