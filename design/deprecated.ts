@@ -10,7 +10,7 @@ export {
 export {
   /** @deprecated Use `parseDesign`. */
   parseDesign as readDocument,
-} from './read.ts';
+} from './parse.ts';
 export {
   /** @deprecated Use `designSchema`. */
   designSchema as documentSchema,
@@ -26,11 +26,11 @@ export type {
 export type {
   /** @deprecated Use `ComponentDesign`. */
   ComponentDesign as PartDesign,
-} from './language/topology.ts';
+} from './core/design.ts';
 export type {
   /** @deprecated Use `CheckDesign`. */
   CheckDesign as PromiseDesign,
-} from './language/topology.ts';
+} from './core/design.ts';
 export type {
   /** @deprecated Use `ComponentMachines`. */
   ComponentMachines as PartMachines,
@@ -59,3 +59,11 @@ export type {
   /** @deprecated Use `StaleLockWritesOptions`. */
   StaleLockWritesOptions as LateWriterOptions,
 } from './checks/stale-lock-writes.ts';
+export type {
+  /** @deprecated Use `SourceLocation`. */
+  SourceLocation as DocumentPlace,
+} from './core/design.ts';
+export type {
+  /** @deprecated Use `ParsedDesign`. */
+  ParsedDesign as DocumentReading,
+} from './parse.ts';

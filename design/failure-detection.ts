@@ -1,31 +1,29 @@
 /**
- * Which failures a monitor detects. It detects the failure of a node that it probes, and of a node whose failure alone makes its probes fail.
+ * Determines which failures a monitor detects: those of the nodes that it probes, and of every node whose failure alone makes its probes fail.
  * A probe is a read of one key, so it does not reach optional calls, calls for writes, other shards, or anything behind a queue.
  */
-import { s, type Micros } from '../sim/index.ts';
+import type { Micros } from '../sim/index.ts';
 import { callFilter } from '../models/server/call-filter.ts';
-import { nodesOf, type CallDesign, type ComponentDesign } from './language/topology.ts';
-import { PARTS } from './form.ts';
-import { CDN_TTL, isGroup, onlyOf, valueOf } from './framework/calls.ts';
+import type { CallDesign } from './core/design.ts';
+import { valueOf } from './core/field.ts';
+import { CALL_CACHE, OPTIONAL, requestFilterOf, RETRIES } from './framework/calls.ts';
+import type { Component } from './framework/component-type.ts';
+import { groupSize, isReplicaGroup } from './framework/replication.ts';
 
-type Parts = ReadonlyMap<string, ComponentDesign>;
+type Components = ReadonlyMap<string, Component>;
 
-/** By component: how long caches can hide the failure of one of its nodes. */
+/** Maps each detected component to the time for which caches can hide the failure of one of its nodes. */
 type Detected = ReadonlyMap<string, Micros>;
 
 const PROBE = { op: 'read', key: 'probe' } as const;
 
-/** Types that wait for their calls before they respond to a read. Custom types are assumed to do so. */
-const FORWARDING: readonly string[] = ['balancer', 'limiter', 'cdn', 'server', 'outbox service'];
-
-/** By component: the time within which a monitor has its failed nodes repaired. Components that no such monitor sees are absent. */
-export function monitoredRepairs(all: readonly ComponentDesign[]): ReadonlyMap<string, Micros> {
-  const dependencies = new Dependencies(new Map(all.map((part) => [part.name, part])));
+/** Returns, for each component whose failures a monitor detects, the time within which they are repaired. */
+export function monitoredRepairs(components: Components): ReadonlyMap<string, Micros> {
+  const dependencies = new Dependencies(components);
   return earliest(
-    all.flatMap((monitor) => {
-      const repairs = valueOf<Micros>(monitor, 'repairs');
-      if (repairs === undefined) return [];
-      const least = Math.max(repairs, valueOf<Micros>(monitor, 'probes') ?? s(1));
+    [...components.values()].flatMap((monitor) => {
+      const least = monitor.type.repairTime?.(monitor);
+      if (least === undefined) return [];
       return monitor.calls.flatMap(({ to }) => [new Map([[to, least]]), delayed(dependencies.behind(to), least)]);
     }),
   );
@@ -40,7 +38,7 @@ function earliest(sets: readonly Detected[]): Detected {
 const delayed = (set: Detected, least: Micros): Detected =>
   new Map([...set].map(([name, at]) => [name, Math.max(at, least)]));
 
-/** The failures that are in every set. */
+/** Returns the failures that are in every set. */
 const common = ([first = new Map(), ...others]: readonly Detected[]): Detected =>
   new Map(
     [...first].flatMap(([name, at]) =>
@@ -49,52 +47,44 @@ const common = ([first = new Map(), ...others]: readonly Detected[]): Detected =
   );
 
 class Dependencies {
-  private readonly parts: Parts;
+  private readonly components: Components;
   private readonly known = new Map<string, Detected>();
 
-  constructor(parts: Parts) {
-    this.parts = parts;
+  constructor(components: Components) {
+    this.components = components;
   }
 
-  /** The components whose failure makes a probe of this one fail. */
+  /** Returns the components whose failure makes a probe of this one fail. */
   behind(name: string): Detected {
     const known = this.known.get(name);
     if (known !== undefined) return known;
-    // Ends a cycle of calls.
+    // The empty entry ends the recursion if calls form a cycle.
     this.known.set(name, new Map());
-    const part = this.parts.get(name) as ComponentDesign;
-    const forwards = FORWARDING.includes(part.is) || !Object.hasOwn(PARTS, part.is);
-    const sets = forwards ? part.calls.map((call) => this.through(part, call)) : [];
+    const component = this.components.get(name) as Component;
+    const sets =
+      component.type.probes === undefined ? [] : component.calls.map((call) => this.through(component, call));
     // A load balancer needs only one of its backends.
-    const found = part.is === 'balancer' ? common(sets) : earliest(sets);
+    const found = component.type.picksOneCallee === true ? common(sets) : earliest(sets);
     this.known.set(name, found);
     return found;
   }
 
-  private through(caller: ComponentDesign, call: CallDesign): Detected {
-    const callee = this.parts.get(call.to) as ComponentDesign;
-    if (!isRequired(caller, call, callee)) return new Map();
+  private through(caller: Component, call: CallDesign): Detected {
+    const callee = this.components.get(call.to) as Component;
+    if (!(caller.type.probes?.needs?.(callee) ?? isMadeForProbe(call))) return new Map();
     const own: Detected = new Map(isMasked(caller, call, callee) ? [] : [[call.to, 0]]);
-    return delayed(earliest([own, this.behind(call.to)]), this.cachedFor(caller, call));
-  }
-
-  private cachedFor(caller: ComponentDesign, call: CallDesign): Micros {
-    if (caller.is === 'cdn') return valueOf<Micros>(caller, 'expires') ?? CDN_TTL;
-    const cache = this.parts.get(valueOf<string>(call, 'cached in') ?? '');
-    return cache === undefined ? 0 : (valueOf<Micros>(cache, 'expires') ?? Infinity);
+    const cache = this.components.get(valueOf(call, CALL_CACHE) ?? '') ?? caller;
+    return delayed(earliest([own, this.behind(call.to)]), cache.type.cacheTtl?.(cache) ?? 0);
   }
 }
 
-function isRequired(caller: ComponentDesign, call: CallDesign, callee: ComponentDesign): boolean {
-  if (caller.is === 'outbox service') return callee.is === 'database';
-  if (caller.is === 'balancer' || caller.is === 'limiter') return true;
-  const { only } = onlyOf(call);
-  return call.values['optional'] !== true && (only === undefined || callFilter(only, 'only')(PROBE));
+function isMadeForProbe(call: CallDesign): boolean {
+  const { only } = requestFilterOf(call);
+  return !valueOf(call, OPTIONAL) && (only === undefined || callFilter(only, 'only')(PROBE));
 }
 
-/** Whether another node of the callee serves the probe while one is down. */
-function isMasked(caller: ComponentDesign, call: CallDesign, callee: ComponentDesign): boolean {
-  if (nodesOf(callee).length === 1) return false;
-  if (isGroup(callee) || caller.is === 'balancer' || caller.is === 'cdn') return true;
-  return caller.is !== 'limiter' && (valueOf<number>(call, 'retries') ?? 0) > 0;
+/** Returns whether another node of the callee serves the probe while one is down. */
+function isMasked(caller: Component, call: CallDesign, callee: Component): boolean {
+  if (groupSize(callee) === 1) return false;
+  return isReplicaGroup(callee) || (caller.type.probes?.failsOver ?? valueOf(call, RETRIES) > 0);
 }

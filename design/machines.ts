@@ -1,55 +1,46 @@
-/** The machines of a document: what each part has, how often it fails, what it costs. */
-import { hours, type Micros, type ComponentInstances } from '../sim/index.ts';
+/** The machines of a design: how many each component has, how available they are, and what they cost. */
+import type { ComponentInstances, Micros } from '../sim/index.ts';
 import { repaired } from '../models/estimates/availability.ts';
-import { chosen, nodesOf, type Design, type ComponentDesign, type Values } from './language/topology.ts';
+import type { Design, Values } from './core/design.ts';
+import { valueOf } from './core/field.ts';
+import { coresOf, COST, MTBF, MTTR, REGION, ZONES } from './framework/common-fields.ts';
+import type { Component } from './framework/component-type.ts';
+import { isReplicaGroup } from './framework/replication.ts';
+import { componentName } from './framework/site.ts';
+import { withParams } from './language/overrides.ts';
+import { expandComponents, nodeIdsOf } from './language/topology.ts';
 import { monitoredRepairs } from './failure-detection.ts';
-import { coresOf } from './framework/calls.ts';
 
-/** The copies of one part; `up` 1: they never fail, or are somebody else's. */
+/** The machines of one component or shard. `up` is 1 if the component sets no `mtbf`. */
 export interface ComponentMachines extends ComponentInstances {
-  /** Units that all of them cost. */
+  /** The total cost of the machines, in the units of the `cost` field. */
   readonly cost: number;
-  /** Data centre of each, in the order of `nodes`; empty: all are in the same one. */
+  /** The zone of each machine, in the order of `nodes`. Empty if all are in the same zone. */
   readonly zones: readonly string[];
 }
 
-/** Until somebody has noticed, and put it right. */
-const USUAL_REPAIR = hours(1);
-
-/** Of all parts but clients, under the variants that `params` choose. */
+/** Returns the machines of every component except client groups. `params` selects variants and overrides fields. */
 export const machinesOf = (design: Design, params: Values = {}): readonly ComponentMachines[] => {
-  const first = Object.fromEntries(design.variants.map(({ param, texts }) => [param, texts[0]]));
-  const parts = chosen(design, { ...first, ...params });
-  const repairs = monitoredRepairs(parts);
-  return parts.filter(({ is }) => is !== 'clients').map((part) => machinesIn(part, repairs.get(part.name) ?? Infinity));
+  const components = expandComponents(withParams(design, params));
+  const repairs = monitoredRepairs(components);
+  return [...components.values()]
+    .filter(({ type }) => type.clients === undefined)
+    .map((component) => machinesIn(component, repairs.get(component.name) ?? Infinity));
 };
 
-/** `repairs`: the time within which a monitor has a failed node of this component repaired. */
-function machinesIn(part: ComponentDesign, repairs: Micros): ComponentMachines {
-  const {
-    fails,
-    repaired: mttr = USUAL_REPAIR,
-    costs,
-    zones = [],
-    region,
-    replicas,
-  } = part.values as {
-    readonly fails?: Micros;
-    readonly repaired?: Micros;
-    readonly costs?: number;
-    readonly zones?: readonly string[];
-    readonly region?: string;
-    readonly replicas?: unknown;
-  };
-  const nodes = nodesOf(part);
-  // Zones of two regions may have the same name, and regions without zones are apart as well.
-  const places = region === undefined ? zones : (zones.length === 0 ? [''] : zones).map((zone) => `${region}/${zone}`);
+/** `repairTime` is the time within which a monitor has a failed node of this component repaired. */
+function machinesIn(component: Component, repairTime: Micros): ComponentMachines {
+  const [mtbf, zones = [], region] = [valueOf(component, MTBF), valueOf(component, ZONES), valueOf(component, REGION)];
+  const nodes = nodeIdsOf(component);
+  // Two regions may have zones with the same name, and regions without zones are separate locations too.
+  const locations =
+    region === undefined ? zones : (zones.length === 0 ? [''] : zones).map((zone) => `${region}/${zone}`);
   return {
-    part: part.of ?? part.name,
+    part: componentName(component),
     nodes,
-    up: fails === undefined ? 1 : repaired({ mtbf: fails, mttr: Math.min(mttr, repairs) }),
-    alike: replicas === undefined && part.is !== 'lock service',
-    cost: nodes.length * (costs ?? coresOf(part)),
-    zones: places.length === 0 ? [] : nodes.map((_, i) => places[i % places.length] as string),
+    up: mtbf === undefined ? 1 : repaired({ mtbf, mttr: Math.min(valueOf(component, MTTR), repairTime) }),
+    alike: !isReplicaGroup(component),
+    cost: nodes.length * (valueOf(component, COST) ?? coresOf(component)),
+    zones: locations.length === 0 ? [] : nodes.map((_, i) => locations[i % locations.length] as string),
   };
 }

@@ -1,11 +1,11 @@
 /** The parameters of a design. Fields with variants are declared, so that they are listed; every other field is an open parameter. */
 import { choice, ConfigError, withOpenParams, type Param, type ParamSpecs } from '../sim/index.ts';
+import type { Design, FieldAddress, Values } from './core/design.ts';
 import { isScoped } from './core/scoped-target.ts';
-import type { Design, FieldAddress, Values } from './language/topology.ts';
-import { paramName, siteAt } from './language/field-address.ts';
+import { displayPath, fieldAt, paramName } from './language/field-address.ts';
 import { scaleOf } from './language/field-scale.ts';
-import type { FieldSite } from './language/field-value.ts';
-import { paramText, readParam, resolveParam } from './language/overrides.ts';
+import { withImpliedUnit } from './language/field-value.ts';
+import { paramText, parseParam, resolveParam } from './language/overrides.ts';
 import { problemsWithParams } from './validation/validate.ts';
 
 export function paramsOf(design: Design): ParamSpecs {
@@ -19,17 +19,19 @@ export function paramsOf(design: Design): ParamSpecs {
   return withOpenParams(declared, {
     find(typed, value, field) {
       const address = resolveParam(design, typed, value, field);
-      const name = design.variants.find((one) => paramName(one) === paramName(address))?.param ?? paramName(address);
-      return { name, param: declared[name] ?? fieldParam(design, address) };
+      const name = paramName(design, address);
+      const param = declared[name] ?? fieldParam(design, address);
+      const spelling = typed.slice(typed.lastIndexOf('.') + 1);
+      return { name, param: { ...param, parse: (given, at) => param.parse(withImpliedUnit(spelling, given), at) } };
     },
     check: (values) => checkTogether(design, values),
   });
 }
 
-/** Its values are text, as in the file, so that results and repros show them as they were typed. */
+/** Creates the parameter for a field. Its values are strings, so that results and repros show them as they were typed. */
 function fieldParam(design: Design, address: FieldAddress): Param<string> {
-  const { word, doc } = (siteAt(design, address) as FieldSite).field;
-  const scale = scaleOf(word, writtenValue(design, address));
+  const { type, description: doc } = fieldAt(design, address);
+  const scale = scaleOf(type, writtenValue(design, address));
   return {
     kind: 'text',
     default: '',
@@ -37,7 +39,7 @@ function fieldParam(design: Design, address: FieldAddress): Param<string> {
     ...(scale && { scale }),
     parse(value, field) {
       const text = paramText(value);
-      readParam(design, address, text, field);
+      parseParam(design, address, text, field);
       return text;
     },
   };
@@ -55,7 +57,7 @@ function writtenValue(design: Design, { section, part, to, index = 0, scope, fie
   return (to === undefined ? owner : owner?.calls.find((call) => call.to === to))?.values[field];
 }
 
-/** Throws ConfigError if the design would be rejected with these values written in it. */
+/** @throws ConfigError if the design would be rejected with these values written in it. */
 function checkTogether(design: Design, values: Values): void {
   const defaults = new Map(design.variants.map(({ param, texts }) => [param, texts[0]]));
   const changed = Object.entries(values).filter(([name, value]) => value !== defaults.get(name));
@@ -65,6 +67,6 @@ function checkTogether(design: Design, values: Values): void {
   throw new ConfigError(
     'params',
     changed.map(([name, value]) => `${name}=${String(value)}`).join(' '),
-    `values that keep the design valid:${problems.map(({ path, message }) => `\n  ${path}: ${message}`).join('')}`,
+    `values that keep the design valid:${problems.map(({ path, message }) => `\n  ${displayPath(design, path)}: ${message}`).join('')}`,
   );
 }

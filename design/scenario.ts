@@ -1,22 +1,25 @@
-/** The scenario that a document describes. */
+/** Converts a parsed design to a scenario. */
 import { ConfigError, defineScenario, holds, violates, type Scenario } from '../sim/index.ts';
-import { chosen, nodesAt, type Design, type Values } from './language/topology.ts';
-import { faultsOf } from './build/faults.ts';
-import { MODELS } from './models.ts';
-import { networkOf } from './network.ts';
-import { isAsWritten, withParams } from './language/overrides.ts';
+import { buildChecks, expectedViolations } from './build/checks.ts';
+import { buildFaults } from './build/faults.ts';
+import { buildNodes, networkOf } from './build/nodes.ts';
+import type { Design } from './core/design.ts';
 import type { CustomComponent } from './framework/custom-component.ts';
+import { withParams } from './language/overrides.ts';
 import { paramsOf } from './parameters.ts';
-import { placePart, refsOf } from './build/nodes.ts';
-import { checksOf, expectedOf } from './build/checks.ts';
-import type { Site } from './framework/calls.ts';
 
-/** `own`: the user's own parts, by the word that stands after `is`. */
-export function scenarioOf(design: Design, own: Readonly<Record<string, CustomComponent>> = {}): Scenario {
-  const { name, question, seed, places } = design;
-  for (const [type, make] of Object.entries(own)) {
-    if (typeof make !== 'function')
-      throw new ConfigError(`uses.${type}`, make, 'a module whose default export is made with defineComponent');
+/**
+ * Creates the scenario that a YAML design describes. Every field of the design is a parameter of the scenario.
+ *
+ * @param design A design that `parseDesign` returned without problems.
+ * @param custom The custom component types, by their names under `uses`.
+ * @throws ConfigError if an entry of `custom` is not a function.
+ */
+export function scenarioOf(design: Design, custom: Readonly<Record<string, CustomComponent>> = {}): Scenario {
+  const { name, question, seed } = design;
+  for (const [type, build] of Object.entries(custom)) {
+    if (typeof build !== 'function')
+      throw new ConfigError(`uses.${type}`, build, 'a module whose default export is made with defineComponent');
   }
   return defineScenario({
     name,
@@ -27,27 +30,14 @@ export function scenarioOf(design: Design, own: Readonly<Record<string, CustomCo
     ...(seed === undefined ? {} : { seed }),
     build({ world, params: given, duration }) {
       const effective = withParams(design, given);
-      world.links(networkOf(effective.network));
-      const parts = chosen(effective, {});
-      const nodes = refsOf(parts, world);
-      const named = new Map(parts.map((part) => [part.name, part]));
-      const site: Site = { world, duration, parts: named, nodes, own, use: MODELS, places };
-      for (const part of parts) placePart(part, site);
-      return { parts, nodes, effective };
+      world.links(networkOf(effective));
+      return { effective, site: buildNodes(effective, { world, duration, custom, use: (models) => models }) };
     },
-    faults: ({ parts, effective }) => faultsOf(effective.faults, (target) => nodesAt(target, parts), places),
-    checks: (kept) => [...checksOf(kept.effective.promises, kept, MODELS).values()].flat(),
+    faults: ({ effective, site }) => buildFaults(effective, site),
+    checks: ({ effective, site }) => buildChecks(effective, site),
     expect(given) {
-      const { checks, also } = expectedWith(design, given);
+      const { checks, also } = expectedViolations(design, given);
       return checks.length + also.length === 0 ? holds() : violates(checks, { also });
     },
   });
-}
-
-/** The checks that must be violated, and those that may be. `expect` describes the design as written: other values may fix it. */
-export function expectedWith(design: Design, params: Values): ReturnType<typeof expectedOf> {
-  if (design.broken.length === 0) return { checks: [], also: [] };
-  const effective = withParams(design, params);
-  const { checks, also } = expectedOf(effective, chosen(effective, {}), {});
-  return isAsWritten(design, params) ? { checks, also } : { checks: [], also: [...checks, ...also] };
 }

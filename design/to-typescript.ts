@@ -1,36 +1,36 @@
 /**
- * The scenario of a document as TypeScript, for who outgrows the document. The builders that make the parts write them down here: they are given
- * writers in place of the models, so that what is printed is what runs.
+ * Converts a YAML design to a TypeScript scenario. It runs the normal builders with stand-ins for the models that record their calls, and prints
+ * those calls. The generated code therefore builds exactly the same world.
  */
+import * as engine from '../sim/index.ts';
+import * as designChecks from './checks/index.ts';
 import { durationText, readParams, type NodeRef, type WorldBuilder } from '../sim/index.ts';
-import { chosen, nodesAt, type Design, type ComponentDesign, type Values } from './language/topology.ts';
-import { faultsOf } from './build/faults.ts';
-import { FAULTS } from './language/fault-types.ts';
-import { ENGINE, MODELS, type Models } from './models.ts';
-import { networkOf } from './network.ts';
+import { buildChecks, expectedViolations, type ExpectedViolations } from './build/checks.ts';
+import { buildFaults } from './build/faults.ts';
+import { buildNodes, networkOf } from './build/nodes.ts';
+import type { Design, Values } from './core/design.ts';
 import type { CustomComponent } from './framework/custom-component.ts';
-import { placePart, refsOf } from './build/nodes.ts';
+import type { Site, UseModels } from './framework/site.ts';
 import { withParams } from './language/overrides.ts';
+import { expandComponents } from './language/topology.ts';
 import { paramsOf } from './parameters.ts';
-import { checksOf } from './build/checks.ts';
-import { expectedWith } from './scenario.ts';
 
-/** Marks a call that has been written down. It is the only key of such an object, unless that was spread into another. */
+/** The prefix of the key that holds a recorded call. It is the only key of a marker, unless the marker was spread into another object. */
 const CALL = '\0call ';
 
-interface Written {
+interface RecordedCall {
   readonly name: string;
   readonly args: readonly unknown[];
+  /** The function is the default export of a module under `uses`. */
+  readonly isCustom: boolean;
 }
 
-/** Fields that are durations wherever they stand. */
+/** The options whose numbers are printed as durations, in any model. */
 const DURATIONS = new Set(
-  'at for deadline until within openFor base cap term ttl silence lag visibilityTimeout service every down up stagger window mean median p99 min max per interval lookAgain extra delay busy quiet value from mtbf mttr startUp bake idleAfter lateness'.split(
+  'at for deadline timeout serviceTime maxWait until within openFor base cap term ttl silence lag visibilityTimeout service every down up stagger window mean median p99 min max per interval lookAgain extra delay busy quiet value from mtbf mttr startUp bake idleAfter lateness'.split(
     ' ',
   ),
 );
-
-const MODEL_NAMES = new Set(Object.keys(MODELS).filter((name) => !Object.hasOwn(ENGINE, name)));
 
 const identifier = (name: string): string => {
   const words = name.split(/[^\p{L}\p{N}]+/u).filter((word) => word !== '');
@@ -38,12 +38,12 @@ const identifier = (name: string): string => {
   return /^\p{L}/u.test(joined) ? joined : `its${joined}`;
 };
 
-/** Words of the language, and what the code has of its own. */
-const WORDS =
+/** The reserved words of JavaScript, and the names that the generated code itself uses. */
+const RESERVED_WORDS =
   'arguments await break case catch class const continue debugger default delete do else enum eval export extends false finally for function if implements import in instanceof interface let new null package private protected public return static super switch this throw true try typeof var void while with yield id node world defineScenario holds violates';
 const camelCase = (words: string): string => words.replaceAll(/-(.)/g, (_dash, letter: string) => letter.toUpperCase());
 
-/** What each is called in the code, where nothing else has that name. */
+/** Assigns each name an identifier that is not yet taken. */
 function identifiers(names: readonly string[], taken: Set<string>): ReadonlyMap<string, string> {
   return new Map(
     names.map((name) => {
@@ -56,57 +56,61 @@ function identifiers(names: readonly string[], taken: Set<string>): ReadonlyMap<
   );
 }
 
-/** Whether code speaks of something that has this name. */
-const speaksOf = (code: string, name: string): boolean =>
+/** Returns whether the code contains this identifier. */
+const mentions = (code: string, name: string): boolean =>
   new RegExp(`(?<![\\p{L}\\p{N}])${name}(?![\\p{L}\\p{N}])`, 'u').test(code);
 
 const quoted = (text: string): string =>
   `'${JSON.stringify(text).slice(1, -1).replaceAll('\\"', '"').replaceAll("'", "\\'")}'`;
 const keyText = (key: string): string => (/^[A-Za-z_$][\w$]*$/.test(key) ? key : quoted(key));
 
-/** `params`: values for fields of the design; default: as written, with the first of each variant. */
+/**
+ * Converts a YAML design to the source code of an equivalent TypeScript scenario.
+ *
+ * @param params Values for fields of the design. Other fields keep the value in the file, or their first variant.
+ * @throws ConfigError if a parameter is unknown or invalid.
+ */
 export function designToTypeScript(design: Design, params: Values = {}): string {
-  return new Writer(design, readParams(paramsOf(design), params)).text();
+  const values = readParams(paramsOf(design), params);
+  // A first pass finds the imported names, so that the second can keep the names of variables distinct from them.
+  const draft = new Writer(design, values, []);
+  draft.text();
+  return new Writer(design, values, draft.importedNames()).text();
 }
 
 class Writer {
   private readonly design: Design;
-  private readonly expected: ReturnType<typeof expectedWith>;
-  private readonly parts: readonly ComponentDesign[];
+  private readonly expected: ExpectedViolations;
+  /** The variable name of each component. */
   private readonly names: ReadonlyMap<string, string>;
-  /** Of the user's own parts. */
-  private readonly ownNames: ReadonlyMap<string, string>;
-  private readonly used = new Set<string>(['defineScenario']);
+  /** The name under which each custom type is imported. */
+  private readonly customNames: ReadonlyMap<string, string>;
+  private readonly imported = new Set<string>(['defineScenario']);
   private nodes: ReadonlyMap<string, readonly NodeRef[]> = new Map();
   private calls = 0;
 
-  constructor(design: Design, params: Values) {
+  constructor(design: Design, params: Values, reserved: readonly string[]) {
     this.design = withParams(design, params);
-    this.expected = expectedWith(design, params);
-    this.parts = chosen(design, params);
-    const taken = new Set([...WORDS.split(' '), ...Object.keys(MODELS), ...Object.keys(FAULTS).map(camelCase)]);
-    this.ownNames = identifiers(Object.keys(design.uses), taken);
-    this.names = identifiers(
-      this.parts.map(({ name }) => name),
-      taken,
-    );
+    this.expected = expectedViolations(design, params);
+    const taken = new Set([...RESERVED_WORDS.split(' '), ...reserved]);
+    this.customNames = identifiers(Object.keys(design.uses), taken);
+    this.names = identifiers([...expandComponents(this.design).keys()], taken);
+  }
+
+  importedNames(): readonly string[] {
+    return [...this.imported].toSorted();
   }
 
   text(): string {
     const { name, question, run, seed, uses } = this.design;
-    const build = this.build();
-    const faults = faultsOf(this.design.faults, (target) => nodesAt(target, this.parts), this.design.places).map(
-      (fault) => {
-        // They are named when a schedule has them.
-        return this.callText(camelCase(fault.kind), [{ ...fault, kind: undefined, id: undefined }], 3);
-      },
+    const { site, lines: build } = this.build();
+    // The schedule assigns the ids of faults.
+    const faults = buildFaults(this.design, site).map((fault) =>
+      this.importedCall(camelCase(fault.kind), [{ ...fault, kind: undefined, id: undefined }], 3),
     );
-    const kept = { parts: this.parts, nodes: this.nodes };
-    const checks = [...checksOf(this.design.promises, kept, this.writers()).values()]
-      .flat()
-      .map((check) => this.code(check, 3));
+    const checks = buildChecks(this.design, site).map((check) => this.code(check, 3));
     const expectation = this.expectation();
-    const parts = [...this.names.values()].filter((one) => checks.some((check) => speaksOf(check, one)));
+    const parts = [...this.names.values()].filter((one) => checks.some((check) => mentions(check, one)));
     const argument = parts.length === 0 ? '()' : `({ ${parts.join(', ')} })`;
     const body = [
       `  name: ${quoted(name)},`,
@@ -125,7 +129,7 @@ class Writer {
     ];
     return [
       ...this.imports(),
-      ...Object.entries(uses).map(([part, file]) => `import ${this.ownNames.get(part)} from ${quoted(file)};`),
+      ...Object.entries(uses).map(([part, file]) => `import ${this.customNames.get(part)} from ${quoted(file)};`),
       '',
       'export default defineScenario({',
       ...body,
@@ -136,66 +140,65 @@ class Writer {
 
   private expectation(): string {
     const { checks, also } = this.expected;
-    if (checks.length + also.length === 0) return this.callText('holds', [], 1);
-    return this.callText('violates', also.length === 0 ? [checks] : [checks, { also }], 1);
+    if (checks.length + also.length === 0) return this.importedCall('holds', [], 1);
+    return this.importedCall('violates', also.length === 0 ? [checks] : [checks, { also }], 1);
   }
 
   private imports(): readonly string[] {
-    const own = new Set(this.ownNames.values());
-    const names = [...this.used].filter((name) => !own.has(name)).toSorted();
-    const [engine, models] = [
-      names.filter((name) => !MODEL_NAMES.has(name)),
-      names.filter((name) => MODEL_NAMES.has(name)),
-    ];
-    const line = (from: readonly string[], door: string): string[] =>
-      from.length === 0 ? [] : [`import {\n${from.map((name) => `  ${name},`).join('\n')}\n} from '${door}';`];
-    return [...line(engine, 'orrery'), ...line(models, 'orrery/models')];
+    const entryOf = (name: string): string =>
+      Object.hasOwn(designChecks, name) ? 'orrery/design' : Object.hasOwn(engine, name) ? 'orrery' : 'orrery/models';
+    return ['orrery', 'orrery/design', 'orrery/models'].flatMap((entry) => {
+      const names = this.importedNames().filter((name) => entryOf(name) === entry);
+      return names.length === 0
+        ? []
+        : [`import {\n${names.map((name) => `  ${name},`).join('\n')}\n} from '${entry}';`];
+    });
   }
 
-  /** Writers in place of functions: each gives a mark that stands for its call. */
-  private writerOf(name: string): (...args: readonly unknown[]) => object {
-    return (...args) => ({ [`${CALL}${this.calls++}`]: { name, args } satisfies Written });
+  /** Returns a stand-in for a function. Its result is a marker that represents the call. */
+  private recorder(name: string, isCustom = false): (...args: readonly unknown[]) => object {
+    return (...args) => ({ [`${CALL}${this.calls++}`]: { name, args, isCustom } satisfies RecordedCall });
   }
 
-  private writers(): Models {
-    return Object.fromEntries(Object.keys(MODELS).map((name) => [name, this.writerOf(name)])) as unknown as Models;
-  }
-
-  private build(): readonly string[] {
+  private build(): { readonly site: Site; readonly lines: readonly string[] } {
     const placed: { readonly ref: NodeRef | string; readonly options: unknown }[] = [];
     let index = 0;
     const world = {
       ref: (id: string): NodeRef => ({ id, index: index++ }),
       node: (ref: NodeRef | string, options: unknown) => void placed.push({ ref, options }),
     } as unknown as WorldBuilder;
-    this.nodes = refsOf(this.parts, world);
-    const own = Object.fromEntries(
-      [...this.ownNames].map(([name, word]) => [name, this.writerOf(word) as unknown as CustomComponent]),
+    const custom = Object.fromEntries(
+      [...this.customNames].map(([type, name]) => [type, this.recorder(name, true) as unknown as CustomComponent]),
     );
-    const parts = new Map(this.parts.map((part) => [part.name, part]));
-    const site = { world, duration: this.design.run, parts, nodes: this.nodes, own, use: this.writers(), places: {} };
-    for (const part of this.parts) placePart(part, site);
-    const lines = [`world.links(${this.code(networkOf(this.design.network), 2)});`];
+    const use: UseModels = (models) =>
+      Object.fromEntries(Object.keys(models).map((name) => [name, this.recorder(name)])) as never;
+    const site = buildNodes(this.design, { world, duration: this.design.run, custom, use });
+    this.nodes = site.nodes;
+    const lines = [`world.links(${this.code(networkOf(this.design), 2)});`];
     for (const [name, refs] of this.nodes) {
       const ids = refs.map(({ id }) => quoted(id));
       const made =
         ids.length === 1 ? `world.ref<never>(${ids[0]})` : `[${ids.join(', ')}].map((id) => world.ref<never>(id))`;
       lines.push(`const ${this.names.get(name)} = ${made};`);
     }
-    for (const { ref, options } of oncePerPart(placed, this.nodes, (value) => this.code(value, 2))) {
+    for (const { ref, options } of mergeInstances(placed, this.nodes, (value) => this.code(value, 2))) {
       lines.push(
         ref.includes(' of ') ? `for (${ref}) world.node(node, ${options});` : `world.node(${ref}, ${options});`,
       );
     }
-    return lines.map((line) => `    ${line}`);
+    return { site, lines: lines.map((line) => `    ${line}`) };
   }
 
-  private callText(name: string, args: readonly unknown[], depth: number): string {
-    this.used.add(name);
+  private importedCall(name: string, args: readonly unknown[], depth: number): string {
+    this.imported.add(name);
+    return this.callCode(name, args, depth);
+  }
+
+  private callCode(name: string, args: readonly unknown[], depth: number): string {
     return `${name}(${args.map((arg) => this.code(arg, depth)).join(', ')})`;
   }
 
-  /** A value as code. `key`: the field that it stands in. */
+  /** Prints a value as code. `key` is the name of the option that holds it. */
   private code(value: unknown, depth: number, key = ''): string {
     if (typeof value === 'string') return quoted(value);
     if (typeof value === 'number') return DURATIONS.has(key) && value > 0 ? quoted(durationText(value)) : String(value);
@@ -205,12 +208,13 @@ class Writer {
     if (ref !== undefined) return ref;
     const entries = Object.entries(value).filter(([, field]) => field !== undefined);
     const [only] = entries;
-    if (entries.length === 1 && only?.[0].startsWith(CALL) === true) return this.writtenCode(only[1] as Written, depth);
+    if (entries.length === 1 && only?.[0].startsWith(CALL) === true)
+      return this.recordedCode(only[1] as RecordedCall, depth);
     const { kind, value: fixed } = value as { kind?: unknown; value?: unknown };
     if (kind === 'constant') return this.code(fixed, depth, 'value');
     const fields = entries.map(([name, field]) =>
       name.startsWith(CALL)
-        ? `...${this.writtenCode(field as Written, depth + 1)}`
+        ? `...${this.recordedCode(field as RecordedCall, depth + 1)}`
         : `${keyText(name)}: ${this.code(field, depth + 1, name)}`,
     );
     const inLine = `{ ${fields.join(', ')} }`;
@@ -220,8 +224,8 @@ class Writer {
     return `{\n${fields.map((field) => `${indent}  ${field},`).join('\n')}\n${indent}}`;
   }
 
-  private writtenCode({ name, args }: Written, depth: number): string {
-    return this.callText(name, args, depth);
+  private recordedCode({ name, args, isCustom }: RecordedCall, depth: number): string {
+    return isCustom ? this.callCode(name, args, depth) : this.importedCall(name, args, depth);
   }
 
   private listCode(values: readonly unknown[], depth: number, key: string): string {
@@ -246,8 +250,8 @@ interface Line {
   readonly options: string;
 }
 
-/** Copies that are alike are made in one line. */
-function oncePerPart(
+/** Merges the instances of a component into one loop if they have identical options. */
+function mergeInstances(
   placed: readonly { readonly ref: NodeRef | string; readonly options: unknown }[],
   nodes: ReadonlyMap<string, readonly NodeRef[]>,
   codeOf: (value: unknown) => string,
@@ -258,11 +262,11 @@ function oncePerPart(
   for (const { ref } of placed) {
     if (done.has(ref)) continue;
     const options = texts.get(ref) as string;
-    const copies = [...nodes.values()].find((refs) => refs.length > 1 && refs.includes(ref as NodeRef)) ?? [];
-    const isSame = copies.length > 1 && copies.every((copy) => texts.get(copy) === options);
-    for (const one of isSame ? copies : [ref]) done.add(one);
+    const instances = [...nodes.values()].find((refs) => refs.length > 1 && refs.includes(ref as NodeRef)) ?? [];
+    const isSame = instances.length > 1 && instances.every((instance) => texts.get(instance) === options);
+    for (const one of isSame ? instances : [ref]) done.add(one);
     const name = typeof ref === 'string' ? quoted(ref) : codeOf(ref);
-    lines.push(isSame ? { ref: `const node of ${codeOf(copies)}`, options } : { ref: name, options });
+    lines.push(isSame ? { ref: `const node of ${codeOf(instances)}`, options } : { ref: name, options });
   }
   return lines;
 }

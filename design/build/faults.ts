@@ -1,73 +1,57 @@
-/** The faults of a document as the engine has them. A part stands for all its copies. */
-import { ConfigError, ms, parseFault, type Fault } from '../../sim/index.ts';
-import type { Design, FaultDesign } from '../language/topology.ts';
-import { FAULTS, type FaultForm } from '../language/fault-types.ts';
+/** Converts the faults of a design to the faults of the engine. The name of a component stands for all its instances. */
+import { ConfigError, parseFault, type Fault } from '../../sim/index.ts';
+import type { Design, FaultDesign, Values } from '../core/design.ts';
 import { isDisabled } from '../core/special-values.ts';
+import { defined, type Topology } from '../framework/site.ts';
+import { faultTypeOf } from '../language/fault-types.ts';
+import { nodesAt } from '../language/topology.ts';
+import { locatedError } from './located-error.ts';
 
-type Fields = Readonly<Record<string, unknown>>;
-
-/** Where a document may leave out what a fault needs. */
-const DEFAULTS: Readonly<Record<string, Fields>> = {
-  'hot-key': { key: 'k1' },
-  reorder: { window: ms(10) },
-  'clock-freeze': { clock: 'both' },
-};
-
-/** What the engine calls the fields that a document writes in its own way. */
-function fieldsOf(
+/** Renames the fields that the engine calls differently. */
+function engineFields(
   kind: string,
-  { by, 'bytes per second': bytesPerSecond, 'dies after': diesAfter, stays, ...values }: Fields,
-): Fields {
-  const renamed = {
-    ...(bytesPerSecond === undefined ? {} : { bytesPerSecond }),
-    ...(diesAfter === undefined ? {} : { diesAfter }),
-    ...(stays === true ? { stays } : {}),
-  };
-  if (by === undefined) return { ...values, ...renamed };
-  if (kind.startsWith('clock')) return { ...values, ...renamed, by };
-  if (typeof by === 'number') return { ...values, ...renamed, factor: by };
+  { by, 'bytes per second': bytesPerSecond, 'dies after': diesAfter, stays, ...values }: Values,
+): Values {
+  const others = { ...values, ...defined({ bytesPerSecond, diesAfter }), ...(stays === true ? { stays } : {}) };
+  if (by === undefined) return others;
+  if (kind.startsWith('clock')) return { ...others, by };
+  if (typeof by === 'number') return { ...others, factor: by };
   const { factor, delay } = by as { readonly factor?: number; readonly delay?: number };
-  if (factor !== undefined) return { ...values, ...renamed, factor };
-  return { ...values, ...renamed, ...(kind === 'link-delay' ? { extra: delay } : { delay }) };
+  if (factor !== undefined) return { ...others, factor };
+  return { ...others, ...(kind === 'link-delay' ? { extra: delay } : { delay }) };
 }
 
-/** `nodesNamed`: the nodes that a name stands for; `*` is everybody. Throws ConfigError naming the fault by its place in the document. */
-export function faultsOf(
-  designs: readonly FaultDesign[],
-  nodesNamed: (name: string) => readonly string[],
-  places: Design['places'] = {},
-): readonly Fault[] {
-  return designs.flatMap((design, i) => {
-    if (isDisabled(design)) return [];
-    const { kind, values } = design;
-    const own = fieldsOf(kind, { ...DEFAULTS[kind], ...values });
-    return strikes(design, nodesNamed).flatMap((on): Fault[] => {
+/** @throws ConfigError if the engine rejects a fault. The error names the fault's line in the design. */
+export function buildFaults(design: Design, { components }: Topology): readonly Fault[] {
+  return design.faults.flatMap((fault, i) => {
+    if (isDisabled(fault)) return [];
+    const { kind, values } = fault;
+    const defaults = defined(Object.fromEntries(faultTypeOf(fault).fields.map(({ key, fallback }) => [key, fallback])));
+    const fields = engineFields(kind, { ...defaults, ...values });
+    return targetsOf(fault, (name) => nodesAt(name, components)).map((target) => {
       try {
-        return [parseFault({ kind, ...on, ...own }, '')];
+        return parseFault({ kind, ...target, ...fields }, '');
       } catch (error) {
         if (!(error instanceof ConfigError)) throw error;
-        const line = places[`faults.${i}`]?.line;
-        const place = `${line === undefined ? '' : `line ${line}, `}faults.${i}`;
-        throw new ConfigError(`${place}: ${error.field.replace(/^\./, '')}`, error.value, error.expected);
+        throw locatedError(design, `faults.${i}`, error);
       }
     });
   });
 }
 
-/** Where it strikes: one entry for each fault that it takes. */
-function strikes({ kind, on }: FaultDesign, nodesNamed: (name: string) => readonly string[]): readonly Fields[] {
-  const { target } = FAULTS[kind] as FaultForm;
-  const names = on as readonly string[];
-  const sides = on as readonly (readonly string[])[];
-  const nodes = (): readonly string[] => names.flatMap(nodesNamed);
+/** Returns the target fields of each engine fault that one entry expands to. */
+function targetsOf(fault: FaultDesign, nodesNamed: (name: string) => readonly string[]): readonly Values[] {
+  const { target } = faultTypeOf(fault);
+  const names = fault.on as readonly string[];
+  const sides = fault.on as readonly (readonly string[])[];
   const [from = '', to = ''] = names;
   const endOf = (name: string): string | readonly string[] => (name === '*' ? name : nodesNamed(name));
   switch (target) {
     case 'nodes':
-      return nodes().map((node) => ({ node }));
+      return names.flatMap(nodesNamed).map((node) => ({ node }));
     case 'together':
     case 'clients':
-      return [{ nodes: nodes() }];
+      return [{ nodes: names.flatMap(nodesNamed) }];
     case 'zone':
     case 'region':
       return names.map((name) => ({ [target]: name }));

@@ -17,23 +17,29 @@ import { deliverableMessages, pendingRequests, type BacklogSource } from './back
 import { queuedMessages } from './state-readers.ts';
 import { explainEmptyScope, requestIdOf, scopedOperations, type RequestScope } from './request-scope.ts';
 
+/** The options of `exactlyOnceEffects`. */
 export interface ExactlyOnceEffectsOptions {
+  /** The name of the check. */
   readonly name: string;
+  /** The clients whose requests are checked. */
   readonly scope: RequestScope;
   /** Returns the request id of each effect, or undefined if the component is down. */
   readonly effects: (view: RunView) => readonly string[] | undefined;
-  /** The places where a request can wait on its way to the component. */
+  /**
+   * The places where a request can wait on its way to the component.
+   * @defaultValue None.
+   */
   readonly backlog?: readonly BacklogSource[];
 }
 
-const EFFECTS_ONCE: OptionFields<ExactlyOnceEffectsOptions> = {
+const EXACTLY_ONCE_OPTIONS: OptionFields<ExactlyOnceEffectsOptions> = {
   name: 'the name of the check',
   scope: 'the clients whose requests reach the component',
   effects: 'a function from the view of a run to request ids',
   backlog: true,
 };
 
-/** Messages call every operation in scope a request, whether it writes a key or not. */
+/** The name that verdicts use for every operation in scope, whether or not it writes a key. */
 const REQUEST = 'request';
 
 const requestsIn = (view: RunView, scope: RequestScope, arrived: ReadonlySet<string>): readonly Operation[] =>
@@ -45,9 +51,9 @@ const atEnd = (check: Check, scope: RequestScope, evaluate: (view: RunView) => V
   begin: (view) => ({ finish: () => explainEmptyScope(evaluate(view), scope) }),
 });
 
-/** Checks that each successful request in `scope` has had exactly one effect, or is still pending, and that no request has had two. */
+/** Checks exactly-once processing: each successful request in `scope` has had one effect or is still pending, and no request has had two. */
 export function exactlyOnceEffects(options: ExactlyOnceEffectsOptions): Check {
-  checkOptions(options, EFFECTS_ONCE, 'effectsOnce');
+  checkOptions(options, EXACTLY_ONCE_OPTIONS, 'exactlyOnceEffects');
   const { name, scope, effects, backlog = [] } = options;
   const common = { name, f: REQUEST, effects };
   return atEnd(
@@ -62,16 +68,22 @@ export function exactlyOnceEffects(options: ExactlyOnceEffectsOptions): Check {
   );
 }
 
+/** The options of `noMessageLost`. */
 export interface NoMessageLostOptions {
+  /** The name of the check. */
   readonly name: string;
+  /** The clients whose requests are checked. */
   readonly scope: RequestScope;
   /** The node of a `workQueue`. */
   readonly queue: NodeRef;
-  /** The places where a request can wait on its way to the queue. */
+  /**
+   * The places where a request can wait on its way to the queue.
+   * @defaultValue None.
+   */
   readonly backlog?: readonly BacklogSource[];
 }
 
-const MESSAGES_KEPT: OptionFields<NoMessageLostOptions> = {
+const NO_MESSAGE_LOST_OPTIONS: OptionFields<NoMessageLostOptions> = {
   name: 'the name of the check',
   scope: 'the clients whose requests reach the queue',
   queue: 'the node of a workQueue',
@@ -80,9 +92,9 @@ const MESSAGES_KEPT: OptionFields<NoMessageLostOptions> = {
 
 const requestIds = (ids: Iterable<string>): string[] => [...ids].map(requestIdOf);
 
-/** Checks that the message of each successful request in `scope` was processed or dead-lettered, or is still pending. */
+/** Checks that a queue loses no messages: the message of each successful request in `scope` was processed or dead-lettered, or is still pending. */
 export function noMessageLost(options: NoMessageLostOptions): Check {
-  checkOptions(options, MESSAGES_KEPT, 'messagesKept');
+  checkOptions(options, NO_MESSAGE_LOST_OPTIONS, 'noMessageLost');
   const { name, scope, queue, backlog = [] } = options;
   const common = { name, published: REQUEST, late: 'allowed' } as const;
   const unscoped = messageQueueDelivery({ ...common, contents: queuedMessages(queue) });
@@ -122,7 +134,7 @@ const deadLettered = (view: RunView, backlog: readonly BacklogSource[]): readonl
     source.kind === 'queue' ? requestIds(queuedMessages(source.node)(view)?.dead ?? []) : [],
   );
 
-/** The jobs that workers took from `queue` for these requests. */
+/** Returns the jobs that workers took from `queue` for these requests. */
 const jobsOf = (operations: readonly Operation[], queue: NodeRef, ids: ReadonlySet<string>): readonly Operation[] =>
   operations
     .filter(({ f, key }) => f === 'process' && key === queue.id)

@@ -13,15 +13,17 @@ import {
 } from '../../sim/index.ts';
 import type { QueueState } from '../../models/queue/queue-state.ts';
 
+/** The options of `queueDelay`. */
 export interface QueueDelayOptions {
+  /** The name of the check. */
   readonly name: string;
   /** The node of a `workQueue`. */
   readonly queue: NodeRef;
   /** The longest acceptable time from enqueue to first delivery. */
   readonly within: Duration;
   /**
-   * The share of the messages that must be delivered in time.
-   * @defaultValue 0.99
+   * The fraction of the messages that must be delivered in time.
+   * @defaultValue `0.99`
    */
   readonly share?: number;
 }
@@ -36,7 +38,7 @@ const OPTIONS: OptionFields<QueueDelayOptions> = {
 /** Follows the state of a queue and records how long each message waits. */
 class DelayWatch {
   readonly delays: Micros[] = [];
-  /** Enqueue times of the undelivered messages, by their sequence number. */
+  /** The enqueue times of the undelivered messages, by their sequence number. */
   readonly waiting = new Map<number, Micros>();
   private arrivals = 0;
   private receipts = 0;
@@ -58,7 +60,10 @@ class DelayWatch {
 
 const percentText = (share: number): string => `${Number((100 * share).toFixed(3))} %`;
 
-/** A message that has waited too long when the run ends counts as late. One that could still be delivered in time is left out. */
+/**
+ * Checks an SLO on queueing delay: the time from when a message is enqueued to its first delivery.
+ * A message that is overdue when the run ends counts as late. One that could still be delivered in time is ignored.
+ */
 export function queueDelay(options: QueueDelayOptions): Check {
   checkOptions(options, OPTIONS, 'queueDelay');
   const { name, queue } = options;
@@ -70,7 +75,7 @@ export function queueDelay(options: QueueDelayOptions): Check {
     const all = [...delays, ...overdue];
     const pending = waiting.size === 0 ? {} : { pending: waiting.size };
     if (all.length === 0) {
-      const message = `nothing to judge: ${queue.id} delivered no message`;
+      const message = `not evaluated: ${queue.id} delivered no message`;
       return { ...base, status: 'undecided', unjudged: true, message, ...pending };
     }
     const value = all.filter((delay) => delay <= within).length / all.length;

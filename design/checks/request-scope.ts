@@ -1,4 +1,4 @@
-/** Selects the operations that concern one component, so that one store's key or one queue's message is not taken for another's. */
+/** Selects the operations that concern one component, so that keys and messages of different components are not confused. */
 import {
   clientNodeOf,
   withOperations,
@@ -14,20 +14,20 @@ export interface RequestScope {
   readonly writers?: readonly NodeRef[];
   /** A successful write of these nodes may or may not reach it: for example, through an optional call. */
   readonly possibleWriters?: readonly NodeRef[];
-  /** The reads of these nodes return its values. */
+  /** The reads of these nodes return the component's values. */
   readonly readers?: readonly NodeRef[];
-  /** Workers that write to it. When one of them completes a job, the write that caused the job has been acknowledged. */
+  /** The workers that write to the component. When one of them completes a job, the write that caused the job has been acknowledged. */
   readonly workers?: readonly NodeRef[];
   /** The writes of these nodes arrive as events, and are stored under their request id instead of their key. */
   readonly keyedById?: readonly NodeRef[];
 }
 
-/** Returns the id of the client request behind an id. Reactors and repeated calls derive their ids from it: `users-7/billing/0`. */
+/** Returns the id of the client request behind an id. Event handlers and repeated calls derive their ids from it: `users-7/billing/0`. */
 export const requestIdOf = (id: string): string => id.split('/')[0] as string;
 
 const idsOf = (nodes: readonly NodeRef[] = []): ReadonlySet<string> => new Set(nodes.map(({ id }) => id));
 
-/** The operation as one that may take effect at any later time, or never. */
+/** Returns the operation with an unknown outcome: it may take effect at any later time, or never. */
 const indefinite = (op: Operation): Operation => ({ ...op, outcome: 'info', completed: Number.MAX_SAFE_INTEGER });
 
 /** Returns, by request id, the first job that `workers` completed for it. */
@@ -70,11 +70,11 @@ export function scopedOperations(
   });
 }
 
-/** If a check is undecided because its scope is empty, says what the design lacks. */
+/** If a check is undecided because its scope is empty, explains what the design lacks. */
 export function explainEmptyScope(verdict: Verdict, { writers, possibleWriters, readers }: RequestScope): Verdict {
   if (verdict.unjudged !== true || (readers ?? writers ?? possibleWriters) !== undefined) return verdict;
   const why = 'no client sends these requests to the component; clients only read unless `reads` is below 100%';
-  return { ...verdict, message: `nothing to judge: ${why}` };
+  return { ...verdict, message: `not evaluated: ${why}` };
 }
 
 /** Returns a check that sees only the reads and writes in `scope`. */

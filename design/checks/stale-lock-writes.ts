@@ -1,21 +1,23 @@
-/** One holder of a lock at a time, as what it guards has seen it: nobody wrote under a token after a higher one had been used. */
+/** The mutual exclusion check for a store that is protected by a lock. */
 import { checkOptions, type Check, type NodeRef, type OptionFields } from '../../sim/index.ts';
 import type { KvStoreState } from '../../models/storage/kv-store.ts';
 
+/** The options of `noStaleLockWrites`. */
 export interface StaleLockWritesOptions {
-  /** Of the check. */
+  /** The name of the check. */
   readonly name: string;
   /** The node of a `kvStore`, or the nodes of its shards. */
   readonly store: NodeRef | readonly NodeRef[];
 }
 
-const LATE_WRITER_OPTIONS: OptionFields<StaleLockWritesOptions> = { name: 'a name', store: 'the node of a kvStore' };
+const OPTIONS: OptionFields<StaleLockWritesOptions> = { name: 'a name', store: 'the node of a kvStore' };
 
+/** Checks mutual exclusion as a store observes it: the store accepts no write with an older fencing token after one with a newer token. */
 export function noStaleLockWrites(options: StaleLockWritesOptions): Check {
-  checkOptions(options, LATE_WRITER_OPTIONS, 'noLateWriter');
+  checkOptions(options, OPTIONS, 'noStaleLockWrites');
   const { name } = options;
   const stores = [options.store].flat().map(({ id }) => id);
-  const promise = 'nobody writes after a later holder of the lock has written';
+  const promise = 'no lock holder writes after a later holder has written';
   const base = { check: name, kind: 'always' } as const;
   return {
     name,
@@ -34,7 +36,7 @@ export function noStaleLockWrites(options: StaleLockWritesOptions): Check {
             found ??= {
               at: view.now,
               id,
-              sentence: `${id} was written under a lock that somebody else had been granted since`,
+              sentence: `${id} accepted a write from a former lock holder after a later holder had written`,
             };
         },
         finish() {
@@ -48,9 +50,13 @@ export function noStaleLockWrites(options: StaleLockWritesOptions): Check {
               ...base,
               status: 'undecided',
               unjudged: true,
-              message: 'nothing to judge: nobody wrote under a lock',
+              message: 'not evaluated: no write was made under a lock',
             };
-          return { ...base, status: 'held', message: `${stores.join(', ')} was written by holders in their order` };
+          return {
+            ...base,
+            status: 'held',
+            message: `lock holders wrote to ${stores.join(', ')} in the order in which they got the lock`,
+          };
         },
       };
     },

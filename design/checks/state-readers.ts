@@ -1,4 +1,4 @@
-/** What the checks of a document read at the end of a run, as functions of the nodes that they read it from. */
+/** State readers for checks. Each takes nodes and returns a function that reads their state at the end of a run, or undefined if they are down. */
 import type { DiskView, NodeRef, QueueContents, RunView } from '../../sim/index.ts';
 import type { CourierState } from '../../models/applications/courier.ts';
 import type { PaymentsState } from '../../models/applications/payments.ts';
@@ -14,15 +14,18 @@ import type { EventSourceState } from '../../models/streaming/event-source.ts';
 import type { WebhookReceiverState } from '../../models/webhooks/webhook-receiver.ts';
 import { requestIdOf } from './request-scope.ts';
 
-/** What clients have written of what the primary of the last term has in its log; undefined without one. Of several groups, each for keys of its own: of all. */
+/**
+ * Reads the values written by clients that are in the log of the primary with the highest term. Pass one list of replicas per shard.
+ * The result is undefined if a shard has no primary.
+ */
 export const replicatedWrites =
   (...groups: readonly (readonly NodeRef[])[]) =>
   (view: RunView): readonly unknown[] | undefined => {
     const values = groups.map((nodes) => logged(nodes, view));
     if (values.includes(undefined)) return undefined;
-    // Workers write too, and are no clients.
-    const asked = new Set(view.operations.filter(({ f }) => f === 'write').map(({ input }) => input));
-    return values.flatMap((some) => some ?? []).filter((value) => asked.has(value));
+    // The log also holds the writes of workers, which are left out.
+    const written = new Set(view.operations.filter(({ f }) => f === 'write').map(({ input }) => input));
+    return values.flatMap((some) => some ?? []).filter((value) => written.has(value));
   };
 
 function primaryAmong(nodes: readonly NodeRef[], view: RunView): ReplicaState | undefined {
@@ -36,7 +39,7 @@ function logged(nodes: readonly NodeRef[], view: RunView): readonly unknown[] | 
   );
 }
 
-/** What each key of a `kvStore` holds, or of several, each for keys of its own. */
+/** Reads the value of each key in a `kvStore`, or in several that are shards of one store. */
 export const storedValues =
   (...nodes: readonly NodeRef[]) =>
   (view: RunView): ReadonlyMap<string, unknown> | undefined => {
@@ -44,7 +47,7 @@ export const storedValues =
     return values.includes(undefined) ? undefined : new Map(values.flatMap((some) => [...(some ?? [])]));
   };
 
-/** The same of `engineStore`s. */
+/** Reads the value of each key in an `engineStore`, or in several that are shards of one store. */
 export const engineValues =
   <S extends EngineState>(engine: StorageEngine<S>, ...nodes: readonly NodeRef[]) =>
   (view: RunView): ReadonlyMap<string, unknown> | undefined => {
@@ -55,7 +58,7 @@ export const engineValues =
     return values.includes(undefined) ? undefined : new Map(values.flatMap((some) => [...(some ?? [])]));
   };
 
-/** What a `workQueue` holds. */
+/** Reads the ids of the queued and the dead-lettered messages of a `workQueue`. */
 export const queuedMessages =
   (node: NodeRef) =>
   (view: RunView): QueueContents | undefined => {
@@ -67,7 +70,7 @@ export const queuedMessages =
     };
   };
 
-/** What each row of a `transactionalStore` holds, or of the current primary among the nodes of a `replicatedDatabase`. */
+/** Reads the value of each row in a `transactionalStore`, or in the current primary of a `replicatedDatabase`. */
 export const storedRows =
   (database: NodeRef | readonly NodeRef[]) =>
   (view: RunView): ReadonlyMap<string, unknown> | undefined => {
@@ -80,7 +83,7 @@ export const storedRows =
     return rows && new Map([...rows].map(([key, versions]) => [key, versions.at(-1)?.value ?? null]));
   };
 
-/** The event of each effect that an `inboxWorker` with this `effect` has had in its database. */
+/** Reads the request id of each effect that an `inboxWorker` has recorded in its database under the name `effect`. */
 export const inboxEffects =
   (database: NodeRef | readonly NodeRef[], effect: string) =>
   (view: RunView): readonly string[] | undefined => {
@@ -94,19 +97,19 @@ export const inboxEffects =
     );
   };
 
-/** The event of each effect at a `webhookReceiver`. */
+/** Reads the request id of each effect at a `webhookReceiver`. */
 export const receivedWebhooks =
   (node: NodeRef) =>
   (view: RunView): readonly string[] | undefined =>
     view.state<WebhookReceiverState>(node)?.effects.map(requestIdOf);
 
-/** The message that each answer of a `logProcessor` is about. */
+/** Reads the request id of each output message of a `logProcessor`. */
 export const processorOutputs =
   (brokers: readonly NodeRef[], partitions: readonly string[]) =>
   (view: RunView): readonly string[] | undefined =>
     messagesIn(view, brokers, partitions)?.map(({ body }) => requestIdOf(String(body)));
 
-/** What an `eventSource` has an event about, each once. */
+/** Reads the distinct request ids of the events in an `eventSource`. */
 export const streamedEvents =
   (node: NodeRef) =>
   (view: RunView): readonly string[] | undefined => {
@@ -114,7 +117,7 @@ export const streamedEvents =
     return known && [...new Set([...known].map(requestIdOf))];
   };
 
-/** What a `courier` has sent something about, each once: there may be a parcel and a letter. */
+/** Reads the distinct request ids for which a `courier` has sent something. A parcel and a letter for one request count once. */
 export const courierDeliveries =
   (node: NodeRef) =>
   (view: RunView): readonly string[] | undefined => {
@@ -122,7 +125,7 @@ export const courierDeliveries =
     return sent && [...new Set([...sent.keys()].map(requestIdOf))];
   };
 
-/** The order of each charge of `payments`. */
+/** Reads the request id of each charge at a `payments` service. An id appears once per charge. */
 export const charges =
   (node: NodeRef) =>
   (view: RunView): readonly string[] | undefined => {

@@ -1,18 +1,21 @@
 /**
- * How people write quantities in a document. Each word knows what it expects, how an editor can check it, and how to read it, so that the
- * three cannot disagree. Letter case, spaces and a decimal comma do not matter.
+ * The types of values in a YAML design, such as durations, rates and distributions. Each type holds its description, its JSON Schema and its
+ * parser, so that the three agree. Letter case and spaces do not matter, and a decimal comma is accepted.
  */
 import { parseDuration, type Distribution } from '../../sim/index.ts';
+import { aliasesOf, findTerm, namesOf, term, type Term } from './terms.ts';
 
-export interface Word<T = unknown> {
-  /** What is expected, as in "expected …". */
-  readonly says: string;
-  /** For the JSON Schema of documents. */
+export interface ValueType<T = unknown> {
+  /** Describes the valid values. It completes the phrase "expected …". */
+  readonly expected: string;
+  /** The JSON Schema of the value. */
   readonly schema: object;
-  /** It reads names, so a parameter may give a list without brackets: `east,west`. */
+  /** The value is a list of names, so a parameter may omit the brackets: `east,west`. */
   readonly isList?: true;
-  /** The value; undefined when it cannot be read so. */
-  read(given: unknown): T | undefined;
+  /** For an enum, its values. */
+  readonly choices?: readonly Term[];
+  /** Returns the parsed value, or undefined if it is invalid. */
+  parse(given: unknown): T | undefined;
 }
 
 const NUMBER = String.raw`\d+(?:[.,]\d+)?`;
@@ -22,8 +25,8 @@ const SPAN = String.raw`${NUMBER} ?(?:us|µs|ms|s|sec|min|m|h)`;
 const scalarText = (given: unknown): string =>
   Array.isArray(given) && given.length === 1 ? scalarText(given[0]) : typeof given === 'object' ? '' : String(given);
 
-/** As typed, with plain spaces, and the decimal comma as a point. Thousands are not grouped: 1,000 could be either. */
-export const tidy = (given: unknown): string =>
+/** Returns a scalar in lower case, with single spaces and a decimal point. A comma before three digits is kept, because 1,000 is ambiguous. */
+export const normalise = (given: unknown): string =>
   scalarText(given)
     .normalize('NFKC')
     .replaceAll(/[\s\u00a0\u202f]+/g, ' ')
@@ -31,15 +34,15 @@ export const tidy = (given: unknown): string =>
     .toLowerCase()
     .replaceAll(/(\d),(\d{1,2})(?!\d)/g, '$1.$2');
 
-/** Text of a form, such as `after 5s`. Schemas have no flag for letter case, so theirs is the exact form. */
-function phrase<T>(says: string, pattern: string, make: (found: readonly string[]) => T | undefined): Word<T> {
+/** Creates a type whose values match a pattern. JSON Schema patterns are case-sensitive, so the schema accepts only lower case. */
+function phrase<T>(expected: string, pattern: string, make: (found: readonly string[]) => T | undefined): ValueType<T> {
   const whole = new RegExp(`^(?:${pattern})$`, 'i');
   return {
-    says,
+    expected,
     schema: { type: ['string', 'number'], pattern: `^(?:${pattern})$` },
-    read(given) {
+    parse(given) {
       if (typeof given !== 'string' && typeof given !== 'number') return undefined;
-      const found = whole.exec(tidy(given));
+      const found = whole.exec(normalise(given));
       return found === null ? undefined : make(found.slice(1));
     },
   };
@@ -54,16 +57,20 @@ function span(text: string | undefined): number | undefined {
   }
 }
 
-const above0 = (value: number | undefined): number | undefined =>
+const positive = (value: number | undefined): number | undefined =>
   value === undefined || value <= 0 ? undefined : value;
 
 export const duration = phrase('a duration such as 20ms or 5m', `(${SPAN}|0)`, ([text]) =>
   span(text === '0' ? '0s' : text),
 );
-export const period = phrase('a duration above 0, such as 20ms or 5m', `(${SPAN})`, ([text]) => above0(span(text)));
-export const after = phrase('a duration such as `after 3s`', `(?:after )?(${SPAN})`, ([text]) => above0(span(text)));
-export const every = phrase('a duration such as `every 99h`', `(?:every )?(${SPAN})`, ([text]) => above0(span(text)));
-export const soon = phrase('a duration such as `within 5s`', `(?:within )?(${SPAN})`, ([text]) => above0(span(text)));
+export const period = phrase('a duration above 0, such as 20ms or 5m', `(${SPAN})`, ([text]) => positive(span(text)));
+export const after = phrase('a duration such as 3s', `(?:after )?(${SPAN})`, ([text]) => positive(span(text)));
+export const every = phrase('an interval such as 1s or `every 1s`', `(?:every )?(${SPAN})`, ([text]) =>
+  positive(span(text)),
+);
+export const within = phrase('a duration such as 5s or `within 5s`', `(?:within )?(${SPAN})`, ([text]) =>
+  positive(span(text)),
+);
 
 const PER: Readonly<Record<string, number>> = {
   s: 1,
@@ -75,70 +82,69 @@ const PER: Readonly<Record<string, number>> = {
   h: 3600,
   hour: 3600,
 };
-const RATE = String.raw`(${NUMBER}) ?(?:\/|per) ?(s|sec|second|m|min|minute|h|hour)`;
-const ratePerSecond = (amount = '', unit = ''): number => Number(amount) / (PER[unit] as number);
+const RATE = String.raw`(${NUMBER}) ?(?:(?:\/|per) ?(s|sec|second|m|min|minute|h|hour)|rps|qps)`;
+const ratePerSecond = (amount = '', unit = 's'): number => Number(amount) / (PER[unit] as number);
 
-/** So many requests in each stretch of time. */
-export interface Allowance {
+/** A limit of `rate` requests per period. */
+export interface RateLimit {
   readonly rate: number;
-  /** µs. */
+  /** The period, in microseconds. */
   readonly per: number;
 }
-export const allowance = phrase<Allowance>('a whole number of requests such as 400/s', RATE, ([amount, unit]) => {
+export const rateLimit = phrase<RateLimit>('an integer rate such as 400/s', RATE, ([amount, unit]) => {
   const rate = Number(amount);
-  return Number.isSafeInteger(rate) && rate >= 1 ? { rate, per: (PER[unit ?? ''] as number) * 1_000_000 } : undefined;
+  return Number.isSafeInteger(rate) && rate >= 1 ? { rate, per: (PER[unit ?? 's'] as number) * 1_000_000 } : undefined;
 });
 
-export const percent = phrase('a share such as 80%', `(${NUMBER}) ?%`, ([amount]) =>
+export const percent = phrase('a percentage such as 80%', `(${NUMBER}) ?%`, ([amount]) =>
   Number(amount) <= 100 ? Number(amount) / 100 : undefined,
 );
-export const times = phrase('a factor such as 10x', `(${NUMBER}) ?x`, ([factor]) => above0(Number(factor)));
-/** How much slower: a factor of the work, or a delay. */
-export const slowness = phrase(
+export const factor = phrase('a factor such as 10x', `(${NUMBER}) ?x`, ([amount]) => positive(Number(amount)));
+/** A slowdown is either a factor or an added delay. */
+export const slowdown = phrase(
   'a factor such as 10x, or a delay such as 20s',
   `(${NUMBER}) ?x|(${SPAN})`,
   ([amount, text]) => {
-    const [factor, delay] = [above0(Number(amount ?? 0)), above0(span(text))];
-    if (factor !== undefined) return { factor };
+    const [multiplier, delay] = [positive(Number(amount ?? 0)), positive(span(text))];
+    if (multiplier !== undefined) return { factor: multiplier };
     return delay === undefined ? undefined : { delay };
   },
 );
-export const shift = phrase('a duration such as 200ms or -3s', `([+-]?)(${SPAN})`, ([sign, text]) => {
+export const signedDuration = phrase('a duration such as 200ms or -3s', `([+-]?)(${SPAN})`, ([sign, text]) => {
   const by = span(text);
   return by === undefined ? undefined : sign === '-' ? -by : by;
 });
 export const bytesPerSecond = phrase('a rate such as 10 MB/s', `(${NUMBER}) ?(kb|mb|gb|b)\\/s`, ([amount, unit]) =>
-  above0(Number(amount) * ({ b: 1, kb: 1e3, mb: 1e6, gb: 1e9 }[unit ?? 'b'] as number)),
+  positive(Number(amount) * ({ b: 1, kb: 1e3, mb: 1e6, gb: 1e9 }[unit ?? 'b'] as number)),
 );
-export const number: Word<number> = {
-  says: 'a number',
+export const anyNumber: ValueType<number> = {
+  expected: 'a number',
   schema: { type: 'number' },
-  read: (given) => (typeof given === 'number' && Number.isFinite(given) ? given : undefined),
+  parse: (given) => (typeof given === 'number' && Number.isFinite(given) ? given : undefined),
 };
 
-const whole = (least: number): Word<number> => ({
-  says: `a whole number of at least ${least}`,
+const integer = (least: number): ValueType<number> => ({
+  expected: `an integer of at least ${least}`,
   schema: { type: 'integer', minimum: least },
-  read(given) {
+  parse(given) {
     const n = typeof given === 'string' && /^\d+$/.test(given.trim()) ? Number(given) : given;
     return Number.isSafeInteger(n) && (n as number) >= least ? (n as number) : undefined;
   },
 });
-export const count = whole(1);
-export const countOrNone = whole(0);
+export const count = integer(1);
+export const countFromZero = integer(0);
 
-export const text: Word<string> = {
-  says: 'a text',
+export const anyText: ValueType<string> = {
+  expected: 'a string',
   schema: { type: 'string', minLength: 1 },
-  read: (given) => (typeof given === 'string' && given.trim() !== '' ? given.trim() : undefined),
+  parse: (given) => (typeof given === 'string' && given.trim() !== '' ? given.trim() : undefined),
 };
 
-/** One name or a list of them. */
-export const names: Word<readonly string[]> = {
-  says: 'a name or a list of names',
+export const nameList: ValueType<readonly string[]> = {
+  expected: 'a name or a list of names',
   isList: true,
   schema: { anyOf: [{ type: 'string' }, { type: 'array', items: { type: 'string' }, minItems: 1 }] },
-  read(given) {
+  parse(given) {
     const all = (Array.isArray(given) ? given : [given]).map((name) =>
       typeof name === 'number' ? String(name) : name,
     );
@@ -146,7 +152,7 @@ export const names: Word<readonly string[]> = {
   },
 };
 
-const ANSWERS: Readonly<Record<string, boolean>> = {
+const BOOLEANS: Readonly<Record<string, boolean>> = {
   yes: true,
   true: true,
   on: true,
@@ -154,65 +160,77 @@ const ANSWERS: Readonly<Record<string, boolean>> = {
   false: false,
   off: false,
 };
-/** YAML 1.2 reads `yes` as text, editors of YAML 1.1 as true. */
-export const yes: Word<boolean> = {
-  says: 'yes or no',
+/** YAML 1.2 parses `yes` as a string, and editors that follow YAML 1.1 parse it as true. */
+export const yesOrNo: ValueType<boolean> = {
+  expected: 'yes or no',
   schema: { enum: ['yes', 'no', true, false] },
-  read: (given) => (Object.hasOwn(ANSWERS, tidy(given)) ? ANSWERS[tidy(given)] : undefined),
+  parse: (given) => (Object.hasOwn(BOOLEANS, normalise(given)) ? BOOLEANS[normalise(given)] : undefined),
 };
 
-export const oneOf = <T extends string>(...choices: readonly T[]): Word<T> => ({
-  says: choices.map((choice) => `\`${choice}\``).join(' or '),
-  schema: { enum: choices },
-  read: (given) => choices.find((choice) => choice === tidy(given).replaceAll(/[-_]/g, ' ')),
-});
+/** Accepts any spelling of one of the choices, and returns its stored key. */
+export function oneOf<const K extends string>(...given: readonly (K | Term<K>)[]): ValueType<K> {
+  const choices = given.map((choice) => (typeof choice === 'string' ? term(choice) : choice) as Term<K>);
+  const [names, aliases] = [namesOf(choices), choices.flatMap(aliasesOf)];
+  // Editors that follow YAML 1.1 read `yes` and `no` as booleans.
+  const preferred = { enum: names.includes('yes') ? [...names, true, false] : names };
+  return {
+    expected: names.map((name) => `\`${name}\``).join(' or '),
+    schema:
+      aliases.length === 0
+        ? preferred
+        : { anyOf: [preferred, { type: 'string', pattern: `^(?:${aliases.join('|')})$` }] },
+    choices,
+    parse: (value) => findTerm(choices, normalise(value))?.key,
+  };
+}
 
-export const keys = phrase('a number such as 1500 keys', String.raw`(\d+)(?: keys?)?`, ([n]) => above0(Number(n)));
-export const deliveries = phrase('`after 5 deliveries`', String.raw`(?:after )?(\d+)(?: deliver(?:y|ies))?`, ([n]) =>
-  above0(Number(n)),
+export const keyCount = phrase('a number of keys such as 1500', String.raw`(\d+)(?: keys?)?`, ([n]) =>
+  positive(Number(n)),
+);
+export const deliveryCount = phrase(
+  'an integer of at least 1',
+  String.raw`(?:after )?(\d+)(?: deliver(?:y|ies))?`,
+  ([n]) => positive(Number(n)),
 );
 
-export interface Replicas {
+export interface ReplicaSet {
   readonly count: number;
   readonly mode: 'async' | 'semi-sync' | 'sync';
 }
-export const replicas = phrase<Replicas>(
-  '`1, async`, `1, semi-sync` or `2, sync`',
+export const replicaSet = phrase<ReplicaSet>(
+  'a count and a mode, such as `1, async`, `1, semi-sync` or `2, sync`',
   String.raw`(\d+) ?, ?(async|semi-sync|sync)`,
-  ([n, mode]) => (Number(n) < 1 ? undefined : { count: Number(n), mode: mode as Replicas['mode'] }),
+  ([n, mode]) => (Number(n) < 1 ? undefined : { count: Number(n), mode: mode as ReplicaSet['mode'] }),
 );
 
-export interface Objective {
+export interface LatencyTarget {
   readonly share: number;
   readonly within: number;
 }
-export const objective = phrase<Objective>(
-  '`99% within 250ms`',
-  `(?:(${NUMBER}) ?% within |p(${NUMBER}) ?<=? ?)(${SPAN})`,
+export const latencyTarget = phrase<LatencyTarget>(
+  '`p99 <= 250ms` or `99% within 250ms`',
+  `(?:(${NUMBER}) ?% within |p(${NUMBER}) ?(?:<=?|≤) ?)(${SPAN})`,
   ([percentage, percentile, text]) => {
-    const share = percentage ?? percentile;
-    const within = above0(span(text));
-    return within === undefined || Number(share) <= 0 || Number(share) > 100
-      ? undefined
-      : { share: Number(share) / 100, within };
+    const [share, limit] = [Number(percentage ?? percentile), positive(span(text))];
+    return limit === undefined || share <= 0 || share > 100 ? undefined : { share: share / 100, within: limit };
   },
 );
 
-export interface Breaker {
+export interface BreakerRule {
   readonly failures: number;
   readonly openFor: number;
 }
-export const breaker = phrase<Breaker>(
-  '`opens after 5 failures for 5s`',
+export const breakerRule = phrase<BreakerRule>(
+  'a rule such as `opens after 5 failures for 5s`',
   String.raw`(?:opens )?after (\d+) failures? for (${SPAN})`,
   ([failures, text]) => {
-    const openFor = above0(span(text));
+    const openFor = positive(span(text));
     return openFor === undefined || Number(failures) < 1 ? undefined : { failures: Number(failures), openFor };
   },
 );
 
 export const distribution = phrase<Distribution>(
-  '20ms, `exponential 8ms`, `between 5ms and 20ms` or `lognormal median 8ms p99 60ms`',
+  'a duration or a distribution: 20ms, `exponential 8ms`, `between 5ms and 20ms` or `lognormal median 8ms p99 60ms`',
   `(${SPAN})|exponential (${SPAN})|between (${SPAN}) and (${SPAN})|lognormal median (${SPAN}) p99 (${SPAN})`,
   (found) => {
     const [fixed, mean, min, max, median, p99] = found.map(span);
@@ -224,8 +242,10 @@ export const distribution = phrase<Distribution>(
   },
 );
 
-/** Operations a second, from when on. */
+/** A request rate that changes in steps. Each step has a start time and a number of requests per second. */
 export type RateSteps = readonly (readonly [at: number, rate: number])[];
+
+export const peakRate = (steps: RateSteps): number => steps.reduce((max, [, rate]) => Math.max(max, rate), 0);
 
 const STEP = phrase('`100/s from 10s`', `${RATE}(?: from (${SPAN}))?`, ([amount, unit, from]) => {
   const rate = ratePerSecond(amount, unit);
@@ -233,14 +253,14 @@ const STEP = phrase('`100/s from 10s`', `${RATE}(?: from (${SPAN}))?`, ([amount,
   return at === undefined ? undefined : ([at, rate] as const);
 });
 
-export const rates: Word<RateSteps> = {
-  says: '250/s, or steps such as [100/s, 1000/s from 10s]',
+export const rateSteps: ValueType<RateSteps> = {
+  expected: 'a rate such as 250/s, or steps such as [100/s, 1000/s from 10s]',
   schema: { anyOf: [STEP.schema, { type: 'array', items: STEP.schema, minItems: 1 }] },
-  read(given) {
-    const read = (Array.isArray(given) ? given : [given]).map((step) => STEP.read(step));
-    const steps = read.flatMap((step) => (step === undefined ? [] : [step]));
+  parse(given) {
+    const parsed = (Array.isArray(given) ? given : [given]).map((step) => STEP.parse(step));
+    const steps = parsed.flatMap((step) => (step === undefined ? [] : [step]));
     const ascends = steps.every(([at], i) => i === 0 || at > (steps[i - 1] as readonly [number, number])[0]);
-    const asks = steps.some(([, rate]) => rate > 0);
-    return steps.length === read.length && steps.length > 0 && ascends && asks ? steps : undefined;
+    const hasLoad = steps.some(([, rate]) => rate > 0);
+    return steps.length === parsed.length && steps.length > 0 && ascends && hasLoad ? steps : undefined;
   },
 };

@@ -25,7 +25,7 @@ export interface TreeError {
 }
 
 export interface Tree {
-  /** Do not read it while there are errors. */
+  /** The root node. It is not usable if there are errors. */
   readonly root: Node | null;
   readonly errors: readonly TreeError[];
 }
@@ -33,11 +33,11 @@ export interface Tree {
 const TOO_DEEP = `expected at most ${LIMITS.depth} levels of nesting`;
 
 export function parseTree(source: string, lineCounter?: LineCounter): Tree {
-  const refused = sourceError(source);
-  if (refused !== undefined) {
+  const rejection = sourceError(source);
+  if (rejection !== undefined) {
     lineCounter?.addNewLine(0);
-    for (const { index } of source.slice(0, refused.pos[1]).matchAll(/\n/g)) lineCounter?.addNewLine(index + 1);
-    return { root: null, errors: [refused] };
+    for (const { index } of source.slice(0, rejection.pos[1]).matchAll(/\n/g)) lineCounter?.addNewLine(index + 1);
+    return { root: null, errors: [rejection] };
   }
   // The library's check for duplicate keys takes quadratic time.
   const document = parseDocument(source, {
@@ -73,9 +73,9 @@ function sourceError(source: string): TreeError | undefined {
 
 interface Resolved {
   readonly node: Node | null;
-  /** Number of values in it, counting aliased ones at each use. */
+  /** The number of values in the node. An aliased value counts at each use. */
   readonly size: number;
-  /** Levels of nesting in it. */
+  /** The number of nesting levels in the node. */
   readonly height: number;
 }
 
@@ -83,7 +83,7 @@ const NOTHING: Resolved = { node: null, size: 0, height: 0 };
 
 class Resolver {
   readonly errors: TreeError[] = [];
-  /** `undefined` while the anchored node is being resolved. */
+  /** An anchor maps to `undefined` while its node is being resolved. */
   private readonly anchors = new Map<string, Resolved | undefined>();
   private total = 0;
   private isStopped = false;
@@ -137,7 +137,7 @@ class Resolver {
     return { ...target, node: Object.assign(copy, { range }) };
   }
 
-  /** The pairs of a map with `<<` expanded. Its own keys win, then those of earlier sources. */
+  /** Returns the pairs of a map with `<<` expanded. Its own keys win, then those of earlier sources. */
   private merged({ items }: YAMLMap): Pair[] {
     const seen = new Set<string>();
     for (const pair of items) {
@@ -179,7 +179,7 @@ const isMergeKey = ({ key }: Pair): boolean => isScalar(key) && key.type === 'PL
 
 export const keyOf = ({ key }: Pair): string => (isScalar(key) ? String(key.value) : '');
 
-/** The value of a resolved node as JSON-like data. */
+/** Converts a resolved node to JSON-like data. */
 export function plainValue(node: unknown): unknown {
   if (isSeq(node)) return node.items.map(plainValue);
   if (isMap(node)) return Object.fromEntries(node.items.map((pair) => [keyOf(pair), plainValue(pair.value)]));
@@ -190,7 +190,7 @@ export function plainValue(node: unknown): unknown {
   return isPlain ? node.value : node.source;
 }
 
-/** The value of a short text such as `[a, b]`; undefined if it is not valid YAML. */
+/** Parses a short string such as `[a, b]`. Returns undefined if it is not valid YAML. */
 export function parseValue(text: string): unknown {
   const { root, errors } = parseTree(text);
   return errors.length === 0 ? plainValue(root) : undefined;

@@ -1,87 +1,107 @@
-/** What the builders of a document's parts share: where they build, and the calls that parts make. */
-import { ms, s, type Micros, type NodeOptions, type NodeRef, type WorldBuilder } from '../../sim/index.ts';
-import { type CacheServerProtocol } from '../../models/cache/cache-server.ts';
-import type { EngineState, StorageEngine } from '../../models/engines/engine.ts';
-import type { ReplicaProtocol } from '../../models/replication/replica-protocol.ts';
+/** The options of a call between two components, and their translation to the options of the models. */
+import { fixedBackoff, fullJitter, ms } from '../../sim/index.ts';
+import { singleCache } from '../../models/cache/single-cache.ts';
+import { circuitBreaker } from '../../models/resilience/circuit-breaker.ts';
+import { consecutiveFailures } from '../../models/resilience/consecutive-failures.ts';
+import { nextAddress } from '../../models/resilience/next-address.ts';
 import type { Policy } from '../../models/resilience/policy.ts';
+import { retryPolicy } from '../../models/resilience/retry-policy.ts';
 import type { DownstreamCall } from '../../models/server/server-options.ts';
-import type { CallDesign, ComponentDesign, Place } from '../language/topology.ts';
-import type { CustomComponent } from './custom-component.ts';
-import type { Breaker, Replicas } from '../core/value-types.ts';
-import type { Models } from '../models.ts';
+import type { CallDesign } from '../core/design.ts';
+import { field, valueOf, type Field } from '../core/field.ts';
+import { LIMITS, upTo } from '../core/limits.ts';
+import { ABSENT, forever, never, none } from '../core/special-values.ts';
+import { anyText, breakerRule, countFromZero, oneOf, period, yesOrNo, type BreakerRule } from '../core/value-types.ts';
+import { timeoutField } from './common-fields.ts';
+import type { Component } from './component-type.ts';
+import { isReplicaGroup } from './replication.ts';
+import { componentName, refOf, refOrRefs, refsOf, type Site } from './site.ts';
 
-/** What a builder may use. */
-export interface Site {
-  readonly world: WorldBuilder;
-  readonly duration: Micros;
-  readonly parts: ReadonlyMap<string, ComponentDesign>;
-  readonly nodes: ReadonlyMap<string, readonly NodeRef[]>;
-  readonly own: Readonly<Record<string, CustomComponent>>;
-  readonly use: Models;
-  /** Where things stand in the document, by path. */
-  readonly places: Readonly<Record<string, Place>>;
+export const CALL_TIMEOUT = timeoutField('The maximum time to wait for the response to each attempt.', '1s');
+export const RETRIES = field('retries', countFromZero, 'The number of retries after the first attempt.', {
+  default: '0',
+  synonyms: ['max retries'],
+  keywords: { ...never(0), ...forever(LIMITS.count) },
+});
+export const BACKOFF = field(
+  'backoff',
+  period,
+  'A fixed delay before each retry, instead of exponential backoff with full jitter.',
+  {
+    absent: '50ms doubling with jitter',
+    keywords: none(0),
+  },
+);
+export const CIRCUIT_BREAKER = field(
+  'circuit breaker',
+  breakerRule,
+  'A circuit breaker that opens after a number of consecutive failures.',
+  {
+    absent: 'none',
+    key: 'breaker',
+    limit: upTo<BreakerRule>(LIMITS.freeCount, ' failures', ({ failures }) => failures),
+  },
+);
+export const OPTIONAL = field('optional', yesOrNo, 'Whether the request succeeds even if this call fails.', {
+  default: 'no',
+});
+export const CALL_FOR = field('for', oneOf('reads', 'writes'), 'Limits the call to reads or to writes.', {
+  absent: 'all requests',
+  keywords: { all: ABSENT },
+});
+export const CALL_CACHE = field(
+  'cache',
+  anyText,
+  'The cache that is read before the call is made (cache-aside). Callees that share a cache have separate keys in it.',
+  {
+    absent: 'none',
+    key: 'cached in',
+  },
+);
+export const CONNECTIONS = field(
+  'connections',
+  oneOf('pooled', 'multiplexed'),
+  'Whether each call in progress has its own connection, or all share one, so that a lost packet delays them all.',
+  { default: 'pooled' },
+);
+
+export const CALL_OPTIONS: readonly Field[] = [
+  CALL_TIMEOUT,
+  RETRIES,
+  BACKOFF,
+  CIRCUIT_BREAKER,
+  OPTIONAL,
+  CALL_FOR,
+  CALL_CACHE,
+  CONNECTIONS,
+];
+
+/** Returns the call of a component that makes exactly one. */
+export const onlyCall = ({ calls }: Component): CallDesign => calls[0] as CallDesign;
+
+/** Returns how a caller chooses a node of a replica group. It leaves a silent primary, as it would by following DNS or a virtual IP address. */
+export function routingTo({ to }: CallDesign, { components }: Site): Pick<DownstreamCall, 'routing'> {
+  const callee = components.get(to) as Component;
+  if (!isReplicaGroup(callee)) return {};
+  return { routing: callee.type.isConsensusGroup === true ? 'sticky' : 'failover' };
 }
 
-export type AnyOptions = NodeOptions<never, never>;
-
-/** Before that the groups elect their first leaders. */
-export const WARM = s(1);
-/** The default TTL of a CDN. */
-export const CDN_TTL = s(10);
-/** A provider serves many at once. */
-export const MANY = 1_000;
-
-/** A value of a part, where the form has checked its type. */
-export const valueOf = <T>({ values }: { readonly values: ComponentDesign['values'] }, field: string): T | undefined =>
-  values[field] as T | undefined;
-
-export const nodesNamed = ({ nodes }: Site, name: string): readonly NodeRef[] => nodes.get(name) ?? [];
-
-/** Several nodes of a store or a lock service are one service under several addresses. */
-export const isGroup = (part: ComponentDesign | undefined): boolean =>
-  part?.is === 'lock service' || (part !== undefined && part.values['replicas'] !== undefined);
-
-/** Callers of a replicated component leave a silent primary, as they would follow a DNS name or a virtual IP address. */
-export function routingTo(callee: ComponentDesign | undefined): Pick<DownstreamCall, 'routing'> {
-  if (!isGroup(callee)) return {};
-  return { routing: callee?.is === 'lock service' ? 'sticky' : 'failover' };
-}
-
-/** Of a store that names one. */
-export function engineOf(part: ComponentDesign, use: Models): StorageEngine<EngineState> | undefined {
-  const name = valueOf<'lsm' | 'btree'>(part, 'engine');
-  return name && (use[name]() as unknown as StorageEngine<EngineState>);
-}
-
-/** The replication options of a component with `replicas`. */
-export function replicationOf(part: ComponentDesign, site: Site) {
-  const { mode } = valueOf<Replicas>(part, 'replicas') as Replicas;
-  return {
-    nodes: nodesNamed(site, part.name) as readonly NodeRef<ReplicaProtocol>[],
-    replication: mode,
-    onReplicaLoss: mode !== 'async' && valueOf<boolean>(part, 'strict') === true ? 'read-only' : 'continue',
-    ...(mode === 'async' ? { lag: valueOf<Micros>(part, 'lag') ?? ms(1) } : {}),
-  } as const;
-}
-
-export function backoffOf(call: CallDesign, site: Site) {
-  const retries = valueOf<number>(call, 'retries') ?? 0;
-  return retries === 0 ? undefined : retriesOf(call, retries, site);
-}
-
-export function retriesOf(call: CallDesign, retries: number, { use }: Site) {
-  const backoff = valueOf<Micros>(call, 'backoff');
+/** Returns the backoff policy of a call. `retries` overrides the number that the call sets. */
+export function backoffOf(call: CallDesign, site: Site, retries = valueOf(call, RETRIES)) {
+  const use = site.use({ fixedBackoff, fullJitter });
+  const backoff = valueOf(call, BACKOFF);
   const attempts = retries + 1;
   return backoff === undefined
     ? use.fullJitter({ attempts, base: ms(50) })
     : use.fixedBackoff({ attempts, base: backoff, cap: backoff });
 }
 
-/** What stands around each attempt. */
-export function policiesOf(call: CallDesign, site: Site): readonly Policy[] {
-  const { use } = site;
-  const breaker = valueOf<Breaker>(call, 'breaker');
-  const addresses = nodesNamed(site, call.to).length;
+/** Returns the policies that wrap each attempt of a call. */
+export function attemptPolicies(call: CallDesign, site: Site): readonly Policy[] {
+  const use = site.use({ circuitBreaker, consecutiveFailures, nextAddress });
+  const breaker = valueOf(call, CIRCUIT_BREAKER);
+  const addresses = refsOf(site, call.to).length;
+  const isGroup = isReplicaGroup(site.components.get(call.to) as Component);
   return [
     ...(breaker === undefined
       ? []
@@ -91,59 +111,46 @@ export function policiesOf(call: CallDesign, site: Site): readonly Policy[] {
             openFor: breaker.openFor,
           }),
         ]),
-    ...(isGroup(site.parts.get(call.to)) && addresses > 1 ? [use.nextAddress({ addresses })] : []),
+    ...(isGroup && addresses > 1 ? [use.nextAddress({ addresses })] : []),
   ] as readonly Policy[];
 }
 
-const OPS = { reads: ['read'], writes: ['write', 'do'] } as const;
+const OPERATIONS = { reads: ['read'], writes: ['write', 'do'] } as const;
 
-/** Which requests make it. */
-export function onlyOf(call: CallDesign): Pick<DownstreamCall, 'only'> {
-  const requests = valueOf<keyof typeof OPS>(call, 'for');
-  const shard = valueOf<{ nth: number; of: number }>(call, 'shard');
+/** Returns the filter that selects the requests for which a call is made: by operation, and by shard. */
+export function requestFilterOf(call: CallDesign): Pick<DownstreamCall, 'only'> {
+  const requests = valueOf(call, CALL_FOR);
+  const shard = call.values['shard'] as { nth: number; of: number } | undefined;
   if (requests === undefined && shard === undefined) return {};
-  return { only: { ...(requests && { ops: OPS[requests] }), ...(shard && { shard }) } };
+  return { only: { ...(requests && { ops: OPERATIONS[requests] }), ...(shard && { shard }) } };
 }
 
-/** If one cache is in front of several components, each gets its own keys in it. */
-function cachePrefixOf({ to }: CallDesign, cache: string, { parts }: Site): Pick<DownstreamCall, 'cachePrefix'> {
-  const componentOf = (name: string): string => parts.get(name)?.of ?? name;
-  const isShared = [...parts.values()].some(({ calls }) =>
-    calls.some((other) => other.values['cached in'] === cache && componentOf(other.to) !== componentOf(to)),
+/** Returns the cache options of a call. If one cache is in front of several components, each gets its own key prefix. */
+function cacheOptions(call: CallDesign, site: Site): Pick<DownstreamCall, 'cached' | 'cachePrefix'> {
+  const cache = valueOf(call, CALL_CACHE);
+  if (cache === undefined) return {};
+  const ownerOf = ({ to }: CallDesign): string => componentName(site.components.get(to) as Component);
+  const isShared = [...site.components.values()].some(({ calls }) =>
+    calls.some((other) => valueOf(other, CALL_CACHE) === cache && ownerOf(other) !== ownerOf(call)),
   );
-  return isShared ? { cachePrefix: `${componentOf(to)}:` } : {};
+  const tier = site.use({ singleCache }).singleCache(refOf(site, cache));
+  return { cached: { tier }, ...(isShared ? { cachePrefix: `${ownerOf(call)}:` } : {}) };
 }
 
-/** The calls of a part, as every caller makes them. */
-export function callsOf(part: ComponentDesign, site: Site): readonly DownstreamCall[] {
-  return part.calls
-    .filter(({ to }) => part.is !== 'workers' || site.parts.get(to)?.is !== 'lock service')
-    .map((call) => {
-      const target = nodesNamed(site, call.to);
-      const backoff = backoffOf(call, site);
-      const retries = backoff === undefined ? [] : [site.use.retryPolicy({ backoff }) as Policy];
-      const policies = [...retries, ...policiesOf(call, site)];
-      const cache = valueOf<string>(call, 'cached in');
-      const [node] = cache === undefined ? [] : nodesNamed(site, cache);
-      return {
-        target: target.length === 1 ? (target[0] as NodeRef) : target,
-        deadline: valueOf<Micros>(call, 'timeout') ?? s(1),
-        optional: valueOf<boolean>(call, 'optional') ?? false,
-        ...onlyOf(call),
-        ...(policies.length === 0 ? {} : { policies }),
-        ...routingTo(site.parts.get(call.to)),
-        ...(node === undefined ? {} : { cached: { tier: site.use.singleCache(node as NodeRef<CacheServerProtocol>) } }),
-        ...(cache === undefined ? {} : cachePrefixOf(call, cache, site)),
-      };
-    });
+/** Converts calls to the `calls` option of servers, workers and similar models. */
+export function downstreamCalls(calls: readonly CallDesign[], site: Site): readonly DownstreamCall[] {
+  const use = site.use({ retryPolicy });
+  return calls.map((call) => {
+    const retries = valueOf(call, RETRIES) === 0 ? [] : [use.retryPolicy({ backoff: backoffOf(call, site) }) as Policy];
+    const policies = [...retries, ...attemptPolicies(call, site)];
+    return {
+      target: refOrRefs(site, call.to),
+      deadline: valueOf(call, CALL_TIMEOUT),
+      optional: valueOf(call, OPTIONAL),
+      ...requestFilterOf(call),
+      ...(policies.length === 0 ? {} : { policies }),
+      ...routingTo(call, site),
+      ...cacheOptions(call, site),
+    };
+  });
 }
-
-/** `nth`: of its copies, from 0 on. */
-export type Builder = (part: ComponentDesign, site: Site, nth: number) => AnyOptions;
-export const node = <S, P>(options: NodeOptions<S, P>): AnyOptions => options as unknown as AnyOptions;
-/** A small managed database: four vCPUs and PostgreSQL's `max_connections`. */
-export const DATABASE = { cores: 4, work: ms(1), connections: 100 } as const;
-
-export const coresOf = (part: ComponentDesign): number =>
-  valueOf<number>(part, 'cores') ?? (part.is === 'database' ? DATABASE.cores : 1);
-export const cpuOf = (part: ComponentDesign) => ({ cpu: { servers: coresOf(part) } });

@@ -1,267 +1,185 @@
-/** Builds the checks of a YAML design that are about one component: a store, a queue, a payment service and so on. */
-import type { Check, NodeRef } from '../../sim/index.ts';
+/** Building blocks for the checks that are about one component. They select the client requests that reach it. */
+import {
+  lastWritesKept,
+  linearizable,
+  noAcknowledgedWriteLost,
+  register,
+  type Check,
+  type NodeRef,
+  type RunView,
+} from '../../sim/index.ts';
 import type { BacklogSource } from '../checks/backlog.ts';
-import type { ComponentDesign } from '../language/topology.ts';
-import type { Models } from '../models.ts';
-import type { RequestScope } from '../checks/request-scope.ts';
-import { componentName, type Reach, type Routes } from './routes.ts';
-import { engineOf } from './calls.ts';
-import { followed, topicOf, windowingOf } from '../stream-parts.ts';
-import type { Objective } from '../core/value-types.ts';
+import { exactlyOnceEffects, type ExactlyOnceEffectsOptions } from '../checks/delivery-checks.ts';
+import { withinScope, type RequestScope } from '../checks/request-scope.ts';
+import { replicatedWrites } from '../checks/state-readers.ts';
+import { isSet, type Field } from '../core/field.ts';
+import type { Component } from './component-type.ts';
+import { REPLICAS } from './replication.ts';
+import { consumedBy, type Reach, type Routes } from './routes.ts';
+import { componentName, refsOf, type Topology } from './site.ts';
 
-/** One component, and everything that is needed to build a check for it. */
-export interface Subject {
-  /** The title of the check. */
-  readonly name: string;
-  /** The component, or its first shard. */
-  readonly part: ComponentDesign;
-  /** The check's target value. */
-  readonly target: unknown;
-  /** If set, only the requests of this client group are checked. */
-  readonly clients?: ComponentDesign;
-  readonly parts: readonly ComponentDesign[];
-  readonly nodes: ReadonlyMap<string, readonly NodeRef[]>;
+export interface CheckContext extends Topology {
   readonly routes: Routes;
 }
 
-interface ComponentCheck {
-  /** Whether the design sends the component any of the requests that the check is about. */
-  applies(subject: Subject): boolean;
-  build(subject: Subject, use: Models): Check;
+/** One component, and everything that is needed to build a check for it. */
+export interface Subject extends CheckContext {
+  /** The title of the check. */
+  readonly name: string;
+  /** The component, or its first shard. */
+  readonly component: Component;
+  /** The check's target value. */
+  readonly target: unknown;
+  /** If set, only the requests of this client group are checked. */
+  readonly clients?: Component;
 }
 
-const nodesOf = ({ nodes }: Subject, name: string): readonly NodeRef[] => nodes.get(name) ?? [];
-const nodeOf = (subject: Subject, name = subject.part.name): NodeRef => nodesOf(subject, name)[0] as NodeRef;
-const refsOf = (subject: Subject, parts: readonly ComponentDesign[]): readonly NodeRef[] =>
-  parts.flatMap(({ name }) => nodesOf(subject, name));
+/** The implementation of a YAML check for one component type. */
+export interface ComponentCheck {
+  /** The check exists only for components that set this field. */
+  readonly requires?: Field;
+  /** Returns whether the component receives any of the requests that the check is about. */
+  applies(subject: Subject): boolean;
+  build(subject: Subject): Check;
+}
 
-/** Leaves out empty lists, so that `orrery explain` prints only what matters. */
+const nodesOfAll = (subject: Subject, components: readonly Component[]): readonly NodeRef[] =>
+  components.flatMap(({ name }) => refsOf(subject, name));
+
+/** Returns the shards of the subject, or the subject itself if it is not sharded. */
+export const shardsOfSubject = ({ components, component }: Subject): readonly Component[] =>
+  [...components.values()].filter((one) => componentName(one) === componentName(component));
+
+/** Omits empty lists, which keeps the output of `orrery explain` short. */
 const compact = (scope: Readonly<Record<string, readonly NodeRef[]>>): RequestScope =>
   Object.fromEntries(Object.entries(scope).filter(([, nodes]) => nodes.length > 0));
 
-const isChecked = ({ clients }: Subject, source: ComponentDesign): boolean =>
-  clients === undefined || clients === source;
+const isChecked = ({ clients }: Subject, source: Component): boolean => clients === undefined || clients === source;
 
-/** The sources whose writes reach `target`. */
-const sourcesOf = ({ routes, part }: Subject, target = componentName(part)): readonly ComponentDesign[] =>
+/** Returns the clients and workers whose writes reach `target`. */
+export const writersTo = ({ routes, component }: Subject, target = componentName(component)): readonly Component[] =>
   routes.writers.filter((source) => routes.reach(source, target) !== 'never');
 
 /** Splits `sources` into those whose writes are certain to arrive and the others. */
-function writersAmong(
+function splitWriters(
   subject: Subject,
-  sources: readonly ComponentDesign[],
-  isCertain: (source: ComponentDesign) => boolean,
+  sources: readonly Component[],
+  isCertain: (source: Component) => boolean,
 ): { readonly writers: readonly NodeRef[]; readonly possibleWriters: readonly NodeRef[] } {
   const uncertain = sources.filter((source) => !isCertain(source));
-  return { writers: refsOf(subject, sources.filter(isCertain)), possibleWriters: refsOf(subject, uncertain) };
+  return { writers: nodesOfAll(subject, sources.filter(isCertain)), possibleWriters: nodesOfAll(subject, uncertain) };
 }
 
-function deliveryScope(subject: Subject, target = componentName(subject.part)): RequestScope {
-  const isCertain = (source: ComponentDesign): boolean =>
+/** Returns the scope of a check that requests arrive at `target`. */
+export function deliveryScope(subject: Subject, target = componentName(subject.component)): RequestScope {
+  const isCertain = (source: Component): boolean =>
     isChecked(subject, source) && subject.routes.reach(source, target) === 'always';
-  return compact(writersAmong(subject, sourcesOf(subject, target), isCertain));
+  return compact(splitWriters(subject, writersTo(subject, target), isCertain));
 }
 
-const receivesWrites = (subject: Subject): boolean => sourcesOf(subject).some((source) => isChecked(subject, source));
+export const receivesWrites = (subject: Subject): boolean =>
+  writersTo(subject).some((source) => isChecked(subject, source));
 
-function backlogIn(part: ComponentDesign, subject: Subject): readonly BacklogSource[] {
-  const node = nodeOf(subject, part.name);
-  switch (part.is) {
-    case 'queue':
-    case 'webhooks':
-    case 'endpoint':
-      return [{ kind: part.is, node }];
-    case 'relay':
-      return [{ kind: 'outbox', database: nodesOf(subject, subject.routes.callee(part, 'database')?.name ?? '') }];
-    case 'reactor':
-      return [
-        {
-          kind: 'reactor',
-          node,
-          store: nodeOf(subject, followed(part)),
-          type: String(part.values['reacts to'] ?? 'asked'),
-        },
-      ];
-    case 'processor': {
-      const log = subject.parts.find(({ name }) => name === followed(part)) as ComponentDesign;
-      const [coordinator, brokers] = [nodeOf(subject, `${log.name}.groups`), nodesOf(subject, `${log.name}.brokers`)];
-      const topics = { input: topicOf(log), output: topicOf(part) };
-      return [
-        { kind: 'processor', group: part.name, members: nodesOf(subject, part.name), coordinator, brokers, ...topics },
-      ];
-    }
-    default:
-      return [];
-  }
-}
-
-/** The option `backlog`: every place where a request can wait on its way to `target`. */
-function backlogOf(subject: Subject, target = subject.part.name): { readonly backlog?: readonly BacklogSource[] } {
-  const upstream = subject.routes.upstreamOf(target).filter(({ is, name }) => is !== 'queue' || name !== target);
-  const backlog = upstream.flatMap((part) => backlogIn(part, subject));
+/** Returns the `backlog` option of a check: the places in `upstream` where a request can wait. */
+export function backlogIn(
+  upstream: readonly Component[],
+  subject: Subject,
+): { readonly backlog?: readonly BacklogSource[] } {
+  const backlog = upstream.flatMap((one) => one.type.backlog?.(one, subject) ?? []);
   return backlog.length === 0 ? {} : { backlog };
 }
 
-function effectsAt(subject: Subject, use: Models): ReturnType<Models['charges']> {
-  const { part, routes } = subject;
-  if (part.is === 'payments') return use.charges(nodeOf(subject));
-  if (part.is === 'endpoint') return use.receivedWebhooks(nodeOf(subject));
-  if (part.is === 'courier') return use.courierDeliveries(nodeOf(subject));
-  if (part.is === 'processor')
-    return use.processorOutputs(nodesOf(subject, `${followed(part)}.brokers`), topicOf(part));
-  return use.inboxEffects(nodesOf(subject, routes.callee(part, 'database')?.name ?? ''), part.name);
-}
-
-const effects: ComponentCheck = {
+/** Creates an exactly-once check. `effects` returns the function that reads the component's effects at the end of a run. */
+export const exactlyOnceCheck = (
+  effects: (subject: Subject) => ExactlyOnceEffectsOptions['effects'],
+): ComponentCheck => ({
   applies: receivesWrites,
-  build: (subject, use) =>
-    use.exactlyOnceEffects({
+  build: (subject) =>
+    subject.use({ exactlyOnceEffects }).exactlyOnceEffects({
       name: subject.name,
       scope: deliveryScope(subject),
-      effects: effectsAt(subject, use),
-      ...backlogOf(subject),
+      effects: effects(subject),
+      ...backlogIn(subject.routes.upstreamOf(subject.component.name), subject),
     }),
-};
+});
 
-/** Workers without a queue write under keys that the history does not record. */
-const clientsThatWrite = (subject: Subject): readonly ComponentDesign[] =>
-  sourcesOf(subject).filter((source) => source.is === 'clients');
+/** Workers without a queue are left out, because the history does not record the keys that they write. */
+const writingClients = (subject: Subject): readonly Component[] =>
+  writersTo(subject).filter((source) => source.type.clients !== undefined);
 
-const waitsForStore = ({ routes, part }: Subject, source: ComponentDesign): boolean =>
-  routes.reach(source, componentName(part), { waited: true }) === 'always';
+const waitsForStore = ({ routes, component }: Subject, source: Component): boolean =>
+  routes.reach(source, componentName(component), { waited: true }) === 'always';
 
-/** The queue workers that complete a job only after the store has acknowledged its write. */
-const workersOf = (subject: Subject): readonly ComponentDesign[] =>
-  subject.parts.filter((part) => part.values['takes from'] !== undefined && waitsForStore(subject, part));
+/** Returns the queue workers that complete a job only after the store has acknowledged its write. */
+const writingWorkers = (subject: Subject): readonly Component[] =>
+  [...subject.components.values()].filter(
+    (one) => one.type.runsJobs === true && consumedBy(one) !== undefined && waitsForStore(subject, one),
+  );
 
-const writes: ComponentCheck = {
-  applies: (subject) =>
-    clientsThatWrite(subject).some(
-      (source) =>
-        isChecked(subject, source) &&
-        (waitsForStore(subject, source) ||
-          workersOf(subject).some(({ name }) => subject.routes.reach(source, name) !== 'never')),
-    ),
-  build(subject, use) {
-    const { name, part, parts } = subject;
-    const store = componentName(part);
-    const scope = compact({
-      ...writersAmong(
-        subject,
-        clientsThatWrite(subject),
-        (source) => isChecked(subject, source) && waitsForStore(subject, source),
-      ),
-      workers: refsOf(subject, workersOf(subject)),
-      keyedById: refsOf(
-        subject,
-        clientsThatWrite(subject).filter((source) => subject.routes.reach(source, store, { keyed: true }) === 'never'),
-      ),
-    });
-    const groups = parts.filter((one) => componentName(one) === store).map((one) => nodesOf(subject, one.name));
-    if (part.values['replicas'] !== undefined)
-      return use.withinScope(scope, use.noAcknowledgedWriteLost({ name, survivors: use.replicatedWrites(...groups) }));
-    const shards = groups.map(([first]) => first as NodeRef);
-    const engine = engineOf(part, use);
-    const values =
-      part.is === 'database'
-        ? use.storedRows(nodesOf(subject, part.name))
-        : engine === undefined
-          ? use.storedValues(...shards)
-          : use.engineValues(engine, ...shards);
-    return use.withinScope(scope, use.lastWritesKept({ name, values }));
-  },
-};
-
-/** The client groups whose reads return the values of this component. */
-function readersOf({ routes, part }: Subject): readonly ComponentDesign[] {
-  return routes.readers.filter((source) => {
-    const store = routes.readSource(source);
-    return store !== undefined && componentName(store) === componentName(part);
+function durabilityScope(subject: Subject): RequestScope {
+  const store = componentName(subject.component);
+  const clients = writingClients(subject);
+  const rekeyed = clients.filter((source) => subject.routes.reach(source, store, { keyed: true }) === 'never');
+  return compact({
+    ...splitWriters(subject, clients, (source) => isChecked(subject, source) && waitsForStore(subject, source)),
+    workers: nodesOfAll(subject, writingWorkers(subject)),
+    keyedById: nodesOfAll(subject, rekeyed),
   });
 }
 
-const reads: ComponentCheck = {
-  applies: (subject) => readersOf(subject).some((source) => isChecked(subject, source)),
-  build(subject, use) {
-    const { name, part, parts, routes } = subject;
-    const database = part.is === 'outbox service' ? routes.callee(part, 'database') : undefined;
-    // A projection shows what is written to its event store, and outbox services with one database share their rows.
-    const entrances =
-      database !== undefined
-        ? parts.filter((one) => one.is === part.is && routes.callee(one, 'database') === database).map(componentName)
-        : [part.is === 'projection' ? followed(part) : componentName(part)];
-    // An outbox service keeps a command, and a write that arrives as a job, in a row of its own instead of under its key.
-    const waited = database !== undefined;
-    const reaches = (source: ComponentDesign): readonly Reach[] =>
-      waited && routes.sendsCommands(source)
-        ? []
-        : entrances.map((entrance) => routes.reach(source, entrance, { waited }));
-    const readers = readersOf(subject);
-    const sources = routes.writers.filter(
+type StoredValues = (view: RunView) => ReadonlyMap<string, unknown> | undefined;
+
+/** Creates a check that no acknowledged write is lost. `values` returns the function that reads a component without replicas. */
+export const durabilityCheck = (values: (subject: Subject) => StoredValues): ComponentCheck => ({
+  applies: (subject) =>
+    writingClients(subject).some(
       (source) =>
-        source.is === 'clients' && (readers.includes(source) || reaches(source).some((one) => one !== 'never')),
+        isChecked(subject, source) &&
+        (waitsForStore(subject, source) ||
+          writingWorkers(subject).some(({ name }) => subject.routes.reach(source, name) !== 'never')),
+    ),
+  build(subject) {
+    const { name, component } = subject;
+    const use = subject.use({ lastWritesKept, noAcknowledgedWriteLost, replicatedWrites, withinScope });
+    const groups = shardsOfSubject(subject).map((shard) => refsOf(subject, shard.name));
+    const check = isSet(component, REPLICAS)
+      ? use.noAcknowledgedWriteLost({ name, survivors: use.replicatedWrites(...groups) })
+      : use.lastWritesKept({ name, values: values(subject) });
+    return use.withinScope(durabilityScope(subject), check);
+  },
+});
+
+/** Returns the client groups whose reads return the values of the subject. */
+const readersOf = ({ routes, component }: Subject): readonly Component[] =>
+  routes.readers.filter((source) => {
+    const store = routes.readSource(source);
+    return store !== undefined && componentName(store) === componentName(component);
+  });
+
+/** Returns, for each component through which the subject's values can be written, whether the writes of `source` reach it. */
+type WriteRoutes = (source: Component, subject: Subject) => readonly Reach[];
+
+const directWrites: WriteRoutes = (source, { routes, component }) => [routes.reach(source, componentName(component))];
+
+/** Creates a check that reads are linearizable. By default, values are written to the component itself. */
+export const linearizabilityCheck = (writeRoutes = directWrites): ComponentCheck => ({
+  applies: (subject) => readersOf(subject).some((source) => isChecked(subject, source)),
+  build(subject) {
+    const use = subject.use({ linearizable, register, withinScope });
+    const readers = readersOf(subject);
+    const sources = subject.routes.writers.filter(
+      (source) =>
+        source.type.clients !== undefined &&
+        (readers.includes(source) || writeRoutes(source, subject).some((reach) => reach !== 'never')),
     );
     // A client expects to read its own acknowledged writes, wherever the design sends them.
-    const isCertain = (source: ComponentDesign): boolean =>
-      readers.includes(source) || reaches(source).includes('always');
+    const isCertain = (source: Component): boolean =>
+      readers.includes(source) || writeRoutes(source, subject).includes('always');
     const checkedReaders = readers.filter((source) => isChecked(subject, source));
-    const scope = compact({ ...writersAmong(subject, sources, isCertain), readers: refsOf(subject, checkedReaders) });
-    return use.withinScope(scope, use.linearizable(use.register(), { name }));
+    const scope = compact({
+      ...splitWriters(subject, sources, isCertain),
+      readers: nodesOfAll(subject, checkedReaders),
+    });
+    return use.withinScope(scope, use.linearizable(use.register(), { name: subject.name }));
   },
-};
-
-export const COMPONENT_CHECKS: Readonly<Record<string, ComponentCheck>> = {
-  writes,
-  reads,
-  effects,
-  payments: effects,
-  messages: {
-    applies: receivesWrites,
-    build: (subject, use) =>
-      use.noMessageLost({
-        name: subject.name,
-        scope: deliveryScope(subject),
-        queue: nodeOf(subject),
-        ...backlogOf(subject),
-      }),
-  },
-  'queue delay': {
-    applies: receivesWrites,
-    build: (subject, use) =>
-      use.queueDelay({ ...(subject.target as Objective), name: subject.name, queue: nodeOf(subject) }),
-  },
-  windows: {
-    applies: receivesWrites,
-    build(subject, use) {
-      const { name, part } = subject;
-      const stream = followed(part);
-      const sources = nodesOf(subject, stream);
-      const recorded = { scope: deliveryScope(subject, stream), effects: use.streamedEvents(sources[0] as NodeRef) };
-      return use.withPrecondition(
-        use.exactlyOnceEffects({ name, ...recorded, ...backlogOf(subject, stream) }),
-        use.windowsAddUp({
-          name,
-          sources,
-          sink: nodeOf(subject, `${part.name}.results`),
-          workers: nodesOf(subject, part.name),
-          windowing: windowingOf(part, use),
-          lateness: (part.values['lateness'] as number | undefined) ?? 0,
-          late: 'missing',
-        }),
-      );
-    },
-  },
-  pages: {
-    applies: (subject) => sourcesOf(subject, String(subject.part.values['lists'])).length > 0,
-    build: (subject, use) => use.rowsShownOnce({ name: subject.name, reader: nodeOf(subject) }),
-  },
-  locks: {
-    applies: ({ parts, part, routes }) =>
-      parts.some((one) => one.values['locks'] !== undefined && routes.reach(one, componentName(part)) !== 'never'),
-    build(subject, use) {
-      const { name, part, parts } = subject;
-      const shards = parts.filter((one) => componentName(one) === componentName(part));
-      return use.noStaleLockWrites({ name, store: shards.length === 1 ? nodeOf(subject) : refsOf(subject, shards) });
-    },
-  },
-};
+});

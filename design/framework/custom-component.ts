@@ -1,22 +1,30 @@
-/** A part that a user writes in TypeScript and a document names: `uses: { inventory: ./inventory.ts }`, then `is: inventory`. */
+/** Custom component types. A design declares one with `uses: { inventory: ./inventory.ts }` and uses it with `type: inventory`. */
 import type { NodeOptions, NodeRef } from '../../sim/index.ts';
 import type { ComponentProtocol } from '../../models/base/component-request.ts';
 import type { DownstreamCall } from '../../models/server/server-options.ts';
 
+/** The information that a custom component receives to build one node. */
 export interface CustomComponentContext {
-  /** The copy that is made. */
+  /** The node that is being built. */
   readonly self: NodeRef;
-  /** All copies of the part. */
+  /** All instances of the component. */
   readonly nodes: readonly NodeRef[];
-  /** What the document says that it calls, as `server` and `queueWorker` take it. */
+  /** The component's `calls`, in the form that `server` and `queueWorker` accept. */
   readonly calls: readonly DownstreamCall[];
-  /** What the document says under `with`. */
+  /** The value of the component's `with` field. */
   readonly options: unknown;
 }
 
-/** Makes one node. Its actor answers `ask`, in `flows` or `doors`, if others call it. */
-export type CustomComponent = (site: CustomComponentContext) => NodeOptions<never, ComponentProtocol>;
+/** Builds one node of a custom component. If other components call it, its actor must handle `ask` requests. */
+export type CustomComponent = (context: CustomComponentContext) => NodeOptions<never, ComponentProtocol>;
 
-/** For the types: `export default defineComponent(({ calls }) => serverNode({ calls }))`. */
-export const defineComponent = <S, P>(make: (site: CustomComponentContext) => NodeOptions<S, P>): CustomComponent =>
-  make as unknown as CustomComponent;
+/**
+ * Defines a custom component type for YAML designs. Make the result the default export of a module that the design lists under `uses`.
+ *
+ * @example
+ * ```ts
+ * export default defineComponent(({ calls }) => serverNode({ calls }));
+ * ```
+ */
+export const defineComponent = <S, P>(build: (context: CustomComponentContext) => NodeOptions<S, P>): CustomComponent =>
+  build as unknown as CustomComponent;

@@ -1,24 +1,30 @@
-/** Where the requests of a YAML design go: which components a client's writes reach, and which store answers its reads. */
-import type { CallDesign, ComponentDesign } from '../language/topology.ts';
-import { BUFFERS, doesThings } from '../requests.ts';
+/** Traces requests through a design: which components a client's writes reach, and which store serves its reads. */
+import type { CallDesign } from '../core/design.ts';
+import { valueOf } from '../core/field.ts';
+import { CALL_FOR, OPTIONAL } from './calls.ts';
+import type { Component, ComponentType } from './component-type.ts';
+import { componentName } from './site.ts';
 
-/** Whether a request that succeeded has reached, or will reach, a component. */
+/** Whether a successful request has reached, or will reach, a component. */
 export type Reach = 'never' | 'sometimes' | 'always';
 
 const RANK: readonly Reach[] = ['never', 'sometimes', 'always'];
 
-/** A request takes all of these routes. */
-const onAny = (routes: readonly Reach[]): Reach => RANK.findLast((reach) => routes.includes(reach)) ?? 'never';
+/** Combines routes of which a request takes all. */
+export const viaAll = (routes: readonly Reach[]): Reach => RANK.findLast((reach) => routes.includes(reach)) ?? 'never';
 
-/** A request takes one of these routes. */
-const onOne = (routes: readonly Reach[]): Reach =>
+/** Combines routes of which a request takes one. */
+export const viaOne = (routes: readonly Reach[]): Reach =>
   routes.every((reach) => reach === routes[0]) ? (routes[0] ?? 'never') : 'sometimes';
 
-/** The components that respond to a read with the last value written to its key. */
-const REGISTERS: readonly string[] = ['store', 'database', 'projection', 'event store', 'outbox service'];
-
-/** The components that publish an event of their own for a request. A consumer stores it under the request's id, not its key. */
-const REKEYING: readonly string[] = ['outbox service'];
+/** The routes that a write can take from one component. */
+export interface NextHops {
+  readonly routes: Routes;
+  /** Whether the write reaches the target along each call of the component. */
+  readonly calls: readonly Reach[];
+  /** Returns whether a write that arrives at `next` reaches the target. */
+  readonly from: (next: Component) => Reach;
+}
 
 interface RouteFilter {
   /** Counts only routes on which the source waits for the target. */
@@ -27,147 +33,130 @@ interface RouteFilter {
   readonly keyed?: boolean;
 }
 
-/** Returns the name under which the design lists a component. Shards have the name of their store. */
-export const componentName = (part: ComponentDesign): string => part.of ?? part.name;
+type Components = ReadonlyMap<string, Component>;
+
+/** Returns the name of the queue, log or stream that a component consumes. */
+export const consumedBy = (component: Component): string | undefined =>
+  component.type.consumes && valueOf(component, component.type.consumes);
+
+/** Returns whether `caller` waits, directly or through other components, for one whose type `fits`. */
+function waitsFor(
+  caller: Component,
+  fits: (type: ComponentType) => boolean,
+  all: Components,
+  seen = new Set<Component>(),
+): boolean {
+  if (seen.has(caller)) return false;
+  seen.add(caller);
+  return caller.calls.some(({ to }) => {
+    const callee = all.get(to);
+    if (callee === undefined) return false;
+    return fits(callee.type) || (callee.type.buffers !== true && waitsFor(callee, fits, all, seen));
+  });
+}
+
+/** Returns whether the requests of a client group are commands, which have an id, instead of reads and writes of keys. */
+export const sendsCommands = (clients: Component, all: Components): boolean =>
+  waitsFor(clients, (type) => type.hasEffects === true || type.buffers === true, all) &&
+  !waitsFor(clients, (type) => type.storesValues === true, all);
 
 export class Routes {
-  private readonly parts: readonly ComponentDesign[];
-  private readonly named: ReadonlyMap<string, ComponentDesign>;
+  readonly components: Components;
+  private readonly all: readonly Component[];
+  private readonly consumers = new Map<string, readonly Component[]>();
+  private readonly tables = new Map<string, ReadonlyMap<Component, Reach>>();
 
-  /** The consumers and followers of each component. */
-  private readonly consumers = new Map<unknown, ComponentDesign[]>();
-  private readonly tables = new Map<string, ReadonlyMap<ComponentDesign, Reach>>();
-
-  constructor(parts: readonly ComponentDesign[]) {
-    this.parts = parts;
-    this.named = new Map(parts.map((part) => [part.name, part]));
-    for (const part of parts) {
-      const source = part.values['takes from'] ?? part.values['follows'];
-      if (source !== undefined) this.consumers.set(source, [...this.consumersOf(source), part]);
+  constructor(components: Components) {
+    this.components = components;
+    this.all = [...components.values()];
+    for (const component of this.all) {
+      const source = consumedBy(component);
+      if (source !== undefined) this.consumers.set(source, [...this.consumersOf(source), component]);
     }
   }
 
   /** The components that create writes or jobs: clients that do not only read, and workers that have no queue. */
-  get writers(): readonly ComponentDesign[] {
-    return this.parts.filter((part) =>
-      part.is === 'clients'
-        ? this.readShare(part) < 1
-        : part.is === 'workers' && part.values['takes from'] === undefined,
+  get writers(): readonly Component[] {
+    return this.all.filter((one) =>
+      one.type.clients === undefined
+        ? one.type.runsJobs === true && consumedBy(one) === undefined
+        : this.readShare(one) < 1,
     );
   }
 
-  /** The clients that send reads. */
-  get readers(): readonly ComponentDesign[] {
-    return this.parts.filter((part) => part.is === 'clients' && this.readShare(part) > 0);
+  /** The client groups that send reads. */
+  get readers(): readonly Component[] {
+    return this.all.filter((one) => one.type.clients !== undefined && this.readShare(one) > 0);
   }
 
-  /** Whether the writes of `source` reach the component `target`. */
-  reach(source: ComponentDesign, target: string, { waited = false, keyed = false }: RouteFilter = {}): Reach {
-    const ends = waited ? BUFFERS : keyed ? REKEYING : [];
+  /** Returns whether the writes of `source` reach the component `target`. */
+  reach(source: Component, target: string, { waited = false, keyed = false }: RouteFilter = {}): Reach {
+    const endsAt = ({ buffers, rekeys }: ComponentType): boolean => (waited ? buffers : keyed && rekeys) === true;
     const key = `${waited} ${keyed} ${target}`;
     let table = this.tables.get(key);
-    if (table === undefined) this.tables.set(key, (table = this.reachTable(target, ends)));
+    if (table === undefined) this.tables.set(key, (table = this.reachTable(target, endsAt)));
     return table.get(source) ?? 'never';
   }
 
-  /** The components that a write passes on its way to `target`, including `target`. */
-  upstreamOf(target: string): readonly ComponentDesign[] {
-    return this.parts.filter((part) => this.reach(part, target) !== 'never');
+  /** Returns the components that a write passes on its way to `target`, including `target`. */
+  upstreamOf(target: string): readonly Component[] {
+    return this.all.filter((one) => this.reach(one, target) !== 'never');
   }
 
-  /** The component whose values the reads of `clients` return. Undefined if they return no stored value, or those of several components. */
-  readSource(clients: ComponentDesign): ComponentDesign | undefined {
-    const known = new Map<ComponentDesign, ComponentDesign | undefined>();
-    const from = (part: ComponentDesign | undefined): ComponentDesign | undefined => {
-      if (part === undefined || REGISTERS.includes(part.is)) return part;
-      if (BUFFERS.includes(part.is)) return undefined;
-      if (known.has(part)) return known.get(part);
-      const calls = part.calls.filter(({ values }) => values['for'] !== 'writes' && values['optional'] !== true);
-      // A load balancer sends a read to any backend. A server responds with the response to its last call.
-      const sources = (part.is === 'balancer' ? calls : calls.slice(-1)).map(({ to }) => from(this.named.get(to)));
+  /** Returns the component that serves the reads of `clients`. Undefined if they read no stored value, or those of several components. */
+  readSource(clients: Component): Component | undefined {
+    const known = new Map<Component, Component | undefined>();
+    const from = (component: Component | undefined): Component | undefined => {
+      if (component === undefined || component.type.checks?.['reads'] !== undefined) return component;
+      if (component.type.buffers === true) return undefined;
+      if (known.has(component)) return known.get(component);
+      const calls = component.calls.filter((call) => valueOf(call, CALL_FOR) !== 'writes' && !valueOf(call, OPTIONAL));
+      // A load balancer sends a read to any backend. A server returns the response to its last call.
+      const answering = component.type.picksOneCallee === true ? calls : calls.slice(-1);
+      const sources = answering.map(({ to }) => from(this.components.get(to)));
       const isSingle = new Set(sources.map((one) => one && componentName(one))).size === 1;
-      known.set(part, isSingle ? sources[0] : undefined);
-      return known.get(part);
+      known.set(component, isSingle ? sources[0] : undefined);
+      return known.get(component);
     };
     return from(clients);
   }
 
-  /** The first component of this type that `part` calls. */
-  callee(part: ComponentDesign, is: string): ComponentDesign | undefined {
-    return part.calls.map(({ to }) => this.named.get(to)).find((one) => one?.is === is);
-  }
-
-  /** Whether the requests of `clients` are commands, which have an id, instead of reads and writes of keys. */
-  sendsCommands(clients: ComponentDesign): boolean {
-    return doesThings(clients, this.named);
-  }
-
-  private readShare(clients: ComponentDesign): number {
-    return this.sendsCommands(clients) ? 0 : ((clients.values['reads'] as number | undefined) ?? 1);
-  }
-
-  private consumersOf(name: unknown): readonly ComponentDesign[] {
+  consumersOf(name: string): readonly Component[] {
     return this.consumers.get(name) ?? [];
   }
 
+  private readShare(clients: Component): number {
+    return sendsCommands(clients, this.components) ? 0 : (clients.type.clients?.readShare(clients) ?? 0);
+  }
+
   /** Iterates to a fixed point, because routes can form a cycle: a worker can feed its own queue. */
-  private reachTable(target: string, ends: readonly string[]): ReadonlyMap<ComponentDesign, Reach> {
-    const table = new Map<ComponentDesign, Reach>();
-    const from = (part: ComponentDesign): Reach => table.get(part) ?? 'never';
+  private reachTable(target: string, endsAt: (type: ComponentType) => boolean): ReadonlyMap<Component, Reach> {
+    const table = new Map<Component, Reach>();
+    const from = (component: Component): Reach => table.get(component) ?? 'never';
     for (let hasChanged = true; hasChanged;) {
       hasChanged = false;
-      for (const part of this.parts.toReversed()) {
-        const isCutOff = ends.includes(part.is);
-        const reach = componentName(part) === target ? 'always' : isCutOff ? 'never' : this.onward(part, from);
-        hasChanged ||= reach !== from(part);
-        table.set(part, reach);
+      for (const one of this.all.toReversed()) {
+        const reach = componentName(one) === target ? 'always' : endsAt(one.type) ? 'never' : this.onward(one, from);
+        hasChanged ||= reach !== from(one);
+        table.set(one, reach);
       }
     }
     return table;
   }
 
-  private onward(part: ComponentDesign, from: (next: ComponentDesign) => Reach): Reach {
-    const called = (): Reach[] => part.calls.map((call) => this.alongCall(call, from));
-    switch (part.is) {
-      case 'balancer':
-        return onOne(called());
-      case 'queue':
-        return onOne(this.consumersOf(part.name).map(from));
-      case 'log':
-      case 'stream':
-        return onAny(this.consumersOf(part.name).map(from));
-      case 'event store':
-        return onAny(this.subscribers(part.name, 'asked').map(from));
-      case 'reactor':
-        return onAny([...called(), ...this.subscribers(part.values['follows'], part.values['appends']).map(from)]);
-      case 'outbox service':
-        return onOne(this.publishersOf(part).map(from));
-      case 'relay':
-        return onAny([this.callee(part, 'queue')].flatMap((queue) => (queue === undefined ? [] : [from(queue)])));
-      // A monitor only reads, and inbox workers keep their effects under keys of their own.
-      case 'monitor':
-        return 'never';
-      default:
-        return part.is === 'workers' && part.values['inbox'] !== undefined ? 'never' : onAny(called());
-    }
+  private onward(component: Component, from: NextHops['from']): Reach {
+    const { type } = component;
+    const calls = component.calls.map((call) => this.alongCall(call, from));
+    return (
+      type.forward?.(component, { routes: this, calls, from }) ??
+      (type.picksOneCallee === true ? viaOne(calls) : viaAll(calls))
+    );
   }
 
-  private alongCall({ to, values }: CallDesign, from: (next: ComponentDesign) => Reach): Reach {
-    const callee = this.named.get(to);
-    if (callee === undefined || values['for'] === 'reads') return 'never';
+  private alongCall(call: CallDesign, from: NextHops['from']): Reach {
+    const callee = this.components.get(call.to);
+    if (callee === undefined || valueOf(call, CALL_FOR) === 'reads') return 'never';
     const reach = from(callee);
-    return reach === 'always' && values['optional'] === true ? 'sometimes' : reach;
-  }
-
-  /** The followers of an event store that receive events of this type. */
-  private subscribers(store: unknown, type: unknown): readonly ComponentDesign[] {
-    return this.consumersOf(store).filter(({ values }) => (values['reacts to'] ?? 'asked') === type);
-  }
-
-  /** The next stop of an outbox service's events: the relays of its database, or its queue. */
-  private publishersOf(service: ComponentDesign): readonly ComponentDesign[] {
-    if ((service.values['tells'] ?? 'by outbox') !== 'by outbox') return [this.callee(service, 'queue') ?? []].flat();
-    const database = this.callee(service, 'database');
-    return this.parts.filter((part) => part.is === 'relay' && this.callee(part, 'database') === database);
+    return reach === 'always' && valueOf(call, OPTIONAL) ? 'sometimes' : reach;
   }
 }

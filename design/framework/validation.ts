@@ -1,35 +1,95 @@
-/** What is known of a document whose names are looked up. */
-import type { Design, ComponentDesign } from '../language/topology.ts';
-import { didYouMean } from '../core/suggestions.ts';
+/** The view of a design that validation rules use. It includes variants, and records which entries failed to parse. */
+import type { CallDesign, ComponentDesign, Variant } from '../core/design.ts';
+import type { Field } from '../core/field.ts';
+import { suggestName } from '../core/suggestions.ts';
+import { term, type Term } from '../core/terms.ts';
+import type { Component, ComponentType } from './component-type.ts';
+import { calleeOf } from './site.ts';
 
+/** An error that involves more than the value of one field. */
 export interface Inconsistency {
+  /** The path of stored keys, such as `parts.api.copies`. */
   readonly path: string;
   readonly message: string;
 }
 
-/** What a document says and its design lacks. */
-export interface Unread {
-  /** Names of parts of which is unknown what they are. */
-  readonly parts: readonly string[];
-  /** Whether a field may be there, misspelt or with a value that nobody can read. `path`: '' for the document as a whole. */
-  has(path: string, field: string): boolean;
+/** The entries that failed to parse. Rules stay silent about them, so that one mistake causes one error. */
+export interface Unparsed {
+  /** The names of the components whose type is unknown. */
+  readonly components: readonly string[];
+  /** Returns whether the map at `path` may contain `key` with a misspelt name or an invalid value. The top level has the path ''. */
+  has(path: string, key: string): boolean;
 }
 
-export interface Known extends Design {
-  readonly unread: Unread;
-}
+/** The key under which a component lists its calls. */
+export const CALLS = term('calls');
 
-export const partNamed = ({ parts }: Design, name: string): ComponentDesign | undefined =>
-  parts.find((part) => part.name === name);
-export const namesOf = ({ parts, unread }: Known): readonly string[] => [
-  ...parts.map(({ name }) => name),
-  ...unread.parts,
-];
-/** What is wrong with a name that stands where a part should. Nothing is known of parts that could not be read. */
-export function noPart(name: string, design: Known): string | undefined {
-  const names = namesOf(design);
-  if (names.includes(name)) return undefined;
-  return `there is no part ${name}${didYouMean(name, names) || `; there are ${names.join(', ')}`}`;
+/** Returns the path of a component, or of one of its fields. */
+export const pathTo = ({ name }: ComponentDesign, key?: Term): string =>
+  key === undefined ? `parts.${name}` : `parts.${name}.${key.key}`;
+
+export const problemIf = (isWrong: boolean, path: string, message: string): readonly Inconsistency[] =>
+  isWrong ? [{ path, message }] : [];
+
+export class Validation {
+  /** The components as the file lists them, without shards and companions. */
+  readonly components: ReadonlyMap<string, Component>;
+  readonly variants: readonly Variant[];
+  readonly unparsed: Unparsed;
+
+  constructor(components: readonly Component[], variants: readonly Variant[], unparsed: Unparsed) {
+    this.components = new Map(components.map((one) => [one.name, one]));
+    this.variants = variants;
+    this.unparsed = unparsed;
+  }
+
+  /** Returns the values that the file gives a field in any variant. With `call`, the field is an option of that call. */
+  valuesOf<T>(component: Component, { key }: Field<T>, call?: CallDesign): readonly NonNullable<T>[] {
+    const alternatives = this.variants.flatMap(({ part, to, field, values }) =>
+      part === component.name && to === call?.to && field === key ? values : [],
+    );
+    const all = new Set([(call ?? component).values[key], ...alternatives]);
+    return [...all].filter((value) => value !== undefined) as NonNullable<T>[];
+  }
+
+  isUnparsed(component: Component, { key }: Term): boolean {
+    return this.unparsed.has(pathTo(component), key);
+  }
+
+  /** Returns whether all calls of a component were parsed and name known components. */
+  knowsCalleesOf(component: Component): boolean {
+    return !this.isUnparsed(component, CALLS) && component.calls.every(({ to }) => this.components.has(to));
+  }
+
+  /** Reports `name` as unknown, unless it is the name of a component that failed to parse. */
+  unknownComponent(path: string, name: string): readonly Inconsistency[] {
+    const names = [...this.components.keys(), ...this.unparsed.components];
+    return names.includes(name) ? [] : [{ path, message: `unknown component "${name}"${suggestName(name, names)}` }];
+  }
+
+  /** Checks that `name` is a component whose type `fits`. `expected` names such a type in the message. */
+  referenceProblems(
+    path: string,
+    name: string,
+    expected: string,
+    fits: (type: ComponentType) => boolean,
+  ): readonly Inconsistency[] {
+    const type = this.components.get(name)?.type;
+    if (type === undefined) return this.unknownComponent(path, name);
+    return problemIf(
+      !fits(type),
+      path,
+      `expected a component of type ${expected}, but "${name}" has type ${type.name}`,
+    );
+  }
+
+  /** Checks that a component calls one of the given type. `purpose` completes the message, and `cause` is the field that needs the call. */
+  missingCallee(component: Component, type: string, purpose: string, cause?: Field): readonly Inconsistency[] {
+    const isMissing = this.knowsCalleesOf(component) && calleeOf(this, component, type) === undefined;
+    return problemIf(
+      isMissing,
+      pathTo(component, cause),
+      `missing call; add a component of type ${type} to \`calls\`, ${purpose}`,
+    );
+  }
 }
-export const told = (path: string, message: string | undefined): Inconsistency[] =>
-  message === undefined ? [] : [{ path, message }];

@@ -1,102 +1,255 @@
-/** The fields of each fault type in a YAML design. */
-import { field, needed, type Fields } from '../core/field.ts';
+/** The fault types of a YAML design and their fields. They have the same names as the faults of the engine. */
+import type { FaultDesign } from '../core/design.ts';
+import { field, type Field, type FieldSettings } from '../core/field.ts';
+import { ABSENT, DISABLED, FOREVER, forever, never, none, unlimited } from '../core/special-values.ts';
+import { term, type Term } from '../core/terms.ts';
 import {
+  anyNumber,
+  anyText,
   bytesPerSecond,
   distribution,
   duration,
-  number,
+  factor,
   oneOf,
   percent,
   period,
-  shift,
-  slowness,
-  text,
-  times,
-  yes,
+  signedDuration,
+  slowdown,
+  yesOrNo,
+  type ValueType,
 } from '../core/value-types.ts';
+import { targetType, type FaultTarget } from './fault-target.ts';
 
-/** What a fault strikes: parts or single copies, a way between two, sides that are cut off from each other, a zone, a region. */
-export type Target = 'nodes' | 'together' | 'link' | 'sides' | 'pairs' | 'zone' | 'region' | 'clients';
-
-export interface FaultForm {
-  readonly target: Target;
-  readonly fields: Fields;
-  /** It happens at one instant. */
+export interface FaultType extends Term {
+  /** The name of the fault in the engine, with dashes instead of spaces. */
+  readonly kind: string;
+  readonly description: string;
+  readonly target: FaultTarget;
+  /** The fields besides the target and the timing. */
+  readonly fields: readonly Field[];
+  /** The fault has no duration. */
   readonly isInstant?: true;
 }
 
-const fault = (target: Target, fields: Fields = {}): FaultForm => ({ target, fields });
-const instant = (target: Target, fields: Fields = {}): FaultForm => ({ target, fields, isInstant: true });
-const PROBABILITY = { probability: needed(percent, 'of each message') };
+function fault(
+  [name = '', ...synonyms]: readonly string[],
+  target: FaultTarget,
+  description: string,
+  ...fields: readonly Field[]
+): FaultType {
+  return { ...term(name, { synonyms }), kind: name.replaceAll(' ', '-'), description, target, fields };
+}
 
-/** By kind of fault, written with spaces or dashes. */
-export const FAULTS: Readonly<Record<string, FaultForm>> = {
-  crash: fault('nodes'),
-  restart: instant('nodes'),
-  wipe: fault('nodes'),
-  'crash-loop': fault('nodes', {
-    every: needed(period, 'from one crash to the next'),
-    down: needed(period, 'each time'),
-  }),
-  pause: fault('nodes'),
-  stall: fault('nodes'),
-  slow: fault('nodes', { by: needed(slowness, 'the work, or later messages') }),
-  destroy: instant('nodes'),
-  partition: fault('sides'),
-  'partition-one-way': fault('link'),
-  'partition-partial': fault('pairs'),
-  flapping: fault('sides', { up: needed(period, 'each time'), down: needed(period, 'each time') }),
-  isolate: fault('nodes'),
-  clog: fault('link'),
-  'connection-reset': instant('link'),
-  'link-delay': fault('link', { by: needed(slowness, 'the way, or longer by so much') }),
-  jitter: fault('link', { extra: needed(distribution, 'for each message') }),
-  loss: fault('link', PROBABILITY),
-  duplicate: fault('link', PROBABILITY),
-  reorder: fault('link', { ...PROBABILITY, window: field(period, 'late by up to so much; default 10ms') }),
-  bandwidth: fault('link', { 'bytes per second': needed(bytesPerSecond, 'in each direction') }),
-  'node-bandwidth': fault('nodes', { 'bytes per second': needed(bytesPerSecond, 'of all its links together') }),
-  'clock-offset': fault('nodes', { by: needed(shift, 'the wall clock is wrong') }),
-  'clock-step': fault('nodes', { by: needed(shift, 'the wall clock jumps') }),
-  'clock-drift': fault('nodes', { ppm: needed(number, 'parts per million; below 0 it is slow') }),
-  'clock-freeze': fault('nodes', { clock: field(oneOf('wall', 'monotonic', 'both'), 'default both') }),
-  'ntp-loss': fault('nodes'),
-  'disk-slow': fault('nodes', { by: needed(times, 'for each flush') }),
-  'disk-full': fault('nodes'),
-  'fsync-fail': fault('nodes'),
-  'lost-writes': fault('nodes'),
-  'torn-write': fault('nodes'),
-  'bit-rot': instant('nodes', { probability: needed(percent, 'of each record') }),
-  'zone-outage': fault('zone'),
-  'region-outage': fault('region'),
-  correlated: fault('together', {
-    mode: field(oneOf('crash', 'pause'), 'default crash'),
-    stagger: field(duration, 'from one to the next; default 0'),
-  }),
-  'noisy-neighbour': fault('together', {
-    by: needed(times, 'the work, while the neighbour is busy'),
-    busy: field(period, 'on average; default 200ms'),
-    quiet: field(period, 'on average; default 1s'),
-  }),
-  breakdowns: fault('together', {
-    mtbf: needed(period, 'from a repair to the next failure, on average'),
-    mttr: needed(period, 'to repair, on average'),
-    together: field(yes, 'all at once, from one cause; default no'),
-  }),
-  'traffic-spike': fault('clients', { by: needed(times, 'as many requests') }),
-  'hot-key': fault('clients', { key: field(text, 'default k1'), share: needed(percent, 'of the requests') }),
-  'bad-version': fault('together', {
-    errors: needed(percent, 'of the requests, after they have been done'),
-    by: field(times, 'the work'),
-    'dies after': field(period, 'how long each process runs before it dies'),
-    down: field(period, 'until it is started again; default 1s'),
-    stagger: field(duration, 'from one to the next; default 0'),
-  }),
-  'brown-out': fault('nodes', { probability: needed(percent, 'of the requests that it refuses') }),
-};
+const instant = (type: FaultType): FaultType => ({ ...type, isInstant: true });
 
-export const WHEN: Fields = { at: needed(duration, 'when it begins') };
-export const HOW_LONG: Fields = {
-  for: field(period, 'how long it lasts; default: to the end'),
-  stays: field(yes, 'it lasts to the end, and the system must recover despite it; default no'),
-};
+/** Defines a required field. Setting it to `none` disables the fault. */
+const required = <T>(name: string, type: ValueType<T>, description: string, settings: FieldSettings = {}): Field<T> =>
+  field(name, type, description, { isRequired: true, keywords: never(DISABLED), ...settings });
+
+const probability = (description: string): Field => required('probability', percent, description);
+const bandwidth = (description: string): Field =>
+  required('bytes per second', bytesPerSecond, description, {
+    synonyms: ['rate'],
+    keywords: { off: DISABLED, ...unlimited(DISABLED) },
+  });
+
+const PER_MESSAGE = probability('The probability for each message.');
+const STAGGER = field('stagger', duration, 'The delay from one node to the next.', { absent: '0' });
+
+export const FAULT_TYPES: readonly FaultType[] = [
+  fault(['crash', 'kill'], 'nodes', 'The process stops and loses its memory. Its disk keeps what was synced.'),
+  instant(fault(['restart', 'reboot'], 'nodes', 'The process crashes and starts again immediately.')),
+  fault(['wipe'], 'nodes', 'The process crashes and restarts with an empty disk.'),
+  fault(
+    ['crash loop'],
+    'nodes',
+    'The process crashes repeatedly.',
+    required('every', period, 'The time from one crash to the next.'),
+    required('down', period, 'The downtime after each crash.'),
+  ),
+  fault(['pause', 'gc pause'], 'nodes', 'The process is suspended. Its messages and timers wait.'),
+  fault(['stall'], 'nodes', 'The process is suspended just before it sends its next message.'),
+  fault(
+    ['slow', 'latency'],
+    'nodes',
+    'The node responds more slowly.',
+    required('by', slowdown, 'A factor for its CPU time, or a delay for the messages that it receives.'),
+  ),
+  instant(fault(['destroy'], 'nodes', 'The node and its disk are lost permanently.')),
+  fault(['partition', 'network partition'], 'sides', 'All messages between the sides are lost.'),
+  fault(['partition one way', 'asymmetric partition'], 'link', 'All messages in one direction are lost.'),
+  fault(['partition partial', 'partial partition'], 'pairs', 'All messages between the nodes of each pair are lost.'),
+  fault(
+    ['flapping'],
+    'sides',
+    'A partition appears and heals repeatedly.',
+    required('up', period, 'The time for which the sides are connected in each cycle.'),
+    required('down', period, 'The time for which the sides are partitioned in each cycle.'),
+  ),
+  fault(['isolate'], 'nodes', 'The node is partitioned from all others.'),
+  fault(['clog'], 'link', 'Messages are held back, and delivered in order when the fault ends.'),
+  instant(fault(['connection reset'], 'link', 'Open connections break, and calls in progress fail.')),
+  fault(
+    ['link delay'],
+    'link',
+    'Messages take longer.',
+    required('by', slowdown, 'A factor for the latency, or an additional delay.'),
+  ),
+  fault(
+    ['jitter'],
+    'link',
+    'Each message gets a random delay.',
+    required('extra', distribution, 'The additional delay of each message.'),
+  ),
+  fault(['loss', 'packet loss'], 'link', 'Packets are lost at random, and retransmitted.', PER_MESSAGE),
+  fault(['duplicate'], 'link', 'Datagrams are delivered twice.', PER_MESSAGE),
+  fault(
+    ['reorder'],
+    'link',
+    'Some messages are delayed.',
+    PER_MESSAGE,
+    field('window', period, 'The maximum delay.', { default: '10ms' }),
+  ),
+  fault(['bandwidth'], 'link', 'The bandwidth of a link is limited.', bandwidth('The bandwidth in each direction.')),
+  fault(
+    ['node bandwidth'],
+    'nodes',
+    'The bandwidth of a node is limited.',
+    bandwidth('The total bandwidth of all its links.'),
+  ),
+  fault(
+    ['clock offset', 'clock skew'],
+    'nodes',
+    'The wall clock is wrong, and NTP does not correct it.',
+    required('by', signedDuration, 'The offset.'),
+  ),
+  fault(
+    ['clock step', 'clock jump'],
+    'nodes',
+    'The wall clock jumps.',
+    required('by', signedDuration, 'The size of the jump.'),
+  ),
+  fault(
+    ['clock drift'],
+    'nodes',
+    'Both clocks and all timers run fast or slow.',
+    required('ppm', anyNumber, 'The drift in parts per million. A negative value slows the clock.'),
+  ),
+  fault(
+    ['clock freeze'],
+    'nodes',
+    'A clock stops.',
+    field('clock', oneOf('wall', 'monotonic', 'both'), 'The clock that stops.', { default: 'both' }),
+  ),
+  fault(['ntp loss'], 'nodes', 'NTP stops correcting the wall clock.'),
+  fault(
+    ['disk slow', 'slow disk'],
+    'nodes',
+    'Disk flushes take longer.',
+    required('by', factor, 'The factor for each flush.'),
+  ),
+  fault(['disk full'], 'nodes', 'Disk writes fail.'),
+  fault(['fsync fail'], 'nodes', '`fsync` fails, and the data never becomes durable.'),
+  fault(['lost writes'], 'nodes', '`fsync` succeeds, but the data is not durable.'),
+  fault(['torn write'], 'nodes', 'The next crash leaves a write partly on disk.'),
+  instant(
+    fault(
+      ['bit rot'],
+      'nodes',
+      'Durable records are corrupted and read as absent.',
+      probability('The probability for each record.'),
+    ),
+  ),
+  fault(['zone outage', 'az outage'], 'zone', 'Every node in the zone crashes.'),
+  fault(['region outage'], 'region', 'Every node in the region crashes.'),
+  fault(
+    ['correlated'],
+    'together',
+    'Several nodes fail from a common cause.',
+    field('mode', oneOf('crash', 'pause'), 'The way in which the nodes fail.', { absent: 'crash' }),
+    STAGGER,
+  ),
+  fault(
+    ['noisy neighbour', 'noisy neighbor'],
+    'together',
+    'Nodes that share a host slow down together, in bursts.',
+    required('by', factor, 'The factor for CPU time during a burst.'),
+    field('busy', period, 'The mean length of a burst.', { absent: '200ms' }),
+    field('quiet', period, 'The mean time between bursts.', { absent: '1s' }),
+  ),
+  fault(
+    ['breakdowns', 'random failures'],
+    'together',
+    'Nodes crash at random times and are repaired.',
+    required('mtbf', period, 'The mean time from a repair to the next failure.'),
+    required('mttr', period, 'The mean time to repair.', { keywords: { never: FOREVER } }),
+    field('together', yesOrNo, 'Whether all nodes fail at the same time.', { absent: 'no' }),
+  ),
+  fault(
+    ['traffic spike', 'spike'],
+    'clients',
+    'Clients send more requests.',
+    required('by', factor, 'The factor for the request rate.'),
+  ),
+  fault(
+    ['hot key'],
+    'clients',
+    'Many requests go to one key.',
+    field('key', anyText, 'The hot key.', { default: 'k1' }),
+    required('share', percent, 'The percentage of requests that go to it.'),
+  ),
+  fault(
+    ['bad version'],
+    'together',
+    'Nodes run a faulty version of their program, but look healthy.',
+    required('error rate', percent, 'The percentage of requests that return an error after they have taken effect.', {
+      key: 'errors',
+      keywords: none(0),
+    }),
+    field('by', factor, 'The factor for CPU time.', { absent: '1x' }),
+    field('crash after', period, 'The time for which each process runs before it crashes.', {
+      absent: 'never',
+      key: 'dies after',
+    }),
+    field('down', period, 'The downtime after each crash.', { absent: '1s' }),
+    STAGGER,
+  ),
+  fault(
+    ['brown out', 'brownout'],
+    'nodes',
+    'The node rejects some requests before they have any effect.',
+    probability('The probability for each request.'),
+  ),
+];
+
+const AT = required('at', duration, 'The time at which the fault starts.');
+
+/** The fields that say when a fault is active. A fault without a duration has only `at`. */
+export const TIMING_FIELDS: readonly Field[] = [
+  AT,
+  field('for', period, 'The duration of the fault. Without it, recovery is counted from the start of the fault.', {
+    absent: 'to the end',
+    synonyms: ['duration'],
+    // `for: never` could mean "never happens" or "never ends", so it is not accepted.
+    keywords: { ...none(DISABLED), ...forever(ABSENT) },
+  }),
+  field(
+    'permanent',
+    yesOrNo,
+    'Whether the fault lasts to the end, and liveness checks must meet their deadlines despite it.',
+    {
+      absent: 'no',
+      key: 'stays',
+    },
+  ),
+];
+
+export const faultTypeOf = ({ kind }: FaultDesign): FaultType =>
+  FAULT_TYPES.find((type) => type.kind === kind) as FaultType;
+
+/** Returns all fields of a fault. The first is named after the fault type and holds the target. */
+export const fieldsOfFault = (type: FaultType): readonly Field[] => [
+  required(type.name, targetType(type.target), type.description, { synonyms: type.synonyms, keywords: none([]) }),
+  ...(type.isInstant === true ? [AT] : TIMING_FIELDS),
+  ...type.fields,
+];

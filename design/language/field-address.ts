@@ -1,117 +1,145 @@
-/** The names of a design's fields as parameters: `api.copies`, `api.db.timeout`, `faults.0.by`, `promises.latency`, `network.latency`, `run`. */
-import { storedKey } from '../aliases.ts';
-import { PROMISES } from '../core/scoped-target.ts';
-import { DOCUMENT, NETWORK } from './top-level.ts';
-import type { Design, FieldAddress, ComponentDesign } from './topology.ts';
-import { faultFields } from './fault-target.ts';
-import { field, type Fields } from '../core/field.ts';
-import type { FieldSite } from './field-value.ts';
-import { CALL, PARTS } from '../form.ts';
-import { names, oneOf, type Word } from '../core/value-types.ts';
+/**
+ * Converts between the fields of a design, their paths, and their names as parameters: `api.instances`, `api.db.timeout`, `faults.0.by`,
+ * `checks.latency`, `network.latency`, `duration`. Parameters accept every spelling that the file accepts.
+ */
+import type { Design, FieldAddress } from '../core/design.ts';
+import { field, type Field } from '../core/field.ts';
+import { findTerm, type Term } from '../core/terms.ts';
+import { nameList, oneOf, type ValueType } from '../core/value-types.ts';
+import { CALL_OPTIONS } from '../framework/calls.ts';
+import { CALLS } from '../framework/validation.ts';
+import { CHECK_TYPES } from './check-types.ts';
+import { fieldsOfType, isBuiltIn, withType } from './component-types.ts';
+import { faultTypeOf, fieldsOfFault } from './fault-types.ts';
+import { DURATION, FAULTS, NETWORK_FIELDS, SECTIONS, TOP_LEVEL_FIELDS, TYPE, WITH } from './top-level.ts';
 
-/** Fields are known by their letters: `Cached-In` is `cached in`. */
-export const plainName = (name: string): string =>
-  name
-    .normalize('NFKC')
-    .trim()
-    .toLowerCase()
-    .replaceAll(/[\s_-]+/g, ' ');
+/** The map that a field is in. */
+export type FieldOwner = Omit<FieldAddress, 'field'>;
 
-/** Parameters are typed in a shell, so they have no spaces. */
+/** Parameters are typed in a shell, so their names have no spaces. */
 const dashed = (name: string): string => name.replaceAll(' ', '-');
 
-export function paramName({ section, part, to, index, scope, field: name }: FieldAddress): string {
-  const owner = section === undefined ? [part, to] : section === 'document' ? [] : [section, index];
-  return [...owner, name, scope].flatMap((one) => (one === undefined ? [] : [dashed(String(one))])).join('.');
+/** Returns the name of the parameter for the field of `owner` that is spelled `name`. */
+export function formatParam({ section, part, to, index, scope }: FieldOwner, name: string): string {
+  const prefix = section === undefined ? [part, to] : [SECTIONS.find(({ key }) => key === section)?.name, index];
+  return [...prefix, name, scope].flatMap((one) => (one === undefined ? [] : [dashed(String(one))])).join('.');
 }
 
-/** The path of the field in the file, as in error messages. */
-export function pathOf({ section, part, to, index, field: name }: FieldAddress): string {
-  if (section === undefined) return ['parts', part, ...(to === undefined ? [] : ['calls', to]), name].join('.');
-  return [...(section === 'document' ? [] : [section]), ...(index === undefined ? [] : [index]), name].join('.');
+/** Returns the path of a field, made of stored keys. */
+export function pathOf({ section, part, to, index, field: key }: FieldAddress): string {
+  if (section === undefined) return ['parts', part, ...(to === undefined ? [] : ['calls', to]), key].join('.');
+  return [...(section === 'document' ? [] : [section]), ...(index === undefined ? [] : [index]), key].join('.');
 }
 
-/** A custom component has the fields of a server. */
-export const partFields = (kind: string): Fields => PARTS[Object.hasOwn(PARTS, kind) ? kind : 'server'] as Fields;
+/** The options of a custom component can be any value. */
+const ANYTHING: ValueType = { expected: 'a YAML value', schema: {}, parse: (given) => given ?? undefined };
 
-/** The options of a custom component: anything. */
-const ANYTHING: Word = { says: 'a YAML value', schema: {}, read: (given) => given ?? undefined };
+// In a file these keys hold maps or lists. A parameter can set them to the simple values below.
+const CALLEES = field(CALLS.name, nameList, 'The components that it calls.', { absent: 'none' });
+const OPTIONS = field(WITH.name, ANYTHING, 'The options of a custom component.', { absent: '' });
+const ALL_FAULTS = field(FAULTS.name, oneOf('none'), 'Disables all faults.', { absent: '' });
 
-/** Fields that the reader handles by itself, as far as a parameter can set them. */
-const CALLS = field(names, 'the components that it calls; default none');
-const OPTIONS = field(ANYTHING, 'the options of a custom component');
-const ALL_FAULTS = field(oneOf('none'), 'switches all faults off');
+/** Returns whether a field is `with`, or an option inside it such as `with.errorRate`. */
+export const isCustomOption = (key: string): boolean => key === WITH.key || key.startsWith(`${WITH.key}.`);
 
-/** Whether the field is `with`, or an option inside it such as `with.errorRate`. */
-export const isOption = (name: string): boolean => name === 'with' || name.startsWith('with.');
-
-/** The fields of the map that an address is in, and their `kind`. */
-function tableAt(design: Design, { section, part, to, index }: FieldAddress): readonly [string, Fields] {
-  if (section === 'document') return [section, { run: DOCUMENT['run'], faults: ALL_FAULTS } as Fields];
-  if (section === 'network') return [section, NETWORK];
-  if (section === 'promises') return [section, PROMISES];
+/** Returns the fields that a parameter can set in one map of a design. */
+function fieldsAt(design: Design, { section, part, to, index }: FieldOwner): readonly Field[] {
+  if (section === 'document') return [DURATION, ALL_FAULTS];
+  if (section === 'network') return NETWORK_FIELDS;
+  if (section === 'promises') return CHECK_TYPES;
   if (section === 'faults') {
     const fault = design.faults[index ?? -1];
-    return [section, fault === undefined ? {} : faultFields(fault.kind)];
+    return fault === undefined ? [] : fieldsOfFault(faultTypeOf(fault));
   }
-  if (to !== undefined) return ['call', CALL];
-  const { is } = design.parts.find(({ name }) => name === part) as ComponentDesign;
-  return [is, { ...partFields(is), calls: CALLS, ...(Object.hasOwn(design.uses, is) ? { with: OPTIONS } : {}) }];
+  if (to !== undefined) return CALL_OPTIONS;
+  const component = design.parts.find(({ name }) => name === part);
+  if (component === undefined) return [];
+  return [...fieldsOfType(withType(component).type), CALLEES, ...(isBuiltIn(component.is) ? [] : [OPTIONS])];
 }
 
-/** Undefined if the design cannot have a field there. */
-export function siteAt(design: Design, address: FieldAddress): FieldSite | undefined {
-  const [kind, table] = tableAt(design, address);
-  const name = isOption(address.field) ? 'with' : address.field;
-  if (!Object.hasOwn(table, name)) return undefined;
-  const partNames = design.parts.map((part) => part.name);
-  return { kind, name, field: table[name] as Fields[string], partNames, isScoped: address.scope !== undefined };
-}
+/** Returns the definition of the field at an address. */
+export const fieldAt = (design: Design, address: FieldAddress): Field =>
+  isCustomOption(address.field)
+    ? OPTIONS
+    : (fieldsAt(design, address).find(({ key }) => key === address.field) as Field);
 
-/** Where the words of a name may lead. A component hides a section with the same name. */
+/** Returns the addresses that the words of a parameter name may stand for, with the field as typed. A component hides a section of the same name. */
 function candidates(design: Design, words: readonly string[]): readonly FieldAddress[] {
-  const partNamed = (word = ''): string | undefined =>
+  const componentNamed = (word = ''): string | undefined =>
     (design.parts.find(({ name }) => name === word) ?? design.parts.find(({ name }) => dashed(name) === word))?.name;
-  const last = plainName(words.at(-1) ?? '');
-  const inParts = ([first, ...rest]: readonly string[]): FieldAddress[] => {
-    const part = partNamed(first);
+  const last = words.at(-1) ?? '';
+  const inComponent = ([first, ...rest]: readonly string[]): FieldAddress[] => {
+    const part = componentNamed(first);
     if (part === undefined) return [];
-    const isCall = rest.length === 2 || (rest.length === 3 && rest[0] === 'calls');
-    const to = isCall ? partNamed(rest.at(-2)) : undefined;
+    const isCall = rest.length === 2 || (rest.length === 3 && rest[0] === CALLS.key);
+    const to = isCall ? componentNamed(rest.at(-2)) : undefined;
     return [
       ...(rest.length === 1 ? [{ part, field: last }] : []),
       ...(to === undefined ? [] : [{ part, to, field: last }]),
-      ...(rest[0] === 'with' ? [{ part, field: rest.join('.') }] : []),
+      ...(rest[0] === WITH.key ? [{ part, field: rest.join('.') }] : []),
     ];
   };
   const [first = '', second = ''] = words;
-  const section = first === 'checks' ? 'promises' : first;
-  const found = [...inParts(words), ...(first === 'parts' || first === 'components' ? inParts(words.slice(1)) : [])];
+  const section = findTerm(SECTIONS, first)?.key;
+  const found = [...inComponent(words), ...(section === 'parts' ? inComponent(words.slice(1)) : [])];
   if (words.length === 1) found.push({ section: 'document', part: '', field: last });
   if (words.length === 2 && (section === 'network' || section === 'promises'))
     found.push({ section, part: '', field: last });
-  const scope = words.length === 3 && section === 'promises' ? partNamed(words[2]) : undefined;
-  if (scope !== undefined) found.push({ section: 'promises', part: '', field: plainName(second), scope });
+  const scope = words.length === 3 && section === 'promises' ? componentNamed(last) : undefined;
+  if (scope !== undefined) found.push({ section: 'promises', part: '', field: second, scope });
   if (words.length === 3 && section === 'faults' && /^\d+$/.test(second))
     found.push({ section, part: '', index: Number(second), field: last });
   return found;
 }
 
-/** The field that a parameter's name stands for. Its path in the file, such as `parts.api.calls.db.timeout`, is accepted too. */
-export const addressOf = (design: Design, name: string): FieldAddress | undefined =>
-  design.variants.find(({ param }) => param === name) ??
-  candidates(design, name.split('.'))
-    .map((one) => ({ ...one, field: storedKey(tableAt(design, one)[0], one.field) }))
-    .find((address) => siteAt(design, address) !== undefined);
+/** Returns the field that a parameter name stands for. The path in the file, such as `components.api.calls.db.timeout`, is accepted too. */
+export function addressOf(design: Design, name: string): FieldAddress | undefined {
+  const declared = design.variants.find(({ param }) => param === name);
+  if (declared !== undefined) return declared;
+  for (const address of candidates(design, name.split('.'))) {
+    const isOption = isCustomOption(address.field);
+    const found = findTerm(fieldsAt(design, address), isOption ? WITH.key : address.field);
+    if (found !== undefined) return isOption ? address : { ...address, field: found.key };
+  }
+  return undefined;
+}
 
-/** The canonical names of all parameters, for suggestions. */
+/** Returns the canonical name of a field's parameter: the name of its variant if it has one, and otherwise the preferred spelling. */
+export function paramName(design: Design, address: FieldAddress): string {
+  const path = pathOf(address);
+  const variant = design.variants.find((one) => pathOf(one) === path && one.scope === address.scope);
+  return (
+    variant?.param ??
+    formatParam(address, isCustomOption(address.field) ? address.field : fieldAt(design, address).name)
+  );
+}
+
+/** Returns the preferred names of all parameters. */
 export function paramNames(design: Design): readonly string[] {
-  const owners: readonly Omit<FieldAddress, 'field'>[] = [
+  const owners: readonly FieldOwner[] = [
     ...design.parts.flatMap(({ name: part, calls }) => [{ part }, ...calls.map(({ to }) => ({ part, to }))]),
     ...design.faults.map((_, index) => ({ section: 'faults' as const, part: '', index })),
     ...(['promises', 'network', 'document'] as const).map((section) => ({ section, part: '' })),
   ];
-  return owners.flatMap((owner) =>
-    Object.keys(tableAt(design, { ...owner, field: '' })[1]).map((name) => paramName({ ...owner, field: name })),
-  );
+  return owners.flatMap((owner) => fieldsAt(design, owner).map(({ name }) => formatParam(owner, name)));
+}
+
+/** Returns the terms that can follow a path of stored keys. Empty where names or positions follow. */
+function termsAfter(design: Design, keys: readonly string[]): readonly Term[] {
+  const [section, name = '', , to] = keys;
+  if (section === undefined) return [...TOP_LEVEL_FIELDS, ...SECTIONS];
+  if (section === 'faults' && keys.length === 2) return fieldsAt(design, { section, part: '', index: Number(name) });
+  if (section !== 'parts') return [];
+  if (keys.length === 2) return [TYPE, ...fieldsAt(design, { part: name })];
+  return keys.length === 4 && to !== undefined ? CALL_OPTIONS : [];
+}
+
+/** Converts a path of stored keys to the path that an error shows. It uses the spelling in `written` if there is one, or else the preferred name. */
+export function displayPath(design: Design, path: string, written: ReadonlyMap<string, string> = new Map()): string {
+  const keys = path.split('.');
+  const spell = (key: string, i: number): string =>
+    written.get(keys.slice(0, i + 1).join('.')) ??
+    termsAfter(design, keys.slice(0, i)).find((one) => one.key === key)?.name ??
+    key;
+  return keys.map(spell).join('.');
 }

@@ -1,8 +1,17 @@
-/** Fields as quantities that `capacity` can search: rates, counts, durations, percentages and factors. */
+/** Numeric scales for the fields that `capacity` can search: rates, counts, durations, percentages and factors. */
 import { durationText, ms, type ParamScale } from '../../sim/index.ts';
 import { LIMITS } from '../core/limits.ts';
 import { FOREVER } from '../core/special-values.ts';
-import * as words from '../core/value-types.ts';
+import {
+  distribution,
+  duration,
+  peakRate,
+  rateLimit,
+  rateSteps,
+  type RateLimit,
+  type RateSteps,
+  type ValueType,
+} from '../core/value-types.ts';
 
 type Unit = Omit<ParamScale, 'start'>;
 
@@ -18,13 +27,13 @@ const suffixed = (unit: string, isWhole: boolean): Unit => ({
 
 const RATE: Unit = {
   ...suffixed('/s', false),
-  amountOf: (text) => words.rates.read(text)?.[0]?.[1] ?? suffixed('/s', false).amountOf(text),
+  amountOf: (text) => rateSteps.parse(text)?.[0]?.[1] ?? suffixed('/s', false).amountOf(text),
 };
 const TIME: Unit = {
   unit: 'us',
   isWhole: true,
   valueAt: (amount) => (amount > ms(1) && amount % ms(1) !== 0 ? `${amount / ms(1)}ms` : durationText(amount)),
-  amountOf: (text) => words.duration.read(text),
+  amountOf: (text) => duration.parse(text),
 };
 
 /** A distribution keeps its shape: the amount is its mean, or the median of a lognormal one. */
@@ -44,26 +53,26 @@ function distributionScale(written: unknown): ParamScale {
 
 type Shape = { readonly kind?: string } & Partial<Record<'value' | 'mean' | 'min' | 'max' | 'median' | 'p99', number>>;
 
-/** `written`: the field's value in the file, if any. Undefined for a field that is no quantity. */
-export function scaleOf(word: words.Word, written: unknown): ParamScale | undefined {
-  if (word === words.distribution) return distributionScale(written);
-  if (word === words.rates) {
-    const peak = ((written ?? []) as words.RateSteps).reduce((most, [, rate]) => Math.max(most, rate), 0);
+/** Returns the scale of a field, starting at the value `written` in the file. Undefined if the field is not a quantity. */
+export function scaleOf(type: ValueType, written: unknown): ParamScale | undefined {
+  if (type === distribution) return distributionScale(written);
+  if (type === rateSteps) {
+    const peak = peakRate((written ?? []) as RateSteps);
     return { ...RATE, start: peak || 10 };
   }
-  if (word === words.allowance) {
-    const { rate = 10, per = 1e6 } = (written ?? {}) as Partial<words.Allowance>;
+  if (type === rateLimit) {
+    const { rate = 10, per = 1e6 } = (written ?? {}) as Partial<RateLimit>;
     return { ...RATE, isWhole: true, start: Math.ceil((rate * 1e6) / per) };
   }
   const { factor, delay } = (written ?? {}) as { readonly factor?: number; readonly delay?: number };
   if (delay !== undefined) return { ...TIME, start: delay };
   const amount = typeof written === 'number' && written > 0 ? written : factor;
-  // The unit is found by trying one value of each, which also covers fields with a word of their own.
-  const reads = (text: string): boolean => word.read(text) !== undefined;
-  if (reads('any text')) return undefined;
-  if (reads('2x')) return { ...suffixed('x', false), start: amount ?? 1 };
-  if (reads('2%')) return { ...suffixed('%', false), start: (amount ?? 0.01) * 100 };
-  if (reads('2ms')) return { ...TIME, start: amount !== undefined && amount < FOREVER ? amount : ms(100) };
-  if (reads('2')) return { ...suffixed('', true), start: amount !== undefined && amount < LIMITS.count ? amount : 1 };
+  // The unit is found by trying a value in each unit, which also covers value types that a component defines.
+  const accepts = (text: string): boolean => type.parse(text) !== undefined;
+  if (accepts('any text')) return undefined;
+  if (accepts('2x')) return { ...suffixed('x', false), start: amount ?? 1 };
+  if (accepts('2%')) return { ...suffixed('%', false), start: (amount ?? 0.01) * 100 };
+  if (accepts('2ms')) return { ...TIME, start: amount !== undefined && amount < FOREVER ? amount : ms(100) };
+  if (accepts('2')) return { ...suffixed('', true), start: amount !== undefined && amount < LIMITS.count ? amount : 1 };
   return undefined;
 }

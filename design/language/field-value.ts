@@ -1,64 +1,67 @@
-/** Reads the value of one field. The file, its variants and parameters all go through here, so they accept the same values. */
-import { storedValue } from '../aliases.ts';
+/** Parses the value of one field. The file, its variants and parameters all use this module, so they accept the same values. */
+import { fieldLimit, type Field } from '../core/field.ts';
 import { isScoped } from '../core/scoped-target.ts';
-import type { FieldKey } from '../core/field.ts';
-import { fieldLimit } from '../core/limits.ts';
 import { specialValues, takesAnyText } from '../core/special-values.ts';
-import { after, period, tidy } from '../core/value-types.ts';
+import { normalise } from '../core/value-types.ts';
 import { parseValue } from '../core/yaml-tree.ts';
 
 /** The separator of variants, as in `3 | 2`. */
-export const VARIANTS = / \| /;
+export const VARIANT_SEPARATOR = / \| /;
 
-export interface FieldSite extends FieldKey {
-  /** A component may be named `none`: then that word refers to it. */
-  readonly partNames: readonly string[];
+export interface FieldContext {
+  readonly field: Field;
+  /** The names of all components. If one is named `none`, that word refers to it. */
+  readonly componentNames: readonly string[];
   /** The value is the target of a check for one scope, so it cannot name scopes itself. */
-  readonly isScoped: boolean;
+  readonly isInScope: boolean;
 }
 
 export interface FieldValue {
-  /** `null` if the field is to be treated as absent; undefined if the value is invalid. */
+  /** `null` if the field is to be treated as absent, and undefined if the value is invalid. */
   readonly value?: unknown;
-  /** Present if the value is invalid: what was expected. */
+  /** If the value is invalid, a description of the valid ones. */
   readonly expected?: string;
 }
 
-/** `given`: as parsed from YAML. */
-export function readFieldValue(site: FieldSite, given: unknown): FieldValue {
-  const { word } = site.field;
-  const value =
-    word.read(given) ??
-    word.read(storedValue(site.name, tidy(given))) ??
-    (word === period && site.name === 'expires' ? after.read(given) : undefined);
-  if (value === undefined || (takesAnyText(site) && !site.partNames.includes(given as string))) {
-    const special = specialValues(site);
-    const text = tidy(given);
+/** Parses a value that the YAML library has read. */
+export function parseFieldValue(context: FieldContext, given: unknown): FieldValue {
+  const { field: definition, componentNames, isInScope } = context;
+  const value = definition.type.parse(given);
+  if (value === undefined || (takesAnyText(definition) && !componentNames.includes(given as string))) {
+    const special = specialValues(definition);
+    const text = normalise(given);
     const found = [text, text.replaceAll(/[-_]/g, ' ')].find((one) => special.has(one));
     if (found !== undefined) return { value: special.get(found) };
-    if (value === undefined) return { expected: `${word.says}${alternatives(special, text)}` };
+    if (value === undefined) return { expected: `${definition.type.expected}${alternatives(special, text)}` };
   }
-  if (site.isScoped && isScoped(value)) return { expected: 'a target without further names' };
-  const limit = fieldLimit(site);
-  return limit !== undefined && limit.amountOf(value) > limit.most ? { expected: `at most ${limit.text}` } : { value };
+  if (isInScope && isScoped(value)) return { expected: 'a target without `for <name>`' };
+  const limit = fieldLimit(definition);
+  return limit !== undefined && limit.amountOf(value) > limit.max ? { expected: `at most ${limit.text}` } : { value };
 }
 
 const KEYWORDS = ['none', 'off', 'never', 'unlimited', 'no limit', 'forever'];
 
-/** Names the keywords that a field accepts, for a user who has tried another one. */
+/** Lists the keywords that a field accepts, if the user has tried a different one. */
 function alternatives(special: ReadonlyMap<string, unknown>, text: string): string {
   const accepted = KEYWORDS.filter((keyword) => special.has(keyword));
   return accepted.length > 0 && KEYWORDS.includes(text) ? `, or one of ${accepted.join(', ')}` : '';
 }
 
-/** `text`: a variant or the value of a parameter. Lists and maps are written as in YAML: `[east, west]`. */
-export function readFieldText(site: FieldSite, text: string): FieldValue {
-  if (/^[[{"']/.test(text)) return readFieldValue(site, parseValue(text));
+/** Parses a variant or the value of a parameter. Lists and maps are written as in YAML: `[east, west]`. */
+export function parseFieldText(context: FieldContext, text: string): FieldValue {
+  if (/^[[{"']/.test(text)) return parseFieldValue(context, parseValue(text));
   const hasCommas = text.includes(',');
   const list = text.split(',').map((item) => item.trim());
-  const read = readFieldValue(site, hasCommas && site.field.word.isList === true ? list : text);
-  if (read.value !== undefined) return read;
+  const first = parseFieldValue(context, hasCommas && context.field.type.isList === true ? list : text);
+  if (first.value !== undefined) return first;
   const other = hasCommas ? list : /^[+-]?\d+(?:\.\d+)?(?:e[+-]?\d+)?$/i.test(text) ? Number(text) : undefined;
-  const second = other === undefined ? read : readFieldValue(site, other);
-  return second.value === undefined ? read : second;
+  const second = other === undefined ? first : parseFieldValue(context, other);
+  return second.value === undefined ? first : second;
+}
+
+/** The keys `rps` and `qps` imply a unit. Adds it to a bare number, and to each variant that is one. */
+export function withImpliedUnit(spelling: string, given: unknown): unknown {
+  if (!/^[rq]ps$/i.test(spelling) || (typeof given !== 'number' && typeof given !== 'string')) return given;
+  const texts = String(given).split(VARIANT_SEPARATOR);
+  return texts.map((text) => (/^\d+(?:\.\d+)?$/.test(text.trim()) ? `${text.trim()}/s` : text)).join(' | ');
 }

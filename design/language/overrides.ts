@@ -1,16 +1,19 @@
 /** Applies parameters to a design. The result is the design that the file would describe with those values written in it. */
 import { ConfigError } from '../../sim/index.ts';
-import { CHECKED_TYPES, checkedTypeOf, isScoped } from '../core/scoped-target.ts';
-import { DEFAULT_RUN } from './top-level.ts';
-import type { Design, FaultDesign, FieldAddress, ComponentDesign, Values } from './topology.ts';
-import { targetField } from './fault-target.ts';
-import { addressOf, isOption, paramName, paramNames, siteAt } from './field-address.ts';
-import { readFieldText, VARIANTS, type FieldSite } from './field-value.ts';
+import type { ComponentDesign, Design, FaultDesign, FieldAddress, Values } from '../core/design.ts';
+import { isSet, valueOf } from '../core/field.ts';
+import { isScoped } from '../core/scoped-target.ts';
 import { didYouMean } from '../core/suggestions.ts';
-import type { Replicas } from '../core/value-types.ts';
 import { parseValue } from '../core/yaml-tree.ts';
+import { REPLICAS, REPLICATION_LAG } from '../framework/replication.ts';
+import { isCheckedBy } from './check-types.ts';
+import { withType } from './component-types.ts';
+import { faultTypeOf } from './fault-types.ts';
+import { addressOf, fieldAt, isCustomOption, paramNames } from './field-address.ts';
+import { parseFieldText, VARIANT_SEPARATOR } from './field-value.ts';
+import { DURATION } from './top-level.ts';
 
-/** The field that a parameter stands for. Throws ConfigError naming `field` and `value` if there is none. */
+/** Returns the field that a parameter stands for. @throws ConfigError naming `field` and `value` if there is none. */
 export function resolveParam(design: Design, name: string, value: unknown, field: string): FieldAddress {
   const address = addressOf(design, name);
   if (address !== undefined) return address;
@@ -23,35 +26,42 @@ export function resolveParam(design: Design, name: string, value: unknown, field
     throw new ConfigError(field, value, `a field of ${owner.slice(0, -1)}: ${fields.join(', ')}${suggestion}`);
   }
   const faults = design.faults.length === 0 ? [] : ['faults.0.at'];
-  const examples = [known[0], ...faults, 'promises.latency', 'network.latency', 'run'];
+  const examples = [known[0], ...faults, 'checks.latency', 'network.latency', 'duration'];
   const sameField = known.filter((one) => one.endsWith(`.${name}`));
   const suggestion =
     sameField.length > 0 ? `; did you mean ${sameField.slice(0, 3).join(' or ')}?` : didYouMean(name, known);
   throw new ConfigError(field, value, `the name of a field of the design, such as ${examples.join(', ')}${suggestion}`);
 }
 
-/** A parameter's value as text. The API may also give numbers, booleans, lists and maps. */
+/** Returns a parameter's value as a string. Through the API, values can also be numbers, booleans, lists and maps. */
 export const paramText = (value: unknown): string =>
   typeof value === 'object' && value !== null ? JSON.stringify(value) : String(value ?? '').trim();
 
-/** The value of the field; `null` if it is absent. Throws ConfigError naming `field`. */
-export function readParam(design: Design, address: FieldAddress, text: string, field: string): unknown {
-  if (VARIANTS.test(text)) throw new ConfigError(field, text, 'one value; use `orrery sweep --grid` for several');
-  const site = siteAt(design, address) as FieldSite;
-  const { value, expected = site.field.word.says } = isOption(address.field)
+/** Parses a parameter's value. Returns `null` if it removes the field. @throws ConfigError naming `field` if the value is invalid. */
+export function parseParam(design: Design, address: FieldAddress, text: string, field: string): unknown {
+  if (VARIANT_SEPARATOR.test(text))
+    throw new ConfigError(field, text, 'one value; use `orrery sweep --grid` for several');
+  const context = {
+    field: fieldAt(design, address),
+    componentNames: design.parts.map(({ name }) => name),
+    isInScope: address.scope !== undefined,
+  };
+  const { value, expected = context.field.type.expected } = isCustomOption(address.field)
     ? { value: parseValue(text) }
-    : readFieldText(site, text);
+    : parseFieldText(context, text);
   if (value === undefined) throw new ConfigError(field, text, expected);
   return value;
 }
 
 interface Setting {
+  /** The name of the parameter, as given. */
+  readonly name: string;
   readonly address: FieldAddress;
   readonly text: string;
   readonly value: unknown;
 }
 
-/** The parameters that differ from the first variants, with those that replace a whole list or map first. */
+/** Parses the parameters that differ from the first variants. Those that replace a whole list or map are sorted first. */
 function settingsOf(design: Design, params: Values): readonly Setting[] {
   const variants = new Map(design.variants.map((variant) => [variant.param, variant]));
   const settings = Object.entries(params).flatMap(([name, given]): Setting[] => {
@@ -59,9 +69,9 @@ function settingsOf(design: Design, params: Values): readonly Setting[] {
     const variant = variants.get(name);
     const nth = variant?.texts.indexOf(text) ?? -1;
     if (variant !== undefined && nth >= 0)
-      return nth === 0 ? [] : [{ address: variant, text, value: variant.values[nth] }];
+      return nth === 0 ? [] : [{ name, address: variant, text, value: variant.values[nth] }];
     const address = resolveParam(design, name, given, `params.${name}`);
-    return [{ address, text, value: readParam(design, address, text, `params.${name}`) }];
+    return [{ name, address, text, value: parseParam(design, address, text, `params.${name}`) }];
   });
   const isWhole = ({ address: { section, field, scope } }: Setting): number =>
     Number(field === 'calls' || field === 'with' || (section === 'promises' && scope === undefined));
@@ -82,13 +92,13 @@ function withNested(given: unknown, [key, ...rest]: readonly string[], value: un
     : { ...values, [key]: inner };
 }
 
-function partWith(part: ComponentDesign, { address, text, value }: Setting): ComponentDesign {
+function componentWith(part: ComponentDesign, { name: param, address, text, value }: Setting): ComponentDesign {
   const { to, field } = address;
   if (to !== undefined) {
     if (!part.calls.some((call) => call.to === to)) {
       const callees = part.calls.map((call) => call.to).join(', ') || 'nothing';
       const expected = `a field of a call that exists: ${part.name} calls ${callees}`;
-      throw new ConfigError(`params.${paramName(address)}`, text, expected);
+      throw new ConfigError(`params.${param}`, text, expected);
     }
     const calls = part.calls.map((call) =>
       call.to === to ? { to, values: withValue(call.values, field, value) } : call,
@@ -100,18 +110,18 @@ function partWith(part: ComponentDesign, { address, text, value }: Setting): Com
     const callTo = (name: string) => part.calls.find((call) => call.to === name) ?? { to: name, values: {} };
     return { ...part, calls: callees.map(callTo) };
   }
-  if (isOption(field)) return { ...part, values: withNested(part.values, field.split('.'), value) as Values };
+  if (isCustomOption(field)) return { ...part, values: withNested(part.values, field.split('.'), value) as Values };
   return { ...part, values: withValue(part.values, field, value) };
 }
 
 const faultWith = (fault: FaultDesign, field: string, value: unknown): FaultDesign =>
-  field === targetField(fault.kind)
+  field === faultTypeOf(fault).key
     ? { ...fault, on: value as FaultDesign['on'] }
     : { ...fault, values: withValue(fault.values, field, value) };
 
 /** Sets the target of a check for one scope. A check without scopes keeps its target for all other components that it covers. */
 function withScope({ parts }: Design, name: string, check: unknown, scope: string, target: unknown): unknown {
-  const covered = parts.filter((part) => check !== undefined && CHECKED_TYPES[name]?.includes(checkedTypeOf(part)));
+  const covered = parts.filter((part) => check !== undefined && isCheckedBy(withType(part), name));
   const before = isScoped(check) ? check.scopes : Object.fromEntries(covered.map((part) => [part.name, check]));
   const scopes = withValue(before, scope, target);
   return Object.keys(scopes).length === 0 ? null : { scopes };
@@ -121,7 +131,10 @@ function designWith(design: Design, setting: Setting): Design {
   const { address, value } = setting;
   const { section, field } = address;
   if (section === undefined)
-    return { ...design, parts: design.parts.map((one) => (one.name === address.part ? partWith(one, setting) : one)) };
+    return {
+      ...design,
+      parts: design.parts.map((one) => (one.name === address.part ? componentWith(one, setting) : one)),
+    };
   switch (section) {
     case 'faults':
       return {
@@ -138,12 +151,12 @@ function designWith(design: Design, setting: Setting): Design {
       return { ...design, promises: entries.map(([name, one]) => ({ name, value: one })) };
     }
     case 'document':
-      if (field === 'run') return { ...design, run: (value as number | null) ?? DEFAULT_RUN };
+      if (field === DURATION.key) return { ...design, run: valueOf({ values: { [field]: value } }, DURATION) };
       return value === null ? design : { ...design, faults: design.faults.map((fault) => ({ ...fault, on: [] })) };
   }
 }
 
-/** A `lag` in the file applies to asynchronous replicas only, so it goes when a variant or a parameter chooses others. */
+/** A `replication lag` in the file applies only to asynchronous replicas, so it is dropped when a variant or a parameter selects another mode. */
 function withoutUnusedLag(
   part: ComponentDesign,
   varied: readonly FieldAddress[],
@@ -151,14 +164,13 @@ function withoutUnusedLag(
 ): ComponentDesign {
   const has = (addresses: readonly FieldAddress[], name: string): boolean =>
     addresses.some((address) => address.part === part.name && address.field === name);
-  const isUnused =
-    part.values['lag'] !== undefined && (part.values['replicas'] as Replicas | undefined)?.mode !== 'async';
-  return isUnused && has([...varied, ...given], 'replicas') && !has(given, 'lag')
-    ? { ...part, values: withValue(part.values, 'lag', null) }
+  const isUnused = isSet(part, REPLICATION_LAG) && valueOf(part, REPLICAS)?.mode !== 'async';
+  return isUnused && has([...varied, ...given], REPLICAS.key) && !has(given, REPLICATION_LAG.key)
+    ? { ...part, values: withValue(part.values, REPLICATION_LAG.key, null) }
     : part;
 }
 
-/** The design under these parameters, without variants. Throws ConfigError for an unknown name or an invalid value. */
+/** Returns the design with these parameters applied and no variants. @throws ConfigError if a name is unknown or a value is invalid. */
 export function withParams(design: Design, params: Values): Design {
   const settings = settingsOf(design, params);
   const changed = settings.reduce(designWith, design);
@@ -175,7 +187,7 @@ export function withParams(design: Design, params: Values): Design {
   };
 }
 
-/** Whether the parameters leave every field at the value that is written first in the file. */
+/** Returns whether the parameters leave every field at the value that is written first in the file. */
 export function isAsWritten(design: Design, params: Values): boolean {
   const text = ({ run, parts, faults, promises, network }: Design): string =>
     JSON.stringify([run, parts, faults, promises, network]);

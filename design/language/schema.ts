@@ -1,104 +1,154 @@
-/** The JSON Schema of documents, from the table that reads them: editors complete fields, show what they mean, and check what is typed. */
-import { PROMISES } from '../core/scoped-target.ts';
-import { DOCUMENT, NETWORK } from './top-level.ts';
-import { FAULTS } from './fault-types.ts';
-import { faultFields, targetField } from './fault-target.ts';
-import type { Field, Fields } from '../core/field.ts';
-import { CALL, PARTS } from '../form.ts';
-import { fieldLimit } from '../core/limits.ts';
+/**
+ * The JSON Schema of YAML designs, generated from the parser's tables. Preferred names are `properties`, which editors offer for completion.
+ * Other spellings are `patternProperties`, which editors accept but do not offer.
+ */
+import { defaultText, fieldLimit, type Field } from '../core/field.ts';
 import { specialValues } from '../core/special-values.ts';
+import { aliasesOf, namesOf, type Term } from '../core/terms.ts';
+import { oneOf } from '../core/value-types.ts';
+import { CALL_OPTIONS } from '../framework/calls.ts';
+import { CALLS } from '../framework/validation.ts';
+import { CHECK_TYPES } from './check-types.ts';
+import { COMPONENT_TYPES, fieldsOfType } from './component-types.ts';
+import { FAULT_TYPES, fieldsOfFault } from './fault-types.ts';
+import {
+  CHECKS,
+  COMPONENTS,
+  DURATION,
+  EXPECT,
+  FAULTS,
+  NETWORK,
+  NETWORK_FIELDS,
+  TOP_LEVEL_FIELDS,
+  TYPE,
+  USES,
+  VIOLATED,
+  WITH,
+  type Section,
+} from './top-level.ts';
 
 type Schema = Readonly<Record<string, unknown>>;
 
-const VARIANTS: Schema = { type: 'string', pattern: ' \\| ' };
-
-/** `kind`: the component type or the section that the field belongs to. */
-function schemaOf(kind: string, name: string, field: Field): Schema {
-  const { word, doc } = field;
-  const description = `${doc}. Expected: ${word.says}.`;
-  if (kind === 'document' && name !== 'run') return { ...word.schema, description };
-  const maximum = fieldLimit({ kind, name, field })?.most;
-  const isInteger = (word.schema as Schema)['type'] === 'integer';
-  const special = [...specialValues({ kind, name, field }).keys()];
-  return {
-    anyOf: [
-      isInteger && maximum !== undefined ? { ...word.schema, maximum } : word.schema,
-      ...(special.length === 0 ? [] : [{ enum: special }]),
-      VARIANTS,
-      ...(kind === 'promises'
-        ? [{ type: 'object', additionalProperties: { anyOf: [word.schema, { enum: special }, VARIANTS] } }]
-        : []),
-    ],
-    description,
-  };
+interface Property {
+  readonly term: Term;
+  readonly schema: Schema;
+  readonly isRequired?: boolean;
 }
 
-function objectOf(kind: string, fields: Fields, more: Schema = {}, required: readonly string[] = []): Schema {
-  const entries = Object.entries(fields);
+const VARIANTS: Schema = { type: 'string', pattern: ' \\| ' };
+
+function fieldProperty(one: Field): Property {
+  const { type } = one;
+  const usual = defaultText(one);
+  const description = `${one.description} Expected: ${type.expected}.${usual === undefined ? '' : ` Default: ${usual}.`}`;
+  const property = (schema: Schema): Property => ({
+    term: one,
+    schema: { ...schema, description },
+    isRequired: one.isRequired === true,
+  });
+  if (TOP_LEVEL_FIELDS.includes(one) && one !== DURATION) return property(type.schema as Schema);
+  const maximum = fieldLimit(one)?.max;
+  const isInteger = (type.schema as Schema)['type'] === 'integer';
+  const special = [...specialValues(one).keys()];
+  const isCheck = CHECK_TYPES.some((check) => check === one);
+  return property({
+    anyOf: [
+      isInteger && maximum !== undefined ? { ...type.schema, maximum } : type.schema,
+      ...(special.length === 0 ? [] : [{ enum: special }]),
+      VARIANTS,
+      ...(isCheck
+        ? [{ type: 'object', additionalProperties: { anyOf: [type.schema, { enum: special }, VARIANTS] } }]
+        : []),
+    ],
+  });
+}
+
+/** `dashed`: also accepts the preferred name with dashes, which is how the engine spells fault types. */
+function objectOf(properties: readonly Property[], dashed?: Term): Schema {
+  const others = (one: Term): readonly string[] => [
+    ...aliasesOf(one),
+    ...(one.name === dashed?.name && one.name.includes(' ') ? [one.name.replaceAll(' ', '-')] : []),
+  ];
+  const required = properties
+    .filter(({ isRequired }) => isRequired === true)
+    .map((one) => [one.term.name, ...others(one.term)]);
+  const aliased = properties.filter((one) => others(one.term).length > 0);
   return {
     type: 'object',
     additionalProperties: false,
-    properties: {
-      ...more,
-      ...Object.fromEntries(entries.map(([name, field]) => [name, schemaOf(kind, name, field)])),
-    },
-    required: [...required, ...entries.flatMap(([name, { isRequired }]) => (isRequired === true ? [name] : []))],
+    properties: Object.fromEntries(properties.map((one) => [one.term.name, one.schema])),
+    patternProperties: Object.fromEntries(aliased.map((one) => [`^(?:${others(one.term).join('|')})$`, one.schema])),
+    ...(required.length === 0
+      ? {}
+      : { allOf: required.map((names) => ({ anyOf: names.map((name) => ({ required: [name] })) })) }),
   };
 }
 
 const orNone = (schema: Schema): Schema => ({ ...schema, type: [schema['type'], 'string'], pattern: '^(?:none|off)$' });
 
-const CALLS: Schema = {
-  description: 'Whom it calls: a name, a list of names, or names with how they are called',
-  anyOf: [
-    { type: 'string' },
-    { type: 'array', items: { type: 'string' }, minItems: 1 },
-    {
-      type: 'object',
-      additionalProperties: { anyOf: [{ type: 'null' }, objectOf('call', CALL)] },
-    },
-  ],
-};
-
-/** Documents with parts of the user's own name those in `uses`; what they may say is not known here. */
-const OWN_PART: Schema = {
-  type: 'object',
-  required: ['is'],
-  properties: { is: { type: 'string', not: { enum: Object.keys(PARTS) } }, calls: CALLS },
-};
-
-export function designSchema(): Schema {
-  const parts = Object.entries(PARTS).map(([is, fields]) =>
-    objectOf(is, fields, { is: { const: is }, calls: CALLS }, ['is']),
+function componentSchema(): Schema {
+  const calls: Property = { term: CALLS, schema: { $ref: '#/definitions/calls' } };
+  const typed = (schema: Schema): Property => ({ term: TYPE, schema, isRequired: true });
+  const builtIn = COMPONENT_TYPES.map((type) =>
+    objectOf([
+      typed({ ...oneOf(type).schema, description: type.description }),
+      calls,
+      ...fieldsOfType(type).map(fieldProperty),
+    ]),
   );
-  const faults = Object.keys(FAULTS).flatMap((kind) => {
-    const { [targetField(kind)]: target, ...fields } = faultFields(kind);
-    return [...new Set([kind, targetField(kind)])].map((name) =>
-      objectOf('faults', { [name]: target as Field, ...fields }),
-    );
+  // The schema cannot see `uses`, so it accepts every other name as a custom type, with any fields.
+  const otherName = { type: 'string', not: oneOf(...COMPONENT_TYPES).schema };
+  const custom = { ...objectOf([typed(otherName), calls]), additionalProperties: true };
+  // A custom type may also have the name of a built-in one, unless that name is a stored key.
+  const shadowing = { type: 'object', required: [WITH.name] };
+  return { anyOf: [...builtIn, custom, shadowing] };
+}
+
+function sectionProperties(): readonly Property[] {
+  const section = (one: Section, schema: Schema): Property => ({
+    term: one,
+    schema: { ...(one === COMPONENTS ? schema : orNone(schema)), description: one.description },
+    isRequired: one === COMPONENTS,
   });
-  const checkName = { type: 'string', pattern: `^(?:${Object.keys(PROMISES).join('|')})(?: \\(.+\\))?$` };
+  const faults = FAULT_TYPES.map((type) => objectOf(fieldsOfFault(type).map(fieldProperty), type));
+  const checks = namesOf(CHECK_TYPES);
+  const title = { anyOf: [{ enum: checks }, { type: 'string', pattern: `^(?:${checks.join('|')})(?: \\(.+\\))?$` }] };
+  return [
+    section(COMPONENTS, {
+      type: 'object',
+      minProperties: 1,
+      additionalProperties: { $ref: '#/definitions/component' },
+    }),
+    section(FAULTS, { type: 'array', items: { anyOf: faults } }),
+    section(CHECKS, objectOf(CHECK_TYPES.map(fieldProperty))),
+    section(EXPECT, objectOf([{ term: VIOLATED, schema: { type: 'array', items: title }, isRequired: true }])),
+    section(NETWORK, objectOf(NETWORK_FIELDS.map(fieldProperty))),
+    section(USES, { type: 'object', additionalProperties: { type: 'string', description: 'A file path.' } }),
+  ];
+}
+
+/** Returns the JSON Schema (draft 7) of YAML designs, which editors use for completion and validation. */
+export function designSchema(): Schema {
+  const design = objectOf([...TOP_LEVEL_FIELDS.map(fieldProperty), ...sectionProperties()]);
+  const calls = {
+    description: 'The components that it calls: a name, a list of names, or a map from names to call options.',
+    anyOf: [
+      { type: 'string' },
+      { type: 'array', items: { type: 'string' }, minItems: 1 },
+      {
+        type: 'object',
+        additionalProperties: { anyOf: [{ type: 'null' }, objectOf(CALL_OPTIONS.map(fieldProperty))] },
+      },
+    ],
+  };
   return {
     $schema: 'http://json-schema.org/draft-07/schema#',
     title: 'Orrery design',
-    patternProperties: { '^x-': { description: 'Ignored: a place for YAML anchors' } },
-    ...objectOf(
-      'document',
-      DOCUMENT,
-      {
-        parts: { type: 'object', minProperties: 1, additionalProperties: { anyOf: [...parts, OWN_PART] } },
-        faults: orNone({ type: 'array', items: { anyOf: faults } }),
-        promises: orNone(objectOf('promises', PROMISES)),
-        expect: orNone({
-          type: 'object',
-          additionalProperties: false,
-          required: ['broken'],
-          properties: { broken: { type: 'array', items: { anyOf: [{ enum: Object.keys(PROMISES) }, checkName] } } },
-        }),
-        network: orNone(objectOf('network', NETWORK)),
-        uses: orNone({ type: 'object', additionalProperties: { type: 'string', description: 'A file path' } }),
-      },
-      ['parts'],
-    ),
+    ...design,
+    patternProperties: {
+      ...(design['patternProperties'] as Schema),
+      '^x-': { description: 'Ignored. Use it to hold YAML anchors.' },
+    },
+    definitions: { component: componentSchema(), calls },
   };
 }

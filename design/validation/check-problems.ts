@@ -1,63 +1,51 @@
-/** Validates the `promises` and `expect` of a YAML design against its components. */
-import { CHECKED_TYPES, checkedTypeOf, isScoped, SCOPE_TYPES } from '../core/scoped-target.ts';
-import type { Design, CheckDesign } from '../language/topology.ts';
-import { noPart, partNamed, told, type Inconsistency, type Known } from '../framework/validation.ts';
-import { didYouMean } from '../core/suggestions.ts';
+/** Validates the `checks` and `expect` of a design against its components. */
+import type { CheckDesign, Design } from '../core/design.ts';
+import { isScoped } from '../core/scoped-target.ts';
+import { suggestName } from '../core/suggestions.ts';
+import { namesOf } from '../core/terms.ts';
+import type { Component } from '../framework/component-type.ts';
+import { problemIf, type Inconsistency, type Validation } from '../framework/validation.ts';
+import { checkedTypeNames, checkTitlesOf, checkTypeOf, findTitle, isCheckedBy } from '../language/check-types.ts';
+import { COMPONENT_TYPES } from '../language/component-types.ts';
+import { CHECKS, EXPECT } from '../language/top-level.ts';
 
-/** `expect` ignores letter case and treats dashes as spaces. */
-const plain = (name: string): string => name.toLowerCase().replaceAll(/[\s_-]+/g, ' ');
-
-/** Every name that `expect` can use: `latency`, `latency (users)` and so on. */
-export const checkTitlesOf = (design: Pick<Design, 'promises' | 'parts'>): readonly string[] =>
-  design.promises.flatMap((promise) => [promise.name, ...scopedTitlesOf(promise, design)]);
-
-/** Returns the title that a name under `expect` stands for. */
-export const titleFor = (name: string, titles: readonly string[]): string | undefined =>
-  titles.find((title) => plain(title) === plain(name));
-
-export function checkProblems(design: Known): Inconsistency[] {
-  const { promises, broken, unread } = design;
-  const names = checkTitlesOf(design);
-  const unknown = broken.filter((name) => titleFor(name, names) === undefined);
+export function checkProblems(design: Design, validation: Validation): readonly Inconsistency[] {
+  const { unparsed } = validation;
+  const titles = checkTitlesOf(design);
+  const unknown = design.broken.filter(
+    (name) => findTitle(name, titles) === undefined && !unparsed.has(CHECKS.key, name) && !unparsed.has('', CHECKS.key),
+  );
   return [
-    ...promises.flatMap((promise) => targetProblems(promise, design)),
-    ...unknown
-      .filter((name) => !unread.has('promises', name) && !unread.has('', 'promises'))
-      .map((name) => ({
-        path: 'expect',
-        message: `${name} is not promised${didYouMean(name, names) || `; promised are ${names.join(', ') || 'none'}`}`,
-      })),
+    ...(unparsed.components.length > 0 ? [] : design.promises.flatMap((check) => subjectProblems(check, validation))),
+    ...unknown.map((name) => ({
+      path: EXPECT.key,
+      message: `"${name}" is not listed under \`checks\`${suggestName(name, titles)}`,
+    })),
   ];
 }
 
-/** The titles of a check's scoped versions, such as `latency (users)`. */
-function scopedTitlesOf({ name, value }: CheckDesign, { parts }: Pick<Design, 'parts'>): readonly string[] {
-  if (isScoped(value)) return Object.keys(value.scopes).map((scope) => `${name} (${scope})`);
-  if (['latency', 'recovery', 'reads'].includes(name)) return [];
-  const components = parts.filter((part) => CHECKED_TYPES[name]?.includes(checkedTypeOf(part)));
-  return components.length < 2 ? [] : components.map((part) => `${name} (${part.name})`);
+function subjectProblems({ name, value }: CheckDesign, validation: Validation): readonly Inconsistency[] {
+  const path = `${CHECKS.key}.${name}`;
+  const components = [...validation.components.values()];
+  const scopes = isScoped(value) ? Object.keys(value.scopes) : [];
+  // A client check that names its scopes can be about workers, so it needs no client group.
+  const needsNothing = scopes.length > 0 && checkTypeOf(name).buildForClients !== undefined;
+  const missing = needsNothing ? [] : missingTypes(name, components);
+  if (missing.length > 0)
+    return [{ path, message: `there is nothing to check; add a component of type ${missing.join(' or ')}` }];
+  const isScope = (one: Component): boolean => isCheckedBy(one, name) || one.type.isScopeOf?.includes(name) === true;
+  return scopes.flatMap((scope) => {
+    const component = validation.components.get(scope);
+    if (component === undefined) return validation.unknownComponent(path, scope);
+    const candidates = components.filter(isScope).map((one) => one.name);
+    const message = `${name} cannot be checked for "${scope}", which has type ${component.type.name}; name one of ${candidates.join(', ')}`;
+    return problemIf(!isScope(component), path, message);
+  });
 }
 
-function targetProblems({ name, value }: CheckDesign, design: Known): Inconsistency[] {
-  const path = `promises.${name}`;
-  const types = CHECKED_TYPES[name] ?? [];
-  const needed = name === 'locks' ? ['lock service'] : types;
-  if (design.unread.parts.length > 0) return [];
-  const scopes = isScoped(value) ? Object.keys(value.scopes) : [];
-  const allowed = [...types, ...(SCOPE_TYPES[name] ?? [])];
-  const namesJobs = scopes.length > 0 && types.includes('clients');
-  if (!namesJobs && !design.parts.some((part) => needed.includes(checkedTypeOf(part))))
-    return [{ path, message: `nobody can keep it: expected a part that is ${needed.join(' or ')}` }];
-  return scopes.flatMap((scope) => {
-    const part = partNamed(design, scope);
-    if (part === undefined) return told(path, noPart(scope, design));
-    if (allowed.includes(checkedTypeOf(part))) return [];
-    const candidates = design.parts.filter((one) => allowed.includes(checkedTypeOf(one))).map((one) => one.name);
-    return [
-      {
-        path,
-        message: `${name} cannot be checked for "${scope}", which has the type ${part.is}; name one of ${candidates.join(', ')}`,
-      },
-    ];
-  });
+/** Returns the types of which a check needs one. Empty if the design has such a component. */
+function missingTypes(check: string, components: readonly Component[]): readonly string[] {
+  const required = COMPONENT_TYPES.filter((type) => type.isRequiredBy?.includes(check));
+  if (required.length > 0) return components.some(({ type }) => required.includes(type)) ? [] : namesOf(required);
+  return components.some((one) => isCheckedBy(one, check)) ? [] : checkedTypeNames(check);
 }

@@ -1,138 +1,145 @@
-/**
- * What is wrong with a document beyond its single fields: names that nobody has, and parts that do not go together. Where something could not be
- * read, nothing is missed that may stand there.
- */
+/** Finds the errors that involve more than one field: unknown names, cycles of calls, and components that do not fit together. */
+import type { Micros } from '../../sim/index.ts';
+import type { Design, FaultDesign } from '../core/design.ts';
+import { valueOf, type Field } from '../core/field.ts';
+import { suggestName } from '../core/suggestions.ts';
+import { INSTANCES, REGION, SHARDS, ZONES } from '../framework/common-fields.ts';
+import type { Component } from '../framework/component-type.ts';
+import { REPLICAS } from '../framework/replication.ts';
+import { problemIf, Validation, type Inconsistency, type Unparsed } from '../framework/validation.ts';
+import { withType } from '../language/component-types.ts';
+import type { FaultTarget } from '../language/fault-target.ts';
+import { faultTypeOf } from '../language/fault-types.ts';
+import { DURATION } from '../language/top-level.ts';
+import { nodeIdsOf, withCompanions } from '../language/topology.ts';
 import { checkProblems } from './check-problems.ts';
-import { didYouMean } from '../core/suggestions.ts';
-import { nodesOf, withImplied, type Design, type FaultDesign } from '../language/topology.ts';
-import { FAULTS } from '../language/fault-types.ts';
-import { namesOf, noPart, partNamed, type Inconsistency, type Known, type Unread } from '../framework/validation.ts';
-import { callProblems, partProblems, valuesOf } from './component-problems.ts';
+import { componentProblems } from './component-problems.ts';
 
-export function inconsistencies(read: Design, unread: Unread): readonly Inconsistency[] {
-  const design: Known = { ...read, unread };
-  if (namesOf(design).length === 0) return [];
-  const found = [
-    ...nameProblems(design),
-    ...design.parts.flatMap((part) => callProblems(part, design)),
-    ...design.parts.flatMap((part) => partProblems(part, design)),
-  ];
-  // What is said of calls would be said again of the ring that they make.
+export function inconsistencies(design: Design, unparsed: Unparsed): readonly Inconsistency[] {
+  if (design.parts.length + unparsed.components.length === 0) return [];
+  const components = design.parts.map(withType);
+  const validation = new Validation(components, design.variants, unparsed);
+  const found = components.flatMap((one) => [
+    ...shardNameProblems(one, validation),
+    ...componentProblems(one, validation),
+  ]);
   return [
-    ...(found.length > 0 ? [] : ringProblems(design)),
-    ...found,
-    ...faultProblems(design),
-    ...checkProblems(design),
+    // An invalid call often closes a cycle too, which would report the same mistake twice.
+    ...(found.length > 0 ? found : cycleProblems(validation)),
+    ...design.faults.flatMap((fault, i) => faultProblems(fault, `faults.${i}`, design.run, validation)),
+    ...checkProblems(design, validation),
   ];
 }
 
-/** Shards are called after their store, and another part may have that name. */
-function nameProblems(design: Known): Inconsistency[] {
-  return design.parts.flatMap((part) => {
-    const { name } = part;
-    const most = Math.max(1, ...valuesOf(part, 'shards', design).map(Number));
-    const shards = most === 1 ? [] : Array.from({ length: most }, (_, i) => `${name}-${i + 1}`);
-    const taken = shards.find((shard) => partNamed(design, shard) !== undefined);
-    return taken === undefined
-      ? []
-      : [{ path: `parts.${taken}`, message: `a shard of ${name} is called so: choose another name` }];
-  });
+/** The shards of `db` are named `db-1`, `db-2` and so on, which no other component may be named. */
+function shardNameProblems(component: Component, validation: Validation): readonly Inconsistency[] {
+  const { name } = component;
+  const max = Math.max(1, ...validation.valuesOf(component, SHARDS));
+  const shards = max === 1 ? [] : Array.from({ length: max }, (_, i) => `${name}-${i + 1}`);
+  const taken = shards.find((shard) => validation.components.has(shard));
+  return problemIf(taken !== undefined, `parts.${taken}`, `a shard of "${name}" has this name; choose another one`);
 }
 
-/** A part that calls itself, through others or not, never answers. */
-function ringProblems(design: Known): Inconsistency[] {
+/** A component that calls itself, directly or through others, would never respond. */
+function cycleProblems({ components }: Validation): readonly Inconsistency[] {
   const done = new Set<string>();
-  const ringFrom = (name: string, way: readonly string[]): readonly string[] | undefined => {
-    if (way.includes(name)) return [...way.slice(way.indexOf(name)), name];
+  const cycleFrom = (name: string, trail: readonly string[]): readonly string[] | undefined => {
+    if (trail.includes(name)) return [...trail.slice(trail.indexOf(name)), name];
     if (done.has(name)) return undefined;
-    for (const { to } of partNamed(design, name)?.calls ?? []) {
-      const ring = ringFrom(to, [...way, name]);
-      if (ring !== undefined) return ring;
+    for (const { to } of components.get(name)?.calls ?? []) {
+      const cycle = cycleFrom(to, [...trail, name]);
+      if (cycle !== undefined) return cycle;
     }
     done.add(name);
     return undefined;
   };
-  for (const name of namesOf(design)) {
-    const ring = ringFrom(name, []);
-    if (ring !== undefined)
+  for (const name of components.keys()) {
+    const cycle = cycleFrom(name, []);
+    if (cycle !== undefined)
       return [
-        { path: `parts.${ring[0]}.calls.${ring[1]}`, message: `calls go round and never end: ${ring.join(' → ')}` },
+        {
+          path: `parts.${cycle[0]}.calls.${cycle[1]}`,
+          message: `the calls form a cycle: ${cycle.join(' → ')}; remove one of them`,
+        },
       ];
   }
   return [];
 }
 
-function faultProblems(design: Known): Inconsistency[] {
-  return design.faults.flatMap((fault, i) => {
-    const at = `faults.${i}`;
-    const struck = targetProblems(fault, design).map((message) => ({
-      path: `${at}.${fault.kind.replaceAll('-', ' ')}`,
-      message,
-    }));
-    const late = Number(fault.values['at']) >= design.run && !design.unread.has('', 'run');
-    return late ? [...struck, { path: `${at}.at`, message: 'it begins after the end of the run' }] : struck;
-  });
-}
-
-function targetProblems({ kind, on }: FaultDesign, design: Known): string[] {
-  const target = FAULTS[kind]?.target;
-  if (target === 'zone' || target === 'region') {
-    const known = placesOf(design, target);
-    const { parts, unread } = design;
-    const field = target === 'zone' ? 'zones' : 'region';
-    if (unread.parts.length > 0 || parts.some(({ name }) => unread.has(`parts.${name}`, field))) return [];
-    return on.flatMap((name) =>
-      known.includes(String(name))
-        ? []
-        : [
-            `there is no ${target} ${String(name)}${didYouMean(String(name), known) || `; there are ${known.join(', ') || 'none'}`}`,
-          ],
-    );
-  }
-  return on.flat().flatMap((name) => {
-    if (name === '*') return target === 'sides' || target === 'link' ? [] : ['expected names, not *'];
-    const nodes = nodesNamed(name, design);
-    if (nodes === undefined) return noSuchNode(name, design) ?? [];
-    const part = partNamed(design, name);
-    return target === 'clients' && part?.is !== 'clients' ? [`${name}: only clients make load`] : [];
-  });
-}
-
-function noSuchNode(name: string, design: Known): string | undefined {
-  const whole = name.replace(/\..+$/, '');
-  const part = partNamed(design, whole);
-  if (part === undefined) return design.unread.parts.includes(whole) ? undefined : noPart(name, design);
-  if (['copies', 'replicas'].some((field) => design.unread.has(`parts.${whole}`, field))) return undefined;
-  return `there is no copy ${name}; there are ${withImplied(part, design).flatMap(nodesOf).join(', ')}`;
-}
-
-/** The nodes of a part, or one copy of it. Copies that only a variant has are known too. */
-function nodesNamed(name: string, design: Known): readonly string[] | undefined {
-  for (const part of design.parts.flatMap((one) => withImplied(one, design))) {
-    const counts = design.variants.filter((variant) => variant.part === part.name && variant.to === undefined);
-    const all = [
-      part,
-      ...counts.flatMap(({ field, values }) =>
-        values.map((value) => ({ ...part, values: { ...part.values, [field]: value } })),
-      ),
-    ];
-    const nodes = new Set(all.flatMap(nodesOf));
-    if (part.name === name) return nodesOf(part);
-    if (nodes.has(name)) return [name];
-  }
-  return undefined;
-}
-
-function placesOf({ parts }: Design, target: 'zone' | 'region'): readonly string[] {
+function faultProblems(
+  fault: FaultDesign,
+  path: string,
+  run: Micros,
+  validation: Validation,
+): readonly Inconsistency[] {
+  const { target, key } = faultTypeOf(fault);
+  const at = `${path}.${key}`;
+  const isLate = Number(fault.values['at']) >= run && !validation.unparsed.has('', DURATION.key);
   return [
-    ...new Set(
-      parts.flatMap(({ values }) =>
-        target === 'zone'
-          ? ((values['zones'] ?? []) as readonly string[])
-          : values['region'] === undefined
-            ? []
-            : [String(values['region'])],
+    ...fault.on
+      .flat()
+      .flatMap((name) =>
+        target === 'zone' || target === 'region'
+          ? locationProblems(name, target, at, validation)
+          : nodeProblems(name, target, at, validation),
       ),
+    ...problemIf(
+      isLate,
+      `${path}.at`,
+      'the fault starts after the end of the run; use an earlier time or a longer `duration`',
     ),
   ];
+}
+
+function locationProblems(
+  name: string,
+  target: 'zone' | 'region',
+  path: string,
+  validation: Validation,
+): readonly Inconsistency[] {
+  const location: Field<string | readonly string[] | undefined> = target === 'zone' ? ZONES : REGION;
+  const components = [...validation.components.values()];
+  if (validation.unparsed.components.length > 0 || components.some((one) => validation.isUnparsed(one, location)))
+    return [];
+  const known = [...new Set(components.flatMap((one) => valueOf(one, location) ?? []))];
+  return problemIf(!known.includes(name), path, `unknown ${target} "${name}"${suggestName(name, known)}`);
+}
+
+function nodeProblems(
+  name: string,
+  target: FaultTarget,
+  path: string,
+  validation: Validation,
+): readonly Inconsistency[] {
+  if (name === '*')
+    return problemIf(target !== 'sides' && target !== 'link', path, 'this fault does not accept `*`; name its targets');
+  if (!isTarget(name, validation)) return unknownNode(name, path, validation);
+  const isWrongType = target === 'clients' && validation.components.get(name)?.type.clients === undefined;
+  return problemIf(isWrongType, path, `"${name}" generates no load; name a client group`);
+}
+
+function unknownNode(name: string, path: string, validation: Validation): readonly Inconsistency[] {
+  const owner = name.replace(/\..+$/, '');
+  const component = validation.components.get(owner);
+  if (component === undefined)
+    return validation.unparsed.components.includes(owner) ? [] : validation.unknownComponent(path, name);
+  if ([INSTANCES, REPLICAS].some((one) => validation.isUnparsed(component, one))) return [];
+  return [
+    {
+      path,
+      message: `unknown instance "${name}"; expected one of ${withCompanions(component).flatMap(nodeIdsOf).join(', ')}`,
+    },
+  ];
+}
+
+/** Returns whether a name stands for a component or for one of its nodes, in any variant. */
+function isTarget(name: string, { components, variants }: Validation): boolean {
+  return [...components.values()].flatMap(withCompanions).some((component) => {
+    const alternatives = variants
+      .filter(({ part, to }) => part === component.name && to === undefined)
+      .flatMap(({ field: key, values }) =>
+        values.map((value) => ({ ...component, values: { ...component.values, [key]: value } })),
+      );
+    return component.name === name || [component, ...alternatives].some((one) => nodeIdsOf(one).includes(name));
+  });
 }

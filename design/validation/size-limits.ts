@@ -1,135 +1,101 @@
-/** Limits on totals that several fields make together: nodes, links, requests, periodic events. Nothing here allocates per node. */
-import { s } from '../../sim/index.ts';
-import type { Design, FaultDesign, ComponentDesign } from '../language/topology.ts';
-import { FAULTS } from '../language/fault-types.ts';
-import type { Inconsistency } from '../framework/validation.ts';
+/** Limits on totals that depend on several fields, such as nodes, links and periodic events. Nothing here allocates memory per node. */
+import type { Micros } from '../../sim/index.ts';
+import type { Design, FaultDesign, Values } from '../core/design.ts';
+import { isSet, valueOf, type Field } from '../core/field.ts';
 import { formatLimit, LIMITS } from '../core/limits.ts';
-import { WARM } from '../framework/calls.ts';
 import { isDisabled } from '../core/special-values.ts';
-import type { RateSteps, Replicas } from '../core/value-types.ts';
+import { INSTANCES, SHARDS } from '../framework/common-fields.ts';
+import type { Component, Usage } from '../framework/component-type.ts';
+import { groupSize, isReplicaGroup, REPLICAS } from '../framework/replication.ts';
+import { CALLS, pathTo, type Inconsistency } from '../framework/validation.ts';
+import { withType } from '../language/component-types.ts';
+import { faultTypeOf } from '../language/fault-types.ts';
 
-/** What one field adds to a total. */
-type Share = readonly [path: string, amount: number];
+type SizeOf = (name: unknown) => number;
 
-/** The first total that exceeds its limit, reported at the field that adds most to it. */
+/** Reports the first total that exceeds its limit, at the field that contributes most to it. */
 export function sizeProblems(design: Design): readonly Inconsistency[] {
-  const sizes = new Map(design.parts.map((part) => [part.name, nodeCount(part)]));
-  const nodes = [...sizes.values()].reduce((sum, count) => sum + count, 0);
-  const sizeOf = (name: unknown): number => (name === '*' ? nodes : (sizes.get(String(name)) ?? 1));
+  const components = design.parts.map(withType);
+  const sizes = new Map(components.map((one) => [one.name, nodeCount(one)]));
+  const nodes = [...sizes.values()].reduce((sum, size) => sum + size, 0);
+  const sizeOf: SizeOf = (name) => (name === '*' ? nodes : (sizes.get(String(name)) ?? 1));
   const faults = [...design.faults.entries()].filter(([, fault]) => !isDisabled(fault));
-  const each = (shares: (part: ComponentDesign) => readonly Share[]): readonly Share[] => design.parts.flatMap(shares);
-  const totals: readonly (readonly [what: string, limit: number, shares: readonly Share[]])[] = [
-    ['nodes', LIMITS.nodes, each((part) => [[sizePath(part), nodeCount(part)]])],
-    ['links between nodes (callers × callees)', LIMITS.links, each((part) => links(part, sizeOf))],
-    ['requests (rate × duration)', LIMITS.requests, each((part) => requests(part, design))],
-    ['concurrent jobs (copies × at once)', LIMITS.jobs, each(jobs)],
-    [
-      'periodic events (duration ÷ interval)',
-      LIMITS.ticks,
-      [
-        ...each((part) => ticks(part, design.run, sizeOf)),
-        ...faults.flatMap(([i, fault]) => repeats(fault, i, design.run, sizeOf)),
-      ],
-    ],
-    [
-      'fault targets',
-      LIMITS.faultTargets,
-      faults.map(([i, fault]): Share => [`faults.${i}`, targetCount(fault, sizeOf)]),
-    ],
-    ...design.parts.map((part) => ['overlapping windows (size ÷ slides)', LIMITS.overlap, overlap(part)] as const),
+  const usages = [
+    ...components.map((one): Usage => ({ ...NODES, path: sizePath(one), amount: nodeCount(one) })),
+    ...components.flatMap((one) => links(one, sizeOf)),
+    ...components.flatMap((one) => one.type.usage?.(one, design) ?? []),
+    ...components.flatMap((one) => ticks(one, design.run, sizeOf)),
+    ...faults.flatMap(([i, fault]) => repeats(fault, i, design.run, sizeOf)),
+    ...faults.map(([i, fault]): Usage => ({ ...TARGETS, path: `faults.${i}`, amount: targetCount(fault, sizeOf) })),
   ];
-  for (const [what, limit, shares] of totals) {
-    const total = shares.reduce((sum, [, amount]) => sum + amount, 0);
-    if (total <= limit) continue;
-    const [path] = shares.reduce((largest, share) => (share[1] > largest[1] ? share : largest));
-    return [{ path, message: `the design has ${formatLimit(total)} ${what}; the limit is ${formatLimit(limit)}` }];
+  const totals = new Map<string, { readonly total: number; readonly largest: Usage }>();
+  for (const usage of usages) {
+    const { total, largest } = totals.get(usage.quantity) ?? { total: 0, largest: usage };
+    totals.set(usage.quantity, {
+      total: total + usage.amount,
+      largest: usage.amount > largest.amount ? usage : largest,
+    });
+  }
+  for (const { total, largest } of totals.values()) {
+    const { path, quantity, limit } = largest;
+    if (total > limit)
+      return [
+        { path, message: `the design has ${formatLimit(total)} ${quantity}; the limit is ${formatLimit(limit)}` },
+      ];
   }
   return [];
 }
 
-type SizeOf = (name: unknown) => number;
+const NODES = { quantity: 'nodes', limit: LIMITS.nodes };
+const LINKS = { quantity: 'links between nodes (callers × callees)', limit: LIMITS.links };
+const TICKS = { quantity: 'periodic events (duration ÷ interval)', limit: LIMITS.ticks };
+const TARGETS = { quantity: 'fault targets', limit: LIMITS.faultTargets };
 
-const numberAt = ({ values }: Pick<ComponentDesign, 'values'>, field: string): number | undefined =>
-  typeof values[field] === 'number' ? values[field] : undefined;
+/** The fields that determine how many nodes a component has. */
+export const NODE_COUNT_FIELDS: readonly Field[] = [SHARDS, INSTANCES, REPLICAS];
 
-/** The nodes of one shard. */
-function groupSize(part: ComponentDesign): number {
-  const replicas = part.values['replicas'] as Replicas | undefined;
-  return replicas === undefined ? (numberAt(part, 'copies') ?? 1) : replicas.count + 1;
-}
+const nodeCount = (component: Component): number => groupSize(component) * valueOf(component, SHARDS);
 
-const nodeCount = (part: ComponentDesign): number => groupSize(part) * (numberAt(part, 'shards') ?? 1);
+const sizePath = (component: Component): string =>
+  pathTo(
+    component,
+    NODE_COUNT_FIELDS.find((one) => isSet(component, one)),
+  );
 
-function sizePath({ name, values }: ComponentDesign): string {
-  const field = ['shards', 'copies', 'replicas'].find((one) => values[one] !== undefined);
-  return field === undefined ? `parts.${name}` : `parts.${name}.${field}`;
-}
+const numberAt = ({ values }: { readonly values: Values }, key: string): number | undefined =>
+  typeof values[key] === 'number' ? values[key] : undefined;
 
-function links(part: ComponentDesign, sizeOf: SizeOf): readonly Share[] {
-  const { name, is, calls, values } = part;
-  const knowsPeers = is === 'lock service' || values['replicas'] !== undefined;
+function links(component: Component, sizeOf: SizeOf): readonly Usage[] {
+  const nodes = nodeCount(component);
   return [
-    ...calls.map(({ to }): Share => [`parts.${name}.calls.${to}`, nodeCount(part) * sizeOf(to)]),
-    [sizePath(part), knowsPeers ? nodeCount(part) * groupSize(part) : 0],
+    ...component.calls.map(({ to }) => ({
+      ...LINKS,
+      path: `${pathTo(component, CALLS)}.${to}`,
+      amount: nodes * sizeOf(to),
+    })),
+    { ...LINKS, path: sizePath(component), amount: isReplicaGroup(component) ? nodes * groupSize(component) : 0 },
   ];
 }
 
-function requests(part: ComponentDesign, { run, faults }: Design): readonly Share[] {
-  const steps = part.values['rate'] as RateSteps | undefined;
-  if (part.is !== 'clients' || steps === undefined) return [];
-  const end = Math.min(run, numberAt(part, 'until') ?? run - s(1));
-  const between = (from: number, until: number): number =>
-    steps.reduce((sum, [at, rate], i) => {
-      const begin = Math.max(steps.length === 1 ? 0 : at, from, WARM);
-      return sum + (rate * Math.max(0, Math.min(steps[i + 1]?.[0] ?? end, until, end) - begin)) / s(1);
-    }, 0);
-  const spikes = faults.flatMap((fault, i) => {
-    const [at, by] = [numberAt(fault, 'at'), numberAt(fault, 'by')];
-    const applies = fault.kind === 'traffic-spike' && !isDisabled(fault) && fault.on.includes(part.name);
-    return applies && at !== undefined && by !== undefined
-      ? [{ i, at, until: at + (numberAt(fault, 'for') ?? run), by }]
-      : [];
-  });
-  // Spikes that overlap multiply, so the run is cut at every start and end.
-  const cuts = [...new Set(spikes.flatMap(({ at, until }) => [at, until]))].toSorted((a, b) => a - b);
-  const extra = cuts.slice(1).flatMap((until, k): Share[] => {
-    const from = cuts[k] as number;
-    const active = spikes.filter((spike) => spike.at <= from && until <= spike.until);
-    const factor = active.reduce((product, { by }) => product * by, 1);
-    const usual = between(from, until);
-    return factor > 1 && usual > 0 ? [[`faults.${active.at(-1)?.i}.by`, usual * (factor - 1)]] : [];
-  });
-  return [[`parts.${part.name}.rate`, between(0, end)], ...extra];
-}
-
-const jobs = (part: ComponentDesign): readonly Share[] =>
-  part.is === 'workers' ? [[`parts.${part.name}.at once`, nodeCount(part) * (numberAt(part, 'at once') ?? 1)]] : [];
-
-const INTERVALS = ['probes', 'every', 'checkpoints', 'settles', 'idle', 'failover'];
-
-function ticks(part: ComponentDesign, run: number, sizeOf: SizeOf): readonly Share[] {
-  const targets = part.calls.reduce((sum, { to }) => sum + sizeOf(to), 0);
-  return INTERVALS.flatMap((field): Share[] => {
-    const interval = numberAt(part, field);
-    if (interval === undefined) return [];
-    return [[`parts.${part.name}.${field}`, (run / interval) * nodeCount(part) * (field === 'probes' ? targets : 1)]];
+function ticks(component: Component, run: Micros, sizeOf: SizeOf): readonly Usage[] {
+  const callees = component.calls.reduce((sum, { to }) => sum + sizeOf(to), 0);
+  return component.type.fields.flatMap((one) => {
+    const interval = numberAt(component, one.key);
+    if (one.ticks === undefined || interval === undefined) return [];
+    const amount = (run / interval) * nodeCount(component) * (one.ticks === 'per callee' ? callees : 1);
+    return [{ ...TICKS, path: pathTo(component, one), amount }];
   });
 }
 
-function targetCount({ kind, on }: FaultDesign, sizeOf: SizeOf): number {
-  if (FAULTS[kind]?.target !== 'pairs') return on.flat().reduce((sum, name) => sum + sizeOf(name), 0);
-  return on.reduce((sum, [a, b]) => sum + sizeOf(a) * sizeOf(b), 0);
+function targetCount(fault: FaultDesign, sizeOf: SizeOf): number {
+  if (faultTypeOf(fault).target !== 'pairs') return fault.on.flat().reduce((sum, name) => sum + sizeOf(name), 0);
+  return fault.on.reduce((sum, [a, b]) => sum + sizeOf(a) * sizeOf(b), 0);
 }
 
-/** Faults that switch on and off. */
-function repeats(fault: FaultDesign, i: number, run: number, sizeOf: SizeOf): readonly Share[] {
+/** Counts the cycles of a fault that switches on and off. */
+function repeats(fault: FaultDesign, i: number, run: Micros, sizeOf: SizeOf): readonly Usage[] {
   const phases = numberAt(fault, 'every') === undefined ? ['up', 'down', 'mtbf', 'mttr', 'dies after'] : ['every'];
-  const cycle = phases.reduce((sum, field) => sum + (numberAt(fault, field) ?? 0), 0);
+  const cycle = phases.reduce((sum, key) => sum + (numberAt(fault, key) ?? 0), 0);
   const lasts = Math.min(numberAt(fault, 'for') ?? run, run);
-  return cycle === 0 ? [] : [[`faults.${i}`, (lasts / cycle) * targetCount(fault, sizeOf)]];
-}
-
-function overlap(part: ComponentDesign): readonly Share[] {
-  const [size, slides] = [numberAt(part, 'size'), numberAt(part, 'slides')];
-  return size === undefined || slides === undefined ? [] : [[`parts.${part.name}.slides`, size / slides]];
+  return cycle === 0 ? [] : [{ ...TICKS, path: `faults.${i}`, amount: (lasts / cycle) * targetCount(fault, sizeOf) }];
 }

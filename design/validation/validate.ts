@@ -1,17 +1,18 @@
-/** Checks a design as a whole, as written and under parameters: first its size, then the consistency of its fields. */
-import { inconsistencies } from './consistency.ts';
-import { nodesOf, type Design, type FaultDesign, type Values, type Variant } from '../language/topology.ts';
-import { pathOf } from '../language/field-address.ts';
-import type { Inconsistency, Unread } from '../framework/validation.ts';
+/** Validates a whole design, as written and with parameters: first its size, then the consistency of its fields. */
+import type { Design, FaultDesign, Values, Variant } from '../core/design.ts';
 import { formatLimit, LIMITS } from '../core/limits.ts';
-import { withParams } from '../language/overrides.ts';
-import { sizeProblems } from './size-limits.ts';
 import { isDisabled } from '../core/special-values.ts';
+import type { Inconsistency, Unparsed } from '../framework/validation.ts';
+import { pathOf } from '../language/field-address.ts';
+import { withParams } from '../language/overrides.ts';
+import { nodesOf } from '../language/topology.ts';
+import { inconsistencies } from './consistency.ts';
+import { NODE_COUNT_FIELDS, sizeProblems } from './size-limits.ts';
 
-const ALL_READ: Unread = { parts: [], has: () => false };
+const ALL_PARSED: Unparsed = { components: [], has: () => false };
 
-/** `variants`: alternatives that count as part of the design, for example when a fault names a copy that only one of them has. */
-function problemsOf(effective: Design, variants: readonly Variant[], unread: Unread): readonly Inconsistency[] {
+/** The `variants` count as part of the design: for example, a fault may name an instance that only one of them has. */
+function problemsOf(effective: Design, variants: readonly Variant[], unparsed: Unparsed): readonly Inconsistency[] {
   const tooLarge = sizeProblems(effective);
   if (tooLarge.length > 0) return tooLarge;
   return inconsistencies(
@@ -20,17 +21,17 @@ function problemsOf(effective: Design, variants: readonly Variant[], unread: Unr
       faults: effective.faults.map((fault) => (isDisabled(fault) ? { ...fault, values: {} } : fault)),
       variants: variants.map((variant) => ({ ...variant, values: variant.values.filter((value) => value !== null) })),
     },
-    unread,
+    unparsed,
   );
 }
 
-export function problemsAsWritten(design: Design, unread: Unread): readonly Inconsistency[] {
+export function problemsAsWritten(design: Design, unparsed: Unparsed): readonly Inconsistency[] {
   const alternatives = design.variants.reduce((sum, { texts }) => sum + texts.length, 0);
   if (alternatives > LIMITS.variants) {
     const message = `expected at most ${formatLimit(LIMITS.variants)} values written with | in one design`;
     return [{ path: pathOf(design.variants.at(-1) as Variant), message }];
   }
-  return problemsOf(withParams(design, {}), design.variants, unread);
+  return problemsOf(withParams(design, {}), design.variants, unparsed);
 }
 
 /** Checks each alternative with the first values of all other fields. Combinations are checked when they are chosen. */
@@ -44,10 +45,8 @@ export const problemsOfVariants = (design: Design): readonly Inconsistency[] =>
     ),
   );
 
-const NODE_COUNTS: readonly string[] = ['copies', 'replicas', 'shards'];
-
-/** Where a parameter leaves a component with one node, `api.1` still names that node. */
-function withSoleCopies(design: Design): Design {
+/** If a parameter leaves a component with one node, `api.1` still names that node. */
+function withSoleInstances(design: Design): Design {
   const sole = new Map(
     design.parts.filter((part) => nodesOf(part).length === 1).map(({ name }) => [`${name}.1`, name]),
   );
@@ -59,7 +58,7 @@ function withSoleCopies(design: Design): Design {
   return { ...design, faults };
 }
 
-/** The problems that these parameters add to a valid design. Throws ConfigError for an unknown name or an invalid value. */
+/** Returns the problems that these parameters add to a valid design. @throws ConfigError if a name is unknown or a value is invalid. */
 export function problemsWithParams(design: Design, params: Values): readonly Inconsistency[] {
   const effective = withParams(design, params);
   const tooLarge = sizeProblems(effective);
@@ -73,9 +72,9 @@ export function problemsWithParams(design: Design, params: Values): readonly Inc
       (valueOf(variant) === variant.texts[0] || (variant.section === undefined && !variant.values.includes(null))),
   );
   if (accepted.length === Object.keys(params).length) return [];
-  const counts = declared.filter(({ field }) => NODE_COUNTS.includes(field));
+  const counts = declared.filter(({ field }) => NODE_COUNT_FIELDS.some(({ key }) => key === field));
   // `expect` describes the design as written only.
-  const problemsIn = (one: Design) => problemsOf({ ...withSoleCopies(one), broken: [] }, counts, ALL_READ);
+  const problemsIn = (one: Design) => problemsOf({ ...withSoleInstances(one), broken: [] }, counts, ALL_PARSED);
   const problems = problemsIn(effective);
   if (problems.length === 0) return [];
   const baseline = withParams(design, Object.fromEntries(accepted.map((one) => [one.param, valueOf(one)])));

@@ -1,0 +1,13 @@
+/** The checks and state readers that YAML designs use. Code that `designToTypeScript` generates imports them from `orrery/design`. */
+export type { BacklogSource } from './backlog.ts';
+export { withoutClients, withPrecondition, withWritesAsDo } from './composed-checks.ts';
+export {
+  exactlyOnceEffects,
+  noMessageLost,
+  type ExactlyOnceEffectsOptions,
+  type NoMessageLostOptions,
+} from './delivery-checks.ts';
+export { queueDelay, type QueueDelayOptions } from './queue-delay.ts';
+export { withinScope, type RequestScope } from './request-scope.ts';
+export { noStaleLockWrites, type StaleLockWritesOptions } from './stale-lock-writes.ts';
+export * from './state-readers.ts';

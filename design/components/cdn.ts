@@ -1,0 +1,46 @@
+/** The `cdn` component. */
+import { lru } from '../../models/cache/lru.ts';
+import { cdnCache } from '../../models/cdn/cdn-cache.ts';
+import type { UpstreamProtocol } from '../../models/cdn/upstreams.ts';
+import { field, valueOf } from '../core/field.ts';
+import { FOREVER, noLimit } from '../core/special-values.ts';
+import { term } from '../core/terms.ts';
+import { after } from '../core/value-types.ts';
+import { CALL_TIMEOUT, onlyCall } from '../framework/calls.ts';
+import { CAPACITY, instancesField } from '../framework/common-fields.ts';
+import type { ComponentType } from '../framework/component-type.ts';
+import { asNode, refsOf } from '../framework/site.ts';
+
+const EDGES = instancesField('The number of edge servers.');
+const TTL = field('ttl', after, 'The time for which an edge serves a cached response.', {
+  default: '10s',
+  key: 'expires',
+  keywords: noLimit(FOREVER),
+});
+
+export const CDN: ComponentType = {
+  ...term('cdn'),
+  description:
+    'A content delivery network that caches the responses of one origin. Each edge sends writes to one fixed node, so put a server between a CDN and a replicated component.',
+  fields: [EDGES, CAPACITY, TTL],
+  calls: { count: 'exactly one', options: [CALL_TIMEOUT] },
+  probes: { failsOver: true },
+  cacheTtl: (component) => valueOf(component, TTL),
+  build(component, site, index) {
+    const use = site.use({ cdnCache, lru });
+    const call = onlyCall(component);
+    const upstreams = refsOf<UpstreamProtocol>(site, call.to);
+    // Writes go only to the first upstream, so each edge starts its list with a different one.
+    const first = index % upstreams.length;
+    return asNode({
+      actor: use.cdnCache({
+        upstreams: [...upstreams.slice(first), ...upstreams.slice(0, first)],
+        asks: true,
+        capacity: valueOf(component, CAPACITY),
+        policy: use.lru(),
+        defaultTtl: valueOf(component, TTL),
+        deadline: valueOf(call, CALL_TIMEOUT),
+      }),
+    });
+  },
+};

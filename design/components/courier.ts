@@ -1,0 +1,26 @@
+/** The `courier` component. */
+import { courier } from '../../models/applications/courier.ts';
+import { courierDeliveries } from '../checks/state-readers.ts';
+import { valueOf } from '../core/field.ts';
+import { term } from '../core/terms.ts';
+import { CORES, cpuOf, SERVICE_TIME } from '../framework/common-fields.ts';
+import { exactlyOnceCheck } from '../framework/component-checks.ts';
+import type { ComponentType } from '../framework/component-type.ts';
+import { asNode, refOf } from '../framework/site.ts';
+
+export const COURIER: ComponentType = {
+  ...term('courier', { synonyms: ['mailer'] }),
+  description: 'A delivery service that sends a parcel or an email for each request.',
+  fields: [SERVICE_TIME, CORES],
+  hasEffects: true,
+  checks: {
+    effects: exactlyOnceCheck((subject) =>
+      subject.use({ courierDeliveries }).courierDeliveries(refOf(subject, subject.component.name)),
+    ),
+  },
+  build: (component, site) =>
+    asNode({
+      ...cpuOf(component),
+      actor: site.use({ courier }).courier({ service: valueOf(component, SERVICE_TIME) }),
+    }),
+};

@@ -1,0 +1,32 @@
+/** The `event store` component. */
+import { eventStore } from '../../models/event-sourcing/event-store.ts';
+import { field, valueOf } from '../core/field.ts';
+import { term } from '../core/terms.ts';
+import { oneOf } from '../core/value-types.ts';
+import { linearizabilityCheck } from '../framework/component-checks.ts';
+import type { ComponentType } from '../framework/component-type.ts';
+import { viaAll } from '../framework/routes.ts';
+import { asNode } from '../framework/site.ts';
+import { REQUEST_EVENT, subscribersOf } from './event-handler.ts';
+
+const SEQUENCE_NUMBERS = field(
+  'sequence numbers',
+  oneOf('at insert', 'at commit'),
+  'When an event gets its global position. With `at insert`, as in a SQL table, positions can become visible out of order.',
+  { default: 'at insert', key: 'numbered' },
+);
+
+export const EVENT_STORE: ComponentType = {
+  ...term('event store'),
+  description: 'An append-only store for event sourcing. It records each request as an event of the type `asked`.',
+  fields: [SEQUENCE_NUMBERS],
+  buffers: true,
+  forward: ({ name }, { routes, from }) => viaAll(subscribersOf(routes, name, REQUEST_EVENT).map(from)),
+  checks: { reads: linearizabilityCheck() },
+  build: (component, site) =>
+    asNode({
+      actor: site
+        .use({ eventStore })
+        .eventStore({ numbered: valueOf(component, SEQUENCE_NUMBERS) === 'at commit' ? 'at-commit' : 'at-insert' }),
+    }),
+};

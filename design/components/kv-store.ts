@@ -1,0 +1,101 @@
+/** The `kv store` component. */
+import type { NodeRef } from '../../sim/index.ts';
+import { btree } from '../../models/engines/btree.ts';
+import { engineStore } from '../../models/engines/engine-store.ts';
+import type { EngineState, StorageEngine } from '../../models/engines/engine.ts';
+import { lsm } from '../../models/engines/lsm.ts';
+import { primaryReplica } from '../../models/replication/primary-replica.ts';
+import { kvStore } from '../../models/storage/kv-store.ts';
+import { noStaleLockWrites } from '../checks/stale-lock-writes.ts';
+import { engineValues, storedValues } from '../checks/state-readers.ts';
+import { field, isSet, valueOf } from '../core/field.ts';
+import { ABSENT, none } from '../core/special-values.ts';
+import { term } from '../core/terms.ts';
+import { oneOf, yesOrNo } from '../core/value-types.ts';
+import { CORES, cpuOf, optionalServiceTimeField, SHARDS } from '../framework/common-fields.ts';
+import {
+  durabilityCheck,
+  linearizabilityCheck,
+  shardsOfSubject,
+  type ComponentCheck,
+  type Subject,
+} from '../framework/component-checks.ts';
+import type { Component, ComponentType } from '../framework/component-type.ts';
+import { REPLICAS, REPLICATION, replicationOptions, replicationProblems } from '../framework/replication.ts';
+import { asNode, componentName, defined, refOf, type Topology } from '../framework/site.ts';
+import { pathTo, problemIf } from '../framework/validation.ts';
+import { takesLock } from './workers.ts';
+
+const OPERATION_TIME = optionalServiceTimeField('The CPU time of one read or write.');
+const ENGINE = field(
+  'engine',
+  oneOf('lsm', term('btree', { synonyms: ['b tree'] })),
+  'The storage engine of a store without replicas: an LSM tree or a B-tree. Its amplification is reported as a metric.',
+  { absent: 'a WAL and an in-memory table', keywords: none(ABSENT) },
+);
+const FENCING = field(
+  'fencing',
+  yesOrNo,
+  'Whether the store checks fencing tokens and rejects writes from a former lock holder.',
+  {
+    default: 'no',
+    key: 'checks tokens',
+    synonyms: ['fencing tokens'],
+  },
+);
+
+function engineOf(component: Component, topology: Topology): StorageEngine<EngineState> | undefined {
+  const name = valueOf(component, ENGINE);
+  return name && (topology.use({ btree, lsm })[name]() as unknown as StorageEngine<EngineState>);
+}
+
+const shardNodes = (subject: Subject): readonly NodeRef[] =>
+  shardsOfSubject(subject).map(({ name }) => refOf(subject, name));
+
+const writes = durabilityCheck((subject) => {
+  const use = subject.use({ engineValues, storedValues });
+  const engine = engineOf(subject.component, subject);
+  return engine === undefined
+    ? use.storedValues(...shardNodes(subject))
+    : use.engineValues(engine, ...shardNodes(subject));
+});
+
+const locks: ComponentCheck = {
+  applies: ({ components, component, routes }) =>
+    [...components.values()].some((one) => takesLock(one) && routes.reach(one, componentName(component)) !== 'never'),
+  build(subject) {
+    const shards = shardNodes(subject);
+    const store = shards.length === 1 ? (shards[0] as NodeRef) : shards;
+    return subject.use({ noStaleLockWrites }).noStaleLockWrites({ name: subject.name, store });
+  },
+};
+
+export const KV_STORE: ComponentType = {
+  ...term('kv store', { key: 'store', synonyms: ['key value store', 'kv'] }),
+  description: 'A durable key-value store with optional sharding, and primary-replica replication with failover.',
+  fields: [SHARDS, ...REPLICATION, OPERATION_TIME, CORES, ENGINE, FENCING],
+  storesValues: true,
+  checks: { writes, reads: linearizabilityCheck(), locks },
+  validate: (component, design) => [
+    ...replicationProblems(component, design),
+    ...problemIf(
+      isSet(component, ENGINE) && isSet(component, REPLICAS),
+      pathTo(component, ENGINE),
+      'a store with replicas has no choice of storage engine; remove `engine` or `replicas`',
+    ),
+  ],
+  build(component, site) {
+    const use = site.use({ engineStore, kvStore, primaryReplica });
+    const cpu = cpuOf(component);
+    const work = defined({ service: valueOf(component, OPERATION_TIME) });
+    if (isSet(component, REPLICAS))
+      return asNode({
+        ...cpu,
+        actor: use.primaryReplica({ ...replicationOptions(component, site), failover: 'operator', ...work }),
+      });
+    const options = { ...work, fencing: valueOf(component, FENCING) };
+    const engine = engineOf(component, site);
+    if (engine === undefined) return asNode({ ...cpu, actor: use.kvStore(options) });
+    return asNode({ ...cpu, actor: use.engineStore({ engine, ...options }) });
+  },
+};

@@ -1,0 +1,38 @@
+/** The `payment service` component. */
+import { payments } from '../../models/applications/payments.ts';
+import { charges } from '../checks/state-readers.ts';
+import { field, valueOf } from '../core/field.ts';
+import { term } from '../core/terms.ts';
+import { oneOf } from '../core/value-types.ts';
+import { serviceTimeField } from '../framework/common-fields.ts';
+import { exactlyOnceCheck } from '../framework/component-checks.ts';
+import type { ComponentType } from '../framework/component-type.ts';
+import { asNode, refOf } from '../framework/site.ts';
+
+const CHARGE_TIME = serviceTimeField('The time that one charge takes.');
+const IDEMPOTENCY_KEYS = field(
+  'idempotency keys',
+  oneOf('durable', 'ignored'),
+  'Whether the service stores idempotency keys. If it ignores them, a retry is charged again.',
+  { default: 'durable', key: 'keys' },
+);
+
+/** A payment provider processes many charges in parallel. */
+const PARALLEL_CHARGES = 1_000;
+
+export const PAYMENT_SERVICE: ComponentType = {
+  ...term('payment service', { key: 'payments' }),
+  description: 'An external payment provider that makes one charge for each request.',
+  fields: [CHARGE_TIME, IDEMPOTENCY_KEYS],
+  hasEffects: true,
+  checks: {
+    payments: exactlyOnceCheck((subject) => subject.use({ charges }).charges(refOf(subject, subject.component.name))),
+  },
+  build: (component, site) =>
+    asNode({
+      cpu: { servers: PARALLEL_CHARGES },
+      actor: site
+        .use({ payments })
+        .payments({ keys: valueOf(component, IDEMPOTENCY_KEYS), service: valueOf(component, CHARGE_TIME) }),
+    }),
+};

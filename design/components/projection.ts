@@ -1,0 +1,37 @@
+/** The `projection` component. */
+import { latestValues } from '../../models/event-sourcing/latest-values.ts';
+import { field, valueOf } from '../core/field.ts';
+import { term } from '../core/terms.ts';
+import { oneOf } from '../core/value-types.ts';
+import { serviceTimeField, sourceField } from '../framework/common-fields.ts';
+import { linearizabilityCheck } from '../framework/component-checks.ts';
+import type { ComponentType } from '../framework/component-type.ts';
+import { asNode, refOf } from '../framework/site.ts';
+
+const SOURCE = sourceField('The event store that the projection is built from.', 'event store');
+const GAPS = field(
+  'gaps',
+  oneOf(term('tracked', { key: 'remembered' }), 'skipped'),
+  'How sequence numbers of uncommitted events are treated. With `skipped`, an event that commits late is missed.',
+  { default: 'tracked' },
+);
+const EVENT_TIME = serviceTimeField('The CPU time of one event.', '20us');
+
+export const PROJECTION: ComponentType = {
+  ...term('projection', { synonyms: ['read model'] }),
+  description: 'A CQRS read model that serves the latest value of each key in an event store. It rejects writes.',
+  fields: [SOURCE, GAPS, EVENT_TIME],
+  consumes: SOURCE,
+  storesValues: true,
+  checks: {
+    reads: linearizabilityCheck((source, { routes, component }) => [routes.reach(source, valueOf(component, SOURCE))]),
+  },
+  build: (component, site) =>
+    asNode({
+      actor: site.use({ latestValues }).latestValues({
+        store: refOf(site, valueOf(component, SOURCE)),
+        gaps: valueOf(component, GAPS),
+        service: valueOf(component, EVENT_TIME),
+      }),
+    }),
+};

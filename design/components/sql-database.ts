@@ -1,0 +1,70 @@
+/** The `sql database` component. Its defaults describe a small managed PostgreSQL: 4 vCPUs and 100 connections. */
+import { postgres } from '../../models/isolation/levels.ts';
+import { replicatedDatabase } from '../../models/isolation/replicated-database.ts';
+import { transactionalStore } from '../../models/isolation/transactional-store.ts';
+import { storedRows } from '../checks/state-readers.ts';
+import { field, isSet, valueOf } from '../core/field.ts';
+import { term } from '../core/terms.ts';
+import { count, oneOf, type ValueType } from '../core/value-types.ts';
+import { coresField, cpuOf, serviceTimeField } from '../framework/common-fields.ts';
+import { durabilityCheck, linearizabilityCheck } from '../framework/component-checks.ts';
+import type { ComponentType } from '../framework/component-type.ts';
+import { REPLICAS, REPLICATION, replicationOptions, replicationProblems } from '../framework/replication.ts';
+import { asNode, refsOf } from '../framework/site.ts';
+import { needsChangeFeed } from './outbox-relay.ts';
+
+/** More connections than any run opens. */
+const UNLIMITED = 1_000_000_000;
+
+const connectionLimit: ValueType<number> = {
+  expected: 'an integer of at least 1, or `unlimited`',
+  schema: { anyOf: [count.schema, { enum: ['unlimited', 'no limit'] }] },
+  parse: (given) =>
+    typeof given === 'string' && /^\s*(?:unlimited|no[ _-]limit)\s*$/i.test(given) ? UNLIMITED : count.parse(given),
+};
+
+export const ISOLATION = field(
+  'isolation',
+  oneOf('read committed', 'repeatable read', 'serializable'),
+  'The isolation level of transactions, as in PostgreSQL.',
+  { default: 'read committed', synonyms: ['isolation level'] },
+);
+const QUERY_CORES = coresField('The number of CPU cores of each node. Each core runs one query at a time.', 4);
+const QUERY_TIME = serviceTimeField(
+  'The CPU time of one query, which is a plain call or one statement of a transaction.',
+);
+const MAX_CONNECTIONS = field(
+  'max connections',
+  connectionLimit,
+  'The maximum number of plain calls and open transactions in progress. Further ones are rejected with `too-many-connections`.',
+  { default: '100', key: 'connections' },
+);
+
+export const SQL_DATABASE: ComponentType = {
+  ...term('sql database', { key: 'database', synonyms: ['db', 'postgres', 'postgresql'] }),
+  description:
+    'A transactional database with MVCC, modelled on PostgreSQL. It supports primary-replica replication with failover.',
+  fields: [ISOLATION, QUERY_CORES, QUERY_TIME, MAX_CONNECTIONS, ...REPLICATION],
+  storesValues: true,
+  checks: {
+    writes: durabilityCheck((subject) =>
+      subject.use({ storedRows }).storedRows(refsOf(subject, subject.component.name)),
+    ),
+    reads: linearizabilityCheck(),
+  },
+  validate: replicationProblems,
+  build(component, site) {
+    const use = site.use({ postgres, replicatedDatabase, transactionalStore });
+    const options = {
+      level: use.postgres(valueOf(component, ISOLATION)),
+      service: valueOf(component, QUERY_TIME),
+      maxConnections: valueOf(component, MAX_CONNECTIONS),
+      ...(needsChangeFeed(component, site) ? { changeFeed: true } : {}),
+    };
+    if (!isSet(component, REPLICAS)) return asNode({ ...cpuOf(component), actor: use.transactionalStore(options) });
+    return asNode({
+      ...cpuOf(component),
+      actor: use.replicatedDatabase({ ...replicationOptions(component, site), ...options }),
+    });
+  },
+};

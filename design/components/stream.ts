@@ -1,0 +1,47 @@
+/** The `stream` component. */
+import { checkpointCoordinator } from '../../models/streaming/checkpoint-coordinator.ts';
+import { eventSource } from '../../models/streaming/event-source.ts';
+import { field, valueOf } from '../core/field.ts';
+import { term } from '../core/terms.ts';
+import { after, every } from '../core/value-types.ts';
+import type { ComponentType } from '../framework/component-type.ts';
+import { viaAll } from '../framework/routes.ts';
+import { asNode, refsOf } from '../framework/site.ts';
+
+const CHECKPOINT_INTERVAL = field(
+  'checkpoint interval',
+  every,
+  'The time between two checkpoints of the window aggregators that consume the stream.',
+  {
+    default: '500ms',
+    key: 'checkpoints',
+    ticks: 'per node',
+  },
+);
+const IDLE_TIMEOUT = field('idle timeout', after, 'After this time without events, the watermark follows the clock.', {
+  default: '200ms',
+  key: 'idle',
+  ticks: 'per node',
+});
+
+export const STREAM: ComponentType = {
+  ...term('stream', { synonyms: ['event stream'] }),
+  description:
+    'The source of a stream processing job. Each request becomes an event, with its arrival time as the event time. It ignores reads.',
+  fields: [CHECKPOINT_INTERVAL, IDLE_TIMEOUT],
+  buffers: true,
+  forward: ({ name }, { routes, from }) => viaAll(routes.consumersOf(name).map(from)),
+  build: (component, site) =>
+    asNode({ actor: site.use({ eventSource }).eventSource({ idleAfter: valueOf(component, IDLE_TIMEOUT) }) }),
+  companions: {
+    checkpoints: {
+      build: (stream, site) =>
+        asNode({
+          actor: site.use({ checkpointCoordinator }).checkpointCoordinator({
+            sources: refsOf(site, stream.name),
+            every: valueOf(stream, CHECKPOINT_INTERVAL),
+          }),
+        }),
+    },
+  },
+};

@@ -1,0 +1,25 @@
+/** The `warehouse` component. */
+import { warehouse } from '../../models/applications/warehouse.ts';
+import { field, valueOf } from '../core/field.ts';
+import { LIMITS, upTo } from '../core/limits.ts';
+import { unlimited } from '../core/special-values.ts';
+import { term } from '../core/terms.ts';
+import { count } from '../core/value-types.ts';
+import type { ComponentType } from '../framework/component-type.ts';
+import { asNode } from '../framework/site.ts';
+
+const STOCK = field('stock', count, 'The number of items at the start of the run.', {
+  isRequired: true,
+  keywords: unlimited(LIMITS.freeCount),
+  limit: upTo(LIMITS.freeCount),
+});
+
+export const WAREHOUSE: ComponentType = {
+  ...term('warehouse'),
+  description:
+    'An inventory service. A read returns the remaining stock, and every other request buys one item until none is left.',
+  fields: [STOCK],
+  hasEffects: true,
+  build: (component, site) =>
+    asNode({ actor: site.use({ warehouse }).warehouse({ stock: valueOf(component, STOCK) }) }),
+};

@@ -1,0 +1,49 @@
+/** The `webhook receiver` component. */
+import { webhookReceiver } from '../../models/webhooks/webhook-receiver.ts';
+import { receivedWebhooks } from '../checks/state-readers.ts';
+import { field, valueOf } from '../core/field.ts';
+import { term } from '../core/terms.ts';
+import { oneOf, yesOrNo } from '../core/value-types.ts';
+import { CORES, cpuOf, serviceTimeField } from '../framework/common-fields.ts';
+import { exactlyOnceCheck } from '../framework/component-checks.ts';
+import type { ComponentType } from '../framework/component-type.ts';
+import { asNode, refOf } from '../framework/site.ts';
+
+const ACK = field(
+  'ack',
+  oneOf(term('after storing', { key: 'when stored' }), term('immediately', { key: 'at once' })),
+  'When the receiver acknowledges an event. With `immediately`, a crash can lose an acknowledged event.',
+  { default: 'after storing', key: 'answers' },
+);
+const INBOX = field(
+  'inbox',
+  yesOrNo,
+  'Whether the receiver deduplicates events, so that a redelivery has no second effect.',
+  {
+    default: 'yes',
+    synonyms: ['idempotent'],
+  },
+);
+const EVENT_TIME = serviceTimeField('The CPU time of one event.');
+
+export const WEBHOOK_RECEIVER: ComponentType = {
+  ...term('webhook receiver', { key: 'endpoint' }),
+  description: 'An endpoint that receives webhooks. Each event has one side effect.',
+  fields: [ACK, INBOX, EVENT_TIME, CORES],
+  hasEffects: true,
+  checks: {
+    effects: exactlyOnceCheck((subject) =>
+      subject.use({ receivedWebhooks }).receivedWebhooks(refOf(subject, subject.component.name)),
+    ),
+  },
+  backlog: ({ name }, context) => ({ kind: 'endpoint', node: refOf(context, name) }),
+  build: (component, site) =>
+    asNode({
+      ...cpuOf(component),
+      actor: site.use({ webhookReceiver }).webhookReceiver({
+        stores: valueOf(component, ACK) === 'at once' ? 'after-answering' : 'before-answering',
+        idempotent: valueOf(component, INBOX),
+        service: valueOf(component, EVENT_TIME),
+      }),
+    }),
+};

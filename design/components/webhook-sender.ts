@@ -1,0 +1,41 @@
+/** The `webhook sender` component. */
+import { webhookSender } from '../../models/webhooks/webhook-sender.ts';
+import { field, givenValue, isSet, valueOf } from '../core/field.ts';
+import { term } from '../core/terms.ts';
+import { yesOrNo } from '../core/value-types.ts';
+import { BACKOFF, backoffOf, CALL_TIMEOUT, CIRCUIT_BREAKER, onlyCall, RETRIES } from '../framework/calls.ts';
+import type { ComponentType } from '../framework/component-type.ts';
+import { asNode, defined, refOf, refOrRefs } from '../framework/site.ts';
+
+const ORDERED = field('ordered', yesOrNo, 'Whether events with the same key are delivered in order.', {
+  default: 'no',
+});
+
+/** The number of retries if the call sets `backoff` but not `retries`. */
+const DEFAULT_RETRIES = 15;
+
+export const WEBHOOK_SENDER: ComponentType = {
+  ...term('webhook sender', { key: 'webhooks' }),
+  description:
+    'Stores each request as an event and delivers it to one component. Unless the call says otherwise, it retries 15 times, at intervals from 1s to 1h. It ignores reads.',
+  fields: [ORDERED],
+  calls: { count: 'exactly one', options: [CALL_TIMEOUT, RETRIES, BACKOFF, CIRCUIT_BREAKER] },
+  buffers: true,
+  backlog: ({ name }, context) => ({ kind: 'webhooks', node: refOf(context, name) }),
+  build(component, site) {
+    const call = onlyCall(component);
+    const breaker = valueOf(call, CIRCUIT_BREAKER);
+    const setsRetries = isSet(call, RETRIES) || isSet(call, BACKOFF);
+    const isReceiver = site.components.get(call.to)?.type.name === 'webhook receiver';
+    return asNode({
+      actor: site.use({ webhookSender }).webhookSender({
+        endpoint: refOrRefs(site, call.to),
+        ...(isReceiver ? {} : { asks: true }),
+        ...(setsRetries ? { retry: backoffOf(call, site, givenValue(call, RETRIES) ?? DEFAULT_RETRIES) } : {}),
+        ...defined({ deadline: givenValue(call, CALL_TIMEOUT) }),
+        ordered: valueOf(component, ORDERED),
+        ...(breaker === undefined ? {} : { offAfter: breaker.failures, lookAgain: breaker.openFor }),
+      }),
+    });
+  },
+};

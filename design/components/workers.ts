@@ -1,0 +1,148 @@
+/** The `workers` component. */
+import { ms } from '../../sim/index.ts';
+import type { LockProtocol } from '../../models/lease/lock-server.ts';
+import { inboxWorker } from '../../models/outbox/inbox-worker.ts';
+import { queueWorker } from '../../models/queue/queue-worker.ts';
+import { inboxEffects } from '../checks/state-readers.ts';
+import { field, givenValue, isSet, valueOf, type Field } from '../core/field.ts';
+import { LIMITS } from '../core/limits.ts';
+import { ABSENT } from '../core/special-values.ts';
+import { term } from '../core/terms.ts';
+import { anyText, yesOrNo } from '../core/value-types.ts';
+import { CALL_TIMEOUT, downstreamCalls, onlyCall } from '../framework/calls.ts';
+import { concurrencyField, CORES, cpuOf, INSTANCES, serviceTimeField } from '../framework/common-fields.ts';
+import { exactlyOnceCheck } from '../framework/component-checks.ts';
+import type { Component, ComponentType } from '../framework/component-type.ts';
+import { viaAll } from '../framework/routes.ts';
+import {
+  asNode,
+  calleeName,
+  defined,
+  refOf,
+  refOrRefs,
+  refsOf,
+  WARM_UP,
+  type AnyNodeOptions,
+  type Site,
+} from '../framework/site.ts';
+import { pathTo, problemIf, type Inconsistency, type Validation } from '../framework/validation.ts';
+
+const CONCURRENCY = concurrencyField('The number of jobs that each instance processes at the same time.', 1);
+const SOURCE_QUEUE = field('queue', anyText, 'The queue to consume. Without one, the workers create their own jobs.', {
+  absent: 'none',
+  key: 'takes from',
+  synonyms: ['source'],
+  refersTo: 'queue',
+});
+const INBOX = field(
+  'inbox',
+  yesOrNo,
+  'If set, each job records its effect in the SQL database that the workers call. `yes` deduplicates redelivered messages, and `no` does not.',
+  { absent: 'none', keywords: { none: ABSENT } },
+);
+const LOCK = field(
+  'lock',
+  anyText,
+  'The resource that each job locks, reads and writes. It requires calls to a lock service and a kv store.',
+  {
+    absent: 'none',
+    key: 'locks',
+    keywords: { none: ABSENT },
+  },
+);
+const JOB_TIME = serviceTimeField('The CPU time of one job.');
+
+export const takesLock = (component: Component): boolean => isSet(component, LOCK);
+
+const effects = exactlyOnceCheck((subject) => {
+  const database = refsOf(subject, calleeName(subject, subject.component, 'sql database'));
+  return subject.use({ inboxEffects }).inboxEffects(database, subject.component.name);
+});
+
+export const WORKERS: ComponentType = {
+  ...term('workers', { synonyms: ['worker'] }),
+  description: 'Background workers that take jobs from a queue and make their calls for each job.',
+  fields: [INSTANCES, CONCURRENCY, SOURCE_QUEUE, INBOX, LOCK, JOB_TIME, CORES],
+  calls: { routesToShards: true },
+  notCallable: 'call the queue that the workers consume',
+  runsJobs: true,
+  consumes: SOURCE_QUEUE,
+  // Workers with an inbox store their effects under their own keys, so the original write goes no further.
+  forward: (component, { calls }) => (isSet(component, INBOX) ? 'never' : viaAll(calls)),
+  checks: { effects: { ...effects, requires: INBOX } },
+  isScopeOf: ['latency', 'recovery'],
+  usage: (component) => [
+    {
+      quantity: 'concurrent jobs (instances × concurrency)',
+      limit: LIMITS.jobs,
+      path: pathTo(component, CONCURRENCY),
+      amount: valueOf(component, INSTANCES) * valueOf(component, CONCURRENCY),
+    },
+  ],
+  validate,
+  build: (component, site) => (isSet(component, INBOX) ? buildWithInbox(component, site) : buildPlain(component, site)),
+};
+
+function validate(component: Component, design: Validation): readonly Inconsistency[] {
+  const needs = (cause: Field, type: string, purpose: string): readonly Inconsistency[] =>
+    design.valuesOf(component, cause).length === 0 ? [] : design.missingCallee(component, type, purpose, cause);
+  const missing = [
+    ...needs(LOCK, 'lock service', 'which grants the lock'),
+    ...needs(LOCK, 'kv store', 'which holds the locked resource'),
+    ...needs(INBOX, 'sql database', 'which holds the inbox and the effects'),
+  ];
+  if (missing.length > 0 || !isSet(component, INBOX) || !design.knowsCalleesOf(component)) return missing;
+  const path = pathTo(component, INBOX);
+  if (!isSet(component, SOURCE_QUEUE) && !design.isUnparsed(component, SOURCE_QUEUE))
+    return [{ path, message: 'workers with an inbox need messages; set `queue`' }];
+  return problemIf(
+    component.calls.length > 1 || takesLock(component),
+    path,
+    'workers with an inbox can call only their database; remove the other calls and `lock`',
+  );
+}
+
+function buildPlain(component: Component, site: Site): AnyNodeOptions {
+  const queue = valueOf(component, SOURCE_QUEUE);
+  const resource = valueOf(component, LOCK);
+  const lockCalls = component.calls.filter(({ to }) => site.components.get(to)?.type.name === 'lock service');
+  const otherCalls = component.calls.filter((call) => !lockCalls.includes(call));
+  const [lockCall] = lockCalls;
+  const lock =
+    resource === undefined || lockCall === undefined
+      ? undefined
+      : {
+          service: refsOf<LockProtocol>(site, lockCall.to),
+          resource,
+          deadline: givenValue(lockCall, CALL_TIMEOUT) ?? ms(200),
+        };
+  return asNode({
+    ...cpuOf(component),
+    actor: site.use({ queueWorker }).queueWorker({
+      ...(queue === undefined ? { until: site.duration - ms(500) } : { queue: refOf(site, queue) }),
+      ...defined({ lock }),
+      from: WARM_UP,
+      service: valueOf(component, JOB_TIME),
+      atOnce: valueOf(component, CONCURRENCY),
+      calls: downstreamCalls(otherCalls, site),
+    }),
+  });
+}
+
+function buildWithInbox(component: Component, site: Site): AnyNodeOptions {
+  const call = onlyCall(component);
+  return asNode({
+    ...cpuOf(component),
+    actor: site.use({ inboxWorker }).inboxWorker({
+      queue: refOf(site, valueOf(component, SOURCE_QUEUE) as string),
+      store: refOrRefs(site, call.to),
+      inbox: valueOf(component, INBOX) === true,
+      effect: component.name,
+      group: component.name,
+      record: true,
+      service: valueOf(component, JOB_TIME),
+      atOnce: valueOf(component, CONCURRENCY),
+      ...defined({ deadline: givenValue(call, CALL_TIMEOUT) }),
+    }),
+  });
+}

@@ -1,0 +1,121 @@
+/**
+ * A parsed YAML design as plain data, so that it can be sent to worker threads and embedded in HTML reports.
+ * Types, fields and values are stored under their keys (see `Term.key`), whichever spelling the file uses.
+ */
+
+/** A parsed YAML design. */
+export interface Design {
+  /** The name of the scenario, in kebab case. The CLI derives it from the file name. */
+  readonly name: string;
+  /** The question that the run answers. */
+  readonly question: string;
+  /** The `duration` of the run, in microseconds. */
+  readonly run: number;
+  /** The seed, if the file sets one. */
+  readonly seed?: string;
+  /** The `components`, in the order of the file. */
+  readonly parts: readonly ComponentDesign[];
+  /** The faults to inject. */
+  readonly faults: readonly FaultDesign[];
+  /** The `checks` to evaluate. */
+  readonly promises: readonly CheckDesign[];
+  /** The names of the checks that are expected to be violated. */
+  readonly broken: readonly string[];
+  /** The network latencies that the file sets. */
+  readonly network: Values;
+  /** The fields for which the file lists several values. */
+  readonly variants: readonly Variant[];
+  /** The module path of each custom component type. */
+  readonly uses: Readonly<Record<string, string>>;
+  /** The source location of each entry, by its path of stored keys, such as `parts.api.copies`. */
+  readonly places: Readonly<Record<string, SourceLocation>>;
+}
+
+/** Parsed field values, by the stored key of the field. */
+export type Values = Readonly<Record<string, unknown>>;
+
+/** One entry under `components`. */
+export interface ComponentDesign {
+  /** The name of the component. */
+  readonly name: string;
+  /** The stored key of its type, such as `balancer` for a load balancer, or the name of a custom type. */
+  readonly is: string;
+  /** The fields that the file sets. Defaults are not included. */
+  readonly values: Values;
+  /** The calls that it makes to other components. */
+  readonly calls: readonly CallDesign[];
+  /** For a shard, the name of the sharded component. */
+  readonly of?: string;
+}
+
+/** A call from one component to another. */
+export interface CallDesign {
+  /** The name of the callee. */
+  readonly to: string;
+  /** The call options that the file sets, such as `timeout`. */
+  readonly values: Values;
+}
+
+/** One entry under `faults`. */
+export interface FaultDesign {
+  /** The fault type as the engine names it, such as `zone-outage`. */
+  readonly kind: string;
+  /** The targets: components, instances, zones or regions. Each side of a partition is a nested list. Empty if the target is `none`. */
+  readonly on: readonly (string | readonly string[])[];
+  /** The other fields that the file sets, such as `at`. */
+  readonly values: Values;
+}
+
+/** One entry under `checks`. */
+export interface CheckDesign {
+  /** The name of the check, such as `latency`. */
+  readonly name: string;
+  /** Its target, or a target for each scope. */
+  readonly value: unknown;
+}
+
+/** Identifies one field of a design. */
+export interface FieldAddress {
+  /** The section of the field: `promises` for a check, `document` for a top-level field. Absent for a field of a component or a call. */
+  readonly section?: 'faults' | 'promises' | 'network' | 'document';
+  /** The name of the component. Empty in other sections. */
+  readonly part: string;
+  /** For a call option, the name of the callee. */
+  readonly to?: string;
+  /** For one target of a scoped check, the client group or component that it applies to. */
+  readonly scope?: string;
+  /** For a field of a fault, the position of the fault in the list, counted from 0. */
+  readonly index?: number;
+  /** The stored key of the field. */
+  readonly field: string;
+}
+
+/** A field for which the file lists several values, as in `instances: 2 | 3`. */
+export interface Variant extends FieldAddress {
+  /** The name of the scenario parameter that selects a value, such as `api.instances` or `faults.0.by`. */
+  readonly param: string;
+  /** The values as written. The first is the default. */
+  readonly texts: readonly string[];
+  /** The parsed values. `null` means that the field is absent, which is the usual meaning of `none`. */
+  readonly values: readonly unknown[];
+}
+
+/** A range in the YAML source. */
+export interface SourceLocation {
+  /** The first line, counted from 1. */
+  readonly line: number;
+  /** The first column, counted from 1. */
+  readonly column: number;
+  /** The number of characters, or 1 if the range spans several lines. */
+  readonly length: number;
+  /** The last line. */
+  readonly until: number;
+}
+
+/** An error in a YAML design. */
+export interface Problem extends SourceLocation {
+  /** The path of the entry as the file spells it, such as `components.api.instances`. Empty if the error concerns the whole file. */
+  readonly path: string;
+  /** A description of the error and how to fix it. */
+  readonly message: string;
+}

@@ -1,0 +1,48 @@
+/** The alias mechanism of the YAML language. Every key, component type, fault type and enum value is a `Term`, and is looked up here. */
+import { nearest } from '../../sim/index.ts';
+
+/** A word of the language, with all its accepted spellings. Spellings are in the form that `plainName` returns. */
+export interface Term<K extends string = string> {
+  /** The preferred spelling. Messages, the schema and the manual show only this one. */
+  readonly name: string;
+  /** The spelling that a `Design` stores. It never changes, because programs read it. If it differs from `name`, it is deprecated in YAML. */
+  readonly key: K;
+  /** Other accepted spellings. */
+  readonly synonyms: readonly string[];
+}
+
+export interface Aliases<K extends string = string> {
+  readonly key?: K;
+  readonly synonyms?: readonly string[];
+}
+
+export const term = <const N extends string, const K extends string = N>(
+  name: N,
+  { key, synonyms = [] }: Aliases<K> = {},
+): Term<NoInfer<K>> => ({ name, key: (key ?? name) as K, synonyms });
+
+/** Normalises letter case, dashes and underscores: `Service-Time` becomes `service time`. */
+export const plainName = (name: string): string =>
+  name
+    .normalize('NFKC')
+    .trim()
+    .toLowerCase()
+    .replaceAll(/[\s_-]+/g, ' ');
+
+/** Returns the accepted spellings other than the preferred one. */
+export const aliasesOf = ({ name, key, synonyms }: Term): readonly string[] =>
+  key === name ? synonyms : [key, ...synonyms];
+
+export const namesOf = (terms: readonly Term[]): readonly string[] => terms.map(({ name }) => name);
+
+/** Finds a term by any of its spellings. */
+export function findTerm<T extends Term>(terms: readonly T[], written: string): T | undefined {
+  const spelling = plainName(written);
+  return terms.find(({ name, key, synonyms }) => name === spelling || key === spelling || synonyms.includes(spelling));
+}
+
+/** Finds the term that has the spelling closest to a misspelt word. Preferred spellings win a tie. */
+export function nearestTerm<T extends Term>(terms: readonly T[], written: string): T | undefined {
+  const spelling = nearest(plainName(written), [...namesOf(terms), ...terms.flatMap(aliasesOf)]);
+  return terms.find((one) => one.name === spelling || aliasesOf(one).some((alias) => alias === spelling));
+}

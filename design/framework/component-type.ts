@@ -1,0 +1,112 @@
+/** The interface that each file in `design/components` implements. Code outside that folder uses these traits and never the name of a type. */
+import type { Micros } from '../../sim/index.ts';
+import type { BacklogSource } from '../checks/backlog.ts';
+import type { ComponentDesign, Design } from '../core/design.ts';
+import type { Field } from '../core/field.ts';
+import type { Term } from '../core/terms.ts';
+import type { CheckContext, ComponentCheck } from './component-checks.ts';
+import type { NextHops, Reach } from './routes.ts';
+import type { AnyNodeOptions, Site } from './site.ts';
+import type { Inconsistency, Validation } from './validation.ts';
+
+/** A component of a design, together with its type. */
+export interface Component extends ComponentDesign {
+  readonly type: ComponentType;
+}
+
+/** Everything that the YAML language knows about one type of component. */
+export interface ComponentType extends Term {
+  /** One to three full sentences for the reference manual. */
+  readonly description: string;
+  /** The fields of this type. Every type also has the fields in `PLACEMENT`. */
+  readonly fields: readonly Field[];
+  /** The calls that it may make. If absent, it makes none. */
+  readonly calls?: CallRules;
+  /** If no component may call it, the advice that completes the error message. */
+  readonly notCallable?: string;
+  /** Returns an error message if this particular caller may not call the component. */
+  rejectCaller?(caller: Component, component: Component, design: Validation): string | undefined;
+  /** Returns the errors that involve several fields or components. Fields may be missing, because invalid ones have no value. */
+  validate?(component: Component, design: Validation): readonly Inconsistency[];
+  /** Returns the component's contribution to totals that have a limit, such as the number of requests in a run. */
+  usage?(component: Component, design: Design): readonly Usage[];
+
+  /** Returns the options of one node. `index` counts the instances from 0. */
+  build(component: Component, site: Site, index: number): AnyNodeOptions;
+  /** Additional nodes that come with the component. The companion `brokers` of `orders` is named `orders.brokers`. */
+  readonly companions?: Readonly<Record<string, Companion>>;
+  /** Returns the components to which each node has one ordered connection instead of a pool. */
+  multiplexes?(component: Component): readonly string[];
+  /** Its instances elect a leader, and callers stay with the instance that responds. */
+  readonly isConsensusGroup?: true;
+
+  /** Present if the component is a client group, which generates user requests. */
+  readonly clients?: { readShare(component: Component): number };
+  /** It runs jobs from the component that it `consumes`, or creates its own jobs if that field is not set. */
+  readonly runsJobs?: true;
+  /** The field that names the queue, log or stream that it consumes. */
+  readonly consumes?: Field<string | undefined>;
+  /** It holds key-value data. Clients that wait for it send reads and writes. */
+  readonly storesValues?: true;
+  /** Each request has a side effect. Clients that wait for it, and for no store, send commands instead of reads and writes. */
+  readonly hasEffects?: true;
+  /** It responds as soon as it has stored a request, which other components process later. This implies `hasEffects`. */
+  readonly buffers?: true;
+  /** It publishes a new event for each request, so consumers store the request under its id instead of its key. */
+  readonly rekeys?: true;
+  /** It sends each request to only one of its callees. */
+  readonly picksOneCallee?: true;
+  /** Returns whether a write that arrives here reaches a target. By default, a write follows all calls. */
+  forward?(component: Component, next: NextHops): Reach;
+
+  /** The checks that can be evaluated for it, by name. */
+  readonly checks?: Readonly<Record<string, ComponentCheck>>;
+  /** The other checks that can name it as their scope. */
+  readonly isScopeOf?: readonly string[];
+  /** The checks that are valid only in a design that has a component of this type. */
+  readonly isRequiredBy?: readonly string[];
+  /** Returns where the component holds accepted work that is still pending at the end of a run. */
+  backlog?(component: Component, context: CheckContext): BacklogSource;
+
+  /** Present if it waits for its calls before it responds to a read, so that a monitor's probe passes through it. */
+  readonly probes?: ProbeRules;
+  /** It can be the `cache` of a call. */
+  readonly isCache?: true;
+  /** Returns how long it serves a cached response, during which a monitor cannot see a failure behind it. */
+  cacheTtl?(component: Component): Micros;
+  /** Returns the time within which the failures that it detects are repaired. Undefined if it triggers no repairs. */
+  repairTime?(component: Component): Micros | undefined;
+}
+
+export interface CallRules {
+  /** The required number of callees. By default, any number is valid. */
+  readonly count?: 'exactly one' | 'at least one';
+  /** The types that it may call. By default, it may call all callable types. */
+  readonly only?: readonly string[];
+  /** The call options that it supports besides `connections`. By default, it supports all. */
+  readonly options?: readonly Field[];
+  /** It can route a request to the shard that holds its key. */
+  readonly routesToShards?: true;
+}
+
+export interface ProbeRules {
+  /** Returns whether a read depends on a callee. By default it does, unless the call is optional or not made for reads. */
+  needs?(callee: Component): boolean;
+  /** Whether it tries another instance of a callee after a failure. By default it does if the call has retries. */
+  readonly failsOver?: boolean;
+}
+
+export interface Companion {
+  /** @defaultValue 1 */
+  readonly instances?: number;
+  build(owner: Component, site: Site): AnyNodeOptions;
+}
+
+/** The amount that one field adds to a limited total. */
+export interface Usage {
+  /** The name of the total, as in "the design has 2,000 <quantity>". Amounts with the same name are added up. */
+  readonly quantity: string;
+  readonly limit: number;
+  readonly path: string;
+  readonly amount: number;
+}

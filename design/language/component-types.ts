@@ -1,0 +1,37 @@
+/** Looks up component types: the built-in ones from the registry, and custom ones. */
+import * as registry from '../components/index.ts';
+import { ConfigError } from '../../sim/index.ts';
+import type { ComponentDesign } from '../core/design.ts';
+import type { Field } from '../core/field.ts';
+import { term } from '../core/terms.ts';
+import { PLACEMENT } from '../framework/common-fields.ts';
+import type { Component, ComponentType } from '../framework/component-type.ts';
+
+/** The built-in types, sorted by name. */
+export const COMPONENT_TYPES: readonly ComponentType[] = Object.values(registry).toSorted((a, b) =>
+  a.name < b.name ? -1 : 1,
+);
+
+const BY_KEY: ReadonlyMap<string, ComponentType> = new Map(COMPONENT_TYPES.map((type) => [type.key, type]));
+
+/** Returns the type for a name under `uses`. It accepts the fields of a server, and is assumed to wait for its calls before it responds. */
+export const customType = (name: string): ComponentType => ({
+  ...term(name),
+  description: 'A custom component.',
+  fields: registry.SERVER.fields,
+  calls: {},
+  probes: {},
+  build() {
+    throw new ConfigError(`uses.${name}`, undefined, 'a module whose default export is made with defineComponent');
+  },
+});
+
+export const isBuiltIn = (key: string): boolean => BY_KEY.has(key);
+
+export const withType = (component: ComponentDesign): Component => ({
+  ...component,
+  type: BY_KEY.get(component.is) ?? customType(component.is),
+});
+
+/** Returns all fields of a type, including those that every component has. */
+export const fieldsOfType = ({ fields }: ComponentType): readonly Field[] => [...fields, ...PLACEMENT];
