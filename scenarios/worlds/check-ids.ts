@@ -5,7 +5,7 @@
 import { withId, type Check } from '../../sim/index.ts';
 
 /** Maps each title to its ID, which is the title in release 0.2.0. */
-export const CHECK_IDS: ReadonlyMap<string, string> = new Map([
+const CHECK_IDS: ReadonlyMap<string, string> = new Map([
   ['80 % of requests meet the latency SLO', 'four requests of five are answered in time'],
   ['90 % of devices reconnect', 'nine devices of ten are connected again'],
   ['90 % of requests meet the latency SLO', 'nine requests of ten are answered in time'],

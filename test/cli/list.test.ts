@@ -1,6 +1,6 @@
 /** `orrery list`: topics, titles and search. */
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, expect, test } from '@jest/globals';
@@ -42,9 +42,8 @@ test('a search without a match exits with 4 and suggests a correction', () => {
 
 test('a project without titles or tags has no headings, and a failed search points to --bundled', () => {
   const scenario = "{ name: 'shop', question: 'Is it open?', build: () => ({}), checks: () => [], expect: holds() }";
-  mkdirSync(join(project, 'scenarios'));
   writeFileSync(
-    join(project, 'scenarios/shop.scenario.ts'),
+    join(project, 'shop.orrery.ts'),
     `import { defineScenario, holds } from 'orrery';\nexport default defineScenario(${scenario});\n`,
   );
   expect(listIn(project, 'open').stdout).toBe('shop\n  Is it open?\n');

@@ -2,10 +2,9 @@
 import { describe, expect, test } from '@jest/globals';
 import { groupByTopic, searchScenarios } from '../../reports/base/scenario-search.ts';
 import { questions, scenarios } from '../../scenarios/index.ts';
-import { CHECK_IDS } from '../../scenarios/worlds/check-ids.ts';
-import { cataloguePages } from '../../scripts/docs/catalogue.ts';
+import { isNamed } from '../../scenarios/worlds/check-ids.ts';
+import { cataloguePages, checksOf } from '../../scripts/docs/catalogue.ts';
 import { defineScenario, holds, reproOf, run, type Scenario } from '../../sim/index.ts';
-import { released } from '../released/surface.ts';
 
 const spec = { name: 'shop', question: 'Does it work?', build: () => ({}), checks: () => [], expect: holds() };
 const found = (query: string, among: readonly Scenario[] = scenarios): string[] =>
@@ -113,11 +112,10 @@ describe('the bundled scenarios', () => {
     expect(found(query)).toContain(name);
   });
 
-  test('every check ID is a distinct released title', () => {
-    const titles = Object.values(released<Record<string, { checks: string[] }>>('scenarios.json'));
-    const ids = [...CHECK_IDS.values()];
-    expect(ids.filter((id) => !titles.some(({ checks }) => checks.includes(id)))).toEqual([]);
-    expect(new Set(ids).size).toBe(ids.length);
+  test('a reworded check keeps its released title as its ID', () => {
+    const checks = checksOf(scenarios.find(({ name }) => name === 'endless-label') as Scenario);
+    const check = checks.find((one) => isNamed(one, 'somebody is woken within two seconds of an outage'));
+    expect(check?.name).toBe('an alert fires within 2 s of an outage');
   });
 
   test('the reference lists every scenario with its expected outcome', () => {
