@@ -29,7 +29,7 @@ test.each<BackupServerOptions['log']>(['off', ms(100)])(
     const backup = { log, full: s(3), incremental: ms(600), drills: s(1) } as const;
     expect(verdicts({ rate: 400, backup })).toEqual([
       expect.stringMatching(/^held: the last drill, at .* restored all/),
-      'held: 9 drills, 9 times held',
+      'held: 9 drills, 9 checks held',
     ]);
   },
 );

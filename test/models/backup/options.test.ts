@@ -10,10 +10,10 @@ test.each([
   [() => backupServer({ source, ful: '1s' } as never), /^backupServer.ful: got "1s", .* did you mean "full"/],
   [() => backupServer({ source, full: 0 }), /^backupServer.full: got 0, /],
   [() => backupServer({ source, fsync: 'off' }), /^backupServer.fsync: got "off", /],
-  [() => backupServer({ source, keep: 0 }), /^backupServer.keep: got 0, expected a whole number of at least 1/],
+  [() => backupServer({ source, keep: 0 }), /^backupServer.keep: got 0, expected an integer of at least 1/],
   [() => protectedStore({ source, backup: node('b'), standby: 'worm' as 'warm' }), /standby: .* did you mean "warm"/],
   [() => recoveryProxy({ stores: [node('s1')] }), /^recoveryProxy.stores: .* at least two nodes/],
-  [() => recoveryProxy({ stores: [node('s1'), node('s1')] }), /^recoveryProxy.stores: .* each node once/],
+  [() => recoveryProxy({ stores: [node('s1'), node('s1')] }), /^recoveryProxy.stores: .* no duplicate nodes/],
   [
     () => recoveryProxy({ stores: [node('s1'), node('s2')], planned: [{ at: '1s', old: 'of' as 'off' }] }),
     /^recoveryProxy.planned\[0\].old: got "of", expected one of drained, off, on/,

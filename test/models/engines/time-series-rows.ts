@@ -19,7 +19,7 @@ const TIMES = 7;
 
 const keyOf = (row: string): string => {
   const place = KEYS.indexOf(row);
-  if (place < 0) throw new Error(`${row} is no key of these tests`);
+  if (place < 0) throw new Error(`${row} is not a sample key of these tests`);
   return sampleKey(String.fromCharCode(65 + Math.floor(place / TIMES)), (place % TIMES) * 3);
 };
 const ROWS = new Map(KEYS.map((row) => [keyOf(row), row]));

@@ -156,7 +156,7 @@ test('any doubles at any times survive a crash, in the head and in blocks', () =
 });
 
 test.each([
-  ['a key that names no instant', 'cpu', 1, /"cpu" is no key/],
+  ['a key that names no instant', 'cpu', 1, /"cpu" is not a sample key/],
   ['a value that is no number', sampleKey('cpu', 1), '1', /string.*a number/],
 ])('%s is rejected', (_name, key, value, message) => {
   const host = storeOf();
