@@ -67,7 +67,7 @@ test('an order keeps its published outcome, even if it could succeed after a cra
   run(
     defineScenario({
       name: 'second-thoughts',
-      question: 'Is the last piece sold to somebody who was told that there is none?',
+      question: 'Is the last item sold to an order that was reported as sold out?',
       duration: s(6),
       recovery: false,
       build({ world }) {

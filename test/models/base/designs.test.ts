@@ -102,7 +102,7 @@ describe('chained components', () => {
   const checkout = (keys) =>
     defineScenario({
       name: 'checkout',
-      question: 'The payment provider is slow: is anybody charged twice?',
+      question: 'The payment provider is slow: is any customer charged twice?',
       duration: s(60),
       expect: holds(),
       build({ world }) {

@@ -57,11 +57,11 @@ describe('purges', () => {
   const goesPast = at(1, 'ask', write('k', 'new'));
 
   test.each([
-    ['an address', { url: '/k' }, 'new'],
+    ['a URL', { url: '/k' }, 'new'],
     ['a tag', { tag: 'front' }, 'new'],
     ['everything', {}, 'new'],
     ['another tag', { tag: 'sport' }, 'old'],
-    ['softly: the old answer is served once more, and fetched anew behind that', { tag: 'news', soft: true }, 'old'],
+    ['a soft purge serves the stale response once and refetches in the background', { tag: 'news', soft: true }, 'old'],
   ])('%s', (_what, purge, next) => {
     const seen = played(cdnWorld({ edges: 2, headers }), [
       ...warmUp,

@@ -15,10 +15,10 @@ const cached = { expected_type: 'cached' } as const;
 const fetched = { expected_type: 'not_cached' } as const;
 
 test.each<[string, Step[]]>([
-  ['a fresh answer is served again', [answer('max-age=60', later), cached]],
-  ['a stale one is not', [answer('max-age=2', later), fetched]],
+  ['a fresh response is reused', [answer('max-age=60', later), cached]],
+  ['a stale response is not reused', [answer('max-age=2', later), fetched]],
   [
-    'time in other caches counts',
+    'Age from other caches counts',
     [
       answer('max-age=60', {
         response_headers: [
@@ -30,9 +30,9 @@ test.each<[string, Step[]]>([
       fetched,
     ],
   ],
-  ['what is for shared caches counts before what is for all', [answer('max-age=60, s-maxage=1', later), fetched]],
+  ['s-maxage overrides max-age', [answer('max-age=60, s-maxage=1', later), fetched]],
   [
-    'what is for a CDN counts before both',
+    'CDN-Cache-Control overrides Cache-Control',
     [
       {
         response_headers: [
@@ -45,7 +45,7 @@ test.each<[string, Step[]]>([
     ],
   ],
   [
-    'a malformed field for a CDN is none',
+    'a malformed CDN-Cache-Control is ignored',
     [
       {
         response_headers: [
@@ -57,21 +57,21 @@ test.each<[string, Step[]]>([
       cached,
     ],
   ],
-  ['a lifetime that is no number is none', [answer('max-age=soon'), fetched]],
-  ['a directive inside quotes is none', [answer('note="max-age=60", max-age=1', later), fetched]],
-  ['private answers are not shared', [answer('private, max-age=60'), fetched]],
+  ['a non-numeric lifetime means stale', [answer('max-age=soon'), fetched]],
+  ['a directive inside quotes is ignored', [answer('note="max-age=60", max-age=1', later), fetched]],
+  ['private responses are not shared', [answer('private, max-age=60'), fetched]],
   [
-    'answers to who has logged in are not shared',
+    'responses to requests with Authorization are not shared',
     [answer('max-age=60', { request_headers: [['Authorization', 'ann']] }), fetched],
   ],
   ['unless they say so', [answer('public, max-age=60', { request_headers: [['Authorization', 'ann']] }), cached]],
+  ['must-understand overrides no-store for a known status', [answer('no-store, must-understand, max-age=60'), cached]],
   [
-    'no-store counts less than must-understand where the status is understood',
-    [answer('no-store, must-understand, max-age=60'), cached],
+    'must-understand prevents storing an unknown status',
+    [answer('must-understand, max-age=60', { response_status: [299, ''] }), fetched],
   ],
-  ['and more where it is not', [answer('must-understand, max-age=60', { response_status: [299, ''] }), fetched]],
   [
-    'a page that has not changed for long is fresh for a tenth of that',
+    'heuristic freshness is a tenth of the time since Last-Modified',
     [
       {
         response_headers: [
@@ -84,7 +84,7 @@ test.each<[string, Step[]]>([
     ],
   ],
   [
-    'an unknown status is not kept by itself',
+    'an unknown status is not cached heuristically',
     [
       {
         response_status: [299, ''],
@@ -97,7 +97,7 @@ test.each<[string, Step[]]>([
     ],
   ],
   [
-    'a date of validity is read in its old forms',
+    'Expires is parsed in its obsolete formats',
     [
       {
         response_headers: [
@@ -110,7 +110,7 @@ test.each<[string, Step[]]>([
     ],
   ],
   [
-    'and one that is no date is over',
+    'an invalid Expires means expired',
     [
       {
         response_headers: [
@@ -122,7 +122,7 @@ test.each<[string, Step[]]>([
     ],
   ],
   [
-    'Vary: * fits nobody',
+    'Vary: * matches no request',
     [
       {
         response_headers: [
@@ -134,7 +134,7 @@ test.each<[string, Step[]]>([
     ],
   ],
   [
-    'a change makes the addresses void that its answer names',
+    'an unsafe request invalidates the URLs that its response names',
     [
       answer('max-age=60'),
       { request_method: 'PUT', query_arg: 'other', response_headers: [['Location', '/case?page']] },
@@ -142,7 +142,7 @@ test.each<[string, Step[]]>([
     ],
   ],
   [
-    'a stale answer is validated by its date',
+    'a stale response is revalidated by its date',
     [
       {
         response_headers: [
@@ -154,7 +154,7 @@ test.each<[string, Step[]]>([
       { expected_type: 'lm_validated', expected_status: 200 },
     ],
   ],
-  ['HEAD is answered from what GET has brought', [answer('max-age=60'), { request_method: 'HEAD', ...cached }]],
+  ['HEAD is served from a stored GET response', [answer('max-age=60'), { request_method: 'HEAD', ...cached }]],
 ])('%s', (_name, steps) => {
   expect(broken(steps)).toEqual([]);
 });
