@@ -94,14 +94,14 @@ describe('limits', () => {
     expect(problemPlaces(designWith(parts))).toEqual([place]);
   });
 
-  test('thousands of copies with sessions and a fault on each take linear time', () => {
+  test('thousands of instances with sessions and a fault on each take linear time', () => {
     const parts = 'api: { is: server, copies: 3000, sessions: in memory }';
     const scenario = scenarioIn(designWith(parts, 'faults: [{ crash: api, at: 2s, for: 1s }]'));
     const { faults } = run(scenario, { seed: '1' });
     expect(faults.filter(({ struck }) => struck.length === 2)).toHaveLength(3000);
   });
 
-  test('a trillion keys run', () => {
+  test('a design with a trillion keys runs', () => {
     const scenario = scenarioIn(designWith('api: { is: server }').replace('20/s', '20/s, keys: 1000000000000'));
     const ranks = run(scenario, { seed: '1' }).operations.map(({ key }) => Number(String(key).slice(1)));
     expect(ranks.every((rank) => Number.isInteger(rank) && rank >= 1 && rank <= 1e12)).toBe(true);

@@ -108,7 +108,7 @@ describe('replicas', () => {
     expect(statusesOf(result)).toEqual([status]);
   });
 
-  test('a page reader lists the rows of the new primary', () => {
+  test('a paginator lists the rows of the new primary', () => {
     const parts = [...direct(", replicas: '1, sync'", 10, 0), 'browser: { is: page reader, lists: db }'];
     const result = runDesign({ parts, faults: ['isolate: db.1, at: 2s'], promises: ['pages: each row once'] });
     const lists = result.operations.filter(

@@ -18,14 +18,14 @@ faults: [${fault}]
 }
 
 test.each(['crash: api', 'slow: api, by: 2x', 'slow: api, by: 5ms', 'clock offset: api, by: 1s'])(
-  '`stays` reaches the fault { %s }',
+  '`permanent` is passed to the fault { %s }',
   (fault) => {
     expect(scheduleOf(`{ ${fault}, at: 2s, stays: yes }`)[0]).toMatchObject({ stays: true });
     expect(scheduleOf(`{ ${fault}, at: 2s, stays: no }`)[0]).not.toHaveProperty('stays');
   },
 );
 
-test('a bad version keeps `dies after` when it also has `by`', () => {
+test('a bad version keeps `crash after` when it also has `by`', () => {
   expect(scheduleOf('{ bad version: api, errors: 1%, by: 2x, dies after: 300ms, at: 2s }')[0]).toMatchObject({
     factor: 2,
     diesAfter: '300ms',

@@ -9,18 +9,18 @@ const designIn = (source) => {
   return design;
 };
 const exampleOf = (file) => designIn(readFileSync(`examples/designs/${file}.yaml`, 'utf8'));
-const complaintsOf = (parts) =>
+const problemsOf = (parts) =>
   parseDesign(
     `question: x\nparts:\n  app: { is: clients, rate: 5/s, calls: a }\n  ${parts.join('\n  ')}\n`,
     'x',
   ).problems.map(({ path, message }) => `${path}: ${message}`);
 
-describe('parts that tell others of what has happened', () => {
+describe('components that publish events', () => {
   test.each([
-    ['unbilled-order', 'shop.tells', { 'after commit': ['effects'], 'by outbox': [] }],
-    ['slow-provider', 'billing.remembers', { first: ['effects'], afterwards: [] }],
+    ['unbilled-order', 'shop.publish', { 'after commit': ['effects'], outbox: [] }],
+    ['slow-provider', 'billing.checkpoint', { before: ['effects'], after: [] }],
     ['missed-parcel', 'carrier.shop.retries', { 3: ['effects'], 40: [] }],
-  ])('%s breaks as one variant, and holds as the other', (file, param, broken) => {
+  ])('%s fails with one variant and holds with the other', (file, param, broken) => {
     const scenario = scenarioOf(exampleOf(file));
     const found = scenario.params[param].choices.map((value) => {
       const { verdicts } = run(scenario, { seed: scenario.seed, params: { [param]: value } });
@@ -30,13 +30,13 @@ describe('parts that tell others of what has happened', () => {
     expect(Object.fromEntries(found)).toEqual(broken);
   });
 
-  test('workers without an inbox do again what comes again', () => {
+  test('workers without an inbox process a redelivered message again', () => {
     const source = readFileSync('examples/designs/unbilled-order.yaml', 'utf8')
-      .replace('after commit | by outbox', 'by outbox')
+      .replace('after commit | outbox', 'outbox')
       .replace('inbox: yes', 'inbox: no')
       .replace(
-        /faults:[^]*promises/,
-        'faults: [{ crash loop: billing, every: 300ms, down: 50ms, at: 3s, for: 4s }]\n\npromises',
+        /faults:[^]*checks/,
+        'faults: [{ crash loop: billing, every: 300ms, down: 50ms, at: 3s, for: 4s }]\n\nchecks',
       );
     const scenario = scenarioOf(designIn(source));
     const [verdict] = run(scenario, { seed: '1' }).verdicts;
@@ -45,40 +45,40 @@ describe('parts that tell others of what has happened', () => {
 
   test.each([
     [
-      'an outbox that nobody empties',
+      'an outbox without a relay',
       ['a: { is: outbox service, calls: b }', 'b: { is: database }'],
-      'parts.a: who empties its outbox? expected a relay that calls b',
+      'parts.a: no component reads the outbox; add an outbox relay that calls "b"',
     ],
     [
-      'a service that has nobody to tell',
+      'a dual write without a queue',
       ['a: { is: outbox service, tells: after commit, calls: b }', 'b: { is: database }'],
-      'parts.a.tells: whom does it tell? expected a call to a queue',
+      'parts.a.tells: missing call; add a component of type queue',
     ],
     [
       'an outbox in a store without transactions',
       ['a: { is: outbox service, calls: b }', 'b: { is: store }'],
-      'parts.a.calls.b: expected a database or a queue, and b is store',
+      'parts.a.calls.b: expected a component of type sql database or queue',
     ],
     [
-      'what a call cannot have',
+      'an unsupported call option',
       ['a: { is: webhooks, calls: { b: { optional: yes } } }', 'b: { is: endpoint }'],
-      'parts.a.calls.b.optional: calls of webhooks have no optional',
+      'parts.a.calls.b.optional: calls from type webhook sender do not support `optional`',
     ],
     [
-      'a reactor that follows a queue',
+      'an event handler whose source is a queue',
       ['a: { is: queue }', 'b: { is: reactor, follows: a }'],
-      'parts.b.follows: a is no event store but queue',
+      'parts.b.follows: expected a component of type event store, but "a" has type queue',
     ],
     [
-      'a kind that is nearly there',
+      'a misspelt type',
       ['a: { is: webhook, calls: b }', 'b: { is: endpoint }'],
-      'parts.a.is: nothing is called webhook; did you mean webhooks?',
+      'parts.a.is: unknown component type "webhook"; did you mean webhook sender?',
     ],
-  ])('%s is told', (_what, parts, message) => {
-    expect(complaintsOf(parts).join('\n')).toContain(message);
+  ])('%s is reported', (_what, parts, message) => {
+    expect(problemsOf(parts).join('\n')).toContain(message);
   });
 
-  test('a compose file with an event store and a mail server has them in its design', () => {
+  test('a Compose file with an event store and a mail server gives a design with both', () => {
     const text = designFromCompose(`
 services:
   api: { build: ., depends_on: [events, mail] }

@@ -1,4 +1,4 @@
-/** What a site grows by: shards, a content delivery network, sessions, somebody who watches. */
+/** The components that a growing site adds: shards, a CDN, sessions and monitoring. */
 import { expect, test } from '@jest/globals';
 import { crash, run, s, schedule, type RunResult } from '../../sim/index.ts';
 import { machinesOf, parseDesign, scenarioOf } from '../../design/index.ts';
@@ -16,7 +16,7 @@ function ran(parts: readonly string[], more: readonly string[] = [], dead: reado
 const total = ({ metrics }: RunResult, name: string): number =>
   metrics.counters.reduce((sum, one) => (one.name === name ? sum + one.value : sum), 0);
 
-test('a store with shards keeps what it acknowledges, and without one of them serves the keys of the other', () => {
+test('a sharded store keeps acknowledged writes, and serves the keys of one shard while the other is down', () => {
   const parts = ['first: { is: server, calls: data }', 'data: { is: store, shards: 2 }'];
   const promises = ['promises:', '  writes: never lost', '  reads: never stale'];
   const { status, verdicts } = ran(parts, promises);
@@ -30,7 +30,7 @@ test('a store with shards keeps what it acknowledges, and without one of them se
   expect([...keysOf(true)].filter((key) => keysOf(false).has(key))).toEqual([]);
 });
 
-test('a content delivery network asks the site once for what many want', () => {
+test('a CDN fetches a popular key from the origin only once', () => {
   const result = ran([
     'first: { is: cdn, expires: 1s, calls: site }',
     'site: { is: server, calls: data }',
@@ -42,7 +42,7 @@ test('a content delivery network asks the site once for what many want', () => {
   expect(total(result, 'fetches')).toBe(reads - total(result, 'hits') - total(result, 'shared'));
 });
 
-test('who has a session in the memory of a server that goes is logged out', () => {
+test('users with in-memory sessions are logged out when their server fails', () => {
   const loggedOut = (sessions: string): number =>
     total(
       ran(
@@ -56,19 +56,19 @@ test('who has a session in the memory of a server that goes is logged out', () =
   expect(loggedOut('shared')).toBe(0);
 });
 
-test('a server that was restarted has nobody’s session any more', () => {
+test('a restarted server has lost all sessions', () => {
   const result = ran(['first: { is: balancer, calls: web }', 'web: { is: server, sessions: in memory }'], [], ['web']);
   const asked = new Set(result.operations.flatMap(({ key, invokedAt }) => (invokedAt > s(4) ? [key] : [])));
   expect(total(result, 'logged-out')).toBeGreaterThanOrEqual(asked.size - 1);
 });
 
-test('machines of two regions are in different places, whatever their zones are called', () => {
+test('machines in different regions are in different locations, whatever the names of their zones', () => {
   const parts = ['a: { is: server, region: east }', 'b: { is: server, region: west, zones: [x, y], copies: 2 }'];
   const { design } = parseDesign(`question: x\nparts:\n  ${CLIENTS}\n  ${parts.join('\n  ')}\n`, 'x');
   expect(machinesOf(design).map(({ zones }) => zones)).toEqual([['east/'], ['west/x', 'west/y']]);
 });
 
-test('a call for writes is not made by reads', () => {
+test('a call with `for: writes` is not made for reads', () => {
   const { operations, metrics } = ran([
     'first: { is: server, calls: { post: { for: writes } } }',
     'post: { is: server }',
@@ -77,15 +77,15 @@ test('a call for writes is not made by reads', () => {
   expect(served).toBe(operations.filter(({ f }) => f === 'write').length);
 });
 
-test('a monitor wakes somebody when the site is away, and nobody else', () => {
+test('a monitor raises an alert only while the site is down', () => {
   const parts = ['first: { is: server }', 'watch: { is: monitor, probes: every 200ms, calls: first }'];
   expect(total(ran(parts), 'alerts')).toBe(0);
   expect(total(ran(parts, [], ['first']), 'alerts')).toBe(1);
 });
 
-test('clients cannot tell which shard has a key', () => {
+test('clients cannot call a sharded store directly', () => {
   const source = `question: x\nparts:\n  ${CLIENTS}\n  first: { is: store, shards: 2 }\n`;
-  expect(parseDesign(source, 'x').problems.map(({ message }) => message)).toEqual([
-    'clients: cannot tell which shard has a key: put a server before first',
+  expect(parseDesign(source, 'x').problems.map(({ path, message }) => `${path}: ${message}`)).toEqual([
+    expect.stringMatching(/^parts.users.calls.first: .*shards/),
   ]);
 });

@@ -6,10 +6,12 @@ import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { FAULT_KINDS, run } from '../../sim/index.ts';
 import { designFromCompose, designToTypeScript, parseDesign, scenarioOf } from '../../design/index.ts';
-import { PROMISES } from '../../design/core/scoped-target.ts';
-import { NETWORK } from '../../design/language/top-level.ts';
-import { FAULTS } from '../../design/language/fault-types.ts';
-import { CALL, CALLERS, PARTS } from '../../design/form.ts';
+import { CALL_OPTIONS } from '../../design/framework/calls.ts';
+import { CHECK_TYPES } from '../../design/language/check-types.ts';
+import { COMPONENT_TYPES, fieldsOfType } from '../../design/language/component-types.ts';
+import { FAULT_TYPES } from '../../design/language/fault-types.ts';
+import { NETWORK_FIELDS } from '../../design/language/top-level.ts';
+import { yamlPages } from '../../scripts/docs/yaml.ts';
 
 const STORM = `
 question: The database is slow for three seconds. Does the service come back by itself?
@@ -24,7 +26,7 @@ promises:
   recovery: within 5s
 `;
 
-const complaints = (source) =>
+const problemsIn = (source) =>
   parseDesign(source, 'design').problems.map(
     ({ line, column, path, message }) => `${line}:${column} ${path}: ${message}`,
   );
@@ -34,7 +36,7 @@ const scenarioIn = (source) => {
   return scenarioOf(design);
 };
 
-describe('a document', () => {
+describe('a YAML design', () => {
   test('is a scenario whose variants are parameters', () => {
     const scenario = scenarioIn(STORM);
     expect(scenario.params['app.checkout.retries']?.choices).toEqual(['4', '0']);
@@ -47,7 +49,7 @@ describe('a document', () => {
     expect(statusWith('0')).toEqual([['recovery', 'held']]);
   });
 
-  test('tells everything that is wrong at once, with its place and what was probably meant', () => {
+  test('reports all errors together, each with its location and a suggestion', () => {
     const source = `question: x
 parts:
   a: { is: clients, rate: 5, calls: b }
@@ -56,16 +58,16 @@ parts:
 faults:
   - { crsh: b, at: 1s, for: 2s }
 `;
-    expect(complaints(source)).toEqual([
-      '3:27 parts.a.rate: expected 250/s, or steps such as [100/s, 1000/s from 10s]',
-      '4:20 parts.b.copys: there is no field copys; did you mean copies?',
-      '4:30 parts.b.cals: there is no field cals; did you mean calls?',
-      expect.stringContaining('5:12 parts.c.is: nothing is called cash; did you mean cache?'),
-      expect.stringContaining('7:5 faults.0: expected a kind of fault; did you mean crash?'),
+    expect(problemsIn(source)).toEqual([
+      '3:27 parts.a.rate: expected a rate such as 250/s, or steps such as [100/s, 1000/s from 10s]',
+      '4:20 parts.b.copys: unknown field "copys"; did you mean instances?',
+      '4:30 parts.b.cals: unknown field "cals"; did you mean calls?',
+      expect.stringContaining('5:12 parts.c.is: unknown component type "cash"; did you mean cache?'),
+      expect.stringContaining('7:5 faults.0: unknown fault type "crsh"; did you mean crash?'),
     ]);
   });
 
-  test('tells names that nobody has beside fields that are wrong', () => {
+  test('reports unknown names together with invalid fields', () => {
     const source = `question: x
 parts:
   a: { is: clients, rate: 5, calls: bb }
@@ -76,23 +78,23 @@ faults:
 promises: { payments: charged once }
 expect: { broken: [paymants] }
 `;
-    expect(complaints(source)).toEqual([
-      '3:27 parts.a.rate: expected 250/s, or steps such as [100/s, 1000/s from 10s]',
-      '3:37 parts.a.calls.bb: there is no part bb; did you mean b?',
-      '4:20 parts.b.copys: there is no field copys; did you mean copies?',
-      '4:37 parts.b.calls.databse: there is no part databse; did you mean database?',
-      '7:7 faults.0.crash: there is no part databse; did you mean database?',
-      '8:13 promises.payments: nobody can keep it: expected a part that is payments',
-      '9:1 expect: paymants is not promised; did you mean payments?',
+    expect(problemsIn(source)).toEqual([
+      '3:27 parts.a.rate: expected a rate such as 250/s, or steps such as [100/s, 1000/s from 10s]',
+      '3:37 parts.a.calls.bb: unknown component "bb"; did you mean b?',
+      '4:20 parts.b.copys: unknown field "copys"; did you mean instances?',
+      '4:37 parts.b.calls.databse: unknown component "databse"; did you mean database?',
+      '7:7 faults.0.crash: unknown component "databse"; did you mean database?',
+      '8:13 promises.payments: there is nothing to check; add a component of type payment service',
+      '9:1 expect: "paymants" is not listed under `checks`; did you mean payments?',
     ]);
   });
 
   test.each([
     ['a call', 'a: { is: clients, rate: 5/s, cals: b }\n  b: { is: server, copies: 3 }'],
-    ['the kind of the part that is called', 'a: { is: clients, rate: 5/s, calls: b }\n  b: { is: sorver }'],
-    ['how many copies there are', 'a: { is: clients, rate: 5/s, calls: b }\n  b: { is: server, copys: 3 }'],
-    ['a promise', 'a: { is: clients, rate: 5/s, calls: b }\n  b: { is: server, copies: 3 }', 'latncy'],
-  ])('says of %s that it is wrong, and not what follows from that', (_what, parts, latency = 'latency') => {
+    ['the type of a callee', 'a: { is: clients, rate: 5/s, calls: b }\n  b: { is: sorver }'],
+    ['the number of instances', 'a: { is: clients, rate: 5/s, calls: b }\n  b: { is: server, copys: 3 }'],
+    ['a check', 'a: { is: clients, rate: 5/s, calls: b }\n  b: { is: server, copies: 3 }', 'latncy'],
+  ])('reports an error in %s without follow-up errors', (_what, parts, latency = 'latency') => {
     const source = `question: x
 parts:
   ${parts}
@@ -100,89 +102,89 @@ faults: [{ crash: b.3, at: 1s }]
 promises: { ${latency}: 90% within 1s }
 expect: { broken: [latency] }
 `;
-    expect(complaints(source)).toHaveLength(1);
+    expect(problemsIn(source)).toHaveLength(1);
   });
 
   test.each(['{ slow: b, by: 0x, at: 1s }', '{ link delay: a -> b, by: 0ms, at: 1s }'])(
-    'says at its place that %s does nothing',
+    'rejects %s, which has no effect, at its location',
     (fault) => {
       const source = `question: x\nparts:\n  a: { is: clients, rate: 5/s, calls: b }\n  b: { is: server }\nfaults: [${fault}]\n`;
-      expect(complaints(source)).toEqual([expect.stringContaining('faults.0.by: expected a factor')]);
+      expect(problemsIn(source)).toEqual([expect.stringContaining('faults.0.by: expected a factor')]);
     },
   );
 
   test.each([
     [
-      'a ring of calls',
+      'a cycle of calls',
       'b: { is: server, calls: c }\n  c: { is: server, calls: b }',
-      'calls go round and never end: b → c → b',
+      'the calls form a cycle: b → c → b',
     ],
     [
-      'a cache that is none',
+      'a cache of the wrong type',
       'b: { is: server, calls: { d: { cached in: e } } }\n  d: { is: store }\n  e: { is: queue }',
-      'e is no cache but queue',
+      'expected a component of type cache, but "e" has type queue',
     ],
     [
-      'a cache that only a variant has',
+      'an unknown cache in a variant',
       'b: { is: server, calls: { d: { cached in: c | e } } }\n  c: { is: cache }\n  d: { is: store }',
-      'there is no part e',
+      'unknown component "e"',
     ],
     [
-      'a queue that only a variant takes from',
+      'an unknown queue in a variant',
       'b: { is: queue }\n  c: { is: workers, takes from: b | bb }',
-      'there is no part bb; did you mean b?',
+      'unknown component "bb"; did you mean b?',
     ],
     [
-      'a part that is called like a shard',
+      'a component with the name of a shard',
       'b: { is: server, calls: d }\n  d: { is: store, shards: 1 | 2 }\n  d-2: { is: store }',
-      'a shard of d is called so',
+      'a shard of "d" has this name',
     ],
     [
-      'a part that nobody has',
+      'an unknown component',
       'b: { is: server, calls: databse }\n  database: { is: store }',
-      'there is no part databse; did you mean database?',
+      'unknown component "databse"; did you mean database?',
     ],
     [
-      'workers that are called',
+      'a call to workers',
       'b: { is: server, calls: w }\n  w: { is: workers }',
-      'workers take from a queue, and nobody calls them: call the queue',
+      '"w" has type workers and cannot be called; call the queue',
     ],
-  ])('names %s', (_what, parts, message) => {
+  ])('reports %s', (_what, parts, message) => {
     const source = `question: x\nparts:\n  a: { is: clients, rate: 5/s, calls: b }\n  ${parts}\n`;
-    expect(complaints(source).join('\n')).toContain(message);
+    expect(problemsIn(source).join('\n')).toContain(message);
   });
 
-  test('names a copy that is not there, a fault after the end, and a promise that nobody can keep', () => {
+  test('reports an unknown instance, a fault after the end, and a check that applies to no component', () => {
     const source = `${STORM}  writes: never lost\n`.replace(
       'slow: database, by: 10x, at: 4s',
       'slow: database.9, by: 10x, at: 20s',
     );
-    expect(complaints(source)).toEqual([
-      '9:7 faults.0.slow: there is no copy database.9; there are database',
-      '9:34 faults.0.at: it begins after the end of the run',
-      '12:3 promises.writes: nobody can keep it: expected a part that is store or database',
+    expect(problemsIn(source)).toEqual([
+      '9:7 faults.0.slow: unknown instance "database.9"; expected one of database',
+      '9:34 faults.0.at: the fault starts after the end of the run; use an earlier time or a longer `duration`',
+      '12:3 promises.writes: there is nothing to check; add a component of type kv store or sql database',
     ]);
   });
 
-  test('leads what a model refuses back to the part that it is about', () => {
+  test('names the component when a model rejects its options', () => {
     const { design } = parseDesign(STORM, 'design');
     const parts = design.parts.map((part) => (part.name === 'database' ? { ...part, values: { cores: 0 } } : part));
     expect(() => run(scenarioOf({ ...design, parts }), { seed: '1' })).toThrow(
-      /^line 7, parts\.database: server\.servers: got 0/,
+      /^line 7, components\.database: server\.servers: got 0/,
     );
   });
 
   test.each([
     ['letter case', 'run: 14s', 'Run: 14S'],
-    ['dashes for spaces', 'cores: 2', 'cores: "2"'],
+    ['a quoted number', 'cores: 2', 'cores: "2"'],
     ['a decimal comma', 'run: 14s', 'run: 14,0 s'],
     ['a narrow space', 'work: 1ms', 'work: 1\u202fms'],
     ['a byte order mark', '\nquestion', '\ufeffquestion'],
     ['carriage returns', '\n', '\r\n'],
     ['single carriage returns', '\n', '\r'],
-    ['a fence around it', '\nquestion', '```yaml\nquestion'],
+    ['a Markdown code fence', '\nquestion', '```yaml\nquestion'],
     ['wide letters', 'is: server', 'is: ｓｅｒｖｅｒ'],
-    ['empty rows', '\nparts:', '\n\n   \n\nparts:'],
+    ['blank lines', '\nparts:', '\n\n   \n\nparts:'],
   ])('means the same with %s', (_what, from, to) => {
     const { places: _, ...design } = parseDesign(STORM, 'design').design;
     const { design: other, problems } = parseDesign(STORM.replaceAll(from, to), 'design');
@@ -190,15 +192,15 @@ expect: { broken: [latency] }
     expect({ ...other, places: undefined }).toEqual({ ...design, places: undefined });
   });
 
-  test('says that a comma ends a value between braces', () => {
-    expect(complaints(STORM.replace('work: 1ms', 'work: 1,5ms')).join()).toContain('a comma ends the value before it');
+  test('explains that a comma ends a value in a flow map', () => {
+    expect(problemsIn(STORM.replace('work: 1ms', 'work: 1,5ms')).join()).toContain('a comma ends the value before it');
   });
 
-  test('says where a tab indents', () => {
-    expect(complaints('question: x\nparts:\n\ta: { is: server }\n').join()).toMatch(/^3:1.*[Tt]ab/);
+  test('reports the location of a tab in indentation', () => {
+    expect(problemsIn('question: x\nparts:\n\ta: { is: server }\n').join()).toMatch(/^3:1.*[Tt]ab/);
   });
 
-  test('never throws, whatever is typed', () => {
+  test('never throws, whatever the input', () => {
     const pieces = fc.constantFrom(
       'parts',
       'is',
@@ -239,9 +241,9 @@ expect: { broken: [latency] }
   });
 });
 
-describe('the form', () => {
-  test('has every kind of fault', () => {
-    expect(Object.keys(FAULTS).toSorted()).toEqual([...FAULT_KINDS].toSorted());
+describe('the language', () => {
+  test('has every fault type of the engine', () => {
+    expect(FAULT_TYPES.map(({ kind }) => kind).toSorted()).toEqual([...FAULT_KINDS].toSorted());
   });
 
   const SAMPLES = {
@@ -269,11 +271,14 @@ describe('the form', () => {
     region: 'here',
   };
 
-  test.each(FAULT_KINDS)('makes a fault of the kind %s that does something', (kind) => {
-    const { target, fields, isInstant } = FAULTS[kind];
-    const given = Object.entries(fields)
-      .filter(([, { isRequired }]) => isRequired)
-      .map(([name]) => `${name}: ${typeof SAMPLES[name] === 'object' ? (SAMPLES[name][kind] ?? '4x') : SAMPLES[name]}`);
+  test.each(FAULT_KINDS)('schedules a fault of the type %s', (kind) => {
+    const { target, fields, isInstant } = FAULT_TYPES.find((type) => type.kind === kind);
+    const given = fields
+      .filter(({ isRequired }) => isRequired)
+      .map(
+        ({ key: name }) =>
+          `${name}: ${typeof SAMPLES[name] === 'object' ? (SAMPLES[name][kind] ?? '4x') : SAMPLES[name]}`,
+      );
     const fault = [
       `${kind.replaceAll('-', ' ')}: ${TARGETS[target]}`,
       'at: 2s',
@@ -296,23 +301,12 @@ promises: { latency: 1% within 1s }
     expect(operations.some(({ outcome }) => outcome === 'ok')).toBe(true);
   });
 
-  // A projection takes no writes, and a card provider answers its ledger only: shop-parts.test.ts.
-  const CALLED = Object.keys(PARTS).filter(
-    (kind) =>
-      ![
-        'clients',
-        'workers',
-        'cache',
-        'relay',
-        'reactor',
-        'monitor',
-        'release',
-        'projection',
-        'card provider',
-        'windows',
-        'processor',
-        'page reader',
-      ].includes(kind),
+  // A projection rejects writes, and only its ledger can call a card provider. shop-components.test.ts covers both.
+  const CALLED = COMPONENT_TYPES.filter(
+    ({ key, notCallable }) => notCallable === undefined && !['projection', 'card provider'].includes(key),
+  ).map(({ key }) => key);
+  const CALLERS = COMPONENT_TYPES.filter(({ calls }) => calls !== undefined && calls.only === undefined).map(
+    ({ key }) => key,
   );
   const NEEDS = {
     limiter: 'lets in: 1000/s',
@@ -325,7 +319,7 @@ promises: { latency: 1% within 1s }
     CALLED.map((callee) => [caller, callee]),
   );
 
-  test.each(pairs)('puts %s before %s, and requests get through', (caller, callee) => {
+  test.each(pairs)('passes requests from %s to %s', (caller, callee) => {
     const before = CALLERS.includes(callee) ? 'calls: end' : callee === 'outbox service' ? 'calls: base' : '';
     const front = { workers: 'queue', clients: 'back', reactor: 'log' }[caller] ?? 'front';
     const takes = { reactor: 'follows: log' }[caller] ?? NEEDS[caller];
@@ -364,14 +358,20 @@ promises: { latency: 1% within 1s }
   });
 });
 
-describe('what surrounds documents', () => {
-  test('the manual names every field', () => {
-    const manual = readFileSync('docs/designs.md', 'utf8');
-    const fields = [...Object.values(PARTS), CALL, NETWORK, PROMISES].flatMap((table) => Object.keys(table));
-    expect(fields.filter((field) => !manual.includes(`\`${field}`))).toEqual([]);
+describe('conversion and documentation', () => {
+  test('the reference lists every field', () => {
+    const manual = yamlPages()['docs/reference/yaml.md'];
+    const fields = [
+      ...COMPONENT_TYPES.flatMap(fieldsOfType),
+      ...CALL_OPTIONS,
+      ...NETWORK_FIELDS,
+      ...CHECK_TYPES,
+      ...FAULT_TYPES,
+    ];
+    expect(fields.filter(({ name }) => !manual.includes(`| \`${name}\` |`))).toEqual([]);
   });
 
-  test('explained as TypeScript a document is the same scenario', async () => {
+  test('a design that is converted to TypeScript gives the same run', async () => {
     const { design } = parseDesign(STORM, 'design');
     const scenario = await imported(designToTypeScript(design, { 'app.checkout.retries': '0' }));
     const written = run(scenario, { seed: '1' });
@@ -381,16 +381,16 @@ describe('what surrounds documents', () => {
   });
 
   test.each(['unbilled-order', 'slow-provider', 'missed-parcel', 'bad-release', 'counted-twice', 'billed-twice'])(
-    'so is %s',
+    '%s gives the same run as TypeScript',
     async (file) => {
-      const source = readFileSync(`examples/designs/${file}.yaml`, 'utf8').replace(/run: .*/, 'run: 9s');
+      const source = readFileSync(`examples/designs/${file}.yaml`, 'utf8').replace(/duration: .*/, 'duration: 9s');
       const { design } = parseDesign(source.replaceAll(/until: \d+s/g, 'until: 6s').replace('at: 9s', 'at: 5s'), file);
       const written = run(await imported(designToTypeScript(design)), { seed: '1' });
       expect(written.digest).toBe(run(scenarioOf(design), { seed: '1' }).digest);
     },
   );
 
-  test('parts may be called like models, and like words of the language', async () => {
+  test('components can have the names of models and of JavaScript keywords', async () => {
     const source = `question: x
 run: 4s
 parts:
@@ -406,7 +406,7 @@ promises: { payments: charged once, effects: once each }
     expect(written.digest).toBe(run(scenarioIn(source), { seed: '1' }).digest);
   });
 
-  test('what a document expects is said of its first variants: others may mend it', async () => {
+  test('`expect` applies to the first variants, and other variants may fix the design', async () => {
     const source = `question: Does a second server help?
 run: 8s
 parts:
@@ -425,11 +425,11 @@ expect: { broken: latency }
     expect(outcome(scenario, {})).toEqual(['violated', true, 'violates latency']);
     expect(outcome(scenario, { 'api.copies': '2' })).toEqual(['held', true, 'may violate latency']);
     const { design } = parseDesign(source, 'design');
-    const mended = await imported(designToTypeScript(design, { 'api.copies': '2' }));
-    expect(outcome(mended, {})).toEqual(['held', true, 'may violate latency']);
+    const fixed = await imported(designToTypeScript(design, { 'api.copies': '2' }));
+    expect(outcome(fixed, {})).toEqual(['held', true, 'may violate latency']);
   });
 
-  test('a compose file in which each service needs all before it is read at once', () => {
+  test('a Compose file in which each service depends on all earlier ones is converted quickly', () => {
     const services = Array.from({ length: 40 }, (_, i) => {
       const needs = Array.from({ length: i }, (_need, j) => `s${j}`);
       return `  s${i}: { build: ., depends_on: [${needs.join(', ')}] }`;
@@ -437,7 +437,7 @@ expect: { broken: latency }
     expect(designFromCompose(`services:\n${services.join('\n')}\n`)).toContain('s39:');
   });
 
-  test('a compose file gives a design that runs', () => {
+  test('a Compose file gives a design that runs', () => {
     const text = designFromCompose(`
 services:
   web: { image: "nginx:1.25", depends_on: [api] }
@@ -447,22 +447,22 @@ services:
   cache: { image: redis }
   rabbit: { image: "rabbitmq:3" }
 `);
-    expect(text).toContain('cached in: cache');
-    expect(text).toContain('takes from: rabbit');
+    expect(text).toContain('cache: cache');
+    expect(text).toContain('queue: rabbit');
     const scenario = scenarioIn(text);
     const { operations } = run(scenario, { seed: '1' });
     expect(operations.filter(({ outcome }) => outcome === 'ok').length).toBeGreaterThan(2_000);
   });
 });
 
-/** The scenario of a text that imports from the doors. */
+/** Imports generated code, with the package's entry points resolved to the sources. */
 async function imported(code) {
   const folder = mkdtempSync(join(tmpdir(), 'orrery-explained-'));
   try {
-    const doors = { orrery: 'sim/index.ts', 'orrery/models': 'compat/models.ts' };
+    const entries = { orrery: 'sim/index.ts', 'orrery/design': 'design/index.ts', 'orrery/models': 'models/index.ts' };
     const text = code.replaceAll(
       /from '(orrery[^']*)'/g,
-      (_all, door) => `from ${JSON.stringify(pathToFileURL(resolve(doors[door])).href)}`,
+      (_all, entry) => `from ${JSON.stringify(pathToFileURL(resolve(entries[entry])).href)}`,
     );
     writeFileSync(join(folder, 'design.ts'), text);
     return (await import(pathToFileURL(join(folder, 'design.ts')).href)).default;

@@ -9,7 +9,7 @@ const failing = (part: string): string => part.replace(/ }$/, ', fails: every 99
 const designWith = (parts: readonly string[], monitors = [MONITOR], seconds = 4) =>
   designOf({ parts: ['users: { is: clients, rate: 1/s, calls: a }', ...monitors, ...parts.map(failing)], seconds });
 
-/** The components that are up for more than 99 of 100 hours. */
+/** Returns the components with an availability above 99.5% that can still fail. */
 const repairedSooner = (parts: readonly string[], monitors?: string[]): readonly string[] =>
   machinesOf(designWith(parts, monitors)).flatMap(({ part, up }) => (up > 0.995 && up < 1 ? [part] : []));
 

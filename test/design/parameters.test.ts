@@ -67,7 +67,7 @@ describe('any field is a parameter', () => {
     expect(given).not.toEqual(outcome(run(shop, { seed: '1' })));
   });
 
-  test('only variants are declared, and results list only what was given besides', () => {
+  test('only variants are declared, and results add only the parameters that were given', () => {
     expect(Object.keys(shop.params)).toEqual(['web-shop.cores']);
     expect(readParams(shop.params)).toEqual({ 'web-shop.cores': '1' });
     expect(readParams(shop.params, { 'web-shop.cores': 8, 'parts.web shop.calls.db.Timeout': '2s' })).toEqual({
@@ -76,18 +76,18 @@ describe('any field is a parameter', () => {
     });
   });
 
-  test('a repro keeps it', () => {
+  test('a repro stores the parameters', () => {
     const result = run(shop, { seed: '1', params: { 'users.rate': '30/s', run: '3500ms' } });
     expect(replay(shop, parseRepro(JSON.parse(JSON.stringify(reproOf(result))))).outcome).toBe('identical');
   });
 
-  test('`explain` and the machine count follow it', () => {
+  test('the TypeScript conversion and the machine count use the parameters', () => {
     const design = designIn(SHOP);
     expect(designToTypeScript(design, { run: '9s', 'users.rate': '33/s' })).toMatch(/duration: '9s'[^]*rate: 33/);
     expect(machinesOf(design, { 'web-shop.copies': '5' })[0]?.nodes).toHaveLength(5);
   });
 
-  test('so is an option of a custom component', () => {
+  test('an option of a custom component is a parameter', () => {
     const source = SHOP.replace('spare: { is: store }', 'spare: { is: own, with: { errorRate: 0, tag: a } }');
     const seen: unknown[] = [];
     const own = defineComponent(({ options }) => (seen.push(options), serverNode({})));
@@ -96,11 +96,11 @@ describe('any field is a parameter', () => {
     expect(seen).toEqual([{ errorRate: 0.5, tag: 'a' }]);
   });
 
-  test('a fault on the first copy still applies when one copy is left', () => {
+  test('a fault on the first instance still applies when only one instance is left', () => {
     expect(run(shop, { seed: '1', params: { 'web-shop.copies': 1 } }).schedule).toMatchObject([{ node: 'web shop' }]);
   });
 
-  test('`expect` binds only the design as written', () => {
+  test('`expect` applies only to the design as written', () => {
     const expectation = (params) => shop.expect(readParams(shop.params, params));
     expect(expectation({ 'users.rate': '20 /s', run: '4000ms' })).toMatchObject({ checks: ['latency'], also: [] });
     expect(expectation({ 'faults.0.by': 'none' })).toMatchObject({ checks: [], also: ['latency'] });
@@ -132,7 +132,7 @@ promises: { latency: ${latency} }
     });
   });
 
-  test('is a parameter that leaves the targets of other groups', () => {
+  test('is a parameter that leaves the targets of other groups unchanged', () => {
     expect(statuses('99% within 1us', { 'promises.latency.batch': '99% within 1s' })).toEqual({
       'latency (users)': 'violated',
       'latency (batch)': 'held',
@@ -170,14 +170,14 @@ describe('a parameter is validated like the file', () => {
   });
 
   test.each([
-    [{ 'db.lag': '5ms' }, 'parts.db.lag'],
-    [{ 'db.engine': 'lsm', 'db.replicas': '1, sync' }, 'parts.db.engine'],
-    [{ 'web-shop.db.cached-in': 'spare' }, 'parts.web shop.calls.db.cached in'],
-    [{ 'web-shop.calls': 'web shop' }, 'parts.web shop.calls.web shop'],
+    [{ 'db.lag': '5ms' }, 'components.db.replication lag'],
+    [{ 'db.engine': 'lsm', 'db.replicas': '1, sync' }, 'components.db.engine'],
+    [{ 'web-shop.db.cached-in': 'spare' }, 'components.web shop.calls.db.cache'],
+    [{ 'web-shop.calls': 'web shop' }, 'components.web shop.calls.web shop'],
     [{ run: '2s' }, 'faults.0.at'],
     [{ 'faults.0.slow': 'web shop.2', 'web-shop.copies': '1' }, 'faults.0.slow'],
-    [{ 'promises.payments': 'charged once' }, 'promises.payments'],
-    [{ 'users.rate': '100000/s', run: '1h' }, 'parts.users.rate'],
+    [{ 'promises.payments': 'charged once' }, 'checks.payments'],
+    [{ 'users.rate': '100000/s', run: '1h' }, 'components.users.rate'],
   ])('%j is inconsistent at %s', (params, path) => {
     expect(errorOf(params).expected).toContain(`\n  ${path}: `);
   });
@@ -188,8 +188,8 @@ describe('a parameter is validated like the file', () => {
 
   test('a sweep checks all its combinations first', () => {
     expect(sweepPoints(shop, { grid: { 'checks.latency': ['none'], 'db.cores': [1, 2] } })).toEqual([
-      { 'promises.latency': 'none', 'db.cores': '1' },
-      { 'promises.latency': 'none', 'db.cores': '2' },
+      { 'checks.latency': 'none', 'db.cores': '1' },
+      { 'checks.latency': 'none', 'db.cores': '2' },
     ]);
     expect(() => sweepPoints(shop, { grid: { run: ['4s', '1s'] } })).toThrow(ConfigError);
   });

@@ -5,67 +5,67 @@ import { parseDesign, scenarioOf } from '../../design/index.ts';
 
 const SOURCE = readFileSync('examples/designs/bad-release.yaml', 'utf8');
 
-function played(source, params = {}) {
+function runSource(source, params = {}) {
   const { design, problems } = parseDesign(source, 'design');
   expect(problems).toEqual([]);
   return run(scenarioOf(design), { seed: '1', params });
 }
 
-test('a bad version reaches customers when every copy gets it in turn, and not when one is tried first', () => {
-  const [rolling, canary] = ['rolling', 'canary'].map((strategy) => played(SOURCE, { 'next.strategy': strategy }));
+test('a bad version reaches customers in a rolling release, but not in a canary release', () => {
+  const [rolling, canary] = ['rolling', 'canary'].map((strategy) => runSource(SOURCE, { 'next.strategy': strategy }));
   expect([rolling.status, canary.status]).toEqual(['violated', 'held']);
 });
 
-test('an alert takes back the version that a release has given to all', () => {
-  const source = SOURCE.replace('strategy: rolling | canary', 'strategy: all at once\n    heeds: pager').replace(
-    'parts:',
-    'parts:\n  pager: { is: monitor, probes: every 200ms, calls: front }',
+test('an alert rolls back a version that was released to all instances', () => {
+  const source = SOURCE.replace('strategy: rolling | canary', 'strategy: all at once\n    rollback on: pager').replace(
+    'components:',
+    'components:\n  pager: { type: monitor, probe interval: 200ms, calls: front }',
   );
   const errors = ({ operations }, from) =>
     operations.filter(({ invokedAt, outcome }) => invokedAt > from * 1e6 && outcome !== 'ok').length;
-  const heeded = played(source);
-  expect(errors(heeded, 6)).toBeGreaterThan(0);
-  expect(errors(heeded, 15)).toBe(0);
-  expect(errors(played(source.replace('heeds: pager', '')), 15)).toBeGreaterThan(100);
+  const rolledBack = runSource(source);
+  expect(errors(rolledBack, 6)).toBeGreaterThan(0);
+  expect(errors(rolledBack, 15)).toBe(0);
+  expect(errors(runSource(source.replace('rollback on: pager', '')), 15)).toBeGreaterThan(100);
 });
 
 test.each([
   [
     'a release of a store',
     'a: { is: store }\n  b: { is: release, of: a, at: 1s }',
-    'parts.b.of: a is no server but store',
+    'parts.b.of: expected a component of type server',
   ],
   [
     'a second release',
     'a: { is: server }\n  b: { is: release, of: a, at: 1s }\n  c: { is: release, of: a, at: 2s }',
-    'parts.c.of: a gets its other version from b already',
+    'parts.c.of: "a" is the target of the release "b" already',
   ],
   [
-    'sessions that would go with the old version',
+    'in-memory sessions on a released server',
     'a: { is: server, sessions: in memory }\n  b: { is: release, of: a, at: 1s }',
-    'parts.a.sessions: a gets another version from b, and such a server has no sessions',
+    'parts.a.sessions: "a" is the target of the release "b", which does not support `sessions`',
   ],
   [
     'a call to a release',
     'a: { is: server, calls: b }\n  b: { is: release, of: a, at: 1s }',
-    'parts.a.calls.b: a release gives a server another version, and nobody calls it',
+    'parts.a.calls.b: "b" has type release and cannot be called',
   ],
-])('%s is told', (_what, parts, message) => {
+])('%s is reported', (_what, parts, message) => {
   const source = `question: x\nparts:\n  app: { is: clients, rate: 5/s, calls: a }\n  ${parts}\n`;
-  const told = parseDesign(source, 'x').problems.map((problem) => `${problem.path}: ${problem.message}`);
-  expect(told.join('\n')).toContain(message);
+  const problems = parseDesign(source, 'x').problems.map((problem) => `${problem.path}: ${problem.message}`);
+  expect(problems.join('\n')).toContain(message);
 });
 
-test('a balancer hides a version that fails now and then, unless it has no retries', () => {
-  const seldom = SOURCE.replace('errors: 90%', 'errors: 20%').replace('run: 30s', 'run: 12s');
-  const statusOf = (source) => played(source).status;
-  expect([seldom, seldom.replace('is: balancer,', 'is: balancer, retries: 0,')].map(statusOf)).toEqual([
+test('a load balancer hides a version with a low error rate, unless it has no retries', () => {
+  const seldom = SOURCE.replace('error rate: 90%', 'error rate: 20%').replace('duration: 30s', 'duration: 12s');
+  const statusOf = (source) => runSource(source).status;
+  expect([seldom, seldom.replace('type: load balancer,', 'type: load balancer, retries: 0,')].map(statusOf)).toEqual([
     'held',
     'violated',
   ]);
 });
 
-test('a canary with little traffic waits for its requests, and a good version goes out', () => {
+test('a canary with little traffic waits for enough requests, and a good version is rolled out', () => {
   const source = `question: x
 run: 40s
 parts:
@@ -74,6 +74,6 @@ parts:
   shop: { is: server, copies: 4, work: 1ms }
   next: { is: release, of: shop, at: 5s, strategy: canary, work: 20ms }
 `;
-  const late = played(source).operations.filter(({ invokedAt }) => invokedAt > 35e6);
+  const late = runSource(source).operations.filter(({ invokedAt }) => invokedAt > 35e6);
   expect(Math.min(...late.map(({ invokedAt, completedAt }) => completedAt - invokedAt))).toBeGreaterThan(20_000);
 });

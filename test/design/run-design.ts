@@ -7,7 +7,7 @@ export interface DesignLines {
   readonly parts: readonly string[];
   readonly faults?: readonly string[];
   readonly promises?: readonly string[];
-  /** Default 5. */
+  /** @defaultValue `5` */
   readonly seconds?: number;
   readonly network?: string;
 }

@@ -1,10 +1,12 @@
-/** `cores` and `work` limit the throughput of every component type that has them, and a `slow` fault reduces it. */
+/**
+ * `cores` and `service time` limit the throughput of every component type that has them, and a `slow` fault reduces it.
+ */
 import { expect, test } from '@jest/globals';
-import { PARTS } from '../../design/form.ts';
+import { COMPONENT_TYPES } from '../../design/language/component-types.ts';
 import type { RunResult } from '../../sim/index.ts';
 import { runDesign } from './run-design.ts';
 
-/** Designs in which `x` is the bottleneck. `$` stands for its `cores` and `work`. */
+/** Designs in which `x` is the bottleneck. `$` stands for its cores and service time. */
 const DESIGNS: readonly (readonly [type: string, parts: readonly string[]])[] = [
   ['server', ['in: { is: balancer, calls: x }', 'x: { is: server, $ }']],
   ['server', ['in: { is: balancer, calls: x }', 'x: { is: server, $ }', 'next: { is: release, of: x, at: 1h }']],
@@ -38,7 +40,7 @@ const DESIGNS: readonly (readonly [type: string, parts: readonly string[]])[] = 
   ['courier', ['in: { is: server, calls: x }', 'x: { is: courier, $ }']],
 ];
 
-/** Types with `work` and without `cores`. */
+/** The types that have a service time but no `cores`. */
 const WITHOUT_CORES: typeof DESIGNS = [
   ['payments', ['in: { is: server, calls: x }', 'x: { is: payments, $ }']],
   ['projection', ['in: { is: event store }', 'x: { is: projection, follows: in, $ }']],
@@ -60,8 +62,10 @@ const busyCores = ({ metrics }: RunResult): number =>
   metrics.gauges.find(({ scope, name }) => ['x', 'x.1'].includes(scope) && name === 'cpu.busy')?.mean ?? 0;
 
 test('the designs cover every type with a service time', () => {
-  // The `work` of a release is that of its server.
-  const types = Object.keys(PARTS).filter((type) => PARTS[type]?.['work'] !== undefined && type !== 'release');
+  // The service time of a release applies to its server.
+  const types = COMPONENT_TYPES.filter(
+    ({ key, fields }) => key !== 'release' && fields.some(({ name }) => name === 'service time'),
+  ).map(({ key }) => key);
   expect(new Set([...DESIGNS, ...WITHOUT_CORES].map(([type]) => type))).toEqual(new Set(types));
 });
 

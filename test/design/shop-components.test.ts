@@ -21,7 +21,7 @@ const VIEWED = [
 ];
 const PAID = ['a: { is: card ledger, calls: cards }', 'cards: { is: card provider, settles: every 1s }'];
 
-test('a projection answers reads with what was written to its event store', () => {
+test('a projection serves the values that were written to its event store', () => {
   const { operations } = ran(VIEWED);
   const { key, output } = operations.findLast(({ f }) => f === 'read');
   expect(operations.filter((op) => op.f === 'write' && op.key === key).map(({ input }) => input)).toContain(output);
@@ -39,21 +39,25 @@ test('a card provider sends its ledger a settlement file for each of the two sec
 test.each([
   ['latestValues', VIEWED],
   ['cardMerchant', PAID],
-])('a design is explained with %s', (model, parts) =>
+])('the TypeScript for a design calls %s', (model, parts) =>
   expect(designToTypeScript(read(parts).design)).toContain(`${model}({`),
 );
 
 test.each([
-  ['a ledger without a provider', ['a: { is: card ledger }'], 'expected a call to a card provider'],
-  ['a provider that clients call', ['a: { is: card provider }'], 'call the ledger'],
+  ['a ledger without a provider', ['a: { is: card ledger }'], 'must call exactly one component'],
+  ['a provider that clients call', ['a: { is: card provider }'], 'call that ledger'],
   ['a provider with two ledgers', [...PAID, 'b: { is: card ledger, calls: cards }'], 'one card ledger'],
   ['a warehouse without stock', ['a: { is: warehouse }'], 'stock'],
-  ['a projection of a queue', ['a: { is: projection, follows: b }', 'b: { is: queue }'], 'b is no event store'],
-])('%s is refused', (_, parts, said) => {
+  [
+    'a projection of a queue',
+    ['a: { is: projection, follows: b }', 'b: { is: queue }'],
+    'expected a component of type event store',
+  ],
+])('%s is rejected', (_, parts, said) => {
   expect(read(parts).problems.map(({ message }) => message)).toEqual([expect.stringContaining(said)]);
 });
 
-test('a projection that lags breaks the promise that reads are never stale', () => {
+test('a lagging projection violates `reads: never stale`', () => {
   const lagging = 'view: { is: projection, follows: log, work: 80ms }\npromises: { reads: never stale }';
   expect(ran(VIEWED.with(2, lagging)).verdicts).toMatchObject([{ check: 'reads', status: 'violated' }]);
 });

@@ -1,8 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
 import { ConfigError, readParams, run, type RunResult } from '../../sim/index.ts';
 import { designSchema, designToTypeScript, scenarioOf } from '../../design/index.ts';
-import { addressOf, paramNames, siteAt } from '../../design/language/field-address.ts';
-import { PARTS } from '../../design/form.ts';
+import { addressOf, fieldAt, paramNames } from '../../design/language/field-address.ts';
+import { COMPONENT_TYPES } from '../../design/language/component-types.ts';
 import { specialValues } from '../../design/core/special-values.ts';
 import { designIn, problemPlaces, scenarioIn, SMALL_DESIGNS } from './small-designs.ts';
 
@@ -13,7 +13,7 @@ const successes = ({ operations }: RunResult): number => operations.filter(({ ou
 
 test('the small designs contain every component type', () => {
   const types = Object.values(SMALL_DESIGNS).flatMap((source) => designIn(source).parts.map(({ is }) => is));
-  expect(new Set(types)).toEqual(new Set(Object.keys(PARTS)));
+  expect(new Set(types)).toEqual(new Set(COMPONENT_TYPES.map(({ key }) => key)));
 });
 
 test.each(Object.keys(SMALL_DESIGNS))('the models accept every special value of every field in %s', (name) => {
@@ -22,15 +22,19 @@ test.each(Object.keys(SMALL_DESIGNS))('the models accept every special value of 
   const failures: string[] = [];
   const tried = new Set<string>();
   for (const param of paramNames(design)) {
-    const site = siteAt(design, addressOf(design, param));
-    for (const [word, value] of specialValues(site)) {
-      const key = JSON.stringify([site.kind, site.name, value]);
+    const address = addressOf(design, param);
+    const field = fieldAt(design, address);
+    const owner =
+      address.section ??
+      (address.to === undefined ? design.parts.find(({ name }) => name === address.part).is : 'call');
+    for (const [word, value] of specialValues(field)) {
+      const key = JSON.stringify([owner, field.key, value]);
       if (value === null || tried.has(key)) continue;
       const params = { [param]: word };
       try {
         readParams(scenario.params, params);
       } catch (error) {
-        // It is inconsistent with another field of this component, and may be tried on the next.
+        // The value conflicts with another field of this component, so it is tried on the next one.
         if (error instanceof ConfigError && error.field === 'params') continue;
         throw error;
       }
@@ -88,7 +92,7 @@ describe('a keyword that differs from the default', () => {
     expect(operations.at(-1)?.invokedAt).toBeGreaterThan(4.5e6);
   });
 
-  test('`lets in: unlimited` rejects nothing', () => {
+  test('`rate: unlimited` on a rate limiter rejects nothing', () => {
     const result = runOf(designWith('api: { is: limiter, lets in: unlimited | 1/s, calls: b }\n  b: { is: server }'));
     expect(successes(result)).toBe(result.operations.length);
   });
@@ -157,10 +161,15 @@ test.each(['none | 1, async', '1, async | none'])('`lag` may accompany `replicas
 });
 
 test('the JSON Schema lists keywords, variants and limits', () => {
-  const { parts, faults } = designSchema()['properties'];
-  const server = parts.additionalProperties.anyOf.find(({ properties }) => properties.is.const === 'server').properties;
+  const {
+    definitions,
+    properties: { faults },
+  } = designSchema();
+  const server = definitions.component.anyOf.find(
+    ({ properties }) => properties.type.anyOf?.[0].enum[0] === 'server',
+  ).properties;
   expect(server.threads.anyOf).toContainEqual({ enum: expect.arrayContaining(['no limit', 'unlimited']) });
-  expect(server.copies.anyOf[0]).toMatchObject({ maximum: 10_000 });
+  expect(server.instances.anyOf[0]).toMatchObject({ maximum: 10_000 });
   expect(faults.items.anyOf[0].properties.at.anyOf).toEqual(
     expect.arrayContaining([{ enum: expect.arrayContaining(['never']) }, { type: 'string', pattern: ' \\| ' }]),
   );

@@ -1,4 +1,4 @@
-/** Nothing passes unobserved, and a backlog is not a loss. */
+/** A check never holds without evidence, and pending work does not count as lost. */
 import { describe, expect, test } from '@jest/globals';
 import { scenarios } from '../../../scenarios/index.ts';
 import { isolate, partitionOneWay, run } from '../../../sim/index.ts';
@@ -151,7 +151,7 @@ test('messages from an outbox, and from another queue, are not mistaken for lost
 test.each([
   ['never', 'violated'],
   ['after 30s', 'held'],
-])('a message whose job failed, with redeliver: %s, makes the checks %s', (redeliver, status) => {
+])('a message whose job failed, with the visibility timeout %s, makes the checks %s', (redeliver, status) => {
   const [parts, charged] = SLOW_CONSUMERS['a queue'];
   const text = design(
     parts.replace('is: queue', `is: queue, redeliver: ${redeliver}`),

@@ -15,7 +15,7 @@ type Fields = Record<string, unknown>;
 
 export interface Subsystem {
   readonly components: Record<string, Fields>;
-  /** The checks that this subsystem gives something to observe. */
+  /** The checks for which this subsystem generates requests. */
   readonly checks: ReadonlySet<string>;
   /** False if a cache, a queue or a split route can make its reads stale, so that `reads: never stale` does not apply. */
   readonly isLinearizable: boolean;
@@ -83,7 +83,7 @@ class Builder {
     return allowed.length > 0 ? this.pick(...allowed) : this.server([]);
   }
 
-  /** Something that a consumer writes to after the client has had its response. */
+  /** Returns a component that a consumer writes to after the client has received its response. */
   later(): Callee {
     const callee = this.callee();
     if (callee.stores === true) this.isLinearizable = false;

@@ -1,4 +1,4 @@
-/** `ORRERY_DESIGNS=2000 npm run validate -- test/designs/generated` runs the full proof. */
+/** `ORRERY_DESIGNS=2000 npm run validate -- test/design/verdicts/generated` runs the full proof. */
 import { testGeneratedDesigns } from './design-properties.ts';
 import { testOpenNetworks } from './open-networks.ts';
 

@@ -174,14 +174,14 @@ describe('measureRecovery', () => {
     expect(measure(400, (at, i) => between(at, 10, 13) || i % 5000 === 2000)).toMatchObject({ time: ms(990) });
   });
 
-  test('takes errors that the baseline has too for granted', () => {
+  test('tolerates errors that also occur in the baseline', () => {
     const isFlaky = (i) => (Math.imul(i, 2654435761) >>> 8) % 10 === 0;
     const times = [40, 400].map((seconds) => measure(seconds, (at, i) => between(at, 10, 15) || isFlaky(i)).time);
     expect(times[1]).toBe(times[0]);
     expect(Math.abs(times[0] - s(3))).toBeLessThan(ms(200));
   });
 
-  test('does not call 80 % of the baseline a recovery, and calls 95 % one', () => {
+  test('counts 95% of the baseline as recovered, but not 80%', () => {
     expect(measure(60, (at, i) => at >= 10 && i % 5 === 0).status).toBe('not recovered');
     expect(measure(60, (at, i) => at >= 10 && i % 20 === 0)).toMatchObject({ status: 'recovered', time: 0 });
   });

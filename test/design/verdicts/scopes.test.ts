@@ -1,4 +1,7 @@
-/** Every check has a scope: user requests are not jobs, and one component's keys and messages are not another's. */
+/**
+ * Every check has a scope. It distinguishes user requests from jobs, and the keys and messages of one component from
+ * those of another.
+ */
 import { describe, expect, test } from '@jest/globals';
 import { machinesOf, parseDesign } from '../../../design/index.ts';
 import {

@@ -1,0 +1,243 @@
+/** Generates the reference page of the YAML language from the tables that the parser uses. */
+import { defaultText, type Field } from '../../design/core/field.ts';
+import { specialValues } from '../../design/core/special-values.ts';
+import { aliasesOf, namesOf, type Term } from '../../design/core/terms.ts';
+import {
+  after,
+  anyText,
+  count,
+  countFromZero,
+  deliveryCount,
+  distribution,
+  duration,
+  every,
+  factor,
+  keyCount,
+  nameList,
+  percent,
+  period,
+  rateLimit,
+  rateSteps,
+  within,
+  yesOrNo,
+  type ValueType,
+} from '../../design/core/value-types.ts';
+import { CALL_OPTIONS, CONNECTIONS } from '../../design/framework/calls.ts';
+import { PLACEMENT } from '../../design/framework/common-fields.ts';
+import type { ComponentType } from '../../design/framework/component-type.ts';
+import { CALLS } from '../../design/framework/validation.ts';
+import { CHECK_TYPES, checkedTypeNames, supportsCheck } from '../../design/language/check-types.ts';
+import { COMPONENT_TYPES } from '../../design/language/component-types.ts';
+import { targetType } from '../../design/language/fault-target.ts';
+import { FAULT_TYPES, TIMING_FIELDS } from '../../design/language/fault-types.ts';
+import { NETWORK_FIELDS, SECTIONS, TOP_LEVEL_FIELDS, TYPE, VIOLATED } from '../../design/language/top-level.ts';
+
+type Row = readonly string[];
+
+const code = (text: string): string => `\`${text}\``;
+const codeList = (texts: readonly string[]): string => texts.map(code).join(', ');
+const capitalise = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
+
+function table(head: Row, rows: readonly Row[]): string {
+  const line = (cells: Row): string => `| ${cells.map((cell) => cell.replaceAll('|', '\\|')).join(' | ')} |`;
+  return [line(head), `|${'---|'.repeat(head.length)}`, ...rows.map(line)].join('\n');
+}
+
+/** The short names of the common value types, with examples. Other types are described in place. */
+const VALUE_FORMS: readonly (readonly [name: string, types: readonly ValueType[], examples: string])[] = [
+  ['duration', [duration, period, after, every, within], '`250us`, `20ms`, `5s`, `2m`, `99h`'],
+  ['distribution', [distribution], '`8ms`, `exponential 8ms`, `between 5ms and 20ms`, `lognormal median 8ms p99 60ms`'],
+  ['integer', [count, countFromZero, keyCount, deliveryCount], '`3`'],
+  ['percentage', [percent], '`80%`'],
+  ['factor', [factor], '`10x`'],
+  ['rate', [rateLimit], '`250/s`, `90/min`, `500 rps`'],
+  ['rate or steps', [rateSteps], '`250/s`, `[100/s, 1000/s from 10s]`'],
+  ['boolean', [yesOrNo], '`yes`, `no`'],
+  ['string', [anyText], '`east`'],
+  ['names', [nameList], '`east`, `[east, west]`'],
+];
+
+function valueForm(one: Field): string {
+  const form = VALUE_FORMS.find(([, types]) => types.includes(one.type))?.[0] ?? one.type.expected;
+  const keywords = ['none', 'never', 'unlimited'].filter(
+    (keyword) => specialValues(one).has(keyword) && !form.includes(keyword),
+  );
+  const limit = one.limit === undefined ? '' : `, at most ${one.limit.text}`;
+  const base = one.refersTo === undefined ? `${form}${limit}` : `name of a component of type ${code(one.refersTo)}`;
+  return keywords.length === 0 || one.type === yesOrNo ? base : `${base}; or ${codeList(keywords)}`;
+}
+
+const defaultCell = (one: Field): string =>
+  one.default === undefined ? (one.absent ?? 'required') : code(one.default);
+
+const fieldRow = (one: Field): Row => [code(one.name), valueForm(one), defaultCell(one), one.description];
+
+const fieldTable = (fields: readonly Field[]): string =>
+  table(['Field', 'Value', 'Default', 'Description'], fields.map(fieldRow));
+
+function callRules({ calls }: ComponentType): string {
+  if (calls === undefined) return 'none';
+  const { count: required = 'any number', only, options } = calls;
+  return [
+    required,
+    ...(only === undefined ? [] : [`only of type ${only.map(code).join(' or ')}`]),
+    ...(options === undefined
+      ? []
+      : [`with the options ${codeList(namesOf([...new Set([...options, CONNECTIONS])]))}`]),
+    ...(calls.routesToShards === true ? ['including sharded components'] : []),
+  ].join(', ');
+}
+
+function componentSection(type: ComponentType): readonly string[] {
+  const checks = namesOf(CHECK_TYPES).filter((check) => supportsCheck(type, check));
+  const companions = Object.entries(type.companions ?? {}).map(
+    ([suffix, { instances = 1 }]) => `${code(`<name>.${suffix}`)}${instances === 1 ? '' : ` (${instances} nodes)`}`,
+  );
+  const facts = [
+    `Calls: ${callRules(type)}.`,
+    ...(type.notCallable === undefined ? [] : [`It cannot be called: ${type.notCallable}.`]),
+    ...(checks.length === 0 ? [] : [`Checks: ${codeList(checks)}.`]),
+    ...(companions.length === 0 ? [] : [`Additional nodes, which faults can name: ${companions.join(', ')}.`]),
+  ];
+  return [
+    `### ${code(type.name)}`,
+    type.description,
+    fieldTable(type.fields),
+    facts.map((fact) => `- ${fact}`).join('\n'),
+  ];
+}
+
+function componentSections(): readonly string[] {
+  return [
+    '## Components',
+    'Each entry under `components` has a name and a `type`, which determines its other fields. Instances are numbered from 1: `api.1` is the first instance of `api`.',
+    '### Fields of every component',
+    table(
+      ['Field', 'Value', 'Default', 'Description'],
+      [
+        [code(TYPE.name), 'a type below, or a name under `uses`', 'required', 'The type of the component.'],
+        [
+          code(CALLS.name),
+          'names, or a map from names to [call options](#call-options)',
+          'none',
+          'The components that it calls. Calls must not form a cycle.',
+        ],
+        ...PLACEMENT.map(fieldRow),
+      ],
+    ),
+    'A custom component also accepts the fields of a `server`, and `with`, whose value is passed to its module as `options`.',
+    ...COMPONENT_TYPES.flatMap(componentSection),
+    '## Call options',
+    'Options are written after the name of the callee: `calls: { db: { timeout: 250ms, retries: 2 } }`.',
+    fieldTable(CALL_OPTIONS),
+  ];
+}
+
+function faultSections(): readonly string[] {
+  const fieldText = (one: Field): string =>
+    `${code(one.name)} (${valueForm({ ...one, keywords: {} })}; ${one.isRequired === true ? 'required' : `default ${defaultText(one)}`}): ${one.description}`;
+  const targets = [...new Set(FAULT_TYPES.map(({ target }) => target))];
+  return [
+    '## Faults',
+    'The key that names the fault type holds its target: `{ crash: db.1, at: 5s, for: 3s }`. The name of a component stands for all its instances. A fault is disabled if its target or a required field is `none`.',
+    fieldTable(TIMING_FIELDS),
+    table(
+      ['Target', 'Value'],
+      targets.map((target) => [target, `${capitalise(targetType(target).expected)}.`]),
+    ),
+    table(
+      ['Fault', 'Target', 'Effect', 'Fields'],
+      FAULT_TYPES.map((type) => [
+        code(type.name),
+        type.target,
+        `${type.description}${type.isInstant === true ? ' It has no `for` or `permanent`.' : ''}`,
+        type.fields.map(fieldText).join('<br>'),
+      ]),
+    ),
+  ];
+}
+
+function checkSections(): readonly string[] {
+  const scopes = (check: string): string =>
+    namesOf(COMPONENT_TYPES.filter(({ isScopeOf }) => isScopeOf?.includes(check))).join(', ');
+  return [
+    '## Checks',
+    'Each check is evaluated separately for every client group or component that it applies to. To limit it, name its scopes: `recovery: within 10s for users`, or `latency: { users: p99 <= 200ms, batch: p90 <= 5s }`. Under `expect`, a scoped check is named `latency (batch)`.',
+    table(
+      ['Check', 'Value', 'Evaluated for each', 'Other scopes', 'Condition'],
+      CHECK_TYPES.map(({ name, target, description }) => [
+        code(name),
+        target.expected,
+        checkedTypeNames(name).join(', '),
+        scopes(name),
+        description,
+      ]),
+    ),
+    'A component that receives none of the relevant requests is skipped. If no component receives any, the check is undecided. Clients only read by default; set `reads: 80%` to make them write.',
+  ];
+}
+
+/** Returns one row for each term that has other spellings. Terms that several types share are listed once. */
+function aliasRows(): readonly Row[] {
+  const places = new Map<string, { readonly term: Term; readonly where: string[] }>();
+  const add = (where: string, terms: readonly Term[]): void => {
+    for (const one of terms.filter((candidate) => aliasesOf(candidate).length > 0)) {
+      const id = JSON.stringify([one.name, one.key, one.synonyms]);
+      places.set(id, { term: one, where: [...new Set([...(places.get(id)?.where ?? []), where])] });
+    }
+  };
+  const addFields = (where: string, fields: readonly Field[]): void => {
+    add(where, fields);
+    for (const { name, type } of fields) add(`value of ${code(name)}`, type.choices ?? []);
+  };
+  add('top level', [...TOP_LEVEL_FIELDS, ...SECTIONS]);
+  add('`expect`', [VIOLATED]);
+  add('every component', [TYPE, ...PLACEMENT]);
+  add('component type', COMPONENT_TYPES);
+  for (const type of COMPONENT_TYPES) addFields(type.name, type.fields);
+  addFields('call option', CALL_OPTIONS);
+  add('fault type', FAULT_TYPES);
+  addFields('fault', [...TIMING_FIELDS, ...FAULT_TYPES.flatMap(({ fields }) => fields)]);
+  addFields('check', CHECK_TYPES);
+  return [...places.values()].map(({ term: { name, key, synonyms }, where }) => [
+    code(name),
+    where.length > 4 ? 'several component types' : where.join(', '),
+    codeList(synonyms),
+    key === name ? '' : code(key),
+  ]);
+}
+
+/** Returns the Markdown of the generated pages, by path. */
+export function yamlPages(): Record<string, string> {
+  const blocks = [
+    '# YAML reference',
+    'This page lists every key of a YAML design. It is generated from the source in `design/`.',
+    '## Top-level keys',
+    fieldTable(TOP_LEVEL_FIELDS),
+    table(
+      ['Section', 'Description'],
+      SECTIONS.map(({ name, description }) => [code(name), description]),
+    ),
+    'Anchors, aliases and merge keys (`<<`) work everywhere. Top-level keys that begin with `x-` are ignored, so they can hold anchors.',
+    '## Values',
+    table(
+      ['Value', 'Examples'],
+      VALUE_FORMS.map(([name, , examples]) => [name, examples]),
+    ),
+    [
+      '- Letter case does not matter in keys and keywords, and dashes or underscores can replace spaces.',
+      '- `2 | 3` lists variants. The first is the default, and `--param api.instances=3` selects another. Every other field is a parameter too.',
+      '- Where the tables list them, `none` means absent or zero, `never` means that the event does not happen, and `unlimited` means no limit.',
+    ].join('\n'),
+    ...componentSections(),
+    '## Network',
+    'These fields go under `network`.',
+    fieldTable(NETWORK_FIELDS),
+    ...faultSections(),
+    ...checkSections(),
+    '## Synonyms and deprecated spellings',
+    'All these spellings are accepted in files and in parameters. Giving two spellings of one key is an error. With the keys `rps` and `qps`, a bare number is a rate per second.',
+    table(['Preferred', 'Where', 'Synonyms', 'Deprecated'], aliasRows()),
+  ];
+  return { 'docs/reference/yaml.md': `${blocks.join('\n\n')}\n` };
+}

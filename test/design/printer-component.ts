@@ -1,0 +1,25 @@
+/** A component type that registry.test.ts adds to the language. */
+import { courier } from '../../models/index.ts';
+import { courierDeliveries } from '../../design/checks/state-readers.ts';
+import { field, valueOf } from '../../design/core/field.ts';
+import { term } from '../../design/core/terms.ts';
+import { distribution } from '../../design/core/value-types.ts';
+import { exactlyOnceCheck } from '../../design/framework/component-checks.ts';
+import type { ComponentType } from '../../design/framework/component-type.ts';
+import { asNode, refOf } from '../../design/framework/site.ts';
+
+const PRINT_TIME = field('print time', distribution, 'The time that one letter takes.', { default: '1ms' });
+
+export const PRINTER: ComponentType = {
+  ...term('printer', { synonyms: ['plotter'] }),
+  description: 'Prints one letter for each request.',
+  fields: [PRINT_TIME],
+  hasEffects: true,
+  checks: {
+    effects: exactlyOnceCheck((subject) =>
+      subject.use({ courierDeliveries }).courierDeliveries(refOf(subject, subject.component.name)),
+    ),
+  },
+  build: (component, site) =>
+    asNode({ actor: site.use({ courier }).courier({ serviceTime: valueOf(component, PRINT_TIME) }) }),
+};
