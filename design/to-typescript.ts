@@ -27,7 +27,7 @@ interface RecordedCall {
 
 /** The options whose numbers are printed as durations, in any model. */
 const DURATIONS = new Set(
-  'at for deadline timeout serviceTime maxWait until within openFor base cap term ttl silence lag visibilityTimeout service every down up stagger window mean median p99 min max per interval lookAgain extra delay busy quiet value from mtbf mttr startUp bake idleAfter lateness'.split(
+  'at for deadline service timeout serviceTime maxWait until within openFor base cap term ttl silence lag visibilityTimeout every down up stagger window mean median p99 min max per interval probeEvery extra delay busy quiet value from mtbf mttr startUp bake idleAfter lateness'.split(
     ' ',
   ),
 );

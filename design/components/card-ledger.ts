@@ -20,7 +20,7 @@ export const CARD_LEDGER: ComponentType = {
       actor: site.use({ cardMerchant }).cardMerchant({
         provider: refOf(site, onlyCall(component).to),
         concurrentDuplicates: 'wait',
-        deadline: valueOf(component, TIMEOUT),
+        timeout: valueOf(component, TIMEOUT),
       }),
     }),
 };

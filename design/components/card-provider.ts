@@ -37,7 +37,7 @@ export const CARD_PROVIDER: ComponentType = {
       actor: site.use({ cardProvider }).cardProvider({
         ...(ledger === undefined ? {} : { merchant: refOf(site, ledger.name) }),
         ...defined({ settleEvery: valueOf(component, SETTLEMENT_INTERVAL) }),
-        service: valueOf(component, SERVICE_TIME),
+        serviceTime: valueOf(component, SERVICE_TIME),
       }),
     });
   },

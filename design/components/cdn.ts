@@ -39,7 +39,7 @@ export const CDN: ComponentType = {
         capacity: valueOf(component, CAPACITY),
         policy: use.lru(),
         defaultTtl: valueOf(component, TTL),
-        deadline: valueOf(call, CALL_TIMEOUT),
+        timeout: valueOf(call, CALL_TIMEOUT),
       }),
     });
   },

@@ -21,6 +21,6 @@ export const COURIER: ComponentType = {
   build: (component, site) =>
     asNode({
       ...cpuOf(component),
-      actor: site.use({ courier }).courier({ service: valueOf(component, SERVICE_TIME) }),
+      actor: site.use({ courier }).courier({ serviceTime: valueOf(component, SERVICE_TIME) }),
     }),
 };

@@ -58,7 +58,7 @@ export const EVENT_HANDLER: ComponentType = {
   }),
   build(component, site) {
     const reaction = {
-      service: valueOf(component, EVENT_TIME),
+      serviceTime: valueOf(component, EVENT_TIME),
       calls: downstreamCalls(component.calls, site),
       ...defined({ appends: valueOf(component, EMITS) }),
     };
@@ -67,8 +67,8 @@ export const EVENT_HANDLER: ComponentType = {
       actor: site.use({ reactor }).reactor({
         store: refOf(site, valueOf(component, SOURCE)),
         reactions: { [valueOf(component, EVENT_TYPE)]: reaction },
-        remembers: valueOf(component, CHECKPOINT),
-        atOnce: valueOf(component, CONCURRENCY),
+        checkpoint: valueOf(component, CHECKPOINT),
+        concurrency: valueOf(component, CONCURRENCY),
       }),
     });
   },

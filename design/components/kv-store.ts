@@ -87,13 +87,17 @@ export const KV_STORE: ComponentType = {
   build(component, site) {
     const use = site.use({ engineStore, kvStore, primaryReplica });
     const cpu = cpuOf(component);
-    const work = defined({ service: valueOf(component, OPERATION_TIME) });
+    const serviceTime = valueOf(component, OPERATION_TIME);
     if (isSet(component, REPLICAS))
       return asNode({
         ...cpu,
-        actor: use.primaryReplica({ ...replicationOptions(component, site), failover: 'operator', ...work }),
+        actor: use.primaryReplica({
+          ...replicationOptions(component, site),
+          failover: 'operator',
+          ...defined({ service: serviceTime }),
+        }),
       });
-    const options = { ...work, fencing: valueOf(component, FENCING) };
+    const options = { ...defined({ serviceTime }), fencing: valueOf(component, FENCING) };
     const engine = engineOf(component, site);
     if (engine === undefined) return asNode({ ...cpu, actor: use.kvStore(options) });
     return asNode({ ...cpu, actor: use.engineStore({ engine, ...options }) });

@@ -66,7 +66,7 @@ export const LOAD_BALANCER: ComponentType = {
         backends: component.calls.flatMap(({ to }) => refsOf<ComponentProtocol>(site, to)),
         policy: (isSticky ? use.consistentHash() : policies[valueOf(component, POLICY)]()) as BalancerPolicy<unknown>,
         ...(isSticky ? { keyOf: use.requestKey() } : {}),
-        deadline: valueOf(component, TIMEOUT),
+        timeout: valueOf(component, TIMEOUT),
         ...(retries === undefined ? {} : { attempts: 1 + retries }),
         ...(interval === undefined ? {} : { active: { interval, timeout: interval } }),
       }),

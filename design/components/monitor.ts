@@ -49,8 +49,8 @@ export const MONITOR: ComponentType = {
         targets: component.calls.flatMap(({ to }) => refsOf<ComponentProtocol>(site, to)),
         alerts: [use.failingAlert({ name: 'down', share: 0.5, over: interval * 3 })],
         every: interval,
-        deadline: interval,
-        ...(releases.length === 0 ? {} : { tells: releases }),
+        timeout: interval,
+        ...(releases.length === 0 ? {} : { notify: releases }),
       }),
     });
   },

@@ -60,7 +60,7 @@ export const OUTBOX_RELAY: ComponentType = {
         queue: refOf(site, calleeName(site, component, 'queue')),
         reads: valueOf(component, MODE),
         interval: valueOf(component, POLL_INTERVAL),
-        deadline: valueOf(component, TIMEOUT),
+        timeout: valueOf(component, TIMEOUT),
       }),
     }),
 };

@@ -18,7 +18,11 @@ const PUBLISH = field(
 );
 const TIMEOUT = timeoutField('The maximum time to wait for each SQL statement and each message.', '200ms');
 
-const ANNOUNCE = { 'by outbox': 'outbox', 'after commit': 'after-commit', 'before commit': 'before-commit' } as const;
+const PUBLISH_MODES = {
+  'by outbox': 'outbox',
+  'after commit': 'after-commit',
+  'before commit': 'before-commit',
+} as const;
 
 const databaseOf = (component: Component, topology: Pick<Topology, 'components'>): Component | undefined =>
   calleeOf(topology, component, 'sql database');
@@ -65,15 +69,15 @@ export const OUTBOX_SERVICE: ComponentType = {
     return missing.length > 0 || !design.knowsCalleesOf(component) ? missing : missingRelay(component, design);
   },
   build(component, site) {
-    const announce = ANNOUNCE[valueOf(component, PUBLISH)];
+    const publish = PUBLISH_MODES[valueOf(component, PUBLISH)];
     return asNode({
       ...cpuOf(component),
       actor: site.use({ outboxService }).outboxService({
         store: refOrRefs(site, calleeName(site, component, 'sql database')),
-        announce,
-        ...(announce === 'outbox' ? {} : { queue: refOf(site, calleeName(site, component, 'queue')) }),
-        service: valueOf(component, SERVICE_TIME),
-        deadline: valueOf(component, TIMEOUT),
+        publish,
+        ...(publish === 'outbox' ? {} : { queue: refOf(site, calleeName(site, component, 'queue')) }),
+        serviceTime: valueOf(component, SERVICE_TIME),
+        timeout: valueOf(component, TIMEOUT),
       }),
     });
   },

@@ -33,6 +33,6 @@ export const PAYMENT_SERVICE: ComponentType = {
       cpu: { servers: PARALLEL_CHARGES },
       actor: site
         .use({ payments })
-        .payments({ keys: valueOf(component, IDEMPOTENCY_KEYS), service: valueOf(component, CHARGE_TIME) }),
+        .payments({ keys: valueOf(component, IDEMPOTENCY_KEYS), serviceTime: valueOf(component, CHARGE_TIME) }),
     }),
 };

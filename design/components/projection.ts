@@ -31,7 +31,7 @@ export const PROJECTION: ComponentType = {
       actor: site.use({ latestValues }).latestValues({
         store: refOf(site, valueOf(component, SOURCE)),
         gaps: valueOf(component, GAPS),
-        service: valueOf(component, EVENT_TIME),
+        serviceTime: valueOf(component, EVENT_TIME),
       }),
     }),
 };

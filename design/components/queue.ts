@@ -74,7 +74,7 @@ export const QUEUE: ComponentType = {
       actor: site.use({ workQueue }).workQueue({
         visibilityTimeout: valueOf(component, VISIBILITY_TIMEOUT),
         maxAttempts: valueOf(component, MAX_ATTEMPTS),
-        ...defined({ service: valueOf(component, STEP_TIME) }),
+        ...defined({ serviceTime: valueOf(component, STEP_TIME) }),
       }),
     }),
 };

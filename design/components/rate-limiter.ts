@@ -41,7 +41,7 @@ export const RATE_LIMITER: ComponentType = {
     const target = refsOf<ComponentProtocol>(site, call.to);
     const policy = use.tokenBucket(valueOf(component, RATE)) as LimiterPolicy<unknown>;
     // The limiter needs its own timeout to detect a silent primary.
-    const failover = { routing: 'failover', deadline: valueOf(call, CALL_TIMEOUT) } as const;
+    const failover = { routing: 'failover', timeout: valueOf(call, CALL_TIMEOUT) } as const;
     const isReplicated = isSet(site.components.get(call.to) as Component, REPLICAS);
     return asNode({
       actor: use.limiter<ComponentProtocol, unknown>({ target, policy, ...(isReplicated ? failover : {}) }),

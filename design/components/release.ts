@@ -60,9 +60,9 @@ export const RELEASE: ComponentType = {
         from: FIRST_VERSION,
         to: component.name,
         at: valueOf(component, AT),
-        ...(strategy === 'all at once' ? { atOnce: servers.length } : {}),
+        ...(strategy === 'all at once' ? { batchSize: servers.length } : {}),
         // Under light traffic a canary takes long to collect its requests, which must not cause a rollback.
-        ...(strategy === 'canary' ? { canary: {}, patience: site.duration } : {}),
+        ...(strategy === 'canary' ? { canary: {}, maxWait: site.duration } : {}),
         ...(isSet(component, ROLLBACK_ON) ? { bake: site.duration } : {}),
       }),
     });
@@ -80,11 +80,11 @@ export const releasesWatchedBy = ({ name }: Component, site: Site): readonly Com
 /** Builds a server that can run both the first version and the released one. */
 export function releasedServer(server: Component, release: Component, site: Site): AnyNodeOptions {
   const present = valueOf(server, SERVICE_TIME);
-  const next = { errorRate: valueOf(release, ERROR_RATE), service: valueOf(release, NEW_SERVICE_TIME) ?? present };
+  const next = { errorRate: valueOf(release, ERROR_RATE), serviceTime: valueOf(release, NEW_SERVICE_TIME) ?? present };
   return asNode({
     ...cpuOf(server),
     actor: site.use({ versionedServer }).versionedServer({
-      versions: { [FIRST_VERSION]: { service: present }, [release.name]: next },
+      versions: { [FIRST_VERSION]: { serviceTime: present }, [release.name]: next },
       version: FIRST_VERSION,
       startUp: valueOf(release, STARTUP_TIME),
       calls: downstreamCalls(server.calls, site),

@@ -43,7 +43,7 @@ export const SERVER: ComponentType = {
     return asNode(
       use.serverNode({
         servers: valueOf(component, CORES),
-        service: valueOf(component, SERVICE_TIME),
+        serviceTime: valueOf(component, SERVICE_TIME),
         calls: downstreamCalls(component.calls, site),
         ...defined({ threads: valueOf(component, THREADS) }),
         ...(hasLocalSessions(component)

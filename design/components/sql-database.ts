@@ -57,7 +57,7 @@ export const SQL_DATABASE: ComponentType = {
     const use = site.use({ postgres, replicatedDatabase, transactionalStore });
     const options = {
       level: use.postgres(valueOf(component, ISOLATION)),
-      service: valueOf(component, QUERY_TIME),
+      serviceTime: valueOf(component, QUERY_TIME),
       maxConnections: valueOf(component, MAX_CONNECTIONS),
       ...(needsChangeFeed(component, site) ? { changeFeed: true } : {}),
     };

@@ -43,7 +43,7 @@ export const WEBHOOK_RECEIVER: ComponentType = {
       actor: site.use({ webhookReceiver }).webhookReceiver({
         stores: valueOf(component, ACK) === 'at once' ? 'after-answering' : 'before-answering',
         idempotent: valueOf(component, INBOX),
-        service: valueOf(component, EVENT_TIME),
+        serviceTime: valueOf(component, EVENT_TIME),
       }),
     }),
 };

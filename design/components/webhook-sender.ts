@@ -30,11 +30,11 @@ export const WEBHOOK_SENDER: ComponentType = {
     return asNode({
       actor: site.use({ webhookSender }).webhookSender({
         endpoint: refOrRefs(site, call.to),
-        ...(isReceiver ? {} : { asks: true }),
+        ...(isReceiver ? {} : { useAsk: true }),
         ...(setsRetries ? { retry: backoffOf(call, site, givenValue(call, RETRIES) ?? DEFAULT_RETRIES) } : {}),
-        ...defined({ deadline: givenValue(call, CALL_TIMEOUT) }),
+        ...defined({ timeout: givenValue(call, CALL_TIMEOUT) }),
         ordered: valueOf(component, ORDERED),
-        ...(breaker === undefined ? {} : { offAfter: breaker.failures, lookAgain: breaker.openFor }),
+        ...(breaker === undefined ? {} : { disableAfter: breaker.failures, probeEvery: breaker.openFor }),
       }),
     });
   },

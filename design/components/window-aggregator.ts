@@ -117,7 +117,7 @@ export const WINDOW_AGGREGATOR: ComponentType = {
         sink: refOf(site, `${component.name}.results`),
         windowing: windowingOf(component, site),
         lateness: valueOf(component, ALLOWED_LATENESS),
-        answers: valueOf(component, EMIT) === 'at once' ? 'at-once' : 'with-checkpoint',
+        emit: valueOf(component, EMIT) === 'at once' ? 'at-once' : 'with-checkpoint',
         part: index + 1,
         parts: valueOf(component, PARALLELISM),
       }),

@@ -122,8 +122,8 @@ function buildPlain(component: Component, site: Site): AnyNodeOptions {
       ...(queue === undefined ? { until: site.duration - ms(500) } : { queue: refOf(site, queue) }),
       ...defined({ lock }),
       from: WARM_UP,
-      service: valueOf(component, JOB_TIME),
-      atOnce: valueOf(component, CONCURRENCY),
+      serviceTime: valueOf(component, JOB_TIME),
+      concurrency: valueOf(component, CONCURRENCY),
       calls: downstreamCalls(otherCalls, site),
     }),
   });
@@ -140,9 +140,9 @@ function buildWithInbox(component: Component, site: Site): AnyNodeOptions {
       effect: component.name,
       group: component.name,
       record: true,
-      service: valueOf(component, JOB_TIME),
-      atOnce: valueOf(component, CONCURRENCY),
-      ...defined({ deadline: givenValue(call, CALL_TIMEOUT) }),
+      serviceTime: valueOf(component, JOB_TIME),
+      concurrency: valueOf(component, CONCURRENCY),
+      ...defined({ timeout: givenValue(call, CALL_TIMEOUT) }),
     }),
   });
 }

@@ -145,7 +145,7 @@ export function downstreamCalls(calls: readonly CallDesign[], site: Site): reado
     const policies = [...retries, ...attemptPolicies(call, site)];
     return {
       target: refOrRefs(site, call.to),
-      deadline: valueOf(call, CALL_TIMEOUT),
+      timeout: valueOf(call, CALL_TIMEOUT),
       optional: valueOf(call, OPTIONAL),
       ...requestFilterOf(call),
       ...(policies.length === 0 ? {} : { policies }),
