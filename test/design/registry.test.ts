@@ -4,6 +4,8 @@ import { createRequire } from 'node:module';
 import { resolve } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { build } from 'esbuild';
+import type { run } from '../../sim/index.ts';
+import type * as designEntry from '../../design/index.ts';
 import { COMPONENT_TYPES } from '../../design/language/component-types.ts';
 import { yamlPages } from '../../scripts/docs/yaml.ts';
 
@@ -78,8 +80,7 @@ async function withPrinter() {
   });
   const module = { exports: {} };
   new Function('module', 'require', outputFiles[0]!.text)(module, createRequire(resolve('package.json')));
-  return module.exports as typeof import('../../design/index.ts') &
-    Pick<typeof import('../../sim/index.ts'), 'run'> & { yamlPages: typeof yamlPages };
+  return module.exports as typeof designEntry & { run: typeof run; yamlPages: typeof yamlPages };
 }
 
 test('one file and one line add a type that is parsed, validated, run, checked, converted and documented', async () => {
