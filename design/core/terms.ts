@@ -41,8 +41,11 @@ export function findTerm<T extends Term>(terms: readonly T[], written: string): 
   return terms.find(({ name, key, synonyms }) => name === spelling || key === spelling || synonyms.includes(spelling));
 }
 
-/** Finds the term that has the spelling closest to a misspelt word. Preferred spellings win a tie. */
+/** Finds the term that has the spelling closest to a misspelt word. Earlier terms win a tie. */
 export function nearestTerm<T extends Term>(terms: readonly T[], written: string): T | undefined {
-  const spelling = nearest(plainName(written), [...namesOf(terms), ...terms.flatMap(aliasesOf)]);
+  const spelling = nearest(
+    plainName(written),
+    terms.flatMap((one) => [one.name, ...aliasesOf(one)]),
+  );
   return terms.find((one) => one.name === spelling || aliasesOf(one).some((alias) => alias === spelling));
 }

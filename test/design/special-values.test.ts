@@ -154,7 +154,7 @@ test('a variant that removes a field which another one needs is rejected at once
   expect(problemPlaces(designWith(parts))).toEqual(['6:45 parts.w.inbox']);
 });
 
-test.each(['none | 1, async', '1, async | none'])('`lag` may accompany `replicas: %s`', (replicas) => {
+test.each(['none | 1, async', '1, async | none'])('`replication lag` may accompany `replicas: %s`', (replicas) => {
   const source = designWith(`api: { is: store, replicas: "${replicas}", lag: 5ms }`);
   expect(runOf(source, { 'api.replicas': 'none' }).nodes).toHaveLength(2);
   expect(designToTypeScript(designIn(source), { 'api.replicas': '1, async' })).toContain("lag: '5ms'");

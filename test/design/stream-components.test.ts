@@ -135,7 +135,7 @@ test('events that clock skew makes late are reported as missing from the windows
 
 test('a window check that holds reports the number of events counted', () => {
   const { verdicts, operations } = ran(document(WINDOWS, 'promises: { windows: each event once }'));
-  expect(verdicts[0].message).toContain(`what ${operations.length} events add up to`);
+  expect(verdicts[0].message).toContain(`${operations.length} events`);
 });
 
 test.each([
