@@ -43,6 +43,7 @@ export function leadingVerdict(result: RunResult): Verdict | undefined {
   )[0];
 }
 
+/** Returns the leading verdict of a run and one sentence that explains it. */
 export const headline = memoize((result: RunResult): Headline => {
   const verdict = leadingVerdict(result);
   if (verdict === undefined) {

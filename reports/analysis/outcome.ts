@@ -11,6 +11,7 @@ export type RunOutcome =
   | 'unexpected pass'
   | 'undecided';
 
+/** Returns the outcome of a run, such as `passed` or `expected failure`. */
 export function outcomeOf({ status, expectation, verdicts }: RunResult): RunOutcome {
   const { met, text } = expectation;
   if (!met) return status === 'held' ? 'unexpected pass' : status === 'violated' ? 'failed' : 'undecided';

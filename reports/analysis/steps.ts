@@ -75,6 +75,7 @@ const looksBack = ({ verdict, loss }: StepContext): boolean =>
 /** The order of simultaneous steps, with causes first. */
 const ORDER: readonly StepKind[] = ['fault', 'heal', 'phase', 'note', 'operation', 'answer', 'violation', 'end'];
 
+/** Returns up to seven numbered steps that explain what happened in a run. */
 export const stepsOf = memoize((result: RunResult): readonly Step[] => {
   const { verdict, at, acknowledged, loss } = headline(result);
   const until = at ?? result.engine.reached;

@@ -5,6 +5,7 @@ import { capacityCells, loadText } from './rows.ts';
 import { narrowIntervalWarning } from './interval-warning.ts';
 import { textTable } from './text-table.ts';
 
+/** Formats a capacity search as a table. `load` is the name of the parameter that was varied. */
 export function capacityText(load: string, probes: readonly Probe[], answer: Capacity): string {
   const { head, rows } = capacityCells(load, probes);
   const narrow = narrowIntervalWarning(

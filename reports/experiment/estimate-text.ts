@@ -11,6 +11,7 @@ interface Step {
   readonly measured?: { readonly text: string };
 }
 
+/** Returns a table with one row for each quantity of a capacity estimate. */
 export function estimateText(steps: readonly Step[]): string {
   const isMeasured = steps.some(({ measured }) => measured !== undefined);
   return textTable(

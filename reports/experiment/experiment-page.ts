@@ -48,6 +48,7 @@ function page(head: ExperimentHeader, sentence: string, main: Markup, { style }:
   return documentOf({ title: printable(head.title), body, assets: { style } });
 }
 
+/** Returns the HTML report of a parameter sweep, with a table and a chart for each metric. */
 export function sweepPage(head: ExperimentHeader, places: readonly SweepPoint[], style: Style): string {
   const varied = Object.keys(places[0]?.at ?? {});
   const figures = Object.keys(places[0]?.figures ?? {});
@@ -110,6 +111,7 @@ function chartsOf(places: readonly SweepPoint[], varied: readonly string[], figu
 const meanOf = ({ figures }: Replicated, name: string): { mean: number; halfWidth: number } =>
   figures[name] ?? { mean: NaN, halfWidth: NaN };
 
+/** Returns the HTML report that compares two designs. `names` are the names of the designs. */
 export function comparisonPage(
   head: ExperimentHeader,
   comparison: Comparison,
@@ -145,6 +147,7 @@ export function comparisonPage(
   return page(head, sentence, main, style, narrowIntervalWarning([first, second], names));
 }
 
+/** Returns the HTML report of a capacity search. `load` is the name of the parameter that was varied. */
 export function capacityPage(
   head: ExperimentHeader,
   load: string,

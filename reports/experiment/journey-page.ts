@@ -18,6 +18,7 @@ import {
 } from './journey-steps.ts';
 import { changesOf, journeyCells, journeySentence, p99Text } from './journey-text.ts';
 
+/** Returns the HTML report of a journey: availability, cost and fault tolerance at each step. */
 export function journeyPage(
   { title, question, seed, command }: Omit<ExperimentHeader, 'replications'>,
   steps: readonly JourneyStep[],

@@ -67,6 +67,7 @@ export function journeySentence(all: readonly EvaluatedStep[]): string {
   ].join('; ');
 }
 
+/** Formats a journey for the terminal: a table of the steps, the faults that each survives, and the conclusion. */
 export function journeyText(steps: readonly JourneyStep[]): string {
   const all = evaluateSteps(steps);
   const { head, rows } = journeyCells(all);

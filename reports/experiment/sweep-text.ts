@@ -4,6 +4,7 @@ import { formatConfiguration, sweepCells } from './rows.ts';
 import { narrowIntervalWarning } from './interval-warning.ts';
 import { textTable } from './text-table.ts';
 
+/** Returns a table with one row for each parameter combination of a sweep. */
 export function sweepText(places: readonly SweepPoint[]): string {
   const { head, rows } = sweepCells(places);
   const narrow = narrowIntervalWarning(places, places.map(formatConfiguration));

@@ -16,6 +16,7 @@ import {
   weakPointsConclusion,
 } from './weak-points-text.ts';
 
+/** Returns the HTML report of a scan for single points of failure. */
 export function weakPointsPage(
   { title, question, seed, command }: Omit<ExperimentHeader, 'replications'>,
   damages: readonly FaultImpact[],

@@ -63,6 +63,7 @@ export function weakPointsConclusion(damages: readonly FaultImpact[]): string {
   return `no single point of failure; ${pairs}`;
 }
 
+/** Formats a scan for single points of failure for the terminal: the harmful faults and the conclusion. */
 export function weakPointsText(damages: readonly FaultImpact[]): string {
   const told = damages.filter(isHarmful);
   const { head, rows } = weakCells(told);

@@ -106,7 +106,7 @@ const operationRow = ({ op, certain, standing }: ExplainedOperation, words: Oper
     <td>${isolated(op.node ?? '–')}</td>
     <td class="number">${instant(op.invokedAt)}</td>
     <td class="number">${instant(op.completedAt)}</td>
-    <td>${certain ? 'yes' : 'unknown'}</td>
+    <td>${certain ? 'certainly' : 'possibly'}</td>
     <td>${standing === 'illegal' ? '✗ ' : ''}${words[standing]}</td>
   </tr> `;
 

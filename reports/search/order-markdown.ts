@@ -13,6 +13,7 @@ import {
   shareText,
 } from './order-description.ts';
 
+/** Returns the Markdown report, with one section for each violated check. */
 export function orderMarkdown({ summary, findings }: OrderEntry): string {
   const { scenario, question, seed } = summary;
   const leftOut = leftOutText(summary);

@@ -21,6 +21,7 @@ import {
 import { table } from '../html/table.ts';
 import { findingTitle } from './finding-title.ts';
 
+/** Returns the HTML report of an exploration of event orders. */
 export function orderPage({ summary, findings }: OrderEntry, { style }: Pick<PageAssets, 'style'>): string {
   const { scenario, question, seed, schedule } = summary;
   const leftOut = leftOutText(summary);

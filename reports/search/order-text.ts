@@ -21,6 +21,7 @@ import { truncatedList, row } from './text-rows.ts';
 /** The maximum number of deviations that are listed. The rest are counted. */
 const SHOWN = 8;
 
+/** Returns the terminal report of an exploration of event orders. */
 export function orderText(
   { summary, findings }: OrderEntry,
   { paint = PLAIN }: Pick<TextOptions, 'paint'> = {},

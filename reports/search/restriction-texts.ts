@@ -15,7 +15,7 @@ export function restrictionTexts({ restrictions }: SearchSummary): string[] {
     keepsNodesUp,
   } = restrictions;
   return [
-    ...(unclaimedProfiles.length === 0 ? [] : [`does not claim to tolerate ${named('profile', unclaimedProfiles)}`]),
+    ...(unclaimedProfiles.length === 0 ? [] : [`no claim to withstand ${named('profile', unclaimedProfiles)}`]),
     ...grouped(removedFaults).map(
       ([faults, profiles]) => `${faults} faults removed from ${named('profile', profiles)}`,
     ),

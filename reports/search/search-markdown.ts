@@ -17,6 +17,7 @@ import { code, md } from '../base/markdown-text.ts';
 import { RESTRICTIONS_TITLE, restrictionTexts } from './restriction-texts.ts';
 import type { FindingEntry, SearchEntry } from './search-entry.ts';
 
+/** Returns the Markdown report of a fault search. */
 export function searchMarkdown(entry: SearchEntry): string {
   const { summary, findings } = entry;
   const changed = changedTexts(entry);

@@ -25,6 +25,7 @@ import type { FindingEntry, SearchEntry } from './search-entry.ts';
 import { table } from '../html/table.ts';
 import { findingTitle } from './finding-title.ts';
 
+/** Returns the HTML report of a fault search. */
 export function searchPage(entry: SearchEntry, { style }: Pick<PageAssets, 'style'>): string {
   const { summary, findings, unexamined = 0 } = entry;
   const { scenario, question, seed, profile } = summary;

@@ -24,6 +24,7 @@ import { restrictionTexts } from './restriction-texts.ts';
 import type { FindingEntry, SearchEntry } from './search-entry.ts';
 import { truncatedList, row } from './text-rows.ts';
 
+/** Returns the terminal report of a fault search. */
 export function searchText(entry: SearchEntry, { paint = PLAIN }: Pick<TextOptions, 'paint'> = {}): string {
   const { summary, findings, unexamined = 0 } = entry;
   const { notReproduced } = summary;

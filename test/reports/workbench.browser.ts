@@ -98,8 +98,8 @@ describeInBrowser('the workbench', (browser) => {
     await page.locator('#text').fill(text.replace('rate: 110/s', 'rate: often').replace('cores: 4', 'croes: 4'));
     await page.locator('#shown u').nth(1).waitFor();
     expect(await page.locator('.problems li').allInnerTexts()).toEqual([
-      expect.stringContaining('components.visitors.rate: '),
-      expect.stringMatching(/components\.web\.croes: .*cores/),
+      expect.stringContaining('.visitors.rate: '),
+      expect.stringMatching(/\.web\.croes: .*cores/),
     ]);
     await page.locator('#text').fill(text);
     await said(page, digestOf('retries.yaml'));

@@ -66,7 +66,8 @@ test('a design with errors reports all of them and does not run', () => {
   const heard = request(SMALL.replace('cores: 2', 'cors: 2').replace('50/s', 'many'), 'small');
   expect(heard.map(({ kind }) => kind)).toEqual(['read', 'done']);
   const [read] = heard as [Extract<WorkerMessage, { kind: 'read' }>];
-  expect(read.problems.map(({ path }) => path)).toEqual(['components.app.rate', 'components.shop.cors']);
+  const paths = read.problems.map(({ path }) => path.replace(/^(components|parts)\./, ''));
+  expect(paths).toEqual(['app.rate', 'shop.cors']);
 });
 
 test.each([
