@@ -27,7 +27,7 @@ export const exportOptions = <T>(command: Argv<T>) =>
       demandOption: true,
       requiresArg: true,
       describe:
-        'perfetto: Chrome trace events for ui.perfetto.dev; shiviz: a log with vector clocks; otlp: OpenTelemetry spans as JSON; csv: metrics',
+        'Output format. perfetto: Chrome trace events for ui.perfetto.dev; shiviz: a log with vector clocks; otlp: OpenTelemetry spans as JSON; csv: metrics',
     })
     .option('seed', {
       type: 'string',

@@ -8,7 +8,7 @@
 import { basename } from 'node:path';
 import { bundledList } from '../load/bundled-list.ts';
 import { COMMANDS, commandIn, type Command } from './registry.ts';
-import { withCurrentFlags } from '../args/deprecated-flags.ts';
+import { deprecatedFlagsOf, withCurrentFlags } from '../args/deprecated-flags.ts';
 import { optionsOf, type KnownOption } from '../args/known-options.ts';
 import type { ListedParam, ListedScenario } from '../load/scenario-list.ts';
 
@@ -42,7 +42,11 @@ async function candidatesFor(before: readonly string[], current: string): Promis
   }
   const last = optionNamed(before.at(-1) ?? '', options);
   if (last !== undefined && !last.isFlag) return await valuesOf(last, command, before, current);
-  if (current.startsWith('-')) return optionWords(options, before);
+  if (current.startsWith('-')) {
+    const preferred = optionWords(options, before);
+    // Other names of an option are offered only if no preferred name matches.
+    return preferred.some((word) => word.startsWith(current)) ? preferred : optionWords(options, before, otherNames);
+  }
   if (command !== undefined) return await wordsAfter(command, options, before);
   return before.some((word) => !word.startsWith('-') && word !== 'help') ? [] : [...COMMANDS.map(nameOf), 'help'];
 }
@@ -60,12 +64,22 @@ function optionNamed(word: string, options: readonly KnownOption[]): KnownOption
 }
 
 /** Returns the options that are repeatable or not yet given. */
-function optionWords(options: readonly KnownOption[], before: readonly string[]): string[] {
+function optionWords(
+  options: readonly KnownOption[],
+  before: readonly string[],
+  namesOf = ({ name }: KnownOption): readonly string[] => [name],
+): string[] {
   const given = new Set(before.map((word) => optionNamed(word.replace(/=.*/s, ''), options)));
   return options
     .filter((option) => option.isRepeatable || !given.has(option))
-    .map(({ name, isOn }) => (isOn ? `--no-${name}` : `--${name}`));
+    .flatMap((option) => namesOf(option).map((name) => (option.isOn ? `--no-${name}` : `--${name}`)));
 }
+
+/** Returns an option's long aliases and deprecated names. */
+const otherNames = ({ name, aliases }: KnownOption): readonly string[] => [
+  ...aliases.filter((alias) => alias.length > 1),
+  ...deprecatedFlagsOf([name]).map(([old]) => old),
+];
 
 async function wordsAfter(
   command: Command,

@@ -123,7 +123,7 @@ function openingLine({ one, seed, strategy, rules, faults }: OrderPlan): string 
     one.scenario.name,
     `${strategy.kind} orders`,
     `at most ${rules.choices} decisions`,
-    ...(faults === undefined ? [] : [`${faults.length} faults given`]),
+    ...(faults === undefined ? [] : [`${faults.length} ${faults.length === 1 ? 'fault' : 'faults'} given`]),
   ];
   return parts.join(' · ');
 }

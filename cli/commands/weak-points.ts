@@ -51,18 +51,18 @@ export async function findWeakPoints(
     terminal.err(`violated even without faults, and therefore ignored: ${without.violated.join(', ')}`);
   const pool = new WeakPointsPool(one, without, jobs);
   const damages: FaultImpact[] = [];
-  const strikeAll = async (blows: readonly InjectedFault[]): Promise<void> => {
-    const total = damages.length + blows.length;
+  const injectAll = async (faults: readonly InjectedFault[]): Promise<void> => {
+    const total = damages.length + faults.length;
     await Promise.all(
-      blows.map(async (blow) => {
-        damages.push(await pool.strike(blow));
+      faults.map(async (fault) => {
+        damages.push(await pool.inject(fault));
         terminal.live?.(`  ${damages.length} of ${total} faults`);
       }),
     );
   };
   try {
-    await strikeAll(singleFaults(scenario, without));
-    if (args.pairs) await strikeAll(pairFaults(damages));
+    await injectAll(singleFaults(scenario, without));
+    if (args.pairs) await injectAll(pairFaults(damages));
   } finally {
     await pool.end();
     terminal.live?.('');

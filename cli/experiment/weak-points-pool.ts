@@ -31,11 +31,11 @@ export class WeakPointsPool {
    * Measures the impact of one fault.
    * @throws Exit if the user's code throws under the fault.
    */
-  async strike(blow: InjectedFault): Promise<FaultImpact> {
-    const struck = (await this.pool.run(blow)) as FaultResult;
-    if ('refused' in struck)
-      throw new Exit(ExitCode.usage, `${blow.kind} ${blow.nodes.join(' + ')}: ${struck.refused}`);
-    return struck;
+  async inject(fault: InjectedFault): Promise<FaultImpact> {
+    const result = (await this.pool.run(fault)) as FaultResult;
+    if ('refused' in result)
+      throw new Exit(ExitCode.usage, `${fault.kind} ${fault.nodes.join(' + ')}: ${result.refused}`);
+    return result;
   }
 
   end(): Promise<void> {

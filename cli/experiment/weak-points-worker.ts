@@ -25,10 +25,10 @@ const scenario = loadWorkerScenario(setting);
 // A load failure is reported by the first task that awaits the scenario.
 scenario.catch(() => undefined);
 
-export default async function strike(blow: InjectedFault): Promise<FaultResult> {
+export default async function inject(fault: InjectedFault): Promise<FaultResult> {
   try {
     const loaded = await scenario;
-    return await inOwnTurn(() => withHostGuard(() => faultImpact(loaded, blow, setting.without)));
+    return await inOwnTurn(() => withHostGuard(() => faultImpact(loaded, fault, setting.without)));
   } catch (error) {
     if (error instanceof ConfigError || error instanceof SimulationError) return { refused: messageOf(error) };
     throw error;

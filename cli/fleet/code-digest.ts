@@ -46,8 +46,8 @@ const BUILD_FOLDERS = ['sim', 'models', 'scenarios', 'cli', 'chunks'];
 /** Returns the digest of the build that is on disk now, which is what new threads load. */
 export function engineDigest(): string {
   return digestOf(
-    BUILD_FOLDERS.flatMap((room) => {
-      const folder = inPackage(join('dist', room));
+    BUILD_FOLDERS.flatMap((name) => {
+      const folder = inPackage(join('dist', name));
       const files = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.js'));
       return files.sort().map((file) => readFileSync(join(folder, file), 'utf8'));
     }),

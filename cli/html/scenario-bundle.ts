@@ -37,7 +37,7 @@ export async function bundleForPages(scenarios: readonly PageScenario[]): Promis
     entryPoints: scenarios.map((_, i) => ({ in: `page:${i}`, out: String(i) })),
     minify: true,
     format: 'iife',
-    plugins: [scenariosToServe(scenarios), builtDoor, offeredModules()],
+    plugins: [scenariosToServe(scenarios), builtEngine, offeredModules()],
   });
   return outputFiles.map(({ text }) => text.trim());
 }
@@ -66,16 +66,16 @@ self.orrery.serve(Object.values(scenario), self);`,
       }));
       // A user's bundle imports orrery's entry points as externals, by the URLs from which this process loaded them.
       build.onResolve({ filter: /^file:/ }, ({ path }) => {
-        const door = ENTRY_POINTS.find(({ url }) => url === path);
-        return door === undefined ? undefined : { path: inPackage(door.source), sideEffects: false };
+        const entry = ENTRY_POINTS.find(({ url }) => url === path);
+        return entry === undefined ? undefined : { path: inPackage(entry.source), sideEffects: false };
       });
     },
   };
 }
 
-let door: Promise<string> | undefined;
+let engine: Promise<string> | undefined;
 
-async function doorAsOneModule(): Promise<string> {
+async function engineAsOneModule(): Promise<string> {
   const { outputFiles } = await bundler().build({
     ...FOR_BROWSERS,
     entryPoints: ['sim/index.ts'],
@@ -89,11 +89,13 @@ async function doorAsOneModule(): Promise<string> {
  * Resolves the import of the built engine in prebuilt scenarios. They get it as a single module, because every script
  * has to link each module that it reaches.
  */
-const builtDoor: Plugin = {
-  name: 'built-door',
+const builtEngine: Plugin = {
+  name: 'built-engine',
   setup(build) {
-    build.onResolve({ filter: /^\.\.\/\.\.\/sim\/index\.js$/ }, () => ({ path: 'sim', namespace: 'door' }));
-    build.onLoad({ filter: /.*/, namespace: 'door' }, async () => ({ contents: await (door ??= doorAsOneModule()) }));
+    build.onResolve({ filter: /^\.\.\/\.\.\/sim\/index\.js$/ }, () => ({ path: 'sim', namespace: 'engine' }));
+    build.onLoad({ filter: /.*/, namespace: 'engine' }, async () => ({
+      contents: await (engine ??= engineAsOneModule()),
+    }));
   },
 };
 

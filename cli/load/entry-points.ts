@@ -14,40 +14,40 @@ export interface EntryPoint {
   /** The specifier that users import. */
   readonly name: string;
   /** The module's path in the package, without its extension. */
-  readonly room: string;
+  readonly module: string;
   /** The path of its source file in the package. */
   readonly source: string;
   readonly url: string;
 }
 
-const door = (name: string, room: string, source = `${room}.ts`): EntryPoint => ({
+const entry = (name: string, module: string, source = `${module}.ts`): EntryPoint => ({
   name,
-  room,
+  module,
   source,
-  url: pathToFileURL(inPackage(`dist/${room}.js`)).href,
+  url: pathToFileURL(inPackage(`dist/${module}.js`)).href,
 });
 
-const models = readdirSync(inPackage('models')).filter((room) => existsSync(inPackage(`models/${room}/index.ts`)));
+const models = readdirSync(inPackage('models')).filter((module) => existsSync(inPackage(`models/${module}/index.ts`)));
 
 /** The subpaths of `orrery/models` that re-export names from other modules for compatibility. */
 const COMPATIBLE = ['applications', 'documents', 'parts'];
 
 export const ENTRY_POINTS: readonly EntryPoint[] = [
-  door('orrery', 'sim/index'),
-  ...['faults', 'check', 'search', 'experiment'].map((room) => door(`orrery/${room}`, `sim/${room}/index`)),
-  door('orrery/models', 'models/index', 'compat/models.ts'),
+  entry('orrery', 'sim/index'),
+  ...['faults', 'check', 'search', 'experiment'].map((module) => entry(`orrery/${module}`, `sim/${module}/index`)),
+  entry('orrery/models', 'models/index', 'compat/models.ts'),
   ...[...new Set([...models, ...COMPATIBLE])]
     .sort()
     .map((topic) =>
-      door(
+      entry(
         `orrery/models/${topic}`,
         `models/${topic}/index`,
         COMPATIBLE.includes(topic) ? `compat/${topic}.ts` : undefined,
       ),
     ),
-  door('orrery/design', 'design/index'),
-  door('orrery/scenarios', 'scenarios/index'),
-  door('orrery/programs', 'programs/index'),
+  entry('orrery/design', 'design/index'),
+  entry('orrery/scenarios', 'scenarios/index'),
+  entry('orrery/programs', 'programs/index'),
 ];
 
 const PROGRAMS = ENTRY_POINTS.find(({ name }) => name === 'orrery/programs') as EntryPoint;
@@ -66,13 +66,13 @@ export const inFolder = (bundle: string, folder: string): string =>
  * If the path looks like an entry point in the sources or the build of a copy of this package, returns that entry point
  * and the copy's root.
  */
-function entryPointAt(file: string): { readonly door: EntryPoint; readonly root: string } | undefined {
+function entryPointAt(file: string): { readonly entry: EntryPoint; readonly root: string } | undefined {
   const path = file
     .split(sep)
     .join('/')
     .replace(/(\/index)?(\.[cm]?[jt]s)?$/, '/index');
-  const door = ENTRY_POINTS.find(({ room }) => path.endsWith(`/${room}`));
-  return door && { door, root: path.slice(0, -door.room.length).replace(/\/dist\/$/, '/') };
+  const entry = ENTRY_POINTS.find(({ module }) => path.endsWith(`/${module}`));
+  return entry && { entry, root: path.slice(0, -entry.module.length).replace(/\/dist\/$/, '/') };
 }
 
 function isOrrery(root: string): boolean {
@@ -91,15 +91,15 @@ function isOrrery(root: string): boolean {
  * when comparing names.
  */
 function unknownSubpathMessage(path: string): string {
-  const house = path.startsWith('orrery/models/') ? 'orrery/models/' : 'orrery';
+  const prefix = path.startsWith('orrery/models/') ? 'orrery/models/' : 'orrery';
   const names = ENTRY_POINTS.map(({ name }) => name).filter(
-    (name) => name.startsWith('orrery/models/') === (house !== 'orrery'),
+    (name) => name.startsWith('orrery/models/') === (prefix !== 'orrery'),
   );
   const meant = nearest(
-    path.slice(house.length),
-    names.map((name) => name.slice(house.length)),
+    path.slice(prefix.length),
+    names.map((name) => name.slice(prefix.length)),
   );
-  const hint = meant ? `did you mean ${house}${meant}?` : `import from ${names.join(', ')}`;
+  const hint = meant ? `did you mean ${prefix}${meant}?` : `import from ${names.join(', ')}`;
   return `cannot resolve ${path}: ${hint}`;
 }
 
@@ -111,7 +111,7 @@ export const machines = /* @__PURE__ */ machinesIn(${JSON.stringify(FOLDER + fol
 
 /** Marks the entry points as external, with the URLs from which this process loaded them. */
 export const entryPointPlugin: Plugin = {
-  name: 'orrery-doors',
+  name: 'orrery-entry-points',
   setup(build) {
     const { absWorkingDir: root = '.' } = build.initialOptions;
     build.onResolve({ filter: /^orrery\/programs$/ }, ({ resolveDir }) => ({
@@ -129,14 +129,14 @@ export const entryPointPlugin: Plugin = {
     build.onResolve({ filter: /^\.{1,2}(\/|$)/ }, ({ path, resolveDir }) => {
       const found = entryPointAt(resolve(resolveDir, path));
       if (found === undefined) return undefined;
-      if (isOrrery(found.root)) return { path: found.door.url, external: true };
+      if (isOrrery(found.root)) return { path: found.entry.url, external: true };
       // This happens in a copied bundled scenario. A project may also have its own folders with these names, which
       // resolve normally.
-      const isLost = !existsSync(join(found.root, dirname(found.door.room))) && path.endsWith('/index.ts');
+      const isLost = !existsSync(join(found.root, dirname(found.entry.module))) && path.endsWith('/index.ts');
       return isLost
         ? {
             errors: [
-              { text: `cannot resolve ${path}: outside Orrery's source tree, import from '${found.door.name}'` },
+              { text: `cannot resolve ${path}: outside Orrery's source tree, import from '${found.entry.name}'` },
             ],
           }
         : undefined;

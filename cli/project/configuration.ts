@@ -60,9 +60,10 @@ function checked(given: unknown, where: string): Settings {
   }
   if (jobs !== undefined) requireInteger(`${where}.jobs`, jobs);
   checkOptionLimit('jobs', jobs, `${where}.jobs`);
+  const timeoutField = `${where}.${Object.hasOwn(given as object, 'limit') ? 'limit' : 'timeout'}`;
   if (timeout !== undefined && !isTexts([timeout]))
-    throw new ConfigError(`${where}.timeout`, timeout, 'a duration such as 30s');
-  if (timeout !== undefined) parseWallTime(`${where}.timeout`, timeout);
+    throw new ConfigError(timeoutField, timeout, 'a duration such as 30s');
+  if (timeout !== undefined) parseWallTime(timeoutField, timeout);
   if (pages !== undefined) oneOf(pages, PAGES.choices, `${where}.pages`);
   return config;
 }

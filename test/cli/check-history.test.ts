@@ -87,7 +87,7 @@ test('concatenated client logs without timestamps are checked under a reported a
   writeFileSync(path, [...log('a', [1, 2]), ...log('b', [3, 4])].join('\n'));
   const { out } = await checkHistory(path, '-m', 'register');
   expect(out).toContain('held');
-  expect(out).toContain('If these are the clients’ own logs, one after another, give each line its time');
+  expect(out).toContain('add a timestamp to each line');
 });
 
 describe('a violation', () => {
@@ -98,11 +98,11 @@ describe('a violation', () => {
     expect(out.replaceAll(`${folder}/`, '').split('\n')).toEqual([
       '✗ stale.jsonl  register  violated  2 operations',
       '    c7 read null (0.0020–0.0030 s) although 1 had been acknowledged to a at 0.0010 s, before this read began; null is only the initial value',
-      '    no line has a time: what stands earlier is taken to have happened earlier, also between clients',
+      expect.stringContaining('no line has a timestamp'),
       '    #0    line 1     a write 1  ok',
       '    #1    line 3     c7 read → null  ok',
       '    #0 before #1: real time: a ended at 0.0010 s, c7 began at 0.0020 s',
-      "    #1 before #0: overwritten: a's write of 1 came when null was over, so c7, which observed null, comes before it",
+      expect.stringMatching(/^ {4}#1 before #0: overwritten: a's write of 1 .* c7, which observed null/),
     ]);
   });
 
@@ -242,20 +242,20 @@ describe('bad input exits with code 2 and one line that names the location', () 
     ['an unknown format', '\n\nhello', 'bad.txt:3: got "hello", expected JSON lines, EDN or a log'],
     ['half a JSON object', `${STALE[0]}\n{"type":`, 'bad.txt:2: got "{\\"type\\":", expected one JSON object'],
     ['an unknown type', '{"type":"start"}', 'bad.txt:1: type: got "start", expected invoke, ok, fail or info'],
-    ['an empty client', '{"type":"invoke","f":"read","process":""}', 'bad.txt:1: process: got "", expected a text'],
+    ['an empty client', '{"type":"invoke","f":"read","process":""}', 'bad.txt:1: process: got "", expected a string'],
     ['no operation name', event('"value":1'), 'bad.txt:1: f: got undefined'],
-    ['a completion out of nowhere', STALE[1] as string, 'bad.txt:1: got "write", expected an invocation of it before'],
+    [
+      'a completion without an invocation',
+      STALE[1] as string,
+      'bad.txt:1: got "write", expected an earlier invocation',
+    ],
     [
       'another completion',
       `${STALE[0]}\n{"type":"ok","client":"a","f":"read"}`,
       'bad.txt:2: got "read", expected the completion of a\'s write of line 1',
     ],
     ['two operations at once', `${STALE[0]}\n${STALE[0]}`, "expected the completion of a's write of line 1 first"],
-    [
-      'a number that JSON cannot carry',
-      event('"f":"write","value":9007199254740993'),
-      'expected whole numbers up to 2^53',
-    ],
+    ['a number that JSON cannot carry', event('"f":"write","value":9007199254740993'), 'expected integers up to 2^53'],
     [
       'an operation that ends before it begins',
       '{"client":"a","f":"read","outcome":"ok","invoked":5,"completed":4}',
@@ -267,21 +267,21 @@ describe('bad input exits with code 2 and one line that names the location', () 
       'bad.txt:2: got',
     ],
     [
-      'a clock now and then',
+      'timestamps on only some events',
       `${STALE[0]}\n{"type":"ok","client":"a","f":"write","at":5}`,
-      'an instant with every event, or with none',
+      'a timestamp on every event, or on none',
     ],
     [
       'an operation that the model does not have',
       STALE.join('\n').replaceAll('read', 'pop'),
-      'bad.txt:3: f: got "pop", expected one of read, write, cas, which the model register has',
+      'bad.txt:3: f: got "pop", expected one of read, write, cas (the operations of the model register)',
     ],
     ['EDN without an end', '[{:process 0', 'bad.txt:1: got "[", expected a closing ] before the end'],
     ['EDN with a wrong bracket', '[\n{:process 0)', 'bad.txt:2: got ")", expected }, for the { of line 2'],
     ['an EDN map with half an entry', '{:process}', 'expected a value for every key'],
     ['an EDN text without an end', '[\n"abc', 'bad.txt:2: got "\\"abc", expected a closing "'],
     ['a number that is none', '[1x]', 'got "1x", expected a number'],
-    ['EDN that is no history', '[1 2]', 'expected a map with :process, :type'],
+    ['EDN that is not a history', '[1 2]', 'expected a map with :process, :type'],
     ['a log line in pieces', 'INFO  jepsen.util - 0\t:invoke\t:write\t1\nINFO  jepsen.util - 0\t:ok', 'bad.txt:2: got'],
     [
       'a compare-and-set of one value',
@@ -303,7 +303,7 @@ describe('bad input exits with code 2 and one line that names the location', () 
     [['missing.jsonl', '-m', 'register'], 'history: got "missing.jsonl", expected a readable file (no such file)'],
     [
       ['-m', 'register', fileURLToPath(new URL('../../sim/base', import.meta.url))],
-      'a folder with files that end with .jsonl',
+      'a folder with files that end in .jsonl',
     ],
     [['--modle', 'x', 'y'], 'did you mean --model?'],
     [[], 'check-history needs <files..>'],
@@ -319,7 +319,7 @@ describe('bad input exits with code 2 and one line that names the location', () 
       '--initial: got 1, expected a model that has an initial value',
     );
     expect((await checkHistory(path, '-m', 'counter', '--initial', '"x"')).err).toContain(
-      '--initial: got "x", expected a whole number',
+      '--initial: got "x", expected an integer',
     );
   });
 

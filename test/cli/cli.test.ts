@@ -150,7 +150,7 @@ describe('the built command line', () => {
     writeFileSync(join(folder, 'wide.ts'), Buffer.from(`\ufeff${text}`, 'utf16le'));
     expect(orrery('run', 'wide.ts').code).toBe(0);
     writeFileSync(join(folder, 'latin.ts'), Buffer.from(text, 'latin1'));
-    expect(orrery('run', 'latin.ts')).toMatchObject({ code: 2, err: expect.stringContaining('save it as UTF-8') });
+    expect(orrery('run', 'latin.ts')).toMatchObject({ code: 2, err: expect.stringContaining('Save it as UTF-8') });
   });
 
   test('writes quick reports without a trace, which can also be replayed', () => {
@@ -171,10 +171,10 @@ describe('the built command line', () => {
     [['run', 'no-such-*'], 4, 'no scenario matches no-such-*'],
     [['rnu'], 2, 'Did you mean run?'],
     [['run', '--sede', 'x'], 2, 'did you mean --seed?'],
-    [['run', 'split-brain', '--param', 'nodes=many'], 2, 'params.nodes: got "many", expected a whole number'],
+    [['run', 'split-brain', '--param', 'nodes=many'], 2, 'params.nodes: got "many", expected an integer'],
     [['run', 'split-brain', '--param', 'nodes'], 2, '--param: got "nodes", expected name=value'],
     [['run', 'split-brain', '--reporter', 'htlm'], 2, 'did you mean html?'],
-    [['run', 'split-brain', '--seed', ''], 2, '--seed: got "", expected a non-empty text'],
+    [['run', 'split-brain', '--seed', ''], 2, '--seed: got "", expected a non-empty string'],
     [['run', 'missing.ts'], 2, 'scenario file: got "missing.ts", expected an existing file'],
     [['replay', 'missing.json'], 2, 'repro file: got "missing.json", expected a readable file (no such file)'],
     [['replay', '.'], 2, 'it is a folder'],
@@ -204,7 +204,7 @@ describe('the built command line', () => {
     expect((await attempt(['search', two])).err).toMatch(/one scenario, not 2: \S*two\.mjs#a, \S*two\.mjs#b/);
     expect(await attempt(['run', `${two}#c`])).toMatchObject({
       code: 2,
-      err: expect.stringContaining('after # one of a, b'),
+      err: expect.stringContaining('after #, one of a, b'),
     });
     expect((await attempt(['search', `${two}#b`, '--jobs', '0'])).err).not.toContain('not 2');
   });
@@ -213,20 +213,20 @@ describe('the built command line', () => {
     expect(orrery('run', 'split-brian')).toEqual({
       code: 2,
       out: '',
-      err: 'orrery: there is no scenario "split-brian": did you mean split-brain?\n',
+      err: 'orrery: unknown scenario "split-brian": did you mean split-brain?\n',
     });
   });
 
   test.each([
     ['syntax error', 'export default {', 'bad.ts:1:17: Expected identifier'],
-    ['no scenario', 'export default 5;', 'default export: got 5, expected a scenario made with defineScenario'],
-    ['an error of its own', 'throw new Error("mine");', 'mine'],
+    ['no scenario', 'export default 5;', 'default export: got 5, expected a scenario created with defineScenario'],
+    ['a thrown error', 'throw new Error("mine");', 'mine'],
     [
       'a wrong scenario',
       `import { defineScenario } from 'orrery'; export default defineScenario({ name: 'X' });`,
       'scenario.name: got "X"',
     ],
-    ['an unknown door', `import 'orrery/engine';`, 'there is no orrery/engine'],
+    ['an unknown subpath', `import 'orrery/engine';`, 'cannot resolve orrery/engine'],
   ])('a scenario file with %s exits with code 2 and one line', (_what, text, message) => {
     const result = orrery('run', file('bad.ts', text));
     expect(result).toMatchObject({ code: 2, err: expect.stringContaining(message) });
@@ -272,12 +272,12 @@ describe('a repro of a custom scenario', () => {
     cpSync(join(folder, 'moved/second/found', NAME), join(folder, 'mail', NAME));
     expect(orreryIn('moved/second', 'replay', `../../mail/${NAME}`)).toMatchObject({
       code: 0,
-      err: expect.stringContaining('scenario scenes/ticks.ts: ../scenes/ticks.ts, seen from the repro, is not there'),
+      err: expect.stringContaining('using scenario scenes/ticks.ts, because ../scenes/ticks.ts does not exist'),
     });
     expect(orrery('replay', `mail/${NAME}`)).toMatchObject({
       code: 2,
       err: expect.stringContaining(
-        `mail/${NAME}: file: got "../scenes/ticks.ts", expected a file that holds the scenario mine: there is none at scenes/ticks.ts, ticks.ts; name it with --scenario`,
+        `mail/${NAME}: file: got "../scenes/ticks.ts", expected a file that defines the scenario mine: found none at scenes/ticks.ts, ticks.ts; specify it with --scenario`,
       ),
     });
     const named = ['--scenario', 'moved/second/scenes/ticks.ts'];
@@ -289,7 +289,7 @@ describe('a repro of a custom scenario', () => {
   });
 
   test.each([
-    ['cut short', (text: string) => text.slice(0, -20), 'expected JSON ('],
+    ['truncated', (text: string) => text.slice(0, -20), 'expected JSON ('],
     [
       'of another version',
       (text: string) => text.replace('"schemaVersion": 2', '"schemaVersion": 3'),
@@ -300,7 +300,7 @@ describe('a repro of a custom scenario', () => {
       (text: string) => text.replace('"digest": "', '"digest": "x'),
       'expected 16 hexadecimal digits',
     ],
-    ['with a kind of fault', (text: string) => text.replace('"crash"', '"crush"'), 'did you mean "crash"?'],
+    ['with an unknown kind of fault', (text: string) => text.replace('"crash"', '"crush"'), 'did you mean "crash"?'],
     ['without a seed', (text: string) => text.replace('"seed"', '"sead"'), 'bent.json.seed: got undefined'],
   ])('%s exits with code 2 and names the field, the value and the expectation', async (_how, bend, message) => {
     const path = join(folder, 'bent.json');

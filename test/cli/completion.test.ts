@@ -51,6 +51,8 @@ describe('completion offers', () => {
     [['run', '--se'], ['--seed']],
     [['run', 'split-brain', '--seed', 'a', '--se'], []],
     [['search', '--no-m'], ['--no-minimise']],
+    [['search', 'split-brain', '--no-sh'], ['--no-shrink']],
+    [['sweep', 'split-brain', '--fig'], ['--figure']],
     [
       ['run', '--pages', ''],
       ['recorded', 'seed', 'quick'],

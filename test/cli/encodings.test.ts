@@ -27,7 +27,9 @@ describe('a fault file', () => {
   });
 
   test('in a Windows code page is rejected', () => {
-    expect(() => readFaults(save(Buffer.from(text, 'latin1')))).toThrow(/--faults: got ".*", expected text in UTF-8/);
+    expect(() => readFaults(save(Buffer.from(text, 'latin1')))).toThrow(
+      /--faults: got ".*", expected UTF-8 or UTF-16 text/,
+    );
   });
 });
 

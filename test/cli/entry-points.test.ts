@@ -15,7 +15,7 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 const FLAT = `import { crash, defineScenario, holds, linearizable, register, s } from 'orrery';
 import { client, closedLoop, kvOperations, kvStore } from 'orrery/models';`;
 
-const ROOMS = `import { defineScenario, holds, s } from 'orrery';
+const SUBPATHS = `import { defineScenario, holds, s } from 'orrery';
 import { linearizable, register } from 'orrery/check';
 import { crash } from 'orrery/faults';
 import { client, closedLoop, kvOperations } from 'orrery/models/client';
@@ -62,7 +62,7 @@ const digestOf = (path: string): string | undefined =>
 test('a scenario has the same digest whether it imports from the main entry points or from subpaths', () => {
   const digest = digestOf(file('flat.ts', FLAT));
   expect(digest).toMatch(/^[0-9a-f]{16}$/);
-  expect(digestOf(file('rooms.ts', ROOMS))).toBe(digest);
+  expect(digestOf(file('rooms.ts', SUBPATHS))).toBe(digest);
 });
 
 test('a scenario in another copy of the package runs on the invoked engine', () => {
@@ -85,7 +85,7 @@ test('a bundled scenario that was copied elsewhere gets an import hint', async (
   mkdirSync(join(folder, 'elsewhere'));
   expect(await attempt(['run', file('elsewhere/copied.ts', INSIDE)])).toMatchObject({
     code: 2,
-    err: expect.stringContaining("there is no ../sim/index.ts: outside of Orrery's own folders, import from 'orrery'"),
+    err: expect.stringContaining("cannot resolve ../sim/index.ts: outside Orrery's source tree, import from 'orrery'"),
   });
 });
 
@@ -96,19 +96,19 @@ test('an error in an imported file is reported with that file’s name', async (
 });
 
 test('the report of a scenario that imports from subpaths includes the simulator', () => {
-  orrery('run', file('paged.ts', ROOMS), '--reporter', 'html');
+  orrery('run', file('paged.ts', SUBPATHS), '--reporter', 'html');
   expect(readFileSync(join(folder, 'stored-stored.html'), 'utf8')).toContain('id="engine"');
 });
 
 test('a search in worker threads runs a scenario that imports from subpaths', () => {
-  const said = orrery('search', file('searched.ts', ROOMS), '--schedules', '4', '--jobs', '2');
+  const said = orrery('search', file('searched.ts', SUBPATHS), '--schedules', '4', '--jobs', '2');
   expect(said).toContain('4 schedules: 4 held');
 });
 
 test.each([
-  ['orrery/models/rafts', 'there is no orrery/models/rafts: did you mean orrery/models/raft?'],
-  ['orrery/models/blockchain', 'there is no orrery/models/blockchain: import from orrery/models/applications, '],
-  ['orrery/engine', 'there is no orrery/engine: import from orrery, orrery/faults, '],
+  ['orrery/models/rafts', 'cannot resolve orrery/models/rafts: did you mean orrery/models/raft?'],
+  ['orrery/models/blockchain', 'cannot resolve orrery/models/blockchain: import from orrery/models/applications, '],
+  ['orrery/engine', 'cannot resolve orrery/engine: import from orrery, orrery/faults, '],
 ])('an import of %s is rejected with the available subpaths', async (door, message) => {
   const path = file('lost.ts', `import '${door}';`);
   expect(await attempt(['run', path])).toMatchObject({ code: 2, err: expect.stringContaining(message) });

@@ -33,9 +33,9 @@ describe('orrery sweep', () => {
     ];
     const [once, again] = [await orrery(...words), await orrery(...words)];
     expect(once.code).toBe(0);
-    expect(once.err).toContain('seed s · lease-drift · 4 places × 2');
+    expect(once.err).toContain('seed s · lease-drift · 4 configurations × 2');
     const lines = once.out.split('\n');
-    expect(lines[0]).toMatch(/^ +term +driftPpm +ok +answers$/);
+    expect(lines[0]).toMatch(/^ +term +driftPpm +ok +verdicts$/);
     expect(lines.slice(1).map((line) => line.trim().split(/ {2,}/).slice(0, 2))).toEqual([
       ['500 ms', '-300000'],
       ['500 ms', '0'],
@@ -69,13 +69,13 @@ describe('orrery sweep', () => {
 
   test.each([
     [['-g', 'term'], /--grid.*term.*name=v1,v2/],
-    [['-g', 'term=1s,,2s'], /--grid.*between the commas/],
-    [['-g', 'term=1s', '-g', 'term=2s'], /--grid.*term once/],
+    [['-g', 'term=1s,,2s'], /--grid.*between each pair of commas/],
+    [['-g', 'term=1s', '-g', 'term=2s'], /--grid.*term only once/],
     [['-g', 'terms=1s'], /grid\.terms.*did you mean "term"/],
-    [['-g', 'driftPpm=0..-5:1'], /--grid.*from at most to/],
+    [['-g', 'driftPpm=0..-5:1'], /--grid.*from <= to/],
     [['-r', 'cvs'], /--reporter.*did you mean csv/],
-    [['-r', 'csv', '-r', 'json'], /--reporter.*one on stdout/],
-    [['-f', 'goodputs'], /figures.*goodputs.*did you mean "goodput"/],
+    [['-r', 'csv', '-r', 'json'], /--reporter.*one reporter on stdout/],
+    [['-f', 'goodputs'], /metrics.*goodputs.*did you mean "goodput"/],
     [['-n', '0.5'], /replications.*0\.5/],
     [['--warm-up', 'soon'], /warmUp.*soon/],
   ])('rejects %j with exit code 2', async (words, message) => {
@@ -92,7 +92,7 @@ describe('orrery compare', () => {
     const lines = out.split('\n');
     expect(lines[0]).toMatch(/lease-drift +lease-drift-fenced +difference +lease-drift-fenced is$/);
     expect(lines[1]).toMatch(/^ok .* (higher|lower|the same|not shown to differ)$/);
-    expect(lines[2]).toMatch(/^answers +2 violated +2 held/);
+    expect(lines[2]).toMatch(/^verdicts +2 violated +2 held/);
   });
 
   test('compares a scenario with itself under other parameters', async () => {
@@ -129,7 +129,7 @@ describe('orrery capacity', () => {
   test('exits with code 1 if even the lowest load misses them', async () => {
     const { code, out } = await orrery(...words, '--slo', 'latency.p50 <= 1us');
     expect(code).toBe(1);
-    expect(out).toContain('not even rate = 1 meets the objectives');
+    expect(out).toContain('missed even at rate = 1');
   });
 
   test('names an invalid objective', async () => {

@@ -17,6 +17,6 @@ test.each(['1', '2'])('verdicts are still printed when the disk is full (threads
   );
   rmSync(folder, { recursive: true });
   expect(stdout).toContain('2 runs: 2 as expected');
-  expect(stderr).toMatch(/orrery: output: got .*, expected a place that can be written \(EFBIG.* \(and \d+ more\)/);
+  expect(stderr).toMatch(/orrery: output: got .*, expected a writable path \(EFBIG.* \(and \d+ more\)/);
   expect(status).toBe(2);
 });

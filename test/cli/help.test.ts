@@ -81,7 +81,7 @@ test.each([
   '- { slow: db, by: 3x }',
   'crash db at 2s',
 ])('--faults %s is rejected with an example of the JSON syntax', async (faults) => {
-  expect(await attempt(['run', 'split-brain', '--faults', faults])).toMatchObject({
+  expect(await attempt(['run', 'split-brain', `--faults=${faults}`])).toMatchObject({
     code: 2,
     err: expect.stringMatching(/^orrery: --faults: .*"kind":"crash"/),
   });

@@ -37,12 +37,12 @@ describe('without --model', () => {
   test.each([
     ['locks, which may have an owner or not', events(['acquire'], ['release'])],
     ['reads alone', events(['read', undefined, 1])],
-    ['additions that nobody reads', events(['add', 1])],
+    ['additions without reads', events(['add', 1])],
     ['operations of two objects', events(['enqueue', 1], ['write', 1])],
   ])('%s are rejected as ambiguous', async (_name, text) => {
     const { code, err } = await checkHistory(file('open.jsonl', text));
     expect(code).toBe(2);
-    expect(err).toMatch(/--model: got undefined, expected one of register, .*do not tell which/);
+    expect(err).toMatch(/--model: got undefined, expected one of register, .*cannot be inferred/);
   });
 });
 

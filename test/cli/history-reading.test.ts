@@ -107,7 +107,7 @@ describe('timestamps take precedence over line order when they disagree', () => 
   ])('concatenated logs of two clients, ordered by %s', async (_name, instant) => {
     const { code, out } = await check(histories.file('joined.jsonl', joined(instant)));
     expect(code).toBe(1);
-    expect(out).toContain('the lines are not in the order of their instants');
+    expect(out).toContain('the lines are not in time order');
   });
 
   test('nanoseconds since 1970 stay distinct', async () => {
@@ -133,7 +133,7 @@ describe('timestamps take precedence over line order when they disagree', () => 
       ),
     );
     expect(code).toBe(0);
-    expect(out).toContain('neither a number nor a date: the order of the lines counts');
+    expect(out).toContain('neither a number nor a date: the line order is used');
   });
 
   test('timestamps without a unit are reported in seconds', async () => {
@@ -150,7 +150,7 @@ describe('timestamps take precedence over line order when they disagree', () => 
     const text = joined((n) => (n === 0 ? {} : { time: n }));
     expect(await check(histories.file('gaps.jsonl', text))).toMatchObject({
       code: 2,
-      err: expect.stringContaining('gaps.jsonl:5: got 0.002, expected an instant with every event'),
+      err: expect.stringContaining('gaps.jsonl:5: got 0.002, expected a timestamp on every event'),
     });
   });
 });
@@ -208,7 +208,7 @@ describe('encodings', () => {
     const windows = bytes.map((byte) => (byte === 'X'.charCodeAt(0) ? 0xe4 : byte));
     expect(await check(save('windows.jsonl', windows))).toMatchObject({
       code: 2,
-      err: expect.stringContaining('expected text in UTF-8 or UTF-16, and line 2 is in neither'),
+      err: expect.stringContaining('expected UTF-8 or UTF-16 text, but line 2 is neither'),
     });
   });
 
@@ -286,10 +286,10 @@ describe('an initial value that the reads imply is suggested', () => {
     [
       'a register',
       events(['read', undefined, 0], ['write', 1, undefined]),
-      'taken to be null; if it was 0, as the reads suggest, say --initial 0',
+      'assumed to be null; if it was 0, as the reads suggest, pass --initial 0',
     ],
     ['a register that is compared first', events(['cas', [0, 1], undefined]), '--initial 0'],
-    ['a counter', events(['read', undefined, 5], ['add', 1, undefined]), 'taken to be 0; if it was 5'],
+    ['a counter', events(['read', undefined, 5], ['add', 1, undefined]), 'assumed to be 0; if it was 5'],
     [
       'registers in transactions',
       events(
@@ -306,7 +306,7 @@ describe('an initial value that the reads imply is suggested', () => {
           ],
         ],
       ),
-      'taken to be null; if it was 0, as the reads suggest, say --initial 0',
+      'assumed to be null; if it was 0, as the reads suggest, pass --initial 0',
     ],
     ['a text', events(['get', undefined, 'x'], ['append', 'y', undefined]), `--initial '"x"'`],
   ])('%s', async (_name, text, message) => {
@@ -329,7 +329,7 @@ describe('an initial value that the reads imply is suggested', () => {
       histories.file('text.jsonl', events(['write', 1, undefined], ['read', undefined, '1'])),
     );
     expect(code).toBe(1);
-    expect(out).toContain('"1" was read where 1 was written: a text is no number');
+    expect(out).toContain('"1" was read where 1 was written; a string does not equal a number');
   });
 
   test('unless it would not change the verdict', async () => {

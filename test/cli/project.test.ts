@@ -80,7 +80,7 @@ describe('names', () => {
 
   test('in the project take precedence over bundled ones, with a notice', () => {
     const { err, out } = orrery(own, 'run', 'canary');
-    expect(err).toContain('canary names the project’s own here; --bundled asks for the bundled');
+    expect(err).toContain('using the project’s scenario canary; pass --bundled for the bundled one');
     expect(out).toContain('PASSED');
     expect(orrery(own, 'run', 'canary', '--bundled').out).toContain('EXPECTED FAILURE');
   });
@@ -120,16 +120,17 @@ describe('a configuration', () => {
     });
     const { code, out, err } = orrery(join(folder, 'designs'), 'run');
     expect({ code, ran: ranIn(out) }).toEqual({ code: 0, ran: ['a'] });
-    expect(err).toContain(`pages ${join('..', 'seen', 'index.html')}`);
+    expect(err).toContain(`HTML reports: ${join('..', 'seen', 'index.html')}`);
     expect(orrery(folder, 'run', '--reporter', 'list').err).not.toContain('pages');
   });
 
   test.each([
     ['{ "scenario": "a" }', 'orrery.config.json.scenario: got "a", expected one of the fields scenarios, '],
-    ['{ "scenarios": [] }', 'orrery.config.json.scenarios: got [], expected a pattern of files'],
+    ['{ "scenarios": [] }', 'orrery.config.json.scenarios: got [], expected a glob'],
     ['{ "reporters": ["htlm"] }', 'did you mean "html"?'],
     ['{ "jobs": 0 }', 'orrery.config.json.jobs: got 0'],
     ['{ "limit": "soon" }', 'orrery.config.json.limit: got "soon"'],
+    ['{ "timeout": "soon" }', 'orrery.config.json.timeout: got "soon"'],
     ['{ "out": 3 }', 'orrery.config.json.out: got 3'],
     ['{ "pages": "all" }', 'orrery.config.json.pages: got "all"'],
     ['[', 'JSON'],
@@ -144,6 +145,6 @@ describe('a configuration', () => {
 
   test('without scenario files does not fall back to the bundled ones', () => {
     const folder = folderWith({ 'orrery.config.json': '{}' });
-    expect(orrery(folder, 'run')).toMatchObject({ code: 4, out: '', err: expect.stringContaining('no scenarios yet') });
+    expect(orrery(folder, 'run')).toMatchObject({ code: 4, out: '', err: expect.stringContaining('has no scenarios') });
   });
 });

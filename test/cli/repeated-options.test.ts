@@ -20,7 +20,7 @@ describe('an option that takes one value', () => {
     const { code, err } = await attempt(args);
     expect({ code, err }).toEqual({
       code: 2,
-      err: `orrery: ${message}, expected one value: it was given several times`,
+      err: `orrery: ${message}, expected one value, but the option was repeated`,
     });
   });
 });
@@ -28,7 +28,7 @@ describe('an option that takes one value', () => {
 test('a repeatable option may be given several times', async () => {
   const params = ['--param', 'clients=3', '-p', 'nodes=many'];
   const { err } = await attempt(['run', 'split-brain', '--reporter', 'silent', '--reporter', 'list', ...params]);
-  expect(err).not.toContain('several times');
+  expect(err).not.toContain('was repeated');
 });
 
 test('a flag may be given several times', async () => {

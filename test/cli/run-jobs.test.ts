@@ -148,18 +148,18 @@ describe('several scenarios', () => {
     expect(code).toBe(2);
     expect(out).toContain('build: got "a promise"');
     expect(out).toContain('scenario no-list: checks: got {');
-    expect(out).toMatch(/host\.ts:\d+: build threw Error: setInterval\(\) would go off when the run is over/);
+    expect(out).toMatch(/host\.ts:\d+: build threw Error: setInterval\(\) would fire after the run has ended/);
     expect(out).toMatch(/host\.ts:\d+: build threw Error: process\.exit\(0\) would end the other scenarios too/);
-    expect(out).toMatch(/host\.ts:\d+: a promise that nobody awaits was rejected with Error: lost/);
+    expect(out).toMatch(/host\.ts:\d+: unhandled promise rejection: Error: lost/);
     expect(out).toContain('✓ sound');
     expect(Object.keys(files)).toEqual(expect.arrayContaining(['all.json', 'all.xml', 'orrery-report/index.html']));
   });
 
   test.each(['1', '2'])('continue when one never returns (threads: %s)', (jobs) => {
     writeFileSync(join(folder, 'stuck.ts'), MANY.replace('process.exit(7)', '{ for (;;); }'));
-    const { code, out } = orrery('run', '../stuck.ts', '--jobs', jobs, '--limit', '1s');
+    const { code, out } = orrery('run', '../stuck.ts', '--jobs', jobs, '--timeout', '1s');
     expect(code).toBe(2);
-    expect(out).toContain('the run did not end within 1s; --limit gives it another time');
+    expect(out).toContain('the run did not end within 1s; use --timeout to allow more time');
     expect(out).toContain('✓ last');
   });
 
@@ -167,7 +167,7 @@ describe('several scenarios', () => {
     writeFileSync(join(folder, 'dying.ts'), MANY.replace('process.exit(7)', 'process.reallyExit(7)'));
     const { code, out } = orrery('run', '../dying.ts', '--jobs', '2');
     expect(code).toBe(2);
-    expect(out).toContain('its thread died in the middle of the run: exit code 7');
+    expect(out).toContain('the worker thread died during the run: exit code 7');
     expect(out).toContain('✓ last');
   });
 
@@ -222,7 +222,7 @@ describe('several scenarios', () => {
   test('need at least one thread', async () => {
     expect(await attempt(['run', 'split-brain', '--jobs', '0'])).toMatchObject({
       code: 2,
-      err: expect.stringContaining('--jobs: got 0, expected a whole number of at least 1'),
+      err: expect.stringContaining('--jobs: got 0, expected an integer of at least 1'),
     });
   });
 });

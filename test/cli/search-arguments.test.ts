@@ -8,12 +8,12 @@ import { crash, orderRules, schedule, type Finding } from '../../sim/index.ts';
 import { attempt } from '../support/attempt-command.ts';
 
 test.each([
-  [['--schedules', '1e17'], '--schedules: got 100000000000000000, expected a whole number of at least 1 and at most'],
+  [['--schedules', '1e17'], '--schedules: got 100000000000000000, expected an integer of at least 1 and at most'],
   [['--jobs', 'Infinity'], '--jobs: got Infinity'],
   [['--budget', 'Infinity'], '--budget: got Infinity'],
   [['--futures', 'Infinity'], '--futures: got Infinity'],
   [['--no-minimise', '--budget', '-1'], '--budget: got -1'],
-  [['--profile', 'crashes', '--profile', 'crashes'], '--profile: got "crashes", expected each profile once'],
+  [['--profile', 'crashes', '--profile', 'crashes'], '--profile: got "crashes", expected each profile only once'],
 ])('orrery search rejects %j', async (args, message) => {
   const { code, err } = await attempt(['search', 'split-brain', ...args]);
   expect({ code, err }).toEqual({ code: 2, err: expect.stringContaining(message) });
@@ -27,11 +27,11 @@ describe('the note on how shrinking ended', () => {
   });
 
   test('counts the verification runs too', () => {
-    expect(note('budget', 8)).toContain('8 runs, with those that verify the result');
+    expect(note('budget', 8)).toContain('8 runs, including verification');
   });
 
   test('reports an interruption before shrinking', () => {
-    expect(note('stopped', 3)).toContain('interrupted before it was minimised');
+    expect(note('stopped', 3)).toContain('interrupted before shrinking');
   });
 });
 
@@ -52,13 +52,13 @@ describe('a search file', () => {
   test.each([
     [['seed'], 's', 'none'],
     [['coverage'], undefined, 'a.json: coverage: got undefined, expected an object'],
-    [['events'], -1, 'a.json: events: got -1, expected a whole number of at least 0'],
-    [['events'], 1.5, 'a.json: events: got 1.5, expected a whole number of at least 0'],
+    [['events'], -1, 'a.json: events: got -1, expected an integer of at least 0'],
+    [['events'], 1.5, 'a.json: events: got 1.5, expected an integer of at least 0'],
     [['findings'], {}, 'a.json: findings: got {}, expected a list'],
     [
       ['findings', '0', 'inevitability'],
       { x: 1 },
-      'a.json: findings.0.inevitability.points: got undefined, expected it to be there',
+      'a.json: findings.0.inevitability.points: got undefined, expected a value (the field is required)',
     ],
     [['parts'], [{ number: 9, of: 3 }], 'a.json: parts.0: got "9/3", expected i/n with 1 ≤ i ≤ n'],
     [['parts'], [{ number: 0, of: 0 }], 'a.json: parts.0: got "0/0", expected i/n with 1 ≤ i ≤ n'],
@@ -68,7 +68,7 @@ describe('a search file', () => {
         { number: 1, of: 2 },
         { number: 1, of: 2 },
       ],
-      'a.json: parts.1: got "1/2", expected each shard once',
+      'a.json: parts.1: got "1/2", expected each shard only once',
     ],
   ])('with %j: %j is rejected with the field, the value and the expectation', (path, value, message) => {
     expect(refusal(path, value)).toBe(message);

@@ -102,10 +102,10 @@ describe('a search', () => {
     'continues when a schedule kills or hangs its worker, and names the schedule: %s',
     (name, limit, schedules, why) => {
       const drawn = ['--schedules', String(schedules)];
-      const { code, out, err } = search(`${name}.ts`, ...common, ...drawn, '--limit', limit, '--out', name);
+      const { code, out, err } = search(`${name}.ts`, ...common, ...drawn, '--timeout', limit, '--out', name);
       expect(code).toBe(1);
       const [, index, seed] = /beats, schedule (\d+) \(seed (x\/\d+)\): it /.exec(err) ?? [];
-      expect(err).toContain(`it ${why}: its worker was ended`);
+      expect(err).toContain(`it ${why}, so its worker was terminated`);
       expect(out).toContain('✗ n1 is never down');
       expect(out).toContain('✗ the run ends without an error: it ');
       expect(out).toContain(
@@ -129,9 +129,9 @@ describe('a search', () => {
 
   test('of orders names a scenario that hangs, and keeps earlier findings', () => {
     const found = ['--faults', CRASH, '--out', 'endless'];
-    const { code, err } = search('endless.ts', '--order', 'random', '--seed', 'x', '--limit', '1s', ...found);
+    const { code, err } = search('endless.ts', '--order', 'random', '--seed', 'x', '--timeout', '1s', ...found);
     expect(code).toBe(2);
-    expect(err).toMatch(/orrery: beats: after \d+ orders a run did not end within 1s; what was found before is in/);
+    expect(err).toMatch(/orrery: beats: after \d+ orders a run did not end within 1s; earlier findings are in/);
     expect(readdirSync(join(folder, 'endless'))).toContainEqual(
       expect.stringMatching(/^beats-x-random-\w+\.orders-1\.repro\.json$/),
     );
@@ -140,7 +140,7 @@ describe('a search', () => {
   test.each([[['--profile', 'crashes']], [['--order', 'random']]])(
     'names a scenario that hangs while building its world: %j',
     (how) => {
-      const { code, err } = search('unbuilt.ts', '--limit', '1s', '--out', 'unbuilt', ...how);
+      const { code, err } = search('unbuilt.ts', '--timeout', '1s', '--out', 'unbuilt', ...how);
       expect(code).toBe(2);
       expect(err).toMatch(/orrery: beats: .*did not end within 1s/);
     },
@@ -154,11 +154,11 @@ describe('a search', () => {
       replayed,
       '--scenario',
       join(folder, 'unbuilt.ts'),
-      '--limit',
+      '--timeout',
       '1s',
     ]);
     expect(code).toBe(2);
-    expect(err).toContain('beats: the run did not end within 1s; --limit gives it another time');
+    expect(err).toContain('beats: the run did not end within 1s; use --timeout to allow more time');
   });
 
   test.each([
@@ -227,14 +227,14 @@ describe('a search', () => {
   });
 
   test.each([
-    ['/dev/null/x', 'a file stands where a folder is needed'],
+    ['/dev/null/x', 'a part of the path is a file, not a folder'],
     ['/proc/foo', 'no such file'],
   ])('does not start if its output is unwritable: --out %s', async (out, why) => {
     for (const order of [[], ['--order', 'pct']]) {
       expect(await attempt(['search', 'split-brain', '--out', out, ...order])).toEqual({
         code: 2,
         out: [],
-        err: `orrery: --out: got "${out}", expected a folder that can be written (${why})`,
+        err: `orrery: --out: got "${out}", expected a writable folder (${why})`,
       });
     }
   });

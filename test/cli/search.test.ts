@@ -194,7 +194,7 @@ describe('orrery search', () => {
     expect(await replayed(repro)).toContain('replay: identical');
     expect(orrery('merge', first, first)).toMatchObject({
       code: 2,
-      err: expect.stringContaining('shard: got "1/2", expected each shard once'),
+      err: expect.stringContaining('shard: got "1/2", expected each shard only once'),
     });
     expect(orrery('merge', first, '--json').err).toContain('1 of 2 shards');
     const shard = summaryIn(first);
@@ -237,7 +237,7 @@ describe('orrery search', () => {
     writeFileSync(join(folder, 'broken.ts'), `${broken}\nfunction boom(): never { throw new Error('boom'); }\n`);
     const { code, out } = orrery('search', 'broken.ts', '--seed', 'x', '--schedules', '20', '--profile', 'crashes');
     expect(code).toBe(1);
-    expect(out).toMatch(/^✗ the run ends without an error: Error: boom {2}seed x\/\d+ {2}broke off/m);
+    expect(out).toMatch(/^✗ the run ends without an error: Error: boom {2}seed x\/\d+ {2}ended with an error/m);
     const command = /replay {3}orrery (run .*)/.exec(out)?.[1] as string;
     expect(orrery(...command.split(' '))).toMatchObject({ code: 2, err: expect.stringContaining('boom') });
   });
@@ -245,7 +245,7 @@ describe('orrery search', () => {
   test('shows when a failure became inevitable in the terminal, the search file and the report', () => {
     const common = ['search', 'pair.ts', '--seed', 'x', '--schedules', '20', '--profile', 'crashes'];
     const { out } = orrery(...common, '--jobs', '2', '--futures', '2', '--out', 'futures');
-    expect(out).toMatch(/future {3}[▁-█]{9} {2}\w.*\n.*9 instants from 0\.0000 s to \d+\.\d+ s, 2 futures each/);
+    expect(out).toMatch(/[▁-█]{9} {2}\w.*\n.*9 points from 0\.0000 s to \d+\.\d+ s, 2 runs each/);
     const [finding] = summaryIn('futures/pair-x-crashes.search.json').findings;
     expect(finding?.inevitability).toMatchObject({ runs: 18, complete: true });
     const page = readFileSync(join(folder, 'futures/pair-x-crashes.search.html'), 'utf8');
@@ -256,7 +256,7 @@ describe('orrery search', () => {
 
   test('its help names every profile', () => {
     const help = orrery('search', '--help').out.replace(/\s+/g, ' ');
-    expect(help).toContain(`taken in turn: ${Object.keys(PROFILES).join(', ')}.`);
+    expect(help).toContain(`Fault profile: ${Object.keys(PROFILES).join(', ')}.`);
   });
 
   test('exits with code 4 if no fault applies to the scenario', () => {
@@ -264,7 +264,7 @@ describe('orrery search', () => {
     writeFileSync(join(folder, 'spared.ts'), spared);
     expect(orrery('search', 'spared.ts', '--profile', 'crashes')).toMatchObject({
       code: 4,
-      err: expect.stringContaining('no fault of crashes can strike spared.ts'),
+      err: expect.stringContaining('no fault in the profile crashes applies to spared.ts'),
     });
   });
 
@@ -292,9 +292,9 @@ describe('orrery search', () => {
     const common = ['--seed', 'z', '--schedules', '4', '--jobs', '1', '--check-determinism', '--no-minimise'];
     const leaky = orrery('search', 'leak.ts', ...common);
     expect(leaky.code).toBe(5);
-    expect(leaky.out).toMatch(/✗ not deterministic {2}schedule \d+ runs otherwise in a fresh worker/);
+    expect(leaky.out).toMatch(/✗ not deterministic {2}schedule \d+ diverges in a fresh worker/);
     expect(leaky.out).toMatch(
-      /event \d+ is the first that differs\n.*worn worker .*"beats".*\n.*fresh worker .*"beats"/,
+      /event \d+ is the first that differs\n.*reused worker .*"beats".*\n.*fresh worker .*"beats"/,
     );
     expect(orrery('search', 'pair.ts', ...common).out).toContain('✓ deterministic: 4 schedules');
   });
@@ -303,25 +303,25 @@ describe('orrery search', () => {
     [['search'], 2, 'search needs <scenario>'],
     [['search', 'split-brian'], 2, 'did you mean split-brain?'],
     [['search', 'split-brain', '--shedules', '3'], 2, 'did you mean --schedules?'],
-    [['search', 'split-brain', '--schedules', '0'], 2, '--schedules: got 0, expected a whole number of at least 1'],
+    [['search', 'split-brain', '--schedules', '0'], 2, '--schedules: got 0, expected an integer of at least 1'],
     [['search', 'split-brain', '--jobs', '1.5'], 2, '--jobs: got 1.5'],
     [['search', 'split-brain', '--time', 'soon'], 2, '--time: got "soon"'],
     [['search', 'split-brain', '--shard', '3/2'], 2, '--shard: got "3/2"'],
     [['search', 'split-brain', '--profile', 'crash'], 2, '--profile: got "crash", expected one of crashes'],
     [['search', 'split-brain', '--param', 'nodes=many'], 2, 'params.nodes: got "many"'],
-    [['search', 'split-brain', '--futures', '-1'], 2, '--futures: got -1, expected a whole number of at least 0'],
-    [['search', 'split-brain', '--time', '0s'], 2, '--time: got "0s", expected longer than nothing'],
+    [['search', 'split-brain', '--futures', '-1'], 2, '--futures: got -1, expected an integer of at least 0'],
+    [['search', 'split-brain', '--time', '0s'], 2, '--time: got "0s", expected a duration above 0'],
     [['search', 'split-brain', '--budget', 'x'], 2, '--budget: got'],
     [['search', 'split-brain', '--drops', '1'], 2, '--drops needs --order'],
     [['search', 'split-brain', '--liveness'], 2, '--liveness needs --order'],
     [['search', 'split-brain', '--order', 'dfs'], 2, '--order: got "dfs", expected one of random, pct, exhaustive'],
-    [['search', 'split-brain', '--order', 'pct', '--profile', 'mixed'], 2, '--profile does not go with --order'],
+    [['search', 'split-brain', '--order', 'pct', '--profile', 'mixed'], 2, '--profile cannot be combined with --order'],
     [['search', 'split-brain', '--order', 'random', '--depth', '2'], 2, '--depth needs --order pct'],
     [['search', 'split-brain', '--order', 'pct', '--no-prune'], 2, '--no-prune needs --order exhaustive'],
     [
       ['search', 'split-brain', '--order', 'pct', '--depth', '0'],
       2,
-      '--depth: got 0, expected a whole number of at least 1',
+      '--depth: got 0, expected an integer of at least 1',
     ],
     [['search', 'split-brain', '--order', 'pct', '--latency', '5ms..1ms'], 2, '--latency: got "5ms..1ms"'],
     [['search', 'split-brain', '--order', 'pct', '--faults', 'no.json'], 2, '--faults: got "no.json"'],
@@ -363,7 +363,7 @@ test('an invalid value in an actor is a finding with the node, action and line, 
   const { code, out } = orrery('search', 'empty-draw.ts', '--seed', '1', '--schedules', '6', '--profile', 'crashes');
   expect(code).toBe(1);
   expect(out).toMatch(/empty-draw\.ts:8: n1 \(worker\), booting at .* threw ConfigError: n: got 0/);
-  expect(out).toMatch(/6 schedules: .*broke off/);
+  expect(out).toMatch(/6 schedules: .*ended with an error/);
 });
 
 describe('orrery search --order', () => {
@@ -374,7 +374,7 @@ describe('orrery search --order', () => {
     expect(code).toBe(1);
     expect(out).toContain('✗ each adder counts  seed 1  at 0.0200 s  in 100 of 126 orders');
     expect(out).toMatch(/order {4}1 deviation\n +wake of a2 \(a2@1\) comes before set a1→cell \(a1→cell#2\)/);
-    expect(out).toContain('complete: every order that these rules allow was tried');
+    expect(out).toContain('  complete: every order');
     const [, repro = ''] = /replay {3}orrery replay (\S+)/.exec(out) ?? [];
     const [, page = ''] = /report {3}(\S+)/.exec(out) ?? [];
     expect(await replayed(repro)).toContain('replay: identical');
@@ -398,22 +398,20 @@ describe('orrery search --order', () => {
     const drawn = orrery(...common, '--order', 'pct', '--depth', '2', '--runs', '40', '--out', 'sound');
     expect(drawn.code).toBe(1);
     expect(drawn.out).toContain('40 orders (pct, depth 2)');
-    expect(drawn.out).toMatch(
-      /not complete: orders were drawn, not gone through; one run finds a bug of depth 2 with a chance of at least 1 in \d+/,
-    );
+    expect(drawn.out).toMatch(/not complete: .* bug of depth 2 with a probability of at least 1 in \d+/);
     const bounded = orrery(...common, '--order', 'exhaustive', '--deviations', '0', '--out', 'sound');
-    expect(bounded).toMatchObject({ code: 0, out: expect.stringContaining('there are orders beyond them') });
+    expect(bounded).toMatchObject({ code: 0, out: expect.stringContaining('more orders exist beyond them') });
   });
 
   test('does not report unevaluated liveness checks as held, and evaluates them with --liveness', () => {
     const once = [...common, '--param', 'atOnce=true', '--order', 'exhaustive', '--out', 'progress'];
     const safety = orrery(...once);
-    expect(safety.out).toMatch(/orders \(exhaustive\): \d+ held, progress was not judged/);
-    expect(safety.out).toContain('not judged      the cell is past counting: --liveness judges progress too');
+    expect(safety.out).toMatch(/orders \(exhaustive\): \d+ held, liveness not checked/);
+    expect(safety.out).toContain('not evaluated   the cell is past counting: use --liveness');
     const all = orrery(...once, '--liveness');
     expect(all.code).toBe(1);
     expect(all.out).toContain('✗ the cell is past counting');
-    expect(all.out).not.toContain('not judged');
+    expect(all.out).not.toContain('not evaluated');
   });
 
   test('accepts --faults, and stops when its time is up', () => {
@@ -423,7 +421,7 @@ describe('orrery search --order', () => {
     const unknown = orrery(...common, '--order', 'random', '--faults', faults.replace('a2', 'a9'), '--out', 'crashed');
     expect(unknown).toMatchObject({ code: 2, err: expect.stringContaining('a9') });
     const timed = orrery(...common, '--order', 'random', '--runs', '100000000', '--time', '300ms', '--out', 'timed');
-    expect(timed.out).toContain('not complete: it was ended early');
+    expect(timed.out).toContain('not complete: stopped early');
   });
 });
 

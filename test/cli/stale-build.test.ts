@@ -19,7 +19,7 @@ beforeEach(() => {
   for (const folder of ['sim', 'bench', 'scripts', 'dist']) mkdirSync(join(root, folder));
   writeFileSync(join(root, 'scripts/build.mjs'), '');
   const built = Object.fromEntries(
-    ['bench/base/row.ts', 'sim/run/run.ts', 'sim/world.ts'].map((file) => [file, digestOf(file)]),
+    ['bench/base/row.ts', 'sim/a.ts', 'sim/world.ts'].map((file) => [file, digestOf(file)]),
   );
   for (const file of Object.keys(built)) writeFileSync(join(root, file), file);
   writeFileSync(join(root, 'dist/build.json'), JSON.stringify(built));
@@ -31,19 +31,19 @@ test('a freshly built checkout has no changes', () => {
 });
 
 test('sources that were edited or deleted after the build are listed, but benchmarks are not', () => {
-  write('sim/run/run.ts', 'edited');
+  write('sim/a.ts', 'edited');
   write('bench/base/row.ts', 'edited');
   rmSync(join(root, 'sim/world.ts'));
-  expect(changedSources(root)).toEqual(['sim/run/run.ts', 'sim/world.ts']);
+  expect(changedSources(root)).toEqual(['sim/a.ts', 'sim/world.ts']);
 });
 
 test('a source that was rewritten with the same content is unchanged', () => {
-  write('sim/run/run.ts', 'sim/run/run.ts');
+  write('sim/a.ts', 'sim/a.ts');
   expect(changedSources(root)).toEqual([]);
 });
 
 test('an installed package is never stale', () => {
-  write('sim/run/run.ts', 'edited');
+  write('sim/a.ts', 'edited');
   rmSync(join(root, 'scripts'), { recursive: true });
   expect(changedSources(root)).toEqual([]);
 });

@@ -30,14 +30,17 @@ test('open accepts an invalid design, with a warning', async () => {
   const file = join(scratch, 'Half Done.yaml');
   writeFileSync(file, 'question: </script> What?\nparts: { a: { is: sever } }\n');
   const { code, err } = await orrery('open', file, '--out', scratch);
-  expect([code, err]).toEqual([ExitCode.asExpected, ['warning: Half Done.yaml has 1 problem: the page shows where']]);
+  expect([code, err]).toEqual([
+    ExitCode.asExpected,
+    ['warning: Half Done.yaml has 1 problem; the workbench shows where'],
+  ]);
   expect(designsIn(join(scratch, 'half-done.html'))[0]?.text).toBe(readFileSync(file, 'utf8'));
 });
 
 test('open rejects a file that is not YAML, and writes nothing', async () => {
   const out = join(scratch, 'none');
   const { code, err } = await orrery('open', 'examples/designs/retries.yaml', 'README.md', '--out', out);
-  expect([code, err]).toEqual([ExitCode.usage, [expect.stringContaining('"README.md", expected a YAML document')]]);
+  expect([code, err]).toEqual([ExitCode.usage, [expect.stringContaining('"README.md", expected a YAML design')]]);
   expect(existsSync(out)).toBe(false);
 });
 

@@ -7,7 +7,7 @@ import { client, closedLoop, kvOperations, kvStore } from 'orrery/models';
 
 export default defineScenario({
   name: 'hasty-store',
-  question: 'Does a write survive a crash when nobody waits for the disk?',
+  question: 'Does a write survive a crash without fsync?',
   params: {},
   duration: s(6),
   build({ world }) {

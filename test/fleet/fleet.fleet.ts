@@ -76,7 +76,7 @@ describe('two searches that share a fleet', () => {
       ['beats', 300],
     ] as const;
     const workers = [worker('first'), worker('second')] as const;
-    await Promise.all(workers.map((one) => one.says('looks for searches')));
+    await Promise.all(workers.map((one) => one.says('waiting for searches')));
     const fleet = designs.map(([design, schedules]) =>
       member(checkout(`fleet-${design}`), ...search(design, schedules), '--fleet'),
     );
@@ -106,7 +106,7 @@ test('a killed coordinator resumes and reports the same result', async () => {
   await first.ended;
   const second = member(cwd, ...args);
   expect(await second.ended).toBe(1);
-  expect(second.err).toContain('goes on with what orrery-report/beats-x-crashes.fleet holds');
+  expect(second.err).toContain('resuming from orrery-report/beats-x-crashes.fleet');
   expect(written(cwd)).toEqual(written(join(folder, 'alone-beats')));
 });
 
@@ -114,9 +114,9 @@ test('a worker with a different scenario file reports why it does not join', asy
   const cwd = checkout('changed');
   writeFileSync(join(cwd, 'beats.ts'), BEATS.replace('10_000', '20_000'));
   const changed = member(cwd, 'worker', 'beats.ts', '--jobs', '1');
-  await changed.says('looks for searches');
+  await changed.says('waiting for searches');
   const asked = member(checkout('asked'), ...search('beats', 200), '--fleet');
-  await changed.says('takes no part in a search of beats: another scenario file');
+  await changed.says('skipping the search of beats: different scenario file');
   expect(await asked.ended).toBe(1);
 });
 
@@ -135,7 +135,7 @@ test('a forged or corrupt result is rejected, and the task is sent again', async
   );
   const received = await tasks.ask({ kind: 'repeat', index: 3 }, new AbortController().signal);
   expect(received.answer).toEqual(answer);
-  expect(told).toEqual(Array(2).fill('refused an answer that was forged or damaged, and asked again'));
+  expect(told).toEqual(Array(2).fill('rejected a forged or corrupt result and sent the task again'));
   await worker.close();
   await tasks.end();
   await broker.searches.close();

@@ -57,13 +57,13 @@ describe('a result', () => {
   });
 
   test.each([
-    ['schedules that nobody asked for', { index: 6 }],
+    ['schedules that were not requested', { index: 6 }],
     ['another seed', { seed: 'y/5' }],
     ['a status that there is not', { status: 'fine' }],
-    ['faults that are none', { violated: ['a'], ways: [''], schedule: [{ kind: 'flood' }] }],
+    ['invalid faults', { violated: ['a'], ways: [''], schedule: [{ kind: 'flood' }] }],
     ['a violation without its way', { violated: ['a'], ways: [] }],
-    ['numbers that are none', { events: 'many' }],
-    ['more than there is to say', { extra: 1 }],
+    ['invalid numbers', { events: 'many' }],
+    ['an extra field', { extra: 1 }],
   ])('is rejected with %s', (_what, change) => {
     expect(readResponse(changed(change), task, seed)).toBeUndefined();
   });
@@ -118,21 +118,21 @@ describe('the journal of a coordinator', () => {
 
 describe('no secret is revealed', () => {
   test.each([
-    [{}, 'set ORRERY_FLEET_URL'],
-    [{ ORRERY_FLEET_URL: 'hidden' }, 'ORRERY_FLEET_URL is no address'],
-    [{ ORRERY_FLEET_URL: 'http://user:hidden@hidden' }, 'ORRERY_FLEET_URL is no address'],
-    [{ ORRERY_FLEET_URL: 'redis://hidden/hidden' }, 'the number of its database'],
+    [{}, 'Set ORRERY_FLEET_URL'],
+    [{ ORRERY_FLEET_URL: 'hidden' }, 'ORRERY_FLEET_URL is not a broker address'],
+    [{ ORRERY_FLEET_URL: 'http://user:hidden@hidden' }, 'ORRERY_FLEET_URL is not a broker address'],
+    [{ ORRERY_FLEET_URL: 'redis://hidden/hidden' }, 'must be a database number'],
   ])('by an invalid address: %j', (env, message) => {
     expect(() => fleetAddress(env)).toThrow(message);
     expect(() => fleetAddress(env)).not.toThrow('hidden');
   });
 
   test.each([
-    ['ECONNREFUSED', 'connect ECONNREFUSED hidden:6379', 'nobody listens', false],
-    [undefined, 'WRONGPASS invalid username-password pair', 'refuses the user or the password', true],
+    ['ECONNREFUSED', 'connect ECONNREFUSED hidden:6379', 'connection refused', false],
+    [undefined, 'WRONGPASS invalid username-password pair', 'wrong user name or password', true],
     ['CERT_HAS_EXPIRED', 'certificate of hidden has expired', 'NODE_EXTRA_CA_CERTS', false],
-    ['28P01', 'no role "hidden"', 'refuses the user or the password', true],
-    [undefined, 'what hidden is this?', 'an error without a code', false],
+    ['28P01', 'no role "hidden"', 'wrong user name or password', true],
+    [undefined, 'what hidden is this?', 'unknown error', false],
   ])('by a broker error: %s, %s', (code, message, text, isFinal) => {
     const trouble = classifyBrokerError(Object.assign(new Error(message), code === undefined ? {} : { code }));
     expect(trouble).toEqual({ text: expect.stringContaining(text), isFinal });
