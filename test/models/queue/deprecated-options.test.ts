@@ -30,6 +30,7 @@ function digestOf({ queue, producer, consumer, worker }: Options): string {
       world.node('worker', { actor: queueWorker({ queue: broker, ...worker }) });
       return {};
     },
+    checks: () => [],
   });
   return run(scenario, { seed: 'aliases' }).digest;
 }
