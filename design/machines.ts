@@ -3,7 +3,7 @@ import type { ComponentInstances, Micros } from '../sim/index.ts';
 import { repaired } from '../models/estimates/availability.ts';
 import type { Design, Values } from './core/design.ts';
 import { valueOf } from './core/field.ts';
-import { coresOf, COST, MTBF, MTTR, REGION, ZONES } from './framework/common-fields.ts';
+import { coresOf, COST, MTBF, MTTR, REGION, ZONES } from './framework/standard-fields.ts';
 import type { Component } from './framework/component-type.ts';
 import { isReplicaGroup } from './framework/replication.ts';
 import { componentName } from './framework/site.ts';

@@ -3,7 +3,7 @@ import { ConfigError, type Micros, type NodeRef, type WorldBuilder } from '../..
 import type { Design } from '../core/design.ts';
 import { isSet, valueOf, type Field } from '../core/field.ts';
 import { CONNECTIONS, downstreamCalls } from '../framework/calls.ts';
-import { REGION, ZONES } from '../framework/common-fields.ts';
+import { REGION, ZONES } from '../framework/standard-fields.ts';
 import type { Component } from '../framework/component-type.ts';
 import type { CustomComponent } from '../framework/custom-component.ts';
 import { operatorNode, REPLICAS } from '../framework/replication.ts';

@@ -5,7 +5,7 @@ import { field, valueOf } from '../core/field.ts';
 import { ABSENT, noLimit } from '../core/special-values.ts';
 import { term } from '../core/terms.ts';
 import { after, oneOf } from '../core/value-types.ts';
-import { CAPACITY } from '../framework/common-fields.ts';
+import { CAPACITY } from '../framework/standard-fields.ts';
 import type { ComponentType } from '../framework/component-type.ts';
 import { asNode, defined } from '../framework/site.ts';
 

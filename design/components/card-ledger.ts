@@ -3,7 +3,7 @@ import { cardMerchant } from '../../models/applications/card-merchant.ts';
 import { valueOf } from '../core/field.ts';
 import { term } from '../core/terms.ts';
 import { onlyCall } from '../framework/calls.ts';
-import { timeoutField } from '../framework/common-fields.ts';
+import { timeoutField } from '../framework/standard-fields.ts';
 import type { ComponentType } from '../framework/component-type.ts';
 import { asNode, refOf } from '../framework/site.ts';
 

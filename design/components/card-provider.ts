@@ -3,7 +3,7 @@ import { cardProvider } from '../../models/applications/card-provider.ts';
 import { field, valueOf } from '../core/field.ts';
 import { term } from '../core/terms.ts';
 import { every } from '../core/value-types.ts';
-import { CORES, cpuOf, SERVICE_TIME } from '../framework/common-fields.ts';
+import { CORES, cpuOf, SERVICE_TIME } from '../framework/standard-fields.ts';
 import type { Component, ComponentType } from '../framework/component-type.ts';
 import { asNode, componentsOfType, defined, refOf, type Topology } from '../framework/site.ts';
 

@@ -7,7 +7,7 @@ import { FOREVER, noLimit } from '../core/special-values.ts';
 import { term } from '../core/terms.ts';
 import { after } from '../core/value-types.ts';
 import { CALL_TIMEOUT, onlyCall } from '../framework/calls.ts';
-import { CAPACITY, instancesField } from '../framework/common-fields.ts';
+import { CAPACITY, instancesField } from '../framework/standard-fields.ts';
 import type { ComponentType } from '../framework/component-type.ts';
 import { asNode, refsOf } from '../framework/site.ts';
 

@@ -3,7 +3,7 @@ import { courier } from '../../models/applications/courier.ts';
 import { courierDeliveries } from '../checks/state-readers.ts';
 import { valueOf } from '../core/field.ts';
 import { term } from '../core/terms.ts';
-import { CORES, cpuOf, SERVICE_TIME } from '../framework/common-fields.ts';
+import { CORES, cpuOf, SERVICE_TIME } from '../framework/standard-fields.ts';
 import { exactlyOnceCheck } from '../framework/component-checks.ts';
 import type { ComponentType } from '../framework/component-type.ts';
 import { asNode, refOf } from '../framework/site.ts';

@@ -5,7 +5,7 @@ import { ABSENT } from '../core/special-values.ts';
 import { term } from '../core/terms.ts';
 import { anyText, oneOf } from '../core/value-types.ts';
 import { downstreamCalls } from '../framework/calls.ts';
-import { concurrencyField, CORES, cpuOf, serviceTimeField, sourceField } from '../framework/common-fields.ts';
+import { concurrencyField, CORES, cpuOf, serviceTimeField, sourceField } from '../framework/standard-fields.ts';
 import type { Component, ComponentType } from '../framework/component-type.ts';
 import { viaAll, type Routes } from '../framework/routes.ts';
 import { asNode, defined, refOf } from '../framework/site.ts';

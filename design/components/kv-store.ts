@@ -12,7 +12,7 @@ import { field, isSet, valueOf } from '../core/field.ts';
 import { ABSENT, none } from '../core/special-values.ts';
 import { term } from '../core/terms.ts';
 import { oneOf, yesOrNo } from '../core/value-types.ts';
-import { CORES, cpuOf, optionalServiceTimeField, SHARDS } from '../framework/common-fields.ts';
+import { CORES, cpuOf, optionalServiceTimeField, SHARDS } from '../framework/standard-fields.ts';
 import {
   durabilityCheck,
   linearizabilityCheck,

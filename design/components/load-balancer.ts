@@ -11,7 +11,7 @@ import { field, valueOf } from '../core/field.ts';
 import { ABSENT, never, unlimited } from '../core/special-values.ts';
 import { term } from '../core/terms.ts';
 import { countFromZero, every, oneOf } from '../core/value-types.ts';
-import { INSTANCES, timeoutField } from '../framework/common-fields.ts';
+import { INSTANCES, timeoutField } from '../framework/standard-fields.ts';
 import type { Component, ComponentType } from '../framework/component-type.ts';
 import { asNode, refsOf } from '../framework/site.ts';
 import { hasLocalSessions } from './server.ts';

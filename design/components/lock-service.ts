@@ -4,7 +4,7 @@ import { field, valueOf } from '../core/field.ts';
 import { FOREVER, forever, noLimit } from '../core/special-values.ts';
 import { term } from '../core/terms.ts';
 import { period } from '../core/value-types.ts';
-import { instancesField } from '../framework/common-fields.ts';
+import { instancesField } from '../framework/standard-fields.ts';
 import type { ComponentType } from '../framework/component-type.ts';
 import { asNode, refsOf } from '../framework/site.ts';
 

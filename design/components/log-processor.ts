@@ -4,7 +4,7 @@ import { processorOutputs } from '../checks/state-readers.ts';
 import { field, valueOf } from '../core/field.ts';
 import { term } from '../core/terms.ts';
 import { oneOf } from '../core/value-types.ts';
-import { instancesField, serviceTimeField, sourceField } from '../framework/common-fields.ts';
+import { instancesField, serviceTimeField, sourceField } from '../framework/standard-fields.ts';
 import { exactlyOnceCheck } from '../framework/component-checks.ts';
 import type { Component, ComponentType } from '../framework/component-type.ts';
 import { asNode, refOf, refsOf, type Topology } from '../framework/site.ts';

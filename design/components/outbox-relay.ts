@@ -4,7 +4,7 @@ import { field, valueOf } from '../core/field.ts';
 import { FOREVER, never } from '../core/special-values.ts';
 import { term } from '../core/terms.ts';
 import { oneOf, period } from '../core/value-types.ts';
-import { timeoutField } from '../framework/common-fields.ts';
+import { timeoutField } from '../framework/standard-fields.ts';
 import type { Component, ComponentType } from '../framework/component-type.ts';
 import { replicationModes } from '../framework/replication.ts';
 import {

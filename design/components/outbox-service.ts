@@ -3,7 +3,7 @@ import { outboxService } from '../../models/outbox/outbox-service.ts';
 import { field, valueOf } from '../core/field.ts';
 import { term } from '../core/terms.ts';
 import { oneOf } from '../core/value-types.ts';
-import { CORES, cpuOf, INSTANCES, SERVICE_TIME, timeoutField } from '../framework/common-fields.ts';
+import { CORES, cpuOf, INSTANCES, SERVICE_TIME, timeoutField } from '../framework/standard-fields.ts';
 import { linearizabilityCheck } from '../framework/component-checks.ts';
 import type { Component, ComponentType } from '../framework/component-type.ts';
 import { sendsCommands, viaOne } from '../framework/routes.ts';

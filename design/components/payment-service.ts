@@ -4,7 +4,7 @@ import { charges } from '../checks/state-readers.ts';
 import { field, valueOf } from '../core/field.ts';
 import { term } from '../core/terms.ts';
 import { oneOf } from '../core/value-types.ts';
-import { serviceTimeField } from '../framework/common-fields.ts';
+import { serviceTimeField } from '../framework/standard-fields.ts';
 import { exactlyOnceCheck } from '../framework/component-checks.ts';
 import type { ComponentType } from '../framework/component-type.ts';
 import { asNode, refOf } from '../framework/site.ts';

@@ -3,7 +3,7 @@ import { latestValues } from '../../models/event-sourcing/latest-values.ts';
 import { field, valueOf } from '../core/field.ts';
 import { term } from '../core/terms.ts';
 import { oneOf } from '../core/value-types.ts';
-import { serviceTimeField, sourceField } from '../framework/common-fields.ts';
+import { serviceTimeField, sourceField } from '../framework/standard-fields.ts';
 import { linearizabilityCheck } from '../framework/component-checks.ts';
 import type { ComponentType } from '../framework/component-type.ts';
 import { asNode, refOf } from '../framework/site.ts';

@@ -7,7 +7,7 @@ import { LIMITS, upTo } from '../core/limits.ts';
 import { FOREVER, noLimit } from '../core/special-values.ts';
 import { term } from '../core/terms.ts';
 import { after, deliveryCount, type LatencyTarget } from '../core/value-types.ts';
-import { CORES, cpuOf, optionalServiceTimeField } from '../framework/common-fields.ts';
+import { CORES, cpuOf, optionalServiceTimeField } from '../framework/standard-fields.ts';
 import { backlogIn, deliveryScope, receivesWrites, type ComponentCheck } from '../framework/component-checks.ts';
 import type { ComponentType } from '../framework/component-type.ts';
 import { viaOne } from '../framework/routes.ts';

@@ -6,7 +6,7 @@ import { FOREVER, never } from '../core/special-values.ts';
 import { term } from '../core/terms.ts';
 import { after, anyText, duration, oneOf, percent } from '../core/value-types.ts';
 import { downstreamCalls } from '../framework/calls.ts';
-import { cpuOf, optionalServiceTimeField, SERVICE_TIME } from '../framework/common-fields.ts';
+import { cpuOf, optionalServiceTimeField, SERVICE_TIME } from '../framework/standard-fields.ts';
 import type { Component, ComponentType } from '../framework/component-type.ts';
 import { asNode, componentsOfType, refsOf, type AnyNodeOptions, type Site } from '../framework/site.ts';
 import { pathTo, problemIf, type Inconsistency, type Validation } from '../framework/validation.ts';

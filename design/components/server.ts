@@ -6,7 +6,7 @@ import { field, valueOf } from '../core/field.ts';
 import { term } from '../core/terms.ts';
 import { count, oneOf } from '../core/value-types.ts';
 import { downstreamCalls } from '../framework/calls.ts';
-import { CORES, INSTANCES, SERVICE_TIME } from '../framework/common-fields.ts';
+import { CORES, INSTANCES, SERVICE_TIME } from '../framework/standard-fields.ts';
 import type { Component, ComponentType } from '../framework/component-type.ts';
 import { asNode, defined, refsOf } from '../framework/site.ts';
 import { releasedServer, releaseOf, releaseProblems } from './release.ts';

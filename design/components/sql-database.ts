@@ -6,7 +6,7 @@ import { storedRows } from '../checks/state-readers.ts';
 import { field, isSet, valueOf } from '../core/field.ts';
 import { term } from '../core/terms.ts';
 import { count, oneOf, type ValueType } from '../core/value-types.ts';
-import { coresField, cpuOf, serviceTimeField } from '../framework/common-fields.ts';
+import { coresField, cpuOf, serviceTimeField } from '../framework/standard-fields.ts';
 import { durabilityCheck, linearizabilityCheck } from '../framework/component-checks.ts';
 import type { ComponentType } from '../framework/component-type.ts';
 import { REPLICAS, REPLICATION, replicationOptions, replicationProblems } from '../framework/replication.ts';

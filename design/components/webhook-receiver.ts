@@ -4,7 +4,7 @@ import { receivedWebhooks } from '../checks/state-readers.ts';
 import { field, valueOf } from '../core/field.ts';
 import { term } from '../core/terms.ts';
 import { oneOf, yesOrNo } from '../core/value-types.ts';
-import { CORES, cpuOf, serviceTimeField } from '../framework/common-fields.ts';
+import { CORES, cpuOf, serviceTimeField } from '../framework/standard-fields.ts';
 import { exactlyOnceCheck } from '../framework/component-checks.ts';
 import type { ComponentType } from '../framework/component-type.ts';
 import { asNode, refOf } from '../framework/site.ts';

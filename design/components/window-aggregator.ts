@@ -11,7 +11,7 @@ import { LIMITS } from '../core/limits.ts';
 import { FOREVER, none, unlimited } from '../core/special-values.ts';
 import { term } from '../core/terms.ts';
 import { duration, every, oneOf, period, yesOrNo } from '../core/value-types.ts';
-import { instancesField, sourceField } from '../framework/common-fields.ts';
+import { instancesField, sourceField } from '../framework/standard-fields.ts';
 import { backlogIn, deliveryScope, receivesWrites, type ComponentCheck } from '../framework/component-checks.ts';
 import type { Component, ComponentType } from '../framework/component-type.ts';
 import { asNode, refOf, refsOf, type Topology } from '../framework/site.ts';

@@ -10,7 +10,7 @@ import { ABSENT } from '../core/special-values.ts';
 import { term } from '../core/terms.ts';
 import { anyText, yesOrNo } from '../core/value-types.ts';
 import { CALL_TIMEOUT, downstreamCalls, onlyCall } from '../framework/calls.ts';
-import { concurrencyField, CORES, cpuOf, INSTANCES, serviceTimeField } from '../framework/common-fields.ts';
+import { concurrencyField, CORES, cpuOf, INSTANCES, serviceTimeField } from '../framework/standard-fields.ts';
 import { exactlyOnceCheck } from '../framework/component-checks.ts';
 import type { Component, ComponentType } from '../framework/component-type.ts';
 import { viaAll } from '../framework/routes.ts';

@@ -12,7 +12,7 @@ import { field, valueOf, type Field } from '../core/field.ts';
 import { LIMITS, upTo } from '../core/limits.ts';
 import { ABSENT, forever, never, none } from '../core/special-values.ts';
 import { anyText, breakerRule, countFromZero, oneOf, period, yesOrNo, type BreakerRule } from '../core/value-types.ts';
-import { timeoutField } from './common-fields.ts';
+import { timeoutField } from './standard-fields.ts';
 import type { Component } from './component-type.ts';
 import { isReplicaGroup } from './replication.ts';
 import { componentName, refOf, refOrRefs, refsOf, type Site } from './site.ts';

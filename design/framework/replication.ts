@@ -5,7 +5,7 @@ import { field, isSet, valueOf, type Field } from '../core/field.ts';
 import { upTo } from '../core/limits.ts';
 import { ABSENT, none } from '../core/special-values.ts';
 import { after, duration, replicaSet, yesOrNo, type ReplicaSet } from '../core/value-types.ts';
-import { instancesOf, REGION, ZONES } from './common-fields.ts';
+import { instancesOf, REGION, ZONES } from './standard-fields.ts';
 import type { Component } from './component-type.ts';
 import { asNode, defined, refsOf, type AnyNodeOptions, type Site } from './site.ts';
 import { pathTo, problemIf, type Inconsistency, type Validation } from './validation.ts';

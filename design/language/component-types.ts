@@ -4,7 +4,7 @@ import { ConfigError } from '../../sim/index.ts';
 import type { ComponentDesign } from '../core/design.ts';
 import type { Field } from '../core/field.ts';
 import { term } from '../core/terms.ts';
-import { PLACEMENT } from '../framework/common-fields.ts';
+import { PLACEMENT } from '../framework/standard-fields.ts';
 import type { Component, ComponentType } from '../framework/component-type.ts';
 
 /** The built-in types, sorted by name. */

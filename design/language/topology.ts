@@ -2,7 +2,7 @@
 import type { CallDesign, ComponentDesign, Design } from '../core/design.ts';
 import { valueOf } from '../core/field.ts';
 import { term } from '../core/terms.ts';
-import { INSTANCES, PLACEMENT, SHARDS } from '../framework/common-fields.ts';
+import { INSTANCES, PLACEMENT, SHARDS } from '../framework/standard-fields.ts';
 import type { Component } from '../framework/component-type.ts';
 import { groupSize } from '../framework/replication.ts';
 import { withType } from './component-types.ts';

@@ -2,7 +2,7 @@
 import type { CallDesign } from '../core/design.ts';
 import { valueOf, type Field } from '../core/field.ts';
 import { CALL_CACHE, CALL_OPTIONS, CONNECTIONS } from '../framework/calls.ts';
-import { SHARDS } from '../framework/common-fields.ts';
+import { SHARDS } from '../framework/standard-fields.ts';
 import type { Component } from '../framework/component-type.ts';
 import { CALLS, pathTo, problemIf, type Inconsistency, type Validation } from '../framework/validation.ts';
 

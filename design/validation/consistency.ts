@@ -3,7 +3,7 @@ import type { Micros } from '../../sim/index.ts';
 import type { Design, FaultDesign } from '../core/design.ts';
 import { valueOf, type Field } from '../core/field.ts';
 import { suggestName } from '../core/suggestions.ts';
-import { INSTANCES, REGION, SHARDS, ZONES } from '../framework/common-fields.ts';
+import { INSTANCES, REGION, SHARDS, ZONES } from '../framework/standard-fields.ts';
 import type { Component } from '../framework/component-type.ts';
 import { REPLICAS } from '../framework/replication.ts';
 import { problemIf, Validation, type Inconsistency, type Unparsed } from '../framework/validation.ts';

@@ -4,7 +4,7 @@ import type { Design, FaultDesign, Values } from '../core/design.ts';
 import { isSet, valueOf, type Field } from '../core/field.ts';
 import { formatLimit, LIMITS } from '../core/limits.ts';
 import { isDisabled } from '../core/special-values.ts';
-import { INSTANCES, SHARDS } from '../framework/common-fields.ts';
+import { INSTANCES, SHARDS } from '../framework/standard-fields.ts';
 import type { Component, Usage } from '../framework/component-type.ts';
 import { groupSize, isReplicaGroup, REPLICAS } from '../framework/replication.ts';
 import { CALLS, pathTo, type Inconsistency } from '../framework/validation.ts';

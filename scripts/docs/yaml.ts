@@ -23,7 +23,7 @@ import {
   type ValueType,
 } from '../../design/core/value-types.ts';
 import { CALL_OPTIONS, CONNECTIONS } from '../../design/framework/calls.ts';
-import { PLACEMENT } from '../../design/framework/common-fields.ts';
+import { PLACEMENT } from '../../design/framework/standard-fields.ts';
 import type { ComponentType } from '../../design/framework/component-type.ts';
 import { CALLS } from '../../design/framework/validation.ts';
 import { CHECK_TYPES, checkedTypeNames, supportsCheck } from '../../design/language/check-types.ts';

@@ -6,6 +6,7 @@ import { expect, test } from '@jest/globals';
 import { build } from 'esbuild';
 import type { run } from '../../sim/index.ts';
 import type * as designEntry from '../../design/index.ts';
+import { CHECK_TYPES, supportsCheck } from '../../design/language/check-types.ts';
 import { COMPONENT_TYPES } from '../../design/language/component-types.ts';
 import { yamlPages } from '../../scripts/docs/yaml.ts';
 
@@ -53,6 +54,10 @@ test('types refer only to types that exist', () => {
     ...(calls?.only ?? []),
   ]);
   expect(COMPONENT_TYPES.map(({ name }) => name)).toEqual(expect.arrayContaining(references));
+});
+
+test('every check is supported by some type', () => {
+  expect(CHECK_TYPES.filter(({ key }) => !COMPONENT_TYPES.some((type) => supportsCheck(type, key)))).toEqual([]);
 });
 
 /** Bundles the language with one more line in the registry. */
