@@ -24,143 +24,24 @@ import {
   oneOf,
   parsePeriod,
   reject,
-  renamedTo,
   checkFraction,
   wholeNumber,
   checkMethods,
-  type OptionFields,
   byName,
 } from '../../sim/index.ts';
-import type { Actor, Context, Duration, Flow, Micros, NodeRef } from '../../sim/index.ts';
-import { affinity, type Affinity, type AffinityOptions, type StickTable } from './affinity.ts';
+import type { Actor, Context, Flow, Micros, NodeRef } from '../../sim/index.ts';
+import { affinity, type Affinity, type StickTable } from './affinity.ts';
 import { activeRules, freshBackend, isUsable, passiveRules } from './health.ts';
-import type { ActiveHealth, ActiveRules, BackendState, PassiveHealth, PassiveRules } from './health.ts';
-import type { BackendIdentity, BackendView, BalancerPolicy } from './policy.ts';
-import { priorityLevels, type PriorityLevels, type PriorityOptions } from './priority-levels.ts';
-import { ReplyCache, type KeptReplies, type ReplyCacheOptions } from './reply-cache.ts';
-import { slowStart, type SlowStart, type SlowStartOptions } from './slow-start.ts';
-import { TlsTerminator, type TlsOptions, type TlsSessions } from './tls.ts';
-import { VrrpRouter, type VrrpAdvertisement, type VrrpOptions, type VrrpState } from './vrrp.ts';
+import type { ActiveRules, BackendState, PassiveRules } from './health.ts';
+import type { BackendIdentity, BackendView } from './policy.ts';
+import { priorityLevels, type PriorityLevels } from './priority-levels.ts';
+import { ReplyCache, type KeptReplies } from './reply-cache.ts';
+import { slowStart, type SlowStart } from './slow-start.ts';
+import { TlsTerminator, type TlsSessions } from './tls.ts';
+import { VrrpRouter, type VrrpAdvertisement, type VrrpState } from './vrrp.ts';
+import { LOAD_BALANCER_OPTIONS, type LoadBalancerOptions } from './load-balancer-options.ts';
 
-export interface LoadBalancerOptions<P, S> {
-  /** The nodes to spread requests over, at least one. */
-  readonly backends: readonly NodeRef<P>[];
-  /** The balancing policy, such as `roundRobin()` or `leastConnections()`. */
-  readonly policy: BalancerPolicy<S>;
-  /**
-   * The relative capacity of each backend. Every policy except round robin supports weights.
-   * @defaultValue 1 for each backend.
-   */
-  readonly weights?: readonly number[];
-  /**
-   * The timeout for each attempt on a backend.
-   * @defaultValue `'1s'`
-   */
-  readonly timeout?: Duration;
-  /** @deprecated Use `timeout`. */
-  readonly deadline?: Duration;
-  /**
-   * The maximum number of backends to try for one request, at least 1.
-   * @defaultValue All backends.
-   */
-  readonly attempts?: number;
-  /**
-   * The messages that are safe to apply twice, and are therefore also retried after a timeout or a reset.
-   * @defaultValue None.
-   */
-  readonly idempotent?: readonly (keyof P & string)[];
-  /**
-   * Returns the hash key of a request for hashing policies, such as a data key or the client's id.
-   * @defaultValue The empty key for every request.
-   */
-  readonly keyOf?: (message: string, payload: unknown) => string;
-  /**
-   * Named pools of backends, which may overlap. See `fallback` for requests that match no pool.
-   * @defaultValue One pool of all backends.
-   */
-  readonly pools?: Readonly<Record<string, readonly NodeRef<P>[]>>;
-  /** Returns the pool name for a request, for example `contentRouting(…)`. Required if `pools` is given. */
-  readonly poolOf?: (message: string, payload: unknown) => string | undefined;
-  /**
-   * How to handle a request that matches no pool: `none` rejects it with `no-route`, and `any` sends it to any backend.
-   * @defaultValue `'none'`
-   */
-  readonly fallback?: 'none' | 'any';
-  /**
-   * Priority levels for failover between groups of backends.
-   * @defaultValue All backends have the same priority.
-   */
-  readonly priorities?: PriorityOptions;
-  /**
-   * Session affinity, by stick table or cookie.
-   * @defaultValue No affinity.
-   */
-  readonly affinity?: AffinityOptions;
-  /**
-   * Passive health checks (outlier detection), or `false` to disable them.
-   * @defaultValue `{}`, which enables them with default settings.
-   */
-  readonly passive?: PassiveHealth | false;
-  /**
-   * Active health checks, which probe each backend periodically.
-   * @defaultValue Disabled.
-   */
-  readonly active?: ActiveHealth;
-  /**
-   * Gradually raises the weight of a backend that returns to service.
-   * @defaultValue Disabled.
-   */
-  readonly slowStart?: SlowStartOptions;
-  /**
-   * The panic threshold, from 0 to 1. If a smaller fraction of the pool is healthy, all its backends are used.
-   * @defaultValue `0`, which panics only if no backend is healthy (Envoy uses 0.5).
-   */
-  readonly panic?: number;
-  /**
-   * The CPU cost of TLS termination.
-   * @defaultValue No cost.
-   */
-  readonly tls?: TlsOptions;
-  /**
-   * A short-lived response cache that answers repeated requests without calling a backend.
-   * @defaultValue No cache.
-   */
-  readonly cached?: ReplyCacheOptions;
-  /**
-   * Shares a virtual IP address with other load balancers through VRRP.
-   * @defaultValue The load balancer is reached at its own address.
-   */
-  readonly vrrp?: VrrpOptions;
-  /**
-   * The role of the node.
-   * @defaultValue `'balancer'`
-   */
-  readonly role?: string;
-}
-
-const LOAD_BALANCER_OPTIONS: OptionFields<LoadBalancerOptions<never, never>> = {
-  backends: 'a list of at least one backend',
-  policy: 'a policy, such as roundRobin()',
-  weights: true,
-  timeout: true,
-  deadline: renamedTo('timeout'),
-  attempts: true,
-  idempotent: true,
-  keyOf: true,
-  pools: true,
-  poolOf: true,
-  fallback: true,
-  priorities: true,
-  affinity: true,
-  passive: true,
-  active: true,
-  slowStart: true,
-  panic: true,
-  tls: true,
-  cached: true,
-  vrrp: true,
-  role: true,
-};
+export type { LoadBalancerOptions } from './load-balancer-options.ts';
 
 export interface LoadBalancerState<S> {
   backends: BackendState[];

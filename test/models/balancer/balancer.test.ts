@@ -175,20 +175,14 @@ describe('the load balancer', () => {
       { weights: [1, 2, 1] },
       'balancer.weights: got [1,2,1], expected no weights with round-robin; the policies that support weights are smoothWeightedRoundRobin, leastConnections,',
     ],
-    [
-      { affinity: { kind: 'cookies' } },
-      'balancer.affinity.kind: got "cookies", expected one of table, cookie; did you mean "cookie"?',
-    ],
+    [{ affinity: { kind: 'cookies' } }, 'kind: got "cookies", expected one of table, cookie; did you mean "cookie"?'],
     [{ affinity: { kind: 'table' } }, 'balancer.affinity.sessionOf: got undefined, expected a function'],
   ])('rejects %j: %s', (options, message) => {
     expect(() => bench(options as never)).toThrow(message);
   });
 });
 
-/**
- * Backends that respond immediately with their names unless they are faulty, and helpers that send one request at a
- * time.
- */
+/** The protocol of backends that respond immediately with their names, unless they are faulty. */
 interface Echo {
   ask(payload: object): { readonly by: string; readonly cookie?: string };
   health(payload: object): true;

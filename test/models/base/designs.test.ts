@@ -52,7 +52,7 @@ const shop = (cached) =>
         nodes: postgres,
         failover: 'operator',
         replication: 'semi-sync',
-        serviceTime: '2ms',
+        service: '2ms',
       });
       for (const node of postgres) world.node(node, { actor: replica });
       world.node('operator', { actor: failoverOperator({ nodes: postgres }) });

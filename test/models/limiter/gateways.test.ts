@@ -178,7 +178,9 @@ describe('over the limit', () => {
     expect(made({ soft: true, enqueue: { capacity: 1 } })).toThrow(
       'limiter.enqueue: got {"capacity":1}, expected no queue',
     );
-    expect(made({ policy: 'tokenBucket' })).toThrow('limiter.policy: got "tokenBucket", expected one such as token');
+    expect(made({ policy: 'tokenBucket' })).toThrow(
+      'limiter.policy: got "tokenBucket", expected a policy, such as token',
+    );
     expect(made({ keyOf: 'user' })).toThrow('limiter.keyOf: got "user", expected a function');
     expect(made({ timeout: 0 })).toThrow('limiter.timeout: got 0, expected a duration above 0');
     expect(() => limitStore({ policy: 'tokenBucket' as never })).toThrow('limitStore.policy: got "tokenBucket"');

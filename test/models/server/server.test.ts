@@ -188,7 +188,9 @@ test('rejects invalid options', () => {
   expect(() => serverNode({ calls: ['db' as never] })).toThrow(
     'server.calls[0]: got "db", expected an object with the fields target, message',
   );
-  expect(() => serverNode({ discipline: 'lifo' as never })).toThrow('server.discipline: got "lifo", expected one such');
+  expect(() => serverNode({ discipline: 'lifo' as never })).toThrow(
+    'server.discipline: got "lifo", expected a discipline',
+  );
   expect(() => serverNode({ admission: {} as never })).toThrow('server.admission: got {}, expected a list of policies');
   const target = { id: 's', index: 0 };
   expect(() => serverNode({ calls: [{ target, propagates: 'no' as never }] })).toThrow(
