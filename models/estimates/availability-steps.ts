@@ -1,4 +1,7 @@
-/** The availability of parts as steps of an estimate: as if they failed independently, with what they share, and as a run of such a system had it. */
+/**
+ * Computes the availability steps of an estimate: assuming independent failures, with common-cause failures, and as
+ * measured in a simulation of the system.
+ */
 import { downtimeAYear, enoughOf, serialAvailability } from './availability.ts';
 import type { EstimateStep } from './estimate.ts';
 import { measuredAvailability, type MeasuredAvailability } from './measured-availability.ts';
@@ -10,15 +13,18 @@ export interface Measurement {
   readonly seed: string;
 }
 
-/** Of one part whose copies are up as often as `shares` say. */
+/** Returns the availability of a component whose instances have the availabilities in `shares`. */
 function availableOf({ count, needed, failover, mtbf, mttr }: Part, shares: readonly number[]): number {
   const enough = enoughOf(shares, needed);
-  // Whenever one of those in use fails, and there is a spare one.
+  // Each failure of an active instance costs one failover, if there is a spare instance.
   const away = count === needed ? 0 : Math.min(1, (needed * failover) / (mtbf + mttr));
   return enough * (1 - away);
 }
 
-/** Of each part, when a cause is up as often as `shareOf` says, and each copy feels it by itself. */
+/**
+ * Returns the availability of each component, treating the effect of a common cause on each instance as independent.
+ * `shareOf` gives a cause's availability.
+ */
 const partsWith = ({ parts, causes }: PartsAndCauses, shareOf: (cause: Cause, index: number) => number): number[] =>
   parts.map((part, i) => {
     const copies = Array.from({ length: part.count }, (_, copy) =>
@@ -30,7 +36,10 @@ const partsWith = ({ parts, causes }: PartsAndCauses, shareOf: (cause: Cause, in
     return availableOf(part, copies);
   });
 
-/** Returns the availability of a part for a bit mask of the causes that are down. It depends only on how many instances are left. */
+/**
+ * Returns the availability of a component for a bit mask of the causes that are down. It depends only on how many
+ * instances are left.
+ */
 function availabilityByCauses(part: Part, index: number, causes: readonly Cause[]): (down: number) => number {
   const masks = Array.from({ length: part.count }, (_, copy) =>
     causes.reduce((mask, { takes }, i) => (takes[index]?.[copy] === true ? mask | (1 << i) : mask), 0),
@@ -42,7 +51,10 @@ function availabilityByCauses(part: Part, index: number, causes: readonly Cause[
   };
 }
 
-/** Of all together: each combination of causes that are away, as often as it comes. */
+/**
+ * Returns the availability of the whole system, summed over every combination of failed causes and weighted by its
+ * probability.
+ */
 function availableTogether({ parts, causes }: PartsAndCauses): number {
   const availabilities = parts.map((part, i) => availabilityByCauses(part, i, causes));
   let sum = 0;
@@ -70,15 +82,15 @@ export function availabilitySteps(system: PartsAndCauses, measurement: Measureme
   const whole = causes.length === 0 ? independent : availableTogether(system);
   return [
     ...causes.map((cause, i) =>
-      share(`${cause.name}: available`, cause.share, `takes ${takenBy(cause, parts)}`, measured?.causes[i]),
+      share(`${cause.name}: available`, cause.share, `takes down ${takenBy(cause, parts)}`, measured?.causes[i]),
     ),
     ...parts.map((part, i) =>
       share(`${part.name}: available`, shares[i] as number, partFormula(part, i, causes), measured?.parts[i]),
     ),
-    share('available', independent, 'all of them, if they fail independently', measured?.whole),
+    share('available', independent, 'all components, assuming independent failures', measured?.whole),
     ...(causes.length === 0
       ? []
-      : [share('available, with causes', whole, `of all, with ${namesOf(causes)} shared`, measured?.whole)]),
+      : [share('available, with common causes', whole, `all components, sharing ${namesOf(causes)}`, measured?.whole)]),
     downtime(whole, measured),
   ];
 }
@@ -105,7 +117,7 @@ function partFormula(part: Part, index: number, causes: readonly Cause[]): strin
 function downtime(whole: number, measured: MeasuredAvailability | undefined): EstimateStep {
   const value = downtimeAYear(whole);
   const step = {
-    name: 'away in a year',
+    name: 'downtime per year',
     value,
     text: timeText(value),
     formula: `(1 − ${shareText(whole)}) × 365 days`,

@@ -1,29 +1,35 @@
 /**
- * How available a system is whose parts fail independently of each other. Where they share something (a zone, a version, a switch) the product is too good:
- * `measuredAvailability` says what such a system really has.
+ * Availability formulas for components that fail independently. If components share a zone, a version or a switch, the
+ * formulas are too optimistic. `measuredAvailability` simulates such a system.
  */
 import { checkOptions, numberWithin, checkFraction, wholeNumber, type OptionFields } from '../../sim/index.ts';
 import { YEAR } from './quantities.ts';
 
-/** Of parts that are all needed. */
+/** Returns the availability of components in series, which must all be up: the product of their availabilities. */
 export const serialAvailability = (shares: readonly number[]): number =>
   shares.reduce((product, share, i) => product * checkFraction(share, `serialAvailability[${i}]`), 1);
 
 export interface RedundantOptions {
-  /** Of one of them. */
+  /** The availability of one instance, from 0 to 1. */
   readonly share: number;
   readonly count: number;
-  /** How many have to be up. Default 1. */
+  /**
+   * The number of instances that must be up.
+   * @defaultValue `1`
+   */
   readonly needed?: number;
 }
 
 const REDUNDANT_OPTIONS: OptionFields<RedundantOptions> = {
-  share: 'a share from 0 to 1',
-  count: 'how many there are',
+  share: 'an availability from 0 to 1',
+  count: 'the number of instances',
   needed: true,
 };
 
-/** Of several alike, so many of which are needed: the binomial law. */
+/**
+ * Returns the probability that at least `needed` of `count` identical instances are up (k-of-n redundancy), from the
+ * binomial distribution.
+ */
 export function redundantAvailability(options: RedundantOptions): number {
   checkOptions(options, REDUNDANT_OPTIONS, 'redundantAvailability');
   const { share, count, needed = 1 } = options;
@@ -36,9 +42,10 @@ export function redundantAvailability(options: RedundantOptions): number {
   );
 }
 
-/** That `needed` of them are up, each as often as its share says. */
+/** Returns the probability that at least `needed` instances are up, given the availability of each. */
 export function enoughOf(shares: readonly number[], needed: number): number {
-  // Chances that so many are up, one part after the other: no powers that vanish, no factorials that overflow.
+  // up[k] is the probability that k instances are up. Adding one instance at a time avoids powers that underflow and
+  // factorials that overflow.
   let up = [1];
   for (const share of shares) {
     const next = Array.from({ length: up.length + 1 }, () => 0);
@@ -49,14 +56,14 @@ export function enoughOf(shares: readonly number[], needed: number): number {
     up = next;
   }
   const enough = up.slice(needed).reduce((sum, chance) => sum + chance, 0);
-  // Rounding can make it a hair more than all.
+  // Rounding errors can push the sum slightly above 1.
   return Math.min(1, enough);
 }
 
 export interface RepairedOptions {
-  /** From one failure to the next, in any unit. */
+  /** The mean time between failures, in any unit. */
   readonly mtbf: number;
-  /** Until it is repaired, detection and failover included, in the same unit. */
+  /** The mean time to repair, including detection and failover, in the same unit as `mtbf`. */
   readonly mttr: number;
 }
 
@@ -65,7 +72,7 @@ const REPAIRED_OPTIONS: OptionFields<RepairedOptions> = {
   mttr: 'the mean time to repair',
 };
 
-/** Of a part that fails and is repaired. */
+/** Returns the steady-state availability of a repairable component: MTBF / (MTBF + MTTR). */
 export function repaired(options: RepairedOptions): number {
   checkOptions(options, REPAIRED_OPTIONS, 'repaired');
   const { mtbf, mttr } = options;
@@ -74,5 +81,5 @@ export function repaired(options: RepairedOptions): number {
   return mtbf / (mtbf + mttr);
 }
 
-/** Seconds that it is away in a year of 365 days. */
+/** Returns the downtime in seconds per year of 365 days for an availability from 0 to 1. */
 export const downtimeAYear = (share: number): number => (1 - checkFraction(share, 'downtimeAYear')) * YEAR;

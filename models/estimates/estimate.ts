@@ -1,6 +1,6 @@
 /**
- * Back-of-the-envelope numbers: what so many users come to in requests, bytes and machines. Each step says how it was made; numbers are rounded only when they
- * are shown.
+ * Back-of-the-envelope capacity estimates: request rate, storage and server count from the number of users. Each step
+ * includes its formula. Numbers are rounded only for display.
  */
 import { checkOptions, ConfigError, maths, numberWithin, wholeNumber, type OptionFields } from '../../sim/index.ts';
 import { availabilitySteps, type Measurement } from './availability-steps.ts';
@@ -22,44 +22,89 @@ import {
   type Quantity,
 } from './quantities.ts';
 
-/** Something that users write and read: posts, photos. */
+/** A kind of data that users write and read, such as posts or photos. */
 export interface EstimatedItem {
   readonly name?: string;
-  /** Of each active user a day (`2`), or of all together (`500/min`). */
+  /** The write rate: a count per active user per day (`2`), or a total rate for all users (`500/min`). */
   readonly writes: Quantity;
-  /** The same. Default 0. */
+  /**
+   * The read rate, in the same form as `writes`.
+   * @defaultValue `0`
+   */
   readonly reads?: Quantity;
-  /** Of one. Default 0. */
+  /**
+   * The size of one item.
+   * @defaultValue `0`
+   */
   readonly size?: Quantity;
-  /** How many of them have this size, such as `90 %` of the posts that have text. Default all. */
+  /**
+   * The fraction of items that have this size, such as `90 %` if that many posts contain text.
+   * @defaultValue `'100 %'`
+   */
   readonly share?: Quantity;
 }
 
 export interface EstimateOptions {
-  /** Users a month. Default 0. */
+  /**
+   * The number of monthly users.
+   * @defaultValue `0`
+   */
   readonly users?: Quantity;
-  /** Share of them that comes each day. Default all. */
+  /**
+   * The fraction of monthly users who are active on a given day.
+   * @defaultValue `'100 %'`
+   */
   readonly active?: Quantity;
-  /** By which the busiest hour exceeds the mean. Default 2. */
+  /**
+   * The ratio of the load in the busiest hour to the mean load.
+   * @defaultValue `2`
+   */
   readonly peak?: number;
   readonly items?: readonly EstimatedItem[];
-  /** How long things are kept. Default 5 years. */
+  /**
+   * The retention period of the data.
+   * @defaultValue `'5 years'`
+   */
   readonly keep?: Quantity;
-  /** More written each year: `30 %`. Default 0. */
+  /**
+   * The yearly growth of the write volume, such as `30 %`.
+   * @defaultValue `0`
+   */
   readonly growth?: Quantity;
-  /** Copies of everything. Default 3. */
+  /**
+   * The replication factor: how many copies of the data are stored.
+   * @defaultValue `3`
+   */
   readonly replicas?: number;
-  /** Requests that one server bears: `1k/s`. Default: servers are not counted. */
+  /**
+   * The request rate that one server can sustain, such as `1k/s`.
+   * @defaultValue The server count is not estimated.
+   */
   readonly server?: Quantity;
-  /** Share of what is read in a day that is to be in memory. Default: no cache. */
+  /**
+   * The fraction of one day's reads that the cache should hold.
+   * @defaultValue No cache.
+   */
   readonly cache?: Quantity;
-  /** What is all needed for an answer. Default: availability is not asked for. */
+  /**
+   * The components that must all be up to serve a request.
+   * @defaultValue Availability is not estimated.
+   */
   readonly parts?: readonly EstimatedPart[];
-  /** What takes several parts at once. Default: they fail independently. */
+  /**
+   * Common causes of failure, each of which takes down several components at once.
+   * @defaultValue Components fail independently.
+   */
   readonly causes?: readonly EstimatedCause[];
-  /** So long a system with these parts runs, to see what it really has: 1 to 100 years. Default: it is only reckoned. */
+  /**
+   * Simulates the components for this long, from 1 to 100 whole years, to measure their availability.
+   * @defaultValue Availability is only calculated.
+   */
   readonly measure?: Quantity;
-  /** From which its failures derive. Default `estimate`. */
+  /**
+   * The seed from which the simulated failures are generated.
+   * @defaultValue `'estimate'`
+   */
   readonly seed?: string;
 }
 
@@ -79,7 +124,7 @@ const OPTIONS: OptionFields<EstimateOptions> = {
   seed: true,
 };
 const ITEM: OptionFields<EstimatedItem> = {
-  writes: 'how many are written',
+  writes: 'a write count or rate',
   name: true,
   reads: true,
   size: true,
@@ -88,23 +133,33 @@ const ITEM: OptionFields<EstimatedItem> = {
 
 export interface EstimateStep {
   readonly name: string;
-  /** In users, bytes, seconds, or a second of them. */
+  /** The exact value in base units: a count, bytes, seconds, or one of these per second. */
   readonly value: number;
-  /** Rounded. */
+  /** The value, rounded and formatted with its unit. */
   readonly text: string;
   readonly formula: string;
-  /** What a run had, when one was asked for; `years`: seconds away in each, the best first. */
+  /**
+   * The simulated result, if `measure` was given. `years` lists each year's downtime in seconds, in ascending order.
+   */
   readonly measured?: { readonly value: number; readonly text: string; readonly years?: readonly number[] };
 }
 
-/** Throws ConfigError naming the field. */
+/**
+ * Estimates request rate, storage, bandwidth, server count and availability from assumptions, and returns each step
+ * with its formula.
+ * @throws ConfigError if an option is invalid.
+ */
 export function estimate(options: EstimateOptions): readonly EstimateStep[] {
   checkOptions(options, OPTIONS, 'estimate');
   const { peak = 2, replicas = 3 } = options;
   const items = listOf(options.items, 'estimate.items');
   const parts = listOf(options.parts, 'estimate.parts');
   if (items.length + parts.length === 0)
-    throw new ConfigError('estimate', options, 'items that are written, or parts whose availability counts');
+    throw new ConfigError(
+      'estimate',
+      options,
+      'items (to estimate load and storage) or parts (to estimate availability)',
+    );
   numberWithin(peak, 'estimate.peak', { least: 1 });
   wholeNumber(replicas, 'estimate.replicas');
   const system = readParts(parts, listOf(options.causes, 'estimate.causes'));
@@ -114,40 +169,45 @@ export function estimate(options: EstimateOptions): readonly EstimateStep[] {
   ];
 }
 
-/** What clients ask in the busiest hour. */
+/** The client workload in the busiest hour. */
 export interface EstimatedLoad {
-  /** Requests a second, for `openLoop`. */
+  /** The number of requests per second, for `openLoop`. */
   readonly rate: number;
-  /** Share of them that read, for `asks`. */
+  /** The fraction of requests that are reads, for `requestMix`. */
   readonly reads: number;
 }
 
-/** The workload that the assumptions come to. Throws ConfigError naming the field. */
+/**
+ * Returns the peak workload that follows from the assumptions.
+ * @throws ConfigError if an option is invalid.
+ */
 export function estimatedLoad(options: EstimateOptions): EstimatedLoad {
   checkOptions(options, OPTIONS, 'estimate');
   const peak = numberWithin(options.peak ?? 2, 'estimate.peak', { least: 1 });
   const { reads, writes } = loadOf(options, listOf(options.items, 'estimate.items')).sum;
-  if (reads + writes === 0) throw new ConfigError('estimate.items', options.items, 'something that is written or read');
+  if (reads + writes === 0)
+    throw new ConfigError('estimate.items', options.items, 'at least one item with writes or reads');
   return { rate: (reads + writes) * peak, reads: reads / (reads + writes) };
 }
 
 function measurementOf({ measure, seed = 'estimate' }: EstimateOptions, parts: number): Measurement | undefined {
   if (measure === undefined) return undefined;
-  if (parts === 0) throw new ConfigError('estimate.measure', measure, 'parts that can be measured');
-  if (typeof seed !== 'string' || seed === '') throw new ConfigError('estimate.seed', seed, 'a text');
+  if (parts === 0)
+    throw new ConfigError('estimate.measure', measure, 'parts to simulate: add parts, or remove measure');
+  if (typeof seed !== 'string' || seed === '') throw new ConfigError('estimate.seed', seed, 'a non-empty string');
   const years = readTime(measure, 'estimate.measure') / YEAR;
   if (Number.isInteger(years) && years >= 1 && years <= 100) return { years, seed };
-  throw new ConfigError('estimate.measure', measure, 'whole years, 1 to 100, such as 100 years');
+  throw new ConfigError('estimate.measure', measure, 'a whole number of years from 1 to 100, such as 100 years');
 }
 
-/** A file can hold anything. */
+/** Validates a list of objects, because options that come from a file can have any type. */
 function listOf<T>(value: readonly T[] | undefined, field: string): readonly T[] {
   if (value === undefined) return [];
   if (Array.isArray(value) && value.every((one) => typeof one === 'object' && one !== null)) return value;
-  throw new ConfigError(field, value, 'a list, each with its fields by name');
+  throw new ConfigError(field, value, 'a list of objects');
 }
 
-/** What all items come to: a second, but for `bytes`, which are kept each day. */
+/** The totals over all items. All are per second, except `bytes`, which is the amount stored per day. */
 interface Sum {
   writes: number;
   reads: number;
@@ -155,7 +215,7 @@ interface Sum {
   readBytes: number;
 }
 
-/** Notes a step and gives its value back. */
+/** Records a step and returns its value. */
 type Note = (name: string, value: number, textOf: (value: number) => string, formula: string) => number;
 
 function loadOf(options: EstimateOptions, items: readonly EstimatedItem[]): { steps: EstimateStep[]; sum: Sum } {
@@ -169,7 +229,7 @@ function loadOf(options: EstimateOptions, items: readonly EstimatedItem[]): { st
   const users = readCount(options.users ?? 0, 'estimate.users');
   const share = readShare(options.active ?? 1, 'estimate.active');
   const daily =
-    users === 0 ? 0 : note('active users a day', users * share, countText, `${countText(users)} × ${shareText(share)}`);
+    users === 0 ? 0 : note('daily active users', users * share, countText, `${countText(users)} × ${shareText(share)}`);
   const sum: Sum = { writes: 0, reads: 0, bytes: 0, readBytes: 0 };
   for (const [i, item] of items.entries()) addItem(sum, item, { daily, field: `estimate.items[${i}]`, note });
   noteTotals(sum, options, note);
@@ -187,11 +247,15 @@ function addItem(
   const perSecond = (what: 'writes' | 'reads'): number => {
     const given = item[what] ?? 0;
     if (typeof given === 'string' && given.includes('/'))
-      return note(`${name}: ${what}`, readRate(given, `${field}.${what}`), rateText, `${given} of all users together`);
+      return note(`${name}: ${what}`, readRate(given, `${field}.${what}`), rateText, `${given} for all users combined`);
     const each = readCount(given, `${field}.${what}`);
     if (each === 0) return 0;
     if (daily === 0)
-      throw new ConfigError(`${field}.${what}`, given, 'a rate such as 500/min, since there are no users');
+      throw new ConfigError(
+        `${field}.${what}`,
+        given,
+        'a rate such as 500/min, because the number of users is not given',
+      );
     const formula = `${countText(daily)} × ${countText(each)} ÷ 86,400 s`;
     return note(`${name}: ${what}`, (daily * each) / DAY, rateText, formula);
   };
@@ -202,22 +266,22 @@ function addItem(
   sum.readBytes += reads * kept * bytes;
   if (bytes === 0) return;
   const some = kept === 1 ? '' : ` × ${shareText(kept)}`;
-  const formula = `${countText(writes * DAY)} a day${some} × ${sizeText(bytes)}`;
-  sum.bytes += note(`${name}: written a day`, writes * kept * bytes * DAY, sizeText, formula);
+  const formula = `${countText(writes * DAY)} per day${some} × ${sizeText(bytes)}`;
+  sum.bytes += note(`${name}: written per day`, writes * kept * bytes * DAY, sizeText, formula);
 }
 
 function noteTotals({ writes, reads, bytes, readBytes }: Sum, options: EstimateOptions, note: Note): void {
   const { peak = 2, cache, server } = options;
   const bandwidthText = (value: number): string => `${sizeText(value)}/s`;
   const both = `(${rateText(writes)} + ${rateText(reads)})`;
-  const requests = note('requests at the peak', (writes + reads) * peak, rateText, `${both} × ${peak}`);
+  const requests = note('peak request rate', (writes + reads) * peak, rateText, `${both} × ${peak}`);
   if (bytes > 0) noteStorage(bytes, options, note);
   if (bytes > 0) note('bandwidth in', (bytes / DAY) * peak, bandwidthText, `${sizeText(bytes)} ÷ 86,400 s × ${peak}`);
-  if (readBytes > 0) note('bandwidth out', readBytes * peak, bandwidthText, `what is read each second × ${peak}`);
+  if (readBytes > 0) note('bandwidth out', readBytes * peak, bandwidthText, `bytes read per second × ${peak}`);
   if (cache !== undefined) {
     const cached = readShare(cache, 'estimate.cache');
     const aDay = readBytes * DAY;
-    note('cache', aDay * cached, sizeText, `${shareText(cached)} of ${sizeText(aDay)} that are read in a day`);
+    note('cache', aDay * cached, sizeText, `${shareText(cached)} of ${sizeText(aDay)} read per day`);
   }
   if (server === undefined) return;
   const bears = readRate(server, 'estimate.server');
@@ -228,11 +292,12 @@ function noteTotals({ writes, reads, bytes, readBytes }: Sum, options: EstimateO
 function noteStorage(bytes: number, { growth = 0, keep = '5 years', replicas = 3 }: EstimateOptions, note: Note): void {
   const more = readShare(growth, 'estimate.growth', 100);
   const years = readTime(keep, 'estimate.keep') / YEAR;
-  // The first year is as today, and each later one so much larger: the whole ones, and the part of the last.
+  // The first year has today's volume, and each later year grows by the given rate. Sum the whole years and the
+  // fraction of the last one.
   const last = maths.pow(1 + more, Math.floor(years));
   const grown = more === 0 ? years : (last - 1) / more + last * (years % 1);
-  const growing = more === 0 ? '' : `, ${shareText(more)} more each year`;
-  const formula = `${sizeText(bytes)} a day for ${timeText(years * YEAR)}${growing}`;
+  const growing = more === 0 ? '' : `, growing ${shareText(more)} per year`;
+  const formula = `${sizeText(bytes)} per day for ${timeText(years * YEAR)}${growing}`;
   const stored = note('stored', bytes * 365 * grown, sizeText, formula);
-  note('stored with all copies', stored * replicas, sizeText, `${sizeText(stored)} × ${replicas}`);
+  note('stored with replication', stored * replicas, sizeText, `${sizeText(stored)} × ${replicas}`);
 }

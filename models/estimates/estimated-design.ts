@@ -1,19 +1,29 @@
-/** An estimate as a design that can be run: dividing by what a server bears says nothing of how long requests wait. */
+/**
+ * Converts an estimate to a runnable design. Dividing the load by a server's capacity gives a server count, but says
+ * nothing about queueing delay.
+ */
 import { ConfigError } from '../../sim/index.ts';
 import { estimate, estimatedLoad, type EstimateOptions } from './estimate.ts';
 import { rateText, readRate } from './quantities.ts';
 
-/** Of a run, about: enough for a 99th percentile. */
+/** The approximate number of requests in a run: enough to measure p99. */
 const REQUESTS = 10_000;
 
 const digits = (value: number): number => Number(value.toPrecision(4));
 
-/** The text of a document: one server with its share of the peak. Throws ConfigError. */
+/**
+ * Returns a YAML design that simulates one server with its share of the estimated peak load.
+ * @throws ConfigError if an option is invalid or `server` is missing.
+ */
 export function estimatedDesign(options: EstimateOptions): string {
   const servers = estimate(options).find(({ name }) => name === 'servers')?.value;
   const { rate, reads } = estimatedLoad(options);
   if (options.server === undefined || servers === undefined)
-    throw new ConfigError('estimate.server', undefined, 'what one server bears, such as 1k/s: the design is of one');
+    throw new ConfigError(
+      'estimate.server',
+      undefined,
+      'the capacity of one server, such as 1k/s, because the design simulates one server',
+    );
   const bears = readRate(options.server, 'estimate.server');
   const own = rate / servers;
   const work = Math.max(1, Math.round(1e6 / bears));

@@ -1,5 +1,9 @@
 /**
- * Estimates: what so many users come to, and how available parts are together.
+ * Back-of-the-envelope capacity and availability estimates. `estimate` derives load, storage, server count and
+ * availability from assumptions and shows the formula of each step. It can also simulate the components, to compare
+ * measured with calculated availability. Availability follows the binomial distribution, summed over each combination
+ * of common-cause failures. Results are exact and are rounded only for display, except that failover time is counted as
+ * if a spare instance were always available. Repairs never wait for each other.
  *
  * @module orrery/models/estimates
  */

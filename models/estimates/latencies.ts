@@ -1,4 +1,6 @@
-/** What things take, to an order of magnitude: the figures of Jeff Dean and Peter Norvig, for machines of about 2012. */
+/**
+ * Typical latencies, to an order of magnitude, as published by Jeff Dean and Peter Norvig for machines of about 2012.
+ */
 import type { EstimateStep } from './estimate.ts';
 import { countText, timeText } from './quantities.ts';
 
@@ -18,7 +20,10 @@ const NANOSECONDS = {
   'round trip between continents': 150e6,
 };
 
-/** In seconds, the quickest first, each with how many fit into a second. */
+/**
+ * Returns the "latency numbers every programmer should know" in seconds, fastest first, each with the number of such
+ * operations per second.
+ */
 export const usualLatencies = (): readonly EstimateStep[] =>
   Object.entries(NANOSECONDS).map(([name, time]) => ({
     name,

@@ -1,6 +1,6 @@
 /**
- * What a system with these parts really had: each copy is a node that breaks down and is repaired, alone or with what it depends on. Nothing is asked of
- * them, so that a century takes a second.
+ * Measures availability by simulation. Each instance is a node that fails and is repaired, either alone or together
+ * with a common cause. The nodes handle no requests, so simulating a century takes about a second.
  */
 import {
   breakdowns,
@@ -20,15 +20,15 @@ import { countText, timeText, YEAR } from './quantities.ts';
 import { Uptime } from './uptime.ts';
 
 export interface MeasuredAvailability {
-  /** By part: the share of the time that enough of them were up. */
+  /** For each component, the fraction of time during which enough instances were up. */
   readonly parts: readonly number[];
   readonly causes: readonly number[];
   readonly whole: number;
-  /** Seconds that the whole was away, by year, the best first. */
+  /** The downtime of the whole system in each year, in seconds, in ascending order. */
   readonly years: readonly number[];
 }
 
-/** A part that has nothing to do. */
+/** An actor that does nothing. */
 const idle = defineActor<Record<never, never>, Record<never, never>>({ role: 'part', init: () => ({}) });
 
 interface Placed {
@@ -36,7 +36,7 @@ interface Placed {
   readonly causes: readonly NodeRef[];
 }
 
-/** `years`: whole, at most 100, which is as long as a run can be. */
+/** Simulates the system for `years`, an integer of at most 100, which is the maximum length of a run. */
 export function measuredAvailability(
   system: PartsAndCauses,
   { years, seed }: { readonly years: number; readonly seed: string },
@@ -46,7 +46,7 @@ export function measuredAvailability(
   const duration = years * s(YEAR);
   const scenario = defineScenario({
     name: 'measured-availability',
-    question: 'How available is a system with these parts?',
+    question: 'How available is a system with these components?',
     duration,
     recovery: false,
     limits: { maxTime: duration },
@@ -75,7 +75,7 @@ function checkFailureCount({ parts, causes }: PartsAndCauses, years: number): vo
     ...causes.map((cause) => failuresOf(cause, 1 + cause.takes.flat().filter(Boolean).length)),
   ].reduce((sum, count) => sum + count, 0);
   if (failures <= MAX_FAILURES) return;
-  const expected = `a period with at most 10 million failures, and this one has ${countText(failures)}: shorten it, or raise mtbf`;
+  const expected = `a period with at most 10 million failures, but this one has ${countText(failures)}: shorten it, or raise mtbf`;
   throw new ConfigError('estimate.measure', timeText(years * YEAR), expected);
 }
 
@@ -88,13 +88,13 @@ function faultsOf({ parts, causes }: PartsAndCauses, placed: Placed): readonly F
     ...parts.flatMap((part, i) => failing(part, placed.parts[i] ?? [], false)),
     ...causes.flatMap((cause, i) => {
       const taken = placed.parts.flatMap((copies, part) => copies.filter((_, copy) => cause.takes[part]?.[copy]));
-      // What they depend on comes first, and is down with them.
+      // The node of the cause comes first, and goes down together with the instances that depend on it.
       return failing(cause, [placed.causes[i] as NodeRef, ...taken], true);
     }),
   ];
 }
 
-/** A fault has no shorter rhythm than a millisecond. */
+/** Converts seconds to a fault period, which must be at least one millisecond. */
 const periodOf = (seconds: number): Micros => Math.max(1_000, s(seconds));
 
 function watched(uptime: Uptime, { parts, causes }: Placed): Check {
@@ -105,7 +105,7 @@ function watched(uptime: Uptime, { parts, causes }: Placed): Check {
   return {
     name: 'available',
     kind: 'always',
-    promise: 'enough of each part are up',
+    promise: 'enough instances of each component are up',
     watches: () => [...places.keys()],
     begin: (view) => ({
       handled({ id, status }) {
@@ -114,7 +114,7 @@ function watched(uptime: Uptime, { parts, causes }: Placed): Check {
       },
       finish() {
         uptime.end(view.end);
-        return { check: 'available', kind: 'always', status: 'held', message: 'how long is what was asked' };
+        return { check: 'available', kind: 'always', status: 'held', message: 'downtime is measured, not checked' };
       },
     }),
   };

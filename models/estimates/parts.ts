@@ -1,32 +1,50 @@
-/** The parts whose availability counts, and causes that take several of them: as people write them, and read. */
+/** Parses the components and the common causes of failure in an availability estimate. */
 import { checkOptions, ConfigError, nearest, wholeNumber, type OptionFields } from '../../sim/index.ts';
 import { repaired } from './availability.ts';
 import { readName, readShare, readTime, timeText, type Quantity } from './quantities.ts';
 
-/** How often something fails, and for how long: a share such as `99.9 %`, or how long it runs. */
+/** Describes how often something fails and for how long, either as an availability such as `99.9 %` or as an MTBF. */
 interface Failing {
   readonly name?: string;
-  /** Of one. Default: what `mtbf` and `mttr` come to. */
+  /**
+   * The availability of one instance.
+   * @defaultValue Calculated from `mtbf` and `mttr`.
+   */
   readonly availability?: Quantity;
-  /** Mean time from a repair to the next failure, such as `1000 h`. Default: what `availability` and `mttr` come to. */
+  /**
+   * The mean time from a repair to the next failure, such as `1000 h`.
+   * @defaultValue Calculated from `availability` and `mttr`.
+   */
   readonly mtbf?: Quantity;
-  /** Mean time to repair, until somebody has noticed included. Default 1 hour. */
+  /**
+   * The mean time to repair, including the time to detect the failure.
+   * @defaultValue `'1 h'`
+   */
   readonly mttr?: Quantity;
 }
 
-/** A part of the system, or several alike. */
+/** A component of the system, with one or more identical instances. */
 export interface EstimatedPart extends Failing {
-  /** Default 1. */
+  /**
+   * The number of instances.
+   * @defaultValue `1`
+   */
   readonly count?: number;
-  /** How many have to be up. Default 1. */
+  /**
+   * The number of instances that must be up.
+   * @defaultValue `1`
+   */
   readonly needed?: number;
-  /** Until a spare one has taken over from one that fails. Default 0. */
+  /**
+   * The time that a spare instance needs to take over from a failed one.
+   * @defaultValue `0`
+   */
   readonly failover?: Quantity;
 }
 
-/** What several parts depend on: a zone, a rack, a switch, a release. */
+/** A common cause of failure: something that several components depend on, such as a zone, rack, switch or release. */
 export interface EstimatedCause extends Failing {
-  /** What is down with it, by name: all of a part (`web`), or one of them (`web.1`). */
+  /** The names of the components (`web`) or single instances (`web.1`) that go down with this cause. */
   readonly takes: readonly string[];
 }
 
@@ -40,21 +58,21 @@ const PART: OptionFields<EstimatedPart> = {
   failover: true,
 };
 const CAUSE: OptionFields<EstimatedCause> = {
-  takes: 'a list of parts that are down with it, such as [web.1, database.1]',
+  takes: 'a list of components that go down with it, such as [web.1, database.1]',
   name: true,
   availability: true,
   mtbf: true,
   mttr: true,
 };
 
-/** Seconds and shares. */
+/** Parsed failure parameters. Times are in seconds, and `share` is the availability. */
 interface Failure {
   readonly name: string;
   readonly share: number;
-  /** Infinity: it never fails. */
+  /** Infinity if it never fails. */
   readonly mtbf: number;
   readonly mttr: number;
-  /** Where the share is from. */
+  /** The formula from which the availability was calculated. */
   readonly formula: string;
 }
 
@@ -65,7 +83,7 @@ export interface Part extends Failure {
 }
 
 export interface Cause extends Failure {
-  /** By part, then by copy. */
+  /** Whether the cause takes down an instance, indexed by component and then by instance. */
   readonly takes: readonly (readonly boolean[])[];
 }
 
@@ -74,15 +92,19 @@ export interface PartsAndCauses {
   readonly causes: readonly Cause[];
 }
 
-/** What goes wrong together is reckoned for each combination of causes. */
+/** The number of causes is limited because availability is calculated for every combination of them. */
 const MOST_CAUSES = 12;
 const MAX_INSTANCES = 100_000;
 
-/** Throws ConfigError naming the field. */
+/**
+ * Parses and validates components and causes.
+ * @throws ConfigError if a field is invalid.
+ */
 export function readParts(parts: readonly EstimatedPart[], causes: readonly EstimatedCause[]): PartsAndCauses {
   const read = parts.map((part, i) => partFrom(part, `estimate.parts[${i}]`));
   const instances = read.reduce((sum, { count }) => sum + count, 0);
-  if (instances > MAX_INSTANCES) throw new ConfigError('estimate.parts', instances, 'at most 100,000 instances in all');
+  if (instances > MAX_INSTANCES)
+    throw new ConfigError('estimate.parts', instances, 'at most 100,000 instances in total');
   if (causes.length > MOST_CAUSES)
     throw new ConfigError('estimate.causes', causes.length, `at most ${MOST_CAUSES} causes`);
   return { parts: read, causes: causes.map((cause, i) => causeFrom(cause, read, `estimate.causes[${i}]`)) };
@@ -102,15 +124,23 @@ function failureOf({ name, availability, mtbf, mttr = '1 h' }: Failing, what: st
   const common = { name: readName(name, `${field}.name`, what), mttr: repair };
   if (mtbf === undefined) {
     if (availability === undefined)
-      throw new ConfigError(`${field}.availability`, availability, 'a share such as 99.9 %, or mtbf, such as 1000 h');
+      throw new ConfigError(
+        `${field}.availability`,
+        availability,
+        'a percentage such as 99.9 %, or an mtbf such as 1000 h',
+      );
     const share = readShare(availability, `${field}.availability`);
     if (repair === 0 && share < 1)
-      throw new ConfigError(`${field}.mttr`, mttr, 'a time above 0: what is repaired at once is always available');
+      throw new ConfigError(
+        `${field}.mttr`,
+        mttr,
+        'a time above 0, because a component that is repaired instantly is always available',
+      );
     const lives = share === 1 ? Infinity : (repair * share) / (1 - share);
     return { ...common, share, mtbf: lives, formula: String(availability) };
   }
   if (availability !== undefined)
-    throw new ConfigError(`${field}.availability`, availability, 'either that or mtbf, which says how available it is');
+    throw new ConfigError(`${field}.availability`, availability, 'either availability or mtbf, but not both');
   const lives = readTime(mtbf, `${field}.mtbf`);
   if (lives === 0) throw new ConfigError(`${field}.mtbf`, mtbf, 'a time above 0, such as 1000 h');
   const formula = `${timeText(lives)} ÷ (${timeText(lives)} + ${timeText(repair)})`;
@@ -129,7 +159,7 @@ function causeFrom(cause: EstimatedCause, parts: readonly Part[], field: string)
     const near = nearest(taken, known);
     const names = parts.map(({ name }) => name).join(', ');
     const meant = near === undefined ? '' : `; did you mean ${near}?`;
-    throw new ConfigError(`${field}.takes[${i}]`, taken, `a part (${names}) or one of its copies${meant}`);
+    throw new ConfigError(`${field}.takes[${i}]`, taken, `a component (${names}) or one of its instances${meant}`);
   }
   const takes = parts.map(({ name, count }) =>
     Array.from({ length: count }, (_, copy) => [name, `${name}.${copy + 1}`].some((taken) => listed.includes(taken))),

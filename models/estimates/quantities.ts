@@ -1,7 +1,10 @@
-/** Quantities as people write them: `300M`, `2.5 million`, `140 B`, `1.5 GB`, `500/min`, `90 %`, `5 years`; and back. */
+/**
+ * Parses and formats human-readable quantities such as `300M`, `2.5 million`, `140 B`, `1.5 GB`, `500/min`, `90 %` and
+ * `5 years`.
+ */
 import { ConfigError, nearest, numberWithin } from '../../sim/index.ts';
 
-/** Thousands, not 1024: but for KiB and the like. */
+/** Prefixes are powers of 1,000. Only KiB, MiB and so on are powers of 1,024. */
 const COUNTS: Readonly<Record<string, number>> = {
   '': 1,
   k: 1e3,
@@ -32,7 +35,7 @@ const SIZES: Readonly<Record<string, number>> = {
   tib: 2 ** 40,
   pib: 2 ** 50,
 };
-/** Seconds. A year has 365 days. */
+/** Times are in seconds. A year has 365 days. */
 export const DAY = 86_400;
 export const YEAR = 365 * DAY;
 const TIMES: Readonly<Record<string, number>> = {
@@ -61,10 +64,13 @@ export type Quantity = number | string;
 /** The limit of any count, size in bytes or time in seconds. */
 const MAX_QUANTITY = 1e24;
 
-/** A YAML file can have a list or a map where a quantity belongs. Those have no text, and so match no pattern. */
+/**
+ * Converts a value to a string. A YAML list or map in place of a quantity becomes the empty string, which matches no
+ * pattern.
+ */
 const textOf = (value: unknown): string => (typeof value === 'object' ? '' : String(value));
 
-/** The name of an item, a component or a cause. YAML reads a name such as 2024 as a number. */
+/** Parses the name of an item, a component or a cause. YAML reads a name such as 2024 as a number. */
 export function readName(value: unknown, field: string, fallback: string): string {
   if (value === undefined || value === null) return fallback;
   if (typeof value === 'object') throw new ConfigError(field, value, 'a name such as web');
@@ -82,7 +88,7 @@ function read(value: Quantity, field: string, units: Readonly<Record<string, num
   const word = unit?.toLowerCase() ?? '';
   const factor = Object.hasOwn(units, word) ? units[word] : undefined;
   if (digits === undefined || factor === undefined) {
-    // Every letter is near every other one.
+    // Suggest nothing for a one-letter unit, because every letter is one edit away from every other.
     const near =
       digits === undefined || word.length < 2
         ? undefined
@@ -98,28 +104,28 @@ function read(value: Quantity, field: string, units: Readonly<Record<string, num
 export const readCount = (value: Quantity, field: string): number =>
   read(value, field, COUNTS, 'a number such as 300M or 1.5 billion');
 
-/** Bytes. */
+/** Parses a size and returns it in bytes. */
 export function readSize(value: Quantity, field: string): number {
   const [bits] = /[KMGTPE]b(?=\s*$)/.exec(textOf(value)) ?? [];
   if (bits !== undefined)
-    throw new ConfigError(field, value, `a size in bytes, and ${bits} are bits; did you mean ${bits.toUpperCase()}?`);
+    throw new ConfigError(field, value, `a size in bytes, but ${bits} means bits; did you mean ${bits.toUpperCase()}?`);
   return read(value, field, SIZES, 'a size such as 140 B, 1.5 GB or 64 KiB');
 }
 
-/** Seconds. */
+/** Parses a time and returns it in seconds. */
 export const readTime = (value: Quantity, field: string): number =>
   read(value, field, TIMES, 'a time such as 30 min, 90 days, 6 months or 5 years');
 
-/** A share: `0.9` or `90 %`. */
+/** Parses a fraction, written as `0.9` or `90 %`. */
 export function readShare(value: Quantity, field: string, most = 1): number {
   const isPercent = typeof value === 'string' && value.trim().endsWith('%');
   const number = isPercent ? Number(value.trim().slice(0, -1)) / 100 : Number(textOf(value));
-  // 30 alone is as likely 30 % as 30 times.
+  // A bare 30 is rejected: it could mean either 30 % or a factor of 30.
   if (textOf(value).trim() !== '' && number >= 0 && number <= (isPercent ? most : 1)) return number;
-  throw new ConfigError(field, value, `a share such as 0.9 or 90 %`);
+  throw new ConfigError(field, value, `a fraction such as 0.9 or 90 %`);
 }
 
-/** A second: `500/min`, `3.5k/s`. */
+/** Parses a rate such as `500/min` or `3.5k/s` and returns it per second. */
 export function readRate(value: Quantity, field: string): number {
   const [count = '', per = ''] = textOf(value).split('/');
   const unit = per.trim().toLowerCase();
@@ -127,7 +133,7 @@ export function readRate(value: Quantity, field: string): number {
   throw new ConfigError(field, value, `a rate such as 500/min or 2k/s`);
 }
 
-/** Three digits that count, or all of a whole part. */
+/** Rounds to about three significant digits, but keeps all digits of the integer part. */
 function rounded(value: number): string {
   if (value >= 100) return String(Math.round(value)).replaceAll(/\B(?=(\d{3})+$)/g, ',');
   return String(Number(value >= 1 ? value.toFixed(value >= 10 ? 1 : 2) : value.toPrecision(2)));
@@ -149,7 +155,7 @@ export const timeText = (seconds: number): string =>
 
 export const rateText = (perSecond: number): string => `${countText(perSecond)}/s`;
 
-/** As many nines as it has, and two digits more. */
+/** Formats a fraction as a percentage with all its leading nines and two more digits. */
 export function shareText(share: number): string {
   let digits = 2;
   for (let missing = 1 - share; missing > 0 && missing < 0.1 && digits < 12; missing *= 10) digits++;

@@ -1,4 +1,7 @@
-/** How long a system was up, from when its parts failed and came back: a part is up while it has enough copies in use, and no spare one is still taking over. */
+/**
+ * Computes uptime from failure and repair events. A component is up while it has enough active instances and no
+ * failover is in progress.
+ */
 import { ms, type Micros } from '../../sim/index.ts';
 import type { MeasuredAvailability } from './measured-availability.ts';
 import type { Part } from './parts.ts';
@@ -8,7 +11,7 @@ interface Copies {
   readonly failover: Micros;
   readonly isUp: boolean[];
   readonly inUse: Set<number>;
-  /** When the spare one that was taken last is ready. */
+  /** The time at which the most recent failover completes. */
   readyAt: Micros;
   away: Micros;
 }
@@ -34,7 +37,7 @@ export class Uptime {
     }));
   }
 
-  /** `part` −1: a cause. */
+  /** Records that an instance went down or came up. If `part` is −1, `copy` is the index of a cause. */
   turned(now: Micros, part: number, copy: number, isUp: boolean): void {
     this.pass(now);
     const copies = this.parts[part];
@@ -57,7 +60,10 @@ export class Uptime {
     };
   }
 
-  /** Adds up what has been since the last turn. Nothing turns meanwhile but spare copies that get ready, and years. */
+  /**
+   * Accumulates downtime since the last event. In between, the only changes are completed failovers and year
+   * boundaries.
+   */
   private pass(now: Micros): void {
     while (this.last < now) {
       const from = this.last;
@@ -78,7 +84,10 @@ export class Uptime {
   }
 }
 
-/** One in use that fails is replaced by a spare one that is up; one that comes back takes a place that is empty. */
+/**
+ * Applies a failure or repair. A spare that is up replaces a failed active instance, and a repaired instance fills a
+ * vacant active slot.
+ */
 function turn(copies: Copies, copy: number, comesBack: boolean, now: Micros): void {
   const { isUp, inUse, needed, failover } = copies;
   isUp[copy] = comesBack;

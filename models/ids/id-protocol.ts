@@ -1,13 +1,13 @@
-/** What every generator of ids answers. */
+/** The protocol that every ID generator implements. */
 export interface IdProtocol {
-  /** A new id: a number in decimal, or a UUID. */
+  /** Returns a new ID: a decimal number or a UUID. */
   generate(request: Record<string, never>): string;
 }
 
-/** Unix time when a run begins, unless a generator is told otherwise, ms: 28 June 2022, 16:00 UTC. */
+/** The default Unix time at the start of a run, in milliseconds: 28 June 2022, 16:00 UTC. */
 export const STARTS_AT = 1_656_432_000_000;
 
-/** Orders decimal ids of any length as numbers: negative when `a` comes first. */
+/** Compares decimal IDs of any length numerically. The result is negative if `a` is smaller. */
 export function compareIds(a: string, b: string): number {
   if (a.length !== b.length) return a.length - b.length;
   return a < b ? -1 : a > b ? 1 : 0;

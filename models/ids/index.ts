@@ -1,5 +1,9 @@
 /**
- * Generators of unique ids: Snowflake, UUIDs, ticket servers.
+ * Distributed unique ID generators: Snowflake IDs with leased machine numbers (Twitter, 2010), UUID versions 4 and 7
+ * (RFC 9562) and ticket servers (Flickr, 2010). No ID is issued twice, regardless of clock skew and crashes. The lease
+ * of a machine number covers a range of timestamps rather than a period of real time, and the ranges of one number
+ * never overlap, so uniqueness does not depend on any clock. In return, a generator that has used up its range issues
+ * no IDs while the registry is down.
  *
  * @module orrery/models/ids
  */

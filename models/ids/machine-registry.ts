@@ -1,11 +1,16 @@
 /**
- * Gives generators their machine numbers, so that no two ever make ids with the same number and the same timestamp.
+ * A registry that leases machine numbers to Snowflake generators, so that no two generators use the same number with
+ * the same timestamp.
  *
- * A lease of a number is a span of *timestamps*, not of anybody's time: "number 7, for ids of the milliseconds 4,000 to 5,000". The
- * spans that are given out for one number never overlap, and each is on disk before it is told. So nothing rests on clocks: not on
- * the registry's, and not on the holder's, which may stand still, jump, or start again after a crash. A generator that is back from a
- * restart gets its number again once its last span has passed by its clock, and another number before that. Twitter kept
- * the numbers in ZooKeeper; spans are what Percolator's timestamp oracle reserves (Peng and Dabek, OSDI 2010, §2.3).
+ * A lease covers a range of *timestamps*, not a period of real time: "number 7, for IDs with the milliseconds 4,000 to
+ * 5,000". The ranges of one number never overlap, and each is durable before it is returned. Uniqueness therefore
+ * depends neither on the registry's clock nor on the holder's, which may stall, jump or reset after a crash. A
+ * restarted generator gets its old number back if its clock is past its last range, and a different number otherwise.
+ * Twitter kept the numbers in ZooKeeper. Percolator's timestamp oracle reserves ranges in the same way (Peng and Dabek,
+ * OSDI 2010, §2.3).
+ *
+ * This log layout is frozen: stored repros from release 0.1.0 depend on its digests. New models should use `Journal`
+ * (storage/journal.ts) or `LogFile` (storage/log-file.ts).
  */
 import {
   ConfigError,
@@ -24,37 +29,46 @@ import { MACHINES } from './snowflake.ts';
 
 export interface MachineLease {
   readonly machine: number;
-  /** Timestamps that ids may have: `from` included, `until` not; ms since the epoch. */
+  /**
+   * The range of timestamps that IDs may use, in milliseconds since the epoch. `from` is inclusive and `until` is
+   * exclusive.
+   */
   readonly from: number;
   readonly until: number;
 }
 
 export interface LeaseRequest {
   readonly holder: string;
-  /** Names what is asked for: who asks again because no answer came gets the same span. */
+  /** The idempotency key: a retry with the same value gets the same range. */
   readonly request: number;
-  /** The timestamp that the holder's clock shows. */
+  /** The current timestamp on the holder's clock. */
   readonly now: number;
 }
 
 export interface MachineRegistryProtocol {
-  /** Refused with `no-number` and `disk-failed`. */
+  /** Leases a machine number. Rejects with `no-number` or `disk-failed`. */
   lease(request: LeaseRequest): MachineLease;
 }
 
 export interface MachineRegistryState {
-  /** By number: who had it last, and up to which timestamp. */
+  /** For each machine number, its last holder and the end of its last range. */
   machines: Map<number, { readonly holder: string; readonly until: number }>;
-  /** By holder: what it was given last in this life. */
+  /** For each holder, the last lease granted since the registry started. */
   given: Map<string, { readonly request: number; readonly lease: MachineLease }>;
-  /** Its disk has failed to sync: it gives out nothing until it is restarted. */
+  /** True after an fsync has failed. The registry then grants nothing until it restarts. */
   broken: boolean;
 }
 
 export interface MachineRegistryOptions {
-  /** Length of a span. Default 1 s. */
+  /**
+   * The length of each leased range of timestamps.
+   * @defaultValue `'1s'`
+   */
   readonly term?: Duration;
-  /** Numbers that there are. Default 1,024. */
+  /**
+   * The number of machine numbers available.
+   * @defaultValue `1024`
+   */
   readonly machines?: number;
 }
 
@@ -68,7 +82,10 @@ interface LeaseRecord {
   readonly until: number;
 }
 
-/** Throws ConfigError. */
+/**
+ * Creates a registry that leases machine numbers to Snowflake ID generators.
+ * @throws ConfigError if an option is invalid.
+ */
 export function machineRegistry(
   options: MachineRegistryOptions = {},
 ): Actor<MachineRegistryState, MachineRegistryProtocol> {
@@ -117,7 +134,10 @@ function grant(
   return { machine, from, until };
 }
 
-/** A number whose spans have passed at `now`, so that nobody has to wait: its own, one that nobody has had, or the one that is unused the longest. */
+/**
+ * Picks a number whose ranges have all ended at `now`, so that the holder need not wait. It prefers the holder's own
+ * number, then an unused one, then the least recently used.
+ */
 function numberFor({ machines }: MachineRegistryState, holder: string, now: number, most: number): number {
   let oldest: number | undefined;
   let least = Infinity;

@@ -1,13 +1,16 @@
 /**
- * A node that makes Snowflake ids (snowflake.ts), by its own wall clock.
+ * A node that generates Snowflake IDs (snowflake.ts) from its wall clock.
  *
- * It promises that no id is made twice, whatever its clock does and however often it crashes, and that its ids grow. Where its clock
- * shows less than it has shown it waits, or refuses, as Twitter's did. A crash must not make it forget how far it has come: either
- * it reserves timestamps on its disk, a span at a time, before it uses them, or it leases its number for a span of timestamps
- * from a registry (machine-registry.ts); after a restart it goes on behind that span. `trust` does neither: it takes the clock's word.
+ * IDs are unique and increasing, regardless of clock jumps and crashes. If the clock moves backwards, the generator
+ * waits or rejects the request, as Twitter's did. To survive a crash, it either reserves a range of timestamps on disk
+ * before using them, or leases its machine number for a range of timestamps from a registry (machine-registry.ts).
+ * After a restart it continues past that range. The `trust` mode does neither and relies on the clock.
  *
- * A number of its own is the one thing that a generator cannot check by itself: with `machine` given twice, ids repeat. A lease settles that too.
- * The price: while the registry is away, a generator whose span is used up makes no ids.
+ * A generator cannot verify that a fixed `machine` number is unique: if two generators share one, IDs repeat. Leasing
+ * prevents this too. In return, a generator that has used up its range issues no IDs while the registry is down.
+ *
+ * This log layout is frozen: stored repros from release 0.1.0 depend on its digests. New models should use `Journal`
+ * (storage/journal.ts) or `LogFile` (storage/log-file.ts).
  */
 import {
   CallError,
@@ -32,25 +35,38 @@ import type { MachineLease, MachineRegistryProtocol } from './machine-registry.t
 import { MACHINES, skipTo, snowflakeId, stepSnowflake, TWITTER_EPOCH, type SnowflakeClock } from './snowflake.ts';
 
 export interface SnowflakeGeneratorOptions {
-  /** Its number, 0 … 1023; or from whom it leases one. */
+  /** A fixed machine number from 0 to 1023, or the registry from which to lease one. */
   readonly machine: number | { readonly registry: NodeRef<MachineRegistryProtocol> };
   /**
-   * When the clock shows less than it has shown: `wait` until it has caught up, `waitAtMost`; `refuse`; or `trust` it, and keep nothing on
-   * disk either, which goes with a number of its own only. Default `wait`.
+   * The behaviour when the clock moves backwards. `wait` waits up to `maxWait` for the clock to catch up, and `refuse`
+   * rejects the request. `trust` uses the clock as it is and persists nothing, and requires a fixed machine number.
+   * @defaultValue `'wait'`
    */
   readonly clockBack?: 'wait' | 'refuse' | 'trust';
-  /** How long an id is waited for, on its monotonic clock, before it is refused. Default 500 ms. */
+  /**
+   * The maximum time that a request waits for an ID before it is rejected, on the monotonic clock.
+   * @defaultValue `'500ms'`
+   */
   readonly waitAtMost?: Duration;
-  /** Length of a span of timestamps that is reserved on its disk. Default 250 ms. */
+  /**
+   * The length of each range of timestamps that the generator reserves on disk.
+   * @defaultValue `'250ms'`
+   */
   readonly reserve?: Duration;
-  /** Unix time when the run begins, ms. Default 28 June 2022, 16:00 UTC. */
+  /**
+   * The Unix time at the start of the run, in milliseconds.
+   * @defaultValue 28 June 2022, 16:00 UTC.
+   */
   readonly startsAt?: number;
-  /** Unix time that timestamps count from, ms. Default Twitter's. */
+  /**
+   * The Unix time from which timestamps are counted, in milliseconds.
+   * @defaultValue `TWITTER_EPOCH`
+   */
   readonly epoch?: number;
 }
 
 const SNOWFLAKE_GENERATOR_OPTIONS: OptionFields<SnowflakeGeneratorOptions> = {
-  machine: 'a whole number, or { registry }',
+  machine: 'an integer, or { registry }',
   clockBack: true,
   waitAtMost: true,
   reserve: true,
@@ -59,15 +75,15 @@ const SNOWFLAKE_GENERATOR_OPTIONS: OptionFields<SnowflakeGeneratorOptions> = {
 };
 
 export interface SnowflakeState extends SnowflakeClock {
-  /** −1: none yet. */
+  /** The machine number, or −1 before one has been leased. */
   machine: number;
-  /** Ids have timestamps below this one; Infinity where nothing is reserved. */
+  /** The exclusive upper bound on timestamps. Infinity if the generator does not reserve ranges. */
   limit: number;
-  /** A span is being asked for. */
+  /** True while a new range is being reserved or leased. */
   asking: boolean;
-  /** Names the span that it has asked for and not been given; 0: none. */
+  /** The idempotency key of the pending lease request, or 0 if there is none. */
   request: number;
-  /** Its disk has failed to sync: it makes nothing until it is restarted. */
+  /** True after an fsync has failed. The generator then issues nothing until it restarts. */
   broken: boolean;
 }
 
@@ -84,7 +100,11 @@ const SPANS = 'spans';
 const SPAN = 'span';
 type GeneratorContext = Context<SnowflakeState>;
 
-/** Refuses with `clock-back`, `too-busy`, `no-lease`, `disk-failed`, all definite. Throws ConfigError. */
+/**
+ * Creates a Snowflake ID generator whose IDs stay unique across clock jumps and crashes. It rejects requests with
+ * `clock-back`, `too-busy`, `no-lease` or `disk-failed`, all of which are definite failures.
+ * @throws ConfigError if an option is invalid.
+ */
 export function snowflakeGenerator(options: SnowflakeGeneratorOptions): Actor<SnowflakeState, IdProtocol> {
   checkOptions(options, SNOWFLAKE_GENERATOR_OPTIONS, 'snowflakeGenerator');
   const settings = settingsOf(options);
@@ -104,7 +124,7 @@ export function snowflakeGenerator(options: SnowflakeGeneratorOptions): Actor<Sn
       const state = fresh();
       const spans = disk.log<number>(SPANS);
       ctx.disk.truncate(SPANS, spans.length);
-      // Any timestamp of the last span may have been used.
+      // Any timestamp in the last range may already have been used.
       if (spans.length > 0) skipTo(state, Math.max(...spans) - 1);
       return state;
     },
@@ -124,13 +144,21 @@ function settingsOf(options: SnowflakeGeneratorOptions): Settings {
     throw new ConfigError(
       'snowflakeGenerator.machine',
       machine,
-      `a whole number from 0 to ${MACHINES - 1}, or { registry }`,
+      `an integer from 0 to ${MACHINES - 1}, or { registry }`,
     );
   oneOf(clockBack, ['wait', 'refuse', 'trust'], 'snowflakeGenerator.clockBack');
   if (own < 0 && clockBack === 'trust')
-    throw new ConfigError('snowflakeGenerator.clockBack', clockBack, 'wait or refuse, where the number is leased');
+    throw new ConfigError(
+      'snowflakeGenerator.clockBack',
+      clockBack,
+      'wait or refuse, because the machine number is leased',
+    );
   if (!(Number.isSafeInteger(startsAt - epoch) && startsAt >= epoch))
-    throw new ConfigError('snowflakeGenerator.startsAt', startsAt, `whole ms, no earlier than the epoch, ${epoch}`);
+    throw new ConfigError(
+      'snowflakeGenerator.startsAt',
+      startsAt,
+      `an integer number of milliseconds, no earlier than the epoch (${epoch})`,
+    );
   const reserve = parseDuration(options.reserve ?? '250ms', 'snowflakeGenerator.reserve');
   if (reserve < ms(1)) throw new ConfigError('snowflakeGenerator.reserve', reserve, 'a duration of at least 1ms');
   return {
@@ -158,7 +186,7 @@ function* generate(settings: Settings, ctx: GeneratorContext): Flow<string> {
   }
 }
 
-/** An id, `span` when there is none left of those that it may make, or how long to wait. */
+/** Returns an ID, or `span` if the reserved range is used up, or the time to wait before the next attempt. */
 function attempt(
   state: SnowflakeState,
   settings: Settings,
@@ -181,14 +209,17 @@ function attempt(
     : { wait: toNext + (state.last - now - 1) * 1_000, why: 'clock-back' };
 }
 
-/** More timestamps: reserved on the disk, or leased with a number. Others that need them wait for the same answer. */
+/**
+ * Obtains a new range of timestamps by reserving it on disk or leasing it. Concurrent requests wait for the same
+ * result.
+ */
 function* obtainSpan(settings: Settings, left: Micros, ctx: GeneratorContext): Flow {
   if (left <= 0) throw reject('no-lease', `${ctx.self.id} has no timestamps that it may use`);
   if (ctx.state.asking) {
     try {
       yield* ctx.wait(SPAN, left);
     } catch (error) {
-      // The next turn says what there is.
+      // The caller's next attempt checks the state again.
       if (!(error instanceof CallError)) throw error;
     }
     return;
@@ -232,7 +263,8 @@ function* lease(
     throw error;
   }
   ctx.update((state) => {
-    // What lies between the spans belongs to somebody else; and a new number begins behind all that was made with the old one.
+    // Timestamps between two ranges belong to other holders. With a new number, IDs must also start after all IDs
+    // issued with the old one.
     const continues = granted.machine === state.machine && granted.from === state.limit;
     if (!continues) skipTo(state, Math.max(state.last, granted.from - 1));
     state.machine = granted.machine;

@@ -1,34 +1,39 @@
 /**
- * Snowflake ids (Twitter, 2010): 64 bits that no two generators have to agree on. 1 bit 0, 41 bits of milliseconds since an epoch (69.7
- * years), 10 bits for the machine (5 data centre, 5 worker: 1,024), 12 bits of sequence (4,096 a millisecond and machine). They
- * sort by time as well as the machines' clocks agree. Unique as long as no machine's number is used twice and no timestamp returns.
+ * The bit layout of Snowflake IDs (Twitter, 2010) and the step from one ID to the next.
  *
- * This file: the layout, and the step from one id to the next. Ids are texts, since JavaScript's numbers hold 53 bits only.
+ * An ID has 64 bits: a zero bit, 41 bits of milliseconds since an epoch (69.7 years), 10 bits of machine number (5 for
+ * the data centre and 5 for the worker, so 1,024 machines) and 12 bits of sequence (4,096 IDs per millisecond and
+ * machine). Generators need no coordination. IDs sort by time to within the clock skew between machines. They are
+ * unique as long as no machine number is shared and no timestamp repeats. IDs are strings, because a JavaScript number
+ * holds only 53 bits.
  */
 import { ConfigError } from '../../sim/index.ts';
 
-/** 4 November 2010, 01:42:54.657 UTC, unix ms. */
+/** Twitter's epoch in Unix milliseconds: 4 November 2010, 01:42:54.657 UTC. */
 export const TWITTER_EPOCH = 1_288_834_974_657;
 export const MACHINES = 1_024;
 export const SEQUENCES = 4_096;
-/** Milliseconds that 41 bits can count. */
+/** The number of milliseconds that the 41-bit timestamp can represent. */
 export const LIFETIME_MS = 2 ** 41;
 
 export interface SnowflakeFields {
-  /** Milliseconds since the epoch, 0 … 2⁴¹ − 1. */
+  /** Milliseconds since the epoch, from 0 to 2⁴¹ − 1. */
   readonly timestamp: number;
-  /** Data centre times 32 plus worker, 0 … 1023. */
+  /** The machine number (data centre × 32 + worker), from 0 to 1023. */
   readonly machine: number;
-  /** 0 … 4095. */
+  /** The sequence number within the millisecond, from 0 to 4095. */
   readonly sequence: number;
 }
 
 const within = (value: number, below: number, field: string): void => {
   if (!(Number.isSafeInteger(value) && value >= 0 && value < below))
-    throw new ConfigError(`snowflake.${field}`, value, `a whole number from 0 to ${below - 1}`);
+    throw new ConfigError(`snowflake.${field}`, value, `an integer from 0 to ${below - 1}`);
 };
 
-/** The id in decimal. Throws ConfigError for a field out of range. */
+/**
+ * Encodes the fields as a decimal Snowflake ID.
+ * @throws ConfigError if a field is out of range.
+ */
 export function snowflakeId({ timestamp, machine, sequence }: SnowflakeFields): string {
   within(timestamp, LIFETIME_MS, 'timestamp');
   within(machine, MACHINES, 'machine');
@@ -36,7 +41,10 @@ export function snowflakeId({ timestamp, machine, sequence }: SnowflakeFields): 
   return ((BigInt(timestamp) << 22n) | (BigInt(machine) << 12n) | BigInt(sequence)).toString();
 }
 
-/** Takes an id apart. Throws ConfigError unless it is a decimal number of 63 bits. */
+/**
+ * Decodes a Snowflake ID into its fields.
+ * @throws ConfigError if the ID is not a decimal number of at most 63 bits.
+ */
 export function snowflakeFields(id: string): SnowflakeFields {
   if (!/^\d{1,19}$/.test(id) || BigInt(id) >= 1n << 63n)
     throw new ConfigError('snowflake', id, 'a decimal number below 2^63');
@@ -48,15 +56,15 @@ export function snowflakeFields(id: string): SnowflakeFields {
   };
 }
 
-/** The last id that was made: timestamp and sequence. */
+/** The timestamp and sequence number of the most recent ID. */
 export interface SnowflakeClock {
   last: number;
   sequence: number;
 }
 
 /**
- * The step to the next id at `now` (ms since the epoch): true when `clock` has taken it; `full` when all 4,096 of this millisecond are
- * used and the next one has to be waited for; `back` when the clock shows less than it has shown.
+ * Advances `clock` to the next ID at `now` (milliseconds since the epoch). Returns true on success, `full` if all 4,096
+ * IDs of this millisecond are used, or `back` if the clock has moved backwards.
  */
 export function stepSnowflake(clock: SnowflakeClock, now: number): true | 'full' | 'back' {
   if (now < clock.last) return 'back';
@@ -70,7 +78,7 @@ export function stepSnowflake(clock: SnowflakeClock, now: number): true | 'full'
   return true;
 }
 
-/** Nothing of the millisecond `last`, nor of any before it, is to be used any more. */
+/** Marks the millisecond `last` and all earlier ones as used up. */
 export function skipTo(clock: SnowflakeClock, last: number): void {
   clock.last = last;
   clock.sequence = SEQUENCES - 1;

@@ -1,10 +1,15 @@
 /**
- * A ticket server: a database whose only work is to give out numbers (Flickr, "Ticket servers: distributed unique primary keys on the
- * cheap", 2010). One of them is a single point of failure; two, with increment 2 and offsets 1 and 2, give out odd and even numbers,
- * and clients go to the other one when one is down. So are k primaries with an auto-increment column each (auto-increment.ts).
+ * A ticket server: a database whose only job is to issue numbers (Flickr, "Ticket servers: distributed unique primary
+ * keys on the cheap", 2010). One server is a single point of failure. Two servers with increment 2 and offsets 1 and 2
+ * issue odd and even numbers, and clients fail over between them. The same model describes k primaries with an
+ * auto-increment column each (auto-increment.ts).
  *
- * A number is on disk before it is told, so that a crash never gives one out twice. `block` numbers are taken at once, in one write: a
- * crash skips what is left of them. Numbers of one server grow; those of two are only roughly in order.
+ * A number is durable before it is returned, so a crash never causes a duplicate. One write reserves `block` numbers,
+ * and a crash skips the rest of the block. Numbers from one server increase; numbers from different servers are only
+ * roughly ordered.
+ *
+ * This log layout is frozen: stored repros from release 0.1.0 depend on its digests. New models should use `Journal`
+ * (storage/journal.ts) or `LogFile` (storage/log-file.ts).
  */
 import {
   checkOptions,
@@ -21,24 +26,30 @@ import { INCREMENT_OPTIONS, checkedIncrement, nextInSequence, type IncrementOpti
 import type { IdProtocol } from './id-protocol.ts';
 
 export interface TicketServerOptions extends IncrementOptions {
-  /** Numbers taken with one write, at least 1. Default 1. */
+  /**
+   * How many numbers one disk write reserves, at least 1.
+   * @defaultValue `1`
+   */
   readonly block?: number;
 }
 
 const TICKET_SERVER_OPTIONS: OptionFields<TicketServerOptions> = { ...INCREMENT_OPTIONS, block: true };
 
 export interface TicketServerState {
-  /** The last number that was given out; 0: none. */
+  /** The last number issued, or 0 if there is none. */
   last: number;
-  /** The last number that may be given out: it is on disk, or on its way there. */
+  /** The highest reserved number. The reservation is on disk or is being synced. */
   taken: number;
-  /** Its disk has failed to sync: it gives out nothing until it is restarted. */
+  /** True after an fsync has failed. The server then issues nothing until it restarts. */
   broken: boolean;
 }
 
 const LOG = 'tickets';
 
-/** Throws ConfigError. */
+/**
+ * Creates a ticket server that issues unique, increasing numbers from a durable counter.
+ * @throws ConfigError if an option is invalid.
+ */
 export function ticketServer(options: TicketServerOptions = {}): Actor<TicketServerState, IdProtocol> {
   checkOptions(options, TICKET_SERVER_OPTIONS, 'ticketServer');
   const sequence = checkedIncrement(options, 'ticketServer');
@@ -67,7 +78,7 @@ export function ticketServer(options: TicketServerOptions = {}): Actor<TicketSer
     flows: {
       *generate(_request, ctx): Flow<string> {
         const ticket = ctx.update((state) => next(state, ctx));
-        // Also when it is of a block that was written before: that may still be on its way.
+        // Sync even if the number is from an earlier block, because that block's write may still be in progress.
         yield* syncOrStop(ctx, (state) => void (state.broken = true));
         return `${ticket}`;
       },

@@ -1,18 +1,27 @@
-/** A node that makes UUIDs (uuid.ts): with no disk, no number and nobody to ask. */
+/** A node that generates UUIDs (uuid.ts). It needs no disk, machine number or coordination. */
 import { ConfigError, checkOptions, defineActor, wholeNumber, type Actor, type OptionFields } from '../../sim/index.ts';
 import { STARTS_AT, type IdProtocol } from './id-protocol.ts';
 import { uuidV4, uuidV7, type UuidV7State } from './uuid.ts';
 
 export interface UuidGeneratorOptions {
-  /** Default 7. */
+  /**
+   * The UUID version: 4 is random and 7 is ordered by time.
+   * @defaultValue `7`
+   */
   readonly version?: 4 | 7;
-  /** Unix time when the run begins, ms. Default 28 June 2022, 16:00 UTC. */
+  /**
+   * The Unix time at the start of the run, in milliseconds.
+   * @defaultValue 28 June 2022, 16:00 UTC.
+   */
   readonly startsAt?: number;
 }
 
 const UUID_GENERATOR_OPTIONS: OptionFields<UuidGeneratorOptions> = { version: true, startsAt: true };
 
-/** Throws ConfigError. */
+/**
+ * Creates a generator of version 4 or version 7 UUIDs.
+ * @throws ConfigError if an option is invalid.
+ */
 export function uuidGenerator(options: UuidGeneratorOptions = {}): Actor<UuidV7State, IdProtocol> {
   checkOptions(options, UUID_GENERATOR_OPTIONS, 'uuidGenerator');
   const { version = 7, startsAt = STARTS_AT } = options;

@@ -1,17 +1,19 @@
 /**
- * Universally unique identifiers, RFC 9562 (2024).
+ * Universally unique identifiers, as specified in RFC 9562 (2024).
  *
- * Version 4: 122 random bits. Nobody has to agree on anything; after 2.7 · 10¹⁸ of them two are the same with probability ½ (the birthday bound). They are in
- * no order. Version 7: 48 bits of unix milliseconds, then a counter of 12 bits (§6.2, method 1: "fixed bit-length dedicated counter"), then 62 random
- * bits. Those of one generator grow: in one millisecond the counter does; where the counter is full, the timestamp runs ahead of the
- * clock; and where the clock goes back, the last timestamp is kept. A restart forgets it: ids are then still unique, but
- * may sort before older ones when the clock has gone back.
+ * Version 4 has 122 random bits, needs no coordination and has no order. The probability of a collision reaches ½ after
+ * 2.7 · 10¹⁸ IDs (the birthday bound).
+ *
+ * Version 7 has 48 bits of Unix milliseconds, a 12-bit counter (§6.2, method 1: "fixed bit-length dedicated counter")
+ * and 62 random bits. IDs from one generator increase. The counter orders them within a millisecond. If it overflows,
+ * the timestamp runs ahead of the clock, and if the clock moves backwards, the last timestamp is kept. A restart loses
+ * this state: IDs are still unique, but may sort before older ones if the clock has moved backwards.
  */
 import type { RandomSource } from '../../sim/index.ts';
 
-/** What a generator of version 7 remembers. */
+/** The state of a version 7 generator. */
 export interface UuidV7State {
-  /** Of the last id, unix ms; −1: none. */
+  /** The timestamp of the last ID in Unix milliseconds, or −1 if there is none. */
   timestamp: number;
   counter: number;
 }
@@ -19,24 +21,27 @@ export interface UuidV7State {
 const word = (random: RandomSource): number => Math.floor(random.next() * 2 ** 32);
 const hex = (value: number, digits: number): string => value.toString(16).padStart(digits, '0');
 
-/** The last 64 bits: the variant, `10`, and 62 random ones. */
+/** Returns the last 64 bits: the variant bits `10` and 62 random bits. */
 function tail(random: RandomSource): string {
   const high = ((word(random) & 0x3fff_ffff) | 0x8000_0000) >>> 0;
   const text = hex(high, 8);
   return `${text.slice(0, 4)}-${text.slice(4)}${hex(word(random), 8)}`;
 }
 
-/** Version 4, 122 random bits. Costs 4 draws. */
+/** Returns a version 4 UUID with 122 random bits. It consumes 4 random numbers. */
 export function uuidV4(random: RandomSource): string {
   const second = word(random);
   return `${hex(word(random), 8)}-${hex(second >>> 16, 4)}-4${hex(second & 0xfff, 3)}-${tail(random)}`;
 }
 
-/** Version 7 at `unixMs`, greater than all that `state` has made. Costs 2 draws, and one more in each new millisecond. */
+/**
+ * Returns a version 7 UUID for the time `unixMs` that is greater than all earlier ones from `state`. It consumes 2
+ * random numbers, plus one in each new millisecond.
+ */
 export function uuidV7(state: UuidV7State, unixMs: number, random: RandomSource): string {
   if (unixMs > state.timestamp) {
     state.timestamp = unixMs;
-    // Begins in the lower half, so that at least 2,048 fit into the millisecond.
+    // Start in the lower half of the range, so that at least 2,048 IDs fit into the millisecond.
     state.counter = word(random) & 0x7ff;
   } else if (state.counter >= 0xfff) {
     state.timestamp++;
@@ -46,5 +51,5 @@ export function uuidV7(state: UuidV7State, unixMs: number, random: RandomSource)
   return `${time.slice(0, 8)}-${time.slice(8)}-7${hex(state.counter, 3)}-${tail(random)}`;
 }
 
-/** The version of a UUID. */
+/** Returns the version number of a UUID. */
 export const uuidVersion = (id: string): number => Number.parseInt(id.charAt(14), 16);

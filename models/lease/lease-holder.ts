@@ -1,9 +1,10 @@
 /**
- * A worker that acts on a protected resource while it believes that its lease is valid, by its own clock.
+ * A worker that uses a protected resource while its own clock says that its lease is valid.
  *
- * It counts its lease from before it asked, so that the way to the service and back is on the safe side, and stops `margin` before
- * the end. With clocks that drift by at most ρ the margin must be at least term · 2ρ/(1 + ρ): it may believe in its lease for no
- * longer than term · (1 − ρ)/(1 + ρ). No margin covers a pause between the look at the clock and the act.
+ * It measures the lease from the moment it sent the request, so network delay errs on the safe side, and it stops
+ * `margin` before the end. If clocks drift by at most ρ, the margin must be at least term · 2ρ/(1 + ρ), so that the
+ * worker trusts its lease for at most term · (1 − ρ)/(1 + ρ). No margin protects against a pause between checking the
+ * clock and writing.
  */
 import {
   CallError,
@@ -29,30 +30,48 @@ import type { LeaseGrant, LeaseServiceProtocol } from './lease-service.ts';
 import type { ProtectedResourceProtocol } from './protected-resource.ts';
 
 export interface LeaseHolderState {
-  /** The token of the lease that it believes it holds; 0 for none. */
+  /** The fencing token of the lease that the worker believes it holds, or 0 if it holds none. */
   token: number;
-  /** When that ends, on its monotonic clock. */
+  /** The time until which the worker trusts its lease, on its monotonic clock. */
   validUntil: number;
-  /** Changes that it has saved. */
+  /** The number of changes that it has saved. */
   saved: number;
-  /** Leases that it was granted. */
+  /** The number of leases that it has been granted. */
   grants: number;
 }
 
 export interface LeaseHolderOptions {
   readonly service: NodeRef<LeaseServiceProtocol>;
   readonly resource: NodeRef<ProtectedResourceProtocol>;
-  /** How much before its end it stops trusting its lease. Default 0. */
+  /**
+   * The safety margin: the worker stops trusting its lease this long before it expires.
+   * @defaultValue `0`
+   */
   readonly margin?: Duration;
-  /** Changes that it makes under one lease at most; then it lets others. Default: as many as fit. */
+  /**
+   * The maximum number of changes under one lease, after which the worker releases it.
+   * @defaultValue No limit.
+   */
   readonly changes?: number;
-  /** How long it works on the document between load and save. Default exponential with mean 30 ms. */
+  /**
+   * The time spent working on the document between load and save.
+   * @defaultValue Exponential with a mean of 30 ms.
+   */
   readonly work?: Distribution;
-  /** Pause before it asks for the lease again. Default exponential with mean 100 ms. */
+  /**
+   * The pause before the worker requests the lease again.
+   * @defaultValue Exponential with a mean of 100 ms.
+   */
   readonly rest?: Distribution;
-  /** Deadline of each request. Default 200 ms. */
+  /**
+   * The timeout of each request.
+   * @defaultValue `'200ms'`
+   */
   readonly deadline?: Duration;
-  /** No lease is asked for after that, on its own clock. Default: goes on for ever. */
+  /**
+   * The time, on the worker's own clock, after which it requests no more leases.
+   * @defaultValue No limit.
+   */
   readonly until?: Duration;
 }
 
@@ -78,7 +97,11 @@ interface Settings extends Pace {
 
 type HolderContext = Context<LeaseHolderState>;
 
-/** Records each change as an operation `save`. Throws ConfigError naming the option. */
+/**
+ * Creates a worker that acquires a lease and updates a protected resource, sending its fencing token with each access.
+ * It records each change as a `save` operation.
+ * @throws ConfigError if an option is invalid.
+ */
 export function leaseHolder(options: LeaseHolderOptions): Actor<LeaseHolderState, Record<never, never>> {
   checkOptions(options, LEASE_HOLDER_OPTIONS, 'leaseHolder');
   const { changes = Infinity } = options;
@@ -101,7 +124,7 @@ export function leaseHolder(options: LeaseHolderOptions): Actor<LeaseHolderState
   });
 }
 
-/** One lease, if it gets it. */
+/** Tries to acquire one lease and works under it. */
 function* tenure(settings: Settings, ctx: HolderContext): Flow {
   const asked = ctx.clock.monotonic;
   let grant: LeaseGrant;
@@ -125,25 +148,25 @@ function* tenure(settings: Settings, ctx: HolderContext): Flow {
 
 const believes = (ctx: HolderContext): boolean => ctx.clock.monotonic < ctx.state.validUntil;
 
-/** Works until the lease ends, by its own clock, or the resource or the number of changes says stop. */
+/** Makes changes until the lease expires on the local clock, a change fails or the limit on changes is reached. */
 function* useLease(token: number, settings: Settings, ctx: HolderContext): Flow {
   const { service, deadline } = settings;
   for (let n = 0; n < settings.changes && believes(ctx); n++) {
-    // Its accesses are numbered under the token: a load and a save for each change.
+    // Accesses under one token are numbered. Each change takes two: a load and a save.
     if (!(yield* change(token, 2 * n + 1, settings, ctx))) return;
   }
   if (!believes(ctx)) return;
   try {
     yield* ctx.call(service, 'release', { holder: ctx.self.id, token }, { deadline });
   } catch (error) {
-    // Not released: it runs out by itself.
+    // If the release fails, the lease simply expires.
     if (!(error instanceof CallError)) throw error;
   }
 }
 
 /**
- * One change to the document, in the accesses `seq` and `seq` + 1. False when the lease is known to be lost, or nothing is known: what
- * it gave up on may still arrive, so it goes on under a new token only.
+ * Makes one change to the document, using the sequence numbers `seq` and `seq` + 1. Returns false if the lease is lost
+ * or the outcome is unknown. A request that timed out may still arrive, so the worker continues only with a new token.
  */
 function* change(
   token: number,

@@ -1,14 +1,19 @@
 /**
- * A lock service that hands out leases: the right to act alone, until a time.
+ * A lock service that grants leases: exclusive rights that expire.
  *
- * At most one lease is valid by the service's own clock. Every grant carries a fencing token, larger than any before it, durable
- * before it is told. That is all that a lock service can promise: a holder whose clock runs slow, or which is paused between looking
- * at its clock and acting, acts after its lease has ended and another's has begun. Only the protected resource can stop
- * it, by refusing tokens below the highest it has seen (see protected-resource.ts).
+ * At most one lease is valid at a time, by the service's own clock. Every grant carries a fencing token that is larger
+ * than all earlier ones and durable before it is returned. A lock service can guarantee no more than that. A holder
+ * whose clock runs slow, or that pauses between checking its clock and writing, can write after its lease has passed to
+ * another holder. Only the protected resource can stop it, by rejecting tokens below the highest it has seen (see
+ * protected-resource.ts).
  *
- * Leases: Gray and Cheriton, SOSP 1989; sequencers as fencing tokens: Burrows, "The Chubby lock service", OSDI 2006, §2.4. A
- * restarted service does not know whom it has granted what, so it grants nothing for the longest term first. Simplified: one lock,
- * one service node; a replicated service keeps the same state in a replicated log.
+ * Leases follow Gray and Cheriton, SOSP 1989. Fencing tokens are the sequencers of Burrows, "The Chubby lock service",
+ * OSDI 2006, §2.4. A restarted service does not know which leases it granted, so it waits for one full term before
+ * granting another. Simplifications: there is one lock and one service node. A replicated service keeps the same state
+ * in a replicated log.
+ *
+ * This log layout is frozen: stored repros from release 0.1.0 depend on its digests. New models should use `Journal`
+ * (storage/journal.ts) or `LogFile` (storage/log-file.ts).
  */
 import {
   checkOptions,
@@ -24,40 +29,46 @@ import { syncOrStop } from '../base/sync-or-stop.ts';
 
 export interface LeaseServiceProtocol {
   /**
-   * Asks for the lease. A holder that asks again is given the rest of its lease, with a new token: it may have restarted, or given up
-   * on a request that is still on its way, and what it sent before must not pass for what it sends now. Refused with `held`
-   * or `recovering`.
+   * Requests the lease. If the current holder requests it again, it gets the remaining time with a new token. The
+   * holder may have restarted or abandoned a request that is still in flight, and its old requests must not be mistaken
+   * for new ones. Rejects with `held` or `recovering`.
    */
   acquire(request: { readonly holder: string }): LeaseGrant;
-  /** Extends a lease by its full term. Refused with `expired` once the service has given it up. */
+  /** Extends a lease by a full term. Rejects with `expired` if the lease has already ended. */
   renew(request: { readonly holder: string; readonly token: number }): LeaseGrant;
   release(request: { readonly holder: string; readonly token: number }): void;
 }
 
 export interface LeaseGrant {
-  /** Fencing token: larger than that of every grant before. */
+  /** The fencing token, which is larger than that of every earlier grant. */
   readonly token: number;
-  /** Length of the lease from now, µs. */
+  /** The remaining duration of the lease, in microseconds. */
   readonly term: number;
 }
 
 export interface LeaseServiceState {
-  /** '' for nobody. */
+  /** The current holder, or '' if there is none. */
   holder: string;
-  /** The token of the present or last lease. */
+  /** The token of the current or most recent lease. */
   token: number;
-  /** When the lease ends, on the service's monotonic clock. */
+  /** The time at which the lease expires, on the service's monotonic clock. */
   expiresAt: number;
-  /** After a restart: grants nothing before, on its monotonic clock. */
+  /** After a restart, the service grants nothing before this time on its monotonic clock. */
   closedUntil: number;
-  /** The latest grant of this life that was told, and when it ends or was given back, on the monotonic clock; token 0 for none. */
+  /**
+   * The latest grant returned since the service started, and when it expires or was released, on the monotonic clock.
+   * The token is 0 if there is none.
+   */
   latest: { holder: string; token: number; from: number; until: number };
-  /** Its disk has failed to sync: it grants nothing until it is restarted. */
+  /** True after an fsync has failed. The service then grants nothing until it restarts. */
   broken: boolean;
 }
 
 export interface LeaseServiceOptions {
-  /** Length of a lease. Default 1 s. */
+  /**
+   * The duration of a lease.
+   * @defaultValue `'1s'`
+   */
   readonly term?: Duration;
 }
 
@@ -67,7 +78,10 @@ const TOKENS = 'tokens';
 const NOT_GRANTED: LeaseServiceState['latest'] = { holder: '', token: 0, from: 0, until: 0 };
 type LeaseContext = Context<LeaseServiceState>;
 
-/** Throws ConfigError for a term of 0. */
+/**
+ * Creates a single-node lock service that grants leases, each with a fencing token.
+ * @throws ConfigError if the term is 0.
+ */
 export function leaseService(options: LeaseServiceOptions = {}): Actor<LeaseServiceState, LeaseServiceProtocol> {
   checkOptions(options, LEASE_SERVICE_OPTIONS, 'leaseService');
   const term = parsePeriod(options.term ?? '1s', 'leaseService.term');

@@ -1,4 +1,4 @@
-/** How a program takes a lock from a group and gives it back: any of its servers can be asked. */
+/** A client of the replicated lock service. It acquires and releases a lock through any of the servers. */
 import {
   CallError,
   ConfigError,
@@ -19,30 +19,33 @@ import type { LockProtocol } from './lock-server.ts';
 export interface LockUse {
   /** The servers of the lock service. */
   readonly service: readonly NodeRef<LockProtocol>[];
-  /** What is locked. */
+  /** The name of the resource to lock. */
   readonly resource: string;
-  /** Of each request to the service. Default 200 ms. */
+  /**
+   * The timeout of each request to the service.
+   * @defaultValue `'200ms'`
+   */
   readonly deadline?: Duration;
 }
 
 const LOCK_USE: OptionFields<LockUse> = { service: 'a list of nodes', resource: 'a name', deadline: true };
 
-/** Of its lease a holder uses so much at most. */
+/** The maximum fraction of its lease that a holder uses. */
 const USED = 0.5;
 
 export interface HeldLock {
   readonly token: number;
-  /** When to give it back, on the holder's own clock: well before its lease is over. */
+  /** The time at which to release the lock, on the holder's own clock. It is well before the lease expires. */
   readonly giveBackAt: Micros;
 }
 
-/** Holds options only. */
+/** Acquires and releases one lock. It holds only configuration and no mutable state. */
 export class LockClient {
   readonly resource: string;
   private readonly service: readonly NodeRef<LockProtocol>[];
   private readonly deadline: Micros;
 
-  /** Throws ConfigError naming `where` and the field. */
+  /** @throws ConfigError if an option is invalid. The error names `where` and the field. */
   constructor(use: LockUse, where: string) {
     checkOptions(use, LOCK_USE, where);
     if (use.service.length === 0) throw new ConfigError(`${where}.service`, use.service, 'at least one node');
@@ -51,7 +54,7 @@ export class LockClient {
     this.deadline = parseDuration(use.deadline ?? ms(200), `${where}.deadline`);
   }
 
-  /** Fails with `held` while somebody else has it. */
+  /** Acquires the lock. Fails with `held` while another client holds it. */
   *take<S>(ctx: Context<S>): Flow<HeldLock> {
     const asked = ctx.clock.monotonic;
     const request = { resource: this.resource, holder: ctx.self.id };
@@ -64,12 +67,12 @@ export class LockClient {
     try {
       yield* this.ask((node) => ctx.call(node, 'unlock', request, { deadline: this.deadline }));
     } catch (error) {
-      // Not given back: the lease runs out by itself.
+      // If the release fails, the lease simply expires.
       if (!(error instanceof CallError)) throw error;
     }
   }
 
-  /** The first server that answers, or refuses for a reason of its own. */
+  /** Tries the servers in turn until one responds, or rejects for a reason other than `not-leader`. */
   private *ask<T>(call: (node: NodeRef<LockProtocol>) => Op<T>): Flow<T> {
     for (let i = 0; ; i++) {
       try {

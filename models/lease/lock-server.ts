@@ -1,11 +1,13 @@
 /**
- * A lock service on a Raft group: one server of it. Locks are values of the group's store, so a lock survives any minority of servers, and
- * nobody is granted what another one has been granted and not given back, unless that lease is over by the leader's clock.
+ * A distributed lock service replicated with Raft. Locks are values in the group's key-value store, so they survive the
+ * loss of any minority of servers. A held lock is granted to another client only after it is released or its lease has
+ * expired by the leader's clock.
  *
- * When that is, no clock has to be agreed on: a leader grants a lock to somebody else when it has seen the same grant stand for a whole term by
- * its own monotonic clock (as Kubernetes' leader election does). A new leader has seen nothing yet, and waits a term. Holders
- * count from before they asked. As with every lease, a holder that stops between looking at its clock and acting acts too late: only the
- * protected resource can refuse it, by the token, which rises with each grant (Burrows, OSDI 2006, §2.4).
+ * Clocks need not be synchronised. A leader regrants a lock after it has observed the same grant for a full term on its
+ * own monotonic clock, as in Kubernetes' leader election. A new leader has observed nothing yet, so it waits a full
+ * term. Holders measure the lease from before their request. As with any lease, a holder that pauses between checking
+ * its clock and writing may write too late. Only the protected resource can reject it, using the fencing token, which
+ * increases with each grant (Burrows, OSDI 2006, §2.4).
  */
 import { checkOptions, defineActor, parsePeriod, reject, byName } from '../../sim/index.ts';
 import type { Actor, Context, Duration, Flow, Micros, NodeRef, OptionFields } from '../../sim/index.ts';
@@ -19,14 +21,17 @@ import { servedByLeader, type Passable } from '../replication/passing-on.ts';
 import type { LeaseGrant } from './lease-service.ts';
 
 export interface LockProtocol {
-  /** Refused with `held` while somebody else has it. Who asks again is granted it anew, with a new token. */
+  /**
+   * Acquires the lock. Rejects with `held` while another client holds it. If the holder requests it again, it gets a
+   * new grant with a new token.
+   */
   lock(request: LockRequest & Passable): LeaseGrant;
-  /** Refused with `expired` when it has been granted again since. */
+  /** Releases the lock. Rejects with `expired` if the lock has been granted again in the meantime. */
   unlock(request: LockRequest & Passable & { readonly token: number }): void;
 }
 
 export interface LockRequest {
-  /** What is locked. */
+  /** The name of the resource to lock. */
   readonly resource: string;
   readonly holder: string;
 }
@@ -34,22 +39,25 @@ export interface LockRequest {
 export interface LockServerProtocol extends RaftProtocol, LockProtocol {}
 
 export interface LockServerOptions extends Omit<RaftOptions, 'nodes'> {
-  /** All servers of the group, each once. */
+  /** All servers of the Raft group, without duplicates. */
   readonly nodes: readonly NodeRef<LockServerProtocol>[];
-  /** Length of a lease. Default 1 s. */
+  /**
+   * The duration of a lease.
+   * @defaultValue `'1s'`
+   */
   readonly term?: Duration;
 }
 
 const LOCK_SERVER_OPTIONS: OptionFields<LockServerOptions> = { ...RAFT_OPTIONS, term: true };
 
-/** What the group's store holds for a resource: `''` for nobody. */
+/** The value that the store holds for a resource. `holder` is `''` if the lock is free. */
 export interface Lock {
   readonly token: number;
   readonly holder: string;
 }
 
 export interface LockServerState extends RaftState {
-  /** Grants that it has seen standing as leader, by resource: since when, on its monotonic clock. */
+  /** For each resource, the grant that this server has observed as leader, and since when on its monotonic clock. */
   seen?: Record<string, { readonly grant: string; readonly since: Micros }>;
 }
 
@@ -68,7 +76,11 @@ function lockIn(value: unknown): Lock {
   return { token: Number(value.slice(0, space)), holder: value.slice(space + 1) };
 }
 
-/** One server of the group. All nodes are given the same actor. Throws ConfigError naming the option. */
+/**
+ * Creates one server of a Raft-replicated lock service that grants leases, each with a fencing token. Use the same
+ * actor for all nodes.
+ * @throws ConfigError if an option is invalid.
+ */
 export function lockServer(options: LockServerOptions): Actor<LockServerState, LockServerProtocol> {
   checkOptions(options, LOCK_SERVER_OPTIONS, 'lockServer');
   const { term: length, ...group } = options;
@@ -77,7 +89,7 @@ export function lockServer(options: LockServerOptions): Actor<LockServerState, L
   const { read, update } = server.flows as unknown as { read: OwnFlow<'read'>; update: OwnFlow<'update'> };
   const byLeader = servedByLeader<LockServerState>(options.nodes as readonly NodeRef[], term, otherLeader);
 
-  /** False when somebody was quicker. */
+  /** Replaces the lock with a compare-and-set. Returns false if another request changed it first. */
   function* replace(resource: string, from: Lock, to: Lock, ctx: LockContext): Flow<boolean> {
     const before = from.token === 0 ? null : textOf(from);
     const operation = ownName(ctx);
@@ -117,7 +129,7 @@ export function lockServer(options: LockServerOptions): Actor<LockServerState, L
   });
 }
 
-/** Whether this server has seen the grant stand for a whole term. */
+/** Returns whether this server has observed the grant unchanged for a full term. */
 function isOver(resource: string, grant: string, term: Micros, ctx: LockContext): boolean {
   const now = ctx.clock.monotonic;
   const known = ctx.state.seen?.[resource];

@@ -1,35 +1,39 @@
 /**
- * What a lease protects: a document that is read, worked on for a while and written back, so that two who do it at once lose the work
- * of one of them.
+ * The resource that a lease protects: a document that clients read, modify and write back. Two concurrent writers cause
+ * a lost update.
  *
- * With fencing it remembers the highest token that it has seen, in reads and writes, durably, and refuses lower ones: whoever
- * comes late is turned away, whatever its clock says (Kleppmann, "How to do distributed locking", 2016). Tokens alone order
- * leases, not the messages under one lease, so each access carries its number under its token as well, and (token, number) must
- * rise: an earlier access that the network delivers late is refused. The last one, delivered twice, is done once and answered
- * twice (as duplicate requests are in Raft, §8). Without fencing it does whatever it is told, as often as it is told.
+ * With fencing, the resource durably records the highest token seen in any read or write and rejects lower ones. A
+ * stale holder is rejected regardless of its clock (Kleppmann, "How to do distributed locking", 2016). Tokens order
+ * leases, but not the messages under one lease, so each access also carries a sequence number, and (token, sequence
+ * number) must increase. An earlier access that arrives late is rejected. A duplicate of the latest access is executed
+ * once and answered twice, like a duplicate request in Raft (§8). Without fencing, the resource executes every request,
+ * including duplicates.
+ *
+ * This log layout is frozen: stored repros from release 0.1.0 depend on its digests. New models should use `Journal`
+ * (storage/journal.ts) or `LogFile` (storage/log-file.ts).
  */
 import { checkOptions, defineActor, reject, type Actor, type Context, type OptionFields } from '../../sim/index.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
 
 export interface ProtectedResourceProtocol {
   load(access: Access): { readonly version: number };
-  /** Replaces the document by the next version after `base`. */
+  /** Replaces the document with version `base` + 1. */
   save(access: Access & { readonly base: number }): { readonly version: number };
 }
 
 export interface Access {
   readonly holder: string;
   readonly token: number;
-  /** Number of the access under its token, from 1: each is larger than that of the access before it. */
+  /** The sequence number of the access under its token. It starts at 1 and increases with each access. */
   readonly seq: number;
 }
 
-/** One access that was let through. */
+/** An access that the resource accepted. */
 export interface AcceptedAccess extends Access {
   readonly kind: 'load' | 'save';
 }
 
-/** What is on the disk, one record for each access. */
+/** The record that is written to disk for each access. */
 interface DocumentRecord {
   readonly version: number;
   readonly token: number;
@@ -39,24 +43,28 @@ interface DocumentRecord {
 export interface ProtectedResourceState {
   version: number;
   highestToken: number;
-  /** The highest number seen under that token. */
+  /** The highest sequence number seen with the highest token. */
   highestSeq: number;
-  /** Accesses let through in this life, in order. */
+  /** The accesses accepted since the node started, in order. */
   accepted: AcceptedAccess[];
-  /** Saves that replaced a version that their author had not seen. */
+  /** The number of lost updates: saves that replaced a version that their writer had not read. */
   overwritten: number;
-  /** Accesses refused for their token. */
+  /** The number of accesses rejected for a stale token. */
   refused: number;
-  /** Accesses refused because a later one of the same token was there before them. */
+  /** The number of accesses rejected because a later access with the same token arrived first. */
   outOfOrder: number;
-  /** Accesses that came again and were only answered. */
+  /** The number of duplicate accesses that were answered without being executed again. */
   repeated: number;
-  /** Its disk has failed to sync: it lets nobody in until it is restarted. */
+  /** True after an fsync has failed. The resource then rejects every access until it restarts. */
   broken: boolean;
 }
 
 export interface ProtectedResourceOptions {
-  /** Refuse (token, number) below the highest seen, and do what comes again only once. Default true. */
+  /**
+   * Whether to reject accesses whose (token, sequence number) is below the highest seen, and to execute duplicates only
+   * once.
+   * @defaultValue `true`
+   */
   readonly fencing?: boolean;
 }
 
@@ -94,10 +102,11 @@ export function protectedResource(
       *save({ holder, token, seq, base }, ctx) {
         const access: AcceptedAccess = { kind: 'save', holder, token, seq };
         const version = ctx.update((state) => {
-          // The last access again: nothing has changed the document since, so its version is still the answer.
+          // This duplicates the latest access. The document has not changed since, so the current version is the right
+          // response.
           if (repeats(state, access, fencing)) return state.version;
           const before = state.version;
-          // What the document becomes does not build on what it was: the work between is lost.
+          // The new version builds on `base`, so any changes saved since then are lost.
           accept(state, access, base + 1, ctx);
           if (base !== before) {
             state.overwritten++;
@@ -112,7 +121,10 @@ export function protectedResource(
   });
 }
 
-/** Refuses what may not pass. True when it is the last access again, which needs only its answer. */
+/**
+ * Rejects stale and out-of-order accesses. Returns true for a duplicate of the latest access, which needs only a
+ * response.
+ */
 function repeats(state: ProtectedResourceState, { token, seq }: Access, fencing: boolean): boolean {
   if (state.broken) throw reject('disk-failed');
   if (!fencing) return false;
@@ -129,7 +141,10 @@ function repeats(state: ProtectedResourceState, { token, seq }: Access, fencing:
   return true;
 }
 
-/** Lets an access through. Throws CallError when the disk is full, and has then changed nothing. */
+/**
+ * Accepts and records an access.
+ * @throws CallError if the disk is full, in which case nothing has changed.
+ */
 function accept(
   state: ProtectedResourceState,
   access: AcceptedAccess,

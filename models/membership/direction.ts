@@ -1,10 +1,13 @@
-/** Who gives and who takes when two members exchange what they know. */
+/** The direction of a gossip exchange between two members. */
 import { oneOf } from '../../sim/index.ts';
 
-/** Who begins tells what it knows (push), asks for what the other knows (pull), or both. */
+/** Whether the initiator sends its state (push), requests the peer's state (pull), or both. */
 export type Direction = 'push' | 'pull' | 'push-pull';
 
-/** Throws ConfigError naming the field. */
+/**
+ * Validates a direction.
+ * @throws ConfigError if it is invalid.
+ */
 export function checkDirection(direction: Direction, field: string): void {
   oneOf(direction, ['push', 'pull', 'push-pull'], field);
 }

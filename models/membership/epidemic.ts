@@ -1,14 +1,14 @@
 /**
- * Spreading updates to everybody like an epidemic (Demers et al. 1987): rumours for speed, anti-entropy for certainty.
+ * Epidemic dissemination of updates (Demers et al. 1987): rumour mongering for speed, and anti-entropy for reliability.
  *
- * Rumour mongering (rumour-mongering.ts) tells fresh updates to random members until that seems pointless. Anti-entropy never stops: every
- * so many rounds a member compares all that it has with a random other, and one brings the other up to date (push: it gives;
- * pull: it takes; push-pull: both). Anti-entropy alone reaches n members in log₂ n + ln n rounds by pushing, fewer by pulling,
- * and in log₃ n + O(ln ln n) by both. As long as any two members can reach each other now and then every update that one member
- * keeps reaches all.
+ * Rumour mongering (rumour-mongering.ts) sends new updates to random members until most seem to have them. Anti-entropy
+ * never stops: every few rounds, a member compares its full state with a random peer and sends what the peer lacks
+ * (push), fetches what it lacks itself (pull), or both. Anti-entropy alone reaches n members in log₂ n + ln n rounds
+ * with push, in fewer with pull, and in log₃ n + O(ln ln n) with both. As long as any two members can occasionally
+ * communicate, every update that one member retains reaches all of them.
  *
- * Updates are never changed, only added, and are on disk nowhere: who crashes has lost them, and hears of them again by anti-entropy.
- * What has been compared is the list of names; real systems compare checksums or Merkle trees first.
+ * Updates are immutable and held only in memory. A member that crashes loses them and recovers them through
+ * anti-entropy. Members compare lists of IDs, whereas real systems compare checksums or Merkle trees first.
  */
 import {
   checkOptions,
@@ -30,14 +30,14 @@ interface EpidemicUpdate {
 }
 
 export interface EpidemicProtocol {
-  /** A client's: from now on it is known here. */
+  /** Introduces a client's update at this member. */
   publish(update: EpidemicUpdate): void;
   rumours(message: { readonly from: EpidemicRef; readonly updates: readonly EpidemicUpdate[] }): void;
-  /** Feedback: of the rumours told, those that were news, and those that were known. */
+  /** Tells the sender of rumours which of them were new and which were already known. */
   feedback(message: { readonly news: readonly string[]; readonly known: readonly string[] }): void;
-  /** Anti-entropy begins: what `from` has. */
+  /** Starts an anti-entropy exchange with the IDs of the updates that `from` has. */
   compare(message: { readonly from: EpidemicRef; readonly known: readonly string[]; readonly both: boolean }): void;
-  /** What the receiver lacks, and which updates the sender would like to have. */
+  /** Carries the updates that the receiver lacks, and the IDs of those that the sender lacks. */
   updates(message: {
     readonly from: EpidemicRef;
     readonly updates: readonly EpidemicUpdate[];
@@ -49,21 +49,33 @@ type EpidemicRef = NodeRef<EpidemicProtocol>;
 
 export interface EpidemicState {
   round: number;
-  /** All that it has heard of, by name. */
+  /** All updates that this member has received, by ID. */
   updates: Map<string, string>;
   hot: HotRumours;
 }
 
 export interface EpidemicOptions {
-  /** All members. */
+  /** All members of the group. */
   readonly nodes: readonly EpidemicRef[];
-  /** One round. Default 1 s. */
+  /**
+   * The duration of one round.
+   * @defaultValue `'1s'`
+   */
   readonly period?: Duration;
-  /** Default: feedback and counter, k = 4. `false`: anti-entropy only. */
+  /**
+   * The rumour mongering settings, or `false` to use only anti-entropy.
+   * @defaultValue Feedback and a counter, with k = 4.
+   */
   readonly rumours?: RumourOptions | false;
-  /** Default: push-pull every 10 rounds. `false`: rumours only, so that some members may never hear of an update. */
+  /**
+   * The anti-entropy settings. With `false`, only rumours are used, so some members may never receive an update.
+   * @defaultValue Push-pull every 10 rounds.
+   */
   readonly antiEntropy?: { readonly every: number; readonly direction: Direction } | false;
-  /** Members begin their rounds at random instants, rather than all at once. Default true. */
+  /**
+   * Whether members start their rounds at random offsets instead of simultaneously.
+   * @defaultValue `true`
+   */
   readonly stagger?: boolean;
 }
 
@@ -77,7 +89,11 @@ const EPIDEMIC_OPTIONS: OptionFields<EpidemicOptions> = {
 
 type EpidemicContext = Context<EpidemicState>;
 
-/** Counters: rumours-sent (one for each update in a message), exchanges. Throws ConfigError. */
+/**
+ * Creates a member that spreads updates by gossip, using rumour mongering and anti-entropy. Its counters are
+ * `rumours-sent` (one per update in a message) and `exchanges`.
+ * @throws ConfigError if an option is invalid.
+ */
 export function epidemic(options: EpidemicOptions): Actor<EpidemicState, EpidemicProtocol> {
   checkOptions(options, EPIDEMIC_OPTIONS, 'epidemic');
   const { nodes, rumours = {}, antiEntropy = { every: 10, direction: 'push-pull' }, stagger = true } = options;
@@ -134,7 +150,7 @@ export function epidemic(options: EpidemicOptions): Actor<EpidemicState, Epidemi
   });
 }
 
-/** One of the others, all equally likely: whoever draws itself takes the last. */
+/** Picks another member uniformly at random. If a member picks itself, it takes the last one instead. */
 function another(nodes: readonly EpidemicRef[], ctx: EpidemicContext): EpidemicRef {
   const drawn = nodes[ctx.random.int(nodes.length - 1)] as EpidemicRef;
   return drawn.id === ctx.self.id ? (nodes.at(-1) as EpidemicRef) : drawn;
@@ -143,11 +159,11 @@ function another(nodes: readonly EpidemicRef[], ctx: EpidemicContext): EpidemicR
 function checkAntiEntropy(options: Exclude<EpidemicOptions['antiEntropy'], false | undefined>): void {
   checkOptions(options, { every: 'a number of rounds', direction: 'a direction' }, 'epidemic.antiEntropy');
   const { every, direction } = options;
-  wholeNumber(every, 'epidemic.antiEntropy.every', {}, 'a whole number of rounds');
+  wholeNumber(every, 'epidemic.antiEntropy.every', {}, 'an integer number of rounds');
   checkDirection(direction, 'epidemic.antiEntropy.direction');
 }
 
-/** Whether it was news. */
+/** Stores an update and returns whether it was new. */
 function take(state: EpidemicState, { id, value }: EpidemicUpdate, mongering: RumourMongering | undefined): boolean {
   if (state.updates.has(id)) return false;
   state.updates.set(id, value);
@@ -161,7 +177,7 @@ const updatesOf = (state: EpidemicState, ids: readonly string[]): EpidemicUpdate
     return value === undefined ? [] : [{ id, value }];
   });
 
-/** Tells one member all that is hot. */
+/** Sends all hot rumours to one member. */
 function gossip(state: EpidemicState, to: EpidemicRef, mongering: RumourMongering, ctx: EpidemicContext): void {
   const ids = [...state.hot.keys()];
   ctx.count('rumours-sent', ids.length);
@@ -172,7 +188,7 @@ function gossip(state: EpidemicState, to: EpidemicRef, mongering: RumourMongerin
 function reconcile(state: EpidemicState, to: EpidemicRef, direction: Direction, ctx: EpidemicContext): void {
   const from = ctx.self as EpidemicRef;
   const ids = [...state.updates.keys()];
-  // A push gives all that there is: the other's list is not known, and asking for it would be a pull.
+  // A push sends everything, because the peer's list is unknown and requesting it would be a pull.
   if (direction !== 'push') ctx.send(to, 'compare', { from, known: ids, both: direction === 'push-pull' });
   else if (ids.length > 0) ctx.send(to, 'updates', { from, updates: updatesOf(state, ids), lacking: [] });
 }

@@ -1,25 +1,27 @@
 /**
- * What a failure detector is: it is told when a sign of life came, and says how much the silence since then speaks against its
- * sender.
+ * A failure detector records a peer's heartbeats and turns the time since the last one into a suspicion level.
  *
- * It turns silence into a level of suspicion that grows as long as nothing is heard, and has a threshold above which it suspects
- * (Hayashibara et al. 2004 call that an accrual detector; a plain timeout is the special case whose level is the share of the
- * timeout that is over). Completeness: silence that goes on is suspected in the end. Accuracy is a matter of luck with the network: in
- * an asynchronous system no detector can have both for certain (Chandra and Toueg 1996).
+ * The level grows while no heartbeat arrives, and the peer is suspected once it reaches a threshold. Hayashibara et al.
+ * (2004) call this an accrual detector. A plain timeout is the special case whose level is the elapsed fraction of the
+ * timeout. Detectors are complete: a peer that stays silent is eventually suspected. Their accuracy depends on the
+ * network, because no detector can guarantee both in an asynchronous system (Chandra and Toueg 1996).
  *
- * The state is kept in that of the node which watches, plain data, one for each peer. Instants are of its own monotonic clock, µs.
+ * The detector's state is plain data, stored per peer in the state of the monitoring node. Times are in microseconds on
+ * that node's monotonic clock.
  */
 import type { Micros } from '../../sim/index.ts';
 
 export interface FailureDetector<S> {
   readonly name: string;
-  /** The level from which on it suspects. */
+  /** The level at or above which the peer is suspected. */
   readonly threshold: number;
-  /** Begins to watch a peer, as if it had just been heard. */
+  /** Starts monitoring a peer, as if a heartbeat had just arrived. */
   watch(now: Micros): S;
-  /** A sign of life, now. Changes the state in place. */
+  /** Records a heartbeat at `now`, updating the state in place. */
   heard(state: S, now: Micros): void;
-  /** 0 or more, in the detector's own unit; never falls while nothing is heard. */
+  /**
+   * Returns the suspicion level in the detector's own unit. It is at least 0 and never decreases between heartbeats.
+   */
   level(state: S, now: Micros): number;
 }
 

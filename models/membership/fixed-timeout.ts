@@ -1,23 +1,30 @@
 /**
- * The failure detector that everybody writes first: silence of a fixed length is death. Right when the network's delays are known and
- * keep to what is known; too quick for a slow link, too slow for a quick one.
+ * The simplest failure detector: a peer is suspected after a fixed period of silence. It works if network delays are
+ * known and stable. Otherwise it is too aggressive on slow links and too slow on fast ones.
  */
 import { checkOptions, parsePeriod, type Duration, type Micros, type OptionFields } from '../../sim/index.ts';
 import type { FailureDetector } from './failure-detector.ts';
 
 export interface FixedTimeoutOptions {
-  /** Silence that is suspected; above 0. Default 3 s. */
+  /**
+   * The period of silence after which a peer is suspected. It must be above 0.
+   * @defaultValue `'3s'`
+   */
   readonly timeout?: Duration;
 }
 
 const FIXED_TIMEOUT_OPTIONS: OptionFields<FixedTimeoutOptions> = { timeout: true };
 
 export interface FixedTimeoutState {
-  /** When a sign of life came last. */
+  /** The arrival time of the last heartbeat. */
   last: Micros;
 }
 
-/** Its level is the share of the timeout that is over, its threshold 1. Throws ConfigError. */
+/**
+ * Creates a failure detector with a fixed timeout. Its level is the elapsed fraction of the timeout, and its threshold
+ * is 1.
+ * @throws ConfigError if the timeout is invalid.
+ */
 export function fixedTimeout(options: FixedTimeoutOptions = {}): FailureDetector<FixedTimeoutState> {
   checkOptions(options, FIXED_TIMEOUT_OPTIONS, 'fixedTimeout');
   const timeout = parsePeriod(options.timeout ?? '3s', 'fixedTimeout.timeout');

@@ -1,22 +1,29 @@
 /**
- * What members say of themselves beside that they live, as Cassandra's application states: it travels with their heartbeats. Each has its own load;
- * a schema belongs to all, so whoever hears of a higher version takes it over, and says it from then on.
+ * Application state that members gossip with their heartbeats, like Cassandra's application states. Some facts, such as
+ * load, are per member. Others, such as the schema version, are cluster-wide: a member that sees a higher value adopts
+ * it and gossips it.
  */
 import { ConfigError, byName } from '../../sim/index.ts';
 
-/** `own`: each member says its own; `highest`: the highest that anybody says becomes everybody's. */
+/**
+ * With `own`, each member reports its own value. With `highest`, all members adopt the highest value that any of them
+ * reports.
+ */
 export type FactKind = 'own' | 'highest';
 
 export type Facts = Readonly<Record<string, number>>;
 
-/** Throws ConfigError. */
+/**
+ * Validates the kinds of facts.
+ * @throws ConfigError if a kind is unknown.
+ */
 export function checkFacts(kinds: Readonly<Record<string, FactKind>>): void {
   for (const [name, kind] of Object.entries(kinds))
     if (kind !== 'own' && kind !== 'highest')
       throw new ConfigError(`gossipMembership.facts.${name}`, kind, "'own' or 'highest'");
 }
 
-/** What a member says once it has heard this of another. */
+/** Returns a member's facts after it has adopted any higher cluster-wide values from `heard`. */
 export function takenOver(own: Facts, heard: Facts | undefined, kinds: Readonly<Record<string, FactKind>>): Facts {
   const higher = Object.entries(heard ?? {}).filter(
     ([name, value]) => kinds[name] === 'highest' && value > (own[name] ?? -Infinity),

@@ -1,22 +1,24 @@
 /**
- * Who is there, by gossip about heartbeats (van Renesse, Minsky and Hayden, "A gossip-style failure detection service", 1998).
+ * Gossip-based membership with heartbeats (van Renesse, Minsky and Hayden, "A gossip-style failure detection service",
+ * 1998).
  *
- * Every member counts a heartbeat up once a round and exchanges the highest counts that it has heard of, of everybody, with one member
- * chosen at random: it tells them (push), asks for them (pull), or both. A count reaches n members after O(log n) rounds
- * whatever single links do, so who is missed is missed by way of everybody. Whose count has not risen for as long as the failure
- * detector takes is accused, and the accusation is gossiped with the count that it is about: a higher count refutes it.
+ * Each round, every member increments its heartbeat counter and exchanges the highest counters it knows with one random
+ * member, by push, pull or both. A counter reaches n members in O(log n) rounds even if single links fail, so a member
+ * appears silent only if no path carries its heartbeat. When the failure detector suspects a member whose counter has
+ * stopped, the observer accuses it. The accusation is gossiped with that counter value, and a higher value refutes it.
  *
- * A member is dead when `witnesses` members miss it at the same time. With one, the original, each decides for itself: a member that
- * hears nobody (links that work one way, a long pause) takes the whole group for dead and acts as if it were alone. With two, a
- * single member's trouble kills nobody. Promises: no member is declared dead unless so many have missed it; a crash is suspected by
- * every member once its detector has had enough of the silence, however many messages are lost; who has been declared dead comes back
- * with its next heartbeat.
+ * A member is declared dead when `witnesses` members accuse it at the same time. With one witness, as in the paper,
+ * each member decides alone: one that hears nothing (because of one-way links or a long pause) declares the whole group
+ * dead and acts as if it were alone. With two, trouble at a single member cannot get others declared dead.
  *
- * Counts are ordered by incarnation first: after a crash a member counts from 0, finds its old count in what it hears, and goes on with a
- * higher incarnation. Entries of the dead are kept: the original drops them after twice the timeout. As in Cassandra, now and then
- * a dead member is told as well, so that a healed group finds its halves.
+ * Guarantees: no member is declared dead without that many accusers. Every member suspects a crashed peer once its
+ * detector fires, however many messages are lost. A member that was declared dead returns with its next heartbeat.
  *
- * With `facts` members also say how they are (their load), and what all are to have (the schema): gossip-facts.ts.
+ * Counters are ordered by incarnation first. After a crash, a member counts from 0, finds its old counter in the gossip
+ * and continues with a higher incarnation. Entries of dead members are kept, whereas the paper drops them after twice
+ * the timeout. As in Cassandra, members occasionally gossip to a dead member, so that the two sides of a healed
+ * partition find each other. With `facts`, members also gossip application state such as load and schema version
+ * (gossip-facts.ts).
  */
 import {
   byName,
@@ -36,19 +38,37 @@ import { checkFacts, takenOver, type FactKind } from './gossip-facts.ts';
 import type { GossipEntry, GossipMember, GossipProtocol, GossipRef, GossipState } from './gossip-state.ts';
 
 export interface GossipMembershipOptions<D> {
-  /** The group. */
+  /** All members of the group. */
   readonly nodes: readonly GossipRef[];
-  /** How long silence is no proof: see fixed-timeout.ts and phi-accrual.ts. It should last for some rounds more than gossip takes. */
+  /**
+   * The failure detector, such as `fixedTimeout()` or `phiAccrual()`. It should tolerate silence for a few rounds
+   * longer than gossip takes to spread.
+   */
   readonly detector: FailureDetector<D>;
-  /** One round. Default 1 s. */
+  /**
+   * The duration of one round.
+   * @defaultValue `'1s'`
+   */
   readonly period?: Duration;
-  /** Default `push-pull`. */
+  /**
+   * The direction of each exchange.
+   * @defaultValue `'push-pull'`
+   */
   readonly direction?: Direction;
-  /** How many must miss a member before it is declared dead, at least 1. Default 2. */
+  /**
+   * The number of members that must suspect a member before it is declared dead, at least 1.
+   * @defaultValue `2`
+   */
   readonly witnesses?: number;
-  /** Members begin their rounds at random instants, rather than all at once. Default true. */
+  /**
+   * Whether members start their rounds at random offsets instead of simultaneously.
+   * @defaultValue `true`
+   */
   readonly stagger?: boolean;
-  /** By name, what members say beside their heartbeats: `{ load: 'own', schema: 'highest' }`. Default: nothing. */
+  /**
+   * The application state to gossip with heartbeats, by name, such as `{ load: 'own', schema: 'highest' }`.
+   * @defaultValue None.
+   */
   readonly facts?: Readonly<Record<string, FactKind>>;
 }
 
@@ -64,10 +84,14 @@ const GOSSIP_MEMBERSHIP_OPTIONS: OptionFields<GossipMembershipOptions<never>> = 
 
 type GossipContext<D> = Context<GossipState<D>>;
 
-/** For the accusers of nearly everybody. */
+/** A shared empty list, because most members have no accusers. */
 const NOBODY: readonly string[] = Object.freeze([]);
 
-/** Counters: declared-dead, accusations. Throws ConfigError. */
+/**
+ * Creates a member of a group that detects failures by gossip about heartbeats. Its counters are `declared-dead` and
+ * `accusations`.
+ * @throws ConfigError if an option is invalid.
+ */
 export function gossipMembership<D>(options: GossipMembershipOptions<D>): Actor<GossipState<D>, GossipProtocol> {
   checkOptions(options, GOSSIP_MEMBERSHIP_OPTIONS, 'gossipMembership');
   const group = new Group(options);
@@ -93,7 +117,7 @@ export function gossipMembership<D>(options: GossipMembershipOptions<D>): Actor<
   });
 }
 
-/** What a member does. Holds options only. */
+/** The behaviour of a member. It holds only configuration and no mutable state. */
 class Group<D> {
   readonly period: number;
   readonly stagger: boolean;
@@ -126,7 +150,7 @@ class Group<D> {
     return { round: 0, incarnation: 0, heartbeat: 0, members, revision: 0, ...facts };
   }
 
-  /** Others take it with this member's next heartbeat. */
+  /** Sets one of this member's facts. The others receive it with the next heartbeat. */
   say(state: GossipState<D>, name: string, value: number): Record<never, never> {
     if (this.facts === undefined || !Object.hasOwn(this.facts, name))
       throw reject('no-such-fact', `${name} is not among gossipMembership.facts`);
@@ -150,7 +174,7 @@ class Group<D> {
       (member.status === 'dead' ? dead : present).push({ id, index });
     }
     if (present.length > 0) this.exchange(state, ctx.random.pick(present), ctx);
-    // Cassandra's odds: the fewer there are to talk to, the more often somebody dead is tried.
+    // Cassandra's probability: the fewer live members there are, the more often a dead one is contacted.
     if (dead.length > 0 && ctx.random.chance(dead.length / (present.length + dead.length)))
       this.exchange(state, ctx.random.pick(dead), ctx);
   }
@@ -185,7 +209,7 @@ class Group<D> {
       if (entry.id === ctx.self.id) outlive(state, entry);
       else if (member === undefined) this.meet(state, entry, now);
       else if (isLater(entry, member)) {
-        // Who has come back is watched anew: the time that it was down says nothing about how even its heartbeats are.
+        // Reset the detector for a restarted member, because its downtime says nothing about its heartbeat intervals.
         if (entry.incarnation > member.incarnation) member.watch = this.detector.watch(now);
         else this.detector.heard(member.watch, now);
         member.incarnation = entry.incarnation;
@@ -221,24 +245,27 @@ class Group<D> {
   private judge(state: GossipState<D>, member: GossipMember<D>, ctx: GossipContext<D>): void {
     const count = member.accusers.length;
     const status = count === 0 ? 'alive' : count < this.witnesses ? 'suspect' : 'dead';
-    // A heartbeat that has risen makes it another opinion even if it is called the same.
+    // A higher heartbeat counts as a change even if the status stays the same.
     state.revision++;
     if (status === 'dead' && member.status !== 'dead') {
       ctx.count('declared-dead');
-      ctx.note(`declares ${member.id} dead: ${member.accusers.join(' and ')} miss it`);
+      ctx.note(`declares ${member.id} dead: suspected by ${member.accusers.join(' and ')}`);
     }
     member.status = status;
   }
 }
 
-/** A copy: messages share nothing with states. */
+/** Copies the facts, so that messages share no objects with node state. */
 const said = (facts: GossipEntry['facts']): Pick<GossipEntry, 'facts'> =>
   facts === undefined ? {} : { facts: byName({ ...facts }) };
 
 const isLater = (a: Pick<GossipEntry, 'incarnation' | 'heartbeat'>, b: typeof a): boolean =>
   a.incarnation > b.incarnation || (a.incarnation === b.incarnation && a.heartbeat > b.heartbeat);
 
-/** What is known of oneself and is not one's own doing is from a former life. */
+/**
+ * An entry about this member that is newer than its own state comes from before a crash, so the member moves to a
+ * higher incarnation.
+ */
 function outlive<D>(state: GossipState<D>, entry: GossipEntry): void {
   if (!isLater(entry, state)) return;
   state.incarnation = entry.incarnation + 1;

@@ -1,57 +1,59 @@
-/** What a member of a gossiping group knows, and what it tells. */
+/** The state and messages of a member in the gossip membership protocol. */
 import type { NodeRef } from '../../sim/index.ts';
 import type { Facts } from './gossip-facts.ts';
 
-/** One member as a message has it. */
+/** A member's entry in a gossip message. */
 export interface GossipEntry {
   readonly id: string;
   readonly index: number;
   readonly incarnation: number;
   readonly heartbeat: number;
-  /** Who misses it since this very heartbeat. */
+  /** The members that have suspected it since this heartbeat. */
   readonly accusers: readonly string[];
-  /** What it says of itself since this heartbeat, in groups that have facts. */
+  /** The member's application state as of this heartbeat, if the group uses facts. */
   readonly facts?: Facts;
 }
 
 export interface GossipProtocol {
-  /** What the sender knows; with `answer` the receiver tells what it knows. */
+  /** Carries the sender's membership table. If `answer` is true, the receiver responds with its own. */
   gossip(message: {
     readonly from: GossipRef;
     readonly entries: readonly GossipEntry[];
     readonly answer: boolean;
   }): void;
-  /** From the member's own machine: what it says of itself from now on. Refused as `no-such-fact`. */
+  /** Sets one of the member's own facts, on behalf of the local application. Rejects with `no-such-fact`. */
   say(fact: { readonly name: string; readonly value: number }): Record<never, never>;
 }
 
 export type GossipRef = NodeRef<GossipProtocol>;
 
-/** `D` is the state of the failure detector. */
+/** One member's view of a peer. `D` is the state of the failure detector. */
 export interface GossipMember<D> {
   readonly id: string;
   readonly index: number;
-  /** `suspect`: missed by somebody; `dead`: by enough. */
+  /** The peer is `suspect` if it has any accuser, and `dead` if it has at least `witnesses` accusers. */
   status: 'alive' | 'suspect' | 'dead';
   incarnation: number;
   heartbeat: number;
-  /** Who misses it since this heartbeat: this member, or others who have said so. */
+  /** The members that have suspected the peer since this heartbeat, possibly including this member. */
   accusers: string[];
   watch: D;
   facts?: Facts;
 }
 
 export interface GossipState<D> {
-  /** How many rounds it has begun since it booted. */
+  /** The number of rounds started since the node booted. */
   round: number;
-  /** How often it has come back: learned from the others. */
+  /**
+   * The incarnation number, which increases after each restart. The member learns the previous value from its peers.
+   */
   incarnation: number;
-  /** Goes up by one a round; from 0 again in a new incarnation. */
+  /** The heartbeat counter. It increases by one per round and restarts from 0 in a new incarnation. */
   heartbeat: number;
-  /** The others. */
+  /** The other members, by ID. */
   members: Map<string, GossipMember<D>>;
-  /** Goes up with each change of a status. */
+  /** A counter that increases with each status change. */
   revision: number;
-  /** What it says of itself, in groups that have facts. */
+  /** This member's application state, if the group uses facts. */
   facts?: Facts;
 }

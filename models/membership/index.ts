@@ -1,5 +1,9 @@
 /**
- * Who is alive: SWIM, gossip, failure detectors, epidemics.
+ * Cluster membership, failure detection and gossip. The models are SWIM (Das et al. 2002), heartbeat gossip with
+ * witnesses and application state such as load and schema version (van Renesse et al. 1998), fixed-timeout and φ
+ * accrual failure detectors (Hayashibara et al. 2004), and epidemic dissemination (Demers et al. 1987). With SWIM,
+ * every member detects a crash within 2n − 1 protocol periods. None of the models rules out false positives: a live
+ * member can be declared dead. Entries of dead members are never removed.
  *
  * @module orrery/models/membership
  */

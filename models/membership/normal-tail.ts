@@ -1,4 +1,4 @@
-/** How likely a normal variable is to be so far above its mean. */
+/** The upper tail probability of the normal distribution. */
 import { maths } from '../../sim/index.ts';
 
 /** Chebyshev coefficients of the complementary error function (Numerical Recipes, §6.2), lowest power first. */
@@ -7,7 +7,7 @@ const ERFC = [
   0.17087277,
 ] as const;
 
-/** ln erfc(z) for z ≥ 0, within 1.2e-7; far out too, where erfc itself is 0 in doubles. */
+/** Returns ln erfc(z) for z ≥ 0 to within 1.2e-7, even for large z where erfc itself underflows to 0. */
 function lnErfc(z: number): number {
   const t = 1 / (1 + z / 2);
   let series = 0;
@@ -15,7 +15,7 @@ function lnErfc(z: number): number {
   return maths.ln(t) - z * z + series;
 }
 
-/** ln P(X > y) of a standard normal X. */
+/** Returns ln P(X > y) for a standard normal X. */
 export function lnNormalTail(y: number): number {
   const beyond = lnErfc(Math.abs(y) / maths.sqrt(2)) - maths.LN2;
   return y >= 0 ? beyond : maths.ln(1 - maths.exp(beyond));

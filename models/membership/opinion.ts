@@ -1,12 +1,13 @@
 /**
- * What a member thinks of another, and which of two such opinions stands (SWIM §4.2).
+ * One member's view of another's status, and the precedence between two such views (SWIM §4.2).
  *
- * Only the member itself raises its incarnation, to refute what is said about it. Of two opinions the higher incarnation stands; of
- * one incarnation suspect stands over alive, dead over suspect, and left over all. The paper lets a death stand over any
- * incarnation, since its members never come back; here they do, and an old death must not kill a new life.
+ * Only a member itself raises its incarnation, to refute a suspicion. The higher incarnation wins. Within one
+ * incarnation, suspect overrides alive, dead overrides suspect, and left overrides all. In the paper, dead overrides
+ * any incarnation because members never return. Here they can restart, so an old death must not override a new
+ * incarnation.
  */
 
-/** `left`: it has said so itself. */
+/** The status of a member. `left` means that it announced its own departure. */
 export type MemberStatus = 'alive' | 'suspect' | 'dead' | 'left';
 
 export interface Opinion {
@@ -16,10 +17,10 @@ export interface Opinion {
 
 const RANK: Readonly<Record<MemberStatus, number>> = { alive: 0, suspect: 1, dead: 2, left: 3 };
 
-/** Whether `now` stands over `before`. */
+/** Returns whether `now` takes precedence over `before`. */
 export const overrides = (now: Opinion, before: Opinion): boolean =>
   now.incarnation > before.incarnation ||
   (now.incarnation === before.incarnation && RANK[now.status] > RANK[before.status]);
 
-/** Whether it may still be there: to be probed, and asked. */
+/** Returns whether the member may still be running, and so should be probed and used for indirect probes. */
 export const isPresent = ({ status }: Opinion): boolean => status === 'alive' || status === 'suspect';

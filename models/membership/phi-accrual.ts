@@ -1,11 +1,14 @@
 /**
- * The φ accrual failure detector (Hayashibara, Défago, Yared and Katayama, SRDS 2004). It keeps the gaps between the latest signs of
- * life and asks how likely a gap as long as the present one would be if nothing were wrong: φ = −log₁₀ P(a gap is longer). Who suspects
- * at φ = 1 is wrong about one gap in ten, at φ = 8 about one in 10⁸, as far as gaps keep to the law that is assumed: normal in
- * the paper and in Akka, exponential in Cassandra, which has no use for a deviation and is far more patient at the same φ.
+ * The φ accrual failure detector (Hayashibara, Défago, Yared and Katayama, SRDS 2004).
  *
- * It promises to adapt: a link that becomes slower, or more uneven, is given more time by itself. It does not see a change coming: gaps
- * that suddenly grow are suspected until the window has learned them.
+ * It records recent intervals between heartbeats and computes how unlikely the current silence would be if the peer
+ * were healthy: φ = −log₁₀ P(an interval is longer). A threshold of φ = 1 gives a false positive in about one interval
+ * in ten, and φ = 8 in about one in 10⁸, if intervals follow the assumed distribution. The paper and Akka assume a
+ * normal distribution. Cassandra assumes an exponential one, which needs no standard deviation and waits much longer at
+ * the same φ.
+ *
+ * The detector adapts: a link that becomes slower or more variable automatically gets more time. It cannot anticipate a
+ * change, so intervals that grow suddenly cause suspicion until the window reflects them.
  */
 import {
   checkOptions,
@@ -23,17 +26,38 @@ import type { FailureDetector } from './failure-detector.ts';
 import { lnNormalTail } from './normal-tail.ts';
 
 export interface PhiAccrualOptions {
-  /** φ from which on it suspects; above 0. Default 8, as in Akka and Cassandra. */
+  /**
+   * The value of φ at or above which a peer is suspected. It must be above 0. Akka and Cassandra have the same default.
+   * @defaultValue `8`
+   */
   readonly threshold?: number;
-  /** Gaps that it remembers, at least 1. Default 1000. */
+  /**
+   * The number of heartbeat intervals in the sliding window, at least 1.
+   * @defaultValue `1000`
+   */
   readonly window?: number;
-  /** The law that gaps are taken to follow. Default `normal`. */
+  /**
+   * The distribution that heartbeat intervals are assumed to follow.
+   * @defaultValue `'normal'`
+   */
   readonly law?: 'normal' | 'exponential';
-  /** The gap that is expected before any has been seen; above 0. It counts as two samples, a quarter less and a quarter more. Default 1 s. */
+  /**
+   * The expected interval before any has been observed. It must be above 0, and seeds the window with two samples, 25 %
+   * below and above it.
+   * @defaultValue `'1s'`
+   */
   readonly firstGap?: Duration;
-  /** A deviation below this is taken for this, so that very even gaps do not make it jumpy; above 0. Normal law only. Default 100 ms. */
+  /**
+   * The minimum standard deviation, which keeps very regular heartbeats from making the detector oversensitive. It must
+   * be above 0, and applies only to the normal distribution.
+   * @defaultValue `'100ms'`
+   */
   readonly minDeviation?: Duration;
-  /** Added to the mean: a pause, as for garbage collection, that is not yet suspicious. Default 0. */
+  /**
+   * The length of a pause, such as for garbage collection, that should not cause suspicion. It is added to the mean
+   * interval.
+   * @defaultValue `0`
+   */
   readonly acceptablePause?: Duration;
 }
 
@@ -47,19 +71,25 @@ const PHI_ACCRUAL_OPTIONS: OptionFields<PhiAccrualOptions> = {
 };
 
 export interface PhiAccrualState {
-  /** When a sign of life came last. */
+  /** The arrival time of the last heartbeat. */
   last: Micros;
-  /** The latest gaps, µs; when there are `window` of them the one at `oldest` is written over. */
+  /**
+   * A ring buffer of the latest intervals, in microseconds. Once it has `window` entries, the one at `oldest` is
+   * overwritten.
+   */
   gaps: number[];
   oldest: number;
   sum: number;
-  /** Of the squares, ms². */
+  /** The sum of the squared intervals, in ms². */
   squares: number;
 }
 
 const LN10 = maths.ln(10);
 
-/** Above 0, or ConfigError. */
+/**
+ * Parses a duration.
+ * @throws ConfigError unless it is above 0.
+ */
 function positive(value: Duration, field: string): Micros {
   const parsed = parsePeriod(value, `phiAccrual.${field}`);
   return parsed;
@@ -78,7 +108,11 @@ function add(state: PhiAccrualState, gap: number, window: number): void {
   state.squares += (gap / 1000) * (gap / 1000);
 }
 
-/** Its level is φ. Throws ConfigError. */
+/**
+ * Creates a φ accrual failure detector, which adapts to the observed heartbeat intervals, as in Akka and Cassandra. Its
+ * level is φ.
+ * @throws ConfigError if an option is invalid.
+ */
 export function phiAccrual(options: PhiAccrualOptions = {}): FailureDetector<PhiAccrualState> {
   checkOptions(options, PHI_ACCRUAL_OPTIONS, 'phiAccrual');
   const { threshold = 8, window = 1000, law = 'normal' } = options;

@@ -1,14 +1,15 @@
 /**
- * Whom to probe next. SWIM's own way (§4.3) goes round a list of the members and shuffles it after each round; who is new is put in
- * at a random place. So n members probe each other at least once in 2n − 1 periods: first in one round and last in the next. Choosing
- * at random in each period finds a crash as soon on average, but gives no bound.
+ * The order in which SWIM probes members (§4.3): round-robin over a list that is shuffled after each pass, with new
+ * members inserted at a random position. Each of n members is therefore probed at least once every 2n − 1 periods. The
+ * worst case is first in one pass and last in the next. Picking a random target each period detects a crash as fast on
+ * average, but has no upper bound.
  */
 import type { RandomStream } from '../../sim/index.ts';
 
 export interface ProbeOrder {
-  /** Names of the other members. */
+  /** The IDs of the other members. */
   order: string[];
-  /** Place in `order` of the next one. */
+  /** The index in `order` of the next target. */
   next: number;
 }
 
@@ -25,7 +26,7 @@ export function removeProbed(probes: ProbeOrder, id: string): void {
   if (place < probes.next) probes.next--;
 }
 
-/** The next one; undefined when there is nobody. */
+/** Returns the next member to probe, or undefined if there is none. */
 export function nextProbed(probes: ProbeOrder, random: RandomStream): string | undefined {
   if (probes.next >= probes.order.length) {
     probes.order = random.shuffle(probes.order);

@@ -1,29 +1,45 @@
 /**
- * When to stop repeating oneself: rumour mongering (Demers et al., "Epidemic algorithms for replicated database maintenance", 1987,
- * §1.4). Who has heard a rumour tells it to somebody chosen at random in each round, and loses interest after a while:
- * - with *feedback*, only telling somebody who knew already counts against it; *blind*, every telling does;
- * - by a *counter*, it is dropped after k tellings that count, in a row (one that was news starts the count anew); by a *coin*, each time
- *   with probability 1/k.
+ * Rumour mongering and its stopping rules (Demers et al., "Epidemic algorithms for replicated database maintenance",
+ * 1987, §1.4).
  *
- * It promises no delivery: some members never hear of it. With feedback and a counter the residue is about e^(−(k+1)), for a traffic of
- * k + 1 messages a member; for any of them the residue is e^(−traffic). Who needs everybody to know backs it up with anti-entropy
- * (see epidemic.ts).
+ * A member that has a rumour sends it to a random peer each round, until it loses interest. With *feedback*, only sends
+ * to a peer that already knew the rumour count towards stopping. In *blind* mode, every send counts. With a *counter*,
+ * the member stops after k consecutive sends that count, and a send that was new to the peer resets the counter. With a
+ * *coin*, it stops with probability 1/k after each send that counts.
+ *
+ * Delivery is not guaranteed. The residue, which is the fraction of members never reached, is e^(−traffic) for all
+ * variants. With feedback and a counter it is about e^(−(k+1)), for a traffic of k + 1 messages per member. To reach
+ * every member, combine it with anti-entropy (see epidemic.ts).
  */
 import { checkOptions, oneOf, wholeNumber, type OptionFields } from '../../sim/index.ts';
 import type { RandomStream } from '../../sim/index.ts';
 
 export interface RumourOptions {
-  /** Default `feedback`. */
+  /**
+   * With `feedback`, only sends to a peer that already knew the rumour count towards stopping. With `blind`, every send
+   * counts.
+   * @defaultValue `'feedback'`
+   */
   readonly response?: 'feedback' | 'blind';
-  /** Default `counter`. */
+  /**
+   * With `counter`, a member stops after `k` consecutive sends that count. With `coin`, it stops with probability 1/`k`
+   * after each.
+   * @defaultValue `'counter'`
+   */
   readonly stop?: 'counter' | 'coin';
-  /** 1 or more. Default 4. */
+  /**
+   * The parameter of the stopping rule, at least 1. Higher values reach more members with more traffic.
+   * @defaultValue `4`
+   */
   readonly k?: number;
 }
 
 const RUMOUR_OPTIONS: OptionFields<RumourOptions> = { response: true, stop: true, k: true };
 
-/** The rumours that a member still spreads, and how many tellings in a row have counted against each. */
+/**
+ * The rumours that a member is still spreading, each with the number of consecutive sends that counted towards
+ * stopping.
+ */
 export type HotRumours = Map<string, number>;
 
 export class RumourMongering {
@@ -31,7 +47,7 @@ export class RumourMongering {
   private readonly coin: boolean;
   private readonly k: number;
 
-  /** Throws ConfigError. */
+  /** @throws ConfigError if an option is invalid. */
   constructor(options: RumourOptions = {}) {
     checkOptions(options, RUMOUR_OPTIONS, 'rumours');
     const { response = 'feedback', stop = 'counter', k = 4 } = options;
@@ -43,7 +59,10 @@ export class RumourMongering {
     this.k = k;
   }
 
-  /** The rumour has been told once: does it stay hot? `news`: whether it was news to who was told; without feedback it does not matter. */
+  /**
+   * Records one send of a rumour and applies the stopping rule. `news` is whether the rumour was new to the recipient,
+   * and is ignored in blind mode.
+   */
   told(hot: HotRumours, id: string, news: boolean, random: RandomStream): void {
     const count = hot.get(id);
     if (count === undefined) return;

@@ -1,6 +1,7 @@
 /**
- * How news of members spreads in SWIM: on the back of the messages that are sent anyway (§4.1). Each member sends what it has learned
- * λ⌈ln(n + 1)⌉ times and then no more; what has been sent least goes first. What is sent is the opinion as it stands then.
+ * SWIM's dissemination: membership updates are piggybacked on messages that are sent anyway (§4.1). Each member sends
+ * an update λ⌈ln(n + 1)⌉ times, starting with the updates it has sent least often. A message carries the member's
+ * status at the time of sending.
  */
 import type { Context } from '../../sim/index.ts';
 import { isPresent, overrides } from './opinion.ts';
@@ -23,13 +24,16 @@ const newsOf = ({ member, status, incarnation }: SwimMember): MemberNews => ({
   incarnation,
 });
 
-/** All that it knows. */
+/** Returns the full membership table, including this member. */
 export const everything = (state: SwimState, ctx: SwimContext): MemberNews[] => [
   ownNews(state, ctx),
   ...Array.from(state.members.values(), newsOf),
 ];
 
-/** What a message to `to` carries. Who is thought to be away is told so in any case, and can refute it. */
+/**
+ * Returns the updates to piggyback on a message to `to`. A recipient that is not considered alive is always told so,
+ * which lets it refute that.
+ */
 export function piggybacked(state: SwimState, to: SwimRef, settings: SwimSettings, ctx: SwimContext): MemberNews[] {
   const about = state.members.get(to.id);
   const accused = about !== undefined && about.status !== 'alive' ? [newsOf(about)] : [];
@@ -48,10 +52,10 @@ export function piggybacked(state: SwimState, to: SwimRef, settings: SwimSetting
   return accused;
 }
 
-/** From now on it passes on what it thinks of `id`. */
+/** Queues the status of member `id` for dissemination. */
 export const spread = (state: SwimState, id: string): void => void state.news.set(id, 0);
 
-/** Takes in what a message has brought. */
+/** Merges the updates from a received message. */
 export function learn(state: SwimState, news: readonly MemberNews[], settings: SwimSettings, ctx: SwimContext): void {
   for (const one of news) {
     if (one.member.id === ctx.self.id) refute(state, one, settings, ctx);
@@ -59,7 +63,10 @@ export function learn(state: SwimState, news: readonly MemberNews[], settings: S
   }
 }
 
-/** What is said of oneself is wrong unless one has said it; a higher incarnation of one's own is from a former life. */
+/**
+ * Refutes a suspicion or death of this member by raising its incarnation. An incarnation above its own comes from
+ * before a crash, and is superseded too.
+ */
 function refute(state: SwimState, { status, incarnation }: MemberNews, settings: SwimSettings, ctx: SwimContext): void {
   if (state.status === 'left') return;
   const isAccused = status !== 'alive' && incarnation >= state.incarnation;
@@ -80,7 +87,7 @@ function take(state: SwimState, one: MemberNews, settings: SwimSettings, ctx: Sw
   setOpinion(state, isHearsay ? { ...one, status: 'suspect' } : one, ctx);
 }
 
-/** Changes its mind about a member, and passes that on. */
+/** Updates the status of a member and queues the change for dissemination. */
 export function setOpinion(state: SwimState, { member, status, incarnation }: MemberNews, ctx: SwimContext): void {
   const { id } = member;
   const before = state.members.get(id);
@@ -98,5 +105,5 @@ export function setOpinion(state: SwimState, { member, status, incarnation }: Me
   state.revision++;
   spread(state, id);
   if (status === 'dead') ctx.count('declared-dead');
-  ctx.note(`takes ${id} for ${status} (incarnation ${incarnation})`);
+  ctx.note(`marks ${id} as ${status} (incarnation ${incarnation})`);
 }

@@ -1,4 +1,4 @@
-/** Options of SWIM, checked and filled in. */
+/** The options of SWIM, with validation and defaults. */
 import {
   ConfigError,
   maths,
@@ -13,35 +13,68 @@ import {
 import type { SwimRef } from './swim-protocol.ts';
 
 export interface SwimOptions {
-  /** Members that everybody knows from the start. A member that is not among them joins through one of them. */
+  /** The seed members, which every node knows from the start. Any other member joins through one of them. */
   readonly nodes: readonly SwimRef[];
-  /** The protocol period T′: one probe in each. Default 1 s. */
+  /**
+   * The protocol period T′. Each member sends one probe per period.
+   * @defaultValue `'1s'`
+   */
   readonly period?: Duration;
-  /** From a ping until others are asked to try; below `period`. Should be above a round trip. Default: a quarter of the period. */
+  /**
+   * The time to wait for an ack before starting indirect probes. It must be below `period` and should exceed the
+   * round-trip time.
+   * @defaultValue A quarter of `period`.
+   */
   readonly pingTimeout?: Duration;
-  /** How many are asked, K: 0 or more. Default 3. 0: who does not answer directly is not there. */
+  /**
+   * The number of members K that are asked to probe indirectly. With 0, only a direct ack counts.
+   * @defaultValue `3`
+   */
   readonly indirect?: number;
   /**
-   * Own periods that a suspect has to refute; 0: who does not answer is dead at once. Default 3⌈ln(n + 1)⌉ for n members, as long
-   * as news of it is passed on.
+   * The number of the observer's periods in which a suspect can refute the suspicion. With 0, a failed probe declares
+   * the member dead immediately.
+   * @defaultValue 3⌈ln(n + 1)⌉ for n members, which is how long the update is disseminated.
    */
   readonly suspicion?: number;
-  /** λ: news is sent λ⌈ln(n + 1)⌉ times by each member, above 0. Default 3, as in the paper's experiments. */
+  /**
+   * The retransmit multiplier λ, above 0: each member sends an update λ⌈ln(n + 1)⌉ times. The default is from the
+   * paper's experiments.
+   * @defaultValue `3`
+   */
   readonly retransmit?: number;
-  /** News in one message, at least 1. Default 8. */
+  /**
+   * The maximum number of updates piggybacked on one message, at least 1.
+   * @defaultValue `8`
+   */
   readonly piggyback?: number;
-  /** Default `round-robin`; `random` is the paper's first version, without a bound on the time to detect. */
+  /**
+   * How probe targets are chosen. `random` is the paper's basic version, which has no bound on detection time.
+   * @defaultValue `'round-robin'`
+   */
   readonly probing?: 'round-robin' | 'random';
-  /** A death is accepted from hearsay (the paper), or only makes one suspicious, so that each finds out for itself. Default true. */
+  /**
+   * Whether to accept another member's report of a death, as in the paper. If false, the report only causes suspicion,
+   * and each member confirms the death itself.
+   * @defaultValue `true`
+   */
   readonly trustDeaths?: boolean;
   /**
-   * Every so many periods all that is known is exchanged with somebody, who may be thought dead. Not in the paper: it lets the halves
-   * of a split group find each other again, and brings back who has restarted. Default 10; 0: never.
+   * The number of periods between full state exchanges with a random member, including dead ones, or 0 to disable them.
+   * This extension to the paper reunites the sides of a healed partition and brings back restarted members.
+   * @defaultValue `10`
    */
   readonly syncEvery?: number;
-  /** Most by which the local health multiplier stretches periods (Lifeguard, Dadgar et al. 2018); 0: it does not. Default 0. */
+  /**
+   * The upper limit of the local health multiplier, which lengthens the periods of a member that seems unhealthy
+   * (Lifeguard, Dadgar et al. 2018). 0 disables it.
+   * @defaultValue `0`
+   */
   readonly maxHealth?: number;
-  /** Members begin their periods at random instants, rather than all at once. Default true. */
+  /**
+   * Whether members start their periods at random offsets instead of simultaneously.
+   * @defaultValue `true`
+   */
   readonly stagger?: boolean;
 }
 
@@ -70,7 +103,10 @@ function whole(value: number, least: number, field: string): number {
   return wholeNumber(value, `swim.${field}`, { least });
 }
 
-/** Throws ConfigError naming the field. */
+/**
+ * Validates the options and applies defaults.
+ * @throws ConfigError if an option is invalid.
+ */
 export function readSwimOptions(options: SwimOptions): SwimSettings {
   const { nodes, suspicion, retransmit = 3, probing = 'round-robin' } = options;
   if (nodes.length === 0) throw new ConfigError('swim.nodes', nodes, 'at least one node');
@@ -97,5 +133,5 @@ export function readSwimOptions(options: SwimOptions): SwimSettings {
   };
 }
 
-/** ⌈ln(n + 1)⌉: rounds in which news reaches n members, up to a factor. */
+/** Returns ⌈ln(n + 1)⌉, which is proportional to the number of rounds that an update needs to reach n members. */
 export const spreadTime = (members: number): number => Math.max(1, Math.ceil(maths.ln(members + 1)));

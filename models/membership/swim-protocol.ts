@@ -1,8 +1,8 @@
-/** The messages of SWIM. All are datagrams; each carries news of members. */
+/** The messages of SWIM. All are datagrams with piggybacked membership updates. */
 import type { NodeRef } from '../../sim/index.ts';
 import type { Opinion } from './opinion.ts';
 
-/** An opinion on its way. */
+/** A membership update in a message. */
 export interface MemberNews extends Opinion {
   readonly member: SwimRef;
 }
@@ -13,18 +13,21 @@ interface Carrier {
 }
 
 export interface SwimProtocol {
-  /** Are you there? Answered with `ack` of the same number. */
+  /** Probes the receiver, which responds with an `ack` of the same number. */
   ping(message: Carrier & { readonly number: number }): void;
   ack(message: Carrier & { readonly number: number }): void;
-  /** Ping `target` for me; its ack is passed on. */
+  /** Asks the receiver to ping `target` and relay its ack (an indirect probe). */
   pingRequest(message: Carrier & { readonly number: number; readonly target: SwimRef }): void;
-  /** All that `from` knows; with `answer` the same is asked back. Who is new says this first. */
+  /**
+   * Carries the full membership table of `from`. If `answer` is true, the receiver responds with its own. A joining
+   * member sends this first.
+   */
   sync(message: Carrier & { readonly answer: boolean }): void;
-  /** From an operator: leave the group. */
+  /** Tells the member to leave the group. An operator sends this. */
   leave(message: Record<string, never>): void;
 }
 
 export type SwimRef = NodeRef<SwimProtocol>;
 
-/** A reference that may leave the state: references in it are not for sending. */
+/** Copies a node reference, because objects in the state must not be shared with messages. */
 export const copyRef = ({ id, index }: SwimRef): SwimRef => ({ id, index });

@@ -1,4 +1,4 @@
-/** What a member of a SWIM group knows. */
+/** The state of a SWIM member. */
 import type { ProbeOrder } from './probe-order.ts';
 import type { MemberStatus } from './opinion.ts';
 import type { SwimRef } from './swim-protocol.ts';
@@ -7,11 +7,11 @@ export interface SwimMember {
   readonly member: SwimRef;
   status: MemberStatus;
   incarnation: number;
-  /** The own protocol period in which it became suspect. */
+  /** The observer's protocol period in which the member became suspect. */
   suspectedIn: number;
 }
 
-/** A ping that waits for its ack. */
+/** A ping that is waiting for its ack. */
 export interface Probe {
   readonly target: string;
   readonly number: number;
@@ -20,26 +20,26 @@ export interface Probe {
 
 export interface SwimState {
   status: 'joining' | 'member' | 'left';
-  /** Its own. */
+  /** This member's own incarnation number. */
   incarnation: number;
-  /** How many protocol periods it has begun. */
+  /** The number of protocol periods started. */
   period: number;
-  /** Lifeguard's local health: 0 is well; periods are `health + 1` times as long. */
+  /** Lifeguard's local health score, where 0 is healthy. Periods are `health + 1` times as long. */
   health: number;
   probe: Probe | undefined;
-  /** Number of the latest ping. */
+  /** The sequence number of the latest ping. */
   number: number;
   probes: ProbeOrder;
-  /** What it thinks of the others. */
+  /** This member's view of the others. */
   members: Map<string, SwimMember>;
-  /** News to pass on, about these members (itself too): how often it has been sent. */
+  /** The members, including this one, whose updates are still being disseminated, and how often each has been sent. */
   news: Map<string, number>;
-  /** Pings on behalf of others, by number. */
+  /** The indirect probes sent on behalf of other members, by ping number. */
   relayed: Map<number, { readonly asker: SwimRef; readonly number: number; readonly period: number }>;
-  /** How many probes of each have had no answer within the ping timeout, so that others were asked. */
+  /** For each member, the number of probes that exceeded the ping timeout and triggered indirect probes. */
   late: Map<string, number>;
-  /** How many probes of each have had no answer at all. */
+  /** For each member, the number of probes that got no ack, direct or indirect. */
   unanswered: Map<string, number>;
-  /** Goes up with each change of opinion, and with each probe that was late or had no answer. */
+  /** A counter that increases with each status change and each late or unanswered probe. */
   revision: number;
 }

@@ -1,19 +1,22 @@
 /**
- * SWIM: who belongs to the group, and who of them is there (Das, Gupta and Motivala, DSN 2002).
+ * The SWIM group membership and failure detection protocol (Das, Gupta and Motivala, DSN 2002).
  *
- * In each protocol period a member pings one other. Who has not answered by the ping timeout is pinged by K others on its behalf
- * (indirect probes: one bad link is no death). Who has answered neither way by the period's end is suspect, and everybody hears of
- * it; it is declared dead unless it refutes that with a higher incarnation while the suspicion lasts. News rides on
- * pings and acks, so that load does not depend on the size of the group.
+ * In each protocol period, a member pings one peer. If no ack arrives within the ping timeout, it asks K other members
+ * to probe indirectly, so one bad link does not cause a false positive. A peer with no ack by the end of the period
+ * becomes suspect, and the suspicion is disseminated. The peer is declared dead unless it refutes the suspicion in time
+ * with a higher incarnation. Updates are piggybacked on pings and acks, so the load per member does not depend on the
+ * group size.
  *
- * Promises: a crash is noticed by every member within 2n − 1 of its own periods, whatever becomes of messages (strong completeness;
- * with `probing: 'round-robin'`); by somebody within e/(e − 1) periods on average; and everybody hears of it O(log n) periods later.
- * A member that can talk to most others is not declared dead, but for bad luck that gets rarer with K and with the length of the
- * suspicion. Who cannot talk to anybody is declared dead by the others and they by it: this is no consensus.
+ * Guarantees: with `probing: 'round-robin'`, every member detects a crash within 2n − 1 of its own periods, regardless
+ * of message loss (strong completeness). The first detection takes e/(e − 1) periods on average, and all members learn
+ * of it O(log n) periods later. A member that can reach most others is unlikely to be declared dead, and less likely
+ * with a larger K and a longer suspicion. An isolated member and the rest of the group declare each other dead: SWIM is
+ * not consensus.
  *
- * Beyond the paper, as in memberlist: everything known is exchanged with somebody now and then, also with the dead (`syncEvery`); a member
- * that is thought to be away is told so with the next message to it; after a crash the incarnation is learned from the others, so
- * that nothing has to be on disk. Suspicions are timed in the observer's own periods, so that its own pause accuses nobody.
+ * Extensions, as in memberlist: members periodically exchange their full state, even with dead members (`syncEvery`). A
+ * member that is suspected or dead is told so in the next message to it. After a crash, a member learns its incarnation
+ * from its peers, so it needs no disk. Suspicions are timed in the observer's own periods, so a pause of the observer
+ * causes no false positives.
  */
 import { checkOptions, defineActor, type Actor, type Context } from '../../sim/index.ts';
 import { isPresent } from './opinion.ts';
@@ -25,7 +28,11 @@ import type { SwimMember, SwimState } from './swim-state.ts';
 
 type SwimContext = Context<SwimState>;
 
-/** Counters: probes, unanswered, refutations, declared-dead. Throws ConfigError. */
+/**
+ * Creates a member of a SWIM group, which combines a probing failure detector with gossip of membership updates. Its
+ * counters are `probes`, `unanswered`, `refutations` and `declared-dead`.
+ * @throws ConfigError if an option is invalid.
+ */
 export function swim(options: SwimOptions): Actor<SwimState, SwimProtocol> {
   checkOptions(options, SWIM_OPTIONS, 'swim');
   const settings = readSwimOptions(options);
@@ -94,13 +101,13 @@ export function swim(options: SwimOptions): Actor<SwimState, SwimProtocol> {
   });
 }
 
-/** What every message to `to` has besides its own content. */
+/** Returns the fields that every message to `to` carries: the sender and the piggybacked updates. */
 const carrierTo = (to: SwimRef, state: SwimState, settings: SwimSettings, ctx: SwimContext) => ({
   from: ctx.self as SwimRef,
   news: piggybacked(state, to, settings, ctx),
 });
 
-/** All nodes that are known from the start are alive until somebody finds otherwise. */
+/** Returns the initial state, in which all seed members are assumed to be alive. */
 function boot({ nodes }: SwimSettings, ctx: SwimContext, belongs: boolean): SwimState {
   const others = nodes.filter(({ id }) => id !== ctx.self.id);
   return {
@@ -117,7 +124,7 @@ function boot({ nodes }: SwimSettings, ctx: SwimContext, belongs: boolean): Swim
         { member: { id, index }, status: 'alive', incarnation: 0, suspectedIn: 0 } satisfies SwimMember,
       ]),
     ),
-    // Who is new, or back, says so.
+    // A new or restarted member announces itself.
     news: new Map(belongs ? [] : [[ctx.self.id, 0]]),
     relayed: new Map(),
     late: new Map(),
@@ -126,7 +133,7 @@ function boot({ nodes }: SwimSettings, ctx: SwimContext, belongs: boolean): Swim
   };
 }
 
-/** Exchanges all that is known with one of them. */
+/** Sends the full membership table to a random one of `partners`. */
 function syncWith(state: SwimState, partners: readonly SwimRef[], answer: boolean, ctx: SwimContext): void {
   if (partners.length === 0) return;
   const partner = copyRef(ctx.random.pick(partners));
@@ -167,7 +174,7 @@ function chooseTarget(state: SwimState, { probing }: SwimSettings, ctx: SwimCont
   return member && copyRef(member);
 }
 
-/** The ping has had no answer in time: perhaps others can reach the target. */
+/** Starts indirect probes if the direct ping has timed out. */
 function askOthers(state: SwimState, settings: SwimSettings, ctx: SwimContext): void {
   const { probe } = state;
   if (probe === undefined || probe.answered) return;
@@ -188,7 +195,7 @@ function askOthers(state: SwimState, settings: SwimSettings, ctx: SwimContext): 
   }
 }
 
-/** At the end of a period: has the probe been answered, by whatever way? */
+/** At the end of a period, suspects the probe's target if no direct or indirect ack has arrived. */
 function judgeProbe(state: SwimState, settings: SwimSettings, ctx: SwimContext): void {
   const { probe } = state;
   state.probe = undefined;
@@ -207,7 +214,7 @@ function judgeProbe(state: SwimState, settings: SwimSettings, ctx: SwimContext):
   setOpinion(state, { member, incarnation, status: settings.suspicion === 0 ? 'dead' : 'suspect' }, ctx);
 }
 
-/** Suspicions that have lasted long enough. */
+/** Declares members dead whose suspicion has timed out. */
 function declareDead(state: SwimState, settings: SwimSettings, ctx: SwimContext): void {
   const { suspicion = 3 * spreadTime(state.members.size + 1) } = settings;
   for (const { status, member, incarnation, suspectedIn } of state.members.values()) {

@@ -1,4 +1,7 @@
-/** The acceptor: what it promises in phase 1 and accepts in phase 2 ("Paxos made simple", §2.2), never before it is on disk (§2.5). */
+/**
+ * The Multi-Paxos acceptor. It promises in phase 1 and accepts in phase 2 ("Paxos made simple", §2.2), and responds
+ * only after its state is durable (§2.5).
+ */
 import { copyOf, type Flow } from '../../sim/index.ts';
 import { awaitLeader } from '../replication/election-timing.ts';
 import { noteChosen } from './learning.ts';
@@ -10,10 +13,10 @@ import { lastSlot, slotAt, type Slot } from './slots.ts';
 import { isAllOnDisk, onDisk, writePromise, writeVote } from './storage.ts';
 import { tells, tellsVote } from './telling.ts';
 
-/** Whether this acceptor's memory is whole, so that what it reports hides nothing. */
+/** Returns whether this acceptor's durable state is intact, so that a promise would report all of its votes. */
 export const mayPromise = ({ broken, lostTo }: MultiPaxosState): boolean => broken === '' && lostTo === 0;
 
-/** Phase 1a comes in. */
+/** Handles a phase 1a (prepare) message. */
 export function onPrepare(
   state: MultiPaxosState,
   message: Prepare,
@@ -36,20 +39,22 @@ export function onPrepare(
   else ctx.spawn(promiseDurably(message, settings, ctx));
 }
 
-/** A promise that is not durable is no promise (§2.5). */
+/** Sends the promise only after it is durable (§2.5). */
 function* promiseDurably(message: Prepare, settings: MultiPaxosSettings, ctx: PaxosContext): Flow {
   yield* onDisk(settings, ctx);
   ctx.update((state) => tellPromise(state, message, settings, ctx));
 }
 
-/** Phase 1b: with the promise go the votes that it has cast (§2.2, P2c), of all slots that the proposer asks about (§3). */
+/**
+ * Sends phase 1b: the promise, with the acceptor's votes (§2.2, P2c) for all slots that the proposer asked about (§3).
+ */
 function tellPromise(
   state: MultiPaxosState,
   { from, ballot, slot }: Prepare,
   settings: MultiPaxosSettings,
   ctx: PaxosContext,
 ): void {
-  // A higher ballot has come while the disk was at work.
+  // A higher ballot arrived during the sync.
   if (state.promised !== ballot || !mayPromise(state)) return;
   tells(state, ballot);
   const reports = reportsFrom(state, slot);
@@ -58,7 +63,7 @@ function tellPromise(
   ctx.send(nodeNamed(settings, from), 'promise', { from: ctx.self.id, ballot, reports, compactedTo }, { sizeBytes });
 }
 
-/** What this acceptor has voted for, or knows to be chosen, from `slot` on. */
+/** Returns this acceptor's votes and known chosen values from `slot` onwards. */
 export function reportsFrom({ log }: MultiPaxosState, slot: number): Report[] {
   const reports: Report[] = [];
   for (let at = Math.max(slot, log.base + 1); at <= lastSlot(log); at++) {
@@ -70,7 +75,7 @@ export function reportsFrom({ log }: MultiPaxosState, slot: number): Report[] {
   return reports;
 }
 
-/** Phase 2a comes in: accepted unless a higher ballot has the promise (§2.2, P1a). */
+/** Handles a phase 2a (accept) message. It is accepted unless a higher ballot has been promised (§2.2, P1a). */
 export function onAccept(
   state: MultiPaxosState,
   message: Accept,
@@ -84,11 +89,12 @@ export function onAccept(
     refuse(state, from, ballot, settings, ctx);
     return;
   }
-  // To vote in a ballot is to promise it as well.
+  // Voting in a ballot implies promising it.
   if (ballot > state.promised) writePromise(state, ballot, ctx);
   follow(state, from, settings, ctx);
   for (const { slot, content } of proposals) {
-    // What is compacted is chosen, and thus what every higher ballot proposes. A repeated proposal is the same one.
+    // A compacted slot is already chosen, so every higher ballot proposes the same value. A repeated proposal needs no
+    // new vote.
     if (slot <= state.log.base || slotAt(state.log, slot)?.vote?.ballot === ballot) continue;
     writeVote(state, slot, { ballot, content }, ctx);
   }
@@ -102,7 +108,7 @@ function* acceptDurably(message: Accept, settings: MultiPaxosSettings, ctx: Paxo
   ctx.update((state) => tellAccepted(state, message, settings, ctx));
 }
 
-/** Phase 2b. A vote stays cast, whatever has been promised since. */
+/** Sends phase 2b. A vote remains valid even if a higher ballot has been promised since. */
 function tellAccepted(
   state: MultiPaxosState,
   { from, ballot, proposals }: Accept,
@@ -115,7 +121,10 @@ function tellAccepted(
   ctx.send(nodeNamed(settings, from), 'accepted', { from: ctx.self.id, ballot, slots }, { sizeBytes: 128 });
 }
 
-/** "If an acceptor ignores a request because it has promised more, it should inform the proposer" (§2.4). */
+/**
+ * Sends a rejection: if an acceptor ignores a request because it has promised a higher ballot, it should inform the
+ * proposer (§2.4).
+ */
 export function refuse(
   { promised }: MultiPaxosState,
   proposer: string,

@@ -1,4 +1,4 @@
-/** The acceptor of single-decree Paxos ("Paxos made simple", §2.2 and §2.5), and what it keeps on its disk. */
+/** The acceptor of single-decree Paxos ("Paxos made simple", §2.2 and §2.5) and its durable state. */
 import { reject, type DiskView, type Flow, byName } from '../../sim/index.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
 import { copyToWriteFirst, readTwin, writeTwin } from '../storage/twin-record.ts';
@@ -30,7 +30,7 @@ export const freshState = (): SingleDecreeState => ({
   amnesia: false,
 });
 
-/** Phase 1b: promises to take part in no lower ballot, and says what it has voted for. */
+/** Phase 1b: promises to ignore lower ballots, and returns the acceptor's latest vote. */
 export function* prepare(
   { decree, ballot }: { readonly decree: string; readonly ballot: number },
   settings: SingleDecreeSettings,
@@ -38,7 +38,7 @@ export function* prepare(
 ): Flow<DecreePromise> {
   const vote = ctx.update((state) => {
     const there = takesPart(state, decree, ballot, ctx);
-    // A ballot has one proposer, which asks once.
+    // Each ballot has one proposer, which prepares it only once.
     if (ballot > there.promised) write(state, decree, { promised: ballot, vote: there.vote }, ctx);
     return there.vote === null ? null : { ballot: there.vote.ballot, value: there.vote.value };
   });
@@ -46,7 +46,7 @@ export function* prepare(
   return { vote };
 }
 
-/** Phase 2b: accepts unless it has promised a higher ballot. */
+/** Phase 2b: accepts the proposal unless a higher ballot has been promised. */
 export function* accept(
   { decree, ballot, value }: DecreeProposal & { readonly ballot: number },
   settings: SingleDecreeSettings,
@@ -60,7 +60,10 @@ export function* accept(
   return { accepted: true };
 }
 
-/** Refuses when a higher ballot has the promise, and says which (§2.4), or when the disk has failed. */
+/**
+ * Returns the decree's state. Rejects the request if the disk has failed, or if a higher ballot has been promised,
+ * which the rejection names (§2.4).
+ */
 function takesPart(state: SingleDecreeState, decree: string, ballot: number, ctx: DecreeContext): DecreeState {
   if (state.broken !== '') throw reject('broken', `${ctx.self.id} takes no part: ${state.broken}`);
   const there = decreeOf(state, decree);
@@ -70,7 +73,10 @@ function takesPart(state: SingleDecreeState, decree: string, ballot: number, ctx
   return there;
 }
 
-/** Writes, then remembers: all decrees in one record of two copies. Throws CallError when the disk is full. */
+/**
+ * Writes all decrees as one record in two copies, then updates the in-memory state.
+ * @throws CallError if the disk is full.
+ */
 function write(state: SingleDecreeState, decree: string, memory: DecreeMemory, ctx: DecreeContext): void {
   const decrees: Record<string, DecreeMemory> = byName();
   for (const [name, { promised, vote }] of Object.entries(state.decrees)) decrees[name] = { promised, vote };
@@ -97,7 +103,7 @@ function* durable(decree: string, { syncs }: SingleDecreeSettings, ctx: DecreeCo
   });
 }
 
-/** What a crash has left. */
+/** Recovers the acceptor's state from disk after a crash. */
 export function recoveredState(disk: DiskView, ctx: DecreeContext): SingleDecreeState {
   const state = freshState();
   const record = readTwin<MemoryRecord>(disk, MEMORY);

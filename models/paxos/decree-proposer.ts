@@ -1,4 +1,4 @@
-/** The proposer of single-decree Paxos, which is the distinguished learner too ("Paxos made simple", §2.2 to §2.4). */
+/** The proposer of single-decree Paxos, which is also the distinguished learner ("Paxos made simple", §2.2 to §2.4). */
 import { CallError, reject, type Flow, type NodeRef, type Op, type Waitable } from '../../sim/index.ts';
 import { ballotAbove } from './ballots.ts';
 import { accept, prepare } from './decree-acceptor.ts';
@@ -14,7 +14,7 @@ import {
 
 type Acceptor = NodeRef<SingleDecreeProtocol>;
 
-/** Ballot after ballot, until a value is chosen. Refuses, indefinitely, when patience runs out. */
+/** Runs ballots until a value is chosen. After `maxWait`, it rejects the request with an indefinite outcome. */
 export function* propose(
   { decree, value }: DecreeProposal,
   settings: SingleDecreeSettings,
@@ -31,21 +31,24 @@ export function* propose(
     } catch (error) {
       if (!(error instanceof CallError)) throw error;
       if (ctx.state.broken !== '') throw error;
-      // Two proposers that hurry refuse each other for ever: one has to wait long enough (§2.4).
+      // Duelling proposers can preempt each other forever, so back off for a random time (§2.4).
       const most = settings.backoff * (1 << Math.min(attempt, 5));
       if (most > 0) yield* ctx.sleep(1 + ctx.random.int(most));
     }
   }
 }
 
-/** One ballot: phase 1, phase 2. Fails with CallError when a quorum refuses or does not answer. */
+/**
+ * Runs both phases of one ballot.
+ * @throws CallError if no quorum is reached because of rejections or timeouts.
+ */
 function* ballotFor(
   { decree, value: own }: DecreeProposal,
   settings: SingleDecreeSettings,
   ctx: DecreeContext,
 ): Flow<string> {
   const ballot = ctx.update((state) => nextBallot(state, decree, settings, ctx));
-  // A ballot that a crash could make it forget would be used twice: its own promise comes first.
+  // Persist the proposer's own promise first. Otherwise a crash could make it reuse the ballot.
   const first = yield* prepare({ decree, ballot }, settings, ctx);
   const deadline = settings.attempt;
   const others = settings.nodes.filter(({ id }) => id !== ctx.self.id);
@@ -79,14 +82,17 @@ function nextBallot(
   return ballotAbove(Math.max(there.seen, there.promised), place, nodes.length);
 }
 
-/** P2c: the value of the highest-numbered proposal among the votes, if there is any (§2.2); else the proposer is free. */
+/**
+ * Returns the value of the highest-numbered vote (§2.2, P2c), or undefined if there is none and the proposer may use
+ * its own value.
+ */
 function bound(promises: readonly DecreePromise[]): string | undefined {
   let highest: DecreePromise['vote'] = null;
   for (const { vote } of promises) if (vote !== null && vote.ballot > (highest?.ballot ?? -1)) highest = vote;
   return highest?.value;
 }
 
-/** Learns from a refusal which ballot it has to beat. */
+/** Awaits a call, and if it is rejected, records the ballot that the next attempt must exceed. */
 function* heeding<T>(decree: string, ctx: DecreeContext, asked: Op<T>): Flow<T> {
   try {
     return yield* asked;

@@ -1,4 +1,4 @@
-/** What a server of single-decree Paxos is made of, what the servers say to each other, and how a group is set up. */
+/** The state, messages and options of a single-decree Paxos server. */
 import {
   ConfigError,
   ms,
@@ -17,23 +17,28 @@ import { NO_BALLOT } from './ballots.ts';
 import { QUORUM_OPTIONS, quorumSizes, type QuorumOptions, type QuorumSizes } from './quorum-sizes.ts';
 
 export interface SingleDecreeProtocol {
-  /** Asks the receiver to have a value chosen for the decree; answers with the one that was. */
+  /**
+   * Asks the receiver to propose a value for the decree. The response is the chosen value, which may be another
+   * proposer's.
+   */
   propose(request: DecreeProposal): { readonly value: string };
-  /** Phase 1a and 1b. Refused with `promised` (detail: `{ promised: number }`). */
+  /** Phases 1a and 1b. Rejects with `promised` (detail: `{ promised: number }`). */
   prepare(request: { readonly decree: string; readonly ballot: number }): DecreePromise;
-  /** Phase 2a and 2b. Refused with `promised` (detail: `{ promised: number }`). */
+  /** Phases 2a and 2b. Rejects with `promised` (detail: `{ promised: number }`). */
   accept(request: DecreeProposal & { readonly ballot: number }): { readonly accepted: true };
-  /** The distinguished learner tells the others ("Paxos made simple", §2.3). */
+  /**
+   * Announces the chosen value. The distinguished learner sends it to the other servers ("Paxos made simple", §2.3).
+   */
   learn(decision: DecreeProposal): void;
 }
 
 export interface DecreeProposal {
-  /** Which decree: each is decided for itself. */
+  /** The name of the decree. Each decree is an independent consensus instance. */
   readonly decree: string;
   readonly value: string;
 }
 
-/** A vote that the acceptor has cast, if any. */
+/** A phase 1b response, with the acceptor's latest vote if it has one. */
 export interface DecreePromise {
   readonly vote: DecreeVote | null;
 }
@@ -44,18 +49,28 @@ export interface DecreeVote {
 }
 
 export interface SingleDecreeOptions extends QuorumOptions {
-  /** All servers, each once; each is proposer, acceptor and learner. */
+  /** All servers, without duplicates. Each acts as proposer, acceptor and learner. */
   readonly nodes: readonly NodeRef<SingleDecreeProtocol>[];
-  /** How long a phase may take, above 0. Default 200 ms. */
+  /**
+   * The timeout of each phase. It must be above 0.
+   * @defaultValue `'200ms'`
+   */
   readonly attempt?: Duration;
-  /** How long a proposer goes on. Default 2 s. */
+  /**
+   * The maximum time for which a proposer keeps starting new ballots.
+   * @defaultValue `'2s'`
+   */
   readonly patience?: Duration;
   /**
-   * A proposer that was refused waits for up to this long, and twice as long each time, before it takes a higher ballot; 0: not at all,
-   * so that two proposers may refuse each other for ever ("Paxos made simple", §2.4). Default 20 ms.
+   * The maximum random backoff before a rejected proposer tries a higher ballot. It doubles with each attempt. With 0
+   * there is no backoff, and duelling proposers can livelock ("Paxos made simple", §2.4).
+   * @defaultValue `'20ms'`
    */
   readonly backoff?: Duration;
-  /** `never`: acceptors answer before what they promise is on disk, which Paxos forbids. Default `before-answering`. */
+  /**
+   * When acceptors fsync. With `never`, they respond before their state is durable, which makes Paxos unsafe.
+   * @defaultValue `'before-answering'`
+   */
   readonly sync?: 'before-answering' | 'never';
 }
 
@@ -68,7 +83,7 @@ export const SINGLE_DECREE_OPTIONS: OptionFields<SingleDecreeOptions> = {
   sync: true,
 };
 
-/** Options filled in and checked. */
+/** The validated options, with defaults applied. */
 export interface SingleDecreeSettings extends QuorumSizes {
   readonly nodes: readonly NodeRef<SingleDecreeProtocol>[];
   readonly attempt: Micros;
@@ -77,7 +92,10 @@ export interface SingleDecreeSettings extends QuorumSizes {
   readonly syncs: boolean;
 }
 
-/** Throws ConfigError naming the option. */
+/**
+ * Validates the options and applies defaults.
+ * @throws ConfigError if an option is invalid.
+ */
 export function singleDecreeSettings(options: SingleDecreeOptions): SingleDecreeSettings {
   const where = 'singleDecreePaxos';
   const { nodes, sync = 'before-answering' } = options;
@@ -94,29 +112,29 @@ export function singleDecreeSettings(options: SingleDecreeOptions): SingleDecree
   };
 }
 
-/** An acceptor's memory of one decree. */
+/** An acceptor's state for one decree. */
 export interface DecreeMemory {
   promised: number;
   vote: DecreeVote | null;
 }
 
 export interface DecreeState extends DecreeMemory {
-  /** What is on its disk of that, so that others may know of it. */
+  /** The durable part of that state, which other servers may have seen. */
   told: DecreeMemory;
-  /** As learner: what is chosen; null: not known. */
+  /** The chosen value, or null if this learner does not know it yet. */
   chosen: string | null;
-  /** As proposer: the highest ballot that it has heard of, and the values that it was asked to propose. */
+  /** The highest ballot that this proposer has seen. */
   seen: number;
 }
 
 export interface SingleDecreeState {
   decrees: Record<string, DecreeState>;
-  /** Number of the record last written, and which of its two copies is written first. */
+  /** The serial number of the last record written, and which of its two copies is written first. */
   serial: number;
   firstCopy: 0 | 1;
-  /** It takes part in nothing; why. '' while it works. */
+  /** The reason why the server has stopped participating, or '' while it is healthy. */
   broken: string;
-  /** The disk does not tell any more what it has promised: a restart does not help. */
+  /** True if the record of its promises has been lost from disk. A restart does not fix this. */
   amnesia: boolean;
 }
 
@@ -130,11 +148,14 @@ export const freshDecree = (): DecreeState => ({
   seen: NO_BALLOT,
 });
 
-/** The decree, with a place made for it. */
+/** Returns the state of a decree, creating it if necessary. */
 export const decreeOf = (state: SingleDecreeState, decree: string): DecreeState =>
   (state.decrees[decree] ??= freshDecree());
 
-/** What `paxosInvariants({ view: singleDecreeView('d') })` asks for: one decree, as slot 1. */
+/**
+ * Returns the `view` function that `paxosInvariants` needs to check one decree, which it presents as slot 1:
+ * `paxosInvariants({ view: singleDecreeView('d') })`.
+ */
 export const singleDecreeView =
   (decree: string) =>
   (state: SingleDecreeState): PaxosView => {

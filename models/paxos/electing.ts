@@ -1,9 +1,10 @@
 /**
- * How a server comes to lead: phase 1 for all slots at once ("Paxos made simple", §3: "a newly chosen leader executes phase 1 for
- * infinitely many instances"), and what it must propose first.
+ * Leader election in Multi-Paxos. A candidate runs phase 1 for all slots at once ("Paxos made simple", §3: "a newly
+ * chosen leader executes phase 1 for infinitely many instances"), then re-proposes the values that it found.
  *
- * Who wants to lead canvasses first whether others miss a leader too: ballots then rise only when somebody can win. That, the timeouts
- * and who gives way to whom are for progress alone; with a handful of leaders at a time nothing wrong is chosen.
+ * A server first canvasses the others to see whether they have lost the leader too (a pre-vote), so ballots increase
+ * only when a candidate can win. Canvassing, timeouts and stepping down affect only liveness. Safety holds even with
+ * several leaders at once.
  */
 import type { Flow } from '../../sim/index.ts';
 import { unlessDiskFull } from '../base/unless-disk-full.ts';
@@ -19,10 +20,10 @@ import { nodeNamed, type MultiPaxosSettings } from './settings.ts';
 import { onDisk, writePromise } from './storage.ts';
 import { tells } from './telling.ts';
 
-/** No leader has been heard for an election timeout. */
+/** Handles an election timeout without contact from a leader. */
 export function onElectionTimeout(state: MultiPaxosState, settings: MultiPaxosSettings, ctx: PaxosContext): void {
   awaitLeader(settings, ctx);
-  // Whose own memory has holes could hide a vote from itself.
+  // A server that has lost votes cannot be a candidate, because its own promise could omit one.
   if (state.role === 'leader' || !mayPromise(state)) return;
   state.leader = '';
   unlessDiskFull(() => {
@@ -44,7 +45,7 @@ function canvass(state: MultiPaxosState, settings: MultiPaxosSettings, ctx: Paxo
   state.role = 'canvassing';
   state.ballot = ballot;
   state.willing = [ctx.self.id];
-  ctx.note(`hears no leader: asks who would promise ballot ${ballot}`);
+  ctx.note(`election timeout: canvasses for ballot ${ballot}`);
   if (settings.prepareQuorum === 1) {
     stand(state, settings, ctx);
     return;
@@ -84,7 +85,7 @@ export function onCanvassed(
   if (state.willing.length >= settings.prepareQuorum) stand(state, settings, ctx);
 }
 
-/** Enters a ballot of its own, which it promises itself. */
+/** Becomes a candidate with a new ballot, and promises that ballot itself. */
 function stand(state: MultiPaxosState, settings: MultiPaxosSettings, ctx: PaxosContext): void {
   const ballot = nextBallot(state, settings, ctx);
   becomeFollower(state, '', settings, ctx);
@@ -93,12 +94,12 @@ function stand(state: MultiPaxosState, settings: MultiPaxosSettings, ctx: PaxosC
   state.ballot = ballot;
   state.seen = ballot;
   state.candidacy = { from: state.appliedTo + 1, promises: [], found: {} };
-  ctx.note(`stands with ballot ${ballot}`);
+  ctx.note(`becomes a candidate with ballot ${ballot}`);
   awaitLeader(settings, ctx);
   ctx.spawn(campaign(ballot, settings, ctx));
 }
 
-/** Phase 1a. A ballot that a crash could make it forget would be used twice: its own promise comes first. */
+/** Sends phase 1a once the candidate's own promise is durable. Otherwise a crash could make it reuse the ballot. */
 function* campaign(ballot: number, settings: MultiPaxosSettings, ctx: PaxosContext): Flow {
   yield* onDisk(settings, ctx);
   ctx.update((state) => {
@@ -112,7 +113,7 @@ function* campaign(ballot: number, settings: MultiPaxosSettings, ctx: PaxosConte
   });
 }
 
-/** Phase 1b comes in. */
+/** Handles a phase 1b (promise) message. */
 export function onPromise(
   state: MultiPaxosState,
   message: Promised,
@@ -124,8 +125,8 @@ export function onPromise(
   if (state.role !== 'candidate' || ballot !== state.ballot || candidacy === null) return;
   if (candidacy.promises.includes(from)) return;
   if (compactedTo >= candidacy.from) {
-    // What is chosen there cannot be reported any more: it must not be guessed.
-    ctx.note(`has missed what ${from} has compacted: catches up first`);
+    // The acceptor can no longer report the values of compacted slots, so the candidate must learn them first.
+    ctx.note(`is missing slots that ${from} has compacted: catches up first`);
     becomeFollower(state, '', settings, ctx);
     askForChosen(state, from, settings, ctx);
     return;
@@ -144,14 +145,14 @@ function count(
   candidacy.promises.push(from);
   for (const report of reports) {
     const known = candidacy.found[report.slot];
-    // P2c: the value of the highest-numbered proposal that any of them has accepted (§2.2).
+    // P2c: use the value of the highest-numbered proposal that any acceptor has accepted (§2.2).
     if (known === undefined || (!known.chosen && (report.chosen || report.ballot > known.ballot)))
       candidacy.found[report.slot] = report;
   }
   if (candidacy.promises.length >= settings.prepareQuorum) takeOver(state, candidacy, settings, ctx);
 }
 
-/** A quorum has promised: leads from here on, and finishes what earlier leaders may have begun (§3). */
+/** Becomes leader after a quorum has promised, and re-proposes the slots that earlier leaders may have started (§3). */
 function takeOver(state: MultiPaxosState, { found }: Candidacy, settings: MultiPaxosSettings, ctx: PaxosContext): void {
   const { ballot } = state;
   let top = state.appliedTo;
@@ -163,7 +164,7 @@ function takeOver(state: MultiPaxosState, { found }: Candidacy, settings: MultiP
   const proposals: Proposal[] = [];
   for (let slot = state.appliedTo + 1; slot <= top; slot++) {
     const report = found[slot];
-    // Gaps are filled with commands that leave the state unchanged (§3).
+    // Gaps are filled with no-ops (§3).
     if (report?.chosen !== true) proposals.push({ slot, content: report?.content ?? { kind: 'none' } });
   }
   state.role = 'leader';
@@ -180,12 +181,12 @@ function takeOver(state: MultiPaxosState, { found }: Candidacy, settings: MultiP
   ctx.cancelTimer('election');
   ctx.setTimer('heartbeat', settings.heartbeat);
   ctx.count('elections');
-  ctx.note(`leads in ballot ${ballot}; proposes again what it found in ${proposals.length} slots up to ${top}`);
+  ctx.note(`becomes leader in ballot ${ballot}; re-proposes ${proposals.length} slots up to ${top}`);
   proposeAt(state, proposals, settings, ctx);
   heartbeatAll(state, settings, ctx);
 }
 
-/** Somebody has promised a higher ballot than this server's own. */
+/** Handles a rejection, and steps down if an acceptor has promised a higher ballot than this server's. */
 export function onRefused(
   state: MultiPaxosState,
   { ballot, promised }: Refused,

@@ -1,19 +1,22 @@
-/** A server's state as the invariants of Paxos look at it (sim/check/invariants). */
+/** Exposes a server's state to the Paxos invariant checks (sim/check/invariants). */
 import type { AcceptedValue, PaxosView } from '../../sim/index.ts';
 import type { MachineInput } from '../replication/session-machine.ts';
 import type { MultiPaxosState } from './multi-paxos-state.ts';
 import { slotAt } from './slots.ts';
 
-/** What `paxosInvariants({ view: multiPaxosView })` asks for: promises and votes as far as others may know of them. */
+/**
+ * Returns the view of a server that `paxosInvariants({ view: multiPaxosView })` checks: the promises and votes that
+ * other servers may have seen.
+ */
 export function multiPaxosView(state: MultiPaxosState): PaxosView {
-  // It knows what it has promised no more, and so says nothing more.
+  // The server has lost its promise and no longer responds, so there is nothing to check.
   if (state.amnesia) return { promised: Infinity, accepted: [], compactedTo: Infinity };
   return {
     promised: state.toldPromise,
     accepted: votes(state),
     learned: learned(state),
     appliedTo: state.appliedTo,
-    // It answers no proposer before it has learned the slots whose votes it may have lost.
+    // The server sends no promise until it has learned the slots whose votes it may have lost.
     compactedTo: Math.max(state.log.base, state.lostTo),
   };
 }

@@ -1,4 +1,7 @@
-/** The leader: phase 2 alone, slot by slot, while its ballot is the highest ("Paxos made simple", §3), and its pulse. */
+/**
+ * The Multi-Paxos leader. It runs only phase 2 for each slot while its ballot is the highest ("Paxos made simple", §3),
+ * and sends heartbeats.
+ */
 import { copyOf, type Flow } from '../../sim/index.ts';
 import { applyChosen, askForChosen, learn, noteChosen } from './learning.ts';
 import { refuse } from './accepting.ts';
@@ -10,7 +13,10 @@ import { slotAt, type Slot } from './slots.ts';
 import { onDisk, writeVote } from './storage.ts';
 import { tellsVote } from './telling.ts';
 
-/** Proposes a command in the next free slot, which is returned. Throws CallError when the disk is full. */
+/**
+ * Proposes a command in the next free slot and returns that slot.
+ * @throws CallError if the disk is full.
+ */
 export function propose(
   state: MultiPaxosState,
   content: Proposal['content'],
@@ -22,7 +28,10 @@ export function propose(
   return slot;
 }
 
-/** Phase 2a. Its own disk and the others' work at the same time. Throws CallError when the disk is full. */
+/**
+ * Sends phase 2a. The leader writes to its own disk in parallel with the other acceptors.
+ * @throws CallError if the disk is full.
+ */
 export function proposeAt(
   state: MultiPaxosState,
   proposals: readonly Proposal[],
@@ -55,7 +64,7 @@ function sendProposals(
   }
 }
 
-/** The leader's own votes count once they are on its disk. */
+/** Counts the leader's own votes once they are durable. */
 function* ownVotes(ballot: number, slots: readonly number[], settings: MultiPaxosSettings, ctx: PaxosContext): Flow {
   yield* onDisk(settings, ctx);
   ctx.update((state) => {
@@ -68,7 +77,7 @@ function* ownVotes(ballot: number, slots: readonly number[], settings: MultiPaxo
   });
 }
 
-/** Phase 2b comes in: what a quorum has accepted in one ballot is chosen (§2.2). */
+/** Handles a phase 2b (accepted) message. A value is chosen once a quorum has accepted it in one ballot (§2.2). */
 export function onAccepted(
   state: MultiPaxosState,
   { from, ballot, slots }: Accepted,
@@ -87,11 +96,14 @@ export function onAccepted(
   applyChosen(state, settings, ctx);
 }
 
-/** The leader's timer. One that those who can accept do not answer gives the office up, so that its clients look elsewhere. */
+/**
+ * Handles the heartbeat timer. A leader that cannot reach a phase 2 quorum steps down, so that its clients try other
+ * servers.
+ */
 export function onPulse(state: MultiPaxosState, settings: MultiPaxosSettings, ctx: PaxosContext): void {
   if (state.role !== 'leader') return;
   if (settings.canvass && !reachesQuorum(state, settings, ctx)) {
-    ctx.note('no quorum has answered for an election timeout');
+    ctx.note('no quorum has responded within an election timeout');
     becomeFollower(state, '', settings, ctx);
     return;
   }
@@ -101,7 +113,9 @@ export function onPulse(state: MultiPaxosState, settings: MultiPaxosSettings, ct
   ctx.signal(PROGRESS);
 }
 
-/** Proposals that have waited for half an election timeout go out again, to those who have not accepted them. */
+/**
+ * Resends proposals that have been pending for half an election timeout to the acceptors that have not accepted them.
+ */
 function sendAgain(state: MultiPaxosState, settings: MultiPaxosSettings, ctx: PaxosContext): void {
   const now = ctx.clock.monotonic;
   const due: number[] = [];
@@ -124,7 +138,7 @@ function sendAgain(state: MultiPaxosState, settings: MultiPaxosSettings, ctx: Pa
   }
 }
 
-/** A new round of heartbeats: who answers has promised no higher ballot. */
+/** Starts a new round of heartbeats. An acceptor that responds has not promised a higher ballot. */
 export function heartbeatAll(state: MultiPaxosState, settings: MultiPaxosSettings, ctx: PaxosContext): void {
   state.round++;
   state.roundWanted = false;
@@ -134,7 +148,7 @@ export function heartbeatAll(state: MultiPaxosState, settings: MultiPaxosSetting
     if (node.id !== ctx.self.id) ctx.send(node, 'heartbeat', message, { sizeBytes: 128 });
 }
 
-/** A sign of life from a leader. */
+/** Handles a heartbeat from a leader. */
 export function onHeartbeat(
   state: MultiPaxosState,
   message: Heartbeat,
@@ -166,8 +180,8 @@ export function onAlive(state: MultiPaxosState, message: Alive, settings: MultiP
 }
 
 /**
- * Whether as many as a quorum of phase 2 have answered heartbeats of `round` or later. Any other leader has the promises of a quorum of
- * phase 1, which has one of them in it (Flexible Paxos, §3): so none could have been elected before the round began.
+ * Returns whether a phase 2 quorum has responded to heartbeats of `round` or later. Any other leader needs a phase 1
+ * quorum, which intersects it (Flexible Paxos, §3), so no other leader can have been elected before the round began.
  */
 export function roundDone({ peers }: MultiPaxosState, round: number, { acceptQuorum }: MultiPaxosSettings): boolean {
   let answered = 1;

@@ -1,4 +1,7 @@
-/** The learner: what is chosen, applied in order, and fetched from others where it is missing ("Paxos made simple", §2.3, §3). */
+/**
+ * The Multi-Paxos learner. It records chosen values, applies them in order and fetches missing ones from other servers
+ * ("Paxos made simple", §2.3, §3).
+ */
 import { copyOf, type Flow } from '../../sim/index.ts';
 import { unlessDiskFull } from '../base/unless-disk-full.ts';
 import { apply, restored, textOf, type MachineInput } from '../replication/session-machine.ts';
@@ -9,7 +12,7 @@ import { roomAt, slotAt } from './slots.ts';
 import { compactTo, onDisk, writeSnapshot } from './storage.ts';
 import { touch } from './telling.ts';
 
-/** Knows from now on what is chosen in a slot. */
+/** Records the value that was chosen for a slot. */
 export function learn(state: MultiPaxosState, slot: number, content: MachineInput, ctx: PaxosContext): void {
   if (slot <= state.appliedTo) return;
   const there = roomAt(state.log, slot);
@@ -20,8 +23,8 @@ export function learn(state: MultiPaxosState, slot: number, content: MachineInpu
 }
 
 /**
- * A leader of `ballot` says that all slots up to `chosenTo` are chosen. What this server has accepted in that very ballot is then what was
- * chosen; of a vote in another ballot nothing is known.
+ * Handles a leader's statement that all slots up to `chosenTo` are chosen. A vote that this server cast in the leader's
+ * `ballot` must be the chosen value. A vote from another ballot may not be.
  */
 export function noteChosen(
   state: MultiPaxosState,
@@ -37,7 +40,7 @@ export function noteChosen(
   applyChosen(state, settings, ctx);
 }
 
-/** Applies what is chosen, slot by slot, up to the first that is not known. */
+/** Applies chosen values in slot order, up to the first unknown slot. */
 export function applyChosen(state: MultiPaxosState, settings: MultiPaxosSettings, ctx: PaxosContext): void {
   const before = state.appliedTo;
   for (;;) {
@@ -52,7 +55,7 @@ export function applyChosen(state: MultiPaxosState, settings: MultiPaxosSettings
 function hasApplied(state: MultiPaxosState, settings: MultiPaxosSettings, ctx: PaxosContext): void {
   ctx.signal(PROGRESS);
   if (state.lostTo > 0 && state.appliedTo >= state.lostTo) {
-    ctx.note('knows again what is chosen where its disk had lost votes');
+    ctx.note('has relearned the slots whose votes its disk lost');
     state.lostTo = 0;
   }
   if (state.appliedTo - (state.snapshot?.slot ?? 0) < settings.snapshotEvery || state.writingSnapshot) return;
@@ -63,7 +66,7 @@ function hasApplied(state: MultiPaxosState, settings: MultiPaxosSettings, ctx: P
   });
 }
 
-/** Once the snapshot is durable, the slots that it covers may go ("Paxos made live", §5.5). */
+/** Compacts the slots that a snapshot covers, once the snapshot is durable ("Paxos made live", §5.5). */
 function* keepSnapshot(snapshot: Snapshot, settings: MultiPaxosSettings, ctx: PaxosContext): Flow {
   yield* onDisk(settings, ctx);
   ctx.update((state) => {
@@ -74,7 +77,7 @@ function* keepSnapshot(snapshot: Snapshot, settings: MultiPaxosSettings, ctx: Pa
   });
 }
 
-/** Asks `of` for the slots that are missing here. */
+/** Requests the missing slots from the server `of`. */
 export function askForChosen(
   state: MultiPaxosState,
   of: string,
@@ -84,7 +87,10 @@ export function askForChosen(
   ctx.send(nodeNamed(settings, of), 'catchUp', { from: ctx.self.id, slot: state.appliedTo + 1 }, { sizeBytes: 128 });
 }
 
-/** Another learner lacks slots: it gets what it asks for, or the snapshot when that is compacted ("Paxos made live", §5.5). */
+/**
+ * Responds to a lagging learner with the slots that it requested, or with the snapshot if they have been compacted
+ * ("Paxos made live", §5.5).
+ */
 export function onCatchUp(
   state: MultiPaxosState,
   message: CatchUp,
@@ -109,14 +115,15 @@ export function onCatchUp(
   ctx.send(to, 'chosen', { from: own, values, chosenTo: state.appliedTo }, { sizeBytes });
 }
 
-/** What was asked for. */
+/** Handles the response to a catch-up request. */
 export function onChosen(
   state: MultiPaxosState,
   message: Chosen,
   settings: MultiPaxosSettings,
   ctx: PaxosContext,
 ): void {
-  // A leader learns from the votes for its own proposals alone: another's command in a slot of its own would pass for the one it waits for.
+  // A leader learns only from votes for its own proposals. Otherwise it could mistake another leader's command for the
+  // one that it is waiting for.
   if (state.broken !== '' || state.role === 'leader') return;
   const before = state.appliedTo;
   for (const { slot, content } of message.values) learn(state, slot, content, ctx);
@@ -124,14 +131,14 @@ export function onChosen(
   if (state.appliedTo > before && state.appliedTo < message.chosenTo) askForChosen(state, message.from, settings, ctx);
 }
 
-/** A snapshot comes in: taken over once it is durable, for until then the votes may be needed. */
+/** Handles a received snapshot. It is installed only once it is durable, because the votes may be needed until then. */
 export function onSnapshot(
   state: MultiPaxosState,
   { from, slot, text }: SnapshotCopy,
   settings: MultiPaxosSettings,
   ctx: PaxosContext,
 ): void {
-  // A leader has what it needs; and one whose own snapshot is being written will ask again.
+  // A leader needs no snapshot. A server that is writing its own snapshot will request this one again.
   if (state.broken !== '' || state.role === 'leader' || slot <= state.appliedTo || state.writingSnapshot) return;
   writeSnapshot(state, { slot, text }, ctx);
   ctx.spawn(install({ slot, text }, from, settings, ctx));

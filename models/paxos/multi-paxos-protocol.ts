@@ -1,25 +1,25 @@
-/** What the servers of a Multi-Paxos group say to each other, and what clients may ask of them. */
+/** The messages between Multi-Paxos servers, and the requests that clients can send. */
 import type { MachineInput } from '../replication/session-machine.ts';
 import type { SessionKvProtocol } from '../replication/session-store.ts';
 import type { Vote } from './slots.ts';
 
 export interface MultiPaxosProtocol extends SessionKvProtocol {
-  /** Does the receiver miss a leader as well? */
+  /** Asks whether the receiver has lost its leader too (a pre-vote). */
   canvass(message: Canvass): void;
   canvassed(message: Canvassed): void;
-  /** Phase 1a, for all slots from one on at once ("Paxos made simple", §3). */
+  /** Phase 1a, for all slots from a given one onwards ("Paxos made simple", §3). */
   prepare(message: Prepare): void;
-  /** Phase 1b. */
+  /** Phase 1b: the acceptor's promise and votes. */
   promise(message: Promised): void;
-  /** Phase 2a. */
+  /** Phase 2a: the leader's proposals. */
   accept(message: Accept): void;
-  /** Phase 2b. */
+  /** Phase 2b: the slots that the acceptor voted for. */
   accepted(message: Accepted): void;
-  /** The acceptor has promised a higher ballot. */
+  /** Reports that the acceptor has promised a higher ballot. */
   refused(message: Refused): void;
   heartbeat(message: Heartbeat): void;
   alive(message: Alive): void;
-  /** A learner that lacks chosen slots asks for them. */
+  /** Requests chosen slots that the learner is missing. */
   catchUp(message: CatchUp): void;
   chosen(message: Chosen): void;
   snapshot(message: SnapshotCopy): void;
@@ -27,24 +27,24 @@ export interface MultiPaxosProtocol extends SessionKvProtocol {
 
 export interface Canvass {
   readonly from: string;
-  /** The ballot that it would enter. */
+  /** The ballot that the sender would use as a candidate. */
   readonly ballot: number;
 }
 
 export interface Canvassed extends Canvass {
   readonly willing: boolean;
-  /** The highest ballot that the asked one has promised. */
+  /** The highest ballot that the responder has promised. */
   readonly promised: number;
 }
 
 export interface Prepare {
   readonly from: string;
   readonly ballot: number;
-  /** The first slot of which the proposer does not know what is chosen. */
+  /** The first slot whose chosen value the proposer does not know. */
   readonly slot: number;
 }
 
-/** What an acceptor says about a slot: its vote, or that the content is known to be chosen. */
+/** An acceptor's report on a slot: either its vote, or a value that it knows is chosen. */
 export interface Report extends Vote {
   readonly slot: number;
   readonly chosen: boolean;
@@ -54,7 +54,7 @@ export interface Promised {
   readonly from: string;
   readonly ballot: number;
   readonly reports: readonly Report[];
-  /** Slots up to here are chosen, and the acceptor has them no more. */
+  /** All slots up to this one are chosen, and the acceptor has compacted them. */
   readonly compactedTo: number;
 }
 
@@ -67,7 +67,7 @@ export interface Accept {
   readonly from: string;
   readonly ballot: number;
   readonly proposals: readonly Proposal[];
-  /** All slots up to here are chosen. */
+  /** All slots up to this one are chosen. */
   readonly chosenTo: number;
 }
 
@@ -86,9 +86,9 @@ export interface Heartbeat {
   readonly from: string;
   readonly ballot: number;
   readonly chosenTo: number;
-  /** Number of the leader's round of heartbeats: an answer confirms its office then. */
+  /** The number of the heartbeat round. A response confirms that the sender was still leader in that round. */
   readonly round: number;
-  /** The leader's monotonic clock, returned in the answer. */
+  /** The send time on the leader's monotonic clock, which the response echoes. */
   readonly sentAt: number;
 }
 
@@ -101,20 +101,20 @@ export interface Alive {
 
 export interface CatchUp {
   readonly from: string;
-  /** The first slot that it lacks. */
+  /** The first slot that the sender is missing. */
   readonly slot: number;
 }
 
 export interface Chosen {
   readonly from: string;
   readonly values: readonly Proposal[];
-  /** The sender knows all slots up to here. */
+  /** The sender knows the chosen values of all slots up to this one. */
   readonly chosenTo: number;
 }
 
 export interface SnapshotCopy {
   readonly from: string;
-  /** The last slot that it holds. */
+  /** The last slot that the snapshot covers. */
   readonly slot: number;
   readonly text: string;
 }

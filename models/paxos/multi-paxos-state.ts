@@ -1,4 +1,4 @@
-/** What a server of a Multi-Paxos group is made of: a proposer, an acceptor and a learner ("Paxos made simple", §2.5). */
+/** The state of a Multi-Paxos server, which is a proposer, an acceptor and a learner ("Paxos made simple", §2.5). */
 import { byName } from '../../sim/index.ts';
 import type { Context } from '../../sim/index.ts';
 import { emptyMachine, type SessionMachine } from '../replication/session-machine.ts';
@@ -6,98 +6,110 @@ import { NO_BALLOT } from './ballots.ts';
 import type { Report } from './multi-paxos-protocol.ts';
 import type { SlotLog } from './slots.ts';
 
-/** A snapshot: what the slots up to `slot` made of the state machine. */
+/** A snapshot of the state machine after applying all slots up to `slot`. */
 export interface Snapshot {
   readonly slot: number;
   readonly text: string;
 }
 
-/** What is known to be in a journal file: if less is found there, the disk has lost votes. */
+/** The number of records known to be durable in a journal file. If recovery finds fewer, the disk has lost votes. */
 export interface FileMark {
   records: number;
-  /** The highest slot among them. */
+  /** The highest slot among those records. */
   top: number;
 }
 
-/** What a candidate has heard. */
+/** The phase 1 responses that a candidate has collected. */
 export interface Candidacy {
-  /** The first slot that it did not know to be chosen. */
+  /** The first slot that the candidate did not know to be chosen. */
   readonly from: number;
-  /** Who has promised. */
+  /** The acceptors that have promised. */
   promises: string[];
-  /** By slot: the highest vote that was reported, or what is chosen. */
+  /** For each slot, the chosen value or the highest vote reported. */
   found: Record<number, Report>;
 }
 
-/** A proposal that is not chosen yet. */
+/** A proposal that has not been chosen yet. */
 export interface Pending {
-  /** Who has accepted it. */
+  /** The acceptors that have accepted it. */
   acceptors: string[];
-  /** When it was last sent, on the leader's monotonic clock. */
+  /** The time at which it was last sent, on the leader's monotonic clock. */
   sentAt: number;
 }
 
 export interface MultiPaxosState {
   role: 'follower' | 'canvassing' | 'candidate' | 'leader';
-  /** The ballot that it leads or wants to lead; −1: none. */
+  /** The ballot in which this server is leader or candidate, or −1 if there is none. */
   ballot: number;
-  /** As acceptor: the highest ballot that it takes part in. Durable before anything of it is answered. */
+  /** The highest ballot that this acceptor has promised. It is durable before any response is sent. */
   promised: number;
-  /** The highest that it has told others, for checks. */
+  /** The highest promise sent to other servers. Only checks read it. */
   toldPromise: number;
   log: SlotLog;
-  /** Votes written that are not known to be on disk, oldest first; and how many there were before the first of them. */
+  /** The votes written but not yet known to be durable, oldest first. `settled` counts the votes before them. */
   unsettled: { readonly slot: number; readonly file: number }[];
   settled: number;
-  /** Slots that changed at `changedAt`, the last instant at which any did, on its monotonic clock: what a check has to look at. */
+  /**
+   * The slots that changed at `changedAt`, the time of the latest change on the monotonic clock. Checks need to inspect
+   * only these.
+   */
   changed: number[];
   changedAt: number;
-  /** The journal's files by number, as far as known to be durable; votes are appended to the last one. */
+  /** The durable extent of each journal file, by file number. Votes are appended to the last file. */
   marks: Record<string, FileMark>;
   journal: { file: number; records: number };
-  /** Number of the last record of promise and marks, and which of its two copies is written first. */
+  /** The serial number of the last promise record, and which of its two copies is written first. */
   serial: number;
   firstCopy: 0 | 1;
-  /** Votes in slots up to here may be lost to damage on its disk; 0: none. It promises nothing before it knows what is chosen there. */
+  /**
+   * Votes up to this slot may have been lost to disk corruption, or 0 if none were. The server makes no promises until
+   * it has learned those slots.
+   */
   lostTo: number;
-  /** As learner: all slots up to here are chosen, known and applied. */
+  /** All slots up to this one are chosen and applied. */
   appliedTo: number;
   machine: SessionMachine;
   snapshot: Snapshot | null;
-  /** A snapshot is on its way to the disk: no other one may be begun. */
+  /** True while a snapshot is being written. Only one can be written at a time. */
   writingSnapshot: boolean;
-  /** The leader, as far as known; '' for unknown. */
+  /** The current leader, or '' if it is unknown. */
   leader: string;
-  /** When it last heard from the leader, on its monotonic clock; null: never. */
+  /** The time of the last message from the leader on the monotonic clock, or null if there was none. */
   heardAt: number | null;
-  /** The highest ballot that it has heard of. */
+  /** The highest ballot that this server has seen. */
   seen: number;
-  /** While canvassing: who would promise. */
+  /** While canvassing, the servers that would promise. */
   willing: string[];
   candidacy: Candidacy | null;
-  /** As leader: the next free slot, and the last one that earlier leaders may have used. */
+  /** The leader's next free slot. `barrier` is the last slot that earlier leaders may have used. */
   nextSlot: number;
   barrier: number;
-  /** As leader: by slot, what is not chosen yet. */
+  /** The leader's proposals that have not been chosen yet, by slot. */
   pending: Record<number, Pending>;
-  /** As leader: rounds of heartbeats sent, whether a read waits for one that has not begun, and since when it leads. */
+  /**
+   * The leader's current heartbeat round. `roundWanted` is true if a read is waiting for the next one, and
+   * `leaderSince` is the time of its election.
+   */
   round: number;
   roundWanted: boolean;
   leaderSince: number;
-  /** As leader, by name: the latest round answered, and when the latest answered heartbeat was sent. */
+  /**
+   * For each peer, the latest heartbeat round that it acknowledged and when that heartbeat was sent. Only the leader
+   * uses it.
+   */
   peers: Record<string, { round: number; heardFrom: number | null }>;
-  /** It takes part in nothing until it is restarted; why. '' while it works. */
+  /** The reason why the server has stopped participating until its next restart, or '' while it is healthy. */
   broken: string;
-  /** The disk does not tell any more what it has promised: a restart does not help. */
+  /** True if the record of its promise has been lost from disk. A restart does not fix this. */
   amnesia: boolean;
 }
 
 export type PaxosContext = Context<MultiPaxosState>;
 
-/** Wakes the requests that wait for slots to be applied, or for an office to end. */
+/** The signal that wakes requests waiting for slots to be applied or for leadership to end. */
 export const PROGRESS = 'progress';
 
-/** A server that knows nothing. */
+/** Returns the state of a new server. */
 export const freshState = (): MultiPaxosState => ({
   role: 'follower',
   ballot: NO_BALLOT,

@@ -1,8 +1,11 @@
-/** A Multi-Paxos group as clients use it. */
+/** The client interface to a Multi-Paxos group. */
 import type { KvStore } from '../replication/kv-client.ts';
 import { sessionStore, type SessionStoreOptions } from '../replication/session-store.ts';
 
 export type MultiPaxosStoreOptions = SessionStoreOptions;
 
-/** The store that a Multi-Paxos group makes. Throws ConfigError naming the option. */
+/**
+ * Creates a linearizable key-value store client for a Multi-Paxos group, for use with `kvClient`.
+ * @throws ConfigError if an option is invalid.
+ */
 export const multiPaxosStore = (options: MultiPaxosStoreOptions): KvStore => sessionStore(options, 'multiPaxosStore');

@@ -1,20 +1,24 @@
 /**
- * Multi-Paxos: a replicated log by a stable leader, and the key-value store that the log makes.
+ * Multi-Paxos: a replicated log with a stable leader, and a key-value store built on it.
  *
- * Lamport, "The part-time parliament", TOCS 1998, and "Paxos made simple", 2001 (its sections are cited where they decide); Chandra,
- * Griesemer and Redstone, "Paxos made live: an engineering perspective", PODC 2007; Howard, Malkhi and Spiegelman, "Flexible Paxos:
- * quorum intersection revisited", OPODIS 2016. Each slot of the log is one instance of Paxos (single-decree.ts); a leader does phase 1
- * once for all of them, so that a command costs one round trip, 2 (n − 1) messages.
+ * Sources: Lamport, "The part-time parliament", TOCS 1998, and "Paxos made simple", 2001, whose sections the code
+ * cites; Chandra, Griesemer and Redstone, "Paxos made live: an engineering perspective", PODC 2007; Howard, Malkhi and
+ * Spiegelman, "Flexible Paxos: quorum intersection revisited", OPODIS 2016. Each log slot is one Paxos instance
+ * (single-decree.ts). The leader runs phase 1 once for all slots, so a command costs one round trip and 2 (n − 1)
+ * messages.
  *
- * Promises, while a quorum of each phase can be reached: linearizable updates, applied once for each session; linearizable reads. It
- * rests on nothing but promises and votes that are on disk before they are told: messages may be lost, doubled and late, and
- * clocks run as they like; leaders may even be several. Rotten records are noticed (storage.ts); a disk that confirms what it does not
- * keep is beyond Paxos.
+ * Guarantees, while a quorum for each phase is reachable: reads and updates are linearizable, and each update of a
+ * session is applied exactly once. Safety requires only that promises and votes are durable before they are sent.
+ * Messages may be lost, duplicated or delayed, clocks may drift freely, and there may be several leaders at once.
+ * Corrupted records are detected (storage.ts), but Paxos cannot tolerate a disk that acknowledges writes and then loses
+ * them.
  *
- * Acceptor: accepting.ts. Proposer: electing.ts (phase 1, gaps filled with no-ops), leading.ts (phase 2, sending again, heartbeats). Learner:
- * learning.ts (the leader says up to where all is chosen; who lacks something asks for it or gets a snapshot). Reads: requests.ts.
+ * The acceptor is in accepting.ts. The proposer is in electing.ts (phase 1, filling gaps with no-ops) and leading.ts
+ * (phase 2, retransmission, heartbeats). The learner is in learning.ts: the leader announces how far the log is chosen,
+ * and a lagging server requests slots or receives a snapshot. Reads are in requests.ts.
  *
- * Simplified: the group's members are fixed; a snapshot is taken in one step and sent in one message; the leader has no lease.
+ * Simplifications: membership is fixed, a snapshot is taken in one step and sent in one message, and the leader has no
+ * lease.
  */
 import { checkOptions, defineActor, type Actor } from '../../sim/index.ts';
 import { unlessDiskFull } from '../base/unless-disk-full.ts';
@@ -31,7 +35,11 @@ import { recoveredState } from './recovery.ts';
 import { open, read, update } from './requests.ts';
 import { MULTI_PAXOS_OPTIONS, multiPaxosSettings, type MultiPaxosOptions } from './settings.ts';
 
-/** One server of the group. All nodes are given the same actor. Throws ConfigError naming the option. */
+/**
+ * Creates one server of a Multi-Paxos group, which uses leader election and a quorum for each phase to replicate a
+ * key-value store. Use the same actor for all nodes.
+ * @throws ConfigError if an option is invalid.
+ */
 export function multiPaxos(options: MultiPaxosOptions): Actor<MultiPaxosState, MultiPaxosProtocol> {
   checkOptions(options, MULTI_PAXOS_OPTIONS, 'multiPaxos');
   const settings = multiPaxosSettings(options);

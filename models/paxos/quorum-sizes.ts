@@ -1,13 +1,20 @@
 /**
- * Quorums of two sizes (Howard, Malkhi and Spiegelman, "Flexible Paxos: Quorum Intersection Revisited", OPODIS 2016): only quorums of
- * different phases must meet. A small quorum of phase 2 makes every commit cheaper, and a new leader needs more promises.
+ * Flexible quorums (Howard, Malkhi and Spiegelman, "Flexible Paxos: Quorum Intersection Revisited", OPODIS 2016). Only
+ * quorums of different phases must intersect. A smaller phase 2 quorum makes every commit cheaper, but a new leader
+ * then needs more promises.
  */
 import { ConfigError, wholeNumber, type OptionFields } from '../../sim/index.ts';
 
 export interface QuorumOptions {
-  /** Promises that a proposer needs: the quorum of phase 1. Default: a majority. */
+  /**
+   * The phase 1 quorum: the number of promises that a proposer needs.
+   * @defaultValue A majority.
+   */
   readonly prepareQuorum?: number;
-  /** Acceptors that choose a value: the quorum of phase 2. Default: a majority. */
+  /**
+   * The phase 2 quorum: the number of acceptors needed to choose a value.
+   * @defaultValue A majority.
+   */
   readonly acceptQuorum?: number;
 }
 
@@ -18,7 +25,10 @@ export interface QuorumSizes {
   readonly acceptQuorum: number;
 }
 
-/** Throws ConfigError naming the option, unless every quorum of phase 1 meets every quorum of phase 2. */
+/**
+ * Returns both quorum sizes, with defaults applied.
+ * @throws ConfigError unless every phase 1 quorum intersects every phase 2 quorum.
+ */
 export function quorumSizes(nodes: number, options: QuorumOptions, where: string): QuorumSizes {
   if (nodes === 0) throw new ConfigError(`${where}.nodes`, nodes, 'at least one node');
   const majority = Math.floor(nodes / 2) + 1;
@@ -27,7 +37,7 @@ export function quorumSizes(nodes: number, options: QuorumOptions, where: string
     acceptQuorum: options.acceptQuorum ?? majority,
   };
   for (const [field, size] of Object.entries(sizes)) {
-    wholeNumber(size, `${where}.${field}`, { most: nodes }, 'a whole number of nodes');
+    wholeNumber(size, `${where}.${field}`, { most: nodes }, 'an integer number of nodes');
   }
   const { prepareQuorum, acceptQuorum } = sizes;
   if (prepareQuorum + acceptQuorum <= nodes) {
@@ -35,7 +45,7 @@ export function quorumSizes(nodes: number, options: QuorumOptions, where: string
     throw new ConfigError(
       `${where}.prepareQuorum`,
       prepareQuorum,
-      `at least ${least}, to meet every ${acceptQuorum} of ${nodes}`,
+      `at least ${least}, to intersect every accept quorum of ${acceptQuorum} out of ${nodes}`,
     );
   }
   return sizes;

@@ -1,4 +1,4 @@
-/** The state that a crash left on the disk. */
+/** Recovers a server's state from disk after a crash. */
 import type { DiskView } from '../../sim/index.ts';
 import { restored } from '../replication/session-machine.ts';
 import { freshState, type MultiPaxosState, type PaxosContext } from './multi-paxos-state.ts';
@@ -8,7 +8,7 @@ export function recoveredState(disk: DiskView, ctx: PaxosContext): MultiPaxosSta
   const state = freshState();
   const record = readPromise(state, disk);
   if (record === 'damaged') {
-    // Whatever it promised now could contradict what it had promised.
+    // Any new promise could contradict the lost one.
     state.broken = 'the record of its promise is damaged';
     state.amnesia = true;
     return state;
@@ -26,7 +26,7 @@ export function recoveredState(disk: DiskView, ctx: PaxosContext): MultiPaxosSta
   }
   readVotes(state, disk, record);
   if (state.lostTo > 0)
-    ctx.note(`votes in slots up to ${state.lostTo} may be lost: promises nothing until it has learned them`);
+    ctx.note(`votes in slots up to ${state.lostTo} may be lost: makes no promises until it has learned those slots`);
   state.toldPromise = state.promised;
   state.seen = state.promised;
   state.changedAt = ctx.clock.monotonic;

@@ -1,4 +1,4 @@
-/** What clients ask of the leader: sessions, updates, and reads. */
+/** The client requests that the leader handles: opening sessions, updates and reads. */
 import { copyOf, reject, type Flow } from '../../sim/index.ts';
 import type { Command, ReadReply, ReadRequest, UpdateReply } from '../replication/command.ts';
 import { answerTo, isApplied, sessionName, type MachineInput } from '../replication/session-machine.ts';
@@ -9,12 +9,12 @@ import { heartbeatAll, propose, roundDone } from './leading.ts';
 import { PROGRESS, type MultiPaxosState, type PaxosContext } from './multi-paxos-state.ts';
 import type { MultiPaxosSettings } from './settings.ts';
 
-/** Opens a session. One that nobody hears of gives way in time. */
+/** Opens a client session. An unused session is eventually evicted. */
 export function* open(settings: MultiPaxosSettings, ctx: PaxosContext): Flow<SessionOpened> {
   return { session: sessionName(yield* chosen({ kind: 'session' }, settings, ctx)) };
 }
 
-/** Proposes the update and answers once it is applied. */
+/** Proposes the update and responds once it is applied. */
 export function* update(command: Command, settings: MultiPaxosSettings, ctx: PaxosContext): Flow<UpdateReply> {
   mustLead(ctx.state, ctx);
   if (!isApplied(ctx.state.machine, command)) yield* chosen({ kind: 'command', command }, settings, ctx);
@@ -22,8 +22,9 @@ export function* update(command: Command, settings: MultiPaxosSettings, ctx: Pax
 }
 
 /**
- * `read-index`: notes up to where the log may have been acknowledged, makes sure by a round of heartbeats, begun after the read, that
- * no other leader has gone beyond, and answers when that is applied. `log`: a read is a slot of the log, as any command.
+ * Serves a linearizable read. With `read-index`, the leader notes the highest slot that may have been acknowledged,
+ * confirms its leadership with a heartbeat round that starts after the read arrived, and responds once that slot is
+ * applied. With `log`, the read takes a log slot like any command.
  */
 export function* read({ key }: ReadRequest, settings: MultiPaxosSettings, ctx: PaxosContext): Flow<ReadReply> {
   if (settings.reads === 'log') yield* chosen({ kind: 'none' }, settings, ctx);
@@ -34,7 +35,7 @@ export function* read({ key }: ReadRequest, settings: MultiPaxosSettings, ctx: P
 function* confirmed(settings: MultiPaxosSettings, ctx: PaxosContext): Flow {
   const { ballot, round, slot } = ctx.update((state) => {
     mustLead(state, ctx);
-    // What earlier leaders have acknowledged lies within what this one found when it took over.
+    // Everything that earlier leaders acknowledged is within the slots that this leader found in phase 1.
     const needed = Math.max(state.appliedTo, state.barrier);
     if (roundDone(state, state.round, settings)) heartbeatAll(state, settings, ctx);
     else {
@@ -47,7 +48,7 @@ function* confirmed(settings: MultiPaxosSettings, ctx: PaxosContext): Flow {
   yield* until(begun, settings, ctx, (state) => state.appliedTo >= slot && roundDone(state, round, settings));
 }
 
-/** Proposes, and waits until the slot is applied. */
+/** Proposes a command and waits until its slot is applied. */
 function* chosen(content: MachineInput, settings: MultiPaxosSettings, ctx: PaxosContext): Flow<number> {
   const { ballot, slot } = ctx.update((state) => {
     mustLead(state, ctx);
@@ -57,7 +58,10 @@ function* chosen(content: MachineInput, settings: MultiPaxosSettings, ctx: Paxos
   return slot;
 }
 
-/** Waits until `reached`, as leader in the ballot in which it was begun: a slot could have another's command otherwise. */
+/**
+ * Waits until `reached` is true. Rejects if this server stops leading in `ballot`, because the slot could then hold
+ * another leader's command.
+ */
 function* until(
   { ballot, effect }: { readonly ballot: number; readonly effect: boolean },
   { patience }: MultiPaxosSettings,

@@ -1,10 +1,10 @@
-/** How a server changes its role, and how long it waits before it wants to. None of it matters to safety. */
+/** Role changes, and the timing rules that govern them. None of this affects safety. */
 import { awaitLeader } from '../replication/election-timing.ts';
 import { NO_BALLOT } from './ballots.ts';
 import { PROGRESS, type MultiPaxosState, type PaxosContext } from './multi-paxos-state.ts';
 import type { MultiPaxosSettings } from './settings.ts';
 
-/** Leads no more, and wants to no more. `leader` is '' when it is not known. */
+/** Steps down to follower. `leader` is '' if the leader is unknown. */
 export function becomeFollower(
   state: MultiPaxosState,
   leader: string,
@@ -13,7 +13,7 @@ export function becomeFollower(
 ): void {
   if (state.role !== 'follower') {
     ctx.note(
-      `${state.role} no more in ballot ${state.ballot}: ${leader === '' ? 'no leader known' : `follows ${leader}`}`,
+      `steps down as ${state.role} in ballot ${state.ballot}: ${leader === '' ? 'no leader known' : `follows ${leader}`}`,
     );
     if (state.role === 'leader') awaitLeader(settings, ctx);
     ctx.cancelTimer('heartbeat');
@@ -29,14 +29,17 @@ export function becomeFollower(
   state.leader = leader;
 }
 
-/** The leader has been heard. */
+/** Follows `leader` after a message from it, and resets the election timer. */
 export function follow(state: MultiPaxosState, leader: string, settings: MultiPaxosSettings, ctx: PaxosContext): void {
   becomeFollower(state, leader, settings, ctx);
   awaitLeader(settings, ctx);
   state.heardAt = ctx.clock.monotonic;
 }
 
-/** Whether a leader still reaches those who can accept, or is too new to tell. */
+/**
+ * Returns whether the leader has heard from a phase 2 quorum within an election timeout, or was elected too recently to
+ * tell.
+ */
 export function reachesQuorum(
   state: MultiPaxosState,
   { electionTimeout, acceptQuorum }: MultiPaxosSettings,
@@ -49,7 +52,10 @@ export function reachesQuorum(
   return reached >= acceptQuorum;
 }
 
-/** A leader that is obeyed, or a server that has heard from one lately, does not help to depose it. */
+/**
+ * Returns whether this server opposes an election (leader stickiness), because it is a leader with a quorum or has
+ * recently heard from one.
+ */
 export function isLoyal(state: MultiPaxosState, settings: MultiPaxosSettings, ctx: PaxosContext): boolean {
   if (state.role === 'leader') return reachesQuorum(state, settings, ctx);
   return state.heardAt !== null && ctx.clock.monotonic - state.heardAt < settings.electionTimeout;

@@ -1,4 +1,4 @@
-/** How a Multi-Paxos group is set up. */
+/** The options of a Multi-Paxos group. */
 import {
   ConfigError,
   oneOf,
@@ -20,26 +20,50 @@ import type { MultiPaxosProtocol } from './multi-paxos-protocol.ts';
 import { QUORUM_OPTIONS, quorumSizes, type QuorumOptions, type QuorumSizes } from './quorum-sizes.ts';
 
 export interface MultiPaxosOptions extends QuorumOptions, ElectionTimingOptions {
-  /** All servers of the group, each once; each is proposer, acceptor and learner. */
+  /** All servers of the group, without duplicates. Each acts as proposer, acceptor and learner. */
   readonly nodes: readonly NodeRef<MultiPaxosProtocol>[];
   /**
-   * Ask first whether a quorum misses a leader too, and give the office up when no quorum answers: leaders last longer. Without it the
-   * bare papers. Default true.
+   * Whether to use pre-vote and check-quorum, which make leadership more stable. A server first asks whether a quorum
+   * has lost the leader too, and a leader steps down if no quorum responds. If false, the protocol is as in the papers.
+   * @defaultValue `true`
    */
   readonly canvass?: boolean;
-  /** How reads are made linearizable: `read-index`, by a round of heartbeats; `log`, by an entry of their own. Default `read-index`. */
+  /**
+   * How reads are made linearizable. `read-index` confirms leadership with a round of heartbeats, and `log` gives each
+   * read its own log entry.
+   * @defaultValue `'read-index'`
+   */
   readonly reads?: 'read-index' | 'log';
-  /** `never`: acceptors answer before what they promise is on disk, which Paxos forbids. Default `before-answering`. */
+  /**
+   * When acceptors fsync. With `never`, they respond before their state is durable, which makes Paxos unsafe.
+   * @defaultValue `'before-answering'`
+   */
   readonly sync?: 'before-answering' | 'never';
-  /** Slots in one message at most. Default 64. */
+  /**
+   * The maximum number of slots in one message.
+   * @defaultValue `64`
+   */
   readonly batch?: number;
-  /** Applied slots after which a snapshot is taken; Infinity: never. Default 1,000. */
+  /**
+   * The number of applied slots between snapshots. Infinity disables snapshots.
+   * @defaultValue `1000`
+   */
   readonly snapshotEvery?: number;
-  /** Applied slots that stay in the log all the same, for those who are a little behind. Default 100. */
+  /**
+   * The number of slots that stay in the log after a snapshot, so that slightly lagging servers can catch up without
+   * one.
+   * @defaultValue `100`
+   */
   readonly keepSlots?: number;
-  /** Client sessions that are kept; then the one used longest ago gives way. Default 1,000. */
+  /**
+   * The maximum number of client sessions. Beyond it, the least recently used session is evicted.
+   * @defaultValue `1000`
+   */
   readonly mostSessions?: number;
-  /** How long a leader waits for a command to be chosen, or a read to be confirmed, before it gives up. Default 1 s. */
+  /**
+   * The maximum time that a leader waits for a command to be chosen or a read to be confirmed.
+   * @defaultValue `'1s'`
+   */
   readonly patience?: Duration;
 }
 
@@ -57,7 +81,7 @@ export const MULTI_PAXOS_OPTIONS: OptionFields<MultiPaxosOptions> = {
   patience: true,
 };
 
-/** Options filled in and checked. */
+/** The validated options, with defaults applied. */
 export interface MultiPaxosSettings extends QuorumSizes, ElectionTiming {
   readonly nodes: readonly NodeRef<MultiPaxosProtocol>[];
   readonly canvass: boolean;
@@ -70,7 +94,10 @@ export interface MultiPaxosSettings extends QuorumSizes, ElectionTiming {
   readonly patience: Micros;
 }
 
-/** Throws ConfigError naming the option. */
+/**
+ * Validates the options and applies defaults.
+ * @throws ConfigError if an option is invalid.
+ */
 export function multiPaxosSettings(options: MultiPaxosOptions): MultiPaxosSettings {
   const { nodes, reads = 'read-index', sync = 'before-answering' } = options;
   const where = 'multiPaxos';
@@ -90,7 +117,7 @@ export function multiPaxosSettings(options: MultiPaxosOptions): MultiPaxosSettin
   };
 }
 
-/** The node called `id`. */
+/** Returns the node with the given ID. */
 export function nodeNamed({ nodes }: MultiPaxosSettings, id: string): NodeRef<MultiPaxosProtocol> {
   const node = nodes.find((one) => one.id === id);
   if (node === undefined) throw new ConfigError('multiPaxos.nodes', id, 'the name of a node of the group');

@@ -1,16 +1,19 @@
 /**
- * Single-decree Paxos: a group chooses one value, for ever; here one for each decree that anybody names.
+ * Single-decree Paxos: a group permanently chooses one value for each named decree.
  *
- * Lamport, "The part-time parliament", TOCS 1998 (the synod), and "Paxos made simple", 2001, §2, whose sections are cited where they decide.
- * A proposer takes a ballot of its own; in phase 1 a quorum promises to take part in no lower one, and says what it has voted for; in
- * phase 2 the proposer asks for votes for the value of the highest of these votes, or for its own where there is none. What a quorum
- * votes for in one ballot is chosen, and every later ballot proposes just that. 4 (n − 1) messages, and n − 1 to tell the others.
+ * Sources: Lamport, "The part-time parliament", TOCS 1998 (the synod protocol), and "Paxos made simple", 2001, §2,
+ * whose sections the code cites. A proposer picks one of its own ballots. In phase 1, a quorum promises to ignore lower
+ * ballots and reports its votes. In phase 2, the proposer requests votes for the value of the highest reported vote, or
+ * for its own value if there was none. A value that a quorum accepts in one ballot is chosen, and every later ballot
+ * proposes the same value. This takes 4 (n − 1) messages, plus n − 1 to announce the result.
  *
- * Promises: agreement (one value), validity (one that was proposed), whatever messages, clocks and crashes do, while disks keep what they have
- * synced. Not that anything is chosen: two proposers can refuse each other for ever (§2.4), as any consensus protocol must allow
- * (Fischer, Lynch and Paterson, 1985); random waits make it unlikely.
+ * Guarantees: agreement (only one value is chosen) and validity (it was proposed), under any message loss, clock skew
+ * and crashes, provided that disks keep synced data. Termination is not guaranteed: two proposers can preempt each
+ * other forever (§2.4), and no consensus protocol can rule that out (Fischer, Lynch and Paterson, 1985). Random backoff
+ * makes it unlikely.
  *
- * Simplified: proposer, acceptor and learner are one process, and an acceptor writes its whole memory each time.
+ * Simplifications: proposer, acceptor and learner are one process, and an acceptor rewrites its whole state on each
+ * change.
  */
 import { checkOptions, defineActor, type Actor } from '../../sim/index.ts';
 import { accept, freshState, prepare, recoveredState } from './decree-acceptor.ts';
@@ -24,7 +27,11 @@ import {
   type SingleDecreeState,
 } from './decree-state.ts';
 
-/** One server of the group. All nodes are given the same actor. Throws ConfigError naming the option. */
+/**
+ * Creates one server of a single-decree Paxos group, in which a quorum chooses one value per decree. Use the same actor
+ * for all nodes.
+ * @throws ConfigError if an option is invalid.
+ */
 export function singleDecreePaxos(options: SingleDecreeOptions): Actor<SingleDecreeState, SingleDecreeProtocol> {
   checkOptions(options, SINGLE_DECREE_OPTIONS, 'singleDecreePaxos');
   const settings = singleDecreeSettings(options);
@@ -35,7 +42,7 @@ export function singleDecreePaxos(options: SingleDecreeOptions): Actor<SingleDec
     on: {
       learn(state, { decree, value }) {
         const there = decreeOf(state, decree);
-        // Whatever is said later is the same.
+        // Any later announcement carries the same value.
         there.chosen ??= value;
       },
     },

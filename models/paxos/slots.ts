@@ -1,4 +1,4 @@
-/** The slots of the replicated log that a server has in memory: each is a Paxos instance of its own ("Paxos made simple", §3). */
+/** The in-memory slots of the replicated log. Each slot is a separate Paxos instance ("Paxos made simple", §3). */
 import type { MachineInput } from '../replication/session-machine.ts';
 
 /** An acceptor's vote in a slot. */
@@ -8,16 +8,16 @@ export interface Vote {
 }
 
 export interface Slot {
-  /** The highest vote that this acceptor has cast; null: none. */
+  /** This acceptor's highest vote, or null if it has not voted. */
   vote: Vote | null;
-  /** The highest of its votes that others know of, for checks. */
+  /** Its highest vote that other servers have seen. Only checks read it. */
   told: Vote | null;
-  /** What this learner knows to be chosen; null: not known. */
+  /** The chosen value, or null if this learner does not know it yet. */
   chosen: MachineInput | null;
 }
 
 export interface SlotLog {
-  /** The slots up to here are gone: a durable snapshot holds what they made. */
+  /** The last compacted slot. A durable snapshot covers all slots up to this one. */
   base: number;
   /** The slots from `base` + 1 on, without gaps. */
   slots: Slot[];
@@ -25,10 +25,10 @@ export interface SlotLog {
 
 export const lastSlot = ({ base, slots }: SlotLog): number => base + slots.length;
 
-/** The slot with this number; undefined when it is compacted, or beyond the last. */
+/** Returns the slot with this number, or undefined if it is compacted or beyond the end of the log. */
 export const slotAt = (log: SlotLog, slot: number): Slot | undefined => log.slots[slot - log.base - 1];
 
-/** The same, with room made for it. It is above `base`. */
+/** Returns the slot with this number, extending the log if necessary. The number must be above `base`. */
 export function roomAt(log: SlotLog, slot: number): Slot {
   while (lastSlot(log) < slot) log.slots.push({ vote: null, told: null, chosen: null });
   return slotAt(log, slot) as Slot;

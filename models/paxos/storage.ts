@@ -1,18 +1,26 @@
 /**
- * What an acceptor keeps on its disk ("The part-time parliament", §2.2: the ledger is written in indelible ink; "Paxos made simple",
- * §2.5: "an acceptor records its intended response in stable storage before actually sending the response").
+ * The durable state of a Multi-Paxos acceptor ("The part-time parliament", §2.2: the ledger is written in indelible
+ * ink; "Paxos made simple", §2.5: "an acceptor records its intended response in stable storage before actually sending
+ * the response").
  *
- * - The promise: one record in two copies (models/storage/twin-record.ts). When both are damaged, the acceptor does not know what
- *   it has promised, and takes part in nothing for good ("Paxos made live", §5.1 lets it come back after it has seen an instance
- *   begin and end, which needs that nobody is slower than that).
- * - The votes: records appended to journal files in turn, a new one after each restart; in a slot the highest ballot counts. Votes do
- *   not build on each other, so any subset of the unsynced ones is what this acceptor may have.
- * - The marks: with the promise stands how many votes were known to be durable in each file, and up to where. Fewer are rot: votes
- *   that others have counted are gone. Such an acceptor still accepts, which needs only the promise, but it promises nothing, and so
- *   hides nothing from a proposer, before it has learned all slots that it may have voted in. (A mark becomes durable with the
- *   flush after the one that it speaks of: of the votes of the last flush nothing is known to be missing. When they rot, or what stands
- *   before them in their file, before anybody else has them too, the acceptor is one that forgets. So is Raft's server in models/raft.)
- * - Snapshots: two places in turn; the journal files that one replaces go when it is durable.
+ * The promise is one record in two copies (models/storage/twin-record.ts). If both are corrupted, the acceptor does not
+ * know what it promised and stops participating permanently. "Paxos made live", §5.1, lets it rejoin after it has seen
+ * one complete instance, which assumes that no message is delayed for longer than that.
+ *
+ * Votes are appended to a sequence of journal files, with a new file after each restart. The highest ballot in a slot
+ * wins. Votes are independent of each other, so any subset of the unsynced votes is a valid state.
+ *
+ * Marks are stored with the promise. They record how many votes were known to be durable in each file, and up to which
+ * slot. If recovery finds fewer, corruption has destroyed votes that others counted. The acceptor then still accepts,
+ * which needs only the promise. It makes no promises until it has learned every slot in which it may have voted, so it
+ * hides no vote from a proposer. A mark becomes durable one flush after the votes that it describes, so loss from the
+ * last flush goes undetected. If those votes, or earlier records in their file, are corrupted before another server has
+ * them, the acceptor silently forgets them. The same limit applies to models/raft.
+ *
+ * Snapshots alternate between two files. The journal files that a snapshot replaces are deleted once it is durable.
+ *
+ * This log layout is frozen: stored repros from release 0.1.0 depend on its digests. New models should use `Journal`
+ * (storage/journal.ts) or `LogFile` (storage/log-file.ts).
  */
 import type { DiskView, Flow } from '../../sim/index.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
@@ -30,7 +38,7 @@ import type { MultiPaxosSettings } from './settings.ts';
 import { dropTo, roomAt, type Vote } from './slots.ts';
 
 const PROMISES = ['promise-a', 'promise-b'] as const;
-/** Votes in one journal file. */
+/** The number of votes per journal file. */
 const FILE_RECORDS = 128;
 const JOURNAL = 'votes-';
 
@@ -38,7 +46,7 @@ interface PromiseRecord {
   readonly serial: number;
   readonly promised: number;
   readonly marks: Readonly<Record<string, Readonly<FileMark>>>;
-  /** The first journal file that is still needed, and the last one that votes may have been told from. */
+  /** The first journal file that is still needed. `journalTo` is the last file whose votes may have been sent. */
   readonly journalFrom: number;
   readonly journalTo: number;
   /** The last slot of the latest durable snapshot. */
@@ -56,7 +64,10 @@ interface VoteRecord extends Vote {
   readonly slot: number;
 }
 
-/** Writes the promise, then makes it. Durable after the next fsync. Throws CallError when the disk is full. */
+/**
+ * Writes the promise to disk, then updates the in-memory state. It is durable after the next fsync.
+ * @throws CallError if the disk is full.
+ */
 export function writePromise(state: MultiPaxosState, ballot: number, ctx: PaxosContext): void {
   const record: PromiseRecord = {
     serial: state.serial + 1,
@@ -71,7 +82,10 @@ export function writePromise(state: MultiPaxosState, ballot: number, ctx: PaxosC
   state.promised = ballot;
 }
 
-/** Writes a vote, then casts it. The slot is not compacted. Durable after the next fsync. Throws CallError when the disk is full. */
+/**
+ * Writes a vote for an uncompacted slot to disk, then records it in memory. It is durable after the next fsync.
+ * @throws CallError if the disk is full.
+ */
 export function writeVote(state: MultiPaxosState, slot: number, vote: Vote, ctx: PaxosContext): void {
   if (state.journal.records % FILE_RECORDS === 0) openFile(state, ctx);
   const { file } = state.journal;
@@ -82,23 +96,23 @@ export function writeVote(state: MultiPaxosState, slot: number, vote: Vote, ctx:
   state.unsettled.push({ slot, file });
 }
 
-/** Begins a journal file. What is told from it is flushed after the record that names it. */
+/** Starts a new journal file. The record that names the file is flushed before any of its votes are sent. */
 function openFile(state: MultiPaxosState, ctx: PaxosContext): void {
   const { journal } = state;
   if (journal.records > 0) state.journal = { file: journal.file + 1, records: 0 };
   writePromise(state, state.promised, ctx);
 }
 
-/** Waits until everything written so far is on disk; a server whose disk has failed takes part in nothing more. */
+/** Waits until all writes so far are durable. If the fsync fails, the server stops participating. */
 export function* onDisk({ syncs }: MultiPaxosSettings, ctx: PaxosContext): Flow {
   const { settled, unsettled } = ctx.state;
   const written = settled + unsettled.length;
-  // The naive acceptor answers at once: what it says is in the page cache only.
+  // With `sync: 'never'`, the acceptor responds while its state is only in the page cache.
   if (syncs) yield* syncOrStop(ctx, (state) => stop(state, 'its disk has failed to sync', ctx));
   ctx.update((state) => settle(state, written, syncs, ctx));
 }
 
-/** Takes no part any more. */
+/** Stops participating in the protocol. */
 function stop(state: MultiPaxosState, why: string, ctx: PaxosContext): void {
   ctx.note(`stops: ${why}`);
   ctx.cancelTimer('election');
@@ -109,14 +123,14 @@ function stop(state: MultiPaxosState, why: string, ctx: PaxosContext): void {
   state.broken = why;
 }
 
-/** Notes what is durable now. */
+/** Records which votes are now durable. */
 function settle(state: MultiPaxosState, written: number, syncs: boolean, ctx: PaxosContext): void {
   if (state.settled >= written) return;
   for (; state.settled < written; state.settled++) {
     const { slot, file } = state.unsettled.shift() as MultiPaxosState['unsettled'][number];
     if (syncs) addMark(state.marks, file, slot);
   }
-  // On a full disk the marks stay behind, which hides rot and harms nothing else.
+  // If the disk is full, the marks lag behind. That can hide corruption, but does no other harm.
   if (syncs) unlessDiskFull(() => writePromise(state, state.promised, ctx));
 }
 
@@ -128,13 +142,16 @@ function addMark(marks: Record<string, FileMark>, file: number, slot: number): v
 
 const reach = ({ slot }: Snapshot): number => slot;
 
-/** Writes a snapshot into the place of the older one. Throws CallError when the disk is full. */
+/**
+ * Writes a snapshot over the older of the two.
+ * @throws CallError if the disk is full.
+ */
 export function writeSnapshot(state: MultiPaxosState, snapshot: Snapshot, ctx: PaxosContext): void {
   writeInTurn(ctx, snapshot, reach);
   state.writingSnapshot = true;
 }
 
-/** Forgets the slots up to `slot`, which a durable snapshot covers. */
+/** Discards the slots up to `slot`, which a durable snapshot must cover. */
 export function compactTo(state: MultiPaxosState, slot: number, ctx: PaxosContext): void {
   dropTo(state.log, slot);
   for (const [name, { top }] of Object.entries(state.marks)) {
@@ -146,23 +163,23 @@ export function compactTo(state: MultiPaxosState, slot: number, ctx: PaxosContex
   }
 }
 
-// ── What recovery finds ─────────────────────────────────────────────────────────────────────────────────────────────
+// Recovery
 
-/** The promise; `none` when there never was one, `damaged` when both copies are unreadable. */
+/** Reads the promise record. Returns `none` if there never was one, and `damaged` if both copies are unreadable. */
 export function readPromise(state: MultiPaxosState, disk: DiskView): PromiseRecord | 'none' | 'damaged' {
   state.firstCopy = copyToWriteFirst(disk, PROMISES);
   return readTwin<PromiseRecord>(disk, PROMISES);
 }
 
-/** The later of the readable snapshots. */
+/** Returns the latest readable snapshot. */
 export const readSnapshot = (disk: DiskView): Snapshot | null => latestSnapshot(disk, reach);
 
-/** Reads the votes of slots beyond the log's base, and finds out whether any are missing. */
+/** Reads the votes for slots beyond the log's base, and detects whether any are missing. */
 export function readVotes(state: MultiPaxosState, disk: DiskView, record: PromiseRecord | 'none'): void {
   const { marks, journalFrom, journalTo, snapshotTo } = record === 'none' ? NOTHING_WRITTEN : record;
   const damaged = damagedFiles(disk);
   let lost = snapshotTo;
-  // Beyond the last that the record names stand at most votes that nobody has heard of.
+  // Files beyond the last one that the record names can hold only votes that were never sent.
   for (let file = journalFrom; ; file++) {
     const records = disk.log<VoteRecord>(`${JOURNAL}${file}`);
     if (file > journalTo && records.length === 0 && !damaged.includes(file)) {
@@ -193,5 +210,5 @@ function damagedFiles(disk: DiskView): number[] {
   return disk.damage().flatMap((name) => (name.startsWith(JOURNAL) ? [parseInt(name.slice(JOURNAL.length), 10)] : []));
 }
 
-/** Whether a step may answer at once. */
+/** Returns whether all writes are durable, so that a response can be sent immediately. */
 export const isAllOnDisk = (ctx: PaxosContext): boolean => ctx.disk.unsynced === 0;

@@ -1,16 +1,16 @@
 /**
- * What a server has told of its promises and votes, or has counted itself: from then on others rely on it. For checks only; the protocol
- * does not look at it.
+ * Tracks the promises and votes that a server has sent or counted, and that others may therefore rely on. Only checks
+ * read this state; the protocol does not.
  */
 import type { MultiPaxosState, PaxosContext } from './multi-paxos-state.ts';
 import { slotAt, type Vote } from './slots.ts';
 
-/** A promise is being told. */
+/** Records that a promise is being sent. */
 export function tells(state: MultiPaxosState, ballot: number): void {
   state.toldPromise = Math.max(state.toldPromise, ballot);
 }
 
-/** A vote is being told. */
+/** Records that a vote is being sent. */
 export function tellsVote(state: MultiPaxosState, slot: number, { ballot, content }: Vote, ctx: PaxosContext): void {
   tells(state, ballot);
   const there = slotAt(state.log, slot);
@@ -19,7 +19,7 @@ export function tellsVote(state: MultiPaxosState, slot: number, { ballot, conten
   touch(state, slot, ctx);
 }
 
-/** Notes that a slot has changed. */
+/** Records that a slot has changed. */
 export function touch(state: MultiPaxosState, slot: number, ctx: PaxosContext): void {
   const now = ctx.clock.monotonic;
   if (now !== state.changedAt) {

@@ -1,4 +1,4 @@
-/** The leader hears how far a member has come (paper §5.3). */
+/** The leader's handling of append and snapshot responses, which tell it each follower's progress (paper §5.3). */
 import { isQuorum } from './configuration.ts';
 import { advanceCommit } from './leading.ts';
 import { lastNotAbove } from './raft-log.ts';
@@ -14,13 +14,13 @@ export function onAppended(state: RaftState, message: Appended, settings: RaftSe
   if (message.matched !== null) succeeded(peer, message.matched);
   else if (message.conflict !== null) refused(state, peer, message.conflict);
   advanceCommit(state, settings, ctx);
-  // A commit can have ended its office.
+  // Committing a configuration change can make the leader step down.
   if (state.role !== 'leader') return;
   ship(state, message.from, settings, ctx);
   roundAnswered(state, settings, ctx);
 }
 
-/** The sender's books, when its answer concerns this leader now. */
+/** Returns the sender's progress record, or undefined if the response is not for the current leader and term. */
 function heard(
   state: RaftState,
   { from, asked, term, round, sentAt }: Appended | ChunkInstalled,
@@ -52,10 +52,11 @@ function succeeded(peer: Progress, matched: number): void {
   }
 }
 
-/** The logs do not agree at `refused`, or something was lost on the way; or the answer is out of date. */
+/** Handles a rejected append. Either the logs diverge at `refused`, or a message was lost, or the response is stale. */
 function refused(state: RaftState, peer: Progress, { refused: index, hint, lost }: Conflict): void {
   if (lost && hint.index < peer.matched) {
-    // It had confirmed more, and its disk has lost it; it still votes as if it had it (storage.ts), so what is committed stays so.
+    // The follower's disk has lost entries that it acknowledged. It still votes as if it had them (storage.ts), so
+    // committed entries are safe.
     peer.matched = hint.index;
   } else if (peer.mode === 'snapshot' || index <= peer.matched || (peer.mode === 'probe' && index !== peer.next - 1)) {
     return;
@@ -68,7 +69,10 @@ function refused(state: RaftState, peer: Progress, { refused: index, hint, lost 
   peer.next = Math.max(Math.min(known + 1, index), peer.matched + 1, 1);
 }
 
-/** Reads wait for rounds: is this one done, the next may begin (dissertation §6.4). */
+/**
+ * If the current heartbeat round is complete, wakes the reads that wait for it and starts the next one if needed
+ * (dissertation §6.4).
+ */
 function roundAnswered(state: RaftState, settings: RaftSettings, ctx: RaftContext): void {
   const { round } = state;
   if (!roundDone(state, round, ctx)) return;
@@ -76,11 +80,14 @@ function roundAnswered(state: RaftState, settings: RaftSettings, ctx: RaftContex
   if (state.roundWanted) heartbeatAll(state, settings, ctx);
 }
 
-/** Whether a quorum has answered messages of `round` or later: it was leader when that round began. */
+/**
+ * Returns whether a quorum has responded to `round` or a later one, which proves that this server was leader when the
+ * round began.
+ */
 export const roundDone = (state: RaftState, round: number, ctx: RaftContext): boolean =>
   isQuorum(configurationOf(state), (id) => id === ctx.self.id || (state.peers[id]?.round ?? 0) >= round);
 
-/** A member has taken part of a snapshot, or all of it. */
+/** Handles a follower's acknowledgement of a snapshot chunk or of the whole snapshot. */
 export function onInstalled(state: RaftState, message: ChunkInstalled, settings: RaftSettings, ctx: RaftContext): void {
   const peer = heard(state, message, settings, ctx);
   if (peer === undefined) return;
@@ -93,7 +100,7 @@ export function onInstalled(state: RaftState, message: ChunkInstalled, settings:
     peer.waiting = false;
     peer.next = peer.matched + 1;
   } else if (sending !== null && !done && index === sending.snapshot.last.index && offset !== sending.offset) {
-    // A copy of an answer must not send the same part twice.
+    // The offset check keeps a duplicate response from sending the same chunk twice.
     sending.offset = offset;
     sendChunk(state, from, settings, ctx);
   }

@@ -1,4 +1,4 @@
-/** Applying what is committed, and compacting the log that it came from (paper §5.3, §7). */
+/** Applies committed entries to the state machine and compacts the log (paper §5.3, §7). */
 import { entryAt, lastIndex, termAt, type LogEntry } from './raft-log.ts';
 import type { Flow } from '../../sim/index.ts';
 import { unlessDiskFull } from '../base/unless-disk-full.ts';
@@ -9,7 +9,7 @@ import { PROGRESS } from './roles.ts';
 import type { RaftSettings } from './settings.ts';
 import { compactTo, onDisk, writeSnapshot } from './storage.ts';
 
-/** Takes the log up to `index` for committed, and applies it. */
+/** Marks the log as committed up to `index` and applies the new entries. */
 export function commitTo(state: RaftState, index: number, settings: RaftSettings, ctx: RaftContext): void {
   const end = Math.min(index, lastIndex(state.log));
   if (end <= state.commitIndex) return;
@@ -41,7 +41,7 @@ function configurationAt({ configurations }: RaftState, at: number): Configurati
   return { index, voters: [...voters], outgoing: [...outgoing], learners: [...learners] };
 }
 
-/** Once the snapshot is durable, the log that it covers may go. */
+/** Compacts the log that a snapshot covers, once the snapshot is durable. */
 function* keepSnapshot(snapshot: Snapshot, settings: RaftSettings, ctx: RaftContext): Flow {
   yield* onDisk(settings, ctx);
   ctx.update((state) => {

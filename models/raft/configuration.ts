@@ -1,24 +1,27 @@
-/** Who belongs to the group, and what a quorum of it is (paper §6: joint consensus). */
+/** Cluster configurations and their quorums (paper §6: joint consensus). */
 import { reachedBy } from '../replication/reached-by.ts';
 
-/** A group's membership, as an entry of the log says. A server uses the latest in its log, committed or not. */
+/**
+ * The membership of a Raft group, as recorded in a log entry. A server uses the latest configuration in its log, even
+ * if it is not committed.
+ */
 export interface Configuration {
-  /** The log entry that brought it; 0 for the group's first. */
+  /** The index of the log entry that introduced it, or 0 for the initial configuration. */
   readonly index: number;
   readonly voters: readonly string[];
-  /** The voters before the change, while it lasts: then both majorities are needed. Else empty. */
+  /** The old voters during joint consensus, when a majority of both sets is needed. Otherwise it is empty. */
   readonly outgoing: readonly string[];
-  /** Members that get the log and have no vote: new servers that catch up (dissertation §4.2.1). */
+  /** Non-voting members that receive the log, such as new servers that are catching up (dissertation §4.2.1). */
   readonly learners: readonly string[];
 }
 
-/** Whether it stands between two sets of voters. */
+/** Returns whether this is a joint configuration, with both old and new voters. */
 export const isJoint = ({ outgoing }: Configuration): boolean => outgoing.length > 0;
 
 export const isVoter = ({ voters, outgoing }: Configuration, id: string): boolean =>
   voters.includes(id) || outgoing.includes(id);
 
-/** Everybody who gets the log, each once. */
+/** Returns all members that receive the log, without duplicates. */
 export function membersOf({ voters, outgoing, learners }: Configuration): readonly string[] {
   if (outgoing.length === 0 && learners.length === 0) return voters;
   return [...new Set([...voters, ...outgoing, ...learners])];
@@ -30,11 +33,14 @@ function majority(voters: readonly string[], agrees: (id: string) => boolean): b
   return 2 * agreeing > voters.length;
 }
 
-/** Whether those who agree are a quorum: a majority of the voters, and of the outgoing ones while there are any. */
+/**
+ * Returns whether the agreeing members form a quorum: a majority of the voters and, during joint consensus, of the old
+ * voters too.
+ */
 export const isQuorum = ({ voters, outgoing }: Configuration, agrees: (id: string) => boolean): boolean =>
   majority(voters, agrees) && (outgoing.length === 0 || majority(outgoing, agrees));
 
-/** The highest index that a quorum has reached. */
+/** Returns the highest index that a quorum has reached. */
 export function reachedByQuorum({ voters, outgoing }: Configuration, reached: (id: string) => number): number {
   const index = reachedByMajority(voters, reached);
   return outgoing.length === 0 ? index : Math.min(index, reachedByMajority(outgoing, reached));

@@ -1,4 +1,4 @@
-/** Leader election (paper §5.2, §5.4.1), with pre-vote (dissertation §9.6) and loyalty to a living leader (§4.2.3, §6.2). */
+/** Leader election (paper §5.2, §5.4.1), with pre-vote (dissertation §9.6) and leader stickiness (§4.2.3, §6.2). */
 import type { Flow } from '../../sim/index.ts';
 import { unlessDiskFull } from '../base/unless-disk-full.ts';
 import { awaitLeader } from '../replication/election-timing.ts';
@@ -12,7 +12,7 @@ import { nodeNamed, type RaftSettings } from './settings.ts';
 import { heartbeatAll, keepBooks } from './shipping.ts';
 import { enterTerm, onDisk, votingPlace } from './storage.ts';
 
-/** No leader has been heard for an election timeout. */
+/** Handles an election timeout without contact from a leader. */
 export function onElectionTimeout(state: RaftState, settings: RaftSettings, ctx: RaftContext): void {
   awaitLeader(settings, ctx);
   if (state.role === 'leader' || !mayStand(state, ctx)) return;
@@ -23,31 +23,33 @@ export function onElectionTimeout(state: RaftState, settings: RaftSettings, ctx:
   });
 }
 
-/** Only voters stand; and nobody does whose log is not what it once was. */
+/** Only a voter with an intact log may become a candidate. */
 const mayStand = (state: RaftState, ctx: RaftContext): boolean =>
   state.broken === '' && state.lost === null && isVoter(configurationOf(state), ctx.self.id);
 
-/** Pre-vote: who cannot win does not make the others leave their term (dissertation §9.6). */
+/**
+ * Starts a pre-vote, so that a server that cannot win does not force the others into a new term (dissertation §9.6).
+ */
 function askWhetherToStand(state: RaftState, settings: RaftSettings, ctx: RaftContext): void {
   state.role = 'precandidate';
   state.votes = [ctx.self.id];
-  ctx.note(`hears no leader: asks whether it could win term ${state.term + 1}`);
+  ctx.note(`election timeout: starts a pre-vote for term ${state.term + 1}`);
   if (hasWon(state)) stand(state, false, settings, ctx);
   else askAll(state, state.term + 1, true, false, settings, ctx);
 }
 
-/** Enters a new term and votes for itself (paper §5.2). */
+/** Becomes a candidate: enters a new term and votes for itself (paper §5.2). */
 function stand(state: RaftState, transfer: boolean, settings: RaftSettings, ctx: RaftContext): void {
   enterTerm(state, state.term + 1, ctx.self.id, settings, ctx);
   state.role = 'candidate';
   state.leader = '';
   state.votes = [];
-  ctx.note(`stands for term ${state.term}`);
+  ctx.note(`becomes a candidate in term ${state.term}`);
   awaitLeader(settings, ctx);
   ctx.spawn(campaign(state.term, transfer, settings, ctx));
 }
 
-/** Its own vote counts, and is told, once it is durable. */
+/** Requests votes once the candidate's own vote is durable. */
 function* campaign(term: number, transfer: boolean, settings: RaftSettings, ctx: RaftContext): Flow {
   yield* onDisk(settings, ctx);
   ctx.update((state) => {
@@ -77,7 +79,10 @@ function askAll(
   }
 }
 
-/** A leader that a quorum follows, or a follower that has heard from its leader lately, does not help to depose it. */
+/**
+ * Returns whether this server opposes an election (leader stickiness), because it is a leader with a quorum or has
+ * recently heard from one.
+ */
 function isLoyal(
   state: RaftState,
   { trial, transfer }: VoteRequest,
@@ -89,7 +94,7 @@ function isLoyal(
   return state.heardAt !== null && ctx.clock.monotonic - state.heardAt < settings.electionTimeout;
 }
 
-/** A candidate asks for this server's vote. Members or not, who is asked votes: the asker counts only voters. */
+/** Handles a vote request. A server responds even if it is not a member, and the candidate counts only the voters. */
 export function onRequestVote(state: RaftState, request: VoteRequest, settings: RaftSettings, ctx: RaftContext): void {
   if (state.broken !== '') return;
   const { candidate, term, last, trial } = request;
@@ -111,7 +116,7 @@ export function onRequestVote(state: RaftState, request: VoteRequest, settings: 
   else ctx.spawn(tellDurably(request, granted, settings, ctx));
 }
 
-/** A vote that is not durable is no vote. */
+/** Sends the vote only after it is durable. */
 function* tellDurably(request: VoteRequest, granted: boolean, settings: RaftSettings, ctx: RaftContext): Flow {
   yield* onDisk(settings, ctx);
   const { state } = ctx;
@@ -129,7 +134,7 @@ function tellVote(
   ctx.send(nodeNamed(settings, candidate), 'vote', vote);
 }
 
-/** A vote, or a refusal, comes in. */
+/** Handles a granted or denied vote. */
 export function onVote(state: RaftState, vote: Vote, settings: RaftSettings, ctx: RaftContext): void {
   if (state.broken !== '') return;
   if (vote.term > state.term && !vote.granted) {
@@ -144,14 +149,18 @@ export function onVote(state: RaftState, vote: Vote, settings: RaftSettings, ctx
   else becomeLeader(state, settings, ctx);
 }
 
-/** The leader has handed over: stands at once, and its voters need not be loyal (dissertation §3.10). */
+/**
+ * Handles a leadership transfer by starting an election immediately, which bypasses leader stickiness (dissertation
+ * §3.10).
+ */
 export function onTimeoutNow(state: RaftState, { term }: TimeoutNow, settings: RaftSettings, ctx: RaftContext): void {
   if (term !== state.term || state.role === 'leader' || !mayStand(state, ctx)) return;
   stand(state, true, settings, ctx);
 }
 
 function becomeLeader(state: RaftState, settings: RaftSettings, ctx: RaftContext): void {
-  // An entry of its own term: once that is committed, so is all that came before it (paper §8). First: a full disk may refuse it.
+  // Append a no-op: committing an entry of this term commits all earlier ones (paper §8). It comes first because a full
+  // disk may reject it.
   const termStart = appendAsLeader(state, { kind: 'none' }, settings, ctx);
   state.role = 'leader';
   state.leader = ctx.self.id;
@@ -164,7 +173,7 @@ function becomeLeader(state: RaftState, settings: RaftSettings, ctx: RaftContext
   state.peers = {};
   state.incoming = null;
   keepBooks(state, ctx);
-  // What the followers have is asked for from before the new entry on.
+  // Start probing each follower at the entry before the new one.
   for (const id of Object.keys(state.peers)) (state.peers[id] as RaftState['peers'][string]).next = termStart;
   ctx.cancelTimer('election');
   ctx.setTimer('heartbeat', settings.heartbeat);
@@ -173,17 +182,20 @@ function becomeLeader(state: RaftState, settings: RaftSettings, ctx: RaftContext
   heartbeatAll(state, settings, ctx);
 }
 
-/** The leader's pulse. One that has lost its quorum steps down, so that its clients look elsewhere (dissertation §6.2). */
+/**
+ * Handles the heartbeat timer. A leader that has lost its quorum steps down, so that its clients try other servers
+ * (dissertation §6.2).
+ */
 export function onHeartbeat(state: RaftState, settings: RaftSettings, ctx: RaftContext): void {
   if (state.role !== 'leader') return;
   if (settings.checkQuorum && !reachesQuorum(state, settings, ctx)) {
-    ctx.note(`no quorum has answered for an election timeout: steps down in term ${state.term}`);
+    ctx.note(`no quorum has responded within an election timeout: steps down in term ${state.term}`);
     becomeFollower(state, '', settings, ctx);
     return;
   }
   ctx.setTimer('heartbeat', settings.heartbeat);
   heartbeatAll(state, settings, ctx);
-  // A change of members may have waited for room on the disk.
+  // A membership change may have been waiting for disk space.
   advanceCommit(state, settings, ctx);
   ctx.signal(PROGRESS);
 }

@@ -9,7 +9,7 @@ import { becomeFollower, followTerm } from './roles.ts';
 import { nodeNamed, type RaftSettings } from './settings.ts';
 import { onDisk, stop, writeEntry } from './storage.ts';
 
-/** Entries, or a sign of life. */
+/** Handles AppendEntries, which carries new entries or is a heartbeat. */
 export function onAppend(state: RaftState, message: AppendEntries, settings: RaftSettings, ctx: RaftContext): void {
   if (state.broken !== '') return;
   if (!followsSender(state, message, settings, ctx)) {
@@ -18,7 +18,7 @@ export function onAppend(state: RaftState, message: AppendEntries, settings: Raf
   }
   const { previous, entries } = message;
   const { base } = state.log;
-  // What is compacted is committed, and so the same in every leader's log.
+  // Compacted entries are committed, so they match every leader's log.
   if (previous.index >= base.index && termAt(state.log, previous.index) !== previous.term) {
     answer(state, message, null, conflictAt(state, message), settings, ctx);
     return;
@@ -30,14 +30,14 @@ export function onAppend(state: RaftState, message: AppendEntries, settings: Raf
   else ctx.spawn(confirm(message, matched, settings, ctx));
 }
 
-/** Takes the sender of this term for its leader; false for one of an earlier term (paper §5.1). */
+/** Accepts the sender as leader. Returns false if its term is stale (paper §5.1). */
 export function followsSender(
   state: RaftState,
   { term, leader }: { readonly term: number; readonly leader: string },
   settings: RaftSettings,
   ctx: RaftContext,
 ): boolean {
-  // Two leaders of one term there are only where votes are forgotten: then neither gives way.
+  // A term can have two leaders only if votes are not persisted. Neither steps down in that case.
   if (term < state.term || (term === state.term && state.role === 'leader')) return false;
   if (term > state.term) followTerm(state, term, settings, ctx);
   becomeFollower(state, leader, settings, ctx);
@@ -46,9 +46,12 @@ export function followsSender(
   return true;
 }
 
-/** Takes one entry over, cutting off what contradicts it. False when that cannot be: the server has stopped. */
+/**
+ * Stores one entry, truncating any conflicting suffix. If it conflicts with a committed entry, stops the server and
+ * returns false.
+ */
 function takeOver(state: RaftState, entry: LogEntry, ctx: RaftContext): boolean {
-  // An append that comes late or twice must not cut off what came after it (paper figure 2, "if an existing entry conflicts").
+  // A delayed or duplicate append must not truncate later entries (paper figure 2, "if an existing entry conflicts").
   if (entryAt(state.log, entry.index)?.term === entry.term) return true;
   if (entry.index <= state.commitIndex) {
     stop(state, `the leader has another entry at ${entry.index}, which was committed`, ctx);
@@ -58,13 +61,13 @@ function takeOver(state: RaftState, entry: LogEntry, ctx: RaftContext): boolean 
   return true;
 }
 
-/** Where the leader should look next (paper §5.3, end: a whole term at a time). */
+/** Returns a hint that lets the leader skip a whole conflicting term at once (end of paper §5.3). */
 function conflictAt({ log, lost }: RaftState, { previous }: AppendEntries): Conflict {
   const { index, term } = lastNotAbove(log, previous.index, previous.term);
   return { refused: previous.index, hint: { index, term }, lost: lost !== null };
 }
 
-/** Answers once the entries are on disk, unless a later term has begun meanwhile. */
+/** Responds once the entries are durable, unless a later term has started in the meantime. */
 function* confirm(message: AppendEntries, matched: number, settings: RaftSettings, ctx: RaftContext): Flow {
   yield* onDisk(settings, ctx);
   const { state } = ctx;

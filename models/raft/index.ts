@@ -1,5 +1,11 @@
 /**
- * Raft: servers, the client side of their store, and an operator who changes the members.
+ * Raft consensus: a replicated key-value store, its client, and an operator that changes membership. The model includes
+ * leader election with pre-vote and check-quorum, pipelined log replication, chunked snapshots, joint consensus with
+ * learners, read-index and lease reads, client sessions and leadership transfer. It follows Ongaro and Ousterhout
+ * (2014) and Ongaro's dissertation (2014). The store is linearizable and tolerates the failure of f out of 2f + 1
+ * voters. Only lease reads require bounded clock drift. Servers detect corrupted records, but cannot tolerate a disk
+ * that acknowledges writes and then loses them. As a simplification, a snapshot is one string, taken in one step.
+ * `raftInvariants` in `orrery/check` checks the internal state of the nodes named by its `roles` option during a run.
  *
  * @module orrery/models/raft
  */

@@ -1,4 +1,4 @@
-/** A server's state as the invariants of Raft look at it (sim/check/invariants). */
+/** Exposes a server's state to the Raft invariant checks (sim/check/invariants). */
 import { ArrayLogView, type RaftView } from '../../sim/index.ts';
 import type { LogEntry } from './raft-log.ts';
 import { configurationOf, type RaftState } from './raft-state.ts';
@@ -6,7 +6,7 @@ import { configurationOf, type RaftState } from './raft-state.ts';
 const termOf = ({ term }: LogEntry): number => term;
 const contentOf = ({ content }: LogEntry): unknown => content;
 
-/** What `raftInvariants({ view: raftView, voters: raftVoters })` asks for. */
+/** Returns the view of a server's state that `raftInvariants({ view: raftView, voters: raftVoters })` checks. */
 export function raftView(state: RaftState): RaftView {
   const { log, durable, snapshot } = state;
   const snapshotIndex = snapshot?.last.index ?? 0;
@@ -23,7 +23,10 @@ export function raftView(state: RaftState): RaftView {
   };
 }
 
-/** The sets of voters of which each had to agree by majority when a leader last committed: others may be in use since. */
+/**
+ * Returns the voter sets that each needed a majority for the leader's latest commit. The current configuration may be
+ * newer.
+ */
 export function raftVoters(state: RaftState): readonly (readonly string[])[] {
   const counted = state.configurations.find(({ index }) => index === state.countedBy);
   const { voters, outgoing } = counted ?? configurationOf(state);

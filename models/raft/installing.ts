@@ -1,4 +1,4 @@
-/** The follower's side of a snapshot (paper §7, figure 13: InstallSnapshot). */
+/** The follower's side of snapshot transfer (paper §7, figure 13: InstallSnapshot). */
 import type { Flow } from '../../sim/index.ts';
 import { restored } from '../replication/session-machine.ts';
 import { followsSender } from './following.ts';
@@ -9,11 +9,11 @@ import { PROGRESS } from './roles.ts';
 import { nodeNamed, type RaftSettings } from './settings.ts';
 import { compactTo, onDisk, restartLog, writeSnapshot } from './storage.ts';
 
-/** A part of a snapshot. */
+/** Handles one chunk of a snapshot. */
 export function onInstall(state: RaftState, chunk: SnapshotChunk, settings: RaftSettings, ctx: RaftContext): void {
   if (state.broken !== '') return;
   if (!followsSender(state, chunk, settings, ctx) || chunk.last.index <= state.commitIndex) {
-    // From an earlier leader, or nothing new: what is committed here is what the snapshot holds.
+    // The chunk is from a stale leader, or this server has already committed everything in the snapshot.
     answer(chunk, state.term, chunk.offset, chunk.last.index <= state.commitIndex, settings, ctx);
     return;
   }
@@ -27,14 +27,14 @@ export function onInstall(state: RaftState, chunk: SnapshotChunk, settings: Raft
     answer(chunk, state.term, incoming.text.length, false, settings, ctx);
     return;
   }
-  // Its own snapshot is being written; the leader will send this part again.
+  // This server is writing its own snapshot. The leader will resend the chunk.
   if (state.writingSnapshot) return;
   const snapshot: Snapshot = { last, configuration: chunk.configuration, text: incoming.text };
   writeSnapshot(state, snapshot, ctx);
   ctx.spawn(install(chunk, snapshot, settings, ctx));
 }
 
-/** Takes the snapshot over once it is durable: until then the log may be needed. */
+/** Installs the snapshot once it is durable, because the log may be needed until then. */
 function* install(chunk: SnapshotChunk, snapshot: Snapshot, settings: RaftSettings, ctx: RaftContext): Flow {
   yield* onDisk(settings, ctx);
   ctx.update((state) => {
@@ -52,7 +52,7 @@ function replaceState(state: RaftState, snapshot: Snapshot, ctx: RaftContext): v
   state.machine = restored(snapshot);
   state.commitIndex = last.index;
   state.appliedIndex = last.index;
-  // Entries that follow the snapshot's last one are kept (paper figure 13, step 6).
+  // Entries after the snapshot's last entry are kept (paper figure 13, step 6).
   if (termAt(state.log, last.index) === last.term) compactTo(state, last.index, ctx);
   else restartLog(state, snapshot, ctx);
   ctx.signal(PROGRESS);

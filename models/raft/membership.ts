@@ -1,13 +1,15 @@
 /**
- * Changing the members (paper §6): joint consensus, with new servers catching up as learners first (dissertation §4.2.1).
+ * Membership changes by joint consensus (paper §6), with new servers catching up as learners first (dissertation
+ * §4.2.1).
  *
- * 1. Servers that are new become learners: they get the log, nobody counts them.
- * 2. When they have (nearly) all of it, C(old,new) is appended: from then on, wherever that entry is in the log, both majorities
- *    decide.
- * 3. When it is committed, the leader of the day appends C(new) (leading.ts); a leader that is no member steps down when that is.
+ * First, new servers become learners, which receive the log but do not count towards quorums. When they have nearly
+ * caught up, the leader appends C(old,new). Any server with that entry in its log then needs a majority of both sets.
+ * Once it is committed, the current leader appends C(new) (leading.ts). A leader that is not in C(new) steps down when
+ * C(new) is committed.
  *
- * One change at a time, and none before the leader has committed an entry of its own term: joint consensus does not need the
- * second rule, which single-server changes do (the bug of 2015), but without the first two changes could overlap unseen.
+ * Only one change runs at a time, because two changes could otherwise overlap undetected. No change starts before the
+ * leader has committed an entry of its own term. Joint consensus does not strictly need that second rule, but
+ * single-server changes do (the bug found in 2015).
  */
 import { reject, type Flow } from '../../sim/index.ts';
 import { mustLead } from '../replication/must-lead.ts';
@@ -19,7 +21,7 @@ import { configurationOf, type RaftContext, type RaftState } from './raft-state.
 import type { RaftSettings } from './settings.ts';
 import { until, type Begun } from './waiting.ts';
 
-/** Changes the members and waits until C(new) is committed. */
+/** Changes the membership and waits until C(new) is committed. */
 export function* reconfigure(
   { voters, learners = [] }: Reconfiguration,
   settings: RaftSettings,
@@ -48,7 +50,9 @@ export function* reconfigure(
   return { index: configurationOf(ctx.state).index };
 }
 
-/** Makes learners of those who are no members yet, and returns their names. */
+/**
+ * Adds the requested voters that are not yet members as learners. Returns all servers that are about to become voters.
+ */
 function admit(
   state: RaftState,
   voters: readonly string[],
@@ -67,7 +71,7 @@ function admit(
   return voters.filter((id) => id !== ctx.self.id && !configuration.voters.includes(id));
 }
 
-/** Refuses while a change is under way, or its end is not known. */
+/** Rejects the request if a membership change is in progress or its outcome is unknown. */
 function mustBeFree(state: RaftState, ctx: RaftContext): void {
   mustLead(state, ctx);
   if (state.commitIndex >= state.termStart && isSettled(state)) return;
@@ -79,11 +83,14 @@ const isSettled = (state: RaftState): boolean => {
   return !isJoint(configuration) && configuration.index <= state.commitIndex;
 };
 
-/** Close enough that it will not hold up the group: one append behind at most. */
+/** Returns whether a server is less than one append batch behind, so that it will not delay commits. */
 const isNear = (state: RaftState, id: string, { batch }: RaftSettings): boolean =>
   (state.peers[id]?.matched ?? 0) + batch > lastIndex(state.log);
 
-/** Waits for C(new). The leader that removes itself leaves its office in that very moment. */
+/**
+ * Waits until C(new) is committed. A leader that removes itself steps down at that moment, so this does not require
+ * leadership.
+ */
 function* settled({ term, effect }: Begun, settings: RaftSettings, ctx: RaftContext): Flow {
   yield* until({ term: null, effect }, settings, ctx, (state) => isSettled(state) || state.term !== term);
   if (!isSettled(ctx.state)) throw reject('not-leader', `${ctx.self.id} leads no more`, { primary: '' }, !effect);

@@ -1,20 +1,23 @@
-/** The log in memory: a suffix of all entries, the rest being in a snapshot (paper §5.3, §7). */
+/** The in-memory log: the entries that have not been compacted into a snapshot (paper §5.3, §7). */
 import type { MachineInput } from '../replication/session-machine.ts';
 import type { Place } from './raft-protocol.ts';
 
-/** An entry is known by (index, term): equal pairs mean equal logs up to there (Log Matching, paper §5.3). */
+/**
+ * A log entry, identified by (index, term). Two logs with the same pair are identical up to that entry (Log Matching,
+ * paper §5.3).
+ */
 export interface LogEntry {
-  /** Place in the log, from 1. */
+  /** The position in the log, starting at 1. */
   readonly index: number;
-  /** Term of the leader that made it. */
+  /** The term of the leader that created the entry. */
   readonly term: number;
-  /** Term of the entry before it; 0 for the first. On disk it tells whether it follows what stands before it. */
+  /** The term of the previous entry, or 0 for the first. Recovery uses it to check that a record continues the log. */
   readonly before: number;
   readonly content: Content;
 }
 
 export type Content =
-  /** `none`: a new leader's first entry, which carries nothing (paper §8). */
+  /** `none` is the no-op that a new leader appends first (paper §8). */
   | MachineInput
   | {
       readonly kind: 'configuration';
@@ -24,7 +27,7 @@ export type Content =
     };
 
 export interface RaftLog {
-  /** The entry before the first in memory: compacted, or 0 and 0. */
+  /** The last compacted entry, or index 0 and term 0 if nothing has been compacted. */
   base: Place;
   entries: LogEntry[];
 }
@@ -35,19 +38,20 @@ export const lastTerm = (log: RaftLog): number => log.entries.at(-1)?.term ?? lo
 
 export const lastPlace = (log: RaftLog): Place => ({ index: lastIndex(log), term: lastTerm(log) });
 
-/** The entry at `index`; undefined when it is compacted or not there yet. */
+/** Returns the entry at `index`, or undefined if it is compacted or does not exist yet. */
 export const entryAt = (log: RaftLog, index: number): LogEntry | undefined => log.entries[index - log.base.index - 1];
 
-/** Its term; that of the compacted entry right before the log too. undefined: not known. */
+/** Returns the term of the entry at `index`, which may be the last compacted one, or undefined if it is unknown. */
 export const termAt = (log: RaftLog, index: number): number | undefined =>
   index === log.base.index ? log.base.term : entryAt(log, index)?.term;
 
-/** Whether `a` is the end of a log that is at least as up to date as one that ends with `b` (paper §5.4.1). */
+/** Returns whether a log that ends at `a` is at least as up to date as one that ends at `b` (paper §5.4.1). */
 export const upToDate = (a: Place, b: Place): boolean => a.term > b.term || (a.term === b.term && a.index >= b.index);
 
 /**
- * The last entry at or before `index` whose term is at most `term`. Two logs cannot agree between it and `index`, so whole terms are skipped
- * in one step (paper §5.3, end). Stops at the compacted part: that is committed, and thus in every log that matters.
+ * Returns the last entry at or before `index` whose term is at most `term`. The two logs cannot match between it and
+ * `index`, so whole terms are skipped in one step (end of paper §5.3). The search stops at the compacted prefix, which
+ * is committed and therefore in every leader's log.
  */
 export function lastNotAbove(log: RaftLog, index: number, term: number): Place {
   let at = Math.min(index, lastIndex(log));

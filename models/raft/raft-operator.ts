@@ -1,4 +1,7 @@
-/** An operator, who changes a group's members and hands its leadership over at set times, and keeps trying until it is done. */
+/**
+ * An operator that changes a Raft group's membership or transfers its leadership at scheduled times. It retries a
+ * membership change until it succeeds.
+ */
 import {
   CallError,
   checkOptions,
@@ -21,13 +24,18 @@ import {
 import type { RaftProtocol } from './raft-protocol.ts';
 
 export interface OperatorStep {
-  /** When it begins, on the operator's clock; later if the step before it is not done. */
+  /** The start time on the operator's clock. The step starts later if the previous one has not finished. */
   readonly at: Duration;
   /** The voters after the change. */
   readonly voters?: readonly string[];
-  /** Members without a vote after the change. Default: none. */
+  /**
+   * The non-voting members after the change.
+   * @defaultValue None.
+   */
   readonly learners?: readonly string[];
-  /** Instead: the voter that is to lead. Tried once. */
+  /**
+   * The voter to which leadership is transferred, instead of changing the membership. The transfer is attempted once.
+   */
   readonly transferTo?: string;
 }
 
@@ -38,11 +46,14 @@ export interface RaftOperatorOptions extends LeaderCallOptions<RaftProtocol> {
 const RAFT_OPERATOR_OPTIONS: OptionFields<RaftOperatorOptions> = { ...LEADER_CALL_OPTIONS, steps: 'a list of steps' };
 
 export interface RaftOperatorState extends LeaderTarget {
-  /** Steps done. */
+  /** The number of completed steps. */
   done: number;
 }
 
-/** Throws ConfigError naming the option. */
+/**
+ * Creates an operator that performs scheduled membership changes and leadership transfers on a Raft group.
+ * @throws ConfigError if an option is invalid.
+ */
 export function raftOperator(options: RaftOperatorOptions): Actor<RaftOperatorState, Record<never, never>> {
   checkOptions(options, RAFT_OPERATOR_OPTIONS, 'raftOperator');
   const settings = leaderCallSettings({ attempt: '3s', patience: '4s', pause: '50ms', ...options }, 'raftOperator');
@@ -95,5 +106,5 @@ function* attempt(
   }
 }
 
-/** What no other server will see differently. */
+/** Returns whether every server would give the same rejection, so that trying another is pointless. */
 const isFinal = ({ code }: CallError): boolean => code === 'bad-transfer' || code === 'bad-configuration';

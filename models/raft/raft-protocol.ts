@@ -1,14 +1,17 @@
-/** What Raft servers say to each other, and what clients and operators may ask of them. */
+/** The messages between Raft servers, and the requests that clients and operators can send. */
 import type { ComponentProtocol } from '../base/component-request.ts';
 import type { SessionKvProtocol } from '../replication/session-store.ts';
 import type { Configuration } from './configuration.ts';
 import type { LogEntry } from './raft-log.ts';
 
-/** What a server says that does not lead: `not-leader` (detail: `{ primary: string }`, '' for unknown). */
+/**
+ * The protocol of a Raft server. A server that is not the leader rejects requests with `not-leader` (detail:
+ * `{ primary: string }`, which is '' if the leader is unknown).
+ */
 export interface RaftProtocol extends SessionKvProtocol, ComponentProtocol {
-  /** Changes the group's members and waits until that is done. */
+  /** Changes the group's membership and responds when the change is committed. */
   reconfigure(request: Reconfiguration): { readonly index: number };
-  /** Hands the leadership to another voter (dissertation §3.10). */
+  /** Transfers leadership to another voter (dissertation §3.10). */
   transfer(request: { readonly to: string }): { readonly term: number };
 
   requestVote(request: VoteRequest): void;
@@ -18,18 +21,21 @@ export interface RaftProtocol extends SessionKvProtocol, ComponentProtocol {
   install(chunk: SnapshotChunk): void;
   installed(message: ChunkInstalled): void;
   timeoutNow(message: TimeoutNow): void;
-  /** A follower asks up to where it must have applied the log to answer a read (dissertation §6.4). */
+  /** Returns the index up to which a follower must apply the log before it serves a read (dissertation §6.4). */
   readIndex(request: object): { readonly index: number };
 }
 
 export interface Reconfiguration {
-  /** The voters after the change. Those who are no members yet catch up as learners first. */
+  /** The voters after the change. New servers first catch up as learners. */
   readonly voters: readonly string[];
-  /** Members without a vote after the change. Default: none. */
+  /**
+   * The non-voting members after the change.
+   * @defaultValue None.
+   */
   readonly learners?: readonly string[];
 }
 
-/** The place of an entry, by which logs are compared. */
+/** The index and term of an entry, by which logs are compared. */
 export interface Place {
   readonly index: number;
   readonly term: number;
@@ -39,9 +45,9 @@ export interface VoteRequest {
   readonly candidate: string;
   readonly term: number;
   readonly last: Place;
-  /** Only asks whether it would be granted (dissertation §9.6). */
+  /** True for a pre-vote, which only asks whether the vote would be granted (dissertation §9.6). */
   readonly trial: boolean;
-  /** The leader has asked for this election: loyalty to it is no reason to refuse (dissertation §4.2.3). */
+  /** True if the leader requested this election, so leader stickiness does not apply (dissertation §4.2.3). */
   readonly transfer: boolean;
 }
 
@@ -58,47 +64,50 @@ export interface Vote {
 export interface AppendEntries {
   readonly term: number;
   readonly leader: string;
-  /** The entry before `entries`. */
+  /** The entry immediately before `entries`. */
   readonly previous: Place;
   readonly entries: readonly LogEntry[];
   readonly commit: number;
-  /** Number of the leader's round of heartbeats: an answer confirms its leadership then. */
+  /** The number of the heartbeat round. A response confirms that the sender was still leader in that round. */
   readonly round: number;
-  /** The leader's monotonic clock, returned in the answer. */
+  /** The send time on the leader's monotonic clock, which the response echoes. */
   readonly sentAt: number;
 }
 
-/** The answer to AppendEntries. */
+/** The response to AppendEntries. */
 export interface Appended {
   readonly from: string;
-  /** The term of the message that is answered. */
+  /** The term of the request. */
   readonly asked: number;
   /** The follower's own term. */
   readonly term: number;
   readonly round: number;
   readonly sentAt: number;
-  /** The logs are equal up to here, and it is on the follower's disk; null: the follower does not have `previous`. */
+  /**
+   * The follower's log matches the leader's and is durable up to this index. It is null if the follower does not have
+   * `previous`.
+   */
   readonly matched: number | null;
-  /** What was refused, and where the leader should look next; null with `matched`. */
+  /** The rejected index and a hint for the leader's next attempt. It is null if the append succeeded. */
   readonly conflict: Conflict | null;
 }
 
 export interface Conflict {
-  /** Index of the `previous` that did not match. */
+  /** The index of the `previous` entry that did not match. */
   readonly refused: number;
-  /** The follower's last entry at or before it whose term is not above that of `previous`. */
+  /** The follower's last entry at or before that index whose term is at most that of `previous`. */
   readonly hint: Place;
-  /** The follower has lost entries that it had confirmed, to damage on its disk. */
+  /** True if disk corruption has destroyed entries that the follower had acknowledged. */
   readonly lost: boolean;
 }
 
-/** Part of a snapshot (paper §7, figure 13). */
+/** One chunk of a snapshot (paper §7, figure 13). */
 export interface SnapshotChunk {
   readonly term: number;
   readonly leader: string;
   readonly last: Place;
   readonly configuration: Configuration;
-  /** Place of `text` in the whole. */
+  /** The offset of `text` within the snapshot. */
   readonly offset: number;
   readonly text: string;
   readonly done: boolean;
@@ -112,9 +121,9 @@ export interface ChunkInstalled {
   readonly term: number;
   readonly round: number;
   readonly sentAt: number;
-  /** Index of the snapshot's last entry. */
+  /** The index of the snapshot's last entry. */
   readonly index: number;
-  /** Where to go on; the whole is installed, or not needed, when `done`. */
+  /** The offset of the next chunk to send. `done` is true if the snapshot is installed or is not needed. */
   readonly offset: number;
   readonly done: boolean;
 }

@@ -1,4 +1,4 @@
-/** What a Raft server is made of (paper figure 2, with what the later sections add). */
+/** The state of a Raft server (paper figure 2, with the additions of later sections). */
 import { byName } from '../../sim/index.ts';
 import type { Context } from '../../sim/index.ts';
 import { emptyMachine, type SessionMachine } from '../replication/session-machine.ts';
@@ -7,91 +7,100 @@ import type { RaftLog } from './raft-log.ts';
 import type { Place } from './raft-protocol.ts';
 import type { RaftSettings } from './settings.ts';
 
-/** A snapshot: what the log up to `last` made of the state machine, as text (paper §7). */
+/** A snapshot of the state machine after applying the log up to `last`, serialised as a string (paper §7). */
 export interface Snapshot {
   readonly last: Place;
   readonly configuration: Configuration;
   readonly text: string;
 }
 
-/** What a leader knows of another member. */
+/** The leader's record of another member's replication progress. */
 export interface Progress {
-  /** `probe`: one append at a time, to find where the logs agree; `replicate`: several under way; `snapshot`: too far behind. */
+  /**
+   * `probe` sends one append at a time to find where the logs match. `replicate` pipelines appends. `snapshot` is for a
+   * member that is too far behind.
+   */
   mode: 'probe' | 'replicate' | 'snapshot';
-  /** Index of the next entry to send. */
+  /** The index of the next entry to send. */
   next: number;
-  /** Its log equals the leader's up to here, on its disk. */
+  /** The member's log matches the leader's and is durable up to this index. */
   matched: number;
-  /** While probing: an append is under way. */
+  /** True while a probe is in flight. */
   waiting: boolean;
-  /** Last indexes of the appends under way, ascending. */
+  /** The last index of each in-flight append, in ascending order. */
   inFlight: number[];
-  /** The latest round of heartbeats that it has answered. */
+  /** The latest heartbeat round that the member has acknowledged. */
   round: number;
-  /** When the latest message that it has answered was sent, on the leader's monotonic clock; null: it never answered. */
+  /** The send time of the latest acknowledged message on the leader's monotonic clock, or null if there is none. */
   heardFrom: number | null;
-  /** The snapshot being sent, and how far. */
+  /** The snapshot that is being sent, and the current offset. */
   sending: { readonly snapshot: Snapshot; offset: number } | null;
 }
 
 export interface RaftState {
   role: 'follower' | 'precandidate' | 'candidate' | 'leader';
-  /** Durable before anything of this term is answered. */
+  /** The current term. It is durable before any response in this term is sent. */
   term: number;
-  /** The candidate that has this server's vote in `term`. Durable before the vote is told. */
+  /** The candidate that this server voted for in `term`. It is durable before the vote is sent. */
   votedFor: string | null;
   log: RaftLog;
-  /** That of the log's base, and those that entries in the log have brought; the last one is in use. */
+  /** The configuration at the log's base, followed by those in the log. The last one is in effect. */
   configurations: Configuration[];
   commitIndex: number;
   appliedIndex: number;
   machine: SessionMachine;
   snapshot: Snapshot | null;
-  /** A snapshot is on its way to the disk: no other one may be begun. */
+  /** True while a snapshot is being written. Only one can be written at a time. */
   writingSnapshot: boolean;
-  /** Part of a snapshot that a leader is sending. */
+  /** The part of the leader's snapshot that has been received so far. */
   incoming: { readonly last: Place; text: string } | null;
-  /** What a crash would leave of term, vote and log, at least. */
+  /** The term, vote and log length that are guaranteed to survive a crash. */
   durable: { term: number; votedFor: string | null; lastIndex: number };
-  /** Number of the last record of term and vote. */
+  /** The serial number of the last term-and-vote record. */
   serial: number;
-  /** Which of its two copies is written first: the damaged or the older one, for a crash may tear it. */
+  /**
+   * Which of the record's two copies is written first. It is the damaged or older one, because a crash may tear the
+   * write.
+   */
   firstCopy: 0 | 1;
-  /** What that record says of the log's end. */
+  /** The durable end of the log, as stored in that record. */
   marked: Place;
-  /** The end of the log that this server once had, and has lost to damage on its disk; null when it has lost nothing. */
+  /** The former end of the log if disk corruption has destroyed entries, or null if nothing is lost. */
   lost: Place | null;
-  /** The leader, as far as known; '' for unknown. */
+  /** The current leader, or '' if it is unknown. */
   leader: string;
-  /** When it last heard from the leader, on its monotonic clock; null: never. */
+  /** The time of the last message from the leader on the monotonic clock, or null if there was none. */
   heardAt: number | null;
-  /** As candidate: who votes for it. */
+  /** The servers that have voted for this candidate. */
   votes: string[];
-  /** As leader: by name of the member. */
+  /** The leader's record of each member's progress, by ID. */
   peers: Record<string, Progress>;
-  /** As leader: since when, on its monotonic clock. */
+  /** The time at which this server became leader, on its monotonic clock. */
   leaderSince: number;
-  /** As leader: rounds of heartbeats sent. */
+  /** The number of heartbeat rounds that this leader has sent. */
   round: number;
-  /** As leader: a read waits for a round that has not begun. */
+  /** True if a read is waiting for the leader's next heartbeat round. */
   roundWanted: boolean;
-  /** As leader: index of the configuration by whose quorum it last committed. */
+  /** The index of the configuration whose quorum this leader used for its latest commit. */
   countedBy: number;
-  /** As leader: index of the first entry of its own term. */
+  /** The index of the first entry of this leader's term. */
   termStart: number;
-  /** As leader: to whom it hands over; '' for nobody. */
+  /** The target of a leadership transfer in progress, or '' if there is none. */
   transferTo: string;
-  /** As leader: it has told another to stand, so the quorum is loyal no more. */
+  /** True once this leader has told another server to start an election, which invalidates its lease. */
   leaseVoid: boolean;
-  /** As leader with lease reads: the end of its lease when it last had an answer, on its monotonic clock; null: it has none. */
+  /**
+   * With lease reads, the expiry of the leader's lease as of the last response, on its monotonic clock. It is null if
+   * there is no lease.
+   */
   leaseUntil: number | null;
-  /** It takes part in nothing until it is restarted; why. '' while it works. */
+  /** The reason why the server has stopped participating until its next restart, or '' while it is healthy. */
   broken: string;
 }
 
 export type RaftContext = Context<RaftState>;
 
-/** A server that knows nothing but the group's first voters. */
+/** Returns the state of a new server, which knows only the initial voters. */
 export const freshState = ({ voters }: RaftSettings): RaftState => ({
   role: 'follower',
   term: 0,
@@ -124,5 +133,5 @@ export const freshState = ({ voters }: RaftSettings): RaftState => ({
   broken: '',
 });
 
-/** The configuration in use: the latest in the log, whether it is committed or not (paper §6). */
+/** Returns the configuration in effect: the latest one in the log, even if it is not committed (paper §6). */
 export const configurationOf = ({ configurations }: RaftState): Configuration => configurations.at(-1) as Configuration;

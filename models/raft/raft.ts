@@ -1,21 +1,23 @@
 /**
- * Raft: a replicated log by an elected leader, and the key-value store that the log makes.
+ * Raft: a replicated log with an elected leader, and a key-value store built on it.
  *
- * Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm", USENIX ATC 2014 (extended version: "paper"), and
- * Ongaro, "Consensus: Bridging Theory and Practice", Stanford 2014 ("dissertation"). One file per concern; each rule cites its
- * section where it decides.
+ * Sources: Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm", USENIX ATC 2014 (extended
+ * version, cited as "paper"), and Ongaro, "Consensus: Bridging Theory and Practice", Stanford 2014 ("dissertation").
+ * Each file covers one concern, and the code cites the section behind each rule.
  *
- * Promises, with f of 2f + 1 voters down: linearizable updates, applied once for each session; linearizable reads. It rests on
- * nothing but durable terms, votes and log entries: whatever messages, pauses and clocks do costs time only. Lease reads are
- * the exception: they ask that clocks keep within a bound. Rotten records are noticed (storage.ts); a disk that confirms what it does
- * not keep is beyond Raft.
+ * Guarantees, with up to f of 2f + 1 voters down: reads and updates are linearizable, and each update of a session is
+ * applied exactly once. Safety requires only durable terms, votes and log entries. Message loss, pauses and clock skew
+ * cause only delay. Lease reads are the exception, because they require bounded clock drift. Corrupted records are
+ * detected (storage.ts), but Raft cannot tolerate a disk that acknowledges writes and then loses them.
  *
- * Election: randomized timeouts, pre-vote, check-quorum (election.ts). Log: pipelined appends, conflicts a term at a time,
- * commitment of own-term entries (shipping, answers, following, leading). Snapshots in parts (applying, installing). Members:
- * joint consensus, learners (membership). Reads: read-index, leases (reads). Sessions (requests). Transfer.
+ * Elections use randomised timeouts, pre-vote and check-quorum (election.ts). Replication pipelines appends, resolves
+ * conflicts one term at a time and commits only entries of the current term (replication.ts, responses.ts,
+ * following.ts, leading.ts). Snapshots are sent in chunks (applying.ts, installing.ts). Membership changes use joint
+ * consensus and learners (membership.ts). See also reads.ts for read-index and lease reads, requests.ts for sessions,
+ * and transfer.ts for leadership transfer.
  *
- * Simplified: a server compacts its own log when it likes (no shared schedule); a snapshot is one text, taken in one step; the
- * configuration's first version is known to all from the start.
+ * Simplifications: each server compacts its log independently, a snapshot is one string taken in one step, and all
+ * servers know the initial configuration.
  */
 import { checkOptions, defineActor, type Actor, type Flow } from '../../sim/index.ts';
 import type { ComponentResponse, ComponentRequest } from '../base/component-request.ts';
@@ -45,7 +47,11 @@ function ask(asked: ComponentRequest, settings: RaftSettings, ctx: RaftContext):
   return answered(asked, own, ctx);
 }
 
-/** One server of the group. All nodes are given the same actor. Throws ConfigError naming the option. */
+/**
+ * Creates one server of a Raft group, which uses leader election and a majority quorum to replicate a key-value store.
+ * Use the same actor for all nodes.
+ * @throws ConfigError if an option is invalid.
+ */
 export function raft(options: RaftOptions): Actor<RaftState, RaftProtocol> {
   checkOptions(options, RAFT_OPTIONS, 'raft');
   const settings = raftSettings(options);
@@ -77,7 +83,7 @@ export function raft(options: RaftOptions): Actor<RaftState, RaftProtocol> {
       reconfigure: (request, ctx) => reconfigure(request, settings, ctx),
       transfer: (request, ctx) => transfer(request, settings, ctx),
     },
-    // Any server can be asked: it knows who leads, and whoever asks need not.
+    // Any server forwards the request to the leader, so callers need not know which one leads.
     doors: {
       ask: (asked, ctx) => byLeader('ask', { ...asked, passOn: true }, ctx, (own) => ask(own, settings, ctx)),
     },

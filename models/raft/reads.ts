@@ -1,11 +1,12 @@
 /**
- * Reads that bypass the log (dissertation §6.4).
+ * Linearizable reads that bypass the log (dissertation §6.4).
  *
- * Read index: the leader notes its commit index, makes sure that it still leads by a round of heartbeats that begins after the
- * read, and answers when that index is applied. Reads that come while a round is under way share the next one.
+ * Read index: the leader notes its commit index, confirms its leadership with a heartbeat round that starts after the
+ * read arrived, and responds once that index is applied. Reads that arrive during a round share the next one.
  *
- * Lease (§6.4.1): while a quorum has answered a message sent less than a lease ago, that quorum is loyal and no other leader can have
- * been elected, *if clocks run alike*: the leader's must not be slower, nor a follower's faster, than the lease allows for.
+ * Lease reads (§6.4.1): if a quorum has acknowledged a message sent less than one lease ago, that quorum will not vote
+ * yet, so no other leader can exist. This holds *only if clock drift is bounded*: the leader's clock must not run
+ * slower, nor a follower's faster, than the lease allows for.
  */
 import { copyOf, reject, type Flow } from '../../sim/index.ts';
 import type { ReadReply, ReadRequest } from '../replication/command.ts';
@@ -27,29 +28,38 @@ export function* read({ key }: ReadRequest, settings: RaftSettings, ctx: RaftCon
   return { value: copyOf(ctx.state.machine.values[key] ?? null) };
 }
 
-/** A follower asks up to where it must have applied the log; it answers from its own state then. */
+/**
+ * Requests the read index from the leader. The follower serves the read from its own state once it has applied that
+ * index.
+ */
 function* askReadIndex(settings: RaftSettings, ctx: RaftContext): Flow<{ readonly index: number }> {
   const { leader, broken } = ctx.state;
   if (leader === '' || broken !== '') throw reject('not-leader', `${ctx.self.id} knows no leader`, { primary: '' });
   return yield* ctx.call(nodeNamed(settings, leader), 'readIndex', {}, { deadline: settings.patience });
 }
 
-/** Whether the leader may answer at once. Refuses when this server does not lead. */
+/**
+ * Returns whether the leader may serve a read without a heartbeat round. Rejects the request if this server is not the
+ * leader.
+ */
 function mayTrust(state: RaftState, settings: RaftSettings, ctx: RaftContext): boolean {
   mustLead(state, ctx);
   if (settings.reads === 'local') return true;
-  // Until an entry of its own term is committed, a leader does not know what is (§6.4, step 1).
+  // A leader does not know the true commit index until it has committed an entry of its own term (§6.4, step 1).
   if (state.commitIndex < state.termStart) return false;
-  // Counted anew: a change of members moves the end as well.
+  // Recompute the expiry, because a membership change also moves it.
   const end = leaseEnd(state, settings, ctx);
   return end !== null && ctx.clock.monotonic <= end;
 }
 
-/** The index that a read must wait for, once it is sure that this server led when the read came in, and applied. */
+/**
+ * Returns the read index, once it is applied and a quorum has confirmed that this server was leader when the read
+ * arrived.
+ */
 export function* readIndex(settings: RaftSettings, ctx: RaftContext): Flow<{ readonly index: number }> {
   const { term, round, index } = ctx.update((state) => {
     mustLead(state, ctx);
-    // Of what was committed in earlier terms, nothing lies beyond the first entry of this one (§6.4, step 1).
+    // Everything committed in earlier terms precedes the first entry of this term (§6.4, step 1).
     const needed = Math.max(state.commitIndex, state.termStart);
     if (roundDone(state, state.round, ctx)) heartbeatAll(state, settings, ctx);
     else {

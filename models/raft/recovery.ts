@@ -1,4 +1,4 @@
-/** The state that a crash left on the disk (paper §5.1). */
+/** Recovers a server's state from disk after a crash (paper §5.1). */
 import type { DiskView } from '../../sim/index.ts';
 import { unlessDiskFull } from '../base/unless-disk-full.ts';
 import { restored } from '../replication/session-machine.ts';
@@ -12,7 +12,7 @@ export function recoveredState(disk: DiskView, settings: RaftSettings, ctx: Raft
   const ballot = readBallot(disk);
   state.firstCopy = copyToWriteFirst(disk);
   if (ballot === 'damaged') {
-    // It may have voted in any term: whatever it promised now could be the second promise.
+    // The server may have voted in any term, so any new vote could be a second one.
     state.broken = 'the record of its vote is damaged';
     return state;
   }
@@ -33,7 +33,8 @@ export function recoveredState(disk: DiskView, settings: RaftSettings, ctx: Raft
   const first = snapshot?.configuration ?? (state.configurations[0] as RaftState['configurations'][number]);
   state.configurations = configurationsIn(state.log, first);
   const { term, votedFor } = state;
-  // Entries can have outlived the record of their term: a server never goes back behind its own log, also when it loses that again.
+  // Entries can survive the record of their term. Persist the newer term, so that it cannot regress even if those
+  // entries are lost later.
   const newest = lastPlace(state.log).term;
   if (newest > term) {
     state.term = newest;
@@ -47,7 +48,7 @@ export function recoveredState(disk: DiskView, settings: RaftSettings, ctx: Raft
     );
   }
   state.durable = { term, votedFor, lastIndex: lastIndex(state.log) };
-  // It may have confirmed a leader just before it crashed: it keeps the loyalty that a lease rests on.
+  // The server may have acknowledged a leader just before the crash. That leader's lease relies on it not voting yet.
   state.heardAt = ctx.clock.monotonic;
   return state;
 }

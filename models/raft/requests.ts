@@ -1,4 +1,4 @@
-/** What clients ask for: sessions and updates (paper §8, dissertation §6.3). */
+/** The client requests for sessions and updates (paper §8, dissertation §6.3). */
 import { reject, type Flow } from '../../sim/index.ts';
 import type { Command, UpdateReply } from '../replication/command.ts';
 import { answerTo, isApplied, sessionName } from '../replication/session-machine.ts';
@@ -11,13 +11,13 @@ import type { RaftSettings } from './settings.ts';
 import { shipAll } from './shipping.ts';
 import { until } from './waiting.ts';
 
-/** Opens a session. One that nobody hears of gives way in time. */
+/** Opens a client session. An unused session is eventually evicted. */
 export function* open(settings: RaftSettings, ctx: RaftContext): Flow<SessionOpened> {
   const index = yield* committed({ kind: 'session' }, settings, ctx);
   return { session: sessionName(index) };
 }
 
-/** Appends, ships, and answers once the entry is applied. */
+/** Appends and replicates the command, and responds once it is applied. */
 export function* update(command: Command, settings: RaftSettings, ctx: RaftContext): Flow<UpdateReply> {
   mustLead(ctx.state, ctx);
   if (!isApplied(ctx.state.machine, command)) yield* committed({ kind: 'command', command }, settings, ctx);

@@ -1,21 +1,24 @@
-/** How a server changes its role (paper figure 4), and how long it waits before it wants to. */
+/** Role changes (paper figure 4), and the timing rules that govern them. */
 import { awaitLeader } from '../replication/election-timing.ts';
 import { isQuorum } from './configuration.ts';
 import { configurationOf, type RaftContext, type RaftState } from './raft-state.ts';
 import type { RaftSettings } from './settings.ts';
 import { enterTerm } from './storage.ts';
 
-/** Wakes the requests that wait for the log to be applied, or for an office to end. */
+/** The signal that wakes requests waiting for entries to be applied or for leadership to end. */
 export const PROGRESS = 'progress';
 
 /**
- * Follows `leader` ('' when it is not known) in the present term. Its patience with the group does not begin anew: only a leader and a vote
- * given do that (paper §5.2, figure 2), or candidates that cannot win would keep those waiting who can. A leader had none.
+ * Becomes a follower of `leader` ('' if unknown) in the current term. This does not reset the election timer. Only a
+ * message from the leader or a granted vote does (paper §5.2, figure 2), because candidates that cannot win would
+ * otherwise delay those that can. A former leader had no timer, so it starts one.
  */
 export function becomeFollower(state: RaftState, leader: string, settings: RaftSettings, ctx: RaftContext): void {
   if (state.role === 'leader') awaitLeader(settings, ctx);
   if (state.role !== 'follower') {
-    ctx.note(`${state.role} no more in term ${state.term}: ${leader === '' ? 'no leader known' : `follows ${leader}`}`);
+    ctx.note(
+      `steps down as ${state.role} in term ${state.term}: ${leader === '' ? 'no leader known' : `follows ${leader}`}`,
+    );
     ctx.cancelTimer('heartbeat');
     ctx.signal(PROGRESS);
     state.role = 'follower';
@@ -28,13 +31,16 @@ export function becomeFollower(state: RaftState, leader: string, settings: RaftS
   state.leader = leader;
 }
 
-/** A later term has been seen: whatever this server was, it is a follower now (paper §5.1). Throws CallError when the disk is full. */
+/**
+ * Enters a later term and becomes a follower, whatever the previous role (paper §5.1).
+ * @throws CallError if the disk is full.
+ */
 export function followTerm(state: RaftState, term: number, settings: RaftSettings, ctx: RaftContext): void {
   enterTerm(state, term, null, settings, ctx);
   becomeFollower(state, '', settings, ctx);
 }
 
-/** Whether a quorum has answered messages sent at or after `since`, on the leader's monotonic clock. */
+/** Returns whether a quorum has acknowledged messages sent at or after `since`, on the leader's monotonic clock. */
 const quorumAnsweredSince = (state: RaftState, since: number, ctx: RaftContext): boolean =>
   isQuorum(configurationOf(state), (id) => {
     if (id === ctx.self.id) return true;
@@ -43,18 +49,21 @@ const quorumAnsweredSince = (state: RaftState, since: number, ctx: RaftContext):
   });
 
 /**
- * When the lease ends that a quorum's answers give, on the leader's monotonic clock (dissertation §6.4.1); null: it has none, for no quorum
- * has answered, or it has given the lease up.
+ * Returns the expiry of the leader's lease on its monotonic clock (dissertation §6.4.1), or null if no quorum has
+ * responded or the leader has given up the lease.
  */
 export function leaseEnd(state: RaftState, { reads, lease }: RaftSettings, ctx: RaftContext): number | null {
   if (reads !== 'lease' || state.leaseVoid) return null;
-  // A server that is a quorum by itself answers itself at any time.
+  // Include the current time, because a server that is a quorum by itself always holds the lease.
   const sent = [ctx.clock.monotonic, ...Object.values(state.peers).map(({ heardFrom }) => heardFrom ?? -Infinity)];
   const since = Math.max(...sent.filter((sentAt) => quorumAnsweredSince(state, sentAt, ctx)));
   return since === -Infinity ? null : since + lease;
 }
 
-/** Whether a leader still reaches a quorum, or is too new to tell (check quorum, dissertation §6.2). */
+/**
+ * Returns whether the leader has heard from a quorum within an election timeout, or was elected too recently to tell
+ * (check-quorum, dissertation §6.2).
+ */
 export function reachesQuorum(state: RaftState, { electionTimeout }: RaftSettings, ctx: RaftContext): boolean {
   const since = ctx.clock.monotonic - electionTimeout;
   return state.leaderSince >= since || quorumAnsweredSince(state, since, ctx);

@@ -1,4 +1,4 @@
-/** How a Raft group is set up. */
+/** The options of a Raft group. */
 import {
   ConfigError,
   oneOf,
@@ -19,44 +19,84 @@ import {
 import type { RaftProtocol } from './raft-protocol.ts';
 
 export interface RaftOptions extends ElectionTimingOptions {
-  /** All servers that may ever belong to the group, each once. */
+  /** All servers that may ever belong to the group, without duplicates. */
   readonly nodes: readonly NodeRef<RaftProtocol>[];
-  /** Names of the first voters, each once. Default: all nodes. */
+  /**
+   * The IDs of the initial voters, without duplicates.
+   * @defaultValue All nodes.
+   */
   readonly voters?: readonly string[];
-  /** Ask whether an election could be won before entering a new term (dissertation §9.6). Default true. */
+  /**
+   * Whether a server checks that it could win an election before it enters a new term (dissertation §9.6).
+   * @defaultValue `true`
+   */
   readonly preVote?: boolean;
   /**
-   * Leader stickiness (dissertation §4.2.3, §6.2): a leader that has not heard from a quorum for an election timeout steps down, and
-   * servers do not vote while they have heard from a leader within one. Default true; lease reads need it.
+   * Whether to use check-quorum and leader stickiness (dissertation §4.2.3, §6.2). A leader steps down if it has not
+   * heard from a quorum for an election timeout, and a server does not vote if it has heard from a leader within one.
+   * Lease reads require it.
+   * @defaultValue `true`
    */
   readonly checkQuorum?: boolean;
   /**
-   * How reads are made linearizable. `read-index`: by a round of heartbeats (dissertation §6.4). `lease`: on the strength of the
-   * last one, while clocks allow (§6.4.1). `local`: not at all, any leader answers as it believes. Default `read-index`.
+   * How the leader serves reads. `read-index` confirms leadership with a round of heartbeats (dissertation §6.4).
+   * `lease` relies on the previous round and on bounded clock drift (§6.4.1). `local` confirms nothing, so a deposed
+   * leader can return stale data.
+   * @defaultValue `'read-index'`
    */
   readonly reads?: 'read-index' | 'lease' | 'local';
-  /** Followers answer reads as well: they ask the leader for its read index. Default false. */
+  /**
+   * Whether followers also serve reads, after requesting the read index from the leader.
+   * @defaultValue `false`
+   */
   readonly followerReads?: boolean;
   /**
-   * With `lease`: how much faster or slower than true time any clock may run, parts per million, 0…999,999. A lease of an
-   * election timeout T is trusted for T (1 − d) / (1 + d). Right only while clocks keep within it. Default 0.
+   * The assumed maximum clock drift d for lease reads, in parts per million, from 0 to 999,999. With an election
+   * timeout T, a lease lasts T (1 − d) / (1 + d). Lease reads are correct only while all clocks stay within this bound.
+   * @defaultValue `0`
    */
   readonly driftBoundPpm?: number;
-  /** `no-vote`: the vote is not written to disk, which Raft forbids (paper §5.1, figure 2). Default `full`. */
+  /**
+   * Which state is persisted. With `no-vote`, votes are not written to disk, which makes Raft unsafe (paper §5.1,
+   * figure 2).
+   * @defaultValue `'full'`
+   */
   readonly persistence?: 'full' | 'no-vote';
-  /** Entries in one append at most. Default 64. */
+  /**
+   * The maximum number of entries in one append.
+   * @defaultValue `64`
+   */
   readonly batch?: number;
-  /** Appends to one follower that may be under way at once (dissertation §10.2.1). Default 8. */
+  /**
+   * The maximum number of in-flight appends per follower (dissertation §10.2.1).
+   * @defaultValue `8`
+   */
   readonly window?: number;
-  /** Applied entries after which the log is compacted; Infinity: never (paper §7). Default 1,000. */
+  /**
+   * The number of applied entries between snapshots (paper §7). Infinity disables log compaction.
+   * @defaultValue `1000`
+   */
   readonly snapshotEvery?: number;
-  /** Applied entries that stay in the log all the same, for followers that are a little behind. Default 100. */
+  /**
+   * The number of entries that stay in the log after a snapshot, so that slightly lagging followers can catch up
+   * without one.
+   * @defaultValue `100`
+   */
   readonly keepEntries?: number;
-  /** Characters of a snapshot in one message. Default 4,096. */
+  /**
+   * The maximum size of a snapshot chunk, in characters.
+   * @defaultValue `4096`
+   */
   readonly chunk?: number;
-  /** Client sessions that are kept; then the one used longest ago gives way. Default 1,000. */
+  /**
+   * The maximum number of client sessions. Beyond it, the least recently used session is evicted.
+   * @defaultValue `1000`
+   */
   readonly mostSessions?: number;
-  /** How long a leader waits for an entry to be committed, or a read to be confirmed, before it gives up. Default 1 s. */
+  /**
+   * The maximum time that a leader waits for an entry to be committed or a read to be confirmed.
+   * @defaultValue `'1s'`
+   */
   readonly patience?: Duration;
 }
 
@@ -79,7 +119,7 @@ export const RAFT_OPTIONS: OptionFields<RaftOptions> = {
   patience: true,
 };
 
-/** Options filled in and checked. */
+/** The validated options, with defaults applied. */
 export interface RaftSettings extends ElectionTiming {
   readonly nodes: ReadonlyMap<string, NodeRef<RaftProtocol>>;
   readonly voters: readonly string[];
@@ -87,7 +127,7 @@ export interface RaftSettings extends ElectionTiming {
   readonly checkQuorum: boolean;
   readonly reads: 'read-index' | 'lease' | 'local';
   readonly followerReads: boolean;
-  /** How long after sending an append that a quorum has answered a leader may trust its office. */
+  /** The duration of the leader's lease, measured from sending an append that a quorum acknowledged. */
   readonly lease: Micros;
   readonly keepsVote: boolean;
   readonly batch: number;
@@ -99,7 +139,10 @@ export interface RaftSettings extends ElectionTiming {
   readonly patience: Micros;
 }
 
-/** Throws ConfigError naming the option. */
+/**
+ * Validates the options and applies defaults.
+ * @throws ConfigError if an option is invalid.
+ */
 export function raftSettings(options: RaftOptions): RaftSettings {
   const {
     nodes,
@@ -120,7 +163,11 @@ export function raftSettings(options: RaftOptions): RaftSettings {
   oneOf(reads, ['read-index', 'lease', 'local'], 'raft.reads');
   oneOf(persistence, ['full', 'no-vote'], 'raft.persistence');
   if (reads === 'lease' && !checkQuorum)
-    throw new ConfigError('raft.checkQuorum', checkQuorum, 'true with lease reads: a lease is the loyalty of a quorum');
+    throw new ConfigError(
+      'raft.checkQuorum',
+      checkQuorum,
+      'true with lease reads, which rely on followers not voting while they hear a leader',
+    );
   if (!(driftBoundPpm >= 0 && driftBoundPpm < 1_000_000))
     throw new ConfigError('raft.driftBoundPpm', driftBoundPpm, 'from 0 to 999,999');
   const drift = driftBoundPpm / 1_000_000;
@@ -144,7 +191,7 @@ export function raftSettings(options: RaftOptions): RaftSettings {
   };
 }
 
-/** The node called `id`. */
+/** Returns the node with the given ID. */
 export function nodeNamed({ nodes }: RaftSettings, id: string): NodeRef<RaftProtocol> {
   const node = nodes.get(id);
   if (node === undefined) throw new ConfigError('raft.nodes', id, 'the name of a node of the group');

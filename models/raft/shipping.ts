@@ -1,9 +1,9 @@
 /**
- * The leader's side of log replication (paper §5.3): what to send to whom.
+ * The leader's side of log replication (paper §5.3): deciding what to send to each follower.
  *
- * To a follower whose log is known the leader sends entries without waiting for answers, up to a window of appends (pipelining,
- * dissertation §10.2.1). To one that it does not know it sends one append at a time, and to one that needs entries
- * which are compacted, the snapshot. Heartbeats are appends too: they find out when something was lost on the way.
+ * Once a follower's position is known, the leader pipelines appends up to a window without waiting for responses
+ * (dissertation §10.2.1). Until then, it probes with one append at a time. A follower that needs compacted entries gets
+ * the snapshot. Heartbeats are appends too, so they reveal lost messages.
  */
 import { copyOf } from '../../sim/index.ts';
 import { lastIndex, termAt } from './raft-log.ts';
@@ -11,11 +11,11 @@ import { membersOf } from './configuration.ts';
 import { configurationOf, type Progress, type RaftContext, type RaftState } from './raft-state.ts';
 import { nodeNamed, type RaftSettings } from './settings.ts';
 
-/** On the wire: what surrounds the entries, and an entry. */
+/** The wire size of an append's header and of one entry, in bytes. */
 const HEAD_BYTES = 128;
 const ENTRY_BYTES = 96;
 
-/** What a new leader knows of another member: nothing. */
+/** Returns the initial progress record for a member whose log position is unknown. */
 const unknownProgress = (state: RaftState): Progress => ({
   mode: 'probe',
   next: lastIndex(state.log) + 1,
@@ -27,14 +27,14 @@ const unknownProgress = (state: RaftState): Progress => ({
   sending: null,
 });
 
-/** The leader's books, after the members have changed: new ones are unknown, those who have left are forgotten. */
+/** Adds progress records for new members and deletes those of removed members. */
 export function keepBooks(state: RaftState, ctx: RaftContext): void {
   const members = membersOf(configurationOf(state));
   for (const id of members) if (id !== ctx.self.id) state.peers[id] ??= unknownProgress(state);
   for (const id of Object.keys(state.peers)) if (!members.includes(id)) delete state.peers[id];
 }
 
-/** A new round of heartbeats, with entries where there are any. */
+/** Starts a new round of heartbeats, which carry any pending entries. */
 export function heartbeatAll(state: RaftState, settings: RaftSettings, ctx: RaftContext): void {
   state.round++;
   state.roundWanted = false;
@@ -46,17 +46,20 @@ export function heartbeatAll(state: RaftState, settings: RaftSettings, ctx: Raft
   }
 }
 
-/** Sends each member what it lacks, as far as its window allows. */
+/** Sends each member its missing entries, as far as its window allows. */
 export function shipAll(state: RaftState, settings: RaftSettings, ctx: RaftContext): void {
   for (const id of Object.keys(state.peers)) ship(state, id, settings, ctx);
 }
 
-/** Sends one member what it lacks, as far as its window allows. */
+/** Sends one member its missing entries, as far as its window allows. */
 export function ship(state: RaftState, id: string, settings: RaftSettings, ctx: RaftContext): void {
   while (sendEntries(state, id, false, settings, ctx));
 }
 
-/** One append. `always`: also when there is nothing to send. Returns whether more could be sent at once. */
+/**
+ * Sends one append. With `always`, it is sent even if it has no entries. Returns whether there is more to send
+ * immediately.
+ */
 function sendEntries(state: RaftState, id: string, always: boolean, settings: RaftSettings, ctx: RaftContext): boolean {
   const peer = state.peers[id];
   if (peer === undefined || peer.mode === 'snapshot') return false;
@@ -88,7 +91,7 @@ function sendEntries(state: RaftState, id: string, always: boolean, settings: Ra
   );
   if (peer.mode === 'probe') peer.waiting = true;
   else if (entries.length > 0) {
-    // Taken for granted until an answer says otherwise.
+    // Advance optimistically. A rejection moves `next` back.
     peer.next += entries.length;
     peer.inFlight.push(peer.next - 1);
     return peer.next <= lastIndex(log);
@@ -96,10 +99,10 @@ function sendEntries(state: RaftState, id: string, always: boolean, settings: Ra
   return false;
 }
 
-/** What it needs is compacted: it gets the snapshot (paper §7). */
+/** Starts sending the snapshot to a member that needs compacted entries (paper §7). */
 function beginSnapshot(state: RaftState, id: string, settings: RaftSettings, ctx: RaftContext): void {
   const peer = state.peers[id] as Progress;
-  // A log is compacted after its snapshot only.
+  // This cannot happen, because the log is compacted only after a snapshot.
   if (state.snapshot === null) return;
   ctx.note(`sends ${id} its snapshot up to ${state.snapshot.last.index}`);
   ctx.count('snapshots sent');
@@ -109,7 +112,7 @@ function beginSnapshot(state: RaftState, id: string, settings: RaftSettings, ctx
   sendChunk(state, id, settings, ctx);
 }
 
-/** The part of the snapshot that the member is waiting for. */
+/** Sends the snapshot chunk that the member needs next. */
 export function sendChunk(state: RaftState, id: string, settings: RaftSettings, ctx: RaftContext): void {
   const sending = state.peers[id]?.sending ?? null;
   if (sending === null) return;

@@ -1,17 +1,24 @@
 /**
- * What a server keeps on its disk, and in which order it gets there (paper §5.1, figure 2: term, vote and log are on stable storage
- * before an RPC is answered).
+ * The durable state of a Raft server, and the order in which it is written (paper §5.1, figure 2: term, vote and log
+ * are on stable storage before the server responds to an RPC).
  *
- * - Term and vote: one record in two copies (models/storage/twin-record.ts). When both are damaged, which only rot can do, the server
- *   does not know how it has voted and abstains for good.
- * - The log: records appended to segments by index. An entry that replaces another is appended as well: read in their order,
- *   each record continues the log at its index if it follows from what stands before it, else it is passed over. So nothing
- *   has to be cut off, and any subset of the unsynced records is a log that this server may have.
- * - The mark: with the term stands up to where the log was known to be durable. A log that ends before its mark has rotted:
- *   entries that were confirmed are gone. Such a server votes as if it still had them, and does not stand itself, until a leader
- *   has sent them again. (The mark becomes durable with the flush after the one that it speaks of: rot that hits the very last entries
- *   in between cannot be told from a torn write.)
- * - Snapshots: two places in turn; the log that one replaces goes when it is durable.
+ * The term and vote are one record in two copies (models/storage/twin-record.ts), and the damaged or older copy is
+ * written first. Only disk corruption can damage both. The server then does not know how it voted, and stops
+ * participating permanently.
+ *
+ * The log consists of records appended to segment files by index. An entry that replaces another is appended too.
+ * Recovery reads the records in order and applies each one whose previous term matches the log so far, skipping the
+ * others. Files never need truncating, and any subset of the unsynced records is a valid log.
+ *
+ * A mark, stored with the term, records how far the log was known to be durable. A log that ends before its mark has
+ * lost acknowledged entries to corruption. The server then votes as if it still had them, and does not become a
+ * candidate until a leader has resent them. The mark becomes durable one flush after the entries that it describes, so
+ * corruption of the very last entries is indistinguishable from a torn write.
+ *
+ * Snapshots alternate between two files. The log that a snapshot replaces is deleted once it is durable.
+ *
+ * This log layout is frozen: stored repros from release 0.1.0 depend on its digests. New models should use `Journal`
+ * (storage/journal.ts) or `LogFile` (storage/log-file.ts).
  */
 import type { DiskView, Flow } from '../../sim/index.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
@@ -24,7 +31,7 @@ import type { RaftContext, RaftState, Snapshot } from './raft-state.ts';
 import type { RaftSettings } from './settings.ts';
 
 const BALLOTS = ['ballot-a', 'ballot-b'] as const;
-/** Entries by index in one file. */
+/** The number of log indexes per segment file. */
 const SEGMENT = 128;
 
 interface Ballot {
@@ -44,7 +51,10 @@ function writeBallot(state: RaftState, ballot: Omit<Ballot, 'serial'>, keepsVote
   state.serial = serial;
 }
 
-/** Writes term and vote, then takes them over. Durable after the next fsync. Throws CallError when the disk is full. */
+/**
+ * Writes the term and vote to disk, then updates the in-memory state. They are durable after the next fsync.
+ * @throws CallError if the disk is full.
+ */
 export function enterTerm(
   state: RaftState,
   term: number,
@@ -59,15 +69,16 @@ export function enterTerm(
 }
 
 /**
- * Puts an entry at its place in the log; what stood there and after it is gone. Throws CallError when the disk is full.
- * The entry is at most one beyond the end.
+ * Writes an entry at its index, discarding any entries from that index onwards. The index must be at most one past the
+ * end of the log.
+ * @throws CallError if the disk is full.
  */
 export function writeEntry(state: RaftState, entry: LogEntry, ctx: RaftContext): void {
   const { log, configurations, durable } = state;
   ctx.disk.append(segmentFile(segmentOf(entry.index)), entry);
   const kept = entry.index - log.base.index - 1;
   if (kept < log.entries.length) {
-    ctx.note(`cuts its log from ${lastIndex(log)} to ${entry.index - 1}`);
+    ctx.note(`truncates its log from ${lastIndex(log)} to ${entry.index - 1}`);
     log.entries.length = kept;
     durable.lastIndex = Math.min(durable.lastIndex, entry.index - 1);
     while ((configurations.at(-1)?.index ?? 0) >= entry.index && configurations.length > 1) configurations.pop();
@@ -78,11 +89,14 @@ export function writeEntry(state: RaftState, entry: LogEntry, ctx: RaftContext):
   configurations.push({ index: entry.index, voters, outgoing, learners });
 }
 
-/** The end of the log by which this server votes: the one it has, or the one it has lost. */
+/**
+ * Returns the log position that this server uses in elections: the end of its log, or the former end if it has lost
+ * entries.
+ */
 export const votingPlace = ({ log, lost }: RaftState): Place =>
   lost !== null && !upToDate(lastPlace(log), lost) ? lost : lastPlace(log);
 
-/** Waits until everything written so far is on disk; a server whose disk has failed takes part in nothing more. */
+/** Waits until all writes so far are durable. If the fsync fails, the server stops participating. */
 export function* onDisk(settings: RaftSettings, ctx: RaftContext): Flow {
   const { term, votedFor, log } = ctx.state;
   const last = lastPlace(log);
@@ -92,7 +106,7 @@ export function* onDisk(settings: RaftSettings, ctx: RaftContext): Flow {
   ctx.update((state) => settle(state, { term, votedFor, last }, settings, ctx));
 }
 
-/** Takes no part any more. */
+/** Stops participating in the protocol. */
 export function stop(state: RaftState, why: string, ctx: RaftContext): void {
   ctx.note(`stops: ${why}`);
   ctx.cancelTimer('election');
@@ -108,7 +122,7 @@ interface Written {
   readonly last: Place;
 }
 
-/** Notes what is durable now. */
+/** Records which state is now durable. */
 function settle(state: RaftState, { term, votedFor, last }: Written, settings: RaftSettings, ctx: RaftContext): void {
   const { durable, log } = state;
   if (term >= durable.term) {
@@ -118,19 +132,19 @@ function settle(state: RaftState, { term, votedFor, last }: Written, settings: R
   if (last.index > durable.lastIndex && termAt(log, last.index) === last.term) durable.lastIndex = last.index;
   const durableTerm = termAt(log, durable.lastIndex) ?? 0;
   if (state.lost !== null && upToDate({ index: durable.lastIndex, term: durableTerm }, state.lost)) {
-    ctx.note('has all the entries again that its disk had lost');
+    ctx.note('has recovered all the entries that its disk lost');
     state.lost = null;
   }
   mark(state, settings, ctx);
 }
 
-/** Writes down up to where the log is durable, unless the disk knows. */
+/** Writes the mark that records how far the log is durable, if it has changed. */
 function mark(state: RaftState, { keepsVote }: RaftSettings, ctx: RaftContext): void {
   const { durable, log, marked, lost } = state;
   const term = termAt(log, durable.lastIndex);
   if (lost !== null || term === undefined || (marked.index === durable.lastIndex && marked.term === term)) return;
   const place = { index: durable.lastIndex, term };
-  // On a full disk the mark stays behind, which hides rot and harms nothing else.
+  // If the disk is full, the mark lags behind. That can hide corruption, but does no other harm.
   unlessDiskFull(() => {
     writeBallot(state, { term: state.term, votedFor: state.votedFor, marked: place }, keepsVote, ctx);
     state.marked = place;
@@ -139,13 +153,16 @@ function mark(state: RaftState, { keepsVote }: RaftSettings, ctx: RaftContext): 
 
 const reach = ({ last }: Snapshot): number => last.index;
 
-/** Writes a snapshot into the place of the older one. Throws CallError when the disk is full. */
+/**
+ * Writes a snapshot over the older of the two.
+ * @throws CallError if the disk is full.
+ */
 export function writeSnapshot(state: RaftState, snapshot: Snapshot, ctx: RaftContext): void {
   writeInTurn(ctx, snapshot, reach);
   state.writingSnapshot = true;
 }
 
-/** Forgets the log up to `index`, which a durable snapshot covers. */
+/** Discards the log up to `index`, which a durable snapshot must cover. */
 export function compactTo(state: RaftState, index: number, ctx: RaftContext): void {
   const { log, durable } = state;
   const term = termAt(log, index);
@@ -157,7 +174,7 @@ export function compactTo(state: RaftState, index: number, ctx: RaftContext): vo
   forgetConfigurations(state, index);
 }
 
-/** Replaces the whole log by a durable snapshot. */
+/** Replaces the whole log with a durable snapshot. */
 export function restartLog(state: RaftState, { last, configuration }: Snapshot, ctx: RaftContext): void {
   const { log } = state;
   for (let k = Math.max(0, segmentOf(log.base.index)); k <= segmentOf(lastIndex(log)); k++)
@@ -168,23 +185,25 @@ export function restartLog(state: RaftState, { last, configuration }: Snapshot, 
   state.durable.lastIndex = last.index;
 }
 
-/** Of the configurations up to `index` the last one is enough. */
+/** Discards all but the last of the configurations up to `index`. */
 function forgetConfigurations(state: RaftState, index: number): void {
   while ((state.configurations[1]?.index ?? Infinity) <= index) state.configurations.shift();
 }
 
-// ── What recovery finds ─────────────────────────────────────────────────────────────────────────────────────────────
+// Recovery
 
-/** Which copy of term and vote to write first. */
+/** Returns which copy of the term-and-vote record to write first. */
 export const copyToWriteFirst = (disk: DiskView): 0 | 1 => firstCopyOf(disk, BALLOTS);
 
-/** The record of term and vote; `none` when there never was one, `damaged` when both copies are unreadable. */
+/**
+ * Reads the term-and-vote record. Returns `none` if there never was one, and `damaged` if both copies are unreadable.
+ */
 export const readBallot = (disk: DiskView): Ballot | 'none' | 'damaged' => readTwin(disk, BALLOTS);
 
-/** The later of the readable snapshots. */
+/** Returns the latest readable snapshot. */
 export const readSnapshot = (disk: DiskView): Snapshot | null => latestSnapshot(disk, reach);
 
-/** The log that continues the snapshot. */
+/** Reads the log entries that follow the snapshot. */
 export function readLog(disk: DiskView, snapshot: Snapshot | null, ctx: RaftContext): RaftLog {
   const { index: base, term } = snapshot?.last ?? { index: 0, term: 0 };
   const log: RaftLog = { base: { index: base, term }, entries: [] };
@@ -200,12 +219,12 @@ export function readLog(disk: DiskView, snapshot: Snapshot | null, ctx: RaftCont
     }
   }
   dropDamage(disk, ctx);
-  // What a crash had kept of the part that the snapshot covers.
+  // Delete segments that the snapshot covers but that a crash left behind.
   for (let k = first - 1; k >= 0 && disk.log(segmentFile(k)).length > 0; k--) ctx.disk.remove(segmentFile(k));
   return log;
 }
 
-/** What is appended behind a damaged record could not be read again. */
+/** Truncates files at their first damaged record, because anything appended after it would be unreadable. */
 function dropDamage(disk: DiskView, ctx: RaftContext): void {
   for (const name of disk.damage()) {
     const at = name.indexOf('[');
@@ -215,7 +234,7 @@ function dropDamage(disk: DiskView, ctx: RaftContext): void {
   }
 }
 
-/** The configurations that the log has brought, after the one that holds at its base. */
+/** Returns the configuration at the log's base, followed by those in the log. */
 export function configurationsIn(
   log: RaftLog,
   first: RaftState['configurations'][number],

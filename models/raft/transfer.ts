@@ -1,4 +1,4 @@
-/** Handing the leadership over (dissertation §3.10). */
+/** Leadership transfer (dissertation §3.10). */
 import { reject, type Flow } from '../../sim/index.ts';
 import { mustLead } from '../replication/must-lead.ts';
 import { isVoter } from './configuration.ts';
@@ -10,8 +10,9 @@ import { shipAll } from './shipping.ts';
 import { until } from './waiting.ts';
 
 /**
- * The leader takes no more updates, brings `to` up to date and tells it to stand. If that does not succeed within an election
- * timeout, it goes on as leader. Answers with the new leader's term, as far as it knows it.
+ * Transfers leadership. The leader stops accepting updates, brings `to` up to date and tells it to start an election.
+ * If that takes longer than an election timeout, it continues as leader. Returns the new term, as far as this server
+ * knows it.
  */
 export function* transfer(
   { to }: { readonly to: string },
@@ -32,7 +33,7 @@ export function* transfer(
   try {
     yield* until({ term, effect: false }, patient, ctx, ({ peers, log }) => peers[to]?.matched === lastIndex(log));
     ctx.update((state) => {
-      // From here on another may be elected at any time.
+      // From now on, another leader can be elected at any time.
       state.leaseVoid = true;
       state.leaseUntil = leaseEnd(state, settings, ctx);
       ctx.send(nodeNamed(settings, to), 'timeoutNow', { from: ctx.self.id, term });

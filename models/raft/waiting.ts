@@ -1,19 +1,19 @@
-/** How requests wait on a leader. */
+/** Lets a request wait for progress on the leader. */
 import { reject, type Flow } from '../../sim/index.ts';
 import { untilSignalled } from '../base/wait-for-signal.ts';
 import type { RaftContext, RaftState } from './raft-state.ts';
 import { PROGRESS } from './roles.ts';
 import type { RaftSettings } from './settings.ts';
 
-/** What a request has set in motion, and where. */
+/** Describes a request that is in progress. */
 export interface Begun {
-  /** The term in which this server must go on leading; null: any server in any role will do. */
+  /** The term in which this server must remain leader, or null if its role does not matter. */
   readonly term: number | null;
-  /** Something may come of it although it is refused. */
+  /** True if the request may take effect even though it is rejected. */
   readonly effect: boolean;
 }
 
-/** Waits until `reached`. Refuses when the office ends or patience runs out. */
+/** Waits until `reached` is true. Rejects the request if leadership ends or the maximum wait is exceeded. */
 export function* until(
   { term, effect }: Begun,
   { patience }: RaftSettings,

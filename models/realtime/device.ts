@@ -1,15 +1,16 @@
 /**
- * A device that wants to hear of everything on its channel at once. Four ways, by `by`:
+ * A client device that receives the messages of its channel in real time.
  *
- * - `polling`: asks every so often;
- * - `long-polling`: asks, and is answered when there is something, or after `hold`;
- * - `events`: one connection on which the server talks (server-sent events); it comes back after `reconnect.first`, always the same;
- * - `websocket`: the same, and the device says what it has heard, so that the server can tell a slow one.
+ * The option `by` selects one of four transports. `polling` sends a request at a fixed interval. `long-polling` sends a
+ * request that the server holds until there is a message or `hold` has passed. `events` uses server-sent events, and
+ * reconnects after the constant delay `reconnect.first`. `websocket` also acknowledges messages, so that the server can
+ * detect a slow consumer.
  *
- * It says up to where it has heard, and goes on from there. Without `resumes` it gets what comes while it listens, and never learns of the rest. The longest
- * silence that it bears is a ping's interval and time limit: a dead connection is noticed after 20 to 45 s with Socket.IO's defaults.
- *
- * What it has heard is lost in a crash, unless it `keeps` it: then it goes on from what is on its disk, and hears again what is not.
+ * The device sends its last position and resumes from there. With `resumes: false`, it receives only messages that
+ * arrive while it is connected and never learns of the others. Its idle timeout should be the ping interval plus the
+ * ping timeout. With Socket.IO's defaults, a dead connection is detected after 20 to 45 s. A crash loses the received
+ * messages, unless the device is `durable`. It then resumes from the position on its disk, and receives later messages
+ * again.
  */
 import {
   CallError,
@@ -45,45 +46,94 @@ import { Receipts, type ReceiptOptions } from './receipts.ts';
 const WAYS = ['polling', 'long-polling', 'events', 'websocket'] as const;
 
 export interface ReconnectOptions {
-  /** The first wait. Default 1 s; 3 s for `events`. */
+  /**
+   * The delay before the first reconnection attempt.
+   * @defaultValue `'1s'`, or `'3s'` for `events`.
+   */
   readonly first?: Duration;
-  /** Waits double up to this. Default 5 s. */
+  /**
+   * The upper limit of the delay, which doubles after each failed attempt.
+   * @defaultValue `'5s'`, or `first` for `events`.
+   */
   readonly most?: Duration;
-  /** Each wait is longer or shorter by up to this share of itself, 0…1. Default 0.5. */
+  /**
+   * The jitter, from 0 to 1: each delay varies by up to this fraction in either direction.
+   * @defaultValue `0.5`, or `0` for `events`.
+   */
   readonly spread?: number;
 }
 
 export interface DeviceOptions {
-  /** Tried one after the other. */
+  /** The gateways to connect to. After a failure, the device tries the next one. */
   readonly gateways: readonly NodeRef<PushGatewayProtocol>[];
-  /** The name of one, or of several. */
+  /** The channel or channels to subscribe to. */
   readonly channel: Channels;
-  /** Default `websocket`. */
+  /**
+   * The transport: polling, long polling, server-sent events or a WebSocket.
+   * @defaultValue `'websocket'`
+   */
   readonly by?: (typeof WAYS)[number];
-  /** Default true. */
+  /**
+   * Whether the device resumes from its last position after reconnecting. If false, it misses messages sent while it
+   * was disconnected.
+   * @defaultValue `true`
+   */
   readonly resumes?: boolean;
-  /** The first message that it wants when it has heard none. Default `next`. */
+  /**
+   * Where a device without a position starts: at the channel's `first` message or at the `next` new one.
+   * @defaultValue `'next'`
+   */
   readonly begins?: 'first' | 'next';
-  /** What it has heard is on its disk. Default false. */
+  /**
+   * Whether the device stores received messages and its position on disk, so that they survive a crash.
+   * @defaultValue `false`
+   */
   readonly keeps?: boolean;
-  /** What it tells of the messages that it has heard. Default nothing. */
+  /**
+   * The delivery or read receipts that the device sends for received messages.
+   * @defaultValue None.
+   */
   readonly receipts?: readonly ReceiptOptions[];
-  /** Between an answer and the next question. Default 0 for long polling, 5 s for polling. */
+  /**
+   * The pause between a response and the next poll.
+   * @defaultValue `'5s'` for polling, `0` for long polling.
+   */
   readonly pollInterval?: Duration;
-  /** How long a long poll may wait. Default 30 s. */
+  /**
+   * The maximum time for which the server may hold a long poll.
+   * @defaultValue `'30s'`
+   */
   readonly hold?: Duration;
-  /** How long a connection may take to be there, above 0. Default 20 s. */
+  /**
+   * The maximum time to establish a connection. It must be above 0.
+   * @defaultValue `'20s'`
+   */
   readonly connectTimeout?: Duration;
-  /** The longest silence, above 0. Default 45 s. */
+  /**
+   * The idle timeout: the device reconnects after this long without a message or ping. It must be above 0.
+   * @defaultValue `'45s'`
+   */
   readonly silence?: Duration;
   readonly reconnect?: ReconnectOptions;
-  /** It begins at any moment of this span after its boot. Default 0: at once. */
+  /**
+   * The device first connects at a random time within this period after it boots.
+   * @defaultValue `0`
+   */
   readonly startsWithin?: Duration;
-  /** It hangs up so long after its boot, above 0, and is away from then on. Default: it stays. */
+  /**
+   * The time after boot at which the device disconnects permanently. It must be above 0.
+   * @defaultValue It stays connected.
+   */
   readonly staysFor?: Duration;
-  /** CPU work of a message. Default none. */
+  /**
+   * The CPU time to process one message.
+   * @defaultValue None.
+   */
   readonly service?: Distribution;
-  /** Default `device`. */
+  /**
+   * The role of the node.
+   * @defaultValue `'device'`
+   */
   readonly role?: string;
 }
 
@@ -108,28 +158,28 @@ const OPTIONS: OptionFields<DeviceOptions> = {
 const RECONNECT: OptionFields<ReconnectOptions> = { first: true, most: true, spread: true };
 
 export interface DeviceState {
-  /** Names of the messages that it has heard, in their order. */
+  /** The IDs of the received messages, in order. */
   heard: string[];
-  /** What has come and waits for its turn. */
+  /** The events that have arrived and are waiting to be processed. */
   inbox: LiveEvent[];
-  /** Up to where it has heard; undefined: nowhere yet. */
+  /** The position of the last received message, or undefined if there is none yet. */
   position: number | undefined;
-  /** Of its connections: the last one. */
+  /** The number of the latest connection attempt. */
   attempt: number;
   isConnected: boolean;
-  /** Index of the gateway that it turns to. */
+  /** The index of the gateway in use. */
   gateway: number;
-  /** Connections in a row that have come to nothing. */
+  /** The number of consecutive failed connection attempts. */
   failures: number;
-  /** When the last word came. */
+  /** The time of the last event from the gateway. */
   heardAt: Micros;
-  /** Records on its disk, if it keeps any. */
+  /** The number of records on disk, if the device is durable. */
   kept?: number;
 }
 
-/** What was heard at once. */
+/** One batch of received messages on disk. */
 interface HeardRecord {
-  /** Place in the log: behind a gap nothing can be trusted. */
+  /** The record's position in the log. Records after a gap are ignored. */
   readonly n: number;
   readonly heard: readonly string[];
   readonly position: number;
@@ -139,7 +189,12 @@ const LOG = numberedFile<HeardRecord>('heard');
 
 type DeviceContext = Context<DeviceState>;
 
-/** The actor. Counters: messages, polls, connections, reconnects, anew. Throws ConfigError. */
+/**
+ * Creates a client device that receives messages by polling, long polling, server-sent events or WebSocket, and
+ * reconnects with backoff. Its counters are `messages`, `polls`, `connections`, `reconnects` and `anew` (resyncs after
+ * missed messages).
+ * @throws ConfigError if an option is invalid.
+ */
 export function device(options: DeviceOptions): Actor<DeviceState, DeviceProtocol> {
   checkOptions(options, OPTIONS, 'device');
   const ear = new Ear(options);
@@ -165,7 +220,7 @@ export function device(options: DeviceOptions): Actor<DeviceState, DeviceProtoco
   });
 }
 
-/** Holds options only. */
+/** The behaviour of a device. It holds only configuration and no mutable state. */
 class Ear {
   readonly receipts: readonly Receipts[];
   private readonly options: DeviceOptions;
@@ -200,13 +255,13 @@ class Ear {
     this.service = service === undefined ? undefined : compile(service, 'device.service');
   }
 
-  /** Listens for so long, and hangs up. */
+  /** Listens for the given time, then disconnects. */
   *leaves(after: Micros, ctx: DeviceContext): Flow {
     yield* ctx.race([this.listens(ctx), ctx.sleep(after)]);
     const { gateway, attempt } = ctx.state;
     const to = this.options.gateways[gateway] as NodeRef<PushGatewayProtocol>;
     ctx.send(to, 'close', { device: ctx.self.id, attempt });
-    // What is still under way is for nobody.
+    // Advancing the attempt number discards events that are still in flight.
     ctx.update((state) => void Object.assign(state, { isConnected: false, attempt: attempt + 1 }));
   }
 
@@ -225,7 +280,10 @@ class Ear {
     };
   }
 
-  /** Gateways may still hold connections of its former life: theirs have other numbers. */
+  /**
+   * Recovers after a crash. Gateways may still hold connections from before it, so new connections get different
+   * attempt numbers.
+   */
   recovered(disk: DiskView, ctx: DeviceContext): DeviceState {
     const state = this.initial(ctx, ctx.clock.monotonic);
     if (state.kept === undefined) return state;
@@ -253,7 +311,7 @@ class Ear {
         if (!(error instanceof CallError)) throw error;
       }
       const failures = ctx.update((state) => {
-        // One that was there is lost; the next one is the first attempt.
+        // Losing an established connection resets the backoff.
         state.failures = state.isConnected && !isPolling ? 0 : state.failures + 1;
         state.isConnected = false;
         state.gateway = (state.gateway + 1) % this.options.gateways.length;
@@ -264,7 +322,7 @@ class Ear {
     }
   }
 
-  /** As Socket.IO reckons: doubled, spread, and then cut. */
+  /** Returns the reconnection delay as Socket.IO calculates it: double, add jitter, then cap. */
   private wait(failures: number, { random }: DeviceContext): Micros {
     let doubled = this.first;
     for (let i = 0; i < Math.min(failures, 20); i++) doubled *= 2;
@@ -285,7 +343,7 @@ class Ear {
     yield* this.hear({ ...answer, after: request.after ?? 0, attempt: ctx.state.attempt }, ctx);
   }
 
-  /** Until the connection ends. It has come to nothing when nobody has said a word on it. */
+  /** Opens a connection and waits until it ends. The attempt counts as failed if no event arrived on it. */
   private *connect(gateway: NodeRef<PushGatewayProtocol>, ctx: DeviceContext): Flow {
     const { channel } = this.options;
     ctx.count('connections');
@@ -315,11 +373,11 @@ class Ear {
     }
   }
 
-  /** One event after the other. */
+  /** Processes events one at a time, in order. */
   *reads(ctx: DeviceContext): Flow {
     for (;;) {
       const event = ctx.update(({ inbox, position, attempt }) => {
-        // Whatever lies before it is still to come, unless it is of a connection that has ended.
+        // An event waits for its predecessors, unless it belongs to a closed connection.
         const next = inbox.findIndex((one) => one.attempt !== attempt || one.after <= (position ?? one.after));
         return next < 0 ? undefined : copyOf(inbox.splice(next, 1)[0]);
       });
@@ -331,7 +389,7 @@ class Ear {
   private *hear({ messages, position, attempt }: LiveEvent, ctx: DeviceContext): Flow {
     const { service } = this;
     if (service !== undefined) for (const _message of messages) yield* ctx.work(service.sample(ctx.random));
-    // It may have come back meanwhile, and hears the same again.
+    // The device may have reconnected in the meantime, in which case it receives these messages again.
     if (attempt !== ctx.state.attempt) return;
     const news = messages.filter((message) => message.position > (ctx.state.position ?? 0));
     const heard = news.map(({ id }) => id);
@@ -348,7 +406,10 @@ class Ear {
     if (this.by === 'websocket') ctx.send(gateway, 'heard', { device: ctx.self.id, attempt, position });
   }
 
-  /** What the disk does not take leaves a gap: after a crash the device hears it again, with everything behind it. */
+  /**
+   * Stores received messages. A failed write leaves a gap, so after a crash the device receives that batch and all
+   * later ones again.
+   */
   private *keep(heard: readonly string[], ctx: DeviceContext): Flow {
     const n = ctx.update((state) => (state.kept = (state.kept ?? 0) + 1)) - 1;
     try {

@@ -1,9 +1,10 @@
 /**
- * Who is connected where. Gateways say whom they have, each connection when it is there and all of them every so often, and the directory believes that for a while: what
- * a gateway has said that died is over by itself.
+ * A presence directory that tracks which gateway each device is connected to.
  *
- * A device that has moved may be known twice, until its old gateway notices. The connection that came last counts, and the end of another one takes nothing from it.
- * A directory that restarts knows everybody again when all gateways have spoken.
+ * Gateways report each new connection immediately, and all their connections periodically. Entries have a TTL, so those
+ * of a crashed gateway expire by themselves. A device that has moved can have two entries until its old gateway
+ * notices. The newest connection wins, and closing an older one does not affect it. A restarted directory is complete
+ * again once every gateway has reported.
  */
 import { checkOptions, copyOf, defineActor, parsePeriod, reject, s } from '../../sim/index.ts';
 import type { Actor, Duration, Micros, NodeRef, OptionFields } from '../../sim/index.ts';
@@ -12,26 +13,34 @@ import { isOn, type Channels } from './live-messages.ts';
 
 export interface HeldConnection {
   readonly device: string;
-  /** Tells the connections of a device apart; a later one has a higher number. */
+  /** The number of the device's connection attempt. Later connections have higher numbers. */
   readonly attempt: number;
   readonly channel: Channels;
 }
 
 export interface ConnectionDirectoryProtocol extends ComponentProtocol {
-  /** They are there, or still there. */
+  /** Registers connections or renews their TTL. */
   holds(report: { readonly gateway: NodeRef; readonly connections: readonly HeldConnection[] }): void;
-  /** It has ended. */
+  /** Reports that a connection has closed. */
   gone(report: { readonly gateway: NodeRef; readonly device: string; readonly attempt: number }): void;
-  /** Where a device is connected, the newest connection first; none: it is away. */
+  /**
+   * Returns the gateways that a device is connected to, newest connection first. The list is empty if it is offline.
+   */
   where(question: { readonly device: string }): readonly NodeRef[];
-  /** Devices that are connected to a channel, wherever. */
+  /** Returns the devices that are subscribed to a channel on any gateway. */
   present(question: { readonly channel: string }): readonly string[];
 }
 
 export interface ConnectionDirectoryOptions {
-  /** How long it believes what a gateway has said, above 0. Default 10 s. */
+  /**
+   * The time for which a reported connection stays valid without being renewed. It must be above 0.
+   * @defaultValue `'10s'`
+   */
   readonly expires?: Duration;
-  /** Default `directory`. */
+  /**
+   * The role of the node.
+   * @defaultValue `'directory'`
+   */
   readonly role?: string;
 }
 
@@ -43,18 +52,25 @@ interface Known extends HeldConnection {
 }
 
 export interface ConnectionDirectoryState {
-  /** By device. */
+  /** The known connections, by device. */
   connections: Map<string, Known[]>;
 }
 
 const isSame = (one: Known, gateway: NodeRef, attempt: number): boolean =>
   one.gateway.id === gateway.id && one.attempt === attempt;
 
-/** The connections of a device that it believes in, the newest first: a gateway that has lost one may be the last to speak of it. */
+/**
+ * Returns a device's unexpired connections, newest first. They are ordered by attempt number, because a stale gateway
+ * may be the last to report.
+ */
 export const connectionsOf = (state: ConnectionDirectoryState, device: string, now: Micros): readonly Known[] =>
   (state.connections.get(device) ?? []).filter(({ until }) => now < until).toSorted((a, b) => b.attempt - a.attempt);
 
-/** The actor: a device's name is a key under which its gateway can be read. Throws ConfigError. */
+/**
+ * Creates a presence directory that maps devices to their gateways. A `read` request with a device's name as the key
+ * returns its gateway.
+ * @throws ConfigError if an option is invalid.
+ */
 export function connectionDirectory(
   options: ConnectionDirectoryOptions = {},
 ): Actor<ConnectionDirectoryState, ConnectionDirectoryProtocol> {

@@ -1,5 +1,11 @@
 /**
- * Live delivery: a feed of messages, gateways that hold connections, and devices that poll, wait, or listen.
+ * Real-time message delivery by polling, long polling, server-sent events or WebSockets. A `messageFeed` stores
+ * messages, each `pushGateway` holds connections, each `device` receives messages, and a `connectionDirectory` tracks
+ * presence across gateways. The models cover resuming from a position, heartbeats, slow consumers, rejected handshakes,
+ * connection draining, durable devices and receipts. An acknowledged message is delivered exactly once and in order to
+ * every device that reconnects in time, even if gateways fail. A device that has missed more than the retained history
+ * is told so. The models follow Socket.IO's defaults, the HTML standard (`Last-Event-ID`) and Matrix's receipts. There
+ * is only one feed and one directory, and no upgrade from polling.
  *
  * @module orrery/models/realtime
  */

@@ -1,34 +1,40 @@
-/** What is delivered live: messages with positions, the last of which are remembered for those who were away. */
+/** Real-time messages and their positions. The most recent messages are retained for devices that reconnect. */
 import type { Micros } from '../../sim/index.ts';
 
 export interface LiveMessage {
-  /** 1, 2, … over all channels, in the order in which they were posted. */
+  /** The position in posting order across all channels, starting at 1. */
   readonly position: number;
   readonly channel: string;
-  /** Names it for ever. */
+  /** The permanent, unique ID of the message. */
   readonly id: string;
 }
 
-/** One, or several that somebody follows at once. */
+/** One channel, or several that are subscribed to together. */
 export type Channels = string | readonly string[];
 
 export const isOn = (channels: Channels, channel: string): boolean =>
   typeof channels === 'string' ? channels === channel : channels.includes(channel);
 
 export interface PollRequest {
-  /** Up to where the caller has heard; absent: it wants what comes from now on. */
+  /** The last position that the caller has received. If absent, the caller gets only new messages. */
   readonly after?: number;
-  /** Of these alone. Default: all. */
+  /**
+   * The channels to return messages from.
+   * @defaultValue All channels.
+   */
   readonly channel?: Channels;
-  /** How long an answer may wait for a message. Default 0: polling; above that, long polling. */
+  /**
+   * The maximum time to wait for a message, in microseconds. A value above 0 makes this a long poll.
+   * @defaultValue `0`
+   */
   readonly hold?: Micros;
 }
 
 export interface Polled {
   readonly messages: readonly LiveMessage[];
-  /** Up to where the caller has heard now. */
+  /** The caller's new position. */
   readonly position: number;
-  /** So much was forgotten that there may be a hole before these messages: whoever asks has to start anew. */
+  /** True if messages before these have been dropped from the history, so the caller may have a gap and must resync. */
   readonly anew: boolean;
 }
 
@@ -36,10 +42,10 @@ export interface PollProtocol {
   poll(request: PollRequest): Polled;
 }
 
-/** The end of a sequence. */
+/** The most recent messages of the feed. */
 export interface Tail {
   messages: LiveMessage[];
-  /** Position of the last message that there has been. */
+  /** The position of the latest message. */
   last: number;
 }
 
@@ -51,10 +57,10 @@ export function addTo(tail: Tail, message: LiveMessage, remembers: number): void
   if (tail.messages.length > remembers) tail.messages.shift();
 }
 
-/** What has come after a position. */
+/** Returns the messages after a position. */
 export function since({ messages, last }: Tail, after = last, channel?: Channels): Polled {
   const first = (messages[0]?.position ?? last + 1) - 1;
-  // Positions have no gaps: so many from the end are new.
+  // Positions are contiguous, so the new messages are the last `last - after` entries.
   const news = last > after ? messages.slice(Math.max(0, messages.length - (last - after))) : [];
   const own = channel === undefined ? news : news.filter((message) => isOn(channel, message.channel));
   return { messages: own.map((message) => ({ ...message })), position: Math.max(last, after), anew: after < first };

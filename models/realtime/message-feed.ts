@@ -1,6 +1,7 @@
 /**
- * Where live messages are posted: each is on disk before that is answered, and has a position. Gateways, and whoever likes, ask for what has come since theirs.
- * A message that is posted again under its name is the same message.
+ * The feed to which real-time messages are posted. Each message gets a position and is durable before it is
+ * acknowledged. Gateways and other clients poll for messages after their last position. Posts are deduplicated by
+ * idempotency key.
  */
 import { checkOptions, defineActor, reject, wholeNumber } from '../../sim/index.ts';
 import type { Actor, Context, Flow, OptionFields } from '../../sim/index.ts';
@@ -11,9 +12,15 @@ import { addTo, noMessages, since, type LiveMessage, type PollProtocol, type Tai
 import { whenThereAre } from './polling.ts';
 
 export interface MessageFeedOptions {
-  /** Messages that it can tell again, at least 1. Default 10,000. */
+  /**
+   * The number of recent messages that are retained for replay, at least 1.
+   * @defaultValue `10000`
+   */
   readonly remembers?: number;
-  /** Default `feed`. */
+  /**
+   * The role of the node.
+   * @defaultValue `'feed'`
+   */
   readonly role?: string;
 }
 
@@ -22,14 +29,18 @@ const OPTIONS: OptionFields<MessageFeedOptions> = { remembers: true, role: true 
 export interface MessageFeedState {
   tail: Tail;
   known: Set<string>;
-  /** What is on disk: nobody is told of what is behind that. */
+  /** The messages that are durable. Only these are delivered. */
   durable: Tail;
   broken: boolean;
 }
 
 export type MessageFeedProtocol = ComponentProtocol & PollProtocol;
 
-/** The actor: `do` posts a message to the channel that is its key. Counters: posted. Throws ConfigError. */
+/**
+ * Creates a durable, ordered message feed for push gateways. A `do` request posts a message to the channel named by its
+ * key. Its counter is `posted`.
+ * @throws ConfigError if an option is invalid.
+ */
 export function messageFeed(options: MessageFeedOptions = {}): Actor<MessageFeedState, MessageFeedProtocol> {
   checkOptions(options, OPTIONS, 'messageFeed');
   const remembers = wholeNumber(options.remembers ?? 10_000, 'messageFeed.remembers');
@@ -49,7 +60,7 @@ export function messageFeed(options: MessageFeedOptions = {}): Actor<MessageFeed
   function* post(asked: ComponentRequest, ctx: Context<MessageFeedState>): Flow<ComponentResponse> {
     const { op, key = '', operation = ownName(ctx) } = asked;
     if (op !== 'do') throw reject('not-a-message', 'a feed is asked to do something: to deliver it');
-    // What others write while this one waits for the disk is not on it yet.
+    // Remember this post's position, because messages that are appended during its sync are not durable yet.
     let written = 0;
     yield* journal.perform(ctx, ({ tail, known }) => {
       const isNew = !known.has(operation);

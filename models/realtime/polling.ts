@@ -1,9 +1,9 @@
-/** Answers to those who ask for messages: at once, or when there are some. */
+/** Serves polls and long polls. */
 import type { Context, Flow } from '../../sim/index.ts';
 import { signalWithin } from '../base/wait-for-signal.ts';
 import type { PollRequest, Polled } from './live-messages.ts';
 
-/** Looks again whenever the node signals `message`, until there is something to tell, or the time is over. */
+/** Calls `look` each time the node signals `message`, until it finds messages or a gap, or `hold` has passed. */
 export function* whenThereAre<S>(
   { after, hold = 0 }: PollRequest,
   ctx: Context<S>,

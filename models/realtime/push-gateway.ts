@@ -1,12 +1,16 @@
 /**
- * Holds the connections of many devices, and sends them what is posted to their channels. It follows the feed, and remembers enough of it to go on where a device
- * has left off, on this gateway or on another; if it does not, it says so instead of leaving a hole.
+ * A gateway that holds the connections of many devices and pushes their channels' messages to them.
  *
- * A connection costs a handshake, which is work. When all devices of a lost gateway come at once, those at the end of the queue give up before it is their turn, and
- * come again: the work is done for nobody, and the gateway is as lost as the first. `admits` refuses what would queue for too long, which costs nothing.
+ * It follows the feed and retains recent messages, so a device can resume on this or any other gateway. If the history
+ * is too short, it tells the device instead of leaving a gap.
  *
- * Gateways and devices talk over connections: the links between them are streams. A device that hears too slowly loses its connection, not the gateway its memory; what it
- * has missed before it came is sent as fast as it hears. `drain` sends everybody away little by little.
+ * Each connection starts with a handshake, which costs CPU time. When all devices of a failed gateway reconnect at once
+ * (a reconnect storm), those at the back of the queue time out and retry. Their handshakes are wasted work, and this
+ * gateway becomes unavailable too. `maxHandshakes` prevents that by rejecting excess handshakes at no cost.
+ *
+ * Links between gateways and devices must be streams. A slow consumer is disconnected, so that it cannot exhaust the
+ * gateway's memory. Messages from before it connected are sent only as fast as it acknowledges them (backpressure).
+ * `drain` closes all connections gradually.
  */
 import {
   CallError,
@@ -48,66 +52,100 @@ import {
 import { whenThereAre } from './polling.ts';
 
 export interface DeviceProtocol {
-  /** The first one says that the connection is there; one without messages is a ping. */
+  /** Delivers messages. The first event confirms the connection, and an event without messages is a ping. */
   event(payload: LiveEvent): void;
 }
 
 export interface LiveEvent {
   readonly attempt: number;
   readonly messages: readonly LiveMessage[];
-  /** These are all messages of its channels behind `after` and up to `position`. A device that is slow may be told of them in another order. */
+  /**
+   * The event has all messages of the device's channels after `after`, up to and including `position`. A slow device
+   * may receive events out of order.
+   */
   readonly after: number;
   readonly position: number;
 }
 
 export interface OpenRequest {
   readonly device: NodeRef<DeviceProtocol>;
-  /** Tells the connections of a device apart. */
+  /** The number of the device's connection attempt, which distinguishes its connections. */
   readonly attempt: number;
   readonly channel: Channels;
-  /** Up to where the device has heard; absent: it wants what comes from now on. */
+  /** The last position that the device has received. If absent, the device gets only new messages. */
   readonly after?: number;
-  /** It says what it has heard. Whoever does not is never found slow or silent. */
+  /** Whether the device acknowledges messages. If not, the gateway cannot detect that it is slow or unresponsive. */
   readonly answers: boolean;
 }
 
-/** Why a connection has ended. */
+/** The reason why a connection ended. */
 export interface Closed {
   readonly why: 'anew' | 'closed' | 'drained' | 'silent' | 'slow';
 }
 
 export interface PushGatewayProtocol extends PollProtocol {
-  /** Answered when the connection ends. Refused as `busy` and `drained`. */
+  /** Opens a connection, and responds when it ends. Rejects with `busy` or `drained`. */
   open(request: OpenRequest): Closed;
   heard(payload: { readonly device: string; readonly attempt: number; readonly position: number }): void;
   close(payload: { readonly device: string; readonly attempt: number }): void;
-  /** Takes no connection any more, and ends those that it has, spread over a time. */
+  /** Stops accepting connections, and closes the existing ones evenly over the period `over`. */
   drain(payload: { readonly over: Micros }): Record<never, never>;
-  /** Devices that are connected here. */
+  /** Returns the devices on this gateway that are subscribed to a channel. */
   present(payload: { readonly channel: string }): readonly string[];
 }
 
 export interface PushGatewayOptions {
   readonly feed: NodeRef<PollProtocol>;
-  /** CPU work of a handshake. Default constant 1 ms. */
+  /**
+   * The CPU time of one handshake.
+   * @defaultValue A constant 1 ms.
+   */
   readonly handshake?: Distribution;
-  /** Handshakes under way, at least 1: more are refused. Default: no limit. */
+  /**
+   * The maximum number of concurrent handshakes, at least 1. Further connections are rejected.
+   * @defaultValue No limit.
+   */
   readonly admits?: number;
-  /** Messages that a device may be behind, at least 1. Default 100. */
+  /**
+   * The maximum number of unacknowledged messages per connection, at least 1. A device that falls further behind is
+   * disconnected.
+   * @defaultValue `100`
+   */
   readonly buffer?: number;
-  /** Messages of all channels that it can tell again, at least 1. Default 1,000. */
+  /**
+   * The number of recent messages, across all channels, that are retained for replay, at least 1.
+   * @defaultValue `1000`
+   */
   readonly remembers?: number;
-  /** A connection on which nothing is sent for so long gets a ping, above 0. Default 25 s, as in Socket.IO. */
+  /**
+   * The idle time after which a connection gets a ping. It must be above 0. Socket.IO has the same default.
+   * @defaultValue `'25s'`
+   */
   readonly pingInterval?: Duration;
-  /** How long an answer to it may take, above 0. Default 20 s. */
+  /**
+   * The maximum time to wait for the response to a ping. It must be above 0.
+   * @defaultValue `'20s'`
+   */
   readonly pingTimeout?: Duration;
-  /** It is told who is connected here. Default: nobody is. */
+  /**
+   * The presence directory to which the gateway reports its connections.
+   * @defaultValue None.
+   */
   readonly directory?: NodeRef<ConnectionDirectoryProtocol>;
-  /** Between two reports of all connections to the directory, above 0. Default 3 s. */
+  /**
+   * The interval between full reports to the directory. It must be above 0.
+   * @defaultValue `'3s'`
+   */
   readonly reports?: Duration;
-  /** `newest`: it knows one connection for each channel, and older ones get nothing but pings. Default `all`. */
+  /**
+   * Which connections of a channel receive its messages. With `newest`, older connections get only pings.
+   * @defaultValue `'all'`
+   */
   readonly sendsTo?: 'all' | 'newest';
-  /** Default `gateway`. */
+  /**
+   * The role of the node.
+   * @defaultValue `'gateway'`
+   */
   readonly role?: string;
 }
 
@@ -129,21 +167,21 @@ interface Connection {
   readonly device: NodeRef<DeviceProtocol>;
   readonly channel: Channels;
   sent: number;
-  /** Messages that were sent and not yet heard, by position. */
+  /** The positions of messages that were sent but not yet acknowledged. */
   unheard: number[];
-  /** There is more to send than it may be behind. */
+  /** True if more messages are waiting than the buffer allows in flight. */
   isFull?: boolean;
   heardAt: Micros;
-  /** It ends then. */
+  /** The time at which the connection will be closed. */
   endsAt: Micros;
   why: Closed['why'];
 }
 
 export interface PushGatewayState {
   tail: Tail;
-  /** It knows the feed, and can serve. */
+  /** True once the gateway has synced with the feed and can serve devices. */
   follows: boolean;
-  /** By device and attempt. */
+  /** The open connections, keyed by device and attempt. */
   connections: Map<string, Connection>;
   handshakes: number;
   draining: boolean;
@@ -154,7 +192,12 @@ type GatewayContext = Context<PushGatewayState>;
 const named = (device: string, attempt: number): string => `${device}/${attempt}`;
 const attemptIn = (key: string): number => Number(key.slice(key.lastIndexOf('/') + 1));
 
-/** The actor. Counters: handshakes, refused, polls, pushed, slow, silent. Gauge: connections. Throws ConfigError. */
+/**
+ * Creates a push gateway that delivers a feed's messages to connected devices, with backpressure for those that are
+ * catching up. Its counters are `handshakes`, `refused`, `polls`, `pushed`, `slow` and `silent`, and its gauge is
+ * `connections`.
+ * @throws ConfigError if an option is invalid.
+ */
 export function pushGateway(options: PushGatewayOptions): Actor<PushGatewayState, PushGatewayProtocol> {
   checkOptions(options, OPTIONS, 'pushGateway');
   const desk = new GatewayDesk(options);
@@ -208,7 +251,7 @@ export function pushGateway(options: PushGatewayOptions): Actor<PushGatewayState
   });
 }
 
-/** Holds options only. */
+/** The behaviour of a gateway. It holds only configuration and no mutable state. */
 class GatewayDesk {
   private readonly feed: NodeRef<PollProtocol>;
   private readonly handshake: Sampler;
@@ -241,7 +284,7 @@ class GatewayDesk {
     this.sendsTo = oneOf(rest.sendsTo ?? 'all', ['all', 'newest'], 'pushGateway.sendsTo');
   }
 
-  /** Those of its channels whose messages a connection gets. */
+  /** Returns the subscribed channels whose messages this connection receives. */
   private channelsOf(key: string, channel: Channels, { connections }: PushGatewayState): Channels {
     if (this.sendsTo === 'all') return channel;
     return [channel]
@@ -249,7 +292,7 @@ class GatewayDesk {
       .filter((name) => [...connections].findLast(([, one]) => isOn(one.channel, name))?.[0] === key);
   }
 
-  /** Again and again: what the directory has heard is over after a while. */
+  /** Reports all connections periodically, because the directory's entries expire. */
   *report(directory: NodeRef<ConnectionDirectoryProtocol>, ctx: GatewayContext): Flow {
     for (;;) {
       yield* ctx.sleep(this.reports);
@@ -262,7 +305,7 @@ class GatewayDesk {
     }
   }
 
-  /** By long polling. A gateway that starts asks for everything that the feed still has. */
+  /** Follows the feed by long polling. On startup, the gateway fetches the feed's whole history. */
   *follow(ctx: GatewayContext): Flow {
     for (;;) {
       const after = ctx.state.tail.last;
@@ -281,7 +324,7 @@ class GatewayDesk {
           state.follows = true;
         });
         if (messages.length === 0) continue;
-        // Who polls waits for any message; a connection has a signal of its own, so that its end wakes nobody else.
+        // Long polls share one signal. Each connection has its own, so that closing it wakes no others.
         ctx.signal('message');
         for (const key of ctx.state.connections.keys()) ctx.signal(key);
       } catch (error) {
@@ -335,7 +378,8 @@ class GatewayDesk {
   ): Flow<Closed['why']> {
     let quietSince = -this.pingInterval;
     let catchesUp = true;
-    // Messages of other channels go by untold: each event begins where the last one ended, or the device would wait for what lies between.
+    // Each event starts where the previous one ended, even if other channels' messages were skipped. Otherwise the
+    // device would wait for the gap.
     let told = (ctx.state.connections.get(key) as Connection).sent;
     for (;;) {
       const { connections, tail } = ctx.state;

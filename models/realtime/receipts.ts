@@ -1,8 +1,8 @@
 /**
- * What a device tells of the messages that it has heard: that they were delivered, or read.
+ * Delivery and read receipts that a device sends for the messages it has received.
  *
- * A receipt says "up to here" (as Matrix's receipts do): of messages that have receipts for the same key only the last one's is sent, and a device that has
- * restarted sends that again. So none is missed for good, however many are lost.
+ * Receipts are cumulative, as in Matrix. Among messages whose receipts have the same key, only the latest one's is
+ * sent, and a restarted device sends it again. A lost receipt is therefore always made up for later.
  */
 import { checkOptions, compile, ms, checkMethods } from '../../sim/index.ts';
 import type { Context, Distribution, Flow, NodeRef, OptionFields, Sampler } from '../../sim/index.ts';
@@ -12,35 +12,38 @@ import { signalWithin } from '../base/wait-for-signal.ts';
 
 export interface ReceiptOptions {
   readonly to: NodeRef<ComponentProtocol>;
-  /** The receipt for a message, given its name. */
+  /** Returns the receipt request for a message, given its ID. */
   readonly of: (message: string) => ComponentRequest;
-  /** How long after it was heard: the time until somebody reads it. Default none. */
+  /**
+   * The delay between receiving a message and sending its receipt, such as the time until the user reads it.
+   * @defaultValue None.
+   */
   readonly after?: Distribution;
 }
 
 const OPTIONS: OptionFields<ReceiptOptions> = {
-  to: 'the node that is told',
-  of: 'a function from the name of a message to what is asked',
+  to: 'the node that receives the receipts',
+  of: 'a function from a message ID to a request',
   after: true,
 };
 
 const DEADLINE = ms(300);
 const LONGEST_WAIT = ms(3_600_000);
 
-/** Holds options only. */
+/** Sends one kind of receipt. It holds only configuration and no mutable state. */
 export class Receipts {
   private readonly options: ReceiptOptions;
   private readonly after: Sampler | undefined;
 
-  /** Throws ConfigError. */
+  /** @throws ConfigError if an option is invalid. */
   constructor(options: ReceiptOptions, where: string) {
     checkOptions(options, OPTIONS, where);
-    checkMethods(options, ['of'], where, 'a node, and a function from the name of a message to what is asked');
+    checkMethods(options, ['of'], where, 'a node, and a function from a message ID to a request');
     this.options = options;
     this.after = options.after === undefined ? undefined : compile(options.after, `${where}.after`);
   }
 
-  /** Whenever the node signals `heard`. */
+  /** Sends receipts each time the node signals `heard`. */
   *send(ctx: Context<{ readonly heard: readonly string[] }>): Flow {
     const { to, of } = this.options;
     for (let told = 0; ;) {
@@ -48,7 +51,7 @@ export class Receipts {
       const heard = ctx.state.heard.slice(told);
       const last = new Map(heard.map((message) => [of(message).key, message]));
       told += heard.length;
-      // What comes meanwhile is for the next time.
+      // Messages that arrive during this delay go into the next batch.
       if (this.after !== undefined) yield* ctx.sleep(this.after.sample(ctx.random));
       for (const message of last.values()) yield* retryUntilResponse(ctx, to, 'ask', of(message), DEADLINE);
     }

@@ -1,46 +1,61 @@
 /**
- * A third place that decides which side of a split goes on: the lease of Akka's lease-majority, a quorum device, a witness.
+ * An external arbiter that decides which side of a network partition survives, like the lease in Akka's lease-majority
+ * strategy, a quorum device or a witness.
  *
- * For each view it lets one side succeed it, and another only if the two have a member in common (the first may have failed to make its
- * view; the common member joins one of them at most). Who takes along members that have agreed to another view asks for that view's
- * side too. What it has let is durable before it is told. A restarted one that cannot read what it has let says no to everything.
+ * For each view, it allows one side to form the successor. It allows a second side only if the two share a member: the
+ * first may have failed to install its view, and the shared member joins at most one. A side whose members have agreed
+ * to another view must also request that view's succession. Each grant is durable before it is returned. An arbiter
+ * that cannot read its grants after a restart rejects every request.
  *
- * It lets whoever asks first, or a person decides: so long after the first side has asked, for the largest of those that have.
+ * By default, the first side to ask wins. With `decidesAfter`, it models a human operator, who picks the largest side
+ * that has asked within that time.
+ *
+ * This log layout is frozen: stored repros from release 0.1.0 depend on its digests. New models should use `Journal`
+ * (storage/journal.ts) or `LogFile` (storage/log-file.ts).
  */
 import { checkOptions, defineActor, parsePeriod, reject } from '../../sim/index.ts';
 import type { Actor, Context, Duration, Flow, Micros, OptionFields } from '../../sim/index.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
 
 export interface ArbiterProtocol {
-  /** Refused with `other-side`, `stopped`. */
+  /** Requests permission to succeed a view. Rejects with `other-side`, `undecided` or `stopped`. */
   acquire(request: LeaseRequest): { readonly epoch: number };
 }
 
-/** `side` wants to succeed the view of `epoch`. */
+/** A request by `side` to succeed the view with this `epoch`. */
 export interface LeaseRequest {
   readonly epoch: number;
   readonly side: readonly string[];
 }
 
 export interface ArbiterOptions {
-  /** How long a person takes to decide, above 0. Default: nobody is asked. */
+  /**
+   * The time that a human operator takes to decide, measured from the first request. It must be above 0.
+   * @defaultValue The first request wins immediately.
+   */
   readonly decidesAfter?: Duration;
 }
 
 const OPTIONS: OptionFields<ArbiterOptions> = { decidesAfter: true };
 
 export interface ArbiterState {
-  /** What it has let, in order. */
+  /** The grants made so far, in order. */
   lets: { readonly epoch: number; readonly side: readonly string[] }[];
-  /** Sides that a person has heard of, since when, and when last; not on disk, so that a new one begins anew. */
+  /**
+   * The sides that have asked the operator, with their first and latest request times. This is not durable, so a
+   * restart resets the decision.
+   */
   heard?: { readonly epoch: number; readonly side: readonly string[]; readonly since: Micros; last: Micros }[];
-  /** Its disk has failed: it lets nobody until it is restarted. */
+  /** True after a disk failure. The arbiter then grants nothing until it restarts. */
   stopped: boolean;
 }
 
 const FILE = 'lets';
 
-/** The actor. Throws ConfigError. */
+/**
+ * Creates an arbiter (witness) that prevents split brain by deciding which side of a partition survives.
+ * @throws ConfigError if an option is invalid.
+ */
 export function splitArbiter(options: ArbiterOptions = {}): Actor<ArbiterState, ArbiterProtocol> {
   checkOptions(options, OPTIONS, 'splitArbiter');
   const { decidesAfter } = options;
@@ -74,7 +89,10 @@ function* acquire(
   return { epoch };
 }
 
-/** Refuses while the person has not decided, or has for another side. A side that has not asked for so long is taken for dead. */
+/**
+ * Rejects the request while the operator is undecided, or if a larger side has asked. A side that has not asked for
+ * `wait` is presumed dead.
+ */
 function decide(state: ArbiterState, { epoch, side }: LeaseRequest, wait: Micros, ctx: Context<ArbiterState>): void {
   const now = ctx.clock.monotonic;
   const heard = (state.heard ??= []);

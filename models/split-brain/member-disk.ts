@@ -1,6 +1,10 @@
 /**
- * A member on disk: view and attempts as a record in two copies, elements as a log. A new view brings all sets as one record of the
- * log, which counts once the view does: a crash leaves either the old view with its elements or the new one with its.
+ * The durable state of a member. The view and attempts are one record in two copies, and the elements are a log. A new
+ * view writes all sets as one log record, which takes effect once the view is durable. A crash therefore leaves either
+ * the old or the new view, each with its own elements.
+ *
+ * This log layout is frozen: stored repros from release 0.1.0 depend on its digests. New models should use `Journal`
+ * (storage/journal.ts) or `LogFile` (storage/log-file.ts).
  */
 import { CallError, copyOf, type DiskView, byName } from '../../sim/index.ts';
 import { copyToWriteFirst, readTwin, writeTwin, type Copies } from '../storage/twin-record.ts';
@@ -26,14 +30,17 @@ type Entry =
       readonly touchedAt: Readonly<Record<string, number>>;
     };
 
-/** Writes view and attempts; they count for this member at once, and are durable after the next sync. Throws CallError when the disk is full. */
+/**
+ * Writes the view and attempts. They take effect in memory immediately and are durable after the next sync.
+ * @throws CallError if the disk is full.
+ */
 export function writeMeta(
   state: MemberState,
   { view, attempts }: Pick<MemberState, 'view' | 'attempts'>,
   ctx: MemberContext,
 ): void {
   const serial = state.serial + 1;
-  // First what may be refused.
+  // Write to disk first, because that can fail.
   writeTwin(ctx, COPIES, { serial, view: copyOf(view), attempts: copyOf(attempts) } as Meta, state.firstCopy);
   state.view = copyOf(view);
   state.attempts = copyOf(attempts) as readonly View[];
@@ -41,7 +48,10 @@ export function writeMeta(
   state.firstCopy = 0;
 }
 
-/** Into the set, and into the log. Throws CallError when the disk is full. */
+/**
+ * Adds an element to the log and to its set.
+ * @throws CallError if the disk is full.
+ */
 export function addElement(state: MemberState, key: string, value: string, ctx: MemberContext): void {
   if (state.sets[key]?.[value] === true) return;
   const at = ctx.clock.wall;
@@ -59,14 +69,17 @@ function putElement(
   touchedAt[key] = at;
 }
 
-/** All sets of a new view, as one record. Throws CallError when the disk is full. */
+/**
+ * Writes all sets of a new view as one record.
+ * @throws CallError if the disk is full.
+ */
 export const writeSets = (
   epoch: number,
   { sets, touchedAt }: Pick<MemberState, 'sets' | 'touchedAt'>,
   ctx: MemberContext,
 ): void => ctx.disk.append(LOG, { kind: 'view', epoch, sets, touchedAt } satisfies Entry);
 
-/** Changes the state and writes what it says; a disk that takes nothing stops this member, so that the others go on without it. */
+/** Runs a state update that writes to disk. A disk error stops this member, so that the others continue without it. */
 export function written<T>(ctx: MemberContext, recipe: (state: MemberState) => T): T {
   try {
     return ctx.update(recipe);
@@ -85,7 +98,10 @@ export const synced = (ctx: MemberContext): Flow =>
     state.role = 'stopped';
   });
 
-/** What a crash has left, or undefined when that is no member: it has to join again. */
+/**
+ * Recovers a member's state from disk. Returns undefined if there is no readable view, in which case the node must
+ * rejoin.
+ */
 export function readMember(
   disk: DiskView,
 ): Pick<MemberState, 'view' | 'attempts' | 'sets' | 'touchedAt' | 'serial' | 'firstCopy'> | undefined {
@@ -103,7 +119,10 @@ export function readMember(
   return { view, attempts, ...held, serial, firstCopy: copyToWriteFirst(disk, COPIES) };
 }
 
-/** Cuts off what a crash has torn, or what follows it would never be read. Leaves it for the next start when the disk is full. */
+/**
+ * Truncates a torn tail, because later records would be unreadable. If the disk is full, this is left for the next
+ * start.
+ */
 export function cutDamagedTail(ctx: MemberContext): void {
   try {
     ctx.disk.truncate(LOG, ctx.disk.log(LOG).length);

@@ -10,22 +10,40 @@ import {
 import type { MemberProtocol } from './member-state.ts';
 import type { SplitBrainResolver } from './resolver.ts';
 
-/** What becomes of the elements of a member that comes back from another side: dropped; the later set of each key wins; united. */
+/**
+ * How a rejoining member's elements are reconciled. `discard` drops them, `latest` keeps the more recently changed set
+ * for each key, and `merge` takes the union.
+ */
 export type Reconciliation = 'discard' | 'latest' | 'merge';
 
 export interface MemberOptions {
-  /** All nodes that may belong to the group; they are its first view, the oldest first. */
+  /** All nodes that may belong to the group, oldest first. They form the initial view. */
   readonly nodes: readonly NodeRef<MemberProtocol>[];
   readonly resolver: SplitBrainResolver;
-  /** Default `discard`. */
+  /**
+   * How the elements of a member that rejoins from another side are reconciled.
+   * @defaultValue `'discard'`
+   */
   readonly reconcile?: Reconciliation;
-  /** Between two heartbeats to everyone. Default 50 ms. */
+  /**
+   * The interval between heartbeats to all other nodes.
+   * @defaultValue `'50ms'`
+   */
   readonly heartbeat?: Duration;
-  /** Who has not been heard for so long does not reach this node. Default 200 ms. */
+  /**
+   * The period of silence after which a member is considered unreachable.
+   * @defaultValue `'200ms'`
+   */
   readonly timeout?: Duration;
-  /** For how long the sides have to stay the same before anything is decided. Default 300 ms. */
+  /**
+   * The time for which reachability must stay unchanged before a side makes a decision.
+   * @defaultValue `'300ms'`
+   */
   readonly stableAfter?: Duration;
-  /** How long one request to another member may take. Default 150 ms. */
+  /**
+   * The timeout of one request to another member.
+   * @defaultValue `'150ms'`
+   */
   readonly attempt?: Duration;
 }
 
@@ -51,7 +69,10 @@ export interface MemberSettings {
 
 const RECONCILIATIONS: readonly Reconciliation[] = ['discard', 'latest', 'merge'];
 
-/** Throws ConfigError naming the option. */
+/**
+ * Validates the options and applies defaults.
+ * @throws ConfigError if an option is invalid.
+ */
 export function memberSettings(options: MemberOptions): MemberSettings {
   const { nodes, resolver, reconcile = 'discard' } = options;
   if (nodes.length === 0) throw new ConfigError('clusterMember.nodes', nodes, 'at least one node');
@@ -72,6 +93,6 @@ export function memberSettings(options: MemberOptions): MemberSettings {
   };
 }
 
-/** The node of that name. */
+/** Returns the node with the given name. */
 export const nodeNamed = ({ nodes }: MemberSettings, name: string): NodeRef<MemberProtocol> =>
   nodes.find(({ id }) => id === name) as NodeRef<MemberProtocol>;

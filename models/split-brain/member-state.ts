@@ -1,50 +1,53 @@
-/** What a member of the group is made of, and what members say to one another. */
+/** The state of a cluster member, and the messages between members. */
 import type { Context } from '../../sim/index.ts';
 import type { ReplicatedKvProtocol } from '../replication/command.ts';
 
-/** Who belongs to the group, the oldest member first; a later one has a higher epoch. */
+/** The membership of the group, oldest member first. A later view has a higher epoch. */
 export interface View {
   readonly epoch: number;
   readonly members: readonly string[];
 }
 
-/** Sets by key: the elements as fields. */
+/** The replicated sets, by key. Each element is a property name. */
 export type Sets = Record<string, Record<string, true>>;
 
 export interface MemberState {
   /**
-   * `member`: of the view. `left`: of the view, but its side may not go on. `joining`: of no view, wants to be of one again. `stopped`: its
-   * disk has failed, it takes part in nothing until it is restarted.
+   * `member`: in the view. `left`: in the view, but on a side that may not continue. `joining`: in no view, and waiting
+   * to rejoin. `stopped`: its disk has failed, and it does nothing until it restarts.
    */
   role: 'member' | 'left' | 'joining' | 'stopped';
-  /** Durable before anything is acknowledged in it. */
+  /** The current view. It is durable before any write is acknowledged in it. */
   view: View;
   /**
-   * Successors of the view that it has agreed to and has not seen come, the oldest first: others may have them. As long as there are any it
-   * acknowledges nothing. Durable before it is told.
+   * The successor views that this member has agreed to but not installed, oldest first. Other members may have
+   * installed them, so it acknowledges no writes while there are any. Each is durable before the agreement is sent.
    */
   attempts: readonly View[];
   sets: Sets;
-  /** When the last element came into each set, on this node's wall clock. */
+  /** The time of the last addition to each set, on this node's wall clock. */
   touchedAt: Record<string, number>;
-  /** By name: when it was last heard, on this node's monotonic clock, and what it said. */
+  /** The latest heartbeat from each peer and its arrival time on this node's monotonic clock, by name. */
   peers: Record<string, Heard>;
-  /** Members of the view that reach one another, as far as this node knows. */
+  /** The members of the view that can all reach each other, as far as this node knows. */
   side: readonly string[];
-  /** Since when `side` is what it is, on its monotonic clock. */
+  /** The time at which `side` last changed, on the monotonic clock. */
   sideSince: number;
-  /** Since when some of its side have agreed to a successor that has not come, on its monotonic clock; null: nobody has. */
+  /**
+   * The time since which members of its side have been waiting for an agreed view to be installed, on the monotonic
+   * clock. It is null if none are waiting.
+   */
   waitsSince: number | null;
-  /** It is making a new view. */
+  /** True while this member is running a view change. */
   changing: boolean;
-  /** Of the record of view and promise. */
+  /** The serial number of the record that holds the view and attempts. */
   serial: number;
   firstCopy: 0 | 1;
 }
 
 export interface Heard {
   readonly at: number;
-  /** Since when without a gap; 0: there was none since this node booted. */
+  /** The start of the current unbroken run of heartbeats, or 0 if there has been no gap since this node booted. */
   readonly since: number;
   readonly role: MemberState['role'];
   readonly view: View;
@@ -57,21 +60,21 @@ export interface Beat {
   readonly role: MemberState['role'];
   readonly view: View;
   readonly attempts: readonly View[];
-  /** Whom it hears, itself included. */
+  /** The nodes from which the sender receives heartbeats, including itself. */
   readonly hears: readonly string[];
 }
 
-/** A successor of the view of `base`. */
+/** A proposed successor of the view whose epoch is `base`. */
 export interface Proposal {
   readonly base: number;
-  /** Those of that view who go on; the others join. */
+  /** The members that carry over from that view. The others in the new view are joining. */
   readonly kept: readonly string[];
-  /** Other successors that those who are kept have agreed to, and that this one may take the place of. */
+  /** Other successors that the kept members have agreed to, and that this proposal may replace. */
   readonly instead: readonly View[];
   readonly view: View;
 }
 
-/** What a member has; one that agrees to a successor adds nothing to it any more until that comes. */
+/** A member's data. After agreeing to a successor view, the member adds nothing until a view is installed. */
 export interface Holdings {
   readonly sets: Sets;
   readonly touchedAt: Readonly<Record<string, number>>;
@@ -89,17 +92,20 @@ export interface Copy {
 
 export interface MemberProtocol extends ReplicatedKvProtocol {
   beat(beat: Beat): void;
-  /** Refused with `promised`, `other-view`, `not-enough`, `stopped`. */
+  /** Asks the member to agree to a successor view. Rejects with `promised`, `other-view`, `not-enough` or `stopped`. */
   propose(proposal: Proposal): Holdings;
-  /** Refused with `superseded`, `stopped`. */
+  /** Installs an agreed view with its data. Rejects with `superseded` or `stopped`. */
   install(installation: Installation): { readonly epoch: number };
-  /** Refused with `other-view`, `stopped`. */
+  /** Replicates one element. Rejects with `other-view` or `stopped`. */
   copy(copy: Copy): { readonly epoch: number };
-  /** Its view and what it holds, for a member that has missed the installation. Refused with `other-view`, `stopped`. */
+  /**
+   * Returns the current view and data, for a member that missed the installation. Rejects with `other-view` or
+   * `stopped`.
+   */
   current(asked: { readonly epoch: number }): Installation;
 }
 
-/** Epoch of the last view that it has agreed to: it agrees to none that is not higher. */
+/** Returns the epoch of the last view that the member agreed to. It agrees only to higher epochs. */
 export const promised = ({ view, attempts }: Pick<MemberState, 'view' | 'attempts'>): number =>
   (attempts.at(-1) ?? view).epoch;
 

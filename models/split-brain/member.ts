@@ -1,13 +1,15 @@
 /**
- * A member of a group that keeps sets, and survives splits as its resolver says.
+ * A member of a group that replicates sets and handles network partitions with a split brain resolver.
  *
- * Everyone beats to everyone. Who has not been heard for a while does not reach this node; the members of the view that reach one another
- * are its *side*. When a side has stayed the same for `stableAfter` and is less than the view, the resolver says whether it goes on, as
- * a view without the others, or leaves. Whoever is left out of a view joins again, as a new member, when it hears of that view.
+ * Every member sends heartbeats to all others, and considers a silent member unreachable. The members of the view that
+ * can all reach each other form a *side*. When a side is smaller than the view and has been stable for `stableAfter`,
+ * the resolver decides whether it continues as a new view or leaves. A member that learns of a view that excludes it
+ * rejoins as a new member.
  *
- * An element is acknowledged when every member of the view has it on disk, in that view. So a side that has not decided acknowledges
- * nothing, and under a safe rule (`resolver.ts`) at most one side ever does, whatever clocks and messages do; with `auto-down` both
- * do, and when they meet again one of them yields. Simplified: elements are only added; views are small enough to be sent whole.
+ * A write is acknowledged once every member of the view has stored it durably in that view, so an undecided side
+ * acknowledges nothing. With a safe strategy (`resolver.ts`), at most one side acknowledges writes, regardless of
+ * clocks and message delays. With `auto-down`, both do, and one of them yields when the partition heals.
+ * Simplifications: elements are only added, and views are small enough to be sent whole.
  */
 import {
   CallError,
@@ -43,7 +45,11 @@ import {
 import { attemptsOf, heardNow, mayGoOn, mutuallyReachable, splitsOf } from './sides.ts';
 import { agree, changeView, install } from './view-change.ts';
 
-/** The actor. Throws ConfigError naming the option. */
+/**
+ * Creates a cluster member that replicates sets and uses a split brain resolver to decide whether its side of a
+ * partition survives.
+ * @throws ConfigError if an option is invalid.
+ */
 export function clusterMember(options: MemberOptions): Actor<MemberState, MemberProtocol> {
   checkOptions(options, MEMBER_OPTIONS, 'clusterMember');
   const settings = memberSettings(options);
@@ -128,7 +134,7 @@ function hear(state: MemberState, beat: Beat, settings: MemberSettings, ctx: Mem
   state.peers[from] = { at: now, since, role, ...said };
   if (state.role === 'stopped' || state.role === 'joining' || role !== 'member') return;
   if (view.members.includes(ctx.self.id)) {
-    // It has agreed to that view, and the installation went by it.
+    // This member agreed to that view but missed its installation.
     if (view.epoch > state.view.epoch && view.epoch === promised(state)) ctx.spawn(catchUp(view, from, settings, ctx));
   } else if (outranks(view, state.view)) {
     ctx.note(`is not in view ${view.epoch}: joins again`);
@@ -145,14 +151,17 @@ function* catchUp({ epoch }: View, from: string, settings: MemberSettings, ctx: 
   }
 }
 
-/** Of two views that leave out each other's members: the later, the larger, the one with the lower first name. */
+/**
+ * Returns whether `a` wins over a conflicting view `b`: by higher epoch, then larger size, then lower name of the first
+ * member.
+ */
 function outranks(a: View, b: View): boolean {
   if (a.epoch !== b.epoch) return a.epoch > b.epoch;
   if (a.members.length !== b.members.length) return a.members.length > b.members.length;
   return (a.members[0] ?? '') < (b.members[0] ?? '');
 }
 
-/** Whether anything has to be done about the view, and whether it is for this member to do it. */
+/** Updates this member's side, and starts a view change if one is needed and this member is the side's oldest. */
 function decide(state: MemberState, hears: readonly string[], settings: MemberSettings, ctx: MemberContext): void {
   const { view, peers } = state;
   const now = ctx.clock.monotonic;
@@ -181,7 +190,7 @@ function decide(state: MemberState, hears: readonly string[], settings: MemberSe
   ctx.spawn(changeView(kept, joining, settings, ctx));
 }
 
-/** In the same view as this member, as it says itself. */
+/** Returns whether the peer reports being in the same view as this member. */
 const isInView = (peer: Heard | undefined, { epoch }: View): boolean =>
   peer !== undefined && (peer.role === 'member' || peer.role === 'left') && peer.view.epoch === epoch;
 
@@ -192,7 +201,7 @@ function mustBeIn(state: MemberState, epoch: number, ctx: MemberContext): void {
   throw reject('other-view', `${ctx.self.id} is ${role} of view ${view.epoch}, agreed to ${promised(state)}`);
 }
 
-/** A client's element: acknowledged when all of the view have it. */
+/** Adds a client's element, and acknowledges it once every member of the view has stored it. */
 function* update(command: Command, settings: MemberSettings, ctx: MemberContext): Flow<UpdateReply> {
   if (command.f !== 'add') throw reject('not-supported', `a member adds elements, and knows no ${command.f}`);
   const { key } = command;
@@ -212,7 +221,7 @@ function* update(command: Command, settings: MemberSettings, ctx: MemberContext)
     ]);
   } catch (error) {
     if (!(error instanceof CallError)) throw error;
-    // It is in some sets, and may come into all of them with the next view.
+    // The outcome is indefinite: some members have the element, and the next view change may spread it to all.
     throw reject('not-everywhere', `not every member of view ${epoch} has it: ${error.message}`, undefined, false);
   }
   return { applied: true };

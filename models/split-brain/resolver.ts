@@ -1,25 +1,29 @@
 /**
- * What becomes of the sides when a group is split: a rule that each side applies to what it sees of itself.
+ * The interface of a split brain resolver: a rule that each side of a partition applies to its own membership.
  *
- * A rule is *safe* when any two sides that it lets go on have a member in common: the member agrees to another successor of its view only
- * in place of the first (`view-change.ts`), so at most one side goes on whatever each believes of the other. Named as in Akka's Split Brain
- * Resolver (Lightbend); the arithmetic of majorities is older (Thomas, 1979; Gifford, 1979).
+ * A rule is *safe* if any two sides that it allows share a member. That member agrees to a second successor of its view
+ * only as a replacement for the first (`view-change.ts`), so at most one side survives, whatever each believes about
+ * the other. The names follow Akka's Split Brain Resolver (Lightbend). Majority quorums are older (Thomas, 1979;
+ * Gifford, 1979).
  */
 import type { NodeRef } from '../../sim/index.ts';
 import type { ArbiterProtocol } from './arbiter.ts';
 
-/** What a side knows when it has to decide. */
+/** The information from which a side decides whether it survives. */
 export interface Split {
-  /** Members of the view that both sides come from, the oldest first. */
+  /** The members of the view before the partition, oldest first. */
   readonly view: readonly string[];
-  /** Those of them that reach one another, in the same order. */
+  /** The members on this side, which can all reach each other, in the same order. */
   readonly side: readonly string[];
 }
 
 export interface SplitBrainResolver {
   readonly name: string;
-  /** Whether this side may go on without the others. */
+  /** Returns whether this side may continue without the others. */
   survives(split: Split): boolean;
-  /** Asked in addition, before a side goes on; a minority asks later, so that the majority usually wins. */
+  /**
+   * An arbiter that must also approve before a side continues. A minority waits `minorityDelay` before asking, so that
+   * the majority usually wins.
+   */
   readonly arbiter?: { readonly node: NodeRef<ArbiterProtocol>; readonly minorityDelay: number };
 }

@@ -1,9 +1,15 @@
-/** Who reaches whom, from what each says that it hears: both directions of a link have to work; and what such a side is a side of. */
+/**
+ * Determines the sides of a partition from the members' heartbeat reports, and the views that a side would succeed. A
+ * link counts only if it works in both directions.
+ */
 import type { MemberSettings } from './member-settings.ts';
 import type { Heard, MemberState, View } from './member-state.ts';
 import type { Split, SplitBrainResolver } from './resolver.ts';
 
-/** Those of `names` that reach one another: whoever misses most goes, of equals the last, until nobody misses anybody. */
+/**
+ * Returns a subset of `names` that can all reach each other. It repeatedly removes the member with the most broken
+ * links, and the last one in a tie.
+ */
 export function mutuallyReachable(
   names: readonly string[],
   hears: (name: string) => readonly string[],
@@ -20,8 +26,8 @@ export function mutuallyReachable(
 }
 
 /**
- * Whom this node hears now, itself included. Who was missed has to be heard for twice `stableAfter` without a gap: one that comes and goes
- * would keep every side from ever being stable, and everyone from acknowledging anything.
+ * Returns the nodes that this node currently hears, including itself. A node that was unreachable must be heard without
+ * a gap for twice `stableAfter`. Otherwise a flapping node would keep every side unstable and block all writes.
  */
 export function heardNow(
   { peers }: MemberState,
@@ -34,7 +40,9 @@ export function heardNow(
   return [self, ...Object.keys(peers).filter((name) => isHeard(peers[name] as Heard))];
 }
 
-/** Successors that one of these has agreed to and not seen come, as far as this node knows; each once. */
+/**
+ * Returns the distinct successor views that these members have agreed to but not installed, as far as this node knows.
+ */
 export function attemptsOf(names: readonly string[], state: MemberState, self: string): readonly View[] {
   const all = names.flatMap((name) => (name === self ? state : state.peers[name])?.attempts ?? []);
   return all.filter((view, i) => all.findIndex((other) => isSameView(view, other)) === i);
@@ -42,12 +50,15 @@ export function attemptsOf(names: readonly string[], state: MemberState, self: s
 
 export const isSameView = (a: View, b: View): boolean => a.epoch === b.epoch && a.members.join() === b.members.join();
 
-/** A side of the view of that epoch. */
+/** A side of the view with this epoch. */
 export interface ViewSplit extends Split {
   readonly epoch: number;
 }
 
-/** What a view of `members` succeeds: the one that those who are kept come from, and what it takes the place of. */
+/**
+ * Returns the splits that a new view of `members` must survive: one of the base view, and one of each attempted view
+ * that it replaces.
+ */
 export const splitsOf = (
   base: View,
   kept: readonly string[],
@@ -64,6 +75,6 @@ export const splitsOf = (
 
 export const isWhole = ({ view, side }: Split): boolean => side.length === view.length;
 
-/** Whether a side may go on, of whichever of these the others are. */
+/** Returns whether the resolver lets the side survive every one of these splits. */
 export const mayGoOn = (splits: readonly Split[], { survives }: SplitBrainResolver): boolean =>
   splits.every((split) => isWhole(split) || survives(split));

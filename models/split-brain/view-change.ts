@@ -1,16 +1,17 @@
 /**
- * From one view to the next (group membership with a primary component: Ricciardi and Birman, "Using process groups to implement failure
- * detection in asynchronous environments", PODC 1991; the flush is that of virtual synchrony, Birman and Joseph, 1987).
+ * View changes for group membership with a primary component (Ricciardi and Birman, "Using process groups to implement
+ * failure detection in asynchronous environments", PODC 1991). The flush is that of virtual synchrony (Birman and
+ * Joseph, 1987).
  *
- * One member proposes; everyone in the new view agrees, to one successor at a time, and stops adding; the proposer brings all their sets
- * together and everyone takes them with the new view. What was acknowledged in the old view was with all its members, so whoever of
- * them is in the new one brings it along.
+ * One member proposes a view. Each member of the new view agrees, to one successor at a time, and stops accepting
+ * writes. The proposer merges their sets, and all members install the result with the view. Every member of the old
+ * view had every acknowledged write, so any member that carries over preserves them.
  *
- * A view may come to some of its members and not to others, who have agreed to it and then are cut off. The ones could shrink it
- * further, while the others, still in the old view, make another successor of that. So who has agreed to a view agrees to
- * another one only if that takes along a side of the first that may go on: then what is left of the first may not (the ambiguous sessions of
- * Yeger Lotem, Keidar and Dolev, "Dynamic voting for consistent primary components", PODC 1997; here none is forgotten before
- * a view comes).
+ * A view may be installed at some members while others, which agreed to it, are cut off. The first group could shrink
+ * it further while the second, still in the old view, forms a different successor. To prevent this, a member that has
+ * agreed to one view agrees to another only if that one includes a surviving side of the first. The rest of the first
+ * view then cannot survive. These are the ambiguous sessions of Yeger Lotem, Keidar and Dolev, "Dynamic voting for
+ * consistent primary components", PODC 1997. Here, none is discarded until a view is installed.
  */
 import { CallError, copyOf, reject, type Flow, byName } from '../../sim/index.ts';
 import { synced, writeMeta, writeSets, written } from './member-disk.ts';
@@ -28,7 +29,7 @@ import {
 import { isMajority } from './resolvers/keep-majority.ts';
 import { attemptsOf, isSameView, isWhole, mayGoOn, splitsOf, type ViewSplit } from './sides.ts';
 
-/** Makes a view of these members, or fails quietly: the next heartbeat tries again. */
+/** Tries to install a view of these members. A failure is ignored, because the next heartbeat retries. */
 export function* changeView(
   kept: readonly string[],
   joining: readonly string[],
@@ -68,8 +69,8 @@ export function* changeView(
 }
 
 /**
- * A view that all have agreed to who have agreed to any as late: proposed again, not another one like it, since who has it by now refuses
- * it. Or else a later one.
+ * Returns the view to propose. If every member at the latest epoch agreed to this same view, it is proposed again,
+ * because a member that has installed it would reject a similar new one. Otherwise the epoch increases.
  */
 function nextView(members: readonly string[], { self, state }: MemberContext): View {
   const heard = members.flatMap((name) => (name === self.id ? state : state.peers[name]) ?? []);
@@ -91,7 +92,10 @@ function* askArbiter(
     yield* ctx.call(arbiter.node, 'acquire', { epoch, side: [...side] }, { deadline: attempt });
 }
 
-/** Agrees to a successor of this member's view. Refuses a second one with an epoch that is not higher, or that leaves the first open. */
+/**
+ * Agrees to a successor of this member's view. Rejects a second successor unless it has a higher epoch and safely
+ * replaces the first.
+ */
 export function* agree(proposal: Proposal, settings: MemberSettings, ctx: MemberContext): Flow<Holdings> {
   const { base, kept, view } = proposal;
   written(ctx, (state) => {
@@ -112,7 +116,10 @@ export function* agree(proposal: Proposal, settings: MemberSettings, ctx: Member
   return { sets: copyOf(sets) as Sets, touchedAt: copyOf(touchedAt) };
 }
 
-/** Whoever joins has given up its view, and what it has agreed to after it. */
+/**
+ * Returns whether a kept member may agree to the proposal. Joining members skip this check, because they have abandoned
+ * their view and its attempts.
+ */
 function mayFollow(
   { view: own, attempts }: MemberState,
   { base, kept, instead, view }: Proposal,
@@ -125,7 +132,7 @@ function mayFollow(
   );
 }
 
-/** Takes the new view, if it is the one that was agreed to last. */
+/** Installs the new view, if it is the last one that this member agreed to. */
 export function* install(
   { view, sets, touchedAt }: Installation,
   ctx: MemberContext,
@@ -137,7 +144,7 @@ export function* install(
   };
   superseded();
   if (ctx.state.view.epoch === view.epoch) return { epoch: view.epoch };
-  // The sets first: a view without its elements must never be what a crash leaves.
+  // Write the sets first, so that a crash never leaves a view without its elements.
   written(ctx, () => writeSets(view.epoch, { sets: copyOf(sets) as Sets, touchedAt: copyOf(touchedAt) }, ctx));
   yield* synced(ctx);
   superseded();
@@ -151,7 +158,10 @@ export function* install(
   return { epoch: view.epoch };
 }
 
-/** What everyone has: the sets of those who are kept united, and of those who join what the policy keeps. */
+/**
+ * Returns the data of the new view: the union of the kept members' sets, plus what the reconciliation policy keeps from
+ * joining members.
+ */
 function together(kept: readonly Holdings[], joining: readonly Holdings[], reconcile: Reconciliation): Holdings {
   const sets: Sets = {};
   const touchedAt: Record<string, number> = byName();

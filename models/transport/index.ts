@@ -1,5 +1,10 @@
 /**
- * A reliable stream over datagrams, messages and streaming calls on it.
+ * A TCP-like reliable stream over datagrams, with streaming RPC on top. `StreamHost` provides congestion control, flow
+ * control (backpressure) and a closing handshake. `RpcHost` runs gRPC-style calls over one shared connection or one
+ * connection per call. `messageSender` and `messageReceiver` are applications that use either streams or datagrams.
+ * Within one connection, every message arrives exactly once and in order, or the connection is reset. The stream
+ * follows RFC 9293, 5681, 6298 and 6582. Sequence numbers count messages instead of bytes, and there are no selective
+ * acknowledgements.
  *
  * @module orrery/models/transport
  */

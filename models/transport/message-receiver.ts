@@ -1,6 +1,6 @@
 /**
- * An application that receives numbered messages, from streams or as datagrams, and takes them for what a stream promises: the next one
- * is the next number. What is not so is counted. Each is recorded as an operation `process`.
+ * An application that receives numbered messages over streams or as datagrams. It expects consecutive numbers, as a
+ * stream guarantees, and counts violations. Each message is recorded as a `process` operation.
  */
 import {
   checkOptions,
@@ -15,12 +15,12 @@ import { StreamHost, type HasStreams } from './stream-host.ts';
 import type { StreamOptions } from './stream-state.ts';
 
 export interface MessageReceiverState extends HasStreams {
-  /** The latest number of each session. */
+  /** The highest number received in each session. */
   latest: Map<string, number>;
   received: number;
-  /** Messages before which others are missing. */
+  /** The number of messages that arrived while earlier ones were missing. */
   gaps: number;
-  /** Messages with a number that is not above the latest: doubled, or overtaken. */
+  /** The number of duplicate or reordered messages, whose number was not above the highest received. */
   stale: number;
 }
 
@@ -32,12 +32,20 @@ interface MessageReceiverOptions {
 
 const MESSAGE_RECEIVER_OPTIONS: OptionFields<MessageReceiverOptions> = { stream: true };
 
-/** Counters: received, gaps, stale. Throws ConfigError. */
+/**
+ * Creates a receiver of numbered messages that detects loss, duplication and reordering. Its counters are `received`,
+ * `gaps` and `stale`.
+ * @throws ConfigError if an option is invalid.
+ */
 export function messageReceiver(options: MessageReceiverOptions = {}): Actor<MessageReceiverState, MessageProtocol> {
   checkOptions(options, MESSAGE_RECEIVER_OPTIONS, 'messageReceiver');
   const { holds } = options.stream ?? {};
   if (holds !== undefined)
-    throw new ConfigError('messageReceiver.stream.holds', holds, 'nothing: it takes each message at once');
+    throw new ConfigError(
+      'messageReceiver.stream.holds',
+      holds,
+      'no value, because this receiver consumes each message immediately',
+    );
   const host = new StreamHost<MessageReceiverState>(options.stream);
   const take = (state: MessageReceiverState, from: string, message: NumberedMessage, ctx: ReceiverContext): void => {
     const operation = ctx.invoked({

@@ -1,10 +1,10 @@
 /**
- * An application that sends numbered messages, over a stream or as datagrams. Each is recorded as an operation `publish`, which ends
- * when the message has been handed over: neither transport says when it has arrived.
+ * An application that sends numbered messages over a stream or as datagrams. Each is recorded as a `publish` operation,
+ * which completes when the message is handed to the transport. Neither transport reports delivery.
  *
- * When its connection is reset it opens another and numbers from 1 again: what was under way may have arrived or not, and it is for
- * the application to find out (as by asking, or by sending again what the receiver can recognise). Datagrams have one number after the
- * other and nobody to say that the receiver is gone.
+ * After a connection reset, the sender opens a new connection and numbers from 1 again. In-flight messages may or may
+ * not have arrived. An application must resolve that itself, by querying the receiver or by resending with
+ * deduplication. Datagrams are numbered continuously, and the sender never learns that the receiver is down.
  */
 import {
   checkOptions,
@@ -25,13 +25,26 @@ import type { StreamOptions } from './stream-state.ts';
 export interface MessageSenderOptions {
   readonly to: MessageRef;
   readonly transport: 'stream' | 'datagram';
-  /** Between two messages, above 0. Default 10 ms. */
+  /**
+   * The interval between sends. It must be above 0.
+   * @defaultValue `'10ms'`
+   */
   readonly every?: Duration;
-  /** Messages at a time, at least 1. Default 1. */
+  /**
+   * The number of messages per send, at least 1.
+   * @defaultValue `1`
+   */
   readonly burst?: number;
-  /** Messages that may wait in the stream; when there are more it waits, too. At least 1. Default 1000. */
+  /**
+   * The maximum number of messages in the stream's send buffer, at least 1. The sender is blocked while the buffer is
+   * full.
+   * @defaultValue `1000`
+   */
   readonly backlog?: number;
-  /** No messages from then on. Default: never. */
+  /**
+   * The time at which the sender stops.
+   * @defaultValue It never stops.
+   */
   readonly until?: Duration;
   readonly stream?: StreamOptions;
 }
@@ -47,7 +60,7 @@ const MESSAGE_SENDER_OPTIONS: OptionFields<MessageSenderOptions> = {
 };
 
 export interface MessageSenderState extends HasStreams {
-  /** Of the connection in use; '' for none. */
+  /** The key of the current connection, or '' if there is none. */
   key: string;
   session: number;
   /** The number of the latest message in the session. */
@@ -57,7 +70,11 @@ export interface MessageSenderState extends HasStreams {
 
 type SenderContext = Context<MessageSenderState>;
 
-/** Counters: messages, resets, blocked. Throws ConfigError. */
+/**
+ * Creates a sender of numbered messages over a stream, which applies backpressure, or as datagrams. Its counters are
+ * `messages`, `resets` and `blocked`.
+ * @throws ConfigError if an option is invalid.
+ */
 export function messageSender(options: MessageSenderOptions): Actor<MessageSenderState, MessageProtocol> {
   checkOptions(options, MESSAGE_SENDER_OPTIONS, 'messageSender');
   const { to, transport, burst = 1, backlog = 1000 } = options;

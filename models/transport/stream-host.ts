@@ -1,20 +1,23 @@
 /**
- * An ordered, reliable stream over datagrams, as TCP is (RFC 9293, with Reno's congestion control, NewReno's recovery).
+ * An ordered, reliable stream over datagrams, modelled on TCP (RFC 9293, with Reno congestion control and NewReno
+ * recovery).
  *
- * It promises, within one connection: what is delivered is what was written, in order, without a gap and without a duplicate, whatever
- * the network loses, doubles, delays or turns around; and that either everything written arrives in the end, or the connection is reset.
- * It does not promise that what was written before a reset has arrived, or has not; the next connection begins anew. A message
- * that is lost holds up all that come behind it (head-of-line blocking).
+ * Guarantees within one connection: messages are delivered in order, without gaps or duplicates, even if the network
+ * drops, duplicates, delays or reorders segments. Either everything written eventually arrives, or the connection is
+ * reset. Messages written before a reset may or may not have arrived, and the next connection starts afresh. A lost
+ * message delays all later ones (head-of-line blocking).
  *
- * The three-way handshake proves to each side that the other is there now: a SYN that was late by a whole connection is answered with a
- * number that nobody will confirm. Who gets a segment of a connection that it does not know, since it has restarted, answers
- * with a reset, and so the other side learns that its peer is gone.
+ * The three-way handshake proves to each side that the other is currently there: a stale SYN from an old connection is
+ * answered with a sequence number that is never acknowledged. A restarted node responds to segments of an unknown
+ * connection with a reset, which tells the peer that the connection is gone.
  *
- * With `holds` a receiver that is slower than its sender stops it instead of losing anything. `close` ends one direction; when both are closed the end that was first answers for
- * a while what comes late, since its last acknowledgement may have been lost.
+ * With `receiveBuffer`, a slow receiver blocks the sender instead of losing messages. `close` ends one direction. When
+ * both are closed, the end that closed first keeps responding to late segments for a while (TIME-WAIT), because its
+ * last acknowledgement may have been lost.
  *
- * Simplified: sequence numbers count messages, each one segment, not bytes; they do not wrap; without `holds` the receiver's window is fixed; no selective acknowledgements.
- * The round trip is timed for one segment at a time.
+ * Simplifications: sequence numbers count messages of one segment each instead of bytes, and do not wrap. Without
+ * `receiveBuffer`, the receive window is fixed. There are no selective acknowledgements. The round-trip time is
+ * measured for one segment at a time.
  */
 import { copyOf, type Context, type Micros } from '../../sim/index.ts';
 import { acknowledged, heardRoom, persisted, timedOut, transmit } from './stream-sending.ts';
@@ -27,16 +30,21 @@ import {
   type StreamState,
 } from './stream-state.ts';
 
-/** What an actor that has streams keeps in its state: by peer and connection. */
+/** The fields that an actor with streams keeps in its state. Streams are keyed by peer and connection. */
 export interface HasStreams {
   streams: Map<string, StreamState>;
-  /** Those that are closed both ways and still answer, the first to be forgotten first: there can be thousands, and nobody is to look at all of them each time. */
+  /**
+   * The connections in TIME-WAIT, in order of expiry. They are kept separately because there can be thousands, too many
+   * to scan on every event.
+   */
   lingering?: Map<string, StreamState>;
 }
 
-/** What a stream has to tell its user. */
+/** An event that a stream reports to the application. */
 export interface StreamEvent {
-  /** `readable`: with `holds`, there is something to take. `closed`: the other side has said all. */
+  /**
+   * `readable` means that the receive buffer has a message to read. `closed` means that the peer has finished sending.
+   */
   readonly kind: 'opened' | 'message' | 'readable' | 'closed' | 'reset';
   readonly key: string;
   readonly from: StreamRef;
@@ -44,23 +52,26 @@ export interface StreamEvent {
   readonly payload?: unknown;
 }
 
-/** The actor must have a timer of this name, which calls `StreamHost.due`. */
+/** The name of the timer that the actor must define, and that must call `StreamHost.due`. */
 export const STREAM_TIMER = 'stream';
 
 const ACK_DELAY = 40_000 as Micros;
 
 const keyOf = (peer: StreamRef, connection: number): string => `${peer.id}/${connection}`;
 
-/** The streams of one node. Holds options only. */
+/**
+ * Manages one node's TCP-like reliable streams, with congestion control and backpressure. It holds only configuration;
+ * connections are stored in the actor's state.
+ */
 export class StreamHost<S extends HasStreams> {
   private readonly settings: StreamSettings;
 
-  /** Throws ConfigError. */
+  /** @throws ConfigError if an option is invalid. */
   constructor(options?: StreamOptions) {
     this.settings = readStreamOptions(options);
   }
 
-  /** Opens a connection; messages may be written at once. Returns its key. */
+  /** Opens a connection and returns its key. Messages can be written immediately. */
   connect(state: S, to: StreamRef, ctx: Context<S>): string {
     const connection = ctx.random.uint32();
     const stream = this.open(to, connection, 'syn-sent', 0, ctx);
@@ -71,7 +82,7 @@ export class StreamHost<S extends HasStreams> {
     return key;
   }
 
-  /** False when there is no such connection any more. */
+  /** Writes a message. Returns false if the connection no longer exists or is closed for writing. */
   write(state: S, key: string, payload: unknown, ctx: Context<S>): boolean {
     const stream = state.streams.get(key);
     if (stream === undefined || stream.fin !== undefined) return false;
@@ -81,11 +92,14 @@ export class StreamHost<S extends HasStreams> {
     return true;
   }
 
-  /** Nothing more is written. What was written arrives, and so does what the other side says until it closes, too. */
+  /**
+   * Closes the sending direction. Messages already written are still delivered, and the peer can keep sending until it
+   * closes too.
+   */
   close(state: S, key: string, ctx: Context<S>): void {
     const stream = state.streams.get(key);
     if (stream === undefined || stream.fin !== undefined) return;
-    // Until it is established its own number has not been confirmed.
+    // Before the connection is established, the SYN still occupies one unacknowledged sequence number.
     const first = stream.phase === 'established' ? stream.unacknowledged : stream.unacknowledged + 1;
     stream.fin = first + stream.buffer.length;
     if (stream.expected > (stream.peerFin ?? Infinity)) stream.closedLast = true;
@@ -94,7 +108,10 @@ export class StreamHost<S extends HasStreams> {
     this.arm(state, ctx);
   }
 
-  /** With `holds`: the next message, in a list of one; undefined: there is none yet. */
+  /**
+   * Takes the next message from the receive buffer (see `receiveBuffer`). Returns it in a one-element array, or
+   * undefined if there is none.
+   */
   read(state: S, key: string, ctx: Context<S>): readonly [message: unknown] | undefined {
     const stream = this.find(state, key);
     const { inbox = [] } = stream ?? {};
@@ -128,7 +145,7 @@ export class StreamHost<S extends HasStreams> {
     return streams.get(key) ?? lingering?.get(key);
   }
 
-  /** Something may be due: the timer has fired. */
+  /** Handles the stream timer: sends delayed acknowledgements, retransmits and expires connections. */
   due(state: S, ctx: Context<S>): StreamEvent[] {
     const now = ctx.clock.monotonic;
     const events: StreamEvent[] = [];
@@ -190,11 +207,11 @@ export class StreamHost<S extends HasStreams> {
   }
 
   private handle(state: S, key: string, stream: StreamState, segment: Segment, ctx: Context<S>): StreamEvent[] {
-    // Nothing is to come any more: whoever does not know the connection now has closed it, too (RFC 1337).
+    // Ignore resets in TIME-WAIT: they only mean that the peer has closed the connection too (RFC 1337).
     if (segment.kind === 'reset') return stream.lingersUntil === undefined ? [this.reset(state, key, stream)] : [];
     if (segment.room !== undefined && stream.phase !== 'established') stream.room = segment.room;
     if (segment.kind === 'syn') {
-      // Again: the answer was lost. One that has been confirmed is a duplicate.
+      // A repeated SYN means that the SYN-ACK was lost. On an established connection, it is just a duplicate.
       if (stream.phase === 'syn-received') this.handshake(stream, ctx);
       return [];
     }
@@ -230,11 +247,11 @@ export class StreamHost<S extends HasStreams> {
     transmit(stream, this.settings, ctx.clock.monotonic, this.emitter(stream, ctx));
   }
 
-  /** Of an established connection. */
+  /** Handles a segment on an established connection. */
   private take(key: string, stream: StreamState, segment: Segment, ctx: Context<S>): StreamEvent[] {
     const now = ctx.clock.monotonic;
     const emit = this.emitter(stream, ctx);
-    // One that has news of the room, or answers a probe without any, says nothing of a loss (RFC 5681, 2).
+    // A window update or a response to a zero-window probe is not a duplicate acknowledgement (RFC 5681, 2).
     const mayBeDuplicate = segment.kind === 'ack' && segment.room === stream.room && stream.room !== 0;
     acknowledged(stream, this.settings, segment.acknowledged, mayBeDuplicate, now, emit);
     if (segment.room !== undefined && segment.acknowledged === stream.unacknowledged) heardRoom(stream, segment.room);
@@ -259,7 +276,7 @@ export class StreamHost<S extends HasStreams> {
     return events;
   }
 
-  /** To the user, or to where the user takes it from. */
+  /** Delivers a message to the application, or puts it in the receive buffer. */
   private deliver(key: string, stream: StreamState, sequence: number, payload: unknown): StreamEvent[] {
     const about = { key, from: copyOf(stream.peer), connection: stream.connection };
     if (sequence === stream.peerFin) return [{ kind: 'closed', ...about }];
@@ -269,19 +286,21 @@ export class StreamHost<S extends HasStreams> {
     return inbox.length === 1 ? [{ kind: 'readable', ...about }] : [];
   }
 
-  /** undefined: it does not count. */
+  /** Returns the free space in the receive buffer, or undefined if flow control is off. */
   private roomAt({ inbox = [] }: StreamState): number | undefined {
     const { holds } = this.settings;
     return holds === undefined ? undefined : Math.max(0, holds - inbox.length);
   }
 
   /**
-   * Both have said all. An answer to the last word proves that all before it was heard; whoever had not the last word cannot know whether its own answer has arrived, and stays.
+   * Finishes a connection once both directions are closed. The end that closed last knows from the acknowledgement of
+   * its FIN that everything arrived. The other end cannot know whether its final acknowledgement arrived, so it enters
+   * TIME-WAIT.
    */
   private finish(state: S, key: string, stream: StreamState, ctx: Context<S>): void {
     const { fin = Infinity, peerFin = Infinity, unacknowledged, expected, inbox = [], closedLast } = stream;
     if (unacknowledged <= fin || expected <= peerFin) return;
-    // The last word is answered at once.
+    // The final FIN is acknowledged without delay.
     if (stream.ackAt !== undefined) this.acknowledge(stream, ctx);
     state.streams.delete(key);
     if (closedLast === true && inbox.length === 0) state.lingering?.delete(key);
@@ -329,7 +348,7 @@ export class StreamHost<S extends HasStreams> {
     };
   }
 
-  /** One timer for all streams: when the first of them has something to do. */
+  /** Sets the single timer for all streams to their earliest deadline. */
   private arm(state: S, ctx: Context<S>): void {
     const [oldest] = state.lingering?.values() ?? [];
     let first = oldest?.lingersUntil ?? Infinity;

@@ -1,6 +1,7 @@
 /**
- * The sending half of a connection: how much is under way (slow start and congestion avoidance, RFC 5681), what is sent again and when
- * (timeouts by RFC 6298 with Karn's rule, fast retransmit at the third duplicate acknowledgement, NewReno's fast recovery, RFC 6582).
+ * The sending half of a connection. It limits the data in flight with slow start and congestion avoidance (RFC 5681).
+ * It retransmits on timeout (RFC 6298, with Karn's rule) and on the third duplicate acknowledgement, with NewReno fast
+ * recovery (RFC 6582).
  */
 import { copyOf, type Micros } from '../../sim/index.ts';
 import type { Segment, StreamSettings, StreamState } from './stream-state.ts';
@@ -18,7 +19,10 @@ const dataSegment = (stream: StreamState, sequence: number): Segment => ({
   ...(sequence === stream.fin ? { fin: true } : {}),
 });
 
-/** Sends what the windows allow. `probes`: one message although there is no room, to hear whether there is again (RFC 9293, 3.8.6.1). */
+/**
+ * Sends as much as the congestion and receive windows allow. With `probes`, it sends one message as a zero-window probe
+ * (RFC 9293, 3.8.6.1).
+ */
 export function transmit(stream: StreamState, settings: StreamSettings, now: Micros, emit: Emit, probes = false): void {
   if (stream.phase !== 'established') return;
   const { room = Infinity } = stream;
@@ -28,7 +32,7 @@ export function transmit(stream: StreamState, settings: StreamSettings, now: Mic
     const sequence = stream.next++;
     const isNew = sequence >= stream.highest;
     if (isNew) stream.highest = stream.next;
-    // Karn: what is sent again is not measured.
+    // Karn's rule: retransmitted segments are not timed.
     if (isNew && stream.timed === undefined) stream.timed = { sequence, at: now };
     emit(dataSegment(stream, sequence));
     stream.retransmitAt ??= now + stream.timeout;
@@ -36,7 +40,9 @@ export function transmit(stream: StreamState, settings: StreamSettings, now: Mic
   if (room === 0 && stream.buffer.length > 0) stream.retransmitAt ??= now + stream.timeout;
 }
 
-/** There was no room for so long that it is time to ask again. Nothing is lost, and so the congestion window stays. */
+/**
+ * Handles the persist timer by preparing a zero-window probe. Nothing was lost, so the congestion window is unchanged.
+ */
 export function persisted(stream: StreamState, settings: StreamSettings): void {
   stream.next = stream.unacknowledged;
   stream.retries++;
@@ -45,9 +51,9 @@ export function persisted(stream: StreamState, settings: StreamSettings): void {
   stream.retransmitAt = undefined;
 }
 
-/** The other side says what it has room for: so it is there. */
+/** Records the peer's advertised window, which also shows that the peer is alive. */
 export function heardRoom(stream: StreamState, room: number): void {
-  // What was sent without room has been dropped.
+  // Segments sent into a zero window were dropped.
   if (stream.room === 0 && room > 0) stream.next = stream.unacknowledged;
   stream.room = room;
   stream.retries = 0;
@@ -59,7 +65,7 @@ function retransmitFirst(stream: StreamState, now: Micros, emit: Emit): void {
   emit(dataSegment(stream, stream.unacknowledged));
 }
 
-/** RFC 6298, §2. */
+/** Updates the round-trip time estimate and the retransmission timeout (RFC 6298, §2). */
 function measure(stream: StreamState, settings: StreamSettings, sample: Micros): void {
   if (stream.smoothedRoundTrip === 0) {
     stream.smoothedRoundTrip = sample;
@@ -77,7 +83,10 @@ function deriveTimeout(stream: StreamState, { minTimeout, maxTimeout }: StreamSe
   stream.timeout = Math.min(maxTimeout, Math.max(minTimeout, timeout));
 }
 
-/** `isPure`: the segment carried nothing else, so that it may be a duplicate acknowledgement. */
+/**
+ * Handles an acknowledgement. `isPure` is true if the segment carried nothing else, so that it can count as a duplicate
+ * acknowledgement.
+ */
 export function acknowledged(
   stream: StreamState,
   settings: StreamSettings,
@@ -96,7 +105,7 @@ export function acknowledged(
   stream.unacknowledged = upTo;
   stream.next = Math.max(stream.next, upTo);
   const { timed } = stream;
-  // Without a measurement a doubled timeout stays: the way may have become longer than the one before it.
+  // A backed-off timeout stays until there is a new measurement, because the round-trip time may have grown.
   if (timed !== undefined && upTo > timed.sequence) {
     stream.timed = undefined;
     measure(stream, settings, now - timed.at);
@@ -110,7 +119,7 @@ function grow(stream: StreamState, fresh: number, now: Micros, emit: Emit): void
   const { recovery, congestionWindow, slowStartThreshold } = stream;
   stream.duplicateAcks = recovery === undefined ? 0 : stream.duplicateAcks;
   if (recovery !== undefined && stream.unacknowledged < recovery) {
-    // A partial acknowledgement: the next hole is lost, too.
+    // A partial acknowledgement means that the next segment was lost too.
     stream.congestionWindow = Math.max(1, congestionWindow - fresh + 1);
     retransmitFirst(stream, now, emit);
   } else if (recovery !== undefined) {
@@ -124,7 +133,7 @@ function grow(stream: StreamState, fresh: number, now: Micros, emit: Emit): void
 function duplicated(stream: StreamState, now: Micros, emit: Emit): void {
   stream.duplicateAcks++;
   if (stream.recovery !== undefined) {
-    // Each says that a segment has left the network.
+    // Each duplicate acknowledgement means that a segment has left the network.
     stream.congestionWindow++;
     return;
   }
@@ -136,7 +145,9 @@ function duplicated(stream: StreamState, now: Micros, emit: Emit): void {
   retransmitFirst(stream, now, emit);
 }
 
-/** Nothing has been acknowledged for the whole timeout: back to one segment, and to where the acknowledgements end. */
+/**
+ * Handles a retransmission timeout: shrinks the window to one segment and resumes from the first unacknowledged one.
+ */
 export function timedOut(stream: StreamState, settings: StreamSettings): void {
   stream.retries++;
   stream.timeout = Math.min(settings.maxTimeout, 2 * stream.timeout);

@@ -1,4 +1,4 @@
-/** One end of a connection, and what goes over the wire. */
+/** The options, segments and per-connection state of a stream. */
 import {
   ConfigError,
   checkOptions,
@@ -11,19 +11,19 @@ import {
   type OptionFields,
 } from '../../sim/index.ts';
 
-/** A datagram of the stream. */
+/** One datagram of a stream. */
 export interface Segment {
   readonly kind: 'syn' | 'syn-ack' | 'data' | 'ack' | 'reset';
-  /** Drawn by who opened the connection: tells it from its predecessors. */
+  /** A random ID chosen by the opener, which distinguishes this connection from earlier ones. */
   readonly connection: number;
   readonly sequence: number;
-  /** All before this has arrived. */
+  /** The cumulative acknowledgement: all lower sequence numbers have arrived. */
   readonly acknowledged: number;
-  /** Of `data`: one message. */
+  /** The message that a `data` segment carries. */
   readonly payload?: unknown;
-  /** Of `data`: the last one, which says that its sender has nothing more to say. */
+  /** Marks the last `data` segment in this direction (FIN). */
   readonly fin?: true;
-  /** Messages that the receiver has room for, from `acknowledged` on, when it says so. */
+  /** The advertised receive window in messages, counted from `acknowledged`. It is present only with flow control. */
   readonly room?: number;
 }
 
@@ -34,26 +34,52 @@ export interface StreamProtocol {
 export type StreamRef = NodeRef<StreamProtocol>;
 
 export interface StreamOptions {
-  /** Before the first round trip has been measured. Default 1 s (RFC 6298). */
+  /**
+   * The retransmission timeout before the first round trip has been measured. The default follows RFC 6298.
+   * @defaultValue `'1s'`
+   */
   readonly initialTimeout?: Duration;
-  /** Default 200 ms, as in Linux; RFC 6298 says 1 s. */
+  /**
+   * The minimum retransmission timeout. The default follows Linux, whereas RFC 6298 specifies 1 s.
+   * @defaultValue `'200ms'`
+   */
   readonly minTimeout?: Duration;
-  /** Default 60 s. */
+  /**
+   * The maximum retransmission timeout.
+   * @defaultValue `'60s'`
+   */
   readonly maxTimeout?: Duration;
-  /** Timeouts in a row until the peer is given up, at least 1. Default 8. */
+  /**
+   * The number of consecutive timeouts after which the connection is reset, at least 1.
+   * @defaultValue `8`
+   */
   readonly retries?: number;
-  /** Segments that the receiver takes before it has acknowledged them, at least 1. Default 1024. */
+  /**
+   * The maximum number of unacknowledged segments that the receiver accepts, at least 1.
+   * @defaultValue `1024`
+   */
   readonly window?: number;
-  /** Segments with which a sender begins. Default 10 (RFC 6928). */
+  /**
+   * The initial congestion window, in segments. The default follows RFC 6928.
+   * @defaultValue `10`
+   */
   readonly initialWindow?: number;
   /**
-   * Messages that are kept for the user until it takes them (`StreamHost.read`), at least 1. The other side sends no more than there is room for (flow control). Default: the user
-   * gets each message at once.
+   * The number of messages that are buffered until the application calls `StreamHost.read`, at least 1. The peer sends
+   * no more than fits (flow control).
+   * @defaultValue No buffer: each message is delivered immediately.
    */
   readonly holds?: number;
-  /** How long an end that may not know whether the other one has heard the last word answers what comes late, above 0. Default 60 s, as in Linux. */
+  /**
+   * The duration of TIME-WAIT, in which a closed end still responds to late segments. It must be above 0. The default
+   * follows Linux.
+   * @defaultValue `'60s'`
+   */
   readonly linger?: Duration;
-  /** An acknowledgement for so many segments in order, 1 or 2; the others wait for at most 40 ms. Default 1. */
+  /**
+   * The number of in-order segments per acknowledgement, 1 or 2. A delayed acknowledgement waits for at most 40 ms.
+   * @defaultValue `1`
+   */
   readonly ackEvery?: 1 | 2;
 }
 
@@ -81,53 +107,53 @@ export interface StreamSettings {
   readonly linger: Micros;
 }
 
-/** One end. Sequence numbers count messages. */
+/** The state of one end of a connection. Sequence numbers count messages. */
 export interface StreamState {
   readonly peer: StreamRef;
   readonly connection: number;
   phase: 'syn-sent' | 'syn-received' | 'established';
-  /** The first number that it has not been acknowledged. */
+  /** The oldest unacknowledged sequence number. */
   unacknowledged: number;
-  /** The number that it sends next. */
+  /** The next sequence number to send. */
   next: number;
-  /** After the highest number that it has ever sent. */
+  /** One more than the highest sequence number ever sent. */
   highest: number;
-  /** Messages from `unacknowledged` on: sent, and still to send. */
+  /** The send buffer: all messages from `unacknowledged` onwards, whether sent or not. */
   buffer: unknown[];
   congestionWindow: number;
   slowStartThreshold: number;
   duplicateAcks: number;
-  /** In fast recovery until all before this is acknowledged. */
+  /** During fast recovery, the sequence number up to which everything must be acknowledged to end it. */
   recovery: number | undefined;
-  /** Duplicate acknowledgements up to this are the aftermath of the last loss (RFC 6582). */
+  /** Duplicate acknowledgements up to this sequence number belong to the previous loss (RFC 6582). */
   lossEnd: number;
-  /** µs; 0 before the first measurement. */
+  /** The smoothed round-trip time in microseconds, or 0 before the first measurement. */
   smoothedRoundTrip: number;
   roundTripVariation: number;
   timeout: number;
-  /** Which segment's round trip is being measured. */
+  /** The segment whose round-trip time is being measured. */
   timed: { readonly sequence: number; readonly at: Micros } | undefined;
-  /** Timeouts since something was acknowledged. */
+  /** The number of timeouts since the last acknowledgement. */
   retries: number;
-  /** When it retransmits, on its monotonic clock. */
+  /** The time of the next retransmission, on the monotonic clock. */
   retransmitAt: Micros | undefined;
-  /** The number that it expects. */
+  /** The next sequence number expected from the peer. */
   expected: number;
-  /** What came too early: it waits for what is missing (head-of-line blocking). */
+  /** Out-of-order segments that are waiting for a missing one (head-of-line blocking). */
   early: Map<number, unknown>;
-  /** Segments that have not been acknowledged yet, and until when that may wait. */
+  /** The number of received segments not yet acknowledged. `ackAt` is the deadline for the delayed acknowledgement. */
   owedAcks: number;
   ackAt: Micros | undefined;
-  /** With `holds`: what the user has not taken yet. */
+  /** The receive buffer: messages that the application has not read yet. */
   inbox?: unknown[];
-  /** Messages that the other side has room for, from `unacknowledged` on, if it has said so. */
+  /** The peer's advertised receive window in messages, counted from `unacknowledged`, if it has sent one. */
   room?: number;
-  /** Number of its own last message, which closes this direction, and of the other side's. */
+  /** The sequence number of this end's FIN. `peerFin` is that of the peer's. */
   fin?: number;
   peerFin?: number;
-  /** It has closed after the other side, and so has the last word. */
+  /** True if this end closed after the peer did, so it needs no TIME-WAIT. */
   closedLast?: true;
-  /** Both directions are closed: until then it answers what comes late. */
+  /** The end of TIME-WAIT, which starts when both directions are closed. */
   lingersUntil?: Micros;
 }
 
@@ -135,7 +161,10 @@ function whole(value: number, field: string): number {
   return wholeNumber(value, `stream.${field}`);
 }
 
-/** Throws ConfigError naming the field. */
+/**
+ * Validates the options and applies defaults.
+ * @throws ConfigError if an option is invalid.
+ */
 export function readStreamOptions(options: StreamOptions = {}): StreamSettings {
   checkOptions(options, STREAM_OPTIONS, 'stream');
   const minTimeout = parsePeriod(options.minTimeout ?? '200ms', 'stream.minTimeout');

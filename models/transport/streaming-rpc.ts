@@ -1,84 +1,92 @@
 /**
- * Remote calls over a stream, as gRPC has them: each call is a sequence of messages each way. What differs is how many:
- * - unary: one there, one back;
- * - server streaming: one there, any number back;
- * - client streaming: any number there, one back;
- * - bidirectional: any number each way, in whatever turn the two like.
+ * Streaming RPC over a reliable stream, as in gRPC. Each call is a sequence of messages in each direction. A unary call
+ * has one request and one response. Server streaming has any number of responses, client streaming has any number of
+ * requests, and a bidirectional call has any number of both in any order.
  *
- * The caller says when it has nothing more to send (`finish`); the call is over when the other side says how it went (`end`). Promises, for
- * each call: messages arrive in order, without a gap or a duplicate, and before the end; every call that was opened ends exactly
- * once, with `ok` only if all that was sent back has arrived; when the connection is reset all its calls end with `unavailable`, and
- * whether they took effect is not known.
+ * The caller signals the end of its requests with `finish`, and the callee ends the call with a status (`end`).
+ * Guarantees per call: messages arrive in order, without gaps or duplicates, and before the status. Every opened call
+ * ends exactly once, and with `ok` only if all responses have arrived. If the connection is reset, all its calls end
+ * with `unavailable`, and it is unknown whether they took effect.
  *
- * All calls to one peer share one connection: a segment that is lost holds all of them up (head-of-line blocking), as in HTTP/2. With `shares: false` each call has one of its own, with
- * a handshake of its own, and a loss is felt by one call alone.
+ * By default, all calls to one peer share a connection, so one lost segment delays all of them (head-of-line blocking),
+ * as in HTTP/2. With `multiplex: false`, each call has its own connection and handshake, and a loss affects only that
+ * call.
  */
 import { ConfigError, type Context } from '../../sim/index.ts';
 import { StreamHost, type HasStreams } from './stream-host.ts';
 import type { Segment, StreamOptions, StreamRef } from './stream-state.ts';
 
-/** What goes over the stream. */
+/** One message on the underlying stream. */
 interface Frame {
   readonly call: number;
   readonly kind: 'open' | 'message' | 'finish' | 'end';
-  /** Of `open`. */
+  /** The method name, in an `open` frame. */
   readonly method?: string;
-  /** Of `message`. */
+  /** The payload, in a `message` frame. */
   readonly value?: unknown;
-  /** Of `end`. */
+  /** The status, in an `end` frame. */
   readonly status?: string;
 }
 
-/** A call that is not over, at either end. */
+/** A call in progress, at either end. */
 interface OpenCall {
-  /** Of the connection. */
+  /** The key of the connection. */
   readonly key: string;
   readonly number: number;
   readonly method: string;
 }
 
 export interface HasCalls extends HasStreams {
-  /** Open calls by name. */
+  /** The calls in progress, by call ID. */
   calls: Map<string, OpenCall>;
-  /** The connection to each peer that this node has opened. */
+  /** The connection that this node has opened to each peer. */
   channels: Map<string, string>;
-  /** Calls that this node has begun. */
+  /** The number of calls that this node has started. */
   begun: number;
 }
 
 export const noCalls = (): HasCalls => ({ streams: new Map(), calls: new Map(), channels: new Map(), begun: 0 });
 
-/** What a call has to tell. */
+/** An event that a call reports to the application. */
 export interface RpcEvent {
-  /** `open`: somebody calls; `finish`: the caller has no more to send; `end`: the call is over. */
+  /**
+   * `open` is an incoming call, `finish` means that the caller has finished sending, and `end` means that the call is
+   * over.
+   */
   readonly kind: 'open' | 'message' | 'finish' | 'end';
-  /** The call, as the other methods want it. */
+  /** The call ID, to pass to the methods of `RpcHost`. */
   readonly call: string;
   readonly method: string;
   readonly value?: unknown;
-  /** Of `end`: `ok`, what the other side said, or `unavailable`. */
+  /** The status of an `end` event: `ok`, another status from the callee, or `unavailable`. */
   readonly status?: string;
 }
 
 export interface RpcOptions extends Omit<StreamOptions, 'holds'> {
-  /** All calls to a peer go over one connection. Default true. */
+  /**
+   * Whether all calls to a peer share one connection.
+   * @defaultValue `true`
+   */
   readonly shares?: boolean;
 }
 
-/** The calls of one node. Holds options only. The actor needs the timer STREAM_TIMER, and hands it what it receives. */
+/**
+ * Manages one node's gRPC-style streaming calls. It holds only configuration. The actor must pass its segments to
+ * `received`, and call `due` from the timer `STREAM_TIMER`.
+ */
 export class RpcHost<S extends HasCalls> {
   private readonly streams: StreamHost<S>;
   private readonly shares: boolean;
 
-  /** Throws ConfigError. */
+  /** @throws ConfigError if an option is invalid. */
   constructor({ shares = true, ...options }: RpcOptions = {}) {
     if ('holds' in options)
-      throw new ConfigError('stream.holds', options.holds, 'nothing for calls, which take each message at once');
+      throw new ConfigError('stream.holds', options.holds, 'no value, because calls consume each message immediately');
     this.streams = new StreamHost(options);
     this.shares = shares;
   }
 
-  /** Opens a call, and a connection if there is none. Returns its name. */
+  /** Starts a call, opening a connection if necessary, and returns its call ID. */
   open(state: S, to: StreamRef, method: string, ctx: Context<S>): string {
     let key = this.shares ? state.channels.get(to.id) : undefined;
     if (key === undefined || !state.streams.has(key)) {
@@ -92,17 +100,17 @@ export class RpcHost<S extends HasCalls> {
     return call;
   }
 
-  /** Sends one message of the call. False when the call is over. */
+  /** Sends one message on the call. Returns false if the call has ended. */
   send(state: S, call: string, value: unknown, ctx: Context<S>): boolean {
     return this.write(state, call, { kind: 'message', value }, ctx);
   }
 
-  /** The caller has nothing more to send. */
+  /** Signals that the caller has finished sending. */
   finish(state: S, call: string, ctx: Context<S>): boolean {
     return this.write(state, call, { kind: 'finish' }, ctx);
   }
 
-  /** Who was called says how it went; the call is over for it. */
+  /** Ends the call from the callee's side with a status. */
   end(state: S, call: string, status: string, ctx: Context<S>): boolean {
     const wasOpen = this.write(state, call, { kind: 'end', status }, ctx);
     state.calls.delete(call);
@@ -125,7 +133,7 @@ export class RpcHost<S extends HasCalls> {
   private heed(state: S, events: ReturnType<StreamHost<S>['due']>, ctx: Context<S>): RpcEvent[] {
     return events.flatMap(({ kind, key, payload }) => {
       if (kind === 'reset') return this.cutOff(state, key);
-      // The caller has closed the connection of a call that is over.
+      // The caller has closed the connection of a finished call.
       if (kind === 'closed') this.streams.close(state, key, ctx);
       if (kind !== 'message') return [];
       const told = this.frame(state, key, payload as Frame);
@@ -138,7 +146,7 @@ export class RpcHost<S extends HasCalls> {
     const call = `${key}#${number}`;
     if (kind === 'open') state.calls.set(call, { key, number, method });
     const open = state.calls.get(call);
-    // What comes for a call that is over is of no interest to anybody.
+    // Ignore frames for a call that has ended.
     if (open === undefined) return [];
     if (kind === 'end') state.calls.delete(call);
     const event = { kind, call, method: open.method };

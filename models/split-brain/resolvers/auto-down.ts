@@ -1,4 +1,7 @@
 import type { SplitBrainResolver } from '../resolver.ts';
 
-/** Whoever does not answer is taken for dead, and everyone goes on: the naive failover. Two sides of a split both go on. */
+/**
+ * Creates the naive, unsafe resolver that declares unreachable members dead and always continues. A partition causes
+ * split brain, because both sides survive.
+ */
 export const autoDown = (): SplitBrainResolver => ({ name: 'auto-down', survives: () => true });

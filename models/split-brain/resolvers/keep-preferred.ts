@@ -3,21 +3,23 @@ import type { SplitBrainResolver } from '../resolver.ts';
 import { isMajority } from './keep-majority.ts';
 
 export interface KeepPreferredOptions {
-  /** Names of the members in the preferred data centre. */
+  /** The names of the members in the preferred data centre. */
   readonly members: readonly string[];
 }
 
 const KEEP_PREFERRED_OPTIONS: OptionFields<KeepPreferredOptions> = { members: 'a list of names' };
 
 /**
- * The side with most of the preferred data centre goes on, however many the others are. When that centre is lost as a whole nobody goes on by this
- * rule, and somebody has to decide. A view that has none of its members left goes by majority. Throws ConfigError.
+ * Creates a split brain resolver that keeps the side with a majority of the preferred data centre, regardless of the
+ * other members. If that whole data centre is lost, no side survives and an operator must intervene. A view with no
+ * preferred members falls back to a plain majority.
+ * @throws ConfigError if `members` is not a non-empty list of names.
  */
 export function keepPreferred(options: KeepPreferredOptions): SplitBrainResolver {
   checkOptions(options, KEEP_PREFERRED_OPTIONS, 'keepPreferred');
   const { members } = options;
   if (!Array.isArray(members) || members.length === 0 || members.some((name) => typeof name !== 'string'))
-    throw new ConfigError('keepPreferred.members', members, 'names of members, at least one');
+    throw new ConfigError('keepPreferred.members', members, 'at least one member name');
   const preferred = (names: readonly string[]): readonly string[] => names.filter((name) => members.includes(name));
   return {
     name: 'keep-preferred',

@@ -1,6 +1,9 @@
 import type { SplitBrainResolver } from '../resolver.ts';
 
-/** The side with the referee goes on. Without it nobody does: a single point of failure, and named as one. */
+/**
+ * Creates a split brain resolver that keeps the side with the referee node. The referee is a single point of failure:
+ * without it, no side survives.
+ */
 export const keepReferee = (referee: string): SplitBrainResolver => ({
   name: 'keep-referee',
   survives: ({ side }) => side.includes(referee),

@@ -11,7 +11,10 @@ import type { SplitBrainResolver } from '../resolver.ts';
 
 export interface LeaseMajorityOptions {
   readonly arbiter: NodeRef<ArbiterProtocol>;
-  /** How much later than a majority a minority asks. Default 1 s. */
+  /**
+   * The time that a minority waits before it asks the arbiter, which gives the majority a head start.
+   * @defaultValue `'1s'`
+   */
   readonly minorityDelay?: Duration;
 }
 
@@ -20,7 +23,10 @@ const LEASE_MAJORITY_OPTIONS: OptionFields<LeaseMajorityOptions> = {
   minorityDelay: true,
 };
 
-/** Any side that the arbiter lets; the majority asks first. Even splits have a winner, and a minority goes on when the others have died. */
+/**
+ * Creates a split brain resolver that keeps the side that obtains a lease from an arbiter. The majority asks first. An
+ * even split has a winner, and a minority can survive if the other members have crashed.
+ */
 export function leaseMajority(options: LeaseMajorityOptions): SplitBrainResolver {
   checkOptions(options, LEASE_MAJORITY_OPTIONS, 'leaseMajority');
   const { arbiter, minorityDelay = '1s' } = options;

@@ -2,18 +2,22 @@ import { ConfigError, checkOptions, type OptionFields } from '../../../sim/index
 import type { SplitBrainResolver } from '../resolver.ts';
 
 export interface StaticQuorumOptions {
-  /** Members that a side needs, more than half of all the nodes that there will ever be. */
+  /** The number of members that a side needs. It must be more than half of `of`. */
   readonly size: number;
-  /** All the nodes that there will ever be. */
+  /** The total number of nodes that can ever be members. */
   readonly of: number;
 }
 
 const STATIC_QUORUM_OPTIONS: OptionFields<StaticQuorumOptions> = {
-  size: 'a whole number of members',
-  of: 'a whole number of members',
+  size: 'an integer number of members',
+  of: 'an integer number of members',
 };
 
-/** A side of at least `size` goes on, however many the view has left. Throws ConfigError when two sides could both have as many. */
+/**
+ * Creates a split brain resolver with a fixed quorum: a side survives if it has at least `size` members, whatever the
+ * size of the current view.
+ * @throws ConfigError if two disjoint sides could both reach the quorum.
+ */
 export function staticQuorum(options: StaticQuorumOptions): SplitBrainResolver {
   checkOptions(options, STATIC_QUORUM_OPTIONS, 'staticQuorum');
   const { size, of } = options;
@@ -21,7 +25,7 @@ export function staticQuorum(options: StaticQuorumOptions): SplitBrainResolver {
     throw new ConfigError(
       'staticQuorum.size',
       size,
-      `a whole number above ${of / 2} and at most ${of}, so that only one side can have it`,
+      `an integer above ${of / 2} and at most ${of}, so that only one side can reach the quorum`,
     );
   }
   return { name: 'static-quorum', survives: ({ side }) => side.length >= size };
