@@ -12,6 +12,7 @@ export const serialAvailability = (shares: readonly number[]): number =>
 export interface RedundantOptions {
   /** The availability of one instance, from 0 to 1. */
   readonly share: number;
+  /** The number of instances, at most 1,000. */
   readonly count: number;
   /**
    * The number of instances that must be up.

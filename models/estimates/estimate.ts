@@ -24,6 +24,7 @@ import {
 
 /** A kind of data that users write and read, such as posts or photos. */
 export interface EstimatedItem {
+  /** The name that labels the item's steps. @defaultValue `'item'` */
   readonly name?: string;
   /** The write rate: a count per active user per day (`2`), or a total rate for all users (`500/min`). */
   readonly writes: Quantity;
@@ -60,6 +61,7 @@ export interface EstimateOptions {
    * @defaultValue `2`
    */
   readonly peak?: number;
+  /** The kinds of data that users write and read. @defaultValue Load is not estimated. */
   readonly items?: readonly EstimatedItem[];
   /**
    * The retention period of the data.

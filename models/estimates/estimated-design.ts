@@ -27,13 +27,13 @@ export function estimatedDesign(options: EstimateOptions): string {
   const bears = readRate(options.server, 'estimate.server');
   const own = rate / servers;
   const work = Math.max(1, Math.round(1e6 / bears));
-  return `question: How long do requests wait at a peak of ${rateText(rate)}, at one server of ${servers}?
-run: ${Math.min(3_600, Math.ceil(REQUESTS / own) + 1)}s
+  return `question: How long do requests wait at a peak of ${rateText(rate)}, on one server of ${servers}?
+duration: ${Math.min(3_600, Math.ceil(REQUESTS / own) + 1)}s
 
-parts:
-  users: { is: clients, rate: ${digits(own)}/s, reads: ${digits(reads * 100)}%, calls: server }
-  server: { is: server, work: exponential ${work}us }
+components:
+  users: { type: clients, rate: ${digits(own)}/s, reads: ${digits(reads * 100)}%, calls: server }
+  server: { type: server, service time: exponential ${work}us }
 
-promises:
-  latency: 99% within ${digits(work / 50)}ms # twenty times the work of a request`;
+checks:
+  latency: p99 <= ${digits(work / 50)}ms # twenty times the mean service time`;
 }

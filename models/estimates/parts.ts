@@ -5,6 +5,7 @@ import { readName, readShare, readTime, timeText, type Quantity } from './quanti
 
 /** Describes how often something fails and for how long, either as an availability such as `99.9 %` or as an MTBF. */
 interface Failing {
+  /** The name that labels its steps and that `takes` refers to. @defaultValue `'part'` or `'cause'`. */
   readonly name?: string;
   /**
    * The availability of one instance.

@@ -12,23 +12,7 @@
  * This log layout is frozen: stored repros from release 0.1.0 depend on its digests. New models should use `Journal`
  * (storage/journal.ts) or `LogFile` (storage/log-file.ts).
  */
-import {
-  CallError,
-  ConfigError,
-  checkOptions,
-  defineActor,
-  ms,
-  oneOf,
-  parseDuration,
-  reject,
-  type Actor,
-  type Context,
-  type Duration,
-  type Flow,
-  type Micros,
-  type NodeRef,
-  type OptionFields,
-} from '../../sim/index.ts';
+import { CallError, ConfigError, checkOptions, defineActor, ms, oneOf, parseDuration, reject, renamedTo, type Actor, type Context, type Duration, type Flow, type Micros, type NodeRef, type OptionFields } from '../../sim/index.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
 import { STARTS_AT, type IdProtocol } from './id-protocol.ts';
 import type { MachineLease, MachineRegistryProtocol } from './machine-registry.ts';
@@ -47,6 +31,8 @@ export interface SnowflakeGeneratorOptions {
    * The maximum time that a request waits for an ID before it is rejected, on the monotonic clock.
    * @defaultValue `'500ms'`
    */
+  readonly maxWait?: Duration;
+  /** @deprecated Use `maxWait`. */
   readonly waitAtMost?: Duration;
   /**
    * The length of each range of timestamps that the generator reserves on disk.
@@ -68,7 +54,7 @@ export interface SnowflakeGeneratorOptions {
 const SNOWFLAKE_GENERATOR_OPTIONS: OptionFields<SnowflakeGeneratorOptions> = {
   machine: 'an integer, or { registry }',
   clockBack: true,
-  waitAtMost: true,
+  maxWait: true, waitAtMost: renamedTo('maxWait'),
   reserve: true,
   startsAt: true,
   epoch: true,
@@ -105,8 +91,8 @@ type GeneratorContext = Context<SnowflakeState>;
  * `clock-back`, `too-busy`, `no-lease` or `disk-failed`, all of which are definite failures.
  * @throws ConfigError if an option is invalid.
  */
-export function snowflakeGenerator(options: SnowflakeGeneratorOptions): Actor<SnowflakeState, IdProtocol> {
-  checkOptions(options, SNOWFLAKE_GENERATOR_OPTIONS, 'snowflakeGenerator');
+export function snowflakeGenerator(given: SnowflakeGeneratorOptions): Actor<SnowflakeState, IdProtocol> {
+  const options = checkOptions(given, SNOWFLAKE_GENERATOR_OPTIONS, 'snowflakeGenerator');
   const settings = settingsOf(options);
   const fresh = (): SnowflakeState => ({
     last: 0,
@@ -165,7 +151,7 @@ function settingsOf(options: SnowflakeGeneratorOptions): Settings {
     machine: own,
     registry: typeof machine === 'number' ? undefined : machine.registry,
     clockBack,
-    waitAtMost: parseDuration(options.waitAtMost ?? '500ms', 'snowflakeGenerator.waitAtMost'),
+    waitAtMost: parseDuration(options.maxWait ?? '500ms', 'snowflakeGenerator.maxWait'),
     reserveMs: Math.floor(reserve / 1_000),
     offsetMs: startsAt - epoch,
   };
@@ -214,7 +200,7 @@ function attempt(
  * result.
  */
 function* obtainSpan(settings: Settings, left: Micros, ctx: GeneratorContext): Flow {
-  if (left <= 0) throw reject('no-lease', `${ctx.self.id} has no timestamps that it may use`);
+  if (left <= 0) throw reject('no-lease', `${ctx.self.id} has no reserved timestamps left`);
   if (ctx.state.asking) {
     try {
       yield* ctx.wait(SPAN, left);
@@ -259,7 +245,7 @@ function* lease(
       { deadline: Math.min(left, ms(100)) },
     );
   } catch (error) {
-    if (error instanceof CallError) throw reject('no-lease', `${ctx.self.id} was given no lease: ${error.code}`);
+    if (error instanceof CallError) throw reject('no-lease', `${ctx.self.id} could not obtain a lease: ${error.code}`);
     throw error;
   }
   ctx.update((state) => {

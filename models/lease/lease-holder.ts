@@ -6,25 +6,7 @@
  * worker trusts its lease for at most term · (1 − ρ)/(1 + ρ). No margin protects against a pause between checking the
  * clock and writing.
  */
-import {
-  CallError,
-  ConfigError,
-  checkOptions,
-  compile,
-  defineActor,
-  exponential,
-  ms,
-  parseDuration,
-  type Actor,
-  type Context,
-  type Distribution,
-  type Duration,
-  type Flow,
-  type Micros,
-  type NodeRef,
-  type OptionFields,
-  type Sampler,
-} from '../../sim/index.ts';
+import { CallError, ConfigError, checkOptions, compile, defineActor, exponential, ms, parseDuration, renamedTo, type Actor, type Context, type Distribution, type Duration, type Flow, type Micros, type NodeRef, type OptionFields, type Sampler } from '../../sim/index.ts';
 import { sequentialLoop, type Pace } from '../base/sequential-loop.ts';
 import type { LeaseGrant, LeaseServiceProtocol } from './lease-service.ts';
 import type { ProtectedResourceProtocol } from './protected-resource.ts';
@@ -41,7 +23,9 @@ export interface LeaseHolderState {
 }
 
 export interface LeaseHolderOptions {
+  /** The lease service from which the worker acquires its leases. */
   readonly service: NodeRef<LeaseServiceProtocol>;
+  /** The protected resource that the worker updates. */
   readonly resource: NodeRef<ProtectedResourceProtocol>;
   /**
    * The safety margin: the worker stops trusting its lease this long before it expires.
@@ -67,6 +51,8 @@ export interface LeaseHolderOptions {
    * The timeout of each request.
    * @defaultValue `'200ms'`
    */
+  readonly timeout?: Duration;
+  /** @deprecated Use `timeout`. */
   readonly deadline?: Duration;
   /**
    * The time, on the worker's own clock, after which it requests no more leases.
@@ -82,7 +68,7 @@ const LEASE_HOLDER_OPTIONS: OptionFields<LeaseHolderOptions> = {
   changes: true,
   work: true,
   rest: true,
-  deadline: true,
+  timeout: true, deadline: renamedTo('timeout'),
   until: true,
 };
 
@@ -102,8 +88,8 @@ type HolderContext = Context<LeaseHolderState>;
  * It records each change as a `save` operation.
  * @throws ConfigError if an option is invalid.
  */
-export function leaseHolder(options: LeaseHolderOptions): Actor<LeaseHolderState, Record<never, never>> {
-  checkOptions(options, LEASE_HOLDER_OPTIONS, 'leaseHolder');
+export function leaseHolder(given: LeaseHolderOptions): Actor<LeaseHolderState, Record<never, never>> {
+  const options = checkOptions(given, LEASE_HOLDER_OPTIONS, 'leaseHolder');
   const { changes = Infinity } = options;
   if (!(changes >= 1)) throw new ConfigError('leaseHolder.changes', changes, 'at least 1');
   const settings: Settings = {
@@ -113,7 +99,7 @@ export function leaseHolder(options: LeaseHolderOptions): Actor<LeaseHolderState
     margin: parseDuration(options.margin ?? 0, 'leaseHolder.margin'),
     work: compile(options.work ?? exponential({ mean: ms(30) })),
     pause: compile(options.rest ?? exponential({ mean: ms(100) })),
-    deadline: parseDuration(options.deadline ?? ms(200), 'leaseHolder.deadline'),
+    deadline: parseDuration(options.timeout ?? ms(200), 'leaseHolder.timeout'),
     until: options.until === undefined ? Infinity : parseDuration(options.until, 'leaseHolder.until'),
   };
   return defineActor<LeaseHolderState, Record<never, never>>({

@@ -95,7 +95,7 @@ export function leaseService(options: LeaseServiceOptions = {}): Actor<LeaseServ
     if (state.broken) throw reject('disk-failed');
     const now = ctx.clock.monotonic;
     if (now < state.closedUntil)
-      throw reject('recovering', `${ctx.self.id} waits for the leases of its last life to end`);
+      throw reject('recovering', `${ctx.self.id} is waiting for leases from before its restart to expire`);
     const held = state.holder !== '' && now < state.expiresAt;
     if (held && state.holder !== holder) throw reject('held', `${state.holder} holds the lease`);
     ctx.disk.append(TOKENS, state.token + 1);

@@ -1,18 +1,5 @@
 /** A client of the replicated lock service. It acquires and releases a lock through any of the servers. */
-import {
-  CallError,
-  ConfigError,
-  checkOptions,
-  ms,
-  parseDuration,
-  type Context,
-  type Duration,
-  type Flow,
-  type Micros,
-  type NodeRef,
-  type Op,
-  type OptionFields,
-} from '../../sim/index.ts';
+import { CallError, ConfigError, checkOptions, ms, parseDuration, renamedTo, type Context, type Duration, type Flow, type Micros, type NodeRef, type Op, type OptionFields } from '../../sim/index.ts';
 import type { LeaseGrant } from './lease-service.ts';
 import type { LockProtocol } from './lock-server.ts';
 
@@ -25,10 +12,12 @@ export interface LockUse {
    * The timeout of each request to the service.
    * @defaultValue `'200ms'`
    */
+  readonly timeout?: Duration;
+  /** @deprecated Use `timeout`. */
   readonly deadline?: Duration;
 }
 
-const LOCK_USE: OptionFields<LockUse> = { service: 'a list of nodes', resource: 'a name', deadline: true };
+const LOCK_USE: OptionFields<LockUse> = { service: 'a list of nodes', resource: 'a name', timeout: true, deadline: renamedTo('timeout') };
 
 /** The maximum fraction of its lease that a holder uses. */
 const USED = 0.5;
@@ -46,12 +35,12 @@ export class LockClient {
   private readonly deadline: Micros;
 
   /** @throws ConfigError if an option is invalid. The error names `where` and the field. */
-  constructor(use: LockUse, where: string) {
-    checkOptions(use, LOCK_USE, where);
+  constructor(given: LockUse, where: string) {
+    const use = checkOptions(given, LOCK_USE, where);
     if (use.service.length === 0) throw new ConfigError(`${where}.service`, use.service, 'at least one node');
     this.resource = use.resource;
     this.service = use.service;
-    this.deadline = parseDuration(use.deadline ?? ms(200), `${where}.deadline`);
+    this.deadline = parseDuration(use.timeout ?? ms(200), `${where}.timeout`);
   }
 
   /** Acquires the lock. Fails with `held` while another client holds it. */

@@ -81,8 +81,8 @@ function lockIn(value: unknown): Lock {
  * actor for all nodes.
  * @throws ConfigError if an option is invalid.
  */
-export function lockServer(options: LockServerOptions): Actor<LockServerState, LockServerProtocol> {
-  checkOptions(options, LOCK_SERVER_OPTIONS, 'lockServer');
+export function lockServer(given: LockServerOptions): Actor<LockServerState, LockServerProtocol> {
+  const options = checkOptions(given, LOCK_SERVER_OPTIONS, 'lockServer');
   const { term: length, ...group } = options;
   const term = parsePeriod(length ?? '1s', 'lockServer.term');
   const server = raft(group as RaftOptions) as unknown as Actor<LockServerState, LockServerProtocol>;
@@ -104,7 +104,7 @@ export function lockServer(options: LockServerOptions): Actor<LockServerState, L
     if (held.holder !== '' && held.holder !== holder && !isOver(resource, textOf(held), term, ctx))
       throw reject('held', `${held.holder} holds ${resource}`);
     const next = { token: held.token + 1, holder };
-    if (!(yield* replace(resource, held, next, ctx))) throw reject('held', `somebody else was granted ${resource}`);
+    if (!(yield* replace(resource, held, next, ctx))) throw reject('held', `another client was granted ${resource}`);
     isOver(resource, textOf(next), term, ctx);
     ctx.note(`grants ${resource} to ${holder}, token ${next.token}`);
     ctx.count('granted');

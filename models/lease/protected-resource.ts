@@ -73,6 +73,7 @@ const PROTECTED_RESOURCE_OPTIONS: OptionFields<ProtectedResourceOptions> = { fen
 const FILE = 'document';
 const NEW: DocumentRecord = { version: 0, token: 0, seq: 0 };
 
+/** Creates a storage node that rejects a stale lease holder by checking its fencing token. */
 export function protectedResource(
   options: ProtectedResourceOptions = {},
 ): Actor<ProtectedResourceState, ProtectedResourceProtocol> {

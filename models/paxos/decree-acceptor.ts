@@ -65,7 +65,7 @@ export function* accept(
  * which the rejection names (§2.4).
  */
 function takesPart(state: SingleDecreeState, decree: string, ballot: number, ctx: DecreeContext): DecreeState {
-  if (state.broken !== '') throw reject('broken', `${ctx.self.id} takes no part: ${state.broken}`);
+  if (state.broken !== '') throw reject('broken', `${ctx.self.id} has stopped participating: ${state.broken}`);
   const there = decreeOf(state, decree);
   there.seen = Math.max(there.seen, ballot);
   const { promised } = there;
@@ -111,7 +111,7 @@ export function recoveredState(disk: DiskView, ctx: DecreeContext): SingleDecree
   if (record === 'damaged') {
     state.broken = 'the record of its promises is damaged';
     state.amnesia = true;
-    ctx.note(`takes no part: ${state.broken}`);
+    ctx.note(`has stopped participating: ${state.broken}`);
   } else if (record !== 'none') {
     state.serial = record.serial;
     for (const [decree, { promised, vote }] of Object.entries(record.decrees))

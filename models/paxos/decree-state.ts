@@ -1,16 +1,5 @@
 /** The state, messages and options of a single-decree Paxos server. */
-import {
-  ConfigError,
-  ms,
-  oneOf,
-  parseDuration,
-  parsePeriod,
-  type Context,
-  type Duration,
-  type Micros,
-  type NodeRef,
-  type OptionFields,
-} from '../../sim/index.ts';
+import { ConfigError, ms, oneOf, parseDuration, parsePeriod, renamedTo, type Context, type Duration, type Micros, type NodeRef, type OptionFields } from '../../sim/index.ts';
 import type { AcceptedValue, PaxosView } from '../../sim/index.ts';
 import { checkDistinctNodes } from '../base/distinct-nodes.ts';
 import { NO_BALLOT } from './ballots.ts';
@@ -60,6 +49,8 @@ export interface SingleDecreeOptions extends QuorumOptions {
    * The maximum time for which a proposer keeps starting new ballots.
    * @defaultValue `'2s'`
    */
+  readonly maxWait?: Duration;
+  /** @deprecated Use `maxWait`. */
   readonly patience?: Duration;
   /**
    * The maximum random backoff before a rejected proposer tries a higher ballot. It doubles with each attempt. With 0
@@ -78,7 +69,7 @@ export const SINGLE_DECREE_OPTIONS: OptionFields<SingleDecreeOptions> = {
   ...QUORUM_OPTIONS,
   nodes: 'a list of nodes',
   attempt: true,
-  patience: true,
+  maxWait: true, patience: renamedTo('maxWait'),
   backoff: true,
   sync: true,
 };
@@ -106,7 +97,7 @@ export function singleDecreeSettings(options: SingleDecreeOptions): SingleDecree
     ...quorumSizes(nodes.length, options, where),
     nodes,
     attempt: parsePeriod(options.attempt ?? ms(200), `${where}.attempt`),
-    patience: parseDuration(options.patience ?? '2s', `${where}.patience`),
+    patience: parseDuration(options.maxWait ?? '2s', `${where}.maxWait`),
     backoff,
     syncs: oneOf(sync, ['before-answering', 'never'], `${where}.sync`) === 'before-answering',
   };

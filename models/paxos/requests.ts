@@ -70,7 +70,7 @@ function* until(
 ): Flow {
   yield* untilSignalled({ signal: PROGRESS, patience, effect }, ctx, (state) => {
     if (state.role !== 'leader' || state.ballot !== ballot) {
-      const what = `${ctx.self.id} leads in ballot ${ballot} no more`;
+      const what = `${ctx.self.id} is no longer leader in ballot ${ballot}`;
       throw reject('not-leader', what, { primary: state.leader }, !effect);
     }
     return reached(state);

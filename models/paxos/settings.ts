@@ -1,14 +1,5 @@
 /** The options of a Multi-Paxos group. */
-import {
-  ConfigError,
-  oneOf,
-  parseDuration,
-  wholeNumber,
-  type Duration,
-  type Micros,
-  type NodeRef,
-  type OptionFields,
-} from '../../sim/index.ts';
+import { ConfigError, oneOf, parseDuration, wholeNumber, renamedTo, type Duration, type Micros, type NodeRef, type OptionFields } from '../../sim/index.ts';
 import { checkDistinctNodes } from '../base/distinct-nodes.ts';
 import {
   ELECTION_TIMING_OPTIONS,
@@ -59,11 +50,15 @@ export interface MultiPaxosOptions extends QuorumOptions, ElectionTimingOptions 
    * The maximum number of client sessions. Beyond it, the least recently used session is evicted.
    * @defaultValue `1000`
    */
+  readonly maxSessions?: number;
+  /** @deprecated Use `maxSessions`. */
   readonly mostSessions?: number;
   /**
    * The maximum time that a leader waits for a command to be chosen or a read to be confirmed.
    * @defaultValue `'1s'`
    */
+  readonly maxWait?: Duration;
+  /** @deprecated Use `maxWait`. */
   readonly patience?: Duration;
 }
 
@@ -77,8 +72,8 @@ export const MULTI_PAXOS_OPTIONS: OptionFields<MultiPaxosOptions> = {
   batch: true,
   snapshotEvery: true,
   keepSlots: true,
-  mostSessions: true,
-  patience: true,
+  maxSessions: true, mostSessions: renamedTo('maxSessions'),
+  maxWait: true, patience: renamedTo('maxWait'),
 };
 
 /** The validated options, with defaults applied. */
@@ -112,8 +107,8 @@ export function multiPaxosSettings(options: MultiPaxosOptions): MultiPaxosSettin
     batch: wholeNumber(options.batch ?? 64, `${where}.batch`),
     snapshotEvery: wholeNumber(options.snapshotEvery ?? 1_000, `${where}.snapshotEvery`, { most: Infinity }),
     keepSlots: wholeNumber(options.keepSlots ?? 100, `${where}.keepSlots`, { least: 0 }),
-    mostSessions: wholeNumber(options.mostSessions ?? 1_000, `${where}.mostSessions`),
-    patience: parseDuration(options.patience ?? '1s', `${where}.patience`),
+    mostSessions: wholeNumber(options.maxSessions ?? 1_000, `${where}.maxSessions`),
+    patience: parseDuration(options.maxWait ?? '1s', `${where}.maxWait`),
   };
 }
 

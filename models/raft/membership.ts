@@ -93,7 +93,7 @@ const isNear = (state: RaftState, id: string, { batch }: RaftSettings): boolean 
  */
 function* settled({ term, effect }: Begun, settings: RaftSettings, ctx: RaftContext): Flow {
   yield* until({ term: null, effect }, settings, ctx, (state) => isSettled(state) || state.term !== term);
-  if (!isSettled(ctx.state)) throw reject('not-leader', `${ctx.self.id} leads no more`, { primary: '' }, !effect);
+  if (!isSettled(ctx.state)) throw reject('not-leader', `${ctx.self.id} is no longer leader`, { primary: '' }, !effect);
 }
 
 const same = (a: readonly string[], b: readonly string[]): boolean =>
@@ -102,5 +102,5 @@ const same = (a: readonly string[], b: readonly string[]): boolean =>
 function checkNames(names: readonly string[], voters: readonly string[], { nodes }: RaftSettings): void {
   const stranger = names.find((id, i) => !nodes.has(id) || names.indexOf(id) !== i);
   if (voters.length > 0 && stranger === undefined) return;
-  throw reject('bad-configuration', `voters and learners are nodes of the group, each once: ${names.join(' ')}`);
+  throw reject('bad-configuration', `voters and learners must be distinct nodes of the group: ${names.join(' ')}`);
 }

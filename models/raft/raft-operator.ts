@@ -40,6 +40,7 @@ export interface OperatorStep {
 }
 
 export interface RaftOperatorOptions extends LeaderCallOptions<RaftProtocol> {
+  /** The membership changes and leadership transfers to perform, in order. */
   readonly steps: readonly OperatorStep[];
 }
 

@@ -52,8 +52,8 @@ function ask(asked: ComponentRequest, settings: RaftSettings, ctx: RaftContext):
  * Use the same actor for all nodes.
  * @throws ConfigError if an option is invalid.
  */
-export function raft(options: RaftOptions): Actor<RaftState, RaftProtocol> {
-  checkOptions(options, RAFT_OPTIONS, 'raft');
+export function raft(given: RaftOptions): Actor<RaftState, RaftProtocol> {
+  const options = checkOptions(given, RAFT_OPTIONS, 'raft');
   const settings = raftSettings(options);
   const byLeader = servedByLeader([...settings.nodes.values()], settings.patience, otherLeader);
   return defineActor<RaftState, RaftProtocol>({

@@ -28,7 +28,7 @@ function* committed(content: Content, settings: RaftSettings, ctx: RaftContext):
   const { term, index } = ctx.update((state) => {
     mustLead(state, ctx);
     if (state.transferTo !== '')
-      throw reject('transferring', `${ctx.self.id} hands over to ${state.transferTo}`, { primary: '' });
+      throw reject('transferring', `${ctx.self.id} is transferring leadership to ${state.transferTo}`, { primary: '' });
     const at = appendAsLeader(state, content, settings, ctx);
     shipAll(state, settings, ctx);
     return { term: state.term, index: at };

@@ -1,14 +1,5 @@
 /** The options of a Raft group. */
-import {
-  ConfigError,
-  oneOf,
-  parseDuration,
-  wholeNumber,
-  type Duration,
-  type Micros,
-  type NodeRef,
-  type OptionFields,
-} from '../../sim/index.ts';
+import { ConfigError, oneOf, parseDuration, wholeNumber, renamedTo, type Duration, type Micros, type NodeRef, type OptionFields } from '../../sim/index.ts';
 import { checkDistinctNodes } from '../base/distinct-nodes.ts';
 import {
   ELECTION_TIMING_OPTIONS,
@@ -92,11 +83,15 @@ export interface RaftOptions extends ElectionTimingOptions {
    * The maximum number of client sessions. Beyond it, the least recently used session is evicted.
    * @defaultValue `1000`
    */
+  readonly maxSessions?: number;
+  /** @deprecated Use `maxSessions`. */
   readonly mostSessions?: number;
   /**
    * The maximum time that a leader waits for an entry to be committed or a read to be confirmed.
    * @defaultValue `'1s'`
    */
+  readonly maxWait?: Duration;
+  /** @deprecated Use `maxWait`. */
   readonly patience?: Duration;
 }
 
@@ -115,8 +110,8 @@ export const RAFT_OPTIONS: OptionFields<RaftOptions> = {
   snapshotEvery: true,
   keepEntries: true,
   chunk: true,
-  mostSessions: true,
-  patience: true,
+  maxSessions: true, mostSessions: renamedTo('maxSessions'),
+  maxWait: true, patience: renamedTo('maxWait'),
 };
 
 /** The validated options, with defaults applied. */
@@ -186,8 +181,8 @@ export function raftSettings(options: RaftOptions): RaftSettings {
     snapshotEvery: wholeNumber(options.snapshotEvery ?? 1_000, 'raft.snapshotEvery', { most: Infinity }),
     keepEntries: wholeNumber(options.keepEntries ?? 100, 'raft.keepEntries', { least: 0 }),
     chunk: wholeNumber(options.chunk ?? 4_096, 'raft.chunk'),
-    mostSessions: wholeNumber(options.mostSessions ?? 1_000, 'raft.mostSessions'),
-    patience: parseDuration(options.patience ?? '1s', 'raft.patience'),
+    mostSessions: wholeNumber(options.maxSessions ?? 1_000, 'raft.maxSessions'),
+    patience: parseDuration(options.maxWait ?? '1s', 'raft.maxWait'),
   };
 }
 

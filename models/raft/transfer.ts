@@ -22,9 +22,9 @@ export function* transfer(
   const term = ctx.update((state) => {
     mustLead(state, ctx);
     if (to === ctx.self.id || !isVoter(configurationOf(state), to))
-      throw reject('bad-transfer', `${to} is no other voter of the group`);
+      throw reject('bad-transfer', `${to} is not another voter of the group`);
     if (state.transferTo !== '')
-      throw reject('transferring', `${ctx.self.id} hands over to ${state.transferTo} already`);
+      throw reject('transferring', `${ctx.self.id} is already transferring leadership to ${state.transferTo}`);
     state.transferTo = to;
     shipAll(state, settings, ctx);
     return state.term;

@@ -22,7 +22,7 @@ export function* until(
 ): Flow {
   yield* untilSignalled({ signal: PROGRESS, patience, effect }, ctx, (state) => {
     if (term !== null && (state.role !== 'leader' || state.term !== term)) {
-      const what = `${ctx.self.id} is leader of term ${term} no more`;
+      const what = `${ctx.self.id} is no longer leader of term ${term}`;
       throw reject('not-leader', what, { primary: state.leader }, !effect);
     }
     return reached(state);

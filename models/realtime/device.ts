@@ -12,19 +12,7 @@
  * messages, unless the device is `durable`. It then resumes from the position on its disk, and receives later messages
  * again.
  */
-import {
-  CallError,
-  checkOptions,
-  compile,
-  copyOf,
-  defineActor,
-  hours,
-  oneOf,
-  parseDuration,
-  parsePeriod,
-  s,
-  checkFraction,
-} from '../../sim/index.ts';
+import { CallError, checkOptions, compile, copyOf, defineActor, hours, oneOf, parseDuration, parsePeriod, s, checkFraction, renamedTo } from '../../sim/index.ts';
 import type {
   Actor,
   Context,
@@ -55,6 +43,8 @@ export interface ReconnectOptions {
    * The upper limit of the delay, which doubles after each failed attempt.
    * @defaultValue `'5s'`, or `first` for `events`.
    */
+  readonly max?: Duration;
+  /** @deprecated Use `max`. */
   readonly most?: Duration;
   /**
    * The jitter, from 0 to 1: each delay varies by up to this fraction in either direction.
@@ -88,6 +78,8 @@ export interface DeviceOptions {
    * Whether the device stores received messages and its position on disk, so that they survive a crash.
    * @defaultValue `false`
    */
+  readonly durable?: boolean;
+  /** @deprecated Use `durable`. */
   readonly keeps?: boolean;
   /**
    * The delivery or read receipts that the device sends for received messages.
@@ -113,7 +105,10 @@ export interface DeviceOptions {
    * The idle timeout: the device reconnects after this long without a message or ping. It must be above 0.
    * @defaultValue `'45s'`
    */
+  readonly idleTimeout?: Duration;
+  /** @deprecated Use `idleTimeout`. */
   readonly silence?: Duration;
+  /** The backoff between reconnection attempts. */
   readonly reconnect?: ReconnectOptions;
   /**
    * The device first connects at a random time within this period after it boots.
@@ -129,6 +124,8 @@ export interface DeviceOptions {
    * The CPU time to process one message.
    * @defaultValue None.
    */
+  readonly serviceTime?: Distribution;
+  /** @deprecated Use `serviceTime`. */
   readonly service?: Distribution;
   /**
    * The role of the node.
@@ -143,19 +140,19 @@ const OPTIONS: OptionFields<DeviceOptions> = {
   by: true,
   resumes: true,
   begins: true,
-  keeps: true,
+  durable: true, keeps: renamedTo('durable'),
   receipts: true,
   pollInterval: true,
   hold: true,
   connectTimeout: true,
-  silence: true,
+  idleTimeout: true, silence: renamedTo('idleTimeout'),
   reconnect: true,
   startsWithin: true,
   staysFor: true,
-  service: true,
+  serviceTime: true, service: renamedTo('serviceTime'),
   role: true,
 };
-const RECONNECT: OptionFields<ReconnectOptions> = { first: true, most: true, spread: true };
+const RECONNECT: OptionFields<ReconnectOptions> = { first: true, max: true, most: renamedTo('max'), spread: true };
 
 export interface DeviceState {
   /** The IDs of the received messages, in order. */
@@ -195,8 +192,8 @@ type DeviceContext = Context<DeviceState>;
  * missed messages).
  * @throws ConfigError if an option is invalid.
  */
-export function device(options: DeviceOptions): Actor<DeviceState, DeviceProtocol> {
-  checkOptions(options, OPTIONS, 'device');
+export function device(given: DeviceOptions): Actor<DeviceState, DeviceProtocol> {
+  const options = checkOptions(given, OPTIONS, 'device');
   const ear = new Ear(options);
   return defineActor<DeviceState, DeviceProtocol>({
     role: options.role ?? 'device',
@@ -237,7 +234,7 @@ class Ear {
   private readonly service: Sampler | undefined;
 
   constructor(options: DeviceOptions) {
-    const { by = 'websocket', reconnect = {}, service } = options;
+    const { by = 'websocket', serviceTime: service } = options;
     this.options = options;
     this.by = oneOf(by, WAYS, 'device.by');
     oneOf(options.begins ?? 'next', ['first', 'next'], 'device.begins');
@@ -245,14 +242,14 @@ class Ear {
     this.pollInterval = parseDuration(options.pollInterval ?? (by === 'polling' ? s(5) : 0), 'device.pollInterval');
     this.hold = by === 'polling' ? 0 : parsePeriod(options.hold ?? s(30), 'device.hold');
     this.connectTimeout = parsePeriod(options.connectTimeout ?? s(20), 'device.connectTimeout');
-    this.silence = parsePeriod(options.silence ?? s(45), 'device.silence');
-    checkOptions(reconnect, RECONNECT, 'device.reconnect');
+    this.silence = parsePeriod(options.idleTimeout ?? s(45), 'device.idleTimeout');
+    const reconnect = checkOptions(options.reconnect ?? {}, RECONNECT, 'device.reconnect');
     this.first = parseDuration(reconnect.first ?? (by === 'events' ? s(3) : s(1)), 'device.reconnect.first');
-    this.most = parseDuration(reconnect.most ?? (by === 'events' ? this.first : s(5)), 'device.reconnect.most');
+    this.most = parseDuration(reconnect.max ?? (by === 'events' ? this.first : s(5)), 'device.reconnect.max');
     this.spread = checkFraction(reconnect.spread ?? (by === 'events' ? 0 : 0.5), 'device.reconnect.spread');
     this.startsWithin = parseDuration(options.startsWithin ?? 0, 'device.startsWithin');
     this.staysFor = options.staysFor === undefined ? undefined : parsePeriod(options.staysFor, 'device.staysFor');
-    this.service = service === undefined ? undefined : compile(service, 'device.service');
+    this.service = service === undefined ? undefined : compile(service, 'device.serviceTime');
   }
 
   /** Listens for the given time, then disconnects. */
@@ -266,7 +263,7 @@ class Ear {
   }
 
   initial({ self }: Pick<DeviceContext, 'self'>, attempt: number): DeviceState {
-    const { gateways, begins, keeps } = this.options;
+    const { gateways, begins, durable } = this.options;
     return {
       heard: [],
       inbox: [],
@@ -276,7 +273,7 @@ class Ear {
       gateway: self.index % gateways.length,
       failures: 0,
       heardAt: 0,
-      ...(keeps === true ? { kept: 0 } : {}),
+      ...(durable === true ? { kept: 0 } : {}),
     };
   }
 

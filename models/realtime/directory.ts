@@ -6,7 +6,7 @@
  * notices. The newest connection wins, and closing an older one does not affect it. A restarted directory is complete
  * again once every gateway has reported.
  */
-import { checkOptions, copyOf, defineActor, parsePeriod, reject, s } from '../../sim/index.ts';
+import { checkOptions, copyOf, defineActor, parsePeriod, reject, s, renamedTo } from '../../sim/index.ts';
 import type { Actor, Duration, Micros, NodeRef, OptionFields } from '../../sim/index.ts';
 import type { ComponentProtocol } from '../base/component-request.ts';
 import { isOn, type Channels } from './live-messages.ts';
@@ -36,6 +36,8 @@ export interface ConnectionDirectoryOptions {
    * The time for which a reported connection stays valid without being renewed. It must be above 0.
    * @defaultValue `'10s'`
    */
+  readonly ttl?: Duration;
+  /** @deprecated Use `ttl`. */
   readonly expires?: Duration;
   /**
    * The role of the node.
@@ -44,7 +46,7 @@ export interface ConnectionDirectoryOptions {
   readonly role?: string;
 }
 
-const OPTIONS: OptionFields<ConnectionDirectoryOptions> = { expires: true, role: true };
+const OPTIONS: OptionFields<ConnectionDirectoryOptions> = { ttl: true, expires: renamedTo('ttl'), role: true };
 
 interface Known extends HeldConnection {
   readonly gateway: NodeRef;
@@ -72,10 +74,10 @@ export const connectionsOf = (state: ConnectionDirectoryState, device: string, n
  * @throws ConfigError if an option is invalid.
  */
 export function connectionDirectory(
-  options: ConnectionDirectoryOptions = {},
+  given: ConnectionDirectoryOptions = {},
 ): Actor<ConnectionDirectoryState, ConnectionDirectoryProtocol> {
-  checkOptions(options, OPTIONS, 'connectionDirectory');
-  const expires = parsePeriod(options.expires ?? s(10), 'connectionDirectory.expires');
+  const options = checkOptions(given, OPTIONS, 'connectionDirectory');
+  const expires = parsePeriod(options.ttl ?? s(10), 'connectionDirectory.ttl');
   return defineActor<ConnectionDirectoryState, ConnectionDirectoryProtocol>({
     role: options.role ?? 'directory',
     init: () => ({ connections: new Map() }),
@@ -102,7 +104,7 @@ export function connectionDirectory(
           connectionsOf(state, device, ctx.clock.monotonic).some((one) => isOn(one.channel, channel)),
         ),
       ask(state, { op, key = '' }, ctx) {
-        if (op !== 'read') throw reject('read-only', `${ctx.self.id} hears from gateways alone`);
+        if (op !== 'read') throw reject('read-only', `${ctx.self.id} accepts writes only from gateways`);
         return { by: ctx.self.id, value: connectionsOf(state, key, ctx.clock.monotonic)[0]?.gateway.id ?? null };
       },
     },

@@ -3,7 +3,7 @@
  * acknowledged. Gateways and other clients poll for messages after their last position. Posts are deduplicated by
  * idempotency key.
  */
-import { checkOptions, defineActor, reject, wholeNumber } from '../../sim/index.ts';
+import { checkOptions, defineActor, reject, wholeNumber, renamedTo } from '../../sim/index.ts';
 import type { Actor, Context, Flow, OptionFields } from '../../sim/index.ts';
 import type { ComponentResponse, ComponentRequest, ComponentProtocol } from '../base/component-request.ts';
 import { ownName } from '../replication/ask-group.ts';
@@ -16,6 +16,8 @@ export interface MessageFeedOptions {
    * The number of recent messages that are retained for replay, at least 1.
    * @defaultValue `10000`
    */
+  readonly historySize?: number;
+  /** @deprecated Use `historySize`. */
   readonly remembers?: number;
   /**
    * The role of the node.
@@ -24,7 +26,7 @@ export interface MessageFeedOptions {
   readonly role?: string;
 }
 
-const OPTIONS: OptionFields<MessageFeedOptions> = { remembers: true, role: true };
+const OPTIONS: OptionFields<MessageFeedOptions> = { historySize: true, remembers: renamedTo('historySize'), role: true };
 
 export interface MessageFeedState {
   tail: Tail;
@@ -41,9 +43,9 @@ export type MessageFeedProtocol = ComponentProtocol & PollProtocol;
  * key. Its counter is `posted`.
  * @throws ConfigError if an option is invalid.
  */
-export function messageFeed(options: MessageFeedOptions = {}): Actor<MessageFeedState, MessageFeedProtocol> {
-  checkOptions(options, OPTIONS, 'messageFeed');
-  const remembers = wholeNumber(options.remembers ?? 10_000, 'messageFeed.remembers');
+export function messageFeed(given: MessageFeedOptions = {}): Actor<MessageFeedState, MessageFeedProtocol> {
+  const options = checkOptions(given, OPTIONS, 'messageFeed');
+  const remembers = wholeNumber(options.historySize ?? 10_000, 'messageFeed.historySize');
   const journal = new Journal<MessageFeedState, LiveMessage>(
     'messages',
     () => ({ tail: noMessages(), durable: noMessages(), known: new Set(), broken: false }),
@@ -59,7 +61,7 @@ export function messageFeed(options: MessageFeedOptions = {}): Actor<MessageFeed
 
   function* post(asked: ComponentRequest, ctx: Context<MessageFeedState>): Flow<ComponentResponse> {
     const { op, key = '', operation = ownName(ctx) } = asked;
-    if (op !== 'do') throw reject('not-a-message', 'a feed is asked to do something: to deliver it');
+    if (op !== 'do') throw reject('not-a-message', 'a feed accepts only `do` requests, each of which posts a message');
     // Remember this post's position, because messages that are appended during its sync are not durable yet.
     let written = 0;
     yield* journal.perform(ctx, ({ tail, known }) => {

@@ -12,20 +12,7 @@
  * gateway's memory. Messages from before it connected are sent only as fast as it acknowledges them (backpressure).
  * `drain` closes all connections gradually.
  */
-import {
-  CallError,
-  checkOptions,
-  compile,
-  copyOf,
-  defineActor,
-  ms,
-  NEVER,
-  oneOf,
-  parsePeriod,
-  reject,
-  s,
-  wholeNumber,
-} from '../../sim/index.ts';
+import { CallError, checkOptions, compile, copyOf, defineActor, ms, NEVER, oneOf, parsePeriod, reject, s, wholeNumber, renamedTo } from '../../sim/index.ts';
 import type {
   Actor,
   Context,
@@ -95,6 +82,7 @@ export interface PushGatewayProtocol extends PollProtocol {
 }
 
 export interface PushGatewayOptions {
+  /** The message feed that the gateway follows. */
   readonly feed: NodeRef<PollProtocol>;
   /**
    * The CPU time of one handshake.
@@ -105,6 +93,8 @@ export interface PushGatewayOptions {
    * The maximum number of concurrent handshakes, at least 1. Further connections are rejected.
    * @defaultValue No limit.
    */
+  readonly maxHandshakes?: number;
+  /** @deprecated Use `maxHandshakes`. */
   readonly admits?: number;
   /**
    * The maximum number of unacknowledged messages per connection, at least 1. A device that falls further behind is
@@ -116,6 +106,8 @@ export interface PushGatewayOptions {
    * The number of recent messages, across all channels, that are retained for replay, at least 1.
    * @defaultValue `1000`
    */
+  readonly historySize?: number;
+  /** @deprecated Use `historySize`. */
   readonly remembers?: number;
   /**
    * The idle time after which a connection gets a ping. It must be above 0. Socket.IO has the same default.
@@ -136,6 +128,8 @@ export interface PushGatewayOptions {
    * The interval between full reports to the directory. It must be above 0.
    * @defaultValue `'3s'`
    */
+  readonly reportInterval?: Duration;
+  /** @deprecated Use `reportInterval`. */
   readonly reports?: Duration;
   /**
    * Which connections of a channel receive its messages. With `newest`, older connections get only pings.
@@ -152,13 +146,13 @@ export interface PushGatewayOptions {
 const OPTIONS: OptionFields<PushGatewayOptions> = {
   feed: 'the node of a message feed',
   handshake: true,
-  admits: true,
+  maxHandshakes: true, admits: renamedTo('maxHandshakes'),
   buffer: true,
-  remembers: true,
+  historySize: true, remembers: renamedTo('historySize'),
   pingInterval: true,
   pingTimeout: true,
   directory: true,
-  reports: true,
+  reportInterval: true, reports: renamedTo('reportInterval'),
   sendsTo: true,
   role: true,
 };
@@ -198,8 +192,8 @@ const attemptIn = (key: string): number => Number(key.slice(key.lastIndexOf('/')
  * `connections`.
  * @throws ConfigError if an option is invalid.
  */
-export function pushGateway(options: PushGatewayOptions): Actor<PushGatewayState, PushGatewayProtocol> {
-  checkOptions(options, OPTIONS, 'pushGateway');
+export function pushGateway(given: PushGatewayOptions): Actor<PushGatewayState, PushGatewayProtocol> {
+  const options = checkOptions(given, OPTIONS, 'pushGateway');
   const desk = new GatewayDesk(options);
   return defineActor<PushGatewayState, PushGatewayProtocol>({
     role: options.role ?? 'gateway',
@@ -267,20 +261,20 @@ class GatewayDesk {
   constructor({
     feed,
     handshake = ms(1),
-    admits = Infinity,
+    maxHandshakes: admits = Infinity,
     buffer = 100,
-    remembers = 1_000,
+    historySize: remembers = 1_000,
     ...rest
   }: PushGatewayOptions) {
     this.feed = feed;
     this.handshake = compile(handshake, 'pushGateway.handshake');
-    this.admits = wholeNumber(admits, 'pushGateway.admits', { most: Infinity });
+    this.admits = wholeNumber(admits, 'pushGateway.maxHandshakes', { most: Infinity });
     this.buffer = wholeNumber(buffer, 'pushGateway.buffer');
-    this.remembers = wholeNumber(remembers, 'pushGateway.remembers');
+    this.remembers = wholeNumber(remembers, 'pushGateway.historySize');
     this.pingInterval = parsePeriod(rest.pingInterval ?? s(25), 'pushGateway.pingInterval');
     this.pingTimeout = parsePeriod(rest.pingTimeout ?? s(20), 'pushGateway.pingTimeout');
     this.directory = rest.directory;
-    this.reports = parsePeriod(rest.reports ?? s(3), 'pushGateway.reports');
+    this.reports = parsePeriod(rest.reportInterval ?? s(3), 'pushGateway.reportInterval');
     this.sendsTo = oneOf(rest.sendsTo ?? 'all', ['all', 'newest'], 'pushGateway.sendsTo');
   }
 

@@ -11,6 +11,7 @@ import type { ComponentRequest, ComponentProtocol } from '../base/component-requ
 import { signalWithin } from '../base/wait-for-signal.ts';
 
 export interface ReceiptOptions {
+  /** The node that receives the receipts. */
   readonly to: NodeRef<ComponentProtocol>;
   /** Returns the receipt request for a message, given its ID. */
   readonly of: (message: string) => ComponentRequest;

@@ -75,10 +75,10 @@ function* acquire(
   ctx: Context<ArbiterState>,
 ): Flow<{ readonly epoch: number }> {
   const { lets, stopped } = ctx.state;
-  if (stopped) throw reject('stopped', `${ctx.self.id} cannot read what it has let`);
+  if (stopped) throw reject('stopped', `${ctx.self.id} cannot read its earlier grants`);
   const others = lets.filter((one) => one.epoch === epoch);
   if (others.some((one) => !one.side.some((name) => side.includes(name)))) {
-    throw reject('other-side', `${ctx.self.id} has let another side succeed view ${epoch}`);
+    throw reject('other-side', `${ctx.self.id} has allowed another side to succeed view ${epoch}`);
   }
   if (wait > 0 && others.length === 0) ctx.update((state) => decide(state, { epoch, side }, wait, ctx));
   if (!others.some((one) => one.side.join() === side.join())) {
@@ -101,7 +101,7 @@ function decide(state: ArbiterState, { epoch, side }: LeaseRequest, wait: Micros
   else known.last = now;
   const sides = heard.filter((one) => one.epoch === epoch);
   if (now - Math.min(...sides.map(({ since }) => since)) < wait)
-    throw reject('undecided', `somebody looks at the split of view ${epoch}`);
+    throw reject('undecided', `an operator is still deciding on the partition of view ${epoch}`);
   const larger = sides.find((one) => now - one.last < wait && one.side.length > side.length);
-  if (larger !== undefined) throw reject('other-side', `${larger.side.join(', ')} are to succeed view ${epoch}`);
+  if (larger !== undefined) throw reject('other-side', `${larger.side.join(', ')} were chosen to succeed view ${epoch}`);
 }

@@ -19,6 +19,7 @@ export type Reconciliation = 'discard' | 'latest' | 'merge';
 export interface MemberOptions {
   /** All nodes that may belong to the group, oldest first. They form the initial view. */
   readonly nodes: readonly NodeRef<MemberProtocol>[];
+  /** The strategy that decides which side of a partition survives, such as `keepMajority()`. */
   readonly resolver: SplitBrainResolver;
   /**
    * How the elements of a member that rejoins from another side are reconciled.

@@ -203,7 +203,7 @@ function mustBeIn(state: MemberState, epoch: number, ctx: MemberContext): void {
 
 /** Adds a client's element, and acknowledges it once every member of the view has stored it. */
 function* update(command: Command, settings: MemberSettings, ctx: MemberContext): Flow<UpdateReply> {
-  if (command.f !== 'add') throw reject('not-supported', `a member adds elements, and knows no ${command.f}`);
+  if (command.f !== 'add') throw reject('not-supported', `a member supports only add, not ${command.f}`);
   const { key } = command;
   const value = String(command.value);
   const { epoch, members } = ctx.state.view;

@@ -12,7 +12,7 @@ import {
 } from '../../sim/index.ts';
 import { messageName, type MessageProtocol, type NumberedMessage } from './message-protocol.ts';
 import { StreamHost, type HasStreams } from './stream-host.ts';
-import type { StreamOptions } from './stream-state.ts';
+import { readStreamOptions, type StreamOptions } from './stream-state.ts';
 
 export interface MessageReceiverState extends HasStreams {
   /** The highest number received in each session. */
@@ -27,6 +27,7 @@ export interface MessageReceiverState extends HasStreams {
 type ReceiverContext = Context<MessageReceiverState>;
 
 interface MessageReceiverOptions {
+  /** The options of incoming streams. `receiveBuffer` is not supported. */
   readonly stream?: StreamOptions;
 }
 
@@ -39,10 +40,10 @@ const MESSAGE_RECEIVER_OPTIONS: OptionFields<MessageReceiverOptions> = { stream:
  */
 export function messageReceiver(options: MessageReceiverOptions = {}): Actor<MessageReceiverState, MessageProtocol> {
   checkOptions(options, MESSAGE_RECEIVER_OPTIONS, 'messageReceiver');
-  const { holds } = options.stream ?? {};
+  const { holds } = readStreamOptions(options.stream);
   if (holds !== undefined)
     throw new ConfigError(
-      'messageReceiver.stream.holds',
+      'messageReceiver.stream.receiveBuffer',
       holds,
       'no value, because this receiver consumes each message immediately',
     );

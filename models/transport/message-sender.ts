@@ -23,7 +23,9 @@ import { StreamHost, type HasStreams, type StreamEvent } from './stream-host.ts'
 import type { StreamOptions } from './stream-state.ts';
 
 export interface MessageSenderOptions {
+  /** The node that receives the messages. */
   readonly to: MessageRef;
+  /** Whether messages are sent over a reliable stream or as datagrams. */
   readonly transport: 'stream' | 'datagram';
   /**
    * The interval between sends. It must be above 0.
@@ -46,6 +48,7 @@ export interface MessageSenderOptions {
    * @defaultValue It never stops.
    */
   readonly until?: Duration;
+  /** The options of the stream, if `transport` is `stream`. */
   readonly stream?: StreamOptions;
 }
 

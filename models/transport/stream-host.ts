@@ -123,6 +123,7 @@ export class StreamHost<S extends HasStreams> {
     return [message];
   }
 
+  /** Handles an incoming segment and returns the events for the application. */
   received(state: S, from: StreamRef, segment: Segment, ctx: Context<S>): StreamEvent[] {
     const key = keyOf(from, segment.connection);
     let stream = this.find(state, key);

@@ -1,15 +1,5 @@
 /** The options, segments and per-connection state of a stream. */
-import {
-  ConfigError,
-  checkOptions,
-  parseDuration,
-  parsePeriod,
-  wholeNumber,
-  type Duration,
-  type Micros,
-  type NodeRef,
-  type OptionFields,
-} from '../../sim/index.ts';
+import { ConfigError, checkOptions, parseDuration, parsePeriod, wholeNumber, renamedTo, type Duration, type Micros, type NodeRef, type OptionFields } from '../../sim/index.ts';
 
 /** One datagram of a stream. */
 export interface Segment {
@@ -69,6 +59,8 @@ export interface StreamOptions {
    * no more than fits (flow control).
    * @defaultValue No buffer: each message is delivered immediately.
    */
+  readonly receiveBuffer?: number;
+  /** @deprecated Use `receiveBuffer`. */
   readonly holds?: number;
   /**
    * The duration of TIME-WAIT, in which a closed end still responds to late segments. It must be above 0. The default
@@ -83,14 +75,14 @@ export interface StreamOptions {
   readonly ackEvery?: 1 | 2;
 }
 
-const STREAM_OPTIONS: OptionFields<StreamOptions> = {
+export const STREAM_OPTIONS: OptionFields<StreamOptions> = {
   initialTimeout: true,
   minTimeout: true,
   maxTimeout: true,
   retries: true,
   window: true,
   initialWindow: true,
-  holds: true,
+  receiveBuffer: true, holds: renamedTo('receiveBuffer'),
   linger: true,
   ackEvery: true,
 };
@@ -165,8 +157,8 @@ function whole(value: number, field: string): number {
  * Validates the options and applies defaults.
  * @throws ConfigError if an option is invalid.
  */
-export function readStreamOptions(options: StreamOptions = {}): StreamSettings {
-  checkOptions(options, STREAM_OPTIONS, 'stream');
+export function readStreamOptions(given: StreamOptions = {}): StreamSettings {
+  const options = checkOptions(given, STREAM_OPTIONS, 'stream');
   const minTimeout = parsePeriod(options.minTimeout ?? '200ms', 'stream.minTimeout');
   const maxTimeout = parseDuration(options.maxTimeout ?? '60s', 'stream.maxTimeout');
   if (maxTimeout < minTimeout)
@@ -182,7 +174,7 @@ export function readStreamOptions(options: StreamOptions = {}): StreamSettings {
     window: whole(options.window ?? 1024, 'window'),
     initialWindow: whole(options.initialWindow ?? 10, 'initialWindow'),
     ackEvery,
-    holds: options.holds === undefined ? undefined : whole(options.holds, 'holds'),
+    holds: options.receiveBuffer === undefined ? undefined : whole(options.receiveBuffer, 'receiveBuffer'),
     linger: parsePeriod(options.linger ?? '60s', 'stream.linger'),
   };
 }

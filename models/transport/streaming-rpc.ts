@@ -12,9 +12,9 @@
  * as in HTTP/2. With `multiplex: false`, each call has its own connection and handshake, and a loss affects only that
  * call.
  */
-import { ConfigError, type Context } from '../../sim/index.ts';
+import { checkOptions, ConfigError, renamedTo, type OptionFields, type Context } from '../../sim/index.ts';
 import { StreamHost, type HasStreams } from './stream-host.ts';
-import type { Segment, StreamOptions, StreamRef } from './stream-state.ts';
+import { readStreamOptions, STREAM_OPTIONS, type Segment, type StreamOptions, type StreamRef } from './stream-state.ts';
 
 /** One message on the underlying stream. */
 interface Frame {
@@ -45,6 +45,7 @@ export interface HasCalls extends HasStreams {
   begun: number;
 }
 
+/** Returns the initial state that an actor needs to use `RpcHost`. */
 export const noCalls = (): HasCalls => ({ streams: new Map(), calls: new Map(), channels: new Map(), begun: 0 });
 
 /** An event that a call reports to the application. */
@@ -62,13 +63,17 @@ export interface RpcEvent {
   readonly status?: string;
 }
 
-export interface RpcOptions extends Omit<StreamOptions, 'holds'> {
+export interface RpcOptions extends Omit<StreamOptions, 'receiveBuffer' | 'holds'> {
   /**
    * Whether all calls to a peer share one connection.
    * @defaultValue `true`
    */
+  readonly multiplex?: boolean;
+  /** @deprecated Use `multiplex`. */
   readonly shares?: boolean;
 }
+
+const RPC_OPTIONS: OptionFields<RpcOptions> = { ...STREAM_OPTIONS, multiplex: true, shares: renamedTo('multiplex') };
 
 /**
  * Manages one node's gRPC-style streaming calls. It holds only configuration. The actor must pass its segments to
@@ -79,11 +84,13 @@ export class RpcHost<S extends HasCalls> {
   private readonly shares: boolean;
 
   /** @throws ConfigError if an option is invalid. */
-  constructor({ shares = true, ...options }: RpcOptions = {}) {
-    if ('holds' in options)
-      throw new ConfigError('stream.holds', options.holds, 'no value, because calls consume each message immediately');
+  constructor(given: RpcOptions = {}) {
+    const { multiplex = true, ...options } = checkOptions(given, RPC_OPTIONS, 'stream');
+    const { holds } = readStreamOptions(options);
+    if (holds !== undefined)
+      throw new ConfigError('stream.receiveBuffer', holds, 'no value, because calls consume each message immediately');
     this.streams = new StreamHost(options);
-    this.shares = shares;
+    this.shares = multiplex;
   }
 
   /** Starts a call, opening a connection if necessary, and returns its call ID. */

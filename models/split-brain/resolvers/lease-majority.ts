@@ -10,6 +10,7 @@ import type { ArbiterProtocol } from '../arbiter.ts';
 import type { SplitBrainResolver } from '../resolver.ts';
 
 export interface LeaseMajorityOptions {
+  /** The `splitArbiter` node that grants the lease. */
   readonly arbiter: NodeRef<ArbiterProtocol>;
   /**
    * The time that a minority waits before it asks the arbiter, which gives the majority a head start.

@@ -6,12 +6,12 @@ import { estimatedDesign } from '../../../models/index.ts';
 
 const designOf = (writes, server) => parseDesign(estimatedDesign({ items: [{ writes }], peak: 1, server }), 'peak');
 
-test('the design of an estimate keeps its promise at half the load that servers bear, and not near all of it', () => {
+test('the design of an estimate meets its latency check at half the server capacity, but not near full capacity', () => {
   const statusAt = (writes) => run(scenarioOf(designOf(writes, '1k/s').design), { seed: '1' }).status;
   expect([statusAt('1001/s'), statusAt('1990/s')]).toEqual(['held', 'violated']);
 });
 
-test('any load and any server make a document that can be read', () => {
+test('any load and server capacity produce a valid YAML design', () => {
   fc.assert(
     fc.property(fc.integer({ min: 1, max: 1e9 }), fc.integer({ min: 1, max: 1e5 }), (writes, server) => {
       expect(designOf(`${writes}/day`, `${server}/s`).problems).toEqual([]);
@@ -19,6 +19,6 @@ test('any load and any server make a document that can be read', () => {
   );
 });
 
-test('there is no design without what a server bears', () => {
+test('a design requires the server capacity', () => {
   expect(() => designOf('1/s')).toThrow('estimate.server');
 });

@@ -1,4 +1,6 @@
-/** Generators of ids: layouts, bounds and published figures; what they do when clocks go back and machines go down. */
+/**
+ * Tests of ID generators: bit layouts, limits and published figures, and their behaviour under clock jumps and crashes.
+ */
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import {
@@ -40,7 +42,7 @@ import {
 import { runner } from '../../support/bare-world.ts';
 import { compared, seedsFor } from '../oracle-table.ts';
 
-/** What `body`, a client half a millisecond away from all, has noted at the end. */
+/** Runs `body` as a client with 0.5 ms of latency to every node, and returns the lines that it recorded. */
 function noted<G>(
   place: (world: WorldBuilder) => G,
   body: (generators: G, ctx: Context<string[]>, note: (line: string) => void) => Flow,
@@ -97,7 +99,7 @@ describe('a Snowflake id', () => {
     expect(snowflakeId(fields)).toBe('1541815603606036480');
   });
 
-  test('has 63 bits, and time for 69.7 years', () => {
+  test('has 63 bits and a timestamp range of 69.7 years', () => {
     const last = snowflakeId({ timestamp: LIFETIME_MS - 1, machine: 1_023, sequence: 4_095 });
     expect(BigInt(last)).toBe(2n ** 63n - 1n);
     expect((LIFETIME_MS / (1_000 * 86_400 * 365.25)).toFixed(1)).toBe('69.7');
@@ -105,7 +107,7 @@ describe('a Snowflake id', () => {
     expect(() => snowflakeId({ timestamp: 0, machine: 1_024, sequence: 0 })).toThrow(/snowflake.machine.*1023/);
   });
 
-  test('is taken apart into what it was made of, and sorts as its fields do', () => {
+  test('decodes to its original fields, and sorts in their order', () => {
     const fields = fc.record({
       timestamp: fc.integer({ min: 0, max: LIFETIME_MS - 1 }),
       machine: fc.integer({ min: 0, max: 1_023 }),
@@ -120,7 +122,7 @@ describe('a Snowflake id', () => {
     );
   });
 
-  test('is one of 4,096 in a millisecond: the next one waits for the next millisecond [I1]', () => {
+  test('allows 4,096 per millisecond, then waits for the next millisecond [I1]', () => {
     const clock = { last: 0, sequence: 0 };
     const steps = Array.from({ length: SEQUENCES + 1 }, () => stepSnowflake(clock, 7));
     expect(steps.filter((step) => step === true)).toHaveLength(4_096);
@@ -129,7 +131,7 @@ describe('a Snowflake id', () => {
     expect(stepSnowflake(clock, 7)).toBe('back');
   });
 
-  test('is never made twice, wherever the clock goes and however often the generator starts again', () => {
+  test('is unique under any clock jumps and restarts', () => {
     const moves = fc.array(fc.oneof(fc.integer({ min: -50, max: 50 }), fc.constant('restart' as const)), {
       maxLength: 200,
     });
@@ -161,7 +163,7 @@ const oneGenerator =
     world.node('g', { actor: snowflakeGenerator({ machine: 5, ...options }), disk: { fsync: constant(100) } });
 
 describe('a Snowflake generator', () => {
-  test('makes 10,000 ids a second, and 4,096 in a millisecond at most', () => {
+  test('generates 10,000 IDs per second, and at most 4,096 per millisecond', () => {
     const ids = noted(oneGenerator(), function* (g, ctx, note) {
       for (let i = 0; i < 4; i++)
         for (const id of yield* ctx.all(Array.from({ length: 2_500 }, () => ask(ctx, g)))) note(id);
@@ -178,7 +180,7 @@ describe('a Snowflake generator', () => {
     ['trust', 'its ids come again or go back', false],
     ['refuse', 'it refuses', true],
     ['wait', 'it waits', true],
-  ] as const)('whose clock goes back, and which is to %s: %s', (clockBack, _what, grows) => {
+  ] as const)('with a clock that moves backwards and the policy %s: %s', (clockBack, _what, grows) => {
     const lines = noted(
       oneGenerator({ clockBack }),
       function* (g, ctx, note) {
@@ -194,7 +196,7 @@ describe('a Snowflake generator', () => {
     expect(lines.length - ids.length > 10).toBe(clockBack === 'refuse');
   });
 
-  test('that starts again with its clock set back goes on behind what it had reserved', () => {
+  test('continues past its reserved range after restarting with its clock set back', () => {
     const faults = [crash({ node: 'g', at: s(1), for: ms(50) }), clockStep({ node: 'g', at: ms(1_020), by: '-900ms' })];
     const asking = function* (g: NodeRef<IdProtocol>, ctx: Context<string[]>, note: (line: string) => void): Flow {
       for (let i = 0; i < 200; i++) {
@@ -207,7 +209,7 @@ describe('a Snowflake generator', () => {
     expect(isGrowing(noted(oneGenerator({ clockBack: 'trust' }), asking, faults))).toBe(false);
   });
 
-  test('leases a number of its own, and has another one when its clock is far behind after a restart', () => {
+  test('leases a unique number, and gets a different one if its clock is far behind after a restart', () => {
     const place = (world: WorldBuilder): readonly NodeRef<IdProtocol>[] => {
       const registry = world.node('registry', { actor: machineRegistry({ term: s(1) }) });
       return ['g', 'h'].map((id) => world.node(id, { actor: snowflakeGenerator({ machine: { registry } }) }));
@@ -230,7 +232,7 @@ describe('a Snowflake generator', () => {
     expect(ids.map((id) => snowflakeFields(id).machine)).toEqual([0, 1, 2]);
   });
 
-  test('refuses options that make no sense', () => {
+  test('rejects invalid options', () => {
     expect(() => snowflakeGenerator({ machine: 1_024 })).toThrow(/snowflakeGenerator.machine.*0 to 1023/);
     expect(() => snowflakeGenerator({ machine: '5' as unknown as number })).toThrow(
       'snowflakeGenerator.machine: got "5", expected a whole number from 0 to 1023, or { registry }',
@@ -265,7 +267,7 @@ describe('ticket servers', () => {
     }
   };
 
-  test('with increment 2 and offsets 1 and 2 give out odd and even numbers, none twice [I2]', () => {
+  test('with increment 2 and offsets 1 and 2 issue unique odd and even numbers [I2]', () => {
     const lines = noted(place, asking);
     const of = (server: number): number[] =>
       lines.flatMap((line) => (line.startsWith(`${server}:`) ? [Number(line.slice(2))] : []));
@@ -273,7 +275,7 @@ describe('ticket servers', () => {
     expect(of(2)).toEqual(Array.from({ length: 100 }, (_, i) => 2 * i + 2));
   });
 
-  test('go on behind their last number after a crash', () => {
+  test('continue past their last number after a crash', () => {
     const ids = noted(place, asking, [crash({ node: 't1', at: s(1), for: ms(100) })]).flatMap((line) => {
       const id = line.split(':')[1] ?? '';
       return /^\d+$/.test(id) ? [id] : [];
@@ -299,12 +301,12 @@ describe('a UUID', () => {
     if (version === 7) expect(ids).toEqual([...ids].sort());
   });
 
-  test('of version 7 begins with the milliseconds of the RFC’s example', () => {
+  test('of version 7 starts with the timestamp of the RFC’s example', () => {
     const id = uuidV7({ timestamp: -1, counter: 0 }, 0x017f22e279b0, random('rfc'));
     expect(id.slice(0, 15)).toBe('017f22e2-79b0-7');
   });
 
-  test('of version 7 is greater than the one before, wherever the clock goes and however full the counter is', () => {
+  test('of version 7 is greater than the previous one, under any clock jump or counter overflow', () => {
     fc.assert(
       fc.property(fc.array(fc.integer({ min: -5, max: 5 }), { maxLength: 50 }), fc.nat(4_095), (moves, counter) => {
         const state = { timestamp: 1_000, counter };
@@ -320,13 +322,13 @@ describe('a UUID', () => {
     );
   });
 
-  test('has random bits that collide as the birthday bound says [I2]', () => {
+  test('has random bits that collide as the birthday bound predicts [I2]', () => {
     const exact = (n: number, days: number): number => {
       let none = 1;
       for (let i = 1; i < n; i++) none *= 1 - i / days;
       return 1 - none;
     };
-    // Published, and all four of 1,024 random machine numbers of 10 bits, taken from the last bits of the ids.
+    // Compare with the published values, then with random 10-bit machine numbers taken from the last bits of the IDs.
     expect(exact(10, 1_024)).toBeCloseTo(0.04312, 4);
     expect(exact(38, 1_024)).toBeCloseTo(0.50096, 4);
     for (const [n, published] of [

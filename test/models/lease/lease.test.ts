@@ -102,7 +102,7 @@ interface Asks {
 }
 
 describe('lease service', () => {
-  test('grants one lease at a time, each with a higher token, until it is released or runs out', () => {
+  test('grants one lease at a time, each with a higher token, until it is released or expires', () => {
     const tokens: unknown[] = [];
     const { world, log } = withLease(function* (ask, ctx) {
       tokens.push((yield* ask.acquire('a'))?.token);
@@ -125,7 +125,7 @@ describe('lease service', () => {
     expect(tokens).toEqual([1, 2, 3]);
   });
 
-  test('gives a holder that asks again the rest of its lease, not a new one', () => {
+  test('gives a repeated request the remaining time of the lease, not a new term', () => {
     const terms: (number | undefined)[] = [];
     const { world } = withLease(function* (ask, ctx) {
       terms.push((yield* ask.acquire('a'))?.term);
@@ -138,7 +138,7 @@ describe('lease service', () => {
     expect(terms[1]).toBeGreaterThan(ms(490));
   });
 
-  test('gives a holder that asks again a new token, so that what it sent before is told from what it sends now', () => {
+  test('gives a repeated request a new token, which distinguishes the holder’s old requests from its new ones', () => {
     const tokens: unknown[] = [];
     const { world } = withLease(function* (ask) {
       tokens.push((yield* ask.acquire('a'))?.token);
@@ -181,7 +181,7 @@ describe('protected resource', () => {
     expect(state.overwritten).toBe(fencing ? 0 : 1);
   });
 
-  /** A save comes twice and one that was sent before it comes after it, all under one token. */
+  /** Under one token, one save is duplicated and an earlier save arrives after it. */
   const disordered = (fencing: boolean, crashAt?: number) => {
     const { world, log } = withLease(
       function* (ask, ctx) {
@@ -201,7 +201,7 @@ describe('protected resource', () => {
   };
 
   test.each([undefined, ms(200)])(
-    'with fencing answers what comes twice once more, and refuses what comes after a later one (crash at %s µs)',
+    'with fencing, answers a duplicate again and rejects an out-of-order access (crash at %s µs)',
     (crashAt) => {
       const { log, state } = disordered(true, crashAt);
       expect(log).toEqual(['a saves ok', 'a saves ok', 'a saves ok', 'a saves out-of-order', 'b saves ok']);
@@ -209,13 +209,13 @@ describe('protected resource', () => {
     },
   );
 
-  test('without fencing does again what comes again', () => {
+  test('without fencing, executes a duplicate again', () => {
     const { log, state } = disordered(false);
     expect(log).toEqual(Array.from({ length: 4 }, () => 'a saves ok').concat('b saves ok'));
     expect(state.overwritten).toBe(3);
   });
 
-  test('with fencing loses no work to messages that come twice, late and out of order; without it does', () => {
+  test('duplicated, delayed and reordered messages lose updates only without fencing', () => {
     const faults = [
       duplicate({ at: s(2), for: s(8), probability: 0.5 }),
       reorder({ at: s(2), for: s(8), probability: 0.1, window: ms(500) }),
@@ -275,7 +275,7 @@ const leases = (fencing: boolean) =>
   });
 
 describe('lease holders', () => {
-  test('never act at once while clocks are right, even without fencing', () => {
+  test('never overlap while clocks are accurate, even without fencing', () => {
     const calm = run(leaseDrift, { seed: 'calm', faults: [] });
     expect(
       calm.verdicts.filter(({ status }) => status !== 'held').map(({ check, message }) => `${check}: ${message}`),
@@ -283,7 +283,7 @@ describe('lease holders', () => {
     expect(calm.operations.filter(({ outcome }) => outcome === 'ok').length).toBeGreaterThan(100);
   });
 
-  test('a drift that the margin covers does no harm: term · 2ρ/(1 + ρ)', () => {
+  test('are safe under a drift that the margin covers: term · 2ρ/(1 + ρ)', () => {
     const params = { driftPpm: -100_000, margin: '190ms' };
     const faults = [clockDrift({ node: 'h1', at: s(2), for: s(7), ppm: -100_000 })];
     const { verdicts } = run(leaseDrift, { seed: 'margin', params, faults });

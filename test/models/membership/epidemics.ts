@@ -1,4 +1,7 @@
-/** Synchronous rounds for the oracles: rumour mongering on bare states, anti-entropy and SWIM in a world where all begin rounds at once. */
+/**
+ * Helpers that run protocols in synchronous rounds: rumour mongering on plain state, and anti-entropy and SWIM in a
+ * world without staggering.
+ */
 import { constant, ms, RandomStream, s, World } from '../../../sim/index.ts';
 import { epidemic, swim, type EpidemicState, type SwimOptions, type SwimState } from '../../../models/index.ts';
 import type { EpidemicProtocol, RumourOptions, SwimProtocol } from '../../../models/index.ts';
@@ -6,15 +9,18 @@ import { RumourMongering, type HotRumours } from '../../../models/membership/rum
 import { drive } from '../../support/bare-world.ts';
 
 export interface Spread {
-  /** Share that never heard of it. */
+  /** The fraction of members that never received the rumour. */
   readonly residue: number;
-  /** Messages a member. */
+  /** The number of messages per member. */
   readonly traffic: number;
-  /** The round in which the last of them heard of it. */
+  /** The round in which the last member received it. */
   readonly last: number;
 }
 
-/** One rumour among n members, in cycles: it is news to whoever did not know it when the cycle began, however many tell it then. */
+/**
+ * Spreads one rumour among n members in cycles. It counts as new to any member that lacked it at the start of the
+ * cycle, however many send it.
+ */
 export function rumour(n: number, options: RumourOptions, seed: string): Spread {
   const mongering = new RumourMongering(options);
   const random = new RandomStream(seed, 'rumour');
@@ -46,7 +52,7 @@ export function rumour(n: number, options: RumourOptions, seed: string): Spread 
   return { residue: 1 - heard / n, traffic: told / n, last };
 }
 
-/** Rounds of anti-entropy until every one of n members has what one had. */
+/** Returns the number of anti-entropy rounds until one member's update has reached all n members. */
 export function roundsToAll(n: number, direction: 'push' | 'pull' | 'push-pull', seed: string): number {
   const world = new World({ seed });
   world.links({ latency: constant(ms(1)) });
@@ -64,7 +70,7 @@ export function roundsToAll(n: number, direction: 'push' | 'pull' | 'push-pull',
   }
 }
 
-/** The same rumour by actors, all of whose rounds begin at once. */
+/** Spreads one rumour among actors whose rounds all start simultaneously. */
 export function rumourInWorld(n: number, rumours: RumourOptions, seed: string): Spread {
   const world = new World({ seed });
   world.links({ latency: constant(ms(1)) });
@@ -91,7 +97,7 @@ export interface SwimWorld {
   readonly states: () => readonly SwimState[];
 }
 
-/** A SWIM group whose periods of 1 s all begin at once. */
+/** Creates a SWIM group whose 1 s periods all start simultaneously. */
 export function swimWorld(n: number, seed: string, options: Partial<SwimOptions> = {}, loss = 0): SwimWorld {
   const world = new World({ seed });
   world.links({ latency: constant(ms(1)), loss });

@@ -8,7 +8,9 @@ import { drive, runner } from '../../support/bare-world.ts';
 type State = GossipState<{ last: number }>;
 const SIZE = 16;
 
-/** A group whose members say their loads, 1 to 16, at 1 s, and the third one a new schema at 5 s. */
+/**
+ * Creates a group whose members report loads from 1 to 16 at 1 s. The third member reports a new schema version at 5 s.
+ */
 const group = () => {
   const world = new World({ seed: 'facts' });
   world.links({ latency: constant(ms(1)) });
@@ -28,14 +30,14 @@ const group = () => {
   return { world, states };
 };
 
-test('each member knows the load of all others some rounds later', () => {
+test('each member knows the load of all others after a few rounds', () => {
   const { world, states } = group();
   drive(world, s(12));
   for (const { members } of states())
     for (const { id, facts } of members.values()) expect([id, facts?.['load']]).toEqual([id, Number(id.slice(1))]);
 });
 
-test('a schema that one member has is everybody’s O(log n) rounds later, and a member that was down takes it over', () => {
+test('a new schema version reaches every member in O(log n) rounds, and a restarted member adopts it', () => {
   const { world, states } = group();
   drive(world, s(4));
   crash(world, world.named('n9'));
@@ -47,7 +49,7 @@ test('a schema that one member has is everybody’s O(log n) rounds later, and a
   expect((world.named('n9').state as State).facts?.['schema']).toBe(7);
 });
 
-test('a fact of no known kind, or that nobody has named, is refused', () => {
+test('an undeclared fact or an unknown kind of fact is rejected', () => {
   const nodes = [{ id: 'n1', index: 0 }];
   const detector = fixedTimeout({ timeout: '20s' });
   expect(() => gossipMembership({ nodes, detector, facts: { load: 'owm' as 'own' } })).toThrow(/facts\.load.*'own'/);

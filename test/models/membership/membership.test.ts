@@ -49,7 +49,7 @@ import { designOf } from '../../support/design.ts';
 const falseAlarmSwim = designOf(falseAlarmDesigns, 'false-alarm-swim');
 const falseWitnessSecond = designOf(falseWitnessDesigns, 'false-witness-second');
 
-/** The silence at which φ reaches a level, to the microsecond. */
+/** Returns the length of silence at which φ reaches a level, to the microsecond. */
 function silenceFor<S>(detector: FailureDetector<S>, state: S, last: number, level: number): number {
   let [low, high] = [0, s(1000)];
   while (high - low > 1) {
@@ -60,7 +60,7 @@ function silenceFor<S>(detector: FailureDetector<S>, state: S, last: number, lev
   return high / 1000;
 }
 
-/** A φ detector that has seen gaps of 800 and 1200 ms in turn: mean 1000, deviation 200. */
+/** Creates a φ detector that has seen alternating intervals of 800 and 1200 ms (mean 1000, standard deviation 200). */
 function seasoned(options: Parameters<typeof phiAccrual>[0]) {
   const detector = phiAccrual({ window: 100, ...options });
   const state = detector.watch(0);
@@ -78,7 +78,7 @@ describe('failure detectors', () => {
   ] as readonly FailureDetector<unknown>[];
 
   test.each(detectors.map((detector) => ({ name: detector.name, detector })))(
-    '$name: silence is more and more suspicious until it is suspected, and a sign of life ends that',
+    '$name: suspicion grows during silence until it reaches the threshold, and a heartbeat resets it',
     ({ detector }) => {
       const gaps = fc.array(fc.integer({ min: 1, max: 2_000_000 }), { maxLength: 60 });
       fc.assert(
@@ -98,24 +98,24 @@ describe('failure detectors', () => {
     },
   );
 
-  test('[G5] φ of a normal law with mean 1000 and deviation 200 is reached when it should be', () => {
+  test('[G5] φ reaches each level at the expected time for a normal distribution with mean 1000 and deviation 200', () => {
     const at = seasoned({ minDeviation: '1ms' });
     const published = { 1: 1256.31, 2: 1465.27, 3: 1618.05, 5: 1852.98, 8: 2122.4, 12: 2406.9 };
     for (const [phi, silence] of Object.entries(published))
       expect(Math.abs(at(Number(phi)) / silence - 1)).toBeLessThan(1e-4);
   });
 
-  test('[G5] Cassandra’s φ of 8 is 18.42 mean gaps; in between it is in proportion', () => {
+  test('[G5] Cassandra’s φ of 8 is 18.42 mean intervals, and lower levels are proportional', () => {
     const at = seasoned({ law: 'exponential' });
     expect([at(8) / 1000, at(4) / 1000, at(1) / 1000].map((x) => Number(x.toFixed(2)))).toEqual([18.42, 9.21, 2.3]);
   });
 
-  test('φ waits longer by the acceptable pause, and takes no deviation for less than the least', () => {
+  test('φ adds the acceptable pause and respects the minimum deviation', () => {
     expect(seasoned({ acceptablePause: '500ms', minDeviation: '1ms' })(8)).toBeCloseTo(2122.4 + 500, 0);
     expect(seasoned({ minDeviation: '400ms' })(1)).toBeCloseTo(1000 + 2 * 256.31, 0);
   });
 
-  test('the normal tail is right in the middle, and where a double would be 0', () => {
+  test('the normal tail is accurate near the mean and where a double would underflow', () => {
     expect(lnNormalTail(0)).toBeCloseTo(Math.log(0.5), 6);
     expect(lnNormalTail(1.959964)).toBeCloseTo(Math.log(0.025), 5);
     expect(lnNormalTail(-1.959964)).toBeCloseTo(Math.log(0.975), 5);
@@ -130,7 +130,7 @@ describe('failure detectors', () => {
     [() => phiAccrual({ window: 1.5 }), /phiAccrual\.window/],
     [() => phiAccrual({ law: 'pareto' as never }), /phiAccrual\.law/],
     [() => phiAccrual({ firstGap: 0 }), /phiAccrual\.firstGap/],
-  ])('bad options are refused by name', (make, field) => {
+  ])('rejects an invalid option and names it', (make, field) => {
     expect(make).toThrow(ConfigError);
     expect(make).toThrow(field);
   });
@@ -142,7 +142,7 @@ describe('opinions', () => {
     incarnation: fc.nat(3),
   });
 
-  test('stand in a total order, so that members that hear the same end with the same', () => {
+  test('are totally ordered, so members that receive the same updates converge', () => {
     fc.assert(
       fc.property(fc.array(opinion, { minLength: 1 }), (heard) => {
         const last = (order: readonly Opinion[]): Opinion =>
@@ -173,7 +173,7 @@ describe('probe order', () => {
     );
   });
 
-  test('who is put in gets its turn, who is taken out is not probed, and nobody is skipped or probed twice for that', () => {
+  test('added members are probed, removed members are not, and no other member is skipped or probed twice', () => {
     fc.assert(
       fc.property(fc.array(fc.tuple(fc.boolean(), fc.nat(5)), { maxLength: 30 }), fc.nat(), (steps, seed) => {
         const random = new RandomStream(`${seed}`, 'probes');
@@ -198,7 +198,7 @@ describe('SWIM', () => {
   const opinionsOf = (state: SwimState): Record<string, string> =>
     Object.fromEntries(Array.from(state.members, ([id, { status, incarnation }]) => [id, `${status} ${incarnation}`]));
 
-  test('suspects who is down within 2n − 1 periods and the answer’s, declares it dead when the suspicion is over', () => {
+  test('suspects a crashed member within 2n − 1 periods plus the probe’s, and declares it dead when the suspicion times out', () => {
     for (const seed of ['a', 'b', 'c', 'd']) {
       const { world, states } = swimWorld(6, seed, { suspicion: 4 });
       drive(world, s(3) + ms(500));
@@ -211,7 +211,7 @@ describe('SWIM', () => {
     }
   });
 
-  test('a crash of which one member knows is known by all O(log n) periods later', () => {
+  test('a crash that one member detects is known to all within O(log n) periods', () => {
     const { world, states } = swimWorld(64, 'spread', { suspicion: 100 });
     drive(world, s(2) + ms(500));
     crash(world, world.named('n9'));
@@ -224,7 +224,7 @@ describe('SWIM', () => {
     }
   });
 
-  test('who is suspected by mistake refutes it with a higher incarnation', () => {
+  test('a falsely suspected member refutes the suspicion with a higher incarnation', () => {
     const { world, states } = swimWorld(3, 'refute', { indirect: 0, suspicion: 6 });
     drive(world, s(2));
     const [n1] = states() as [SwimState];
@@ -241,7 +241,7 @@ describe('SWIM', () => {
     expect(world.metrics.counter('n2', 'refutations').value).toBe(1);
   });
 
-  test('who joins, comes back after a crash, or leaves is known as that by everybody', () => {
+  test('all members learn of a join, a restart and a departure', () => {
     const world = new World({ seed: 'join' });
     world.links({ latency: constant(ms(1)) });
     const nodes = world.refs<SwimProtocol>('n', 5);
@@ -260,7 +260,7 @@ describe('SWIM', () => {
     expect(known('n2')).toEqual(Array(4).fill('alive 1'));
   });
 
-  test('a member that has left is not probed, and stays known as left', () => {
+  test('a member that has left is not probed and keeps the status left', () => {
     const world = new World({ seed: 'leave' });
     world.links({ latency: constant(ms(1)) });
     const nodes = world.refs<SwimProtocol>('n', 4);
@@ -280,7 +280,7 @@ describe('SWIM', () => {
     expect(others.map((node) => (node.state as SwimState).unanswered.size)).toEqual([0, 0, 0]);
   });
 
-  test('with the local health multiplier a member in trouble probes less often, and recovers its pace', () => {
+  test('with the local health multiplier, an unhealthy member probes less often and later recovers its rate', () => {
     const pace = (maxHealth: number): number[] => {
       const { world, states } = swimWorld(4, 'health', { maxHealth, suspicion: 1000, indirect: 0 });
       drive(world, s(5));
@@ -297,7 +297,7 @@ describe('SWIM', () => {
     expect(health).toBe(0);
   });
 
-  test('halves of a split group find each other again', () => {
+  test('the two sides of a healed partition find each other again', () => {
     const [n1, n2, n3, n4, n5, n6] = ['n1', 'n2', 'n3', 'n4', 'n5', 'n6'] as const;
     const faults: Fault[] = [
       partition({
@@ -313,7 +313,7 @@ describe('SWIM', () => {
     expect(result.verdicts.filter(({ status }) => status !== 'held')).toEqual([]);
   });
 
-  test('under random schedules that heal altogether all members take each other for alive in the end', () => {
+  test('after random fault schedules that fully heal, all members eventually consider each other alive', () => {
     const scenario = agreeing(falseAlarmSwim);
     for (const profile of nemesisOf(scenario).profiles.filter(({ name }) => name === 'mixed' || name === 'partitions'))
       for (const { violated } of searchSchedules(scenario, { seed: 'agree', profile, count: 5, freeze: false }))
@@ -329,13 +329,13 @@ describe('SWIM', () => {
     [{ retransmit: 0 }, /swim\.retransmit/],
     [{ piggyback: 0 }, /swim\.piggyback/],
     [{ probing: 'fair' as never }, /swim\.probing/],
-  ])('bad options are refused by name: %j', (options, field) => {
+  ])('rejects an invalid option and names it: %j', (options, field) => {
     const nodes = new World({ seed: 'x' }).refs<SwimProtocol>('n', 2);
     expect(() => swim({ nodes, ...options })).toThrow(field);
   });
 });
 
-/** The scenario with one check more: at the end everybody is there for everybody. */
+/** Adds a check to the scenario that all members consider each other alive at the end. */
 const agreeing = (scenario: Scenario): Scenario => ({
   ...scenario,
   checks: (built) => [
@@ -365,7 +365,7 @@ describe('gossip membership', () => {
   };
 
   test.each(['push', 'pull', 'push-pull'] as const)(
-    'by %s everybody hears of everybody; who crashes is declared dead by all, and alive again when it is back',
+    'with %s, heartbeats reach every member, and all declare a crashed member dead, then alive after it restarts',
     (direction) => {
       const { world, statuses } = group({ direction });
       drive(world, s(30));
@@ -380,7 +380,7 @@ describe('gossip membership', () => {
     },
   );
 
-  test('with one survivor there is no second witness: it suspects and declares nobody dead', () => {
+  test('a single survivor has no second witness, so it suspects the others but declares none dead', () => {
     const survivor = (witnesses: number): Set<string> => {
       const { world } = group({ witnesses }, 3);
       drive(world, s(10));
@@ -393,7 +393,7 @@ describe('gossip membership', () => {
     expect(survivor(1)).toEqual(new Set(['dead']));
   });
 
-  test('whom two have missed for long may be declared dead by a third that has just come to miss it', () => {
+  test('a member that has only just suspected a peer may declare it dead if two others have long suspected it', () => {
     const faults: Fault[] = [
       isolate({ at: ms(1975), for: ms(3196), node: 'n2' }),
       { ...isolate({ at: ms(1989), node: 'n5' }), stays: true },
@@ -412,7 +412,7 @@ describe('gossip membership', () => {
     expect(accuracy?.message).toMatch(/^0 mistakes, [1-9]/);
   });
 
-  test('the time that a member was down is no gap between its heartbeats: φ notices its next crash as soon', () => {
+  test('downtime does not count as a heartbeat interval, so φ detects the next crash just as fast', () => {
     const faults: Fault[] = [
       crashFault({ at: ms(2898), for: ms(2869), node: 'n5' }),
       crashFault({ at: ms(5645), for: ms(736), node: 'n5' }),
@@ -427,7 +427,7 @@ describe('gossip membership', () => {
     [{ period: 0 }, /gossipMembership\.period/],
     [{ direction: 'pushpull' as never }, /gossipMembership\.direction/],
     [{ witnesses: 0 }, /gossipMembership\.witnesses/],
-  ])('bad options are refused by name: %j', (options, field) => {
+  ])('rejects an invalid option and names it: %j', (options, field) => {
     expect(() => group(options)).toThrow(field);
   });
 });
@@ -448,7 +448,7 @@ describe('epidemics', () => {
     return nodes.map((_, i) => state(i));
   };
 
-  test('rumours alone leave somebody out now and then, and stop; anti-entropy reaches everybody', () => {
+  test('rumours alone sometimes miss a member and then stop, while anti-entropy reaches all', () => {
     const seeds = ['a', 'b', 'c', 'd', 'e'];
     const rumours = { response: 'feedback', stop: 'counter', k: 1 } as const;
     const alone = seeds.map((seed) => group({ rumours, antiEntropy: false }, seed));
@@ -467,7 +467,7 @@ describe('epidemics', () => {
     [{ rumours: { response: 'some' as never } }, /rumours\.response/],
     [{ antiEntropy: { every: 0, direction: 'push' } }, /epidemic\.antiEntropy\.every/],
     [{ antiEntropy: { every: 1, direction: 'out' as never } }, /epidemic\.antiEntropy\.direction/],
-  ])('bad options are refused by name: %j', (options, field) => {
+  ])('rejects an invalid option and names it: %j', (options, field) => {
     expect(() => group(options, 'x')).toThrow(field);
   });
 });

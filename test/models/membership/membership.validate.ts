@@ -1,4 +1,4 @@
-/** Gossip, SWIM and the failure detectors against their papers’ numbers. */
+/** Validates gossip, SWIM and the failure detectors against the numbers in their papers. */
 import { describe, expect, test } from '@jest/globals';
 import { compile, exponential, maths, ms, normal, RandomStream, s } from '../../../sim/index.ts';
 import { phiAccrual, type RumourOptions } from '../../../models/index.ts';
@@ -8,14 +8,14 @@ import { drive } from '../../support/bare-world.ts';
 import { judge, seedsFor, type Cell } from '../oracle-table.ts';
 import { roundsToAll, rumour, rumourInWorld, swimWorld, type Spread } from './epidemics.ts';
 
-/** Residue, traffic and the last round. */
+/** Returns the cells for residue, traffic and the last round. */
 const spreadCells = (name: string, runs: readonly Spread[], [residue, traffic, last]: readonly number[]): Cell[] => [
   { name: `${name}: residue`, published: residue ?? NaN, figures: runs.map((run) => run.residue), tolerance: 0.05 },
   { name: `${name}: traffic`, published: traffic ?? NaN, figures: runs.map((run) => run.traffic), tolerance: 0.05 },
   { name: `${name}: last`, published: last ?? NaN, figures: runs.map((run) => run.last), tolerance: 0.03 },
 ];
 
-describe('[G1] rumour mongering among 1000', () => {
+describe('[G1] rumour mongering among 1000 members', () => {
   const FEEDBACK: readonly [number, readonly number[]][] = [
     [1, [0.18, 1.7, 16.8]],
     [2, [0.037, 3.3, 16.9]],
@@ -33,17 +33,17 @@ describe('[G1] rumour mongering among 1000', () => {
   const runsOf = (name: string, options: RumourOptions): Spread[] =>
     seedsFor(name, 500).map((seed) => rumour(1000, options, seed));
 
-  test.each(FEEDBACK)('with feedback and a counter, k = %i, is as in Demers’ table 1', (k, published) => {
+  test.each(FEEDBACK)('with feedback and a counter, k = %i, matches Demers’ table 1', (k, published) => {
     const name = `G1 feedback, counter, k ${k}`;
     judge(spreadCells(name, runsOf(name, { response: 'feedback', stop: 'counter', k }), published));
   });
 
-  test.each(BLIND)('blind with a coin, k = %i, is as in Demers’ table 2', (k, published) => {
+  test.each(BLIND)('blind with a coin, k = %i, matches Demers’ table 2', (k, published) => {
     const name = `G1 blind, coin, k ${k}`;
     const [residue, traffic, last] = spreadCells(name, runsOf(name, { response: 'blind', stop: 'coin', k }), published);
     if (residue === undefined || traffic === undefined || last === undefined) throw new Error('three cells');
-    // The table's residues for k = 4 and 5, 0.021 and 0.008, do not go with its traffic, 3.9 and 4.9: e^−3.9 is 0.0202, e^−4.9 is 0.0074. Its
-    // law is what is held to.
+    // The table's residues for k = 4 and 5 (0.021 and 0.008) are inconsistent with its traffic (3.9 and 4.9): e^−3.9 is
+    // 0.0202 and e^−4.9 is 0.0074. These rows are tested against e^−traffic instead.
     const mean = traffic.figures.reduce((sum, x) => sum + x, 0) / traffic.figures.length;
     judge([k < 4 ? residue : { ...residue, published: maths.exp(-mean) }, traffic, last]);
   });
@@ -53,7 +53,7 @@ describe('[G1] rumour mongering among 1000', () => {
     ['feedback', 'counter', 2],
     ['blind', 'counter', 2],
     ['blind', 'coin', 3],
-  ] as const)('by actors, with %s and a %s, k = %i, the residue is e^−traffic', (response, stop, k) => {
+  ] as const)('on actors, with %s and a %s, k = %i, has a residue of e^−traffic', (response, stop, k) => {
     const name = `G1 actors, ${response}, ${stop}, k ${k}`;
     const runs = seedsFor(name, 20).map((seed) => rumourInWorld(500, { response, stop, k }, seed));
     const mean = runs.reduce((sum, { traffic }) => sum + traffic, 0) / runs.length;
@@ -70,7 +70,7 @@ describe('[G2] anti-entropy', () => {
     ['pull', 1000, 13.76, 30],
     ['push-pull', 100, 6.57, 100],
     ['push-pull', 1000, 9.1, 20],
-  ] as const)('by %s reaches %i members in %f rounds', (direction, n, published, runs) => {
+  ] as const)('with %s reaches %i members in %f rounds', (direction, n, published, runs) => {
     const name = `G2 ${direction}, ${n} members`;
     const figures = seedsFor(name, runs).map((seed) => roundsToAll(n, direction, seed));
     judge([{ name, published, figures, absolute: 0.3 }]);
@@ -78,7 +78,9 @@ describe('[G2] anti-entropy', () => {
 });
 
 describe('[G3] SWIM', () => {
-  /** Periods from just before one until somebody who probed n1 has had no answer. */
+  /**
+   * Returns the number of periods from a crash of n1, just before a period starts, until the first probe of it fails.
+   */
   const firstDetection = (n: number, seed: string): number => {
     const { world, states } = swimWorld(n, seed, { probing: 'random', indirect: 1, suspicion: 1000 });
     drive(world, ms(500));
@@ -94,14 +96,14 @@ describe('[G3] SWIM', () => {
     [16, undefined, 1000],
     [32, 1.56707, 600],
     [100, 1.57732, 200],
-  ] as const)('among %i, somebody detects a crash after the periods of the closed form', (n, published, runs) => {
+  ] as const)('among %i members, the time to first detection matches the closed form', (n, published, runs) => {
     const law = 1 / (1 - maths.pow(1 - 1 / (n - 1), n - 1));
     if (published !== undefined) expect(law).toBeCloseTo(published, 4);
     const figures = seedsFor(`G3 first ${n}`, runs).map((seed) => firstDetection(n, seed));
     judge([{ name: `G3 first detection, n ${n}`, published: law, figures, tolerance: 0.03 }]);
   });
 
-  /** The share of members, in a period, whom somebody suspects although all are there. */
+  /** Returns the fraction of members that are falsely suspected per period. */
   const falsePositives = (deliver: number, k: number, seed: string): number => {
     const [n, periods] = [32, 60];
     const options = { probing: 'random', indirect: k, suspicion: 100_000 } as const;
@@ -126,12 +128,15 @@ describe('[G3] SWIM', () => {
     [0.9, 1, 0.06325],
     [0.9, 3, 0.0077],
     [0.9, 2, undefined],
-  ] as const)('with %f of messages delivered and k = %i it is wrong as often as it should be', (q, k, published) => {
-    const law = 1 - maths.exp(-(1 - q * q) * maths.pow(1 - maths.pow(q, 4), k));
-    if (published !== undefined) expect(law).toBeCloseTo(published, 4);
-    const figures = seedsFor(`G3 wrong ${q} ${k}`, 12).map((seed) => falsePositives(q, k, seed));
-    judge([{ name: `G3 false positives, q ${q}, k ${k}`, published: law, figures, tolerance: 0.1 }]);
-  });
+  ] as const)(
+    'with %f of messages delivered and k = %i, the false positive rate matches the closed form',
+    (q, k, published) => {
+      const law = 1 - maths.exp(-(1 - q * q) * maths.pow(1 - maths.pow(q, 4), k));
+      if (published !== undefined) expect(law).toBeCloseTo(published, 4);
+      const figures = seedsFor(`G3 wrong ${q} ${k}`, 12).map((seed) => falsePositives(q, k, seed));
+      judge([{ name: `G3 false positives, q ${q}, k ${k}`, published: law, figures, tolerance: 0.1 }]);
+    },
+  );
 });
 
 describe('[G5] φ', () => {
@@ -141,7 +146,7 @@ describe('[G5] φ', () => {
     ['normal', 1.5],
     ['exponential', 1],
     ['exponential', 2],
-  ] as const)('with gaps of the %s law, φ = %f is exceeded in one gap of 10^φ', (law, threshold) => {
+  ] as const)('with %s intervals, φ = %f is exceeded in one interval out of 10^φ', (law, threshold) => {
     const gaps = compile(law === 'normal' ? normal({ mean: s(1), sd: ms(200) }) : exponential({ mean: s(1) }));
     const detector = phiAccrual({ law, threshold });
     const share = (seed: string): number => {

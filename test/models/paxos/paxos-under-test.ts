@@ -1,4 +1,4 @@
-/** Small Multi-Paxos groups in different shapes, each a scenario, for random schedules of faults. */
+/** Scenarios with small Multi-Paxos groups in various configurations, for random fault schedules. */
 import { paxosInvariants, type Scenario } from '../../../sim/index.ts';
 import {
   multiPaxos,
@@ -16,7 +16,7 @@ export interface PaxosShape {
   readonly options: Omit<MultiPaxosOptions, 'nodes'>;
 }
 
-/** Everything that can be small is small, so that little happens without a compaction, a snapshot sent or a message split. */
+/** All limits are small, so that compaction, snapshot transfer and split messages happen often. */
 const TIGHT = { snapshotEvery: 6, keepSlots: 0, batch: 2, mostSessions: 3 } as const;
 
 export const PAXOS_SHAPES: readonly PaxosShape[] = [

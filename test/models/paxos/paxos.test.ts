@@ -1,4 +1,7 @@
-/** Paxos: single-decree and Multi-Paxos; what a ballot costs; takeovers, lagging and rotten servers; random schedules of faults. */
+/**
+ * Tests of single-decree Paxos and Multi-Paxos: message costs, leader changes, lagging servers, disk corruption and
+ * random fault schedules.
+ */
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import {
@@ -50,7 +53,7 @@ const paxosLostPromise = designOf(paxosDesigns, 'paxos-lost-promise');
 
 type Received = Record<string, number>;
 
-/** The actor, with every message that it receives counted by name; those that `loses` names are not handled. */
+/** Wraps an actor to count the messages that it receives, by name. Messages that match `loses` are dropped. */
 function counting<S, P>(
   actor: Actor<S, P>,
   counts: Received,
@@ -78,7 +81,7 @@ function counting<S, P>(
 }
 
 describe('numbers', () => {
-  test('a ballot is above what was seen, belongs to its proposer, and is the lowest that does', () => {
+  test('a new ballot is the proposer’s lowest one above the highest seen', () => {
     fc.assert(
       fc.property(fc.integer({ min: -1, max: 10_000 }), fc.integer({ min: 1, max: 9 }), fc.nat(8), (seen, n, k) => {
         const index = k % n;
@@ -90,7 +93,7 @@ describe('numbers', () => {
     );
   });
 
-  test('quorums are taken exactly when those of the two phases must meet', () => {
+  test('quorum sizes are accepted if and only if the quorums of the two phases intersect', () => {
     const size = fc.integer({ min: 1, max: 9 });
     fc.assert(
       fc.property(size, size, size, (n, prepareQuorum, acceptQuorum) => {
@@ -115,11 +118,10 @@ storeContract(
 );
 
 describe.each(PAXOS_SHAPES)('random schedules: $name', (shape) => {
-  test('keep the invariants, and reads and writes linearizable', () =>
-    expectPromisesKept(paxosUnderTest(shape), 'paxos'));
+  test('preserve the invariants and linearizability', () => expectPromisesKept(paxosUnderTest(shape), 'paxos'));
 });
 
-test.each(PAXOS_SHAPES.slice(1, 3))('schedules are the same while part of them is recorded: $name', (shape) =>
+test.each(PAXOS_SHAPES.slice(1, 3))('recording part of a run does not change it: $name', (shape) =>
   expectSameWhilePartlyRecorded(paxosUnderTest(shape)),
 );
 
@@ -134,7 +136,7 @@ interface Group {
   readonly checks?: (nodes: readonly NodeRef[]) => readonly Check[];
 }
 
-/** One client, one way 1 ms, and timeouts that only a fault can let pass. */
+/** Creates a scenario with one client, 1 ms of one-way latency, and timeouts that expire only under faults. */
 const steady = ({
   size,
   options = {},
@@ -179,28 +181,31 @@ describe('cost', () => {
     expect(answered(result)).toBe(operations);
     return counts;
   };
-  // What more operations take beyond what fewer do: the rest is the same.
+  // The difference between a long and a short run gives the cost per operation, without the fixed overhead.
   const each = (size: number, reads: number, options = {}): Received => {
     const [few, many] = [10, 60].map((operations) => counted(size, operations, reads, options)) as [Received, Received];
     return Object.fromEntries(Object.keys(many).map((name) => [name, ((many[name] ?? 0) - (few[name] ?? 0)) / 50]));
   };
 
-  test.each([3, 5, 7])('[P5] a stable leader of %i has a command chosen with 2 (n − 1) messages', (n) => {
+  test.each([3, 5, 7])('[P5] a stable leader of %i servers commits a command with 2 (n − 1) messages', (n) => {
     const { accept = 0, accepted = 0, prepare, promise, catchUp } = each(n, 0);
     expect(accept + accepted).toBe(2 * (n - 1));
     expect([prepare, promise, catchUp]).toEqual([0, 0, undefined]);
   });
 
-  test.each([3, 5, 7])('[P5] full Paxos among %i takes 4 (n − 1) messages, and n − 1 to tell the others', (n) => {
-    const counts: Received = {};
-    const result = run(decided({ size: n, proposers: 1, counts }), { seed: 'full' });
-    const { prepare = 0, accept = 0, learn } = counts;
-    // Each request has its answer; what the client says to the proposer is not of the protocol.
-    expect(result.network.sent - 2 - (learn ?? 0)).toBe(4 * (n - 1));
-    expect([prepare, accept, learn]).toEqual([n - 1, n - 1, n - 1]);
-  });
+  test.each([3, 5, 7])(
+    '[P5] full Paxos among %i servers takes 4 (n − 1) messages, plus n − 1 to announce the result',
+    (n) => {
+      const counts: Received = {};
+      const result = run(decided({ size: n, proposers: 1, counts }), { seed: 'full' });
+      const { prepare = 0, accept = 0, learn } = counts;
+      // Each request has a response. The client's request to the proposer is not part of the protocol.
+      expect(result.network.sent - 2 - (learn ?? 0)).toBe(4 * (n - 1));
+      expect([prepare, accept, learn]).toEqual([n - 1, n - 1, n - 1]);
+    },
+  );
 
-  test('a read takes a round of heartbeats, or through the log what a command takes', () => {
+  test('a read costs a round of heartbeats, or as much as a command if it goes through the log', () => {
     const { heartbeat = 0, alive = 0, accept: none = 0 } = each(5, 1);
     expect(heartbeat + alive).toBeCloseTo(8, 0);
     expect(none).toBe(0);
@@ -209,13 +214,14 @@ describe('cost', () => {
   });
 });
 
-describe('takeovers', () => {
-  /** What is chosen in a slot, at any server that still has it. */
+describe('leader changes', () => {
+  /** Returns the value chosen for a slot, from every server that still has it. */
   const chosenAt = (view: { state<S>(node: NodeRef): S | undefined }, nodes: readonly NodeRef[], slot: number) =>
     nodes.flatMap((node) => view.state<MultiPaxosState>(node)?.log.slots[slot - 1]?.chosen ?? []);
 
-  test('a gap is filled with a no-op, and what stands behind it is kept', () => {
-    // What the first leader proposes in slot 20 reaches nobody: a client waits for it, the reader's no-ops go on behind it.
+  test('a gap is filled with a no-op, and later slots are kept', () => {
+    // The first leader's proposal for slot 20 is lost. One client waits for it, while the reader's no-ops fill later
+    // slots.
     let leader = '';
     const loses = (name: string, message: { from: string; proposals: readonly { slot: number }[] }): boolean => {
       if (name !== 'accept' || message.proposals.every(({ slot }) => slot !== 20)) return false;
@@ -240,12 +246,12 @@ describe('takeovers', () => {
       leader = '';
       return broken(run(scenario, { seed: 'gap', faults: [fault] }));
     });
-    // The leader is one of the three: its crash makes another one look.
+    // One of the three servers is the leader, and crashing it makes another one run phase 1.
     expect(found).toContainEqual([]);
     expect(found.flat().filter((line) => !line.startsWith('slot'))).toEqual([]);
   });
 
-  test('a server that was away gets a snapshot and what came after it', () => {
+  test('a server that was partitioned gets a snapshot and the slots after it', () => {
     const far = partition({ at: s(1), for: s(1.5), groups: [['n1'], ['n2', 'n3', 'c']] });
     const scenario = steady({
       size: 3,
@@ -265,7 +271,7 @@ describe('takeovers', () => {
     expect(broken(run(scenario, { seed: 'away', faults: [far] }))).toEqual([]);
   });
 
-  test('a server whose votes have rotted promises nothing until it has learned what was chosen', () => {
+  test('a server with corrupted votes makes no promises until it has learned the chosen values', () => {
     const scenario = steady({
       size: 3,
       seconds: 4,
@@ -297,7 +303,7 @@ interface Decided {
   readonly counts?: Received;
 }
 
-/** Clients that ask different servers, 5 ms apart, for a decree, each with a value of its own. */
+/** Creates a scenario in which clients propose different values for one decree to different servers, 5 ms apart. */
 function decided({ size, proposers, options = {}, counts = {} }: Decided): Scenario {
   const asking = (server: NodeRef<SingleDecreeProtocol>, stagger: number): Actor<object, object> =>
     defineActor<object, object>({
@@ -339,7 +345,7 @@ function decided({ size, proposers, options = {}, counts = {} }: Decided): Scena
 describe('one decree', () => {
   const decisions = ({ operations }: RunResult): unknown[] => operations.flatMap(({ output }) => output ?? []);
 
-  test('proposers that hurry refuse each other for ever; one that waits lets another finish', () => {
+  test('proposers without backoff livelock, while backoff lets one finish', () => {
     const first = (options: Omit<SingleDecreeOptions, 'nodes'>): number => {
       const result = run(decided({ size: 3, proposers: 3, options }), { seed: 'duel' });
       expect(broken(result)).toEqual([]);
@@ -348,12 +354,12 @@ describe('one decree', () => {
         ...result.operations.map(({ completedAt, outcome }) => (outcome === 'ok' ? completedAt : Infinity)),
       );
     };
-    // Until one of them has lost its patience.
+    // The duel lasts until one proposer reaches its maximum wait.
     expect(first({ backoff: 0 })).toBeGreaterThan(s(2));
     expect(first({})).toBeLessThan(ms(500));
   });
 
-  test('under random faults all that is answered is one value, which somebody has proposed', () => {
+  test('under random faults, all responses carry the same proposed value', () => {
     const scenario = decided({ size: 5, proposers: 3 });
     const { draw, profiles } = nemesisOf(scenario);
     let answers = 0;
@@ -382,7 +388,7 @@ describe('one decree', () => {
   });
 });
 
-test('votes that are not flushed are forgotten, and two values are chosen in a slot; with the flush they are not', () => {
+test('unflushed votes are lost and two values are chosen for one slot, which flushing prevents', () => {
   for (const seed of ['1', '2']) {
     const lost = broken(run(paxosLostPromise, { seed })).map((line) => line.split(' violated')[0]);
     expect(lost).toEqual(expect.arrayContaining(['promises never go back', 'one value is chosen a slot']));
@@ -400,7 +406,7 @@ test.each([
   [{ nodes: [1, 2].map(() => ({ id: 'n1', index: 0 })) }, 'multiPaxos.nodes: got ["n1","n1"], expected each node once'],
   [{ reads: 'logs' }, 'multiPaxos.reads: got "logs", expected one of read-index, log; did you mean "log"?'],
   [{ sync: 'always' }, 'multiPaxos.sync: got "always", expected one of before-answering, never'],
-] as [Partial<MultiPaxosOptions>, string][])('refuses %j, naming %s', (options, field) => {
+] as [Partial<MultiPaxosOptions>, string][])('rejects %j, naming %s', (options, field) => {
   const nodes = [1, 2, 3].map((k) => ({ id: `n${k}`, index: k - 1 }));
   expect(() => multiPaxos({ nodes, ...options })).toThrow(field);
 });
@@ -408,7 +414,7 @@ test.each([
 test.each([
   [{ sync: 'nevr' }, 'singleDecreePaxos.sync: got "nevr", expected one of before-answering, never'],
   [{ attempt: 0 }, 'singleDecreePaxos.attempt: got 0, expected a duration above 0'],
-] as [Partial<SingleDecreeOptions>, string][])('single-decree Paxos refuses %j', (options, message) => {
+] as [Partial<SingleDecreeOptions>, string][])('single-decree Paxos rejects %j', (options, message) => {
   const nodes = [{ id: 'n1', index: 0 }];
   expect(() => singleDecreePaxos({ nodes, ...options })).toThrow(message);
 });

@@ -1,4 +1,4 @@
-/** One election, from timers that all start together to the first leader: what the papers' figures are about. */
+/** Simulates one election, from timers that all start together until the first leader, as measured in the papers. */
 import {
   constant,
   ms,
@@ -17,30 +17,36 @@ import { raftSettings } from '../../../models/raft/settings.ts';
 import { writeEntry } from '../../../models/raft/storage.ts';
 
 export interface Election {
-  /** Servers in the group, and how many of them are up. */
+  /** The number of servers in the group. `up` of them are running. */
   readonly n: number;
   readonly up: number;
-  /** Of those, how many have a log that can win. Default: all. */
+  /**
+   * The number of running servers whose log is recent enough to win.
+   * @defaultValue All.
+   */
   readonly eligible?: number;
   /** Election timeouts are uniform in [timeout, timeout + spread). */
   readonly timeout: Micros;
   readonly spread: Micros;
-  /** One way, requests. */
+  /** The one-way latency of requests. */
   readonly latency: Micros;
-  /** How much longer an answer takes. Default 0. */
+  /**
+   * The additional latency of responses.
+   * @defaultValue `0`
+   */
   readonly replyDelay?: Micros;
   readonly seed: string;
-  /** Gives up then. */
+  /** The time at which the simulation stops. */
   readonly until: Micros;
 }
 
 export interface Elected {
-  /** When a leader was elected; undefined when there was none in time. */
+  /** The time at which a leader was elected, or undefined if none was elected in time. */
   readonly at: Micros | undefined;
   readonly term: number;
 }
 
-/** Plain Raft, without pre-vote and loyalty, on disks that take no time. */
+/** Runs an election in plain Raft, without pre-vote or leader stickiness, on disks with no latency. */
 export function elect({
   n,
   up,
@@ -96,14 +102,20 @@ export function elect({
   return elected;
 }
 
-/** How long a group was without a leader that crashed at any time in a heartbeat interval of half a timeout, µs. */
+/**
+ * Returns the time without a leader in microseconds, for a crash at a random point in a heartbeat interval of half a
+ * timeout.
+ */
 export function downtime(election: Election): number {
   const { at } = elect(election);
   const since = new RandomStream(election.seed, 'crash').int(Math.max(1, Math.floor(election.timeout / 2)));
   return (at ?? election.until) - since;
 }
 
-/** Ongaro's dissertation, chapter 9: probability of a split vote, with `l` the latency as a share of the spread. */
+/**
+ * Returns the probability of a split vote (Ongaro's dissertation, chapter 9). `l` is the latency as a fraction of the
+ * timeout range.
+ */
 export function splitVote(n: number, s: number, l: number): number {
   const c = s - Math.floor(n / 2) + 1;
   let probability = l ** s;

@@ -1,19 +1,19 @@
 /**
- * Runs an interaction file: commands to a small Raft group, and what came of them (as etcd's raft tests do).
+ * Runs an interaction file: commands to a small Raft group and their output, as in etcd's raft tests.
  *
- * Blocks are separated by empty lines: remarks, one command, `----`, output. No timer fires by itself: `timeout` and `heartbeat`
- * do it; messages take 1 ms, a flush 0.1 ms, and each command runs until nothing is under way. Commands:
+ * Blocks are separated by empty lines: comments, one command, `----`, output. No timer fires by itself: `timeout` and `heartbeat`
+ * do it; messages take 1 ms, a flush 0.1 ms, and each command runs until no messages are in flight. Commands:
  *
  *   group n=3 [pre-vote] [check-quorum] [voters=n1,n2] [lease] [local] [follower-reads] [snapshot=8] [keep=0] [chunk=64] [batch=64] [window=8] [sessions=1000]
- *   log n1 1 1 2 [term=3] [vote=n2]   what n1 has on its disk at its first boot: the terms of its entries
+ *   log n1 1 1 2 [term=3] [vote=n2]   sets the terms of the entries on n1's disk before its first boot
  *   timeout n1 | heartbeat n1         its timer fires
- *   cut n1 n2 | isolate n1 | heal     messages are lost from now on; or no more
+ *   cut n1 n2 | isolate n1 | heal     starts or stops dropping messages
  *   limit n1 n2 2                     only two more messages get from n1 to n2
- *   hold n1 n2 | release n1 n2 [last] messages wait; they go on, in order or the last one first
+ *   hold n1 n2 | release n1 n2 [last] holds messages, then delivers them in order or the last one first
  *   crash n1 | restart n1 | rot n1 FILE [INDEX]
  *   open n1 | write n1 x=1 [seq=2] | read n1 x | reconfigure n1 n1,n2 [learners=n3] | transfer n1 n2
  *   advance 400                       milliseconds pass
- *   states | quiet COMMAND            quiet: only what is not a message
+ *   states | quiet COMMAND            prints the states; `quiet` omits messages from the output
  */
 import { limitsFrom } from '../../../sim/kernel/limits.ts';
 import { runUntil } from '../../../sim/kernel/engine.ts';
@@ -38,7 +38,7 @@ interface OnDisk {
   readonly vote: string | null;
 }
 
-/** What a command line says besides its name: words, and `key=value`. */
+/** The arguments of a command: positional words and `key=value` pairs. */
 interface Arguments {
   readonly words: readonly string[];
   readonly options: Readonly<Record<string, string>>;
@@ -94,7 +94,7 @@ class Group {
     };
   }
 
-  /** The server, with everything that it receives written down, lost or held up. */
+  /** Wraps a server so that each incoming message is logged, and can be dropped or held. */
   private listening(id: string): Actor<RaftState, RaftProtocol> {
     const on: Steps = {};
     for (const [name, step] of Object.entries(this.actor.on as unknown as Steps)) {
@@ -227,7 +227,7 @@ class Group {
     for (const go of lastFirst ? waiting.reverse() : waiting) go();
   }
 
-  /** One record rots; the server is down meanwhile. */
+  /** Corrupts one record while the server is down. */
   private rot(id: string, file: string, index: number): void {
     const disk = this.world.named(id).disk as unknown as {
       durable: Map<string, { record: unknown; entries: unknown[] }>;
@@ -311,7 +311,7 @@ const parse = (words: readonly string[]): Arguments => ({
   ),
 });
 
-/** The same file, with the output that its commands have now. */
+/** Runs the commands of an interaction file and returns the file with their current output. */
 export function replayed(text: string): string {
   let group: Group | undefined;
   const blocks = text.trim().split(/\n\n+/);

@@ -1,4 +1,4 @@
-/** Raft's messages in a line each, for interaction files. */
+/** Formats Raft messages as single lines for interaction files. */
 import type {
   AppendEntries,
   Appended,

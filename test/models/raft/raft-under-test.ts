@@ -1,4 +1,4 @@
-/** Small Raft groups in different shapes, each a scenario, for random schedules of faults. */
+/** Scenarios with small Raft groups in various configurations, for random fault schedules. */
 import { ms, raftInvariants, type Scenario } from '../../../sim/index.ts';
 import {
   raft,
@@ -21,7 +21,7 @@ export interface Shape {
   readonly steps?: readonly OperatorStep[];
 }
 
-/** Everything that can be small is small, so that little happens without a compaction, a full window or a part lost. */
+/** All limits are small, so that compaction, full windows and lost snapshot chunks happen often. */
 const TIGHT = { snapshotEvery: 8, keepEntries: 2, chunk: 50, batch: 2, window: 2, mostSessions: 3 } as const;
 
 export const SHAPES: readonly Shape[] = [

@@ -1,4 +1,4 @@
-/** Raft: interaction files, each by a section of the paper; whole runs; random schedules of faults. */
+/** Tests of Raft: interaction files for the sections of the paper, complete runs and random fault schedules. */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
 import {
@@ -38,8 +38,8 @@ const files = readdirSync(FOLDER)
   .sort();
 
 describe('interactions', () => {
-  // ORRERY_UPDATE_INTERACTIONS=1 writes what comes out now into the files, to be read in the diff.
-  test.each(files)('%s goes as written down', (name) => {
+  // ORRERY_UPDATE_INTERACTIONS=1 rewrites the files with the current output, for review in the diff.
+  test.each(files)('%s produces the recorded output', (name) => {
     const file = new URL(name, FOLDER);
     const text = readFileSync(file, 'utf8');
     const now = replayed(text);
@@ -76,9 +76,9 @@ test.each([
 });
 
 describe.each(SHAPES)('random schedules: $name', (shape) => {
-  test('keep the invariants, and reads and writes linearizable', () => expectPromisesKept(underTest(shape), 'raft'));
+  test('preserve the invariants and linearizability', () => expectPromisesKept(underTest(shape), 'raft'));
 
-  test('are the same while part of them is recorded', () => expectSameWhilePartlyRecorded(underTest(shape)));
+  test('are unchanged when part of the run is recorded', () => expectSameWhilePartlyRecorded(underTest(shape)));
 });
 
 describe('cost', () => {
@@ -104,7 +104,7 @@ describe('cost', () => {
   const messages = ({ network }: RunResult): number => network.sent;
   const done = ({ operations }: RunResult): number => operations.filter(({ outcome }) => outcome === 'ok').length;
 
-  // What a second run with more operations sends beyond the first one: the rest is the same.
+  // The difference between a long and a short run gives the cost per operation, without the fixed overhead.
   function perOperation(options: Partial<RaftOptions>, client: Partial<KvClientOptions>): number {
     const [few, many] = [10, 110].map((operations) =>
       costOf(options, { ...client, operations, think: exponential({ mean: ms(1) }) }),
@@ -113,17 +113,17 @@ describe('cost', () => {
     return (messages(many) - messages(few)) / 100;
   }
 
-  test('a commit takes 2 (n − 1) messages, and two with the client [P5]', () => {
+  test('a commit takes 2 (n − 1) messages, plus two for the client [P5]', () => {
     expect(perOperation({}, { reads: 0 })).toBeCloseTo(8 + 2, 0);
   });
 
-  test('a read by read index takes a round of heartbeats, a read by lease none', () => {
+  test('a read-index read takes a round of heartbeats, and a lease read takes none', () => {
     expect(perOperation({}, { reads: 1 })).toBeCloseTo(8 + 2, 0);
     expect(perOperation({ reads: 'lease' }, { reads: 1 })).toBeCloseTo(2, 0);
   });
 });
 
-test('a server that keeps entries which its snapshot covers shows its log from the snapshot on', () => {
+test('the view of a log starts at the snapshot, even if the server keeps earlier entries', () => {
   const entryOf = (index: number) => ({ index, term: index, before: index - 1, content: { kind: 'none' } });
   const state = {
     log: { base: { index: 2, term: 2 }, entries: [3, 4, 5, 6].map(entryOf) },
@@ -136,7 +136,7 @@ test('a server that keeps entries which its snapshot covers shows its log from t
   expect(log.commandAt(6)).toBe(state.log.entries[3]?.content);
 });
 
-test('reads at whoever believes to lead are caught', () => {
+test('local reads at a deposed leader are detected', () => {
   const scenario = underTest({ name: 'local reads', nodes: 5, options: { reads: 'local', checkQuorum: false } });
   const names = ['n1', 'n2', 'n3', 'n4', 'n5', 'c1', 'c2', 'c3'];
   const caught = names.slice(0, 5).flatMap((node) => {
@@ -147,17 +147,17 @@ test('reads at whoever believes to lead are caught', () => {
   expect(caught.filter((line) => !line.startsWith('linearizable'))).toEqual([]);
 });
 
-describe('what it rests on', () => {
+describe('safety assumptions', () => {
   const violated = (result: RunResult): string[] =>
     result.verdicts.filter(({ status }) => status !== 'held').map(({ check }) => check);
 
-  test('a vote that is forgotten makes two leaders of one term; one that is written down does not', () => {
+  test('a volatile vote allows two leaders in one term, and a durable vote does not', () => {
     const naive = violated(run(raftVolatileVote, { seed: 'vote' }));
     expect(naive).toEqual(expect.arrayContaining(['election safety', 'one vote a term', 'state-machine safety']));
     expect(violated(run(raftVolatileVote, { seed: 'vote', params: { persistence: 'full' } }))).toEqual([]);
   });
 
-  test('a lease that trusts a slow clock reads what was overwritten; one that allows for it does not', () => {
+  test('a lease read with a slow clock returns stale data unless the lease allows for the drift', () => {
     expect(violated(run(raftLeaseClock, { seed: 'local3', params: { driftBoundPpm: 0 } }))).toEqual([
       'linearizable register',
     ]);
@@ -178,7 +178,7 @@ test.each([
   [{ nodes: [1, 2].map(() => ({ id: 'n1', index: 0 })) }, 'raft.nodes: got ["n1","n1"], expected each node once'],
   [{ persistence: 'ful' }, 'raft.persistence: got "ful", expected one of full, no-vote; did you mean "full"?'],
   [{ reads: 'leases' }, 'raft.reads: got "leases", expected one of read-index, lease, local'],
-] as [Partial<RaftOptions>, string][])('refuses %j, naming %s', (options, field) => {
+] as [Partial<RaftOptions>, string][])('rejects %j, naming %s', (options, field) => {
   const nodes = [{ id: 'n1', index: 0 }];
   expect(() => raft({ nodes, ...options })).toThrow(field);
 });
@@ -187,7 +187,7 @@ test.each([
   [{ readAt: 'all' }, 'raftStore.readAt: got "all", expected one of leader, any'],
   [{ pause: 0 }, 'raftStore.pause: got 0, expected a duration above 0'],
   [{ nodes: [] }, 'raftStore.nodes: got [], expected at least one node'],
-])('a store refuses %j', (options, message) => {
+])('a store rejects %j', (options, message) => {
   const wrong = { nodes: [{ id: 'n1', index: 0 }], ...options } as Parameters<typeof raftStore>[0];
   expect(() => raftStore(wrong)).toThrow(message);
 });

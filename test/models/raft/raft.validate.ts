@@ -1,4 +1,7 @@
-/** Raft against its papers: elections [P1, P2, P4]; fifty random schedules of each shape and profile; disks that rot. */
+/**
+ * Validates Raft elections against the papers [P1, P2, P4], and runs fifty random fault schedules per configuration and
+ * profile, plus disk corruption.
+ */
 import { describe, expect, test } from '@jest/globals';
 import { ms, s } from '../../../sim/index.ts';
 import { judge, seedsFor } from '../oracle-table.ts';
@@ -12,7 +15,8 @@ describe('[P1] split votes, fixed latency', () => {
     [3, 2, [0.0199, 0.0975, 0.19, 0.36]],
     [5, 4, [0.000592, 0.014019, 0.0523, 0.1808]],
     [5, 3, [0.029701, 0.142625, 0.271, 0.488]],
-    // Split votes of many servers show whether their timeouts are drawn independently. With less latency they are too rare to count.
+    // Split votes among many servers show whether their timeouts are sampled independently. At lower latencies they are
+    // too rare to count.
     [7, 6, [NaN, NaN, 0.01585, 0.09888]],
   ];
   test.each(published)('%i servers, %i up', (n, up, shares) => {
@@ -70,7 +74,7 @@ test('[P4] Raft paper, figure 16: time without a leader, five servers, two of fo
       name: `[P4] ${from}-${to} ms: mean downtime, ms`,
       published,
       tolerance,
-      // A request takes 3 ms, its answer, with a write to disk, 12 ms: a broadcast takes 15 ms.
+      // A request takes 3 ms and its response, including a disk write, takes 12 ms, so a broadcast takes 15 ms.
       figures: trials(`P4/${from}/${to}`, 1_000, {
         n: 5,
         up: 4,
@@ -85,8 +89,8 @@ test('[P4] Raft paper, figure 16: time without a leader, five servers, two of fo
   );
 });
 
-// 10,000 in all.
+// This makes 10,000 schedules in total.
 survivesRandomSchedules(SHAPES, underTest, 50);
 
-// A server that has lost its ballot is back in term 0, but takes part in nothing.
+// A server that has lost its term-and-vote record is back in term 0, but no longer participates.
 survivesRottenDisk(underTest(SHAPES[1] as Shape), 300, /^(terms never go back|one vote a term)/);

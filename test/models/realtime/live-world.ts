@@ -1,4 +1,4 @@
-/** A feed, gateways and devices, driven by hand. */
+/** A manually driven world with a feed, gateways and devices. */
 import { constant, us, type NodeRef } from '../../../sim/index.ts';
 import {
   requestMix,
@@ -27,11 +27,17 @@ interface LiveWorldOptions {
   readonly gateways?: number;
   readonly device?: Partial<DeviceOptions>;
   readonly gateway?: Partial<PushGatewayOptions>;
-  /** Sent to a store on the node `marks`. */
+  /** The receipts to send to a store on the node `marks`. */
   readonly receipt?: Omit<ReceiptOptions, 'to'>;
-  /** `directory` hears who is connected where. Default: there is none. */
+  /**
+   * The options of the presence directory.
+   * @defaultValue No directory.
+   */
   readonly directory?: ConnectionDirectoryOptions;
-  /** Messages a second. Default 1. */
+  /**
+   * The number of messages per second.
+   * @defaultValue `1`
+   */
   readonly rate?: number;
 }
 

@@ -6,7 +6,7 @@ import { drive, newWorld, runner } from '../../support/bare-world.ts';
 import { liveWorld } from './live-world.ts';
 
 describe.each(['polling', 'long-polling', 'events', 'websocket'] as const)('%s', (by) => {
-  test('brings every message once and in order, over a restart of each gateway', () => {
+  test('delivers every message once and in order while each gateway restarts', () => {
     const live = liveWorld({ device: { by } });
     drive(live.world, s(20));
     for (const id of ['g1', 'g2']) {
@@ -18,14 +18,14 @@ describe.each(['polling', 'long-polling', 'events', 'websocket'] as const)('%s',
     const { heard } = live.state('d1');
     const posted = live.posted();
     expect(posted.length).toBeGreaterThan(30);
-    // All but what came before it was there, and what the last question has not brought yet.
+    // The device has everything except messages from before it connected and after its last poll.
     const first = posted.indexOf(String(heard[0]));
     expect(heard).toEqual(posted.slice(first, first + heard.length));
     expect(heard.length).toBeGreaterThan(posted.length - 12);
   });
 });
 
-test('a device that keeps what it has heard has every message once and in order, over its own restarts', () => {
+test('a durable device has every message once and in order across its own restarts', () => {
   const live = liveWorld({ rate: 5, device: { begins: 'first', keeps: true, channel: ['sport', 'news'] } });
   for (const second of [3, 6, 6.1, 9]) {
     drive(live.world, s(second));
@@ -41,7 +41,7 @@ test('a device that keeps what it has heard has every message once and in order,
   expect(heard).toEqual(posted.slice(0, heard.length));
 });
 
-test('[I1a] a device that has handled seven messages of ten is sent the last three, and nothing before them', () => {
+test('[I1a] a device that has processed seven of ten messages is sent only the last three', () => {
   const live = liveWorld({ gateways: 1, device: { begins: 'first', keeps: true } });
   const { world } = live;
   const untilPosted = (messages: number): void => {
@@ -59,7 +59,7 @@ test('[I1a] a device that has handled seven messages of ten is sent the last thr
   expect(live.state('d1').heard).toEqual(live.posted());
 });
 
-test('[I1a] a receipt says up to where it has heard, and comes again after a restart', () => {
+test('[I1a] a receipt is cumulative and is sent again after a restart', () => {
   const of = (value: string) => ({ op: 'write', key: 'read', value, operation: value }) as const;
   const live = liveWorld({ rate: 50, device: { keeps: true }, receipt: { of, after: constant(s(1)) } });
   drive(live.world, s(10));
@@ -73,7 +73,7 @@ test('[I1a] a receipt says up to where it has heard, and comes again after a res
   expect(JSON.stringify([...values.values()])).toContain(String(live.state('d1').heard.at(-1)));
 });
 
-test('a device that hears too slowly loses its connection, and the others do not notice', () => {
+test('a slow device is disconnected without affecting the others', () => {
   const slow = { service: constant(s(1)) };
   const live = liveWorld({ rate: 20, gateway: { buffer: 10 }, device: slow });
   drive(live.world, s(20));
@@ -83,7 +83,7 @@ test('a device that hears too slowly loses its connection, and the others do not
   expect(quick.count('g1', 'slow') + quick.count('g2', 'slow')).toBe(0);
 });
 
-test('a device that has missed more than it may be behind gets all of it, as fast as it hears', () => {
+test('a device that has missed more than the buffer size catches up at its own pace', () => {
   const live = liveWorld({ rate: 20, gateway: { buffer: 10 }, device: { keeps: true, service: constant(ms(5)) } });
   drive(live.world, s(5));
   crash(live.world, live.world.named('d1'));
@@ -99,7 +99,7 @@ test('a device that has missed more than it may be behind gets all of it, as fas
   expect(slow()).toBe(before);
 });
 
-test('a gateway that has forgotten too much says so instead of leaving a hole', () => {
+test('a gateway whose history is too short tells the device instead of leaving a gap', () => {
   const live = liveWorld({ rate: 20, gateway: { remembers: 5 }, device: { reconnect: { first: s(2) } } });
   drive(live.world, s(5));
   for (const id of ['g1', 'g2']) crash(live.world, live.world.named(id));
@@ -108,7 +108,7 @@ test('a gateway that has forgotten too much says so instead of leaving a hole', 
   expect(live.count('d1', 'anew')).toBeGreaterThan(0);
 });
 
-test('a gateway that is drained sends its devices away one after the other, and they are all on the next one', () => {
+test('a draining gateway disconnects its devices gradually, and all move to the next gateway', () => {
   const live = liveWorld({ devices: 20 });
   const present: number[] = [];
   const [first, second] = live.gateways;
@@ -130,7 +130,7 @@ test('a gateway that is drained sends its devices away one after the other, and 
   expect([none, all]).toEqual([0, 20]);
 });
 
-test('a directory says where devices are, also when their gateway has died, and no more when they have hung up', () => {
+test('a directory locates devices even after their gateway crashes, and forgets them when they disconnect', () => {
   const live = liveWorld({
     devices: 6,
     directory: { expires: s(5) },
@@ -160,7 +160,7 @@ test('a directory says where devices are, also when their gateway has died, and 
   expect(shown).toEqual(['g2 g1 g2 6', 'g2 g2 g2 6', '  null 0']);
 });
 
-test('the connection that came last counts, whichever gateway speaks last', () => {
+test('the newest connection wins, whichever gateway reports last', () => {
   const world = newWorld();
   const directory = world.node('directory', { actor: connectionDirectory() });
   const [left, present] = [world.ref('left'), world.ref('present')];
@@ -180,7 +180,7 @@ test('the connection that came last counts, whichever gateway speaks last', () =
 });
 
 describe("[A9b] Socket.IO's defaults", () => {
-  test('who loses a gateway comes back within a second that begins half a second later, evenly spread', () => {
+  test('devices reconnect uniformly between 0.5 and 1.5 s after losing a gateway', () => {
     const live = liveWorld({ devices: 400, rate: 0.001 });
     drive(live.world, s(10));
     const before = live.count('g2', 'handshakes');
@@ -191,11 +191,11 @@ describe("[A9b] Socket.IO's defaults", () => {
     });
     const lost = back[2] as number;
     expect([back[0], lost]).toEqual([0, 200]);
-    // Half of them, by four standard errors.
+    // Half of them, to within four standard errors.
     expect(Math.abs((back[1] as number) - lost / 2)).toBeLessThan(4 * Math.sqrt(lost / 4));
   });
 
-  test('a connection that is dead and does not say so is noticed after 20 to 45 s, 32.5 on average', () => {
+  test('a silently dead connection is detected after 20 to 45 s, 32.5 on average', () => {
     const live = liveWorld({ devices: 400, rate: 0.001, device: { startsWithin: s(25) } });
     drive(live.world, s(100));
     const lost = Array.from({ length: 400 }, (_, i) => `d${i + 1}`).filter((id) => live.state(id).gateway === 0);
@@ -209,12 +209,12 @@ describe("[A9b] Socket.IO's defaults", () => {
     expect(Math.min(...noticed)).toBeGreaterThan(19);
     expect(Math.max(...noticed)).toBeLessThan(46);
     const mean = noticed.reduce((sum, one) => sum + one, 0) / noticed.length;
-    // Evenly spread over 25 s: four standard errors.
+    // The times are uniform over 25 s. The tolerance is four standard errors.
     expect(Math.abs(mean - 32.5)).toBeLessThan((4 * 25) / Math.sqrt(12 * noticed.length));
   });
 });
 
-test('a device keeps its connection while messages of other channels go by', () => {
+test('a device keeps its connection while messages are posted to other channels', () => {
   const live = liveWorld({ device: { channel: 'sport' } });
   drive(live.world, s(10));
   const connections = live.count('d1', 'connections');

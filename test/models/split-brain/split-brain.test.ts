@@ -45,13 +45,13 @@ const SAFE: readonly (readonly [string, (n: number) => SplitBrainResolver])[] = 
   ['keep-preferred', () => keepPreferred({ members: ['n1', 'n2'] })],
 ];
 
-describe('a rule for splits', () => {
+describe('a split brain resolver', () => {
   const sides = fc.integer({ min: 1, max: 9 }).chain((n) => {
     const some = fc.subarray(names(n), { minLength: 1 });
     return fc.tuple(fc.constant(n), fc.shuffledSubarray(names(n), { minLength: n, maxLength: n }), some, some);
   });
 
-  test.each(SAFE)('%s lets no two sides go on that have nobody in common', (_name, make) => {
+  test.each(SAFE)('%s never lets two disjoint sides survive', (_name, make) => {
     fc.assert(
       fc.property(sides, ([n, view, a, b]) => {
         const rule = make(n);
@@ -62,7 +62,7 @@ describe('a rule for splits', () => {
     );
   });
 
-  test('auto-down lets both', () => {
+  test('auto-down lets both sides survive', () => {
     const view = names(4);
     for (const side of [view.slice(0, 2), view.slice(2)]) expect(autoDown().survives({ view, side })).toBe(true);
   });
@@ -82,31 +82,31 @@ describe('a rule for splits', () => {
     ['keep-preferred', 5, ['n3', 'n4', 'n5'], false],
     ['keep-referee', 5, ['n2'], true],
     ['keep-referee', 5, ['n1', 'n3', 'n4', 'n5'], false],
-  ])('%s of %d: %j goes on: %s', (rule, n, side, goesOn) => {
+  ])('%s of %d: %j survives: %s', (rule, n, side, goesOn) => {
     const make = SAFE.find(([name]) => name === rule)?.[1] as (n: number) => SplitBrainResolver;
     expect(make(n).survives({ view: names(n), side })).toBe(goesOn);
   });
 
-  test('the preferred data centre counts until a view has none of it left', () => {
+  test('the preferred data centre decides until the view has none of its members', () => {
     const rule = keepPreferred({ members: ['n1', 'n2'] });
     expect(rule.survives({ view: ['n3', 'n4', 'n5'], side: ['n3', 'n4'] })).toBe(true);
     expect(() => keepPreferred({ members: [] })).toThrow(/keepPreferred\.members.*at least one/);
   });
 
-  test('a quorum that two sides could both have is refused', () => {
+  test('a quorum that two sides could both reach is rejected', () => {
     expect(() => staticQuorum({ size: 2, of: 4 })).toThrow(/staticQuorum\.size.*above 2 and at most 4/);
     expect(() => staticQuorum({ size: 6, of: 5 })).toThrow(/staticQuorum\.size/);
   });
 
-  test('a member refuses what makes no sense, and says which option', () => {
+  test('a member rejects an invalid option and names it', () => {
     const nodes = [{ id: 'n1', index: 0 }];
     expect(() => clusterMember({ nodes: [], resolver: keepMajority() })).toThrow(/clusterMember\.nodes/);
     expect(() => clusterMember({ nodes, resolver: keepMajority(), timeout: '60ms' })).toThrow(/clusterMember\.timeout/);
   });
 });
 
-describe('who reaches one another', () => {
-  test('is a largest set that leaves out who misses most, and nobody in it misses anybody', () => {
+describe('the mutually reachable set', () => {
+  test('is fully connected, and excludes the members with the most broken links', () => {
     const all = names(6);
     fc.assert(
       fc.property(fc.array(fc.tuple(fc.nat(5), fc.nat(5)), { maxLength: 8 }), (cuts) => {
@@ -115,19 +115,19 @@ describe('who reaches one another', () => {
         const side = mutuallyReachable(all, hears);
         for (const a of side)
           for (const b of side) expect(a === b || (hears(a).includes(b) && hears(b).includes(a))).toBe(true);
-        // Who is left out misses somebody among all.
+        // Every excluded member has at least one broken link.
         for (const out of all.filter((name) => !side.includes(name)))
           expect(all.some((b) => b !== out && !(hears(out).includes(b) && hears(b).includes(out)))).toBe(true);
       }),
     );
   });
 
-  test('with one link cut in one direction only, one of its ends is left out', () => {
+  test('excludes one end of a link that is cut in one direction', () => {
     expect(mutuallyReachable(names(3), (name) => (name === 'n1' ? ['n1', 'n3'] : names(3)))).toEqual(['n1', 'n3']);
   });
 });
 
-/** The shapes of splits that REPORTs of outages tell of, of `n` members. */
+/** Partition shapes from published outage reports, each for `n` members. */
 const SHAPES: readonly (readonly [string, number, readonly Fault[]])[] = [
   [
     '2 | 3',
@@ -189,7 +189,7 @@ const SHAPES: readonly (readonly [string, number, readonly Fault[]])[] = [
   ['the oldest crashes', 5, [crash({ node: 'n1', at: s(2), for: s(3) })]],
 ];
 
-/** Who acknowledged while the split lasted and everything had been decided. */
+/** Returns the members that acknowledged writes during the partition, after the sides had decided. */
 const servedBy = (result: RunResult): string[] => {
   const { operations } = result;
   const acks = operations.filter(
@@ -198,7 +198,7 @@ const servedBy = (result: RunResult): string[] => {
   return [...new Set(acks.flatMap(({ node }) => node ?? []))].sort();
 };
 
-/** Of what holds whatever happens, what did not hold. */
+/** Returns the safety checks that did not hold. */
 const unsafe = ({ verdicts }: RunResult): readonly unknown[] =>
   verdicts.filter(({ kind, status }) => (kind === 'always' || kind === 'history') && status !== 'held');
 
@@ -212,10 +212,10 @@ const rules = [
   'person',
 ];
 
-describe('a group that is split', () => {
+describe('a partitioned group', () => {
   const cells = SHAPES.flatMap(([shape, n, faults]) => rules.map((rule) => [shape, rule, n, faults] as const));
   test.each(cells)(
-    '%s, %s: one side at most goes on, and nothing acknowledged is lost',
+    '%s, %s: at most one side survives, and no acknowledged write is lost',
     (_shape, rule, nodes, faults) => {
       const result = run(twoSidesMajority, { seed: 'shapes', params: { rule, nodes }, faults });
       const judged = result.verdicts.filter(({ kind }) => kind === 'always' || kind === 'history');
@@ -223,7 +223,7 @@ describe('a group that is split', () => {
         ['one side is active', 'held'],
         ['no acknowledged write is lost', 'held'],
       ]);
-      // Whoever was left out has come back: all are in one view at the end.
+      // Excluded members have rejoined, so all are in one view at the end.
       expect(new Set(result.nodes.filter(({ role }) => role === 'member').map(({ phase }) => phase))).toEqual(
         new Set(['member']),
       );
@@ -240,14 +240,14 @@ describe('a group that is split', () => {
     ['2 | 2', 'keep-majority', ['n1', 'n2']],
     ['2 | 2', 'lease-majority', ['n3', 'n4']],
     ['the oldest crashes', 'keep-oldest', ['n2', 'n3', 'n4', 'n5']],
-  ])('%s, %s: only %j go on serving', (shape, rule, served) => {
+  ])('%s, %s: only %j keep serving', (shape, rule, served) => {
     const [, nodes, faults] = SHAPES.find(([name]) => name === shape) as (typeof SHAPES)[number];
     const by = servedBy(run(twoSidesMajority, { seed: 'shapes', params: { rule, nodes }, faults }));
     expect(by.filter((name) => !served.includes(name))).toEqual([]);
     expect(by.length > 0).toBe(served.length > 0);
   });
 
-  test('auto-down: both sides serve; dropped at the heal, the smaller side’s elements are lost; united, none is', () => {
+  test('auto-down: both sides serve, and after healing discard loses the smaller side’s elements while merge loses none', () => {
     const reconciled = ['discard', 'merge'].map((reconcile) =>
       run(twoSidesGoOn, { seed: 'both', params: { reconcile } }),
     );
@@ -261,26 +261,29 @@ describe('a group that is split', () => {
   });
 });
 
-describe('splits that change while a view is being made', () => {
-  // {n1, n2, n3} make a view; n3 has agreed when it is cut off, and finds n4 and n5.
+describe('partitions that change during a view change', () => {
+  // {n1, n2, n3} form a view. n3 is cut off after agreeing to it, and reaches n4 and n5.
   const windows = [2_500, 2_501, 2_501.5, 2_502, 2_502.5, 2_503.25];
-  test.each(rules)('%s: who has agreed to a view takes no part in one that leaves the first to the others', (rule) => {
-    const both = windows.map((cut) => {
-      const faults = [
-        partition({ at: s(2), for: ms(cut) - s(2), groups: [names(3), ['n4', 'n5']] }),
-        partition({
-          at: ms(cut),
-          for: s(3),
-          groups: [
-            ['n1', 'n2', 'c1', 'c2'],
-            ['n3', 'n4', 'n5', 'c3', 'c4', 'c5'],
-          ],
-        }),
-      ];
-      return unsafe(run(twoSidesMajority, { seed: 'x', params: { rule }, faults }));
-    });
-    expect(both.flat()).toEqual([]);
-  });
+  test.each(rules)(
+    '%s: a member that agreed to a view joins no other view that would let the rest of the first survive',
+    (rule) => {
+      const both = windows.map((cut) => {
+        const faults = [
+          partition({ at: s(2), for: ms(cut) - s(2), groups: [names(3), ['n4', 'n5']] }),
+          partition({
+            at: ms(cut),
+            for: s(3),
+            groups: [
+              ['n1', 'n2', 'c1', 'c2'],
+              ['n3', 'n4', 'n5', 'c3', 'c4', 'c5'],
+            ],
+          }),
+        ];
+        return unsafe(run(twoSidesMajority, { seed: 'x', params: { rule }, faults }));
+      });
+      expect(both.flat()).toEqual([]);
+    },
+  );
 
   const members = names(5);
   const cuts = fc
@@ -310,7 +313,7 @@ describe('splits that change while a view is being made', () => {
       });
     });
 
-  test.each(rules)('%s: one side is active and nothing is lost, whatever splits follow one another', (rule) => {
+  test.each(rules)('%s: one side is active and nothing is lost under any sequence of partitions', (rule) => {
     fc.assert(
       fc.property(cuts, fc.string({ minLength: 1, maxLength: 6 }), (faults, seed) => {
         expect(unsafe(run(twoSidesMajority, { seed, params: { rule }, faults }))).toEqual([]);
@@ -326,7 +329,10 @@ interface Add {
   readonly at: number;
 }
 
-/** What each key holds at the end when both sides, {n1, n2} and {n3, n4, n5}, have gone on and added this. */
+/**
+ * Returns the final elements of each key after both sides, {n1, n2} and {n3, n4, n5}, have survived and made these
+ * additions.
+ */
 function united(reconcile: NonNullable<MemberOptions['reconcile']>, adds: readonly Add[]): Record<string, string[]> {
   const scenario = defineScenario({
     name: 'two-sides-meet',
@@ -376,8 +382,8 @@ function united(reconcile: NonNullable<MemberOptions['reconcile']>, adds: readon
 
 const KEYS = ['a', 'b'];
 
-describe('sides that meet again', () => {
-  test('leave what the larger one has; or for each key what was added to last; or all', () => {
+describe('sides that reunite', () => {
+  test('keep the larger side’s sets, the most recently changed set per key, or the union', () => {
     const adds = fc.array(
       fc.record({
         side: fc.constantFrom<Add['side']>('two', 'three'),
@@ -389,7 +395,7 @@ describe('sides that meet again', () => {
     const told = { discard: new Set<string>(), latest: new Set<string>(), merge: new Set<string>() };
     fc.assert(
       fc.property(adds, (chosen) => {
-        // No two at the same time on both sides.
+        // The two sides never add at the same time.
         const all = chosen.map(({ side, key, slot }): Add => ({
           side,
           key,
@@ -421,7 +427,7 @@ describe('sides that meet again', () => {
       }),
       { numRuns: 12 },
     );
-    // They do differ.
+    // The policies give different results.
     expect(told.latest).not.toEqual(told.discard);
     expect(told.latest).not.toEqual(told.merge);
   });

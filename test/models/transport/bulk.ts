@@ -1,4 +1,4 @@
-/** A sender that always has something to send, and a receiver that counts: for measuring a stream. */
+/** A bulk sender and a counting receiver, for measuring a stream. */
 import { constant, defineActor, World, type Actor, type NodeRef } from '../../../sim/index.ts';
 import {
   StreamHost,
@@ -12,7 +12,7 @@ import { drive } from '../../support/bare-world.ts';
 
 export interface BulkState extends HasStreams {
   key: string;
-  /** Written so far; the messages are 0, 1, 2, … */
+  /** The number of messages written so far. The messages are 0, 1, 2, … */
   written: number;
   received: number[];
   count: number;
@@ -20,14 +20,20 @@ export interface BulkState extends HasStreams {
 }
 
 export interface BulkOptions {
-  /** Messages in all. Default: without end. */
+  /**
+   * The total number of messages.
+   * @defaultValue No limit.
+   */
   readonly messages?: number;
-  /** Keep what is received. Default: only count. */
+  /**
+   * Whether to store received messages instead of only counting them.
+   * @defaultValue `false`
+   */
   readonly keeps?: boolean;
   readonly stream?: StreamOptions;
 }
 
-/** Sends to `to`, if given; receives in any case. */
+/** Creates an actor that receives messages and, if `to` is given, also sends to it. */
 export function bulk(
   to: NodeRef<StreamProtocol> | undefined,
   options: BulkOptions = {},
@@ -73,7 +79,9 @@ export interface Pair {
   readonly stream: () => StreamState | undefined;
 }
 
-/** `a` sends to `b`, over `roundTrip` there and back; `loss` is of what a sends. */
+/**
+ * Creates a world in which `a` sends to `b` with the given round-trip time. `loss` applies only to segments from `a`.
+ */
 export function pair(seed: string, roundTrip: number, loss: number, options: BulkOptions = {}): Pair {
   const world = new World({ seed });
   const [from, to] = [world.ref<StreamProtocol>('a'), world.ref<StreamProtocol>('b')];
@@ -84,7 +92,7 @@ export function pair(seed: string, roundTrip: number, loss: number, options: Bul
   return { world, a: () => state('a'), b: () => state('b'), stream: () => [...state('a').streams.values()][0] };
 }
 
-/** Messages a second, after 300 round trips of settling. */
+/** Returns the messages per second after a warm-up of 300 round trips. */
 export function throughput(
   seed: string,
   roundTrip: number,

@@ -1,4 +1,4 @@
-/** A receiver that is slow, and the end of a connection. */
+/** Tests of flow control and of closing a connection. */
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { constant, defineActor, ms, s, World, type Context, type NodeRef } from '../../../sim/index.ts';
@@ -21,14 +21,14 @@ interface TalkerState extends HasStreams {
 
 interface TalkerOptions {
   readonly to?: NodeRef<StreamProtocol>;
-  /** What it says when the connection is there, before it closes its direction. */
+  /** The number of messages that it sends once connected, before closing its direction. */
   readonly says: number;
-  /** It takes a message so often; 0: it gets them at once. */
+  /** The interval between reads. With 0, messages are delivered immediately. */
   readonly reads?: number;
   readonly stream?: StreamOptions;
 }
 
-/** Says its numbers and closes; hears what the other one says. */
+/** Creates an actor that sends its numbers, closes its direction and records what the peer sends. */
 function talker({ to, says, reads = 0, stream }: TalkerOptions) {
   const host = new StreamHost<TalkerState>({ retries: 20, maxTimeout: '1s', ...stream });
   const note = (state: TalkerState, events: readonly StreamEvent[], ctx: Context<TalkerState>): void => {
@@ -73,7 +73,7 @@ function talk(a: Omit<TalkerOptions, 'to'>, b: Omit<TalkerOptions, 'to'>, loss =
 const upTo = (n: number): number[] => Array.from({ length: n }, (_, i) => i);
 
 describe('the closing handshake', () => {
-  test('ends a connection when both have said all, whatever is lost, and nobody takes it for a reset', () => {
+  test('closes a connection without a reset once both ends have finished, under any message loss', () => {
     fc.assert(
       fc.property(
         fc.nat(),
@@ -97,7 +97,7 @@ describe('the closing handshake', () => {
   });
 });
 
-test('an end that only answers what comes late is none of those that are looked at each time', () => {
+test('moves a connection in TIME-WAIT out of the active streams', () => {
   const { world, state } = talk({ says: 3 }, { says: 3 });
   const sizes = [s(5), s(70)].map((at) => {
     drive(world, at);
@@ -110,10 +110,10 @@ test('an end that only answers what comes late is none of those that are looked 
   ]);
 });
 
-describe('a receiver that takes its messages slowly', () => {
+describe('a slow receiver', () => {
   const slow = { says: 0, reads: ms(200), stream: { holds: 4 } } as const;
 
-  test('never has more than it holds, and loses nothing', () => {
+  test('never exceeds its receive buffer and loses nothing', () => {
     fc.assert(
       fc.property(fc.nat(), fc.double({ min: 0, max: 0.2, noNaN: true }), (seed, loss) => {
         const { world, state } = talk({ says: 40 }, slow, loss, String(seed));
@@ -125,13 +125,13 @@ describe('a receiver that takes its messages slowly', () => {
     );
   });
 
-  test('can take longer than a sender waits for an answer, and is not given up', () => {
+  test('can pause for longer than the sender’s retry limit without being reset', () => {
     const { world, state } = talk({ says: 8, stream: { retries: 3 } }, { ...slow, reads: s(60) });
     drive(world, s(700));
     expect([state('b').heard, state('a').events]).toEqual([upTo(8), ['opened', 'closed']]);
   });
 
-  test('does not make its sender slower than it has to be: nothing is lost', () => {
+  test('does not shrink the sender’s congestion window, because nothing is lost', () => {
     const { world, state } = talk({ says: 40 }, { ...slow, reads: s(60) });
     drive(world, s(50));
     const [{ duplicateAcks, recovery, congestionWindow } = {}] = [...state('a').streams.values()];
@@ -139,7 +139,7 @@ describe('a receiver that takes its messages slowly', () => {
     expect(congestionWindow).toBeGreaterThanOrEqual(10);
   });
 
-  test('is given up when it is no more', () => {
+  test('is reset after it crashes', () => {
     const { world, state } = talk({ says: 40, stream: { retries: 3 } }, { ...slow, reads: s(60) });
     drive(world, s(5));
     crash(world, world.named('b'));

@@ -1,4 +1,4 @@
-/** Many calls to one peer, on one connection or each on its own. */
+/** Tests of many calls to one peer, on a shared connection or on one connection each. */
 import { expect, test } from '@jest/globals';
 import { constant, defineActor, ms, s, World, type Context } from '../../../sim/index.ts';
 import { noCalls, RpcHost, type HasCalls, type RpcEvent, type StreamProtocol } from '../../../models/index.ts';
@@ -14,7 +14,10 @@ interface CallerState extends HasCalls {
   connections: number;
 }
 
-/** Each of eight calls says something every 20 ms, and is answered at once; what share of the answers is late, when 1 % of the segments are lost? */
+/**
+ * Eight calls each send a message every 20 ms and get an immediate response. Returns the fraction of late responses at
+ * 1 % segment loss.
+ */
 function lateShare(shares: boolean): { readonly late: number; readonly connections: number; readonly left: number } {
   const world = new World({ seed: 'fate' });
   world.links({ latency: constant(ROUND_TRIP / 2), loss: 0.01 });
@@ -72,10 +75,10 @@ function lateShare(shares: boolean): { readonly late: number; readonly connectio
   return { late: late / answers, connections, left: streams.size + (lingering?.size ?? 0) };
 }
 
-test('what is lost on a shared connection holds up all its calls, and one alone where each has its own', () => {
+test('a loss delays all calls on a shared connection, but only one call with separate connections', () => {
   const [shared, apart] = [lateShare(true), lateShare(false)];
   expect([shared.connections, apart.connections]).toEqual([1, CALLS]);
   expect(shared.late).toBeGreaterThan(4 * apart.late);
-  // The shared one stays for the next call; the others end with theirs.
+  // The shared connection stays open for the next call. Separate connections close with their calls.
   expect([shared.left, apart.left]).toEqual([1, 0]);
 });

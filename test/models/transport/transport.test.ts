@@ -31,12 +31,12 @@ import { bulk, pair, type BulkState } from './bulk.ts';
 
 const upTo = (n: number): number[] => Array.from({ length: n }, (_, i) => i);
 
-/** From then on the way is 140 ms longer in each direction. */
+/** Adds 140 ms of latency in each direction from the given time. */
 const longer = (world: World, at: number): void =>
   new Injector(world, schedule([linkDelay({ at, extra: '140ms' })])).arm();
 
 describe('a stream', () => {
-  test('delivers everything in order and once, whatever is lost, doubled and turned around', () => {
+  test('delivers everything once and in order under loss, duplication and reordering', () => {
     const share = fc.double({ min: 0, max: 0.3, noNaN: true });
     fc.assert(
       fc.property(fc.nat(), share, share, share, fc.integer({ min: 1, max: 80 }), fc.constantFrom(1, 2), (...drawn) => {
@@ -61,7 +61,7 @@ describe('a stream', () => {
     );
   });
 
-  test('opens with three messages, in one round trip and a half', () => {
+  test('opens with three messages, in one and a half round trips', () => {
     const { world, a, b } = pair('open', ms(100), 0, { messages: 1 });
     drive(world, ms(49));
     expect(b().streams.size).toBe(0);
@@ -95,7 +95,7 @@ describe('a stream', () => {
     expect([a().events, a().streams.size]).toEqual([['reset'], 0]);
   });
 
-  test('[RFC 6298] takes the first round trip and twice it as its timeout, which comes down to the round trip', () => {
+  test('[RFC 6298] starts with a timeout of three times the first round trip, which converges to the round trip', () => {
     const { world, stream } = pair('rtt', ms(300), 0, { stream: { minTimeout: '1ms' } });
     drive(world, ms(610));
     expect([stream()?.smoothedRoundTrip, stream()?.timeout]).toEqual([ms(300), ms(900)]);
@@ -103,7 +103,7 @@ describe('a stream', () => {
     expect(stream()?.timeout).toBeLessThan(ms(310));
   });
 
-  test('[RFC 6298] keeps its doubled timeout until it has measured again, so a way that got longer than the timeout is learnt', () => {
+  test('[RFC 6298] keeps its doubled timeout until the next measurement, so it adapts to a round trip that exceeds the timeout', () => {
     const { world, b, stream } = pair('longer way', ms(20), 0);
     longer(world, s(2));
     drive(world, s(2));
@@ -115,7 +115,7 @@ describe('a stream', () => {
     expect(b().count - before).toBeGreaterThan(1000);
   });
 
-  test('[RFC 6582] takes the answers to what a needless timeout sent again for no new loss', () => {
+  test('[RFC 6582] does not treat duplicate acknowledgements from a spurious timeout as a new loss', () => {
     const { world, stream } = pair('needless', ms(20), 0, {
       stream: { initialTimeout: '100ms', minTimeout: '100ms', initialWindow: 20 },
     });
@@ -127,30 +127,30 @@ describe('a stream', () => {
       if (stream()?.lossEnd !== known) timeoutsAtLoss.push(stream()?.retries);
       known = stream()?.lossEnd;
     }
-    // Nothing is lost: what it takes for a loss is a timeout each time.
+    // Nothing is lost, so every apparent loss is a timeout.
     expect(timeoutsAtLoss).toEqual([1, 1]);
   });
 
-  test('a lost message holds up those behind it, and comes again at the third duplicate acknowledgement, before any timeout', () => {
+  test('a lost message blocks later ones, and is retransmitted at the third duplicate acknowledgement before any timeout', () => {
     const stream = { initialTimeout: '9s', minTimeout: '9s', initialWindow: 20 } as const;
     let holes = 0;
     for (let k = 0; holes < 5; k++) {
       const { world, b, stream: sending } = pair(`hole ${k}`, ms(100), 0.04, { messages: 20, keeps: true, stream });
       drive(world, ms(160));
       const early = [...b().streams.values()][0]?.early.size ?? 0;
-      // One of those that were sent together is missing, and at least three behind it have come.
+      // One message of the initial window is missing, and at least three later ones have arrived.
       if (early < 3 || b().count + early !== 19) continue;
       holes++;
       drive(world, ms(210));
       expect([b().count + early, sending()?.lossEnd]).toEqual([19, (sending()?.unacknowledged ?? 0) + 20 - b().count]);
       drive(world, ms(310));
-      // The second attempt may be lost, too, and has to wait for the timeout then.
+      // The retransmission may be lost too, and then has to wait for the timeout.
       if (b().count !== 20) expect(b().count + early).toBe(19);
       else expect(b().received).toEqual(upTo(20));
     }
   });
 
-  test('who has restarted answers with a reset, and the next connection begins anew', () => {
+  test('a restarted node responds with a reset, and the next connection starts afresh', () => {
     const world = new World({ seed: 'reset' });
     world.links({ latency: constant(ms(5)) });
     const receiver = world.ref<MessageProtocol>('r');
@@ -174,7 +174,7 @@ describe('a stream', () => {
     [{ window: 0.5 }, /stream\.window/],
     [{ initialWindow: 0 }, /stream\.initialWindow/],
     [{ ackEvery: 3 as never }, /stream\.ackEvery/],
-  ])('bad options are refused by name: %j', (options, field) => {
+  ])('rejects an invalid option and names it: %j', (options, field) => {
     expect(() => new StreamHost(options)).toThrow(ConfigError);
     expect(() => new StreamHost(options)).toThrow(field);
   });
@@ -186,12 +186,12 @@ describe('numbered messages', () => {
     [{ burst: 0 }, /messageSender\.burst/],
     [{ backlog: 0 }, /messageSender\.backlog/],
     [{ transport: 'pigeon' as never }, /messageSender\.transport/],
-  ])('bad options are refused by name: %j', (options, field) => {
+  ])('rejects an invalid option and names it: %j', (options, field) => {
     const to = new World({ seed: 'x' }).ref<MessageProtocol>('r');
     expect(() => messageSender({ to, transport: 'datagram', ...options })).toThrow(field);
   });
 
-  test('as datagrams are lost, doubled and overtaken, and nobody is told', () => {
+  test('sent as datagrams are silently lost, duplicated and reordered', () => {
     const world = new World({ seed: 'datagrams' });
     world.links({ latency: constant(ms(5)), loss: 0.1, duplicate: 0.1, reorder: 0.1, reorderWindow: ms(50) });
     const receiver = world.ref<MessageProtocol>('r');
@@ -207,7 +207,7 @@ describe('numbered messages', () => {
 
 describe('streaming calls', () => {
   interface Caller extends HasCalls {
-    /** For each call what came back, and how it ended. */
+    /** The responses and final status of each call. */
     results: Record<string, unknown[]>;
     names: string[];
   }
@@ -215,7 +215,10 @@ describe('streaming calls', () => {
     sums: Record<string, number>;
   }
 
-  /** `sum` answers once at the end, `count` counts up to what it is given, `running` answers every message with the sum so far. */
+  /**
+   * `sum` responds once at the end, `count` counts up to its argument, and `running` responds to every message with the
+   * running total.
+   */
   const server = (): Actor<Server, StreamProtocol> => {
     const host = new RpcHost<Server>();
     const serve = (state: Server, events: readonly RpcEvent[], ctx: Context<Server>): void => {
@@ -251,7 +254,7 @@ describe('streaming calls', () => {
       start(state, ctx) {
         state.names = calls.map(([method]) => host.open(state, to, method, ctx));
         for (const name of state.names) state.results[name] = [];
-        // All calls at once, message by message.
+        // Interleave the calls, one message at a time.
         for (let i = 0; i < 20; i++)
           for (const [k, [, values]] of calls.entries()) {
             const value = values[i];
@@ -269,7 +272,7 @@ describe('streaming calls', () => {
     return names.map((name) => results[name] ?? []);
   };
 
-  test('unary, client-streaming, server-streaming and bidirectional calls share a connection that loses and reorders, and each is whole', () => {
+  test('unary, client-streaming, server-streaming and bidirectional calls all complete on a shared connection with loss and reordering', () => {
     for (const seed of ['a', 'b', 'c', 'd', 'e']) {
       const world = new World({ seed });
       world.links({ latency: constant(ms(10)), loss: 0.15, duplicate: 0.1, reorder: 0.3, reorderWindow: ms(40) });
@@ -295,7 +298,7 @@ describe('streaming calls', () => {
     }
   });
 
-  test('a call to who is gone ends once, as unavailable', () => {
+  test('a call to a crashed peer ends once, as unavailable', () => {
     const world = new World({ seed: 'gone' });
     const to = world.ref<StreamProtocol>('s');
     world.node(to, { actor: server() });
