@@ -12,11 +12,28 @@ export interface DocumentParts {
   readonly worker?: boolean;
   /** A gzip function. The script is embedded compressed if the assets include a loader. */
   readonly compress?: Compress;
+  /** Whether to compress the style sheet too. Until the loader has run, the document then has only a minimal style. */
+  readonly packStyle?: boolean;
 }
 
+const FALLBACK_STYLE = 'body{font:14px/1.5 system-ui,sans-serif;margin:1rem}';
+
 /** Returns a complete HTML document whose Content Security Policy allows only its own style and script. */
-export function documentOf({ title, body, assets, worker = false, compress }: DocumentParts): string {
+export function documentOf({
+  title,
+  body,
+  assets,
+  worker = false,
+  compress,
+  packStyle = false,
+}: DocumentParts): string {
   const { script, style, loader } = assets;
+  if (packStyle && script !== undefined && loader !== undefined && compress !== undefined) {
+    const { admitted, ...scripts } = scriptOf(script, loader, compress);
+    const policy = contentSecurityPolicy(admitted, [FALLBACK_STYLE, style], { worker });
+    const packedStyle = bytesBlock('page-style', utf8(style), compress).text;
+    return frame({ title, policy, style: FALLBACK_STYLE, body: body.text + packedStyle, ...scripts });
+  }
   return frame({ title, style, body: body.text, ...ownScripts(script, style, loader, worker, compress) });
 }
 

@@ -97,7 +97,10 @@ export function htmlReport(result: RunResult, options: HtmlOptions): string {
  *
  * @throws RangeError if `engine` or `repro` is missing.
  */
-export function quickReport(result: RunResult, options: HtmlOptions): string {
+export const quickReport = (result: RunResult, options: HtmlOptions): string => replayingReport(result, options, false);
+
+/** `small` also compresses the style sheet and the data. */
+function replayingReport(result: RunResult, options: HtmlOptions, small: boolean): string {
   const { engine, repro, assets, compress } = options;
   if (engine === undefined || repro === undefined)
     throw new RangeError('a report without a trace replays its run, so it needs the options "engine" and "repro"');
@@ -110,25 +113,27 @@ export function quickReport(result: RunResult, options: HtmlOptions): string {
   const page = { ...written, steps, highlighted: [], charts: chartsOf(unmeasured) };
   const rest = restOf(bare, options, { worker: true, parts, trace: false });
   const body = html`${bodyOf(bare, options, { worker: true, parts, rest })}
-  ${blockOfPage(page, {})}${carried(options)}${engineBlocks(options)}`;
-  return documentOf({ title: titleOf(result), body, assets, worker: true, compress });
+  ${blockOfPage(page, small ? options : {})}${carried(options)}${engineBlocks(options)}`;
+  return documentOf({ title: titleOf(result), body, assets, worker: true, compress, packStyle: small });
 }
 
 /**
- * Returns an HTML report that embeds the seed instead of the trace, as `quickReport` does. Pass a recorded run to get
+ * Returns an HTML report that embeds the seed instead of the trace, like `quickReport` but smaller. Pass a recorded run to get
  * fully detailed steps in the static HTML.
  *
  * @throws RangeError if `engine` or `repro` is missing.
  */
 export function seedReport(result: RunResult, options: HtmlOptions): string {
-  const { assets, engine, tighten } = options;
-  if (tighten === undefined || engine === undefined) return quickReport(result, options);
-  const shared = engine.shared === undefined ? {} : { shared: tighten(engine.shared) };
-  return quickReport(result, {
-    ...options,
-    assets: { ...assets, script: tighten(assets.script) },
-    engine: { ...engine, ...shared, script: tighten(engine.script) },
-  });
+  const { assets, engine, tighten = (script) => script } = options;
+  if (engine === undefined) return replayingReport(result, options, true);
+  // One script compresses better than two.
+  const scripts = engine.shared === undefined ? [engine.script] : [engine.shared, engine.script];
+  const joined = { script: scripts.map((script) => tighten(script)).join('\n'), record: engine.record };
+  return replayingReport(
+    result,
+    { ...options, assets: { ...assets, script: tighten(assets.script) }, engine: joined },
+    true,
+  );
 }
 
 function titleOf(result: RunResult): string {
