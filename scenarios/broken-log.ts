@@ -53,7 +53,7 @@ export default [
     title: 'Torn WAL record blocks startup',
     question: 'Does a database recover from a power failure when it rejects a WAL with any damage?',
     with: { recovery: 'absolute' },
-    expect: violates(STORE_RESTARTS, { also: ['goodput returns'] }),
+    expect: violates(STORE_RESTARTS, { also: ['goodput recovers'] }),
   }),
   design({
     name: 'broken-log-cut-off',

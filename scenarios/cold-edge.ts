@@ -43,7 +43,7 @@ export default [
     question:
       'Does the site recover when three edge caches restart empty under load and forward every miss to the origin?',
     with: { edge: { collapses: false } },
-    expect: violates('goodput returns'),
+    expect: violates('goodput recovers'),
   }),
   // The whole CDN sends one request per page, and that request continues even after the waiting readers have timed out.
   design({

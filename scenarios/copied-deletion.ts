@@ -52,7 +52,7 @@ export default [
     title: 'Replication is not a backup',
     question: 'Does failing over to a hot standby restore data that was deleted by mistake?',
     with: {},
-    expect: violates('the last acknowledged write is there'),
+    expect: violates('the last acknowledged write is kept'),
   }),
   // The restore loads the latest backup from before the mistake and replays every later change except the deletions.
   design({

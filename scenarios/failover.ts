@@ -48,7 +48,7 @@ export default [
     expect: ({ lostTail }) =>
       violates([
         ...(lostTail === 'cut' ? ['no acknowledged write is lost'] : []),
-        'a new primary has all that was acknowledged',
+        'a new primary has every acknowledged entry',
       ]),
   }),
   // A write is acknowledged once a replica also has it on disk. The operator fences two of the three nodes and promotes

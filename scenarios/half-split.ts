@@ -1,5 +1,5 @@
 /** A B+ tree splits a leaf, and the disk fills up or power fails before all affected pages are written. */
-import { choice, diskFull, holds, s, violates } from '../sim/index.ts';
+import { choice, diskFull, goodputRecovers, holds, ms, s, violates } from '../sim/index.ts';
 import { btree, type BtreeOptions } from '../models/index.ts';
 import { finalCheck } from './worlds/final-check.ts';
 import { singleNodeStoreChecks, singleNodeStoreNemesis } from './worlds/single-node-store.ts';
@@ -53,7 +53,7 @@ const design = defineVariants({
   nemesis: singleNodeStoreNemesis,
 });
 
-const LOSES_ROWS = violates(FOUND, { also: ['linearizable register', 'goodput returns'] });
+const LOSES_ROWS = violates(FOUND, { also: ['linearizable register', 'goodput recovers'] });
 
 export default [
   // The leaf is on disk without its upper half while its parent does not yet point to the new leaf, or the other way
@@ -82,6 +82,9 @@ export default [
       protection: choice('page-images', ['page-images', 'double-write'], 'protection against partial page writes'),
     },
     with: ({ protection }) => ({ protection }),
+    recovery: false,
+    // After a long partition, a connection retransmits up to 3 s later.
+    checks: (built) => [storedIsFound, ...singleNodeStoreChecks(built), goodputRecovers({ within: ms(3250) })],
     expect: holds(),
   }),
 ];

@@ -43,7 +43,7 @@ export default [
     question:
       'Does an LSM tree survive a crash when compaction deletes its input tables before it updates the manifest?',
     with: { dropsTables: 'before-manifest' },
-    expect: violates(STORE_RESTARTS, { also: ['goodput returns'] }),
+    expect: violates(STORE_RESTARTS, { also: ['goodput recovers'] }),
   }),
   // A deeper level still holds the row that the tombstone was hiding.
   design({

@@ -115,7 +115,7 @@ export default [
     title: 'Samples rejected after clock skew',
     question: "Does a time-series database keep accepting samples after one machine's clock has been ahead?",
     with: { outOfOrder: 0 },
-    expect: violates(NONE_LATE, { also: ['goodput returns'] }),
+    expect: violates(NONE_LATE, { also: ['goodput recovers'] }),
   }),
   // The out-of-order window is longer than the largest clock skew.
   design({

@@ -32,7 +32,7 @@ export default [
     question:
       'Is a transfer atomic when the coordinator announces its decision before it is on disk and then loses power?',
     with: { protocol: 'lazy' },
-    expect: violates('all decide the same', {
+    expect: violates('all nodes reach the same decision', {
       also: ['decisions and votes are final', 'the total balance is conserved'],
     }),
   }),

@@ -28,7 +28,7 @@ export default [
     title: 'Overload with a FIFO queue',
     question: 'Does a server with a FIFO queue recover from a 3 s traffic spike?',
     with: {},
-    expect: violates('goodput returns'),
+    expect: violates('goodput recovers'),
   }),
   // This is Facebook's queue discipline. While the queue does not drain, requests may wait at most 20 ms and the newest
   // is served first. The server sheds requests that it cannot serve in time, and works only for clients that are still

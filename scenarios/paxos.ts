@@ -27,12 +27,12 @@ export default [
     recovery: false,
     expect: violates('promises never go back', {
       also: [
-        'one value is chosen a slot',
+        'one value is chosen per slot',
         'linearizable register',
         'later ballots keep the chosen value',
         'only chosen values are learned',
         'nothing is accepted below a promise',
-        'one value a ballot',
+        'one value per ballot',
         'slots are applied without gaps',
       ],
     }),

@@ -44,7 +44,7 @@ export default bundledScenario({
   expect: ({ persistence }) =>
     persistence === 'full'
       ? holds()
-      : violates('one vote a term', {
+      : violates('one vote per term', {
           also: [
             'election safety',
             'linearizable register',

@@ -42,7 +42,7 @@ export default [
     question:
       'Does a service recover by itself from a three-second slowdown of its database when clients retry aggressively?',
     with: ({ attempts }) => ({ retry: fixedBackoff({ attempts, base: ms(10), cap: ms(10) }), sheds: false }),
-    expect: violates('goodput returns'),
+    expect: violates('goodput recovers'),
   }),
   // Retries are limited to 10 % of requests and spread by jitter, queues shed requests that have waited for 50 ms, and
   // expired requests are not processed. The service recovers as soon as its database does.

@@ -24,7 +24,7 @@ export default [
     question: 'Is three-phase commit atomic during a network partition?',
     with: { protocol: 'three-phase' },
     checks: (group) => splitChecks(group, false),
-    expect: violates('all decide the same', { also: ['the total balance is conserved'] }),
+    expect: violates('all nodes reach the same decision', { also: ['the total balance is conserved'] }),
   }),
   // Two-phase commit blocks until the partition heals, and stays atomic.
   design({

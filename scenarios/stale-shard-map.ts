@@ -23,7 +23,7 @@ export default [
     question: 'Are writes lost when a router with a stale shard map keeps writing to the previous owner?',
     with: { fencing: false },
     expect: violates(['no acknowledged write is lost', ONE_OWNER], {
-      also: ['linearizable grow-only set', 'one owner a shard and epoch'],
+      also: ['linearizable grow-only set', 'one owner per shard and epoch'],
     }),
   }),
   // Every request carries the epoch of the shard's ownership, and a server rejects requests for shards that it does not

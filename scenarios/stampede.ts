@@ -49,8 +49,8 @@ export default [
     },
     with: ({ refresh }) => ({ refresh: REFRESH[refresh] }),
     expect({ refresh }) {
-      if (refresh === 'none') return violates([ONE_LOADER, 'goodput returns']);
-      return refresh === 'xfetch' ? violates(ONE_LOADER, { also: ['goodput returns'] }) : holds();
+      if (refresh === 'none') return violates([ONE_LOADER, 'goodput recovers']);
+      return refresh === 'xfetch' ? violates(ONE_LOADER, { also: ['goodput recovers'] }) : holds();
     },
   }),
   // A reader that misses waits for the load already in flight, so the database gets one request per key.

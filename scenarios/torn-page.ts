@@ -33,7 +33,7 @@ export default [
     title: 'Torn page',
     question: 'Does a B+ tree survive a power failure while its pages are being overwritten?',
     with: { engine: 'btree', protection: 'none' },
-    expect: violates('goodput returns', { also: ['linearizable register'] }),
+    expect: violates('goodput recovers', { also: ['linearizable register'] }),
   }),
   // The WAL or a doublewrite buffer holds a complete copy of each page.
   design({

@@ -28,7 +28,7 @@ export default [
     question:
       'Does a database that is slow for 5 s waste its time on expired requests when only the clients know their deadlines?',
     with: { deadlines: false },
-    expect: violates(LITTLE_WASTED_WORK, { also: ['goodput returns'] }),
+    expect: violates(LITTLE_WASTED_WORK, { also: ['goodput recovers'] }),
   }),
   // The client's remaining time is passed through every hop. Expired requests are dropped from the queue and the newest
   // is served first, because in FIFO order each would start just before it expires.

@@ -20,7 +20,7 @@ export const BACKUP_MUTANTS: readonly Mutant[] = [
     replace: 'changes',
     scenario: 'copied-deletion-undone',
     profile: 'mixed',
-    property: 'the last acknowledged write is there',
+    property: 'the last acknowledged write is kept',
   },
   {
     name: 'drill-without-consequence',

@@ -30,6 +30,6 @@ export const CDN_MUTANTS: readonly Mutant[] = [
     replace: 'old !== undefined && tag !== undefined',
     scenario: 'mixed-download-checked',
     profile: 'network',
-    property: 'what is loaded is one page as it was written',
+    property: 'every download is a single version of the page',
   },
 ];

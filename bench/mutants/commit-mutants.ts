@@ -14,7 +14,7 @@ const THREE_PHASE = { scenario: 'blocked-commit-three-phase', profile: 'crashes'
 const SAGA = {
   scenario: 'half-done-saga-logged',
   profile: 'mixed',
-  property: 'sagas are done or undone, whole and once',
+  property: 'sagas complete or are fully compensated',
 } as const;
 
 export const COMMIT_MUTANTS: readonly Mutant[] = [
@@ -25,7 +25,7 @@ export const COMMIT_MUTANTS: readonly Mutant[] = [
     file: COORDINATOR,
     find: '  if (forced) yield* syncOrStop(ctx, stopCoordinator);\n',
     replace: '  void syncOrStop;\n  void stopCoordinator;\n  void forced;\n',
-    property: 'all decide the same',
+    property: 'all nodes reach the same decision',
   },
   {
     ...TWO_PHASE,
@@ -44,7 +44,7 @@ export const COMMIT_MUTANTS: readonly Mutant[] = [
     file: PARTICIPANT,
     find: 'else if (answer === undefined) ctx.update((state) => block(state, id, ctx));',
     replace: "else if (answer === undefined) { void block; yield* conclude(id, 'aborted', ctx); }",
-    property: 'who voted yes does not abort by itself',
+    property: 'a prepared participant does not abort unilaterally',
   },
   {
     ...TWO_PHASE,
@@ -55,7 +55,7 @@ export const COMMIT_MUTANTS: readonly Mutant[] = [
         return 'aborted';`,
     replace: `        keepOutcome(state, id, 'committed', participants, ctx.clock.monotonic);
         return 'committed';`,
-    property: 'all decide the same',
+    property: 'all nodes reach the same decision',
   },
   {
     ...TWO_PHASE,
@@ -64,7 +64,7 @@ export const COMMIT_MUTANTS: readonly Mutant[] = [
     file: COORDINATOR,
     find: "return known.stage === 'committed' ? 'committed' : 'undecided';",
     replace: "return known.stage === 'committed' ? 'committed' : 'aborted';",
-    property: 'who voted yes does not abort by itself',
+    property: 'a prepared participant does not abort unilaterally',
   },
   {
     ...TWO_PHASE,
@@ -73,7 +73,7 @@ export const COMMIT_MUTANTS: readonly Mutant[] = [
     file: COORDINATOR,
     find: "        if (record.event === 'committed')\n          state.transactions.set",
     replace: "        if (record.event === 'committed' && ctx.self.id === '')\n          state.transactions.set",
-    property: 'all decide the same',
+    property: 'all nodes reach the same decision',
   },
   {
     ...TWO_PHASE,
@@ -100,7 +100,7 @@ export const COMMIT_MUTANTS: readonly Mutant[] = [
     file: THREE,
     find: '  yield* conclude(id, outcome, ctx, true);\n',
     replace: "  yield* conclude(id, 'aborted', ctx, true);\n",
-    property: 'all decide the same',
+    property: 'all nodes reach the same decision',
   },
   {
     ...THREE_PHASE,
@@ -109,7 +109,7 @@ export const COMMIT_MUTANTS: readonly Mutant[] = [
     file: THREE,
     find: '  if (recovered) return yield* afterTotalFailure(id, answers, ctx);\n',
     replace: '  void recovered;\n  void afterTotalFailure;\n',
-    property: 'all decide the same',
+    property: 'all nodes reach the same decision',
   },
   {
     ...SAGA,

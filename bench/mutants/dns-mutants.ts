@@ -10,7 +10,7 @@ export const DNS_MUTANTS: readonly Mutant[] = [
     replace: 'const isSo = isHealthy || opinions.length === 0;',
     scenario: 'false-outage-many-checkers',
     profile: 'partitions',
-    property: 'no region is taken out that serves',
+    property: 'no healthy region is taken out of rotation',
   },
   {
     name: 'back-at-once',
@@ -20,7 +20,7 @@ export const DNS_MUTANTS: readonly Mutant[] = [
     replace: 'known.healthySince = undefined;',
     scenario: 'flapping-region-hysteresis',
     profile: 'crashes',
-    property: 'nine requests of ten are answered in time',
+    property: '90 % of requests meet the latency SLO',
   },
   {
     name: 'drained-and-answered',
@@ -30,6 +30,6 @@ export const DNS_MUTANTS: readonly Mutant[] = [
     replace: '[...records]',
     scenario: 'switched-off-region-drained',
     profile: 'crashes',
-    property: 'no request is lost while somebody could serve it',
+    property: 'no request is lost while a replica is available',
   },
 ];

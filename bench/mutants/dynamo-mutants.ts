@@ -13,7 +13,7 @@ const DISKS = { scenario: 'lost-cart-item-siblings', property: 'acknowledged wri
 
 const RESTART = {
   scenario: 'lost-cart-item-siblings',
-  property: 'a restart finds what was on the disk',
+  property: 'a restart recovers all durable data',
 } as const;
 
 export const DYNAMO_MUTANTS: readonly Mutant[] = [

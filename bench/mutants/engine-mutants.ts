@@ -7,7 +7,7 @@ const BTREE = { ...LSM, params: { engine: 'btree' } } as const;
 export const ENGINE_MUTANTS: readonly Mutant[] = [
   {
     ...LSM,
-    property: 'goodput returns',
+    property: 'goodput recovers',
     name: 'flush-forgets-the-log',
     bug: 'The manifest of a flush says that the log begins with what is written from then on, not with what the memory table has.',
     file: 'models/engines/lsm-background.ts',
@@ -32,7 +32,7 @@ export const ENGINE_MUTANTS: readonly Mutant[] = [
   },
   {
     ...BTREE,
-    property: 'goodput returns',
+    property: 'goodput recovers',
     name: 'checkpoint-drops-newer-changes',
     bug: 'A checkpoint begins the log with what is written when it ends, not when it began.',
     file: 'models/engines/btree-recovery.ts',

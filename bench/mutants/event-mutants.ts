@@ -4,7 +4,7 @@ import type { Mutant } from './mutant.ts';
 const MISSED = {
   scenario: 'missed-sale-gaps-remembered',
   profile: 'crashes',
-  property: 'the sales report has every sale once',
+  property: 'the sales report counts every sale once',
 } as const;
 
 export const EVENT_MUTANTS: readonly Mutant[] = [
@@ -56,7 +56,7 @@ export const EVENT_MUTANTS: readonly Mutant[] = [
     replace: 'known.clear();\n    known.add(id);',
     scenario: 'slow-endpoint-idempotent',
     profile: 'mixed',
-    property: 'the shop hears of each accepted event once',
+    property: 'the shop applies each accepted event exactly once',
   },
   {
     name: 'expired-capture-confirmed',
@@ -66,7 +66,7 @@ export const EVENT_MUTANTS: readonly Mutant[] = [
     replace: 'return undefined;',
     scenario: 'expired-hold-heeded',
     profile: 'crashes',
-    property: 'the provider has charged exactly what the shop has sold',
+    property: 'each sale has exactly one charge',
   },
   {
     name: 'expired-piece-not-freed',
@@ -76,6 +76,6 @@ export const EVENT_MUTANTS: readonly Mutant[] = [
     replace: '',
     scenario: 'muddled-order-careful',
     profile: 'mixed',
-    property: 'free, reserved and sold are what there was',
+    property: 'free, reserved and sold items add up to the initial stock',
   },
 ];

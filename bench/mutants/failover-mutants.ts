@@ -4,7 +4,7 @@ import type { Mutant } from './mutant.ts';
 const OPERATOR = 'models/replication/failover-operator.ts';
 const SHIPPING = 'models/replication/log-shipping.ts';
 const FRESHEST = { scenario: 'failover-freshest' } as const;
-const INHERITS = 'a new primary has all that was acknowledged';
+const INHERITS = 'a new primary has every acknowledged entry';
 
 export const FAILOVER_MUTANTS: readonly Mutant[] = [
   {

@@ -75,6 +75,6 @@ export const ISOLATION_MUTANTS: readonly Mutant[] = [
     replace: '',
     scenario: 'half-transfer-whole',
     profile: 'mixed',
-    property: 'no transactions are left waiting for each other',
+    property: 'no deadlock is left unresolved',
   },
 ];

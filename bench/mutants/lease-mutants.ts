@@ -24,7 +24,7 @@ export const LEASE_MUTANTS: readonly Mutant[] = [
     find: 'if (token < state.highestToken) {',
     replace: 'if (token < state.highestToken || (state.highestToken > 0 && token > state.highestToken + 1)) {',
     profile: 'crashes',
-    property: 'goodput returns',
+    property: 'goodput recovers',
   },
   {
     ...LEASE,
@@ -64,7 +64,7 @@ export const LEASE_MUTANTS: readonly Mutant[] = [
     find: 'closedUntil: ctx.clock.monotonic + term,',
     replace: 'closedUntil: 0,',
     profile: 'crashes',
-    property: 'nothing is granted twice at a time',
+    property: 'leases do not overlap',
   },
   {
     ...LEASE,
@@ -74,6 +74,6 @@ export const LEASE_MUTANTS: readonly Mutant[] = [
     find: "const held = state.holder !== '' && now < state.expiresAt;",
     replace: "const held = state.holder !== '' && ctx.clock.wall < state.expiresAt;",
     profile: 'clocks',
-    property: 'nothing is granted twice at a time',
+    property: 'leases do not overlap',
   },
 ];

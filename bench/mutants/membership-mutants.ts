@@ -7,11 +7,11 @@ const OPINION = 'models/membership/opinion.ts';
 const GOSSIP = 'models/membership/gossip-membership.ts';
 const FALSE_ALARM = {
   scenario: 'false-alarm-swim',
-  property: 'no live node in touch with the others is declared dead',
+  property: 'no reachable live node is declared dead',
 } as const;
 const ONE_WITNESS = {
   scenario: 'false-witness-second',
-  property: 'no live node is declared dead that only one other misses',
+  property: 'no live node is declared dead on the evidence of one member',
 } as const;
 
 export const MEMBERSHIP_MUTANTS: readonly Mutant[] = [
@@ -51,7 +51,7 @@ export const MEMBERSHIP_MUTANTS: readonly Mutant[] = [
     replace:
       "  now.incarnation > before.incarnation ||\n  (now.status === 'dead' && (before.status === 'alive' || before.status === 'suspect')) ||\n",
     profile: 'crashes',
-    property: 'opinions give way to higher precedence only',
+    property: 'membership updates follow the precedence rules',
   },
   {
     ...FALSE_ALARM,
@@ -61,7 +61,7 @@ export const MEMBERSHIP_MUTANTS: readonly Mutant[] = [
     find: "filter(({ status }) => status !== 'left')",
     replace: "filter(({ status }) => status === 'alive')",
     profile: 'partitions',
-    property: 'most members agree who is there',
+    property: 'a majority agrees on the membership',
   },
   {
     ...FALSE_ALARM,
@@ -108,7 +108,7 @@ export const MEMBERSHIP_MUTANTS: readonly Mutant[] = [
     find: 'member.accusers = [...entry.accusers];',
     replace: 'member.accusers.push(...entry.accusers.filter((id) => !member.accusers.includes(id)));',
     profile: 'partitions',
-    property: 'most members agree who is there',
+    property: 'a majority agrees on the membership',
   },
   {
     ...ONE_WITNESS,
@@ -128,6 +128,6 @@ export const MEMBERSHIP_MUTANTS: readonly Mutant[] = [
     find: '  state.incarnation = entry.incarnation + 1;\n',
     replace: '  state.incarnation = entry.incarnation;\n',
     profile: 'crashes',
-    property: 'incarnations only grow, by their owners',
+    property: 'only a member raises its own incarnation',
   },
 ];

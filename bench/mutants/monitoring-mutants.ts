@@ -4,7 +4,7 @@ import type { Mutant } from './mutant.ts';
 const SILENCE = {
   scenario: 'silent-metrics-up',
   profile: 'crashes',
-  property: 'somebody is woken within two seconds of an outage',
+  property: 'an alert fires within 2 s of an outage',
 } as const;
 
 export const MONITORING_MUTANTS: readonly Mutant[] = [
@@ -27,7 +27,7 @@ export const MONITORING_MUTANTS: readonly Mutant[] = [
   {
     scenario: 'endless-label-dropped',
     profile: 'crashes',
-    property: 'somebody is woken within two seconds of an outage',
+    property: 'an alert fires within 2 s of an outage',
     name: 'dropped-labels-are-kept',
     bug: 'The monitor takes the label away that it is to drop by the name of its value.',
     file: 'models/monitoring/scraping-monitor.ts',

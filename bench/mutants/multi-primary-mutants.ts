@@ -5,7 +5,7 @@ const NODE = 'models/multi-primary/multi-primary.ts';
 const CELLS = 'models/multi-primary/cells.ts';
 const OR_SET = 'models/crdt/or-set.ts';
 const MERGED = { scenario: 'concurrent-edits-merged' } as const;
-const BASKETS = 'every acknowledged edit of a basket is in it';
+const BASKETS = 'every acknowledged basket edit survives';
 const VISITORS = 'every acknowledged visitor is counted';
 
 export const MULTI_PRIMARY_MUTANTS: readonly Mutant[] = [
@@ -87,7 +87,7 @@ export const MULTI_PRIMARY_MUTANTS: readonly Mutant[] = [
     find: 'if (next !== undefined && next.id !== message.origin) ctx.send',
     replace: 'if (next !== undefined && (next.id !== message.origin || next.id < ctx.self.id)) ctx.send',
     params: { topology: 'ring' },
-    property: 'no change comes round to its origin',
+    property: 'no change is replicated back to its origin',
     profile: 'network',
   },
 ];

@@ -10,7 +10,7 @@ export const REALTIME_MUTANTS: readonly Mutant[] = [
     replace: 'const sent = Math.max(after ?? 0, state.tail.last);',
     scenario: 'gap-between-polls-connection',
     profile: 'crashes',
-    property: 'every device hears each message once, in one order',
+    property: 'every device receives each message once, in order',
   },
   {
     name: 'believed-for-ever',
@@ -20,6 +20,6 @@ export const REALTIME_MUTANTS: readonly Mutant[] = [
     replace: '.toSorted(',
     scenario: 'ghost-online-expiring',
     profile: 'mixed',
-    property: 'the directory shows who is connected, and where',
+    property: 'the presence directory matches the open connections',
   },
 ];

@@ -20,7 +20,7 @@ export const RELEASE_MUTANTS: readonly Mutant[] = [
     replace: 'clock.monotonic > flags.at',
     scenario: 'stale-flag-expires',
     profile: 'partitions',
-    property: 'what is switched off is off everywhere two seconds later',
+    property: 'a disabled feature is off everywhere within 2 s',
   },
   {
     name: 'any-look-is-ready',
@@ -30,7 +30,7 @@ export const RELEASE_MUTANTS: readonly Mutant[] = [
     replace: 'freshOnes',
     scenario: 'stalled-release-rolling',
     profile: 'crashes',
-    property: 'requests are answered in time',
+    property: 'latency SLO',
   },
   {
     name: 'stopped-and-asked',
@@ -40,7 +40,7 @@ export const RELEASE_MUTANTS: readonly Mutant[] = [
     replace: 'release.fleet.ctx.note(traffic.live);',
     scenario: 'slow-way-back-warm',
     profile: 'load',
-    property: 'a bad version is gone one second after somebody has noticed',
+    property: 'a bad version is rolled back within 1 s of detection',
   },
   {
     name: 'told-once',
@@ -50,7 +50,7 @@ export const RELEASE_MUTANTS: readonly Mutant[] = [
     replace: 'isNew || at < sent',
     scenario: 'unheeded-alert-taken-back',
     profile: 'partitions',
-    property: 'a version that sets off an alert is taken back',
+    property: 'a version that triggers an alert is rolled back',
   },
   {
     name: 'route-forgotten',
@@ -60,6 +60,6 @@ export const RELEASE_MUTANTS: readonly Mutant[] = [
     replace: 'desk.first',
     scenario: 'changed-sides-pinned',
     profile: 'crashes',
-    property: 'who has seen the new version keeps it',
+    property: 'a user who has seen the new version stays on it',
   },
 ];

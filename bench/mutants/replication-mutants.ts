@@ -85,7 +85,7 @@ export const REPLICATION_MUTANTS: readonly Mutant[] = [
     find: '  ctx.disk.append(VOTES_FILE, { term, votedFor } satisfies VoteRecord);\n',
     replace: '',
     profile: 'crashes',
-    property: 'one vote a term',
+    property: 'one vote per term',
   },
   {
     ...FENCED,

@@ -4,7 +4,7 @@ import type { Mutant } from './mutant.ts';
 const ADDED_UP = {
   scenario: 'wrong-window-checkpoints',
   profile: 'mixed',
-  property: 'each window has what its events make',
+  property: "each window's total matches its events",
 } as const;
 
 export const STREAMING_MUTANTS: readonly Mutant[] = [
@@ -32,6 +32,6 @@ export const STREAMING_MUTANTS: readonly Mutant[] = [
     replace: 'state.watermark;',
     scenario: 'late-events-allowed',
     profile: 'network',
-    property: 'no event is left out for being late',
+    property: 'no late event is dropped',
   },
 ];

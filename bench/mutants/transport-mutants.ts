@@ -5,7 +5,7 @@ const HOST = 'models/transport/stream-host.ts';
 const SENDING = 'models/transport/stream-sending.ts';
 const GARBLED = {
   scenario: 'garbled-feed-stream',
-  property: 'messages come in order, without gap or duplicate',
+  property: 'messages arrive in order, without gaps or duplicates',
 } as const;
 
 export const TRANSPORT_MUTANTS: readonly Mutant[] = [

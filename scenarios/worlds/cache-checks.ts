@@ -36,6 +36,6 @@ export function cacheChecks(
   }).filter((check) => judged.some((name) => isNamed(check, name)));
 }
 
-const KEEPS_CAPACITY = 'the cache keeps its capacity';
+const KEEPS_CAPACITY = 'the cache stays within its capacity';
 /** The ID of the check that no key has two loads in flight. */
-export const ONE_LOADER = 'one loader a key';
+export const ONE_LOADER = 'one load per key at a time';

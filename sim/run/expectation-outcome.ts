@@ -2,6 +2,7 @@
 import { ConfigError } from '../base/errors.ts';
 import { hint } from '../base/nearest.ts';
 import { isCheckNamed } from '../check/core/check-id.ts';
+import { titleAndId } from '../check/core/built-in-ids.ts';
 import { GOODPUT_RECOVERS } from '../check/goodput.ts';
 import type { Verdict } from '../check/core/verdict.ts';
 import type { RunResult } from './result.ts';
@@ -13,7 +14,8 @@ type Outcome = RunResult['expectation'];
 /** Returns the checks that `name` refers to. `writes` also refers to its scoped versions, such as `writes (orders)`. */
 function matching<T extends Named>(checks: readonly T[], name: string): readonly T[] {
   const exact = checks.filter((one) => isCheckNamed(one, name));
-  return exact.length > 0 ? exact : checks.filter(({ check }) => check.startsWith(`${name} (`));
+  if (exact.length > 0) return exact;
+  return checks.filter(({ check, id = check }) => [check, id].some((one) => one.startsWith(`${name} (`)));
 }
 
 const titlesOf = (verdicts: readonly Verdict[], status: Verdict['status']): readonly string[] =>
@@ -56,7 +58,8 @@ export function compareExpectation(
 
 function rejectUnknown(names: readonly string[], known: readonly Named[]): void {
   // The default recovery check exists only in runs whose faults heal, so naming it is never a mistake.
-  const unknown = names.find((name) => name !== GOODPUT_RECOVERS && matching(known, name).length === 0);
+  const recovery = [GOODPUT_RECOVERS, titleAndId(GOODPUT_RECOVERS).id];
+  const unknown = names.find((name) => !recovery.includes(name) && matching(known, name).length === 0);
   if (unknown === undefined) return;
   const titles = known.map(({ check }) => check);
   throw new ConfigError('expect', unknown, `the name of a check: ${titles.join(', ')}${hint(unknown, titles)}`);

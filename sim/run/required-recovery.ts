@@ -5,6 +5,7 @@
 import { ConfigError } from '../base/errors.ts';
 import { durationText, s, type Micros } from '../base/time.ts';
 import type { Check } from '../check/core/check.ts';
+import { titleAndId } from '../check/core/built-in-ids.ts';
 import { GOODPUT_RECOVERS, goodputRecovers, demandIn } from '../check/goodput.ts';
 import type { Verdict } from '../check/core/verdict.ts';
 import { userRequests } from '../history/client-groups.ts';
@@ -33,9 +34,10 @@ export class RequiredRecovery {
     this.end = end;
     const { recovery } = scenario;
     if (recovery === false || healed === undefined || healed === 0) return;
+    const recoveryId = titleAndId(GOODPUT_RECOVERS).id;
     const missing = healed + recovery + SHORTEST_AFTERMATH - end;
     if (missing > 0) this.unjudged = `the run would have to last ${durationText(missing)} longer`;
-    else if (![...names, ...ids].includes(GOODPUT_RECOVERS)) {
+    else if (![...names, ...ids].some((name) => name === GOODPUT_RECOVERS || name === recoveryId)) {
       this.checks = [...checks, goodputRecovers({ within: recovery })];
       this.from = healed + recovery;
     }

@@ -2,6 +2,7 @@
  * The shrinker's test oracle: it reports the same failure, no failure or a different failure, and caches its results.
  */
 import { ConfigError } from '../base/errors.ts';
+import { isCheckNamed } from '../check/core/check-id.ts';
 import type { Scenario } from '../run/scenario.ts';
 import { attempt, ENDS_WITHOUT_ERROR, failuresOf, keyOf, undecidedIn, type Attempt, type Trial } from './trial.ts';
 import { violationKind } from './violation-kind.ts';
@@ -14,7 +15,7 @@ import { violationKind } from './violation-kind.ts';
 export type OracleAnswer = 'same' | 'passes' | 'other' | 'undecided' | 'impossible';
 
 export interface OracleOptions {
-  /** The name of the check. */
+  /** The title or id of the check. */
   readonly property: string;
   /**
    * Whether to check only safety.
@@ -36,7 +37,8 @@ export interface OracleOptions {
 }
 
 /** Classifies an attempt for one check and kind of violation. If `way` is undefined, any kind matches. */
-export function answerOf(outcome: Attempt, property: string, safetyOnly: boolean, way?: string): OracleAnswer {
+export function answerOf(outcome: Attempt, name: string, safetyOnly: boolean, way?: string): OracleAnswer {
+  const property = outcome.result?.verdicts.find((verdict) => isCheckNamed(verdict, name))?.check ?? name;
   const failures = failuresOf(outcome, safetyOnly);
   if (failures.includes(property)) {
     const { result } = outcome;
