@@ -1,4 +1,4 @@
-/** Text in columns as wide as their widest cell, a line per row. Columns in `left` are text, all others numbers, which stand right. */
+/** Formats rows as aligned columns. The columns in `left` are left-aligned, and the others right-aligned. */
 export function columns(rows: readonly (readonly string[])[], left: ReadonlySet<number>): string {
   const widths: number[] = [];
   for (const row of rows) row.forEach((cell, i) => (widths[i] = Math.max(widths[i] ?? 0, cell.length)));

@@ -1,7 +1,8 @@
 /**
- * What a fleet costs: many short schedules through a Redis of its own, with memory and processor time of all processes on the way, and the same search on one
- * machine. For Linux.
- * Usage: npm run bench:fleet -- [schedules] [threads of the worker]
+ * Measures the overhead of a fleet on Linux. It runs many short schedules through a private Redis, records the memory
+ * and CPU time of all processes, and compares them with a local search.
+ *
+ * Usage: npm run bench:fleet -- [schedules] [worker threads]
  */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -9,7 +10,7 @@ import { join } from 'node:path';
 import { Member } from './fleet/member.ts';
 import { Redis } from './fleet/redis.ts';
 
-/** Takes about a millisecond, and holds whatever happens. */
+/** A scenario that takes about a millisecond and always holds. */
 const SHORT = `
 import { always, defineScenario, holds, s } from 'orrery';
 export default defineScenario({
@@ -37,16 +38,16 @@ export default defineScenario({
 `;
 
 const LOOK_MS = 250;
-/** Looks between two lines. */
+/** The number of samples between two progress lines. */
 const QUIET = 20;
 
 interface Usage {
   readonly megabytes: number;
-  /** Of processor time. */
+  /** The CPU time. */
   readonly seconds: number;
 }
 
-/** Follows a process, which can no longer be asked once it has ended. */
+/** Samples a process periodically, because its statistics disappear when it exits. */
 class Watched {
   readonly pid: number;
   last: Usage = { megabytes: 0, seconds: 0 };
@@ -57,7 +58,7 @@ class Watched {
 
   look(): void {
     try {
-      // Clock ticks and pages, as Linux counts them on every usual machine: 100 a second, and 4 kB.
+      // This assumes Linux's usual 100 clock ticks per second and 4 kB pages.
       const words = readFileSync(`/proc/${this.pid}/stat`, 'utf8')
         .replace(/^.*\) /s, '')
         .split(' ')
@@ -65,15 +66,15 @@ class Watched {
       const [user = 0, system = 0, pages = 0] = [words[11], words[12], words[21]];
       this.last = { megabytes: Math.round((pages * 4_096) / 1e6), seconds: (user + system) / 100 };
     } catch {
-      // It has ended.
+      // The process has exited.
     }
   }
 }
 
-/** The last number of schedules that the search has told. */
+/** Returns the last schedule count that the search printed. */
 const doneOf = ({ err }: Member): string => [...err.matchAll(/^ +([\d,]+) schedules? /gm)].at(-1)?.[1] ?? '0';
 
-/** Follows the processes until the search has ended. Their processor time, s. */
+/** Samples the processes until the search ends. Returns their CPU time in seconds. */
 async function follow(search: Member, others: Readonly<Record<string, number | undefined>>): Promise<number> {
   const watched = Object.entries({ coordinator: search.process.pid, ...others }).map(
     ([name, pid]) => [name, new Watched(pid)] as const,

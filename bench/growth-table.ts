@@ -1,4 +1,4 @@
-/** The table of growth: what an event costs and what an actor needs as the world grows, and how many links it used. */
+/** Formats the scaling table: time per event, memory per actor and links used, by the number of actors. */
 import { columns } from './columns.ts';
 import type { GrowthLine } from './base/row.ts';
 
@@ -23,5 +23,5 @@ function cellsOf({ work, actors, cost, growth, booted, after, events, links }: G
   ];
 }
 
-/** `booted` and `after`: heap in use per actor, once booted and after that many events. */
+/** The columns `booted` and `after` are the heap per actor, after boot and after that many events. */
 export const growthTable = (lines: readonly GrowthLine[]): string => columns([HEADER, ...lines.map(cellsOf)], LEFT);

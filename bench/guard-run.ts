@@ -1,11 +1,11 @@
-/** Measures what the guard judges. */
+/** Runs the measurements of the speed guard. */
 import { ConfigError } from '../sim/base/errors.ts';
 import { best, judge, middle, ratiosOf, REWRITE, type Judgement, type Ratios } from './guard.ts';
 import type { Measured, Row, Scale } from './base/row.ts';
 
 /**
- * Rows that cover the paths of the engine: queue, timers, network, calls, flows, CPU, metrics, the recorded path. Each beside a bare
- * loop: a ratio of one path of the engine to another would fall when the other one is made faster.
+ * These rows cover the engine's main paths: queue, timers, network, calls, flows, CPU, metrics and recording. Each is
+ * compared with a bare loop, because a ratio between two engine paths would drop when the other one got faster.
  */
 export const GUARDED = [
   'timers',
@@ -21,14 +21,15 @@ export const GUARDED = [
 
 export const GUARD_SCALE: Scale = { rounds: 9, size: 0.2 };
 
-/** How often a row is measured before it is believed to be slower, and for a baseline. */
+/** The number of measurements that confirm a regression, and that make up a baseline. */
 const TRIES = 3;
 
 export type Measure = (row: Row) => Measured;
 
 /**
- * `again` is told of a row that is measured once more; without it, each row is measured once. Throws ConfigError when the baseline does
- * not fit.
+ * Compares the rows with the baseline. `again` is called before a row is remeasured; without it, each row is measured
+ * once.
+ * @throws ConfigError if the baseline does not match the rows.
  */
 export function guard(
   rows: readonly Row[],
@@ -52,7 +53,7 @@ export function guard(
   });
 }
 
-/** Each ratio the median of three measurements. */
+/** Returns a baseline in which each ratio is the median of three measurements. */
 export const newBaseline = (rows: readonly Row[], measure: Measure): Ratios =>
   Object.fromEntries(
     rows.map((row) => {

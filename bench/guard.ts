@@ -1,15 +1,15 @@
 /**
- * The guard against regressions: ratios of the engine's speed to its reference's, beside those that were written down.
+ * The speed guard compares the engine's speed ratios with a stored baseline.
  *
- * A ratio is taken of the fastest round of each side, because a noisy machine can only add time. The margin is wide, since the
- * ratio itself differs between processors, and a row is believed to have fallen only when it has been measured three times.
+ * A ratio uses the fastest round of each side, because noise can only add time. The margin is wide because ratios
+ * differ between processors, and a regression counts only after three measurements.
  */
 import { columns } from './columns.ts';
 import { ConfigError } from '../sim/base/errors.ts';
 import type { Entry } from './base/row.ts';
 import { median } from './base/statistics.ts';
 
-/** Ratio by row and by work. */
+/** The ratios, by row and by workload. */
 export type Ratios = Readonly<Record<string, Readonly<Record<string, number>>>>;
 
 export interface Judgement {
@@ -20,10 +20,10 @@ export interface Judgement {
   readonly ok: boolean;
 }
 
-/** The share of its baseline that a ratio may not fall below. */
+/** A ratio below this fraction of its baseline is a regression. */
 export const MARGIN = 0.6;
 
-/** How fast the engine is, in multiples of its reference, for each line that has one. */
+/** Returns the engine's speed relative to the reference, for each line that has one. */
 export function ratiosOf(entries: readonly Entry[]): Readonly<Record<string, number>> {
   const ratios: Record<string, number> = {};
   for (const entry of entries) {
@@ -35,7 +35,7 @@ export function ratiosOf(entries: readonly Entry[]): Readonly<Record<string, num
 
 type RowRatios = Readonly<Record<string, number>>;
 
-/** Combines measurements of one row, line by line. Throws Error when they do not have the same lines. */
+/** Combines the measurements of one row, line by line. Throws if their lines differ. */
 function combined(measurements: readonly RowRatios[], combine: (values: readonly number[]) => number): RowRatios {
   const [first = {}] = measurements;
   const values = (work: string): number[] =>
@@ -52,10 +52,13 @@ export const best = (measurements: readonly RowRatios[]): RowRatios =>
 
 export const middle = (measurements: readonly RowRatios[]): RowRatios => combined(measurements, median);
 
-/** What to do about a baseline that does not fit. */
+/** The advice for a baseline that does not match. */
 export const REWRITE = 'as npm run bench -- --write-baseline writes it';
 
-/** Judges a row. Throws ConfigError when the baseline does not have exactly its lines. */
+/**
+ * Compares a row with its baseline.
+ * @throws ConfigError if the baseline has different lines.
+ */
 export function judge(row: string, baseline: Ratios, measured: RowRatios): readonly Judgement[] {
   const before = baseline[row] ?? {};
   const gone = Object.keys(before).find((work) => measured[work] === undefined);
@@ -69,7 +72,10 @@ export function judge(row: string, baseline: Ratios, measured: RowRatios): reado
   });
 }
 
-/** Throws ConfigError naming what is wrong with it. `path`: for the message. */
+/**
+ * Parses a baseline. `path` appears in error messages.
+ * @throws ConfigError if it is invalid.
+ */
 export function readBaseline(text: string | undefined, path: string): Ratios {
   if (text === undefined) throw new ConfigError(path, undefined, `a file, ${REWRITE}`);
   let parsed: unknown;
@@ -93,7 +99,7 @@ export function readBaseline(text: string | undefined, path: string): Ratios {
 const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 
-/** Three digits that count are more than a ratio is worth. */
+/** Rounds to three significant digits, which exceeds the precision of a ratio. */
 const rounded = (ratio: number): number => Number(ratio.toPrecision(3));
 
 export function baselineText(ratios: Ratios): string {
@@ -111,7 +117,7 @@ const share = ({ measured, baseline }: Judgement): string => `${Math.round((100 
 
 const HEADER = ['row', 'work', 'baseline', 'measured', 'of it', ''];
 
-/** So much faster that the baseline no longer guards it. */
+/** Whether the row has become so much faster that its baseline is outdated. */
 const isFaster = ({ measured, baseline }: Judgement): boolean => measured * MARGIN > baseline;
 
 export function guardText(judgements: readonly Judgement[]): string {

@@ -1,4 +1,4 @@
-/** What the numbers belong to. */
+/** Describes the machine on which the benchmark ran. */
 import { arch, availableParallelism, cpus, platform, release, totalmem } from 'node:os';
 import { VERSION } from '../sim/run/version.ts';
 
@@ -22,6 +22,6 @@ export const machine = (): Machine => ({
   memoryMiB: Math.round(totalmem() / 2 ** 20),
 });
 
-/** `Node 20.19.5 · Some CPU · 2 cores`. */
+/** Formats the machine as `Node 20.19.5 · Some CPU · 2 cores`. */
 export const machineText = ({ node, cpu, cores }: Machine): string =>
   `Node ${node} · ${cpu} · ${cores} ${cores === 1 ? 'core' : 'cores'}`;

@@ -1,4 +1,4 @@
-/** `npm run bench`: options.ts says what it can do. */
+/** The entry point of `npm run bench`. See options.ts for its options. */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { ConfigError } from '../sim/base/errors.ts';
 import { growthTable } from './growth-table.ts';
@@ -19,7 +19,7 @@ const BASELINE = 'bench/baseline.json';
 
 const say = (text: string): void => void process.stderr.write(text);
 
-/** With a word on stderr for those who wait. */
+/** Measures a row, and reports progress on stderr. */
 function measured(row: Row, scale: Scale): Measured {
   say(`${row.name} …`);
   const began = performance.now();
@@ -30,7 +30,7 @@ function measured(row: Row, scale: Scale): Measured {
   }
 }
 
-/** The rows that could be measured; what became of the others is on stderr. */
+/** Returns the rows that could be measured. Failures are reported on stderr. */
 function measureAll({ rows, quick }: Options): readonly Measured[] {
   return rows.flatMap((row) => {
     try {
@@ -72,7 +72,7 @@ function measureAndShow(options: Options): string {
   return `${JSON.stringify({ date: began.toISOString(), scale, machine: machine(), rows }, null, 2)}\n`;
 }
 
-/** A machine is busy for a while: three measurements in three seconds would all meet the same disturbance. */
+/** The pause between measurements, so that they do not all fall into the same disturbance. */
 const PAUSE_MS = 60_000;
 
 function pauseBeforeRetry(slower: readonly Judgement[]): void {

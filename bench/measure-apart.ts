@@ -1,12 +1,12 @@
 /**
- * Measures a row in a process of its own. In one process the rows would train the compiler on one another: a call that is
- * always of one kind in a run would be of ten kinds here, and memory would be everybody's.
+ * Measures each row in a separate process. In a shared process, earlier rows would make call sites polymorphic and add
+ * to the memory use.
  */
 import { execFileSync } from 'node:child_process';
 import { peakMemory } from './base/memory.ts';
 import type { Measured, Row, Scale } from './base/row.ts';
 
-/** Set in the processes that measure. */
+/** This variable is set in the child processes. */
 const MEASURING = 'ORRERY_BENCH_ROW';
 
 interface Order {
@@ -17,7 +17,10 @@ interface Order {
 /** The row could not be measured. */
 export class RowFailure extends Error {}
 
-/** `program`: what to start; it has to begin with `measureHere`. Throws RowFailure; why is on stderr. */
+/**
+ * Measures a row by starting `program`, which must call `measureHere` first.
+ * @throws RowFailure if it fails; the reason is on stderr.
+ */
 export function measureApart(program: string, { name: row }: Row, scale: Scale): Measured {
   const order: Order = { row, scale };
   const env = { ...process.env, [MEASURING]: JSON.stringify(order) };
@@ -34,7 +37,9 @@ export function measureApart(program: string, { name: row }: Row, scale: Scale):
   }
 }
 
-/** In a process that `measureApart` started: measures, prints, and is true. False in any other. */
+/**
+ * In a child process of `measureApart`, measures the row, prints the result and returns true. Otherwise returns false.
+ */
 export async function measureHere(rows: readonly Row[]): Promise<boolean> {
   const text = process.env[MEASURING];
   if (text === undefined) return false;

@@ -1,6 +1,7 @@
 /**
- * `node dist/bench/mutants.js`: how soon a random search finds each of the bugs that are planted in the sound designs.
- * `--only <mutant>`, again for another one; `--seeds <n>`: searches for each, 5 by default.
+ * Measures how many schedules a random search needs to find each mutant.
+ *
+ * Usage: node dist/bench/mutants.js [--only <mutant>]... [--seeds <searches per mutant, default 5>]
  */
 import { parseArgs } from 'node:util';
 import { ConfigError } from '../sim/index.ts';
@@ -52,7 +53,7 @@ function readOptions() {
   };
 }
 
-/** Medians; a search without a finding counts as one schedule more than it may run. */
+/** Formats the medians. A search without a finding counts as its limit plus one. */
 function rowOf({ name, scenario, profile, property }: Mutant, hunted: readonly Hunted[]): string[] {
   const schedules = hunted.map((one) => (one.violated === undefined ? WITHIN + 1 : one.schedules));
   const most = Math.max(...schedules);

@@ -32,7 +32,10 @@ Exits with 1 when a row could not be measured. A budget that is not met is shown
 
 const FLAG = { type: 'boolean', default: false } as const;
 
-/** Throws ConfigError naming the option. */
+/**
+ * Parses the command line.
+ * @throws ConfigError if an option is invalid.
+ */
 export function readOptions(args: readonly string[], rows: readonly Row[]): Options {
   const values = parsed(args);
   const tasks: Task[] = [];
@@ -71,7 +74,7 @@ function parsed(args: readonly string[]) {
   }
 }
 
-/** In the order of the table, whatever the order of the names. */
+/** Returns the named rows in the order of the table. */
 export function rowsNamed(names: readonly string[] | undefined, rows: readonly Row[]): readonly Row[] {
   if (names === undefined) return rows;
   const known = rows.map(({ name }) => name);

@@ -1,2 +1,2 @@
-/** The pool of a search for programs that measure it: `dist/bench/search-pool.js`. */
+/** Exposes the search's worker pool to benchmarks, as `dist/bench/search-pool.js`. */
 export { SearchPool } from '../cli/search/search-pool.ts';

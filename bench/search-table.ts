@@ -1,4 +1,4 @@
-/** The table of searches: schedules a second of each scenario, with one worker and with two. */
+/** Formats the search table: schedules per second for each scenario, with one and two workers. */
 import { columns } from './columns.ts';
 import type { SearchLine } from './base/row.ts';
 

@@ -1,9 +1,13 @@
 /**
- * `node dist/bench/survival.js`: how the sound designs fare under random schedules of each profile that they claim. What it finds goes
- * into bench/survival.json after each profile, and what is there already for the present code is not run again.
- * `--schedules <n>` of each profile, 300 by default; `--jobs <n>` threads, 2 by default; `--only <design>`, again for another one;
- * `--take-over`: runs nothing but the first schedules of what is there, and takes entries of other code over to the present code where
- * they run to the same digests; `--list`: only says what the file says.
+ * Runs the correct designs under random schedules of each profile that they claim, and records the results in
+ * bench/survival.json after each profile. Entries that are current are skipped.
+ *
+ * Usage: node dist/bench/survival.js [options]
+ * - `--schedules <n>`: schedules per profile, 300 by default.
+ * - `--jobs <n>`: threads, 2 by default.
+ * - `--only <design>`: selects a design, and can be repeated.
+ * - `--take-over`: reruns the first schedules of outdated entries, and keeps those with the same digests.
+ * - `--list`: only prints the ledger.
  */
 import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';

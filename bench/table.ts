@@ -37,7 +37,7 @@ function cellsOf(line: Line): string[] {
   ];
 }
 
-/** A line per row below a header. Peak: resident memory of the row's process, Node's own 45 or so included. */
+/** Formats one line per row. The peak is the resident memory of the row's process, including about 45 MiB for Node. */
 export const table = (lines: readonly Line[]): string => columns([HEADER, ...lines.map(cellsOf)], LEFT);
 
 /** `18 of 20 budgets met`, and the names of those that were not. */

@@ -21,7 +21,7 @@ interface Asking {
 
 type Where = 'init' | 'start' | 'timer' | 'message' | 'flow' | 'recover';
 
-/** One node that does `act` once, in one of its handlers. */
+/** Returns a scenario with one node that calls `act` once in the given handler. */
 const acting = (where: Where, act: (ctx: Context<unknown>) => unknown): Scenario => {
   const at = (here: Where, ctx: Context<unknown>): void => void (here === where && act(ctx));
   const actor = defineActor<Record<never, never>, Asking>({
@@ -81,7 +81,7 @@ test.each<[Where, string]>([
   ['message', 'n1 (worker) handling go at 1.00'],
   ['flow', 'n1 (worker), in a flow, at 2.0000 s'],
   ['recover', 'n1 (worker), booting at 6.'],
-])('a value that is refused in %s is the failure of the run, told with the node and what it did', (where, told) => {
+])('an invalid value in %s fails the run, and the error names the node and the handler', (where, told) => {
   const error = thrownBy(acting(where, (ctx) => ctx.random.int(0)));
   expect(error).toBeInstanceOf(SimulationError);
   expect(error.message).toContain(told);
@@ -96,21 +96,21 @@ test.each<[string, (ctx: Context<unknown>) => unknown]>([
   ['deadline: got -1', (ctx) => ctx.wait('signal', -1)],
   ['level -1, expected none below 0', (ctx) => ctx.gauge('level', -1)],
   ['Histogram.record: value -1', (ctx) => ctx.observe('latency', -1)],
-])('%s is told where it was given', (told, act) => {
+])('the error for %s names its source', (told, act) => {
   const error = thrownBy(acting('timer', act));
   expect(error).toBeInstanceOf(SimulationError);
   expect(error.message).toMatch(/^n1 \(worker\), timer tick, at 1\.0000 s threw/);
   expect(error.message).toContain(told);
 });
 
-test('an answer that a check cannot read is the failure of the run too, and names the check', () => {
+test('a response that a check cannot read fails the run, and the error names the check', () => {
   const recording = acting('timer', (ctx) => ctx.completed(ctx.invoked({ f: 'read', key: '' }), 'ok', 'many'));
   const error = thrownBy({ ...recording, checks: () => [linearizable(counter())] });
   expect(error).toBeInstanceOf(SimulationError);
   expect(error.message).toContain('the check “linearizable counter” threw ConfigError: operation 0: output of read');
 });
 
-test('a search goes on after a bad value, and finds it once, whatever the number', () => {
+test('a search continues after an invalid value, and reports it once', () => {
   let schedules = 0;
   const search = explore(
     acting('recover', (ctx) => ctx.random.int(-ctx.random.int(5))),

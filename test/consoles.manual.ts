@@ -1,6 +1,6 @@
 /**
- * The manual is real: the examples of README.md and docs/ are written to an empty folder, their commands are run there, and what the
- * terminal shows must be what the page shows. `ORRERY_UPDATE=1 npm run test:manual` writes down what they print.
+ * Writes the manual's examples to an empty folder, runs its commands there, and compares their output with the pages.
+ * `npm run docs` updates the pages.
  */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
@@ -11,13 +11,13 @@ import { PAGES } from './support/manual-pages.ts';
 
 const EXAMPLE = /<!-- example: (\S+) -->\n```(?:ts|js|json|yaml)\n([\s\S]*?)```/g;
 const CONSOLE = /<!-- console -->\n```console\n([\s\S]*?)```/g;
-/** How far a search is, with the time that it has taken. */
+/** Matches a search's progress line, which contains the elapsed time. */
 const PROGRESS = /^ +[\d,]+ schedules? .* \d+:\d\d$/;
 
 const folder = mkdtempSync(join(tmpdir(), 'orrery-manual-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 beforeAll(() => {
-  // As after npm install.
+  // This stands in for npm install.
   symlinkSync(resolve('node_modules'), join(folder, 'node_modules'));
   for (const page of PAGES) {
     for (const [, name = '', code = ''] of readFileSync(page, 'utf8').matchAll(EXAMPLE)) {
@@ -26,7 +26,7 @@ beforeAll(() => {
   }
 });
 
-/** Both outputs, in the order in which a terminal gets them. */
+/** Returns stdout and stderr, interleaved as in a terminal. */
 function shownBy(command: string): string {
   const { GITHUB_ACTIONS: _, ...env } = process.env;
   const orrery = `"${process.execPath}" "${resolve('dist/cli/orrery.js')}"`;

@@ -1,8 +1,8 @@
-/** Programs made of the package's own TypeScript. */
+/** Bundles the package's TypeScript sources into standalone programs. */
 import { build, type BuildOptions } from 'esbuild';
 import { inPackage } from '../../cli/host/package-paths.ts';
 
-/** One module with all that it needs. What is given comes on top of how the package is compiled. */
+/** Returns one module with all its dependencies. `options` extend the package's compile settings. */
 export async function bundled(options: BuildOptions): Promise<string> {
   const { outputFiles } = await build({
     absWorkingDir: inPackage('.'),
@@ -12,9 +12,9 @@ export async function bundled(options: BuildOptions): Promise<string> {
     platform: 'node',
     target: 'node20',
     logLevel: 'silent',
-    // For dependencies that are CommonJS and want Node's own modules.
+    // CommonJS dependencies need `require` for Node's built-in modules.
     banner: { js: "import { createRequire } from 'node:module'; const require = createRequire(import.meta.url);" },
-    // As tsconfig.json says.
+    // This matches tsconfig.json.
     tsconfigRaw: { compilerOptions: { useDefineForClassFields: false } },
     ...options,
   });

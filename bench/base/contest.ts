@@ -1,21 +1,21 @@
-/** Measures contestants in turns, A B C A B C …, so that whatever else the machine does strikes all of them alike. */
+/** Measures contestants in alternation (A B C A B C …), so that background load affects all of them equally. */
 
-/** What a contestant says that has looked at a clock of its own: another program, without its start. */
+/** The result of a contestant that timed itself, such as an external program that excludes its start-up. */
 export interface Timed {
   readonly units: number;
   readonly nanoseconds: number;
 }
 
-/** Works on a state of its own. */
+/** One of the implementations that are compared. It has its own state. */
 export interface Contestant {
-  /** Does a fair share of work and returns how many units (events, jobs, calls) that was, and how long it took if it knows better. */
+  /** Does one round of work. Returns the number of units (events, jobs or calls), and optionally its own timing. */
   run(): number | Timed;
 }
 
-/** Rounds that are not counted: the code is compiled and the tables grow in them. */
+/** The number of unmeasured rounds, in which code is compiled and tables grow. */
 const WARM_UP = 2;
 
-/** Nanoseconds per unit: one list per contestant, one value per round. */
+/** Returns the nanoseconds per unit: one list per contestant, with one value per round. */
 export function contest(rounds: number, contestants: readonly Contestant[]): number[][] {
   const times: number[][] = contestants.map(() => []);
   for (let round = -WARM_UP; round < rounds; round++) {

@@ -1,4 +1,4 @@
-/** What this process needs. */
+/** Measures the memory use of this process. */
 import { existsSync, readFileSync } from 'node:fs';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
@@ -6,8 +6,8 @@ import { runInNewContext } from 'node:vm';
 const STATUS = '/proc/self/status';
 
 /**
- * The most memory that this process has had so far (resident set), in MiB. Linux counts what the parent had when it started
- * this process into `maxRSS`, but not into the peak of its status.
+ * Returns the peak resident set size in MiB. On Linux it reads /proc, because `maxRSS` includes the parent's memory at
+ * the time of the fork.
  */
 export function peakMemory(): number {
   const [, peak] = /^VmHWM:\s*(\d+) kB$/m.exec(existsSync(STATUS) ? readFileSync(STATUS, 'utf8') : '') ?? [];
@@ -16,13 +16,13 @@ export function peakMemory(): number {
 
 let collect: (() => void) | undefined;
 
-/** Memory in use once everything that nobody refers to is gone, in bytes: the heap, and buffers outside of it. */
+/** Returns the bytes in use after a full garbage collection: the heap plus external buffers. */
 export function memoryInUse(): number {
   if (collect === undefined) {
     setFlagsFromString('--expose-gc');
     collect = runInNewContext('gc') as () => void;
   }
-  // Twice: what the first one finds to have an end of its own is gone after the second.
+  // Objects with finalizers are freed only by a second collection.
   collect();
   collect();
   const { heapUsed, external } = process.memoryUsage();

@@ -9,17 +9,17 @@ import { inPackage } from '../../cli/host/package-paths.ts';
 export type Peer =
   | {
       readonly version: string;
-      /** The program and its first arguments; how many units to do comes last. */
+      /** The program and its first arguments. The number of units is appended. */
       readonly command: readonly [string, ...string[]];
-      /** Removes what was made for it. */
+      /** Removes the temporary files. */
       readonly end?: () => void;
     }
-  /** Why it cannot be asked. */
+  /** The reason why the simulator is unavailable. */
   | { readonly missing: string };
 
 type Present = Exclude<Peer, { readonly missing: string }>;
 
-/** What a command prints; undefined when it is not there or fails. */
+/** Returns a command's output, or undefined if it is missing or fails. */
 function output(command: string, args: readonly string[], input = ''): string | undefined {
   const { status, stdout } = spawnSync(command, args, { input, encoding: 'utf8', timeout: 120_000 });
   return status === 0 ? stdout.trim() : undefined;
@@ -34,7 +34,7 @@ export function findSimPy(program: string): Peer {
 const COMPILERS = [process.env['CXX'] ?? '', 'c++', 'g++', 'clang++'];
 const INCLUDES = '#include <ns3/nstime.h>\n#include <ns3/simulator.h>\n';
 
-/** Compiles the program; where its headers and libraries are, pkg-config says, or they are on the compiler's own paths. */
+/** Compiles the ns-3 program, with the paths from pkg-config or the compiler's defaults. */
 export function findNs3(program: string): Peer {
   const packages = output('pkg-config', ['--list-package-names'])?.split('\n') ?? [];
   const core = packages.map((name) => name.trim()).find((name) => /^(lib)?ns-?3.*core/.test(name));
@@ -56,7 +56,9 @@ export function findNs3(program: string): Peer {
   };
 }
 
-/** Runs the peer's program for so many units. It prints how many it did and how many seconds that took, as JSON. */
+/**
+ * Runs the peer's program for the given number of units. It prints its unit count and its duration in seconds as JSON.
+ */
 export function timedBy({ command: [program, ...args] }: Present, units: number): Timed {
   const printed = execFileSync(program, [...args, String(units)], { encoding: 'utf8' });
   const { units: done, seconds } = JSON.parse(printed) as { readonly units: number; readonly seconds: number };

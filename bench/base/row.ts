@@ -1,4 +1,4 @@
-/** A row of the benchmark: what is measured, and what is asked of it. */
+/** The types of a benchmark row: its measurements and its target. */
 import type { Spread } from './statistics.ts';
 
 export interface Budget {
@@ -6,49 +6,52 @@ export interface Budget {
   readonly limit: number;
 }
 
-/** × of a reference, share, time added, time, memory, how many in a second, virtual time as a multiple of real time. */
+/**
+ * The units of results: a ratio to the reference, a percentage, added time, time, memory, a rate, and a multiple of
+ * real time.
+ */
 export type Unit = '×' | '%' | 'µs' | 'ms' | 'MiB' | '/s' | '× real time';
 
 /** A line of the main table. */
 export interface Line {
   readonly table?: undefined;
   readonly work: string;
-  /** Nanoseconds per event (or job, or call: `work` says which), and those of the reference. */
+  /** The nanoseconds per unit of `work`, for the engine and for the reference. */
   readonly cost?: Spread;
   readonly reference?: Spread;
-  /** What the budget is about. */
+  /** The result that is compared with the budget. */
   readonly figure?: Spread;
   readonly unit: Unit;
   readonly budget?: Budget;
-  /** Instead of a figure: why there is none. */
+  /** The reason why the line has no result. */
   readonly skipped?: string;
-  /** The most memory that the row's process had, MiB; on the row's first line. Filled in by whoever started the process. */
+  /** The peak memory of the row's process in MiB. The parent process sets it on the row's first line. */
   readonly peak?: number;
 }
 
-/** A line of the table of growth: the same load on a larger world. */
+/** A line of the scaling table: the same workload with more actors. */
 export interface GrowthLine {
   readonly table: 'growth';
   readonly work: string;
   readonly actors: number;
-  /** Nanoseconds per event; and as a multiple of the smallest world's. */
+  /** The nanoseconds per event, and their ratio to those of the smallest world. */
   readonly cost: Spread;
   readonly growth: Spread;
-  /** Heap in use per actor, once booted and after `events` events, bytes. */
+  /** The heap bytes per actor, after boot and after `events` events. */
   readonly booted: number;
   readonly after: number;
   readonly events: number;
-  /** Links that carried a message in them. */
+  /** The number of links that carried a message. */
   readonly links: number;
 }
 
-/** A line of the table of searches: schedules a second. */
+/** A line of the search table, in schedules per second. */
 export interface SearchLine {
   readonly table: 'searches';
   readonly scenario: string;
   readonly oneWorker?: Spread;
   readonly twoWorkers?: Spread;
-  /** Two workers as a multiple of one. */
+  /** The speed of two workers relative to one. */
   readonly speedUp?: Spread;
   readonly skipped?: string;
 }
@@ -56,27 +59,27 @@ export interface SearchLine {
 export type Entry = Line | GrowthLine | SearchLine;
 
 export interface Scale {
-  /** How often each contestant has its turn. */
+  /** The number of measured rounds. */
   readonly rounds: number;
-  /** Work per turn: 1 in full, less in a quick run. */
+  /** The amount of work per round: 1 in a full run, less in a quick one. */
   readonly size: number;
 }
 
 export interface Row {
-  /** For `--only`. */
+  /** The name that `--only` takes. */
   readonly name: string;
   measure(scale: Scale): readonly Entry[] | Promise<readonly Entry[]>;
 }
 
-/** What a row's process has found out. */
+/** The results of one row's process. */
 export interface Measured {
   readonly row: string;
-  /** Largest resident set, MiB. */
+  /** The peak resident set size in MiB. */
   readonly peak: number;
   readonly entries: readonly Entry[];
 }
 
-/** Undefined when nothing is asked or nothing was measured. Judged by the median. */
+/** Whether the median meets the budget. Returns undefined if there is no budget or no measurement. */
 export function isMet({ figure, budget }: Line): boolean | undefined {
   if (figure === undefined || budget === undefined) return undefined;
   return budget.sense === 'at least' ? figure.median >= budget.limit : figure.median <= budget.limit;

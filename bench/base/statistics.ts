@@ -1,4 +1,4 @@
-/** What is said of repeated measurements: the median, and how far they spread. */
+/** Summarises repeated measurements by their median and range. */
 
 export interface Spread {
   readonly median: number;
@@ -6,7 +6,10 @@ export interface Spread {
   readonly max: number;
 }
 
-/** The middle value; of an even number the mean of the two in the middle. Throws RangeError for none. */
+/**
+ * Returns the median.
+ * @throws RangeError if there are no values.
+ */
 export function median(values: readonly number[]): number {
   if (values.length === 0) throw new RangeError('the median of no values');
   const sorted = values.toSorted((a, b) => a - b);
@@ -15,14 +18,17 @@ export function median(values: readonly number[]): number {
   return sorted.length % 2 === 1 ? upper : ((sorted[middle - 1] as number) + upper) / 2;
 }
 
-/** Throws RangeError for no values. */
+/**
+ * Returns the median and range.
+ * @throws RangeError if there are no values.
+ */
 export const spreadOf = (values: readonly number[]): Spread => ({
   median: median(values),
   min: Math.min(...values),
   max: Math.max(...values),
 });
 
-/** Combines two series round by round, so that what slowed a whole round down falls out of a ratio. */
+/** Combines two series round by round, so that a disturbance of a whole round cancels out of a ratio. */
 export function perRound(
   xs: readonly number[],
   ys: readonly number[],

@@ -1,4 +1,4 @@
-/** A member of a fleet as a process of its own. */
+/** Runs a member of a fleet as a child process. */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { inPackage } from '../../cli/host/package-paths.ts';
 
@@ -6,7 +6,7 @@ const BIN = inPackage('dist/cli/orrery.js');
 
 export class Member {
   readonly process: ChildProcess;
-  /** With which exit code it has ended; null: it was killed. */
+  /** The exit code, or null if the process was killed. */
   readonly ended: Promise<number | null>;
   out = '';
   err = '';
@@ -23,7 +23,7 @@ export class Member {
     this.ended = new Promise((done) => this.process.on('close', done));
   }
 
-  /** Waits until it has said so on stderr. Throws when it ends before. */
+  /** Waits until the process prints `text` on stderr. Throws if it exits first. */
   async says(text: string): Promise<void> {
     const said = new Promise<boolean>((done) => {
       const look = (): void => {

@@ -1,4 +1,4 @@
-/** A real Redis on a port of its own, which can be killed and started again. It keeps nothing. */
+/** A real Redis server on a free port, without persistence. It can be killed and restarted. */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { createServer, type AddressInfo } from 'node:net';
@@ -32,12 +32,12 @@ export class Redis {
     return this.server?.pid ?? 0;
   }
 
-  /** What members of a fleet on it have in their environment. */
+  /** The environment variables that connect a fleet member to this server. */
   get env(): Readonly<Record<string, string>> {
     return { ORRERY_FLEET_URL: `redis://127.0.0.1:${this.port}`, ORRERY_FLEET_PASSWORD: PASSWORD };
   }
 
-  /** What no output may hold. */
+  /** The strings that must not appear in any output. */
   get secrets(): readonly string[] {
     return [PASSWORD, encodeURIComponent(PASSWORD), '127.0.0.1', String(this.port)];
   }
@@ -59,7 +59,7 @@ export class Redis {
     });
   }
 
-  /** With all that it knew. */
+  /** Kills the server, which loses all its data. */
   async kill(): Promise<void> {
     const ended = this.server === undefined ? undefined : once(this.server, 'exit');
     this.server?.kill('SIGKILL');

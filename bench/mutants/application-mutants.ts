@@ -1,4 +1,4 @@
-/** Mistakes between the parts of an application: outbox and inbox, goods and money, webhooks, lists. */
+/** Mutants of application models: outbox and inbox, stock and payments, webhooks and pagination. */
 import type { Mutant } from './mutant.ts';
 
 const BILLED = {

@@ -1,4 +1,4 @@
-/** Mistakes in backups and restores. */
+/** Mutants of backups and restores. */
 import type { Mutant } from './mutant.ts';
 
 export const BACKUP_MUTANTS: readonly Mutant[] = [

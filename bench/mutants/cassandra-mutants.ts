@@ -1,4 +1,4 @@
-/** Mistakes in the Cassandra-style store. */
+/** Mutants of the Cassandra-style store. */
 import type { Mutant } from './mutant.ts';
 
 const REGISTER = { scenario: 'stale-one-quorum', property: 'linearizable register' } as const;

@@ -1,4 +1,4 @@
-/** Mistakes in the caches of a CDN. */
+/** Mutants of the caches of a CDN. */
 import type { Mutant } from './mutant.ts';
 
 export const CDN_MUTANTS: readonly Mutant[] = [

@@ -1,4 +1,4 @@
-/** Mistakes in atomic commitment: two phases, three phases, sagas. */
+/** Mutants of atomic commitment: two phases, three phases, sagas. */
 import type { Mutant } from './mutant.ts';
 
 const COORDINATOR = 'models/transactions/two-phase-coordinator.ts';

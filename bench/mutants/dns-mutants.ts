@@ -1,4 +1,4 @@
-/** Mistakes in name servers. */
+/** Mutants of name servers. */
 import type { Mutant } from './mutant.ts';
 
 export const DNS_MUTANTS: readonly Mutant[] = [

@@ -1,4 +1,4 @@
-/** Mistakes in the Dynamo-style store. */
+/** Mutants of the Dynamo-style store. */
 import type { Mutant } from './mutant.ts';
 
 const PUT = 'models/dynamo/coordinate-put.ts';

@@ -1,4 +1,4 @@
-/** Mistakes in storage engines: what is durable before what relies on it, and what recovery leaves out. */
+/** Mutants of storage engines, in the order of syncs and in recovery. */
 import type { Mutant } from './mutant.ts';
 
 const LSM = { scenario: 'early-answer-awaited', profile: 'crashes', property: 'linearizable register' } as const;

@@ -1,4 +1,4 @@
-/** Mistakes in the event store, and in the views that follow it. */
+/** Mutants of the event store, and in the views that follow it. */
 import type { Mutant } from './mutant.ts';
 
 const MISSED = {

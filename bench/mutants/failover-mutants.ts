@@ -1,4 +1,4 @@
-/** Mistakes in failover by an operator. */
+/** Mutants of failover by an operator. */
 import type { Mutant } from './mutant.ts';
 
 const OPERATOR = 'models/replication/failover-operator.ts';

@@ -1,18 +1,18 @@
-/** Searches for planted bugs, and the same searches of the sound designs. */
+/** Searches for mutants, and runs the same searches on the correct designs. */
 import type { Hunt, Hunted } from './hunt.ts';
 import { huntingProgram } from './bundle.ts';
 import type { Mutant } from './mutant.ts';
 import { WITHIN } from './mutants.ts';
 import { startHunt } from './start-hunt.ts';
 
-/** Where a mutant is searched for, with one search from each seed. */
+/** Returns the search settings of a mutant, with one search per seed. */
 const searched = ({ params = {}, profile }: Mutant, seeds: readonly string[]) => ({
   params,
   profile,
   seeds,
 });
 
-/** `minimiseRuns`: spent on making smaller what the first search finds. */
+/** Searches for a mutant. `minimiseRuns` is the budget for shrinking the first finding. */
 export async function huntMutant(
   mutant: Mutant,
   seeds: readonly string[],
@@ -23,7 +23,7 @@ export async function huntMutant(
   return startHunt(await huntingProgram(mutant.scenario, mutant), hunt);
 }
 
-/** The sound design under the first `most` schedules of the searches that the mutant was found with; whatever fails is found. */
+/** Runs the first `most` schedules of the same searches on the correct design, and reports any violation. */
 export async function huntSound(mutant: Mutant, seeds: readonly string[], most: number): Promise<readonly Hunted[]> {
   return startHunt(await huntingProgram(mutant.scenario), { ...searched(mutant, seeds), most, minimiseRuns: 0 });
 }

@@ -1,6 +1,6 @@
 /**
- * The program that hunts: bundled together with a scenario and the engine, one of whose files may have a mistake in it, and run in a
- * thread of its own. Nothing of it is shared with whoever started it.
+ * The search program. It is bundled with a scenario and a possibly mutated engine, and runs in its own thread, so it
+ * shares no code with its parent.
  */
 import { parentPort, workerData } from 'node:worker_threads';
 import { minimise, profileNamed, searchSchedules, SearchSpace, type Scenario } from '../../sim/index.ts';
@@ -8,27 +8,27 @@ import { minimise, profileNamed, searchSchedules, SearchSpace, type Scenario } f
 export interface Hunt {
   readonly params: Readonly<Record<string, unknown>>;
   readonly profile: string;
-  /** The check that must be violated; absent: any. */
+  /** The check that must be violated. If it is absent, any violation counts. */
   readonly property?: string;
-  /** One search from each. */
+  /** One search runs for each seed. */
   readonly seeds: readonly string[];
-  /** Schedules of one search at most. */
+  /** The maximum number of schedules per search. */
   readonly most: number;
-  /** Runs spent on making smaller what the first search finds; 0: it is left as it was drawn. */
+  /** The number of runs for shrinking the first finding. With 0 it is not shrunk. */
   readonly minimiseRuns: number;
 }
 
-/** What one search came to. */
+/** The result of one search. */
 export interface Hunted {
   readonly seed: string;
-  /** Schedules run, the last of them being the one that violates the property. */
+  /** The number of schedules up to and including the violating one. */
   readonly schedules: number;
-  /** The checks that it violates; undefined: nothing was found. */
+  /** The violated checks, or undefined if nothing was found. */
   readonly violated?: readonly string[];
-  /** Faults in its schedule, and after minimising. */
+  /** The number of faults before and after shrinking. */
   readonly drawn?: number;
   readonly left?: number;
-  /** Of the search alone. */
+  /** The duration of the search, without shrinking. */
   readonly seconds: number;
 }
 
@@ -49,7 +49,7 @@ function hunt(scenario: Scenario, { property, most, minimiseRuns, ...rest }: Hun
   return { seed, schedules: most, seconds: (performance.now() - began) / 1_000 };
 }
 
-/** Does what the thread was started for. */
+/** Runs the searches that the thread was started for. */
 export function hunting(scenario: Scenario): void {
   const order = workerData as Hunt;
   parentPort?.postMessage(

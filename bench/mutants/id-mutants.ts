@@ -1,4 +1,4 @@
-/** Mistakes in generators of ids. */
+/** Mutants of generators of ids. */
 import type { Mutant } from './mutant.ts';
 
 const GENERATOR = 'models/ids/snowflake-generator.ts';

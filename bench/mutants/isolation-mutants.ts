@@ -1,4 +1,4 @@
-/** Mistakes in the isolation of transactions: locks, dependencies, the log. */
+/** Mutants of the isolation of transactions: locks, dependencies, the log. */
 import type { Mutant } from './mutant.ts';
 
 const TABLE = 'models/isolation/transaction-table.ts';

@@ -1,4 +1,4 @@
-/** Mistakes around a lease with fencing tokens. */
+/** Mutants of a lease with fencing tokens. */
 import type { Mutant } from './mutant.ts';
 
 const SERVICE = 'models/lease/lease-service.ts';

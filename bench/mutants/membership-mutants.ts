@@ -1,4 +1,4 @@
-/** Mistakes in SWIM and in gossip membership. */
+/** Mutants of SWIM and in gossip membership. */
 import type { Mutant } from './mutant.ts';
 
 const NEWS = 'models/membership/swim-news.ts';

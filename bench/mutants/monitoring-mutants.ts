@@ -1,4 +1,4 @@
-/** Mistakes in what watches others. */
+/** Mutants of the monitoring models. */
 import type { Mutant } from './mutant.ts';
 
 const SILENCE = {

@@ -1,4 +1,4 @@
-/** Mistakes in multi-primary replication with conflict-free types. */
+/** Mutants of multi-primary replication with conflict-free types. */
 import type { Mutant } from './mutant.ts';
 
 const NODE = 'models/multi-primary/multi-primary.ts';

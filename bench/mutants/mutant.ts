@@ -1,27 +1,30 @@
-/** A planted bug: a sound design with one mistake in its source, of the kind that engineers make. */
+/** A mutant is a correct design with one realistic bug in its source. */
 import { ConfigError } from '../../sim/index.ts';
 
 export interface Mutant {
   readonly name: string;
-  /** What is wrong, in one sentence. */
+  /** A one-sentence description of the bug. */
   readonly bug: string;
-  /** The file with the mistake, from the root of the package. */
+  /** The file to change, relative to the package root. */
   readonly file: string;
-  /** What the sound design says: occurs exactly once in the file. */
+  /** The original text. It must occur exactly once in the file. */
   readonly find: string;
-  /** What the mutant says instead. */
+  /** The replacement text. */
   readonly replace: string;
-  /** The bundled scenario that is searched, its parameters where they are not the defaults, and the nemesis' profile. */
+  /** The bundled scenario to search, with its non-default parameters and the fault profile. */
   readonly scenario: string;
   readonly params?: Readonly<Record<string, unknown>>;
   readonly profile: string;
-  /** Of the search that finds it within the bound, where the usual one does not. */
+  /** A seed that finds the mutant within the limit, if the default seed does not. */
   readonly seed?: string;
   /** The check that must be violated. */
   readonly property: string;
 }
 
-/** The file's text with the mistake in it. Throws ConfigError unless the table fits the file. */
+/**
+ * Returns the file's text with the mutation applied.
+ * @throws ConfigError if the mutant does not match the file.
+ */
 export function mutated(source: string, { name, file, find, replace }: Mutant): string {
   const field = `mutant ${name}: find`;
   const parts = source.split(find);

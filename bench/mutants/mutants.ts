@@ -1,4 +1,4 @@
-/** All planted bugs. */
+/** All mutants. */
 import { APPLICATION_MUTANTS } from './application-mutants.ts';
 import { BACKUP_MUTANTS } from './backup-mutants.ts';
 import { CASSANDRA_MUTANTS } from './cassandra-mutants.ts';
@@ -62,5 +62,5 @@ export const MUTANTS: readonly Mutant[] = [
   ...MONITORING_MUTANTS,
 ];
 
-/** Schedules within which a search is to find any of them. */
+/** A search must find each mutant within this many schedules. */
 export const WITHIN = 1_000;

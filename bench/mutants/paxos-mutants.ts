@@ -1,4 +1,4 @@
-/** Mistakes in Multi-Paxos: in its acceptors and proposers. */
+/** Mutants of Multi-Paxos: in its acceptors and proposers. */
 import type { Mutant } from './mutant.ts';
 
 const ROOM = 'models/paxos';

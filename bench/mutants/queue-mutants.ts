@@ -1,4 +1,4 @@
-/** Mistakes in the work queue that syncs before it answers, and in its consumers. */
+/** Mutants of the work queue that syncs before it answers, and in its consumers. */
 import type { Mutant } from './mutant.ts';
 
 const QUEUE = 'models/queue/work-queue.ts';

@@ -1,4 +1,4 @@
-/** Mistakes in the register on quorums with write-back (ABD). */
+/** Mutants of the register on quorums with write-back (ABD). */
 import type { Mutant } from './mutant.ts';
 
 const STORE = 'models/replication/quorum-store.ts';

@@ -1,4 +1,4 @@
-/** Mistakes in live delivery. */
+/** Mutants of live delivery. */
 import type { Mutant } from './mutant.ts';
 
 export const REALTIME_MUTANTS: readonly Mutant[] = [

@@ -1,4 +1,4 @@
-/** Mistakes in what is released, and how. */
+/** Mutants of the rollout models. */
 import type { Mutant } from './mutant.ts';
 
 export const RELEASE_MUTANTS: readonly Mutant[] = [

@@ -1,11 +1,11 @@
-/** Mistakes in the primary-replica group: fenced failover (Raft), and failover by leases. */
+/** Mutants of the primary-replica group: fenced failover (Raft), and failover by leases. */
 import type { Mutant } from './mutant.ts';
 
 const FENCED = {
   scenario: 'split-brain-fenced',
   params: { nodes: 3, clients: 3, spread: 'regions', fsync: '10ms' },
 } as const;
-/** Many writes on slow disks: a crash finds several that are not synced. */
+/** With many writes on slow disks, a crash hits several unsynced writes. */
 const BUSY = { nodes: 3, clients: 12, fsync: '20ms' } as const;
 const ELECTION = 'models/replication/election.ts';
 const SHIPPING = 'models/replication/log-shipping.ts';

@@ -1,4 +1,4 @@
-/** Mistakes in what keeps a retry storm away. */
+/** Mutants of the retry budget. */
 import type { Mutant } from './mutant.ts';
 
 const STORM = {

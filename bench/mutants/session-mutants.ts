@@ -1,4 +1,4 @@
-/** Mistakes in sessions that carry their guarantees. */
+/** Mutants of sessions that carry their guarantees. */
 import type { Mutant } from './mutant.ts';
 
 const SERVER = 'models/session-guarantees/session-server.ts';

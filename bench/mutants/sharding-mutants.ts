@@ -1,4 +1,4 @@
-/** Mistakes in the sharded store whose servers look at epochs, and in the way that it moves and splits shards. */
+/** Mutants of the sharded store whose servers look at epochs, and in the way that it moves and splits shards. */
 import type { Mutant } from './mutant.ts';
 
 const SERVER = 'models/sharding/shard-server.ts';

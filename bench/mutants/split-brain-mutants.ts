@@ -1,4 +1,4 @@
-/** Mistakes in the group that survives splits by majority. */
+/** Mutants of the group that survives splits by majority. */
 import type { Mutant } from './mutant.ts';
 
 const CHANGE = 'models/split-brain/view-change.ts';

@@ -1,11 +1,11 @@
-/** Runs a hunting program in a thread. */
+/** Runs a bundled search program in a worker thread. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import type { Hunt, Hunted } from './hunt.ts';
 
-/** One result for each of the hunt's seeds. Rejects when the program throws. */
+/** Returns one result per seed. The promise is rejected if the program throws. */
 export async function startHunt(program: string, hunt: Hunt): Promise<readonly Hunted[]> {
   const folder = mkdtempSync(join(tmpdir(), 'orrery-mutant-'));
   try {

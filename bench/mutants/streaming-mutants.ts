@@ -1,4 +1,4 @@
-/** Mistakes in stream processing: between a checkpoint and the answers that belong to it. */
+/** Mutants of stream processing, between a checkpoint and its output. */
 import type { Mutant } from './mutant.ts';
 
 const ADDED_UP = {

@@ -1,4 +1,4 @@
-/** Mistakes in the time-series store. */
+/** Mutants of the time-series store. */
 import type { Mutant } from './mutant.ts';
 
 const LATE = {

@@ -1,4 +1,4 @@
-/** Mistakes in the ordered, reliable stream. */
+/** Mutants of the ordered, reliable stream. */
 import type { Mutant } from './mutant.ts';
 
 const HOST = 'models/transport/stream-host.ts';

@@ -1,4 +1,4 @@
-/** Asks one thing after the other, over a connection that is kept. */
+/** Sends requests one at a time over a keep-alive connection. */
 import http from 'node:http';
 
 export async function ask(host, port, requests) {

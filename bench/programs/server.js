@@ -1,4 +1,4 @@
-/** Answers at once. */
+/** Responds immediately. */
 import http from 'node:http';
 
 export const server = http.createServer((_request, response) => response.end('ok'));

@@ -1,6 +1,6 @@
 /**
- * A yardstick: the event loop one writes first. A binary heap of event objects ordered by (time, sequence number);
- * cancelling marks the object. Nothing is tuned, and nothing is left out that the order needs.
+ * A reference implementation: the textbook event loop. It uses a binary heap of event objects, ordered by time and
+ * sequence number, and cancels an event by marking it. It is not tuned.
  */
 export interface HeapEvent {
   at: number;
@@ -19,7 +19,7 @@ export class ObjectHeap {
   private readonly heap: HeapEvent[] = [];
   private lastSequence = 0;
 
-  /** Entries, cancelled ones included. */
+  /** The number of entries, including cancelled ones. */
   get length(): number {
     return this.heap.length;
   }
@@ -45,7 +45,7 @@ export class ObjectHeap {
     event.payload = undefined;
   }
 
-  /** The next event that was not cancelled; undefined at the end. */
+  /** Returns the next event that was not cancelled, or undefined if there is none. */
   pop(): HeapEvent | undefined {
     for (;;) {
       const first = this.removeFirst();
@@ -56,7 +56,7 @@ export class ObjectHeap {
     }
   }
 
-  /** The bare loop: pops and handles `events` events, or all there are. Returns how many. */
+  /** Handles up to `events` events, and returns how many it handled. */
   run(handle: (event: HeapEvent) => void, events: number): number {
     for (let n = 0; n < events; n++) {
       const event = this.pop();

@@ -1,18 +1,18 @@
 /**
- * A yardstick: a good bare event loop. A 4-ary heap over typed arrays ordered by (time, sequence number), events in slots
- * with a free list, cancelling by generation with the entry left behind. It has what a loop needs and nothing else: no
- * limits, no checks, no causes.
+ * A reference implementation: an optimised bare event loop. It uses a 4-ary heap over typed arrays, ordered by time and
+ * sequence number, with a free list of slots and lazy cancellation by generation. It has no limits, checks or causality
+ * tracking.
  */
 const SLOTS = 2 ** 24;
 
 export class TypedHeap {
-  /** The popped event. */
+  /** The fields of the most recently popped event. */
   now = 0;
   kind = 0;
   node = 0;
   a = 0;
   payload: unknown = undefined;
-  /** Entries, cancelled ones included. */
+  /** The number of entries, including cancelled ones. */
   length = 0;
   private times: Float64Array;
   private sequences: Float64Array;
@@ -27,7 +27,7 @@ export class TypedHeap {
   private freeCount = 0;
   private lastSequence = 0;
 
-  /** `capacity` is fixed: entries, cancelled ones included, at once. */
+  /** `capacity` is the fixed maximum number of entries, including cancelled ones. */
   constructor(capacity: number) {
     this.times = new Float64Array(capacity);
     this.sequences = new Float64Array(capacity);
@@ -61,7 +61,7 @@ export class TypedHeap {
     this.payloads[slot] = undefined;
   }
 
-  /** Fills the fields with the next event that was not cancelled; false at the end. */
+  /** Loads the next event that was not cancelled into the fields. Returns false if there is none. */
   pop(): boolean {
     while (this.length > 0) {
       const slot = this.entries[0] as number;
@@ -84,7 +84,7 @@ export class TypedHeap {
     return false;
   }
 
-  /** The bare loop: pops and handles `events` events, or all there are. Returns how many. */
+  /** Handles up to `events` events, and returns how many it handled. */
   run(handle: (heap: TypedHeap) => void, events: number): number {
     for (let n = 0; n < events; n++) {
       if (!this.pop()) return n;

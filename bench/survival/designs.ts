@@ -1,4 +1,4 @@
-/** The sound designs, with what they claim and the code that they are. */
+/** Lists the correct designs, with their claimed profiles and a hash of their code. */
 import { createHash } from 'node:crypto';
 import { nemesisOf, readParams, searchSchedules, type NemesisProfile, type Scenario } from '../../sim/index.ts';
 import { scenarios } from '../../scenarios/index.ts';
@@ -9,13 +9,13 @@ import { SEED, type Task } from './ledger.ts';
 export interface SoundDesign {
   readonly name: string;
   readonly scenario: Scenario;
-  /** Those that its claims cover. */
+  /** The profiles that the design claims to tolerate. */
   readonly profiles: readonly NemesisProfile[];
 }
 
 /**
- * Parameters for designs whose default load makes a schedule several times as dear as most: fewer operations meet the same faults.
- * `orrery search` has the default load.
+ * Lower loads for designs whose schedules are unusually expensive. They get the same faults with fewer operations.
+ * `orrery search` uses the default load.
  */
 const LIGHTER: Readonly<Record<string, Readonly<Record<string, number>>>> = {
   'copied-deletion-undone': { rate: 50 },
@@ -34,8 +34,8 @@ export const soundDesigns = (): readonly SoundDesign[] =>
     .map((scenario) => ({ name: scenario.name, scenario, profiles: nemesisOf(scenario).profiles }));
 
 /**
- * A digest of a bundled scenario's file with all of the simulator and the models that it uses. Comments and layout are not in it, nor where
- * files are and in which order they are loaded, nor what the file does not use.
+ * Returns a hash of a bundled scenario and all the code that it uses. Comments, formatting, file locations, load order
+ * and unused code do not affect it.
  */
 export async function codeOf(name: string): Promise<string> {
   const contents = `export { default } from ${JSON.stringify(scenarioFile(name))}; export { searchSchedules } from './sim/index.ts';`;
@@ -51,10 +51,10 @@ export async function codeOf(name: string): Promise<string> {
   return hash.digest('hex').slice(0, 16);
 }
 
-/** What a bundle says before each file's code. */
+/** Matches the comment that the bundler writes before each file. */
 const FILE_NAME = /^\/\/ .*\n/m;
 
-/** One for each profile of each design, cheap ones first: most are known soon. */
+/** Returns one task per design and profile, cheapest first. */
 export async function tasksOf(designs: readonly SoundDesign[], schedules: number): Promise<readonly Task[]> {
   const tasks: Task[] = [];
   for (const { name, scenario, profiles } of designs) {

@@ -1,10 +1,13 @@
-/** Runs a sound design under the schedules of one search, in a thread of its own. */
+/** Runs one search of a correct design in a worker thread. */
 import { createHash } from 'node:crypto';
 import { nemesisOf, searchSchedules, type SearchOutcome } from '../../sim/index.ts';
 import { scenarios } from '../../scenarios/index.ts';
 import { SAMPLE, SEED, type Endured, type Task } from './ledger.ts';
 
-/** A schedule in which a check had nothing to judge has not held, and another takes its place. More than this share of them are failures. */
+/**
+ * A schedule in which a check had nothing to evaluate is replaced by another. Above this fraction, such schedules count
+ * as failures.
+ */
 const MOST_UNJUDGED = 0.01;
 
 export default function endure(task: Task): Endured {
@@ -37,7 +40,7 @@ export default function endure(task: Task): Endured {
   };
 }
 
-/** What `endure` would give as `sample`. */
+/** Returns the `sample` that `endure` would record. */
 export const sampleOf = (task: Task): string => digestOf([...outcomesOf(task, Math.min(SAMPLE, task.schedules))]);
 
 function outcomesOf({ scenario: name, params = {}, profile: named }: Task, count: number): Iterable<SearchOutcome> {

@@ -1,36 +1,37 @@
 /**
- * What is known of how the sound designs fare under random schedules: a file of the repository, bench/survival.json. It takes hours to
- * fill, so each entry names the code that it is of, and counts for as long as that code stays as it is. An entry may be taken over
- * to code that is meant to behave the same, such as a faster engine's, if the first schedules still run to the same digests.
+ * The survival ledger, bench/survival.json, records how the correct designs fare under random schedules.
+ *
+ * It takes hours to fill, so each entry has a hash of its code and stays valid until that code changes. An entry can be
+ * carried over to code with the same behaviour if its first schedules still have the same digests.
  */
 import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 
 export interface Endured {
-  /** Digest of the design with the simulator, as one program. */
+  /** A hash of the design bundled with the simulator. */
   readonly code: string;
-  /** What differs from the design's own parameters; absent for none. */
+  /** The non-default parameters, if any. */
   readonly params?: Params;
-  /** Schedules of the search, from the first on. */
+  /** The number of schedules, counted from the first. */
   readonly schedules: number;
   readonly held: number;
-  /** Schedules beside these, in which a check had nothing to judge; absent for none. */
+  /** The number of additional schedules in which a check had nothing to evaluate, if any. */
   readonly unjudged?: number;
-  /** The numbers of those that did not hold, with what they violated or how they ended. */
+  /** The index of each failed schedule, with its violations or its error. */
   readonly failures: readonly { readonly index: number; readonly found: readonly string[] }[];
   readonly events: number;
-  /** Digest of the digests and outcomes of the first `SAMPLE` runs. */
+  /** A hash of the digests and outcomes of the first `SAMPLE` runs. */
   readonly sample?: string;
 }
 
 type Params = Readonly<Record<string, number>>;
 
-/** Schedules that have to run to the same digests before an entry is taken over to other code. */
+/** This many schedules must have the same digests before an entry is carried over to new code. */
 export const SAMPLE = 20;
 
-/** By design and profile. */
+/** The entries, by design and profile. */
 export type Ledger = Readonly<Record<string, Readonly<Record<string, Endured>>>>;
 
-/** The seed of every search in the ledger: the validation of sound designs runs the first of the same schedules. */
+/** The seed of every search in the ledger. The validation suite runs the first schedules of the same searches. */
 export const SEED = 'survive';
 
 export interface Task {
@@ -39,11 +40,11 @@ export interface Task {
   readonly profile: string;
   readonly code: string;
   readonly schedules: number;
-  /** Of one schedule of each profile: designs with few of them are cheap. */
+  /** The total events of one schedule per profile, as an estimate of the design's cost. */
   readonly events: number;
 }
 
-/** Whether an entry says all that a task asks for. */
+/** Whether the ledger already covers a task. */
 export const isDone = (ledger: Ledger, task: Omit<Task, 'events'>): boolean => {
   const entry = ledger[task.scenario]?.[task.profile];
   return (
@@ -54,7 +55,7 @@ export const isDone = (ledger: Ledger, task: Omit<Task, 'events'>): boolean => {
   );
 };
 
-/** The entry as one of `code`, under which the first runs have the digest `sample`; undefined when it says nothing about that code. */
+/** Returns the entry for the new `code` if its sample matches `sample`, and otherwise undefined. */
 export function takenOver(entry: Endured, code: string, sample: string): Endured | undefined {
   if (entry.code !== code && entry.sample !== sample) return undefined;
   return { ...entry, code, sample };
@@ -64,7 +65,7 @@ export function readLedger(path: string): Ledger {
   return existsSync(path) ? (JSON.parse(readFileSync(path, 'utf8')) as Ledger) : {};
 }
 
-/** With one more entry; designs and profiles in the order of their names. */
+/** Returns the ledger with one more entry, sorted by design and profile. */
 export function withEntry(
   ledger: Ledger,
   { scenario, profile }: Pick<Task, 'scenario' | 'profile'>,
@@ -75,7 +76,7 @@ export function withEntry(
   return byName({ ...ledger, [scenario]: byName({ ...ledger[scenario], [profile]: entry }) });
 }
 
-/** Whole or not at all. */
+/** Writes the ledger atomically. */
 export function writeLedger(path: string, ledger: Ledger): void {
   writeFileSync(`${path}.new`, `${JSON.stringify(ledger, null, 2)}\n`);
   renameSync(`${path}.new`, path);

@@ -1,4 +1,7 @@
-/** The bare loop with nothing in it: pops an event and pushes one an exponential time later ("hold"). Counted: events. */
+/**
+ * An empty event loop (the hold model): it pops an event and pushes one an exponential time later. The unit is an
+ * event.
+ */
 import type { Contestant } from '../base/contest.ts';
 import { ObjectHeap } from '../reference/object-heap.ts';
 import { TypedHeap } from '../reference/typed-heap.ts';
@@ -7,7 +10,7 @@ import { looped } from './drive.ts';
 
 const MEAN = 1_000;
 
-/** For rows whose work no bare loop can do: an event of theirs beside an event that does nothing. */
+/** The reference for rows whose work a bare loop cannot do. It compares their events with empty ones. */
 export function bareLoop(pending: number, events: number): Contestant {
   const heap = new TypedHeap(pending + 1);
   const draws = new Draws();
@@ -19,7 +22,7 @@ export function bareLoop(pending: number, events: number): Contestant {
   );
 }
 
-/** The same over objects. */
+/** The same loop on the object heap. */
 export function bareObjectLoop(pending: number, events: number): Contestant {
   const heap = new ObjectHeap();
   const draws = new Draws();

@@ -23,7 +23,7 @@ const boot = (nodes: number, milliseconds: number, mebibytes?: number): Row => (
   name: `boot-${nodes}`,
   measure({ rounds }) {
     const work = `${nodes.toLocaleString('en')} nodes built and started`;
-    // Before the contest, which has several worlds in memory at a time.
+    // Measure memory before the contest, which keeps several worlds alive.
     const kept = bootWorld(nodes);
     const memory = peakMemory();
     const [times = []] = contest(rounds, [{ run: () => bootWorld(kept.nodes.length).nodes.length / nodes }]);

@@ -1,4 +1,4 @@
-/** What the digest, which is always on, takes of a run: the ring with it and without. */
+/** Measures the cost of the digest, by running the ring with and without it. */
 import { Digest, type World } from '../../sim/index.ts';
 import { contest } from '../base/contest.ts';
 import type { Row } from '../base/row.ts';
@@ -16,7 +16,7 @@ class NoDigest extends Digest {
 }
 
 function withoutDigest(world: World): World {
-  // Nobody but this benchmark may have a run without a digest, so there is no option for it.
+  // Only this benchmark may run without a digest, so there is no option for it.
   (world as { digest: Digest }).digest = new NoDigest();
   return world;
 }

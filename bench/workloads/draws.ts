@@ -1,4 +1,4 @@
-/** Random numbers for the reference loops: as cheap as they come, and the same in every run. */
+/** Cheap, repeatable random numbers for the reference loops. */
 
 export class Draws {
   private state: number;
@@ -17,7 +17,7 @@ export class Draws {
     return Math.floor(this.next() * n);
   }
 
-  /** Exponential, in whole microseconds. */
+  /** Returns an exponentially distributed integer number of microseconds. */
   exponential(mean: number): number {
     return Math.round(-Math.log(this.next()) * mean);
   }

@@ -1,6 +1,7 @@
 /**
- * Calls from a flow three generators deep, as layered services write them: 100 callers in a closed loop, a server that
- * answers at once, exponential latency. The bare loop has the two messages of each call. Counted: calls.
+ * Measures calls from a flow that is three generators deep, as in a layered service. There are 100 closed-loop callers,
+ * a server that responds immediately, and exponential latency. The bare loop handles the two messages of each call. The
+ * unit is a call.
  */
 import { defineActor, exponential, World, type Context, type Flow, type NodeRef } from '../../sim/index.ts';
 import type { Contestant } from '../base/contest.ts';

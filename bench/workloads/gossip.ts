@@ -1,7 +1,7 @@
 /**
- * Push-pull gossip (Demers et al., "Epidemic algorithms for replicated database maintenance", 1987): once a second each node
- * picks a node at random, sends what it knows and gets what that one knows. 10,000 nodes for 60 virtual seconds use a new link
- * for nearly every message; 100 nodes soon know all of theirs.
+ * Measures push-pull gossip (Demers et al., "Epidemic algorithms for replicated database maintenance", 1987). Once per
+ * second each node exchanges its state with a random node. With 10,000 nodes almost every message of the 60 virtual
+ * seconds uses a new link; 100 nodes soon reuse theirs.
  */
 import { defineActor, World, type NodeRef } from '../../sim/index.ts';
 import { contest, type Contestant } from '../base/contest.ts';
@@ -63,7 +63,7 @@ function gossipWorld(nodes: number): World {
   return world;
 }
 
-/** As many events at each turn, whatever the number of nodes. */
+/** Each round has the same number of events for any number of nodes. */
 const gossiping = (nodes: number, most: number, seconds: number): Contestant =>
   driven(gossipWorld(nodes), ((most * seconds) / nodes) * PERIOD);
 

@@ -1,6 +1,7 @@
 /**
- * Five nodes that elect a primary by quorum (fenced failover, as in scenarios/worlds/replicated-group.ts and with its checks) and four
- * clients that do about 20 operations a second together: 10 virtual seconds a run, as a search runs it, from world to verdicts.
+ * Measures complete runs of 10 virtual seconds, from building the world to the verdicts. Five nodes elect a primary by
+ * quorum (fenced failover, with the checks of scenarios/worlds/replicated-group.ts), and four clients send about 20
+ * operations per second in total.
  */
 import { defineScenario, exponential, holds, ms, s, sometimes, type NodeRef, type Scenario } from '../../sim/index.ts';
 import { kvClient, primaryReplica, primaryStore, type ReplicaProtocol } from '../../models/index.ts';
@@ -34,7 +35,7 @@ export const groupScenario = defineScenario({
   expect: holds(),
 });
 
-/** The same without its checks. */
+/** The same scenario without checks. */
 const unchecked: Scenario = {
   ...groupScenario,
   checks: () => [sometimes('anything', (view) => view.operations.length > 0, { roles: ['client'] })],

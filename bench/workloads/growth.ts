@@ -1,8 +1,10 @@
 /**
- * Growth: the same load on 100, 1,000, 10,000 and 100,000 actors, as many events each. What an event costs, what an actor needs, how
- * many links were used. In the ring each actor knows one other; in the exchange each asks a random other one once a second and gets
- * an answer (anti-entropy), so that nearly every message of a large world needs a new link. Something quadratic would show at once:
- * ten times the actors would have a hundred times the links or the memory.
+ * Measures scaling with 100, 1,000, 10,000 and 100,000 actors and the same number of events: time per event, memory per
+ * actor, and links used.
+ *
+ * In the ring, each actor knows one other. In the exchange, each calls a random other actor once per second
+ * (anti-entropy), so almost every message of a large world needs a new link. Quadratic growth would show as a hundred
+ * times the links or memory for ten times the actors.
  */
 import { CallError, defineActor, exponential, World, type Context, type Flow, type NodeRef } from '../../sim/index.ts';
 import { contest } from '../base/contest.ts';
@@ -67,12 +69,12 @@ function exchangeWorld(actors: number): World {
 interface Load {
   readonly name: string;
   readonly world: (actors: number) => World;
-  /** Virtual time of `events` events. */
+  /** Returns the virtual time that `events` events take. */
   readonly time: (actors: number, events: number) => number;
 }
 
 const RING: Load = { name: 'ring', world: ringWorld, time: ringTime };
-/** Three events in each round of an actor: the timer, the request, the answer. */
+/** Each round of an actor has three events: the timer, the request and the response. */
 const EXCHANGE: Load = {
   name: 'exchange',
   world: exchangeWorld,
@@ -81,10 +83,10 @@ const EXCHANGE: Load = {
 
 type Needs = Pick<GrowthLine, 'booted' | 'after' | 'events' | 'links'>;
 
-/** A small world is measured in several copies, so many actors in all, so that what else comes and goes in the heap does not show. */
+/** A small world is measured in several copies with this many actors in total, so that heap noise is negligible. */
 const ENOUGH = 1_000;
 
-/** By itself, before the contest: all worlds are in memory there. */
+/** Measures memory before the contest, which keeps all worlds alive. */
 function needsOf({ world: build, time }: Load, actors: number, events: number): Needs {
   const started = (): World => {
     const world = build(actors);
@@ -102,7 +104,7 @@ function needsOf({ world: build, time }: Load, actors: number, events: number): 
 
 function linesOf(load: Load, { rounds, size }: Scale): readonly GrowthLine[] {
   const events = EVENTS * size;
-  needsOf(load, 100, events); // what is compiled and made once is not the first world's
+  needsOf(load, 100, events); // warm up, so that one-time allocations are not attributed to the first world
   const needs = ACTORS.map((actors) => needsOf(load, actors, events));
   const contestants = ACTORS.map((actors) => driven(load.world(actors), load.time(actors, events)));
   const times = contest(rounds, contestants);

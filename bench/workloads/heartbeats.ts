@@ -1,6 +1,6 @@
 /**
- * Failure detection: 1,000 or 10,000 nodes send a heartbeat to five others each second, and each heartbeat cancels a timeout and
- * arms it again, so that of the timeouts none is ever due. Counted: timers and deliveries.
+ * Measures failure detection. Each of 1,000 or 10,000 nodes sends a heartbeat to five others every second. Each
+ * heartbeat resets a timeout, so no timeout ever fires. The units are timers and deliveries.
  */
 import { defineActor, exponential, World, type NodeRef } from '../../sim/index.ts';
 import type { Contestant } from '../base/contest.ts';
@@ -14,7 +14,7 @@ const EVENTS = 300_000;
 const PERIOD = 1_000_000;
 const TIMEOUT = 5_000_000;
 const MEAN_LATENCY = 1_000;
-/** Entries in the reference's heap: it leaves those of cancelled timeouts behind until they are due. */
+/** The capacity of the reference heap, which keeps cancelled timeouts until they are due. */
 const ENTRIES = 600_000;
 
 interface Detector {
@@ -31,7 +31,7 @@ function heartbeatWorld(nodes: number): World {
   const actor = defineActor<{ suspected: number }, Detector>({
     role: 'detector',
     init: () => ({ suspected: 0 }),
-    // Each at a phase of its own.
+    // Each node has its own phase.
     start: (_state, ctx) => ctx.setTimer('beat', ctx.self.index * (PERIOD / nodes)),
     on: {
       beat(_state, { watch }, ctx) {

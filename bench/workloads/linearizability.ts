@@ -1,4 +1,7 @@
-/** The register checker on real logs whose values repeat (a search), and on a long history whose values are unique. */
+/**
+ * Measures the register checker on real logs with repeated values, which need a search, and on a long history with
+ * unique values.
+ */
 import type { Operation } from '../../sim/index.ts';
 import { checkRegister } from '../../sim/check/linearizability/linearizable-register.ts';
 import { contest } from '../base/contest.ts';

@@ -1,4 +1,4 @@
-/** A long run without a trace keeps nothing of what has happened: a million deliveries, and what the process needed. */
+/** Measures the memory of a million deliveries. A run without a trace must not retain past events. */
 import { peakMemory } from '../base/memory.ts';
 import type { Row } from '../base/row.ts';
 import { spreadOf } from '../base/statistics.ts';

@@ -1,7 +1,7 @@
 /**
- * M/M/1 at ρ = 0.8 through the public client and server models, with everything that they bring: a call with its deadline
- * over two links, the CPU's queue, counters, time series, the latency histogram. The bare loop has an arrival and a departure
- * for each job and sums up the times. Counted: jobs.
+ * Measures M/M/1 at ρ = 0.8 through the public client and server models, including a call with a timeout over two
+ * links, the CPU queue and all metrics. The bare loop has one arrival and one departure per job, and sums the times.
+ * The unit is a job.
  */
 import { constant, exponential, World } from '../../sim/index.ts';
 import { client } from '../../models/client/client.ts';

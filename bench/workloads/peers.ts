@@ -1,6 +1,6 @@
 /**
- * The same work in other simulators, where they are installed: SimPy (Python) and ns-3 (C++). Each turn starts the peer's program
- * from bench/peers, which times itself from its first event on, so that neither the start of Python nor the building counts.
+ * Runs the same workloads in SimPy (Python) and ns-3 (C++), if they are installed. Each program in bench/peers times
+ * itself from its first event, so start-up and compilation do not count.
  */
 import type { Contestant, Timed } from '../base/contest.ts';
 import { contest } from '../base/contest.ts';
@@ -14,7 +14,7 @@ interface Contender {
   readonly name: string;
   readonly work: string;
   readonly find: () => Peer;
-  /** What the peer is told to do, as many as the engine does: timers or jobs. */
+  /** The number of timers or jobs, which is the same as for the engine. */
   readonly units: number;
   readonly engine: (scale: Scale) => Contestant;
 }

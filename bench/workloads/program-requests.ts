@@ -1,6 +1,7 @@
 /**
- * Processor time of HTTP requests, simulated and over the loopback interface, in turns: the same server and the same client. Started by
- * workloads/programs.ts with the flags that programs need: `rounds` and `requests` are its arguments. Prints ns a request, by round.
+ * Measures the CPU time of HTTP requests between the same client and server, alternately simulated and over loopback.
+ * workloads/programs.ts starts it with the Node flags that programs need, and the arguments `rounds` and `requests`. It
+ * prints the nanoseconds per request for each round.
  */
 import type { Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -35,7 +36,7 @@ const scenario = defineScenario({
   expect: holds(),
 });
 
-/** ns a request. */
+/** Returns the nanoseconds per request. */
 async function costOf(work: () => Promise<unknown>): Promise<number> {
   const before = process.cpuUsage();
   await work();

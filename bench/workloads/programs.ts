@@ -1,6 +1,7 @@
 /**
- * HTTP requests between two programs on simulated machines, beside the same ones over the loopback interface: processor time. Each run
- * evaluates Node's library anew, and V8 compiles it again until the code fits every copy: the first runs of a process pay for that, those of a search do not.
+ * Compares the CPU time of HTTP requests between two simulated machines with the same requests over loopback. Each run
+ * evaluates Node's library again, and V8 recompiles it until the code fits every copy. Only the first runs of a process
+ * pay for that.
  */
 import { execFileSync } from 'node:child_process';
 import { inPackage } from '../../cli/host/package-paths.ts';
@@ -10,7 +11,7 @@ import type { Line, Row } from '../base/row.ts';
 import { perRound, spreadOf } from '../base/statistics.ts';
 
 const REQUESTS = 1_000;
-/** After so many rounds the real requests have stopped getting cheaper, and after so many the simulated ones. */
+/** The warm-up rounds after which real and simulated requests stop getting faster. */
 const REAL_WARM_UP = 2;
 const WARM_UP = 20;
 

@@ -1,6 +1,7 @@
 /**
- * What recording adds to an event: rows of the trace, patches of the state, sealed payloads. Three loads with it and without: the ring,
- * M/M/1 through the public models, and the group of five, the latter two as `run` does it, with the trace turned into data at the end.
+ * Measures the overhead of recording per event: trace rows, state patches and frozen payloads. It runs the ring, M/M/1
+ * and the five-node group with and without recording. The last two use `run`, which includes converting the trace to
+ * data.
  */
 import { constant, defineScenario, exponential, holds, s, sometimes, us, type Scenario } from '../../sim/index.ts';
 import { client } from '../../models/client/client.ts';
@@ -18,10 +19,10 @@ import { ringTime, ringWorld } from './ring.ts';
 import { versus } from './versus.ts';
 
 const NODES = 100;
-/** Two rows each: well below what a trace keeps by default. */
+/** Each event adds two rows, which stays well below the default trace limit. */
 const EVENTS = 20_000;
 
-/** A new world each turn, since a trace fills up. */
+/** Each round uses a new world, because a trace fills up. */
 const recordedRing = (events: number, trace: () => Trace | undefined): Contestant => ({
   run: () => advance(ringWorld(NODES, { seed: 'ring', trace: trace() }), Math.round(ringTime(NODES, events))),
 });
@@ -34,7 +35,7 @@ const recordedRun = (scenario: Scenario, runs: number, record: boolean): Contest
   },
 });
 
-/** The station of the row mm1, with 800 jobs a second for 5 s and its operations recorded as a scenario's are. */
+/** The M/M/1 queue as a scenario that records its operations, with 800 jobs per second for 5 s. */
 const stationScenario = defineScenario({
   name: 'bench-station',
   question: 'What does recording add to a queueing station?',

@@ -1,4 +1,4 @@
-/** The two reference loops beside each other: what a textbook's heap of objects takes, against the typed heap that all rows are measured by. */
+/** Compares the two reference loops: the textbook object heap and the typed heap that all other rows use. */
 import { versus } from './versus.ts';
 import { bareLoop, bareObjectLoop } from './bare.ts';
 

@@ -1,4 +1,4 @@
-/** Histories of one register for the checkers: third-party logs, and clients that are busy all the time. */
+/** Provides register histories for the checkers: third-party logs, and generated histories of busy clients. */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { NEVER, type Operation } from '../../sim/index.ts';
@@ -36,7 +36,10 @@ const invocation = (id: number, client: string, f: string, input: unknown, at: n
   completedAt: NEVER,
 });
 
-/** A register that works: half of the operations write, each a value of its own; all clients are busy all the time. */
+/**
+ * Generates a linearizable history. Half of the operations write a unique value, and every client always has an
+ * operation in progress.
+ */
 export function busyHistory(count: number, clients: number): Operation[] {
   const draws = new Draws();
   const operations: Operation[] = [];

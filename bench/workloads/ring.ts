@@ -1,6 +1,6 @@
 /**
- * A ring of actors in which each passes on what it gets, one message per actor on its way at any time, over links with
- * exponential latency. The bare loop has the same messages and latencies, and no nodes, links, causes or digest.
+ * Measures a ring of actors that forward each message, with one message per actor in flight and exponential latency.
+ * The bare loop has the same messages and latencies, but no nodes, links, causality or digest.
  */
 import { defineActor, exponential, World, type NodeRef } from '../../sim/index.ts';
 import type { Contestant } from '../base/contest.ts';
@@ -54,7 +54,7 @@ function ringLoop(nodes: number, events: number): Contestant {
   );
 }
 
-/** How long a ring takes for its share of events. */
+/** Returns the virtual time that a ring needs for `events` events. */
 export const ringTime = (nodes: number, events: number): number => Math.max(1, (events / nodes) * MEAN_LATENCY);
 
 const ring = (nodes: number, atLeast?: number) =>

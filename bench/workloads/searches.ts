@@ -1,4 +1,7 @@
-/** Schedules a second of each bundled scenario through the pool of `orrery search`: one with one worker and one with two, in turns. */
+/**
+ * Measures the schedules per second of each bundled scenario in the pool of `orrery search`, alternating between one
+ * and two workers.
+ */
 import { SearchPool } from '../../cli/search/search-pool.ts';
 import type { SearchSetting } from '../../cli/search/search-task.ts';
 import { scenarios } from '../../scenarios/index.ts';
@@ -6,12 +9,15 @@ import { nemesisOf, readParams, type Scenario } from '../../sim/index.ts';
 import type { Row, Scale, SearchLine } from '../base/row.ts';
 import { perRound, spreadOf } from '../base/statistics.ts';
 
-/** Host time of all turns of all scenarios together, and the longest of a turn, ms: the row takes no longer as scenarios are added. */
+/**
+ * The total host time of all rounds and the maximum per round, in milliseconds. The row takes no longer when scenarios
+ * are added.
+ */
 const ALL_TURNS_MS = 80_000;
 const LONGEST_TURN_MS = 300;
-/** The first turn of each pool, in which its workers load and compile, does not count. */
+/** The first round of each pool is not measured, because its workers load and compile in it. */
 const WARM_UP_MS = 600;
-/** Batches are of about so much time, as far as is known: large enough for little talk. */
+/** The target duration of a batch. It is long enough to keep messaging negligible. */
 const BATCH_MS = 50;
 const BATCH_MOST = 64;
 
@@ -26,14 +32,17 @@ class SearchTurns {
     this.workers = workers;
   }
 
-  /** Runs schedules from `first` on for so long, two batches for each worker at any time, as the command does; how many a second. */
+  /**
+   * Runs schedules from `first` for the given time, with two batches per worker in flight as in the command. Returns
+   * the schedules per second.
+   */
   async rate(first: number, milliseconds: number): Promise<number> {
     const from = performance.now();
     let next = first;
     let done = 0;
     const worker = async (): Promise<void> => {
       while (done === 0 || performance.now() - from < milliseconds) {
-        // A worker that was too late to begin even one schedule has another go: a rate of 0 would say nothing.
+        // If no schedule started in time, try again, because a rate of 0 would be meaningless.
         if (done === 0) Atomics.store(this.stop, 0, 0);
         const indices = Array.from({ length: this.size }, () => next++);
         const { outcomes, took } = await this.pool.schedules(indices);
@@ -42,7 +51,7 @@ class SearchTurns {
           this.size = Math.max(1, Math.min(BATCH_MOST, Math.round((BATCH_MS * outcomes.length) / took)));
       }
     };
-    // Workers ask before each schedule: what has not begun by then does not.
+    // Workers check this flag before each schedule.
     const timer = setTimeout(() => Atomics.store(this.stop, 0, 1), milliseconds);
     await Promise.all(Array.from({ length: 2 * this.workers }, worker));
     clearTimeout(timer);
@@ -79,7 +88,7 @@ async function searchLine(scenario: Scenario, { rounds, size }: Scale, turnMs: n
   return { table, scenario: scenario.name, oneWorker: spreadOf(one), twoWorkers: spreadOf(two), speedUp };
 }
 
-/** In a quick run so many scenarios stand for all: the workers of each have everything to load and to compile anew. */
+/** A quick run samples this many scenarios, because each needs new workers. */
 const QUICK_SCENARIOS = 8;
 
 export const searches: Row = {

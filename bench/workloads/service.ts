@@ -1,7 +1,8 @@
 /**
- * A service in three tiers: clients send 10,000 requests a second to a balancer in front of 20 servers (1 ms of work each, so that
- * they are busy half of the time); each request then reads a key through a cache in front of a database. 10,000 keys, Zipf 0.9, a
- * fifth of them cached: two of three reads are hits. Public models only. Counted: events, about nine a request.
+ * Measures a three-tier service built from public models. Clients send 10,000 requests per second to a load balancer in
+ * front of 20 servers, which need 1 ms each and are 50 % utilised. Each request reads one of 10,000 keys (Zipf 0.9)
+ * through a cache that holds a fifth of them, with a hit rate of two thirds. The unit is an event, and a request has
+ * about nine.
  */
 import { exponential, us, World } from '../../sim/index.ts';
 import { cache, type CacheProtocol } from '../../models/cache/cache.ts';

@@ -1,4 +1,4 @@
-/** What a run takes before its first event and after its last: a short run must not pay for a long one. */
+/** Measures the fixed cost of a run, before its first event and after its last. */
 import { World } from '../../sim/index.ts';
 import { run } from '../../sim/run/run.ts';
 import { scenarios } from '../../scenarios/index.ts';

@@ -1,4 +1,4 @@
-/** How long the command line takes to answer, as a multiple of a Node process that does nothing. */
+/** Measures the start-up time of the command line, relative to an empty Node process. */
 import { execFileSync } from 'node:child_process';
 import { inPackage } from '../../cli/host/package-paths.ts';
 import { contest, type Contestant } from '../base/contest.ts';

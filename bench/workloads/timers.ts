@@ -1,4 +1,4 @@
-/** 10,000 nodes, each with a periodic timer of its own period: the engine's named timers against the bare loop. */
+/** Compares the engine's named timers with the bare loop, for 10,000 nodes with different periods. */
 import { defineActor, World } from '../../sim/index.ts';
 import { TypedHeap } from '../reference/typed-heap.ts';
 import { driven, looped } from './drive.ts';
@@ -8,7 +8,7 @@ const NODES = 10_000;
 const EVENTS = 400_000;
 const MEAN_PERIOD = 1_000_000;
 
-/** From 0.9 to 1.1 s, spread evenly in a scattered order. */
+/** Periods range evenly from 0.9 to 1.1 s, in a scattered order. */
 const period = (node: number): number => 900_000 + ((node * 7_919) % NODES) * 20;
 
 function timersWorld(): World {

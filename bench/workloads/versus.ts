@@ -6,13 +6,13 @@ import { perRound, spreadOf } from '../base/statistics.ts';
 export interface Versus {
   readonly name: string;
   readonly work: string;
-  /** Least speed, as a multiple of the reference's. Absent: nothing is asked. */
+  /** The minimum speed relative to the reference, if there is a target. */
   readonly atLeast?: number;
   readonly engine: (scale: Scale) => Contestant;
   readonly reference: (scale: Scale) => Contestant;
 }
 
-/** A row whose work others measure themselves by, too. */
+/** A row whose workload other rows reuse. */
 export interface VersusRow extends Row {
   readonly engine: (scale: Scale) => Contestant;
 }

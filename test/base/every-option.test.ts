@@ -1,7 +1,6 @@
 /**
- * No function of the doors overlooks an option that it does not know, or breaks where it is given none.
- *
- * Which functions take options is read from their parameters, so that a new one is held to it without being listed.
+ * Every public function rejects unknown options, and gives a clear error without arguments. Functions with options are
+ * detected from their parameters, so a new one is tested automatically.
  */
 import { describe, expect, test } from '@jest/globals';
 import * as models from '../../models/index.ts';
@@ -9,13 +8,13 @@ import * as orrery from '../../sim/index.ts';
 
 type Callable = (...args: unknown[]) => unknown;
 
-/** What an object of options is called: everywhere, of distributions, of bounds of a parameter, of faults. */
+/** The parameter names that denote an options object. */
 const NAMES = /^(options|fields|bounds|fault)\b/;
 
-/** They read a fault that others have made. */
+/** These functions read an existing fault. */
 const READERS_OF_FAULTS = ['faultText', 'targetsOf'];
 
-/** They take apart data of a run or a state, which may well have more fields than they look at. */
+/** These functions destructure data of a run or a state, which can have additional fields. */
 const READERS_OF_DATA = [
   ...[
     'advanceWatermark',
@@ -41,7 +40,7 @@ const READERS_OF_DATA = [
   ...['sumOfBalances', 'upcasting', 'valueIn', 'variationOf', 'windowResults', 'windowsAt', 'withPending'],
 ];
 
-/** Where a field is missing, that is said first. */
+/** Valid required fields, because a missing field is reported before an unknown one. */
 const LEGAL: Readonly<Record<string, object>> = {
   erlang: { k: 2, mean: 1 },
   exponential: { mean: 1 },
@@ -51,7 +50,7 @@ const LEGAL: Readonly<Record<string, object>> = {
   shifted: { by: 1, of: 1 },
 };
 
-/** The parameters of a function, as its source has them. */
+/** Returns the parameters of a function from its source text. */
 function parametersOf(callable: Callable): readonly string[] {
   const source = String(callable);
   const found = [''];
@@ -75,7 +74,7 @@ const withOptions = functions
   .map((one) => ({ ...one, at: one.parameters.findIndex((parameter) => NAMES.test(parameter)) }))
   .filter(({ at }) => at >= 0);
 
-/** What comes of a call; a generator is asked for its first value, since it does nothing before. */
+/** Returns the result or error of a call. A generator is advanced once, because it runs nothing before that. */
 function outcomeOf(callable: Callable, args: readonly unknown[]): unknown {
   try {
     const made = callable(...args);
@@ -88,7 +87,7 @@ function outcomeOf(callable: Callable, args: readonly unknown[]): unknown {
 }
 
 describe.each(withOptions)('$name', ({ name, callable, parameters, at }) => {
-  test('refuses an option that it does not know by its name', () => {
+  test('rejects an unknown option by name', () => {
     const before = Array.from({ length: at }, () => undefined);
     const message = expect.stringMatching(/nonsense: got 1, expected /);
     expect(outcomeOf(callable, [...before, { ...LEGAL[name], nonsense: 1 }])).toMatchObject({
@@ -97,15 +96,15 @@ describe.each(withOptions)('$name', ({ name, callable, parameters, at }) => {
     });
   });
 
-  // Behind a scenario or a history that is missing too, options that may be left out are not what is missed.
+  // If an earlier argument is missing too, the error is about that argument.
   if (at > 0 && parameters[at]?.includes('=') === true) return;
 
-  test('says what it misses when it is called without anything', () => {
+  test('reports what is missing when it is called without arguments', () => {
     expect(outcomeOf(callable, [])).not.toBeInstanceOf(TypeError);
   });
 });
 
-test('a function that takes an object apart among its parameters reads data, not options', () => {
+test('a function that destructures a parameter reads data, not options', () => {
   const taking = functions.filter(({ parameters }) => parameters.some((parameter) => parameter.startsWith('{')));
   expect(taking.map(({ name }) => name).toSorted()).toEqual(READERS_OF_DATA);
 });

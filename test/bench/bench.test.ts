@@ -1,4 +1,4 @@
-/** `npm run bench` as it was built: it starts a process for each row, and says what it did. */
+/** Tests the built `npm run bench`, which starts a process for each row. */
 import { spawnSync } from 'node:child_process';
 import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -10,7 +10,7 @@ let folder = '';
 
 beforeAll(() => {
   folder = mkdtempSync(join(tmpdir(), 'orrery-bench-test-'));
-  // Says that SimPy is there, and how long it took.
+  // A fake Python that reports SimPy as installed, and prints a timing.
   const python = join(folder, 'python3');
   writeFileSync(
     python,
@@ -20,7 +20,7 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-/** Other simulators are looked for in `path` alone. */
+/** Runs the benchmark. Other simulators are searched only in `path`. */
 function bench(args: readonly string[], path = '') {
   const env = { ...process.env, PATH: path, CXX: '' };
   const { status, stdout, stderr } = spawnSync(process.execPath, [BIN, ...args], { encoding: 'utf8', env });
@@ -28,7 +28,7 @@ function bench(args: readonly string[], path = '') {
 }
 
 describe('npm run bench', () => {
-  test('measures rows in processes of their own, and gives the machine with the numbers', () => {
+  test('measures each row in its own process, and describes the machine', () => {
     const { status, stdout, stderr } = bench(['--quick', '--json', '--only', 'boot-10000', '--only=object-heap-100']);
     expect(stderr).toMatch(/^object-heap-100 … \d+\.\d s\nboot-10000 … \d+\.\d s\n$/);
     expect(status).toBe(0);
@@ -45,7 +45,7 @@ describe('npm run bench', () => {
     expect(rows.flatMap(({ entries }) => entries).every(({ figure }) => figure.median > 0)).toBe(true);
   });
 
-  test('says which other simulators are not there', () => {
+  test('reports which other simulators are missing', () => {
     const { status, stdout } = bench(['--quick', '--only', 'simpy-mm1', '--only', 'ns3-timers']);
     expect(status).toBe(0);
     expect(stdout).toMatch(/^M\/M\/1, against SimPy .*skipped: SimPy is not installed$/m);
@@ -53,18 +53,18 @@ describe('npm run bench', () => {
     expect(stdout).not.toContain('budgets met');
   });
 
-  test("takes another simulator's own word for how long it took", () => {
+  test('uses the timing that another simulator reports', () => {
     const { stdout } = bench(['--quick', '--only', 'simpy-timers'], folder);
     expect(stdout).toMatch(/^10,000 timers, against SimPy, per timer \(SimPy 4\.1\.1\) +\d+ +2500000 +\d+\.\d\d×/m);
   });
 
-  test('refuses what it does not know, and lists the rows', () => {
+  test('rejects an unknown row, and lists the valid ones', () => {
     const { status, stdout, stderr } = bench(['--only', 'rings']);
     expect([status, stdout]).toEqual([2, '']);
     expect(stderr).toMatch(/^--only: got "rings", expected one of the rows .*timers, .*simpy-mm1/);
   });
 
-  test('says what it can do', () => {
+  test('prints its usage', () => {
     const { status, stdout } = bench(['--help']);
     expect(status).toBe(0);
     for (const option of ['--quick', '--only', '--json', '--guard', '--write-baseline'])

@@ -30,7 +30,7 @@ describe('the options', () => {
     expect([quick, json]).toEqual([true, true]);
   });
 
-  test('an unknown row is answered with the names of the rows', () => {
+  test('the error for an unknown row lists the valid names', () => {
     expect(() => readOptions(['--only', 'rings'], rows)).toThrow(
       '--only: got "rings", expected one of the rows timers, ring, flows',
     );
@@ -44,7 +44,7 @@ describe('the options', () => {
     [['--write-baseline', '--only', 'timers'], '--only: got ["timers"], expected nothing else beside --write-baseline'],
     [['--strict'], 'expected --guard as well'],
     [['--guard', '--write-baseline'], 'expected one of --guard and --write-baseline'],
-  ])('%j is refused', (args, message) => {
+  ])('%j is rejected', (args, message) => {
     expect(() => readOptions(args, rows)).toThrow(message);
   });
 
@@ -55,7 +55,7 @@ describe('the options', () => {
     expect(readOptions(['-h', '--quick'], rows).task).toBe('help');
   });
 
-  test('rows have names of their own, and the guard knows its rows', () => {
+  test('row names are unique, and the guarded rows exist', () => {
     const names = ROWS.map(({ name }) => name);
     expect(new Set(names).size).toBe(names.length);
     expect(names).toEqual(expect.arrayContaining(GUARDED));
@@ -63,7 +63,7 @@ describe('the options', () => {
 });
 
 describe('a ratio', () => {
-  test('is taken of the fastest round of each side, of the lines that have a reference', () => {
+  test('uses the fastest round of each side, for the lines that have a reference', () => {
     const entries: readonly Entry[] = [
       lineOf(0.8),
       { work: 'memory', figure: spreadOf([80]), unit: 'MiB' },
@@ -72,7 +72,7 @@ describe('a ratio', () => {
     expect(ratiosOf(entries)).toEqual({ work: 0.8 });
   });
 
-  test('of several measurements is the best, or the one in the middle', () => {
+  test('of several measurements is their maximum or their median', () => {
     const three = [{ a: 1, b: 5 }, { a: 3, b: 4 }, { a: 2, b: 9 }]; // prettier-ignore
     expect(best(three)).toEqual({ a: 3, b: 9 });
     expect(middle(three)).toEqual({ a: 2, b: 5 });
@@ -80,10 +80,10 @@ describe('a ratio', () => {
   });
 });
 
-describe('the judgement', () => {
+describe('the comparison with the baseline', () => {
   const baseline = { ring: { 'per event': 1 } };
 
-  test('is against the margin, exactly', () => {
+  test('applies the margin exactly', () => {
     fc.assert(
       fc.property(
         fc.double({ min: 0.01, max: 10, noNaN: true }),
@@ -139,7 +139,7 @@ describe('the judgement', () => {
 });
 
 describe('the guard', () => {
-  /** Rows whose measurements are written down: a ratio for each time that they are measured. */
+  /** Returns scripted rows, with one ratio for each measurement. */
   const scripted = (ratios: Readonly<Record<string, readonly number[]>>) => {
     const asked: string[] = [];
     const measure = ({ name }: Row) => {
@@ -159,7 +159,7 @@ describe('the guard', () => {
     expect(asked).toEqual(['a', 'b']);
   });
 
-  test('believes that a row is slower only after three measurements, and forgives one that was disturbed', () => {
+  test('reports a regression only after three slow measurements', () => {
     const { asked, measure } = scripted({ a: [0.3, 0.7], b: [0.2, 0.5, 0.4] });
     const again: string[] = [];
     const judgements = guard(rows, baseline, measure, (slower) => again.push(...slower.map((one) => one.row)));
@@ -177,7 +177,7 @@ describe('the guard', () => {
     expect(asked).toEqual(['a', 'b']);
   });
 
-  test('refuses a baseline with rows that it does not know', () => {
+  test('rejects a baseline with unknown rows', () => {
     const { measure } = scripted({ a: [1] });
     expect(() => guard([row('a')], baseline, measure, () => undefined)).toThrow(
       'baseline: got "b", expected only rows that the guard measures (a), as npm run bench -- --write-baseline writes it',
@@ -204,7 +204,7 @@ describe('a baseline', () => {
     ['{"ratios": {"ring": 1}}', 'baseline.json: ratios.ring: got 1, expected ratios by work'],
     ['{"ratios": {"ring": {"w": "1"}}}', 'baseline.json: ratios.ring["w"]: got "1", expected a number above 0'],
     ['{"ratios": {"ring": {"w": 0}}}', 'baseline.json: ratios.ring["w"]: got 0, expected a number above 0'],
-  ])('that is missing or makes no sense is refused: %j', (text, message) => {
+  ])('that is missing or invalid is rejected: %j', (text, message) => {
     expect(() => readBaseline(text, 'baseline.json')).toThrow(message);
   });
 });

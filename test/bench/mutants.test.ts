@@ -1,4 +1,4 @@
-/** The planted bugs fit the designs that they are planted in. That they are found is shown in mutants.validate.ts. */
+/** Each mutant applies to its source file. mutants.validate.ts shows that a search finds them. */
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
 import { transformSync } from 'esbuild';
@@ -16,7 +16,7 @@ describe.each(MUTANTS)('$name', (mutant) => {
     expect(() => transformSync(text, { loader: 'ts' })).not.toThrow();
   });
 
-  test('is planted in a sound design that claims to withstand the profile', () => {
+  test('is in a correct design that claims to tolerate the profile', () => {
     const scenario = scenarios.find(({ name }) => name === mutant.scenario);
     if (scenario === undefined) throw new Error(`there is no scenario ${mutant.scenario}`);
     expect(scenario.expect(readParams(scenario.params, mutant.params)).kind).toBe('holds');
@@ -26,11 +26,11 @@ describe.each(MUTANTS)('$name', (mutant) => {
   });
 });
 
-test('names are used once', () => {
+test('names are unique', () => {
   expect(new Set(MUTANTS.map(({ name }) => name)).size).toBe(MUTANTS.length);
 });
 
-test('a text that the file does not have exactly once is refused', () => {
+test('a text that does not occur exactly once is rejected', () => {
   expect(mutated('abc', toy)).toBe('aBc');
   for (const [source, times] of [
     ['ac', 0],

@@ -1,16 +1,18 @@
-/** Every planted bug is found by the scenario's own checks, and the sound design survives the very schedules that found it. */
+/** The scenario's checks find every mutant, and the correct design survives the same schedules. */
 import { describe, expect, test } from '@jest/globals';
 import { huntMutant, huntSound } from '../../bench/mutants/hunt-mutant.ts';
 import type { Mutant } from '../../bench/mutants/mutant.ts';
 import { MUTANTS, WITHIN } from '../../bench/mutants/mutants.ts';
 import { inShard } from '../support/shard.ts';
 
-/** Of the planted bugs, every eighth: searches for all of them take half an hour of processor time. `ORRERY_MUTANTS=all` for those. */
+/**
+ * Every eighth mutant is searched by default. `ORRERY_MUTANTS=all` searches all, which takes half an hour of CPU time.
+ */
 const SOUGHT = inShard(process.env['ORRERY_MUTANTS'] === 'all' ? MUTANTS : MUTANTS.filter((_, i) => i % 8 === 0));
 
 const seedsOf = ({ seed = 'mutants/1' }: Mutant): readonly string[] => [seed];
 
-/** By what is searched: the most schedules that any of its mutants took. */
+/** The largest number of schedules that a mutant needed, by search settings. */
 const taken = new Map<string, { readonly mutant: Mutant; readonly most: number }>();
 const searched = (mutant: Mutant): string => {
   const { scenario, params, profile } = mutant;

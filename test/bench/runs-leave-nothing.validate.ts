@@ -1,4 +1,4 @@
-/** A search makes thousands of runs in one process: none may leave anything behind for the next. */
+/** A search does thousands of runs in one process, so a run must leave nothing behind. */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -10,8 +10,8 @@ import { s, type Scenario } from '../../sim/index.ts';
 import { run } from '../../sim/run/run.ts';
 
 /**
- * A long run in turn with fifty short ones, until a thousand short ones are done; in a process of its own, because objects can be
- * counted, after a full collection, only outside of Jest's realm. `LEAK` plants what it must find.
+ * Alternates one long run with fifty short ones, up to a thousand short runs. It uses a separate process, because
+ * objects can be counted only outside Jest's realm. `LEAK` adds a deliberate leak.
  */
 const PROGRAM = `
   import { queryObjects } from 'node:v8';
@@ -54,20 +54,20 @@ async function measured(environment: Readonly<Record<string, string>>): Promise<
   }
 }
 
-test('a thousand short runs in turn with long ones keep their digests, and nothing piles up', async () => {
+test('a thousand short runs between long ones keep their digests and leak nothing', async () => {
   const { same, objects, memory } = (await measured({})) as { same: boolean; objects: number; memory: number };
   expect(same).toBe(true);
   expect(objects).toBeLessThan(100);
-  // Texts are no objects: a kilobyte of them a run would be more than the compiler's own ups and downs.
+  // Strings are not counted as objects. A leak of 1 kB per run would exceed this limit.
   expect(memory).toBeLessThan(1_500_000);
 });
 
-test('one object that each run leaves behind would be seen', async () => {
+test('a leak of one object per run is detected', async () => {
   const { objects } = (await measured({ LEAK: 'yes' })) as { objects: number };
   expect(objects).toBeGreaterThan(900);
 });
 
-test('what ran before, recorded or not, does not matter to any scenario', () => {
+test('earlier runs, recorded or not, do not affect any scenario', () => {
   const digestOf = (scenario: Scenario, record: boolean): string => {
     const short: Scenario = {
       ...scenario,

@@ -17,7 +17,7 @@ import {
 const task: Task = { scenario: 'lease-drift-fenced', profile: 'clocks', code: 'c1', schedules: 2_000, events: 5 };
 const entry: Endured = { code: 'c1', schedules: 2_000, held: 1_999, failures: [{ index: 7, found: ['x'] }], events: 9 };
 
-describe('the ledger of survival', () => {
+describe('the survival ledger', () => {
   test('an entry counts for its own code and for as many schedules as it has', () => {
     const ledger = withEntry({}, task, entry);
     expect(isDone(ledger, task)).toBe(true);
@@ -29,7 +29,7 @@ describe('the ledger of survival', () => {
     expect(isDone({}, task)).toBe(false);
   });
 
-  test('an entry is taken over to other code that runs its first schedules to the same digests, and to no other', () => {
+  test('an entry is carried over to new code only if its first schedules have the same digests', () => {
     const sampled = { ...entry, sample: 's1' };
     expect(takenOver(sampled, 'c2', 's1')).toEqual({ ...sampled, code: 'c2' });
     expect(takenOver(sampled, 'c2', 's2')).toBeUndefined();
@@ -37,7 +37,7 @@ describe('the ledger of survival', () => {
     expect(takenOver(entry, 'c1', 's1')).toEqual(sampled);
   });
 
-  test('a sample is the same again, and another for other schedules', () => {
+  test('a sample is repeatable, and differs for other schedules', () => {
     const sample = sampleOf({ ...task, schedules: 2 });
     expect(sample).toMatch(/^[0-9a-f]{16}$/);
     expect(sampleOf({ ...task, schedules: 2 })).toBe(sample);
@@ -60,7 +60,7 @@ describe('the ledger of survival', () => {
     rmSync(folder, { recursive: true });
   });
 
-  test('tells the code of one design from that of another', async () => {
+  test('gives different designs different code hashes', async () => {
     const names = soundDesigns().map(({ name }) => name);
     expect(names).toContain('lease-drift-fenced');
     const [one, again, other] = [

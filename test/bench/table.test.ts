@@ -59,11 +59,11 @@ describe('a contest', () => {
     const times = contest(3, [contestant('a'), contestant('b')]);
     expect(turns.join('')).toBe('ababababab');
     expect(times.map((list) => list.length)).toEqual([3, 3]);
-    // A million units in no time at all: far below a nanosecond each.
+    // A million units take almost no time, so each takes far less than a nanosecond.
     expect(times.flat().every((nanoseconds) => nanoseconds >= 0 && nanoseconds < 1)).toBe(true);
   });
 
-  test('believes a contestant that has timed itself', () => {
+  test('uses the timing that a contestant reports', () => {
     const [times] = contest(3, [{ run: () => ({ units: 4, nanoseconds: 100 }) }]);
     expect(times).toEqual([25, 25, 25]);
   });
@@ -84,7 +84,7 @@ describe('the table', () => {
     { work: 'not here', unit: 'ms', skipped: 'there is no folder' },
   ];
 
-  test('a budget is judged by the median, in its own sense', () => {
+  test('a budget is compared with the median, in the right direction', () => {
     expect(lines.map(isMet)).toEqual([true, false, true, undefined, undefined, undefined, undefined]);
   });
 
@@ -145,7 +145,7 @@ describe('the other tables', () => {
     );
   });
 
-  test('searches show schedules a second, or why there is no search', () => {
+  test('searches show schedules per second, or the reason for skipping', () => {
     const [oneWorker, twoWorkers] = [spreadOf([120]), spreadOf([222])];
     const speedUp = spreadOf([1.85, 1.7, 1.9]);
     const lines: readonly SearchLine[] = [
@@ -203,7 +203,7 @@ describe('what the engine is measured against', () => {
     );
   });
 
-  test('the busy history has all its operations, values of their own, and is linearizable', () => {
+  test('the busy history is complete, has unique values and is linearizable', () => {
     const history = busyHistory(1_000, 20);
     const written = history.filter(({ f }) => f === 'write').map(({ input }) => input);
     expect(history).toHaveLength(1_000);

@@ -1,4 +1,7 @@
-/** Each part that stands before others, before each other one and before each product; the network loses messages, and clients try again. */
+/**
+ * Tests each front-end component in front of every other one and of each back end, with message loss and client
+ * retries.
+ */
 import { describe, expect, test } from '@jest/globals';
 import { constant, fixedBackoff, ms, s } from '../../sim/index.ts';
 import { World } from '../../sim/world/world.ts';
@@ -9,7 +12,7 @@ const deadline = ms(400);
 const edge = (upstream, own) =>
   models.cdnCache({ upstreams: [upstream], capacity: 10, policy: models.lru(), deadline, ...own });
 
-/** `place(name, actor)` gives the node; each returns the one that is asked. */
+/** Each entry adds its nodes with `place(name, actor)`, and returns the node that receives requests. */
 const FRONTS = {
   'a limiter': (place, target) =>
     place('limiter', models.limiter({ target, policy: models.tokenBucket({ rate: 500 }) })),
@@ -41,7 +44,7 @@ const FRONTS = {
 
 const stateOf = (world, { id }) => world.named(id).state;
 
-/** `effects`: names of the operations that have taken effect, as often as they have. */
+/** `effects` lists the id of each applied operation, once per application. */
 const BACKS = {
   payments(world) {
     const node = world.node('payments', { actor: models.payments() });
@@ -96,7 +99,7 @@ function played(fronts, back, asked = { does: true }) {
   const client = world.node('client', {
     actor: models.client({ operation: withValue, outcome, target, workload, retry, deadline }),
   });
-  // Answers: what they answer has happened, and is asked for again.
+  // Responses are lost, so clients retry operations that have already been applied.
   world.links({ latency: constant(ms(1)), pairs: [{ from: target, to: client, loss: 0.25 }] });
   drive(world, s(8));
   expect(world.metrics.counter('client', 'attempts').value).toBeGreaterThan(OPERATIONS);
@@ -112,7 +115,7 @@ function expectEachOnce({ world, effects, shown }) {
 }
 
 describe.each(Object.keys(FRONTS))('behind %s', (first) => {
-  test.each(Object.keys(BACKS))('each thing that is asked of %s is done once', (back) => {
+  test.each(Object.keys(BACKS))('each request to %s takes effect once', (back) => {
     expectEachOnce(played([first], BACKS[back]));
   });
 

@@ -1,4 +1,4 @@
-/** Parts are worth what they are worth together: every order of limiter, balancer and cache between clients and a store. */
+/** Tests every order of rate limiter, load balancer and cache between clients and a store. */
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { constant, fixedBackoff, linearizable, ms, register, s, us, type NodeRef } from '../../sim/index.ts';
@@ -61,7 +61,7 @@ const named = (chain: readonly Part[]): string => ['client', ...chain, 'store'].
 
 interface Chain {
   readonly world: World;
-  /** Names of everything behind the client, from the front. */
+  /** The names of the nodes behind the client, from front to back. */
   readonly parts: readonly string[];
   count(name: string, node?: string): number;
 }
@@ -77,10 +77,10 @@ interface ChainOptions {
 
 const FSYNC = us(2_000);
 const SERVICE = ms(5);
-/** Longer after the last operation than the longest deadline, the limiter's 30 s. */
+/** This is longer after the last operation than the longest timeout, the limiter's 30 s. */
 const AT_REST = s(45);
 
-/** Each part on a node of its own, 1 ms apart; the store takes 5 ms and its fsync 2 ms. */
+/** Places each component on its own node, 1 ms apart. The store takes 5 ms, and its fsync 2 ms. */
 function chainOf(order: readonly Part[], options: ChainOptions = {}): Chain {
   const { seed = 'chain', trace, gap = '100ms', operations = 100, deadline = '1s', limit = 1_000 } = options;
   const world = new World({ seed, trace });
@@ -123,7 +123,7 @@ function expectConservation({ world, count }: Chain): void {
   expect(count('info')).toBeLessThanOrEqual(ended('info'));
 }
 
-/** Nothing is left of any request: no flow, no place in a queue, no worker, no count. */
+/** Expects that no request has left a flow, a queue entry, a busy worker or a count behind. */
 function expectRest({ world }: Chain): void {
   for (const node of world.nodes) {
     expect([node.id, node.flows.count, node.cpu.busy, node.cpu.queued]).toEqual([node.id, 0, 0, 0]);
@@ -155,7 +155,7 @@ describe.each(CHAINS.map((order) => [named(order), order] as const))('%s', (_nam
     expectRest(chain);
   });
 
-  test('a slow store slows everything that reaches it, and a crash of any part is seen and got over', () => {
+  test('a slow store slows every request that reaches it, and the chain recovers from a crash of any component', () => {
     const chain = chainOf(order, { operations: 600, gap: '10ms', deadline: '200ms' });
     const { world } = chain;
     drive(world, ms(500));
@@ -221,8 +221,8 @@ describe.each(CHAINS.map((order) => [named(order), order] as const))('%s', (_nam
   });
 });
 
-describe('whole products', () => {
-  test('a chat behind a limiter and a balancer shows on every device what was let through, once', () => {
+describe('complete products', () => {
+  test('a chat behind a rate limiter and a load balancer shows each admitted message once on every device', () => {
     const world = new World({ seed: 'chat' });
     const { chats, uploads, devices } = chat(world, { users: { ann: 2, bob: 1 } });
     const policy = leastConnections();
@@ -259,7 +259,7 @@ describe('whole products', () => {
     }
   });
 
-  test('who is matched can talk, and nobody else hears it', () => {
+  test('matched users can chat, and no other user receives their messages', () => {
     const world = new World({ seed: 'match' });
     const { talks } = matching(world, { people: ['ann', 'bob', 'cy'], phone: { likes: 1 } });
     const says = (_ctx: unknown, n: number): RequestOf<ComponentProtocol> => ({
@@ -324,7 +324,7 @@ describe('in front of servers', () => {
     expect((outcomes[1] as number[])[0]).toBeGreaterThan(1_000);
   });
 
-  test('a server that sheds is relieved by the balancer: what one refuses another takes', () => {
+  test('the load balancer retries a shed request on another server', () => {
     const { world, count } = service(['balancer'], 2);
     world.start();
     world.named('s1').cpu.slowdown = 20;
@@ -336,7 +336,7 @@ describe('in front of servers', () => {
     expect(count('ok') + count('fail') + count('info')).toBe(count('offered'));
   });
 
-  test('requests past a limit are refused before they cost anything, and retries count against it', () => {
+  test('requests above the limit are rejected before they do work, and retries count against the limit', () => {
     const { world, count } = service(['limiter', 'balancer'], 3);
     world.start();
     world.named('client').load.spikes.push({ factor: 4, effect: { count: 0 } });
@@ -347,7 +347,7 @@ describe('in front of servers', () => {
   });
 });
 
-/** Names of what has taken effect at the part at the back, as often as it has. */
+/** Lists the id of each operation that the back end applied, once per application. */
 type Effects = (state: never) => readonly string[];
 
 interface Back {
@@ -355,7 +355,7 @@ interface Back {
   readonly effects: Effects;
 }
 
-/** What does something under its name, once. */
+/** The back ends that apply each operation once per idempotency key. */
 const BACKS: Readonly<Record<string, (world: World) => Back>> = {
   'a warehouse': (world) => ({
     node: world.node('back', { actor: warehouse({ stock: 1_000 }) }),
@@ -384,7 +384,7 @@ const BACKS: Readonly<Record<string, (world: World) => Back>> = {
 };
 
 test.each(Object.entries(BACKS))(
-  'behind a limiter, a balancer and a server with a cache %s does each thing once, though messages are lost',
+  'behind a rate limiter, a load balancer and a caching server, %s applies each operation once despite message loss',
   (_name, back) => {
     const world = new World({ seed: 'effects' });
     world.links({ latency: constant(ms(1)), loss: 0.05 });

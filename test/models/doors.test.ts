@@ -10,11 +10,11 @@ const ROOMS = readdirSync('models', { withFileTypes: true })
 const namesOf = async (room: string): Promise<string[]> =>
   Object.keys((await import(`../../models/${room}/index.ts`)) as object);
 
-test('every room of the models has a door', () => {
+test('every model topic has an index file', () => {
   expect(ROOMS.filter((room) => !existsSync(`models/${room}/index.ts`))).toEqual([]);
 });
 
-test('the rooms together offer what orrery/models offers, each name in one room', async () => {
+test('the topics together export what orrery/models exports, and no name twice', async () => {
   const offered = await Promise.all(ROOMS.map(namesOf));
   expect(offered.flat().sort()).toEqual(Object.keys(flat).sort());
 });

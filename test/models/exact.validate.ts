@@ -1,4 +1,4 @@
-/** Published examples with one exact answer, for the table; the same models under other input are in the tests beside. */
+/** Compares models with published examples that have one exact answer, for the validation table. */
 import { describe, expect, test } from '@jest/globals';
 import {
   crc16,
@@ -15,7 +15,7 @@ import { fewestMisses } from './cache/eviction-models.ts';
 import { judge, tell } from './oracle-table.ts';
 import { ASSIGNMENTS, CRC16_CHECK, JUMP_HASHES, KEY_SLOTS_OF, MAGLEV, PAGE_STRINGS } from './published-vectors.ts';
 
-/** An answer that is a text. */
+/** Compares an answer that is a string. */
 function same(name: string, published: string, simulated: string): void {
   tell(`${name}  ${published}  ${simulated}  ${published === simulated ? 'agrees' : 'OFF BY the text'}`);
   expect(simulated).toBe(published);

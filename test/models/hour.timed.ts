@@ -1,4 +1,4 @@
-/** Reports the CPU time of a virtual hour of a group, on the fast path and one core. The budget is 20 s. */
+/** Reports the CPU time of one virtual hour of a group, without recording and on one core. The budget is 20 s. */
 import { describe, expect, test } from '@jest/globals';
 import { s, World } from '../../sim/index.ts';
 import {
@@ -19,7 +19,7 @@ import { reportTiming } from '../support/report-timing.ts';
 const HOUR = s(3600);
 const MOST_SECONDS = 20;
 
-/** CPU time, in seconds of a machine as usual: other processes' load does not count. */
+/** Reports CPU seconds, adjusted for the machine's current speed. */
 function runForAnHour(name: string, world: World): void {
   const slower = pace();
   const before = cpuTime();
@@ -29,7 +29,7 @@ function runForAnHour(name: string, world: World): void {
 }
 
 describe('a virtual hour', () => {
-  test('of 100 nodes that gossip heartbeats, push-pull once a second, with a failure detector for everybody', () => {
+  test('of 100 nodes that gossip heartbeats once per second, each with a failure detector', () => {
     const world = new World({ seed: 'hour' });
     const nodes = world.refs<GossipProtocol>('n', 100);
     const actor = gossipMembership({ nodes, detector: fixedTimeout({ timeout: '30s' }) });

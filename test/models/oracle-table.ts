@@ -1,19 +1,19 @@
 /**
- * Compares simulated figures with published ones: the mean over seeds, within max(tolerance, 4 standard errors). `npm run validate` prints
- * what all files have compared as one table (test/support/one-table.js).
+ * Compares simulated values with published ones. The mean over seeds must be within the tolerance or four standard
+ * errors, whichever is larger. `npm run validate` prints all comparisons as one table (test/support/one-table.js).
  */
 import { expect } from '@jest/globals';
 import { appendFileSync } from 'node:fs';
 
 export interface Cell {
-  /** As in the source: row, setting, quantity. */
+  /** The row, setting and quantity, as the source names them. */
   readonly name: string;
   readonly published: number;
-  /** One figure for each seed. */
+  /** One value per seed. */
   readonly figures: readonly number[];
-  /** Relative, 0.02 for 2 %. */
+  /** The relative tolerance, such as 0.02 for 2 %. */
   readonly tolerance?: number;
-  /** In the figure's own unit, instead of a relative one. */
+  /** An absolute tolerance, in the unit of the value. */
   readonly absolute?: number;
 }
 
@@ -45,12 +45,12 @@ export function judge(cells: readonly Cell[]): void {
   expect(verdicts.filter(({ agrees }) => !agrees).map(({ line }) => line)).toEqual([]);
 }
 
-/** A line of the table for what is no figure to be met, such as a shape. */
+/** Adds a line to the table for a result that is not a number, such as a shape. */
 export function tell(line: string): void {
   const file = process.env['ORRERY_ORACLE_LINES'];
   if (file !== undefined) appendFileSync(file, `${line}\n`);
 }
 
-/** `count` seeds, named after the cell so that no two cells share their luck. */
+/** Returns `count` seeds that are named after the cell, so that cells are independent. */
 export const seedsFor = (cell: string, count: number): readonly string[] =>
   Array.from({ length: count }, (_, i) => `${cell}/${i + 1}`);

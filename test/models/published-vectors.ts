@@ -1,4 +1,4 @@
-/** Published examples with one exact answer: the quick tests and the table of oracles judge the same ones. */
+/** Published examples with one exact answer, shared by the unit tests and the validation table. */
 
 /** [H3] Key, buckets, and the bucket that jump hash gives (Lamping and Veach, 2014). */
 export const JUMP_HASHES = [

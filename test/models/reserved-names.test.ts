@@ -1,4 +1,4 @@
-/** Names that every object has are keys, clients, roles and parameters like any other. */
+/** Property names of Object.prototype are ordinary keys, client names, roles and parameters. */
 import { describe, expect, test } from '@jest/globals';
 import {
   choice,
@@ -37,7 +37,7 @@ import {
 
 const RESERVED = ['constructor', '__proto__', 'toString', 'hasOwnProperty'] as const;
 
-/** Places three nodes, and gives the store that they are. */
+/** Each entry places three nodes and returns the store that they form. */
 const stores: Readonly<Record<string, (world: WorldBuilder, names: readonly string[]) => KvStore>> = {
   primary: (world, names) => {
     const nodes = names.map((name) => world.ref(name)) as NodeRef<never>[];

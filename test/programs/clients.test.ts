@@ -1,8 +1,8 @@
-/** What clients of Redis ask becomes the history, whichever package asks. */
+/** The commands of both Redis client packages are recorded in the history. */
 import { expect, test } from '@jest/globals';
 import { historyOf } from './history-of.ts';
 
-test.each(['ioredis', 'redis'])('commands of %s are operations with what Redis has made of them', async (client) => {
+test.each(['ioredis', 'redis'])('commands of %s are recorded with their outcomes', async (client) => {
   expect(await historyOf('redis', { client })).toEqual([
     'read tea → ok null',
     'write tea "green" → ok "OK"',

@@ -1,8 +1,8 @@
-/** What the client of PostgreSQL asks becomes the history: through a pool, a client, and with a callback. */
+/** Queries of the PostgreSQL client are recorded in the history, through a pool, a client or a callback. */
 import { expect, test } from '@jest/globals';
 import { historyOf } from './history-of.ts';
 
-test('queries of pg are operations with what PostgreSQL has made of them', async () => {
+test('queries of pg are recorded with their outcomes', async () => {
   expect(await historyOf('postgres')).toEqual([
     'read tea → ok null',
     'write tea 3 → ok null',

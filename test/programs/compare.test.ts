@@ -1,4 +1,4 @@
-/** Two programs that print what they see, in the Node that runs this test and on a simulated machine. */
+/** Runs two programs in real Node and on a simulated machine, and compares their output. */
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { expect, test } from '@jest/globals';
@@ -11,7 +11,7 @@ async function simulated(program: string): Promise<readonly string[]> {
   return output?.lines.map(({ text }) => text) ?? [];
 }
 
-/** Its exit code is one of the things to compare, and printed. */
+/** Runs a program in real Node. It prints its exit code, so that is compared too. */
 async function real(program: string): Promise<readonly string[]> {
   const run = promisify(execFile)(process.execPath, [`${FOLDER}/${program}.mjs`]);
   const { stdout } = await run.catch((error: { readonly stdout: string }) => error);
@@ -24,7 +24,7 @@ test.each(['order', 'sockets'])('%s: a simulated machine prints what Node prints
   expect(own).toEqual(nodes);
 });
 
-test('what cannot be simulated is refused by name, with what to do instead', async () => {
+test('an unsupported feature is rejected by name, with an alternative', async () => {
   const lines = await simulated('refused');
   expect(lines).toHaveLength(9);
   for (const line of lines)

@@ -24,7 +24,7 @@ test('a server and a client talk over the simulated network, and what they print
   expect(network.delivered).toBeGreaterThan(0);
 });
 
-test('a run has one digest for a seed, and another for another', async () => {
+test('the same seed gives the same digest, and another seed a different one', async () => {
   const [first, again, other] = await Promise.all(['1', '1', '2'].map((seed) => resultOf('--seed', seed)));
   expect(again?.digest).toBe(first?.digest);
   expect(other?.digest).not.toBe(first?.digest);

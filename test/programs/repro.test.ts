@@ -1,4 +1,4 @@
-/** What a run of programs depends on, and what of the host they reach, is told by name. */
+/** Replay names the changed files of a program, and the determinism check names the host resources that it uses. */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -39,7 +39,7 @@ function orrery(...args: string[]): string {
   return stdout + stderr;
 }
 
-test('a program that fails is told with its words, and a replay names the file that has changed since', () => {
+test("a failing program's error is shown, and a replay names the file that has changed", () => {
   expect(orrery('run', 'lone.ts')).toContain('lone  Uncaught Error: out of tea');
   const { uses } = JSON.parse(readFileSync(join(folder, 'orrery-report/last.repro.json'), 'utf8')) as {
     readonly uses: Readonly<Record<string, string>>;

@@ -1,10 +1,10 @@
-/** An example project, run as its owner runs it: by its own tests, in a folder of its own, with `orrery` found by its name. */
+/** Runs an example project's own tests in a separate folder, where `orrery` resolves by its package name. */
 import { spawnSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 
-/** What `node --test` says, in the form that each version of Node has. `packages`: links to this checkout's stand in for npm install. */
+/** Returns the output of `node --test`. `packages` are linked from this checkout instead of installed. */
 export function testsOf(name: string, packages: readonly string[]): string {
   const project = realpathSync(mkdtempSync(join(tmpdir(), `orrery-${name}-`)));
   try {

@@ -1,2 +1,2 @@
-/** What `@jest/globals` is where test files run in bare Node. */
+/** Provides `@jest/globals` to test files that run in plain Node. */
 export const { afterAll, afterEach, beforeAll, beforeEach, describe, expect, jest, test } = globalThis;

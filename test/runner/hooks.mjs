@@ -9,7 +9,7 @@ const SECOND = '?second-copy';
 export async function resolve(name, context, next) {
   if (name === '@jest/globals') return { url: GLOBALS, shortCircuit: true };
   const found = await next(name, context);
-  // What a second copy of a module imports is a second copy too.
+  // The imports of a duplicated module are duplicated too.
   const second = context.parentURL?.endsWith(SECOND) && found.url.startsWith('file:') && !found.url.includes('?');
   return second ? { ...found, url: found.url + SECOND } : found;
 }

@@ -2,7 +2,7 @@ import Sequencer from '@jest/test-sequencer';
 
 const STARTS_COMMANDS = /\/test\/(?:cli\/|testing\/|manual\.)/;
 const OF_ALL_PAGES = /\/test\/reports\/every-failure\.browser\.ts$/;
-/** These go through all designs or planted bugs, and take their share of them by themselves (test/support/shard.ts). */
+/** These files loop over all designs or mutants, and shard themselves (test/support/shard.ts). */
 const OF_ALL_DESIGNS =
   /\/test\/(?:search\/(?:naive|sound)-designs[\w-]*|bench\/mutants|scenarios\/scenarios)\.validate\.ts$/;
 
@@ -18,7 +18,7 @@ export default class extends Sequencer {
     ];
   }
 
-  /** Those that take longest first: begun last, one would leave the other cores idle. */
+  /** Starts the longest files first, so that no core is idle at the end. */
   sort(tests) {
     const [long, others] = [[], []];
     for (const test of super.sort(tests))

@@ -2,5 +2,5 @@
 import { register } from 'node:module';
 
 register('./hooks.mjs', import.meta.url);
-// Without its types and comments a file has other lines, and a failure would name those.
+// Stripping types and comments shifts lines, so stack traces need source maps.
 process.setSourceMapsEnabled(true);

@@ -1,6 +1,6 @@
 import { main } from '../../cli/main.ts';
 
-/** The command line in this process, which is 100 times faster than a new one. */
+/** Runs the command line in this process, which is 100 times faster than starting a new one. */
 export async function attempt(args: string[]): Promise<{ code: number; out: string[]; err: string }> {
   const [out, err]: [string[], string[]] = [[], []];
   const code = await main(args, {

@@ -1,4 +1,4 @@
-/** A world of a few nodes, driven by hand: for tests of the engine below scenarios. */
+/** Creates a small world that a test drives directly, for testing the engine without a scenario. */
 import { limitsFrom } from '../../sim/kernel/limits.ts';
 import { runUntil } from '../../sim/kernel/engine.ts';
 import type { Trace } from '../../sim/trace/trace.ts';

@@ -7,7 +7,7 @@ const PLACES = ['chromium-headless-shell', 'chromium', 'chromium-browser', 'goog
   (name) => `/usr/bin/${name}`,
 );
 
-/** No sandbox, because tests run as root in containers; the rest keeps the browser from talking to anybody. */
+/** The sandbox is off because tests run as root in containers. The other flags disable background network access. */
 const ARGUMENTS = [
   '--no-sandbox',
   '--disable-gpu',
@@ -19,8 +19,8 @@ const ARGUMENTS = [
 ];
 
 /**
- * Path of a Chromium: $CHROMIUM, else the usual places. Without one: undefined, or an Error where ORRERY_REQUIRE_BROWSER or
- * CI is set, so that a build machine cannot pass by skipping.
+ * Returns the path of Chromium, from $CHROMIUM or the usual locations, or undefined if there is none. It throws instead
+ * if ORRERY_REQUIRE_BROWSER or CI is set, so that CI cannot pass by skipping.
  */
 export function browserPath(environment: NodeJS.ProcessEnv = process.env, exists = existsSync): string | undefined {
   const wanted = environment['CHROMIUM'];

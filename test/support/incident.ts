@@ -1,4 +1,4 @@
-/** What happens to a node of a world that is driven by hand: for properties over what may go wrong. */
+/** A fault for property tests that drive a world directly. */
 import fc from 'fast-check';
 import { ms } from '../../sim/index.ts';
 import { crash, pause, restart, resume } from '../../sim/world/lifecycle.ts';
@@ -7,16 +7,16 @@ import type { World } from '../../sim/world/world.ts';
 
 export interface Incident {
   readonly what: 'crash' | 'pause' | 'slow';
-  /** ms. */
+  /** The time in milliseconds. */
   readonly at: number;
 }
 
-/** Of a node, by its number among those that there are. */
+/** A fault on the node with the given index. */
 export interface NodeIncident extends Incident {
   readonly which: number;
 }
 
-/** `nodes` to choose from; `latest`: when one may begin at the latest, ms. */
+/** Generates faults on `nodes` nodes that start no later than `latest` milliseconds. */
 export const incidents = (nodes: number, latest: number): fc.Arbitrary<NodeIncident[]> =>
   fc.array(
     fc.record({
@@ -27,7 +27,7 @@ export const incidents = (nodes: number, latest: number): fc.Arbitrary<NodeIncid
     { maxLength: 4 },
   );
 
-/** `lasts`: ms. `slowdown`: of its processor while it is slow. */
+/** Injects a fault for `lasts` milliseconds. `slowdown` is the CPU factor of a slow fault. */
 export function befall(world: World, node: Node, { what, at }: Incident, { lasts = 130, slowdown = 5 } = {}): void {
   const effect = { count: 0 };
   const begin = (): void => {

@@ -1,4 +1,4 @@
-/** Prints what the oracle tests have compared, whichever files and workers they were in, as one table. A reporter for Jest. */
+/** A Jest reporter that prints the comparisons of all validation files and workers as one table. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -1,16 +1,15 @@
 /**
- * How fast the machine is just now. Bounds in seconds are for this class of machine as it usually is; it can be half as fast for an hour
- * when its neighbours are busy, with nothing to see in its own load. So what is bounded is set against a fixed piece of work, of the kind
- * that checkers and simulations do, that is measured right before.
+ * Estimates the machine's current speed. A shared machine can be half as fast for an hour without any visible load, so
+ * timings are scaled by a fixed workload that is measured just before.
  */
 
 /**
- * CPU time of the piece of work when this class of machine is as usual, ms. It took 80 to 115 on a slow day, when a virtual hour of gossip
- * (hour.timed.ts) took 12 to 16 s of CPU instead of its usual 8: that is where the number comes from.
+ * The CPU time of the workload at normal speed, in milliseconds. It is calibrated against the gossip test in
+ * hour.timed.ts, which then takes 8 s.
  */
 const USUAL = 60;
 
-/** Objects, texts, maps and a sort, more than a processor's cache holds. */
+/** A workload of objects, strings, maps and a sort that exceeds the CPU cache. */
 function work(): number {
   const byName = new Map<string, { readonly at: number; readonly seen: number[] }>();
   let state = 1;
@@ -25,13 +24,13 @@ function work(): number {
   return rows.reduce((sum, { at, seen }) => (sum + at * seen.length) % 1_000_003, 0);
 }
 
-/** CPU time that this process has taken, ms. */
+/** Returns the CPU time of this process in milliseconds. */
 export function cpuTime(): number {
   const { user, system } = process.cpuUsage();
   return (user + system) / 1_000;
 }
 
-/** How many times as long as usual everything takes; 1 at least: a fast machine is held to the bounds as they are. */
+/** Returns the current slowdown factor, which is at least 1. */
 export function pace(): number {
   let best = Infinity;
   for (let round = 0; round < 5; round++) {

@@ -1,2 +1,2 @@
-/** The runner tells its threads to write in colour; the commands that tests start decide for themselves. */
+/** The runner forces colour in its threads. Commands that tests start must not inherit that. */
 delete process.env['FORCE_COLOR'];

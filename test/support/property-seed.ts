@@ -1,7 +1,6 @@
 /**
- * Gives fast-check one seed in every test file, so that a clean checkout passes or fails each time it is tested.
- * `ORRERY_PROPERTY_SEED=N` takes another 32-bit seed, `ORRERY_PROPERTY_SEED=random` a new one for each property, as fast-check does
- * when left alone.
+ * Gives fast-check a fixed seed, so that results are repeatable. `ORRERY_PROPERTY_SEED=N` sets another 32-bit seed, and
+ * `ORRERY_PROPERTY_SEED=random` picks a new one for each property.
  */
 import fc from 'fast-check';
 

@@ -1,8 +1,8 @@
-/** Settings that make tests quicker and change no result. Not for those that measure time or need a registry. */
+/** Settings that speed tests up without changing results. The timed and package suites do not use them. */
 import { optimiseLightly } from '../../cli/host/v8-settings.ts';
 
-// A thread shows the simulator hundreds of designs, as a command with many scenarios does.
+// A thread runs hundreds of designs, like a command with many scenarios.
 optimiseLightly();
 
-// Node reads these certificates at every start, 50 ms for each of hundreds of commands, and none of them speaks TLS.
+// Node would spend 50 ms on these certificates in each of hundreds of commands, none of which uses TLS.
 delete process.env['NODE_EXTRA_CA_CERTS'];

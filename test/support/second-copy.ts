@@ -1,5 +1,5 @@
 import type * as Engine from '../../sim/index.ts';
 
-/** The engine loaded a second time, as where two packages bring one each. */
+/** Loads a second copy of the engine, as when two packages each depend on their own. */
 export const secondCopy = (): Promise<typeof Engine> =>
   import(new URL('../../sim/index.ts?second-copy', import.meta.url).href);

@@ -18,7 +18,7 @@ test('CHROMIUM goes before the usual places, and a wrong one is an error', () =>
   );
 });
 
-test('without a browser tests are skipped on a desk and fail on a build machine', () => {
+test('without a browser, tests are skipped locally and fail in CI', () => {
   expect(browserPath({}, nowhere)).toBeUndefined();
   expect(browserPath({ CI: 'false' }, nowhere)).toBeUndefined();
   expect(() => browserPath({ CI: 'true' }, nowhere)).toThrow('a browser is required here');

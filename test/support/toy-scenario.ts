@@ -1,4 +1,4 @@
-/** A small scenario of its own kind: one client counts through one server; faults can stop it. */
+/** A small scenario for tests: one client increments a counter on one server. */
 import {
   always,
   count,

@@ -1,4 +1,4 @@
-/** Rule: where determinism counts, nothing reads the host: its clock, timers, randomness, locale, maths library or promises. */
+/** Rule: deterministic code does not use the host's clock, timers, randomness, locale, maths library or promises. */
 import type { Finding, Rule } from './finding.ts';
 import type { SourceModule } from './module.ts';
 import { isProduct, roomOf } from './layers.ts';

@@ -1,8 +1,8 @@
 /**
- * Rule: what is exported is imported by somebody, or offered at a door.
+ * Rule: every export is imported somewhere, or is public through an entry point.
  *
- * A room is judged once its door exists, because before that nobody can tell what is public. Tests count as users, but not
- * of models and scenarios: one that only its tests import is in no catalogue. A type that an exported signature of its own file mentions is alive.
+ * A top-level folder is checked only if its entry point exists. Imports from tests count, except for models and
+ * scenarios, which must be reachable by users. A type that its own file mentions again counts as used.
  */
 import type { Finding, Rule } from './finding.ts';
 import type { Export, SourceModule } from './module.ts';

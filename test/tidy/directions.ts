@@ -1,4 +1,6 @@
-/** Rule: imports point down the list of rooms, through the doors, and outside packages stay where they belong. */
+/**
+ * Rule: imports follow the layer order and use entry points, and each dependency is imported only where it is allowed.
+ */
 import type { Finding, Rule } from './finding.ts';
 import type { Import, SourceModule } from './module.ts';
 import { liesIn, isProduct, MAY_IMPORT, MAY_IMPORT_TYPES, NODE_ROOMS, PACKAGES, roomOf, SIM_LAYERS } from './layers.ts';
@@ -20,7 +22,7 @@ function check(module: SourceModule, item: Import): Finding[] {
   return advice === undefined ? [] : [{ path: module.path, line: item.line, rule: 'direction', advice }];
 }
 
-/** The layer's number, −1 for an unknown room. */
+/** Returns the index of the file's layer, or −1 for an unknown folder. */
 const layerOf = (path: string): number => SIM_LAYERS.findIndex((layer) => layer.includes(path.split('/')[1] ?? ''));
 
 function targetAdvice(from: string, target: string, item: Import): string | undefined {

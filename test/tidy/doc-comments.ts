@@ -1,7 +1,6 @@
 /**
- * Rule: what users look up in their editor has a doc comment: each exported function and constant, and each field of a type.
- *
- * `kind` needs none: its value says it.
+ * Rule: in the documented folders, each exported function and constant and each field of a type has a doc comment.
+ * `kind` is exempt.
  */
 import type { Finding, Rule } from './finding.ts';
 import { DOCUMENTED, liesIn } from './layers.ts';

@@ -1,4 +1,4 @@
-/** What a tidy rule says: where, which rule, and what to do about it. */
+/** A violation of a tidy rule: its place, its rule and how to fix it. */
 import type { SourceModule } from './module.ts';
 
 export interface Finding {

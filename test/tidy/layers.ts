@@ -1,9 +1,12 @@
-/** The rooms of the tree and who may import whom. These tables are the place to extend when the tree grows. */
+/** The top-level folders and their allowed imports. Extend these tables when you add a folder. */
 
-/** Rooms that are part of the product; `test` is not. */
+/** The top-level folders of the product. */
 export const ROOMS = ['sim', 'models', 'design', 'compat', 'scenarios', 'reports', 'programs', 'cli', 'bench'] as const;
 
-/** Layers inside sim/, from the bottom up: a file imports from its own room and from lower layers. Rooms of one layer are strangers. */
+/**
+ * The layers of sim/, lowest first. A file may import its own folder and lower layers, but not other folders of its
+ * layer.
+ */
 export const SIM_LAYERS: readonly (readonly string[])[] = [
   ['base'],
   ['random'],
@@ -19,7 +22,7 @@ export const SIM_LAYERS: readonly (readonly string[])[] = [
   ['index.ts'],
 ];
 
-/** The public doors: what they export is the package's interface. */
+/** The public entry points, whose exports are the package's API. */
 export const DOORS: readonly string[] = [
   'sim/index.ts',
   'sim/testing/index.ts',
@@ -30,7 +33,7 @@ export const DOORS: readonly string[] = [
   'programs/index.ts',
 ];
 
-/** Path prefixes that each room may import besides itself. Order inside sim/ is SIM_LAYERS. */
+/** The path prefixes that each folder may import besides itself. SIM_LAYERS covers sim/. */
 export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   sim: [],
   models: ['sim/index.ts'],
@@ -54,14 +57,16 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   ],
 };
 
-/** Path prefixes that a room may import with `import type` besides MAY_IMPORT. */
+/** Additional path prefixes that a folder may import with `import type`. */
 export const MAY_IMPORT_TYPES: Readonly<Record<string, readonly string[]>> = {
   reports: ['sim/'],
   'reports/page': ['sim/'],
   'reports/workbench': ['sim/'],
 };
 
-/** Where each outside package may be imported. A new package needs a reason in docs/architecture.md and a line here. */
+/**
+ * Where each dependency may be imported. A new one needs a line here and a reason in docs/internals/architecture.md.
+ */
 export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   seedrandom: ['sim/random/'],
   immer: ['sim/world/', 'sim/run/scenario.ts', 'sim/run/run.ts'],
@@ -81,17 +86,17 @@ export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   'fast-check': ['sim/testing/'],
 };
 
-/** Rooms whose files may import Node's own modules. */
+/** The folders that may import Node's built-in modules. */
 export const NODE_ROOMS: readonly string[] = ['programs', 'cli', 'bench'];
 
-/** Where users look things up in their editor: doc-comments.ts wants everything there to have a comment. */
+/** The paths in which doc-comments.ts requires doc comments. */
 export const DOCUMENTED: readonly string[] = [
   'sim/faults/constructors/index.ts',
   'sim/faults/constructors/',
   'sim/faults/kinds/',
 ];
 
-/** Files that something other than an import starts. */
+/** Files that are started directly instead of imported. */
 export const ENTRIES: readonly string[] = [
   'reports/workbench/main.ts',
   'reports/workbench/worker/main.ts',
@@ -111,7 +116,7 @@ export const ENTRIES: readonly string[] = [
   'bench/survival/endure.ts',
 ];
 
-/** `sim/world/node.ts` → `sim`; browser code is a room of its own: `reports/page`. */
+/** Returns a file's top-level folder. Browser code counts as a separate folder, such as `reports/page`. */
 export function roomOf(path: string): string {
   const browserRoom = ['reports/page', 'reports/workbench'].find((room) => path.startsWith(`${room}/`));
   if (browserRoom !== undefined) return browserRoom;
@@ -120,6 +125,6 @@ export function roomOf(path: string): string {
 
 export const isProduct = (path: string): boolean => (ROOMS as readonly string[]).includes(path.split('/')[0] ?? '');
 
-/** Whether `path` is `prefix` or lies below it. */
+/** Whether `path` is one of the prefixes or is inside one. */
 export const liesIn = (path: string, prefixes: readonly string[]): boolean =>
   prefixes.some((prefix) => (prefix.endsWith('/') ? path.startsWith(prefix) : path === prefix));

@@ -1,4 +1,4 @@
-/** Rule: a file's name says what is in it, in kebab-case, without the words that say nothing. */
+/** Rule: file names are kebab-case and avoid meaningless words. */
 import type { Rule } from './finding.ts';
 
 const EMPTY_WORDS = /^(manager|helper|util|common|misc|impl|fake|mock)s?$/;

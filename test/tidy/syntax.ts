@@ -1,4 +1,4 @@
-/** The little of a syntax tree that the tidy rules need. */
+/** The subset of a syntax tree that the tidy rules use. */
 
 export interface AstNode {
   readonly type: string;

@@ -1,4 +1,4 @@
-/** Tidy is a test: each rule is shown to fire on a planted violation and to accept its neighbour, then all look at the tree. */
+/** Tests each tidy rule on a violation and on a similar valid case, then applies all rules to the source tree. */
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from '@jest/globals';
 import { banned } from './banned.ts';
@@ -73,7 +73,7 @@ describe('directions', () => {
     expect(findingsOf(directions, { [path]: text })).toEqual([]);
   });
 
-  test('a file in no known room of sim/ is named', () => {
+  test('a file in an unknown folder of sim/ is reported', () => {
     expect(placesOf(directions, { 'sim/attic/a.ts': '' })).toEqual(['sim/attic/a.ts:1']);
   });
 
@@ -278,7 +278,7 @@ describe('names', () => {
     'test/helpers/a.ts',
     'models/misc.test.ts',
     'cli/RunImpl.ts',
-  ])('%s is refused', (path) => {
+  ])('%s is rejected', (path) => {
     expect(placesOf(names, { [path]: '' })).toEqual([`${path}:1`]);
   });
 
@@ -315,7 +315,7 @@ describe('dead exports', () => {
     expect(placesOf(deadExports, { ...doors, ...files, 'test/a.test.ts': user })).toEqual(['models/raft.ts:1']);
   });
 
-  test('what a door exports is alive, and a room without its door is not judged yet', () => {
+  test("an entry point's exports count as used, and a folder without one is not checked", () => {
     expect(findingsOf(deadExports, { 'sim/index.ts': 'export const run = 1;' })).toEqual([]);
     expect(findingsOf(deadExports, { 'sim/base/time.ts': text })).toEqual([]);
   });

@@ -1,4 +1,4 @@
-/** What a program may ask of Redis, whatever its client, and what it hears. */
+/** The Redis commands that both test clients send. Each reply is printed. */
 const tell = async (what, answer) => console.log(`${what}:`, await answer.catch(({ message }) => message));
 
 export async function business(redis) {

@@ -1,4 +1,4 @@
-/** The same business as redis.js, with the client `ioredis`. */
+/** Sends the same commands as redis.js, with the client `ioredis`. */
 import { promisify } from 'node:util';
 import { Redis } from 'ioredis';
 import { business } from './business.js';

@@ -1,4 +1,4 @@
-/** PostgreSQL behind its own protocol, for one client at a time. */
+/** Serves PostgreSQL's wire protocol, for one client at a time. */
 import net from 'node:net';
 import { PGlite } from '@electric-sql/pglite';
 
@@ -13,7 +13,7 @@ net
     let hasStarted = false;
     let last = Promise.resolve();
 
-    /** Undefined while it is not whole. All but the first of a connection begin with a letter. */
+    /** Returns undefined until a message is complete. Every message but the first starts with a type byte. */
     const nextMessage = () => {
       const at = hasStarted ? 1 : 0;
       const end = received.length < at + 4 ? Infinity : at + received.readInt32BE(at);

@@ -53,7 +53,7 @@ function run([name, ...args]) {
   return command === undefined ? new Error(`ERR unknown command '${name}'`) : command(...args);
 }
 
-/** What one client says, and what it hears. */
+/** The state of one client connection. */
 class Conversation {
   protocol = 2;
   /** Commands that wait for EXEC. */
@@ -100,7 +100,7 @@ class Conversation {
   }
 }
 
-/** The first command in `text` and where it ends; undefined while it is not whole. */
+/** Returns the first command in `text` and its end, or undefined if it is incomplete. */
 function commandIn(text) {
   let at = 0;
   const line = () => {

@@ -1,4 +1,4 @@
-/** The same business as ioredis.js, with the client `redis`. */
+/** Sends the same commands as ioredis.js, with the client `redis`. */
 import { createClient } from 'redis';
 import { business } from './business.js';
 

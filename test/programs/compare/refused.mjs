@@ -1,4 +1,4 @@
-/** What cannot be simulated says so, and what to do instead. */
+/** Tries each unsupported feature and prints the error. */
 const attempts = {
   TLS: async () => (await import('node:tls')).connect(443, 'host'),
   HTTPS: async () => (await import('node:https')).get('https://host/'),

@@ -1,6 +1,6 @@
 /**
- * Runs in real Node and on a simulated machine, and prints the same lines in both: what each end of a connection sees, in its order. Which of
- * two ends is told first is up to the kernel, so that each has a line of its own.
+ * Prints the events at each end of a connection, and must print the same in real Node and on a simulated machine. The
+ * kernel decides which end is notified first, so each end has its own line.
  */
 import dns from 'node:dns/promises';
 import { once } from 'node:events';
@@ -10,7 +10,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 
 const HOST = '127.0.0.1';
 
-/** What happens to a socket, as a list that grows. */
+/** Collects the events of a socket. */
 function watched(socket) {
   const seen = [];
   for (const event of ['connect', 'end', 'finish', 'timeout']) socket.on(event, () => seen.push(event));

@@ -1,4 +1,4 @@
-/** Holds ten megabytes, and a request to itself that is never answered. */
+/** Holds ten megabytes, and a request to itself that never completes. */
 import http from 'node:http';
 
 process.hoard = Buffer.alloc(10e6);

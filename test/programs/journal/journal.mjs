@@ -1,4 +1,4 @@
-/** Says what it finds, writes one line for good, and begins another. */
+/** Prints the file, writes one durable line, and starts another. */
 import fs from 'node:fs';
 
 const file = fs.openSync('journal.txt', 'a');
