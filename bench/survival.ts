@@ -45,7 +45,7 @@ function readOptions() {
   const all = soundDesigns();
   for (const name of only ?? [])
     if (!all.some((design) => design.name === name))
-      throw new ConfigError('--only', name, 'the name of a sound design');
+      throw new ConfigError('--only', name, 'the name of a correct design');
   const designs = all.filter(({ name }) => only?.includes(name) ?? true);
   return { designs, schedules: whole('--schedules', schedules), jobs: whole('--jobs', jobs), ...modes };
 }

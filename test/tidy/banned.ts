@@ -1,11 +1,11 @@
 /** Rule: deterministic code does not use the host's clock, timers, randomness, locale, maths library or promises. */
 import type { Finding, Rule } from './finding.ts';
 import type { SourceModule } from './module.ts';
-import { isProduct, roomOf } from './layers.ts';
+import { isProduct, folderOf } from './layers.ts';
 import { type GlobalUse, globalUses } from './scopes.ts';
 import { type AstNode, isFunction, isNode, nameOf, walk } from './syntax.ts';
 
-const DETERMINISTIC_ROOMS: readonly string[] = ['sim', 'models', 'design', 'scenarios'];
+const DETERMINISTIC_FOLDERS: readonly string[] = ['sim', 'models', 'design', 'scenarios'];
 
 const TIME = 'virtual time only; take the time from the context';
 const TIMER = 'virtual timers only';
@@ -63,9 +63,9 @@ export const banned: Rule = (modules) =>
   modules.filter((module) => isProduct(module.path)).flatMap((module) => check(module));
 
 function check(module: SourceModule): Finding[] {
-  const room = roomOf(module.path);
-  if (room === 'reports') return bannedGlobals(module, { ...NODE_GLOBALS, ...DOM_GLOBALS });
-  if (!DETERMINISTIC_ROOMS.includes(room)) return [];
+  const folder = folderOf(module.path);
+  if (folder === 'reports') return bannedGlobals(module, { ...NODE_GLOBALS, ...DOM_GLOBALS });
+  if (!DETERMINISTIC_FOLDERS.includes(folder)) return [];
   const findings = bannedGlobals(module, HOST_GLOBALS);
   walk(module.program, (node) => {
     const advice = bannedSyntax(node);

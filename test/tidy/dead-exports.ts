@@ -6,15 +6,15 @@
  */
 import type { Finding, Rule } from './finding.ts';
 import type { Export, SourceModule } from './module.ts';
-import { DOORS, ENTRIES, isProduct } from './layers.ts';
+import { ENTRY_POINTS, ENTRIES, isProduct } from './layers.ts';
 
 export const deadExports: Rule = (modules) => {
   const used = usedNames(modules);
   const paths = new Set(modules.map((module) => module.path));
   const isJudged = (module: SourceModule): boolean => {
-    if (!isProduct(module.path) || DOORS.includes(module.path) || ENTRIES.includes(module.path)) return false;
-    const door = DOORS.find((path) => path.split('/')[0] === module.path.split('/')[0]);
-    return door === undefined || paths.has(door);
+    if (!isProduct(module.path) || ENTRY_POINTS.includes(module.path) || ENTRIES.includes(module.path)) return false;
+    const entryPoint = ENTRY_POINTS.find((path) => path.split('/')[0] === module.path.split('/')[0]);
+    return entryPoint === undefined || paths.has(entryPoint);
   };
   return modules.filter(isJudged).flatMap((module) =>
     module.exports
@@ -40,6 +40,6 @@ function isMentioned({ text }: SourceModule, { name, typeOnly }: Export): boolea
 }
 
 function deadAt(module: SourceModule, { name, line }: Export): Finding {
-  const advice = `nobody imports ${name}: drop the export (or the code), or offer it at the door of its room`;
+  const advice = `${name} is never imported: remove the export, or add it to the entry point`;
   return { path: module.path, line, rule: 'dead export', advice };
 }

@@ -3,7 +3,7 @@
  */
 import type { Finding, Rule } from './finding.ts';
 import type { Import, SourceModule } from './module.ts';
-import { liesIn, isProduct, MAY_IMPORT, MAY_IMPORT_TYPES, NODE_ROOMS, PACKAGES, roomOf, SIM_LAYERS } from './layers.ts';
+import { isInside, isProduct, MAY_IMPORT, MAY_IMPORT_TYPES, NODE_FOLDERS, PACKAGES, folderOf, SIM_LAYERS } from './layers.ts';
 
 export const directions: Rule = (modules) =>
   modules
@@ -11,8 +11,8 @@ export const directions: Rule = (modules) =>
     .flatMap((module) => [...placeOf(module), ...module.imports.flatMap((item) => check(module, item))]);
 
 function placeOf(module: SourceModule): Finding[] {
-  if (roomOf(module.path) !== 'sim' || layerOf(module.path) >= 0) return [];
-  const advice = `is in no known room of sim/: move it into one, or add its layer to SIM_LAYERS in test/tidy/layers.ts`;
+  if (folderOf(module.path) !== 'sim' || layerOf(module.path) >= 0) return [];
+  const advice = `is in no known folder of sim/: move it into one, or add its layer to SIM_LAYERS in test/tidy/layers.ts`;
   return [{ path: module.path, line: 1, rule: 'direction', advice }];
 }
 
@@ -26,18 +26,18 @@ function check(module: SourceModule, item: Import): Finding[] {
 const layerOf = (path: string): number => SIM_LAYERS.findIndex((layer) => layer.includes(path.split('/')[1] ?? ''));
 
 function targetAdvice(from: string, target: string, item: Import): string | undefined {
-  const [fromRoom, targetRoom] = [roomOf(from), roomOf(target)];
-  if (fromRoom === 'sim' && targetRoom === 'sim') return insideSim(from, target);
-  if (fromRoom === targetRoom) return undefined;
-  if (liesIn(target, MAY_IMPORT[fromRoom] ?? [])) return undefined;
-  if (item.typeOnly && liesIn(target, MAY_IMPORT_TYPES[fromRoom] ?? [])) return undefined;
-  if (target.startsWith('sim/') && (MAY_IMPORT[fromRoom] ?? []).includes('sim/index.ts')) {
-    return `imports ${target}: ${fromRoom}/ sees sim/ through its door only; import from sim/index.ts`;
+  const [fromFolder, targetFolder] = [folderOf(from), folderOf(target)];
+  if (fromFolder === 'sim' && targetFolder === 'sim') return insideSim(from, target);
+  if (fromFolder === targetFolder) return undefined;
+  if (isInside(target, MAY_IMPORT[fromFolder] ?? [])) return undefined;
+  if (item.typeOnly && isInside(target, MAY_IMPORT_TYPES[fromFolder] ?? [])) return undefined;
+  if (target.startsWith('sim/') && (MAY_IMPORT[fromFolder] ?? []).includes('sim/index.ts')) {
+    return `imports ${target}: ${fromFolder}/ sees sim/ only through its entry point; import from sim/index.ts`;
   }
-  if (fromRoom === 'reports' && target.startsWith('sim/')) {
+  if (fromFolder === 'reports' && target.startsWith('sim/')) {
     return `imports values of ${target}: reports/ may use types of sim/ (import type), and values of sim/base/ and sim/metrics/ only`;
   }
-  return `imports ${target}: ${fromRoom}/ may import ${(MAY_IMPORT[fromRoom] ?? []).join(', ') || 'nothing'} besides itself; move the shared piece down`;
+  return `imports ${target}: ${fromFolder}/ may import ${(MAY_IMPORT[fromFolder] ?? []).join(', ') || 'nothing'} besides itself; move the shared piece down`;
 }
 
 function insideSim(from: string, target: string): string | undefined {
@@ -51,14 +51,14 @@ function insideSim(from: string, target: string): string | undefined {
 function packageAdvice(from: string, item: Import): string | undefined {
   const { specifier } = item;
   if (specifier.startsWith('node:')) {
-    if (NODE_ROOMS.includes(roomOf(from))) return undefined;
-    return `imports ${specifier}: only ${NODE_ROOMS.join('/ and ')}/ touch the machine; pass the value in`;
+    if (NODE_FOLDERS.includes(folderOf(from))) return undefined;
+    return `imports ${specifier}: only ${NODE_FOLDERS.join('/ and ')}/ touch the machine; pass the value in`;
   }
   const name = specifier.split('/')[0] ?? specifier;
   const allowed = PACKAGES[name];
   if (allowed === undefined) {
-    return `imports the package ${specifier}: give the reason in docs/architecture.md and add it to PACKAGES in test/tidy/layers.ts (Node's own modules are written node:…)`;
+    return `imports the package ${specifier}: give the reason in docs/internals/architecture.md and add it to PACKAGES in test/tidy/layers.ts (Node's own modules are written node:…)`;
   }
-  if (liesIn(from, allowed)) return undefined;
+  if (isInside(from, allowed)) return undefined;
   return `imports the package ${name}: only ${allowed.join(', ')} may (PACKAGES in test/tidy/layers.ts)`;
 }

@@ -3,12 +3,12 @@
  * `kind` is exempt.
  */
 import type { Finding, Rule } from './finding.ts';
-import { DOCUMENTED, liesIn } from './layers.ts';
+import { DOCUMENTED, isInside } from './layers.ts';
 import { type AstNode, isNode, nameOf, walk } from './syntax.ts';
 
 export const docComments: Rule = (modules) =>
   modules
-    .filter(({ path }) => liesIn(path, DOCUMENTED))
+    .filter(({ path }) => isInside(path, DOCUMENTED))
     .flatMap(({ path, program }) => {
       const bare: Finding[] = [];
       walk(program, (node) => {

@@ -1,7 +1,7 @@
 /** The top-level folders and their allowed imports. Extend these tables when you add a folder. */
 
 /** The top-level folders of the product. */
-export const ROOMS = ['sim', 'models', 'design', 'compat', 'scenarios', 'reports', 'programs', 'cli', 'bench'] as const;
+export const FOLDERS = ['sim', 'models', 'design', 'compat', 'scenarios', 'reports', 'programs', 'cli', 'bench'] as const;
 
 /**
  * The layers of sim/, lowest first. A file may import its own folder and lower layers, but not other folders of its
@@ -23,7 +23,7 @@ export const SIM_LAYERS: readonly (readonly string[])[] = [
 ];
 
 /** The public entry points, whose exports are the package's API. */
-export const DOORS: readonly string[] = [
+export const ENTRY_POINTS: readonly string[] = [
   'sim/index.ts',
   'sim/testing/index.ts',
   'models/index.ts',
@@ -87,7 +87,7 @@ export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** The folders that may import Node's built-in modules. */
-export const NODE_ROOMS: readonly string[] = ['programs', 'cli', 'bench'];
+export const NODE_FOLDERS: readonly string[] = ['programs', 'cli', 'bench'];
 
 /** The paths in which doc-comments.ts requires doc comments. */
 export const DOCUMENTED: readonly string[] = [
@@ -117,14 +117,14 @@ export const ENTRIES: readonly string[] = [
 ];
 
 /** Returns a file's top-level folder. Browser code counts as a separate folder, such as `reports/page`. */
-export function roomOf(path: string): string {
-  const browserRoom = ['reports/page', 'reports/workbench'].find((room) => path.startsWith(`${room}/`));
-  if (browserRoom !== undefined) return browserRoom;
+export function folderOf(path: string): string {
+  const browserFolder = ['reports/page', 'reports/workbench'].find((folder) => path.startsWith(`${folder}/`));
+  if (browserFolder !== undefined) return browserFolder;
   return path.split('/')[0] ?? '';
 }
 
-export const isProduct = (path: string): boolean => (ROOMS as readonly string[]).includes(path.split('/')[0] ?? '');
+export const isProduct = (path: string): boolean => (FOLDERS as readonly string[]).includes(path.split('/')[0] ?? '');
 
 /** Whether `path` is one of the prefixes or is inside one. */
-export const liesIn = (path: string, prefixes: readonly string[]): boolean =>
+export const isInside = (path: string, prefixes: readonly string[]): boolean =>
   prefixes.some((prefix) => (prefix.endsWith('/') ? path.startsWith(prefix) : path === prefix));

@@ -33,7 +33,7 @@ export interface SourceModule {
 }
 
 /** The package's own entries, for files that import it by name. */
-const OWN_DOORS: Readonly<Record<string, string>> = {
+const OWN_ENTRY_POINTS: Readonly<Record<string, string>> = {
   orrery: 'sim/index.ts',
   'orrery/models': 'models/index.ts',
   'orrery/scenarios': 'scenarios/index.ts',
@@ -64,7 +64,7 @@ function parseText(path: string, text: string): AstNode {
 }
 
 function resolveTarget(from: string, specifier: string): string | undefined {
-  if (!specifier.startsWith('.')) return OWN_DOORS[specifier];
+  if (!specifier.startsWith('.')) return OWN_ENTRY_POINTS[specifier];
   const parts = from.split('/').slice(0, -1);
   for (const part of specifier.split('/')) {
     if (part === '..') {

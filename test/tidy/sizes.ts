@@ -26,7 +26,7 @@ export const functionSizes: Rule = (modules) =>
     return findings;
   });
 
-/** The body of `describe(name, () => …)` is a list, not a function that somebody has to follow. */
+/** The body of `describe(name, () => …)` is a list, not a function that a reader has to follow. */
 function isGroupOfTests(node: AstNode, parent: AstNode | undefined): boolean {
   if (parent?.type !== 'CallExpression' || !(parent['arguments'] as unknown[]).includes(node)) return false;
   let callee = parent['callee'] as AstNode;

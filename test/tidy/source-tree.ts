@@ -2,14 +2,14 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseModule, type SourceModule } from './module.ts';
-import { ROOMS } from './layers.ts';
+import { FOLDERS } from './layers.ts';
 
 /** Every TypeScript file of the product and of its tests, sorted by path. */
 export function readSourceTree(root: string): readonly SourceModule[] {
-  return [...ROOMS, 'test']
-    .filter((room) => existsSync(join(root, room)))
-    .flatMap((room) =>
-      readdirSync(join(root, room), { recursive: true, encoding: 'utf8' }).map((path) => join(room, path)),
+  return [...FOLDERS, 'test']
+    .filter((folder) => existsSync(join(root, folder)))
+    .flatMap((folder) =>
+      readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' }).map((path) => join(folder, path)),
     )
     .filter((path) => path.endsWith('.ts'))
     .map((path) => path.replaceAll('\\', '/'))

@@ -101,7 +101,7 @@ describe('directions', () => {
 
   test('the message says where, which rule, and what to do', () => {
     expect(findingsOf(directions, { 'models/a.ts': `\nimport { us } from '../sim/base/time.ts';` })).toEqual([
-      'models/a.ts:2: direction: imports sim/base/time.ts: models/ sees sim/ through its door only; import from sim/index.ts',
+      'models/a.ts:2: direction: imports sim/base/time.ts: models/ sees sim/ only through its entry point; import from sim/index.ts',
     ]);
   });
 });
@@ -291,11 +291,11 @@ describe('names', () => {
 });
 
 describe('dead exports', () => {
-  const door = { 'sim/index.ts': `export { us } from './base/time.ts';` };
+  const entryPoint = { 'sim/index.ts': `export { us } from './base/time.ts';` };
   const text = `export const us = 1;\nexport const ms = 2;`;
 
-  test('an export that nobody imports is found', () => {
-    expect(placesOf(deadExports, { ...door, 'sim/base/time.ts': text })).toEqual(['sim/base/time.ts:2']);
+  test('an unused export is found', () => {
+    expect(placesOf(deadExports, { ...entryPoint, 'sim/base/time.ts': text })).toEqual(['sim/base/time.ts:2']);
   });
 
   test.each([
@@ -305,14 +305,14 @@ describe('dead exports', () => {
     `export * from './time.ts';`,
     `const later = () => import('./time.ts');`,
   ])('an export is alive by: %s', (user) => {
-    expect(findingsOf(deadExports, { ...door, 'sim/base/time.ts': text, 'sim/base/user.ts': user })).toEqual([]);
+    expect(findingsOf(deadExports, { ...entryPoint, 'sim/base/time.ts': text, 'sim/base/user.ts': user })).toEqual([]);
   });
 
   test('a test keeps an export of sim/ alive, and none of models/', () => {
     const user = `import { us } from '../sim/base/time.ts';\nimport { raft } from '../models/raft.ts';`;
     const files = { 'sim/base/time.ts': 'export const us = 1;', 'models/raft.ts': 'export const raft = 1;' };
-    const doors = { 'sim/index.ts': '', 'models/index.ts': '' };
-    expect(placesOf(deadExports, { ...doors, ...files, 'test/a.test.ts': user })).toEqual(['models/raft.ts:1']);
+    const entryPoints = { 'sim/index.ts': '', 'models/index.ts': '' };
+    expect(placesOf(deadExports, { ...entryPoints, ...files, 'test/a.test.ts': user })).toEqual(['models/raft.ts:1']);
   });
 
   test("an entry point's exports count as used, and a folder without one is not checked", () => {
@@ -322,7 +322,7 @@ describe('dead exports', () => {
 
   test('a type that its own file mentions is alive, and one that stands alone is not', () => {
     const types = `export interface Options { a: number }\nexport const us = (o: Options) => o;\nexport type Lonely = 1;`;
-    expect(placesOf(deadExports, { ...door, 'sim/base/time.ts': types })).toEqual(['sim/base/time.ts:3']);
+    expect(placesOf(deadExports, { ...entryPoint, 'sim/base/time.ts': types })).toEqual(['sim/base/time.ts:3']);
   });
 });
 
