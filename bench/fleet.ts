@@ -100,7 +100,7 @@ async function measure(schedules: number, threads: string): Promise<void> {
   const worker = new Member(['worker', 'short.ts', '--jobs', threads], folder, redis.env);
   const search = ['search', 'short.ts', '--seed', 'x', '--schedules', String(schedules), '--profile', 'crashes'];
   try {
-    await worker.says('looks for searches');
+    await worker.says('waiting for searches');
     console.log('through a fleet');
     const fleet = new Member([...search, '--fleet'], folder, redis.env);
     const shared = await follow(fleet, { worker: worker.process.pid, broker: redis.pid });

@@ -10,9 +10,7 @@ import { importFile } from '../load/load-scenario.ts';
 import { checkOptionLimit } from '../args/option-limits.ts';
 import { CONFIGURATIONS } from './project.ts';
 
-type Settings = ProjectConfig & { readonly timeout?: string };
-
-const FIELDS: OptionFields<Settings> = {
+const FIELDS: OptionFields<ProjectConfig> = {
   scenarios: true,
   out: true,
   reporters: true,
@@ -25,7 +23,7 @@ const FIELDS: OptionFields<Settings> = {
 export interface Configuration {
   /** The folder that contains the file, which is the project root. */
   readonly root: string;
-  readonly config: Settings;
+  readonly config: ProjectConfig;
 }
 
 /**
@@ -47,8 +45,8 @@ export async function configurationIn(root: string): Promise<Configuration> {
   }
 }
 
-function checked(given: unknown, where: string): Settings {
-  const config = checkOptions(given as Settings, FIELDS, where);
+function checked(given: unknown, where: string): ProjectConfig {
+  const config = checkOptions(given as ProjectConfig, FIELDS, where);
   const { scenarios, out, reporters, jobs, timeout, pages } = config;
   const globs: unknown = typeof scenarios === 'string' ? [scenarios] : scenarios;
   if (globs !== undefined && !(isTexts(globs) && globs.some((glob) => !glob.startsWith('!'))))

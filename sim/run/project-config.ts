@@ -31,6 +31,8 @@ export interface ProjectConfig {
    * The maximum wall-clock time for each run of `orrery run`, such as `30s`.
    * @defaultValue `'10m'`
    */
+  readonly timeout?: string;
+  /** @deprecated Use `timeout`. */
   readonly limit?: string;
   /**
    * The content of HTML reports: the `recorded` trace, or only the `seed`, from which the browser replays the run.

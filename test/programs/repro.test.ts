@@ -56,5 +56,5 @@ test("a failing program's error is shown, and a replay names the file that has c
 
 test('--check-determinism names what runs on a thread of the host, with its line', () => {
   const said = orrery('search', 'lone.ts', '--schedules', '1', '--jobs', '1', '--check-determinism', '--no-minimise');
-  expect(said).toMatch(/a program reaches the host.*CHECKPRIMEREQUEST at .*program\.js:3:\d+/);
+  expect(said).toMatch(/a program accesses the host.*CHECKPRIMEREQUEST at .*program\.js:3:\d+/);
 });
