@@ -59,14 +59,14 @@ const design = defineVariants({
       actor: loadBalancer<ComponentProtocol, unknown>({
         backends: servers,
         policy: roundRobin() as BalancerPolicy<unknown>,
-        deadline: ms(200),
+        timeout: ms(200),
         active: { interval: ms(100), timeout: ms(50), down: 1, up: 1 },
       }),
     });
     world.node('release', { actor: rollout({ servers, from: 'old', to: 'new', at: s(3), ...own }) });
     const workload = openLoop({ rate: params.rate, until: duration - s(1) });
     world.node('customers', {
-      actor: client({ ...requestMix({ does: true }), target: balancer, workload, deadline: ms(400) }),
+      actor: client({ ...requestMix({ sideEffects: true }), target: balancer, workload, timeout: ms(400) }),
     });
     return { servers };
   },

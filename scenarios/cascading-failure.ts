@@ -47,7 +47,7 @@ export default [
     title: 'Cascading failure',
     question:
       'Does the shop keep serving pages when the ratings service is slow for 5 s and every caller waits for it?',
-    with: { reviews: { deadline: s(10) } },
+    with: { reviews: { timeout: s(10) } },
     expect: violates(PAGE_SLO),
   }),
   // The shop waits at most 250 ms for reviews, uses at most six of its 20 threads for them, stops calling while they

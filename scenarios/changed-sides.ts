@@ -69,11 +69,11 @@ const design = defineVariants({
     const strategy = trafficCanary({ split, servers: [next], stepWeight: 50, maxWeight: 50, interval: '10m' });
     world.node('release', { actor: rollout({ servers: [live], from: 'old', to: 'new', at: s(2), strategy }) });
     const actor = client({
-      ...requestMix({ does: true, people }),
+      ...requestMix({ sideEffects: true, users: people }),
       outcome: (reply) => ({ outcome: 'ok', output: (reply as ComponentResponse).by }),
       target: split,
       workload: openLoop({ rate, until: duration - s(1) }),
-      deadline: ms(500),
+      timeout: ms(500),
     });
     world.node('customers', { actor });
   },

@@ -50,7 +50,7 @@ export default [
     name: 'cold-edge-shielded',
     title: 'Origin shield with request collapsing',
     question: 'Do three empty edge caches warm up under load when the origin receives only one request per page?',
-    with: { shield: true, edge: { deadline: s(5) } },
+    with: { shield: true, edge: { timeout: s(5) } },
     expect: holds(),
   }),
 ];

@@ -35,7 +35,7 @@ const design = defineVariants({
     const ledger = world.node('ledger', { actor: payments() });
     const trial = isApart ? world.node('trial-ledger', { actor: payments() }) : ledger;
     const version = (name: string, target: typeof ledger) =>
-      world.node(name, serverNode({ service: ms(2), calls: [{ target, deadline: ms(200) }] }));
+      world.node(name, serverNode({ serviceTime: ms(2), calls: [{ target, timeout: ms(200) }] }));
     const sides = { live: version('old', ledger), next: version('new', trial) };
     // The new version uses its own idempotency keys, so a ledger cannot detect its charges as duplicates of the old
     // version's.
@@ -46,7 +46,7 @@ const design = defineVariants({
     const split = world.node('split', { actor: trafficSplit({ sides, copy, mirror: 'next' }) });
     const workload = openLoop({ rate, until: duration - s(1) });
     world.node('customers', {
-      actor: client({ ...requestMix({ does: true }), target: split, workload, deadline: ms(500) }),
+      actor: client({ ...requestMix({ sideEffects: true }), target: split, workload, timeout: ms(500) }),
     });
     return { ledger, split };
   },

@@ -45,7 +45,7 @@ export default [
     question: 'Does a load balancer with health checks and retries lose any request when one of five servers crashes?',
     with: {
       idempotent: ['request'],
-      deadline: ms(100),
+      timeout: ms(100),
       active: { interval: ms(200), timeout: ms(100), down: 2, up: 2 },
       passive: { failures: 3, ejectFor: ms(500) },
     },

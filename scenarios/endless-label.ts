@@ -35,17 +35,17 @@ const design = defineVariants({
   duration: s(14),
   recovery: s(1),
   build({ world, duration, params }, own: Pick<ScrapingMonitorOptions, 'drops'>): Watched {
-    const shop = world.node('shop', serverNode({ service: constant(ms(1)), countsKeys: true }));
+    const shop = world.node('shop', serverNode({ serviceTime: constant(ms(1)), countsKeys: true }));
     const jobs = { shop: [shop] };
     const watch = world.node('watch', {
-      actor: scrapingMonitor({ jobs, rules: RULES, every: ms(250), memory: params.memory, ...own }),
+      actor: scrapingMonitor({ jobs, rules: RULES, every: ms(250), maxSeries: params.memory, ...own }),
     });
     const workload = openLoop({ rate: params.rate, until: duration - s(1) });
     const users = client({
       ...requestMix({ keys: params.customers }),
       target: shop,
       workload,
-      deadline: CUSTOMER_TIMEOUT,
+      timeout: CUSTOMER_TIMEOUT,
     });
     world.node('customers', { actor: users });
     return { watch };
@@ -73,7 +73,7 @@ export default [
     name: 'endless-label-dropped',
     title: 'High-cardinality label dropped',
     question: 'Does an outage trigger an alert when the monitor drops the series with the per-customer label?',
-    with: { drops: ['key'] },
+    with: { dropLabels: ['key'] },
     expect: holds(),
   }),
 ];

@@ -83,7 +83,7 @@ export default bundledScenario({
       rate,
       store: {
         engine: engineFrom(engine, compaction),
-        service: constant(us(20)),
+        serviceTime: constant(us(20)),
         readTime: us(100),
         // A B+ tree always writes a whole page.
         rowTime: engine === 'btree' ? PAGE * ROW_TIME : ROW_TIME,

@@ -49,16 +49,16 @@ function sale({ world, duration, params }: World, own: Omit<FlashSaleShopOptions
   const shop = flashSaleShop(world, { pieces, ...own });
   const until = duration - LAST_ORDER;
   const visitors = client({
-    ...requestMix({ keys: ['stock'], reads: 1, people: 1_000 }),
+    ...requestMix({ keys: ['stock'], reads: 1, users: 1_000 }),
     target: shop.gate,
     workload: openLoop({ rate: 2 * rate, until }),
   });
   const buyers = client({
-    ...requestMix({ does: true, people: 1_000 }),
+    ...requestMix({ sideEffects: true, users: 1_000 }),
     target: shop.gate,
     workload: openLoop({ rate, until }),
     // A buyer waits this long for a response before clicking again.
-    deadline: ms(1_500),
+    timeout: ms(1_500),
     retry: fullJitter({ attempts: 8, base: ms(200), cap: s(1) }),
   });
   const crowd = [world.node('visitors', { actor: visitors }), world.node('buyers', { actor: buyers })];

@@ -27,7 +27,7 @@ interface World {
 function building({ world, duration, params }: World, own: LiftDispatchOptions): LiftDispatch {
   const built = liftDispatch(world, { floors: FLOORS, ...own });
   const people = client({
-    ...requestMix({ does: true, keys: Array.from({ length: FLOORS }, (_, floor) => String(floor)) }),
+    ...requestMix({ sideEffects: true, keys: Array.from({ length: FLOORS }, (_, floor) => String(floor)) }),
     target: built.calls,
     workload: openLoop({ rate: params.rate, until: duration - LAST_CALL }),
     retry: fullJitter({ attempts: 5 }),

@@ -33,7 +33,7 @@ export default [
     name: 'forgotten-order',
     title: 'Event marked as processed too early',
     question: 'Does every order complete when services mark an event as processed before they act on it?',
-    with: { remembers: 'first' },
+    with: { checkpoint: 'first' },
     expect: violates(NOTIFIED_ONCE, { also: [PAID_IS_SHIPPED] }),
   }),
   // Interrupted work is repeated with the same idempotency key.

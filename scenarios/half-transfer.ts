@@ -35,7 +35,7 @@ const design = defineVariants({
     const actor = transactionClient({
       store,
       work,
-      deadline: ms(250),
+      timeout: ms(250),
       think: constant(ms(20)),
       until: duration - s(1),
     });

@@ -5,7 +5,7 @@ import { singleNodeStoreNemesis } from './worlds/single-node-store.ts';
 import { defineVariants } from './worlds/variants.ts';
 import { STORE_RESTARTS, powerFlickers, slowDisks, slowDisksChecks, type SlowDisks } from './worlds/slow-disks.ts';
 
-const SMALL: LsmOptions = { memoryRows: 4, gather: 2, ratio: 2, stopFrom: 3 };
+const SMALL: LsmOptions = { memoryRows: 4, compactionTrigger: 2, ratio: 2, stopFrom: 3 };
 /** When writes stall, one more memtable may already be full. */
 const MOST_TABLES = 4;
 const FEW_TABLES = `a read has at most ${MOST_TABLES} unmerged tables to look into`;

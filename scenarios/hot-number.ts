@@ -38,7 +38,7 @@ function calls({ world, duration, params }: World, own: CallerIdentificationOpti
     ...requestMix({ keys: NUMBERS, reads: 0.9 }),
     target: service.front,
     workload: openLoop({ rate: params.rate, until: duration - LAST_CALL }),
-    deadline: '500ms',
+    timeout: '500ms',
     retry: fullJitter({ attempts: 3, base: '50ms', cap: '200ms' }),
     budget: { share: 0.1 },
   });

@@ -54,7 +54,7 @@ function measured(
   const actor = client<TimeSeriesProtocol>({
     target: store,
     workload: openLoop({ gap: '20ms', until: duration - s(1) }),
-    deadline: s(2),
+    timeout: s(2),
     operation(ctx, n) {
       const sample = { series: ctx.self.id, time: EPOCH + Math.floor(ctx.clock.wall / 1_000), value: n };
       const input = [sampleKey(sample.series, sample.time), sample.value];

@@ -31,7 +31,7 @@ const design = defineVariants({
       balancer: {
         policy: roundRobin() as Policy,
         idempotent: ['request'],
-        deadline: ms(100),
+        timeout: ms(100),
         active: { interval: ms(200), timeout: ms(100), down: 2, up: 2 },
         passive: { failures: 3, ejectFor: ms(500) },
       },

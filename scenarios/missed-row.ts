@@ -44,11 +44,11 @@ const design = defineVariants({
     const until = duration - s(3);
     world.node('reader', { actor: pageReader({ store, list: LIST, by, until }) });
     for (const name of ['ann', 'bob'])
-      world.node(name, { actor: transactionClient({ store, work: changes, deadline: ms(500), until }) });
+      world.node(name, { actor: transactionClient({ store, work: changes, timeout: ms(500), until }) });
     return { store };
   },
   checks: () => [
-    rowsShownOnce({ name: NAME, staying: ROWS }),
+    rowsShownOnce({ name: NAME, stableRows: ROWS }),
     sometimes(
       'the list changes',
       ({ operations }) => operations.some(({ f, outcome }) => f === 'change' && outcome === 'ok'),

@@ -42,7 +42,7 @@ export default [
     name: 'missed-sale-position-apart',
     title: 'Projection with a separate checkpoint',
     question: 'Does a projection count each sale once when it stores its log position separately from its data?',
-    with: { keeps: 'apart' },
+    with: { checkpoint: 'apart' },
     expect: violates(EVERY_SALE),
   }),
   design({

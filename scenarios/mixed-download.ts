@@ -40,7 +40,7 @@ const design = defineVariants({
     const database = world.node<KvStoreState, KvProtocol>('database', { actor: kvStore({ role: 'database' }) });
     const target = database as NodeRef as NodeRef<ComponentProtocol>;
     const origin = world.node('origin', {
-      actor: webOrigin({ target, headers: { 'cache-control': 'max-age=1' }, deadline: ms(300) }),
+      actor: webOrigin({ target, headers: { 'cache-control': 'max-age=1' }, timeout: ms(300) }),
     });
     const edge = world.node<never, CdnCacheProtocol>('edge', {
       actor: cdnCache({
@@ -48,7 +48,7 @@ const design = defineVariants({
         capacity: 10,
         policy: lru(),
         ranges: 'pieces',
-        deadline: ms(300),
+        timeout: ms(300),
       }) as never,
     });
     const own_ = requestMix({ keys: PAGES, reads: 0 });

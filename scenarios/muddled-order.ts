@@ -29,7 +29,7 @@ const design = defineVariants({
       rate: 2.2,
       steady: true,
       pieces: 100,
-      atOnce: 200,
+      concurrency: 200,
       paying: { service: exponential({ mean: ms(50) }), servers: 1_000 },
       expiresAfter: ms(150),
       ...own,

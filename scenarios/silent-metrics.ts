@@ -33,11 +33,11 @@ const design = defineVariants({
   duration: s(14),
   recovery: s(2),
   build({ world, duration, params }, { rules }: { readonly rules: string }): Watched {
-    const shop = world.node('shop', serverNode({ service: constant(ms(2)), errorRate: 0.01 }));
+    const shop = world.node('shop', serverNode({ serviceTime: constant(ms(2)), errorRate: 0.01 }));
     const watch = world.node('watch', { actor: scrapingMonitor({ jobs: { shop: [shop] }, rules, every: ms(250) }) });
     const workload = openLoop({ rate: params.rate, until: duration - s(1) });
     world.node('customers', {
-      actor: client({ ...requestMix({ keys: 20 }), target: shop, workload, deadline: CUSTOMER_TIMEOUT }),
+      actor: client({ ...requestMix({ keys: 20 }), target: shop, workload, timeout: CUSTOMER_TIMEOUT }),
     });
     return { watch };
   },

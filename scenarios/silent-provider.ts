@@ -31,7 +31,7 @@ export default [
     name: 'silent-provider',
     title: 'Payment timeout treated as a decline',
     question: 'Are customers charged for rejected orders when the shop treats a payment timeout as a decline?',
-    with: { onSilence: 'no' },
+    with: { onTimeout: 'no' },
     expect: violates(ONE_SALE, { also: [SETTLED] }),
   }),
   // The shop starts a second payment for the order, although the first may have succeeded.
@@ -39,7 +39,7 @@ export default [
     name: 'silent-provider-new-payment',
     title: 'Payment timeout retried with a new key',
     question: 'Do customers pay twice when the shop starts a new payment after a timeout?',
-    with: { onSilence: 'new-payment' },
+    with: { onTimeout: 'new-payment' },
     expect: violates(ONE_SALE, { also: [SETTLED] }),
   }),
   // The payments are correct, but a settlement file is resent when its confirmation is lost.

@@ -42,7 +42,7 @@ export default [
     title: 'Hedged requests',
     question: 'Does p99 latency stay low with hedged requests when one of five replicas is slow for 5 s?',
     // The budget covers the 20 % of requests that go to the slow replica, plus the usual 1 %.
-    with: { policies: [hedge({ after: ms(25), budget: { share: 0.3, initial: 50, most: 200 } })] },
+    with: { policies: [hedge({ after: ms(25), budget: { share: 0.3, initial: 50, max: 200 } })] },
     expect: holds(),
   }),
 ];

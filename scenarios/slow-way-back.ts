@@ -87,7 +87,7 @@ function side(world: WorldBuilder, name: string, spare: boolean) {
     actor: loadBalancer<ComponentProtocol, unknown>({
       backends: servers,
       policy: roundRobin() as BalancerPolicy<unknown>,
-      deadline: ms(200),
+      timeout: ms(200),
       attempts: 2,
       active: { interval: ms(100), timeout: ms(50), down: 1, up: 1 },
     }),
@@ -110,7 +110,7 @@ const design = defineVariants({
     const release = world.node('release', { actor: rollout({ ...plan, strategy: strategy(second) }) });
     const workload = openLoop({ rate, until: duration - s(1) });
     world.node('customers', {
-      actor: client({ ...requestMix({ does: true }), target: split, workload, deadline: ms(500) }),
+      actor: client({ ...requestMix({ sideEffects: true }), target: split, workload, timeout: ms(500) }),
     });
     return { servers: [...live.servers, ...next.servers], release };
   },

@@ -30,7 +30,7 @@ const FITS = 'the series fit into memory';
 const measuring = (target: NodeRef<TimeSeriesProtocol>, until: Micros): ClientOptions<TimeSeriesProtocol> => ({
   target,
   workload: openLoop({ gap: '40ms', until }),
-  deadline: ms(200),
+  timeout: ms(200),
   retry: fullJitter({ attempts: 4, base: ms(50), cap: ms(200) }),
   operation(ctx, n) {
     const series = n % 4 === 3 ? `latency{request=${n}}` : 'load';
@@ -69,7 +69,7 @@ const design = defineVariants({
     { world, duration },
     { mostSeries = ROOM, ...own }: { readonly mostSeries?: number; readonly stampedBy?: 'store' },
   ) {
-    const engine = timeSeries({ outOfOrder: '2m', mostSeries });
+    const engine = timeSeries({ outOfOrder: '2m', maxSeries: mostSeries });
     const store = world.node('store', { actor: timeSeriesStore({ engine, epoch: EPOCH, ...own }) });
     return { store, machine: world.node('machine', { actor: client(measuring(store, duration - s(1))) }) };
   },

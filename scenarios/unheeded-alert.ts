@@ -77,7 +77,7 @@ const design = defineVariants({
     const plan = { servers, replicas: 4, from: 'old', to: 'new', at: s(3), strategy: rolling(), bake: s(60) };
     const release = world.node('release', { actor: rollout(plan) });
     const tells: readonly NodeRef<AlertProtocol>[] = isTold ? [release] : [];
-    const actor = scrapingMonitor({ jobs: { shop: servers }, rules: RULES, tells, tellsAgain: s(1) });
+    const actor = scrapingMonitor({ jobs: { shop: servers }, rules: RULES, notify: tells, resendInterval: s(1) });
     return { servers, watch: world.node('watch', { actor }) };
   },
   faults: () => [],

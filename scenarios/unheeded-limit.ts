@@ -18,7 +18,7 @@ const design = defineVariants({
   duration: s(16),
   recovery: false,
   build({ world, params, duration }, own: { retry: RetryPolicy }) {
-    const service = world.node('service', serverNode({ servers: 8, service: ms(2) }));
+    const service = world.node('service', serverNode({ servers: 8, serviceTime: ms(2) }));
     const gate = world.node('gate', {
       actor: limiter<ComponentProtocol, unknown>({
         target: service,
@@ -29,10 +29,10 @@ const design = defineVariants({
     for (const ref of crowd)
       world.node(ref, {
         actor: client({
-          ...requestMix({ does: true }),
+          ...requestMix({ sideEffects: true }),
           target: gate,
           workload: openLoop({ rate: params.rate / 4, until: duration - s(6) }),
-          deadline: ms(200),
+          timeout: ms(200),
           ...own,
         }),
       });

@@ -29,13 +29,13 @@ const design = defineVariants({
   duration: s(14),
   recovery: s(2),
   build({ world, duration, params }, { zone }: { readonly zone: string }): Watched {
-    const shop = world.node('shop', { actor: kvStore({ service: constant(ms(2)) }), zone: 'east' });
+    const shop = world.node('shop', { actor: kvStore({ serviceTime: constant(ms(2)) }), zone: 'east' });
     const alerts = [failingAlert({ name: 'no answers', share: 0.5, over: s(1) })];
-    const actor = monitor({ targets: [shop], alerts, every: ms(200), deadline: CUSTOMER_TIMEOUT });
+    const actor = monitor({ targets: [shop], alerts, every: ms(200), timeout: CUSTOMER_TIMEOUT });
     const watch = world.node(zone === 'east' ? 'watch' : 'lookout', { actor, zone });
     const workload = openLoop({ rate: params.rate, until: duration - s(1) });
     world.node('customers', {
-      actor: client({ ...requestMix({ keys: 20 }), target: shop, workload, deadline: CUSTOMER_TIMEOUT }),
+      actor: client({ ...requestMix({ keys: 20 }), target: shop, workload, timeout: CUSTOMER_TIMEOUT }),
       zone: 'west',
     });
     return { watch };

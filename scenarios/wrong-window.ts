@@ -32,7 +32,7 @@ export default [
     name: 'wrong-window',
     title: 'Results emitted before the checkpoint',
     question: 'Is each event counted once when a worker emits results before it takes a checkpoint?',
-    with: { answers: 'at-once' },
+    with: { emit: 'at-once' },
     expect: violates(WINDOW_TOTALS),
   }),
   // The opposite error: the worker resumes after events that are not in its restored state.

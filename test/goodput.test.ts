@@ -53,7 +53,7 @@ const service = (options: { failsAt?: number; until?: number; clients?: boolean 
               (function* () {
                 const id = ctx.invoked({ f: 'ask', key: '' });
                 try {
-                  yield* ctx.call(target, 'ask', {}, { deadline: '200ms' });
+                  yield* ctx.call(target, 'ask', {}, { timeout: '200ms' });
                   ctx.completed(id, 'ok');
                 } catch {
                   ctx.completed(id, 'info');

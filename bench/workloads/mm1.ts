@@ -24,14 +24,14 @@ function stationWorld(jobs: number): Contestant {
   world.links({ latency: constant(LATENCY) });
   const target = world.node<never, ServiceProtocol>(
     'server',
-    serverNode({ service: exponential({ mean: MEAN_SERVICE }) }) as never,
+    serverNode({ serviceTime: exponential({ mean: MEAN_SERVICE }) }) as never,
   );
   world.node('client', {
     actor: client<ServiceProtocol>({
       target,
       workload: openLoop({ gap: exponential({ mean: MEAN_GAP }) }),
       operation: () => ({ message: 'request', payload: {} }),
-      deadline: '30s',
+      timeout: '30s',
       record: false,
     }),
   });

@@ -43,10 +43,10 @@ const stationScenario = defineScenario({
   recovery: false,
   build({ world }) {
     world.links({ latency: constant(us(250)) });
-    const target = world.node('server', serverNode({ service: exponential({ mean: us(1_000) }) }));
+    const target = world.node('server', serverNode({ serviceTime: exponential({ mean: us(1_000) }) }));
     const workload = openLoop({ gap: exponential({ mean: us(1_250) }) });
     const operation = () => ({ message: 'request', payload: {} }) as const;
-    world.node('client', { actor: client<ServiceProtocol>({ target, workload, operation, deadline: '30s' }) });
+    world.node('client', { actor: client<ServiceProtocol>({ target, workload, operation, timeout: '30s' }) });
     return {};
   },
   checks: () => [sometimes('a job is done', (view) => view.metrics.counter('client', 'ok').value > 0)],

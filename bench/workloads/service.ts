@@ -32,7 +32,7 @@ function serviceWorld(): World {
   const world = new World({ seed: 'service' });
   world.links({ latency: exponential({ mean: us(250) }) });
   const database = world.node<never, KvProtocol>('database', {
-    actor: kvStore({ fsync: 'never', service: exponential({ mean: us(200) }) }) as never,
+    actor: kvStore({ fsync: 'never', serviceTime: exponential({ mean: us(200) }) }) as never,
     cpu: { servers: 4 },
   });
   const front = world.node<never, CacheProtocol>('cache', {
@@ -40,7 +40,7 @@ function serviceWorld(): World {
   });
   const servers = world.refs<ServiceProtocol>('s', SERVERS);
   const calls = [{ target: front, message: 'get' }];
-  for (const ref of servers) world.node(ref, serverNode({ service: exponential({ mean: us(1_000) }), calls }));
+  for (const ref of servers) world.node(ref, serverNode({ serviceTime: exponential({ mean: us(1_000) }), calls }));
   const balancer = world.node<never, ServiceProtocol>('balancer', {
     actor: loadBalancer<ServiceProtocol, unknown>({ backends: servers, policy: leastConnections() }) as never,
   });

@@ -69,7 +69,7 @@ export function courier(given: CourierOptions = {}): Actor<CourierState, Courier
     init: JOURNAL.initial,
     recover: JOURNAL.recover,
     flows: { send },
-    doors: {
+    optionalFlows: {
       *ask({ op, operation, key }, ctx) {
         const id = operation ?? ownName(ctx);
         if (op !== 'read') yield* send({ id, of: key ?? id }, ctx);

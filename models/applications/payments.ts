@@ -140,7 +140,7 @@ export function payments(given: PaymentsOptions = {}): Actor<PaymentsState, Paym
       if (ctx.disk.damage().length > 0) ctx.disk.truncate(LOG, ctx.disk.log(LOG).length);
     },
     flows: { charge: pay },
-    doors: {
+    optionalFlows: {
       *ask({ op, operation, key }: ComponentRequest, ctx): Flow<ComponentResponse> {
         if (op === 'read') return { by: ctx.self.id };
         const order = operation ?? key ?? '';

@@ -68,7 +68,7 @@ type WarehouseContext = Context<WarehouseState>;
  */
 export function warehouse(options: WarehouseOptions): Actor<WarehouseState, WarehouseProtocol> {
   checkOptions(options, OPTIONS, 'warehouse');
-  const stock = wholeNumber(options.stock, 'warehouse.stock', { least: 0 });
+  const stock = wholeNumber(options.stock, 'warehouse.stock', { min: 0 });
   const expiresAfter = parsePeriod(options.expiresAfter ?? s(900), 'warehouse.expiresAfter');
   const full = (): WarehouseState => ({
     free: stock,
@@ -118,7 +118,7 @@ export function warehouse(options: WarehouseOptions): Actor<WarehouseState, Ware
         perform(ctx, ({ reserved }) => (reserved.has(order) ? { kind: 'release', order } : undefined)),
       take: ({ order }, ctx) => perform(ctx, ({ sold }) => (sold.has(order) ? undefined : { kind: 'take', order })),
     },
-    doors: {
+    optionalFlows: {
       *ask(asked: ComponentRequest, ctx): Flow<ComponentResponse> {
         const { op, operation: order = ownName(ctx) } = asked;
         const by = ctx.self.id;

@@ -253,7 +253,7 @@ function rateOutliers(options: SuccessRate) {
   const { deviations = 1.9, requests = 100, backends = 5 } = options;
   numberWithin(deviations, `${field}.deviations`, { above: 0 });
   wholeNumber(requests, `${field}.requests`);
-  wholeNumber(backends, `${field}.backends`, { least: 2 });
+  wholeNumber(backends, `${field}.backends`, { min: 2 });
   return (all: readonly BackendState[]): readonly BackendState[] => {
     const judged = all.filter(({ ended }) => ended >= requests);
     if (judged.length < backends) return [];

@@ -59,8 +59,8 @@ export function priorityLevels(options: PriorityOptions, backends: number): Prio
   const { levels, overProvisioning = 1.4 } = options;
   if (!Array.isArray(levels) || levels.length !== backends)
     throw new ConfigError(`${field}.levels`, levels, `${backends} levels, one for each backend`);
-  for (const [i, level] of levels.entries()) wholeNumber(level, `${field}.levels[${i}]`, { least: 0 });
-  numberWithin(overProvisioning, `${field}.overProvisioning`, { least: 1 });
+  for (const [i, level] of levels.entries()) wholeNumber(level, `${field}.levels[${i}]`, { min: 0 });
+  numberWithin(overProvisioning, `${field}.overProvisioning`, { min: 1 });
   const ascending = [...new Set(levels)].toSorted((a, b) => a - b);
   return {
     choose(all, isUsable, isTried, random) {

@@ -40,7 +40,7 @@ export function smoothWeightedRoundRobin(
 ): BalancerPolicy<SmoothWeightedRoundRobinState> {
   checkOptions(options, SMOOTH_WEIGHTED_ROUND_ROBIN_OPTIONS, 'smoothWeightedRoundRobin');
   const { maxFails = 1 } = options;
-  wholeNumber(maxFails, 'smoothWeightedRoundRobin.maxFails', { least: 0 });
+  wholeNumber(maxFails, 'smoothWeightedRoundRobin.maxFails', { min: 0 });
   return {
     name: 'smooth-weighted-round-robin',
     init(backends) {

@@ -38,7 +38,7 @@ export function twoQueue(options: TwoQueueOptions = {}): EvictionPolicy<TwoQueue
   checkOptions(options, TWO_QUEUE_OPTIONS, 'twoQueue');
   const { inShare = 0.25, outShare = 0.5 } = options;
   checkFraction(inShare, 'twoQueue.inShare');
-  numberWithin(outShare, 'twoQueue.outShare', { least: 0 }, 'a fraction');
+  numberWithin(outShare, 'twoQueue.outShare', { min: 0 }, 'a fraction');
   return {
     name: '2q',
     init: (capacity) => ({

@@ -331,7 +331,7 @@ function checkStorageOptions(options: HttpRulesOptions, field: string): void {
   checkStatuses(statuses, `${field}.statuses`);
   if (heuristic === false) return;
   checkOptions(heuristic, HEURISTIC_OPTIONS, `${field}.heuristic`);
-  numberWithin(heuristic.fraction ?? 0, `${field}.heuristic.fraction`, { least: 0 });
+  numberWithin(heuristic.fraction ?? 0, `${field}.heuristic.fraction`, { min: 0 });
   checkStatuses(heuristic.statuses, `${field}.heuristic.statuses`);
 }
 

@@ -93,7 +93,7 @@ export function client<P>(given: ClientOptions<P>): Actor<ClientState, NoMessage
         operations.arm(state, ctx);
       },
     },
-    books: {
+    conservation: {
       came: ['offered'],
       left: ['ok', 'fail', 'info'],
       open: ({ open, backlog }) => open + backlog.length,

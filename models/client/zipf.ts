@@ -27,7 +27,7 @@ const HEAD = 65_536;
  */
 export function zipf(count: number, alpha: number): Zipf {
   wholeNumber(count, 'zipf.count', { max: MAX_COUNT });
-  numberWithin(alpha, 'zipf.alpha', { least: 0, max: 10 }, 'an exponent');
+  numberWithin(alpha, 'zipf.alpha', { min: 0, max: 10 }, 'an exponent');
   const tabled = count > MAX_EXACT ? HEAD : count;
   const upTo = new Float64Array(tabled);
   let head = 0;

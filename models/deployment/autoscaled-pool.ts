@@ -136,7 +136,7 @@ export function autoscaledPool<P>(given: AutoscaledPoolOptions<P>): Actor<Autosc
   const { replicas, target, min = 1, tolerance = 0.1 } = options;
   wholeNumber(min, 'pool.min', { max: replicas.length });
   numberWithin(target, 'pool.target', { above: 0 });
-  numberWithin(tolerance, 'pool.tolerance', { least: 0 });
+  numberWithin(tolerance, 'pool.tolerance', { min: 0 });
   const every = parsePeriod(options.every ?? '15s', 'pool.every');
   const pool = new Pool({
     replicas,

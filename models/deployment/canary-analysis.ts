@@ -104,7 +104,7 @@ export function canaryAnalysis(options: CanaryAnalysisOptions = {}): CanaryAnaly
     throw new ConfigError('canaryAnalysis.failureRate', failureRate, `at most successRate, ${successRate}`);
   wholeNumber(requests, 'canaryAnalysis.requests');
   for (const [field, limit] of Object.entries({ failureLimit, inconclusiveLimit, consecutiveErrorLimit }))
-    wholeNumber(limit, `canaryAnalysis.${field}`, { least: 0 });
+    wholeNumber(limit, `canaryAnalysis.${field}`, { min: 0 });
   return {
     interval: parsePeriod(options.interval ?? '1m', 'canaryAnalysis.interval'),
     measure({ served, failed }, baseline) {

@@ -76,7 +76,7 @@ export const unavailableOf = (value: number | string | undefined, replicas: numb
   partOf(value ?? '25%', replicas, field, Math.floor);
 
 function partOf(value: number | string, of: number, field: string, round: (value: number) => number): number {
-  if (typeof value === 'number') return wholeNumber(value, field, { least: 0 });
+  if (typeof value === 'number') return wholeNumber(value, field, { min: 0 });
   const percent = /^(\d+(?:\.\d+)?)\s*%$/.exec(value.trim())?.[1];
   if (percent === undefined) throw new ConfigError(field, value, 'an integer, or a percentage such as 25%');
   return round((Number(percent) * of) / 100);

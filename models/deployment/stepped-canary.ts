@@ -63,7 +63,7 @@ export function steppedCanary(given: SteppedCanaryOptions): RolloutStrategy {
   const pace = readProgressOptions(options, 'steppedCanary');
   const steps = options.steps.map((step, i) => stepOf(step, `steppedCanary.steps[${i}]`));
   const analysis = options.analysis && canaryAnalysis(options.analysis);
-  const baseline = wholeNumber(options.baseline ?? 0, 'steppedCanary.baseline', { least: 0 });
+  const baseline = wholeNumber(options.baseline ?? 0, 'steppedCanary.baseline', { min: 0 });
   const updateOf = (servers: number, replicas: number) =>
     canaryUpdate(surgeWithin(options, servers, replicas, 'steppedCanary'));
   const go = (weight: number, release: Release): Flow<boolean> =>
@@ -80,7 +80,7 @@ export function steppedCanary(given: SteppedCanaryOptions): RolloutStrategy {
     fits(servers, replicas) {
       updateOf(servers, replicas);
       checkSurge(options, servers, replicas, 'steppedCanary');
-      wholeNumber(baseline, 'steppedCanary.baseline', { least: 0, max: replicas - 1 });
+      wholeNumber(baseline, 'steppedCanary.baseline', { min: 0, max: replicas - 1 });
     },
     *release(release) {
       if (baseline === 0) return yield* withAnalysis(release.fleet, analysis, requestCounter(release), climb(release));

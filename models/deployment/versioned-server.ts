@@ -224,7 +224,7 @@ export function versionedServer(
   return defineActor<VersionedServerState, ComponentProtocol & DeployProtocol>({
     role: 'server',
     versions: [desk.first, ...[...desk.versions.keys()].filter((name) => name !== desk.first)],
-    upkeep: ['health', 'report', 'deploy', 'stop'],
+    controlMessages: ['health', 'report', 'deploy', 'stop'],
     init: (ctx) => ({
       ...{ version: initial, isReady: initial !== NONE, served: 0, failed: 0 },
       ...desk.downstream.initial(ctx),
@@ -393,7 +393,7 @@ function warmUpOf(options: WarmUpOptions) {
   checkOptions(options, WARM_UP, 'versionedServer.warmUp');
   return {
     for: parsePeriod(options.for, 'versionedServer.warmUp.for'),
-    factor: numberWithin(options.factor, 'versionedServer.warmUp.factor', { least: 1 }, 'a number'),
+    factor: numberWithin(options.factor, 'versionedServer.warmUp.factor', { min: 1 }, 'a number'),
   };
 }
 

@@ -126,6 +126,6 @@ export function multivalueRouting(given: MultivalueOptions = {}): RoutingPolicy 
 /** @throws ConfigError for `field` if the record is invalid. */
 export function checkRecord({ target, weight = 1, bias = 0 }: AddressRecord, field: string): void {
   if (typeof target?.id !== 'string') throw new ConfigError(`${field}.target`, target, 'a node');
-  numberWithin(weight, `${field}.weight`, { least: 0, max: 255 }, 'a weight');
-  numberWithin(bias, `${field}.bias`, { least: -99, max: 99 }, 'a bias');
+  numberWithin(weight, `${field}.weight`, { min: 0, max: 255 }, 'a weight');
+  numberWithin(bias, `${field}.bias`, { min: -99, max: 99 }, 'a bias');
 }

@@ -138,9 +138,9 @@ function settingsFrom(options: BtreeOptions): BtreeSettings {
   const { leafRows = 64, fanOut = 64, poolPages = 1_000, checkpointAfter = 1_000 } = options;
   const { protection = 'page-images', splitLast = 'middle', recovery = 'point-in-time' } = options;
   return {
-    leafRows: wholeNumber(leafRows, 'btree.leafRows', { least: 2 }),
-    fanOut: wholeNumber(fanOut, 'btree.fanOut', { least: 3 }),
-    poolPages: wholeNumber(poolPages, 'btree.poolPages', { least: 2 }),
+    leafRows: wholeNumber(leafRows, 'btree.leafRows', { min: 2 }),
+    fanOut: wholeNumber(fanOut, 'btree.fanOut', { min: 3 }),
+    poolPages: wholeNumber(poolPages, 'btree.poolPages', { min: 2 }),
     checkpointAfter: wholeNumber(checkpointAfter, 'btree.checkpointAfter'),
     protection: oneOf(protection, ['page-images', 'double-write', 'none'], 'btree.protection'),
     splitLast: oneOf(splitLast, ['middle', 'end'], 'btree.splitLast'),

@@ -213,7 +213,7 @@ export function engineStore<S extends EngineState>(
           return { reply: { value: value + by }, changes: [[rowOf(key), { value: value + by }]] };
         }),
     },
-    doors: {
+    optionalFlows: {
       ask: (asked, ctx) => store.ask(asked, ctx),
       scan: (range, ctx) =>
         store.read('scan', ctx, (host) => ({
@@ -241,7 +241,7 @@ function rowsWithin({ from, before, most, ...rest }: ScanRange): ScanRange {
     ...rest,
     ...keysWithin({ ...(from !== undefined && { from }), ...(before !== undefined && { before }) }),
   };
-  return most === undefined ? range : { ...range, most: wholeNumber(most, 'scan.most', { least: 0 }) };
+  return most === undefined ? range : { ...range, most: wholeNumber(most, 'scan.most', { min: 0 }) };
 }
 
 /** Unwraps a stored value. Values are wrapped because a client may store undefined. */
@@ -316,7 +316,7 @@ export class EngineServer<S extends EngineState> {
     this.commit = {
       fsync: oneOf(fsync, ['always', 'group', 'interval', 'never'], `${where}.fsync`),
       groupDelay: timeOf('groupDelay', 0),
-      siblings: wholeNumber(siblings, `${where}.siblings`, { least: 0 }),
+      siblings: wholeNumber(siblings, `${where}.siblings`, { min: 0 }),
       every: numberWithin(timeOf('every', ms(200)), `${where}.every`, { above: 0 }),
       afterFailedSync: oneOf(afterFailedSync, ['stop', 'retry'], `${where}.afterFailedSync`),
     };

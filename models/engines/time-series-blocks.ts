@@ -25,8 +25,8 @@ const BLOCK_RANGE_OPTIONS: OptionFields<BlockRangeOptions> = {
 /** Returns the time ranges that the blocks of a time-series store can cover, in milliseconds, smallest first. */
 export function blockRanges(options: BlockRangeOptions): readonly number[] {
   checkOptions(options, BLOCK_RANGE_OPTIONS, 'blockRanges');
-  const interval = wholeNumber(options.interval, 'blockRanges.interval', { most: 2 ** 31 });
-  const retention = wholeNumber(options.retention, 'blockRanges.retention', { most: Infinity });
+  const interval = wholeNumber(options.interval, 'blockRanges.interval', { max: 2 ** 31 });
+  const retention = wholeNumber(options.retention, 'blockRanges.retention', { max: Infinity });
   const most = Math.min(LONGEST, retention / 10);
   const ranges = [interval];
   for (let range = 3 * interval; range <= most; range *= 3) ranges.push(range);

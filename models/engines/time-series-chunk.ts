@@ -63,8 +63,8 @@ interface Window {
  * @throws ConfigError if the timestamps are not ascending integers, or two adjacent ones are more than 2^31 apart.
  */
 export function encodeSamples(start: number, samples: readonly Sample[], span = SPAN): SampleChunk {
-  wholeNumber(start, 'encodeSamples.start', { least: 0, most: Number.MAX_SAFE_INTEGER });
-  wholeNumber(span, 'encodeSamples.span', { most: 2 ** 32 });
+  wholeNumber(start, 'encodeSamples.start', { min: 0, max: Number.MAX_SAFE_INTEGER });
+  wholeNumber(span, 'encodeSamples.span', { max: 2 ** 32 });
   const firstBits = Math.max(14, 32 - Math.clz32(span - 1));
   const writer = new BitWriter();
   writer.putWide([Math.floor(start / 2 ** 32), start % 2 ** 32]);

@@ -14,7 +14,7 @@ const TIME = /^@\d{16}$/;
  * @throws ConfigError if `time` is not a non-negative integer.
  */
 export const sampleKey = (series: string, time: number): string =>
-  `${series}@${String(wholeNumber(time, 'sampleKey.time', { least: 0, most: Number.MAX_SAFE_INTEGER })).padStart(DIGITS, '0')}`;
+  `${series}@${String(wholeNumber(time, 'sampleKey.time', { min: 0, max: Number.MAX_SAFE_INTEGER })).padStart(DIGITS, '0')}`;
 
 /** Parses a sample key. Returns undefined if the key is not one. */
 export function sampleOf(key: string): readonly [series: string, time: number] | undefined {

@@ -143,7 +143,7 @@ export function timeSeriesStore(
   const stamps = oneOf(stampedBy, ['source', 'store'], 'timeSeriesStore.stampedBy') === 'store';
   const latest =
     parseDuration(maxAhead, 'timeSeriesStore.maxAhead') / 1_000 +
-    numberWithin(epoch, 'timeSeriesStore.epoch', { least: 0 });
+    numberWithin(epoch, 'timeSeriesStore.epoch', { min: 0 });
   const store = new EngineServer<TimeSeriesState>({ ...others, engine }, 'timeSeriesStore');
   const fresh = (disk: Pick<EngineDisk, 'read' | 'log' | 'damage'>): EngineStoreState<TimeSeriesState> => ({
     ...NO_COMMITS,

@@ -201,10 +201,10 @@ function settingsFrom(given: TimeSeriesOptions): TimeSeriesSettings {
     interval,
     ranges: blockRanges({ interval, retention }),
     retention,
-    keepBytes: numberWithin(keepBytes, 'timeSeries.keepBytes', { above: 0, most: Infinity }),
+    keepBytes: numberWithin(keepBytes, 'timeSeries.keepBytes', { above: 0, max: Infinity }),
     outOfOrder: milliseconds(options.outOfOrder ?? 0, 'timeSeries.outOfOrder', [0, ms(retention)]),
     duplicates: oneOf(duplicates, ['refuse', 'replace'], 'timeSeries.duplicates'),
-    maxSeries: wholeNumber(maxSeries, 'timeSeries.maxSeries', { most: Infinity }),
+    maxSeries: wholeNumber(maxSeries, 'timeSeries.maxSeries', { max: Infinity }),
     recovery: checkRecovery(recovery, 'timeSeries.recovery'),
   };
 }

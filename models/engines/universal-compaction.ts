@@ -39,9 +39,9 @@ export function universalSettings(options: UniversalOptions = {}): Required<Univ
   checkOptions(options, OPTIONS, 'lsm.universal');
   const { sizeRatio = 1, minMergeWidth = 2, maxSizeAmplificationPercent: percent = 200 } = options;
   return {
-    sizeRatio: numberWithin(sizeRatio, 'lsm.universal.sizeRatio', { least: 0 }),
-    minMergeWidth: wholeNumber(minMergeWidth, 'lsm.universal.minMergeWidth', { least: 2 }),
-    maxSizeAmplificationPercent: numberWithin(percent, 'lsm.universal.maxSizeAmplificationPercent', { least: 0 }),
+    sizeRatio: numberWithin(sizeRatio, 'lsm.universal.sizeRatio', { min: 0 }),
+    minMergeWidth: wholeNumber(minMergeWidth, 'lsm.universal.minMergeWidth', { min: 2 }),
+    maxSizeAmplificationPercent: numberWithin(percent, 'lsm.universal.maxSizeAmplificationPercent', { min: 0 }),
   };
 }
 

@@ -175,7 +175,7 @@ export function commandServer<V, C>(
     role: options.role ?? 'server',
     init: () => ({ streams: new Map() }),
     flows: { command: (asked, ctx) => handler.command(asked, ctx) },
-    doors: { ask: (asked, ctx) => handler.ask(asked, ctx) },
+    optionalFlows: { ask: (asked, ctx) => handler.ask(asked, ctx) },
   });
 }
 

@@ -103,7 +103,7 @@ export function eventStore(options: EventStoreOptions = {}): Actor<EventStoreSta
       append: (asked, ctx) => appender.append(asked, ctx),
       follow: (asked, ctx) => follow(asked, ctx),
     },
-    doors: { ask: (asked, ctx) => appender.ask(asked, ctx) },
+    optionalFlows: { ask: (asked, ctx) => appender.ask(asked, ctx) },
   });
 }
 

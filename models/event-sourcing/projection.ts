@@ -189,7 +189,7 @@ export function projection<V>(given: ProjectionOptions<V>): Actor<ProjectionStat
     },
     flows: { look: (asked, ctx) => projector.look(asked, ctx) },
     phase: ({ beside }) => (beside === undefined ? 'projection' : 'rebuilding'),
-    doors: {
+    optionalFlows: {
       rebuild: (_asked, ctx) => projector.rebuild(ctx),
       *ask({ op, key = '' }, ctx): Flow<ComponentResponse> {
         if (op !== 'read')

@@ -120,7 +120,7 @@ export function replicatedDatabase(
     start: replica.start,
     on: { ...replica.on, ...store.on },
     flows: { ...replica.flows, ...store.flows },
-    doors: {
+    optionalFlows: {
       ...replica.doors,
       ask: (asked, ctx) => byPrimary('ask', { ...asked, passOn: true }, ctx, (own) => manager.ask(own, ctx)),
       *changes(asked, ctx) {

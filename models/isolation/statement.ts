@@ -122,7 +122,7 @@ export function checkStatement(statement: RowStatement): void {
   if (statement.op === 'read' && statement.page !== undefined) {
     checkOptions(statement.page, PAGE, 'statement read.page');
     wholeNumber(statement.page.most, 'statement read.page.most');
-    wholeNumber(statement.page.skip ?? 0, 'statement read.page.skip', { least: 0 });
+    wholeNumber(statement.page.skip ?? 0, 'statement read.page.skip', { min: 0 });
     if (where === undefined)
       throw new ConfigError(
         'statement read.page',

@@ -37,7 +37,7 @@ export function listTransactions(options: ListTransactionsOptions = {}): NextTra
   checkOptions(options, LISTS, 'listTransactions');
   const { keys = ['x', 'y', 'z'], statements = 4 } = options;
   if (keys.length === 0) throw new ConfigError('listTransactions.keys', keys, 'at least one key');
-  wholeNumber(statements, 'listTransactions.statements', { least: 2 });
+  wholeNumber(statements, 'listTransactions.statements', { min: 2 });
   return (random, name) => {
     const input = Array.from({ length: 2 + random.int(statements - 1) }, (_, i): Micro => {
       const key = random.pick(keys);

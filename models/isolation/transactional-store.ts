@@ -91,7 +91,7 @@ export function transactionalStore(
     init: (ctx) => booted(ctx.self.id, []),
     recover: (disk, ctx) => booted(nextIncarnation(ctx), LOG.recovered(disk)),
     start: (state, ctx) => LOG.cut(ctx.disk, state.logged),
-    doors: { ask: (asked, ctx) => manager.ask(asked, ctx), changes },
+    optionalFlows: { ask: (asked, ctx) => manager.ask(asked, ctx), changes },
     phase: ({ table }) => (table.waiting.length > 0 ? 'waiting' : 'store'),
   });
 }

@@ -180,7 +180,7 @@ export function groupCoordinator(
         yield* durable(ctx);
       },
     },
-    doors: {
+    optionalFlows: {
       *committed({ group, partitions }, ctx) {
         // Only return offsets that a crash cannot undo.
         yield* durable(ctx);

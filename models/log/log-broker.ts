@@ -184,7 +184,7 @@ function settingsOf(options: LogBrokerOptions): BrokerSettings {
     field: 'flushEvery' | 'replicaLagMax' | 'heartbeatEvery' | 'fetchWait' | 'requestTimeout',
     otherwise: string,
   ): number => parsePeriod(options[field] ?? otherwise, `logBroker.${field}`);
-  wholeNumber(maxRecords, 'logBroker.maxRecords', { most: Infinity });
+  wholeNumber(maxRecords, 'logBroker.maxRecords', { max: Infinity });
   const replicaLagMax = span('replicaLagMax', '500ms');
   const fetchWait = span('fetchWait', '200ms');
   if (fetchWait >= replicaLagMax)

@@ -151,8 +151,8 @@ function placement({
   minInSync = 1,
 }: LogControllerOptions): PartitionMetadata[] {
   const copies = replicationFactor ?? Math.min(3, brokers.length);
-  wholeNumber(copies, 'logController.replicationFactor', { most: brokers.length });
-  wholeNumber(minInSync, 'logController.minInSync', { most: copies });
+  wholeNumber(copies, 'logController.replicationFactor', { max: brokers.length });
+  wholeNumber(minInSync, 'logController.minInSync', { max: copies });
   if (!Array.isArray(partitions) || partitions.length === 0)
     throw new ConfigError('logController.partitions', partitions, 'at least one name');
   return partitions.map((partition: string, p) => {

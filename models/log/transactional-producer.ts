@@ -124,7 +124,7 @@ function settingsOf(options: TransactionalProducerOptions): Settings {
   if (partitions.length === 0)
     throw new ConfigError(`${where}.partitions`, partitions, 'a non-empty list of partitions');
   wholeNumber(messages, `${where}.messages`);
-  numberWithin(abortShare, `${where}.abortShare`, { least: 0, most: 1 });
+  numberWithin(abortShare, `${where}.abortShare`, { min: 0, max: 1 });
   const every = compile(options.every ?? exponential({ mean: ms(50) }), `${where}.every`);
   if (!(every.mean > 0)) throw new ConfigError(`${where}.every`, options.every, 'a distribution with a mean above 0');
   return {

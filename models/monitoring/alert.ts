@@ -123,7 +123,7 @@ const BURN_RATE_ALERT_OPTIONS: OptionFields<BurnRateAlertOptions> = {
 export function burnRateAlert(options: BurnRateAlertOptions): AlertRule {
   checkOptions(options, BURN_RATE_ALERT_OPTIONS, 'burnRateAlert');
   const { name, threshold } = options;
-  const objective = numberWithin(options.objective, 'burnRateAlert.objective', { least: 0, below: 1 }, 'a fraction');
+  const objective = numberWithin(options.objective, 'burnRateAlert.objective', { min: 0, below: 1 }, 'a fraction');
   numberWithin(threshold, 'burnRateAlert.threshold', { above: 0 });
   const long = parsePeriod(options.long, 'burnRateAlert.long');
   const short = options.short === undefined ? Math.ceil(long / 12) : parsePeriod(options.short, 'burnRateAlert.short');

@@ -36,7 +36,7 @@ export const historyOf = (
     while (sorts === 'time' && (chat.messages[index - 1]?.at ?? -1) > at) index--;
     chat.messages.splice(index, 0, { ...(data as ChatMessage), place: version, at });
   },
-  look(history, key) {
+  query(history, key) {
     const chat = history.chats.get(key);
     if (chat === undefined) return history.marks.get(key);
     const messages = chat.messages.map((message) => ({ ...message, tick: deliveryStatus(history, key, message) }));

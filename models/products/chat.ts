@@ -142,7 +142,7 @@ export function chat(world: Pick<WorldBuilder, 'links' | 'node' | 'refs'>, optio
   // Send push notifications to offline users.
   const push = world.node('push', { actor: courier({ role: 'push' }) });
   const tells = pushHandler({ push, history, after: parsePeriod(options.pushAfter ?? s(1), 'chat.pushAfter') });
-  world.node('notices', { actor: reactor({ store, atOnce: 1_000, reactions: { said: tells }, role: 'notices' }) });
+  world.node('notices', { actor: reactor({ store, concurrency: 1_000, reactions: { said: tells }, role: 'notices' }) });
 
   // Devices subscribe through gateways and send receipts.
   const marks = world.node('marks', {
@@ -198,7 +198,7 @@ const pictureOf = ({ operation = '' }: ComponentRequest): Partial<ComponentReque
 function checkChat(options: ChatOptions): void {
   checkOptions(options, OPTIONS, 'chat');
   const { users, followed = {}, repeats, members, lateMarks, sorts } = options;
-  for (const [user, count] of Object.entries(users)) wholeNumber(count, `chat.users.${user}`, { least: 0 });
+  for (const [user, count] of Object.entries(users)) wholeNumber(count, `chat.users.${user}`, { min: 0 });
   for (const [name, listeners] of Object.entries(followed))
     for (const user of listeners) oneOf(user, Object.keys(users), `chat.followed.${name}`);
   if (repeats !== undefined) oneOf(repeats, ['known', 'new'], 'chat.repeats');

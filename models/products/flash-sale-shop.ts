@@ -70,7 +70,7 @@ export interface FlashSaleShop {
  */
 export function flashSaleShop(world: Pick<WorldBuilder, 'node'>, options: FlashSaleShopOptions): FlashSaleShop {
   checkOptions(options, OPTIONS, 'flashSaleShop');
-  const pieces = wholeNumber(options.pieces, 'flashSaleShop.pieces', { least: 0 });
+  const pieces = wholeNumber(options.pieces, 'flashSaleShop.pieces', { min: 0 });
   const rate = wholeNumber(options.ordersPerSecond ?? 100, 'flashSaleShop.ordersPerSecond');
   const isReserved = oneOf(options.stock ?? 'reserved', ['reserved', 'as-shown'], 'flashSaleShop.stock') === 'reserved';
 

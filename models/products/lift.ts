@@ -116,7 +116,7 @@ class LiftDrive {
 
   constructor({ calls, floors, order = 'look', perFloor = '1.5s', stop = '4s' }: LiftOptions) {
     this.calls = calls;
-    this.floors = wholeNumber(floors, 'lift.floors', { least: 2 });
+    this.floors = wholeNumber(floors, 'lift.floors', { min: 2 });
     this.order = oneOf(order, ['nearest', 'scan', 'look'], 'lift.order');
     this.perFloor = parsePeriod(perFloor, 'lift.perFloor');
     this.stop = parsePeriod(stop, 'lift.stop');

@@ -98,7 +98,7 @@ export function matching(world: Pick<WorldBuilder, 'links' | 'node' | 'refs'>, o
   const profiles = world.node('profiles', { actor: projection({ ...unseenOf(people), store: pairs }) });
   const matched = introduces(talks.chats[0] as NodeRef<CommandProtocol<ChatCommand>>);
   world.node('introductions', {
-    actor: reactor({ store: pairs, reactions: { matched }, remembers, role: 'introductions' }),
+    actor: reactor({ store: pairs, reactions: { matched }, checkpoint: remembers, role: 'introductions' }),
   });
 
   const phones = people.map((name) => {
@@ -126,7 +126,7 @@ const unseenOf = (
     const { by, of } = data as SwipeCommand;
     seen.get(by)?.add(of);
   },
-  look(seen, name) {
+  query(seen, name) {
     const first = people.length - people.indexOf(name);
     return [...people.slice(first), ...people.slice(0, first)]
       .filter((one) => !seen.get(name)?.has(one))

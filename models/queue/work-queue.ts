@@ -186,7 +186,7 @@ export function workQueue(given: WorkQueueOptions = {}): Actor<QueueState, Queue
         yield* durable(settings, ctx);
       },
     },
-    doors: { ask: (asked, ctx) => ask(asked, settings, ctx) },
+    optionalFlows: { ask: (asked, ctx) => ask(asked, settings, ctx) },
     on: {
       extend: (state, request, ctx) => extend(state, request, settings, ctx),
     },
@@ -204,11 +204,11 @@ export function workQueue(given: WorkQueueOptions = {}): Actor<QueueState, Queue
 function settingsOf(options: WorkQueueOptions): Settings {
   const delivery = oneOf(options.delivery ?? 'at-least-once', ['at-least-once', 'at-most-once'], 'workQueue.delivery');
   const fsync = oneOf(options.fsync ?? 'always', ['always', 'group', 'never'], 'workQueue.fsync');
-  const maxAttempts = wholeNumber(options.maxAttempts ?? 5, 'workQueue.maxAttempts', { most: Infinity });
-  const capacity = wholeNumber(options.capacity ?? Infinity, 'workQueue.capacity', { most: Infinity });
+  const maxAttempts = wholeNumber(options.maxAttempts ?? 5, 'workQueue.maxAttempts', { max: Infinity });
+  const capacity = wholeNumber(options.capacity ?? Infinity, 'workQueue.capacity', { max: Infinity });
   const dedupeWindow = wholeNumber(options.dedupeWindow ?? 10_000, 'workQueue.dedupeWindow', {
-    least: 0,
-    most: Infinity,
+    min: 0,
+    max: Infinity,
   });
   const visibilityTimeout = parsePeriod(options.visibilityTimeout ?? '1s', 'workQueue.visibilityTimeout');
   const groupEvery = parsePeriod(options.groupEvery ?? '10ms', 'workQueue.groupEvery');

@@ -76,8 +76,8 @@ export const rejectionProbability = (requests: number, accepts: number, multipli
 export function adaptiveThrottle(options: AdaptiveThrottleOptions = {}): Policy<WindowCounts> {
   checkOptions(options, ADAPTIVE_THROTTLE_OPTIONS, 'throttle');
   const { multiplier = 2, maxRejection = 1, isRejection = () => true, name = 'throttle' } = options;
-  numberWithin(maxRejection, `${name}.maxRejection`, { least: 0, max: 1 }, 'a probability');
-  numberWithin(multiplier, `${name}.multiplier`, { least: 1 });
+  numberWithin(maxRejection, `${name}.maxRejection`, { min: 0, max: 1 }, 'a probability');
+  numberWithin(multiplier, `${name}.multiplier`, { min: 1 });
   const window = parseDuration(options.window ?? '2m', `${name}.window`);
   if (window < SLOTS) throw new ConfigError(`${name}.window`, options.window, `at least ${SLOTS} µs`);
   const slot = window / SLOTS;

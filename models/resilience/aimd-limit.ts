@@ -35,7 +35,7 @@ export function aimdLimit(options: AimdLimitOptions = {}): ConcurrencyLimit<{ li
   checkOptions(options, AIMD_LIMIT_OPTIONS, 'limit');
   const { initial, min, max } = checkedBounds(options);
   const { backoff = 0.9 } = options;
-  numberWithin(backoff, 'limit.backoff', { least: 0.5, below: 1 }, 'a factor');
+  numberWithin(backoff, 'limit.backoff', { min: 0.5, below: 1 }, 'a factor');
   const timeout = parseDuration(options.timeout ?? '5s', 'limit.timeout');
   return {
     name: 'aimd',

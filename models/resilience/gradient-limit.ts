@@ -61,7 +61,7 @@ export function gradientLimit(options: GradientLimitOptions = {}): ConcurrencyLi
   checkOptions(options, GRADIENT_LIMIT_OPTIONS, 'limit');
   const { initial, min, max } = checkedBounds(options);
   const { tolerance = 1.5, queue = 4, smoothing = 0.2, longWindow = 600 } = options;
-  numberWithin(tolerance, 'limit.tolerance', { least: 1, max: Infinity }, 'a factor');
+  numberWithin(tolerance, 'limit.tolerance', { min: 1, max: Infinity }, 'a factor');
   numberWithin(smoothing, 'limit.smoothing', { above: 0, max: 1 }, 'a weight');
   wholeNumber(queue, 'limit.queue', { max: Infinity });
   const weight = 2 / (wholeNumber(longWindow, 'limit.longWindow', { max: Infinity }) + 1);

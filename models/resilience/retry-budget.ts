@@ -59,8 +59,8 @@ export function retryBudget(given: RetryBudgetOptions = {}): RetryBudget {
   if (!(share >= 0 && share <= 1) || Math.abs(deposit - share * TOKEN) > 1e-9) {
     throw new ConfigError('budget.share', share, 'a fraction from 0 to 1 in steps of 0.001');
   }
-  wholeNumber(initial, 'budget.initial', { least: 0 });
-  wholeNumber(max, 'budget.max', { least: initial });
+  wholeNumber(initial, 'budget.initial', { min: 0 });
+  wholeNumber(max, 'budget.max', { min: initial });
   return {
     initial: initial * TOKEN,
     deposit: (level) => Math.min(max * TOKEN, level + deposit),

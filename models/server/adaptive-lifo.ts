@@ -25,7 +25,7 @@ const ADAPTIVE_LIFO_OPTIONS: OptionFields<AdaptiveLifoOptions> = { threshold: tr
 export function adaptiveLifo(options: AdaptiveLifoOptions = {}): QueueDiscipline<QueuedRequest[]> {
   checkOptions(options, ADAPTIVE_LIFO_OPTIONS, 'adaptiveLifo');
   const { threshold = 10 } = options;
-  wholeNumber(threshold, 'adaptiveLifo.threshold', { least: 0 });
+  wholeNumber(threshold, 'adaptiveLifo.threshold', { min: 0 });
   return {
     name: 'adaptive-lifo',
     init: () => [],

@@ -36,7 +36,7 @@ export function callFilter(options: CallFilter, where: string): (request: Servic
   if (shard !== undefined) {
     checkOptions(shard, SHARD_OPTIONS, `${where}.shard`);
     wholeNumber(shard.of, `${where}.shard.of`);
-    wholeNumber(shard.nth, `${where}.shard.nth`, { least: 0, max: shard.of - 1 });
+    wholeNumber(shard.nth, `${where}.shard.nth`, { min: 0, max: shard.of - 1 });
   }
   return ({ key = '', ...request }) => {
     const { op = 'read' } = request as Partial<ComponentRequest>;

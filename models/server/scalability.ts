@@ -32,7 +32,7 @@ export function slowdownOf(options: Scalability): (n: number) => number {
   checkOptions(options, SCALABILITY, 'scalability');
   const { contention = 0, coherence = 0 } = options;
   for (const [field, value] of Object.entries({ contention, coherence }))
-    numberWithin(value, `scalability.${field}`, { least: 0, max: 1 });
+    numberWithin(value, `scalability.${field}`, { min: 0, max: 1 });
   return (n) => 1 + contention * (n - 1) + coherence * n * (n - 1);
 }
 

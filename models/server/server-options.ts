@@ -276,7 +276,7 @@ export function settingsOf(options: ServerOptions): ServerSettings {
     servers,
     capacity: holdsThread ? wholeNumber(threads, 'server.threads', { max: Infinity }) : servers,
     holdsThread,
-    places: wholeNumber(options.queue ?? Infinity, 'server.queue', { least: 0, max: Infinity }),
+    places: wholeNumber(options.queue ?? Infinity, 'server.queue', { min: 0, max: Infinity }),
     discipline,
     service: compile(options.serviceTime ?? '1ms', 'server.serviceTime'),
     slowdown: options.scalability && slowdownOf(options.scalability),

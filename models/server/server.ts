@@ -58,7 +58,7 @@ export function server(given: ServerOptions = {}): Actor<ServerState, ServerProt
       ...(options.cancellable === true && { cancel: (state, { id }, ctx) => desk.queue.cancel(state, id, ctx) }),
     },
     flows: { request: (payload, ctx) => desk.request(payload, false, ctx) },
-    doors: { ask: (payload, ctx) => desk.request(payload, true, ctx) },
+    optionalFlows: { ask: (payload, ctx) => desk.request(payload, true, ctx) },
     phase: (state) => (state.inFlight > 0 ? 'serving' : 'idle'),
   });
 }

@@ -45,9 +45,9 @@ const SECOND_SEED = 0x9747b28c;
 export function bloomFilter(keys: readonly string[], options: BloomFilterOptions = {}): BloomFilter {
   checkOptions(options, BLOOM_FILTER_OPTIONS, 'bloomFilter');
   const { bitsPerKey = 10 } = options;
-  numberWithin(bitsPerKey, 'bloomFilter.bitsPerKey', { above: 0, most: 1_000 });
+  numberWithin(bitsPerKey, 'bloomFilter.bitsPerKey', { above: 0, max: 1_000 });
   const { hashes = optimalHashCount(bitsPerKey) } = options;
-  wholeNumber(hashes, 'bloomFilter.hashes', { most: 100 });
+  wholeNumber(hashes, 'bloomFilter.hashes', { max: 100 });
   const size = Math.max(1, Math.ceil(keys.length * bitsPerKey));
   const words = Array.from({ length: Math.ceil(size / 32) }, () => 0);
   for (const key of keys)

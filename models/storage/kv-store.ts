@@ -158,7 +158,7 @@ export function kvStore(given: KvStoreOptions = {}): Actor<KvStoreState, KvStore
           return {};
         }),
     },
-    doors: { ask: (asked, ctx) => store.ask(asked, ctx) },
+    optionalFlows: { ask: (asked, ctx) => store.ask(asked, ctx) },
   });
 }
 

@@ -79,7 +79,7 @@ export function eventSource(options: EventSourceOptions = {}): Actor<EventSource
       ctx.spawn(tellsTime({ outOfOrder, idle, every }, ctx));
     },
     flows: { record, read, barrier },
-    doors: { ask },
+    optionalFlows: { ask },
   });
 }
 

@@ -237,7 +237,7 @@ class Worker {
     this.options = options;
     this.operator = options.pattern === undefined ? windowOperator(options) : patternOperator(options.pattern);
     this.parts = wholeNumber(options.parts ?? 1, 'windowWorker.parts');
-    this.part = wholeNumber(options.part ?? 1, 'windowWorker.part', { most: this.parts });
+    this.part = wholeNumber(options.part ?? 1, 'windowWorker.part', { max: this.parts });
     this.isAtOnce = oneOf(emit ?? 'with-checkpoint', ['with-checkpoint', 'at-once'], 'windowWorker.emit') === 'at-once';
     this.isApart = oneOf(positions ?? 'with-state', ['with-state', 'apart'], 'windowWorker.positions') === 'apart';
     this.pollEvery = parsePeriod(options.pollEvery ?? PAUSE, 'windowWorker.pollEvery');

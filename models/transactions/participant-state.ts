@@ -79,7 +79,7 @@ export function checkedBalances(
   field: string,
 ): Readonly<Record<string, number>> {
   for (const [account, balance] of Object.entries(balances))
-    wholeNumber(balance, `${field}.${account}`, { least: 0, most: Number.MAX_SAFE_INTEGER });
+    wholeNumber(balance, `${field}.${account}`, { min: 0, max: Number.MAX_SAFE_INTEGER });
   return balances;
 }
 

@@ -74,7 +74,7 @@ type ParticipantContext = Context<SagaParticipantState>;
 export function sagaParticipant(options: SagaParticipantOptions = {}): Actor<SagaParticipantState, SagaStepProtocol> {
   checkOptions(options, SAGA_PARTICIPANT_OPTIONS, 'sagaParticipant');
   const { stock = Infinity, role = 'service' } = options;
-  numberWithin(stock, 'sagaParticipant.stock', { least: 0, most: Infinity });
+  numberWithin(stock, 'sagaParticipant.stock', { min: 0, max: Infinity });
   const empty = (): SagaParticipantState => ({ stock, fates: new Map(), effects: [], broken: false });
   return defineActor<SagaParticipantState, SagaStepProtocol>({
     role,

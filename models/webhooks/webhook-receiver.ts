@@ -90,7 +90,7 @@ export function webhookReceiver(given: WebhookReceiverOptions = {}): Actor<Webho
     init: JOURNAL.initial,
     recover: JOURNAL.recover,
     flows: { deliver: (call, ctx) => receiver.take(call, ctx) },
-    doors: {
+    optionalFlows: {
       *ask({ op, operation }, ctx) {
         if (op !== 'read') yield* receiver.take({ id: operation ?? ownName(ctx), signedAt: ctx.clock.wall }, ctx);
         return { by: ctx.self.id };

@@ -35,7 +35,7 @@ export function accountPages({ world, duration, rate, headers }: AccountPagesOpt
   const target = database as NodeRef as NodeRef<ComponentProtocol>;
   const origin = world.node('origin', { actor: webOrigin({ target, headers, variesBy: 'cookie' }) });
   const edge = world.node('edge', {
-    actor: cdnCache({ upstreams: [origin], capacity: 100, policy: lru(), deadline: ms(500) }),
+    actor: cdnCache({ upstreams: [origin], capacity: 100, policy: lru(), timeout: ms(500) }),
   });
   for (const name of READERS) {
     const draws = new KeyedRandom(world.seed, `accounts/${name}`);

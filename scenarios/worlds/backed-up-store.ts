@@ -60,14 +60,14 @@ export function backedUpStore(options: BackedUpStoreOptions): BackedUpStore {
   const backup = world.ref<ArchiveProtocol>('backup');
   const stores = world.refs<ProtectedStoreProtocol>('s', 2);
   // A crash of the active store does not trigger a restore, because its disk still has all the data.
-  world.node(proxy, { actor: recoveryProxy({ stores, silence: 'never', planned: [restore] }) });
+  world.node(proxy, { actor: recoveryProxy({ stores, failoverAfter: 'never', planned: [restore] }) });
   // The disk may reorder writes, so any subset of unsynced writes survives a crash.
   world.node(backup, { actor: backupServer({ source: proxy, ...options.backup }), disk: { crashKeeps: 'subset' } });
   for (const store of stores) world.node(store, { actor: protectedStore({ backup, source: proxy, standby }) });
   const actor = client<KvProtocol>({
     target: proxy,
     workload: openLoop({ rate: rate / CLIENTS, until: duration - s(1) }),
-    deadline: s(1),
+    timeout: s(1),
     ...kvOperations({ keys, readShare: 0.5 }),
   });
   for (const ref of world.refs<Record<never, never>>('c', CLIENTS)) world.node(ref, { actor });

@@ -47,7 +47,7 @@ const IN_TIME = ms(100);
 export function balancedService(options: BalancedServiceOptions): BalancedService {
   const { world, duration, rate, redundancy = 'one', attempts = 1 } = options;
   const servers = world.refs<ServiceProtocol>('s', SERVERS);
-  for (const ref of servers) world.node(ref, serverNode({ servers: 4, service: exponential({ mean: ms(8) }) }));
+  for (const ref of servers) world.node(ref, serverNode({ servers: 4, serviceTime: exponential({ mean: ms(8) }) }));
   const balancers = world.refs<ServiceProtocol>('lb', redundancy === 'one' ? 1 : 2);
   const target = redundancy === 'shared-address' ? sharedAddress(options, balancers, servers) : balancers;
   if (redundancy !== 'shared-address')
@@ -58,7 +58,7 @@ export function balancedService(options: BalancedServiceOptions): BalancedServic
     // Clients start late because two load balancers need time to agree on which one owns the address.
     workload: openLoop({ rate: rate / CLIENTS, from: ms(500), until: duration - s(1) }),
     operation: () => ({ message: 'request', payload: {} }),
-    deadline: ms(400),
+    timeout: ms(400),
     ...(attempts === 1 ? {} : { retry: fixedBackoff({ attempts, base: ms(100), cap: ms(100) }) }),
   });
   for (const ref of clients) world.node(ref, { actor: asker });

@@ -14,7 +14,7 @@ interface Stopwatch {
 function* follow(bills: NodeRef<TransactionalStoreProtocol>, ctx: Context<Stopwatch>): Flow {
   for (let from = 0; ;) {
     try {
-      const { commits } = yield* ctx.call(bills, 'changes', { from, most: 1_000, wait: ms(500) }, { deadline: s(1) });
+      const { commits } = yield* ctx.call(bills, 'changes', { from, most: 1_000, wait: ms(500) }, { timeout: s(1) });
       from += commits.length;
       ctx.update(({ seen }) => {
         for (const [key] of commits.flatMap(({ rows }) => rows)) if (!seen.has(key)) seen.set(key, ctx.clock.wall);

@@ -81,13 +81,13 @@ export function billedOrders({
   // Billing is sized to process a tenfold spike of four seconds before the run ends.
   const billing = world.node('billing', {
     cpu: { servers: 4 },
-    actor: inboxWorker({ queue, store: bills, inbox, atOnce: 8, ...(keepFor === undefined ? {} : { keepFor }) }),
+    actor: inboxWorker({ queue, store: bills, inbox, concurrency: 8, ...(keepFor === undefined ? {} : { keepFor }) }),
   });
   const customers = client<ComponentProtocol>({
-    ...requestMix({ does: true, keys: 1_000 }),
+    ...requestMix({ sideEffects: true, keys: 1_000 }),
     target: shop,
     workload: openLoop({ rate, until: duration - LAST_ORDER }),
-    deadline: ms(300),
+    timeout: ms(300),
     retry: fullJitter({ attempts: 4, base: ms(50), cap: ms(500) }),
   });
   world.node('customers', { actor: customers });
@@ -115,7 +115,7 @@ const auditor = (
     startsWith: string,
     ctx: Context,
   ): Flow<Map<string, number>> {
-    const read = yield* transact(ctx, store, (transaction) => transaction.find({ startsWith }), { deadline: ms(200) });
+    const read = yield* transact(ctx, store, (transaction) => transaction.find({ startsWith }), { timeout: ms(200) });
     if (read.outcome !== 'ok') throw reject('not-read', store.id);
     return new Map(read.result.map(([key, value]) => [key.slice(startsWith.length), Number(value)]));
   }

@@ -75,7 +75,7 @@ export function cachedStore({ world, duration, rate, leases }: CachedStoreOption
     const actor = client<KvProtocol>({
       target: writes ? office : front,
       workload: openLoop({ rate: rate / CLIENTS, until: duration - ms(500) }),
-      deadline: s(2),
+      timeout: s(2),
       ...kvOperations({ keys: KEYS, readShare: writes ? 0.2 : 1 }),
     });
     world.node(ref, { actor });

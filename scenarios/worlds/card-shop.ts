@@ -49,7 +49,7 @@ export function cardShop({ world, duration, rate, holdFor = s(7 * 86_400), ...ow
   world.node(merchant, { actor: cardMerchant({ provider, returns: 0.05, ...own }) });
   const workload = openLoop({ rate, until: duration - LAST_ORDER });
   world.node('customers', {
-    actor: client({ ...requestMix({ does: true }), target: merchant, workload, deadline: s(1) }),
+    actor: client({ ...requestMix({ sideEffects: true }), target: merchant, workload, timeout: s(1) }),
   });
   return { merchant, provider };
 }

@@ -107,7 +107,7 @@ export function cdnSite(options: CdnSiteOptions): CdnSite {
   const headers: HttpHeaders = { 'cache-control': control };
   const told = purges === undefined ? {} : { purges: { subscribers: edges } };
   const target = database as NodeRef as NodeRef<ComponentProtocol>;
-  const origin = webOrigin({ target, headers, service, versioned, deadline: ms(300), ...told });
+  const origin = webOrigin({ target, headers, serviceTime: service, versioned, timeout: ms(300), ...told });
   for (const ref of origins) world.node(ref, { actor: origin, cpu: { servers: 4 } });
   const synced = purges === 'synced' ? { purges: { log: origins[0] as NodeRef<WebOriginProtocol>, trust: TRUST } } : {};
   const own = { capacity: CAPACITY, policy: lru(), deadline: EDGE_TIMEOUT, ...synced, ...options.edge };
@@ -139,7 +139,7 @@ export function cdnSite(options: CdnSiteOptions): CdnSite {
       target: known as NodeRef<ComponentProtocol>[],
       routing: 'in-order',
       workload,
-      deadline: READER_TIMEOUT,
+      timeout: READER_TIMEOUT,
       ...(attempts === 1 ? {} : { retry: fixedBackoff({ attempts, base: ms(100), cap: ms(100) }) }),
     });
     world.node(ref, { actor: reader });

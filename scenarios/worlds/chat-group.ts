@@ -65,7 +65,7 @@ export function chatGroup({ world, duration, rate, ...own }: ChatGroupOptions): 
     world.node(`${who}-writes`, {
       actor: client<ComponentProtocol>({
         target: built.uploads,
-        deadline: ms(300),
+        timeout: ms(300),
         retry: RETRY,
         workload: openLoop({ rate: rate / 2, from: s(1), until: duration - LAST_MESSAGE }),
         operation(_ctx, n, draws) {

@@ -103,7 +103,7 @@ const asked = <P, M extends keyof P & string>(
 /** Requests a refund once, and continues whether or not it succeeded. */
 function* refundOnce(ctx: ReactorContext, cards: NodeRef<CardProtocol>, refund: AmountRequest): Flow {
   try {
-    yield* ctx.call(cards, 'refund', refund, { deadline: TIMEOUT });
+    yield* ctx.call(cards, 'refund', refund, { timeout: TIMEOUT });
   } catch (error) {
     if (!(error instanceof CallError)) throw error;
     ctx.note(`the refund of ${refund.payment} has failed`);
@@ -174,7 +174,7 @@ export function choreographedShop({
   const orders = world.node('orders', { actor: eventStore() });
   const partners = {
     stock: world.node('stock', { actor: warehouse({ stock: pieces, expiresAfter }) }),
-    cards: world.node('cards', { actor: cardProvider({ declines: 0.05, service }), cpu: { servers } }),
+    cards: world.node('cards', { actor: cardProvider({ declines: 0.05, serviceTime: service }), cpu: { servers } }),
     carrier: world.node('carrier', { actor: courier({ role: 'carrier' }) }),
     post: world.node('post', { actor: courier({ role: 'post' }) }),
   };
@@ -199,7 +199,7 @@ export function choreographedShop({
     outcome: () => ({ outcome: 'ok' }),
     target: shop,
     workload: openLoop({ ...(steady ? { gap: Math.round(s(1) / rate) } : { rate }), until: duration - LAST_ORDER }),
-    deadline: ms(300),
+    timeout: ms(300),
     retry: fullJitter({ attempts: 4, base: ms(50), cap: ms(500) }),
   });
   world.node('customers', { actor: customers });

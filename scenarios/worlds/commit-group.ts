@@ -90,7 +90,7 @@ export function commitGroup({ world, protocol, rate, duration }: CommitGroupOpti
     target: coordinator,
     workload: openLoop({ rate: rate / CLIENTS, until: duration - s(1) }),
     operation: (_ctx, _n, draws) => transfer(participants, draws),
-    deadline: ms(600),
+    timeout: ms(600),
   });
   const clients = world.refs<Record<never, never>>('c', CLIENTS);
   for (const ref of clients) world.node(ref, { actor });
@@ -117,7 +117,7 @@ function commitChecks({ participants }: CommitGroup, options: { readonly mayBloc
     ...atomicCommitInvariants<CommitCoordinatorState | CommitParticipantState>({
       view: (state) => ('pending' in state ? participantView(state) : coordinatorView(state)),
       roles,
-      waitsAtMost: '1500ms',
+      maxWait: '1500ms',
       mayBlock: options.mayBlock,
     }),
     locksHeld(participants),

@@ -51,7 +51,7 @@ export function database(
     actor: transactionalStore({ level, rows, idleTimeout: ms(250) }),
     disk: { fsync: constant(200) },
   });
-  const actor = transactionClient({ store, work, deadline: ms(500), until: duration - s(3) });
+  const actor = transactionClient({ store, work, timeout: ms(500), until: duration - s(3) });
   const names = clients === undefined ? ['ann', 'bob', 'cid'] : Array.from({ length: clients }, (_, i) => `c${i + 1}`);
   for (const name of names) world.node(name, { actor });
   return { store };

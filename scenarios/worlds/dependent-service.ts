@@ -42,18 +42,18 @@ export function dependentService({
   const shedding = sheds ? { maxQueueTime: ms(50) } : {};
   const database = world.node(
     'database',
-    serverNode({ role: 'database', servers: 2, service: exponential({ mean: ms(8) }), ...shedding }),
+    serverNode({ role: 'database', servers: 2, serviceTime: exponential({ mean: ms(8) }), ...shedding }),
   );
   const calls = [{ target: database, deadline: TIMEOUT }];
   const service = world.node(
     'service',
-    serverNode({ role: 'service', servers: 4, service: ms(1), calls, ...shedding }),
+    serverNode({ role: 'service', servers: 4, serviceTime: ms(1), calls, ...shedding }),
   );
   const actor = client<ServiceProtocol>({
     target: service,
     workload: openLoop({ rate: rate / CLIENTS, until: duration - s(1) }),
     operation: () => ({ message: 'request', payload: sheds ? { within: TIMEOUT } : {} }),
-    deadline: TIMEOUT,
+    timeout: TIMEOUT,
     retry,
     ...(budget === undefined ? {} : { budget }),
   });

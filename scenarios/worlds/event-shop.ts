@@ -51,12 +51,12 @@ export function eventShop({ world, duration, rate, ...own }: EventShopOptions): 
   // The queue is bounded. Otherwise a spike fills it with expired requests and recovery is slow.
   const tills = ['till1', 'till2'].map((name) => world.node(name, { actor: sells, cpu: { queue: 100 } }));
   const look = (sales: Sales, thing: string): number => sales.get(thing) ?? 0;
-  const report = world.node('report', { actor: projection({ ...SALES, store, look, ...own }) });
+  const report = world.node('report', { actor: projection({ ...SALES, store, query: look, ...own }) });
   const customers = client<ComponentProtocol>({
-    ...requestMix({ does: true, keys: 20 }),
+    ...requestMix({ sideEffects: true, keys: 20 }),
     target: tills,
     workload: openLoop({ rate, until: duration - LAST_SALE }),
-    deadline: ms(300),
+    timeout: ms(300),
     retry: fullJitter({ attempts: 4, base: ms(50), cap: ms(500) }),
   });
   world.node('customers', { actor: customers });

@@ -41,10 +41,12 @@ const LAST_ORDER = s(11);
 
 export function flashSale({ world, duration, rate, pieces, goods = 'reserve' }: FlashSaleOptions): FlashSale {
   const stock = world.node('stock', { actor: warehouse({ stock: pieces, expiresAfter: s(1) }) });
-  const provider = world.node('provider', { actor: cardProvider({ declines: 0.05, service: constant(ms(2)) }) });
-  const shop = world.node('shop', { actor: checkout({ warehouse: stock, provider, goods, deadline: ms(500) }) });
+  const provider = world.node('provider', { actor: cardProvider({ declines: 0.05, serviceTime: constant(ms(2)) }) });
+  const shop = world.node('shop', { actor: checkout({ warehouse: stock, provider, goods, timeout: ms(500) }) });
   const workload = openLoop({ rate, until: duration - LAST_ORDER });
-  world.node('customers', { actor: client({ ...requestMix({ does: true }), target: shop, workload, deadline: s(3) }) });
+  world.node('customers', {
+    actor: client({ ...requestMix({ sideEffects: true }), target: shop, workload, timeout: s(3) }),
+  });
   return { stock, provider, shop, pieces };
 }
 

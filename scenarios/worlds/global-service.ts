@@ -102,7 +102,7 @@ export function globalService(options: GlobalServiceOptions): GlobalService {
   const sites = REGIONS.map((region) => world.ref<CheckedProtocol>(region));
   const site = serverNode({
     servers,
-    service: erlang({ k: 4, mean: ms(20) }),
+    serviceTime: erlang({ k: 4, mean: ms(20) }),
     role: 'site',
     ...(queue === undefined ? {} : { queue }),
   });
@@ -119,24 +119,24 @@ export function globalService(options: GlobalServiceOptions): GlobalService {
   const checkers = world.refs<Record<never, never>>('k', options.checkers ?? 3);
   for (const ref of checkers) world.node(ref, { actor: healthChecker(checking) });
   for (const [i, region] of REGIONS.entries()) {
-    const own = resolver({ servers: [names], holds: i === 0 ? holds : 0, deadline: ms(200) });
+    const own = resolver({ servers: [names], minTtl: i === 0 ? holds : 0, timeout: ms(200) });
     const asked = world.node<never, ResolverProtocol>(`${region}-resolver`, { actor: own as never });
     for (let user = 1; user <= USERS; user++) {
       const known = namedAddress<ComponentProtocol>({
         name: 'shop',
         resolver: asked,
         region,
-        deadline: TIMEOUT - ms(50),
+        timeout: TIMEOUT - ms(50),
         ...(connectedFor && { connectedFor }),
       });
       const target = world.node(`${region}-machine-${user}`, { actor: known });
       const actor = client({
-        ...requestMix({ does: true }),
+        ...requestMix({ sideEffects: true }),
         // The output records which site served the request.
         outcome: (reply) => ({ outcome: 'ok', output: (reply as ComponentResponse).by }),
         target,
         workload: openLoop({ rate: rate / REGIONS.length / USERS, until: duration - s(1) }),
-        deadline: TIMEOUT,
+        timeout: TIMEOUT,
         retry: fixedBackoff({ attempts: 2, base: ms(50), cap: ms(50) }),
       });
       world.node(`${region}-user-${user}`, { actor });

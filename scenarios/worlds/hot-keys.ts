@@ -56,16 +56,16 @@ const TIMEOUT = ms(500);
 export function hotKeys({ world, duration, rate, refresh }: HotKeysOptions): HotKeys {
   world.links({ transport: 'stream' });
   const database = world.node<KvStoreState, KvProtocol>('database', {
-    actor: kvStore({ role: 'database', service: exponential({ mean: ms(40) }) }),
+    actor: kvStore({ role: 'database', serviceTime: exponential({ mean: ms(40) }) }),
     cpu: { servers: 4 },
   });
   const front = world.node<CacheState<KeyOrder>, CacheProtocol>('cache', {
-    actor: cache({ store: database, capacity: CAPACITY, policy: lru(), ttl: s(1), refresh, deadline: TIMEOUT }),
+    actor: cache({ store: database, capacity: CAPACITY, policy: lru(), ttl: s(1), refresh, timeout: TIMEOUT }),
   });
   const actor = client<KvProtocol>({
     target: front as NodeRef<KvProtocol>,
     workload: openLoop({ rate: rate / CLIENTS, until: duration - ms(500) }),
-    deadline: TIMEOUT,
+    timeout: TIMEOUT,
     ...kvOperations({ keys: KEYS, skew: 1, readShare: 1 }),
   });
   const clients = world.refs<Record<never, never>>('c', CLIENTS);

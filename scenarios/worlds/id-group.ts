@@ -58,7 +58,7 @@ function idClients({ world, duration, rate }: IdGroupOptions, generators: readon
     target: generators,
     workload: openLoop({ rate: rate / CLIENTS, until: duration - s(1) }),
     operation: () => ({ message: 'generate', payload: {} }),
-    deadline: ms(100),
+    timeout: ms(100),
     retry: fixedBackoff({ attempts: 3, base: ms(5) }),
   });
   const clients = world.refs<Record<never, never>>('c', CLIENTS);
@@ -123,7 +123,7 @@ export const IN_ORDER = 'ids are in order and well-formed';
 /** Checks that IDs are unique, and that those of one generator increase. */
 export const ticketChecks = (form: Pick<GeneratedIdsOptions, 'layout'> = {}): readonly Check[] => [
   linearizable(uniqueIds()),
-  generatedIds({ compare, growsByNode: true, name: IN_ORDER, ...form }),
+  generatedIds({ compare, monotonicPerNode: true, name: IN_ORDER, ...form }),
   sometimes('at least 500 IDs are issued', (view) => answers(view) >= 500, { roles: [] }),
 ];
 

@@ -82,7 +82,7 @@ export const tenantOf = (_message: string, payload: unknown): string => (payload
 /** Adds `service`, an optional `store`, gateways g1… and one client per tenant. */
 export function limitedService<G, S = never>(options: LimitedServiceOptions<G, S>): LimitedService {
   const { world, duration, rate, tenants = 1, sticky = false } = options;
-  const service = world.node('service', serverNode({ servers: 8, service: ms(2) }));
+  const service = world.node('service', serverNode({ servers: 8, serviceTime: ms(2) }));
   const store = options.store === undefined ? undefined : world.node('store', { actor: options.store });
   const gateways = world.refs<ServiceProtocol>('g', options.gateways ?? 1);
   // If there is no store, the gateways do not use this argument.
@@ -96,7 +96,7 @@ export function limitedService<G, S = never>(options: LimitedServiceOptions<G, S
       target: sticky ? home : gateways,
       workload: openLoop({ rate, until: duration - ms(250) }),
       operation: () => ({ message: 'request', payload: { key }, key }),
-      deadline: ms(250),
+      timeout: ms(250),
     });
     world.node(ref, { actor: tenant });
   }

@@ -69,10 +69,10 @@ export function liveChannel({ world, duration, rate, quiet, ...options }: LiveCh
   const until = duration - Number(quiet);
   world.node('author', {
     actor: client({
-      ...requestMix({ does: true, keys: ['news'] }),
+      ...requestMix({ sideEffects: true, keys: ['news'] }),
       target: feed,
       workload: openLoop({ rate, from: s(1), until }),
-      deadline: ms(300),
+      timeout: ms(300),
       retry: fixedBackoff({ attempts: 20, base: ms(200), cap: ms(200) }),
     }),
   });

@@ -117,7 +117,7 @@ export function logCluster({
     acks,
     every: exponential({ mean: Math.round(s(2) / rate) }),
     until: duration - s(5),
-    deadline: '1s',
+    timeout: '1s',
     // Even the last attempt finishes one second before the end.
     deliveryTimeout: '3s',
   });
@@ -180,12 +180,12 @@ export function logClusterChecks(cluster: LogCluster): readonly Check[] {
       : [messageQueueDelivery({ subscriber: AUDIT, contents: (view) => heldFor(view, cluster, AUDIT), name: EVERY })]),
     messageOrder({
       subscriber: BILLING,
-      lane: ({ client, key }) => `${client} ${key}`,
+      orderingKey: ({ client, key }) => `${client} ${key}`,
       name: 'a partition preserves message order',
     }),
     ...cluster.partitions.flatMap((partition) => replicaChecks(cluster, partition)),
     ...Object.entries(groups).flatMap(([group, nodes]) =>
-      consumerGroupInvariants<LogConsumerState>({ view: asMember, nodes, group, lateNews: true }),
+      consumerGroupInvariants<LogConsumerState>({ view: asMember, nodes, group, lateConfirmations: true }),
     ),
     sometimes(
       'a message is processed',

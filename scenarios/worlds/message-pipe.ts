@@ -74,7 +74,7 @@ export function messagePipeChecks({ receiver }: MessagePipe): readonly Check[] {
       },
       { roles },
     ),
-    messageOrder({ lane: sessionOf, name: 'messages of one session are processed in order' }),
+    messageOrder({ orderingKey: sessionOf, name: 'messages of one session are processed in order' }),
     eventually('messages arrive again', isFresh, { roles, within: s(4) }),
     sometimes('a hundred messages are received', (view) => (state(view)?.received ?? 0) >= 100, { roles }),
   ];

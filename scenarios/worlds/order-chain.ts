@@ -38,7 +38,7 @@ export function orderChain({ world, duration, rate, deadlines }: OrderChainOptio
     target: nodes.interface,
     workload: openLoop({ rate: rate / CLIENTS, until: duration - s(1) }),
     operation: () => ({ message: 'request', payload: {}, f: 'order' }),
-    deadline: ms(300),
+    timeout: ms(300),
     propagates: deadlines,
   });
   const clients = world.refs<Record<never, never>>('c', CLIENTS);

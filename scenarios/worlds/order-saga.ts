@@ -79,7 +79,7 @@ export function orderSaga({ world, log, rate, stock, duration }: OrderSagaOption
       return { message: 'order', payload: { id }, key: id };
     },
     outcome: (reply) => ({ outcome: reply === 'completed' ? 'ok' : 'fail', output: reply }),
-    deadline: s(2),
+    timeout: s(2),
   });
   const clients = world.refs<Record<never, never>>('c', CLIENTS);
   for (const ref of clients) world.node(ref, { actor });

@@ -31,12 +31,12 @@ export interface OverloadedServerOptions {
 export function overloadedServer({ world, duration, rate, discipline }: OverloadedServerOptions): OverloadedServer {
   const service = exponential({ mean: ms(20) });
   const queue = discipline === undefined ? {} : { discipline };
-  const server = world.node('server', serverNode({ servers: SERVERS, service, ...queue }));
+  const server = world.node('server', serverNode({ servers: SERVERS, serviceTime: service, ...queue }));
   const actor = client<ServiceProtocol>({
     target: server,
     workload: openLoop({ rate: rate / CLIENTS, until: duration - s(1) }),
     operation: () => ({ message: 'request', payload: {} }),
-    deadline: ms(500),
+    timeout: ms(500),
   });
   const clients = world.refs<Record<never, never>>('c', CLIENTS);
   for (const ref of clients) world.node(ref, { actor });

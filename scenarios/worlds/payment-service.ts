@@ -32,7 +32,7 @@ export function paymentService({ world, duration, rate, keys }: PaymentServiceOp
       const order = `${ctx.self.id}/${n}`;
       return { message: 'charge', payload: { order, amount: 100, key: order }, key: order };
     },
-    deadline: ms(100),
+    timeout: ms(100),
     retry: fullJitter({ attempts: 6, base: ms(50), cap: ms(500) }),
   });
   const customers = world.refs<Record<never, never>>('c', CUSTOMERS);

@@ -27,15 +27,15 @@ const CLIENTS = 3;
 export function replicatedService({ world, duration, rate, policies }: ReplicatedServiceOptions): ReplicatedService {
   const replicas = world.refs<ServiceProtocol>('r', REPLICAS);
   const service = exponential({ mean: ms(5) });
-  const node = serverNode({ role: 'replica', servers: 4, service, cancellable: true });
+  const node = serverNode({ role: 'replica', servers: 4, serviceTime: service, cancellable: true });
   for (const ref of replicas) world.node(ref, node);
-  const actor = sidecar<ServiceProtocol>({ targets: replicas, policies, role: 'proxy', deadline: s(1), cancels: true });
+  const actor = sidecar<ServiceProtocol>({ targets: replicas, policies, role: 'proxy', timeout: s(1), cancels: true });
   const proxy = world.node('proxy', { actor });
   const asks = client<ServiceProtocol>({
     target: proxy,
     workload: openLoop({ rate: rate / CLIENTS, until: duration - s(1) }),
     operation: () => ({ message: 'request', payload: {} }),
-    deadline: s(1),
+    timeout: s(1),
   });
   for (const ref of world.refs<Record<never, never>>('c', CLIENTS)) world.node(ref, { actor: asks });
   return { proxy, replicas };

@@ -69,7 +69,7 @@ export function rolloutService(options: RolloutServiceOptions): readonly Server[
     actor: loadBalancer<ComponentProtocol, unknown>({
       backends: servers,
       policy: roundRobin() as BalancerPolicy<unknown>,
-      deadline: ms(200),
+      timeout: ms(200),
       ...(options.attempts === undefined ? {} : { attempts: options.attempts }),
       active: { interval: probes, timeout: ms(50), down: 1, up: 1 },
     }),
@@ -81,8 +81,8 @@ export function rolloutService(options: RolloutServiceOptions): readonly Server[
       : limiter({ target: balancer, policy: tokenBucket({ rate: admits, burst: Math.ceil(admits / 10) }) });
   const target = gate === undefined ? balancer : world.node('gate', { actor: gate });
   const workload = openLoop({ rate, until: duration - s(1) });
-  const what = requestMix(options.asks ?? { does: true });
-  world.node('customers', { actor: client({ ...what, target, workload, deadline: ms(500) }) });
+  const what = requestMix(options.asks ?? { sideEffects: true });
+  world.node('customers', { actor: client({ ...what, target, workload, timeout: ms(500) }) });
   return servers;
 }
 

@@ -29,10 +29,10 @@ const STEP = 3;
 
 export function scaledService({ world, duration, rate, min, ...scaling }: ScaledServiceOptions): ScaledService {
   const replicas = world.refs<ServiceProtocol>('r', REPLICAS);
-  const node = serverNode({ role: 'replica', servers: 2, service: exponential({ mean: ms(20) }) });
+  const node = serverNode({ role: 'replica', servers: 2, serviceTime: exponential({ mean: ms(20) }) });
   for (const ref of replicas) world.node(ref, node);
   const pool = world.node('pool', {
-    actor: autoscaledPool<ServiceProtocol>({ replicas, min, deadline: ms(250), ...scaling }),
+    actor: autoscaledPool<ServiceProtocol>({ replicas, min, timeout: ms(250), ...scaling }),
   });
   const clients = world.refs<Record<never, never>>('c', BASE + STEP);
   for (const [i, ref] of clients.entries()) {
@@ -41,7 +41,7 @@ export function scaledService({ world, duration, rate, min, ...scaling }: Scaled
       target: pool,
       workload: openLoop({ rate: rate / BASE, ...span }),
       operation: () => ({ message: 'request', payload: {} }),
-      deadline: ms(300),
+      timeout: ms(300),
       retry: immediateRetry({ attempts: 2 }),
     });
     world.node(ref, { actor });

@@ -63,7 +63,7 @@ const READS = 160;
 export function shardedTier({ world, duration, rate, placement }: ShardedTierOptions): ShardedTier {
   world.links({ transport: 'stream' });
   const database = world.node<KvStoreState, KvProtocol>('database', {
-    actor: kvStore({ role: 'database', service: exponential({ mean: ms(20) }) }),
+    actor: kvStore({ role: 'database', serviceTime: exponential({ mean: ms(20) }) }),
     cpu: { servers: 4 },
   });
   const caches = world.refs<CacheServerProtocol>('k', CACHES);

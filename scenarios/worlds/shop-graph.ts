@@ -45,7 +45,7 @@ export function shopGraph({ world, duration, rate, reviews }: ShopOptions): Shop
     target: shop,
     workload: openLoop({ rate: rate / CLIENTS, until: duration - s(1) }),
     operation: () => ({ message: 'request', payload: {}, f: 'page' }),
-    deadline: TIMEOUT,
+    timeout: TIMEOUT,
   });
   const clients = world.refs<Record<never, never>>('c', CLIENTS);
   for (const ref of clients) world.node(ref, { actor });

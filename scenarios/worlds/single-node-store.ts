@@ -54,7 +54,7 @@ const CLIENTS = 4;
 const engineFrom = ({ engine, protection = 'page-images' }: SingleNodeStoreOptions): StorageEngine<EngineState> =>
   (engine === 'btree'
     ? btree({ leafRows: 4, fanOut: 4, checkpointAfter: 5, protection })
-    : lsm({ memoryRows: 20, gather: 2, ratio: 4 })) as unknown as StorageEngine<EngineState>;
+    : lsm({ memoryRows: 20, compactionTrigger: 2, ratio: 4 })) as unknown as StorageEngine<EngineState>;
 
 /** Adds `store` and clients c1…. */
 export function singleNodeStore(options: SingleNodeStoreOptions): SingleNodeStore {
@@ -101,7 +101,7 @@ export function storeAndClients(options: StoreAndClientsOptions): SingleNodeStor
       until: duration - s(2),
       ...(loaded === undefined ? {} : { from: LOADED }),
     }),
-    deadline: s(2),
+    timeout: s(2),
     ...operations,
   });
   if (loaded !== undefined) world.node('loader', { actor: loader(store, loaded) });
@@ -114,7 +114,7 @@ function loader(target: NodeRef<KvProtocol>, keys: number): Actor<ClientState, N
   return client<KvProtocol>({
     target,
     workload: openLoop({ gap: Math.floor(LOADED / (2 * keys)), operations: keys }),
-    deadline: s(2),
+    timeout: s(2),
     operation(ctx, n) {
       const [key, value] = [`k${1 + (n % keys)}`, `${ctx.self.id}-${n}`];
       return { message: 'put', payload: { key, value }, f: 'write', key, input: value };

@@ -33,12 +33,12 @@ export interface WebhookDeliveryOptions extends Pick<WebhookReceiverOptions, 'st
 const LAST_EVENT = s(6);
 
 export function webhookDelivery({ world, duration, rate, attempts, ...own }: WebhookDeliveryOptions): WebhookDelivery {
-  const shop = world.node('shop', { actor: webhookReceiver({ ...own, service: constant(ms(4)) }) });
+  const shop = world.node('shop', { actor: webhookReceiver({ ...own, serviceTime: constant(ms(4)) }) });
   const retry = equalJitter({ attempts, base: ms(200), cap: s(1) });
-  const sender = world.node('sender', { actor: webhookSender({ endpoint: shop, deadline: ms(200), retry }) });
+  const sender = world.node('sender', { actor: webhookSender({ endpoint: shop, timeout: ms(200), retry }) });
   const workload = openLoop({ rate, until: duration - LAST_EVENT });
   world.node('parcels', {
-    actor: client({ ...requestMix({ does: true, keys: 20 }), target: sender, workload, deadline: s(1) }),
+    actor: client({ ...requestMix({ sideEffects: true, keys: 20 }), target: sender, workload, timeout: s(1) }),
   });
   return { shop, sender };
 }

@@ -58,7 +58,7 @@ export function windowedSums({ world, duration, rate, goesOn = true, ...own }: W
   for (const [i, target] of sources.entries()) {
     const workload = openLoop({ rate, until: i === 0 ? duration - LAST_EVENT : s(4) });
     const retry = fullJitter({ attempts: 4, base: ms(50), cap: ms(500) });
-    const actor = client({ ...recordedEvents({ keys: 6 }), target, workload, deadline: ms(300), retry });
+    const actor = client({ ...recordedEvents({ keys: 6 }), target, workload, timeout: ms(300), retry });
     world.node(`device${i + 1}`, { actor });
   }
   return { sources, workers, sink, lateness: LATENESS };

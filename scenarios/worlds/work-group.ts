@@ -61,7 +61,7 @@ export function workGroup({ world, duration, queue, producer = {}, consumer }: W
     ...producer,
   });
   for (const ref of world.refs<Nothing>('p', 2)) world.node<ProducerState, Nothing>(ref, { actor: publishing });
-  const working = queueConsumer({ broker, store, parallel: 2, ...consumer });
+  const working = queueConsumer({ broker, store, concurrency: 2, ...consumer });
   const consumers = world.refs<Nothing>('w', 3);
   for (const ref of consumers) world.node<ConsumerState, Nothing>(ref, { actor: working });
   return { broker, store, consumers };
@@ -122,8 +122,8 @@ export const orderedGroupChecks = (group: WorkGroup): readonly Check[] => [
   delivered(group, 'allowed'),
   ...effectChecks(group),
   messageOrder({
-    lane: ({ client, key }) => `${client} ${key}`,
-    setAside: (view) => view.state<QueueState>(group.broker)?.dead.map(({ id }) => id) ?? [],
+    orderingKey: ({ client, key }) => `${client} ${key}`,
+    deadLettered: (view) => view.state<QueueState>(group.broker)?.dead.map(({ id }) => id) ?? [],
     name: 'a message group preserves order',
   }),
   eventually(

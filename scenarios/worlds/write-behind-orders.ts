@@ -73,7 +73,7 @@ export function writeBehindOrders(options: WriteBehindOrdersOptions): WriteBehin
   const actor = client<KvProtocol>({
     target: cache,
     workload: openLoop({ rate: rate / CLIENTS, until: duration - s(2) }),
-    deadline: s(2),
+    timeout: s(2),
     operation: order,
     outcome: kvOperations().outcome,
   });

@@ -72,7 +72,7 @@ export function goodputRecovers(options: GoodputOptions): Check {
   checkOptions(options, GOODPUT_OPTIONS, 'goodputRecovers');
   const within = parseDuration(options.within, 'goodputRecovers.within');
   const { share = RECOVERY_SHARE.scenarioDefault, name = GOODPUT_RECOVERS } = options;
-  numberWithin(share, 'goodputRecovers.share', { above: 0, most: 1 }, 'a share');
+  numberWithin(share, 'goodputRecovers.share', { above: 0, max: 1 }, 'a share');
   const target = { name, within, share };
   return {
     ...titleAndId(name),

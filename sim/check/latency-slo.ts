@@ -57,7 +57,7 @@ export function latencySlo(options: LatencySloOptions): Check {
   const { share = 0.99, name = LATENCY_SLO, excuse } = options;
   if (excuse !== undefined) oneOf(excuse, ['faults'], 'latencySlo.excuse');
   const within = parseDuration(options.within, 'latencySlo.within');
-  numberWithin(share, 'latencySlo.share', { above: 0, most: 1 }, 'a share');
+  numberWithin(share, 'latencySlo.share', { above: 0, max: 1 }, 'a share');
   const percent = (x: number): string => `${Number((100 * x).toFixed(3))} %`;
   const verdict = (view: RunView): Verdict => {
     const { end, faults } = view;

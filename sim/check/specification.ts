@@ -125,7 +125,7 @@ export function appendStore(
 export function counter(options: SearchBudget & { readonly initial?: number } = {}): Specification {
   checkOptions(options, INITIAL_OPTIONS, 'counter');
   const { initial = 0 } = options;
-  wholeNumber(initial, 'initial', { least: -Infinity, most: Number.MAX_SAFE_INTEGER });
+  wholeNumber(initial, 'initial', { min: -Infinity, max: Number.MAX_SAFE_INTEGER });
   return specificationOf(counterModel(initial), options, ['add']);
 }
 

@@ -77,7 +77,7 @@ const client = (to: NodeRef<Storing>) =>
             yield* ctx.sleep(after);
             const id = ctx.invoked({ f: 'write', input: value });
             try {
-              yield* ctx.call(to, 'write', value, { deadline: ms(100) });
+              yield* ctx.call(to, 'write', value, { timeout: ms(100) });
               ctx.completed(id, 'ok', undefined, to);
             } catch {
               ctx.completed(id, 'info');

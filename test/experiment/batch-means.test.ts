@@ -5,7 +5,7 @@ import { sweepText } from '../../reports/index.ts';
 import { queue } from './queue-coverage.ts';
 
 const measured = (load: readonly number[], seed: string): readonly SweepPoint[] => [
-  ...sweep(queue, { seed, replications: 5, figures: ['latency.mean'], grid: { load } }),
+  ...sweep(queue, { seed, replications: 5, metrics: ['latency.mean'], grid: { load } }),
 ];
 
 describe('five runs of fifty seconds with one server', () => {

@@ -161,7 +161,7 @@ describe('a comparison', () => {
     const { figures } = compareDesigns(
       { scenario: retryStorm },
       { scenario: retryStormBudgeted },
-      { seed: 'compare', replications: 3, figures: ['goodput', '*/attempts'] },
+      { seed: 'compare', replications: 3, metrics: ['goodput', '*/attempts'] },
     );
     expect(figures.map(({ name, secondIs }) => [name, secondIs])).toEqual([
       ['goodput', 'higher'],
@@ -175,7 +175,7 @@ describe('a comparison', () => {
     const { first, second } = compareDesigns(
       { scenario: retryStorm },
       { scenario: retryStormBudgeted },
-      { seed: 'compare', replications: 2, figures: ['*/ok'] },
+      { seed: 'compare', replications: 2, metrics: ['*/ok'] },
     );
     for (const { course, runs } of [first, second]) {
       const { bucketUs, good, offered, p50, p99, faults, end } = course!;
@@ -290,7 +290,7 @@ describe('a counter that is not incremented in every run', () => {
     params: { err: number(0.004, { min: 0, max: 1, doc: 'share that fails' }) },
     duration: s(2),
     build({ world, params }) {
-      const target = world.node('sv', serverNode({ service: ms(1), errorRate: params.err }));
+      const target = world.node('sv', serverNode({ serviceTime: ms(1), errorRate: params.err }));
       const workload = openLoop({ rate: 100 });
       world.node('c', { actor: client({ target, workload, operation: () => ({ message: 'request', payload: {} }) }) });
       return {};
@@ -349,9 +349,9 @@ describe('a service that stops for two seconds', () => {
       duration: s(10),
       recovery: false,
       build({ world }) {
-        const target = world.node('sv', serverNode({ service: ms(1) }));
+        const target = world.node('sv', serverNode({ serviceTime: ms(1) }));
         const operation = () => ({ message: 'request' as const, payload: {} });
-        world.node('c', { actor: client({ target, workload, operation, deadline: '5s' }) });
+        world.node('c', { actor: client({ target, workload, operation, timeout: '5s' }) });
         return {};
       },
       faults: () => [pause({ node: 'sv', at: s(4), for: s(2) })],
@@ -386,9 +386,9 @@ describe('a service that is down for 20 of 30 seconds', () => {
       duration: s(30),
       recovery: false,
       build({ world }) {
-        const target = world.node('sv', serverNode({ service: ms(1) }));
+        const target = world.node('sv', serverNode({ serviceTime: ms(1) }));
         const operation = () => ({ message: 'request' as const, payload: {} });
-        world.node('c', { actor: client({ target, workload, operation, deadline }) });
+        world.node('c', { actor: client({ target, workload, operation, timeout: deadline }) });
         return {};
       },
       faults: () => [crash({ node: 'sv', at: s(10), restart: false })],

@@ -13,7 +13,7 @@ export const queue = defineScenario({
   duration: ({ lasts }) => lasts,
   build({ world, params }) {
     world.links({ latency: 0 });
-    const server = world.node('server', serverNode({ service: { kind: 'exponential', mean: SERVICE_TIME } }));
+    const server = world.node('server', serverNode({ serviceTime: { kind: 'exponential', mean: SERVICE_TIME } }));
     world.node('c', {
       actor: client({
         target: server,

@@ -111,7 +111,7 @@ function* round(world: World, ctx: Context<Seen>, peer: NodeRef<Busy> | undefine
     ctx.update((state) => void state.flushed.push(world.now));
     yield* ctx.work(ms(2));
     ctx.update((state) => void state.worked.push(world.now));
-    if (peer !== undefined) yield* ctx.call(peer, 'ask', {}, { deadline: ms(100) });
+    if (peer !== undefined) yield* ctx.call(peer, 'ask', {}, { timeout: ms(100) });
   } catch (error) {
     if (!(error instanceof CallError)) throw error;
     ctx.update((state) => void state.errors.push(error.code));

@@ -69,7 +69,7 @@ const editor = (service: NodeRef<Lock>, target: NodeRef<Document>) =>
         }
         ctx.spawn(
           (function* () {
-            const grant = yield* ctx.call(service, 'acquire', { holder: ctx.self.id }, { deadline: s(20) });
+            const grant = yield* ctx.call(service, 'acquire', { holder: ctx.self.id }, { timeout: s(20) });
             if (grant !== null)
               ctx.update((now) => Object.assign(now, { token: grant.token, until: asked + grant.term - ms(50) }));
           })(),

@@ -10,30 +10,36 @@ import { drive } from '../support/bare-world.ts';
 
 const deadline = ms(400);
 const edge = (upstream, own) =>
-  models.cdnCache({ upstreams: [upstream], capacity: 10, policy: models.lru(), deadline, ...own });
+  models.cdnCache({ upstreams: [upstream], capacity: 10, policy: models.lru(), timeout: deadline, ...own });
 
 /** Each entry adds its nodes with `place(name, actor)`, and returns the node that receives requests. */
 const FRONTS = {
   'a limiter': (place, target) =>
     place('limiter', models.limiter({ target, policy: models.tokenBucket({ rate: 500 }) })),
   'a balancer': (place, target) =>
-    place('balancer', models.loadBalancer({ backends: [target], policy: models.roundRobin(), deadline })),
-  'a server': (place, target) => place('server', models.server({ calls: [{ target, deadline }] })),
+    place('balancer', models.loadBalancer({ backends: [target], policy: models.roundRobin(), timeout: deadline })),
+  'a server': (place, target) => place('server', models.server({ calls: [{ target, timeout: deadline }] })),
   'an edge': (place, target) => place('edge', edge(target, { asks: true })),
   'an edge with its origin': (place, target) => {
-    const origin = place('origin', models.webOrigin({ target, deadline, headers: { 'cache-control': 'no-cache' } }));
+    const origin = place(
+      'origin',
+      models.webOrigin({ target, timeout: deadline, headers: { 'cache-control': 'no-cache' } }),
+    );
     return place('edge', edge(origin));
   },
   'a name': (place, target) => {
     const zone = { site: { records: [{ target }], routing: models.multivalueRouting(), ttl: s(1) } };
     const resolver = place(
       'resolver',
-      models.resolver({ servers: [place('names', models.nameServer({ zone }))], deadline }),
+      models.resolver({ servers: [place('names', models.nameServer({ zone }))], timeout: deadline }),
     );
-    return place('address', models.namedAddress({ name: 'site', resolver, region: 'east', deadline }));
+    return place('address', models.namedAddress({ name: 'site', resolver, region: 'east', timeout: deadline }));
   },
   'a split': (place, target) =>
-    place('split', models.trafficSplit({ sides: { a: target, b: target }, weights: { a: 1, b: 1 }, deadline })),
+    place(
+      'split',
+      models.trafficSplit({ sides: { a: target, b: target }, weights: { a: 1, b: 1 }, timeout: deadline }),
+    ),
   'a server that gets another version': (place, target) => {
     const own = { versions: { v1: {}, v2: {} }, version: 'v1', startUp: ms(100), calls: [{ target, deadline }] };
     const server = place('versioned', models.versionedServer(own));
@@ -89,7 +95,7 @@ function played(fronts, back, asked = { does: true }) {
     (behind, front, i) => FRONTS[front]((name, actor) => world.node(`${name}-${i}`, { actor }), behind),
     built.node,
   );
-  const { operation, outcome } = models.asks({ keys: ['1'], people: 1_000, ...asked });
+  const { operation, outcome } = models.asks({ keys: ['1'], users: 1_000, ...asked });
   const withValue = (...given) => {
     const request = operation(...given);
     return built.value === undefined ? request : { ...request, payload: { ...request.payload, value: built.value } };
@@ -97,7 +103,7 @@ function played(fronts, back, asked = { does: true }) {
   const workload = models.openLoop({ gap: '100ms', from: s(1), operations: OPERATIONS });
   const retry = fixedBackoff({ attempts: 8, base: ms(50), cap: ms(50) });
   const client = world.node('client', {
-    actor: models.client({ operation: withValue, outcome, target, workload, retry, deadline }),
+    actor: models.client({ operation: withValue, outcome, target, workload, retry, timeout: deadline }),
   });
   // Responses are lost, so clients retry operations that have already been applied.
   world.links({ latency: constant(ms(1)), pairs: [{ from: target, to: client, loss: 0.25 }] });

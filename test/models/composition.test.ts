@@ -87,7 +87,7 @@ function chainOf(order: readonly Part[], options: ChainOptions = {}): Chain {
   world.links({ latency: constant(ms(1)) });
   const parts = ['store'];
   let target: NodeRef<KvProtocol> = world.node('store', {
-    actor: kvStore({ service: SERVICE }),
+    actor: kvStore({ serviceTime: SERVICE }),
     disk: { fsync: constant(FSYNC) },
   });
   for (const part of [...order].reverse()) {
@@ -107,7 +107,7 @@ function chainOf(order: readonly Part[], options: ChainOptions = {}): Chain {
   const retry = fixedBackoff({ attempts: 3, base: ms(20), retryable: (error) => error.definite });
   const workload = openLoop({ gap, operations });
   world.node('client', {
-    actor: client({ target, workload, deadline, retry, ...kvOperations({ keys: 6, readShare: 0.7 }) }),
+    actor: client({ target, workload, timeout: deadline, retry, ...kvOperations({ keys: 6, readShare: 0.7 }) }),
   });
   return { world, parts, count: (name, node = 'client') => world.metrics.counter(node, name).value };
 }
@@ -288,7 +288,7 @@ describe('in front of servers', () => {
     const world = new World({ seed: 'service' });
     world.links({ latency: constant(ms(1)) });
     const backends = Array.from({ length: servers }, (_, i) =>
-      world.node(`s${i + 1}`, serverNode({ service: SERVICE, maxQueueTime: '50ms' })),
+      world.node(`s${i + 1}`, serverNode({ serviceTime: SERVICE, maxQueueTime: '50ms' })),
     );
     let target = backends[0] as NodeRef<ServiceProtocol>;
     for (const part of [...front].reverse()) {
@@ -299,7 +299,7 @@ describe('in front of servers', () => {
                 backends,
                 policy: leastConnections(),
                 idempotent: ['request'],
-                deadline: ms(100),
+                timeout: ms(100),
               }),
             })
           : world.node('limiter', { actor: limiter({ target, policy: tokenBucket({ rate: 300 }) }) });
@@ -307,7 +307,7 @@ describe('in front of servers', () => {
     const operation = () => ({ message: 'request', payload: {} }) as const;
     const workload = openLoop({ rate: 250, until: '8s' });
     world.node('client', {
-      actor: client({ target, workload, operation, deadline: '1s', retry: fixedBackoff({ attempts: 2, base: ms(5) }) }),
+      actor: client({ target, workload, operation, timeout: '1s', retry: fixedBackoff({ attempts: 2, base: ms(5) }) }),
     });
     return { world, count: (name: string, node = 'client'): number => world.metrics.counter(node, name).value };
   };
@@ -401,7 +401,7 @@ test.each(Object.entries(BACKS))(
     const target = world.node('limiter', { actor: limiter({ target: front, policy: tokenBucket({ rate: 500 }) }) });
     const retry = fixedBackoff({ attempts: 4, base: ms(50) });
     const workload = openLoop({ gap: '20ms', operations: 100 });
-    world.node('client', { actor: client({ ...requestMix({ does: true }), target, workload, retry }) });
+    world.node('client', { actor: client({ ...requestMix({ sideEffects: true }), target, workload, retry }) });
     drive(world, s(20));
     const done = effects(world.named('back').state as never);
     const ok = world.history.operations.filter(({ outcome }) => outcome === 'ok').map(({ input }) => input);

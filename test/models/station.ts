@@ -43,7 +43,7 @@ function load(world: World, target: NodeRef<ServiceProtocol>, perService: number
   const actor = client({
     target,
     record: false,
-    deadline: '1000h',
+    timeout: '1000h',
     warmUp,
     workload: openLoop({ rate: (perService * s(1)) / SERVICE }),
     operation: () => ({ message: 'request', payload: {} }),
@@ -55,7 +55,10 @@ function load(world: World, target: NodeRef<ServiceProtocol>, perService: number
 export function station({ seed, load: perService, jobs, servers = 1, queue }: StationRun): Measured {
   const world = worldWithoutDistance(seed);
   const service = exponential({ mean: SERVICE });
-  const target = world.node('server', serverNode({ servers, service, ...(queue === undefined ? {} : { queue }) }));
+  const target = world.node(
+    'server',
+    serverNode({ servers, serviceTime: service, ...(queue === undefined ? {} : { queue }) }),
+  );
   const until = Math.round((jobs * SERVICE) / perService);
   load(world, target, perService, 0);
   world.start();
@@ -92,9 +95,11 @@ export function balanced<S>(
 ): number {
   const world = worldWithoutDistance(seed);
   const service = exponential({ mean: SERVICE });
-  const backends = Array.from({ length: servers }, (_, i) => world.node(`server${i + 1}`, serverNode({ service })));
+  const backends = Array.from({ length: servers }, (_, i) =>
+    world.node(`server${i + 1}`, serverNode({ serviceTime: service })),
+  );
   const target = world.node('balancer', {
-    actor: loadBalancer<ServiceProtocol, S>({ backends, policy, deadline: '1000h', passive: false }),
+    actor: loadBalancer<ServiceProtocol, S>({ backends, policy, timeout: '1000h', passive: false }),
   });
   const until = Math.round((jobs * SERVICE) / perService);
   load(world, target, perService, Math.round(until * warmUp));

@@ -83,7 +83,9 @@ components:
   });
 
   test('includes the requests and the time spent waiting for a free connection', () => {
-    const summary = summariseService((world) => world.node('api', serverNode({ service: '19ms' })), { concurrency: 1 });
+    const summary = summariseService((world) => world.node('api', serverNode({ serviceTime: '19ms' })), {
+      concurrency: 1,
+    });
     const { requests, latency, offeredPerSecond } = users(summary);
     expectNear(offeredPerSecond, 100, 0.1);
     expectNear(requests.ok, 500, 0.03);

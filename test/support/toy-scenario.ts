@@ -48,7 +48,7 @@ const client = (to: NodeRef<Counting>, gap: number) =>
           (function* () {
             const id = ctx.invoked({ f: 'add', key: 'total', input: 1 });
             try {
-              const { total } = yield* ctx.call(to, 'add', { n: 1 }, { deadline: ms(50) });
+              const { total } = yield* ctx.call(to, 'add', { n: 1 }, { timeout: ms(50) });
               ctx.completed(id, 'ok', total, to);
             } catch (error) {
               ctx.completed(

@@ -15,7 +15,7 @@ describe('an option that is a distribution', () => {
       build({ world }) {
         world.links({ latency: '15ms', betweenZones: { latency: ms(20) } });
         const options = { disk: { fsync: '2ms' }, perMessage: '1ms' } as const;
-        const store = world.node('store', { ...options, actor: kvStore({ fsync: 'always', service: '1ms' }) });
+        const store = world.node('store', { ...options, actor: kvStore({ fsync: 'always', serviceTime: '1ms' }) });
         return { store };
       },
       checks: () => [always('nothing is wrong', () => true)],

@@ -3,7 +3,16 @@
  */
 import type { Finding, Rule } from './finding.ts';
 import type { Import, SourceModule } from './module.ts';
-import { isInside, isProduct, MAY_IMPORT, MAY_IMPORT_TYPES, NODE_FOLDERS, PACKAGES, folderOf, SIM_LAYERS } from './layers.ts';
+import {
+  isInside,
+  isProduct,
+  MAY_IMPORT,
+  MAY_IMPORT_TYPES,
+  NODE_FOLDERS,
+  PACKAGES,
+  folderOf,
+  SIM_LAYERS,
+} from './layers.ts';
 
 export const directions: Rule = (modules) =>
   modules

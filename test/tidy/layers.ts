@@ -1,7 +1,17 @@
 /** The top-level folders and their allowed imports. Extend these tables when you add a folder. */
 
 /** The top-level folders of the product. */
-export const FOLDERS = ['sim', 'models', 'design', 'compat', 'scenarios', 'reports', 'programs', 'cli', 'bench'] as const;
+export const FOLDERS = [
+  'sim',
+  'models',
+  'design',
+  'compat',
+  'scenarios',
+  'reports',
+  'programs',
+  'cli',
+  'bench',
+] as const;
 
 /**
  * The layers of sim/, lowest first. A file may import its own folder and lower layers, but not other folders of its

@@ -66,7 +66,7 @@ describe('a call', () => {
   test('times out on the caller’s clock, and the late reply changes nothing', () => {
     const { log, server } = talk(function* (to, ctx, say) {
       try {
-        yield* ctx.call(to, 'echo', { n: 1, after: ms(50) }, { deadline: ms(10) });
+        yield* ctx.call(to, 'echo', { n: 1, after: ms(50) }, { timeout: ms(10) });
       } catch (error) {
         say(`${failure(error)} at ${ctx.clock.monotonic}`);
       }
@@ -91,7 +91,7 @@ describe('a call', () => {
   test('with a retry policy makes the configured attempts, with backoff between them', () => {
     const { log } = talk(function* (to, ctx, say) {
       try {
-        yield* ctx.call(to, 'silent', {}, { deadline: ms(10), retry: fixedBackoff({ attempts: 3, base: ms(5) }) });
+        yield* ctx.call(to, 'silent', {}, { timeout: ms(10), retry: fixedBackoff({ attempts: 3, base: ms(5) }) });
       } catch (error) {
         say(`${failure(error)} at ${ctx.clock.monotonic}`);
       }
@@ -163,10 +163,7 @@ describe('waiting for several operations', () => {
         say(failure(error));
       }
       try {
-        yield* ctx.quorum<unknown>(2, [
-          ctx.call(to, 'echo', { n: 1 }),
-          ctx.call(to, 'silent', {}, { deadline: ms(5) }),
-        ]);
+        yield* ctx.quorum<unknown>(2, [ctx.call(to, 'echo', { n: 1 }), ctx.call(to, 'silent', {}, { timeout: ms(5) })]);
       } catch (error) {
         say(failure(error));
       }

@@ -37,7 +37,7 @@ function toldAt(seconds: readonly number[], world: World, name: string): (Measur
     for (const second of seconds) {
       yield* ctx.sleep(second * SECOND - ctx.clock.monotonic);
       try {
-        told.push((yield* ctx.forward(world.named(name).ref, '/metrics', {}, { deadline: '100ms' })) as Measured);
+        told.push((yield* ctx.forward(world.named(name).ref, '/metrics', {}, { timeout: '100ms' })) as Measured);
       } catch {
         told.push(undefined);
       }

@@ -185,7 +185,7 @@ describe('a stream', () => {
     world.node('a', {
       actor: runner(function* (ctx, say) {
         try {
-          yield* ctx.call(to, 'ask', 1, { deadline: s(60) });
+          yield* ctx.call(to, 'ask', 1, { timeout: s(60) });
         } catch (error) {
           say(`${(error as CallError).code} after ${Math.round(ctx.clock.monotonic / s(1))} s`);
         }
@@ -207,7 +207,7 @@ describe('a stream', () => {
         actor: runner(function* (ctx, say) {
           for (const _ of [1, 2]) {
             try {
-              yield* ctx.call(to, 'ask', 1, { deadline: ms(500) });
+              yield* ctx.call(to, 'ask', 1, { timeout: ms(500) });
             } catch (error) {
               say(`${(error as CallError).code} at ${ctx.clock.monotonic}`);
             }

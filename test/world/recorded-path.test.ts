@@ -41,7 +41,7 @@ function gossipWorld(seed: string, trace?: Trace): World {
         ctx.send(peer, 'tell', { items: copyOf(state.known.slice(-3)), from: ctx.self.id });
         ctx.spawn(
           (function* () {
-            const { size } = yield* ctx.call(peer, 'ask', {}, { deadline: ms(4) });
+            const { size } = yield* ctx.call(peer, 'ask', {}, { timeout: ms(4) });
             ctx.update((later) => {
               later.asked += size;
             });

@@ -28,7 +28,7 @@ function startsUnder(faults: readonly Fault[], supervisor?: SupervisorOptions, u
       starts.push(world.now / 1_000);
       for (;;) {
         try {
-          yield* ctx.call(to, 'hello', {}, { deadline: ms(900) });
+          yield* ctx.call(to, 'hello', {}, { timeout: ms(900) });
         } catch {
           ctx.exit('no database');
           return;
@@ -51,7 +51,7 @@ describe('a process that exits', () => {
     // The backoff is 10 s, 20 s and 40 s, each preceded by a 0.9 s call and followed by a 0.1 s boot.
     expect(startsUnder([outage], {})).toEqual([0, 11_000, 32_000, 73_000]);
     expect(startsUnder([outage], { first: '10s', factor: 1 })).toEqual([0, 11_000, 22_000, 33_000, 44_000]);
-    expect(startsUnder([outage], { most: '15s' })).toEqual([0, 11_000, 27_000, 43_000]);
+    expect(startsUnder([outage], { max: '15s' })).toEqual([0, 11_000, 27_000, 43_000]);
   });
 
   test('has its backoff reset after it has run for a while', () => {
@@ -113,7 +113,7 @@ describe('a process that exits', () => {
   test('rejects an invalid backoff', () => {
     expect(() => startsUnder([], { factor: 0.5 })).toThrow('node app.supervisor.factor: got 0.5');
     expect(() => startsUnder([], { first: '10s', max: '5s' })).toThrow('node app.supervisor.max: got "5s"');
-    expect(() => startsUnder([], { first: '10s', most: '5s' })).toThrow('node app.supervisor.max: got "5s"');
+    expect(() => startsUnder([], { first: '10s', max: '5s' })).toThrow('node app.supervisor.max: got "5s"');
     expect(() => startsUnder([], { frist: '1s' } as SupervisorOptions)).toThrow('frist');
   });
 });

@@ -71,7 +71,7 @@ function oneOfEach(): Traffic {
       yield* ctx.sleep(s(2));
       ctx.send(server, 'told', {});
       try {
-        yield* ctx.call(server, 'good', {}, { deadline: ms(100) });
+        yield* ctx.call(server, 'good', {}, { timeout: ms(100) });
       } catch {
         // The traffic statistics count the failure.
       }

@@ -199,7 +199,7 @@ export function boundedStaleness(options: StalenessOptions): Check {
   }
   const { versions, ...others } = options;
   checkOptions(others, VERSION_OPTIONS, 'boundedStaleness');
-  wholeNumber(versions, 'boundedStaleness.versions', { least: 0 }, 'an integer number of versions');
+  wholeNumber(versions, 'boundedStaleness.versions', { min: 0 }, 'an integer number of versions');
   const bound = `${versions} ${versions === 1 ? 'version' : 'versions'}`;
   return historyCheck(
     `staleness within ${bound}`,

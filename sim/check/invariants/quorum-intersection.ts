@@ -35,7 +35,7 @@ export function disjointQuorums(
     ['r', r],
     ['w', w],
   ] as const) {
-    wholeNumber(size, field, { most: n });
+    wholeNumber(size, field, { max: n });
   }
   if (r + w > n) return undefined;
   return { read: Array.from({ length: r }, (_, i) => i + 1), write: Array.from({ length: w }, (_, i) => r + i + 1) };

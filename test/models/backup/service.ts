@@ -79,7 +79,7 @@ export const service = ({ keys = 20, rate = 100, once = false, ...options }: Ser
         actor: client({
           target: proxy,
           workload: openLoop({ rate, until: s(9) }),
-          deadline: s(1),
+          timeout: s(1),
           ...(once ? inserts : kvOperations({ keys })),
         }),
       });

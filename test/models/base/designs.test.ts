@@ -113,7 +113,7 @@ describe('chained components', () => {
         });
         for (const id of ['lambda.1', 'lambda.2'])
           world.node(id, {
-            actor: queueWorker({ queue: orders, atOnce: 5, calls: [{ target: provider, timeout: '3s' }] }),
+            actor: queueWorker({ queue: orders, concurrency: 5, calls: [{ target: provider, timeout: '3s' }] }),
           });
         world.node('shop', {
           actor: client({
@@ -155,7 +155,7 @@ describe('chained components', () => {
             actor: queueWorker({
               from: '1s',
               until: '18s',
-              service: exponential({ mean: '20ms' }),
+              serviceTime: exponential({ mean: '20ms' }),
               lock: { service: locks, resource: 'document' },
               calls: [{ target: document, timeout: '100ms' }],
             }),

@@ -7,7 +7,7 @@ const PARTS = {
   messageFeed: [() => messageFeed(), ({ durable }) => durable.last],
   webhookReceiver: [() => webhookReceiver(), ({ effects }) => effects.length],
   webhookSender: [
-    (world) => webhookSender({ endpoint: world.ref('nobody'), asks: true }),
+    (world) => webhookSender({ endpoint: world.ref('nobody'), useAsk: true }),
     ({ accepted }) => accepted.size,
   ],
 };

@@ -137,7 +137,7 @@ export function herdPeaks(tokens: 'none' | 'exclusive', seed: string): number {
   const world = new World({ seed });
   world.links({ latency: constant(ms(1)), transport: 'stream' });
   const store = world.node<never, KvProtocol>('store', {
-    actor: kvStore({ fsync: 'never', service: constant(ms(50)) }) as never,
+    actor: kvStore({ fsync: 'never', serviceTime: constant(ms(50)) }) as never,
     cpu: { servers: 10_000 },
   });
   const server = world.node<never, CacheServerProtocol>('cache', {

@@ -25,7 +25,7 @@ export const AT_REST = s(45);
 export function chainWith(place: Strategy['place'], seed: string, trace?: Trace): World {
   const world = new World({ seed, trace });
   world.links({ latency: constant(ms(1)), transport: 'stream' });
-  const store = world.node<KvStoreState, KvProtocol>('store', { actor: kvStore({ service: ms(3) }) });
+  const store = world.node<KvStoreState, KvProtocol>('store', { actor: kvStore({ serviceTime: ms(3) }) });
   const backends = [place(world, store)];
   const balancer = world.node('balancer', {
     actor: loadBalancer({ backends, policy: leastConnections(), passive: { ejectFor: ms(200) } }),

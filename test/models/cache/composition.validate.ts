@@ -35,7 +35,7 @@ const scenarioOf = ({ place }: Strategy, survivesCrashes: boolean) =>
     recovery: false,
     build({ world }) {
       world.links({ transport: 'stream' });
-      const store = world.node<KvStoreState, KvProtocol>('store', { actor: kvStore({ service: ms(1) }) });
+      const store = world.node<KvStoreState, KvProtocol>('store', { actor: kvStore({ serviceTime: ms(1) }) });
       const target = place(world, store);
       for (const name of ['c1', 'c2', 'c3']) {
         const workload = openLoop({ rate: 40, until: s(5) });

@@ -114,7 +114,7 @@ describe.each(table)('the contract of caching strategies: $name', ({ place, line
   test('it is linearizable under concurrent clients', () => {
     const world = new World({ seed: 'concurrent' });
     world.links({ transport: 'stream' });
-    const store = world.node<KvStoreState, KvProtocol>('store', { actor: kvStore({ service: ms(1) }) });
+    const store = world.node<KvStoreState, KvProtocol>('store', { actor: kvStore({ serviceTime: ms(1) }) });
     const target = place(world, store);
     for (const name of ['c1', 'c2', 'c3']) {
       const workload = openLoop({ rate: 150, operations: 250 });

@@ -135,5 +135,5 @@ test('a read takes time for each uncached block and none for cached ones', () =>
 });
 
 function* putting(store: NodeRef<KvProtocol>, ctx: Context<string[]>, row: number): Flow {
-  yield* ctx.call(store, 'put', { key: keyOf(row), value: row }, { deadline: s(60) });
+  yield* ctx.call(store, 'put', { key: keyOf(row), value: row }, { timeout: s(60) });
 }

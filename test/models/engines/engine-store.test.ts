@@ -111,7 +111,7 @@ describe.each(ENGINES)('%s', (_name, engine) => {
           const key = `k${value % 5}`;
           sent.set(key, value);
           try {
-            yield* ctx.call(store, 'put', { key, value }, { deadline: ms(20) });
+            yield* ctx.call(store, 'put', { key, value }, { timeout: ms(20) });
             acknowledged.set(key, value);
           } catch {
             // The write may or may not have taken effect.

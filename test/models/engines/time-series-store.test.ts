@@ -87,7 +87,7 @@ test.each(['always', 'group'] as const)('with fsync %s every accepted sample sur
       for (let i = 1; i <= 60; i++) {
         const time = Math.floor(ctx.clock.monotonic / 1_000);
         try {
-          yield* ctx.call(store, 'append', { samples: [{ series: 'cpu', time, value: i }] }, { deadline: ms(20) });
+          yield* ctx.call(store, 'append', { samples: [{ series: 'cpu', time, value: i }] }, { timeout: ms(20) });
           taken.push(time);
         } catch {
           // The sample may or may not be stored.

@@ -91,7 +91,7 @@ test('a retried command takes effect once, despite crashes', () => {
           for (let n = 0; n < 20; n++) {
             const payload = { stream: `hall-${n % 2}`, operation: `${ctx.self.id}-${n}`, command: { seats: 2 } };
             const retry = fixedBackoff({ attempts: 50, base: ms(5) });
-            log((yield* ctx.call(office, 'command', payload, { deadline: ms(30), retry })).version);
+            log((yield* ctx.call(office, 'command', payload, { timeout: ms(30), retry })).version);
           }
         },
         { customers: 4, seed: `${seed}` },
@@ -150,7 +150,7 @@ test('a client that passes the position of its write reads that write or gets no
   );
   const store = world.named('store').ref as Store;
   const look = (value: Hall) => value.sold;
-  world.node('view', { actor: projection({ ...hall, store, look, service: '20ms' }) });
+  world.node('view', { actor: projection({ ...hall, store, query: look, serviceTime: '20ms' }) });
   drive(world, s(5));
   expect(linesOf(world)).toEqual([0, 'not-yet', 3]);
 });

@@ -61,7 +61,7 @@ function postOffice(
   const decide = (_: Book, { to, address }: Parcel) => [{ type: 'sent', personal: { person: to, value: address } }];
   const shop = world.node('shop', { actor: commandServer({ ...parcels, store, keys, decide, snapshotEvery: 1 }) });
   const look = (book: Book, person: string) => book.addresses[person] ?? null;
-  const book = world.node('book', { actor: projection({ ...parcels, store, keys, look, snapshotEvery: 1 }) });
+  const book = world.node('book', { actor: projection({ ...parcels, store, keys, query: look, snapshotEvery: 1 }) });
   world.node('office', { actor: runner((ctx, log) => work({ keys, shop, book }, ctx, log)) });
   return world;
 }
@@ -113,7 +113,7 @@ test('sealed data stays readable across crashes of the key store, until the pers
         for (const [n, to] of persons.entries()) {
           const payload = { stream: 'parcels', operation: to, command: { to, address: `${to} street` } };
           yield* ctx.call(shop, 'command', payload, { retry });
-          if (n % 3 === 0) yield* ctx.call(keys, 'forget', { person: to }, { deadline: ms(50), retry });
+          if (n % 3 === 0) yield* ctx.call(keys, 'forget', { person: to }, { timeout: ms(50), retry });
         }
         yield* ctx.sleep(s(1));
         yield* ctx.call(book, 'rebuild', {});

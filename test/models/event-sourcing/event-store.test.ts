@@ -155,7 +155,7 @@ test('acknowledged appends survive crashes, and the global order respects stream
           for (let n = 0; n < 150; n++) {
             const own = [0, 1].map((part) => ({ id: `${name}-${n}-${part}`, type: 'happened' }));
             const stream = `s${n % 3}`;
-            const answer = yield* codeOr(ctx.call(store, 'append', { stream, events: own }, { deadline: ms(20) }));
+            const answer = yield* codeOr(ctx.call(store, 'append', { stream, events: own }, { timeout: ms(20) }));
             if (typeof answer === 'object') log([stream, answer, own.at(-1)?.id]);
           }
         };

@@ -75,7 +75,7 @@ const seller = (
         store,
         'append',
         { stream: thing, events: [sale] },
-        { deadline: ms(50), retry: fixedBackoff({ attempts: 20, base: ms(10) }) },
+        { timeout: ms(50), retry: fixedBackoff({ attempts: 20, base: ms(10) }) },
       );
     }
   };
@@ -182,7 +182,7 @@ describe('an online rebuild of a view', () => {
   const rebuilder = (at: number): Asking =>
     function* (_store, ctx) {
       yield* ctx.sleep(at);
-      yield* ctx.call(report, 'rebuild', {}, { deadline: ms(50), retry: fixedBackoff({ attempts: 50, base: ms(10) }) });
+      yield* ctx.call(report, 'rebuild', {}, { timeout: ms(50), retry: fixedBackoff({ attempts: 50, base: ms(10) }) });
     };
 
   test('ends with the revised rules applied to the whole log, despite crashes', () => {

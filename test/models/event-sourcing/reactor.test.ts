@@ -20,7 +20,7 @@ const orders: Asking = function* (store, ctx) {
   for (let n = 1; n <= ORDERS; n++) {
     yield* ctx.sleep(ms(10));
     const order = { stream: `order-${n}`, events: [{ id: `order-${n}`, type: 'ordered' }] };
-    yield* ctx.call(store, 'append', order, { deadline: ms(50), retry: fixedBackoff({ attempts: 20, base: ms(10) }) });
+    yield* ctx.call(store, 'append', order, { timeout: ms(50), retry: fixedBackoff({ attempts: 20, base: ms(10) }) });
   }
 };
 
@@ -32,7 +32,7 @@ function shipping(crashes: readonly number[], own: Partial<ReactorOptions> = {})
     store: world.named('store').ref as Store,
     reactions: {
       *ordered({ stream: of, id }, ctx) {
-        yield* ctx.call(carrier, 'send', { id, of }, { deadline: ms(50) });
+        yield* ctx.call(carrier, 'send', { id, of }, { timeout: ms(50) });
         return [{ type: 'shipped' }];
       },
     },
@@ -80,7 +80,7 @@ describe('a reactor', () => {
       const burst: Asking = function* (store, ctx) {
         for (const stream of ['a', 'b']) {
           const events = Array.from({ length: 10 }, (_, i) => ({ id: `${stream}${i}`, type: 'said' }));
-          yield* ctx.call(store, 'append', { stream, events }, { deadline: ms(50) });
+          yield* ctx.call(store, 'append', { stream, events }, { timeout: ms(50) });
         }
       };
       const world = storeBench({}, [burst], 'in order');

@@ -24,7 +24,7 @@ test('recording does not change a run with rebuilds and forgotten persons', () =
       const decide = (_: Guests, person: string) => [{ type: 'came', personal: { person, value: person } }];
       const door = world.node('door', { actor: commandServer({ ...guests, store, keys, decide, snapshotEvery: 3 }) });
       const look = ({ count }: Guests) => count;
-      const book = world.node('book', { actor: projection({ ...guests, store, keys, look, snapshotEvery: 3 }) });
+      const book = world.node('book', { actor: projection({ ...guests, store, keys, query: look, snapshotEvery: 3 }) });
       const host = defineActor<{ seen: number }, object>({
         role: 'host',
         init: () => ({ seen: 0 }),

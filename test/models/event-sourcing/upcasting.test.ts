@@ -51,7 +51,7 @@ test('a view upcasts events of every revision, and the log is unchanged', () => 
   ]);
   const store = world.named('store').ref as Store;
   const look = () => undefined;
-  world.node('view', { actor: projection({ ...upcasting(upcasts, takings), store, look }) });
+  world.node('view', { actor: projection({ ...upcasting(upcasts, takings), store, query: look }) });
   drive(world, s(2));
   expect((world.named('view').state as ProjectionState<unknown>).view).toEqual({ pieces: 8, cents: 750 });
   const kept = [...(world.named('store').state as { events: Map<number, StoredEvent> }).events.values()];

@@ -189,7 +189,7 @@ describe('sequential clients', () => {
     const lines = logOf(postgres(), function* body(ctx, store, log) {
       const { transaction } = yield* ctx.call(store, 'begin', {});
       yield* ctx.call(store, 'write', { transaction, seq: 1, key: 'x', value: 2 });
-      const end = yield* transact(ctx, store, (next) => next.read('x', 'exclusive'), { deadline: s(20) });
+      const end = yield* transact(ctx, store, (next) => next.read('x', 'exclusive'), { timeout: s(20) });
       log(end.outcome === 'ok' ? `x is ${String(end.result)}` : end.why);
       log(ctx.clock.monotonic > s(5) ? 'late' : 'at once');
     });

@@ -152,7 +152,7 @@ export function chainOf(limiting: Limiting, backend: Backend, options: Options =
   const { seed = 'chain', trace, gap = '100ms', operations = 40, deadline = '1s', limit = 500 } = options;
   const world = new World({ seed, trace });
   world.links({ latency: constant(ms(1)) });
-  const store = world.node('store', { actor: kvStore({ service: SERVICE }), disk: { fsync: constant(FSYNC) } });
+  const store = world.node('store', { actor: kvStore({ serviceTime: SERVICE }), disk: { fsync: constant(FSYNC) } });
   const target = world.node('limiter', { actor: limiting.actor(backend.place(world, store), limit, world) });
   const retry = fixedBackoff({ attempts: 2, base: ms(20), retryable: (error) => error.definite });
   const workload = openLoop({ gap, operations });

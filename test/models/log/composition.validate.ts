@@ -66,7 +66,7 @@ function consumed(order: readonly Part[], faults: readonly Fault[], record = fal
         const trip = consecutiveFailures({ failures: 5 });
         const policies = [part === 'breaker' ? circuitBreaker({ trip, openFor: '100ms' }) : bulkhead({ limit: 4 })];
         return world.node(part, {
-          actor: sidecar<EffectStoreProtocol>({ targets: [target], policies, deadline: '400ms' }),
+          actor: sidecar<EffectStoreProtocol>({ targets: [target], policies, timeout: '400ms' }),
         });
       }
     },

@@ -84,7 +84,7 @@ function* codeOf(flow: Iterable<never, unknown> & { [Symbol.iterator](): Iterato
 }
 
 const produce = (ctx: Context<object>, to: NodeRef<LogBrokerProtocol>, id: string, acks: Produce['acks'] = 'all') =>
-  codeOf(ctx.call(to, 'produce', { partition: 't-0', message: message(id), acks }, { deadline: s(2) }) as never);
+  codeOf(ctx.call(to, 'produce', { partition: 't-0', message: message(id), acks }, { timeout: s(2) }) as never);
 
 describe('brokers', () => {
   test('a record is on all in-sync replicas when acks=all returns, and only then visible to consumers', () => {
@@ -244,7 +244,7 @@ describe('producers', () => {
       brokers,
       partitions: ['t-0'],
       every: exponential({ mean: ms(20) }),
-      deadline: '40ms',
+      timeout: '40ms',
       until: s(3),
       ...options,
     });

@@ -48,10 +48,10 @@ const reader = (queue) =>
         (function* () {
           for (;;) {
             const request = { consumer: ctx.self.id, wait: ms(500) };
-            const message = yield* ctx.call(queue, 'receive', request, { deadline: s(1) });
+            const message = yield* ctx.call(queue, 'receive', request, { timeout: s(1) });
             if (message === undefined) continue;
             ctx.update((state) => state.seen.push([message.body.aggregateid, message.id]));
-            yield* ctx.call(queue, 'acknowledge', message, { deadline: s(1) });
+            yield* ctx.call(queue, 'acknowledge', message, { timeout: s(1) });
           }
         })(),
       );
@@ -73,7 +73,7 @@ function orders(reads, faults, relays = ['relay']) {
         for (const relay of relays) world.node(relay, { actor: outboxRelay({ store, queue, reads, batch: 5 }) });
         world.node('reader', { actor: reader(queue) });
         const workload = openLoop({ rate: 50, until: s(3) });
-        world.node('ann', { actor: client({ ...requestMix({ does: true, keys: 3 }), target: shop, workload }) });
+        world.node('ann', { actor: client({ ...requestMix({ sideEffects: true, keys: 3 }), target: shop, workload }) });
         return {};
       },
       faults: () => faults,
@@ -160,9 +160,9 @@ test('an overloaded service rejects new requests and completes the others', () =
       recovery: false,
       build({ world }) {
         const store = world.node('store', { actor: transactionalStore() });
-        const target = world.node('shop', { actor: outboxService({ store, service: '20ms', maxInFlight: 3 }) });
+        const target = world.node('shop', { actor: outboxService({ store, serviceTime: '20ms', maxInFlight: 3 }) });
         const workload = openLoop({ gap: '100us', operations: 10 });
-        world.node('ann', { actor: client({ ...requestMix({ does: true }), target, workload }) });
+        world.node('ann', { actor: client({ ...requestMix({ sideEffects: true }), target, workload }) });
         return {};
       },
       checks: () => [],
@@ -219,7 +219,7 @@ describe('[C3a] an inbox whose ids expire', () => {
           world.links({ latency: constant(20) });
           const queue = world.node('queue', { actor: repeating(count, mean) });
           const store = world.node('store', { actor: transactionalStore(), disk: { fsync: constant(10) } });
-          world.node('billing', { actor: inboxWorker({ queue, store, keepFor: s(3), service: constant(10) }) });
+          world.node('billing', { actor: inboxWorker({ queue, store, keepFor: s(3), serviceTime: constant(10) }) });
           return {};
         },
         checks: () => [check],

@@ -22,7 +22,7 @@ function missed(seed: string, delay: number, conflicts: 'append-again' | 'decide
     actor: eventStore({ numbered: 'at-commit', open: constant(us(1)) }),
     disk: { fsync: constant(us(1)) },
   });
-  const actor = commandServer({ ...PAIRS, store, conflicts, service: constant(delay), deadline: s(10) });
+  const actor = commandServer({ ...PAIRS, store, conflicts, serviceTime: constant(delay), timeout: s(10) });
   const server = world.node('swipes', { actor, cpu: { servers: 100_000 } });
   const swipe = (pair: number, by: 'ann' | 'bob') =>
     runner(function* (ctx): Flow {

@@ -63,7 +63,7 @@ function published(
       let front = broker;
       for (const part of [...order].reverse()) front = placed(part, front);
       world.node('producer', {
-        actor: queueProducer({ broker: front, every, until: s(4), deadline: '150ms' }),
+        actor: queueProducer({ broker: front, every, until: s(4), timeout: '150ms' }),
       });
       for (const name of ['w1', 'w2'])
         world.node(name, { actor: queueConsumer({ broker, idempotent: true, work: constant(ms(5)) }) });
@@ -80,7 +80,7 @@ function published(
         }
         const policies = [circuitBreaker({ trip: consecutiveFailures({ failures: 5 }), openFor: '100ms' })];
         return world.node('breaker', {
-          actor: sidecar<QueueProtocol>({ targets: [target], policies, deadline: '140ms' }),
+          actor: sidecar<QueueProtocol>({ targets: [target], policies, timeout: '140ms' }),
         });
       }
     },

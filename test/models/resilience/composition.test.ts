@@ -44,7 +44,7 @@ function chain(order: readonly ('limiter' | 'sidecar' | 'balancer')[], seed = 'c
   const world = new World({ seed, ...(trace === undefined ? {} : { trace }) });
   world.links({ latency: constant(ms(1)) });
   let target: NodeRef<KvProtocol> = world.node('store', {
-    actor: kvStore({ service: '5ms', fsync: 'never' }),
+    actor: kvStore({ serviceTime: '5ms', fsync: 'never' }),
     cpu: { servers: 4 },
   });
   for (const part of [...order].reverse()) {

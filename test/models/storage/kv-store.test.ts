@@ -82,7 +82,7 @@ describe('durability', () => {
         for (let value = 1; value <= 40; value++) {
           result.sent = value;
           try {
-            yield* ctx.call(store, 'put', { key: 'a', value }, { deadline: ms(50) });
+            yield* ctx.call(store, 'put', { key: 'a', value }, { timeout: ms(50) });
           } catch {
             break;
           }
@@ -130,7 +130,7 @@ describe('durability', () => {
         ] as const) {
           yield* ctx.sleep(Math.max(0, at - ctx.clock.monotonic));
           try {
-            yield* ctx.call(store, 'put', { key, value: 1 }, { deadline: ms(100) });
+            yield* ctx.call(store, 'put', { key, value: 1 }, { timeout: ms(100) });
             log(key);
           } catch {
             log('lost');

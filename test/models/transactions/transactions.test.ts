@@ -77,7 +77,7 @@ function* transact(
   ...changes: AccountChange[]
 ): Flow<string> {
   try {
-    yield* ctx.call(tm, 'transact', { changes }, { deadline: s(1) });
+    yield* ctx.call(tm, 'transact', { changes }, { timeout: s(1) });
     return 'committed';
   } catch (error) {
     return (error as CallError).code;
@@ -363,7 +363,7 @@ function ordered(
       for (let i = 1; i <= orders; i++) {
         yield* ctx.sleep(ms(10));
         try {
-          note(yield* ctx.call(orchestrator, 'order', { id: `order ${i}` }, { deadline: s(2) }));
+          note(yield* ctx.call(orchestrator, 'order', { id: `order ${i}` }, { timeout: s(2) }));
         } catch (error) {
           note((error as CallError).code);
         }

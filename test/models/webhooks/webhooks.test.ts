@@ -25,10 +25,10 @@ function delivered({ sender = {}, receiver = {}, faults = [], rate = 20 }) {
       build({ world }) {
         const shop = world.node('shop', { actor: webhookReceiver(receiver) });
         const retry = fixedBackoff({ attempts: 100, base: ms(100) });
-        const actor = webhookSender({ endpoint: shop, deadline: ms(100), retry, ...sender });
+        const actor = webhookSender({ endpoint: shop, timeout: ms(100), retry, ...sender });
         const target = world.node('sender', { actor });
         const workload = openLoop({ rate, until: s(5) });
-        world.node('ann', { actor: client({ ...requestMix({ does: true, keys: 2 }), target, workload }) });
+        world.node('ann', { actor: client({ ...requestMix({ sideEffects: true, keys: 2 }), target, workload }) });
         return {};
       },
       faults: () => faults,
