@@ -34,7 +34,7 @@ const design = defineVariants({
   },
   duration: s(14),
   recovery: s(1),
-  build({ world, duration, params }, own: Pick<ScrapingMonitorOptions, 'drops'>): Watched {
+  build({ world, duration, params }, own: Pick<ScrapingMonitorOptions, 'dropLabels'>): Watched {
     const shop = world.node('shop', serverNode({ serviceTime: constant(ms(1)), countsKeys: true }));
     const jobs = { shop: [shop] };
     const watch = world.node('watch', {

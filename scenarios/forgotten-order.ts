@@ -20,7 +20,7 @@ const design = defineVariants({
   },
   duration: s(12),
   recovery: s(2),
-  build: ({ world, params, duration }, own: Pick<ChoreographedShopOptions, 'remembers'>) =>
+  build: ({ world, params, duration }, own: Pick<ChoreographedShopOptions, 'checkpoint'>) =>
     choreographedShop({ world, duration, ...params, ...own }),
   faults: serviceCrashes,
   checks: choreographedShopChecks,

@@ -19,7 +19,7 @@ const design = defineVariants({
   params: { rate: count(100, { min: 1, max: 1_000, doc: 'sales per second' }) },
   duration: s(12),
   recovery: s(2),
-  build: ({ world, params, duration }, own: Pick<EventShopOptions, 'gaps' | 'keeps'>) =>
+  build: ({ world, params, duration }, own: Pick<EventShopOptions, 'gaps' | 'checkpoint'>) =>
     eventShop({ world, duration, ...params, ...own }),
   faults: reportCrashes,
   checks: eventShopChecks,

@@ -17,7 +17,7 @@ const design = defineVariants({
   params: { rate: count(40, { min: 1, max: 500, doc: 'orders per second' }) },
   duration: s(14),
   recovery: s(2),
-  build: ({ world, params, duration }, own: Pick<CardShopOptions, 'onSilence' | 'files'>) =>
+  build: ({ world, params, duration }, own: Pick<CardShopOptions, 'onTimeout' | 'files'>) =>
     cardShop({ world, duration, ...params, ...own }),
   faults: lostResponses,
   checks: cardShopChecks,

@@ -19,7 +19,7 @@ const design = defineVariants({
   params: { rate: count(60, { min: 1, max: 500, doc: 'events per second from each device' }) },
   duration: s(16),
   recovery: s(2),
-  build: ({ world, params, duration }, own: Pick<WindowedSumsOptions, 'answers' | 'positions' | 'goesOn'>) =>
+  build: ({ world, params, duration }, own: Pick<WindowedSumsOptions, 'emit' | 'positions' | 'goesOn'>) =>
     windowedSums({ world, duration, ...params, ...own }),
   faults: workerCrashes,
   checks: windowedSumsChecks,

@@ -20,7 +20,7 @@ export interface ChatHistory {
  */
 export const historyOf = (
   sorts: 'place' | 'time',
-): Pick<ProjectionOptions<ChatHistory>, 'initial' | 'apply' | 'look'> => ({
+): Pick<ProjectionOptions<ChatHistory>, 'initial' | 'apply' | 'query'> => ({
   initial: () => ({ chats: new Map(), marks: new Map() }),
   apply({ chats, marks }, event) {
     const { stream, type, data, version, at } = event;

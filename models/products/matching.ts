@@ -120,7 +120,7 @@ const DECK = 4;
  */
 const unseenOf = (
   people: readonly string[],
-): Pick<ProjectionOptions<Map<string, Set<string>>>, 'initial' | 'apply' | 'look'> => ({
+): Pick<ProjectionOptions<Map<string, Set<string>>>, 'initial' | 'apply' | 'query'> => ({
   initial: () => new Map(people.map((name) => [name, new Set([name])])),
   apply(seen, { data }) {
     const { by, of } = data as SwipeCommand;

@@ -25,7 +25,7 @@ export interface CardShop {
 
 export interface CardShopOptions extends Pick<
   CardMerchantOptions,
-  'onSilence' | 'files' | 'capturesAfter' | 'soldWhen'
+  'onTimeout' | 'files' | 'capturesAfter' | 'soldWhen'
 > {
   readonly world: WorldBuilder;
   readonly duration: Micros;

@@ -51,7 +51,7 @@ export interface ChoreographedShop {
 /** A bug in one of the services. */
 export type Shortcut = 'refund-tried-once' | 'parcel-for-each-delivery' | 'reservation-trusted';
 
-export interface ChoreographedShopOptions extends Pick<ReactorOptions, 'remembers' | 'atOnce'> {
+export interface ChoreographedShopOptions extends Pick<ReactorOptions, 'checkpoint' | 'concurrency'> {
   readonly world: WorldBuilder;
   readonly duration: Micros;
   /** The number of orders per second. */

@@ -30,7 +30,7 @@ export interface EventShop {
   readonly report: NodeRef;
 }
 
-export interface EventShopOptions extends Pick<ProjectionOptions<Sales>, 'gaps' | 'keeps'> {
+export interface EventShopOptions extends Pick<ProjectionOptions<Sales>, 'gaps' | 'checkpoint'> {
   readonly world: WorldBuilder;
   readonly duration: Micros;
   /** The number of sales per second. */

@@ -29,7 +29,7 @@ export interface WindowedSums {
   readonly lateness: Duration;
 }
 
-export interface WindowedSumsOptions extends Pick<WindowWorkerOptions, 'answers' | 'positions'> {
+export interface WindowedSumsOptions extends Pick<WindowWorkerOptions, 'emit' | 'positions'> {
   readonly world: WorldBuilder;
   readonly duration: Micros;
   /** Events per second from each device. */
