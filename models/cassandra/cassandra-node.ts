@@ -1,19 +1,20 @@
 /**
- * A node of a Cassandra-style store (Lakshman and Malik, "Cassandra: a decentralized structured storage system", 2010; Apache
- * Cassandra 4): Dynamo's ring, hints, tables and Merkle trees (models/dynamo), with replicas per data centre, a consistency
- * level for each request, and values of which the last write wins.
+ * A node of a Cassandra-style store (Lakshman and Malik, "Cassandra: a decentralized structured storage system", 2010;
+ * Apache Cassandra 4). It reuses the ring, hints, SSTables and Merkle trees of models/dynamo, and adds replicas per
+ * data centre, a consistency level per request, and last-write-wins values.
  *
- * What it promises: a read sees the last write that was acknowledged before it, and no later read less, when the levels of the
- * two make them meet, the writers' timestamps rise in the order of the writes (one writer for each row, or clocks that agree
- * better than writes are apart), and copies count when they are on disk. Nothing of two writes at a time: one of them is gone. A
- * deleted row stays deleted while no copy misses the deletion for longer than gc_grace, or tombstones are purged only when
- * repaired; and while no message is on its way for longer than gc_grace.
+ * Guarantees: a read sees the last write acknowledged before it, and no later read returns anything older, if (1) the
+ * read and write levels overlap, (2) timestamps increase in write order (one writer per row, or clock skew below the
+ * gap between writes), and (3) replicas acknowledge only after fsync. Of two concurrent writes, one is lost. A deleted
+ * row stays deleted if no message is delayed for longer than gc_grace, and either no replica misses the deletion for
+ * longer than gc_grace or only repaired tombstones are purged.
  *
- * By concern: placement (replication-strategy.ts), levels (consistency-level.ts), versions and their ties (row-versions.ts),
- * requests (coordinate-write.ts, coordinate-read.ts, coordinate-find.ts), copies in
- * another order (views.ts), deletions (tombstones.ts), repair (repair.ts). Simplified: nodes neither
- * join nor leave; a node's own opinion instead of gossip says who is up; a read asks for whole rows, not digests; no
- * lightweight transactions.
+ * Files: placement (replication-strategy.ts), levels (consistency-level.ts), versions and tie-breaking
+ * (row-versions.ts), requests (coordinate-write.ts, coordinate-read.ts, coordinate-find.ts), materialised views
+ * (views.ts), deletions (tombstones.ts), repair (repair.ts).
+ *
+ * Simplifications: nodes do not join or leave. Each node detects failures from its own calls, not by gossip. Reads
+ * fetch whole rows, not digests. There are no lightweight transactions.
  */
 import { checkOptions, defineActor, type Actor, type Flow, byName } from '../../sim/index.ts';
 import { comparingSteps } from '../dynamo/anti-entropy.ts';
@@ -39,7 +40,11 @@ import { holds, mark, repair } from './repair.ts';
 import { compact } from './tombstones.ts';
 import { keepRow, ownSection, readView } from './views.ts';
 
-/** Throws ConfigError naming the option. */
+/**
+ * Creates a node of a Cassandra-style store with tunable consistency levels, read repair, hinted handoff and
+ * tombstones.
+ * @throws ConfigError if an option is invalid.
+ */
 export function cassandraNode(options: CassandraOptions): Actor<CassandraState, CassandraProtocol> {
   checkOptions(options, CASSANDRA_OPTIONS, 'cassandra');
   const settings = cassandraSettings(options);
@@ -84,7 +89,10 @@ export function cassandraNode(options: CassandraOptions): Actor<CassandraState, 
   });
 }
 
-/** Nodes neither join nor leave, and no version is named after a boot. */
+/**
+ * Returns the initial state. The boot number and membership are constant: nodes do not join or leave, and versions do
+ * not depend on the boot number.
+ */
 const begun = (tables: Recovered, { members }: CassandraSettings): CassandraState => ({
   ...booted(1, initialMembers(members), tables),
   ready: true,
@@ -103,7 +111,7 @@ function begin(settings: CassandraSettings, ctx: CassandraContext): void {
 }
 
 function* handHintsOver(settings: CassandraSettings, ctx: CassandraContext): Flow {
-  // The node may have been stopped since the last compaction: hints that have become too old go first.
+  // The node may have been paused since the last compaction, so drop expired hints first.
   ctx.update((state) => compact(state, settings, ctx));
   yield* handOff(settings, ctx);
 }

@@ -1,4 +1,4 @@
-/** What clients and nodes of a Cassandra-style store say to each other. */
+/** The messages that the clients and nodes of a Cassandra-style store exchange. */
 import type { Micros } from '../../sim/index.ts';
 import type { DynamoProtocol } from '../dynamo/dynamo-protocol.ts';
 import type { ConsistencyLevel } from './consistency-level.ts';
@@ -6,10 +6,13 @@ import type { RowVersion } from './row-versions.ts';
 
 export interface RowWrite {
   readonly key: string;
-  /** null deletes the row. */
+  /** The new value, or null to delete the row. */
   readonly value: unknown;
   readonly level: ConsistencyLevel;
-  /** Default: the coordinator's wall clock, but never the same twice. */
+  /**
+   * The timestamp of the write.
+   * @defaultValue The coordinator's wall clock, adjusted so that it never repeats.
+   */
   readonly timestamp?: Micros;
 }
 
@@ -18,9 +21,9 @@ export interface RowRead {
   readonly level: ConsistencyLevel;
 }
 
-/** Rows in which an index has this value. */
+/** A query for the rows that have a given value in a secondary index. */
 export interface RowFind {
-  /** One of `cassandra.indexes`. */
+  /** The name of an index in `cassandra.indexes`. */
   readonly index: string;
   readonly value: string | number | boolean;
   readonly level: ConsistencyLevel;
@@ -31,41 +34,47 @@ export interface FoundRow {
   readonly value: unknown;
 }
 
-/** A partition of a materialised view. */
+/** A query for one partition of a materialised view. */
 export interface ViewRead {
-  /** One of `cassandra.views`. */
+  /** The name of a view in `cassandra.views`. */
   readonly view: string;
   readonly partition: string;
   readonly level: ConsistencyLevel;
 }
 
-/** A version of a row, by its text (row-versions.ts). */
+/** A row's key and the string form of one of its versions (row-versions.ts). */
 export interface KeyedVersion {
   readonly key: string;
   readonly version: string;
 }
 
-/** From Dynamo: copies to store, copies asked for, and the comparison of Merkle trees. */
+/** The messages shared with Dynamo: storing and fetching replicas, and comparing Merkle trees. */
 type BetweenNodes = Pick<DynamoProtocol, 'store' | 'fetch' | 'roots' | 'hashes' | 'leaves'>;
 
 export interface CassandraProtocol extends BetweenNodes {
   /**
-   * To any node. Fails with `unavailable`, definitely, when too few copies are believed to be reachable, and with `no-quorum`
-   * when too few have answered: then the write may have been done, and may still be.
+   * Writes a row through any node. Fails definitely with `unavailable` if too few replicas appear to be reachable.
+   * Fails with `no-quorum` if too few respond; the write may then have taken effect, or may do so later.
    */
   write(request: RowWrite): { readonly timestamp: Micros };
-  /** To any node. null: no such row. Fails with `unavailable`, `no-quorum`, or `invalid-level` for ANY. */
+  /**
+   * Reads a row through any node. The value is null if the row does not exist. Fails with `unavailable`, `no-quorum`,
+   * or `invalid-level` for ANY.
+   */
   read(request: RowRead): { readonly value: unknown };
-  /** To any node: rows by what is in them, in order of their keys. Fails as `read` does, and with `no-such-index`. */
+  /**
+   * Queries a secondary index through any node, and returns the rows in key order. Fails like `read`, or with
+   * `no-such-index`.
+   */
   find(request: RowFind): { readonly rows: readonly FoundRow[] };
-  /** To any node: the rows of a partition of a view, in its order. Fails as `read` does, and with `no-such-view`. */
+  /** Reads one partition of a view through any node, in the view's order. Fails like `read`, or with `no-such-view`. */
   view(request: ViewRead): { readonly rows: readonly FoundRow[] };
-  /** Between nodes: what it has under keys that begin so. */
+  /** Between nodes: returns the receiver's rows whose keys start with the prefix `begins`. */
   section(request: { readonly begins: string }): readonly { readonly key: string; readonly cell: RowVersion }[];
-  /** Between nodes: keys of the rows that the node's own index finds. */
+  /** Between nodes: returns the keys that match in the receiver's local index. */
   matches(request: Pick<RowFind, 'index' | 'value'>): readonly string[];
-  /** Repair: which of these versions it has on its disk just so. */
+  /** Repair: returns the keys for which the receiver has exactly the given version on disk. */
   holds(request: { readonly versions: readonly KeyedVersion[] }): readonly string[];
-  /** Repair: all copies have these versions on disk. */
+  /** Repair: notifies the receiver that all replicas have these versions on disk. */
   repaired(request: { readonly versions: readonly KeyedVersion[] }): void;
 }

@@ -1,4 +1,4 @@
-/** Options of a Cassandra-style store's nodes, with their defaults. */
+/** The options of a Cassandra-style store's nodes, and their defaults. */
 import {
   byName,
   checkOptions,
@@ -51,36 +51,62 @@ const SHARED_OPTIONS: OptionFields<Shared> = {
   treeDepth: true,
 };
 
-/** A materialised view: the same rows, in other partitions and another order. */
+/** A materialised view, which holds the same rows with a different partitioning and sort order. */
 export interface RowView<V = never> {
-  /** The partition of a row, by its value. */
+  /** Returns the view partition for a row's value. */
   readonly partition: (value: V) => string;
-  /** What its rows are sorted by. Default: their keys. */
+  /**
+   * Returns the sort key for a row's value.
+   * @defaultValue Rows are sorted by their keys.
+   */
   readonly order?: (value: V) => string | number;
 }
 
 export interface CassandraOptions extends Shared {
   readonly nodes: readonly NodeRef<CassandraProtocol>[];
   readonly strategy: ReplicationStrategy;
-  /** By node: those of the strategy, where it has any. Default: one data centre. */
+  /**
+   * The data centre and rack of each node. They must match the strategy's `places`, if it has any.
+   * @defaultValue One data centre.
+   */
   readonly places?: Readonly<Record<string, Place>>;
-  /** How long hints are kept for a replica that does not answer, after it last did. Default 3 s (Cassandra: 3 hours). */
+  /**
+   * How long a coordinator keeps storing hints for a replica that has stopped responding. Cassandra uses 3 hours.
+   * @defaultValue `'3s'`
+   */
   readonly hintWindow?: Duration | 'never';
-  /** gc_grace: age at which a tombstone may be purged, and at which hints are dropped. Default 10 s (Cassandra: 10 days). */
+  /**
+   * The age at which tombstones may be purged and hints are dropped (gc_grace). Cassandra uses 10 days.
+   * @defaultValue `'10s'`
+   */
   readonly gcGrace?: Duration;
   /**
-   * `after-grace`: a tombstone goes when it is old enough; a copy that has missed it brings the row back, unless it was
-   * repaired in time. `repaired`: only when, besides, a repair has seen it on the disks of all copies
-   * (only_purge_repaired_tombstones). Default `after-grace`.
+   * When tombstones are purged. With `after-grace`, a tombstone is purged once it is older than `gcGrace`, so a replica
+   * that missed it and was not repaired in time resurrects the row. With `repaired`, a repair must also have confirmed
+   * that all replicas have it on disk (only_purge_repaired_tombstones).
+   * @defaultValue `'after-grace'`
    */
   readonly purge?: 'after-grace' | 'repaired';
-  /** Time between two compactions, which purge tombstones. Default 200 ms. */
+  /**
+   * The interval between compactions, which purge tombstones.
+   * @defaultValue `'200ms'`
+   */
   readonly compactEvery?: Duration;
-  /** Time between two repairs of all ranges that a node has copies of. Default 'never': an operator's matter. */
+  /**
+   * The interval between repairs of all ranges that a node replicates. In Cassandra, the operator has to schedule them.
+   * @defaultValue `'never'`
+   */
   readonly repairEvery?: Duration | 'never';
-  /** By name, what rows can be found by: a function from a row's value to something in it. Each node indexes its own rows. Default none. */
+  /**
+   * The secondary indexes, by name. Each function extracts the indexed field from a row's value. Every node indexes
+   * only its own rows.
+   * @defaultValue No indexes.
+   */
   readonly indexes?: Readonly<Record<string, (value: never) => unknown>>;
-  /** By name, copies of all rows in partitions and an order of their own. Default none. */
+  /**
+   * The materialised views, by name.
+   * @defaultValue No views.
+   */
   readonly views?: Readonly<Record<string, RowView>>;
 }
 
@@ -98,7 +124,7 @@ export const CASSANDRA_OPTIONS: OptionFields<CassandraOptions> = {
   views: true,
 };
 
-/** Options with their defaults filled in. */
+/** The options after validation, with defaults applied. */
 export interface CassandraSettings extends DynamoSettings {
   readonly peers: Readonly<Record<string, NodeRef<CassandraProtocol>>>;
   readonly datacentreOf: (node: string) => string;
@@ -111,12 +137,15 @@ export interface CassandraSettings extends DynamoSettings {
   readonly views: ReadonlyMap<string, RowView<unknown>>;
 }
 
-/** Throws ConfigError naming the option. */
+/**
+ * Validates the options and applies the defaults.
+ * @throws ConfigError if an option is invalid.
+ */
 export function cassandraSettings(options: CassandraOptions): CassandraSettings {
   const { strategy, places = {}, hintWindow = '3s', repairEvery = 'never', purge = 'after-grace' } = options;
   checkStrategy(strategy, options);
   const peers = byName(Object.fromEntries(options.nodes.map((node) => [node.id, node])));
-  // Nodes of the two kinds understand the same messages about copies.
+  // Cassandra and Dynamo nodes use the same replication messages.
   const nodes = options.nodes as readonly NodeRef<unknown>[] as readonly NodeRef<DynamoProtocol>[];
   const versioning = rowVersions() as Versioning;
   const shared = { ...options, nodes, replicas: nodes.length, quorum: 'strict', versioning } as const;
@@ -137,7 +166,11 @@ export function cassandraSettings(options: CassandraOptions): CassandraSettings 
 function checkedIndexes(indexes: NonNullable<CassandraOptions['indexes']>): CassandraSettings['indexes'] {
   for (const [name, indexed] of Object.entries(indexes))
     if (typeof indexed !== 'function')
-      throw new ConfigError(`cassandra.indexes.${name}`, indexed, 'a function from a value to something in it');
+      throw new ConfigError(
+        `cassandra.indexes.${name}`,
+        indexed,
+        "a function that returns the indexed field of a row's value",
+      );
   return indexes as CassandraSettings['indexes'];
 }
 
@@ -148,7 +181,10 @@ function checkedViews(views: NonNullable<CassandraOptions['views']>): CassandraS
   return new Map(Object.entries(views)) as ReadonlyMap<string, unknown> as CassandraSettings['views'];
 }
 
-/** Levels count by the nodes' places, copies are placed by the strategy's: they have to be the same. */
+/**
+ * Checks that the nodes and the strategy have the same `places`: consistency levels use the former, and replica
+ * placement uses the latter.
+ */
 function checkStrategy(strategy: ReplicationStrategy, { nodes, places = {} }: CassandraOptions): void {
   if (typeof strategy?.replicas !== 'function')
     throw new ConfigError('cassandra.strategy', strategy, 'simpleStrategy(…) or networkTopologyStrategy(…)');
@@ -157,7 +193,11 @@ function checkStrategy(strategy: ReplicationStrategy, { nodes, places = {} }: Ca
   for (const { id } of nodes) {
     const [own, other] = [places[id], believed[id]];
     if (own?.datacentre !== other?.datacentre || own?.rack !== other?.rack)
-      throw new ConfigError(`cassandra.places.${id}`, own, `what the strategy has: ${JSON.stringify(other)}`);
+      throw new ConfigError(
+        `cassandra.places.${id}`,
+        own,
+        `the same place as in the strategy: ${JSON.stringify(other)}`,
+      );
   }
 }
 

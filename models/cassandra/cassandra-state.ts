@@ -1,13 +1,13 @@
-/** What a node of a Cassandra-style store holds. */
+/** The state of a node of a Cassandra-style store. */
 import type { Context, Micros } from '../../sim/index.ts';
 import type { DynamoState } from '../dynamo/dynamo-state.ts';
 
 export interface CassandraState extends DynamoState {
-  /** The latest timestamp that it has given to a write itself. */
+  /** The latest timestamp that this node has assigned to a write. */
   lastTimestamp: Micros;
-  /** Since when nodes have not answered, on its monotonic clock. */
+  /** The time at which each unresponsive node stopped responding, on this node's monotonic clock. */
   downSince: Record<string, Micros>;
-  /** Tombstones that all copies have on disk, by key; the version, by its text. */
+  /** The tombstones that all replicas have on disk. Maps each key to the string form of the version. */
   repaired: Record<string, string>;
 }
 

@@ -1,11 +1,14 @@
 /**
- * Consistency levels: which replicas a request waits for, chosen request by request.
+ * Consistency levels, which specify for each request how many replicas must respond.
  *
- * ONE, TWO, THREE: any so many. QUORUM: ⌊N/2⌋ + 1 of all copies, in whatever data centre. LOCAL_ONE, LOCAL_QUORUM: one, or ⌊n/2⌋ + 1, of
- * the n copies in the coordinator's data centre. EACH_QUORUM: that in every data centre. ALL: every copy. ANY, for writes only: one copy, or a
- * hint for one that is away, which nobody can read before it is handed over. A read sees the last write
- * when the copies that the two waited for must meet: QUORUM and QUORUM, ONE and ALL, LOCAL_QUORUM and LOCAL_QUORUM of one data
- * centre, EACH_QUORUM and LOCAL_QUORUM of any. SERIAL and LOCAL_SERIAL, of lightweight transactions, are left out.
+ * ONE, TWO and THREE need that many replicas, and ALL needs every replica. QUORUM needs ⌊N/2⌋ + 1 of all N replicas, in
+ * any data centre. LOCAL_ONE and LOCAL_QUORUM need one or ⌊n/2⌋ + 1 of the n replicas in the coordinator's data centre.
+ * EACH_QUORUM needs a quorum in every data centre. ANY, for writes only, needs one replica or a stored hint; a hint
+ * cannot be read until it has been handed off.
+ *
+ * A read sees the last write if their sets of replicas must overlap: QUORUM with QUORUM, ONE with ALL, LOCAL_QUORUM
+ * with LOCAL_QUORUM in the same data centre, or EACH_QUORUM with LOCAL_QUORUM in any. SERIAL and LOCAL_SERIAL
+ * (lightweight transactions) are not modelled.
  */
 
 export const READ_LEVELS = [
@@ -22,7 +25,7 @@ export const WRITE_LEVELS = [...READ_LEVELS, 'ANY'] as const;
 
 export type ConsistencyLevel = (typeof WRITE_LEVELS)[number];
 
-/** So many of these nodes have to answer. */
+/** A requirement that `needed` of `nodes` respond. */
 export interface Share {
   readonly nodes: readonly string[];
   readonly needed: number;
@@ -30,7 +33,10 @@ export interface Share {
 
 const majority = (nodes: readonly string[]): Share => ({ nodes, needed: Math.floor(nodes.length / 2) + 1 });
 
-/** What a level asks of the copies: every share of it. `replicas`: all that have a copy; `local`: the coordinator's data centre. */
+/**
+ * Returns the requirements of a consistency level, all of which must be met. `replicas` lists all replicas of the row,
+ * and `local` is the coordinator's data centre.
+ */
 export function required(
   level: ConsistencyLevel,
   replicas: readonly string[],
@@ -61,6 +67,6 @@ export function required(
   }
 }
 
-/** Whether the answers of these nodes are enough. */
+/** Returns whether responses from the nodes in `answered` meet every requirement. */
 export const isMet = (shares: readonly Share[], answered: readonly string[]): boolean =>
   shares.every(({ nodes, needed }) => nodes.filter((node) => answered.includes(node)).length >= needed);

@@ -1,9 +1,10 @@
 /**
- * Finding rows by something in them. Each node indexes the rows that it has a copy of, and no others: a local index. So whoever is asked has to ask
- * nodes until all rows are covered as the level wants it, which are many however few rows there are to find.
+ * Secondary index queries. Indexes are local: each node indexes only the rows that it replicates. The coordinator must
+ * therefore query enough nodes to cover every range at the consistency level, however few rows match.
  *
- * Copies can be behind: one still finds a row by what it was, and another does not yet find it by what it is. So each row that anybody finds is read at the level,
- * and left out when that says otherwise (replica filtering protection, since Cassandra 3.0.21).
+ * A stale replica may match a row by its old value, or miss it by its new one. The coordinator therefore reads every
+ * candidate row at the consistency level, and drops those that do not match (replica filtering protection, since
+ * Cassandra 3.0.21).
  */
 import { reject, type Flow, type NodeRef } from '../../sim/index.ts';
 import { gather } from '../dynamo/gather.ts';
@@ -56,7 +57,7 @@ function* matchesAt(
   return yield* ctx.call(peer, 'matches', wanted, { deadline: settings.attempt });
 }
 
-/** Keys of the rows that this node's index has under the value. */
+/** Returns the keys of the rows that match in this node's local index. */
 export function* ownMatches(
   wanted: Wanted,
   settings: CassandraSettings,
@@ -67,7 +68,7 @@ export function* ownMatches(
   const keys: string[] = [];
   for (const [key, { cell }] of ownEntries(ctx.state)) {
     const value = (cell as RowCell)?.value ?? null;
-    // Views have the same rows once more.
+    // Skip the rows of views, which duplicate base rows.
     if (value !== null && !key.includes(PARTITION_END) && indexed(value) === wanted.value) keys.push(key);
   }
   for (const key of keys) yield* consult(key, settings, ctx);

@@ -1,11 +1,11 @@
 /**
- * Reads. The node that is asked asks as many copies as the level needs, the nearest first (its own, then its data centre's),
- * and for one that does not answer the next one. The latest version among the answers wins. Where answers differ, those that
- * were behind are brought up to date *before* the client is answered, as many as the level needs: a blocking read repair,
- * after which no later read at that level can return less. At ONE there is nothing to compare with.
+ * The read path, with blocking read repair. The coordinator queries as many replicas as the level needs, nearest first
+ * (itself, then its data centre), and falls back to the next replica if one does not respond. The newest version wins.
+ * If the responses differ, the coordinator updates enough stale replicas to meet the level *before* it responds, so no
+ * later read at that level returns an older version. At ONE there is nothing to compare.
  *
- * What has been read is not written back when too long has passed since (the node may have been stopped meanwhile): the row
- * may have been deleted since, and its tombstone purged.
+ * A read that has taken too long (the node may have been paused) is not written back: the row may have been deleted
+ * since, and its tombstone purged.
  */
 import { copyOf, reject, type Flow } from '../../sim/index.ts';
 import { consult, entryOf, OWN } from '../storage/cell-tables.ts';
@@ -20,7 +20,7 @@ import { putCopy } from './coordinate-write.ts';
 import { isLive } from './is-live.ts';
 import type { RowCell } from './row-versions.ts';
 
-/** What a node has of the row. */
+/** One node's version of the row. */
 interface Copy {
   readonly node: string;
   readonly cell: RowCell;
@@ -50,7 +50,7 @@ export function* read(
   return { value: latest === null ? null : copyOf(latest.value) };
 }
 
-/** This node, then those of its data centre, then the others; nodes that are as near in an order drawn for this read. */
+/** Sorts nodes by distance: this node, then its data centre, then the rest. Ties are broken randomly for each read. */
 function nearestFirst(
   nodes: readonly string[],
   { datacentreOf }: CassandraSettings,
@@ -74,7 +74,7 @@ function fetchFrom(
   });
 }
 
-/** What this node has of the row. */
+/** Reads this node's version of the row. */
 export function* own(key: string, settings: CassandraSettings, ctx: CassandraContext): Flow<unknown> {
   yield* consult(key, settings, ctx);
   return copyOf(entryOf(ctx.state, OWN, key)?.cell ?? null);

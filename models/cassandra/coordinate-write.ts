@@ -1,8 +1,11 @@
 /**
- * Writes. The node that is asked gives the write its timestamp, unless the client has, and sends it to all copies at once; it
- * answers when as many have it on disk as the level asks for. When it believes that too few can be reached, it refuses before
- * anything is done. For a copy that is away, or does not answer, it keeps a *hint*, on its own disk, and hands it over later;
- * not for one that has been away longer than the hint window, which is left to repair. Hints do not count, except at the level ANY.
+ * The write path, with hinted handoff. The coordinator assigns a timestamp unless the client supplied one, and sends
+ * the write to all replicas in parallel. It responds once enough replicas for the level have it on disk. If too few
+ * appear to be reachable, it rejects the write without doing anything.
+ *
+ * For a replica that is down or does not respond, the coordinator stores a *hint* on its own disk and delivers it
+ * later. A replica that has been down for longer than the hint window gets no hints and depends on repair. Hints count
+ * towards the level only at ANY.
  */
 import { CallError, copyOf, reject, type Flow, type Micros } from '../../sim/index.ts';
 import { unlessDiskFull } from '../base/unless-disk-full.ts';
@@ -19,7 +22,7 @@ import { isLive } from './is-live.ts';
 import type { RowVersion } from './row-versions.ts';
 import { keepRow } from './views.ts';
 
-/** A version on its way to the copies of its row. */
+/** A row version that is being sent to the row's replicas. */
 export interface RowCopy {
   readonly key: string;
   readonly cell: RowVersion;
@@ -61,17 +64,17 @@ function* storeAt(node: string, copy: RowCopy, settings: CassandraSettings, ctx:
   }
 }
 
-/** Stores a copy at a node, which may be this one, durably. Fails with CallError. */
+/** Durably stores a row version on a node, which may be this one. Fails with CallError. */
 export function* putCopy(node: string, copy: RowCopy, settings: CassandraSettings, ctx: CassandraContext): Flow<void> {
   if (node === ctx.self.id) yield* keepRow(copy, settings, ctx);
   else yield* callPeer(node, 'store', copy, settings, ctx);
 }
 
-/** Whether it keeps one. */
+/** Stores a hint for `node` unless the hint window has passed. Returns whether it was stored. */
 function hint(node: string, { key, cell }: RowCopy, settings: CassandraSettings, ctx: CassandraContext): boolean {
   const now = ctx.clock.monotonic;
   let isKept = false;
-  // Else repair will have to do without the hint.
+  // If the disk is full, the hint is dropped and only repair can update the replica.
   unlessDiskFull(() =>
     ctx.update((state) => {
       const since = (state.downSince[node] ??= now);

@@ -1,5 +1,13 @@
 /**
- * A store after Apache Cassandra: replication strategies, consistency levels, tombstones, repair.
+ * A replicated store modelled on Apache Cassandra, with tunable consistency levels, read repair and hinted handoff. It
+ * follows Lakshman and Malik (2010) and Cassandra 4. `cassandraNode` reuses the parts of the Dynamo-style store, and
+ * adds replication strategies, consistency levels, last-write-wins rows, tombstones, repair, local secondary indexes
+ * and materialised views. `rowClient` generates a workload.
+ *
+ * A read sees the last write if the read and write levels overlap and timestamps increase in write order. Under random
+ * faults, a deleted row stays deleted if only repaired tombstones are purged, unless message delays or clock skew
+ * exceed gc_grace. Joining and leaving, gossip, digest reads and lightweight transactions are not modelled, and a row
+ * has one column.
  *
  * @module orrery/models/cassandra
  */

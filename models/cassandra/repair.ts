@@ -1,8 +1,10 @@
 /**
- * Repair: a node compares Merkle trees with each of the other copies of its ranges and exchanges what differs (Dynamo's
- * anti-entropy), all of them in one go. Tombstones that it had when it began, and that all of them then confirm to have on
- * disk, are *repaired*: no copy can have missed the deletion, and they may be purged. A repair that one copy takes no part in
- * marks nothing of what they share.
+ * Anti-entropy repair. In one pass, a node compares Merkle trees with every other replica of its ranges and exchanges
+ * the rows that differ, as in Dynamo.
+ *
+ * A tombstone counts as *repaired* if the node had it at the start and all other replicas then confirm that they have
+ * it on disk. No replica can have missed that deletion, so the tombstone may be purged. If a replica does not take
+ * part, no tombstone in its ranges is marked.
  */
 import { CallError, type Flow } from '../../sim/index.ts';
 import { compareWith } from '../dynamo/anti-entropy.ts';
@@ -18,7 +20,7 @@ import { tombstoneOf } from './tombstones.ts';
 
 type Request = Parameters<CassandraProtocol['holds']>[0];
 
-/** One repair of all ranges that this node has a copy of. */
+/** Repairs all ranges that this node replicates. */
 export function* repair(settings: CassandraSettings, ctx: CassandraContext): Flow {
   const tombstones = [...ownEntries(ctx.state)].flatMap(([key, { cell }]): KeyedVersion[] => {
     const version = cell as RowVersion;
@@ -45,7 +47,7 @@ export function* repair(settings: CassandraSettings, ctx: CassandraContext): Flo
 
 const nodeOf = (peer: string, { peers }: CassandraSettings) => peers[peer] as NonNullable<(typeof peers)[string]>;
 
-/** Which of them the peer has on disk; none when it does not say. */
+/** Returns the keys of the versions that the peer has on disk, or an empty list if the call fails. */
 function* ask(
   peer: string,
   versions: readonly KeyedVersion[],
@@ -60,7 +62,7 @@ function* ask(
   }
 }
 
-/** The keys of those versions that this node has just so, when they are on its disk. */
+/** Returns the keys for which this node has exactly the given version, after making them durable. */
 export function* holds(
   { versions }: Request,
   settings: CassandraSettings,
@@ -71,7 +73,7 @@ export function* holds(
   return held;
 }
 
-/** Notes that all copies have them. */
+/** Records that all replicas have these tombstones. */
 export function mark(state: CassandraState, { versions }: Request): void {
   for (const { key, version } of versions) if (isHeld(state, key, version)) state.repaired[key] = version;
 }

@@ -1,17 +1,17 @@
 /**
- * Where the copies of a key are: Cassandra's replication strategies, over one ring of all nodes of all data centres.
+ * Cassandra's replication strategies, which place the replicas of a key on one ring that spans all data centres.
  *
- * *SimpleStrategy* takes the first N nodes that a walk around the ring meets, wherever they stand.
+ * *SimpleStrategy* takes the first N nodes clockwise on the ring, whatever their location.
  *
- * *NetworkTopologyStrategy* places a number of copies in each data centre, on the same walk: within a data centre a node on a
- * rack that has a copy already is passed over as long as there are as many other racks as copies left to place, so that
- * copies are on as many racks as can be (the algorithm of Cassandra 4: a data centre may repeat a rack
- * max(0, copies − racks) times). A data centre with fewer nodes than copies has one on each node.
+ * *NetworkTopologyStrategy* walks the ring in the same way, but places a given number of replicas in each data centre
+ * and spreads them over as many racks as possible. It skips a node whose rack already has a replica, as long as enough
+ * other racks remain. As in Cassandra 4, a data centre may repeat a rack max(0, copies − racks) times. If it has fewer
+ * nodes than replicas, every node gets one.
  */
 import { ConfigError, checkOptions, wholeNumber, type OptionFields } from '../../sim/index.ts';
 import type { Placement } from '../hashing/placement.ts';
 
-/** Where a node stands. */
+/** The location of a node. */
 export interface Place {
   readonly datacentre: string;
   readonly rack: string;
@@ -19,31 +19,39 @@ export interface Place {
 
 export interface ReplicationStrategy {
   readonly name: string;
-  /** Where it believes the nodes to stand; undefined: it does not care. */
+  /** The node locations that the strategy uses, or undefined if it ignores locations. */
   readonly places?: Readonly<Record<string, Place>>;
-  /** Nodes that have a copy of `key`, each once, in the order of the walk. */
+  /** Returns the distinct nodes that replicate `key`, in ring order. */
   replicas(ring: Placement, key: string): readonly string[];
 }
 
-/** `copies`: from 1 on; fewer while the ring has fewer nodes. Throws ConfigError. */
+/**
+ * Creates Cassandra's SimpleStrategy, which places a key on the first `copies` nodes of the ring, or on all nodes of a
+ * smaller ring.
+ * @throws ConfigError unless `copies` is a positive integer.
+ */
 export function simpleStrategy(copies: number): ReplicationStrategy {
   checkCopies('simpleStrategy.copies', copies);
   return { name: 'SimpleStrategy', replicas: (ring, key) => ring.owners(key, copies) };
 }
 
 export interface NetworkTopologyOptions {
-  /** Copies by data centre, from 1 on. */
+  /** The replication factor of each data centre, at least 1. */
   readonly copies: Readonly<Record<string, number>>;
-  /** By node; who is not named has no copies. */
+  /** The data centre and rack of each node. A node that is not listed holds no replicas. */
   readonly places: Readonly<Record<string, Place>>;
 }
 
 const NETWORK_TOPOLOGY_OPTIONS: OptionFields<NetworkTopologyOptions> = {
-  copies: 'copies by data centre',
-  places: 'places by node',
+  copies: 'the number of replicas for each data centre',
+  places: 'the data centre and rack of each node',
 };
 
-/** Throws ConfigError naming the option. */
+/**
+ * Creates Cassandra's NetworkTopologyStrategy, which places a given number of replicas in each data centre, on as many
+ * racks as possible.
+ * @throws ConfigError if an option is invalid.
+ */
 export function networkTopologyStrategy(options: NetworkTopologyOptions): ReplicationStrategy {
   checkOptions(options, NETWORK_TOPOLOGY_OPTIONS, 'networkTopologyStrategy');
   const { copies, places } = options;

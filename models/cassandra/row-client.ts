@@ -1,10 +1,10 @@
 /**
- * A client of a Cassandra-style store: it reads and writes rows, one operation at a time, each by way of a node picked at
- * random. Values are unique. Timestamps are the coordinators', or its own, which rise whatever its clock does, as drivers do
- * it today.
+ * A client of a Cassandra-style store. It reads and writes rows one operation at a time, each through a random
+ * coordinator. Every written value is unique. Timestamps come from the coordinator or from the client; as in current
+ * drivers, client timestamps increase even if the clock goes back.
  *
- * A deletion is recorded as a write of null. An operation is `ok` when its level was met, `fail` when it was certainly
- * refused everywhere, else `info`.
+ * The history records a deletion as a write of null. An operation is `ok` if its consistency level was met, `fail` if
+ * every attempt was definitely rejected, and `info` otherwise.
  */
 import {
   CallError,
@@ -33,34 +33,52 @@ import type { CassandraProtocol } from './cassandra-protocol.ts';
 import { READ_LEVELS, WRITE_LEVELS, type ConsistencyLevel } from './consistency-level.ts';
 
 export interface RowClientState {
-  /** Names this client until it crashes. */
+  /** The client's identity, which changes after a crash. */
   session: string;
-  /** Values that it has made up. */
+  /** The number of values generated so far. */
   issued: number;
-  /** Its latest timestamp. */
+  /** The latest timestamp that the client has used. */
   lastTimestamp: Micros;
-  /** What it has last done to each row that it writes. */
+  /** The client's last action on each row that it writes. */
   rows: Record<string, 'written' | 'deleted'>;
 }
 
 export interface RowClientOptions {
   readonly nodes: readonly NodeRef<CassandraProtocol>[];
-  /** Rows that it reads. */
+  /** The keys of the rows to read. */
   readonly reads: readonly string[];
-  /** Rows that it writes: give a row one writer. Default: none. */
+  /**
+   * The keys of the rows to write. Each row should have only one writer.
+   * @defaultValue No rows.
+   */
   readonly writes?: readonly string[];
-  /** Not ANY, which is for writes. */
+  /** The consistency level of reads. ANY is not allowed. */
   readonly readLevel: ConsistencyLevel;
   readonly writeLevel: ConsistencyLevel;
-  /** Who gives writes their timestamps. Default `client`. */
+  /**
+   * Whether the client or the coordinator assigns write timestamps.
+   * @defaultValue `'client'`
+   */
   readonly timestamps?: 'client' | 'coordinator';
-  /** Whether it deletes a row once that it has written, and leaves it so. Default false. */
+  /**
+   * Whether the client deletes each row after writing it, and then never writes it again.
+   * @defaultValue `false`
+   */
   readonly deletes?: boolean;
-  /** How long it waits for one of the nodes that it asks, above 0. Default 600 ms. */
+  /**
+   * The timeout for each attempt. It must be positive.
+   * @defaultValue `'600ms'`
+   */
   readonly attempt?: Duration;
-  /** Time between two operations. Default exponential with mean 80 ms. */
+  /**
+   * The think time between operations.
+   * @defaultValue Exponential with a mean of 80 ms.
+   */
   readonly think?: Distribution;
-  /** No operation begins after that, on its own clock. Default: goes on for ever. */
+  /**
+   * The time on the client's clock after which it starts no more operations.
+   * @defaultValue No limit.
+   */
   readonly until?: Duration;
 }
 
@@ -77,14 +95,18 @@ const ROW_CLIENT_OPTIONS: OptionFields<RowClientOptions> = {
   until: true,
 };
 
-/** Nodes asked for one operation at most. */
+/** The maximum number of nodes tried for one operation. */
 const ATTEMPTS = 3;
 
 type Settings = RowClientOptions &
   Required<Pick<RowClientOptions, 'writes' | 'timestamps' | 'deletes'>> & { readonly deadline: Micros };
 type RowClientContext = Context<RowClientState>;
 
-/** Throws ConfigError naming the option. */
+/**
+ * Creates a client that reads, writes and deletes rows of a Cassandra-style store at given consistency levels, and
+ * records the history.
+ * @throws ConfigError if an option is invalid.
+ */
 export function rowClient(options: RowClientOptions): Actor<RowClientState, Record<never, never>> {
   checkOptions(options, ROW_CLIENT_OPTIONS, 'rowClient');
   const deadline = parsePeriod(options.attempt ?? ms(600), 'rowClient.attempt');
@@ -111,7 +133,10 @@ function checkLevels({ readLevel, writeLevel }: RowClientOptions): void {
   oneOf(writeLevel, WRITE_LEVELS, 'rowClient.writeLevel');
 }
 
-/** A write where it writes at all and the row is not done with, or a read, equally likely. */
+/**
+ * Performs a write or a read with equal probability. It reads if the client has no rows to write or the chosen row is
+ * deleted.
+ */
 function* next(settings: Settings, ctx: RowClientContext): Flow {
   if (settings.writes.length > 0 && ctx.random.chance(0.5)) {
     const key = ctx.random.pick(settings.writes);
@@ -140,11 +165,11 @@ function* change(key: string, settings: Settings, ctx: RowClientContext): Flow {
     yield* ctx.call(node, 'write', asked, { deadline });
     return undefined;
   });
-  // One that may not have been done is tried again when the row's turn comes.
+  // A deletion that may have failed is retried the next time the row is chosen.
   if (done && isDeletion) ctx.update((state) => void (state.rows[key] = 'deleted'));
 }
 
-/** Asks one node after the other. Whether it was done. */
+/** Tries the operation on one node after another. Returns whether it succeeded. */
 function* perform(
   id: number,
   { nodes }: Settings,

@@ -1,27 +1,27 @@
 /**
- * A row's versions, as Cassandra tells them apart: last write wins, by timestamps that are the coordinator's or the client's
- * and that nobody checks. At equal timestamps a deletion wins over a value, and of two values the greater one wins (there by
- * bytes, here by the code units of its canonical JSON), so that all copies choose alike without knowing who wrote. A write
- * with a timestamp older than what is stored is acknowledged and never seen.
+ * Cassandra's last-write-wins row versions. Timestamps come from the coordinator or the client and are not validated.
+ * On a tie, a deletion beats a value, and the greater of two values wins, so all replicas choose the same version.
+ * Cassandra compares bytes; this model compares the code units of canonical JSON. A write with an older timestamp than
+ * the stored one is acknowledged but never visible.
  *
- * A deletion is a version like any other, a *tombstone*: a copy that has missed it would otherwise bring the row back. It also
- * has the wall clock of the coordinator that took it, for the time after which it may be purged.
+ * A deletion is stored as a version, called a *tombstone*; otherwise a replica that missed it would resurrect the row.
+ * The coordinator's wall-clock time is stored too, and determines when the tombstone may be purged.
  *
- * Simplified: a row is one column.
+ * Simplification: a row has one column.
  */
 import { canonicalJson, type Micros } from '../../sim/index.ts';
 import { ordered, type Order, type Versioning } from '../versioning/versioning.ts';
 
 export interface RowVersion {
-  /** The timestamp that decides, in microseconds. */
+  /** The timestamp that orders versions, in microseconds. */
   readonly at: Micros;
-  /** null: a tombstone. */
+  /** The value, or null for a tombstone. */
   readonly value: unknown;
-  /** The coordinator's wall clock when it took the write. */
+  /** The coordinator's wall-clock time when it accepted the write. */
   readonly takenAt: Micros;
 }
 
-/** null: nothing known of the row. */
+/** The stored version of a row, or null if the row is unknown. */
 export type RowCell = RowVersion | null;
 
 export function rowVersions(): Versioning<RowCell, null> {
@@ -38,7 +38,7 @@ export function rowVersions(): Versioning<RowCell, null> {
   };
 }
 
-/** Equal for equal cells, and for no others. */
+/** Returns a string that uniquely identifies a cell's contents. */
 export const textOf = (cell: RowCell): string =>
   cell === null ? '' : `${cell.at} ${canonicalJson(cell.value)} ${cell.takenAt}`;
 

@@ -1,10 +1,10 @@
 /**
- * Tombstones and time. Compaction purges a tombstone that is older than gc_grace: it has had the time to come to all copies.
- * Whether it has is not known, unless a repair says so. Hints of that age are dropped: one that is older than a tombstone
- * which is gone would bring its row back.
+ * Tombstone expiry. Compaction purges a tombstone older than gc_grace, on the assumption that it has reached all
+ * replicas by then. Only a repair can confirm this. Hints of the same age are dropped, because a hint older than a
+ * purged tombstone would resurrect its row.
  *
- * Ages are by the wall clocks of two nodes, the one that took the write and the one that purges: gc_grace has to be well above
- * what clocks differ by, and above the time that a message may be on its way.
+ * An age is the difference between two wall clocks: the coordinator's and the purging node's. gc_grace must therefore
+ * be well above the clock skew, and above the longest message delay.
  */
 import { unlessDiskFull } from '../base/unless-disk-full.ts';
 import { entryOf, handedOver, OWN, ownEntries } from '../storage/cell-tables.ts';
@@ -12,7 +12,7 @@ import type { CassandraSettings } from './cassandra-settings.ts';
 import type { CassandraContext, CassandraState } from './cassandra-state.ts';
 import { textOf, type RowCell, type RowVersion } from './row-versions.ts';
 
-/** Purges tombstones and drops hints that are old enough. */
+/** Purges the tombstones and drops the hints that are older than gc_grace. */
 export function compact(state: CassandraState, settings: CassandraSettings, ctx: CassandraContext): void {
   unlessDiskFull(() => {
     purge(state, settings, ctx);
@@ -20,7 +20,7 @@ export function compact(state: CassandraState, settings: CassandraSettings, ctx:
   });
 }
 
-/** The row's tombstone here, if that is what is here. */
+/** Returns this node's version of the row if it is a tombstone. */
 export function tombstoneOf(state: CassandraState, key: string): RowVersion | undefined {
   const cell = entryOf(state, OWN, key)?.cell as RowCell | undefined;
   return cell?.value === null ? cell : undefined;

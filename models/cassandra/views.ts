@@ -1,9 +1,11 @@
 /**
- * Materialised views: rows once more, in partitions and an order of their own, so that reading them so asks one partition and not all nodes.
+ * Materialised views, which store the rows again with a different partitioning and sort order, so that a query reads
+ * one partition instead of all nodes.
  *
- * Each copy of a row tells one copy of the view of it, as Cassandra pairs them: what the row was goes, what it is comes, under the row's timestamp. It writes
- * that down together with the row, as a hint, and hands it over with the hints: a view is behind by `handOffEvery` or more, and catches up after any
- * crash. A copy that has missed a row leaves its copy of the view behind, until both are repaired.
+ * As in Cassandra, each base replica is paired with one view replica. On a write it deletes the old view row and
+ * inserts the new one, both with the base row's timestamp. It logs these updates as hints together with the row and
+ * delivers them by hinted handoff. A view therefore lags by `handOffEvery` or more, and catches up after any crash. If
+ * a base replica misses a write, its view replica stays stale until both are repaired.
  */
 import { copyOf, reject, type Flow, type NodeRef } from '../../sim/index.ts';
 import { gather } from '../dynamo/gather.ts';
@@ -18,7 +20,7 @@ import { isMet, required } from './consistency-level.ts';
 import { isLive } from './is-live.ts';
 import type { RowCell, RowVersion } from './row-versions.ts';
 
-/** A row's cell, and its key. */
+/** A row's key and version. */
 interface KeyedRow {
   readonly key: string;
   readonly cell: RowVersion;
@@ -26,9 +28,9 @@ interface KeyedRow {
 
 const partitionOf = (view: string, partition: string): string => `${view} ${partition}${PARTITION_END}`;
 
-/** Merges a version in, durably, and with it what views are to be told. Fails with CallError. */
+/** Durably merges a row version, together with the resulting view updates. Fails with CallError. */
 export function* keepRow({ key, cell }: KeyedRow, settings: CassandraSettings, ctx: CassandraContext): Flow<void> {
-  // Rows of views have no views.
+  // A write to a view row causes no further view updates.
   if (settings.views.size > 0 && !key.includes(PARTITION_END)) {
     yield* consult(key, settings, ctx);
     ctx.update((state) => tellViews(state, { key, cell }, settings, ctx));
@@ -59,13 +61,13 @@ function tellViews(
       if (at === undefined) continue;
       const copies = ownersOf(at, state, settings);
       const paired = copies[Math.max(0, place) % copies.length] as string;
-      // Else repair will have to do without.
+      // If the disk is full, the update is dropped and only repair can fix the view.
       unlessDiskFull(() => keep(state, paired === ctx.self.id ? OWN : paired, `${at}${key}`, version, settings, ctx));
     }
   }
 }
 
-/** The rows of one partition of a view, in its order. */
+/** Reads the rows of one partition of a view, in the view's order. */
 export function* readView(
   { view, partition, level }: ViewRead,
   settings: CassandraSettings,
@@ -91,7 +93,7 @@ export function* readView(
   return { rows: inOrder(there, known) };
 }
 
-/** Rows that are equal in it stand by their keys. */
+/** Sorts rows in the view's order, breaking ties by key. */
 function inOrder(rows: readonly FoundRow[], { order }: RowView<unknown>): readonly FoundRow[] {
   const placeOf = ({ key, value }: FoundRow): string | number => (order === undefined ? key : order(value));
   return rows.toSorted((a, b) => {
@@ -111,7 +113,7 @@ function* sectionAt(
   return yield* ctx.call(peer, 'section', { begins }, { deadline: settings.attempt });
 }
 
-/** What this node has of a partition, deletions too. */
+/** Returns this node's rows of a partition, including tombstones. */
 export function* ownSection(
   begins: string,
   settings: CassandraSettings,

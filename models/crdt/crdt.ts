@@ -1,28 +1,30 @@
 /**
- * The contract of state-based replicated data types (CvRDT; Shapiro, Preguiça, Baquero and Zawirski, "Conflict-free replicated data
- * types", SSS 2011): states form a join semilattice, `merge` is its least upper bound, and an update only moves a state up. Replicas
- * that have merged the same updates are therefore in the same state, in whatever order, and however often, these came.
+ * The interface of state-based CRDTs (CvRDTs; Shapiro, Preguiça, Baquero and Zawirski, "Conflict-free replicated data
+ * types", SSS 2011). States form a join semilattice, `merge` returns the least upper bound, and an update only moves a
+ * state up. Replicas that have merged the same updates are therefore in the same state, regardless of order and
+ * duplicates.
  *
- * States are plain data and never changed in place: `apply` and `merge` return new ones, which may share parts with their arguments.
+ * States are immutable plain data: `apply` and `merge` return new states, which may share structure with their
+ * arguments.
  */
 
-/** Where and when an update is made. */
+/** The replica and time at which an update is made. */
 export interface Origin {
-  /** The replica. No two of them may share a name, and one that has forgotten updates which others may have must take a new one. */
+  /** The replica's unique name. A replica that has lost updates which others may have received must take a new name. */
   readonly replica: string;
-  /** Its own wall clock, µs. Only types that say so look at it. */
+  /** The replica's wall-clock time in microseconds. Only last-write-wins types use it. */
   readonly wall: number;
 }
 
-/** `S` state, `C` change, `V` value. */
+/** A state-based CRDT with state type `S`, change type `C` and value type `V`. */
 export interface Crdt<S, C, V> {
   readonly name: string;
-  /** Before any update. */
+  /** Returns the initial state. */
   empty(): S;
-  /** The state of a replica after a change that is made there: at or above `state`. */
+  /** Applies a local change and returns the new state, which is at or above `state` in the lattice. */
   apply(state: S, change: C, at: Origin): S;
-  /** The least upper bound. */
+  /** Merges two states into their least upper bound. */
   merge(a: S, b: S): S;
-  /** What clients see. */
+  /** Returns the value that clients see. */
   value(state: S): V;
 }

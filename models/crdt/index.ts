@@ -1,5 +1,10 @@
 /**
- * Conflict-free replicated data types.
+ * Conflict-free replicated data types (CRDTs): counters, an OR-set, registers, an LWW-map and an RGA sequence. Each is
+ * a state-based type over plain values, with `apply` and `merge`. They follow Shapiro et al. (2011), Bieniusa et al.
+ * (2012) for the OR-set, and Roh et al. (2011) for RGA.
+ *
+ * Replicas that have merged the same updates are in the same state. The tombstones of RGA and the LWW-map are never
+ * garbage-collected.
  *
  * @module orrery/models/crdt
  */

@@ -1,6 +1,6 @@
 /**
- * LWW-map: a register by wall clock for each field, so that writes to different fields never cost each other; deleting a field writes
- * "not there", which stays as a tombstone for ever (Cassandra's rows without their garbage collection).
+ * LWW-map: one last-write-wins register per field, so writes to different fields never conflict. Deleting a field
+ * writes a tombstone that is kept permanently. This resembles a Cassandra row without garbage collection.
  */
 import { byName } from '../../sim/index.ts';
 import type { Crdt } from './crdt.ts';

@@ -1,21 +1,23 @@
 /**
- * LWW-register: of two writes the one with the later stamp stays, and the stamp is the writing replica's own wall clock, then its
- * name (Johnson and Thomas, RFC 677, 1975; INRIA RR-7506, 2011, specification 8). Replicas converge, and that is all: of writes that
- * are made at the same time all but one are thrown away, acknowledged or not, and a replica whose clock is behind loses even to writes
- * that it has seen. Equal stamps, as two writes within a microsecond or a clock set back make them, are decided by the values.
+ * LWW-register: the write with the later timestamp wins. The timestamp is the writing replica's wall clock, then its
+ * name (Johnson and Thomas, RFC 677, 1975; INRIA RR-7506, 2011, specification 8).
+ *
+ * Convergence is the only guarantee. All but one of a set of concurrent writes are lost, even if they were
+ * acknowledged, and a replica with a slow clock loses even to writes that it has already seen. Equal timestamps (two
+ * writes in one microsecond, or a clock that was set back) are ordered by value.
  */
 import { canonicalJson } from '../../sim/index.ts';
 import type { Crdt, Origin } from './crdt.ts';
 
 export interface LwwState<T> {
-  /** null: never written. */
+  /** The value, or null if the register was never written. */
   readonly value: T | null;
-  /** The writer's wall clock, µs. */
+  /** The writer's wall-clock time in microseconds. */
   readonly wall: number;
   readonly replica: string;
 }
 
-/** Before every write. */
+/** Returns the initial state, which is older than every write. */
 export const neverWritten = <T>(): LwwState<T> => ({ value: null, wall: Number.MIN_SAFE_INTEGER, replica: '' });
 
 const isLater = <T>(a: LwwState<T>, b: LwwState<T>): boolean =>
@@ -25,12 +27,15 @@ const isLater = <T>(a: LwwState<T>, b: LwwState<T>): boolean =>
       ? a.replica > b.replica
       : canonicalJson(a.value) > canonicalJson(b.value);
 
-/** The one that stays. */
+/** Returns the winner of two writes. */
 export const later = <T>(a: LwwState<T>, b: LwwState<T>): LwwState<T> => (isLater(b, a) ? b : a);
 
 export const stamped = <T>(value: T | null, { wall, replica }: Origin): LwwState<T> => ({ value, wall, replica });
 
-/** Values are plain data; null cannot be told from never written. */
+/**
+ * Creates a last-write-wins register, a CRDT that keeps the write with the latest wall-clock timestamp. Values must be
+ * plain data. A written null looks the same as a register that was never written.
+ */
 export const lwwRegister = <T>(): Crdt<LwwState<T>, { readonly value: T }, T | null> => ({
   name: 'LWW-register',
   empty: neverWritten,

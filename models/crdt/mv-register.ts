@@ -1,10 +1,10 @@
 /**
- * MV-register: a register that keeps, side by side, the values of writes that knew nothing of each other ("siblings"), until a write
- * that has seen them replaces them.
+ * MV-register: a multi-value register that keeps the values of concurrent writes ("siblings") until a write that has
+ * seen them replaces them.
  *
- * A write comes with its context, the version vector that its client read. With vectors alone two clients that write through one
- * replica from the same context could not be told from one after the other, and the first would be lost: so it is kept by dotted
- * version vectors (versioning/dotted-version-vectors.ts), whose merge is the join of this type.
+ * Each write carries a context: the version vector that its client read. Plain version vectors would treat two clients
+ * that write through one replica with the same context as sequential, and lose the first write. This type therefore
+ * uses dotted version vectors (versioning/dotted-version-vectors.ts), whose merge is its join.
  */
 import { dottedVersionVectors, type DottedCell } from '../versioning/dotted-version-vectors.ts';
 import type { VersionVector } from '../versioning/version-vector.ts';
@@ -12,11 +12,14 @@ import type { Crdt } from './crdt.ts';
 
 export interface MvChange<T> {
   readonly value: T;
-  /** What the writer has read: those siblings are replaced. It may be ahead of the replica that it writes to. */
+  /**
+   * The context that the writer read. The write replaces the siblings that it covers. It may be ahead of the receiving
+   * replica.
+   */
   readonly context: VersionVector;
 }
 
-/** The values of the siblings, and the context that a client writes back with. */
+/** The values of the siblings, and the context that a client sends with its next write. */
 export interface Siblings<T> {
   readonly values: readonly T[];
   readonly context: VersionVector;

@@ -1,10 +1,11 @@
 /**
- * OR-set, optimised: a set from which a removal takes away just those additions that it has seen, so that an addition made at the same
- * time wins; without tombstones (Bieniusa et al., "An optimized conflict-free replicated set", INRIA RR-8083, 2012, figure 3).
+ * Optimised OR-set (observed-remove set) without tombstones. A removal cancels only the additions that it has seen, so
+ * a concurrent addition wins (Bieniusa et al., "An optimized conflict-free replicated set", INRIA RR-8083, 2012, figure
+ * 3).
  *
- * An addition is known by its dot, (replica, number). A state holds for each element the dots of its additions, the latest of each
- * replica, and a version vector of all dots that it has ever seen. A dot that one state has and the other has not was either removed
- * by the other, which then has seen it, or is news to it. That is all a merge asks, so what is removed leaves nothing behind.
+ * Each addition is identified by a dot, (replica, number). A state holds each element's latest dot per replica, and a
+ * version vector of all dots seen. If only one of two states has a dot, the other state has either removed it (and so
+ * has seen it) or not yet received it. A merge needs nothing more, so removed elements leave no trace.
  */
 import { canonicalJson, byName } from '../../sim/index.ts';
 import { joined, knows, type VersionVector } from '../versioning/version-vector.ts';
@@ -12,20 +13,20 @@ import type { Crdt } from './crdt.ts';
 
 export interface OrSetEntry<T> {
   readonly element: T;
-  /** By replica, the number of its latest addition. */
+  /** The number of each replica's latest addition of this element. */
   readonly dots: VersionVector;
 }
 
 export interface OrSetState<T> {
-  /** By the element's canonical JSON. */
+  /** The entries, keyed by the element's canonical JSON. */
   readonly entries: Readonly<Record<string, OrSetEntry<T>>>;
-  /** Every dot seen, removed ones included. */
+  /** All dots seen so far, including removed ones. */
   readonly seen: VersionVector;
 }
 
 export type SetChange<T> = { readonly f: 'add'; readonly value: T } | { readonly f: 'remove'; readonly value: T };
 
-/** What remains of two sets of dots of one element. */
+/** Merges two sets of dots for one element, dropping those that either side has removed. */
 function survivingDots(mine: VersionVector, yours: VersionVector, a: VersionVector, b: VersionVector): VersionVector {
   const kept: Record<string, number> = byName();
   for (const replica of Object.keys(mine)) {
@@ -41,7 +42,10 @@ function survivingDots(mine: VersionVector, yours: VersionVector, a: VersionVect
 
 const NO_DOTS: VersionVector = Object.freeze({});
 
-/** Elements are plain data, the same when their canonical JSON is. The value lists them in the order of that. */
+/**
+ * Creates an OR-set (observed-remove set), a CRDT set in which an addition wins over a concurrent removal. Elements
+ * must be plain data. They are compared and sorted by their canonical JSON.
+ */
 export const orSet = <T>(): Crdt<OrSetState<T>, SetChange<T>, readonly T[]> => ({
   name: 'OR-set',
   empty: () => ({ entries: byName(), seen: byName() }),

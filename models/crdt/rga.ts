@@ -1,41 +1,44 @@
 /**
- * RGA, replicated growable array: a sequence, such as a text, in which everybody inserts and deletes at any place (Roh, Jeon, Kim and
- * Lee, "Replicated abstract data types: building blocks for collaborative applications", J. Parallel and Distributed Computing 71(3), 2011).
+ * RGA (replicated growable array): a sequence, such as a text, in which any replica can insert and delete at any
+ * position (Roh, Jeon, Kim and Lee, "Replicated abstract data types: building blocks for collaborative applications",
+ * J. Parallel and Distributed Computing 71(3), 2011).
  *
- * An element has an identifier, (counter, replica), with a counter above all that its replica has seen, and names the element that it was
- * inserted after. So the elements form a tree; the sequence is its walk, of elements inserted after the same one the latest first. That
- * is the order which the paper reaches by skipping later identifiers when an insertion arrives (shown equal by Attiya et al., PODC 2016),
- * written down for states instead of operations: a merge is a union. What somebody inserted at a place stays at that place, and a
- * run of insertions made one after the other at one replica is not torn apart. Deleted elements stay as tombstones, for others
- * may insert after them; the paper's removal of old ones needs to know what everybody has seen, and is left out.
+ * Each element has an identifier (counter, replica), whose counter exceeds all that its replica has seen, and refers to
+ * the element that it was inserted after. The elements form a tree. The sequence is its pre-order traversal, with the
+ * newest sibling first. The paper reaches the same order by skipping later identifiers when an insertion arrives
+ * (proved by Attiya et al., PODC 2016). This version is state-based, and a merge is a union.
+ *
+ * An inserted element keeps its relative position, and consecutive insertions at one replica are not interleaved with
+ * others. Deleted elements remain as tombstones, because other replicas may insert after them. The paper's garbage
+ * collection needs to know what every replica has seen, and is not modelled.
  */
 import { ConfigError, byName } from '../../sim/index.ts';
 import type { Crdt } from './crdt.ts';
 
 export interface RgaElement<T> {
   readonly value: T;
-  /** Identifier of the element that it was inserted after; '' for the front. */
+  /** The identifier of the element that this one was inserted after, or '' for the start of the sequence. */
   readonly after: string;
   readonly counter: number;
   readonly replica: string;
 }
 
 export interface RgaState<T> {
-  /** By identifier. */
+  /** All elements, keyed by identifier. */
   readonly elements: Readonly<Record<string, RgaElement<T>>>;
-  /** Identifiers of deleted elements. */
+  /** The identifiers of the deleted elements. */
   readonly deleted: Readonly<Record<string, true>>;
-  /** The highest counter seen. */
+  /** The highest counter seen so far. */
   readonly clock: number;
 }
 
 export type SequenceChange<T> =
-  /** `at`: place in the visible sequence, from 0 to its length. */
+  /** Inserts at index `at` of the visible sequence, from 0 to its length. */
   | { readonly f: 'insert'; readonly at: number; readonly value: T }
-  /** `at`: place in the visible sequence. */
+  /** Deletes the element at index `at` of the visible sequence. */
   | { readonly f: 'delete'; readonly at: number };
 
-/** Identifiers of what is visible, in order. */
+/** Returns the identifiers of the elements that are not deleted, in order. */
 function visible<T>({ elements, deleted }: RgaState<T>): string[] {
   const children = new Map<string, string[]>();
   for (const [id, { after }] of Object.entries(elements)) {
@@ -43,7 +46,7 @@ function visible<T>({ elements, deleted }: RgaState<T>): string[] {
     if (siblings === undefined) children.set(after, [id]);
     else siblings.push(id);
   }
-  // On the stack the earliest goes first, so that the latest is taken first.
+  // Push the oldest sibling first, so that the newest is popped first.
   const earliestFirst = (a: string, b: string): number => {
     const [one, other] = [elements[a] as RgaElement<T>, elements[b] as RgaElement<T>];
     return one.counter - other.counter || (one.replica < other.replica ? -1 : 1);
@@ -57,7 +60,10 @@ function visible<T>({ elements, deleted }: RgaState<T>): string[] {
   return order;
 }
 
-/** A change at a place that is not there throws ConfigError. */
+/**
+ * Creates an RGA (replicated growable array), a sequence CRDT for collaborative editing. Its `apply` throws ConfigError
+ * if the index is out of range.
+ */
 export const rga = <T>(): Crdt<RgaState<T>, SequenceChange<T>, readonly T[]> => ({
   name: 'RGA',
   empty: () => ({ elements: byName(), deleted: byName(), clock: 0 }),
@@ -66,7 +72,7 @@ export const rga = <T>(): Crdt<RgaState<T>, SequenceChange<T>, readonly T[]> => 
     const order = visible(state);
     const last = change.f === 'insert' ? order.length : order.length - 1;
     if (!Number.isInteger(change.at) || change.at < 0 || change.at > last)
-      throw new ConfigError(`rga.${change.f}.at`, change.at, `a place in the sequence, from 0 to ${last}`);
+      throw new ConfigError(`rga.${change.f}.at`, change.at, `an index from 0 to ${last}`);
     if (change.f === 'delete')
       return { elements, deleted: byName({ ...deleted, [order[change.at] as string]: true }), clock };
     const counter = clock + 1;

@@ -1,7 +1,7 @@
 /**
- * Anti-entropy (Dynamo, section 4.7): a node compares, range by range, the Merkle trees of what it and a peer both own, and
- * exchanges the keys of the leaves that differ. It repairs what hints and reads do not: a replica that was away when a
- * stand-in was lost, or whose disk came back empty.
+ * Anti-entropy (Dynamo, section 4.7). A node compares Merkle trees with a peer for each range that both own, and
+ * exchanges the keys in the leaves that differ. This repairs what hinted handoff and read repair miss: a replica whose
+ * hints were lost with a fallback node, or one that restarted with an empty disk.
  */
 import { CallError, copyOf, type Actor, type Flow } from '../../sim/index.ts';
 import { keep, OWN, ownEntries } from '../storage/cell-tables.ts';
@@ -13,7 +13,7 @@ import { differingLeaves, hashAt, leafOf, merkleTree, ROOT, type MerkleTree } fr
 import { rangeOf } from './preference-list.ts';
 import { callPeer } from './reachability.ts';
 
-/** The trees of this node's own cells in some ranges, in that order. */
+/** Builds the Merkle trees of this node's own cells for the given ranges, in the same order. */
 function treesOf(
   state: DynamoState,
   wanted: readonly number[],
@@ -28,14 +28,14 @@ function treesOf(
 const treeOf = (state: DynamoState, range: number, settings: DynamoSettings): MerkleTree =>
   treesOf(state, [range], settings)[0] as MerkleTree;
 
-/** The ranges whose roots differ from what a peer has sent. */
+/** Returns the ranges whose root hashes differ from the peer's. */
 function differingRanges(state: DynamoState, roots: readonly RangeHash[], settings: DynamoSettings): readonly number[] {
   const wanted = roots.map(({ range }) => range);
   const trees = treesOf(state, wanted, settings);
   return wanted.filter((_, i) => hashAt(trees[i] as MerkleTree, ROOT) !== roots[i]?.hash);
 }
 
-/** The cells under some leaves of a range's tree. */
+/** Returns the cells in the given leaves of a range's tree. */
 const cellsUnder = (
   state: DynamoState,
   range: number,
@@ -48,7 +48,7 @@ const cellsUnder = (
 
 type ComparingStep = 'roots' | 'hashes' | 'leaves';
 
-/** What a node answers that is compared with. */
+/** Returns the handlers for a peer's Merkle tree requests. */
 export const comparingSteps = (
   settings: DynamoSettings,
 ): Pick<Required<NonNullable<Actor<DynamoState, Pick<DynamoProtocol, ComparingStep>>['on']>>, ComparingStep> => ({
@@ -67,7 +67,7 @@ export const comparingSteps = (
   },
 });
 
-/** Compares with one peer. What cannot be done now is done another time. False when it has not been done. */
+/** Runs anti-entropy with one peer. Returns false if it did not finish; a later round then does the rest. */
 export function* compareWith(peer: string, settings: DynamoSettings, ctx: DynamoContext): Flow<boolean> {
   const shared = sharedRanges(peer, settings, ctx);
   if (shared.length === 0) return true;
@@ -83,7 +83,7 @@ export function* compareWith(peer: string, settings: DynamoSettings, ctx: Dynamo
   }
 }
 
-/** Ranges that both own. */
+/** Returns the ranges that both this node and the peer own. */
 function sharedRanges(peer: string, settings: DynamoSettings, ctx: DynamoContext): readonly number[] {
   const { lists } = settings.placementOf(ctx.state.ring);
   return lists.flatMap((list, range) => {
@@ -92,7 +92,7 @@ function sharedRanges(peer: string, settings: DynamoSettings, ctx: DynamoContext
   });
 }
 
-/** Finds the differing leaves of a range, level by level, and brings both sides' keys together. */
+/** Finds the differing leaves of a range level by level, then synchronises their keys in both directions. */
 function* exchange(peer: string, range: number, settings: DynamoSettings, ctx: DynamoContext): Flow {
   const walk = differingLeaves(treeOf(ctx.state, range, settings));
   let step = walk.next();
@@ -112,7 +112,7 @@ function* exchange(peer: string, range: number, settings: DynamoSettings, ctx: D
   yield* send(peer, cellsUnder(ctx.state, range, leaves, settings), theirs, settings, ctx);
 }
 
-/** Sends what the peer does not have. */
+/** Sends the cells that differ from the peer's. */
 function* send(
   peer: string,
   mine: readonly KeyedCell[],

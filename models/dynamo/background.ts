@@ -1,8 +1,8 @@
-/** Work that a node does without being asked, again and again. */
+/** Periodic background tasks of a node. */
 import type { Flow, Micros } from '../../sim/index.ts';
 import type { DynamoContext } from './dynamo-state.ts';
 
-/** Rounds of background work, one after the other, each node at a time of its own. */
+/** Runs `round` repeatedly with a pause of `every` in between. Each node starts at a random offset. */
 export function* rounds(every: Micros, ctx: DynamoContext, round: (n: number) => Flow<unknown>): Flow {
   let n = ctx.random.between(0, 1_000);
   yield* ctx.sleep(ctx.random.between(0, every));
@@ -13,11 +13,11 @@ export function* rounds(every: Micros, ctx: DynamoContext, round: (n: number) =>
   }
 }
 
-/** The other members of the ring. */
+/** Returns the other members of the ring. */
 export const othersIn = (ctx: DynamoContext): readonly string[] =>
   ctx.state.ring.split(' ').filter((node) => node !== ctx.self.id);
 
-/** One of the others, each in its turn. */
+/** Returns the peer for round `n`, in round-robin order. */
 export function peerAt(n: number, ctx: DynamoContext): string {
   const others = othersIn(ctx);
   return others[n % others.length] as string;

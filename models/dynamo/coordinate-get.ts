@@ -1,7 +1,7 @@
 /**
- * Reads (Dynamo, sections 4.3, 4.5, 5): the node that is asked asks the first N nodes of the preference list that can be
- * reached, answers with what the first R of them know together, siblings and context, and when all have answered brings the
- * owners up to date that were behind (read repair).
+ * The read path (Dynamo, sections 4.3, 4.5 and 5). The coordinator queries the first N reachable nodes of the
+ * preference list. It merges the first R responses and returns the siblings and their context. Once all nodes have
+ * responded, it updates the stale owners (read repair).
  */
 import { CallError, copyOf, type Flow } from '../../sim/index.ts';
 import type { Reading } from '../versioning/versioning.ts';
@@ -33,7 +33,7 @@ function* fetchFrom(node: string, key: string, settings: DynamoSettings, ctx: Dy
   return copyOf(knownCell(ctx.state, key, settings));
 }
 
-/** Each on its own: one that fails now is repaired another time. */
+/** Performs read repair: updates each stale owner independently. An owner that fails now is repaired later. */
 function* readRepair(key: string, answers: Answers, settings: DynamoSettings, ctx: DynamoContext): Flow {
   const { versioning } = settings;
   const cell = together(answers, settings);

@@ -1,8 +1,10 @@
 /**
- * Writes (Dynamo, sections 4.3–4.6). Any node takes a put and passes it on to the first node of the key's preference list
- * that can be reached, unless it is among the first itself. That one, the coordinator, makes the new version and writes it to
- * its own disk; only then do others hear of it, so that no version is given twice. It answers when W nodes, itself included,
- * have the cell durably. The whole cell is replicated, siblings included (dotted-version-vectors.ts says why).
+ * The write path (Dynamo, sections 4.3–4.6). Any node accepts a put. Unless it is one of the key's target nodes, it
+ * forwards the put to the first reachable node of the preference list.
+ *
+ * That node, the coordinator, creates the new version and writes it to its own disk before it tells other nodes, so
+ * that no version is issued twice. It responds once W nodes, including itself, have stored the cell durably. The whole
+ * cell is replicated, including siblings (dotted-version-vectors.ts explains why).
  */
 import { CallError, copyOf, reject, type Flow } from '../../sim/index.ts';
 import { consult, entryOf, OWN, replace } from '../storage/cell-tables.ts';
@@ -13,7 +15,7 @@ import { ownersOf, serving, type DynamoContext, type DynamoState } from './dynam
 import { gather } from './gather.ts';
 import { atFirstOrSpare, callPeer, firstReachable, REFUSALS, targetsFor, type Target } from './reachability.ts';
 
-/** Nodes that a put is passed on to at most, one after the other. */
+/** The maximum number of coordinators that are tried in turn for one put. */
 const HOPS = 3;
 
 export function* put(request: PutRequest, settings: DynamoSettings, ctx: DynamoContext): Flow<PutReply> {
@@ -44,7 +46,7 @@ export function* coordinate(
   const { targets, spare } = targetsFor(key, settings, ctx);
   const owners = ownersOf(key, ctx.state, settings);
   const mine = targets.find(({ node }) => node === ctx.self.id);
-  // Who is no owner keeps the cell for one.
+  // A coordinator that is not an owner stores the cell as a hint for one.
   const owner = owners.includes(ctx.self.id) ? OWN : (mine?.hintFor ?? hintFor ?? owners[0] ?? OWN);
   if (owner === OWN) yield* consult(key, settings, ctx);
   const version = ctx.update((state) => write(state, owner, { key, value, context }, settings, ctx));
@@ -61,10 +63,12 @@ export function* coordinate(
   return { version };
 }
 
-/** The owner whose copy a target holds. */
+/** Returns the owner on whose behalf a target stores the cell. */
 const kept = ({ node, hintFor }: Target): string => hintFor ?? node;
 
-/** Makes the new version. A copy of it, or undefined when the policy refuses it. */
+/**
+ * Creates and stores the new version. Returns a copy of it, or undefined if the versioning policy rejects the write.
+ */
 function write(
   state: DynamoState,
   owner: string,
@@ -83,7 +87,7 @@ function write(
   return copyOf(cell);
 }
 
-/** Stores a copy at the target or, when that fails, with the next node that can stand in for it. */
+/** Stores a cell on the target or, if that fails, as a hint on the next fallback node. */
 function storeAt(
   target: Target,
   spare: string[],

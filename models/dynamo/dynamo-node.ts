@@ -1,18 +1,21 @@
 /**
- * A node of a Dynamo-style store (DeCandia et al., "Dynamo: Amazon's Highly Available Key-value Store", SOSP 2007). All nodes
- * are alike; each does every part.
+ * A node of a Dynamo-style store (DeCandia et al., "Dynamo: Amazon's Highly Available Key-value Store", SOSP 2007). All
+ * nodes are identical and perform every role.
  *
- * What it promises, with hints, read repair and anti-entropy on, cells that keep concurrent updates (dottedVersionVectors),
- * and copies that count when they are on disk: a put that was acknowledged is never lost while no more than W − 1 of the
- * nodes that acknowledged it are lost for ever before the others have caught up; it is contained in, or was replaced by, what
- * all replicas come to when they can talk to each other again; and it is accepted as long as W nodes can be reached,
- * whichever they are. It is not promised that a get sees the last put, even if R + W > N: a sloppy quorum of stand-ins need
- * not meet another one.
+ * The guarantees assume that hinted handoff, read repair and anti-entropy are on, that versioning keeps concurrent
+ * updates (dottedVersionVectors), and that replicas acknowledge only after fsync. An acknowledged put is not lost
+ * unless W of the nodes that acknowledged it fail permanently before the others catch up. Once the replicas can
+ * communicate, they converge on a state that contains or supersedes the put. A put is accepted as long as any W nodes
+ * are reachable. A get may miss the last put even if R + W > N, because two sloppy quorums need not overlap.
  *
- * By concern: versions (models/versioning), placement (preference-list.ts), writes and reads (coordinate-put.ts,
- * coordinate-get.ts), outages (reachability.ts, hand-off.ts), permanent differences (anti-entropy.ts, merkle-tree.ts), who is
- * in the ring (membership.ts), the disk (commit-log.ts, sorted-cells.ts). Simplified: values are small, one message each;
- * superseded memberships are never forgotten.
+ * Files: versions (models/versioning), placement (preference-list.ts), writes and reads (coordinate-put.ts,
+ * coordinate-get.ts), outages (reachability.ts, hand-off.ts), lasting divergence (anti-entropy.ts, merkle-tree.ts),
+ * ring membership (membership.ts), storage (commit-log.ts, sorted-cells.ts).
+ *
+ * Simplifications: every value fits in one message, and old membership entries are never removed.
+ *
+ * This log layout is frozen: stored repros from release 0.1.0 depend on its digests. New models should use `Journal`
+ * (storage/journal.ts) or `LogFile` (storage/log-file.ts).
  */
 import {
   CallError,
@@ -40,12 +43,15 @@ import { changed, initialMembers, reconciled, ringOf, type Members } from './mem
 import { callPeer } from './reachability.ts';
 import { keepSorted } from '../storage/sorted-cells.ts';
 
-// Logs, of which the last record counts: a write that is torn leaves the one before it.
+// Only the last record of these logs is used, so a torn write falls back to the previous record.
 const BOOTS = 'boots';
 const MEMBERSHIP = 'membership';
 const BOOT_AGAIN = ms(100);
 
-/** Throws ConfigError naming the option. */
+/**
+ * Creates a node of a Dynamo-style store with sloppy quorums, hinted handoff, read repair and Merkle-tree anti-entropy.
+ * @throws ConfigError if an option is invalid.
+ */
 export function dynamoNode(options: DynamoOptions): Actor<DynamoState, DynamoProtocol> {
   checkOptions(options, DYNAMO_OPTIONS, 'dynamo');
   const settings = dynamoSettings(options);
@@ -96,7 +102,7 @@ const stepsOf = (settings: DynamoSettings): NonNullable<Actor<DynamoState, Dynam
   ...comparingSteps(settings),
 });
 
-/** Takes a membership history for its own. */
+/** Adopts a membership history and logs it. */
 function learn(state: DynamoState, members: Members, ctx: DynamoContext): void {
   if (members === state.members) return;
   serving(state);
@@ -110,7 +116,7 @@ function* store({ key, cell, hintFor = OWN }: StoreRequest, settings: DynamoSett
   yield* keepDurably(hintFor === ctx.self.id ? OWN : hintFor, { key, cell }, settings, ctx);
 }
 
-/** Puts this boot's number on disk, and then goes to work. */
+/** Makes the boot number durable, then starts serving and starts the background tasks. */
 function* boot(settings: DynamoSettings, ctx: DynamoContext): Flow {
   if (ctx.state.broken) return;
   while (!ctx.state.ready) {

@@ -1,29 +1,32 @@
-/** What clients and nodes of a Dynamo-style store say to each other. Cells and contexts are the versioning policy's. */
+/**
+ * The messages that the clients and nodes of a Dynamo-style store exchange. The versioning policy defines the format of
+ * cells and contexts.
+ */
 import type { Reading } from '../versioning/versioning.ts';
 import type { Members, MemberStatus } from './membership.ts';
 
 export interface PutRequest {
   readonly key: string;
   readonly value: unknown;
-  /** As `get` gave it. */
+  /** The context that `get` returned. */
   readonly context: unknown;
 }
 
-/** A put on its way to a node of the key's preference list. */
+/** A put that is being forwarded to a node in the key's preference list. */
 export interface CoordinateRequest extends PutRequest {
-  /** The owner that the coordinator stands in for, as the sender sees it. */
+  /** The owner that the coordinator replaces, according to the sender. */
   readonly hintFor?: string;
 }
 
 export interface PutReply {
-  /** What the coordinator's copy was when the write was done. */
+  /** The coordinator's cell immediately after the write. */
   readonly version: unknown;
 }
 
 export interface StoreRequest {
   readonly key: string;
   readonly cell: unknown;
-  /** Keep it for this owner, who cannot be reached, and hand it over later. */
+  /** If set, the receiver stores the cell as a hint for this unreachable owner and hands it off later. */
   readonly hintFor?: string;
 }
 
@@ -33,27 +36,31 @@ export interface KeyedCell {
 }
 
 export interface DynamoProtocol {
-  /** To any node. Fails with `no-quorum`. */
+  /** Reads a key through any node. Fails with `no-quorum`. */
   get(request: { readonly key: string }): Reading;
   /**
-   * To any node. Fails with `no-quorum`, `version-conflict` when the policy refuses the context, `disk-failed`, `starting`.
+   * Writes a key through any node. Fails with `no-quorum`, `disk-failed`, `starting`, or `version-conflict` if the
+   * versioning policy rejects the context.
    */
   put(request: PutRequest): PutReply;
-  /** Between nodes: does the put there. */
+  /** Between nodes: makes the receiver the coordinator of a put. */
   coordinate(request: CoordinateRequest): PutReply;
-  /** Between nodes: answered when it is as durable as the policy says. */
+  /** Between nodes: stores a cell, and responds once it is as durable as `fsync` requires. */
   store(request: StoreRequest): void;
-  /** Between nodes: what it has of the key, hints included. */
+  /** Between nodes: returns the receiver's cell for the key, merged with any hints. */
   fetch(request: { readonly key: string }): unknown;
-  /** Between nodes: membership histories are exchanged, and both have both. */
+  /** Between nodes: exchanges membership histories, so that both sides end up with the merged history. */
   gossip(request: { readonly members: Members }): Members;
-  /** From an operator, to any node: a node joins or leaves the ring for good. Answered when that is durable there. */
+  /**
+   * From an operator to any node: permanently adds a node to the ring or removes it. The receiver responds once the
+   * change is durable.
+   */
   change(request: { readonly node: string; readonly status: MemberStatus }): void;
-  /** Anti-entropy: the ranges whose roots differ. */
+  /** Anti-entropy: returns the ranges whose root hashes differ. */
   roots(request: { readonly roots: readonly RangeHash[] }): readonly number[];
-  /** Anti-entropy: hashes of nodes of a range's tree. */
+  /** Anti-entropy: returns the hashes of the given nodes of a range's Merkle tree. */
   hashes(request: { readonly range: number; readonly nodes: readonly number[] }): readonly number[];
-  /** Anti-entropy: the cells under some leaves. */
+  /** Anti-entropy: returns the cells in the given leaves. */
   leaves(request: { readonly range: number; readonly leaves: readonly number[] }): readonly KeyedCell[];
 }
 

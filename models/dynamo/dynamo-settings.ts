@@ -1,4 +1,4 @@
-/** Options of a Dynamo-style store's nodes, with their defaults. */
+/** The options of a Dynamo-style store's nodes, and their defaults. */
 import {
   byName,
   ConfigError,
@@ -19,59 +19,126 @@ import type { DynamoProtocol } from './dynamo-protocol.ts';
 import { placementsBy, preferenceList, type ListOf, type RangePlacement } from './preference-list.ts';
 
 export interface DynamoOptions {
-  /** All nodes that are members of the ring or may become one, each once. */
+  /** All nodes that are in the ring or may join it, without duplicates. */
   readonly nodes: readonly NodeRef<DynamoProtocol>[];
-  /** Names of those that are members from the start, each once. Default: all. */
+  /**
+   * The names of the initial ring members, without duplicates.
+   * @defaultValue All nodes.
+   */
   readonly members?: readonly string[];
-  /** Zone, or data centre, by node: owners are in as many of them as there are. Default: one zone. */
+  /**
+   * The zone or data centre of each node. A key's replicas are spread over as many zones as possible.
+   * @defaultValue One zone.
+   */
   readonly zones?: Readonly<Record<string, string>>;
-  /** N, copies of a key, from 1 to as many as there are nodes; fewer while the ring has fewer members. Default 3, or all nodes. */
+  /**
+   * The replication factor N, from 1 to the number of nodes. It is capped at the current ring size.
+   * @defaultValue 3, or the number of nodes if that is smaller.
+   */
   readonly replicas?: number;
-  /** R, answers that a get needs, 1…N; fewer while the ring has fewer members. Default 2, or N. */
+  /**
+   * The read quorum R: the number of responses that a get needs, from 1 to N. It is capped at the current ring size.
+   * @defaultValue 2, or N if that is smaller.
+   */
   readonly readQuorum?: number;
-  /** W, durable copies that a put needs, 1…N; fewer while the ring has fewer members. Default 2, or N. */
+  /**
+   * The write quorum W: the number of durable replicas that a put needs, from 1 to N. It is capped at the current ring
+   * size.
+   * @defaultValue 2, or N if that is smaller.
+   */
   readonly writeQuorum?: number;
   /**
-   * `sloppy`: the first N nodes of the preference list that can be reached do the work, those that stand in for an owner keep
-   * a hint. `strict`: the owners alone, and what cannot be done by them is refused. Default `sloppy`.
+   * The kind of quorum. With `sloppy`, the first N reachable nodes of the preference list serve a request, and fallback
+   * nodes store hints for the owners that they replace (hinted handoff). With `strict`, only the owners serve it, and
+   * it fails if too few are reachable.
+   * @defaultValue `'sloppy'`
    */
   readonly quorum?: 'sloppy' | 'strict';
-  /** Default dottedVersionVectors(). */
+  /**
+   * The policy that versions values and handles concurrent writes.
+   * @defaultValue `dottedVersionVectors()`
+   */
   readonly versioning?: Versioning;
-  /** Whether a get brings owners up to date that answered with an older version. Default true. */
+  /**
+   * Whether a get updates the owners that responded with a stale version (read repair).
+   * @defaultValue `true`
+   */
   readonly readRepair?: boolean;
-  /** Time between two comparisons with a peer. Default 200 ms; 'never'. */
+  /**
+   * The interval between anti-entropy rounds, each with one peer, or `'never'`.
+   * @defaultValue `'200ms'`
+   */
   readonly antiEntropyEvery?: Duration | 'never';
-  /** Time between two attempts to hand over what is kept for others. Default 250 ms; 'never'. */
+  /**
+   * The interval between hinted handoff attempts, or `'never'`.
+   * @defaultValue `'250ms'`
+   */
   readonly handOffEvery?: Duration | 'never';
-  /** Time between two exchanges of membership histories. Default 500 ms. */
+  /**
+   * The interval between rounds of membership gossip.
+   * @defaultValue `'500ms'`
+   */
   readonly gossipEvery?: Duration;
   /**
-   * When a copy counts: `always` on disk, flushed at once; `group` on disk, flushed every `groupEvery`; `never`: in memory.
-   * Default `always`.
+   * When a replica acknowledges a write: `always` after an immediate fsync, `group` after the next periodic fsync (see
+   * `groupEvery`), or `never` as soon as it is in memory.
+   * @defaultValue `'always'`
    */
   readonly fsync?: 'always' | 'group' | 'never';
-  /** Default 10 ms. */
+  /**
+   * The interval between group commits if `fsync` is `'group'`.
+   * @defaultValue `'10ms'`
+   */
   readonly groupEvery?: Duration;
-  /** Records of the commit log after which the memory table is flushed to a sorted table, from 1 on. Default 1,000. */
+  /**
+   * The number of commit log records after which the memtable is flushed to an SSTable, at least 1.
+   * @defaultValue `1000`
+   */
   readonly memoryRecords?: number;
-  /** Sorted tables of about one size that are merged into one, from 2 on. Default 4. */
+  /**
+   * The number of SSTables of similar size that a compaction merges into one, at least 2.
+   * @defaultValue `4`
+   */
   readonly compactionFanIn?: number;
-  /** Bits of the sorted tables' Bloom filters for each key, above 0. Default 10: 0.8 % false positives. */
+  /**
+   * The number of bits per key in each SSTable's Bloom filter, above 0. Ten bits give 0.8 % false positives.
+   * @defaultValue `10`
+   */
   readonly bloomBitsPerKey?: number;
-  /** Time that it takes to read a key in one sorted table; indexes and filters are in memory. Default 100 µs. */
+  /**
+   * The time to read a key from one SSTable. Indexes and Bloom filters are in memory.
+   * @defaultValue `'100us'`
+   */
   readonly tableRead?: Duration;
-  /** How long a node waits for another one before it takes it for unreachable. Default 100 ms. */
+  /**
+   * The timeout for a call to another node, after which that node is considered unreachable.
+   * @defaultValue `'100ms'`
+   */
   readonly attempt?: Duration;
-  /** How long it does without a node that it has taken for unreachable. Default 1 s. */
+  /**
+   * How long a node avoids a peer that it considers unreachable.
+   * @defaultValue `'1s'`
+   */
   readonly suspectFor?: Duration;
-  /** How long a coordinator tries to bring its quorum together. Default 400 ms. */
+  /**
+   * The maximum time that a coordinator waits for a quorum.
+   * @defaultValue `'400ms'`
+   */
   readonly patience?: Duration;
-  /** Key ranges, from 1 on. Default 16. */
+  /**
+   * The number of key ranges, at least 1.
+   * @defaultValue `16`
+   */
   readonly ranges?: number;
-  /** Points of a member on the ring. Default 32. */
+  /**
+   * The number of virtual nodes per ring member.
+   * @defaultValue `32`
+   */
   readonly virtualNodes?: number;
-  /** Depth of a range's Merkle tree, 1…20: it has 2^depth leaves. Default 6. */
+  /**
+   * The depth of each range's Merkle tree, from 1 to 20. A tree has 2^depth leaves.
+   * @defaultValue `6`
+   */
   readonly treeDepth?: number;
 }
 
@@ -102,7 +169,7 @@ export const DYNAMO_OPTIONS: OptionFields<DynamoOptions> = {
   treeDepth: true,
 };
 
-/** Options with their defaults filled in. */
+/** The options after validation, with defaults applied. */
 export interface DynamoSettings {
   readonly nodes: Readonly<Record<string, NodeRef<DynamoProtocol>>>;
   readonly members: readonly string[];
@@ -129,7 +196,11 @@ export interface DynamoSettings {
   readonly placementOf: (ring: string) => RangePlacement;
 }
 
-/** `listOf`: which members are to have a key; default: preference lists by zones. Throws ConfigError naming the option. */
+/**
+ * Validates the options and applies the defaults. `listOf` chooses the members that store a key; by default it builds
+ * zone-aware preference lists.
+ * @throws ConfigError if an option is invalid.
+ */
 export function dynamoSettings(options: DynamoOptions, listOf = byZones(options)): DynamoSettings {
   const { quorum = 'sloppy', versioning = dottedVersionVectors() as Versioning } = options;
   const { readRepair = true, fsync = 'always' } = options;
@@ -142,7 +213,7 @@ export function dynamoSettings(options: DynamoOptions, listOf = byZones(options)
   if (new Set(members).size < members.length) throw new ConfigError('dynamo.members', members, 'each member once');
   checkDistinctNodes(options.nodes, 'dynamo.nodes');
   const { replicas = Math.min(3, options.nodes.length) } = options;
-  wholeNumber(replicas, 'dynamo.replicas', { most: options.nodes.length }, 'a whole number of nodes');
+  wholeNumber(replicas, 'dynamo.replicas', { most: options.nodes.length }, 'an integer number of nodes');
   const { readQuorum = Math.min(2, replicas), writeQuorum = Math.min(2, replicas) } = options;
   wholeNumber(readQuorum, 'dynamo.readQuorum', { most: replicas });
   wholeNumber(writeQuorum, 'dynamo.writeQuorum', { most: replicas });
@@ -153,7 +224,7 @@ export function dynamoSettings(options: DynamoOptions, listOf = byZones(options)
   wholeNumber(compactionFanIn, 'dynamo.compactionFanIn', { least: 2, most: 1_000 });
   numberWithin(bloomBitsPerKey, 'dynamo.bloomBitsPerKey', { above: 0, most: 1_000 });
   if (typeof versioning?.merge !== 'function')
-    throw new ConfigError('dynamo.versioning', versioning, 'a versioning such as dottedVersionVectors()');
+    throw new ConfigError('dynamo.versioning', versioning, 'a versioning policy such as dottedVersionVectors()');
   if (typeof readRepair !== 'boolean') throw new ConfigError('dynamo.readRepair', readRepair, 'true or false');
   return {
     nodes,

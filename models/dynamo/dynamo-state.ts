@@ -1,4 +1,4 @@
-/** What a node of a Dynamo-style store holds. */
+/** The state of a node of a Dynamo-style store. */
 import { reject, type Context, type Micros, type NodeRef, byName } from '../../sim/index.ts';
 import type { CellState, Recovered } from '../storage/cell-state.ts';
 import type { DynamoProtocol } from './dynamo-protocol.ts';
@@ -7,23 +7,26 @@ import { ringOf, type Members } from './membership.ts';
 import { rangeOf } from './preference-list.ts';
 
 export interface DynamoState extends CellState {
-  /** Boots so far. It serves nobody until this one is on disk: actors are named after it. */
+  /**
+   * The number of boots so far. Actor names in version vectors include it, so the node serves no requests until it is
+   * durable.
+   */
   boot: number;
   ready: boolean;
   members: Members;
-  /** Names of the ring's members, in ascending order. */
+  /** The names of the ring's members, sorted and separated by spaces. */
   ring: string;
-  /** When it will try nodes again that it has taken for unreachable, on its monotonic clock. */
+  /** The time at which each unreachable node will be tried again, on this node's monotonic clock. */
   suspected: Record<string, Micros>;
-  /** Actor names taken in this life. */
+  /** The number of version vector actor names created in this incarnation. */
   actors: number;
-  /** Requests coordinated in this life. */
+  /** The number of requests coordinated in this incarnation. */
   requests: number;
 }
 
 export type DynamoContext = Context<DynamoState>;
 
-/** Begins a life with what is on the disk. */
+/** Returns the state of a new incarnation, built from the recovered data. */
 export const booted = (boot: number, members: Members, tables: Recovered): DynamoState => ({
   boot,
   ready: false,
@@ -38,13 +41,16 @@ export const booted = (boot: number, members: Members, tables: Recovered): Dynam
   requests: 0,
 });
 
-/** Throws a definite CallError, `starting` or `disk-failed`, unless the node may serve. */
+/**
+ * Checks that the node can serve requests.
+ * @throws CallError with the definite code `starting` or `disk-failed` if it cannot.
+ */
 export function serving({ ready, broken }: Pick<DynamoState, 'ready' | 'broken'>): void {
   if (broken) throw reject('disk-failed');
   if (!ready) throw reject('starting');
 }
 
-/** What a node is about. */
+/** Returns the node's current phase, for reports. */
 export function phaseOf({ broken, ready, hints }: DynamoState): string {
   if (broken) return 'broken';
   if (!ready) return 'starting';
@@ -52,7 +58,7 @@ export function phaseOf({ broken, ready, hints }: DynamoState): string {
   return 'replica';
 }
 
-/** All members, in the order of preference for `key`. */
+/** Returns the preference list of `key`: all members, most preferred first. */
 export const listFor = (key: string, { ring }: DynamoState, settings: DynamoSettings): readonly string[] =>
   settings.placementOf(ring).lists[rangeOf(key, settings.ranges)] ?? [];
 

@@ -1,6 +1,6 @@
 /**
- * Asks several nodes at once and goes on when enough have answered. The others are still waited for, in the background: what
- * they answer, or that they do not, matters to whoever comes after them.
+ * Sends requests to several nodes in parallel and continues once enough have responded. The remaining calls continue in
+ * the background, because their outcomes still matter for follow-up work such as read repair.
  */
 import { CallError, reject, type Flow, type Micros } from '../../sim/index.ts';
 import type { DynamoContext } from './dynamo-state.ts';
@@ -15,18 +15,21 @@ export interface Ask<T> {
   readonly flow: Flow<T>;
 }
 
-/** How many answers are enough, or whether those of some nodes are; more answers are never worse. */
+/**
+ * The number of responses needed, or a predicate on the nodes that have responded. The predicate must stay true when
+ * nodes are added.
+ */
 export type Enough = number | ((nodes: readonly string[]) => boolean);
 
 interface Tally<T> {
   readonly answers: Answer<T>[];
-  /** Nodes that have neither answered nor failed. */
+  /** The nodes that have neither responded nor failed. */
   readonly open: string[];
 }
 
 /**
- * The first answers that are enough, or more. Fails with `no-quorum`, which says nothing of what has been done, when they
- * cannot come or `patience` is over. `settled` runs when everybody has answered or failed.
+ * Waits for enough responses and returns all that have arrived. Fails with the indefinite code `no-quorum` if a quorum
+ * becomes impossible or `patience` elapses. `settled` runs once every node has responded or failed.
  */
 export function* gather<T>(
   asks: readonly Ask<T>[],
@@ -58,7 +61,7 @@ function* oneMore(signal: string, left: Micros, ctx: DynamoContext): Flow {
   try {
     yield* ctx.wait(signal, left);
   } catch (error) {
-    // Nothing has come: the next turn says so.
+    // A timeout is detected by the next iteration of the caller's loop.
     if (!(error instanceof CallError && error.kind === 'timeout')) throw error;
   }
 }

@@ -1,12 +1,12 @@
 /**
- * Hands over what a node keeps for others.
+ * Hinted handoff and key transfer: sends the cells that a node holds for other nodes to their owners.
  *
- * *Hints* (Dynamo, section 4.6): cells kept for an owner that could not be reached are sent to it when it can be reached
- * again, and deleted here when it has acknowledged them.
+ * *Hints* (Dynamo, section 4.6) are cells stored for an unreachable owner. They are sent when the owner is reachable
+ * again, and deleted once it acknowledges them.
  *
- * *Strays*: when nodes join or leave, cells are with nodes that own them no more. Such a cell is sent to all owners and goes
- * when each of them has it. So are hints for a node that has left the ring. This is all the transfer of keys there is: a
- * joining node gets its ranges from those that lose them, a leaving one hands over everything that it has.
+ * *Stray cells* are on nodes that stopped owning them after a membership change. A stray cell, or a hint for a node
+ * that has left the ring, is sent to all current owners and deleted once they all have it. No other key transfer
+ * exists: a joining node receives its ranges from their former owners, and a leaving node hands off all its data.
  */
 import { CallError, copyOf, type Flow } from '../../sim/index.ts';
 import { entryOf, handedOver, keepDurably, OWN, ownEntries } from '../storage/cell-tables.ts';
@@ -14,13 +14,13 @@ import type { DynamoSettings } from './dynamo-settings.ts';
 import { ownersOf, type DynamoContext } from './dynamo-state.ts';
 import { callPeer } from './reachability.ts';
 
-/** One round: everything that is kept for others is tried once. */
+/** Runs one round of hinted handoff, which tries once to deliver each hint and stray cell. */
 export function* handOff(settings: DynamoSettings, ctx: DynamoContext): Flow {
   for (const owner of Object.keys(ctx.state.hints)) {
     const left = ctx.state.members[owner]?.status !== 'in';
     for (const key of Object.keys(ctx.state.hints[owner] ?? {})) {
       const to = left ? ownersOf(key, ctx.state, settings) : [owner];
-      // Who does not take one does not take the next either.
+      // If the owner did not accept this hint, skip its other hints in this round.
       if (!(yield* handOver(owner, key, to, settings, ctx)) && !left) break;
     }
   }
@@ -30,7 +30,7 @@ export function* handOff(settings: DynamoSettings, ctx: DynamoContext): Flow {
   }
 }
 
-/** Sends a cell to all of `to`, and deletes it when all have it. False when one of them has not. */
+/** Sends a cell to every node in `to`, and deletes it once they all have it. Returns false if one of them fails. */
 function* handOver(
   owner: string,
   key: string,
@@ -44,7 +44,7 @@ function* handOver(
   const request = { key, cell: copyOf(entry.cell) };
   try {
     for (const node of to) {
-      // A stand-in that has become an owner keeps it as its own.
+      // A fallback node that has become an owner stores the cell as its own.
       if (node === ctx.self.id) yield* keepDurably(OWN, request, settings, ctx);
       else yield* callPeer(node, 'store', request, settings, ctx, 2 * settings.attempt);
     }

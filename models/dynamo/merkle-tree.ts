@@ -1,27 +1,27 @@
 /**
- * Merkle trees (R. Merkle, 1987) over the keys of one range, for anti-entropy (Dynamo, section 4.7): a leaf's hash is that of
- * the keys that fall to it, with their versions; a parent's is that of its children. Equal roots: nothing to do. Else the
- * comparison goes down where hashes differ: one differing leaf of a tree of depth d costs 2d + 1 comparisons, the root and
- * two children on each level.
+ * Merkle trees (R. Merkle, 1987) over the keys of one range, for anti-entropy (Dynamo, section 4.7). A leaf hashes its
+ * keys and their versions, and a parent hashes its children. If the roots are equal, the replicas agree. Otherwise the
+ * comparison descends where hashes differ. Finding one differing leaf at depth d takes 2d + 1 comparisons: the root,
+ * and two children per level.
  *
- * Nodes are numbered as in a heap: the root is 1, the children of i are 2i and 2i + 1, the leaves 2^d … 2^(d+1) − 1. Subtrees
- * without keys have the hash 0 and take no room. Hashes have 32 bits here: two that are equal by chance hide a difference
- * until the next write.
+ * Nodes are numbered as in a heap: the root is 1, the children of i are 2i and 2i + 1, and the leaves are 2^d … 2^(d+1)
+ * − 1. Empty subtrees have the hash 0 and are not stored. Hashes have 32 bits, and a collision hides a difference until
+ * the next write.
  */
 import { murmur3 } from '../hashing/murmur3.ts';
 
 export interface MerkleTree {
   readonly depth: number;
-  /** By number of the node; absent: 0, no keys. */
+  /** The hashes, keyed by node number. A missing entry means an empty subtree, whose hash is 0. */
   readonly hashes: ReadonlyMap<number, number>;
 }
 
 export const ROOT = 1;
 
-/** The leaf that a key falls to. */
+/** Returns the number of the leaf that contains a key. */
 export const leafOf = (key: string, depth: number): number => (1 << depth) + (murmur3(key) % (1 << depth));
 
-/** `entries`: keys, each once, with a text that is equal for equal versions. */
+/** Builds a Merkle tree. `entries` lists each key once, with a string that identifies its version. */
 export function merkleTree(entries: readonly (readonly [key: string, version: string])[], depth: number): MerkleTree {
   const hashes = new Map<number, number>();
   let level = new Set<number>();
@@ -43,13 +43,13 @@ export const hashAt = ({ hashes }: MerkleTree, node: number): number => hashes.g
 
 export interface TreeDifference {
   readonly leaves: readonly number[];
-  /** Nodes whose hashes were compared. */
+  /** The number of tree nodes whose hashes were compared. */
   readonly compared: number;
 }
 
 /**
- * The leaves in which a tree differs from another one of the same depth, whose root is known to differ. Yields nodes, the
- * children of what differs level by level, and is to be given the other one's hashes of them.
+ * Finds the leaves in which `tree` differs from a remote tree of the same depth, given that their roots differ. For
+ * each level it yields the node numbers to compare, and the caller passes back the remote hashes.
  */
 export function* differingLeaves(tree: MerkleTree): Generator<readonly number[], readonly number[], readonly number[]> {
   let nodes: readonly number[] = [ROOT];
@@ -61,7 +61,7 @@ export function* differingLeaves(tree: MerkleTree): Generator<readonly number[],
   return nodes;
 }
 
-/** The leaves in which two trees of one depth differ, both being here. */
+/** Compares two local Merkle trees of the same depth and returns the leaves that differ. */
 export function treeDifference(a: MerkleTree, b: MerkleTree): TreeDifference {
   let compared = 1;
   if (hashAt(a, ROOT) === hashAt(b, ROOT)) return { leaves: [], compared };

@@ -1,27 +1,28 @@
 /**
- * Where keys live: key ranges, and the preference list of each (Dynamo, sections 4.2, 4.3, 6.2).
+ * Key ranges and their preference lists (Dynamo, sections 4.2, 4.3 and 6.2).
  *
- * The space of keys is cut into a fixed number of equal ranges; each is placed on the ring as one, which is what Dynamo came
- * to (its strategy 3): a range is a unit to compare, to hand over and to keep a Merkle tree for. A range's preference list is
- * all members in the order in which a walk around the ring meets them, each machine once however many virtual nodes it has.
- * The first N are the owners, the next ones stand in for them. With zones (data centres) the walk passes over members of
- * zones that the list has already, until it has all zones.
+ * The key space is divided into a fixed number of equal ranges, each placed on the ring as a unit (Dynamo's strategy
+ * 3). The range is the unit of comparison and transfer, and has its own Merkle tree.
+ *
+ * A range's preference list contains all members in ring order, each once regardless of its virtual nodes. The first N
+ * are the owners, and the rest are fallback nodes. With zones (data centres), members of a zone that is already in the
+ * list are deferred until every zone is represented.
  */
 import { checkOptions, type OptionFields } from '../../sim/index.ts';
 import { hashRing } from '../hashing/hash-ring.ts';
 import { murmur3 } from '../hashing/murmur3.ts';
 import type { Placement } from '../hashing/placement.ts';
 
-/** Keys that are alike up to here are in one partition. */
+/** The separator after a partition key. Keys with the same prefix before it are in the same partition. */
 export const PARTITION_END = '\0';
 
-/** The range that a key is in, 0…ranges − 1. */
+/** Returns the range that contains a key, from 0 to `ranges` − 1. */
 export function rangeOf(key: string, ranges: number): number {
   const end = key.indexOf(PARTITION_END);
   return Math.floor((murmur3(end < 0 ? key : key.slice(0, end)) / 2 ** 32) * ranges);
 }
 
-/** All members, in the order of preference for `key`. */
+/** Returns the preference list of `key`: all members in ring order, spread over zones. */
 export function preferenceList(ring: Placement, key: string, zoneOf: (member: string) => string): readonly string[] {
   const list: string[] = [];
   let left = ring.owners(key, ring.members.length);
@@ -41,11 +42,11 @@ export function preferenceList(ring: Placement, key: string, zoneOf: (member: st
 
 export interface RangePlacement {
   readonly ranges: number;
-  /** By range. */
+  /** The preference list of each range. */
   readonly lists: readonly (readonly string[])[];
 }
 
-/** All members, in the order of preference for a key, or those of them that are to have it. */
+/** Returns the members in order of preference for a key: either all of them, or only its replicas. */
 export type ListOf = (ring: Placement, key: string) => readonly string[];
 
 interface RangeOptions {
@@ -63,13 +64,17 @@ const RANGE_PLACEMENT_OPTIONS: OptionFields<RangePlacementOptions> = {
   zoneOf: "a function from a member's name to its zone",
 };
 
-/** Preference lists of rings by their members' names (membership.ts), each computed once. Throws ConfigError. */
+/**
+ * Creates a memoised function that returns the preference lists of all ranges for a ring. The ring is given as its
+ * members' names, separated by spaces (membership.ts).
+ * @throws ConfigError if an option is invalid.
+ */
 export function rangePlacements(options: RangePlacementOptions): (ring: string) => RangePlacement {
   checkOptions(options, RANGE_PLACEMENT_OPTIONS, 'rangePlacements');
   return placementsBy((ring, key) => preferenceList(ring, key, options.zoneOf), options);
 }
 
-/** Likewise, by another rule. */
+/** Like `rangePlacements`, but builds each list with `listOf`. */
 export function placementsBy(listOf: ListOf, { ranges, virtualNodes }: RangeOptions): (ring: string) => RangePlacement {
   const known = new Map<string, RangePlacement>();
   return (ring) => {

@@ -1,7 +1,7 @@
 /**
- * Whom a node can reach, as far as it knows (Dynamo, section 4.8.3): its own opinion, from its own calls, told to nobody. A
- * node that does not answer in time is done without for a while and then tried again. Clients keep all nodes talking to each
- * other, so no other failure detector is needed.
+ * Local failure detection (Dynamo, section 4.8.3). Each node decides from its own calls which peers are reachable, and
+ * does not share the result. It avoids a peer that timed out for a while, and then tries it again. Client traffic keeps
+ * all nodes communicating, so no other failure detector is needed.
  */
 import { CallError, type Flow, type MessageOf, type Payload, type Reply } from '../../sim/index.ts';
 import type { DynamoProtocol } from './dynamo-protocol.ts';
@@ -11,7 +11,7 @@ import { listFor, nodeNamed, type DynamoContext, type DynamoState } from './dyna
 export const isReachable = (node: string, { suspected }: DynamoState, now: number): boolean =>
   (suspected[node] ?? 0) <= now;
 
-/** Calls another node, and learns from the outcome whether it can be reached. Fails with CallError. */
+/** Calls another node and updates its reachability from the outcome. Fails with CallError. */
 export function* callPeer<M extends MessageOf<DynamoProtocol>>(
   node: string,
   message: M,
@@ -25,13 +25,14 @@ export function* callPeer<M extends MessageOf<DynamoProtocol>>(
     if (ctx.state.suspected[node] !== undefined) ctx.update((state) => void delete state.suspected[node]);
     return reply;
   } catch (error) {
-    // Also a node that answers "not now" is of no use just now; a refusal of this one request says nothing of the node.
+    // Also avoid a node that reports it cannot serve. A rejection specific to this request says nothing about the
+    // node's health.
     if (error instanceof CallError && !REFUSALS.includes(error.code)) suspect(node, settings, ctx);
     throw error;
   }
 }
 
-/** Codes with which a node that works refuses one request; another node would not do better. */
+/** The codes with which a healthy node rejects a single request. Retrying on another node would not help. */
 export const REFUSALS: readonly string[] = ['version-conflict', 'no-quorum'];
 
 function suspect(node: string, { suspectFor }: DynamoSettings, ctx: DynamoContext): void {
@@ -39,7 +40,7 @@ function suspect(node: string, { suspectFor }: DynamoSettings, ctx: DynamoContex
   ctx.update((state) => void (state.suspected[node] = until));
 }
 
-/** A node that is to hold a copy: an owner, or one that stands in for it. */
+/** A node that should store a replica: an owner, or a fallback node that holds a hint for one. */
 export interface Target {
   readonly node: string;
   readonly hintFor?: string;
@@ -47,11 +48,11 @@ export interface Target {
 
 export interface Targets {
   readonly targets: readonly Target[];
-  /** Who could stand in for one more, in the order of preference. */
+  /** The unused fallback nodes, in order of preference. */
   readonly spare: readonly string[];
 }
 
-/** The first N nodes of the key's preference list that can be reached; for a strict quorum, the owners. */
+/** Returns the first N reachable nodes of the key's preference list, or the owners if the quorum is strict. */
 export function targetsFor(key: string, settings: DynamoSettings, ctx: DynamoContext): Targets {
   const { state } = ctx;
   const now = ctx.clock.monotonic;
@@ -66,7 +67,10 @@ export function targetsFor(key: string, settings: DynamoSettings, ctx: DynamoCon
   return { targets, spare };
 }
 
-/** At `first` or, when that fails, at the next of `spare`, which is taken from there: several may draw on it. */
+/**
+ * Calls `ask` on `first`, and on each failure removes the next node from `spare` and tries that. Concurrent calls may
+ * share `spare`.
+ */
 export function* atFirstOrSpare<T>(first: string, spare: string[], ask: (node: string) => Flow<T>): Flow<T> {
   for (let node = first; ;) {
     try {
@@ -79,6 +83,6 @@ export function* atFirstOrSpare<T>(first: string, spare: string[], ask: (node: s
   }
 }
 
-/** The first that can be reached, or the first. */
+/** Returns the first reachable target, or the first target if none is reachable. */
 export const firstReachable = (targets: readonly Target[], { state, clock }: DynamoContext): Target =>
   targets.find(({ node }) => isReachable(node, state, clock.monotonic)) ?? (targets[0] as Target);

@@ -1,6 +1,6 @@
 /**
- * An operator, who has nodes join and leave a Dynamo-style store's ring at set times, and keeps trying until a node has taken
- * the order.
+ * An operator that adds nodes to a Dynamo ring and removes them on a schedule. It retries each change until a node
+ * accepts it.
  */
 import {
   CallError,
@@ -21,16 +21,16 @@ import type { DynamoProtocol } from './dynamo-protocol.ts';
 import type { MemberStatus } from './membership.ts';
 
 export interface RingStep {
-  /** When it begins, on the operator's clock; later if the step before it is not done. */
+  /** The start time on the operator's clock. The step is delayed if the previous one has not finished. */
   readonly at: Duration;
-  /** Who joins or leaves. */
+  /** The name of the node that joins or leaves. */
   readonly node: string;
-  /** `in` joins, `out` leaves for good. */
+  /** `in` to join, or `out` to leave permanently. */
   readonly status: MemberStatus;
 }
 
 export interface RingOperatorOptions {
-  /** Nodes that take orders: one is picked at random for each attempt. */
+  /** The nodes that accept membership changes. Each attempt uses a random one. */
   readonly nodes: readonly NodeRef<DynamoProtocol>[];
   readonly steps: readonly RingStep[];
 }
@@ -38,11 +38,14 @@ export interface RingOperatorOptions {
 const RING_OPERATOR_OPTIONS: OptionFields<RingOperatorOptions> = { nodes: 'a list of nodes', steps: 'a list of steps' };
 
 export interface RingOperatorState {
-  /** Steps done. */
+  /** The number of completed steps. */
   done: number;
 }
 
-/** Throws ConfigError naming the option. */
+/**
+ * Creates an operator that adds nodes to a Dynamo ring and removes them on a schedule.
+ * @throws ConfigError if an option is invalid.
+ */
 export function ringOperator(options: RingOperatorOptions): Actor<RingOperatorState, Record<never, never>> {
   checkOptions(options, RING_OPERATOR_OPTIONS, 'ringOperator');
   const { nodes, steps } = options;

@@ -1,29 +1,38 @@
 /**
- * Consistent hashing with bounded loads (V. Mirrokni, M. Thorup, M. Zadimoghaddam, SODA 2018): no member may have more than c
- * times its fair share; a key whose owner is full goes to the next member that is not, in the order of the placement. c is the
- * balance between evenness (1: as even as can be) and affinity (∞: the placement alone); the paper shows that a member that comes
- * or goes moves O(1/ε²) keys for each of its own, c = 1 + ε, which does not depend on how many members there are.
- * (There, some capacities are rounded up and others down; here all are rounded up, so when c·K/N passes a whole number every
- * capacity grows by one at once, and more keys move.)
+ * Consistent hashing with bounded loads (V. Mirrokni, M. Thorup, M. Zadimoghaddam, SODA 2018). No member may have more
+ * than c times its fair share. If a key's owner is full, the key goes to the next member with spare capacity, in the
+ * placement's order.
  *
- * Vimeo and HAProxy (`hash-balance-factor`) use it with the requests in progress as the load. Over a ring the next member is the
- * next point clockwise, as in the paper; any other placement with an order of preference does as well.
+ * The factor c trades balance (1 is as even as possible) against affinity (∞ is the plain placement). The paper shows
+ * that, with c = 1 + ε, adding or removing a member moves O(1/ε²) keys per key of its own, independent of the number of
+ * members. The paper rounds some capacities up and others down. This model rounds all up, so when c·K/N passes an
+ * integer, every capacity grows by one and more keys move.
+ *
+ * Vimeo and HAProxy (`hash-balance-factor`) use the number of in-flight requests as the load. On a ring, the next
+ * member is the next point clockwise, as in the paper. Any other placement with a preference order works too.
  */
 import { numberWithin } from '../../sim/index.ts';
 import type { Placement } from './placement.ts';
 
-/** Checks c. Throws ConfigError. */
+/**
+ * Validates the balance factor c.
+ * @throws ConfigError unless it is above 1.
+ */
 export const balanceFactor = (factor: number, field: string): number => numberWithin(factor, field, { above: 1 });
 
 /**
- * What a member may carry at most when `total` is to be carried, with this one: ⌈c · total · share⌉, `share` its part of the
- * weights, 1/n for equal ones. Since the capacities add up to more than the total there is always room.
+ * Returns a member's maximum load under consistent hashing with bounded loads: ⌈factor · total · share⌉. `total`
+ * includes the item being placed. `share` is the member's fraction of the total weight (1/n for equal weights). The
+ * capacities add up to more than the total, so some member always has room.
  */
 export const boundedCapacity = (total: number, share: number, factor: number): number =>
-  // 3 · 1.1 is a little more than 3.3: without the correction a bound that is a whole number could be missed by one.
+  // In floating point, 3 · 1.1 is slightly above 3.3. Without the correction, an integer bound could be off by one.
   Math.ceil(factor * total * share - 1e-9);
 
-/** Which member each of a set of keys belongs to when none may have more than ⌈c · keys / members⌉: keys in the given order. */
+/**
+ * Assigns keys to members by consistent hashing with bounded loads. Keys are placed in the given order, and no member
+ * gets more than ⌈factor · keys / members⌉.
+ */
 export function boundedAssignment(
   placement: Placement,
   keys: readonly string[],
@@ -41,11 +50,11 @@ export function boundedAssignment(
   return assignment;
 }
 
-/** The first member in the key's order of preference that has room; its owner when none has. */
+/** Returns the first member in the key's preference order that has spare capacity, or the owner if none has. */
 export function firstWithRoom(placement: Placement, key: string, hasRoom: (member: string) => boolean): string {
   const owner = placement.owner(key);
   if (hasRoom(owner)) return owner;
-  // Mostly the second or third has: all of them are asked for only when not.
+  // The second or third member usually has room, so compute the full list only if needed.
   for (const n of [4, placement.members.length]) {
     const found = placement.owners(key, n).find(hasRoom);
     if (found !== undefined) return found;

@@ -1,10 +1,10 @@
 /**
- * CRC-16/XMODEM (polynomial 0x1021, initial value 0, not reflected): what Redis Cluster's key slots are made of. A checksum, not
- * a mixing hash; good enough there because slots are many more than nodes.
+ * CRC-16/XMODEM (polynomial 0x1021, initial value 0, not reflected), which Redis Cluster uses for key slots. It is a
+ * checksum and mixes poorly, which is acceptable because there are many more slots than nodes.
  */
 import { byteString } from './hash-function.ts';
 
-/** An unsigned 16-bit number. */
+/** Returns the CRC-16/XMODEM checksum of a string as an unsigned 16-bit integer. */
 export function crc16(text: string): number {
   const bytes = byteString(text);
   let crc = 0;

@@ -1,10 +1,10 @@
 /**
- * FNV-1a, 32 bits (G. Fowler, L. C. Noll, K.-P. Vo, 1991; draft-eastlake-fnv): one exclusive or and one product a byte, and
- * nothing after the last one, so names that differ at the end only (`server#1`, `server#2`) get hashes that differ by little
- * more than that. The points of such virtual nodes stand in rows and a ring made of them is uneven: shares deviate about four
- * times as much as with a hash that mixes. It is here because it is in use, and for that.
+ * Computes the 32-bit FNV-1a hash (G. Fowler, L. C. Noll, K.-P. Vo, 1991; draft-eastlake-fnv). It does one XOR and one
+ * multiplication per byte and has no finaliser, so names that differ only at the end (`server#1`, `server#2`) get
+ * similar hashes. Virtual nodes with such names cluster on a ring, and shares deviate about four times as much as with
+ * a well-mixed hash. It is included because real systems use it, and to show this effect.
  *
- * FNV has no seed; a `seed` other than 0 changes the offset basis.
+ * FNV has no seed; a non-zero `seed` changes the offset basis.
  */
 import { byteString } from './hash-function.ts';
 

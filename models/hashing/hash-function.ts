@@ -1,14 +1,18 @@
 /**
- * The contract of hash functions: a text to 32 bits, the same on every machine and engine. Texts are hashed as UTF-8, as a client
- * in another language would, so that published vectors and other products' placements can be reproduced.
+ * The interface of hash functions, which map a string to 32 bits identically on every machine and engine. Strings are
+ * hashed as UTF-8, like clients in other languages do, so published test vectors and other products' placements can be
+ * reproduced.
  */
 
-/** An unsigned 32-bit hash of the UTF-8 bytes of `text`. Other seeds, other functions of the same family. Default seed 0. */
+/**
+ * Returns an unsigned 32-bit hash of the UTF-8 bytes of `text`. Each seed selects a different function of the same
+ * family. The seed is 0 if omitted.
+ */
 export type HashFunction = (text: string, seed?: number) => number;
 
 /**
- * The UTF-8 bytes of `text`, as a string with one character (code 0…255) for each: the text itself when it is ASCII, which costs
- * nothing. A surrogate without its other half counts as U+FFFD, as in the Encoding Standard.
+ * Encodes `text` as UTF-8 and returns a string with one character (code 0…255) per byte. ASCII text is returned without
+ * copying. A lone surrogate becomes U+FFFD, as in the Encoding Standard.
  */
 export function byteString(text: string): string {
   for (let i = 0; i < text.length; i++) if (text.charCodeAt(i) > 0x7f) return encoded(text);
@@ -35,7 +39,7 @@ function encoded(text: string): string {
   return bytes;
 }
 
-/** Four bytes from `i` on, the lowest first, as a signed 32-bit number. */
+/** Reads four bytes at index `i` as a little-endian signed 32-bit integer. */
 export const wordAt = (bytes: string, i: number): number =>
   bytes.charCodeAt(i) |
   (bytes.charCodeAt(i + 1) << 8) |

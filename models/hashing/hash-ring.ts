@@ -1,13 +1,14 @@
 /**
- * Consistent hashing on a ring (D. Karger et al., "Consistent hashing and random trees", STOC 1997): members and keys are
- * hashed to points on a circle, and a key belongs to the first member at or after its point. When a member comes or goes, only
- * the keys between its points and the ones before them move: K/N of K keys on average, from or to that member and no other.
+ * Consistent hashing on a ring (D. Karger et al., "Consistent hashing and random trees", STOC 1997). Members and keys
+ * are hashed to points on a circle, and a key belongs to the first member at or after its point. When a member joins or
+ * leaves, only its own keys move: K/N of K keys on average.
  *
- * One point each would be very uneven: with N members the standard deviation of a share is as large as its mean. So each member
- * has many *virtual nodes* (Dynamo, SOSP 2007; Ketama, 2007); with v of them the deviation is √((N−1)/(N·v+1)) of the mean, 10
- * % at v = 100 (J. Lamping, E. Veach, 2014). A member of weight w has w times as many.
+ * One point per member would be very uneven, with a standard deviation of a share as large as its mean. Each member
+ * therefore has many *virtual nodes* (Dynamo, SOSP 2007; Ketama, 2007). With N members and v virtual nodes each, the
+ * deviation is √((N−1)/(N·v+1)) of the mean, or 10 % at v = 100 (J. Lamping, E. Veach, 2014). A member of weight w has
+ * w times as many points.
  *
- * Points of different members that fall together (32 bits: rare) belong to the member whose name comes first.
+ * If two members' points collide, which is rare with 32 bits, the member whose name sorts first wins.
  */
 import { checkOptions, wholeNumber, type OptionFields } from '../../sim/index.ts';
 import type { HashFunction } from './hash-function.ts';
@@ -16,9 +17,15 @@ import { remaining, weightedMembers, type Members, type Placement, type Weighted
 
 export interface HashRingOptions {
   readonly members: Members;
-  /** Points of a member of weight 1, from 1 to 100,000. Default 100. */
+  /**
+   * The number of virtual nodes for a member of weight 1, from 1 to 100,000.
+   * @defaultValue `100`
+   */
   readonly virtualNodes?: number;
-  /** Default MurmurHash3. */
+  /**
+   * The hash function.
+   * @defaultValue `murmur3`
+   */
   readonly hash?: HashFunction;
 }
 
@@ -28,19 +35,22 @@ const HASH_RING_OPTIONS: OptionFields<HashRingOptions> = {
   hash: true,
 };
 
-/** A ring; besides placing keys it knows how even it is. */
+/** A consistent hashing ring. It is a placement that can also report how evenly it divides the keys. */
 export interface HashRing extends Placement {
-  /** The share of the circle that belongs to each member, 0…1; together 1. Costs a walk over all points. */
+  /** Returns the fraction of the ring that each member owns. The fractions sum to 1. This iterates over all points. */
   shares(): ReadonlyMap<string, number>;
   with(member: string, weight?: number): HashRing;
   without(member: string): HashRing;
 }
 
-/** Points are sorted together with their owners: point · 2^20 + owner is exact in a double. */
+/** Each point is packed with its owner for sorting: point · 2^20 + owner is exact in a double. */
 const OWNERS = 2 ** 20;
 const CIRCLE = 2 ** 32;
 
-/** Throws ConfigError. */
+/**
+ * Creates a consistent hashing ring with virtual nodes and weighted members.
+ * @throws ConfigError if an option is invalid.
+ */
 export function hashRing(options: HashRingOptions): HashRing {
   checkOptions(options, HASH_RING_OPTIONS, 'hashRing');
   const { virtualNodes = 100, hash = murmur3 } = options;
@@ -77,7 +87,7 @@ class Ring implements HashRing {
   owners(key: string, n: number): readonly string[] {
     const found: string[] = [];
     const wanted = Math.min(n, this.members.length);
-    // Every member has a point: one walk around the circle meets them all.
+    // Every member has at least one point, so one pass around the ring finds them all.
     for (let at = this.first(key); found.length < wanted; at = (at + 1) % this.points.length) {
       const member = this.ownerAt(at);
       if (!found.includes(member)) found.push(member);
@@ -111,7 +121,7 @@ class Ring implements HashRing {
     return this.members[(this.points[at] as number) % OWNERS] as string;
   }
 
-  /** The index of the first point at or after the key's. */
+  /** Returns the index of the first point at or after the key's hash. */
   private first(key: string): number {
     const { points } = this;
     const from = this.hash(key) * OWNERS;

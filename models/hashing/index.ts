@@ -1,5 +1,5 @@
 /**
- * Hash functions, and placements of keys on members: rings, rendezvous, jump, Maglev, slots.
+ * Consistent hashing and other ways to assign keys to members, with the hash functions that they use.
  *
  * @module orrery/models/hashing
  */

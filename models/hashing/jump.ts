@@ -1,11 +1,10 @@
 /**
- * Jump consistent hash (J. Lamping, E. Veach, "A fast, minimal memory, consistent hash algorithm", 2014): the bucket of a key
- * as a loop of a few steps without any table, perfectly even, and with exactly 1/(N+1) of the keys moved from N to N + 1
- * buckets.
+ * Jump consistent hash (J. Lamping, E. Veach, "A fast, minimal memory, consistent hash algorithm", 2014). A short loop
+ * computes a key's bucket without any table. The distribution is even, and growing from N to N + 1 buckets moves
+ * 1/(N+1) of the keys.
  *
- * The catch: buckets are numbered, and only the last can go cheaply. When another member leaves, those behind it move up and
- * keys that had nothing to do with it move as well; it is meant for shards that always have *some* node, not for caches that
- * come and go.
+ * Buckets are numbered, so only the last one can be removed cheaply. Removing any other renumbers the later members and
+ * moves unrelated keys. The algorithm suits shards that always have *some* node, not caches that join and leave.
  */
 import { checkOptions, type OptionFields } from '../../sim/index.ts';
 import type { HashFunction } from './hash-function.ts';
@@ -13,19 +12,22 @@ import { murmur3 } from './murmur3.ts';
 import { remaining, unweighted, weightedMembers, type Placement } from './placement.ts';
 
 export interface JumpOptions {
-  /** In the order of their numbers. */
+  /** The members, in bucket order. */
   readonly members: readonly string[];
-  /** Default MurmurHash3. */
+  /**
+   * The hash function.
+   * @defaultValue `murmur3`
+   */
   readonly hash?: HashFunction;
 }
 
 const JUMP_OPTIONS: OptionFields<JumpOptions> = { members: 'a list of names', hash: true };
 
-/** 2862933555777941757 in two halves. */
+/** The high and low 32 bits of 2862933555777941757. */
 const FACTOR_HIGH = 0x27bb2ee6;
 const FACTOR_LOW = 0x87b0b0fd;
 
-/** The upper 32 bits of the product of two unsigned 32-bit numbers. */
+/** Returns the upper 32 bits of the product of two unsigned 32-bit integers. */
 function highProduct(a: number, b: number): number {
   const a1 = a >>> 16;
   const a0 = a & 0xffff;
@@ -35,7 +37,10 @@ function highProduct(a: number, b: number): number {
   return (a1 * b1 + Math.floor(middle / 0x10000) + Math.floor(((middle % 0x10000) + a0 * b1) / 0x10000)) >>> 0;
 }
 
-/** The bucket, 0…buckets−1, of a 64-bit key given as two unsigned halves: the paper's figure 1. `buckets` is at least 1. */
+/**
+ * Computes the jump consistent hash (figure 1 of the paper) of a 64-bit key, given as two unsigned halves. Returns a
+ * bucket from 0 to `buckets` − 1. `buckets` must be at least 1.
+ */
 export function jumpHash(high: number, low: number, buckets: number): number {
   let bucket = -1;
   let next = 0;
@@ -52,7 +57,11 @@ export function jumpHash(high: number, low: number, buckets: number): number {
   return bucket;
 }
 
-/** Throws ConfigError. */
+/**
+ * Creates a placement that uses jump consistent hashing, which needs no table but can cheaply remove only the last
+ * member.
+ * @throws ConfigError if an option is invalid.
+ */
 export function jump(options: JumpOptions): Placement {
   checkOptions(options, JUMP_OPTIONS, 'jump');
   const { members, hash = murmur3 } = options;
@@ -65,7 +74,7 @@ export function jump(options: JumpOptions): Placement {
     owner: (key) => members[bucketOf(key)] as string,
     owners(key, wanted) {
       const found = [members[bucketOf(key)] as string];
-      // Further replicas by further hashes, as the paper suggests for salted keys.
+      // Choose further replicas by hashing the key with a salt, as the paper suggests.
       for (let salt = 1; found.length < Math.min(wanted, n); salt++) {
         const member = members[bucketOf(`${key}#${salt}`)] as string;
         if (!found.includes(member)) found.push(member);

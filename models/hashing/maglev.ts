@@ -1,13 +1,13 @@
 /**
- * Maglev hashing (D. Eisenbud et al., "Maglev: a fast and reliable software network load balancer", NSDI 2016, §3.4): a table
- * of M slots, M a prime much larger than the number of members, is filled by the members in turn, each with the next free slot
- * of its own permutation. Looking up is one remainder and one load, and shares differ by at most one slot among equal weights.
+ * Maglev hashing (D. Eisenbud et al., "Maglev: a fast and reliable software network load balancer", NSDI 2016, §3.4).
+ * The lookup table has M slots, where M is a prime much larger than the number of members. Members take turns to claim
+ * the next free slot in their own permutation. A lookup is one modulo and one array read, and members of equal weight
+ * differ by at most one slot.
  *
- * It trades a little disruption for that evenness: when a member goes, its slots are filled anew, and a few others change hands
- * too (the paper measures the fewer the larger M is). So unlike on a ring, keys that had nothing to do with the member may
- * move.
+ * This balance costs some disruption. When a member leaves, its slots are reassigned and a few others change owner too
+ * (fewer for larger M, as the paper measures). Unlike on a ring, unrelated keys may therefore move.
  *
- * With weights a member takes its turn in proportion to its weight, as in Envoy's Maglev.
+ * Weighted members take turns in proportion to their weights, as in Envoy's Maglev.
  */
 import { ConfigError, checkOptions, type OptionFields } from '../../sim/index.ts';
 import type { HashFunction } from './hash-function.ts';
@@ -16,9 +16,15 @@ import { remaining, weightedMembers, type Members, type Placement, type Weighted
 
 export interface MaglevOptions {
   readonly members: Members;
-  /** Slots: a prime above the number of members; the paper's are 65,537 and 655,373. Default 65,537. */
+  /**
+   * The table size, a prime greater than the number of members. The paper uses 65,537 and 655,373.
+   * @defaultValue `65537`
+   */
   readonly size?: number;
-  /** Default MurmurHash3. */
+  /**
+   * The hash function.
+   * @defaultValue `murmur3`
+   */
   readonly hash?: HashFunction;
 }
 
@@ -28,17 +34,17 @@ const MAGLEV_OPTIONS: OptionFields<MaglevOptions> = {
   hash: true,
 };
 
-/** The order in which a member asks for slots: offset, offset + skip, offset + 2·skip, … modulo the size. */
+/** The order in which a member tries slots: offset, offset + skip, offset + 2·skip, … modulo the table size. */
 export interface MaglevPermutation {
-  /** 0…size−1. */
+  /** The first slot, from 0 to size − 1. */
   readonly offset: number;
-  /** 1…size−1. */
+  /** The step between slots, from 1 to size − 1. */
   readonly skip: number;
-  /** Above 0; the heaviest members ask in every round. */
+  /** The member's weight, above 0. Members with the highest weight claim a slot in every round. */
   readonly weight: number;
 }
 
-/** Fills the table: for each slot the index of its member. */
+/** Builds a Maglev lookup table, which holds the member index for each slot. */
 export function maglevTable(permutations: readonly MaglevPermutation[], size: number): Int32Array {
   const table = new Int32Array(size).fill(-1);
   const heaviest = Math.max(...permutations.map(({ weight }) => weight));
@@ -47,7 +53,7 @@ export function maglevTable(permutations: readonly MaglevPermutation[], size: nu
   for (let filled = 0; ;) {
     for (const [member, { skip, weight }] of permutations.entries()) {
       const credit = (owed[member] as number) + weight;
-      // Heaviest members have a turn in each round, the others once they have saved up for one.
+      // The heaviest members get a turn in every round. The others get one when they have accumulated enough credit.
       owed[member] = credit >= heaviest ? credit - heaviest : credit;
       if (credit < heaviest) continue;
       let slot = next[member] as number;
@@ -59,7 +65,10 @@ export function maglevTable(permutations: readonly MaglevPermutation[], size: nu
   }
 }
 
-/** Throws ConfigError. */
+/**
+ * Creates a placement that uses Maglev consistent hashing, a lookup table with nearly equal shares.
+ * @throws ConfigError if an option is invalid.
+ */
 export function maglev(options: MaglevOptions): Placement {
   checkOptions(options, MAGLEV_OPTIONS, 'maglev');
   const { members, size = 65_537, hash = murmur3 } = options;
@@ -84,7 +93,7 @@ function place(members: readonly WeightedMember[], size: number, hash: HashFunct
     owners(key, n) {
       const found: string[] = [];
       const first = hash(key) % size;
-      // Once around: a member of tiny weight may have no slot at all.
+      // Scan the table only once, because a member with a tiny weight may have no slot.
       for (let i = 0; i < size && found.length < Math.min(n, members.length); i++) {
         const member = at((first + i) % size);
         if (!found.includes(member)) found.push(member);

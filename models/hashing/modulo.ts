@@ -1,9 +1,9 @@
 /**
- * Modulo hashing: hash(key) mod N. As even as the hash, one division, and the wrong thing when N can change: a key stays where it
- * is only when both remainders agree, so going from N to N + 1 members moves N/(N+1) of all keys (of four caches, 80 % of their
- * contents). The naive counterpart of the other placements.
+ * Modulo hashing: hash(key) mod N, the naive baseline for the other placements. It is cheap and as even as the hash,
+ * but unsuitable if N can change. A key stays in place only if both remainders agree, so growing from N to N + 1
+ * members moves N/(N+1) of all keys (80 % when a fifth cache joins four).
  *
- * Members are numbered in the order given; a new one comes last.
+ * Members are numbered in the given order, and a new member is added last.
  */
 import { checkOptions, type OptionFields } from '../../sim/index.ts';
 import type { HashFunction } from './hash-function.ts';
@@ -11,15 +11,21 @@ import { murmur3 } from './murmur3.ts';
 import { remaining, unweighted, weightedMembers, type Placement } from './placement.ts';
 
 export interface ModuloOptions {
-  /** In the order of their numbers. */
+  /** The members, in bucket order. */
   readonly members: readonly string[];
-  /** Default MurmurHash3. */
+  /**
+   * The hash function.
+   * @defaultValue `murmur3`
+   */
   readonly hash?: HashFunction;
 }
 
 const MODULO_OPTIONS: OptionFields<ModuloOptions> = { members: 'a list of names', hash: true };
 
-/** Throws ConfigError. */
+/**
+ * Creates a placement that uses modulo hashing, hash(key) mod N, which moves most keys when N changes.
+ * @throws ConfigError if an option is invalid.
+ */
 export function modulo(options: ModuloOptions): Placement {
   checkOptions(options, MODULO_OPTIONS, 'modulo');
   const { members, hash = murmur3 } = options;

@@ -1,6 +1,6 @@
 /**
- * MurmurHash3, the 32-bit variant for x86 (A. Appleby, 2011): quick, every bit of the input reaches every bit of the result. What
- * Cassandra's and Envoy's rings come from. Not for keys that an adversary chooses.
+ * MurmurHash3, x86 32-bit variant (A. Appleby, 2011). It is fast, and every input bit affects every output bit. The
+ * rings of Cassandra and Envoy use hashes of this family. It is not safe for keys chosen by an attacker.
  */
 import { byteString, wordAt } from './hash-function.ts';
 
@@ -10,7 +10,7 @@ const C2 = 0x1b873593;
 const rotl = (x: number, by: number): number => (x << by) | (x >>> (32 - by));
 const scrambled = (k: number): number => Math.imul(rotl(Math.imul(k, C1), 15), C2);
 
-/** The hash's last stirring: a bijection of 32 bits, of which each bit reaches every bit of the result. */
+/** Applies the MurmurHash3 finaliser (fmix32), a 32-bit bijection in which every input bit affects every output bit. */
 export function stirred(h: number): number {
   h = Math.imul(h ^ (h >>> 16), 0x85ebca6b);
   h = Math.imul(h ^ (h >>> 13), 0xc2b2ae35);

@@ -1,43 +1,49 @@
 /**
- * The contract of placements: which member a key belongs to.
+ * The interface of placements, which assign each key to a member.
  *
- * A placement is a pure value: equal members (and weights), wherever they came from and in whatever order, place every key
- * alike, so that clients agree without talking to each other. It never changes; `with` and `without` give another one. What
- * tells placements apart is how many keys move between the two: the fewer the better is a cache that stays warm, a store that
- * copies little.
+ * A placement is an immutable value. The same members and weights give the same assignment, however they were added, so
+ * clients agree without coordination. `with` and `without` return a new placement. Algorithms differ in how many keys
+ * then move: fewer moves keep a cache warm and let a store copy less data.
  */
 import { ConfigError, numberWithin } from '../../sim/index.ts';
 
 export interface Placement {
   readonly name: string;
-  /** At least one. In ascending order, unless their order is what placement goes by (jump, modulo). */
+  /** The members, at least one. They are sorted by name, unless the algorithm depends on their order (jump, modulo). */
   readonly members: readonly string[];
-  /** The member that `key` belongs to. */
+  /** Returns the member that owns `key`. */
   owner(key: string): string;
   /**
-   * `n` different members for `key` (all of them when there are fewer), the owner first: for replicas, or whom to ask when it
-   * is away.
+   * Returns `n` distinct members for `key`, starting with its owner, or all members if there are fewer. Use them as
+   * replicas or as fallbacks.
    */
   owners(key: string, n: number): readonly string[];
   /**
-   * With one more member. `weight` is its capacity relative to the others, above 0, default 1; placements that know no weights
-   * refuse another. Throws ConfigError, also when the member is there already.
+   * Returns a placement with one more member. `weight` is its relative capacity, above 0, and is 1 if omitted.
+   * @throws ConfigError if the member already exists, or if the weight is invalid or the algorithm does not support
+   * weights.
    */
   with(member: string, weight?: number): Placement;
-  /** Without it. Throws ConfigError when it is not there, or the only one. */
+  /**
+   * Returns a placement without the member.
+   * @throws ConfigError if the member is unknown or is the only one.
+   */
   without(member: string): Placement;
 }
 
-/** A member and its capacity relative to the others, above 0. */
+/** A member and its relative capacity, which must be above 0. */
 export interface WeightedMember {
   readonly id: string;
   readonly weight: number;
 }
 
-/** Members of weight 1 by name, or with their weights. */
+/** A list of members, each given as a name (weight 1) or with an explicit weight. */
 export type Members = readonly (string | WeightedMember)[];
 
-/** Checks members and sorts them by name. Throws ConfigError. */
+/**
+ * Validates members and sorts them by name.
+ * @throws ConfigError if the list is empty, or has a duplicate or an invalid weight.
+ */
 export function weightedMembers(members: Members, field: string): readonly WeightedMember[] {
   const weighted = members.map((member) => (typeof member === 'string' ? { id: member, weight: 1 } : member));
   if (weighted.length === 0 || new Set(weighted.map(({ id }) => id)).size < weighted.length)
@@ -48,14 +54,24 @@ export function weightedMembers(members: Members, field: string): readonly Weigh
   return weighted.toSorted((a, b) => (a.id < b.id ? -1 : 1));
 }
 
-/** Refuses a weight where there are none. */
+/**
+ * Returns `member` for an algorithm that does not support weights.
+ * @throws ConfigError unless the weight is 1.
+ */
 export function unweighted(member: string, weight: number, field: string): string {
   if (weight !== 1)
-    throw new ConfigError(`${field}: weight of ${member}`, weight, '1: this placement knows no weights');
+    throw new ConfigError(
+      `${field}: weight of ${member}`,
+      weight,
+      '1, because this placement does not support weights',
+    );
   return member;
 }
 
-/** `members` without one of them. Throws ConfigError. */
+/**
+ * Returns `members` without the member `id`.
+ * @throws ConfigError if it is unknown or is the only member.
+ */
 export function remaining<M extends string | WeightedMember>(
   members: readonly M[],
   id: string,
@@ -64,7 +80,11 @@ export function remaining<M extends string | WeightedMember>(
   const left = members.filter((member) => (typeof member === 'string' ? member : member.id) !== id);
   if (left.length === members.length || left.length === 0) {
     const names = members.map((member) => (typeof member === 'string' ? member : member.id));
-    throw new ConfigError(`${field}: without`, id, `one of several members, of ${names.join(', ')}`);
+    throw new ConfigError(
+      `${field}: without`,
+      id,
+      `a member that is not the only one; the members are ${names.join(', ')}`,
+    );
   }
   return left;
 }

@@ -1,12 +1,12 @@
 /**
- * Rendezvous hashing, or highest random weight (D. G. Thaler, C. V. Ravishankar, "Using name-based mappings to increase hit
- * rates", IEEE/ACM ToN 1998): every member gets a score for the key, and the highest wins. No state but the list of members; as
- * even as chance allows; when a member goes, its keys spread evenly over the others, and nothing else moves. The price is one
- * hash a member for each key.
+ * Rendezvous hashing, or highest random weight (D. G. Thaler, C. V. Ravishankar, "Using name-based mappings to increase
+ * hit rates", IEEE/ACM ToN 1998). Every member gets a score for the key, and the highest score wins. The only state is
+ * the member list, and the distribution is as even as a random one. When a member leaves, its keys spread evenly over
+ * the others and no other key moves. A lookup costs one hash per member.
  *
- * With weights the score is −weight / ln(u), u the hash scaled to (0, 1): the owner is a member with probability in proportion
- * to its weight, and a changed weight moves only keys from or to that member (J. Schindler, C. Resch, "Weighted distributed
- * hash tables", 2005, logarithmic method).
+ * With weights, the score is −weight / ln(u), where u is the hash scaled to (0, 1). A member then owns a key with a
+ * probability proportional to its weight, and changing a weight moves keys only from or to that member (J. Schindler,
+ * C. Resch, "Weighted distributed hash tables", 2005, logarithmic method).
  */
 import { checkOptions, maths, type OptionFields } from '../../sim/index.ts';
 import type { HashFunction } from './hash-function.ts';
@@ -15,13 +15,20 @@ import { remaining, weightedMembers, type Members, type Placement, type Weighted
 
 export interface RendezvousOptions {
   readonly members: Members;
-  /** Default MurmurHash3. */
+  /**
+   * The hash function.
+   * @defaultValue `murmur3`
+   */
   readonly hash?: HashFunction;
 }
 
 const RENDEZVOUS_OPTIONS: OptionFields<RendezvousOptions> = { members: 'a list of at least one member', hash: true };
 
-/** Throws ConfigError. */
+/**
+ * Creates a placement that uses rendezvous hashing (highest random weight), a form of consistent hashing that needs no
+ * ring.
+ * @throws ConfigError if an option is invalid.
+ */
 export function rendezvous(options: RendezvousOptions): Placement {
   checkOptions(options, RENDEZVOUS_OPTIONS, 'rendezvous');
   const { members, hash = murmur3 } = options;
@@ -32,7 +39,7 @@ function place(members: readonly WeightedMember[], hash: HashFunction): Placemen
   const equal = members.every(({ weight }) => weight === members[0]?.weight);
   const score = ({ id, weight }: WeightedMember, key: string): number => {
     const h = hash(`${id}/${key}`);
-    // Equal weights need no logarithm: it does not change the order.
+    // With equal weights, the logarithm does not change the order and can be skipped.
     return equal ? h : -weight / maths.ln((h + 0.5) / 2 ** 32);
   };
   return {
@@ -52,7 +59,7 @@ function place(members: readonly WeightedMember[], hash: HashFunction): Placemen
     owners: (key, n) =>
       members
         .map((member) => ({ id: member.id, score: score(member, key) }))
-        // Members are in order and the sort is stable: of equal scores the first name wins, as in `owner`.
+        // Members are sorted by name and the sort is stable, so the first name wins a tie, as in `owner`.
         .toSorted((a, b) => b.score - a.score)
         .slice(0, n)
         .map(({ id }) => id),

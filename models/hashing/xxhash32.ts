@@ -1,6 +1,7 @@
 /**
- * xxHash, the 32-bit variant (Y. Collet, 2012; the specification is doc/xxhash_spec.md of that project): as well mixed as
- * MurmurHash3, and quicker on long inputs, which it takes in four lanes. Not for keys that an adversary chooses.
+ * xxHash, 32-bit variant (Y. Collet, 2012; specified in that project's doc/xxhash_spec.md). It mixes as well as
+ * MurmurHash3 and is faster on long inputs, which it processes in four lanes. It is not safe for keys chosen by an
+ * attacker.
  */
 import { byteString, wordAt } from './hash-function.ts';
 

@@ -1,4 +1,10 @@
-/** A multi-primary node's keys: taking in an edit or what another node has, writing it down, reading it back after a crash. */
+/**
+ * The storage of a multi-primary node: applies local edits and remote state, logs them, and recovers them after a
+ * crash.
+ *
+ * This log layout is frozen: stored repros from release 0.1.0 depend on its digests. New models should use `Journal`
+ * (storage/journal.ts) or `LogFile` (storage/log-file.ts).
+ */
 import { copyOf, type Context, type DiskView, byName } from '../../sim/index.ts';
 import { unlessDiskFull } from '../base/unless-disk-full.ts';
 import { advanced, includes, joined, type VersionVector } from '../versioning/version-vector.ts';
@@ -7,21 +13,27 @@ import type { Cell, MultiPrimarySettings } from './settings.ts';
 
 export interface MultiPrimaryState {
   cells: Record<string, Cell>;
-  /** The name under which it accepts edits: a new one in every life, for it cannot know which edits of its last one others have. */
+  /**
+   * The replica name used for new edits. Each incarnation takes a new one, because it cannot know which of its earlier
+   * edits reached other nodes.
+   */
   identity: string;
-  /** Its disk has failed to sync: it accepts no edits until it is restarted, and goes on sharing what it knows. */
+  /**
+   * Whether an fsync has failed. The node then accepts no edits until it restarts, but continues to replicate its
+   * state.
+   */
   broken: boolean;
-  /** By session, the last edit of it that was accepted here. */
+  /** The sequence number of the last edit accepted from each session. */
   sessions: Record<string, number>;
-  /** Edits accepted in this life. */
+  /** The number of edits accepted in this incarnation. */
   accepted: number;
-  /** Changes of its own that have come round the ring to it. */
+  /** The number of this node's own changes that came back to it around the ring. */
   returned: number;
-  /** Comparisons with other nodes begun in this life. */
+  /** The number of anti-entropy rounds started in this incarnation. */
   compared: number;
 }
 
-/** On disk: what became of a key, by an edit of a session or by what another node had. */
+/** A log record with a key's new state, after a client's edit or a merge with another node's state. */
 interface CellRecord {
   readonly key: string;
   readonly cell: Cell;
@@ -44,11 +56,14 @@ export const freshMultiPrimary = (identity: string): MultiPrimaryState => ({
   compared: 0,
 });
 
-/** What it has been delivered of a key. */
+/** Returns the version vector of the edits to a key that this node has received. */
 export const deliveredOf = (state: MultiPrimaryState, key: string): VersionVector =>
   state.cells[key]?.delivered ?? NOTHING;
 
-/** Applies a client's edit; false: it was before. Throws CallError when the policy does not know it, or the disk is full. */
+/**
+ * Applies a client's edit. Returns false if it is a duplicate.
+ * @throws CallError if the conflict policy does not support the change or the disk is full.
+ */
 export function accept(
   state: MultiPrimaryState,
   edit: SentEdit,
@@ -71,7 +86,7 @@ export function accept(
   return true;
 }
 
-/** Merges what another node has of a key, unless it is known. */
+/** Merges another node's cell for a key, unless it contains nothing new. */
 export function absorb(
   state: MultiPrimaryState,
   key: string,
@@ -81,7 +96,7 @@ export function absorb(
 ): void {
   const own = state.cells[key];
   if (own !== undefined && includes(own.delivered, cell.delivered)) return;
-  // States are never changed in place, so this one may share parts with the message.
+  // States are immutable, so the merged state may share structure with the message.
   const merged = own === undefined ? copyOf(cell) : mergedCell(policyOf(key), own, cell);
   unlessDiskFull(() => {
     ctx.disk.append(FILE, { key, cell: merged } satisfies CellRecord);
@@ -94,7 +109,7 @@ const mergedCell = (policy: ConflictPolicy, a: Cell, b: Cell): Cell => ({
   delivered: joined(a.delivered, b.delivered),
 });
 
-/** What a crash left: every record is a state that the key once had, so what can be read of them is merged. */
+/** Recovers the state after a crash. Every record is a past state of its key, so all readable records are merged. */
 export function recovered(
   identity: string,
   disk: DiskView,
@@ -104,7 +119,7 @@ export function recovered(
   const state = freshMultiPrimary(identity);
   const { cells, sessions } = state;
   const records = disk.log<CellRecord>(FILE);
-  // What stands behind a torn record would stay unreadable for ever.
+  // Truncate the log, because records appended after a torn record would never be readable.
   ctx.disk.truncate(FILE, records.length);
   for (const { key, cell, session, seq } of records) {
     const known = cells[key];

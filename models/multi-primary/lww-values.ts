@@ -1,7 +1,7 @@
 /**
- * Last write wins: a key's whole value is a register by wall clock (crdt/lww-register.ts). Also a set or a number is kept whole: the
- * node that takes a change applies it to the value it has and stamps the outcome, so that of two that are changed at the same time
- * one change is gone. The default of many stores; it converges, and promises nothing else.
+ * Last write wins: a key's whole value is an LWW-register (crdt/lww-register.ts). This includes sets and numbers: a
+ * node applies a change to its current value and timestamps the result, so one of two concurrent changes is lost. Many
+ * stores use this policy by default. It guarantees only convergence.
  */
 import { reject } from '../../sim/index.ts';
 import { lwwRegister, type LwwState } from '../crdt/lww-register.ts';
@@ -9,7 +9,10 @@ import { changed } from '../replication/changed.ts';
 import type { StoredValue } from '../replication/command.ts';
 import type { ConflictPolicy } from './conflict-policy.ts';
 
-/** Takes every change but a compare-and-set, of which nobody could say whether it holds. */
+/**
+ * Creates a last-write-wins conflict policy. It supports every change except compare-and-set, which no single node can
+ * decide.
+ */
 export function lwwValues(): ConflictPolicy<LwwState<StoredValue>> {
   const register = lwwRegister<StoredValue>();
   return {

@@ -1,10 +1,13 @@
-/** Conflict-free types as policies: a key holds a set, or a number, that concurrent changes add up in. */
+/** Conflict policies based on CRDTs: a key holds a set or a counter that merges concurrent changes. */
 import { reject } from '../../sim/index.ts';
 import { orSet, type OrSetState } from '../crdt/or-set.ts';
 import { pnCounter, type PnCounterState } from '../crdt/pn-counter.ts';
 import type { ConflictPolicy } from './conflict-policy.ts';
 
-/** A set in which an addition wins over a removal that had not seen it (crdt/or-set.ts). Knows `add` and `remove`. */
+/**
+ * Creates a conflict policy that stores a CRDT set, in which an addition wins over a concurrent removal
+ * (crdt/or-set.ts). It supports `add` and `remove`.
+ */
 export function mergedSet(): ConflictPolicy<OrSetState<string | number>> {
   const set = orSet<string | number>();
   return {
@@ -18,7 +21,10 @@ export function mergedSet(): ConflictPolicy<OrSetState<string | number>> {
   };
 }
 
-/** A number to which everybody adds (crdt/pn-counter.ts). Knows `increment`. */
+/**
+ * Creates a conflict policy that stores a CRDT counter, which sums the increments of all nodes (crdt/pn-counter.ts). It
+ * supports `increment`.
+ */
 export function mergedCounter(): ConflictPolicy<PnCounterState> {
   const counter = pnCounter();
   return {

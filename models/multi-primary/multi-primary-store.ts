@@ -1,7 +1,7 @@
 /**
- * The client's side of a multi-primary store: it talks to one node, and moves on to the next when that one is silent or refuses.
- *
- * An update whose fate is unknown is not tried elsewhere: made twice, it could count twice.
+ * The client side of a multi-primary store. The client uses one node, and fails over to the next if that node times out
+ * or rejects a request. An update with an unknown outcome is not retried on another node, because it could be applied
+ * twice.
  */
 import {
   CallError,
@@ -22,13 +22,18 @@ import type { Edit } from './conflict-policy.ts';
 import type { MultiPrimaryProtocol } from './settings.ts';
 
 export interface MultiPrimaryStoreOptions {
-  /** The nodes that the client may talk to, in the order of its preference. */
+  /** The nodes that the client may use, in order of preference. */
   readonly nodes: readonly NodeRef<MultiPrimaryProtocol>[];
-  /** How long a node may take to answer, above 0. Default 200 ms. */
+  /**
+   * The timeout for each attempt. It must be positive.
+   * @defaultValue `'200ms'`
+   */
   readonly attempt?: Duration;
   /**
-   * An update reads first, changes the value here, and writes all of it back with the context that it read, as clients of stores
-   * that know values only whole must do. Default: the change is sent, and the node makes it.
+   * Whether an update is a read-modify-write: the client reads the value, changes it locally, and writes it back whole
+   * with the context that it read. Stores with opaque values require this. Otherwise the client sends the change and
+   * the node applies it.
+   * @defaultValue `false`
    */
   readonly readFirst?: boolean;
 }
@@ -39,14 +44,20 @@ const MULTI_PRIMARY_STORE_OPTIONS: OptionFields<MultiPrimaryStoreOptions> = {
   readFirst: true,
 };
 
-/** The store that multi-primary nodes make; a compare-and-set is refused. Throws ConfigError naming the option. */
+/**
+ * Creates a `KvStore` adapter through which `kvClient` uses multi-primary nodes. Compare-and-set is rejected.
+ * @throws ConfigError if an option is invalid.
+ */
 export function multiPrimaryStore(options: MultiPrimaryStoreOptions): KvStore {
   checkOptions(options, MULTI_PRIMARY_STORE_OPTIONS, 'multiPrimaryStore');
   const { nodes, attempt = ms(200), readFirst = false } = options;
   if (nodes.length === 0) throw new ConfigError('multiPrimaryStore.nodes', nodes, 'at least one node');
   const deadline = parsePeriod(attempt, 'multiPrimaryStore.attempt');
 
-  /** At the node that answered last, or at the first after it that does. `repeats`: also after an attempt of unknown fate. */
+  /**
+   * Calls the node that responded last, then the following nodes until one responds. It retries after an indefinite
+   * failure only if `repeats` is true.
+   */
   function* atSomeNode<T>(
     ctx: KvClientContext,
     repeats: boolean,
@@ -80,7 +91,7 @@ export function multiPrimaryStore(options: MultiPrimaryStoreOptions): KvStore {
   };
 }
 
-/** Get and put: the change made here, of all that was read. */
+/** Reads the current value, applies the change locally, and returns an edit that writes the whole result. */
 function* wholeValue(
   change: Change,
   node: NodeRef<MultiPrimaryProtocol>,

@@ -1,17 +1,20 @@
 /**
- * Multi-primary replication: every node accepts updates, alone and at once, and sends them to the others afterwards. So each node that
- * a client can reach serves it, whatever it is cut off from; and updates meet that knew nothing of each other, which the conflict
- * policy brings together: last write wins, version vectors with siblings, or conflict-free types (lww-values.ts, siblings.ts, merged.ts).
+ * Multi-primary replication. Every node accepts updates immediately, without coordination, and replicates them
+ * asynchronously. Any reachable node therefore serves clients, even during a partition. A conflict policy resolves
+ * concurrent updates: last write wins, version vectors with siblings, or CRDTs (lww-values.ts, siblings.ts, merged.ts).
  *
- * It promises that what was acknowledged is in every node's state some time after the network has healed, as far as the policy
- * keeps it, and that nodes which have been delivered the same edits are in the same state (strong eventual consistency). An acknowledged
- * edit is on one disk: a node lost for good takes with it what no other has got. Reads are of one node, and may be stale.
+ * Guarantees: every acknowledged edit eventually reaches all nodes after the network heals, unless the policy discards
+ * it. Nodes that have received the same edits are in the same state (strong eventual consistency). An edit is
+ * acknowledged once it is on one disk, so the permanent loss of a node loses its unreplicated edits. Reads use one node
+ * and may be stale.
  *
- * Edits travel as the key's whole state (crdt/crdt.ts), so that loss, duplicates and order do not matter. A mesh sends to all; a ring
- * to the next node, which passes on whatever it did not accept itself, until the next one is the origin: a change makes one round, as
- * the server ids of MySQL's circular replication see to. One node of a ring that is down cuts it; what messages bring or fail
- * to bring, comparisons of version vectors make good (anti-entropy: Demers et al., PODC 1987). Edits are sent before they are on disk, which a
- * crash can undo only at their own node: its next life takes a new name, so that no number of an edit is ever used twice.
+ * An edit is replicated as the key's whole state (crdt/crdt.ts), so loss, duplication and reordering are harmless. In a
+ * mesh, a node sends it to all others. In a ring, each node forwards it until the next node is the origin, like the
+ * server ids in MySQL's circular replication. One failed node breaks a ring. Periodic comparison of version vectors
+ * repairs missed messages (anti-entropy: Demers et al., PODC 1987).
+ *
+ * Edits are sent before they are durable, so a crash can lose an edit on its own node while others have it. The next
+ * incarnation takes a new replica name, so no edit number is reused.
  */
 import {
   byName,
@@ -49,7 +52,11 @@ import {
   type Replicated,
 } from './settings.ts';
 
-/** One node of the store. All nodes are given the same actor. Throws ConfigError naming the option. */
+/**
+ * Creates a node of a multi-primary (multi-leader) store, which accepts writes locally and replicates them
+ * asynchronously. Use the same actor for all nodes.
+ * @throws ConfigError if an option is invalid.
+ */
 export function multiPrimary(options: MultiPrimaryOptions): Actor<MultiPrimaryState, MultiPrimaryProtocol> {
   checkOptions(options, MULTI_PRIMARY_OPTIONS, 'multiPrimary');
   const settings = multiPrimarySettings(options);
@@ -85,7 +92,10 @@ export function multiPrimary(options: MultiPrimaryOptions): Actor<MultiPrimarySt
 
 const flushed = (ctx: MultiPrimaryContext): Flow => syncOrStop(ctx, (state) => void (state.broken = true));
 
-/** An operation is a session of its own, so that one node makes it once, however often it is asked. */
+/**
+ * Handles a component request. Its idempotency key is used as the session, so one node applies it only once, even if it
+ * is retried.
+ */
 function* onAsk(
   asked: ComponentRequest,
   settings: MultiPrimarySettings,
@@ -99,7 +109,10 @@ function* onAsk(
   return { by };
 }
 
-/** What is shown is on disk first, where that is promised of edits: no client builds on what a crash can take back. */
+/**
+ * Handles a read. If edits are synced before they are acknowledged, so is the value read, so that no client sees data
+ * that a crash could lose.
+ */
 function* onRead({ key }: ReadRequest, settings: MultiPrimarySettings, ctx: MultiPrimaryContext): Flow<Reading> {
   if (settings.service !== undefined) yield* ctx.work(settings.service.sample(ctx.random));
   const { cells, broken } = ctx.state;
@@ -124,13 +137,13 @@ function* onEdit(edit: SentEdit, settings: MultiPrimarySettings, ctx: MultiPrima
   return { applied: true };
 }
 
-/** The other nodes, beginning with the next one in the ring. */
+/** Returns the other nodes, starting with the next one in the ring. */
 function others({ nodes }: MultiPrimarySettings, ctx: MultiPrimaryContext): NodeRef<MultiPrimaryProtocol>[] {
   const place = nodes.findIndex(({ id }) => id === ctx.self.id);
   return [...nodes.slice(place + 1), ...nodes.slice(0, place)];
 }
 
-/** To the next node in the ring, unless the change comes from there. */
+/** Forwards a change to the next node in the ring, unless that node is its origin. */
 function passOn(message: Replicated, settings: MultiPrimarySettings, ctx: MultiPrimaryContext): void {
   const next = others(settings, ctx)[0];
   if (next !== undefined && next.id !== message.origin) ctx.send(next, 'replicate', message);
@@ -147,7 +160,7 @@ function onReplicate(
   if (settings.topology === 'ring') passOn(copyOf(message), settings, ctx);
 }
 
-/** With each other node in turn; in a ring with the next one. */
+/** Starts an anti-entropy round: with each peer in turn in a mesh, or with the next node in a ring. */
 function compareWithNext(state: MultiPrimaryState, settings: MultiPrimarySettings, ctx: MultiPrimaryContext): void {
   ctx.setTimer('compare', settings.antiEntropy ?? 0);
   const peers = others(settings, ctx);
@@ -160,7 +173,7 @@ function compareWithNext(state: MultiPrimaryState, settings: MultiPrimarySetting
   ctx.send(peer, 'compare', { from: ctx.self.id, delivered });
 }
 
-/** Answers with what the other lacks, and asks for what it has more. */
+/** Sends the cells that the peer lacks, and requests those that this node lacks. */
 function onCompare(
   state: MultiPrimaryState,
   { from, delivered }: { readonly from: string; readonly delivered: Readonly<Record<string, VersionVector>> },

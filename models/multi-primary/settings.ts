@@ -1,4 +1,4 @@
-/** What the nodes of a multi-primary store say to each other and to clients, and how the store is set up. */
+/** The messages and options of a multi-primary store. */
 import {
   ConfigError,
   compile,
@@ -18,17 +18,17 @@ import type { Change, ReadRequest, UpdateReply } from '../replication/command.ts
 import type { VersionVector } from '../versioning/version-vector.ts';
 import type { ConflictPolicy, Reading, SentEdit } from './conflict-policy.ts';
 
-/** A key as a node has it. */
+/** One node's copy of a key. */
 export interface Cell {
-  /** The conflict policy's. */
+  /** The conflict policy's CRDT state. */
   readonly state: unknown;
-  /** The edits of this key that are in it, by the name under which they were accepted. */
+  /** The version vector of the edits that this state includes, keyed by the replica name that accepted them. */
   readonly delivered: VersionVector;
 }
 
-/** A key's new state, sent to others as soon as it is accepted. */
+/** A key's new state, which a node sends to the others as soon as it accepts an edit. */
 export interface Replicated {
-  /** The node that accepted the edit: where a change that goes round a ring stops. */
+  /** The node that accepted the edit. In a ring, forwarding stops before this node. */
   readonly origin: string;
   readonly key: string;
   readonly cell: Cell;
@@ -38,9 +38,9 @@ export interface MultiPrimaryProtocol extends ComponentProtocol {
   read(request: ReadRequest): Reading;
   edit(edit: SentEdit): UpdateReply;
   replicate(message: Replicated): void;
-  /** Anti-entropy: what the sender knows of each key. */
+  /** Anti-entropy: sends the sender's version vector for each key. */
   compare(message: { readonly from: string; readonly delivered: Readonly<Record<string, VersionVector>> }): void;
-  /** What the receiver lacks, and the keys that the sender would like to have. */
+  /** Anti-entropy: sends the cells that the receiver lacks, and requests the keys in `wanted`. */
   repair(message: {
     readonly from: string;
     readonly cells: Readonly<Record<string, Cell>>;
@@ -49,29 +49,48 @@ export interface MultiPrimaryProtocol extends ComponentProtocol {
 }
 
 export interface MultiPrimaryOptions {
-  /** All nodes, each once; in a ring each replicates to the next, and the last to the first. */
+  /** All nodes, without duplicates. In a ring, each replicates to the next, and the last to the first. */
   readonly nodes: readonly NodeRef<MultiPrimaryProtocol>[];
-  /** How a key's concurrent edits are brought together; or which policy a key has. The same at every node. */
+  /**
+   * The policy that resolves concurrent edits, or a function that returns the policy for a key. It must be the same on
+   * every node.
+   */
   readonly policy: ConflictPolicy | ((key: string) => ConflictPolicy);
-  /** `mesh`: a node sends what it accepts to all others. `ring`: to the next one, which passes it on. Default `mesh`. */
+  /**
+   * The replication topology. In a `mesh`, a node sends its edits to all others. In a `ring`, it sends them to the next
+   * node, which forwards them.
+   * @defaultValue `'mesh'`
+   */
   readonly topology?: 'mesh' | 'ring';
   /**
-   * Time between two comparisons with another node, in turn (in a ring: with the next), which bring whatever messages lost.
-   * `off`: never, and what is lost stays lost. Default 300 ms: two nodes are equal after (number of nodes) times that, undisturbed.
+   * The interval between anti-entropy rounds, which repair lost messages. Each round uses the next peer in turn (in a
+   * ring, always the next node). Without faults, two nodes converge within this interval times the number of nodes.
+   * With `'off'`, lost messages are never repaired.
+   * @defaultValue `'300ms'`
    */
   readonly antiEntropy?: Duration | 'off';
   /**
-   * `always`: an edit is acknowledged once it is on its node's disk. Otherwise the disk is flushed so often, edits are acknowledged at
-   * once, and a crash takes those since the last flush that no other node has got yet. Default `always`.
+   * With `'always'`, an edit is acknowledged once it is on its node's disk. With a duration, edits are acknowledged
+   * immediately and the disk is synced at that interval, so a crash loses the edits that are neither synced nor
+   * replicated.
+   * @defaultValue `'always'`
    */
   readonly fsync?: 'always' | Duration;
-  /** What a write is that comes by `ask`: all that the key holds, an element more of its set, or so much more of its number. Default `value`. */
+  /**
+   * The meaning of a write that arrives as a component request (`ask`): `value` replaces the key's value, `element`
+   * adds to its set, and `amount` increments its counter.
+   * @defaultValue `'value'`
+   */
   readonly writes?: 'value' | 'element' | 'amount';
-  /** CPU work of a read or an edit. Default none. */
+  /**
+   * The CPU time that a read or an edit takes.
+   * @defaultValue No CPU time.
+   */
   readonly service?: Distribution;
   /**
-   * The node's role, by which faults and checks know it. Default `primary`. Give nodes roles of their own where none can stand in for
-   * another: of a role with several nodes a search leaves a minority broken for good, and what that has accepted is nowhere else.
+   * The role name by which faults and checks select the node. Give each node its own role if no node can replace
+   * another: a search may permanently break a minority of the nodes in a role, which loses their unreplicated edits.
+   * @defaultValue `'primary'`
    */
   readonly role?: string;
 }
@@ -87,28 +106,31 @@ export const MULTI_PRIMARY_OPTIONS: OptionFields<MultiPrimaryOptions> = {
   role: true,
 };
 
-/** Options filled in and checked. */
+/** The options after validation, with defaults applied. */
 export interface MultiPrimarySettings {
   readonly nodes: readonly NodeRef<MultiPrimaryProtocol>[];
   readonly policyOf: (key: string) => ConflictPolicy;
   readonly topology: 'mesh' | 'ring';
-  /** undefined: none. */
+  /** The anti-entropy interval, or undefined if it is off. */
   readonly antiEntropy: Micros | undefined;
-  /** undefined: before every acknowledgement. */
+  /** The fsync interval, or undefined to sync before every acknowledgement. */
   readonly flushEvery: Micros | undefined;
   readonly changeAsked: (key: string, value: string | number) => Change;
   readonly service: Sampler | undefined;
 }
 
-/** By `writes`. */
+/** Converts a component write into a change, for each value of the option `writes`. */
 const CHANGES_ASKED = {
   value: (key, value) => ({ f: 'write', key, value }),
   element: (key, value) => ({ f: 'add', key, value }),
-  // What has no amount is one more.
+  // A write without a numeric value increments by one.
   amount: (key, value) => ({ f: 'increment', key, by: typeof value === 'number' ? value : 1 }),
 } satisfies Record<string, MultiPrimarySettings['changeAsked']>;
 
-/** Throws ConfigError naming the option. */
+/**
+ * Validates the options and applies the defaults.
+ * @throws ConfigError if an option is invalid.
+ */
 export function multiPrimarySettings(options: MultiPrimaryOptions): MultiPrimarySettings {
   const { nodes, policy, topology = 'mesh', antiEntropy = ms(300), fsync = 'always', writes = 'value' } = options;
   if (nodes.length === 0) throw new ConfigError('multiPrimary.nodes', nodes, 'at least one node');
@@ -117,7 +139,7 @@ export function multiPrimarySettings(options: MultiPrimaryOptions): MultiPrimary
     throw new ConfigError('multiPrimary.policy', policy, 'a conflict policy such as lwwValues(), or a function');
   const above0 = (value: Duration, field: string): Micros => {
     const duration = parseDuration(value, `multiPrimary.${field}`);
-    if (duration <= 0) throw new ConfigError(`multiPrimary.${field}`, value, 'a time above 0');
+    if (duration <= 0) throw new ConfigError(`multiPrimary.${field}`, value, 'a positive duration');
     return duration;
   };
   return {

@@ -1,8 +1,10 @@
 /**
- * Version vectors with siblings: values whose writers knew nothing of each other are kept side by side (crdt/mv-register.ts), and the
- * application's own `reconcile` makes one of them when they are read; whoever writes next, having read them, replaces them all
- * (Dynamo's shopping cart: DeCandia et al., SOSP 2007, §4.4). No write is dropped in silence. What comes of it is up to `reconcile`:
- * the union of sets keeps every addition, and brings back what was removed from one sibling only.
+ * Version vectors with siblings. Concurrently written values are all kept (crdt/mv-register.ts), and the application's
+ * `reconcile` function merges them on read. The next write by a client that has read them replaces them all (Dynamo's
+ * shopping cart: DeCandia et al., SOSP 2007, §4.4).
+ *
+ * No write is dropped silently, but the result depends on `reconcile`. For example, a set union keeps every addition,
+ * but resurrects an element that was removed from only one sibling.
  */
 import { checkOptions, reject, type OptionFields } from '../../sim/index.ts';
 import { mvRegister } from '../crdt/mv-register.ts';
@@ -12,7 +14,10 @@ import type { DottedCell } from '../versioning/dotted-version-vectors.ts';
 import type { ConflictPolicy } from './conflict-policy.ts';
 
 export interface SiblingsOptions {
-  /** One value of two or more siblings. Default: the union of sets, sorted; of other values the greatest text. */
+  /**
+   * Merges two or more siblings into one value.
+   * @defaultValue The sorted union for sets; otherwise the value that sorts last as a string.
+   */
   readonly reconcile?: (values: readonly StoredValue[]) => StoredValue;
 }
 
@@ -24,7 +29,10 @@ function unionOf(values: readonly StoredValue[]): StoredValue {
   return values.some((value) => typeof value === 'object') ? all : (all.at(-1) as StoredValue);
 }
 
-/** Takes every change but a compare-and-set. A change without a context counts as made with all that its node knows. */
+/**
+ * Creates a conflict policy that keeps concurrent writes as siblings and merges them on read. It supports every change
+ * except compare-and-set. A change without a context replaces all siblings that its node has.
+ */
 export function siblings(options: SiblingsOptions = {}): ConflictPolicy<DottedCell> {
   checkOptions(options, SIBLINGS_OPTIONS, 'siblings');
   const { reconcile = unionOf } = options;

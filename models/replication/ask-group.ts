@@ -1,4 +1,4 @@
-/** How a replicated store answers `ask`: with its own reads and updates. */
+/** Maps component requests (`ask`) to the reads and updates of a replicated store. */
 import type { Context, Flow } from '../../sim/index.ts';
 import type { ComponentResponse, ComponentRequest } from '../base/component-request.ts';
 import type { Command, ReadReply, ReadRequest, UpdateReply } from './command.ts';
@@ -8,11 +8,14 @@ export interface OwnOperations {
   update(command: Command): Flow<UpdateReply>;
 }
 
-/** A name for an operation that came without: no other has it. */
+/** Generates a unique idempotency key for a request that has none. */
 export const ownName = <S>(ctx: Context<S>): string =>
   `${ctx.self.id}@${ctx.clock.monotonic}/${ctx.random.int(2 ** 32)}`;
 
-/** What takes effect leaves its name under its key. */
+/**
+ * Serves a component request as a read or a write. The request's idempotency key is used as the key or value if either
+ * is missing.
+ */
 export function* answered<S>(asked: ComponentRequest, own: OwnOperations, ctx: Context<S>): Flow<ComponentResponse> {
   const by = ctx.self.id;
   const { op, operation = ownName(ctx) } = asked;

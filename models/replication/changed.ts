@@ -1,8 +1,11 @@
-/** What a change makes of a value, where one node decides: the same for every store that keeps whole values. */
+/** Applies a change to a value. All stores that keep whole values and decide on one node share this logic. */
 import { copyOf } from '../../sim/index.ts';
 import type { Change, StoredValue, WholeWrite } from './command.ts';
 
-/** The value after `change`; undefined for a compare-and-set that finds another one. `value` stays as it is. */
+/**
+ * Returns the value after `change`, or undefined if a compare-and-set finds a different value. It does not modify
+ * `value`.
+ */
 export function changed(value: StoredValue | null, change: Change | WholeWrite): StoredValue | undefined {
   switch (change.f) {
     case 'write':
@@ -18,7 +21,7 @@ export function changed(value: StoredValue | null, change: Change | WholeWrite):
   }
 }
 
-/** Changes a store's value, unless a compare-and-set finds another one. Returns whether it has. */
+/** Applies a change to a store in place. Returns false if a compare-and-set finds a different value. */
 export function change({ values }: { readonly values: Record<string, StoredValue> }, asked: Change): boolean {
   const after = changed(values[asked.key] ?? null, asked);
   if (after !== undefined) values[asked.key] = after;

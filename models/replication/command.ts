@@ -1,32 +1,32 @@
-/** What clients ask of a replicated store, and what it answers. */
+/** The requests and responses of a replicated key-value store. */
 import type { Passable } from './passing-on.ts';
 
-/** A register's value, or the elements of a set. */
+/** The value of a register or counter, or the elements of a set. */
 export type StoredValue = string | number | readonly (string | number)[];
 
-/** A change, as it stands in the replicated log. */
+/** A change as it is stored in the replicated log, with the identifiers used for deduplication. */
 export type Command = Change & {
-  /** The client's session; with `seq` it names the update, so that a retry is applied once. */
+  /** The client's session. Together with `seq` it identifies the update, so a retry is applied only once. */
   readonly session: string;
-  /** Number of the update in its session, rising. */
+  /** The update's sequence number, which increases within the session. */
   readonly seq: number;
-  /** Its name, if it has one of its own: then it is of no session. */
+  /** An idempotency key. If it is set, it identifies the update instead of `session` and `seq`. */
   readonly operation?: string;
 };
 
-/** A change as a client asks for it. */
+/** An update that a client can request. */
 export type Change =
   | { readonly f: 'write'; readonly key: string; readonly value: string | number }
-  /** Adds an element to the set in `key`. */
+  /** Adds an element to the set stored under `key`. */
   | { readonly f: 'add'; readonly key: string; readonly value: string | number }
-  /** Takes an element out of the set in `key`; one that is not there stays away. */
+  /** Removes an element from the set stored under `key`, if it is present. */
   | { readonly f: 'remove'; readonly key: string; readonly value: string | number }
-  /** Adds `by`, which may be negative, to the number in `key`; what was never written counts as 0. */
+  /** Adds `by`, which may be negative, to the number stored under `key`. A missing key counts as 0. */
   | { readonly f: 'increment'; readonly key: string; readonly by: number }
-  /** Replaces `from` by `to`; otherwise changes nothing. */
+  /** Compare-and-set: stores `to` if the current value is `from`, and otherwise changes nothing. */
   | { readonly f: 'cas'; readonly key: string; readonly from: string | number | null; readonly to: string | number };
 
-/** A write of all that a key holds, as clients send it that have changed a set themselves. */
+/** A write that replaces a key's whole value, for example with a set that the client has modified locally. */
 export interface WholeWrite {
   readonly f: 'write';
   readonly key: string;
@@ -38,16 +38,19 @@ export interface ReadRequest {
 }
 
 export interface ReadReply {
-  /** null: the key has never been written. */
+  /** The value, or null if the key has never been written. */
   readonly value: StoredValue | null;
 }
 
 export interface UpdateReply {
-  /** False only for a compare-and-set that found another value. */
+  /** Whether the update took effect. It is false only if a compare-and-set found a different value. */
   readonly applied: boolean;
 }
 
-/** What a client may send to a replica. Refused with `not-primary` (detail: `{ primary: string }`, '' for unknown). */
+/**
+ * The requests that a client can send to a replica. A node that is not the primary rejects them with `not-primary` and
+ * the detail `{ primary: string }`, which is '' if the primary is unknown.
+ */
 export interface ReplicatedKvProtocol {
   read(request: ReadRequest & Passable): ReadReply;
   update(command: Command & Passable): UpdateReply;

@@ -1,4 +1,4 @@
-/** How long servers wait for a leader, and how often it is heard: the timing that leader-based consensus needs for progress alone. */
+/** The election timeout and heartbeat interval of leader-based consensus. They affect liveness only, not safety. */
 import {
   ConfigError,
   ms,
@@ -10,11 +10,22 @@ import {
 } from '../../sim/index.ts';
 
 export interface ElectionTimingOptions {
-  /** A server that hears nothing from a leader for this long, or for up to `electionSpread` more, wants to lead. Default 300 ms. */
+  /**
+   * The minimum time without contact from a leader before a server starts an election. A random delay of up to
+   * `electionSpread` is added.
+   * @defaultValue `'300ms'`
+   */
   readonly electionTimeout?: Duration;
-  /** Election timeouts are uniform in [electionTimeout, electionTimeout + electionSpread). Default: as long as `electionTimeout`. */
+  /**
+   * The random part of the election timeout, which is uniform in [electionTimeout, electionTimeout + electionSpread).
+   * @defaultValue The value of `electionTimeout`.
+   */
   readonly electionSpread?: Duration;
-  /** Between two heartbeats; what was not answered is then sent again. Well below `electionTimeout`. Default 50 ms. */
+  /**
+   * The interval between heartbeats, which also resend unacknowledged messages. It should be well below
+   * `electionTimeout`.
+   * @defaultValue `'50ms'`
+   */
   readonly heartbeat?: Duration;
 }
 
@@ -30,7 +41,10 @@ export interface ElectionTiming {
   readonly heartbeat: Micros;
 }
 
-/** Throws ConfigError naming the option of `where`. */
+/**
+ * Validates the timing options and applies the defaults. `where` is the prefix of field names in errors.
+ * @throws ConfigError if an option is invalid.
+ */
 export function electionTiming(options: ElectionTimingOptions, where: string): ElectionTiming {
   const electionTimeout = parseDuration(options.electionTimeout ?? ms(300), `${where}.electionTimeout`);
   const heartbeat = parseDuration(options.heartbeat ?? ms(50), `${where}.heartbeat`);
@@ -41,8 +55,8 @@ export function electionTiming(options: ElectionTimingOptions, where: string): E
 }
 
 /**
- * Starts waiting for a leader anew, by the timer `election`: randomised, so that two candidates seldom meet (Raft paper §5.2, "Paxos made
- * simple" §2.4, end).
+ * Resets the `election` timer to a random timeout, so that split votes are rare (Raft paper §5.2; end of "Paxos made
+ * simple" §2.4).
  */
 export function awaitLeader<S>({ electionTimeout, electionSpread }: ElectionTiming, ctx: Context<S>): void {
   const more = electionSpread === 0 ? 0 : ctx.random.int(electionSpread);

@@ -1,4 +1,4 @@
-/** Who becomes primary: by silence (naive), or by the votes of a majority. */
+/** Leader election: a replica becomes primary after a timeout (naive failover) or by a majority vote. */
 import { reject, type Flow } from '../../sim/index.ts';
 import { unlessDiskFull } from '../base/unless-disk-full.ts';
 import { advanceCommit, appendToAll, unknownProgress } from './log-shipping.ts';
@@ -7,12 +7,12 @@ import { awaitPrimary, becomeReplica, followTerm, holdsLease, onDisk, PROGRESS }
 import { enterTerm, type ReplicaContext, type ReplicaState } from './replica-state.ts';
 import { appendCommand, atLeastAsRecent, termAt } from './replicated-log.ts';
 
-/** No primary has been heard for too long. */
+/** Handles the election timeout. */
 export function onSilence(state: ReplicaState, settings: ReplicaSettings, ctx: ReplicaContext): void {
   awaitPrimary(state, settings, ctx);
   if (state.broken || state.role === 'primary') return;
   state.primary = '';
-  // A full disk holds neither a term nor a vote.
+  // If the disk is full, the node cannot persist a term or a vote, so it does nothing.
   unlessDiskFull(() => {
     if (settings.failover === 'operator') {
       if (state.term === 0 && settings.nodes[0]?.id === ctx.self.id) ctx.spawn(beginAsPrimary(1, settings, ctx));
@@ -25,7 +25,10 @@ export function onSilence(state: ReplicaState, settings: ReplicaSettings, ctx: R
   });
 }
 
-/** Pre-vote: a node that cannot win must not make the others leave their term (Ongaro's thesis, 2014, §9.6). */
+/**
+ * Starts a pre-vote, so that a node that cannot win does not force the others into a new term (Ongaro's thesis, 2014,
+ * §9.6).
+ */
 function askWhetherToStand(state: ReplicaState, settings: ReplicaSettings, ctx: ReplicaContext): void {
   state.role = 'candidate';
   state.trial = true;
@@ -45,7 +48,7 @@ function stand(state: ReplicaState, settings: ReplicaSettings, ctx: ReplicaConte
   ctx.spawn(campaign(state.term, settings, ctx));
 }
 
-/** Asks for votes once its own is on disk. */
+/** Requests votes once the candidate's own vote is on disk. */
 function* campaign(term: number, settings: ReplicaSettings, ctx: ReplicaContext): Flow {
   yield* onDisk(settings, ctx);
   ctx.update((state) => {
@@ -68,7 +71,7 @@ function askAll(
   }
 }
 
-/** A candidate asks for this node's vote. */
+/** Handles a candidate's vote request. */
 export function onAskVote(
   state: ReplicaState,
   request: VoteRequest,
@@ -77,7 +80,7 @@ export function onAskVote(
 ): void {
   if (state.broken) return;
   const { candidate, term, last, trial } = request;
-  // Whoever has a primary does not help to depose it: the primary's lease rests on this.
+  // A node that has recently heard from a primary does not vote against it. The primary's lease depends on this rule.
   const loyal =
     state.role === 'primary'
       ? holdsLease(state, settings, ctx)
@@ -98,7 +101,7 @@ export function onAskVote(
   ctx.spawn(castDurably(request, granted, settings, ctx));
 }
 
-/** A vote that is not durable is no vote. */
+/** Sends the vote only after it is durable. */
 function* castDurably(request: VoteRequest, granted: boolean, settings: ReplicaSettings, ctx: ReplicaContext): Flow {
   yield* onDisk(settings, ctx);
   const state = ctx.state;
@@ -117,7 +120,7 @@ function castVote(
   ctx.send(peerNamed(settings, candidate), 'voted', vote);
 }
 
-/** A vote, or a refusal, comes in. */
+/** Handles the response to a vote request. */
 export function onVoted(state: ReplicaState, vote: Vote, settings: ReplicaSettings, ctx: ReplicaContext): void {
   if (state.broken) return;
   if (vote.term > state.term) {
@@ -132,7 +135,10 @@ export function onVoted(state: ReplicaState, vote: Vote, settings: ReplicaSettin
   else becomePrimary(state, settings, ctx);
 }
 
-/** Primary of a term that is this node's alone to have. Only once, and known to its disk first: two lives of one term would mix their logs. */
+/**
+ * Becomes primary of a term that was assigned to this node. It persists the term first and starts it at most once,
+ * because two incarnations in one term would write conflicting logs.
+ */
 export function* beginAsPrimary(
   term: number,
   settings: ReplicaSettings,
@@ -167,7 +173,7 @@ function becomePrimary(state: ReplicaState, settings: ReplicaSettings, ctx: Repl
   for (const { id } of settings.nodes) {
     if (id === ctx.self.id) continue;
     const progress = unknownProgress(state);
-    // Its voters have promised, when asked, to follow nobody else for an election timeout.
+    // By voting, this node promised not to follow another primary for one election timeout.
     if (state.votes.includes(id)) progress.heardFrom = state.stoodAt;
     state.peers[id] = progress;
   }
@@ -175,13 +181,16 @@ function becomePrimary(state: ReplicaState, settings: ReplicaSettings, ctx: Repl
   ctx.setTimer('heartbeat', settings.heartbeat);
   ctx.note(`is primary of term ${state.term}`);
   ctx.count('elections');
-  // An entry of its own term: once that is committed, so is all that came before it.
+  // Append a no-op entry in the new term. Committing it also commits all earlier entries.
   state.termStart = appendCommand(state, undefined, ctx);
   appendToAll(state, settings, ctx);
   ctx.spawn(ownEntriesDurable(state.term, state.termStart, settings, ctx));
 }
 
-/** Counts the primary's own disk once its log is on it. A term's primary never cuts its log, so `index` stays right. */
+/**
+ * Counts the primary towards the quorum once its log is durable up to `index`. A primary never truncates its log during
+ * its term, so `index` stays valid.
+ */
 export function* ownEntriesDurable(term: number, index: number, settings: ReplicaSettings, ctx: ReplicaContext): Flow {
   yield* onDisk(settings, ctx);
   ctx.update((state) => {
@@ -191,7 +200,7 @@ export function* ownEntriesDurable(term: number, index: number, settings: Replic
   });
 }
 
-/** A primary's pulse. One that has lost its majority steps down, so that its clients look elsewhere. */
+/** Sends heartbeats. A primary that has lost its majority steps down instead, so that clients look for the new one. */
 export function onHeartbeat(state: ReplicaState, settings: ReplicaSettings, ctx: ReplicaContext): void {
   if (state.role !== 'primary') return;
   if (settings.failover !== 'naive' && settings.failover !== 'operator' && !holdsLease(state, settings, ctx)) {
@@ -201,7 +210,7 @@ export function onHeartbeat(state: ReplicaState, settings: ReplicaSettings, ctx:
   }
   ctx.setTimer('heartbeat', settings.heartbeat);
   appendToAll(state, settings, ctx);
-  // Replicas may have fallen silent: what waits for those that live may go on.
+  // Replicas may have timed out, which unblocks updates that wait only for live replicas.
   advanceCommit(state, settings, ctx);
   ctx.signal(PROGRESS);
 }

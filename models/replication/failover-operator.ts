@@ -1,20 +1,25 @@
 /**
- * Failover from outside, as orchestrators, sentinels and people do it: a node that is no replica watches the group and promotes one of
- * the replicas, on a schedule (a switchover), when nobody has served for a while, or when a monitor tells it of an alert.
+ * External failover, as performed by orchestrators, Redis Sentinel or people. A separate node monitors the group and
+ * promotes a replica: on a schedule (a switchover), when no primary has served for a while, or on an alert from a
+ * monitor.
  *
- * First it fences: it asks nodes to follow no earlier term any more, and learns what their logs have. With `freshest` it promotes the one
- * whose log ends last, among so many answers that every acknowledged update is in one of them: where an update is acknowledged
- * on k disks, all nodes but k − 1. Then nothing acknowledged is lost, whatever the old primary, the network and the
- * operator itself do meanwhile: no two terms can be won without a node that is in both. With fewer answers, or `rank`, which takes the
- * first in line, the updates that had not reached the chosen one are cut off later, acknowledged or not.
+ * The operator first fences the nodes, so that they reject earlier terms, and collects their log positions. With
+ * `freshest` it promotes the node with the most recent log. If updates are acknowledged on k disks and all but k − 1
+ * nodes respond, one of those has every acknowledged update. Nothing acknowledged is then lost, whatever the old
+ * primary, the network or the operator do, because any two terms share a node. With fewer responses, or with `rank`
+ * (the first node in the list), updates that the chosen node lacks are later truncated, even if they were acknowledged.
  *
- * The one that served last is chosen only if the answers do not suffice without its own (MHA and Redis Sentinel never choose it): a primary
- * that crashes again and again is back, and freshest, whenever the operator asks, and gone before it has served.
+ * The previous primary is chosen only if there are too few responses without it (MHA and Redis Sentinel never choose
+ * it). Otherwise a primary in a crash loop would be the freshest node at every failover, and crash again before
+ * serving. If the primary is the only node that responds, no promotion would help, so the operator waits for the
+ * others.
  *
- * A primary that nobody else is there for cannot serve, and no promotion would change that: the operator waits for the others.
+ * With `replication`, the operator manages a group with `onReplicaLoss`, whose primary can serve alone. It then starts
+ * a failover only if enough nodes respond to finish it. For a synchronous group it stores the in-sync members on its
+ * disk and promotes only one of them (in-sync-members.ts).
  *
- * With `replication` it manages a group with `onReplicaLoss`, whose primary can serve alone. It then begins a failover only if enough nodes
- * respond to finish it. For a synchronous group it keeps the in-sync members on its disk and promotes only one of them (in-sync-members.ts).
+ * This log layout is frozen: stored repros from release 0.1.0 depend on its digests. New models should use `Journal`
+ * (storage/journal.ts) or `LogFile` (storage/log-file.ts).
  */
 import {
   CallError,
@@ -43,21 +48,43 @@ import { sameMembers, writeQuorum } from './in-sync-members.ts';
 import type { ReplicationMode, ReplicationProtocol, ReplicaStatus } from './replica-protocol.ts';
 
 export interface FailoverOperatorOptions {
-  /** The group's nodes, each once, in order of their rank. */
+  /** The group's nodes in order of rank, without duplicates. */
   readonly nodes: readonly NodeRef<ReplicationProtocol>[];
-  /** Which of the nodes that answer it promotes. Default `freshest`. */
+  /**
+   * Which responding node to promote: the one with the most recent log (`freshest`) or the first in `nodes` (`rank`).
+   * @defaultValue `'freshest'`
+   */
   readonly choose?: 'freshest' | 'rank';
-  /** How many nodes it must have fenced before it promotes one, 1…N. Default: all but one, which suits `semi-sync`. */
+  /**
+   * The number of nodes that must be fenced before a promotion, from 1 to N.
+   * @defaultValue N − 1, which suits `semi-sync` replication.
+   */
   readonly answers?: number;
-  /** Nobody has served for this long, by what it hears: it promotes. `never`: only on schedule. Default 500 ms. */
+  /**
+   * How long the operator must observe no serving primary before it starts a failover. `'never'` disables this trigger.
+   * @defaultValue `'500ms'`
+   */
   readonly silence?: Duration | 'never';
-  /** When it promotes in any case, on its own clock. Default: never. */
+  /**
+   * The times of scheduled switchovers, on the operator's clock.
+   * @defaultValue No switchovers.
+   */
   readonly at?: readonly Duration[];
-  /** Between two rounds of questions, and how long it waits for answers to one; above 0. Default 100 ms. */
+  /**
+   * The interval between status polls, which is also the timeout of each call. It must be positive.
+   * @defaultValue `'100ms'`
+   */
   readonly every?: Duration;
-  /** Alerts on which it promotes. Default: any that it is told of. */
+  /**
+   * The names of the alerts that trigger a failover.
+   * @defaultValue Any alert that the operator receives.
+   */
   readonly alerts?: readonly string[];
-  /** The replication mode of a group whose nodes have `onReplicaLoss`. `answers` then follows from it. Default: the group has no such option. */
+  /**
+   * The group's replication mode. Set it only if the nodes use `onReplicaLoss`. It determines the number of nodes to
+   * fence, so `answers` must be omitted.
+   * @defaultValue Unset, for a group without `onReplicaLoss`.
+   */
   readonly replication?: ReplicationMode;
 }
 
@@ -73,25 +100,28 @@ const FAILOVER_OPERATOR_OPTIONS: OptionFields<FailoverOperatorOptions> = {
 };
 
 export interface FailoverOperatorState {
-  /** The highest term that it has heard of or begun. */
+  /** The highest term that the operator has seen or started. */
   term: number;
-  /** Who serves, by what it last heard; '' for nobody. */
+  /** The serving primary according to the last poll, or '' if there is none. */
   primary: string;
-  /** The last one that served, or was asked to; '' for nobody. */
+  /** The last node that served or was promoted, or '' if there is none. */
   lastPrimary: string;
-  /** When it last heard of somebody who serves, on its monotonic clock. */
+  /** The time at which the operator last saw a serving primary, on its monotonic clock. */
   servedAt: number;
-  /** Promotions that were accepted. */
+  /** The number of successful promotions. */
   promoted: number;
-  /** How many of the scheduled promotions are done. */
+  /** The number of scheduled switchovers that have been triggered. */
   scheduled: number;
-  /** An alert has called for a promotion that is not begun. */
+  /** Whether an alert has requested a failover that has not started yet. */
   isCalled?: boolean;
   /** The in-sync members, once they have changed. Until then all nodes are members. */
   members?: string[];
 }
 
-/** What the operator of a synchronous group must remember across a crash. Appended, so that a torn write keeps the previous record. */
+/**
+ * The state that the operator of a synchronous group persists. Records are appended, so a torn write leaves the
+ * previous one intact.
+ */
 type GroupRecord = Pick<FailoverOperatorState, 'term' | 'members'>;
 const RECORDS = 'group';
 
@@ -108,7 +138,11 @@ interface Settings {
   readonly tracksMembers: boolean;
 }
 
-/** Throws ConfigError naming the option. */
+/**
+ * Creates a failover operator, an external node that monitors a primary-replica group, fences it and promotes a
+ * replica.
+ * @throws ConfigError if an option is invalid.
+ */
 export function failoverOperator(options: FailoverOperatorOptions): Actor<FailoverOperatorState, AlertProtocol> {
   checkOptions(options, FAILOVER_OPERATOR_OPTIONS, 'failoverOperator');
   const settings = settingsOf(options);
@@ -192,20 +226,26 @@ function* watch(settings: Settings, ctx: OperatorContext): Flow {
 const isCutOff = (heard: readonly ReplicaStatus[], { replication }: Settings): boolean =>
   replication !== undefined && heard.length === 0;
 
-/** The statuses of nodes that may be promoted. */
+/** Returns the statuses of the nodes that may be promoted. */
 const eligibleAmong = (
   statuses: readonly ReplicaStatus[],
   { members }: FailoverOperatorState,
 ): readonly ReplicaStatus[] => statuses.filter(({ id }) => members?.includes(id) ?? true);
 
-/** How many eligible nodes must be fenced: enough to overlap every write quorum, or any one of an asynchronous group. */
+/**
+ * Returns the number of eligible nodes to fence: enough to overlap every write quorum, or one for an asynchronous
+ * group.
+ */
 function answersNeeded({ answers, replication, nodes }: Settings, { members }: FailoverOperatorState): number {
   if (replication === undefined) return answers;
   const size = members?.length ?? nodes.length;
   return replication === 'async' ? 1 : size - writeQuorum(replication, size) + 1;
 }
 
-/** Fencing deposes a primary that the operator cannot see, so it is not begun without a chance to promote a successor. */
+/**
+ * Returns whether enough nodes respond to finish a failover. Fencing would depose an unreachable primary, so it must
+ * not start unless a successor can be promoted.
+ */
 const canFailOver = (heard: readonly ReplicaStatus[], settings: Settings, state: FailoverOperatorState): boolean =>
   settings.replication === undefined || eligibleAmong(heard, state).length >= answersNeeded(settings, state);
 
@@ -229,11 +269,11 @@ function* saveRecord(ctx: OperatorContext): Flow<true> {
   return true;
 }
 
-/** Whether the only node that answers is the primary already. */
+/** Returns whether the only responding node is already the primary. */
 const standsAlone = ([one, ...others]: readonly ReplicaStatus[], { term }: FailoverOperatorState): boolean =>
   one !== undefined && others.length === 0 && one.leads && one.term === term;
 
-/** Asks all nodes at once, and waits until each has answered, refused, or kept silent for too long. */
+/** Calls all nodes in parallel, waits until each responds, fails or times out, and returns the successful responses. */
 function* answersOf<T>(
   { nodes }: Settings,
   ctx: OperatorContext,
@@ -254,7 +294,7 @@ function* orNothing<T>(asked: Waitable<T>): Flow<T | undefined> {
 
 function* failOver(settings: Settings, ctx: OperatorContext): Flow {
   const { every, nodes } = settings;
-  // The first node may begin term 1 by itself, unseen by the operator.
+  // The first node may start term 1 by itself without the operator noticing.
   const least = settings.replication === undefined ? 1 : 2;
   const term = ctx.update((state) => (state.term = Math.max(least, state.term + 1)));
   if (settings.tracksMembers && (yield* orNothing(saveRecord(ctx))) === undefined) return;
@@ -297,7 +337,9 @@ function* promotion(
   return true;
 }
 
-/** All but the last primary; if those are too few, it comes last, so that among equals another one is chosen. */
+/**
+ * Returns the fenced nodes except the previous primary. If they are too few, it is added last, so that it loses ties.
+ */
 function candidatesOf(
   fenced: readonly ReplicaStatus[],
   answers: number,
@@ -307,7 +349,7 @@ function candidatesOf(
   return others.length >= answers ? others : [...others, ...fenced.filter(({ id }) => id === lastPrimary)];
 }
 
-/** The first of those whose logs end last. */
+/** Returns the node with the most recent log, or the first such node on a tie. */
 const freshestOf = (answers: readonly ReplicaStatus[]): ReplicaStatus | undefined =>
   answers.reduce<ReplicaStatus | undefined>(
     (best, one) =>

@@ -18,7 +18,7 @@ import type { MemberChange, ReplicaSettings, ReplicationMode } from './replica-p
 import { NEVER_HEARD } from './replica-role.ts';
 import type { InSync, Progress, ReplicaContext, ReplicaState } from './replica-state.ts';
 
-/** The number of disks that must have an update before it is acknowledged, in a group of this size. */
+/** Returns the number of disks that must have an update before it is acknowledged, in a group of this size. */
 export function writeQuorum(mode: ReplicationMode, size: number): number {
   if (mode === 'async') return 1;
   return mode === 'semi-sync' ? Math.min(2, size) : Math.floor(size / 2) + 1;
@@ -27,7 +27,9 @@ export function writeQuorum(mode: ReplicationMode, size: number): number {
 export const sameMembers = (one: readonly string[], other: readonly string[]): boolean =>
   one.length === other.length && one.every((id, i) => id === other[i]);
 
-/** The highest value of a field that a write quorum of these members has reached. `own` is the primary's value. */
+/**
+ * Returns the highest value of a field that a write quorum of these members has reached. `own` is the primary's value.
+ */
 function quorumValue(
   { peers }: ReplicaState,
   members: readonly string[],
@@ -45,17 +47,20 @@ function jointValue(state: ReplicaState, settings: ReplicaSettings, field: 'matc
   return change === undefined ? value : Math.min(value, quorumValue(state, change.members, settings, field, own));
 }
 
-/** The last log index that a write quorum of the members has on disk. */
+/** Returns the last log index that a write quorum of the members has on disk. */
 export const replicatedIndex = (state: ReplicaState, settings: ReplicaSettings): number =>
   jointValue(state, settings, 'matched', state.durable);
 
-/** Whether no other node can have been promoted before `at`, on the primary's monotonic clock. */
+/**
+ * Returns whether the lease was valid at `at` on the primary's monotonic clock, so that no other node can have been
+ * promoted by then.
+ */
 export function heldLeaseAt(state: ReplicaState, at: Micros, settings: ReplicaSettings): boolean {
   const heard = jointValue(state, settings, 'heardFrom', Infinity);
   return heard !== NEVER_HEARD && heard >= at - settings.lease;
 }
 
-/** Steps 1 and 2. Returns the change that the operator should record, if there is one. */
+/** Performs steps 1 and 2 of a member change. Returns the change that the operator should record, if there is one. */
 export function reviewMembers(
   state: ReplicaState,
   settings: ReplicaSettings,
@@ -87,7 +92,7 @@ function belongs(id: string, state: ReplicaState, settings: ReplicaSettings, ctx
   return now - heardFrom < settings.electionTimeout && (members.includes(id) || matched >= reviewed);
 }
 
-/** Step 3. Ignores a confirmation that is late or duplicated. */
+/** Performs step 3 of a member change. Ignores a confirmation that is late or duplicated. */
 export function adoptMembers(state: ReplicaState, version: number, ctx: ReplicaContext): void {
   const inSync = state.inSync as InSync;
   if (inSync.change?.version !== version) return;

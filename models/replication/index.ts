@@ -1,5 +1,19 @@
 /**
- * Replicated stores: primary and replicas, quorum registers, failover, and their clients.
+ * Primary-replica replication with failover and replication lag, quorum registers, and the key-value client that all
+ * replicated stores share.
+ *
+ * `primaryReplica` replicates asynchronously, semi-synchronously or synchronously, with four failover policies:
+ * `naive`, `quorum`, `fenced` and `operator`. `fenced` follows Raft (2014) and is linearizable whatever clocks and
+ * messages do. Updates that only a former primary has are truncated or fetched (`lostTail`). Snapshots and membership
+ * changes are left to `orrery/models/raft`.
+ *
+ * By default, a primary that loses its replicas blocks until they return. With `primaryReplica({ failover: 'operator',
+ * onReplicaLoss: 'continue' })` and `failoverOperator({ replication
+ * })` it keeps serving without a majority, like Patroni's `synchronous_mode`; `'read-only'` corresponds to `synchronous_mode_strict`.
+ *
+ * `registerReplica` and `quorumStore` follow Attiya, Bar-Noy and Dolev (1995) and Lynch and Shvartsman (1997). With R +
+ * W > N a read sees the last completed write, and with write-back the register is linearizable. `npm run validate`
+ * compares partial quorums with Probabilistically Bounded Staleness (PBS).
  *
  * @module orrery/models/replication
  */

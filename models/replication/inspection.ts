@@ -1,4 +1,4 @@
-/** A replica's state as invariants of logs look at it (sim/check/invariants). */
+/** Exposes a replica's log to the log invariants in sim/check/invariants. */
 import { ArrayLogView, type LogView } from '../../sim/index.ts';
 import type { LogEntry, ReplicaState } from './replica-state.ts';
 

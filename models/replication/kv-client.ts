@@ -1,9 +1,10 @@
 /**
- * Clients of a replicated key-value store: each sends one operation at a time, records it, thinks, and goes on.
+ * Clients of a replicated key-value store. Each client sends one operation at a time, records it in the history, and
+ * pauses before the next.
  *
- * How an operation is done is the store's matter (`KvStore`): sent to the primary, or done by the client itself at a quorum.
- * Values written are unique, so that a checker knows who read from whom. An operation whose fate is unknown is recorded as
- * `info`, never as `fail`.
+ * A `KvStore` adapter decides how an operation is performed, for example by calling the primary or a quorum of
+ * replicas. Every written value is unique, so a checker can tell which write a read observed. An operation with an
+ * unknown outcome is recorded as `info`, never as `fail`.
  */
 import {
   CallError,
@@ -31,45 +32,53 @@ import { nextIncarnation } from '../base/next-incarnation.ts';
 import type { Change, StoredValue } from './command.ts';
 
 export interface KvClientState {
-  /** Names this client until it crashes. */
+  /** The client's session id, which changes after a crash. */
   session: string;
-  /** Updates begun in this session. */
+  /** The number of updates started in this session. */
   issued: number;
-  /** Place in the store's list of the node that it talks to first. */
+  /** The index, in the store's node list, of the node to try first. */
   target: number;
-  /** Until when, on its own monotonic clock, it wants requests passed on to a leader. Default: not at all. */
+  /**
+   * The time on the client's monotonic clock until which it asks followers to forward its requests to the leader. If
+   * unset, it does not ask.
+   */
   passOnUntil?: Micros;
-  /** The highest stamp counter that it has used or seen, for stores that order writes by client stamps. */
+  /** The highest stamp counter that the client has used or seen, for stores that order writes by client stamps. */
   counter: number;
-  /** Operations that ended ok. */
+  /** The number of successful operations. */
   succeeded: number;
-  /** Quorums that its operations were done with, for stores that work so. */
+  /** The quorums that the client's operations used, for quorum-based stores. */
   quorums: QuorumUsed[];
 }
 
 export type KvClientContext = Context<KvClientState>;
 
-/** The outcome of a successful operation. */
+/** The result of a successful store operation. */
 export interface Answered {
-  /** What was read; undefined after an update. */
+  /** The value read, or undefined for an update. */
   readonly value?: StoredValue | null;
-  /** False for a compare-and-set that found another value. Default true. */
+  /**
+   * False if a compare-and-set found a different value.
+   * @defaultValue `true`
+   */
   readonly applied?: boolean;
-  /** Who answered, when one node did. */
+  /** The node that responded, if it was a single node. */
   readonly by?: NodeRef;
 }
 
-/** A way to a store. Its flows run on the client's node and fail with CallError. */
+/** A client-side adapter for a key-value store. Its flows run on the client's node and fail with CallError. */
 export interface KvStore {
   read(key: string, operation: number, ctx: KvClientContext): Flow<Answered>;
   /**
-   * Each call is an update of its own. `seq`: its number in the session, from a caller that counts in `issued` itself; by default the store
-   * counts there.
+   * Performs an update. Every call counts as a separate update. A caller that increments `issued` itself passes the
+   * sequence number as `seq`; otherwise the store increments `issued`.
    */
   update(change: Change, operation: number, ctx: KvClientContext, seq?: number): Flow<Answered>;
 }
 
-/** What names an update, so that it is applied once however often it is sent. */
+/**
+ * Returns the session and sequence number that identify an update, so that it is applied once however often it is sent.
+ */
 export const namedUpdate = (
   ctx: KvClientContext,
   seq?: number,
@@ -80,23 +89,50 @@ export const namedUpdate = (
 
 export interface KvClientOptions {
   readonly store: KvStore;
-  /** Keys to choose from, all equally likely. Default `['x']`. */
+  /**
+   * The keys to choose from, with equal probability.
+   * @defaultValue `['x']`
+   */
   readonly keys?: readonly string[];
-  /** Share of the operations that read, 0…1. Default 0.5. */
+  /**
+   * The fraction of operations that are reads, from 0 to 1.
+   * @defaultValue `0.5`
+   */
   readonly reads?: number;
-  /** Share of the updates that compare and set instead of writing, 0…1. Default 0. */
+  /**
+   * The fraction of updates that are compare-and-set instead of writes, from 0 to 1.
+   * @defaultValue `0`
+   */
   readonly cas?: number;
-  /** Updates add an element to a set instead of writing a register. Default false. */
+  /**
+   * Whether updates add an element to a set instead of writing a register.
+   * @defaultValue `false`
+   */
   readonly sets?: boolean;
-  /** Which change the next update makes, instead of what the three fields above say. `value` is unique, `known` what was read last of the key. */
+  /**
+   * Returns the change for the next update, overriding `cas` and `sets`. `value` is a unique value, and `known` is the
+   * last value read from the key.
+   */
   readonly change?: (key: string, value: string, known: StoredValue | null, ctx: KvClientContext) => Change;
-  /** Time between two operations. Default exponential with mean 20 ms. */
+  /**
+   * The think time between operations.
+   * @defaultValue Exponential with a mean of 20 ms.
+   */
   readonly think?: Distribution;
-  /** When the first operation may begin. Default 0. */
+  /**
+   * The earliest start time of the first operation.
+   * @defaultValue `0`
+   */
   readonly from?: Duration;
-  /** No operation begins after that, on the client's own clock. Default: goes on for ever. */
+  /**
+   * The time on the client's clock after which it starts no more operations.
+   * @defaultValue No limit.
+   */
   readonly until?: Duration;
-  /** Operations in all, from 0 on; Infinity: no limit. Default Infinity. */
+  /**
+   * The total number of operations, 0 or more.
+   * @defaultValue `Infinity`
+   */
   readonly operations?: number;
 }
 
@@ -113,14 +149,17 @@ const KV_CLIENT_OPTIONS: OptionFields<KvClientOptions> = {
   operations: true,
 };
 
-/** A closed-loop client. Throws ConfigError naming the option. */
+/**
+ * Creates a closed-loop client that reads and updates a key-value store and records the history for consistency checks.
+ * @throws ConfigError if an option is invalid.
+ */
 export function kvClient(options: KvClientOptions): Actor<KvClientState, Record<never, never>> {
   checkOptions(options, KV_CLIENT_OPTIONS, 'kvClient');
   const settings = settingsOf(options);
   return defineActor<KvClientState, Record<never, never>>({
     role: 'client',
     init: (ctx) => newSession(ctx.self.id),
-    // A client that has crashed begins a new session: it does not know what it had sent.
+    // After a crash the client does not know what it had sent, so it starts a new session.
     recover: (_disk, ctx) => newSession(nextIncarnation(ctx)),
     start: (_state, ctx) => ctx.spawn(workload(settings, ctx)),
   });
@@ -194,7 +233,7 @@ function inputOf(change: Change): unknown {
   return change.f === 'increment' ? change.by : change.value;
 }
 
-/** One operation, from its invocation to its one completion. Returns what was read. */
+/** Performs one operation and records its invocation and completion. Returns the value read, if any. */
 function* perform(
   key: string,
   change: Change | undefined,

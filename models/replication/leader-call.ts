@@ -1,9 +1,9 @@
 /**
- * How clients find the leader of a group: they ask the one that led last, follow the hints of those that refuse, and try again
- * (Raft, §8; a refusal names the leader in the field `primary` of its detail).
+ * Leader discovery for clients. A client tries the last known leader, follows the hints in rejections, and retries
+ * (Raft, §8). A rejection names the leader in the `primary` field of its detail.
  *
- * A client that a server has not answered asks those that do answer, for as long as its patience, to pass requests on to their leader
- * (passing-on.ts).
+ * After a server fails to respond, the client asks the other servers to forward its requests to the leader, for a
+ * period of `maxWait` (forwarding.ts).
  */
 import {
   CallError,
@@ -24,13 +24,22 @@ import { checkDistinctNodes } from '../base/distinct-nodes.ts';
 import type { Passable } from './passing-on.ts';
 
 export interface LeaderCallOptions<P> {
-  /** Nodes that may lead, each once. */
+  /** The nodes that may be the leader, without duplicates. */
   readonly nodes: readonly NodeRef<P>[];
-  /** How long one attempt may take, above 0. Default 400 ms. */
+  /**
+   * The timeout for each attempt. It must be positive.
+   * @defaultValue `'400ms'`
+   */
   readonly attempt?: Duration;
-  /** How long all of them may take. Default 2 s. */
+  /**
+   * The maximum total time for all attempts.
+   * @defaultValue `'2s'`
+   */
   readonly patience?: Duration;
-  /** Pause before the next attempt, above 0. Default 20 ms. */
+  /**
+   * The delay before the next attempt. It must be positive.
+   * @defaultValue `'20ms'`
+   */
   readonly pause?: Duration;
 }
 
@@ -48,7 +57,10 @@ export interface LeaderCallSettings<P> {
   readonly pause: Micros;
 }
 
-/** Throws ConfigError naming the option. */
+/**
+ * Validates the options and applies the defaults.
+ * @throws ConfigError if an option is invalid.
+ */
 export function leaderCallSettings<P>(options: LeaderCallOptions<P>, where: string): LeaderCallSettings<P> {
   const { nodes } = options;
   if (nodes.length === 0) throw new ConfigError(`${where}.nodes`, nodes, 'at least one node');
@@ -61,23 +73,26 @@ export function leaderCallSettings<P>(options: LeaderCallOptions<P>, where: stri
   };
 }
 
-/** What a client remembers of the servers' answers. */
+/** The client's state for leader discovery. */
 export interface LeaderTarget {
-  /** The node, by its place, that this client takes for the leader. */
+  /** The index of the node that the client believes to be the leader. */
   target: number;
-  /** Until when, on its own monotonic clock, it wants requests passed on. */
+  /** The time on the client's monotonic clock until which it asks for its requests to be forwarded. */
   passOnUntil?: Micros;
 }
 
-/** How often a server that is too busy to look at a request is asked before another one is: it may well be the leader. */
+/**
+ * The number of attempts on an overloaded server before the client tries another. The overloaded server may well be the
+ * leader.
+ */
 const ASKED_WHILE_BUSY = 5;
 
 const isBusy = ({ kind, code }: CallError): boolean => kind === 'overloaded' || code === 'unavailable';
 const isSilent = ({ kind }: CallError): boolean => kind === 'timeout' || kind === 'reset';
 
 /**
- * Calls the leader, whoever that is. Fails with CallError: definite when no attempt can have had an effect, for then all of them
- * were refused; refusals that `isFinal` knows end it.
+ * Finds and calls the current leader, with retries. It stops early on an error for which `isFinal` returns true. Fails
+ * with CallError, which is definite only if every attempt failed definitely.
  */
 export function* callLeader<P, T, S extends LeaderTarget>(
   { nodes, pause, patience, attempt: longest }: LeaderCallSettings<P>,
@@ -110,7 +125,7 @@ export function* callLeader<P, T, S extends LeaderTarget>(
       asked ??= new Set();
       asked.add(nodes.indexOf(node));
       const named = nodes.findIndex(({ id }) => id === leaderIn(error.detail));
-      // A server whose clock stands still names a leader that has long gone: nobody is asked twice before all have been asked.
+      // A server with a stopped clock keeps naming a former leader, so try every node once before trying any twice.
       const known = named >= 0 && !asked.has(named);
       if (asked.size === nodes.length) asked.clear();
       const next = known ? named : firstNotIn(asked, nodes.indexOf(node) + 1, nodes.length);
@@ -123,7 +138,7 @@ export function* callLeader<P, T, S extends LeaderTarget>(
   }
 }
 
-/** The first place from `from` on, around the ring, that is not in `taken`; one is free. */
+/** Returns the first index from `from` onwards, wrapping around, that is not in `taken`. At least one must be free. */
 function firstNotIn(taken: ReadonlySet<number>, from: number, length: number): number {
   let place = from % length;
   while (taken.has(place)) place = (place + 1) % length;

@@ -1,4 +1,4 @@
-/** Shipping the log: the primary's appends, the replicas' answers, and when an entry counts as committed. */
+/** Log shipping: the primary's appends, the replicas' responses, and the commit rule. */
 import { copyOf, type Flow } from '../../sim/index.ts';
 import { replicatedIndex } from './in-sync-members.ts';
 import { handBack, lostBy } from './lost-tail.ts';
@@ -8,10 +8,10 @@ import { reachedBy } from './reached-by.ts';
 import { becomeReplica, followTerm, NEVER_HEARD, onDisk, PROGRESS } from './replica-role.ts';
 import type { Progress, ReplicaContext, ReplicaState } from './replica-state.ts';
 
-/** The last entry that may leave the primary. */
+/** Returns the index of the last entry that is not held back by the replication lag. */
 const shippable = ({ log, held }: ReplicaState): number => (held?.[0] === undefined ? log.length : held[0].index - 1);
 
-/** A new entry: shipped at once, or when it is as old as the replicas are to be behind. */
+/** Ships a new entry immediately, or holds it back for the configured replication lag. */
 export function shipNew(state: ReplicaState, index: number, settings: ReplicaSettings, ctx: ReplicaContext): void {
   if (settings.lag === 0) {
     appendToAll(state, settings, ctx);
@@ -21,7 +21,7 @@ export function shipNew(state: ReplicaState, index: number, settings: ReplicaSet
   if (!ctx.timerArmed('ship')) ctx.setTimer('ship', settings.lag);
 }
 
-/** The oldest of the entries held back are due. */
+/** Ships the held entries whose replication lag has elapsed. */
 export function shipHeld(state: ReplicaState, settings: ReplicaSettings, ctx: ReplicaContext): void {
   const due = ctx.clock.monotonic - settings.lag;
   state.held = (state.held ?? []).filter(({ at }) => at > due);
@@ -30,13 +30,13 @@ export function shipHeld(state: ReplicaState, settings: ReplicaSettings, ctx: Re
   if (state.role === 'primary') appendToAll(state, settings, ctx);
 }
 
-/** Sends each replica what it lacks, or an empty append: a heartbeat. */
+/** Sends each replica the entries that it lacks, or an empty append as a heartbeat. */
 export function appendToAll(state: ReplicaState, settings: ReplicaSettings, ctx: ReplicaContext): void {
   state.round++;
   for (const node of settings.nodes) if (node.id !== ctx.self.id) appendTo(state, node.id, settings, ctx);
 }
 
-/** `isProbe`: whether the replica will agree is not known. */
+/** Sends one append to a replica. `isProbe` means that it is not known whether the replica's log matches. */
 function appendTo(
   state: ReplicaState,
   id: string,
@@ -59,15 +59,15 @@ function appendTo(
     round: state.round,
     sentAt: ctx.clock.monotonic,
   });
-  // Taken for granted until an answer says otherwise: what is on its way is not sent twice.
+  // Advance optimistically, so that entries in flight are not sent twice. A rejection moves `next` back.
   if (!isProbe) peer.next = first + entries.length;
 }
 
-/** A replica is told of entries, or that its primary lives. */
+/** Handles an append or a heartbeat from a primary. */
 export function onAppend(state: ReplicaState, message: Append, settings: ReplicaSettings, ctx: ReplicaContext): void {
   if (state.broken) return;
   const stale = isStale(state, message, settings, ctx);
-  // Without fencing a replica takes what it is sent by whoever was primary when it was sent.
+  // Without fencing, a replica also accepts appends from a former primary.
   if (stale && (settings.failover !== 'quorum' || state.role === 'primary')) {
     answer(state, message, undefined, settings, ctx);
     return;
@@ -91,14 +91,17 @@ export function onAppend(state: ReplicaState, message: Append, settings: Replica
   ctx.spawn(confirm(message, matched, settings, ctx));
 }
 
-/** From an earlier primary; among naive primaries of one term the first in rank wins. */
+/**
+ * Returns whether an append comes from an outdated primary. If two naive primaries share a term, the one listed first
+ * wins.
+ */
 function isStale(state: ReplicaState, message: Append, settings: ReplicaSettings, ctx: ReplicaContext): boolean {
   if (message.term !== state.term || state.role !== 'primary') return message.term < state.term;
   const rank = (id: string): number => settings.nodes.findIndex((node) => node.id === id);
   return settings.failover !== 'naive' || rank(message.primary) > rank(ctx.self.id);
 }
 
-/** Answers once the entries are on disk, unless a later term has begun meanwhile. */
+/** Acknowledges the entries once they are on disk, unless a later term has started in the meantime. */
 function* confirm(message: Append, matched: number, settings: ReplicaSettings, ctx: ReplicaContext): Flow {
   yield* onDisk(settings, ctx);
   const state = ctx.state;
@@ -125,7 +128,7 @@ function answer(
   ctx.send(peerNamed(settings, primary), 'appended', reply);
 }
 
-/** The primary hears how far a replica has come. */
+/** Handles a replica's response to an append. */
 export function onAppended(
   state: ReplicaState,
   message: Appended,
@@ -142,16 +145,18 @@ export function onAppended(
   peer.round = Math.max(peer.round, message.round);
   peer.heardFrom = Math.max(peer.heardFrom, message.sentAt);
   if (message.matched === undefined) {
-    // Below `matched` when a replica has less than it once confirmed: a lying disk, or no fencing. Then it is sent that again.
+    // `retreat` is below `matched` if the replica lost entries that it had confirmed (a lying disk, or no fencing).
+    // They are then resent.
     peer.matched = Math.min(peer.matched, message.retreat);
-    // Copies of one refusal, and refusals of what was sent before it was known, say nothing new: each append that answered one of
-    // them would be refused and copied in turn. The next heartbeat asks again.
+    // Ignore duplicate and outdated rejections. An append sent in response would be rejected and duplicated again,
+    // multiplying the traffic. The next heartbeat retries.
     if (message.retreat + 1 < peer.next) {
       peer.next = message.retreat + 1;
       appendTo(state, message.from, settings, ctx, true);
     }
   } else {
-    // Beyond its own log when a naive primary has forgotten a term in a crash and begun it again: it has no such entries.
+    // `matched` can exceed the log length if a naive primary lost a term in a crash and then started the same term
+    // again.
     peer.matched = Math.max(peer.matched, Math.min(message.matched, state.log.length));
     peer.next = Math.max(peer.next, peer.matched + 1);
     if (peer.next <= shippable(state)) appendTo(state, message.from, settings, ctx);
@@ -160,12 +165,13 @@ export function onAppended(
   ctx.signal(PROGRESS);
 }
 
-/** Commits what may be acknowledged by now. */
+/** Advances the commit index as far as the replication mode allows. */
 export function advanceCommit(state: ReplicaState, settings: ReplicaSettings, ctx: ReplicaContext): void {
   if (state.commit >= state.log.length) return;
   const index = Math.min(committable(state, settings, ctx), state.log.length);
   if (index <= state.commit) return;
-  // Only an entry of its own term is committed by counting; those before it follow (Raft §5.4.2).
+  // Only entries of the current term are committed by counting replicas. Earlier entries are committed with them (Raft
+  // §5.4.2).
   if (settings.failover !== 'naive' && termAt(state.log, index) !== state.term) return;
   commitTo(state, index);
   ctx.signal(PROGRESS);
@@ -186,7 +192,7 @@ function committable(state: ReplicaState, settings: ReplicaSettings, ctx: Replic
   return reachedBy(settings.majority, reached);
 }
 
-/** What a new primary knows of a replica: nothing yet. */
+/** Returns a new primary's initial progress record for a replica. */
 export const unknownProgress = (state: ReplicaState): Progress => ({
   next: state.log.length + 1,
   matched: 0,

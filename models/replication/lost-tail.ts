@@ -1,13 +1,17 @@
 /**
- * What a primary had acknowledged and its successor lacks. When the old one is back, its successor's log contradicts the end of its own. By default that end is
- * cut off. With `lostTail: 'fetch'` the successor first takes the updates over, and only then they are cut: what was acknowledged comes back, late.
+ * Recovers updates that a former primary acknowledged but its successor lacks. When the former primary returns, the
+ * tail of its log conflicts with the successor's log and is truncated by default. With `lostTail: 'fetch'`, the
+ * successor adopts those updates before the truncation, so they reappear after a delay.
  */
 import { CallError, copyOf, type Flow } from '../../sim/index.ts';
 import { peerNamed, type Append, type ReplicaSettings } from './replica-protocol.ts';
 import type { LogEntry, ReplicaContext, ReplicaState } from './replica-state.ts';
 import { termAt } from './replicated-log.ts';
 
-/** The entries that would be cut off by these; none where nobody asks for them, or the successor has them. */
+/**
+ * Returns the entries that this append would truncate. The result is empty if `lostTail` is not `'fetch'` or the
+ * successor has already adopted them.
+ */
 export function lostBy(
   { log, returned }: ReplicaState,
   { previous, entries }: Append,
@@ -20,7 +24,7 @@ export function lostBy(
   return last === undefined || (returned?.index === last.index && returned.term === last.term) ? [] : tail;
 }
 
-/** Hands them to the successor. It asks again with its next append, and then they may go. */
+/** Sends the conflicting tail to the new primary. The primary's next append can then truncate it. */
 export function* handBack(
   tail: readonly LogEntry[],
   { primary }: Append,

@@ -1,15 +1,16 @@
 /**
- * Operations that carry a name of their own instead of a session and a number: whoever asks for several at once can repeat each. The
- * names are part of the replicated state, and the oldest gives way at the same entry on every server.
+ * Deduplicates operations by idempotency key instead of session and sequence number, so a client can retry several
+ * concurrent operations. The keys are part of the replicated state, so every server evicts the oldest key at the same
+ * log entry.
  */
 
-/** By name: whether it changed anything. The oldest first. */
+/** Maps each idempotency key to whether its operation changed anything, oldest first. */
 export type NamedOperations = Map<string, boolean>;
 
-/** Names that are known again. A retry comes within seconds. */
+/** The number of idempotency keys retained. This is enough because retries arrive within seconds. */
 const MOST = 10_000;
 
-/** Does it, unless that has been done. */
+/** Runs `act` and records its result, unless the idempotency key `name` has been seen before. */
 export function doOnce(operations: NamedOperations, name: string, act: () => boolean): void {
   if (operations.has(name)) return;
   operations.set(name, act());

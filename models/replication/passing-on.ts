@@ -1,19 +1,24 @@
 /**
- * Requests that a server which does not lead passes on to the one that does. Clients ask for it when they cannot reach a leader that
- * followers still hear: as long as these are loyal to it, nobody else can be elected whom clients would reach ("partial
- * connectivity": Ng, Haridi and Carbone, "Omni-Paxos: breaking the barriers of partial connectivity", EuroSys 2023).
+ * Request forwarding from a follower to the leader. Clients ask for it when they cannot reach a leader that the
+ * followers still reach. The followers will not elect another leader in that case, so the clients would be stuck
+ * ("partial connectivity": Ng, Haridi and Carbone, "Omni-Paxos: breaking the barriers of partial connectivity", EuroSys
+ * 2023).
  */
 import type { Context, Flow, Micros, NodeRef } from '../../sim/index.ts';
 
-/** A request that a server may have to pass on. */
+/** A request that a follower may have to forward to the leader. */
 export interface Passable {
-  /** The client has had no answer from some server: one that does not lead is to ask the leader, instead of refusing. */
+  /**
+   * Asks a follower to forward the request instead of rejecting it. A client sets this after a server has failed to
+   * respond.
+   */
   readonly passOn?: true;
 }
 
 /**
- * How a server of the group answers a client's request: itself, or by asking the leader, once and for `deadline`, when the client wants
- * the request passed on. Fails as either of them does. `leaderOf`: the other server that leads, by its own lights; '' for none.
+ * Creates a function that serves a client's request locally or, if the client asks for it, forwards it once to the
+ * leader with the timeout `deadline`. Errors from either path propagate. `leaderOf` returns the other server that this
+ * one believes to be the leader, or '' if there is none.
  */
 export function servedByLeader<S>(nodes: readonly NodeRef[], deadline: Micros, leaderOf: (state: S) => string) {
   type Serve<Q, R> = (request: Q) => Flow<R>;

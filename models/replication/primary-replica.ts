@@ -1,27 +1,29 @@
 /**
- * Primary-replica: one node, the primary, orders all updates in a log and ships it to its replicas; it answers all reads.
+ * Primary-replica replication. The primary orders all updates in a log, ships the log to its replicas, and serves all
+ * reads. If it stops responding, another node takes over according to one of four failover policies:
  *
- * When the primary falls silent another node takes over. Four policies:
+ * - `naive`: a replica promotes itself after the election timeout. If the cause is a network partition, two primaries
+ *   acknowledge updates. When they reconnect, the later term wins and the other primary truncates what it had
+ *   acknowledged. This is the split brain of asynchronous replication with automatic failover.
+ * - `quorum`: a new primary needs a majority of votes, and nodes do not vote while they hear from a primary. A primary
+ *   steps down if no majority responds within its lease, and serves reads based on the lease alone. Replicas do not
+ *   check the term of an append, so this is safe only if clock drift is small and no message is delayed by more than
+ *   the margin between lease and election timeout.
+ * - `fenced`: like `quorum`, but every append carries its term as a fencing token and replicas reject older terms. An
+ *   update is acknowledged once a majority has it on disk in the primary's term. A read waits until a majority has
+ *   confirmed the primary after the read arrived (read index). This is safe whatever clocks and messages do; timing
+ *   affects only liveness.
+ * - `operator`: nodes never promote themselves; an external operator does, on a schedule or during an outage
+ *   (failover-operator.ts). Terms act as fencing tokens, but a primary does not step down by itself and serves reads
+ *   without confirmation, so a partitioned primary may return stale data. With `onReplicaLoss` the group keeps serving
+ *   without a majority, and synchronous groups never serve stale reads (in-sync-members.ts).
  *
- * - `naive`: a replica that has heard nothing for the election timeout makes itself primary. Silence may be the network's, and
- *   then there are two primaries that both acknowledge. When they meet again the later term wins and the other one cuts off
- *   whatever it has acknowledged on its own. This is the split brain of asynchronous replication with automatic failover.
- * - `quorum`: a new primary needs the votes of a majority, and voters stay loyal to a primary that they have heard recently; a
- *   primary that has not heard from a majority for a lease steps down, and answers reads on the strength of its lease alone.
- *   Right as long as clocks drift little and no message is older than the margin between lease and election timeout: replicas
- *   do not look at the term of what they are sent.
- * - `fenced`: in addition every append carries its term as a fencing token and replicas refuse older ones; an update is
- *   acknowledged when it is on a majority of disks in the term of its primary; a read waits until a majority has confirmed the
- *   primary after it was asked (read-index). Right whatever clocks and messages do; time matters only for progress.
- * - `operator`: no node promotes itself; somebody outside does, on a schedule or when nobody serves (failover-operator.ts). Terms fence
- *   as above, but a primary does not step down by itself, and answers reads unasked: those may be stale while it is cut off.
- *   With `onReplicaLoss` the group keeps serving without a majority, and synchronous groups never serve stale reads (in-sync-members.ts).
- *
- * `fenced` is Raft without snapshots and membership change (Ongaro and Ousterhout, "In Search of an Understandable Consensus
- * Algorithm", USENIX ATC 2014): terms, one durable vote a term, votes for logs at least as recent only, matching by index and
- * term, commitment of own-term entries by majority. Under crashes that lose unsynced writes, partitions of any shape, loss,
- * duplication, reordering, pauses and drift it stays linearizable, with f of 2f + 1 nodes down it goes on. It does not survive
- * disks that lose what they have confirmed on a majority. Updates carry (session, number) and are applied once (§8).
+ * `fenced` is Raft without snapshots and membership changes (Ongaro and Ousterhout, "In Search of an Understandable
+ * Consensus Algorithm", USENIX ATC 2014): terms, one durable vote per term, votes only for up-to-date logs, log
+ * matching by index and term, and majority commit of current-term entries. It stays linearizable under crashes that
+ * lose unsynced writes, any partition, message loss, duplication, reordering, pauses and clock drift, and stays
+ * available with f of 2f + 1 nodes down. It does not tolerate a majority of disks losing synced data. Updates carry a
+ * session and a sequence number, and are applied exactly once (§8).
  */
 import {
   checkOptions,
@@ -52,7 +54,11 @@ import { freshState, recoveredState, type ReplicaContext, type ReplicaState } fr
 import { appendCommand } from './replicated-log.ts';
 import { takeBack } from './taken-back.ts';
 
-/** One node of the group. All nodes are given the same actor. Throws ConfigError naming the option. */
+/**
+ * Creates a node of a primary-replica key-value store with a configurable failover policy, replication mode and
+ * replication lag. Use the same actor for all nodes.
+ * @throws ConfigError if an option is invalid.
+ */
 export function primaryReplica(options: PrimaryReplicaOptions): Actor<ReplicaState, ReplicaProtocol> {
   checkOptions(options, PRIMARY_REPLICA_OPTIONS, 'primaryReplica');
   const settings = replicaSettings(options);
@@ -68,7 +74,7 @@ export function primaryReplica(options: PrimaryReplicaOptions): Actor<ReplicaSta
       update: (request, ctx) => byPrimary('update', request, ctx, (own) => update(own, settings, ctx)),
       ...handlers.flows,
     },
-    // Any node can be asked: it knows who the primary is, and whoever asks need not.
+    // Any node accepts component requests and forwards them, so callers need not know the primary.
     doors: {
       ask: (asked, ctx) => byPrimary('ask', { ...asked, passOn: true }, ctx, (own) => ask(own, settings, ctx)),
       takeBack: (tail, ctx) => takeBack(tail, settings, ctx),
@@ -87,14 +93,19 @@ function* read({ key }: ReadRequest, settings: ReplicaSettings, ctx: ReplicaCont
   return { value: copyOf(ctx.state.store.values[key] ?? null) };
 }
 
-/** Answers from its own state, unasked: right only while nobody else is primary. */
+/**
+ * Allows a read from local state without confirming leadership. This is correct only while there is no other primary.
+ */
 function trusted(state: ReplicaState, settings: ReplicaSettings, ctx: ReplicaContext): void {
   mustBePrimary(state, settings, ctx);
   const catchingUp = settings.failover !== 'naive' && state.commit < state.termStart;
   if (catchingUp) throw reject('not-ready', `${ctx.self.id} is catching up`);
 }
 
-/** Read-index: waits until a majority has confirmed, after the read began, that this is still the primary (thesis, §6.4). */
+/**
+ * Read index: waits until a majority has confirmed, after the read began, that this node is still the primary (Ongaro's
+ * thesis, §6.4).
+ */
 function* confirmed(settings: ReplicaSettings, ctx: ReplicaContext): Flow {
   const { term, round, index } = ctx.update((state) => {
     mustBePrimary(state, settings, ctx);
@@ -107,7 +118,7 @@ function* confirmed(settings: ReplicaSettings, ctx: ReplicaContext): Flow {
   });
 }
 
-/** Appends, ships, and answers once the entry is committed. */
+/** Appends an update to the log, ships it, and responds once it is committed. */
 function* update(command: Command, settings: ReplicaSettings, ctx: ReplicaContext): Flow<UpdateReply> {
   if (settings.service !== undefined) yield* serve(settings.service, settings, ctx);
   const entry = ctx.update((state) => {
@@ -133,7 +144,10 @@ function* update(command: Command, settings: ReplicaSettings, ctx: ReplicaContex
   });
 }
 
-/** Whether the update has been applied before. Refuses one that another of its session has overtaken. */
+/**
+ * Returns whether the update has already been applied. Rejects it if a later update of the same session has been
+ * applied.
+ */
 function isApplied({ store }: ReplicaState, command: Command): boolean {
   const { session, seq, operation } = command;
   if (operation !== undefined) return store.operations?.has(operation) === true;
@@ -142,11 +156,14 @@ function isApplied({ store }: ReplicaState, command: Command): boolean {
   return last === seq;
 }
 
-/** A session is for one request at a time: nobody knows whether this one was applied before the later one, or never. */
+/**
+ * Returns the error for an update that a later one of its session has superseded. It is indefinite, because a session
+ * remembers only its last update.
+ */
 const overtaken = ({ session, seq }: Command, last: number): CallError =>
   reject('superseded', `session ${session} has gone on from ${seq} to ${last}`, undefined, false);
 
-/** Work for whoever is primary; the others refuse before it. */
+/** Spends the service time on the primary. Other nodes reject the request first, at no cost. */
 function* serve(service: Sampler, settings: ReplicaSettings, ctx: ReplicaContext): Flow {
   mustBePrimary(ctx.state, settings, ctx);
   yield* ctx.work(service.sample(ctx.random));

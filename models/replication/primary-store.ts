@@ -1,8 +1,8 @@
 /**
- * The client's side of primary-replica: finds the primary, follows redirects, tries again.
+ * The client side of a primary-replica store: finds the primary, follows redirects and retries.
  *
- * Retrying is safe because each update carries its session and number and is applied once; but whether an update has been applied
- * stays unknown as soon as one attempt has ended without a definite answer, whatever later attempts say.
+ * Retries are safe, because each update carries a session and a sequence number and is applied once. If the call fails
+ * after any attempt had an indefinite outcome, the overall outcome is indefinite too.
  */
 import { checkOptions } from '../../sim/index.ts';
 import type { ReplicatedKvProtocol } from './command.ts';
@@ -11,7 +11,11 @@ import { LEADER_CALL_OPTIONS, callLeader, leaderCallSettings, type LeaderCallOpt
 
 export type PrimaryStoreOptions = LeaderCallOptions<ReplicatedKvProtocol>;
 
-/** The store that a primary-replica group makes. Throws ConfigError naming the option. */
+/**
+ * Creates a `KvStore` adapter that sends requests to the current primary of a primary-replica group, and retries during
+ * a failover.
+ * @throws ConfigError if an option is invalid.
+ */
 export function primaryStore(options: PrimaryStoreOptions): KvStore {
   checkOptions(options, LEADER_CALL_OPTIONS, 'primaryStore');
   const settings = leaderCallSettings(options, 'primaryStore');

@@ -16,7 +16,7 @@ export function mustBePrimary(state: ReplicaState, settings: ReplicaSettings, ct
   throw reject('not-primary', `${ctx.self.id} is not primary`, { primary: otherPrimary(state) });
 }
 
-/** The write quorum of the whole group, which `read-only` never goes below. */
+/** Returns the write quorum of the whole group, which is the minimum in `read-only` mode. */
 const fullQuorum = ({ replication, nodes }: ReplicaSettings): number => writeQuorum(replication, nodes.length);
 
 /** Rejects an update while a `read-only` group has too few in-sync members. */
@@ -42,7 +42,10 @@ export function untilReadable(index: number, settings: ReplicaSettings, ctx: Rep
   return until(ctx, settings, ctx.state.term, false, isReadable);
 }
 
-/** Waits until `reached`. Rejects the request when the term ends or the wait times out; with `begun` its effect is then unknown. */
+/**
+ * Waits until `reached` returns true. Rejects the request if the term ends or the wait times out. If `begun` is true,
+ * the rejection is indefinite.
+ */
 export function* until(
   ctx: ReplicaContext,
   settings: ReplicaSettings,

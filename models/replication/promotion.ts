@@ -1,4 +1,4 @@
-/** A node's part in being promoted by an operator: it says where it stands, lets itself be fenced, and becomes primary. */
+/** A replica's side of operator failover: it reports its status, accepts fencing, and becomes primary when promoted. */
 import { reject, type Flow } from '../../sim/index.ts';
 import { beginAsPrimary } from './election.ts';
 import { adoptMembers, reviewMembers } from './in-sync-members.ts';
@@ -16,7 +16,7 @@ function statusOf(state: ReplicaState, settings: ReplicaSettings, ctx: ReplicaCo
   return { id: ctx.self.id, term, last: { index: log.length, term: termAt(log, log.length) }, serving, leads };
 }
 
-/** The response to the operator's poll, in which a primary also reports its in-sync members. */
+/** Returns the response to the operator's poll, in which a primary also reports its in-sync members. */
 export function polledStatus(state: ReplicaState, settings: ReplicaSettings, ctx: ReplicaContext): ReplicaStatus {
   const status = statusOf(state, settings, ctx);
   if (!status.leads || state.inSync === undefined) return status;
@@ -24,7 +24,10 @@ export function polledStatus(state: ReplicaState, settings: ReplicaSettings, ctx
   return { ...status, members: [...state.inSync.members], ...(change === undefined ? {} : { change }) };
 }
 
-/** The operator has recorded a change of the in-sync members: requests that waited for a dropped replica can finish. */
+/**
+ * Adopts a change of the in-sync members that the operator has recorded, which unblocks requests that waited for a
+ * dropped replica.
+ */
 export function* confirmMembers(
   { term, version }: { readonly term: number; readonly version: number },
   settings: ReplicaSettings,
@@ -39,7 +42,10 @@ export function* confirmMembers(
   yield* onDisk(settings, ctx);
 }
 
-/** What it answers stays so: it takes nothing more from primaries of earlier terms, and what its log has is on disk. */
+/**
+ * Fences this node and returns its status. The reported log position is stable: the log is on disk, and the node
+ * rejects appends from earlier terms.
+ */
 export function* fence(term: number, settings: ReplicaSettings, ctx: ReplicaContext): Flow<ReplicaStatus> {
   ctx.update((state) => {
     mustWork(state);

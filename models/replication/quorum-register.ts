@@ -1,10 +1,12 @@
 /**
- * A replica of registers that clients read and write by quorums (quorum-store.ts holds the client's side).
+ * A replica of registers that clients read and write through quorums (quorum-store.ts is the client side).
  *
- * It keeps, per key, the value with the highest stamp it has seen, and answers a store once that is on disk. It decides nothing:
- * all order comes from the stamps. So it needs no leader and no clock, and any number of clients may write.
+ * For each key it keeps the value with the highest stamp, and acknowledges a `store` once that is on disk. Stamps alone
+ * determine the order, so there is no leader and no clock, and any number of clients may write. `store` is idempotent
+ * and commutative, so loss, duplication, reordering and retries are harmless.
  *
- * A store is idempotent and commutes with other stores, which makes loss, duplication, reordering and retries harmless.
+ * This log layout is frozen: stored repros from release 0.1.0 depend on its digests. New models should use `Journal`
+ * (storage/journal.ts) or `LogFile` (storage/log-file.ts).
  */
 import {
   ConfigError,
@@ -19,23 +21,23 @@ import {
 import { syncOrStop } from '../base/sync-or-stop.ts';
 import type { StoredValue } from './command.ts';
 
-/** When a value was written, as its writer sees it: ordered by counter, then by writer. */
+/** The logical timestamp of a write, ordered by counter and then by writer. */
 export interface Stamp {
   readonly counter: number;
-  /** Session of the writer; '' only for what was never written. */
+  /** The writer's session, or '' for a key that was never written. */
   readonly writer: string;
 }
 
 export interface Stamped {
   readonly stamp: Stamp;
-  /** null: never written. */
+  /** The value, or null if the key was never written. */
   readonly value: StoredValue | null;
 }
 
-/** Before every write. */
+/** The initial value of a register, which is older than every write. */
 export const UNWRITTEN: Stamped = Object.freeze({ stamp: Object.freeze({ counter: 0, writer: '' }), value: null });
 
-/** Whether `a` was written after `b`. */
+/** Returns whether stamp `a` is later than stamp `b`. */
 export const isLater = (a: Stamp, b: Stamp): boolean =>
   a.counter > b.counter || (a.counter === b.counter && a.writer > b.writer);
 
@@ -46,14 +48,17 @@ export interface RegisterReplicaProtocol {
 
 export interface RegisterReplicaState {
   cells: Record<string, Stamped>;
-  /** Per key: the latest stamp that a flush has made durable. */
+  /** The latest durable stamp of each key. */
   synced: Record<string, Stamp>;
-  /** Its disk has failed to sync: it answers nothing until it is restarted. */
+  /** Whether an fsync has failed. The replica then rejects all requests until it restarts. */
   broken: boolean;
 }
 
 export interface RegisterReplicaOptions {
-  /** Answer a store only when it is on disk. Without it a crash can take back what was acknowledged. Default true. */
+  /**
+   * Whether a write is acknowledged only after it is on disk. If false, a crash can lose acknowledged writes.
+   * @defaultValue `true`
+   */
   readonly fsync?: boolean;
 }
 
@@ -61,7 +66,11 @@ const REGISTER_REPLICA_OPTIONS: OptionFields<RegisterReplicaOptions> = { fsync: 
 
 const FILE = 'cells';
 
-/** Throws ConfigError naming the option. */
+/**
+ * Creates a replica of a quorum register, which keeps the value with the highest stamp for each key. Clients use it
+ * through `quorumStore`.
+ * @throws ConfigError if an option is invalid.
+ */
 export function registerReplica(
   options: RegisterReplicaOptions = {},
 ): Actor<RegisterReplicaState, RegisterReplicaProtocol> {
@@ -74,7 +83,7 @@ export function registerReplica(
     recover(disk, ctx) {
       const cells: Record<string, Stamped> = byName();
       const records = disk.log<{ key: string } & Stamped>(FILE);
-      // What stands behind a torn record would stay unreadable for ever.
+      // Truncate the log, because records appended after a torn record would never be readable.
       ctx.disk.truncate(FILE, records.length);
       for (const { key, stamp, value } of records)
         if (isLater(stamp, cells[key]?.stamp ?? UNWRITTEN.stamp)) cells[key] = { stamp, value };
@@ -95,7 +104,7 @@ export function registerReplica(
           ctx.disk.append(FILE, { key, stamp, value });
           state.cells[key] = { stamp: copyOf(stamp), value: copyOf(value) };
         });
-        // Also for a stamp that it has already: it may not be on disk yet.
+        // Sync even if the stamp was already known, because it may not be on disk yet.
         if (!fsync) return;
         yield* syncOrStop(ctx, (state) => void (state.broken = true));
         ctx.update(({ synced }) => {

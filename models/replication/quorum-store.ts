@@ -1,14 +1,20 @@
 /**
- * Reads and writes by quorum, done by the client itself: N replicas, R of them for a read, W for a write.
+ * Client-driven quorum reads and writes, with N replicas, read quorum R and write quorum W.
  *
- * A write asks R replicas for their stamps, takes a higher one, and stores with W. A read asks R replicas and takes the value with
- * the highest stamp. With R + W > N every read quorum meets every write quorum, so a read sees the last write that was complete
- * when it began (a *regular* register). That is less than linearizable: while a write is under way one read may see it and a
- * later one not (new-old inversion). With `write-back` a read stores what it will return with W replicas first, and the register
- * is linearizable, for any number of writers, whatever messages and clocks do, as long as quorums are reachable and replicas
- * keep what they have acknowledged: Attiya, Bar-Noy and Dolev, "Sharing memory robustly in message-passing systems", J. ACM
- * 42(1), 1995; multi-writer stamps after Lynch and Shvartsman, 1997. With R + W ≤ N a read can miss the last write altogether
- * (Dynamo's and Cassandra's weak settings; how often: Bailis et al., "Probabilistically Bounded Staleness", VLDB 2012).
+ * A write fetches the stamps of R replicas, chooses a higher stamp, and stores the value on W replicas. A read fetches
+ * from R replicas and returns the value with the highest stamp.
+ *
+ * With R + W > N, every read quorum overlaps every write quorum, so a read sees the last write that completed before it
+ * began (a *regular* register). This is weaker than linearizability: during a write, one read may see the new value and
+ * a later read the old one (new-old inversion).
+ *
+ * With `write-back`, a read first stores its result on W replicas. The register is then linearizable for any number of
+ * writers, whatever messages and clocks do, provided that quorums are reachable and replicas keep what they
+ * acknowledged (Attiya, Bar-Noy and Dolev, "Sharing memory robustly in message-passing systems", J. ACM 42(1), 1995;
+ * multi-writer stamps from Lynch and Shvartsman, 1997).
+ *
+ * With R + W ≤ N, as in the weak settings of Dynamo and Cassandra, a read can miss the last write entirely. Bailis et
+ * al., "Probabilistically Bounded Staleness", VLDB 2012, give the probability.
  */
 import {
   CallError,
@@ -32,22 +38,38 @@ import type { Answered, KvClientContext, KvStore } from './kv-client.ts';
 import { isLater, UNWRITTEN, type RegisterReplicaProtocol, type Stamped } from './quorum-register.ts';
 
 export interface QuorumStoreOptions {
-  /** All N, each once. */
+  /** All N replicas, without duplicates. */
   readonly replicas: readonly NodeRef<RegisterReplicaProtocol>[];
-  /** Answers that a read needs, 1…N. Default: a majority. */
+  /**
+   * The read quorum R: the number of responses that a read needs, from 1 to N.
+   * @defaultValue A majority.
+   */
   readonly readQuorum?: number;
-  /** Acknowledgements that a write needs, 1…N. Default: a majority. */
+  /**
+   * The write quorum W: the number of acknowledgements that a write needs, from 1 to N.
+   * @defaultValue A majority.
+   */
   readonly writeQuorum?: number;
-  /** Whether a read stores what it returns before it returns it. Default `write-back`. */
+  /**
+   * The read repair mode. With `write-back`, a read stores its result on a write quorum before returning it.
+   * @defaultValue `'write-back'`
+   */
   readonly readRepair?: 'write-back' | 'none';
   /**
-   * `all`: asks every replica and takes the first R (or W) to answer. `random`: asks exactly R (or W), chosen anew each time:
-   * the rest never hear of it, as partial quorums are modelled. Default `all`.
+   * Which replicas receive a request. `all` sends it to every replica and uses the first R (or W) responses. `random`
+   * sends it only to a new random set of R (or W) replicas, as in models of partial quorums.
+   * @defaultValue `'all'`
    */
   readonly reach?: 'all' | 'random';
-  /** How long one request to a replica may take, above 0. Default 200 ms. */
+  /**
+   * The timeout for each request to a replica. It must be positive.
+   * @defaultValue `'200ms'`
+   */
   readonly attempt?: Duration;
-  /** Requests to a replica for one phase of an operation, the first included; repeating them is harmless. Default 3. */
+  /**
+   * The maximum number of attempts per replica in each phase of an operation, including the first. Retries are safe.
+   * @defaultValue `3`
+   */
   readonly attempts?: number;
 }
 
@@ -72,13 +94,17 @@ interface Settings {
   readonly call: CallOptions;
 }
 
-/** One answer, and whose. */
+/** A response and the replica that sent it. */
 interface Answer<T> {
   readonly from: string;
   readonly reply: T;
 }
 
-/** The store that quorums make; only `write` updates. Throws ConfigError naming the option. */
+/**
+ * Creates a `KvStore` adapter that performs quorum reads and writes on register replicas, with optional read repair.
+ * The only supported update is `write`.
+ * @throws ConfigError if an option is invalid.
+ */
 export function quorumStore(options: QuorumStoreOptions): KvStore {
   checkOptions(options, QUORUM_STORE_OPTIONS, 'quorumStore');
   const settings = settingsOf(options);
@@ -92,11 +118,15 @@ export function quorumStore(options: QuorumStoreOptions): KvStore {
     },
     *update(change, operation, ctx) {
       if (change.f !== 'write')
-        throw new ConfigError('quorumStore.update', change.f, "'write': quorums alone decide no other update");
+        throw new ConfigError(
+          'quorumStore.update',
+          change.f,
+          "'write', the only update that a quorum register supports",
+        );
       const { key, value } = change;
       const latest = latestOf(yield* fetchAll(key, settings, ctx));
       const stamp = ctx.update((state) => {
-        // Also above its own last write, which a read quorum that meets no write quorum may not show.
+        // Also exceed this client's own last stamp, which the read quorum may miss if R + W ≤ N.
         state.counter = Math.max(state.counter, latest.stamp.counter) + 1;
         return { counter: state.counter, writer: state.session };
       });
@@ -118,10 +148,10 @@ function settingsOf(options: QuorumStoreOptions): Settings {
     ['readQuorum', readQuorum],
     ['writeQuorum', writeQuorum],
   ] as const) {
-    wholeNumber(size, `quorumStore.${field}`, { most: replicas.length }, 'a whole number of replicas');
+    wholeNumber(size, `quorumStore.${field}`, { most: replicas.length }, 'an integer number of replicas');
   }
   const deadline = parsePeriod(options.attempt ?? ms(200), 'quorumStore.attempt');
-  // A replica that refuses has a reason that lasts; one that is silent may have missed the question.
+  // Do not retry rejections, whose cause persists. Retry timeouts, because the request may have been lost.
   const retry = fixedBackoff({ attempts, base: ms(10), retryable: (error) => error.kind !== 'rejected' });
   return {
     replicas,
@@ -157,7 +187,7 @@ const storeAll = (
     answerOf(replica, ctx.call(replica, 'store', { key, stamp, value }, settings.call)),
   );
 
-/** In parallel: the first `size` answers. */
+/** Calls the replicas in parallel and returns the first `size` responses. */
 function* atQuorum<T>(
   size: number,
   { replicas, random }: Settings,

@@ -1,4 +1,7 @@
-/** The highest index that `count` of the places have reached; 0 when there are fewer. Sorts `reached`, which is short. */
+/**
+ * Returns the highest value that at least `count` entries of `reached` have reached, or 0 if there are fewer entries.
+ * Sorts the (short) array in place.
+ */
 export function reachedBy(count: number, reached: number[]): number {
   for (let i = 1; i < reached.length; i++) {
     const value = reached[i] as number;

@@ -9,13 +9,16 @@ import type { ReplicaContext, ReplicaState } from './replica-state.ts';
 
 type Payload<M extends keyof ReplicaProtocol> = Parameters<ReplicaProtocol[M]>[0];
 
-/** Fields of an actor's definition. The order of the handlers determines message numbers, and so digests. */
+/**
+ * Returns the shared parts of a replica's actor definition. The order of the handlers determines message numbers, and
+ * therefore digests.
+ */
 export function replicaHandlers(settings: ReplicaSettings) {
   type State = ReplicaState;
   type Ctx = ReplicaContext;
   return {
     start(state: State, ctx: Ctx): void {
-      // It may have promised its vote before it crashed: it waits that out.
+      // The node may have voted just before it crashed, so it refuses to vote for one election timeout.
       state.heardAt = ctx.clock.monotonic;
       awaitPrimary(state, settings, ctx);
     },

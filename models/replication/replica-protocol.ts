@@ -1,4 +1,4 @@
-/** What replicas say to each other, and how the store is set up. */
+/** The messages and options of a primary-replica group. */
 import {
   ConfigError,
   compile,
@@ -24,68 +24,83 @@ export interface ReplicationProtocol {
   appended(message: Appended): void;
   askVote(message: VoteRequest): void;
   voted(message: Vote): void;
-  /** From an operator: where it stands. */
+  /** From an operator: returns the node's status. */
   status(request: Record<never, never>): ReplicaStatus;
-  /** From an operator: follow nobody of an earlier term than this any more, and say what your log has. Refused with `superseded`. */
+  /**
+   * From an operator: makes the node reject all earlier terms, and returns its status. Fails with `superseded` if the
+   * term has already started.
+   */
   fence(request: { readonly term: number }): ReplicaStatus;
-  /** From an operator, to a node that it has fenced for this term: be its primary. Refused with `superseded`. */
+  /**
+   * From an operator: makes a node that was fenced for this term the primary. Fails with `superseded` if the node is in
+   * another term.
+   */
   promote(request: { readonly term: number; readonly members?: readonly string[] }): void;
-  /** From an operator: it has recorded this change of the in-sync members (in-sync-members.ts). */
+  /** From an operator: confirms that it has recorded this change of the in-sync members (in-sync-members.ts). */
   confirmMembers(request: { readonly term: number; readonly version: number }): void;
 }
 
 export interface ReplicaProtocol extends ReplicationProtocol, ReplicatedKvProtocol, ComponentProtocol {
-  /** From a former primary: updates that it had from this index on, and the present one lacks (lost-tail.ts). */
+  /**
+   * From a former primary: delivers its updates from index `since` onwards, which the current primary lacks
+   * (lost-tail.ts).
+   */
   takeBack(request: { readonly since: number; readonly commands: readonly Command[] }): void;
 }
 
 export interface ReplicaStatus {
   readonly id: string;
   readonly term: number;
-  /** Its log's last entry. */
+  /** The index and term of the node's last log entry. */
   readonly last: { readonly index: number; readonly term: number };
-  /** It is primary, and a majority has answered it within its lease. With `onReplicaLoss` it needs no majority. */
+  /**
+   * Whether the node is the primary and a majority has responded within its lease. With `onReplicaLoss`, no majority is
+   * needed.
+   */
   readonly serving: boolean;
-  /** It is primary, perhaps one that waits for the others. */
+  /** Whether the node is the primary, even if it is blocked waiting for replicas. */
   readonly leads: boolean;
   /** The in-sync members, reported by a primary that tracks them. */
   readonly members?: readonly string[];
   /** The change of those members that the primary asks the operator to record. */
   readonly change?: MemberChange;
-  /** How long a primary may still serve reads on the strength of this replica's last response, in µs. */
+  /** The remaining time, in microseconds, for which a primary may serve reads based on this replica's last response. */
   readonly leaseLeft?: Micros;
 }
 
 export interface MemberChange {
   readonly members: readonly string[];
-  /** Numbers the changes of one term. */
+  /** The sequence number of this change within the term. */
   readonly version: number;
 }
 
-/** Replication and heartbeat in one. */
+/** A message that replicates log entries and also serves as a heartbeat, like Raft's AppendEntries. */
 export interface Append {
   readonly term: number;
   readonly primary: string;
-  /** The entry before `entries`. */
+  /** The index and term of the entry that precedes `entries`. */
   readonly previous: { readonly index: number; readonly term: number };
   readonly entries: readonly LogEntry[];
   readonly commit: number;
   readonly round: number;
-  /** The primary's monotonic clock, returned in the answer. */
+  /** The send time on the primary's monotonic clock, which the response echoes. */
   readonly sentAt: number;
 }
 
 export interface Appended {
   readonly from: string;
-  /** The term of the append that is answered. */
+  /** The term of the append that this message responds to. */
   readonly asked: number;
-  /** The replica's own term; above `asked` when it refuses the append as stale. */
+  /** The replica's own term. It exceeds `asked` if the replica rejects the append as stale. */
   readonly term: number;
   readonly round: number;
   readonly sentAt: number;
-  /** Equal up to here and on disk; undefined: the log does not contain `previous`. */
+  /**
+   * The index up to which the replica's log matches and is on disk, or undefined if the log does not contain
+   * `previous`.
+   */
   readonly matched: number | undefined;
-  /** With `matched` undefined: try from here. */
+  /** If `matched` is undefined, the index after which the primary should resend entries. */
   readonly retreat: number;
 }
 
@@ -93,13 +108,13 @@ export interface VoteRequest {
   readonly candidate: string;
   readonly term: number;
   readonly last: { readonly index: number; readonly term: number };
-  /** Only asks whether it would be granted. */
+  /** Whether this is a pre-vote, which only asks whether the vote would be granted. */
   readonly trial: boolean;
 }
 
 export interface Vote {
   readonly from: string;
-  /** The term of the request. */
+  /** The term of the vote request. */
   readonly asked: number;
   /** The voter's own term. */
   readonly term: number;
@@ -112,39 +127,73 @@ export type FailoverPolicy = 'naive' | 'quorum' | 'fenced' | 'operator';
 export type ReplicationMode = 'sync' | 'semi-sync' | 'async';
 
 export interface PrimaryReplicaOptions {
-  /** All nodes of the group, each once, in order of their rank: with `naive` failover the first one alive takes over. */
+  /**
+   * All nodes of the group in order of rank, without duplicates. With `naive` failover, the first live node takes over.
+   */
   readonly nodes: readonly NodeRef<ReplicaProtocol>[];
-  /** How a new primary comes to be, and what keeps an old one out; see primary-replica.ts. Default `fenced`. */
+  /**
+   * How a new primary is chosen and the old one is excluded: by a timeout (`naive`), a majority vote with leases
+   * (`quorum`), a majority vote with fencing tokens (`fenced`), or a `failoverOperator` (`operator`).
+   * @defaultValue `'fenced'`
+   */
   readonly failover?: FailoverPolicy;
   /**
-   * When an update is acknowledged. `async`: once it is on the primary's disk. `semi-sync`: once it is also on that of one replica.
-   * `sync`: once it is on the disks of a majority (with `naive` failover: of every replica that the primary believes alive). Default
-   * `sync`; `fenced` allows nothing else.
+   * When an update is acknowledged: once it is on the primary's disk (`async`), also on one replica's disk
+   * (`semi-sync`), or on a majority of disks (`sync`). With `naive` failover, `sync` waits for every replica that the
+   * primary believes to be alive. `fenced` failover requires `sync`.
+   * @defaultValue `'sync'`
    */
   readonly replication?: ReplicationMode;
-  /** A replica that hears nothing from a primary for this long lets another one be elected. Default 300 ms. */
+  /**
+   * The time without contact from the primary after which a replica allows an election.
+   * @defaultValue `'300ms'`
+   */
   readonly electionTimeout?: Duration;
-  /** Between two appends to an idle replica. Well below `electionTimeout`. Default 50 ms. */
+  /**
+   * The interval between heartbeats to an idle replica. It should be well below `electionTimeout`.
+   * @defaultValue `'50ms'`
+   */
   readonly heartbeat?: Duration;
   /**
-   * A primary that has had no answer from a majority for this long steps down. Less than `electionTimeout` by more than clocks
-   * can drift apart in that time: the safety of `quorum` rests on it, that of `fenced` does not. Default 240 ms.
+   * The time without a response from a majority after which a primary steps down. It must be shorter than
+   * `electionTimeout` by more than the clock drift in that time. The safety of `quorum` failover depends on this, but
+   * that of `fenced` does not.
+   * @defaultValue `'240ms'`
    */
   readonly lease?: Duration;
-  /** How long a primary waits for an update to be replicated before it answers "unknown". Default 1 s. */
+  /**
+   * The maximum time that a primary waits for an update to replicate, after which it reports an unknown outcome.
+   * @defaultValue `'1s'`
+   */
   readonly patience?: Duration;
-  /** Entries in one append at most. Default 64. */
+  /**
+   * The maximum number of entries in one append.
+   * @defaultValue `64`
+   */
   readonly batch?: number;
-  /** CPU work of a read or an update, for the one that serves it: refusals cost none. Default none. */
+  /**
+   * The CPU time that the primary spends on a read or an update. Rejections cost nothing.
+   * @defaultValue No CPU time.
+   */
   readonly service?: Distribution;
-  /** With `async`: how long an entry stays with the primary before it is shipped. A crash loses so much. Default 0. */
+  /**
+   * The replication lag: how long the primary holds an entry before shipping it. A failover can lose the updates of
+   * this period. It requires `async` replication.
+   * @defaultValue `0`
+   */
   readonly lag?: Duration;
-  /** What becomes of updates that a former primary has and its successor lacks: cut off, or fetched first. Default `cut`. */
+  /**
+   * What happens to updates that a former primary has and its successor lacks: they are discarded (`cut`), or the
+   * successor adopts them first (`fetch`).
+   * @defaultValue `'cut'`
+   */
   readonly lostTail?: 'cut' | 'fetch';
   /**
-   * What the primary does when too few replicas respond for `electionTimeout`. `wait`: it blocks until they are back. `continue`: it
-   * acknowledges updates without them, like Patroni's `synchronous_mode`. `read-only`: it serves reads and rejects updates, like
-   * `synchronous_mode_strict`. The last two need `failover: 'operator'` and a `failoverOperator` with `replication`. Default `wait`.
+   * The primary's behaviour when too few replicas respond for `electionTimeout`. With `wait`, it blocks until they
+   * return. With `continue`, it acknowledges updates without them, like Patroni's `synchronous_mode`. With `read-only`,
+   * it serves reads and rejects updates, like `synchronous_mode_strict`. The last two need `failover: 'operator'` and a
+   * `failoverOperator` with `replication`.
+   * @defaultValue `'wait'`
    */
   readonly onReplicaLoss?: 'wait' | 'continue' | 'read-only';
 }
@@ -164,7 +213,7 @@ export const PRIMARY_REPLICA_OPTIONS: OptionFields<PrimaryReplicaOptions> = {
   onReplicaLoss: true,
 };
 
-/** Options filled in and checked. */
+/** The options after validation, with defaults applied. */
 export interface ReplicaSettings {
   readonly nodes: readonly NodeRef<ReplicaProtocol>[];
   readonly failover: FailoverPolicy;
@@ -178,13 +227,16 @@ export interface ReplicaSettings {
   readonly lag: Micros;
   readonly fetchesTail: boolean;
   readonly onReplicaLoss: 'wait' | 'continue' | 'read-only';
-  /** The write quorum is among the in-sync members (in-sync-members.ts). */
+  /** Whether the write quorum is taken from the in-sync members (in-sync-members.ts). */
   readonly tracksMembers: boolean;
-  /** Nodes that make a majority. */
+  /** The number of nodes in a majority. */
   readonly majority: number;
 }
 
-/** Throws ConfigError naming the option. */
+/**
+ * Validates the options and applies the defaults.
+ * @throws ConfigError if an option is invalid.
+ */
 export function replicaSettings(options: PrimaryReplicaOptions): ReplicaSettings {
   const { nodes, failover = 'fenced', replication = 'sync', batch = 64 } = options;
   if (nodes.length === 0) throw new ConfigError('primaryReplica.nodes', nodes, 'at least one node');
@@ -192,11 +244,7 @@ export function replicaSettings(options: PrimaryReplicaOptions): ReplicaSettings
   oneOf(failover, ['naive', 'quorum', 'fenced', 'operator'], 'primaryReplica.failover');
   oneOf(replication, ['sync', 'semi-sync', 'async'], 'primaryReplica.replication');
   if (failover === 'fenced' && replication !== 'sync') {
-    throw new ConfigError(
-      'primaryReplica.replication',
-      replication,
-      "'sync': fenced failover acknowledges by majority only",
-    );
+    throw new ConfigError('primaryReplica.replication', replication, "'sync', which fenced failover requires");
   }
   const electionTimeout = parseDuration(options.electionTimeout ?? ms(300), 'primaryReplica.electionTimeout');
   const heartbeat = parseDuration(options.heartbeat ?? ms(50), 'primaryReplica.heartbeat');
@@ -208,7 +256,7 @@ export function replicaSettings(options: PrimaryReplicaOptions): ReplicaSettings
   wholeNumber(batch, 'primaryReplica.batch');
   const lag = parseDuration(options.lag ?? 0, 'primaryReplica.lag');
   if (lag > 0 && replication !== 'async')
-    throw new ConfigError('primaryReplica.lag', lag, "0: with replication 'async' alone nobody waits for the replicas");
+    throw new ConfigError('primaryReplica.lag', lag, "0, unless replication is 'async'");
   const { onReplicaLoss = 'wait' } = options;
   oneOf(onReplicaLoss, ['wait', 'continue', 'read-only'], 'primaryReplica.onReplicaLoss');
   if (onReplicaLoss !== 'wait' && failover !== 'operator')
@@ -231,7 +279,7 @@ export function replicaSettings(options: PrimaryReplicaOptions): ReplicaSettings
   };
 }
 
-/** The node of the group called `id`. */
+/** Returns the group's node with the given id. */
 export function peerNamed({ nodes }: ReplicaSettings, id: string): NodeRef<ReplicaProtocol> {
   const node = nodes.find((candidate) => candidate.id === id);
   if (node === undefined) throw new ConfigError('primaryReplica.nodes', id, 'the name of a node of the group');

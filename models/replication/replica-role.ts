@@ -1,20 +1,20 @@
-/** How a replica changes its role, and how long it waits before it wants to. */
+/** A replica's role transitions and election timer. */
 import type { Flow, Micros } from '../../sim/index.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
 import type { ReplicaSettings } from './replica-protocol.ts';
 import { enterTerm, type ReplicaContext, type ReplicaState } from './replica-state.ts';
 import { termAt } from './replicated-log.ts';
 
-/** Wakes the requests that wait on this node for its log to be committed, or for its office to end. */
+/** The signal that wakes requests waiting for the commit index to advance or for this node to stop being primary. */
 export const PROGRESS = 'progress';
 
-/** "Not in this life": before every reading of a monotonic clock. */
+/** Means "never in this incarnation". It is earlier than any monotonic clock reading. */
 export const NEVER_HEARD = -1;
 
 /**
- * How long to wait for a primary. Naive, and in a group that has had none yet: by rank, so that the first node alive takes over
- * before the second one moves (as VRRP's skew time does, RFC 5798 §6.1). Otherwise drawn anew each time, so that two candidates
- * seldom meet.
+ * Returns the election timeout. With naive or operator failover, or before the first term, it grows with the node's
+ * rank, so that the first live node takes over before the second (like VRRP's skew time, RFC 5798 §6.1). Otherwise it
+ * is random, so that split votes are rare.
  */
 function electionDelay(
   term: number,
@@ -27,11 +27,11 @@ function electionDelay(
   return electionTimeout + Math.floor((rank * electionTimeout) / 4);
 }
 
-/** Starts waiting for a primary anew. */
+/** Resets the election timer. */
 export const awaitPrimary = ({ term }: ReplicaState, settings: ReplicaSettings, ctx: ReplicaContext): void =>
   ctx.setTimer('election', electionDelay(term, settings, ctx));
 
-/** Follows `primary` ('' when it is not known) in the present term. */
+/** Becomes a replica of `primary` ('' if unknown) in the current term. */
 export function becomeReplica(
   state: ReplicaState,
   primary: string,
@@ -53,13 +53,13 @@ export function becomeReplica(
   awaitPrimary(state, settings, ctx);
 }
 
-/** A later term has been seen: whatever this node was, it is a replica now. */
+/** Enters a later term as a replica, whatever the node's current role. */
 export function followTerm(state: ReplicaState, term: number, settings: ReplicaSettings, ctx: ReplicaContext): void {
   enterTerm(state, term, '', ctx);
   becomeReplica(state, '', settings, ctx);
 }
 
-/** Waits until everything written is on disk; a node whose disk has failed takes part in nothing more. */
+/** Waits until all writes are on disk. If the fsync fails, the node stops participating. */
 export function* onDisk(settings: ReplicaSettings, ctx: ReplicaContext): Flow {
   const { term, votedFor, log } = ctx.state;
   const index = log.length;
@@ -74,12 +74,12 @@ export function* onDisk(settings: ReplicaSettings, ctx: ReplicaContext): Flow {
       synced.term = term;
       synced.votedFor = votedFor;
     }
-    // Unless it has been cut off meanwhile.
+    // Advance the synced index, unless the entry was truncated during the fsync.
     if (index > synced.index && index <= now.length && termAt(now, index) === lastTerm) synced.index = index;
   });
 }
 
-/** Whether a majority, itself included, has answered appends sent within the lease. */
+/** Returns whether a majority, including this node, has responded to appends sent within the lease period. */
 export function holdsLease(state: ReplicaState, settings: ReplicaSettings, ctx: ReplicaContext): boolean {
   const since = ctx.clock.monotonic - settings.lease;
   let answering = 1;

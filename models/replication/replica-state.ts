@@ -1,41 +1,52 @@
-/** What a replica of the primary-replica store is made of: its state, and what of it is on the disk. */
+/**
+ * The in-memory and on-disk state of a node of the primary-replica store.
+ *
+ * This log layout is frozen: stored repros from release 0.1.0 depend on its digests. New models should use `Journal`
+ * (storage/journal.ts) or `LogFile` (storage/log-file.ts).
+ */
 import { byName } from '../../sim/index.ts';
 import type { Context, DiskView } from '../../sim/index.ts';
 import type { Command, StoredValue } from './command.ts';
 import type { NamedOperations } from './named-operations.ts';
 
-/** One entry of the replicated log. An entry is known by (index, term): equal pairs mean equal logs up to there. */
+/**
+ * An entry of the replicated log. If two logs have an entry with the same index and term, they are identical up to that
+ * entry.
+ */
 export interface LogEntry {
-  /** Place in the log, from 1. */
+  /** The position in the log, starting at 1. */
   readonly index: number;
-  /** Term of the primary that made it. */
+  /** The term of the primary that created the entry. */
   readonly term: number;
-  /** Term of the entry before it; 0 for the first. On disk it tells whether the records before it are the right ones. */
+  /**
+   * The term of the previous entry, or 0 for the first. Recovery uses it to verify that the records on disk belong
+   * together.
+   */
   readonly before: number;
-  /** undefined: a new primary's first entry, which carries nothing. */
+  /** The command, or undefined for a new primary's no-op entry. */
   readonly command: Command | undefined;
-  /** In the log of a database, in place of a command: the rows that one transaction has changed. */
+  /** The rows that one transaction changed. A replicated database logs these instead of a command. */
   readonly rows?: readonly (readonly [key: string, value: unknown])[];
 }
 
-/** What a primary knows of one replica. */
+/** The primary's record of one replica's progress. */
 export interface Progress {
-  /** Index of the next entry to send. */
+  /** The index of the next entry to send. */
   next: number;
-  /** Its log equals the primary's up to here, on its disk. */
+  /** The index up to which the replica's durable log matches the primary's. */
   matched: number;
-  /** The latest round of appends that it has answered. */
+  /** The latest round of appends that the replica has responded to. */
   round: number;
-  /** When the latest append that it has answered was sent, on the primary's monotonic clock. */
+  /** The send time of the latest append that the replica has responded to, on the primary's monotonic clock. */
   heardFrom: number;
 }
 
-/** The state machine: the log up to `commit`, applied. */
+/** The state machine, which results from applying the log up to `commit`. */
 export interface Store {
   values: Record<string, StoredValue>;
-  /** Per session: the last update applied and its answer, so that no update is applied twice. */
+  /** The last applied update of each session and its result, so that no update is applied twice. */
   sessions: Record<string, { seq: number; applied: boolean }>;
-  /** Absent until one has a name. */
+  /** The applied idempotency keys. It is absent until an operation has one. */
   operations?: NamedOperations;
 }
 
@@ -45,9 +56,9 @@ export interface InSync {
   members: string[];
   /** A change in progress. A quorum of its members must have the log up to `upTo` before it is announced. */
   change: { members: string[]; version: number; upTo: number; isAnnounced: boolean } | undefined;
-  /** Changes begun in this term. */
+  /** The number of member changes started in this term. */
   versions: number;
-  /** When the term began, on the primary's monotonic clock. */
+  /** The start time of the term, on the primary's monotonic clock. */
   since: number;
   /** The commit index at the last review. A replica that has reached it has caught up. */
   reviewed: number;
@@ -55,47 +66,47 @@ export interface InSync {
 
 export interface ReplicaState {
   role: 'primary' | 'replica' | 'candidate';
-  /** Durable before anything of this term is answered. */
+  /** The current term. It is made durable before the node responds in this term. */
   term: number;
-  /** The candidate that has this node's vote in `term`; '' for none. Durable before the vote is told. */
+  /** The candidate that this node voted for in `term`, or '' for none. It is made durable before the vote is sent. */
   votedFor: string;
   log: LogEntry[];
-  /** As primary: its own log is on its own disk up to here. */
+  /** On the primary: the index up to which its own log is on disk. */
   durable: number;
-  /** What flushes have made durable: what a crash would leave at least. */
+  /** The state that fsyncs have made durable, which survives any crash. */
   synced: Synced;
-  /** The log is applied up to here. */
+  /** The index up to which the log is committed and applied. */
   commit: number;
   store: Store;
-  /** The primary, as far as known; '' for unknown. */
+  /** The known primary, or '' if it is unknown. */
   primary: string;
-  /** When it last heard from a primary or gave its vote, on its monotonic clock. */
+  /** The time at which the node last heard from a primary or granted a vote, on its monotonic clock. */
   heardAt: number;
-  /** As candidate: who votes for it. */
+  /** On a candidate: the nodes that have voted for it. */
   votes: string[];
-  /** As candidate: it still asks whether an election could be won (pre-vote). */
+  /** On a candidate: whether it is still in the pre-vote phase. */
   trial: boolean;
-  /** When its election began, on its monotonic clock. */
+  /** The start time of the node's election, on its monotonic clock. */
   stoodAt: number;
-  /** As primary: by node id. */
+  /** On the primary: each replica's progress, keyed by node id. */
   peers: Record<string, Progress>;
-  /** As primary: rounds of appends sent. */
+  /** On the primary: the number of rounds of appends sent. */
   round: number;
-  /** As primary: index of the first entry of its own term. */
+  /** On the primary: the index of the first entry of its term. */
   termStart: number;
-  /** As primary, with a lag: entries that it does not ship yet, and when it made them. */
+  /** On a primary with replication lag: the entries that are held back, and their creation times. */
   held?: { index: number; at: number }[];
-  /** As primary of a synchronous group with `onReplicaLoss`. */
+  /** On the primary of a synchronous group with `onReplicaLoss`: the in-sync members. */
   inSync?: InSync;
-  /** As a former primary: its successor has taken over what it lacked, up to this entry. */
+  /** On a former primary: the last entry that its successor has adopted. */
   returned?: { readonly index: number; readonly term: number };
-  /** Updates that it has acknowledged as primary since it booted. */
+  /** The number of updates that the node has acknowledged as primary since it booted. */
   acknowledged: number;
-  /** Its disk has failed: it takes part in nothing until it is restarted. */
+  /** Whether the disk has failed. The node then does not participate until it restarts. */
   broken: boolean;
 }
 
-/** Term, vote, and the index up to which the log was on disk. */
+/** The term, vote and log index that are known to be on disk. */
 export interface Synced {
   term: number;
   votedFor: string;
@@ -104,7 +115,10 @@ export interface Synced {
 
 export type ReplicaContext = Context<ReplicaState>;
 
-/** Durable term and vote: appended, never overwritten, so that a torn write cannot take the last vote with it. */
+/**
+ * The file for the term and vote. Records are appended, never overwritten, so a torn write cannot destroy the previous
+ * vote.
+ */
 const VOTES_FILE = 'votes';
 export const LOG_FILE = 'log';
 
@@ -113,7 +127,7 @@ interface VoteRecord {
   readonly votedFor: string;
 }
 
-/** A node that knows nothing. */
+/** Returns the state of a new node with an empty log. */
 export const freshState = (): ReplicaState => ({
   role: 'replica',
   term: 0,
@@ -136,8 +150,8 @@ export const freshState = (): ReplicaState => ({
 });
 
 /**
- * The state that a crash left on the disk. A crash may keep any subset of what was not synced, so the log is read up to the
- * first record that does not follow from the one before it, and what stands behind that is cut off.
+ * Recovers the state after a crash. A crash may keep any subset of the unsynced writes, so the log is truncated at the
+ * first record that does not follow its predecessor.
  */
 export function recoveredState(disk: DiskView, ctx: ReplicaContext): ReplicaState {
   const state = freshState();
@@ -154,18 +168,21 @@ export function recoveredState(disk: DiskView, ctx: ReplicaContext): ReplicaStat
     state.log.push(entry);
   }
   ctx.disk.truncate(LOG_FILE, state.log.length);
-  // Entries can have outlived the term record that came before them: a node never goes back behind its own log.
+  // Log entries may survive a crash that lost their term's record. The term must never be below that of the last entry.
   const newest = state.log.at(-1)?.term ?? 0;
   if (newest > state.term) {
     state.term = newest;
     state.votedFor = '';
   }
-  // What can be read after a crash is on the disk.
+  // Everything that is readable after a crash is durable.
   state.synced = { term: state.term, votedFor: state.votedFor, index: state.log.length };
   return state;
 }
 
-/** Writes term and vote, then takes them over. Durable after the next fsync. Throws CallError when the disk is full. */
+/**
+ * Logs a term and vote, then updates the state. They are durable after the next fsync.
+ * @throws CallError if the disk is full.
+ */
 export function enterTerm(state: ReplicaState, term: number, votedFor: string, ctx: ReplicaContext): void {
   ctx.disk.append(VOTES_FILE, { term, votedFor } satisfies VoteRecord);
   state.term = term;

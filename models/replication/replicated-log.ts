@@ -1,15 +1,21 @@
-/** The replicated log: appending, matching, cutting, applying. The rules are Raft's (Ongaro and Ousterhout, 2014, §5.3). */
+/**
+ * Operations on the replicated log: appending, matching, truncating and applying. The rules are Raft's (Ongaro and
+ * Ousterhout, 2014, §5.3).
+ *
+ * This log layout is frozen: stored repros from release 0.1.0 depend on its digests. New models should use `Journal`
+ * (storage/journal.ts) or `LogFile` (storage/log-file.ts).
+ */
 import { byName } from '../../sim/index.ts';
 import { change } from './changed.ts';
 import type { Command } from './command.ts';
 import { doOnce } from './named-operations.ts';
 import { LOG_FILE, type LogEntry, type ReplicaContext, type ReplicaState, type Store } from './replica-state.ts';
 
-/** The term of the entry at `index`; 0 before the first. `index` is at most the log's length. */
+/** Returns the term of the entry at `index`, or 0 for index 0. `index` must not exceed the log's length. */
 export const termAt = (log: readonly LogEntry[], index: number): number =>
   index === 0 ? 0 : (log[index - 1] as LogEntry).term;
 
-/** Whether a log that ends with (index, term) holds all that `log` does, as far as it can be committed (§5.4.1). */
+/** Returns whether a log that ends at `last` is at least as up to date as `log` (Raft §5.4.1). */
 export function atLeastAsRecent(
   last: { readonly index: number; readonly term: number },
   log: readonly LogEntry[],
@@ -18,7 +24,10 @@ export function atLeastAsRecent(
   return last.term > own || (last.term === own && last.index >= log.length);
 }
 
-/** Appends as primary. Throws CallError when the disk is full. */
+/**
+ * Appends an entry on the primary and returns its index.
+ * @throws CallError if the disk is full.
+ */
 export function appendCommand(
   state: ReplicaState,
   command: Command | undefined,
@@ -37,8 +46,8 @@ function appendEntry(state: ReplicaState, entry: LogEntry, ctx: ReplicaContext):
 }
 
 /**
- * Takes over what a primary sent after `previous`, cutting off what contradicts it.
- * Returns up to where the log now equals the primary's; undefined when `previous` is not in it.
+ * Appends the entries that a primary sent after `previous`, truncating any conflicting entries. Returns the index up to
+ * which the log now matches the primary's, or undefined if the log does not contain `previous`.
  */
 export function takeOver(
   state: ReplicaState,
@@ -49,7 +58,7 @@ export function takeOver(
   if (previous.index > state.log.length || termAt(state.log, previous.index) !== previous.term) return undefined;
   for (const entry of entries) {
     if (entry.index <= state.log.length) {
-      // An append that comes late or twice must not cut off what came after it.
+      // A late or duplicate append must not truncate newer entries.
       if (termAt(state.log, entry.index) === entry.term) continue;
       cut(state, entry.index - 1, ctx);
     }
@@ -59,8 +68,9 @@ export function takeOver(
 }
 
 /**
- * Where a primary should try next, when it asked for `index`: before this log's end, and before the term in conflict. At least 0:
- * nothing stands before the first entry, and who is refused there (a naive primary, by another of its term) starts from it.
+ * Returns the index after which the primary should retry when its append at `index` was rejected: the end of this log,
+ * or the entry before the conflicting term. The minimum is 0, which also applies if an append at 0 is rejected (by
+ * another naive primary of the same term).
  */
 export function retreat(log: readonly LogEntry[], index: number): number {
   if (index > log.length) return log.length;
@@ -71,7 +81,10 @@ export function retreat(log: readonly LogEntry[], index: number): number {
   return start - 1;
 }
 
-/** Keeps the first `length` entries. What was applied beyond them is undone: a design without majorities needs that. */
+/**
+ * Truncates the log to `length` entries and rolls back any applied entries beyond that. Only designs without majority
+ * commit need the rollback.
+ */
 function cut(state: ReplicaState, length: number, ctx: ReplicaContext): void {
   ctx.disk.truncate(LOG_FILE, length);
   ctx.note(`cuts its log from ${state.log.length} to ${length}`);
@@ -83,7 +96,7 @@ function cut(state: ReplicaState, length: number, ctx: ReplicaContext): void {
   commitTo(state, length);
 }
 
-/** Applies the log up to `index`. */
+/** Commits and applies the log up to `index`. */
 export function commitTo(state: ReplicaState, index: number): void {
   const end = Math.min(index, state.log.length);
   for (let i = state.commit; i < end; i++) {
@@ -93,7 +106,7 @@ export function commitTo(state: ReplicaState, index: number): void {
   if (end > state.commit) state.commit = end;
 }
 
-/** Applies one update, unless its session has been past it: a retry, or a copy that the network made. */
+/** Applies one update, unless it is a retry or a duplicate of one that was already applied. */
 function apply(store: Store, command: Command): void {
   const { operation } = command;
   if (operation !== undefined) {

@@ -1,8 +1,9 @@
 /**
- * A group with sessions (session-machine.ts) as clients use it: opens a session, sends updates with it, reads at the leader or anywhere.
+ * The client side of a replicated group with sessions (session-machine.ts). It opens a session, sends updates in it,
+ * and reads from the leader or from any node.
  *
- * Repeating an update is safe, because it is applied once for each session and number. But whether it has been applied stays unknown
- * as soon as one attempt has ended without a definite answer, whatever later attempts say.
+ * Retries are safe, because each session and sequence number is applied once. If the call fails after any attempt had
+ * an indefinite outcome, the overall outcome is indefinite too.
  */
 import { CallError, checkOptions, oneOf, type Flow, type OptionFields } from '../../sim/index.ts';
 import type { ReplicatedKvProtocol } from './command.ts';
@@ -16,9 +17,12 @@ import {
 } from './leader-call.ts';
 import type { Passable } from './passing-on.ts';
 
-/** What such a group answers. Refused by a server that does not lead with `not-leader` (detail: `{ primary: string }`, '' for unknown). */
+/**
+ * The requests that a group with sessions accepts. A follower rejects them with `not-leader` and the detail
+ * `{ primary: string }`, which is '' if the leader is unknown.
+ */
 export interface SessionKvProtocol extends ReplicatedKvProtocol {
-  /** Opens a client's session; its updates carry the name (Raft dissertation §6.3). */
+  /** Opens a client session and returns the name that its updates must carry (Raft dissertation §6.3). */
   open(request: Passable): SessionOpened;
 }
 
@@ -27,13 +31,20 @@ export interface SessionOpened {
 }
 
 export interface SessionStoreOptions extends LeaderCallOptions<SessionKvProtocol> {
-  /** `any`: begin each read at a node drawn at random, where followers answer reads (`followerReads`). Default `leader`. */
+  /**
+   * Where a read is sent first: to the `leader`, or to a random node (`any`), for groups with `followerReads`.
+   * @defaultValue `'leader'`
+   */
   readonly readAt?: 'leader' | 'any';
 }
 
 const SESSION_STORE_OPTIONS: OptionFields<SessionStoreOptions> = { ...LEADER_CALL_OPTIONS, readAt: true };
 
-/** The store that the group makes. Throws ConfigError naming the option, which `where` has. */
+/**
+ * Creates a `KvStore` adapter for a replicated group with client sessions. `where` is the prefix of field names in
+ * errors.
+ * @throws ConfigError if an option is invalid.
+ */
 export function sessionStore(options: SessionStoreOptions, where: string): KvStore {
   checkOptions(options, SESSION_STORE_OPTIONS, where);
   const settings = leaderCallSettings(options, where);
@@ -70,7 +81,7 @@ export function sessionStore(options: SessionStoreOptions, where: string): KvSto
   };
 }
 
-/** Sessions are named by the group, after the entry that opened them. */
+/** Returns whether the group has opened this session. Such sessions are named `#` plus a log index. */
 const isOpened = (session: string): boolean => session.startsWith('#');
 
 function* withSession(settings: LeaderCallSettings<SessionKvProtocol>, ctx: KvClientContext): Flow {
@@ -84,7 +95,7 @@ function* withSession(settings: LeaderCallSettings<SessionKvProtocol>, ctx: KvCl
     });
   } catch (error) {
     if (!(error instanceof CallError)) throw error;
-    // A session that nobody knows of is harmless: the update itself has certainly not been sent.
+    // The failure is definite, because the update itself was never sent. An orphaned session is harmless.
     throw new CallError(error.kind, error.code, error.message, true, error.detail);
   }
 }

@@ -1,12 +1,15 @@
-/** A server's snapshots: two places on its disk in turn, so that a crash tears at most the one that is being written. */
+/** Snapshot storage. A server alternates between two files, so a crash can tear only the one being written. */
 import type { Context, DiskView } from '../../sim/index.ts';
 
 const PLACES = ['snapshot-a', 'snapshot-b'] as const;
 
-/** Up to where a snapshot reaches, from 0. */
+/** Returns the log position that a snapshot covers, 0 or more. */
 type Reach<T> = (snapshot: T) => number;
 
-/** Writes into the place of the older one. Durable after the next fsync. Throws CallError when the disk is full. */
+/**
+ * Overwrites the older of the two snapshots. The new one is durable after the next fsync.
+ * @throws CallError if the disk is full.
+ */
 export function writeInTurn<T>({ disk }: Pick<Context, 'disk'>, snapshot: T, reach: Reach<T>): void {
   const [a, b] = PLACES.map((file) => {
     const there = disk.read<T>(file);
@@ -15,7 +18,7 @@ export function writeInTurn<T>({ disk }: Pick<Context, 'disk'>, snapshot: T, rea
   disk.write(a <= b ? PLACES[0] : PLACES[1], snapshot);
 }
 
-/** The later of the readable ones; null when there is none. */
+/** Returns the newest readable snapshot, or null if there is none. */
 export function latestSnapshot<T>(disk: DiskView, reach: Reach<T>): T | null {
   const [a, b] = PLACES.map((file) => disk.read<T>(file)) as [T | undefined, T | undefined];
   if (a === undefined || b === undefined) return a ?? b ?? null;

@@ -1,8 +1,9 @@
 /**
- * The successor's part in lost-tail.ts: it takes over updates that a former primary had acknowledged.
+ * The new primary's side of lost-tail.ts: it adopts the updates that a former primary had acknowledged.
  *
- * A returned write counts as older than all that has been written since: a key that was written meanwhile keeps its value. Additions, removals and
- * increments take effect, and a compare-and-set finds what is there now. Who has read meanwhile has not seen any of it.
+ * An adopted write counts as older than all writes since the failover, so a key that was overwritten keeps its newer
+ * value. Additions, removals and increments take effect, and a compare-and-set is evaluated against the current value.
+ * Reads between the failover and the adoption do not see these updates.
  */
 import { reject, type Flow } from '../../sim/index.ts';
 import type { Command } from './command.ts';
@@ -12,7 +13,10 @@ import type { ReplicaSettings } from './replica-protocol.ts';
 import type { ReplicaContext, ReplicaState } from './replica-state.ts';
 import { appendCommand } from './replicated-log.ts';
 
-/** `since`: where their logs part. Answered when it is on this node's disk. */
+/**
+ * Adopts a former primary's updates and responds once they are on disk. `since` is the index at which the two logs
+ * diverge.
+ */
 export function* takeBack(
   { since, commands }: { readonly since: number; readonly commands: readonly Command[] },
   settings: ReplicaSettings,
@@ -29,11 +33,11 @@ export function* takeBack(
   yield* ownEntriesDurable(entry.term, entry.index, settings, ctx);
 }
 
-/** Sessions have gone on since: what comes back is of one of its own. */
+/** Gives an adopted command its own session, because its original session may have moved past its sequence number. */
 const renamed = (command: Command): Command =>
   command.operation === undefined ? { ...command, session: `${command.session}/${command.seq}`, seq: 1 } : command;
 
-/** The client has sent it again, or it has come back before. */
+/** Returns whether a logged command is the lost one, because the client retried it or it was adopted before. */
 const isSame = (one: Command, lost: Command): boolean =>
   lost.operation === undefined
     ? (one.session === lost.session && one.seq === lost.seq) || one.session === renamed(lost).session
@@ -42,11 +46,14 @@ const isSame = (one: Command, lost: Command): boolean =>
 function takeIn(state: ReplicaState, command: Command, later: readonly Command[], ctx: ReplicaContext): void {
   appendCommand(state, renamed(command), ctx);
   const present = later.findLast(({ f, key }) => f === 'write' && key === command.key);
-  // Written over at once, in the same step: nobody sees the old value.
+  // Reapply the newer write in the same step, so that no reader sees the older value.
   if (command.f === 'write' && present !== undefined) appendCommand(state, again(present, command), ctx);
 }
 
-/** A write once more, under a name that goes with what has come back: under its own it would be known, and do nothing. */
+/**
+ * Repeats the newer write under an identifier derived from the adopted command. Under its own identifier it would be
+ * deduplicated.
+ */
 function again({ operation: _own, ...present }: Command, { operation, session, seq }: Command): Command {
   return operation === undefined
     ? { ...present, session: `${session}/${seq}/over`, seq: 1 }

@@ -1,5 +1,10 @@
 /**
- * Servers and clients that keep the promises of a session.
+ * Session guarantees on a weakly consistent store: read your writes, monotonic reads, monotonic writes and writes
+ * follow reads. `sessionServer` and `sessionClient` follow Terry et al. (1994) and Bayou (1995).
+ *
+ * Each session gets the guarantees that it asks for, and all four together give causal consistency. A session blocks if
+ * the only server with the writes that it needs is unreachable. Since no server can replace another, give each its own
+ * role: a search then permanently breaks only a minority of any role.
  *
  * @module orrery/models/session-guarantees
  */

@@ -1,15 +1,17 @@
 /**
- * A session with guarantees of its choice, at any server, each operation at another one (Terry et al., PDIS 1994, table 1). It remembers, as version
- * vectors, what it has written and what the servers that it has read from had:
+ * A client session with a choice of guarantees, which sends each operation to a random server (Terry et al., PDIS 1994,
+ * table 1). It keeps two version vectors: its own writes, and the writes known to the servers that it has read from.
  *
- *   read your writes:     reads go to servers that have what it has written.
- *   monotonic reads:      reads go to servers that have what it has read.
- *   monotonic writes:     writes go to servers that have what it has written.
- *   writes follow reads:  writes go to servers that have what it has read.
+ * - Read your writes: reads go to servers that have the session's writes.
+ * - Monotonic reads: reads go to servers that have what the session has read.
+ * - Monotonic writes: writes go to servers that have the session's writes.
+ * - Writes follow reads: writes go to servers that have what the session has read.
  *
- * It carries a Lamport clock as well, whatever it is promised: a write counts as later than all that its session has read and written, so that what a
- * session lacks without a promise is what a server has not got, and not what it has in the wrong order. All four together make the store causal. What a server had is a coarse account of what was read; it errs on the safe side. A write of unknown
- * fate ends the session, for it could still come to a server after a later one.
+ * All four together give causal consistency. Using a server's whole vector overestimates what was read, which is safe.
+ *
+ * Every session also carries a Lamport clock, so each write is ordered after everything that the session has read and
+ * written. An anomaly therefore always comes from a server that lacks a write, never from misordered writes. A write
+ * with an unknown outcome ends the session, because it could still arrive after a later write.
  */
 import {
   CallError,
@@ -40,19 +42,41 @@ export type SessionPromise = 'read your writes' | 'monotonic reads' | 'monotonic
 
 export interface SessionClientOptions {
   readonly servers: readonly NodeRef<SessionServerProtocol>[];
-  /** Those of them that the session writes at. Default: all. With one, and all four promises, the store is sequentially consistent. */
+  /**
+   * The servers that accept this session's writes. With a single one and all four guarantees, the store is sequentially
+   * consistent.
+   * @defaultValue All servers.
+   */
   readonly writeAt?: readonly NodeRef<SessionServerProtocol>[];
-  /** What the session is promised. Default: all four. */
+  /**
+   * The session guarantees to enforce.
+   * @defaultValue All four.
+   */
   readonly promises?: readonly SessionPromise[];
-  /** Default `['x', 'y']`. */
+  /**
+   * The keys to choose from, with equal probability.
+   * @defaultValue `['x', 'y']`
+   */
   readonly keys?: readonly string[];
-  /** Share of the operations that read, 0…1. Default 0.6. */
+  /**
+   * The fraction of operations that are reads, from 0 to 1.
+   * @defaultValue `0.6`
+   */
   readonly reads?: number;
-  /** Between two operations. Default exponential with mean 60 ms. */
+  /**
+   * The think time between operations.
+   * @defaultValue Exponential with a mean of 60 ms.
+   */
   readonly think?: Distribution;
-  /** No operation begins after that, on its own clock. Default: goes on for ever. */
+  /**
+   * The time on the client's clock after which it starts no more operations.
+   * @defaultValue No limit.
+   */
   readonly until?: Duration;
-  /** How long it looks for a server that has what it needs. Default 1 s. */
+  /**
+   * The maximum time spent looking for a server that is sufficiently up to date.
+   * @defaultValue `'1s'`
+   */
   readonly patience?: Duration;
 }
 
@@ -68,16 +92,16 @@ const SESSION_CLIENT_OPTIONS: OptionFields<SessionClientOptions> = {
 };
 
 export interface SessionClientState {
-  /** Names the session. */
+  /** The id of the current session. */
   session: string;
   sessions: number;
-  /** Writes begun in this session. */
+  /** The number of writes started in this session. */
   seq: number;
-  /** What it has written. */
+  /** The version vector of the session's writes. */
   written: VersionVector;
-  /** What the servers had that it has read from. */
+  /** The merged version vectors of the servers that the session has read from. */
   read: VersionVector;
-  /** Lamport's clock: above all that it has read and written. */
+  /** The session's Lamport clock, which covers everything that it has read and written. */
   clock: number;
 }
 
@@ -99,7 +123,11 @@ interface Settings extends Pace {
   readonly patience: number;
 }
 
-/** Throws ConfigError naming the option. */
+/**
+ * Creates a client that enforces session guarantees, such as read your writes and monotonic reads, across weakly
+ * consistent servers.
+ * @throws ConfigError if an option is invalid.
+ */
 export function sessionClient(options: SessionClientOptions): Actor<SessionClientState, Record<never, never>> {
   checkOptions(options, SESSION_CLIENT_OPTIONS, 'sessionClient');
   const { servers, writeAt = servers, promises = SESSION_PROMISES, keys = ['x', 'y'], reads = 0.6, until } = options;
@@ -135,7 +163,10 @@ function next(settings: Settings, ctx: ClientContext): Flow {
   return ctx.random.chance(settings.reads) ? read(key, settings, ctx) : write(key, settings, ctx);
 }
 
-/** What a server must have, by those of the promises that the session has. */
+/**
+ * Returns the version vector that a server must cover. It includes the session's writes if `mine` is enabled, and its
+ * reads if `others` is.
+ */
 function needs(
   { promises }: Settings,
   { written, read: seen }: SessionClientState,
@@ -186,7 +217,10 @@ function* write(key: string, settings: Settings, ctx: ClientContext): Flow {
   }
 }
 
-/** At one of `servers` drawn at random, then at the next ones, until one takes it or patience is over. `repeats`: also after a silence. */
+/**
+ * Tries the servers in turn from a random start, until one succeeds or `maxWait` elapses. It retries after an
+ * indefinite failure only if `repeats` is true.
+ */
 function* somewhere<T>(
   servers: readonly NodeRef<SessionServerProtocol>[],
   { patience }: Settings,

@@ -1,12 +1,18 @@
 /**
- * A server of a weakly consistent store, on which sessions build guarantees: it takes reads and writes alone, and learns of the others'
- * writes by anti-entropy (Terry et al., "Session guarantees for weakly consistent replicated data", PDIS 1994; Bayou, SOSP 1995).
+ * A server of a weakly consistent store that supports session guarantees. It serves reads and writes locally, and
+ * learns of other servers' writes by anti-entropy (Terry et al., "Session guarantees for weakly consistent replicated
+ * data", PDIS 1994; Bayou, SOSP 1995).
  *
- * It keeps its writes in the order in which it came to know them and tells them in that order, all that the other lacks at once. So who has a
- * write has all that its server had when it accepted it: writes spread causally. The value of a key is that of the write with the
- * highest (Lamport clock, server), the same everywhere once all is known. A request says by a version vector what its session needs;
- * a server that lacks some of it refuses. Nothing is coordinated: what a session needs may be at one server only, and when that is cut off
- * the session waits, which is the price of guarantees on any store that answers alone.
+ * A server keeps writes in the order in which it learnt of them, and sends a peer all missing writes at once in that
+ * order. Writes therefore spread causally: a server that has a write also has everything that its origin had when
+ * accepting it. A key's value comes from the write with the highest (Lamport clock, server), so all servers converge.
+ *
+ * Each request carries a version vector of the writes that its session needs, and a server that lacks any of them
+ * rejects it. If the only server with those writes is unreachable, the session blocks. Any store without coordination
+ * pays this price for session guarantees.
+ *
+ * This log layout is frozen: stored repros from release 0.1.0 depend on its digests. New models should use `Journal`
+ * (storage/journal.ts) or `LogFile` (storage/log-file.ts).
  */
 import {
   checkOptions,
@@ -31,11 +37,17 @@ import { advanced, includes, knows, type VersionVector } from '../versioning/ver
 import type { Accepted, AcceptedWrite, SessionServerProtocol } from './session-protocol.ts';
 
 export interface SessionServerOptions {
-  /** All servers, each once. */
+  /** All servers, without duplicates. */
   readonly servers: readonly NodeRef<SessionServerProtocol>[];
-  /** Between two questions to another server, in turn, what it knows; above 0. Default 100 ms. */
+  /**
+   * The interval between anti-entropy requests, each to the next server in turn. It must be positive.
+   * @defaultValue `'100ms'`
+   */
   readonly antiEntropy?: Duration;
-  /** The server's role, as in MultiPrimaryOptions. Default `server`. */
+  /**
+   * The role name by which faults and checks select the server; see `MultiPrimaryOptions.role`.
+   * @defaultValue `'server'`
+   */
   readonly role?: string;
 }
 
@@ -46,21 +58,21 @@ const SESSION_SERVER_OPTIONS: OptionFields<SessionServerOptions> = {
 };
 
 export interface SessionServerState {
-  /** All writes known, in the order in which they came to be. */
+  /** All known writes, in the order in which this server learnt of them. */
   writes: AcceptedWrite[];
-  /** How many writes of each server are known. */
+  /** The number of known writes from each server. */
   vector: VersionVector;
-  /** Lamport's clock. */
+  /** The server's Lamport clock. */
   clock: number;
-  /** By key, the place in `writes` of the one that counts. */
+  /** The index in `writes` of each key's winning write. */
   latest: Record<string, number>;
-  /** Writes of its own that are on their way to the disk, and not known yet. */
+  /** The number of accepted writes that are waiting for fsync and are not visible yet. */
   pending: number;
-  /** By session, the last write of it that was accepted here, and its number. */
+  /** The identifiers of the last write accepted from each session. */
   sessions: Record<string, { seq: number; number: number; counter: number }>;
-  /** Questions asked. */
+  /** The number of anti-entropy rounds started. */
   asked: number;
-  /** Its disk has failed to sync: it answers nothing until it is restarted. */
+  /** Whether an fsync has failed. The server then rejects all requests until it restarts. */
   broken: boolean;
 }
 
@@ -85,7 +97,11 @@ const nothingKnown = (): SessionServerState => ({
   broken: false,
 });
 
-/** All servers are given the same options. Throws ConfigError naming the option. */
+/**
+ * Creates a Bayou-style weakly consistent server, on which `sessionClient` enforces session guarantees. Give all
+ * servers the same `servers` list and `antiEntropy` interval.
+ * @throws ConfigError if an option is invalid.
+ */
 export function sessionServer(options: SessionServerOptions): Actor<SessionServerState, SessionServerProtocol> {
   checkOptions(options, SESSION_SERVER_OPTIONS, 'sessionServer');
   const { servers, role = 'server' } = options;
@@ -130,7 +146,7 @@ function mustHave(state: SessionServerState, needs: VersionVector): void {
   if (!includes(state.vector, needs)) throw reject('behind', 'lacks writes that the session needs');
 }
 
-/** A write becomes known, to readers and to other servers, once it is on disk. */
+/** Accepts a write. It becomes visible to readers and other servers once it is on disk. */
 function* accept(
   { key, value, needs, clock, session, seq }: Parameters<SessionServerProtocol['write']>[0],
   ctx: ServerContext,
@@ -170,7 +186,7 @@ function learn(state: SessionServerState, write: AcceptedWrite): void {
   if (isLater) state.latest[write.key] = place;
 }
 
-/** The next write of its server that is not known yet; later ones wait for those before them. */
+/** Returns whether this is the next write expected from its origin. Each origin's writes must be applied in order. */
 const isNext = ({ vector }: SessionServerState, { server, number }: AcceptedWrite): boolean =>
   (vector[server] ?? 0) === number - 1;
 
@@ -178,7 +194,7 @@ function onTell(state: SessionServerState, writes: readonly AcceptedWrite[], ctx
   unlessDiskFull(() => {
     for (const write of writes) {
       if (knows(state.vector, write.server, write.number)) continue;
-      // What it does not follow on was for a vector that this server had before a crash.
+      // A gap means that the batch was computed for a version vector that this server had before a crash.
       if (!isNext(state, write) || write.server === ctx.self.id) return;
       ctx.disk.append(FILE, { write } satisfies WriteRecord);
       learn(state, copyOf(write));
@@ -186,7 +202,10 @@ function onTell(state: SessionServerState, writes: readonly AcceptedWrite[], ctx
   });
 }
 
-/** A crash may keep any subset of what was not synced; what stands behind a gap was not acknowledged. */
+/**
+ * Recovers the log up to the first gap. A crash may keep any subset of the unsynced writes, but those after a gap were
+ * never acknowledged.
+ */
 function recover(disk: DiskView, ctx: ServerContext): SessionServerState {
   const state = nothingKnown();
   for (const { write, session, seq } of disk.log<WriteRecord>(FILE)) {

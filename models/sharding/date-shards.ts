@@ -1,9 +1,9 @@
 /**
- * Sharding by date: a shard for each day, so that a day is read from one server, and old ones are moved or thrown away whole. All writes of a day go to its
- * shard, the last one, which is hot while the others rest. With `buckets` a day is spread over so many shards, by the hash of what is stored, and is read from
- * all of them.
+ * Sharding by date, with one shard per day. A day is read from one server, and old days can be moved or dropped whole.
+ * All current writes go to the latest shard, which becomes a hot spot. With `buckets`, each day is spread over several
+ * shards by the hash of the id, and reading a day queries all of them.
  *
- * Keys are for `rangeSharding`. What is later than the last day belongs to its shards until they are split there.
+ * The keys are meant for `rangeSharding`. Later dates fall into the last day's shards until those are split.
  */
 import { ConfigError, checkOptions, wholeNumber, type Micros, type OptionFields } from '../../sim/index.ts';
 import { murmur3 } from '../hashing/murmur3.ts';
@@ -11,33 +11,39 @@ import type { KeyRange } from './range-sharding.ts';
 import type { Placed } from './sharding.ts';
 
 export interface DateShardsOptions {
-  /** Days that have shards of their own, from day 0 of the wall clock on; at least 1. */
+  /** The number of days that have their own shards, starting at day 0 of the wall clock. It must be at least 1. */
   readonly days: number;
-  /** Servers, in turn. */
+  /** The names of the servers, which are assigned shards in round-robin order. */
   readonly owners: readonly string[];
-  /** Shards of each day, at least 1. Default 1. */
+  /**
+   * The number of shards per day, at least 1.
+   * @defaultValue `1`
+   */
   readonly buckets?: number;
 }
 
 const DATE_SHARDS_OPTIONS: OptionFields<DateShardsOptions> = {
-  days: 'a whole number of days',
+  days: 'an integer number of days',
   owners: 'a list of names',
   buckets: true,
 };
 
 export interface DateShards {
-  /** For `shardMap`, with `rangeSharding`. */
+  /** The initial shards, to pass to `shardMap` with `rangeSharding`. */
   readonly shards: readonly Placed<KeyRange>[];
-  /** Under which key something of this instant, on the wall clock, is stored. */
+  /** Returns the storage key for an id and a wall-clock time. */
   readonly keyOf: (id: string, at: Micros) => string;
-  /** Where the keys of a day begin: one place for each bucket. */
+  /** Returns the key prefixes of a day, one per bucket. */
   readonly beginningsOf: (day: number) => readonly string[];
 }
 
 const DAY: Micros = 86_400_000_000;
 const numbered = (n: number, digits: number): string => String(n).padStart(digits, '0');
 
-/** Throws ConfigError naming the option. */
+/**
+ * Creates a layout for sharding by date: one range shard per day, or several if the day is split into hash buckets.
+ * @throws ConfigError if an option is invalid.
+ */
 export function dateShards(options: DateShardsOptions): DateShards {
   checkOptions(options, DATE_SHARDS_OPTIONS, 'dateShards');
   const { owners, buckets = 1 } = options;
@@ -54,7 +60,7 @@ export function dateShards(options: DateShardsOptions): DateShards {
         from: i === 0 ? '' : beginning(bucket, day),
         ...(next === undefined ? {} : { to: beginning(...next) }),
       };
-      // Buckets of one day are with different servers, where there are as many.
+      // Put the buckets of one day on different servers, if there are enough.
       return { id: beginning(bucket, day), covers, owner: owners[(day + bucket) % owners.length] as string };
     }),
     keyOf: (id, at) => `${beginning(murmur3(id) % buckets, Math.floor(at / DAY))}/${id}`,

@@ -1,9 +1,9 @@
 /**
- * Directory sharding (Slack's and Flickr's lookup tables; Vitess' lookup vindexes): a table says for single keys where they are. Any key can
- * be put anywhere, a tenant that has grown on a shard of its own; the price is the table, which must hold every key that is not where the
- * rule for all the others puts it.
+ * Directory sharding (the lookup tables of Slack and Flickr; Vitess' lookup vindexes). A table maps individual keys to
+ * shards, so any key can be placed anywhere, such as a large tenant on its own shard. The cost is the table, which must
+ * list every key that is not in its default place.
  *
- * Keys that are not listed are placed by their hash among the shards with a `bucket`: so new keys have an owner before anybody lists them.
+ * Unlisted keys are distributed by hash over the shards that have a `bucket`, so new keys always have an owner.
  */
 import { ConfigError } from '../../sim/index.ts';
 import { murmur3 } from '../hashing/murmur3.ts';
@@ -11,9 +11,9 @@ import { listedOnce } from './listed-once.ts';
 import type { Sharding } from './sharding.ts';
 
 export interface DirectoryEntry {
-  /** Keys that are listed to be here. */
+  /** The keys that the directory assigns to this shard. */
   readonly keys: readonly string[];
-  /** The share of the keys not listed: those whose hash modulo `of` is `number`. */
+  /** This shard's part of the unlisted keys: those whose hash modulo `of` equals `number`. */
   readonly bucket?: { readonly number: number; readonly of: number; readonly listedElsewhere: readonly string[] };
 }
 
@@ -36,7 +36,7 @@ export function directorySharding(): Sharding<DirectoryEntry> {
             throw new ConfigError(
               `directory: shard ${id}: listedElsewhere`,
               covers.bucket?.listedElsewhere,
-              `${key} among it`,
+              `a list that includes ${key}`,
             );
         }
         const stray = covers.bucket?.listedElsewhere.find((key) => !lister.has(key));

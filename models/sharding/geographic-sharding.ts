@@ -1,12 +1,15 @@
 /**
- * Geographic sharding: a key has a place, and boxes of the map have owners: near its users, or where the law wants it. Boxes are
- * rectangles of latitude and longitude in whole degrees, and cover the globe without overlap, as the cells of a quadtree do: a crowded one
- * is cut in two, and the empty ocean stays one.
+ * Geographic sharding. Each key has a location, and each region of the map has an owner, chosen to be near its users or
+ * to meet legal requirements. Regions are rectangles in integer degrees of latitude and longitude that cover the globe
+ * without overlap. Like quadtree cells, busy regions can be split while empty ones stay large.
  */
 import { ConfigError, checkOptions, type OptionFields } from '../../sim/index.ts';
 import type { Sharding } from './sharding.ts';
 
-/** South and west edges belong to it, north and east do not (but the pole does). Degrees: latitude −90…90, longitude −180…180. */
+/**
+ * A rectangle in degrees of latitude (−90…90) and longitude (−180…180). It includes its south and west edges, and
+ * excludes its north and east edges, except for the North Pole.
+ */
 export interface GeographicBox {
   readonly south: number;
   readonly north: number;
@@ -20,7 +23,10 @@ export interface Place {
 }
 
 export interface GeographicShardingOptions {
-  /** Where a key is. Default: keys are `latitude,longitude/…` in degrees; any other is at 0,0. */
+  /**
+   * Returns the location of a key.
+   * @defaultValue Parses keys of the form `latitude,longitude/…` in degrees, and puts other keys at 0,0.
+   */
   readonly placeOf?: (key: string) => Place;
 }
 
@@ -38,7 +44,7 @@ function written(key: string): Place {
     : { latitude: 0, longitude: 0 };
 }
 
-/** 0…360 east of the date line, whatever turn the longitude is given in. */
+/** Normalises a longitude to the range [−180, 180). */
 const turned = (longitude: number): number => ((((longitude + 180) % 360) + 360) % 360) - 180;
 
 export function geographicSharding(options: GeographicShardingOptions = {}): Sharding<GeographicBox> {
@@ -56,7 +62,7 @@ export function geographicSharding(options: GeographicShardingOptions = {}): Sha
         if (other !== undefined)
           throw new ConfigError(`geographic: shard ${id}`, covers, `a box that does not overlap ${other.id}`);
       }
-      // Without overlap they cover the globe when their areas add up to it.
+      // Boxes that do not overlap cover the globe exactly if their areas add up to its area.
       const sum = shards.reduce((total, { covers }) => total + area(covers), 0);
       if (sum !== 180 * 360)
         throw new ConfigError('geographic: boxes', sum, `${180 * 360} square degrees, the whole globe`);

@@ -1,19 +1,23 @@
 /**
- * Hash sharding with slots, as in Redis Cluster: keys are hashed to a fixed number of slots, and shards own ranges of slots. Keys
- * spread evenly whatever they look like, and what moves between nodes is slots, never single keys. Neighbouring keys are strangers: a scan
- * asks every shard. Keys with the same hash tag, `{…}`, share a slot.
+ * Hash sharding with slots, as in Redis Cluster. Keys are hashed to a fixed number of slots, and shards own ranges of
+ * slots. Keys spread evenly whatever their form, and rebalancing moves whole slots. Key order is lost, so a scan
+ * queries every shard. Keys with the same hash tag, `{…}`, share a slot.
  */
 import { ConfigError, checkOptions } from '../../sim/index.ts';
 import { KEY_SLOTS, keySlot } from '../hashing/key-slot.ts';
 import type { Sharding } from './sharding.ts';
 
-/** Slots from … to, both included. */
+/** An inclusive range of slots. */
 export interface SlotRange {
   readonly from: number;
   readonly to: number;
 }
 
-/** `slots`: how many there are, a power of two from 1 to 16,384. Default 16,384. Throws ConfigError. */
+/**
+ * Creates a hash sharding scheme with Redis Cluster key slots. The option `slots` is a power of two from 1 to 16,384,
+ * and is 16,384 if omitted.
+ * @throws ConfigError if `slots` is invalid.
+ */
 export function hashSharding(options: { readonly slots?: number } = {}): Sharding<readonly SlotRange[]> {
   checkOptions(options, { slots: true }, 'hashSharding');
   const { slots = KEY_SLOTS } = options;

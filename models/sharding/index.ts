@@ -1,5 +1,12 @@
 /**
- * Keys on many servers: ways to divide them, a map of who has what, and moves while it is in use.
+ * Sharding: schemes that partition keys across servers, and a store that moves and splits shards while clients write.
+ * The schemes are range (Bigtable, 2006), hash (Redis Cluster), list (SQL's PARTITION BY LIST), date, geographic and
+ * directory (Vitess' lookup vindexes). `residentSharding` adds data residency rules, `spreadKeys` splits hot keys, and
+ * `verticalPartition` splits columns.
+ *
+ * `shardServer`, `shardRouter` and `mapService` form the store. At most one server serves a shard at any instant, and
+ * with `fencing` a request based on an outdated map is rejected. The map service is a single node, a shard is
+ * transferred in one message, and logs are not compacted.
  *
  * @module orrery/models/sharding
  */

@@ -1,20 +1,24 @@
 /**
- * List sharding (SQL's PARTITION BY LIST): an attribute of the key, such as a tenant, a status or a country, says where it belongs, by
- * enumeration. One shard takes whatever no other lists (SQL's DEFAULT partition), so that a value that nobody has thought of has an owner.
+ * List sharding (SQL's PARTITION BY LIST). Each shard lists the values of a key attribute that it holds, such as
+ * tenants, statuses or countries. One shard takes all unlisted values (SQL's DEFAULT partition), so that unexpected
+ * values have an owner.
  */
 import { ConfigError, checkOptions, type OptionFields } from '../../sim/index.ts';
 import { listedOnce } from './listed-once.ts';
 import type { Sharding } from './sharding.ts';
 
-/** Values of the attribute. */
+/** The attribute values that a shard holds. */
 export interface ListedValues {
   readonly values: readonly string[];
-  /** For the one shard that takes the rest: all that the others list. */
+  /** Marks the default shard. It must contain exactly the values that the other shards list. */
   readonly except?: readonly string[];
 }
 
 export interface ListShardingOptions {
-  /** The attribute of a key. Default: what is before its first `/`. */
+  /**
+   * Returns the sharding attribute of a key.
+   * @defaultValue The part of the key before its first `/`.
+   */
   readonly attributeOf?: (key: string) => string;
 }
 
@@ -43,7 +47,7 @@ export function listSharding(options: ListShardingOptions = {}): Sharding<Listed
         throw new ConfigError(
           `list: shard ${id}: except`,
           except,
-          `what the other shards list: ${elsewhere.join(', ')}`,
+          `the values that the other shards list: ${elsewhere.join(', ')}`,
         );
     },
     holds({ values, except }, key) {

@@ -1,7 +1,10 @@
 import { ConfigError } from '../../sim/index.ts';
 import type { Placed } from './sharding.ts';
 
-/** Which shard lists what, by all that shards list. Throws ConfigError, `scheme: shard …: field`, when two list the same. */
+/**
+ * Maps each listed value to the id of the shard that lists it.
+ * @throws ConfigError for the field `scheme: shard …: field` if a value is listed twice.
+ */
 export function listedOnce<C, F extends string>(
   scheme: string,
   field: F,
@@ -12,7 +15,7 @@ export function listedOnce<C, F extends string>(
     for (const one of covers[field]) {
       const other = lister.get(one);
       if (other !== undefined)
-        throw new ConfigError(`${scheme}: shard ${id}: ${field}`, one, `what ${other} does not list`);
+        throw new ConfigError(`${scheme}: shard ${id}: ${field}`, one, `a value that ${other} does not list`);
       lister.set(one, id);
     }
   }

@@ -1,11 +1,15 @@
 /**
- * The one authority on who owns what, and who sees to it that shards move and split.
+ * The authority on shard ownership, which also coordinates moves and splits.
  *
- * Whatever it does it has written down first: the map that it answers is durable, and after a crash it takes up the step where it
- * was. A move is begun (its epoch is fixed), taken by the new owner, switched in the map, activated; last, the old owner drops its copy,
- * `dropAfter` later. Steps are repeated until they are answered, one move or split at a time.
+ * It logs every step before acting on it, so the map that it serves is durable and it resumes an interrupted step after
+ * a crash. A move has five steps: its epoch is fixed, the new owner takes the data, the map is switched, the new owner
+ * is activated, and after `dropAfter` the old owner drops its copy. Each step is retried until it succeeds, and only
+ * one move or split runs at a time.
  *
- * It is one node: while it is down routers go on with the map that they have, and nothing moves.
+ * The service is a single node. While it is down, routers use their cached maps and no shard moves.
+ *
+ * This log layout is frozen: stored repros from release 0.1.0 depend on its digests. New models should use `Journal`
+ * (storage/journal.ts) or `LogFile` (storage/log-file.ts).
  */
 import {
   CallError,
@@ -23,7 +27,7 @@ import { syncOrStop } from '../base/sync-or-stop.ts';
 import type { MapProtocol, ShardProtocol } from './shard-protocol.ts';
 import { divided, moved, shardNamed, type Sharding, type ShardMap } from './sharding.ts';
 
-/** A change of the map. */
+/** A resharding step: moving a shard to another server, or splitting it. */
 export type Reshard =
   | { readonly kind: 'move'; readonly shard: string; readonly to: string }
   | { readonly kind: 'split'; readonly shard: string; readonly at: string; readonly into: string };
@@ -32,18 +36,27 @@ export interface MapServiceOptions<C = unknown> {
   readonly sharding: Sharding<C>;
   readonly map: ShardMap<C>;
   readonly servers: readonly NodeRef<ShardProtocol>[];
-  /** What it does by itself, and when on its own clock; in this order. Default: nothing. */
+  /**
+   * The scheduled moves and splits, in order. `after` is the start time on the service's clock.
+   * @defaultValue No steps.
+   */
   readonly plan?: readonly (Reshard & { readonly after: Duration })[];
-  /** How long the old owner keeps what it has handed over. Default 500 ms. */
+  /**
+   * How long the old owner keeps a shard's data after the move.
+   * @defaultValue `'500ms'`
+   */
   readonly dropAfter?: Duration;
-  /** How long it waits for a server's answer to one step, and between two attempts. Default 1 s and 50 ms. */
+  /**
+   * The timeout for each call to a shard server.
+   * @defaultValue `'1s'`
+   */
   readonly patience?: Duration;
   readonly retryAfter?: Duration;
 }
 
 const MAP_SERVICE_OPTIONS: OptionFields<MapServiceOptions<never>> = {
   sharding: 'a sharding, such as hashSharding()',
-  map: 'what shardMap makes',
+  map: 'a shard map created by shardMap()',
   servers: 'a list of servers',
   plan: true,
   dropAfter: true,
@@ -51,31 +64,31 @@ const MAP_SERVICE_OPTIONS: OptionFields<MapServiceOptions<never>> = {
   retryAfter: true,
 };
 
-/** One entry of its log: all that it knows. */
+/** A log record, which holds the service's complete state. */
 interface Known {
   readonly serial: number;
   readonly map: ShardMap;
-  /** What is to be done; the first is under way. */
+  /** The queue of moves and splits. The first one is in progress. */
   readonly work: readonly Work[];
-  /** Entries of the plan that have become work. */
+  /** The number of `plan` entries that have been queued. */
   readonly planned: number;
-  /** Moves and splits that are done. */
+  /** The number of completed moves and splits. */
   readonly done: number;
 }
 
 type Work = Reshard & {
   readonly phase: 'asked' | 'begun' | 'switched';
-  /** The map's epoch when it is done, and who owned the shard before; once it is begun. */
+  /** The map's epoch after this step. It and `from`, the previous owner, are set when the step begins. */
   readonly epoch: number;
   readonly from: string;
 };
 
 export interface MapServiceState {
-  /** What is durable: what it answers and goes by. */
+  /** The durable state, which the service serves and acts on. */
   known: Known;
-  /** What is written, and perhaps not yet durable. */
+  /** The latest logged state, which may not be durable yet. */
   written: Known;
-  /** An fsync has failed: nothing changes until a restart. */
+  /** Whether an fsync has failed. The map then cannot change until a restart. */
   failed: boolean;
 }
 
@@ -93,7 +106,10 @@ type MapContext = Context<MapServiceState>;
 const LOG = 'maps';
 const WORK = 'work';
 
-/** The actor. Throws ConfigError naming the option. */
+/**
+ * Creates the map service of a sharded store, which stores the shard map and coordinates online resharding.
+ * @throws ConfigError if an option is invalid.
+ */
 export function mapService<C>(options: MapServiceOptions<C>): Actor<MapServiceState, MapProtocol> {
   checkOptions(options, MAP_SERVICE_OPTIONS, 'mapService');
   const settings = settingsOf(options);
@@ -150,7 +166,7 @@ function serverNamed({ servers }: Settings, id: string): NodeRef<ShardProtocol> 
   return server;
 }
 
-/** Changes what is known: written, and taken for true once it is durable. */
+/** Logs a state change and applies it once it is durable. */
 function* commit(ctx: MapContext, change: (known: Known) => Partial<Known>): Flow {
   if (ctx.state.failed) throw reject('storage-failed', `the disk of ${ctx.self.id} failed to sync: restart it`);
   const next = ctx.update((state): Known => {
@@ -194,7 +210,7 @@ function* waitForWork({ patience }: Settings, ctx: MapContext): Flow {
   yield* ctx.wait(WORK, patience);
 }
 
-/** A step that fails is tried again after a while. */
+/** Runs a step. If it fails, waits for `retryAfter` so that the caller can retry. */
 function* orLater({ retryAfter }: Settings, ctx: MapContext, step: Flow): Flow {
   try {
     yield* step;
@@ -221,7 +237,7 @@ function* advance(work: Work, settings: Settings, ctx: MapContext): Flow {
   }
 }
 
-/** The step's epoch is fixed, and durable before anybody hears it. One that cannot be is forgotten. */
+/** Fixes the step's epoch and makes it durable before any server hears of it. An impossible step is discarded. */
 function* begin(work: Work, { sharding }: Settings, ctx: MapContext): Flow {
   yield* commit(ctx, ({ map, work: all }) => {
     const from = map.shards.find(({ id }) => id === work.shard)?.owner;
@@ -230,7 +246,7 @@ function* begin(work: Work, { sharding }: Settings, ctx: MapContext): Flow {
   });
 }
 
-/** Why the scheme refuses a map. */
+/** Returns the reason why the sharding scheme rejects a map, or undefined if it is valid. */
 function flawOf(sharding: Sharding, map: ShardMap): string | undefined {
   try {
     sharding.check(map.shards);

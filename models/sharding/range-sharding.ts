@@ -1,13 +1,16 @@
 /**
- * Range sharding (Bigtable, OSDI 2006; HBase, CockroachDB, TiKV): neighbouring keys are neighbours on a shard, so a scan asks few of
- * them, and a hot range can be split anywhere. Keys that rise with time all go to the last shard: what hashing is better at.
+ * Range sharding (Bigtable, OSDI 2006; HBase, CockroachDB, TiKV). Adjacent keys share a shard, so a scan queries few
+ * shards and a hot range can be split at any key. Keys that increase over time all go to the last shard, which hash
+ * sharding avoids.
  *
- * Keys are compared by their UTF-16 code units, as JavaScript compares strings.
+ * Keys are compared by UTF-16 code units, like JavaScript strings.
  */
 import { ConfigError } from '../../sim/index.ts';
 import type { Sharding } from './sharding.ts';
 
-/** Keys at or after `from` and before `to`; without `to`, to the end. The first key of all is ''. */
+/**
+ * The keys from `from` (inclusive) to `to` (exclusive). Without `to`, the range is unbounded. The smallest key is ''.
+ */
 export interface KeyRange {
   readonly from: string;
   readonly to?: string;

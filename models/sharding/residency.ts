@@ -1,25 +1,29 @@
 /**
- * Data that may not leave a region: a rule beside whatever scheme divides the keys. A map that puts a shard where it may not be is refused, and so is a
- * move there. Keys go by their shards, so what falls under different laws has to be in different ones: by list or by place.
+ * Data residency: a rule, added to any sharding scheme, that keeps shards in permitted regions. Maps and moves that
+ * would violate it are rejected. The rule applies to whole shards, so keys under different laws must be in different
+ * shards, for example by list or geographic sharding.
  */
 import { ConfigError, checkOptions, type OptionFields } from '../../sim/index.ts';
 import type { Sharding } from './sharding.ts';
 
 export interface ResidencyOptions<C> {
   readonly sharding: Sharding<C>;
-  /** By server, where it is. */
+  /** The region of each server. */
   readonly regions: Readonly<Record<string, string>>;
-  /** Regions in which a shard that covers this may be; undefined: anywhere. */
+  /** Returns the regions permitted for a shard with the given `covers`, or undefined if all are. */
   readonly allowed: (covers: C) => readonly string[] | undefined;
 }
 
 const RESIDENCY_OPTIONS: OptionFields<ResidencyOptions<never>> = {
   sharding: 'a sharding, such as listSharding()',
   regions: 'the region of each server',
-  allowed: 'a function from what a shard covers to regions',
+  allowed: "a function from a shard's `covers` to its permitted regions",
 };
 
-/** The scheme with that rule. Throws ConfigError. */
+/**
+ * Wraps a sharding scheme with a data residency rule that restricts shards to given regions.
+ * @throws ConfigError if an option is invalid.
+ */
 export function residentSharding<C>(options: ResidencyOptions<C>): Sharding<C> {
   checkOptions(options, RESIDENCY_OPTIONS, 'residentSharding');
   const { sharding, regions, allowed } = options;

@@ -1,9 +1,11 @@
-/** What shard servers, the map service and routers say to each other. */
+/** The messages that shard servers, the map service and routers exchange. */
 import type { NodeRef } from '../../sim/index.ts';
 import type { Command, ReplicatedKvProtocol, StoredValue } from '../replication/command.ts';
 import type { ShardMap } from './sharding.ts';
 
-/** What a key holds, and for each session that has changed it the number of its last update: a doubled request changes nothing. */
+/**
+ * A key's value, with the sequence number of each session's last update to it, so that duplicate requests are ignored.
+ */
 export interface Entry {
   readonly value: StoredValue | null;
   readonly sessions: Readonly<Record<string, number>>;
@@ -11,59 +13,65 @@ export interface Entry {
 
 export type Entries = Readonly<Record<string, Entry>>;
 
-/** Where the sender believes that a key is: the shard, and the epoch in which it got its owner. */
+/** The shard that a request is for, and that shard's epoch according to the sender's map. */
 export interface Addressed {
   readonly shard: string;
   readonly epoch: number;
 }
 
-/** A shard that is on its way, with the epoch in which it will have arrived. */
+/** A shard that is being moved, and the epoch that it will have after the move. */
 export type Handover = Addressed;
 
 export interface Copied {
   readonly entries: Entries;
-  /** The server's count of changes at the copy, and the life in which it counted so. */
+  /** The server's change counter at the time of the copy. It is valid only within the incarnation `life`. */
   readonly at: number;
   readonly life: number;
 }
 
 export interface Released {
-  /** What has changed since the copy; or everything, when the server has begun a new life since. */
+  /** The entries changed since the copy, or all entries if the server has restarted since. */
   readonly entries: Entries;
   readonly whole: boolean;
 }
 
-/** A shard server. Refuses with `moved` what it does not own in that epoch, with `storage-failed` everything after a failed fsync. */
+/**
+ * The messages of a shard server. It rejects a request with `moved` if it does not own the shard in that epoch, and
+ * every request with `storage-failed` after a failed fsync.
+ */
 export interface ShardProtocol {
   read(request: Addressed & { readonly key: string }): { readonly value: StoredValue | null };
   update(request: Addressed & { readonly command: Command }): { readonly applied: boolean };
-  /** All that is in these shards. */
+  /** Returns all keys and values in the given shards. */
   scan(request: { readonly shards: readonly Addressed[] }): { readonly values: Readonly<Record<string, StoredValue>> };
-  /** Pulls the shard from its owner; answered once it is durable here. */
+  /** Pulls a shard from its current owner, and responds once it is durable on the receiver. */
   take(request: Handover & { readonly covers: unknown; readonly from: NodeRef<ShardProtocol> }): Record<never, never>;
-  /** What the shard holds; the owner goes on serving it. */
+  /** Returns a copy of the shard. The owner continues to serve it. */
   copy(request: Handover): Copied;
-  /** The owner gives the shard up for good, and says what has changed since the copy. */
+  /** Makes the owner give up the shard permanently, and returns the changes since the copy. */
   release(request: Handover & { readonly life: number; readonly since: number }): Released;
-  /** The map says so: serve it. */
+  /** Tells the new owner that the map has switched and it can serve the shard. */
   activate(request: Handover): Record<never, never>;
-  /** Nobody will ask for what was released any more. */
+  /** Tells the old owner to delete a released shard. */
   drop(request: Handover): Record<never, never>;
-  /** Two shards from one. */
+  /** Splits a shard in two. */
   divide(
     request: Handover & { readonly into: string; readonly parts: readonly [unknown, unknown] },
   ): Record<never, never>;
 }
 
-/** The map service. `move` and `split` are answered when they are sure to be done some time. */
+/**
+ * The messages of the map service. It responds to `move` and `split` once they are durably queued, not when they
+ * finish.
+ */
 export interface MapProtocol {
   map(request: Record<never, never>): { readonly map: ShardMap };
   move(request: { readonly shard: string; readonly to: string }): Record<never, never>;
   split(request: { readonly shard: string; readonly at: string; readonly into: string }): Record<never, never>;
 }
 
-/** A router, in front of all shards. */
+/** The messages of a router, which is in front of all shards. */
 export interface RouterProtocol extends ReplicatedKvProtocol {
-  /** Asks all shards: each key once, though not all at one instant. */
+  /** Queries all shards. Each key appears once, but the result is not a point-in-time snapshot. */
   scan(request: Record<never, never>): { readonly values: Readonly<Record<string, StoredValue>> };
 }

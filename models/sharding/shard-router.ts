@@ -1,9 +1,10 @@
 /**
- * A router in front of the shards: it keeps a map, which may be old, and asks whom the map names. Shared by all clients it is a proxy;
- * one beside each client is what client-side routing comes to.
+ * A router in front of the shards. It caches the shard map, which may be stale, and forwards each request to the owner
+ * in that map. One router shared by all clients is a proxy; one per client models client-side routing.
  *
- * Each request says which shard it is for and in which epoch. A refusal as `moved` says that the map is old or that the shard is on
- * its way: the router fetches the map and tries again, until its patience ends. A request whose fate is unknown is not repeated.
+ * Each request names its shard and epoch. A `moved` rejection means that the map is stale or the shard is being moved.
+ * The router then refreshes the map and retries until `maxWait` has elapsed. A request with an unknown outcome is not
+ * retried.
  */
 import {
   CallError,
@@ -22,23 +23,35 @@ import { shardOf, type Sharding, type ShardMap } from './sharding.ts';
 
 export interface ShardRouterOptions<C = unknown> {
   readonly sharding: Sharding<C>;
-  /** The map that it begins with. */
+  /** The initial shard map. */
   readonly map: ShardMap<C>;
   readonly servers: readonly NodeRef<ShardProtocol>[];
   readonly mapService: NodeRef<MapProtocol>;
-  /** How often it fetches the map. Default 200 ms. */
+  /**
+   * The interval between refreshes of the map.
+   * @defaultValue `'200ms'`
+   */
   readonly refreshEvery?: Duration;
-  /** How long it waits for a shard's or the map service's answer. Default 250 ms. */
+  /**
+   * The timeout for each call to a shard server or the map service.
+   * @defaultValue `'250ms'`
+   */
   readonly deadline?: Duration;
-  /** How long a request is tried again that is refused. Default 1 s. */
+  /**
+   * The maximum time for which a request that is rejected with `moved` is retried.
+   * @defaultValue `'1s'`
+   */
   readonly patience?: Duration;
-  /** Between two attempts. Default 30 ms. */
+  /**
+   * The delay between attempts.
+   * @defaultValue `'30ms'`
+   */
   readonly retryAfter?: Duration;
 }
 
 const SHARD_ROUTER_OPTIONS: OptionFields<ShardRouterOptions<never>> = {
   sharding: 'a sharding, such as hashSharding()',
-  map: 'what shardMap makes',
+  map: 'a shard map created by shardMap()',
   servers: 'a list of servers',
   mapService: 'the node of a map service',
   refreshEvery: true,
@@ -49,7 +62,7 @@ const SHARD_ROUTER_OPTIONS: OptionFields<ShardRouterOptions<never>> = {
 
 export interface RouterState {
   map: ShardMap;
-  /** Requests that were refused and tried again. */
+  /** The number of retries after `moved` rejections. */
   retried: number;
 }
 
@@ -65,7 +78,11 @@ interface Settings {
 
 type RouterContext = Context<RouterState>;
 
-/** The actor. Throws ConfigError naming the option. */
+/**
+ * Creates a router for a sharded store, which forwards each request to the owner of its shard and retries during
+ * resharding.
+ * @throws ConfigError if an option is invalid.
+ */
 export function shardRouter<C>(options: ShardRouterOptions<C>): Actor<RouterState, RouterProtocol> {
   checkOptions(options, SHARD_ROUTER_OPTIONS, 'shardRouter');
   const settings = settingsOf(options);
@@ -117,7 +134,7 @@ function placeOf(
   return [servers.get(owner) as NodeRef<ShardProtocol>, { shard, epoch }];
 }
 
-/** Every owner is asked at once, each for all that it has. */
+/** Scans all servers in parallel, with one request for all shards of each. */
 function scanAll({ servers, deadline }: Settings, ctx: RouterContext) {
   const shards = new Map<string, Addressed[]>();
   for (const { id: shard, epoch, owner } of ctx.state.map.shards)
@@ -151,7 +168,7 @@ function* keepUp(settings: Settings, ctx: RouterContext): Flow {
   }
 }
 
-/** The latest map, if the map service answers; an older answer that was overtaken changes nothing. */
+/** Fetches the map and keeps it if it is newer. Failures are ignored. */
 function* refresh({ mapService, deadline }: Settings, ctx: RouterContext): Flow {
   try {
     const { map } = yield* ctx.call(mapService, 'map', {}, { deadline });

@@ -1,16 +1,19 @@
 /**
- * A key-value store that owns some shards, and hands them over while clients write.
+ * A key-value server that owns some shards and can move them while clients write.
  *
- * A move: the new owner copies the shard while the old one goes on serving it, then has it released: the old owner durably gives it up
- * and says what has changed since the copy. Only when that is durable at the new owner, and the map service has durably switched, is the
- * new owner told to serve. At every instant at most one server serves a shard; from the release to the end nobody does (the write
- * stop). Every step may be repeated, by whoever was left without an answer, and one that comes late changes nothing: epochs tell.
+ * To move a shard, the new owner copies it while the old owner keeps serving. The old owner then durably releases it
+ * and returns the changes since the copy. The new owner starts serving only after it has the data on disk and the map
+ * service has durably switched. At most one server serves a shard at any instant; between release and activation none
+ * does (the write stop). Every step can be retried, and epochs make late messages harmless.
  *
- * With `fencing` a server serves what it owns in the epoch that the request names, and refuses the rest with `moved`. Without, it
- * serves whoever asks, as stores do that leave sharding to their clients: a write for a shard that it has given away makes it again.
+ * With `fencing`, a server serves only shards that it owns in the request's epoch, and rejects other requests with
+ * `moved`. Without it, the server accepts any request, like stores that leave sharding to clients: a write to a shard
+ * that it has given away recreates the shard.
  *
- * As in kv-store.ts, every answer waits until all it rests on is durable, and a failed fsync stops the server until a restart.
- * Simplified: the log is not compacted, and a shard travels in one message.
+ * As in kv-store.ts, a response waits until the data that it depends on is durable, and a failed fsync stops the server
+ * until it restarts.
+ *
+ * Simplifications: the log is not compacted, and a shard is transferred in one message.
  */
 import {
   checkOptions,
@@ -33,17 +36,23 @@ import type { Sharding, ShardMap } from './sharding.ts';
 
 export interface ShardServerOptions<C = unknown> {
   readonly sharding: Sharding<C>;
-  /** The first map: what this server owns at first boot. */
+  /** The initial shard map, which determines the shards that this server owns at first boot. */
   readonly map: ShardMap<C>;
-  /** Serves only what it owns, in the epoch that the request names. Default true. */
+  /**
+   * Whether the server rejects requests for shards that it does not own in the request's epoch.
+   * @defaultValue `true`
+   */
   readonly fencing?: boolean;
-  /** How long it waits for another server's answer. Default 300 ms. */
+  /**
+   * The timeout for each call to another shard server.
+   * @defaultValue `'300ms'`
+   */
   readonly patience?: Duration;
 }
 
 const SHARD_SERVER_OPTIONS: OptionFields<ShardServerOptions<never>> = {
   sharding: 'a sharding, such as hashSharding()',
-  map: 'what shardMap makes',
+  map: 'a shard map created by shardMap()',
   fencing: true,
   patience: true,
 };
@@ -54,7 +63,10 @@ interface Settings {
   readonly patience: Micros;
 }
 
-/** The actor. Counters: served, moved (refusals). */
+/**
+ * Creates a key-value server for sharding, which owns some shards and can hand them over while clients write. It
+ * reports the counters `served` and `moved` (rejections).
+ */
 export function shardServer<C>(options: ShardServerOptions<C>): Actor<ShardServerState, ShardProtocol> {
   checkOptions(options, SHARD_SERVER_OPTIONS, 'shardServer');
   const { map, fencing = true, patience = ms(300) } = options;
@@ -93,7 +105,7 @@ export function shardServer<C>(options: ShardServerOptions<C>): Actor<ShardServe
   });
 }
 
-/** The messages with which shards change hands. */
+/** Returns the handlers that move and split shards. */
 function handover(settings: Settings) {
   const { sharding } = settings;
   return {
@@ -142,7 +154,7 @@ function handover(settings: Settings) {
   } satisfies Actor<ShardServerState, ShardProtocol>['flows'];
 }
 
-/** One step, answered once everything that it rests on is durable. */
+/** Runs one step and returns its result once all data that it depends on is durable. */
 function* durably<R>(ctx: ServerContext, step: (state: ShardServerState) => R): Flow<R> {
   if (ctx.state.failed) throw reject('storage-failed', `the disk of ${ctx.self.id} failed to sync: restart it`);
   const reply = ctx.update(step);
@@ -152,7 +164,9 @@ function* durably<R>(ctx: ServerContext, step: (state: ShardServerState) => R): 
 
 const held = (state: ShardServerState, shard: string): HeldShard => state.shards[shard] as HeldShard;
 
-/** The shard that a client's request is for, by name. `key` undefined: all of it. Refuses with `moved`. */
+/**
+ * Returns the id of the shard that serves a client's request, or rejects with `moved`. `key` is undefined for a scan.
+ */
 function admitted(
   state: ShardServerState,
   { shard, epoch }: Addressed,
@@ -174,7 +188,7 @@ function admitted(
   throw reject('moved', `${ctx.self.id} does not own ${shard} of epoch ${epoch}`);
 }
 
-/** Whether the command changed anything. One that its session has been past was applied before: a request that came twice. */
+/** Applies a command and returns whether it took effect. A duplicate is not applied again and returns true. */
 function update(
   state: ShardServerState,
   shard: string,
@@ -192,7 +206,10 @@ function update(
   return true;
 }
 
-/** What is to be handed over: still served here, or already released for the same handover. Refuses with `moved`. */
+/**
+ * Returns the shard to hand over, if it is still served here or was released for this same move. Otherwise rejects with
+ * `moved`.
+ */
 function given(state: ShardServerState, { shard, epoch }: Handover): HeldShard {
   const parting = state.shards[shard];
   const isServed = parting?.role === 'owner' && parting.epoch < epoch;
@@ -217,7 +234,7 @@ function* take(
     const rest = yield* ctx.call(from, 'release', { shard, epoch, life, since }, { deadline: patience });
     const entries = rest.whole ? rest.entries : byName({ ...copy.entries, ...rest.entries });
     return yield* durably(ctx, (state) => {
-      // Another attempt may have come first, and clients may have written since.
+      // Another attempt may have finished first, and clients may have written since.
       if (!isHere(state)) record(state, ctx, { event: 'loaded', shard, epoch, covers, entries }, sharding);
       return {};
     });

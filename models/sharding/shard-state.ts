@@ -1,27 +1,38 @@
-/** What a shard server holds, and how its log makes it. */
+/**
+ * The state of a shard server, and how it is rebuilt from the log.
+ *
+ * This log layout is frozen: stored repros from release 0.1.0 depend on its digests. New models should use `Journal`
+ * (storage/journal.ts) or `LogFile` (storage/log-file.ts).
+ */
 import { copyOf, type Context, type DiskView, byName } from '../../sim/index.ts';
 import type { Entries, Entry } from './shard-protocol.ts';
 import type { Shard, Sharding } from './sharding.ts';
 
 export interface HeldShard {
-  /** null: made by a write that nobody here expected. */
+  /** The keys that the shard covers, or null if a misrouted request created it (without fencing). */
   covers: unknown;
   epoch: number;
-  /** `loaded`: everything is here, and the map does not say so yet. `released`: another has it or will have. */
+  /**
+   * `owner`: the shard is served here. `loaded`: its data has arrived but it is not activated yet. `released`: it has
+   * been given up to another server.
+   */
   role: 'owner' | 'released' | 'loaded';
   entries: Record<string, Entry>;
-  /** When each key changed, by the count of changes. */
+  /** The value of the change counter when each key last changed. */
   changedAt: Record<string, number>;
 }
 
 export interface ShardServerState {
-  /** The highest that it has acted upon. */
+  /** The highest epoch that the server has acted on. */
   epoch: number;
   shards: Record<string, HeldShard>;
-  /** Changes in this life, and its token: after a crash the count may tell of others. */
+  /**
+   * The change counter. It is valid only within the incarnation identified by `life`, because a crash can reuse its
+   * values.
+   */
   changes: number;
   life: number;
-  /** An fsync has failed: nothing is answered until a restart. */
+  /** Whether an fsync has failed. The server then rejects all requests until it restarts. */
   failed: boolean;
 }
 
@@ -57,18 +68,21 @@ export function bootState(ctx: ServerContext, shards: readonly Shard[]): ShardSe
   return state;
 }
 
-/** The state that the log makes of the one at first boot. */
+/** Replays the log onto the first-boot state. */
 export function recovered(state: ShardServerState, disk: DiskView, sharding: Sharding): ShardServerState {
   for (const record of disk.log<ShardRecord>(LOG)) changeBy(state, record, sharding);
   return state;
 }
 
-/** A torn record would hide what is written after it. */
+/** Truncates a torn record, which would otherwise hide all records appended after it. */
 export function cutTornRecord({ disk }: Pick<ServerContext, 'disk'>): void {
   if (disk.damage().length > 0) disk.truncate(LOG, disk.log(LOG).length);
 }
 
-/** Logs first: when the disk is full, nothing has changed. Durable after the next fsync. */
+/**
+ * Logs a change and then applies it, so that a full disk leaves the state unchanged. It is durable after the next
+ * fsync.
+ */
 export function record(state: ShardServerState, ctx: ServerContext, entry: ShardRecord, sharding: Sharding): void {
   ctx.disk.append(LOG, entry);
   changeBy(state, entry, sharding);

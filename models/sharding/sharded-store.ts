@@ -1,4 +1,4 @@
-/** The client's side of a sharded store: a router does the rest. */
+/** The client side of a sharded store, which sends all requests to a router. */
 import { checkOptions, ms, parseDuration, type Duration, type NodeRef, type OptionFields } from '../../sim/index.ts';
 import type { StoredValue } from '../replication/command.ts';
 import { namedUpdate, type KvStore } from '../replication/kv-client.ts';
@@ -6,9 +6,15 @@ import type { RouterProtocol } from './shard-protocol.ts';
 
 export interface ShardedStoreOptions {
   readonly router: NodeRef<RouterProtocol>;
-  /** How long a client waits. Default 1500 ms. */
+  /**
+   * The timeout for each request.
+   * @defaultValue `'1500ms'`
+   */
   readonly deadline?: Duration;
-  /** What a read of a key gives that was never written, such as [] for sets. Default null. */
+  /**
+   * The value that a read returns for a key that was never written, such as `[]` for sets.
+   * @defaultValue `null`
+   */
   readonly initial?: StoredValue | null;
 }
 
@@ -18,7 +24,10 @@ const SHARDED_STORE_OPTIONS: OptionFields<ShardedStoreOptions> = {
   initial: true,
 };
 
-/** Throws ConfigError naming the option. */
+/**
+ * Creates a `KvStore` adapter that accesses a sharded store through a router.
+ * @throws ConfigError if an option is invalid.
+ */
 export function shardedStore(options: ShardedStoreOptions): KvStore {
   checkOptions(options, SHARDED_STORE_OPTIONS, 'shardedStore');
   const { router, initial = null } = options;

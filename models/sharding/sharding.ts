@@ -1,13 +1,13 @@
 /**
- * The contract of sharding schemes: how keys are divided among shards, and shards among owners.
+ * The interface of sharding schemes, and shard maps, which assign keys to shards and shards to owners.
  *
- * A map is plain data, so that it is sent, stored and shown as it is; a scheme knows what its shards' `covers` mean. Whatever the
- * scheme, each key has exactly one shard and so exactly one owner in a map: `shardMap` refuses every other. Maps are numbered by
- * epochs, and each change makes the next one; a shard remembers the epoch in which it came to be what it is.
+ * A map is plain data, so it can be sent, stored and displayed directly. The scheme interprets each shard's `covers`.
+ * In a valid map every key has exactly one shard and one owner, and `shardMap` rejects any other map. Every change
+ * increments the map's epoch, and each shard records the epoch of its last change.
  */
 import { ConfigError, checkOptions } from '../../sim/index.ts';
 
-/** A part of the keys and the one node that serves it: what a scheme is told of a shard. `C` is what the scheme says it covers. */
+/** A shard and the node that owns it. `covers` describes its keys, in a type `C` that the sharding scheme defines. */
 export interface Placed<C = unknown> {
   readonly id: string;
   readonly covers: C;
@@ -15,27 +15,36 @@ export interface Placed<C = unknown> {
 }
 
 export interface Shard<C = unknown> extends Placed<C> {
-  /** The map's epoch in which it got this owner and these keys. */
+  /** The map epoch in which the shard got its current owner and keys. */
   readonly epoch: number;
 }
 
 export interface ShardMap<C = unknown> {
-  /** Rises with each change, from 1. */
+  /** The version of the map, which starts at 1 and increases with each change. */
   readonly epoch: number;
   readonly shards: readonly Shard<C>[];
 }
 
 export interface Sharding<C = unknown> {
   readonly name: string;
-  /** Throws ConfigError unless each key is covered by exactly one of the shards. */
+  /**
+   * Validates a list of shards.
+   * @throws ConfigError unless every key is covered by exactly one shard.
+   */
   check(shards: readonly Placed<C>[]): void;
-  /** Whether the key is among those covered. */
+  /** Returns whether `covers` includes the key. */
   holds(covers: C, key: string): boolean;
-  /** What is covered in two parts, neither empty: keys from `at` on (what that means is the scheme's matter) are in the second. Throws ConfigError. */
+  /**
+   * Splits `covers` into two non-empty parts. The second starts at `at`, whose meaning depends on the scheme.
+   * @throws ConfigError if `at` is not a valid split point.
+   */
   divide(covers: C, at: string): readonly [C, C];
 }
 
-/** The first map. Throws ConfigError when a key would have no owner or two. */
+/**
+ * Creates the initial shard map, with epoch 1.
+ * @throws ConfigError if a key would have no owner or more than one.
+ */
 export function shardMap<C>(sharding: Sharding<C>, shards: readonly Placed<C>[]): ShardMap<C> {
   return checked(
     sharding,
@@ -49,27 +58,33 @@ function checked<C>(sharding: Sharding<C>, epoch: number, shards: readonly Shard
     throw new ConfigError(
       `${sharding.name}: shards`,
       shards.map(({ id }) => id),
-      'at least one shard, each name once',
+      'at least one shard, with unique names',
     );
   sharding.check(shards);
   return { epoch, shards };
 }
 
-/** The one shard that holds the key. */
+/** Returns the shard that holds the key. */
 export function shardOf<C>(sharding: Sharding<C>, map: ShardMap<C>, key: string): Shard<C> {
   const shard = map.shards.find(({ covers }) => sharding.holds(covers, key));
   if (shard === undefined) throw new ConfigError(`${sharding.name}: key`, key, 'a key that some shard covers');
   return shard;
 }
 
-/** The shard of that name. Throws ConfigError. */
+/**
+ * Returns the shard with the given id.
+ * @throws ConfigError if there is none.
+ */
 export function shardNamed<C>(map: ShardMap<C>, id: string): Shard<C> {
   const shard = map.shards.find((one) => one.id === id);
   if (shard !== undefined) return shard;
   throw new ConfigError('shard', id, `one of ${map.shards.map((one) => one.id).join(', ')}`);
 }
 
-/** The next map, in which `id` belongs to `owner`. Throws ConfigError. */
+/**
+ * Returns the next map, in which `owner` owns the shard `id`.
+ * @throws ConfigError if there is no such shard.
+ */
 export function moved<C>(map: ShardMap<C>, id: string, owner: string): ShardMap<C> {
   const epoch = map.epoch + 1;
   const shard = shardNamed(map, id);
@@ -78,7 +93,11 @@ export function moved<C>(map: ShardMap<C>, id: string, owner: string): ShardMap<
 
 const DIVISION = { id: 'the name of a shard', at: 'the first key of the new shard', into: 'a name for the new shard' };
 
-/** The next map, in which the keys of `id` from `at` on are a shard of their own, `into`, with the same owner. Throws ConfigError. */
+/**
+ * Returns the next map, in which the shard `id` is split. The keys from `at` onwards form a new shard `into` with the
+ * same owner.
+ * @throws ConfigError if the shard, split point or new name is invalid.
+ */
 export function divided<C>(
   sharding: Sharding<C>,
   map: ShardMap<C>,

@@ -1,10 +1,11 @@
 /**
- * Splitting a hot key: what one famous key would ask of one shard is spread over sub-keys `key#0` … `key#k−1`, which hash anywhere. An
- * update goes to one of them, a read asks all and adds up. That is for what can be added up: counters and growing sets; a register
- * has one place. Writes scale with k, and a read costs k: for keys that are written far more than read (likes, views, followers).
+ * Hot key splitting. The load of one popular key is spread over the sub-keys `key#0` … `key#k−1`, which hash to
+ * different shards. An update goes to one sub-key, and a read fetches all and combines them. This works for counters
+ * and grow-only sets, but not for registers. Write throughput scales with k, but each read costs k requests, so it
+ * suits write-heavy keys (likes, views, followers).
  *
- * A read does not see all sub-keys at one instant: two readers may see two updates in different orders. What was acknowledged before
- * it began it sees.
+ * A read is not atomic across sub-keys, so two readers may see two updates in different orders. It does see every
+ * update that was acknowledged before it began.
  */
 import { checkOptions, reject, wholeNumber, type Flow, type OptionFields } from '../../sim/index.ts';
 import type { StoredValue } from '../replication/command.ts';
@@ -12,19 +13,22 @@ import type { Answered, KvClientContext, KvStore } from '../replication/kv-clien
 
 export interface SpreadKeysOptions {
   readonly store: KvStore;
-  /** Keys known to be hot; all others go to the store as they are. */
+  /** The hot keys to split. All other keys are passed to the store unchanged. */
   readonly hot: readonly string[];
-  /** Sub-keys of each, at least 2. */
+  /** The number of sub-keys per hot key, at least 2. */
   readonly ways: number;
 }
 
 const SPREAD_KEYS_OPTIONS: OptionFields<SpreadKeysOptions> = {
   store: 'a store, such as primaryStore(…)',
   hot: 'a list of keys',
-  ways: 'a whole number of at least 2',
+  ways: 'an integer of at least 2',
 };
 
-/** A store in which hot keys are spread. Throws ConfigError naming the option. */
+/**
+ * Wraps a store so that each hot key is split over several sub-keys, which spreads its writes over shards.
+ * @throws ConfigError if an option is invalid.
+ */
 export function spreadKeys(options: SpreadKeysOptions): KvStore {
   checkOptions(options, SPREAD_KEYS_OPTIONS, 'spreadKeys');
   const { store, hot, ways } = options;
@@ -45,7 +49,7 @@ export function spreadKeys(options: SpreadKeysOptions): KvStore {
   };
 }
 
-/** Numbers add up, sets unite; null when nothing was ever written. */
+/** Returns the sum of numbers or the union of sets, or null if no sub-key was ever written. */
 function sumOf(parts: readonly (StoredValue | null)[]): StoredValue | null {
   const written = parts.filter((part) => part !== null);
   if (written.length === 0) return null;

@@ -1,6 +1,7 @@
 /**
- * Vertical partitioning: a record's columns are kept in groups, each in a store of its own: what is read together lies together, and the
- * large or secret columns do not burden the rest. A query for some columns asks only the groups that have them.
+ * Vertical partitioning. A record's columns are divided into groups, each in its own store, so that columns that are
+ * read together are stored together and large or sensitive columns are kept apart. A query reads only the groups that
+ * contain its columns.
  */
 import { ConfigError, byName } from '../../sim/index.ts';
 
@@ -8,17 +9,26 @@ export type Row = Readonly<Record<string, unknown>>;
 
 export interface VerticalPartition {
   readonly groups: readonly string[];
-  /** Throws ConfigError for a column that no group has. */
+  /**
+   * Returns the group that contains a column.
+   * @throws ConfigError if the column is unknown.
+   */
   groupOf(column: string): string;
-  /** The groups that a query for these columns must ask, each once. */
+  /** Returns the distinct groups that a query for these columns must read. */
   groupsOf(columns: readonly string[]): readonly string[];
-  /** A record's parts by group; groups of which it has no column are absent. */
+  /** Splits a record into one part per group. Groups with none of its columns are omitted. */
   divide(row: Row): Readonly<Record<string, Row>>;
-  /** The record again. Throws ConfigError when a part has a column of another group. */
+  /**
+   * Reassembles a record from its parts.
+   * @throws ConfigError if a part has a column of another group.
+   */
   join(parts: Readonly<Record<string, Row>>): Row;
 }
 
-/** `columns`: those of each group, by its name. Throws ConfigError when a column is in two groups or a group has none. */
+/**
+ * Creates a vertical partitioning of a table. `columns` maps each group's name to its columns.
+ * @throws ConfigError if a column is in two groups or a group is empty.
+ */
 export function verticalPartition(columns: Readonly<Record<string, readonly string[]>>): VerticalPartition {
   const groups = Object.keys(columns);
   const groupBy = new Map<string, string>();

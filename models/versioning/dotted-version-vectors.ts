@@ -1,15 +1,15 @@
 /**
- * Versioning by dotted version vectors (Preguiça, Baquero, Almeida, Fonte and Gonçalves, 2010; their compact set form, 2012;
- * Riak's default since 2.0). Each update is a *dot*, (actor, counter). A cell has the siblings with their dots, and a version
- * vector of all dots that it has ever heard of: what is in the vector and has no sibling was superseded. So two writes by way
- * of one coordinator with the same context stay concurrent, which a plain vector clock cannot say.
+ * Versioning by dotted version vectors (Preguiça, Baquero, Almeida, Fonte and Gonçalves, 2010; compact set form, 2012;
+ * Riak's default since 2.0). Each update is identified by a *dot*, (actor, counter). A cell holds the siblings with
+ * their dots, and a version vector of all dots seen. A dot in the vector without a sibling has been superseded. Two
+ * writes through one coordinator with the same context thus stay concurrent, which a plain vector clock cannot express.
  *
- * A vector says "all of this actor's updates up to here". That holds when an actor counts without a gap, and when cells are
- * replicated whole: who has an actor's update has its earlier ones. A node that has lost a cell, or handed it over, and
- * writes to the key again must do so under a new name; Riak lost data until it gave each key an epoch (issue kv679, "per-key
- * actor epochs", 2.1).
+ * A vector entry covers all of an actor's updates up to a number. This requires that actors count without gaps and that
+ * cells are replicated whole, so that a replica with an update also has the actor's earlier ones. A node that has lost
+ * or handed off a cell must use a new actor name for further writes to the key. Riak lost data until it did so (issue
+ * kv679, "per-key actor epochs", 2.1).
  *
- * Vectors are not truncated: they have an entry for each actor that has ever written the key.
+ * Vectors are not truncated: they have an entry for every actor that has ever written the key.
  */
 import { canonicalJson } from '../../sim/index.ts';
 import { advanced, compareVectors, joined, knows, type VersionVector } from './version-vector.ts';
@@ -23,7 +23,7 @@ export interface DottedValue {
 
 export interface DottedCell {
   readonly seen: VersionVector;
-  /** In ascending order of their dots. */
+  /** The concurrent values, sorted by dot. */
   readonly siblings: readonly DottedValue[];
 }
 
@@ -43,12 +43,12 @@ export function dottedVersionVectors(): Versioning<DottedCell, VersionVector> {
     },
     merge,
     compare: (a, b) => compareVectors(a.seen, b.seen),
-    // What is superseded follows from what has been heard of.
+    // The version vector alone determines which values are superseded.
     textOf: ({ seen }) => canonicalJson(seen),
   };
 }
 
-/** A sibling stays if the other cell has it too, or has never heard of it. */
+/** Merges two cells. A sibling survives if the other cell also has it or has never seen its dot. */
 function merge(a: DottedCell, b: DottedCell): DottedCell {
   const order = compareVectors(a.seen, b.seen);
   if (order === 'after' || order === 'equal') return a;

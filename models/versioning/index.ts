@@ -1,5 +1,10 @@
 /**
- * Versions of a value: clocks and vectors that say which came first.
+ * Vector clocks, dotted version vectors, timestamps and version numbers, as interchangeable policies that order the
+ * versions of a value. They follow Fidge (1988) and Mattern (1989), Preguiça et al. (2010), Thomas (1979), and Kung and
+ * Robinson (1981), respectively.
+ *
+ * All implement the `Versioning` interface, and differ in how they treat concurrent updates. Dotted version vectors
+ * keep both; the other policies can lose one.
  *
  * @module orrery/models/versioning
  */

@@ -1,22 +1,28 @@
 /**
- * Versioning by timestamps (last write wins): the value with the latest timestamp wins, ties go to the greater actor (Thomas'
- * write rule, 1979; Cassandra). Replicas converge without anybody merging anything, and of two updates that did not know of
- * each other one is gone; which one, the writers' wall clocks decide, also against what happened first. A write with an older
- * timestamp than what is stored is acknowledged and never seen.
+ * Versioning by timestamps (last write wins). The latest timestamp wins, and ties go to the greater actor name (Thomas'
+ * write rule, 1979; Cassandra). Replicas converge without application-level merging, but one of two concurrent updates
+ * is lost. The writers' wall clocks decide which, even against the real order. A write with an older timestamp than the
+ * stored one is acknowledged but never visible.
  */
 import { ordered, type Order, type Versioning } from './versioning.ts';
 
 export interface TimestampedValue {
-  /** The writer's wall clock, in microseconds; an actor never gives one twice to a key that it still has. */
+  /**
+   * The writer's wall-clock time in microseconds, increased if necessary to exceed the same actor's stored timestamp
+   * for the key.
+   */
   readonly at: number;
   readonly actor: string;
   readonly value: unknown;
 }
 
-/** null: never written. */
+/** The stored value, or null if the key was never written. */
 export type TimestampedCell = TimestampedValue | null;
 
-/** The context says nothing: a write replaces whatever is older. */
+/**
+ * Creates a last-write-wins versioning policy based on wall-clock timestamps. It ignores the context: a write replaces
+ * any older value.
+ */
 export function timestamps(): Versioning<TimestampedCell, null> {
   const merge = (a: TimestampedCell, b: TimestampedCell): TimestampedCell => (compare(a, b) === 'before' ? b : a);
   return {

@@ -1,12 +1,11 @@
 /**
- * Vector clocks (Fidge, 1988; Mattern, 1989) as Dynamo keeps them (DeCandia et al., SOSP 2007, section 4.4): a list of (node,
- * counter) pairs. A clock descends from another one when no counter in it is smaller; if neither descends from the other, the
- * two versions are concurrent.
+ * Vector clocks (Fidge, 1988; Mattern, 1989) in Dynamo's form (DeCandia et al., SOSP 2007, section 4.4): a list of
+ * (node, counter) pairs. A clock descends from another if none of its counters is smaller. If neither descends from the
+ * other, the versions are concurrent.
  *
- * Each pair has the time at which its node last updated it. When there are more pairs than a threshold, say 10, Dynamo
- * removes the oldest. What that costs is in the paper in one sentence, and here in a test: a version that descends from
- * another one is taken for concurrent (harmless, the client merges once more), and a version that is concurrent can be taken
- * for an ancestor and dropped.
+ * Each pair records when its node last updated it. When a clock exceeds a threshold, such as 10 pairs, Dynamo removes
+ * the oldest. The paper mentions the cost in one sentence, and a test here shows it: a descendant may look concurrent
+ * (harmless, since the client merges again), and a concurrent version may look like an ancestor and be dropped.
  */
 import { byName } from '../../sim/index.ts';
 import { compareVectors, type VersionVector } from './version-vector.ts';
@@ -14,25 +13,28 @@ import type { Order } from './versioning.ts';
 
 export interface ClockEntry {
   readonly node: string;
-  /** Updates that the node has made, from 1 on. */
+  /** The number of updates that the node has made, at least 1. */
   readonly counter: number;
-  /** When it made the last one, on its wall clock, in microseconds. */
+  /** The time of the node's last update, in microseconds on its wall clock. */
   readonly at: number;
 }
 
-/** In ascending order of the nodes' names. */
+/** A vector clock, with its entries sorted by node name. */
 export type VectorClock = readonly ClockEntry[];
 
-/** Dynamo's threshold: pairs in a clock. */
+/** The maximum number of entries in a vector clock in Dynamo. */
 export const TRUNCATION_THRESHOLD = 10;
 
 const byNode = (a: ClockEntry, b: ClockEntry): number => (a.node < b.node ? -1 : a.node > b.node ? 1 : 0);
 
-/** Updates by `node` that the clock knows of. */
+/** Returns a node's counter in a vector clock, or 0 if it has no entry. */
 export const counterOf = (clock: VectorClock, node: string): number =>
   clock.find((entry) => entry.node === node)?.counter ?? 0;
 
-/** The clock after an update by `node`, which is its `counter`-th: by default one more than the clock knows of. */
+/**
+ * Returns the vector clock after an update by `node` at time `at`. The node's counter is incremented, unless `counter`
+ * gives its new value.
+ */
 export function increment(
   clock: VectorClock,
   node: string,
@@ -42,7 +44,7 @@ export function increment(
   return [...clock.filter((entry) => entry.node !== node), { node, counter, at }].toSorted(byNode);
 }
 
-/** The smallest clock that descends from both. */
+/** Merges two vector clocks into the smallest clock that descends from both. */
 export function mergeClocks(a: VectorClock, b: VectorClock): VectorClock {
   const entries = new Map(a.map((entry) => [entry.node, entry]));
   for (const entry of b) {
@@ -55,13 +57,13 @@ export function mergeClocks(a: VectorClock, b: VectorClock): VectorClock {
 const isNewer = (a: ClockEntry, b: ClockEntry): boolean =>
   a.counter > b.counter || (a.counter === b.counter && a.at > b.at);
 
-/** Without the times: by node, how many of its updates the clock knows of. */
+/** Converts a vector clock to a version vector by dropping the times. */
 const vectorOf = (clock: VectorClock): VersionVector =>
   byName(Object.fromEntries(clock.map(({ node, counter }) => [node, counter])));
 
 export const compareClocks = (a: VectorClock, b: VectorClock): Order => compareVectors(vectorOf(a), vectorOf(b));
 
-/** At most `limit` pairs: without those that were updated longest ago. */
+/** Truncates a vector clock to `limit` entries by dropping the least recently updated ones. */
 export function truncated(clock: VectorClock, limit: number): VectorClock {
   if (clock.length <= limit) return clock;
   const kept = clock.toSorted((a, b) => b.at - a.at || byNode(a, b)).slice(0, limit);

@@ -1,11 +1,12 @@
 /**
- * Versioning by vector clocks, as in Dynamo: each version has the clock of its causal history, concurrent versions are kept
- * as siblings, and a write replaces all that its context descends from. Clocks are bounded (vector-clock.ts).
+ * Versioning by vector clocks, as in Dynamo. Each version carries the clock of its causal history, concurrent versions
+ * are kept as siblings, and a write replaces every version that its context descends from. Clocks are truncated
+ * (vector-clock.ts).
  *
- * Two updates under one actor's name are one after the other for it. So two clients that have read the same context and write
- * by way of the same coordinator lose the first update, if actors are coordinators ("the writes are concurrent, their clocks
- * are not": Preguiça, Baquero, Almeida, Fonte and Gonçalves, "Dotted Version Vectors", 2010). Sound where actors are clients
- * that know their own last write; coordinators need dotted-version-vectors.ts.
+ * Two updates by the same actor always look sequential. If actors are coordinators, two clients that write through one
+ * coordinator with the same context therefore lose the first update ("the writes are concurrent, their clocks are not":
+ * Preguiça, Baquero, Almeida, Fonte and Gonçalves, "Dotted Version Vectors", 2010). The policy is correct if actors are
+ * clients that know their own last write. Coordinators need dotted-version-vectors.ts.
  */
 import { canonicalJson, checkOptions, wholeNumber, type OptionFields } from '../../sim/index.ts';
 import {
@@ -24,17 +25,23 @@ export interface ClockedVersion {
   readonly value: unknown;
 }
 
-/** Siblings: none descends from another. */
+/** A list of siblings, none of which descends from another. */
 export type ClockedVersions = readonly ClockedVersion[];
 
 export interface VectorClocksOptions {
-  /** Pairs that a clock keeps, a whole number of at least 1; Infinity: all. Default 10. */
+  /**
+   * The maximum number of entries in a clock: a positive integer, or `Infinity` for no truncation.
+   * @defaultValue `10`
+   */
   readonly limit?: number;
 }
 
 const VECTOR_CLOCKS_OPTIONS: OptionFields<VectorClocksOptions> = { limit: true };
 
-/** Throws ConfigError. */
+/**
+ * Creates a versioning policy that tags each value with a vector clock and keeps concurrent values as siblings.
+ * @throws ConfigError if `limit` is invalid.
+ */
 export function vectorClocks(options: VectorClocksOptions = {}): Versioning<ClockedVersions, VectorClock> {
   checkOptions(options, VECTOR_CLOCKS_OPTIONS, 'vectorClocks');
   const { limit = TRUNCATION_THRESHOLD } = options;
@@ -63,7 +70,7 @@ const isKnown = (clock: VectorClock, to: VectorClock): boolean => {
   return order === 'before' || order === 'equal';
 };
 
-/** Those that no other one supersedes, each once, in an order that is the same everywhere. */
+/** Returns the versions that no other supersedes, without duplicates, in the same order on every replica. */
 function maximal(versions: readonly ClockedVersion[]): ClockedVersions {
   if (versions.length < 2) return versions;
   const sorted = versions.toSorted(byText);
@@ -77,7 +84,7 @@ function maximal(versions: readonly ClockedVersion[]): ClockedVersions {
 
 function byText(a: ClockedVersion, b: ClockedVersion): number {
   let [one, other] = [textOf(a.clock), textOf(b.clock)];
-  // Equal clocks of different values: two updates were given one name.
+  // Different values can have equal clocks if two updates got the same actor and counter.
   if (one === other) [one, other] = [canonicalJson(a.value), canonicalJson(b.value)];
   return one < other ? -1 : one > other ? 1 : 0;
 }

@@ -1,16 +1,15 @@
 /**
- * Versioning by version numbers: optimistic concurrency control by compare-and-set (Kung and Robinson, 1981; the `version`
- * column, HTTP's If-Match). A write names the version that it has read and is refused when that is no longer the current one;
- * the writer reads again and tries again. Concurrent updates are detected where they are written, so nothing is lost, as long
- * as there is *one* copy that decides. Two copies that accept a write each give the same number twice, and merging them drops
- * one.
+ * Versioning by version numbers: optimistic concurrency control by compare-and-set (Kung and Robinson, 1981; a
+ * `version` column; HTTP's If-Match). A write names the version that it read, and is rejected if that is no longer
+ * current. The writer then reads again and retries. No update is lost as long as *one* replica decides. If two replicas
+ * each accept a write, they assign the same number, and merging drops one of the writes.
  */
 import { ordered, type Order, type Versioning } from './versioning.ts';
 
 export interface NumberedCell {
-  /** 0: never written. */
+  /** The version number, or 0 if the key was never written. */
   readonly number: number;
-  /** Who wrote it. */
+  /** The actor that wrote this version. */
   readonly actor: string;
   readonly value: unknown;
 }

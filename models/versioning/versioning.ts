@@ -1,53 +1,58 @@
 /**
- * The contract of versioning: how a store tells which of two values of a key came later, or that neither did.
+ * The interface of versioning policies, which decide whether one value of a key supersedes another or the two are
+ * concurrent.
  *
- * A *cell* is all that a replica keeps under one key: one value, or several *siblings* that none supersedes, with what is
- * needed to compare them. A reader gets the values and an opaque *context*, and hands the context back with its write: "this
- * replaces what I have seen". Cells are plain data and never changed in place: `write` and `merge` make new ones.
+ * A *cell* is everything that a replica stores for one key: one value or several concurrent *siblings*, plus the
+ * metadata to compare them. A reader gets the values and an opaque *context*, and passes the context to its next write
+ * to say which versions it replaces. Cells are immutable plain data: `write` and `merge` return new ones.
  *
- * The laws, for all members: `merge` is commutative, associative and idempotent, and `compare` is its order (a before b when
- * their merge is b); a write comes after the cell it was applied to, and replaces what its context has read.
- * `keepsConcurrent` tells the members apart: updates that did not know of each other are both kept, or one of them is lost in
- * silence.
+ * Every policy obeys these laws: `merge` is commutative, associative and idempotent; `compare` is the corresponding
+ * order (a is before b if their merge is b); and a write comes after the cell that it was applied to, and replaces the
+ * versions in its context. `keepsConcurrent` says whether concurrent updates are both kept or one is silently lost.
  */
 
-/** How a first cell relates to a second one. */
+/** The causal order of one version relative to another. */
 export type Order = 'equal' | 'before' | 'after' | 'concurrent';
 
-/** Who writes. */
+/** The author and time of a write. */
 export interface Writer {
-  /** Name under which its updates are counted: a node, or a node for as long as it holds a key. */
+  /**
+   * The name under which the writer's updates are counted. It identifies a node, or a node during one period of holding
+   * a key.
+   */
   readonly actor: string;
-  /** Its wall clock, in microseconds. */
+  /** The writer's wall-clock time in microseconds. */
   readonly at: number;
 }
 
 export interface Reading<Context = unknown> {
-  /** The siblings' values, in an order that is the same on all replicas. None: never written. */
+  /** The siblings' values, in the same order on all replicas. It is empty if the key was never written. */
   readonly values: readonly unknown[];
   readonly context: Context;
 }
 
 export interface Versioning<Cell = unknown, Context = unknown> {
   readonly name: string;
-  /** Whether updates that did not know of each other are both kept. */
+  /** Whether the policy keeps both of two concurrent updates. */
   readonly keepsConcurrent: boolean;
-  /** Never written. */
+  /** The cell of a key that was never written. */
   readonly empty: Cell;
   read(cell: Cell): Reading<Context>;
-  /** The cell after a write by somebody who had read `context`; undefined when the policy refuses it. */
+  /**
+   * Returns the cell after a write by a client that had read `context`, or undefined if the policy rejects the write.
+   */
   write(cell: Cell, value: unknown, context: Context, by: Writer): Cell | undefined;
-  /** What a replica knows that has heard of both. */
+  /** Merges two replicas' cells for the same key. */
   merge(a: Cell, b: Cell): Cell;
   compare(a: Cell, b: Cell): Order;
-  /** A short text that is equal for equal cells, and for no others: for hashes. */
+  /** Returns a short string that uniquely identifies a cell's contents, for hashing. */
   textOf(cell: Cell): string;
 }
 
-/** The order of two that may each cover the other. */
+/** Returns the order of two versions, given whether each covers the other. */
 export const orderOf = (firstCovers: boolean, secondCovers: boolean): Order =>
   firstCovers ? (secondCovers ? 'equal' : 'after') : secondCovers ? 'before' : 'concurrent';
 
-/** The order of two numbers or texts. */
+/** Returns the order of two numbers or strings. */
 export const ordered = (a: number | string, b: number | string): Order =>
   a === b ? 'equal' : a < b ? 'before' : 'after';
