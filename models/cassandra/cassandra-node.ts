@@ -45,8 +45,8 @@ import { keepRow, ownSection, readView } from './views.ts';
  * tombstones.
  * @throws ConfigError if an option is invalid.
  */
-export function cassandraNode(options: CassandraOptions): Actor<CassandraState, CassandraProtocol> {
-  checkOptions(options, CASSANDRA_OPTIONS, 'cassandra');
+export function cassandraNode(given: CassandraOptions): Actor<CassandraState, CassandraProtocol> {
+  const options = checkOptions(given, CASSANDRA_OPTIONS, 'cassandra');
   const settings = cassandraSettings(options);
   return defineActor<CassandraState, CassandraProtocol>({
     role: 'replica',

@@ -29,6 +29,7 @@ export interface RowFind {
   readonly level: ConsistencyLevel;
 }
 
+/** A row in the result of an index or view query. */
 export interface FoundRow {
   readonly key: string;
   readonly value: unknown;

@@ -9,6 +9,7 @@ import {
   type Duration,
   type Micros,
   type NodeRef,
+  renamedTo,
   type OptionFields,
 } from '../../sim/index.ts';
 import type { DynamoProtocol } from '../dynamo/dynamo-protocol.ts';
@@ -22,8 +23,10 @@ type Shared = Pick<
   DynamoOptions,
   | 'fsync'
   | 'groupEvery'
+  | 'timeout'
   | 'attempt'
   | 'suspectFor'
+  | 'maxWait'
   | 'patience'
   | 'ranges'
   | 'virtualNodes'
@@ -43,9 +46,11 @@ const SHARED_OPTIONS: OptionFields<Shared> = {
   compactionFanIn: true,
   bloomBitsPerKey: true,
   tableRead: true,
-  attempt: true,
+  timeout: true,
+  attempt: renamedTo('timeout'),
   suspectFor: true,
-  patience: true,
+  maxWait: true,
+  patience: renamedTo('maxWait'),
   ranges: true,
   virtualNodes: true,
   treeDepth: true,
@@ -63,7 +68,9 @@ export interface RowView<V = never> {
 }
 
 export interface CassandraOptions extends Shared {
+  /** All nodes of the cluster, without duplicates. */
   readonly nodes: readonly NodeRef<CassandraProtocol>[];
+  /** The replica placement: `simpleStrategy(…)` or `networkTopologyStrategy(…)`. */
   readonly strategy: ReplicationStrategy;
   /**
    * The data centre and rack of each node. They must match the strategy's `places`, if it has any.

@@ -23,6 +23,7 @@ export const READ_LEVELS = [
 ] as const;
 export const WRITE_LEVELS = [...READ_LEVELS, 'ANY'] as const;
 
+/** A Cassandra consistency level, such as ONE, QUORUM or ALL. */
 export type ConsistencyLevel = (typeof WRITE_LEVELS)[number];
 
 /** A requirement that `needed` of `nodes` respond. */

@@ -27,7 +27,7 @@ export function* find(
   ctx: CassandraContext,
 ): Flow<{ readonly rows: readonly FoundRow[] }> {
   serving(ctx.state);
-  if (level === 'ANY') throw reject('invalid-level', 'ANY is for writes');
+  if (level === 'ANY') throw reject('invalid-level', 'ANY is only valid for writes');
   const indexed = indexOf(wanted, settings);
   const { datacentreOf, patience, placementOf, replicas } = settings;
   const local = datacentreOf(ctx.self.id);
@@ -35,7 +35,7 @@ export function* find(
     required(level, list.slice(0, replicas), datacentreOf, local),
   );
   const live = settings.members.filter((node) => isLive(node, ctx));
-  if (!isMet(shares, live)) throw reject('unavailable', `${level}: too few copies of some rows are up`);
+  if (!isMet(shares, live)) throw reject('unavailable', `${level}: too few replicas are up for some key ranges`);
   const asks = live.map((node) => ({ node, flow: matchesAt(node, wanted, settings, ctx) }));
   const answers = yield* gather(asks, (nodes) => isMet(shares, nodes), patience, ctx);
   const rows: FoundRow[] = [];
@@ -77,6 +77,6 @@ export function* ownMatches(
 
 function indexOf({ index }: Wanted, { indexes }: CassandraSettings): (value: unknown) => unknown {
   const indexed = Object.hasOwn(indexes, index) ? indexes[index] : undefined;
-  if (indexed === undefined) throw reject('no-such-index', `${index} is not among cassandra.indexes`);
+  if (indexed === undefined) throw reject('no-such-index', `the index ${index} is not defined in cassandra.indexes`);
   return indexed;
 }

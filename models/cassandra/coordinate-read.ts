@@ -32,20 +32,21 @@ export function* read(
   ctx: CassandraContext,
 ): Flow<{ readonly value: unknown }> {
   serving(ctx.state);
-  if (level === 'ANY') throw reject('invalid-level', 'ANY is for writes');
+  if (level === 'ANY') throw reject('invalid-level', 'ANY is only valid for writes');
   const began = ctx.clock.monotonic;
   const { datacentreOf, patience } = settings;
   const replicas = ownersOf(key, ctx.state, settings);
   const shares = required(level, replicas, datacentreOf, datacentreOf(ctx.self.id));
   const asks = shares.flatMap(({ nodes, needed }) => {
     const near = nearestFirst(nodes, settings, ctx).filter((node) => isLive(node, ctx));
-    if (near.length < needed) throw reject('unavailable', `${level}: ${near.length} of ${nodes.length} copies are up`);
+    if (near.length < needed)
+      throw reject('unavailable', `${level}: only ${near.length} of ${nodes.length} replicas are up`);
     const spare = near.slice(needed);
     return near.slice(0, needed).map((node) => ({ node, flow: fetchFrom(node, spare, key, settings, ctx) }));
   });
   const copies = (yield* gather(asks, asks.length, patience, ctx)).map(({ reply }) => reply);
   const latest = copies.reduce<RowCell>((cell, copy) => settings.versioning.merge(cell, copy.cell) as RowCell, null);
-  if (ctx.clock.monotonic - began > patience) throw reject('no-quorum', 'too late');
+  if (ctx.clock.monotonic - began > patience) throw reject('no-quorum', 'the read took longer than maxWait');
   yield* repairRead(key, latest, copies, shares, settings, ctx);
   return { value: latest === null ? null : copyOf(latest.value) };
 }

@@ -39,7 +39,8 @@ export function* write(
   const { datacentreOf, patience } = settings;
   const shares = required(level, replicas, datacentreOf, datacentreOf(ctx.self.id));
   const live = replicas.filter((node) => isLive(node, ctx));
-  if (!isMet(shares, live)) throw reject('unavailable', `${level}: ${live.length} of ${replicas.length} copies are up`);
+  if (!isMet(shares, live))
+    throw reject('unavailable', `${level}: only ${live.length} of ${replicas.length} replicas are up`);
   const takenAt = ctx.clock.wall;
   const at =
     request.timestamp ?? ctx.update((state) => (state.lastTimestamp = Math.max(takenAt, state.lastTimestamp + 1)));

@@ -17,6 +17,7 @@ export interface Place {
   readonly rack: string;
 }
 
+/** A rule that chooses the replicas of a key on the ring. */
 export interface ReplicationStrategy {
   readonly name: string;
   /** The node locations that the strategy uses, or undefined if it ignores locations. */

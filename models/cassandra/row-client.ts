@@ -24,6 +24,7 @@ import {
   type Flow,
   type Micros,
   type NodeRef,
+  renamedTo,
   type OptionFields,
   byName,
 } from '../../sim/index.ts';
@@ -44,6 +45,7 @@ export interface RowClientState {
 }
 
 export interface RowClientOptions {
+  /** The nodes that the client may use as coordinators. */
   readonly nodes: readonly NodeRef<CassandraProtocol>[];
   /** The keys of the rows to read. */
   readonly reads: readonly string[];
@@ -54,6 +56,7 @@ export interface RowClientOptions {
   readonly writes?: readonly string[];
   /** The consistency level of reads. ANY is not allowed. */
   readonly readLevel: ConsistencyLevel;
+  /** The consistency level of writes. */
   readonly writeLevel: ConsistencyLevel;
   /**
    * Whether the client or the coordinator assigns write timestamps.
@@ -69,6 +72,8 @@ export interface RowClientOptions {
    * The timeout for each attempt. It must be positive.
    * @defaultValue `'600ms'`
    */
+  readonly timeout?: Duration;
+  /** @deprecated Use `timeout`. */
   readonly attempt?: Duration;
   /**
    * The think time between operations.
@@ -90,7 +95,8 @@ const ROW_CLIENT_OPTIONS: OptionFields<RowClientOptions> = {
   writeLevel: 'a consistency level',
   timestamps: true,
   deletes: true,
-  attempt: true,
+  timeout: true,
+  attempt: renamedTo('timeout'),
   think: true,
   until: true,
 };
@@ -107,9 +113,9 @@ type RowClientContext = Context<RowClientState>;
  * records the history.
  * @throws ConfigError if an option is invalid.
  */
-export function rowClient(options: RowClientOptions): Actor<RowClientState, Record<never, never>> {
-  checkOptions(options, ROW_CLIENT_OPTIONS, 'rowClient');
-  const deadline = parsePeriod(options.attempt ?? ms(600), 'rowClient.attempt');
+export function rowClient(given: RowClientOptions): Actor<RowClientState, Record<never, never>> {
+  const options = checkOptions(given, ROW_CLIENT_OPTIONS, 'rowClient');
+  const deadline = parsePeriod(options.timeout ?? ms(600), 'rowClient.timeout');
   const settings: Settings = { writes: [], timestamps: 'client', deletes: false, ...options, deadline };
   if (options.nodes.length === 0) throw new ConfigError('rowClient.nodes', options.nodes, 'at least one node');
   if (options.reads.length === 0) throw new ConfigError('rowClient.reads', options.reads, 'at least one row');

@@ -12,6 +12,7 @@
 import { canonicalJson, type Micros } from '../../sim/index.ts';
 import { ordered, type Order, type Versioning } from '../versioning/versioning.ts';
 
+/** One version of a row: a value or a tombstone. */
 export interface RowVersion {
   /** The timestamp that orders versions, in microseconds. */
   readonly at: Micros;
@@ -24,6 +25,7 @@ export interface RowVersion {
 /** The stored version of a row, or null if the row is unknown. */
 export type RowCell = RowVersion | null;
 
+/** Creates Cassandra's last-write-wins versioning policy, in which a deletion is stored as a tombstone. */
 export function rowVersions(): Versioning<RowCell, null> {
   const merge = (a: RowCell, b: RowCell): RowCell => (compare(a, b) === 'before' ? b : a);
   return {

@@ -75,14 +75,15 @@ export function* readView(
 ): Flow<{ readonly rows: readonly FoundRow[] }> {
   serving(ctx.state);
   const known = settings.views.get(view);
-  if (known === undefined) throw reject('no-such-view', `${view} is not among cassandra.views`);
-  if (level === 'ANY') throw reject('invalid-level', 'ANY is for writes');
+  if (known === undefined) throw reject('no-such-view', `the view ${view} is not defined in cassandra.views`);
+  if (level === 'ANY') throw reject('invalid-level', 'ANY is only valid for writes');
   const { datacentreOf, patience, versioning } = settings;
   const begins = partitionOf(view, partition);
   const replicas = ownersOf(begins, ctx.state, settings);
   const shares = required(level, replicas, datacentreOf, datacentreOf(ctx.self.id));
   const live = replicas.filter((node) => isLive(node, ctx));
-  if (!isMet(shares, live)) throw reject('unavailable', `${level}: ${live.length} of ${replicas.length} copies are up`);
+  if (!isMet(shares, live))
+    throw reject('unavailable', `${level}: only ${live.length} of ${replicas.length} replicas are up`);
   const asks = live.map((node) => ({ node, flow: sectionAt(node, begins, settings, ctx) }));
   const rows = new Map<string, RowCell>();
   for (const { reply } of yield* gather(asks, (nodes) => isMet(shares, nodes), patience, ctx))

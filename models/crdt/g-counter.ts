@@ -10,6 +10,7 @@ import type { Crdt } from './crdt.ts';
 /** The count of each replica. It is a version vector whose entries may grow by more than one per update. */
 export type GCounterState = VersionVector;
 
+/** An update to a counter. */
 export interface CounterChange {
   /** The integer to add. For a G-counter it must not be negative. */
   readonly by: number;

@@ -8,10 +8,12 @@ import { later, neverWritten, stamped, type LwwState } from './lww-register.ts';
 
 export type LwwMapState<T> = Readonly<Record<string, LwwState<T>>>;
 
+/** An update to an LWW-map, which sets or deletes one field. */
 export type LwwMapChange<T> =
   | { readonly f: 'put'; readonly field: string; readonly value: T }
   | { readonly f: 'delete'; readonly field: string };
 
+/** Creates a last-write-wins map, a CRDT with one LWW-register per field. */
 export const lwwMap = <T>(): Crdt<LwwMapState<T>, LwwMapChange<T>, Readonly<Record<string, T>>> => ({
   name: 'LWW-map',
   empty: () => ({}),

@@ -10,6 +10,7 @@ import { dottedVersionVectors, type DottedCell } from '../versioning/dotted-vers
 import type { VersionVector } from '../versioning/version-vector.ts';
 import type { Crdt } from './crdt.ts';
 
+/** A write to a multi-value register. */
 export interface MvChange<T> {
   readonly value: T;
   /**
@@ -25,6 +26,7 @@ export interface Siblings<T> {
   readonly context: VersionVector;
 }
 
+/** Creates a multi-value register, a CRDT that keeps the values of concurrent writes as siblings. */
 export function mvRegister<T>(): Crdt<DottedCell, MvChange<T>, Siblings<T>> {
   const { empty, write, merge, read } = dottedVersionVectors();
   return {

@@ -11,6 +11,7 @@ import { canonicalJson, byName } from '../../sim/index.ts';
 import { joined, knows, type VersionVector } from '../versioning/version-vector.ts';
 import type { Crdt } from './crdt.ts';
 
+/** An element of an OR-set and the additions that keep it in the set. */
 export interface OrSetEntry<T> {
   readonly element: T;
   /** The number of each replica's latest addition of this element. */
@@ -24,6 +25,7 @@ export interface OrSetState<T> {
   readonly seen: VersionVector;
 }
 
+/** An update to an OR-set, which adds or removes one element. */
 export type SetChange<T> = { readonly f: 'add'; readonly value: T } | { readonly f: 'remove'; readonly value: T };
 
 /** Merges two sets of dots for one element, dropping those that either side has removed. */

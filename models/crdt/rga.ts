@@ -15,6 +15,7 @@
 import { ConfigError, byName } from '../../sim/index.ts';
 import type { Crdt } from './crdt.ts';
 
+/** An element of an RGA sequence, identified by `counter` and `replica`. */
 export interface RgaElement<T> {
   readonly value: T;
   /** The identifier of the element that this one was inserted after, or '' for the start of the sequence. */
@@ -32,6 +33,7 @@ export interface RgaState<T> {
   readonly clock: number;
 }
 
+/** An update to an RGA sequence, which inserts or deletes one element. */
 export type SequenceChange<T> =
   /** Inserts at index `at` of the visible sequence, from 0 to its length. */
   | { readonly f: 'insert'; readonly at: number; readonly value: T }

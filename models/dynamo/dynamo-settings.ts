@@ -10,6 +10,7 @@ import {
   type Duration,
   type Micros,
   type NodeRef,
+  renamedTo,
   type OptionFields,
 } from '../../sim/index.ts';
 import { checkDistinctNodes } from '../base/distinct-nodes.ts';
@@ -114,6 +115,8 @@ export interface DynamoOptions {
    * The timeout for a call to another node, after which that node is considered unreachable.
    * @defaultValue `'100ms'`
    */
+  readonly timeout?: Duration;
+  /** @deprecated Use `timeout`. */
   readonly attempt?: Duration;
   /**
    * How long a node avoids a peer that it considers unreachable.
@@ -124,6 +127,8 @@ export interface DynamoOptions {
    * The maximum time that a coordinator waits for a quorum.
    * @defaultValue `'400ms'`
    */
+  readonly maxWait?: Duration;
+  /** @deprecated Use `maxWait`. */
   readonly patience?: Duration;
   /**
    * The number of key ranges, at least 1.
@@ -161,9 +166,11 @@ export const DYNAMO_OPTIONS: OptionFields<DynamoOptions> = {
   compactionFanIn: true,
   bloomBitsPerKey: true,
   tableRead: true,
-  attempt: true,
+  timeout: true,
+  attempt: renamedTo('timeout'),
   suspectFor: true,
-  patience: true,
+  maxWait: true,
+  patience: renamedTo('maxWait'),
   ranges: true,
   virtualNodes: true,
   treeDepth: true,
@@ -257,9 +264,9 @@ const timesOf = (options: DynamoOptions) => ({
   gossipEvery: spanOf(options.gossipEvery ?? '500ms', 'gossipEvery'),
   groupEvery: spanOf(options.groupEvery ?? '10ms', 'groupEvery'),
   tableRead: parseDuration(options.tableRead ?? '100us', 'dynamo.tableRead'),
-  attempt: spanOf(options.attempt ?? '100ms', 'attempt'),
+  attempt: spanOf(options.timeout ?? '100ms', 'timeout'),
   suspectFor: spanOf(options.suspectFor ?? '1s', 'suspectFor'),
-  patience: spanOf(options.patience ?? '400ms', 'patience'),
+  patience: spanOf(options.maxWait ?? '400ms', 'maxWait'),
 });
 
 const spanOf = (value: Duration, field: string): Micros => parsePeriod(value, `dynamo.${field}`);

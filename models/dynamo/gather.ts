@@ -48,7 +48,7 @@ export function* gather<T>(
     if (isEnough(needed, answered)) break;
     const left = until - ctx.clock.monotonic;
     if (!isEnough(needed, [...answered, ...tally.open]) || left <= 0)
-      throw reject('no-quorum', `${answered.length} of ${asks.length} have answered`, undefined, false);
+      throw reject('no-quorum', `only ${answered.length} of ${asks.length} nodes responded`, undefined, false);
     yield* oneMore(signal, left, ctx);
   }
   return tally.answers.slice();

@@ -10,6 +10,7 @@
  */
 import { murmur3 } from '../hashing/murmur3.ts';
 
+/** A Merkle tree over a set of keys and their versions. */
 export interface MerkleTree {
   readonly depth: number;
   /** The hashes, keyed by node number. A missing entry means an empty subtree, whose hash is 0. */
@@ -41,6 +42,7 @@ export function merkleTree(entries: readonly (readonly [key: string, version: st
 
 export const hashAt = ({ hashes }: MerkleTree, node: number): number => hashes.get(node) ?? 0;
 
+/** The leaves in which two Merkle trees differ, and the cost of finding them. */
 export interface TreeDifference {
   readonly leaves: readonly number[];
   /** The number of tree nodes whose hashes were compared. */

@@ -50,11 +50,14 @@ export interface RangePlacement {
 export type ListOf = (ring: Placement, key: string) => readonly string[];
 
 interface RangeOptions {
+  /** The number of key ranges. */
   readonly ranges: number;
+  /** The number of virtual nodes per ring member. */
   readonly virtualNodes: number;
 }
 
 export interface RangePlacementOptions extends RangeOptions {
+  /** Returns the zone or data centre of a member. */
   readonly zoneOf: (member: string) => string;
 }
 

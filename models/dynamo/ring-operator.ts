@@ -20,6 +20,7 @@ import {
 import type { DynamoProtocol } from './dynamo-protocol.ts';
 import type { MemberStatus } from './membership.ts';
 
+/** A scheduled change to the ring's membership. */
 export interface RingStep {
   /** The start time on the operator's clock. The step is delayed if the previous one has not finished. */
   readonly at: Duration;
@@ -32,6 +33,7 @@ export interface RingStep {
 export interface RingOperatorOptions {
   /** The nodes that accept membership changes. Each attempt uses a random one. */
   readonly nodes: readonly NodeRef<DynamoProtocol>[];
+  /** The membership changes to make, in order. */
   readonly steps: readonly RingStep[];
 }
 

@@ -8,6 +8,7 @@
  */
 import { byteString } from './hash-function.ts';
 
+/** Returns the 32-bit FNV-1a hash of a string. It mixes poorly, so similar names give an uneven ring. */
 export function fnv1a(text: string, seed = 0): number {
   const bytes = byteString(text);
   let h = 0x811c9dc5 ^ seed;

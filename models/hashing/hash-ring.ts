@@ -16,6 +16,7 @@ import { murmur3 } from './murmur3.ts';
 import { remaining, weightedMembers, type Members, type Placement, type WeightedMember } from './placement.ts';
 
 export interface HashRingOptions {
+  /** The members, as names or with weights. There must be at least one. */
   readonly members: Members;
   /**
    * The number of virtual nodes for a member of weight 1, from 1 to 100,000.

@@ -1,6 +1,13 @@
 /**
  * Consistent hashing and other ways to assign keys to members, with the hash functions that they use.
  *
+ * The placements are a hash ring (Karger et al., 1997), rendezvous hashing (Thaler and Ravishankar, 1998), jump hash
+ * (Lamping and Veach, 2014), Maglev (2016) and plain modulo hashing. Each is an immutable value with `owner`, `owners`,
+ * `with` and `without`. The module also has bounded loads (Mirrokni et al., 2018) and Redis Cluster key slots.
+ *
+ * The same members always give the same placement, so clients agree without coordination. The algorithms differ in how
+ * many keys move when a member joins or leaves.
+ *
  * @module orrery/models/hashing
  */
 export { balanceFactor, boundedAssignment, boundedCapacity, firstWithRoom } from './bounded-loads.ts';

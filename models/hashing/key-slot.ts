@@ -5,6 +5,7 @@
  */
 import { crc16 } from './crc16.ts';
 
+/** The number of key slots in Redis Cluster. */
 export const KEY_SLOTS = 16_384;
 
 /** Returns the Redis Cluster slot of a key, from 0 to 16,383, respecting hash tags. */

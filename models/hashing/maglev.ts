@@ -15,6 +15,7 @@ import { murmur3 } from './murmur3.ts';
 import { remaining, weightedMembers, type Members, type Placement, type WeightedMember } from './placement.ts';
 
 export interface MaglevOptions {
+  /** The members, as names or with weights. There must be at least one. */
   readonly members: Members;
   /**
    * The table size, a prime greater than the number of members. The paper uses 65,537 and 655,373.

@@ -17,6 +17,7 @@ export function stirred(h: number): number {
   return (h ^ (h >>> 16)) >>> 0;
 }
 
+/** Returns the 32-bit MurmurHash3 of a string's UTF-8 bytes. */
 export function murmur3(text: string, seed = 0): number {
   const bytes = byteString(text);
   const { length } = bytes;

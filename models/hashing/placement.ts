@@ -7,6 +7,7 @@
  */
 import { ConfigError, numberWithin } from '../../sim/index.ts';
 
+/** An immutable assignment of keys to members. */
 export interface Placement {
   readonly name: string;
   /** The members, at least one. They are sorted by name, unless the algorithm depends on their order (jump, modulo). */

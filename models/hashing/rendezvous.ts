@@ -14,6 +14,7 @@ import { murmur3 } from './murmur3.ts';
 import { remaining, weightedMembers, type Members, type Placement, type WeightedMember } from './placement.ts';
 
 export interface RendezvousOptions {
+  /** The members, as names or with weights. There must be at least one. */
   readonly members: Members;
   /**
    * The hash function.

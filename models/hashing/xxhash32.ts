@@ -14,6 +14,7 @@ const P5 = 0x165667b1;
 const rotl = (x: number, by: number): number => (x << by) | (x >>> (32 - by));
 const round = (lane: number, word: number): number => Math.imul(rotl((lane + Math.imul(word, P2)) | 0, 13), P1);
 
+/** Returns the 32-bit xxHash of a string's UTF-8 bytes. */
 export function xxhash32(text: string, seed = 0): number {
   const bytes = byteString(text);
   const { length } = bytes;

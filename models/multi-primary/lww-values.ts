@@ -20,7 +20,7 @@ export function lwwValues(): ConflictPolicy<LwwState<StoredValue>> {
     name: 'last write wins',
     apply(state, { change }, at) {
       const value = change.f === 'cas' ? undefined : changed(state.value, change);
-      if (value === undefined) throw reject('unsupported', `last write wins knows no ${change.f}`);
+      if (value === undefined) throw reject('unsupported', `last write wins does not support ${change.f}`);
       return register.apply(state, { value }, at);
     },
     value: ({ value }) => ({ value }),

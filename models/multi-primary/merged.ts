@@ -14,7 +14,8 @@ export function mergedSet(): ConflictPolicy<OrSetState<string | number>> {
     ...set,
     name: 'merged set',
     apply(state, { change }, at) {
-      if (change.f !== 'add' && change.f !== 'remove') throw reject('unsupported', `a set knows no ${change.f}`);
+      if (change.f !== 'add' && change.f !== 'remove')
+        throw reject('unsupported', `a merged set does not support ${change.f}`);
       return set.apply(state, change, at);
     },
     value: (state) => ({ value: set.value(state) }),
@@ -31,7 +32,7 @@ export function mergedCounter(): ConflictPolicy<PnCounterState> {
     ...counter,
     name: 'merged counter',
     apply(state, { change }, at) {
-      if (change.f !== 'increment') throw reject('unsupported', `a counter knows no ${change.f}`);
+      if (change.f !== 'increment') throw reject('unsupported', `a merged counter does not support ${change.f}`);
       return counter.apply(state, change, at);
     },
     value: (state) => ({ value: counter.value(state) }),

@@ -12,6 +12,7 @@ import {
   type Duration,
   type Flow,
   type NodeRef,
+  renamedTo,
   type OptionFields,
   type Waitable,
 } from '../../sim/index.ts';
@@ -28,6 +29,8 @@ export interface MultiPrimaryStoreOptions {
    * The timeout for each attempt. It must be positive.
    * @defaultValue `'200ms'`
    */
+  readonly timeout?: Duration;
+  /** @deprecated Use `timeout`. */
   readonly attempt?: Duration;
   /**
    * Whether an update is a read-modify-write: the client reads the value, changes it locally, and writes it back whole
@@ -40,7 +43,8 @@ export interface MultiPrimaryStoreOptions {
 
 const MULTI_PRIMARY_STORE_OPTIONS: OptionFields<MultiPrimaryStoreOptions> = {
   nodes: 'a list of nodes',
-  attempt: true,
+  timeout: true,
+  attempt: renamedTo('timeout'),
   readFirst: true,
 };
 
@@ -48,11 +52,11 @@ const MULTI_PRIMARY_STORE_OPTIONS: OptionFields<MultiPrimaryStoreOptions> = {
  * Creates a `KvStore` adapter through which `kvClient` uses multi-primary nodes. Compare-and-set is rejected.
  * @throws ConfigError if an option is invalid.
  */
-export function multiPrimaryStore(options: MultiPrimaryStoreOptions): KvStore {
-  checkOptions(options, MULTI_PRIMARY_STORE_OPTIONS, 'multiPrimaryStore');
-  const { nodes, attempt = ms(200), readFirst = false } = options;
+export function multiPrimaryStore(given: MultiPrimaryStoreOptions): KvStore {
+  const options = checkOptions(given, MULTI_PRIMARY_STORE_OPTIONS, 'multiPrimaryStore');
+  const { nodes, timeout = ms(200), readFirst = false } = options;
   if (nodes.length === 0) throw new ConfigError('multiPrimaryStore.nodes', nodes, 'at least one node');
-  const deadline = parsePeriod(attempt, 'multiPrimaryStore.attempt');
+  const deadline = parsePeriod(timeout, 'multiPrimaryStore.timeout');
 
   /**
    * Calls the node that responded last, then the following nodes until one responds. It retries after an indefinite

@@ -9,6 +9,7 @@ import {
   type Duration,
   type Micros,
   type NodeRef,
+  renamedTo,
   type OptionFields,
   type Sampler,
 } from '../../sim/index.ts';
@@ -86,6 +87,8 @@ export interface MultiPrimaryOptions {
    * The CPU time that a read or an edit takes.
    * @defaultValue No CPU time.
    */
+  readonly serviceTime?: Distribution;
+  /** @deprecated Use `serviceTime`. */
   readonly service?: Distribution;
   /**
    * The role name by which faults and checks select the node. Give each node its own role if no node can replace
@@ -102,7 +105,8 @@ export const MULTI_PRIMARY_OPTIONS: OptionFields<MultiPrimaryOptions> = {
   antiEntropy: true,
   fsync: true,
   writes: true,
-  service: true,
+  serviceTime: true,
+  service: renamedTo('serviceTime'),
   role: true,
 };
 
@@ -149,6 +153,6 @@ export function multiPrimarySettings(options: MultiPrimaryOptions): MultiPrimary
     antiEntropy: antiEntropy === 'off' ? undefined : above0(antiEntropy, 'antiEntropy'),
     flushEvery: fsync === 'always' ? undefined : above0(fsync, 'fsync'),
     changeAsked: CHANGES_ASKED[oneOf(writes, ['value', 'element', 'amount'], 'multiPrimary.writes')],
-    service: options.service === undefined ? undefined : compile(options.service, 'multiPrimary.service'),
+    service: options.serviceTime === undefined ? undefined : compile(options.serviceTime, 'multiPrimary.serviceTime'),
   };
 }

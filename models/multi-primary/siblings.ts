@@ -45,7 +45,7 @@ export function siblings(options: SiblingsOptions = {}): ConflictPolicy<DottedCe
     apply(state, { change, context }, at) {
       const known = register.value(state);
       const value = change.f === 'cas' ? undefined : changed(one(known.values), change);
-      if (value === undefined) throw reject('unsupported', `siblings know no ${change.f}`);
+      if (value === undefined) throw reject('unsupported', `the siblings policy does not support ${change.f}`);
       return register.apply(state, { value, context: context ?? known.context }, at);
     },
     value(state) {

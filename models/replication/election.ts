@@ -33,7 +33,7 @@ function askWhetherToStand(state: ReplicaState, settings: ReplicaSettings, ctx: 
   state.role = 'candidate';
   state.trial = true;
   state.votes = [ctx.self.id];
-  ctx.note(`hears no primary: asks whether it could win term ${state.term + 1}`);
+  ctx.note(`election timeout: starts a pre-vote for term ${state.term + 1}`);
   if (settings.majority === 1) stand(state, settings, ctx);
   else askAll(state, state.term + 1, true, settings, ctx);
 }
@@ -43,7 +43,7 @@ function stand(state: ReplicaState, settings: ReplicaSettings, ctx: ReplicaConte
   state.trial = false;
   state.votes = [ctx.self.id];
   state.stoodAt = ctx.clock.monotonic;
-  ctx.note(`stands for term ${state.term}`);
+  ctx.note(`starts an election for term ${state.term}`);
   awaitPrimary(state, settings, ctx);
   ctx.spawn(campaign(state.term, settings, ctx));
 }
@@ -204,7 +204,7 @@ export function* ownEntriesDurable(term: number, index: number, settings: Replic
 export function onHeartbeat(state: ReplicaState, settings: ReplicaSettings, ctx: ReplicaContext): void {
   if (state.role !== 'primary') return;
   if (settings.failover !== 'naive' && settings.failover !== 'operator' && !holdsLease(state, settings, ctx)) {
-    ctx.note(`no majority has answered for a lease: steps down in term ${state.term}`);
+    ctx.note(`lease expired without a majority: steps down in term ${state.term}`);
     becomeReplica(state, '', settings, ctx);
     return;
   }

@@ -39,6 +39,7 @@ import {
   type Flow,
   type Micros,
   type NodeRef,
+  renamedTo,
   type OptionFields,
   type Waitable,
 } from '../../sim/index.ts';
@@ -59,11 +60,15 @@ export interface FailoverOperatorOptions {
    * The number of nodes that must be fenced before a promotion, from 1 to N.
    * @defaultValue N − 1, which suits `semi-sync` replication.
    */
+  readonly minResponses?: number;
+  /** @deprecated Use `minResponses`. */
   readonly answers?: number;
   /**
    * How long the operator must observe no serving primary before it starts a failover. `'never'` disables this trigger.
    * @defaultValue `'500ms'`
    */
+  readonly failoverAfter?: Duration | 'never';
+  /** @deprecated Use `failoverAfter`. */
   readonly silence?: Duration | 'never';
   /**
    * The times of scheduled switchovers, on the operator's clock.
@@ -82,7 +87,7 @@ export interface FailoverOperatorOptions {
   readonly alerts?: readonly string[];
   /**
    * The group's replication mode. Set it only if the nodes use `onReplicaLoss`. It determines the number of nodes to
-   * fence, so `answers` must be omitted.
+   * fence, so `minResponses` must be omitted.
    * @defaultValue Unset, for a group without `onReplicaLoss`.
    */
   readonly replication?: ReplicationMode;
@@ -91,8 +96,10 @@ export interface FailoverOperatorOptions {
 const FAILOVER_OPERATOR_OPTIONS: OptionFields<FailoverOperatorOptions> = {
   nodes: 'a list of nodes',
   choose: true,
-  answers: true,
-  silence: true,
+  minResponses: true,
+  answers: renamedTo('minResponses'),
+  failoverAfter: true,
+  silence: renamedTo('failoverAfter'),
   at: true,
   every: true,
   alerts: true,
@@ -143,8 +150,8 @@ interface Settings {
  * replica.
  * @throws ConfigError if an option is invalid.
  */
-export function failoverOperator(options: FailoverOperatorOptions): Actor<FailoverOperatorState, AlertProtocol> {
-  checkOptions(options, FAILOVER_OPERATOR_OPTIONS, 'failoverOperator');
+export function failoverOperator(given: FailoverOperatorOptions): Actor<FailoverOperatorState, AlertProtocol> {
+  const options = checkOptions(given, FAILOVER_OPERATOR_OPTIONS, 'failoverOperator');
   const settings = settingsOf(options);
   const init = (ctx: Pick<OperatorContext, 'clock'>): FailoverOperatorState => ({
     term: 0,
@@ -173,15 +180,19 @@ export function failoverOperator(options: FailoverOperatorOptions): Actor<Failov
 }
 
 function settingsOf(options: FailoverOperatorOptions): Settings {
-  const { nodes, choose = 'freshest', answers = Math.max(1, nodes.length - 1), at = [] } = options;
+  const { nodes, choose = 'freshest', minResponses: answers = Math.max(1, nodes.length - 1), at = [] } = options;
   if (nodes.length === 0) throw new ConfigError('failoverOperator.nodes', nodes, 'at least one node');
   checkDistinctNodes(nodes, 'failoverOperator.nodes');
-  wholeNumber(answers, 'failoverOperator.answers', { most: nodes.length });
-  const { silence = ms(500), replication } = options;
+  wholeNumber(answers, 'failoverOperator.minResponses', { most: nodes.length });
+  const { failoverAfter: silence = ms(500), replication } = options;
   if (replication !== undefined) {
     oneOf(replication, ['sync', 'semi-sync', 'async'], 'failoverOperator.replication');
-    if (options.answers !== undefined)
-      throw new ConfigError('failoverOperator.answers', answers, 'no value, because it follows from `replication`');
+    if (options.minResponses !== undefined)
+      throw new ConfigError(
+        'failoverOperator.minResponses',
+        answers,
+        'no value, because it follows from `replication`',
+      );
   }
   return {
     replication,
@@ -189,7 +200,7 @@ function settingsOf(options: FailoverOperatorOptions): Settings {
     nodes,
     choose: oneOf(choose, ['freshest', 'rank'], 'failoverOperator.choose'),
     answers,
-    silence: silence === 'never' ? Infinity : parseDuration(silence, 'failoverOperator.silence'),
+    silence: silence === 'never' ? Infinity : parseDuration(silence, 'failoverOperator.failoverAfter'),
     at: at.map((instant) => parseDuration(instant, 'failoverOperator.at')),
     every: parsePeriod(options.every ?? ms(100), 'failoverOperator.every'),
   };
@@ -305,7 +316,7 @@ function* failOver(settings: Settings, ctx: OperatorContext): Flow {
   const fenced = eligibleAmong(answered, ctx.state);
   const needed = answersNeeded(settings, ctx.state);
   if (fenced.length < needed) {
-    ctx.note(`only ${fenced.length} of ${nodes.length} nodes have answered: promotes nobody`);
+    ctx.note(`only ${fenced.length} of ${nodes.length} nodes responded: no promotion`);
     return;
   }
   const leaseLeft = Math.max(...fenced.map((status) => status.leaseLeft ?? 0));

@@ -51,6 +51,7 @@ export interface KvClientState {
   quorums: QuorumUsed[];
 }
 
+/** The actor context in which the flows of a `KvStore` run. */
 export type KvClientContext = Context<KvClientState>;
 
 /** The result of a successful store operation. */
@@ -88,6 +89,7 @@ export const namedUpdate = (
 });
 
 export interface KvClientOptions {
+  /** The adapter for the store under test, such as `primaryStore(…)`. */
   readonly store: KvStore;
   /**
    * The keys to choose from, with equal probability.

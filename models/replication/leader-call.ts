@@ -18,6 +18,7 @@ import {
   type Micros,
   type NodeRef,
   type Op,
+  renamedTo,
   type OptionFields,
 } from '../../sim/index.ts';
 import { checkDistinctNodes } from '../base/distinct-nodes.ts';
@@ -30,11 +31,15 @@ export interface LeaderCallOptions<P> {
    * The timeout for each attempt. It must be positive.
    * @defaultValue `'400ms'`
    */
+  readonly timeout?: Duration;
+  /** @deprecated Use `timeout`. */
   readonly attempt?: Duration;
   /**
    * The maximum total time for all attempts.
    * @defaultValue `'2s'`
    */
+  readonly maxWait?: Duration;
+  /** @deprecated Use `maxWait`. */
   readonly patience?: Duration;
   /**
    * The delay before the next attempt. It must be positive.
@@ -45,8 +50,10 @@ export interface LeaderCallOptions<P> {
 
 export const LEADER_CALL_OPTIONS: OptionFields<LeaderCallOptions<never>> = {
   nodes: 'a list of nodes',
-  attempt: true,
-  patience: true,
+  timeout: true,
+  attempt: renamedTo('timeout'),
+  maxWait: true,
+  patience: renamedTo('maxWait'),
   pause: true,
 };
 
@@ -67,8 +74,8 @@ export function leaderCallSettings<P>(options: LeaderCallOptions<P>, where: stri
   checkDistinctNodes(nodes, `${where}.nodes`);
   return {
     nodes,
-    attempt: parsePeriod(options.attempt ?? ms(400), `${where}.attempt`),
-    patience: parseDuration(options.patience ?? '2s', `${where}.patience`),
+    attempt: parsePeriod(options.timeout ?? options.attempt ?? ms(400), `${where}.timeout`),
+    patience: parseDuration(options.maxWait ?? options.patience ?? '2s', `${where}.maxWait`),
     pause: parsePeriod(options.pause ?? ms(20), `${where}.pause`),
   };
 }
@@ -109,7 +116,7 @@ export function* callLeader<P, T, S extends LeaderTarget>(
     const node = nodes[target % nodes.length] as NodeRef<P>;
     const now = ctx.clock.monotonic;
     const left = end - now;
-    if (left <= 0) throw reject('no-leader', 'no leader answered in time', undefined, definite);
+    if (left <= 0) throw reject('no-leader', 'no leader responded in time', undefined, definite);
     try {
       const reply: T = yield* call(node, Math.min(longest, left), now < passOnUntil ? { passOn: true } : {});
       return { reply, by: node as NodeRef };

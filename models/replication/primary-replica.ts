@@ -59,8 +59,8 @@ import { takeBack } from './taken-back.ts';
  * replication lag. Use the same actor for all nodes.
  * @throws ConfigError if an option is invalid.
  */
-export function primaryReplica(options: PrimaryReplicaOptions): Actor<ReplicaState, ReplicaProtocol> {
-  checkOptions(options, PRIMARY_REPLICA_OPTIONS, 'primaryReplica');
+export function primaryReplica(given: PrimaryReplicaOptions): Actor<ReplicaState, ReplicaProtocol> {
+  const options = checkOptions(given, PRIMARY_REPLICA_OPTIONS, 'primaryReplica');
   const settings = replicaSettings(options);
   const byPrimary = servedByLeader(settings.nodes, settings.patience, otherPrimary);
   const handlers = replicaHandlers(settings);
@@ -161,7 +161,7 @@ function isApplied({ store }: ReplicaState, command: Command): boolean {
  * remembers only its last update.
  */
 const overtaken = ({ session, seq }: Command, last: number): CallError =>
-  reject('superseded', `session ${session} has gone on from ${seq} to ${last}`, undefined, false);
+  reject('superseded', `update ${seq} of session ${session} was superseded by update ${last}`, undefined, false);
 
 /** Spends the service time on the primary. Other nodes reject the request first, at no cost. */
 function* serve(service: Sampler, settings: ReplicaSettings, ctx: ReplicaContext): Flow {

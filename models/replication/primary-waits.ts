@@ -56,7 +56,7 @@ export function* until(
   const refusal = { code: 'not-replicated', what: 'gave up waiting for its replicas' };
   yield* untilSignalled({ signal: PROGRESS, patience: settings.patience, effect: begun, refusal }, ctx, (state) => {
     if (state.role !== 'primary' || state.term !== term) {
-      const what = `${ctx.self.id} is primary of term ${term} no more`;
+      const what = `${ctx.self.id} is no longer primary of term ${term}`;
       throw reject('not-primary', what, { primary: state.primary }, !begun);
     }
     return reached(state);

@@ -28,6 +28,7 @@ export interface Stamp {
   readonly writer: string;
 }
 
+/** A register's value and the stamp of the write that stored it. */
 export interface Stamped {
   readonly stamp: Stamp;
   /** The value, or null if the key was never written. */

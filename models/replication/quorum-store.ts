@@ -30,6 +30,7 @@ import {
   type Duration,
   type Flow,
   type NodeRef,
+  renamedTo,
   type OptionFields,
   type Waitable,
 } from '../../sim/index.ts';
@@ -65,6 +66,8 @@ export interface QuorumStoreOptions {
    * The timeout for each request to a replica. It must be positive.
    * @defaultValue `'200ms'`
    */
+  readonly timeout?: Duration;
+  /** @deprecated Use `timeout`. */
   readonly attempt?: Duration;
   /**
    * The maximum number of attempts per replica in each phase of an operation, including the first. Retries are safe.
@@ -79,7 +82,8 @@ const QUORUM_STORE_OPTIONS: OptionFields<QuorumStoreOptions> = {
   writeQuorum: true,
   readRepair: true,
   reach: true,
-  attempt: true,
+  timeout: true,
+  attempt: renamedTo('timeout'),
   attempts: true,
 };
 
@@ -105,8 +109,8 @@ interface Answer<T> {
  * The only supported update is `write`.
  * @throws ConfigError if an option is invalid.
  */
-export function quorumStore(options: QuorumStoreOptions): KvStore {
-  checkOptions(options, QUORUM_STORE_OPTIONS, 'quorumStore');
+export function quorumStore(given: QuorumStoreOptions): KvStore {
+  const options = checkOptions(given, QUORUM_STORE_OPTIONS, 'quorumStore');
   const settings = settingsOf(options);
   return {
     *read(key, operation, ctx) {
@@ -150,7 +154,7 @@ function settingsOf(options: QuorumStoreOptions): Settings {
   ] as const) {
     wholeNumber(size, `quorumStore.${field}`, { most: replicas.length }, 'an integer number of replicas');
   }
-  const deadline = parsePeriod(options.attempt ?? ms(200), 'quorumStore.attempt');
+  const deadline = parsePeriod(options.timeout ?? ms(200), 'quorumStore.timeout');
   // Do not retry rejections, whose cause persists. Retry timeouts, because the request may have been lost.
   const retry = fixedBackoff({ attempts, base: ms(10), retryable: (error) => error.kind !== 'rejected' });
   return {

@@ -10,6 +10,7 @@ import {
   type Duration,
   type Micros,
   type NodeRef,
+  renamedTo,
   type OptionFields,
   type Sampler,
 } from '../../sim/index.ts';
@@ -48,6 +49,7 @@ export interface ReplicaProtocol extends ReplicationProtocol, ReplicatedKvProtoc
   takeBack(request: { readonly since: number; readonly commands: readonly Command[] }): void;
 }
 
+/** The status that a node reports to the failover operator. */
 export interface ReplicaStatus {
   readonly id: string;
   readonly term: number;
@@ -68,6 +70,7 @@ export interface ReplicaStatus {
   readonly leaseLeft?: Micros;
 }
 
+/** A proposed change to the in-sync members. */
 export interface MemberChange {
   readonly members: readonly string[];
   /** The sequence number of this change within the term. */
@@ -122,8 +125,10 @@ export interface Vote {
   readonly trial: boolean;
 }
 
+/** The way in which a primary-replica group replaces a failed primary. */
 export type FailoverPolicy = 'naive' | 'quorum' | 'fenced' | 'operator';
 
+/** The number of disks that must have an update before it is acknowledged: a majority, two or one. */
 export type ReplicationMode = 'sync' | 'semi-sync' | 'async';
 
 export interface PrimaryReplicaOptions {
@@ -165,6 +170,8 @@ export interface PrimaryReplicaOptions {
    * The maximum time that a primary waits for an update to replicate, after which it reports an unknown outcome.
    * @defaultValue `'1s'`
    */
+  readonly maxWait?: Duration;
+  /** @deprecated Use `maxWait`. */
   readonly patience?: Duration;
   /**
    * The maximum number of entries in one append.
@@ -175,6 +182,8 @@ export interface PrimaryReplicaOptions {
    * The CPU time that the primary spends on a read or an update. Rejections cost nothing.
    * @defaultValue No CPU time.
    */
+  readonly serviceTime?: Distribution;
+  /** @deprecated Use `serviceTime`. */
   readonly service?: Distribution;
   /**
    * The replication lag: how long the primary holds an entry before shipping it. A failover can lose the updates of
@@ -205,9 +214,11 @@ export const PRIMARY_REPLICA_OPTIONS: OptionFields<PrimaryReplicaOptions> = {
   electionTimeout: true,
   heartbeat: true,
   lease: true,
-  patience: true,
+  maxWait: true,
+  patience: renamedTo('maxWait'),
   batch: true,
-  service: true,
+  serviceTime: true,
+  service: renamedTo('serviceTime'),
   lag: true,
   lostTail: true,
   onReplicaLoss: true,
@@ -270,9 +281,9 @@ export function replicaSettings(options: PrimaryReplicaOptions): ReplicaSettings
     electionTimeout,
     heartbeat,
     lease,
-    patience: parseDuration(options.patience ?? '1s', 'primaryReplica.patience'),
+    patience: parseDuration(options.maxWait ?? '1s', 'primaryReplica.maxWait'),
     batch,
-    service: options.service === undefined ? undefined : compile(options.service, 'primaryReplica.service'),
+    service: options.serviceTime === undefined ? undefined : compile(options.serviceTime, 'primaryReplica.serviceTime'),
     lag,
     fetchesTail: oneOf(options.lostTail ?? 'cut', ['cut', 'fetch'], 'primaryReplica.lostTail') === 'fetch',
     majority: Math.floor(nodes.length / 2) + 1,

@@ -40,7 +40,7 @@ export function becomeReplica(
 ): void {
   if (state.role !== 'replica') {
     ctx.note(
-      `${state.role} no more in term ${state.term}: ${primary === '' ? 'no primary known' : `follows ${primary}`}`,
+      `no longer ${state.role} in term ${state.term}: ${primary === '' ? 'no primary known' : `follows ${primary}`}`,
     );
     ctx.cancelTimer('heartbeat');
     ctx.signal(PROGRESS);

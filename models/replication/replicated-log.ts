@@ -87,7 +87,7 @@ export function retreat(log: readonly LogEntry[], index: number): number {
  */
 function cut(state: ReplicaState, length: number, ctx: ReplicaContext): void {
   ctx.disk.truncate(LOG_FILE, length);
-  ctx.note(`cuts its log from ${state.log.length} to ${length}`);
+  ctx.note(`truncates its log from ${state.log.length} to ${length} entries`);
   state.log.splice(length);
   state.synced.index = Math.min(state.synced.index, length);
   if (state.commit <= length) return;

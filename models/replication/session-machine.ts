@@ -70,9 +70,9 @@ export function answerTo(
   const session = sessions[name];
   // An earlier attempt may have been applied before the session expired.
   if (session === undefined)
-    throw reject('session-expired', `session ${name} is not there (any more)`, undefined, false);
+    throw reject('session-expired', `session ${name} is unknown or has expired`, undefined, false);
   if (session.seq !== seq)
-    throw reject('superseded', `session ${name} has gone on to ${session.seq}`, undefined, false);
+    throw reject('superseded', `session ${name} has moved on to update ${session.seq}`, undefined, false);
   return { applied: session.applied };
 }
 

@@ -31,6 +31,7 @@ import {
   type Duration,
   type Flow,
   type NodeRef,
+  renamedTo,
   type OptionFields,
   type Waitable,
 } from '../../sim/index.ts';
@@ -38,9 +39,11 @@ import { sequentialLoop, type Pace } from '../base/sequential-loop.ts';
 import { joined, type VersionVector } from '../versioning/version-vector.ts';
 import type { SessionServerProtocol } from './session-protocol.ts';
 
+/** The name of one of the four session guarantees. */
 export type SessionPromise = 'read your writes' | 'monotonic reads' | 'monotonic writes' | 'writes follow reads';
 
 export interface SessionClientOptions {
+  /** The servers that the client may use. */
   readonly servers: readonly NodeRef<SessionServerProtocol>[];
   /**
    * The servers that accept this session's writes. With a single one and all four guarantees, the store is sequentially
@@ -52,6 +55,8 @@ export interface SessionClientOptions {
    * The session guarantees to enforce.
    * @defaultValue All four.
    */
+  readonly guarantees?: readonly SessionPromise[];
+  /** @deprecated Use `guarantees`. */
   readonly promises?: readonly SessionPromise[];
   /**
    * The keys to choose from, with equal probability.
@@ -77,18 +82,22 @@ export interface SessionClientOptions {
    * The maximum time spent looking for a server that is sufficiently up to date.
    * @defaultValue `'1s'`
    */
+  readonly maxWait?: Duration;
+  /** @deprecated Use `maxWait`. */
   readonly patience?: Duration;
 }
 
 const SESSION_CLIENT_OPTIONS: OptionFields<SessionClientOptions> = {
   servers: 'a list of servers',
   writeAt: true,
-  promises: true,
+  guarantees: true,
+  promises: renamedTo('guarantees'),
   keys: true,
   reads: true,
   think: true,
   until: true,
-  patience: true,
+  maxWait: true,
+  patience: renamedTo('maxWait'),
 };
 
 export interface SessionClientState {
@@ -107,6 +116,7 @@ export interface SessionClientState {
 
 type ClientContext = Context<SessionClientState>;
 
+/** All four session guarantees, which together give causal consistency. */
 export const SESSION_PROMISES: readonly SessionPromise[] = [
   'read your writes',
   'monotonic reads',
@@ -128,19 +138,26 @@ interface Settings extends Pace {
  * consistent servers.
  * @throws ConfigError if an option is invalid.
  */
-export function sessionClient(options: SessionClientOptions): Actor<SessionClientState, Record<never, never>> {
-  checkOptions(options, SESSION_CLIENT_OPTIONS, 'sessionClient');
-  const { servers, writeAt = servers, promises = SESSION_PROMISES, keys = ['x', 'y'], reads = 0.6, until } = options;
+export function sessionClient(given: SessionClientOptions): Actor<SessionClientState, Record<never, never>> {
+  const options = checkOptions(given, SESSION_CLIENT_OPTIONS, 'sessionClient');
+  const {
+    servers,
+    writeAt = servers,
+    guarantees: promises = SESSION_PROMISES,
+    keys = ['x', 'y'],
+    reads = 0.6,
+    until,
+  } = options;
   if (servers.length === 0) throw new ConfigError('sessionClient.servers', servers, 'at least one server');
   if (writeAt.length === 0) throw new ConfigError('sessionClient.writeAt', writeAt, 'at least one server');
   if (keys.length === 0) throw new ConfigError('sessionClient.keys', keys, 'at least one key');
   checkFraction(reads, 'sessionClient.reads');
-  for (const promise of promises) oneOf(promise, SESSION_PROMISES, 'sessionClient.promises');
+  for (const promise of promises) oneOf(promise, SESSION_PROMISES, 'sessionClient.guarantees');
   const settings = {
     ...{ servers, writeAt, promises, keys, reads },
     pause: compile(options.think ?? exponential({ mean: ms(60) })),
     until: until === undefined ? Infinity : parseDuration(until, 'sessionClient.until'),
-    patience: parseDuration(options.patience ?? '1s', 'sessionClient.patience'),
+    patience: parseDuration(options.maxWait ?? '1s', 'sessionClient.maxWait'),
   };
   return defineActor<SessionClientState, Record<never, never>>({
     role: 'client',

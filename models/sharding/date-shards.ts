@@ -28,6 +28,7 @@ const DATE_SHARDS_OPTIONS: OptionFields<DateShardsOptions> = {
   buckets: true,
 };
 
+/** The shards and key format of a date-based layout. */
 export interface DateShards {
   /** The initial shards, to pass to `shardMap` with `rangeSharding`. */
   readonly shards: readonly Placed<KeyRange>[];

@@ -10,6 +10,7 @@ import { murmur3 } from '../hashing/murmur3.ts';
 import { listedOnce } from './listed-once.ts';
 import type { Sharding } from './sharding.ts';
 
+/** The keys that a shard covers under directory sharding. */
 export interface DirectoryEntry {
   /** The keys that the directory assigns to this shard. */
   readonly keys: readonly string[];
@@ -20,6 +21,7 @@ export interface DirectoryEntry {
 const hasInBucket = ({ bucket }: DirectoryEntry, key: string): boolean =>
   bucket !== undefined && murmur3(key) % bucket.of === bucket.number && !bucket.listedElsewhere.includes(key);
 
+/** Creates a directory sharding scheme, in which a lookup table assigns keys to shards. */
 export function directorySharding(): Sharding<DirectoryEntry> {
   return {
     name: 'directory',

@@ -47,6 +47,7 @@ function written(key: string): Place {
 /** Normalises a longitude to the range [−180, 180). */
 const turned = (longitude: number): number => ((((longitude + 180) % 360) + 360) % 360) - 180;
 
+/** Creates a geographic sharding scheme, in which each shard covers a rectangle of the globe. */
 export function geographicSharding(options: GeographicShardingOptions = {}): Sharding<GeographicBox> {
   checkOptions(options, GEOGRAPHIC_SHARDING_OPTIONS, 'geographicSharding');
   const { placeOf = written } = options;
@@ -57,7 +58,7 @@ export function geographicSharding(options: GeographicShardingOptions = {}): Sha
         const { south, north, west, east } = covers;
         const isBox = [south, north, west, east].every(Number.isInteger) && south < north && west < east;
         if (!isBox || south < -90 || north > 90 || west < -180 || east > 180)
-          throw new ConfigError(`geographic: shard ${id}`, covers, 'a box in whole degrees, within ±90 and ±180');
+          throw new ConfigError(`geographic: shard ${id}`, covers, 'a box in integer degrees, within ±90 and ±180');
         const other = shards.find((one) => one.id !== id && overlap(one.covers, covers));
         if (other !== undefined)
           throw new ConfigError(`geographic: shard ${id}`, covers, `a box that does not overlap ${other.id}`);

@@ -26,6 +26,7 @@ const LIST_SHARDING_OPTIONS: OptionFields<ListShardingOptions> = { attributeOf: 
 
 const beforeSlash = (key: string): string => key.split('/', 1)[0] ?? '';
 
+/** Creates a list sharding scheme, in which each shard holds given values of a key attribute. */
 export function listSharding(options: ListShardingOptions = {}): Sharding<ListedValues> {
   checkOptions(options, LIST_SHARDING_OPTIONS, 'listSharding');
   const { attributeOf = beforeSlash } = options;

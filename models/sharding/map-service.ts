@@ -20,6 +20,7 @@ import {
   ms,
   parseDuration,
   reject,
+  renamedTo,
   type OptionFields,
 } from '../../sim/index.ts';
 import type { Actor, Context, Duration, DiskView, Flow, Micros, NodeRef } from '../../sim/index.ts';
@@ -33,8 +34,11 @@ export type Reshard =
   | { readonly kind: 'split'; readonly shard: string; readonly at: string; readonly into: string };
 
 export interface MapServiceOptions<C = unknown> {
+  /** The sharding scheme of the map. */
   readonly sharding: Sharding<C>;
+  /** The initial shard map. */
   readonly map: ShardMap<C>;
+  /** All shard servers that own a shard or may receive one. */
   readonly servers: readonly NodeRef<ShardProtocol>[];
   /**
    * The scheduled moves and splits, in order. `after` is the start time on the service's clock.
@@ -50,7 +54,13 @@ export interface MapServiceOptions<C = unknown> {
    * The timeout for each call to a shard server.
    * @defaultValue `'1s'`
    */
+  readonly timeout?: Duration;
+  /** @deprecated Use `timeout`. */
   readonly patience?: Duration;
+  /**
+   * The delay before a failed step is retried.
+   * @defaultValue `'50ms'`
+   */
   readonly retryAfter?: Duration;
 }
 
@@ -60,7 +70,8 @@ const MAP_SERVICE_OPTIONS: OptionFields<MapServiceOptions<never>> = {
   servers: 'a list of servers',
   plan: true,
   dropAfter: true,
-  patience: true,
+  timeout: true,
+  patience: renamedTo('timeout'),
   retryAfter: true,
 };
 
@@ -110,8 +121,8 @@ const WORK = 'work';
  * Creates the map service of a sharded store, which stores the shard map and coordinates online resharding.
  * @throws ConfigError if an option is invalid.
  */
-export function mapService<C>(options: MapServiceOptions<C>): Actor<MapServiceState, MapProtocol> {
-  checkOptions(options, MAP_SERVICE_OPTIONS, 'mapService');
+export function mapService<C>(given: MapServiceOptions<C>): Actor<MapServiceState, MapProtocol> {
+  const options = checkOptions(given, MAP_SERVICE_OPTIONS, 'mapService');
   const settings = settingsOf(options);
   const first: Known = { serial: 0, map: copyOf(options.map), work: [], planned: 0, done: 0 };
   const stateOf = (known: Known): MapServiceState => ({ known: copyOf(known), written: copyOf(known), failed: false });
@@ -155,7 +166,7 @@ function settingsOf<C>(options: MapServiceOptions<C>): Settings {
     servers,
     plan: plan.map(({ after, ...step }) => ({ step, after: parseDuration(after, 'mapService.plan: after') })),
     dropAfter: parseDuration(options.dropAfter ?? ms(500), 'mapService.dropAfter'),
-    patience: parseDuration(options.patience ?? ms(1_000), 'mapService.patience'),
+    patience: parseDuration(options.timeout ?? ms(1_000), 'mapService.timeout'),
     retryAfter: parseDuration(options.retryAfter ?? ms(50), 'mapService.retryAfter'),
   };
 }

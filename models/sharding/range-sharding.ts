@@ -16,6 +16,7 @@ export interface KeyRange {
   readonly to?: string;
 }
 
+/** Creates a range sharding scheme, in which each shard holds a contiguous range of keys. */
 export function rangeSharding(): Sharding<KeyRange> {
   return {
     name: 'range',

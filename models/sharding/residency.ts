@@ -7,6 +7,7 @@ import { ConfigError, checkOptions, type OptionFields } from '../../sim/index.ts
 import type { Sharding } from './sharding.ts';
 
 export interface ResidencyOptions<C> {
+  /** The sharding scheme to which the rule is added. */
   readonly sharding: Sharding<C>;
   /** The region of each server. */
   readonly regions: Readonly<Record<string, string>>;

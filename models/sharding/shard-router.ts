@@ -14,6 +14,7 @@ import {
   defineActor,
   ms,
   parseDuration,
+  renamedTo,
   type OptionFields,
 } from '../../sim/index.ts';
 import type { Actor, Context, Duration, Flow, Micros, NodeRef, Op } from '../../sim/index.ts';
@@ -22,10 +23,13 @@ import type { Addressed, MapProtocol, RouterProtocol, ShardProtocol } from './sh
 import { shardOf, type Sharding, type ShardMap } from './sharding.ts';
 
 export interface ShardRouterOptions<C = unknown> {
+  /** The sharding scheme of the map. */
   readonly sharding: Sharding<C>;
   /** The initial shard map. */
   readonly map: ShardMap<C>;
+  /** All shard servers that own a shard or may receive one. */
   readonly servers: readonly NodeRef<ShardProtocol>[];
+  /** The node that runs the map service. */
   readonly mapService: NodeRef<MapProtocol>;
   /**
    * The interval between refreshes of the map.
@@ -36,11 +40,15 @@ export interface ShardRouterOptions<C = unknown> {
    * The timeout for each call to a shard server or the map service.
    * @defaultValue `'250ms'`
    */
+  readonly timeout?: Duration;
+  /** @deprecated Use `timeout`. */
   readonly deadline?: Duration;
   /**
    * The maximum time for which a request that is rejected with `moved` is retried.
    * @defaultValue `'1s'`
    */
+  readonly maxWait?: Duration;
+  /** @deprecated Use `maxWait`. */
   readonly patience?: Duration;
   /**
    * The delay between attempts.
@@ -55,8 +63,10 @@ const SHARD_ROUTER_OPTIONS: OptionFields<ShardRouterOptions<never>> = {
   servers: 'a list of servers',
   mapService: 'the node of a map service',
   refreshEvery: true,
-  deadline: true,
-  patience: true,
+  timeout: true,
+  deadline: renamedTo('timeout'),
+  maxWait: true,
+  patience: renamedTo('maxWait'),
   retryAfter: true,
 };
 
@@ -83,8 +93,8 @@ type RouterContext = Context<RouterState>;
  * resharding.
  * @throws ConfigError if an option is invalid.
  */
-export function shardRouter<C>(options: ShardRouterOptions<C>): Actor<RouterState, RouterProtocol> {
-  checkOptions(options, SHARD_ROUTER_OPTIONS, 'shardRouter');
+export function shardRouter<C>(given: ShardRouterOptions<C>): Actor<RouterState, RouterProtocol> {
+  const options = checkOptions(given, SHARD_ROUTER_OPTIONS, 'shardRouter');
   const settings = settingsOf(options);
   return defineActor<RouterState, RouterProtocol>({
     role: 'router',
@@ -112,15 +122,15 @@ export function shardRouter<C>(options: ShardRouterOptions<C>): Actor<RouterStat
 function settingsOf<C>(options: ShardRouterOptions<C>): Settings {
   if (options.servers.length === 0)
     throw new ConfigError('shardRouter.servers', options.servers, 'at least one server');
-  const span = (field: 'refreshEvery' | 'deadline' | 'patience' | 'retryAfter', fallback: Micros): Micros =>
+  const span = (field: 'refreshEvery' | 'timeout' | 'maxWait' | 'retryAfter', fallback: Micros): Micros =>
     parseDuration(options[field] ?? fallback, `shardRouter.${field}`);
   return {
     sharding: options.sharding as Sharding,
     servers: new Map(options.servers.map((server) => [server.id, server])),
     mapService: options.mapService,
     refreshEvery: span('refreshEvery', ms(200)),
-    deadline: span('deadline', ms(250)),
-    patience: span('patience', ms(1_000)),
+    deadline: span('timeout', ms(250)),
+    patience: span('maxWait', ms(1_000)),
     retryAfter: span('retryAfter', ms(30)),
   };
 }

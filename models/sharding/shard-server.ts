@@ -22,6 +22,7 @@ import {
   ms,
   parseDuration,
   reject,
+  renamedTo,
   type OptionFields,
   byName,
 } from '../../sim/index.ts';
@@ -35,6 +36,7 @@ import type { HeldShard, ServerContext, ShardServerState } from './shard-state.t
 import type { Sharding, ShardMap } from './sharding.ts';
 
 export interface ShardServerOptions<C = unknown> {
+  /** The sharding scheme of the map. */
   readonly sharding: Sharding<C>;
   /** The initial shard map, which determines the shards that this server owns at first boot. */
   readonly map: ShardMap<C>;
@@ -47,6 +49,8 @@ export interface ShardServerOptions<C = unknown> {
    * The timeout for each call to another shard server.
    * @defaultValue `'300ms'`
    */
+  readonly timeout?: Duration;
+  /** @deprecated Use `timeout`. */
   readonly patience?: Duration;
 }
 
@@ -54,7 +58,8 @@ const SHARD_SERVER_OPTIONS: OptionFields<ShardServerOptions<never>> = {
   sharding: 'a sharding, such as hashSharding()',
   map: 'a shard map created by shardMap()',
   fencing: true,
-  patience: true,
+  timeout: true,
+  patience: renamedTo('timeout'),
 };
 
 interface Settings {
@@ -67,11 +72,11 @@ interface Settings {
  * Creates a key-value server for sharding, which owns some shards and can hand them over while clients write. It
  * reports the counters `served` and `moved` (rejections).
  */
-export function shardServer<C>(options: ShardServerOptions<C>): Actor<ShardServerState, ShardProtocol> {
-  checkOptions(options, SHARD_SERVER_OPTIONS, 'shardServer');
-  const { map, fencing = true, patience = ms(300) } = options;
+export function shardServer<C>(given: ShardServerOptions<C>): Actor<ShardServerState, ShardProtocol> {
+  const options = checkOptions(given, SHARD_SERVER_OPTIONS, 'shardServer');
+  const { map, fencing = true, timeout = ms(300) } = options;
   const sharding = options.sharding as Sharding;
-  const settings: Settings = { sharding, fencing, patience: parseDuration(patience, 'shardServer.patience') };
+  const settings: Settings = { sharding, fencing, patience: parseDuration(timeout, 'shardServer.timeout') };
   return defineActor<ShardServerState, ShardProtocol>({
     role: 'shard',
     init: (ctx) => bootState(ctx, map.shards),

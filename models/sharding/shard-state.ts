@@ -8,6 +8,7 @@ import { copyOf, type Context, type DiskView, byName } from '../../sim/index.ts'
 import type { Entries, Entry } from './shard-protocol.ts';
 import type { Shard, Sharding } from './sharding.ts';
 
+/** A shard's data and status on one server. */
 export interface HeldShard {
   /** The keys that the shard covers, or null if a misrouted request created it (without fencing). */
   covers: unknown;

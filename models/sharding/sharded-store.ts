@@ -1,15 +1,26 @@
 /** The client side of a sharded store, which sends all requests to a router. */
-import { checkOptions, ms, parseDuration, type Duration, type NodeRef, type OptionFields } from '../../sim/index.ts';
+import {
+  checkOptions,
+  ms,
+  parseDuration,
+  type Duration,
+  type NodeRef,
+  renamedTo,
+  type OptionFields,
+} from '../../sim/index.ts';
 import type { StoredValue } from '../replication/command.ts';
 import { namedUpdate, type KvStore } from '../replication/kv-client.ts';
 import type { RouterProtocol } from './shard-protocol.ts';
 
 export interface ShardedStoreOptions {
+  /** The router that receives the client's requests. */
   readonly router: NodeRef<RouterProtocol>;
   /**
    * The timeout for each request.
    * @defaultValue `'1500ms'`
    */
+  readonly timeout?: Duration;
+  /** @deprecated Use `timeout`. */
   readonly deadline?: Duration;
   /**
    * The value that a read returns for a key that was never written, such as `[]` for sets.
@@ -20,7 +31,8 @@ export interface ShardedStoreOptions {
 
 const SHARDED_STORE_OPTIONS: OptionFields<ShardedStoreOptions> = {
   router: 'the node of a router',
-  deadline: true,
+  timeout: true,
+  deadline: renamedTo('timeout'),
   initial: true,
 };
 
@@ -28,10 +40,10 @@ const SHARDED_STORE_OPTIONS: OptionFields<ShardedStoreOptions> = {
  * Creates a `KvStore` adapter that accesses a sharded store through a router.
  * @throws ConfigError if an option is invalid.
  */
-export function shardedStore(options: ShardedStoreOptions): KvStore {
-  checkOptions(options, SHARDED_STORE_OPTIONS, 'shardedStore');
+export function shardedStore(given: ShardedStoreOptions): KvStore {
+  const options = checkOptions(given, SHARDED_STORE_OPTIONS, 'shardedStore');
   const { router, initial = null } = options;
-  const deadline = parseDuration(options.deadline ?? ms(1_500), 'shardedStore.deadline');
+  const deadline = parseDuration(options.timeout ?? ms(1_500), 'shardedStore.timeout');
   return {
     *read(key, _operation, ctx) {
       const { value } = yield* ctx.call(router, 'read', { key }, { deadline });

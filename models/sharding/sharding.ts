@@ -14,17 +14,20 @@ export interface Placed<C = unknown> {
   readonly owner: string;
 }
 
+/** A shard in a shard map. */
 export interface Shard<C = unknown> extends Placed<C> {
   /** The map epoch in which the shard got its current owner and keys. */
   readonly epoch: number;
 }
 
+/** A versioned assignment of keys to shards and of shards to owners. */
 export interface ShardMap<C = unknown> {
   /** The version of the map, which starts at 1 and increases with each change. */
   readonly epoch: number;
   readonly shards: readonly Shard<C>[];
 }
 
+/** A sharding scheme, which defines the keys that each shard covers. */
 export interface Sharding<C = unknown> {
   readonly name: string;
   /**

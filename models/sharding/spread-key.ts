@@ -12,6 +12,7 @@ import type { StoredValue } from '../replication/command.ts';
 import type { Answered, KvClientContext, KvStore } from '../replication/kv-client.ts';
 
 export interface SpreadKeysOptions {
+  /** The underlying store, typically a sharded one. */
   readonly store: KvStore;
   /** The hot keys to split. All other keys are passed to the store unchanged. */
   readonly hot: readonly string[];
@@ -43,7 +44,10 @@ export function spreadKeys(options: SpreadKeysOptions): KvStore {
     *update(change, operation, ctx, seq) {
       if (!hot.includes(change.key)) return yield* store.update(change, operation, ctx, seq);
       if (change.f !== 'add' && change.f !== 'increment')
-        throw reject('not-mergeable', `${change.key} is spread: it takes add and increment, not ${change.f}`);
+        throw reject(
+          'not-mergeable',
+          `${change.key} is split into sub-keys, so it supports only add and increment, not ${change.f}`,
+        );
       return yield* store.update({ ...change, key: ctx.random.pick(all(change.key)) }, operation, ctx, seq);
     },
   };

@@ -5,8 +5,10 @@
  */
 import { ConfigError, byName } from '../../sim/index.ts';
 
+/** A record, keyed by column name. */
 export type Row = Readonly<Record<string, unknown>>;
 
+/** A division of a table's columns into groups. */
 export interface VerticalPartition {
   readonly groups: readonly string[];
   /**

@@ -21,6 +21,7 @@ export interface DottedValue {
   readonly value: unknown;
 }
 
+/** A key's siblings, with the version vector of all updates seen. */
 export interface DottedCell {
   readonly seen: VersionVector;
   /** The concurrent values, sorted by dot. */
@@ -29,6 +30,7 @@ export interface DottedCell {
 
 const NOTHING: DottedCell = Object.freeze({ seen: Object.freeze({}), siblings: Object.freeze([]) });
 
+/** Creates a versioning policy based on dotted version vectors, which keeps all concurrent updates. */
 export function dottedVersionVectors(): Versioning<DottedCell, VersionVector> {
   return {
     name: 'dotted-version-vectors',

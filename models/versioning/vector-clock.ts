@@ -11,6 +11,7 @@ import { byName } from '../../sim/index.ts';
 import { compareVectors, type VersionVector } from './version-vector.ts';
 import type { Order } from './versioning.ts';
 
+/** One node's entry in a vector clock. */
 export interface ClockEntry {
   readonly node: string;
   /** The number of updates that the node has made, at least 1. */
@@ -61,6 +62,7 @@ const isNewer = (a: ClockEntry, b: ClockEntry): boolean =>
 const vectorOf = (clock: VectorClock): VersionVector =>
   byName(Object.fromEntries(clock.map(({ node, counter }) => [node, counter])));
 
+/** Returns whether vector clock `a` is before, after, equal to or concurrent with `b`. */
 export const compareClocks = (a: VectorClock, b: VectorClock): Order => compareVectors(vectorOf(a), vectorOf(b));
 
 /** Truncates a vector clock to `limit` entries by dropping the least recently updated ones. */

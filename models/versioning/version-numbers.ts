@@ -6,6 +6,7 @@
  */
 import { ordered, type Order, type Versioning } from './versioning.ts';
 
+/** A value and its version number. */
 export interface NumberedCell {
   /** The version number, or 0 if the key was never written. */
   readonly number: number;
@@ -16,6 +17,7 @@ export interface NumberedCell {
 
 const NEVER_WRITTEN: NumberedCell = Object.freeze({ number: 0, actor: '', value: null });
 
+/** Creates a versioning policy for optimistic concurrency control, which rejects outdated writes. */
 export function versionNumbers(): Versioning<NumberedCell, number> {
   return {
     name: 'version-numbers',

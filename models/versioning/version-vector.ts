@@ -5,6 +5,7 @@
 import { byName } from '../../sim/index.ts';
 import { orderOf, type Order } from './versioning.ts';
 
+/** A version vector: the number of known updates from each replica. */
 export type VersionVector = Readonly<Record<string, number>>;
 
 /** Returns whether `vector` includes update number `counter` of `replica`. */

@@ -25,12 +25,14 @@ export interface Writer {
   readonly at: number;
 }
 
+/** The result of a read: the current values and the context for the next write. */
 export interface Reading<Context = unknown> {
   /** The siblings' values, in the same order on all replicas. It is empty if the key was never written. */
   readonly values: readonly unknown[];
   readonly context: Context;
 }
 
+/** A policy that orders and merges the versions of a value. */
 export interface Versioning<Cell = unknown, Context = unknown> {
   readonly name: string;
   /** Whether the policy keeps both of two concurrent updates. */

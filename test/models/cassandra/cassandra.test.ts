@@ -1,4 +1,4 @@
-/** The Cassandra-style store: where copies are, what levels wait for, which version wins, and when a deletion is forgotten. */
+/** Tests of the Cassandra-style store: replica placement, consistency levels, row versions and tombstone purging. */
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { CallError, ConfigError, crash, ms, partition, run, s, type Fault, type Flow } from '../../../sim/index.ts';
@@ -32,7 +32,7 @@ describe('replication strategies', () => {
     })
     .map((list) => Object.fromEntries(list.map(([datacentre, rack], i) => [`n${i}`, { datacentre, rack }])));
 
-  test('by topology: the copies of each data centre, each on a node of its own, on as many racks as can be', () => {
+  test("NetworkTopologyStrategy places each data centre's replicas on distinct nodes and on as many racks as possible", () => {
     fc.assert(
       fc.property(places, fc.integer({ min: 1, max: 6 }), fc.string(), (nodes, wanted, key) => {
         const datacentres = [...new Set(Object.values(nodes).map(({ datacentre }) => datacentre))];
@@ -52,13 +52,13 @@ describe('replication strategies', () => {
     );
   });
 
-  test('the simple one takes the first nodes of the walk, wherever they stand', () => {
+  test('SimpleStrategy takes the first nodes on the ring, whatever their location', () => {
     const ring = hashRing({ members: ['a', 'b', 'c', 'd'] });
     expect(simpleStrategy(3).replicas(ring, 'k')).toEqual(ring.owners('k', 3));
     expect(simpleStrategy(9).replicas(ring, 'k').toSorted()).toEqual(['a', 'b', 'c', 'd']);
   });
 
-  test('refuse no copies, and a data centre without nodes', () => {
+  test('reject zero replicas, and a data centre without nodes', () => {
     expect(() => simpleStrategy(0)).toThrow(ConfigError);
     expect(() => networkTopologyStrategy({ copies: { east: 1 }, places: {} })).toThrow(ConfigError);
   });
@@ -82,7 +82,7 @@ describe('consistency levels', () => {
     expect(isMet(shares(level), enough)).toBe(true);
   });
 
-  test('two that must meet, meet: whoever answers', () => {
+  test('overlapping levels share a replica, whichever replicas respond', () => {
     const pairs = [
       ['QUORUM', 'QUORUM'],
       ['LOCAL_QUORUM', 'LOCAL_QUORUM'],
@@ -108,7 +108,7 @@ describe('row versions', () => {
     }),
   );
 
-  test('merge alike in any order, and any number of times', () => {
+  test('merge commutatively, associatively and idempotently', () => {
     fc.assert(
       fc.property(cells, cells, cells, (a, b, c) => {
         expect(merge(a, b)).toEqual(merge(b, a));
@@ -119,7 +119,7 @@ describe('row versions', () => {
     );
   });
 
-  test('at equal timestamps a deletion wins over a value, and the greater value over the other', () => {
+  test('on equal timestamps, a deletion beats a value and the greater value wins', () => {
     const at = (value: unknown): RowCell => ({ at: 5, value, takenAt: 1 });
     expect(merge(at('z'), at(null))).toEqual(at(null));
     expect(merge(at('b'), at('a'))).toEqual(at('b'));
@@ -134,7 +134,10 @@ interface Ask {
   until(at: number): Flow;
 }
 
-/** Nodes n1 … n3 in the east and n4 … n6 in the west, with three copies each; their states at the end. */
+/**
+ * Runs n1 … n3 in the east and n4 … n6 in the west, with three replicas in each data centre, and returns their final
+ * states.
+ */
 function stored(script: (ask: Ask) => Flow, options: Partial<CassandraOptions> = {}, faults: readonly Fault[] = []) {
   const states = statesAfter<CassandraState, CassandraProtocol>({
     duration: s(6),
@@ -173,12 +176,12 @@ const EAST = ['n1', 'n2', 'n3', 'c1'];
 const apart = (from: number, length: number): Fault => partition({ at: from, for: length, groups: [EAST, ['*']] });
 
 describe('the store', () => {
-  test('with the other data centre out of reach, meets LOCAL_QUORUM and ONE, and refuses what needs it', () => {
+  test('with the other data centre unreachable, meets LOCAL_QUORUM and ONE and rejects levels that need it', () => {
     const said: unknown[] = [];
     stored(
       function* (ask) {
         yield* ask.until(ms(500));
-        // The first one finds out.
+        // The first request detects the outage.
         said.push(yield* ask.write(1, 'a', 'EACH_QUORUM'));
         for (const level of ['ONE', 'LOCAL_QUORUM', 'QUORUM', 'EACH_QUORUM', 'ALL'] as const)
           said.push(`${level}: ${yield* ask.write(1, level, level)}`);
@@ -198,7 +201,7 @@ describe('the store', () => {
     ]);
   });
 
-  test('reads at EACH_QUORUM see what LOCAL_QUORUM has written in either data centre, and need both', () => {
+  test('reads at EACH_QUORUM see LOCAL_QUORUM writes from either data centre, and need both', () => {
     const said: unknown[] = [];
     const between = (at: number, length: number): Fault =>
       partition({
@@ -228,7 +231,7 @@ describe('the store', () => {
     expect(said).toEqual(['ok', 'west', 'no-quorum']);
   });
 
-  test('a write at ANY is done when there is a hint for it, and read when that has been handed over', () => {
+  test('a write at ANY succeeds once a hint is stored, and is readable after hinted handoff', () => {
     const said: unknown[] = [];
     const west = networkTopologyStrategy({
       copies: { west: 3 },
@@ -239,7 +242,7 @@ describe('the store', () => {
     stored(
       function* (ask) {
         yield* ask.until(ms(500));
-        // The first one finds out.
+        // The first request detects the outage.
         yield* ask.write(1, 'a', 'ALL');
         said.push(yield* ask.write(1, 'b', 'ONE'), yield* ask.write(1, 'c', 'ANY'));
         yield* ask.until(s(5));
@@ -251,7 +254,7 @@ describe('the store', () => {
     expect(said).toEqual(['unavailable', 'ok', 'c']);
   });
 
-  test('hands hints over when the others are back, if they have not been away for too long', () => {
+  test('delivers hints to replicas that return within the hint window', () => {
     const script = function* (ask: Ask): Flow {
       yield* ask.until(ms(500));
       yield* ask.write(1, 'a', 'ONE');
@@ -267,7 +270,7 @@ describe('the store', () => {
     expect(west('never')).toEqual([undefined, undefined, undefined]);
   });
 
-  test('gives later timestamps that are older than what is stored no effect, and acknowledges them', () => {
+  test('acknowledges but ignores a later write with an older timestamp', () => {
     let found: unknown;
     stored(function* (ask) {
       yield* ask.write(1, 'new', 'ALL', 1_000);
@@ -277,7 +280,7 @@ describe('the store', () => {
     expect(found).toBe('new');
   });
 
-  test('keeps a tombstone for gc_grace, and purges it then', () => {
+  test('keeps a tombstone for gc_grace and then purges it', () => {
     const script = function* (ask: Ask): Flow {
       yield* ask.write(1, 'a', 'ALL');
       yield* ask.until(s(3));
@@ -290,7 +293,7 @@ describe('the store', () => {
     expect(cells({ gcGrace: s(4) })).toEqual(Array.from({ length: 6 }, () => expect.objectContaining({ value: null })));
   });
 
-  test('that purges repaired tombstones only keeps them while a copy takes no part in repairs', () => {
+  test('with purge: repaired, keeps tombstones while a replica misses the repairs', () => {
     const script = function* (ask: Ask): Flow {
       yield* ask.write(1, 'a', 'ALL');
       yield* ask.until(s(1));
@@ -305,7 +308,7 @@ describe('the store', () => {
     expect(kept([crash({ node: 'n6', at: ms(700), for: s(6) })])).toBeGreaterThanOrEqual(5);
   });
 
-  test('forgets in time what a node within gc_grace has missed, and not after it', () => {
+  test('a deletion survives an outage shorter than gc_grace, but not a longer one', () => {
     const statusOf = (faultFor: string, gcGrace: string): string =>
       run(zombieRow, { seed: 'zombie-row', params: { faultFor, gcGrace } }).status;
     expect(statusOf('4500ms', '1s')).toBe('violated');
@@ -320,7 +323,7 @@ describe('the store', () => {
     [{ purge: 'repair' }, 'cassandra.purge: got "repair", expected one of after-grace, repaired'],
     [{ strategy: 'SimpleStrategy' }, 'cassandra.strategy: got "SimpleStrategy", expected simpleStrategy'],
     [{ fsync: 'on' }, 'dynamo.fsync: got "on", expected one of always, group, never'],
-  ])('refuses %j', (options, message) => {
+  ])('rejects %j', (options, message) => {
     expect(() => stored(function* () {}, options as Partial<CassandraOptions>)).toThrow(message);
   });
 
@@ -328,7 +331,7 @@ describe('the store', () => {
     ['no places', undefined, undefined],
     ['another data centre', { datacentre: 'west', rack: 'r' }, '{"datacentre":"west","rack":"r"}'],
     ['another rack', { datacentre: 'east', rack: 'q' }, '{"datacentre":"east","rack":"q"}'],
-  ])('refuses %s than its strategy has', (_what, own, shown) => {
+  ])('rejects %s than its strategy has', (_what, own, shown) => {
     const strategy = networkTopologyStrategy({
       copies: { east: 1 },
       places: { n1: { datacentre: 'east', rack: 'r' } },
@@ -345,8 +348,8 @@ test.each([
   [{ readLevel: 'ANY' }, 'a level for reads: ANY is for writes'],
   [{ writeLevel: 'LOCAL' }, 'rowClient.writeLevel: got "LOCAL", expected one of ONE, TWO'],
   [{ timestamps: 'server' }, 'rowClient.timestamps: got "server", expected one of client, coordinator'],
-  [{ attempt: 0 }, 'rowClient.attempt: got 0, expected a duration above 0'],
-])('a client refuses %j', (options, message) => {
+  [{ attempt: 0 }, 'rowClient.timeout: got 0, expected a duration above 0'],
+])('a client rejects %j', (options, message) => {
   const right = { nodes: [{ id: 'n1', index: 0 }], reads: ['x'], readLevel: 'ONE', writeLevel: 'EACH_QUORUM' } as const;
   expect(() => rowClient(right)).not.toThrow();
   expect(() => rowClient({ ...right, ...options } as RowClientOptions)).toThrow(message);

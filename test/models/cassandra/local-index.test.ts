@@ -12,12 +12,12 @@ import { statesAfter } from '../dynamo/states-after.ts';
 
 interface Ask {
   write(key: string, city: string | null): Flow;
-  /** Keys, as the node finds them; or why it does not. */
+  /** Returns the keys that the node finds, or the error code. */
   find(city: string, level: ConsistencyLevel, node?: number): Flow<readonly string[] | string>;
   until(at: number): Flow;
 }
 
-/** Six nodes with three copies of each row, which can be found by city. */
+/** Runs six nodes with a replication factor of 3 and an index on the city. */
 function asked(script: (ask: Ask) => Flow, faults: readonly Fault[] = []): void {
   statesAfter<CassandraState, CassandraProtocol>({
     duration: s(6),
@@ -48,7 +48,7 @@ function asked(script: (ask: Ask) => Flow, faults: readonly Fault[] = []): void 
 
 const PEOPLE = Array.from({ length: 12 }, (_, i) => `p${String(i + 1).padStart(2, '0')}`);
 
-test('rows are found by what is in them, whichever nodes have them, and deleted ones are not', () => {
+test('an index query finds rows on any node, and omits deleted rows', () => {
   const found: unknown[] = [];
   asked(function* (ask) {
     for (const [i, key] of PEOPLE.entries()) yield* ask.write(key, i % 3 === 0 ? 'oslo' : 'rome');
@@ -58,7 +58,7 @@ test('rows are found by what is in them, whichever nodes have them, and deleted 
   expect(found).toEqual([['p01', 'p07', 'p10'], []]);
 });
 
-test('at QUORUM a copy that has missed a change neither finds a row by what it was, nor hides it', () => {
+test('at QUORUM, a stale replica neither matches a row by its old value nor hides it', () => {
   const found: unknown[] = [];
   asked(
     function* (ask) {
@@ -76,13 +76,13 @@ test('at QUORUM a copy that has missed a change neither finds a row by what it w
   expect(found).toEqual([[], 12, [], 12, [], 12]);
 });
 
-test('one query needs copies of everything: two of six nodes away are too many for some rows, though three copies are kept', () => {
+test('an index query must cover all ranges, so it can fail with two of six nodes down despite three replicas', () => {
   const found: unknown[] = [];
   asked(
     function* (ask) {
       yield* ask.write('p01', 'oslo');
       yield* ask.until(s(2));
-      // The first one finds out.
+      // The first request detects the outage.
       yield* ask.find('oslo', 'ALL');
       found.push(yield* ask.find('oslo', 'ALL'), yield* ask.find('oslo', 'ONE'));
     },

@@ -12,12 +12,12 @@ interface Message {
 
 interface Ask {
   write(key: string, value: Message | null): Flow;
-  /** Keys of a room's messages, the newest last; or why not. */
+  /** Returns the keys of a room's messages, oldest first, or the error code. */
   room(name: string, node?: number): Flow<readonly string[] | string>;
   until(at: number): Flow;
 }
 
-/** Messages by their ids, and once more by room and time, on six nodes with three copies each. */
+/** Runs six nodes with a replication factor of 3. Messages are keyed by id, with a view by room and time. */
 function asked(script: (ask: Ask) => Flow, faults: readonly Fault[] = []): void {
   const rooms = { partition: ({ room }: Message) => room, order: ({ at }: Message) => at };
   statesAfter<CassandraState, CassandraProtocol>({
@@ -45,7 +45,7 @@ function asked(script: (ask: Ask) => Flow, faults: readonly Fault[] = []): void 
   });
 }
 
-test('a view has the rows in partitions and an order of its own, a little later', () => {
+test('a view repartitions and sorts the rows, after a short delay', () => {
   const found: unknown[] = [];
   asked(function* (ask) {
     yield* ask.write('c', { room: 'cats', at: 1 });
@@ -64,7 +64,7 @@ test('a view has the rows in partitions and an order of its own, a little later'
   expect(found.slice(1)).toEqual([['c', 'd', 'a'], ['b'], ['d'], ['b', 'a']]);
 });
 
-test('a view catches up after a crash of those who were to tell it', () => {
+test('a view catches up after its base replicas crash', () => {
   const found: unknown[] = [];
   asked(
     function* (ask) {
@@ -77,7 +77,7 @@ test('a view catches up after a crash of those who were to tell it', () => {
   expect(found).toEqual([['x', 'y', 'z']]);
 });
 
-test('whatever is written, a view comes to what the rows are', () => {
+test('a view converges on the base rows after any sequence of writes', () => {
   const writes = fc.array(
     fc.record({ key: fc.constantFrom('a', 'b', 'c'), room: fc.constantFrom('cats', 'dogs', null) }),
     { maxLength: 12 },
@@ -102,7 +102,7 @@ test('whatever is written, a view comes to what the rows are', () => {
   );
 });
 
-test('a partition is read while a node is away, and a view that nobody can read is refused', () => {
+test('a partition is readable while a node is down, and an unknown view is rejected', () => {
   const found: unknown[] = [];
   asked(
     function* (ask) {

@@ -1,4 +1,4 @@
-/** Every replicated data type keeps the laws of merging, converges whatever the order of delivery, and means what its paper says. */
+/** Tests that every CRDT obeys the merge laws, converges in any delivery order, and has the semantics of its paper. */
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { brokenMergeLaw, canonicalJson } from '../../../sim/index.ts';
@@ -16,7 +16,7 @@ import {
   type SetChange,
 } from '../../../models/index.ts';
 
-/** What replicas do: change their own state, or merge another's into it. */
+/** One step of a replica: a local change, or a merge of another replica's state. */
 type Step<D> =
   | { readonly kind: 'change'; readonly replica: number; readonly draft: D; readonly wall: number }
   | { readonly kind: 'merge'; readonly replica: number; readonly from: number };
@@ -24,7 +24,7 @@ type Step<D> =
 interface Member<S, C, V, D> {
   readonly type: Crdt<S, C, V>;
   readonly drafts: fc.Arbitrary<D>;
-  /** A change that is possible in the state. */
+  /** Returns a change that is valid in the given state. */
   readonly change: (draft: D, state: S) => C | undefined;
 }
 
@@ -88,7 +88,7 @@ const steps = (drafts: fc.Arbitrary<unknown>): fc.Arbitrary<Step<unknown>[]> => 
 };
 
 describe.each(MEMBERS.map((one) => ({ name: one.type.name, one })))('$name', ({ one: { type, drafts, change } }) => {
-  /** The states of the replicas, and every state on the way. */
+  /** Runs a script and returns the replicas' final states and all intermediate states. */
   function played(script: readonly Step<unknown>[]): { replicas: unknown[]; all: unknown[] } {
     const replicas = Array.from({ length: REPLICAS }, () => type.empty());
     const all: unknown[] = [type.empty()];
@@ -116,7 +116,7 @@ describe.each(MEMBERS.map((one) => ({ name: one.type.name, one })))('$name', ({ 
     );
   });
 
-  test('what a replica comes to contains what it was', () => {
+  test("every state includes the replica's previous state", () => {
     fc.assert(
       fc.property(steps(drafts), (script) => {
         const replicas = Array.from({ length: REPLICAS }, () => type.empty());
@@ -135,12 +135,12 @@ describe.each(MEMBERS.map((one) => ({ name: one.type.name, one })))('$name', ({ 
     );
   });
 
-  test('replicas converge whatever the order in which they hear of each other, and however often', () => {
+  test('replicas converge whatever the order and number of merges', () => {
     fc.assert(
       fc.property(steps(drafts), fc.array(fc.nat(), { maxLength: 12 }), (script, order) => {
         const { all, replicas } = played(script);
         const last = replicas.reduce((a, b) => type.merge(a, b), type.empty());
-        // Any states on the way, in any order, and then the final ones, backwards.
+        // Merge arbitrary intermediate states in any order, then the final states in reverse.
         const mixed = [...order.map((i) => all[i % all.length]), ...replicas.toReversed()];
         const other = mixed.reduce((a, b) => type.merge(a, b), type.empty());
         expect(canonicalJson(other)).toBe(canonicalJson(last));
@@ -150,7 +150,7 @@ describe.each(MEMBERS.map((one) => ({ name: one.type.name, one })))('$name', ({ 
     );
   });
 
-  test('leaves its arguments as they were', () => {
+  test('does not modify its arguments', () => {
     fc.assert(
       fc.property(steps(drafts), (script) => {
         const { replicas } = played(script);
@@ -175,8 +175,8 @@ function deepFrozen<T>(value: T): T {
 
 const at = (replica: string, wall = 0) => ({ replica, wall });
 
-describe('what the types mean', () => {
-  test('counters add up what everybody counted, once', () => {
+describe('semantics of each type', () => {
+  test("counters include each replica's increments exactly once", () => {
     const g = gCounter();
     const a = g.apply(g.apply(g.empty(), { by: 2 }, at('a')), { by: 3 }, at('a'));
     const b = g.apply(g.empty(), { by: 4 }, at('b'));
@@ -189,7 +189,7 @@ describe('what the types mean', () => {
     expect(pn.value(pn.merge(pn.apply(one, { by: -2 }, at('b')), pn.apply(one, { by: -2 }, at('a'))))).toBe(1);
   });
 
-  test('an addition wins over a removal that had not seen it, and a removal over those it had', () => {
+  test('an addition wins over a concurrent removal, and a removal cancels the additions that it has seen', () => {
     const set = orSet<string>();
     const milk = set.apply(set.empty(), { f: 'add', value: 'milk' }, at('a'));
     const removed = set.apply(milk, { f: 'remove', value: 'milk' }, at('b'));
@@ -198,7 +198,7 @@ describe('what the types mean', () => {
     expect(set.value(set.merge(removed, again))).toEqual(['milk']);
   });
 
-  test('a removed element leaves nothing behind but its place in the version vector', () => {
+  test('a removed element leaves only its entry in the version vector', () => {
     const set = orSet<string>();
     let state = set.empty();
     for (let i = 0; i < 100; i++) {
@@ -208,12 +208,12 @@ describe('what the types mean', () => {
     expect(state).toEqual({ entries: {}, seen: { a: 100 } });
   });
 
-  test('a set is what its additions and removals make of it, against sets of all dots with tombstones', () => {
+  test('the OR-set agrees with a reference implementation that keeps tombstones', () => {
     const set = orSet<string>();
     const script = steps(fc.record({ f: fc.constantFrom('add' as const, 'remove' as const), value: word }));
     fc.assert(
       fc.property(script, (given) => {
-        // The obvious one: every addition ever made, every addition ever removed.
+        // The reference implementation keeps every addition and every removal.
         const plain = Array.from({ length: REPLICAS }, () => ({
           added: new Map<string, string>(),
           removed: new Set<string>(),
@@ -242,14 +242,14 @@ describe('what the types mean', () => {
     );
   });
 
-  test('of two registers the later clock stays, even over a write that had seen the other', () => {
+  test('an LWW-register keeps the later timestamp, even against a causally later write', () => {
     const register = lwwRegister<string>();
     const ahead = register.apply(register.empty(), { value: 'old' }, at('a', 100));
     const behind = register.apply(ahead, { value: 'new' }, at('b', 50));
     expect(register.value(behind)).toBe('old');
   });
 
-  test('fields of a map do not cost each other', () => {
+  test('writes to different fields of a map do not conflict', () => {
     const map = lwwMap<string>();
     const a = map.apply(map.empty(), { f: 'put', field: 'x', value: '1' }, at('a', 5));
     const b = map.apply(map.empty(), { f: 'put', field: 'y', value: '2' }, at('b', 1));
@@ -268,7 +268,7 @@ describe('what the types mean', () => {
     expect(register.value(register.merge(resolved, first)).values).toEqual(['x']);
   });
 
-  test('a sequence keeps what was written together together, and each insertion at its place', () => {
+  test('a sequence does not interleave concurrent runs, and keeps each insertion in position', () => {
     const text = rga<string>();
     const typed = (state: ReturnType<typeof text.empty>, from: number, word: string, replica: string) =>
       [...word].reduce((now, value, i) => text.apply(now, { f: 'insert', at: from + i, value }, at(replica)), state);
@@ -282,7 +282,7 @@ describe('what the types mean', () => {
     expect(() => text.apply(text.empty(), { f: 'delete', at: 0 }, at('a'))).toThrow(/rga\.delete\.at: got 0/);
   });
 
-  test('insertions arrive as the paper inserts them: after their neighbour, past those with later identifiers', () => {
+  test("insertions follow the paper's rule: after their left neighbour, skipping later identifiers", () => {
     // Roh et al., 2011, §4.2: the remote insertion scans from the left neighbour past elements whose identifier is later.
     const text = rga<string>();
     fc.assert(

@@ -1,4 +1,7 @@
-/** The parts of a Dynamo-style store, and the store: placement, Merkle trees, membership, hand-off, repair, durability. */
+/**
+ * Tests of the Dynamo-style store and its parts: placement, Merkle trees, membership, hinted handoff, repair and
+ * durability.
+ */
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { ConfigError, crash, ms, partition, run, s, type Fault, type Flow } from '../../../sim/index.ts';
@@ -33,7 +36,7 @@ const lostNode = designOf(lostNodeDesigns, 'lost-node');
 describe('preference lists', () => {
   const names = fc.uniqueArray(fc.stringMatching(/^[a-z]{1,6}$/), { minLength: 1, maxLength: 12 });
 
-  test('have each member once, whatever the virtual nodes, and the first N in as many zones as there are', () => {
+  test('list each member once despite virtual nodes, and spread the first N over all zones', () => {
     fc.assert(
       fc.property(names, fc.integer({ min: 1, max: 5 }), fc.string(), (members, zones, key) => {
         const zoneOf = (member: string): string => `zone ${member.length % zones}`;
@@ -46,12 +49,12 @@ describe('preference lists', () => {
     );
   });
 
-  test('without zones are the walk around the ring', () => {
+  test('follow ring order if there are no zones', () => {
     const ring = hashRing({ members: ['a', 'b', 'c', 'd'] });
     expect(preferenceList(ring, 'k', () => '')).toEqual(ring.owners('k', 4));
   });
 
-  test('keep their order when a node joins: only what it takes over moves', () => {
+  test('keep their order when a node joins, so only its ranges move', () => {
     const placement = rangePlacements({ ranges: 64, virtualNodes: 32, zoneOf: () => '' });
     const before = placement('n1 n2 n3 n4');
     const after = placement('n1 n2 n3 n4 n5');
@@ -73,7 +76,7 @@ describe('Merkle trees', () => {
     expect(found).toEqual({ leaves: [leafOf('c', depth)], compared: 2 * depth + 1 });
   });
 
-  test('equal ones cost one comparison', () => {
+  test('equal trees cost one comparison', () => {
     const tree = () => merkleTree([['a', '1'] as const, ['b', '2'] as const].toReversed(), 8);
     expect(treeDifference(tree(), tree())).toEqual({ leaves: [], compared: 1 });
   });
@@ -99,7 +102,7 @@ describe('membership histories', () => {
       orders.reduce<Members>((members, [node, status]) => changed(members, node, status), initialMembers(['a', 'b'])),
     );
 
-  test('are reconciled to the same by all, in any order', () => {
+  test('converge in any order of reconciliation', () => {
     fc.assert(
       fc.property(histories, histories, histories, (a, b, c) => {
         expect(reconciled(a, b)).toEqual(reconciled(b, a));
@@ -109,7 +112,7 @@ describe('membership histories', () => {
     );
   });
 
-  test('a later change wins over an earlier one that comes by late', () => {
+  test('a later change wins over an earlier one that arrives late', () => {
     const before = initialMembers(['a', 'b']);
     const after = changed(before, 'b', 'out');
     expect(ringOf(reconciled(after, before))).toBe('a');
@@ -124,7 +127,7 @@ interface Ask {
   until(at: number): Flow;
 }
 
-/** The states of six nodes at the end. */
+/** Runs a script against six nodes and returns their final states. */
 const stored = (script: Script, options: Partial<DynamoOptions> = {}, faults: readonly Fault[] = []) =>
   statesAfter<DynamoState, DynamoProtocol>({
     duration: s(8),
@@ -157,14 +160,14 @@ const itemsAt = (states: ReadonlyMap<string, DynamoState>, node: string): readon
 };
 
 describe('the store', () => {
-  test('puts a key on its first N nodes, and on no other', () => {
+  test('stores a key on its first N nodes only', () => {
     const states = stored((ask) => ask.put(standIn, 'cart', ['milk']));
     expect([...states].filter(([, { cells }]) => cells.cart !== undefined).map(([id]) => id)).toEqual(
       owners.slice(0, 3).toSorted(),
     );
   });
 
-  test('gives two puts with one context back as siblings, and one that has seen both replaces them', () => {
+  test('returns two puts with the same context as siblings, and replaces them with a put that has seen both', () => {
     let siblings: readonly unknown[] = [];
     const states = stored(function* script(ask) {
       yield* ask.put(1, 'cart', ['milk']);
@@ -177,7 +180,7 @@ describe('the store', () => {
     for (const owner of owners.slice(0, 3)) expect(itemsAt(states, owner)).toEqual(['bread', 'milk']);
   });
 
-  test('keeps a hint while an owner is away, and has no more of it when the owner has it', () => {
+  test('keeps a hint while an owner is down, and deletes it after handoff', () => {
     const away = { node: owners[0] as string, at: ms(200), for: s(3) };
     const only = { antiEntropyEvery: 'never', readRepair: false } as const;
     const script: Script = function* put(ask) {
@@ -192,7 +195,7 @@ describe('the store', () => {
     expect([...after.values()].every(({ hints: kept }) => Object.keys(kept).length === 0)).toBe(true);
   });
 
-  test('brings an owner up to date by anti-entropy alone, and by a read alone', () => {
+  test('updates a stale owner by anti-entropy alone, and by read repair alone', () => {
     const apart = [partition({ at: ms(200), for: s(2), groups: [[owners[2] as string], ['*']] })];
     const script: Script = function* put(ask) {
       yield* ask.until(ms(300));
@@ -230,7 +233,7 @@ describe('the store', () => {
     ['ranges', { ranges: 1.5 }],
     ['attempt', { attempt: 0 }],
     ['treeDepth', { treeDepth: 21 }],
-  ])('refuses an impossible %s', (_field, options) => {
+  ])('rejects an invalid %s', (_field, options) => {
     const nodes = ['n1', 'n2', 'n3'].map((id, index) => ({ id, index }));
     expect(() => dynamoNode({ nodes, ...options })).toThrow(ConfigError);
   });
@@ -242,12 +245,12 @@ describe('the store', () => {
     [{ versioning: 'timestamps' }, 'dynamo.versioning: got "timestamps", expected a versioning such as'],
     [{ readRepair: 'none' }, 'dynamo.readRepair: got "none", expected true or false'],
     [{ nodes: [1, 2].map(() => ({ id: 'n1', index: 0 })) }, 'dynamo.nodes: got ["n1","n1"], expected each node once'],
-  ])('refuses %j', (options, message) => {
+  ])('rejects %j', (options, message) => {
     const nodes = ['n1', 'n2', 'n3'].map((id, index) => ({ id, index }));
     expect(() => dynamoNode({ nodes, ...options } as DynamoOptions)).toThrow(message);
   });
 
-  test('has an operator who refuses a step that is neither a join nor a leave', () => {
+  test('the ring operator rejects a step that is neither a join nor a leave', () => {
     const nodes = [{ id: 'n1', index: 0 }];
     const steps = [{ at: '1s', node: 'n1', status: 'left' as 'out' }];
     expect(() => ringOperator({ nodes, steps })).toThrow(
@@ -255,9 +258,9 @@ describe('the store', () => {
     );
   });
 
-  test('has shoppers who refuse to wait for no time at all', () => {
+  test('a shopper rejects a timeout of zero', () => {
     const options = { nodes: [{ id: 'n1', index: 0 }], carts: ['c'], attempt: 0 };
-    expect(() => shopper(options)).toThrow('shopper.attempt: got 0, expected a duration above 0');
+    expect(() => shopper(options)).toThrow('shopper.timeout: got 0, expected a duration above 0');
   });
 });
 
@@ -265,17 +268,17 @@ describe('the scenarios', () => {
   const verdict = (scenario: typeof lostNode, check: string, params = {}) =>
     run(scenario, { seed: scenario.seed, params }).verdicts.find((one) => one.check === check);
 
-  test('a node that is lost takes acknowledged adds with it when W = 1, and none when W = 2', () => {
+  test('losing a node loses acknowledged adds when W = 1, but not when W = 2', () => {
     expect(verdict(lostNode, 'no acknowledged add is lost')?.status).toBe('violated');
     expect(verdict(lostNodeReplaced, 'no acknowledged add is lost')?.status).toBe('held');
   });
 
-  test('plain vector clocks lose an item too: two shoppers who share a coordinator look like one after the other', () => {
+  test('plain vector clocks also lose an item, because two shoppers with one coordinator look sequential', () => {
     const versions = { versions: 'vector-clocks', shoppers: 8 };
     expect(verdict(lostCartItem, 'no acknowledged add is lost', versions)?.status).toBe('violated');
   });
 
-  test('where the last write wins, copies agree, on carts that lack items', () => {
+  test('with last write wins, replicas converge on carts that lack items', () => {
     expect(verdict(lostCartItem, 'the copies of cart-1 converge')?.status).toBe('held');
     expect(verdict(lostCartItem, 'no acknowledged add is lost')?.message).toMatch(/acknowledged writes are gone/);
   });

@@ -1,4 +1,4 @@
-/** The nodes of a store and a client that does as it is told: what the nodes hold at the end. */
+/** Runs a scripted client against the nodes of a store, and returns the nodes' final states. */
 import { expect } from '@jest/globals';
 import {
   defineActor,
@@ -14,24 +14,24 @@ import {
   type WorldBuilder,
 } from '../../../sim/index.ts';
 
-/** What a script has at hand. */
+/** The helpers available to a script. */
 export interface Told<P> {
   readonly ctx: Context<object>;
-  /** The nth node, from 1. */
+  /** Returns the nth node, starting at 1. */
   at(node: number): NodeRef<P>;
-  /** Waits for this instant of the client's clock. */
+  /** Waits until this time on the client's clock. */
   until(time: Micros): Flow;
 }
 
 export interface ToldStore<P> {
   readonly duration: Micros;
-  /** Nodes n1 … n6. */
+  /** Places the nodes n1 … n6. */
   readonly place: (world: WorldBuilder, nodes: readonly NodeRef<P>[]) => void;
   readonly script: (told: Told<P>) => Flow;
   readonly faults: readonly Fault[];
 }
 
-/** By node; without those that are down at the end. */
+/** Returns the final state of each node that is up at the end of the run. */
 export function statesAfter<S, P>({ duration, place, script, faults }: ToldStore<P>): ReadonlyMap<string, S> {
   const states = new Map<string, S>();
   const problems: unknown[] = [];

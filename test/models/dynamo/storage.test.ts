@@ -1,4 +1,4 @@
-/** A node's write path: commit log, memory table, sorted tables; and what a crash leaves of it. */
+/** Tests of a node's write path (commit log, memtable, SSTables) and its crash recovery. */
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import {
@@ -40,24 +40,24 @@ interface Story {
   readonly options?: Partial<DynamoOptions>;
   readonly faults?: readonly Fault[];
   readonly crashKeeps?: CrashKeeps;
-  /** Keys of the puts, which come one after the other. */
+  /** The keys to put, in order. */
   readonly keys: readonly string[];
   readonly seed?: string;
 }
 
 interface Told {
-  /** Of each key, in the order of the puts; refused for good: left out. */
+  /** The puts to each key, in order, except those that definitely failed. */
   readonly puts: ReadonlyMap<string, readonly { readonly value: number; readonly acknowledged: boolean }[]>;
   readonly state: DynamoState;
   readonly found: ReadonlyMap<string, unknown>;
   readonly counts: Readonly<Record<string, number>>;
-  /** What the check says of restarts. */
+  /** The message of the recovery check. */
   readonly restart: string;
 }
 
 type Puts = Map<string, { readonly value: number; acknowledged: boolean }[]>;
 
-/** Puts the numbers 1, 2, … under some keys. */
+/** Creates a client that puts the numbers 1, 2, … under the given keys. */
 const putting = (keys: readonly string[], node: NodeRef<DynamoProtocol>, puts: Puts) =>
   defineActor<object, Record<never, never>>({
     role: 'client',
@@ -83,7 +83,7 @@ const putting = (keys: readonly string[], node: NodeRef<DynamoProtocol>, puts: P
     },
   });
 
-/** One node, and one client that puts the numbers 1, 2, … under some keys. */
+/** Runs one node and one client that puts the numbers 1, 2, … under the given keys. */
 function told({ options = {}, faults = [], crashKeeps, keys, seed = 'storage' }: Story): Told {
   const puts: Puts = new Map();
   let state: DynamoState | undefined;
@@ -133,7 +133,7 @@ function told({ options = {}, faults = [], crashKeeps, keys, seed = 'storage' }:
   return { puts, state, found, counts, restart: restart?.message ?? '' };
 }
 
-/** Each key has what was acknowledged last, or what was put after it. */
+/** Asserts that each key holds its last acknowledged value or a later one. */
 function expectAllKept({ puts, found, restart }: Told): void {
   expect(restart).toMatch(/^\d restarts$/);
   for (const [key, all] of puts) {
@@ -148,10 +148,10 @@ const many = (count: number, different: number): string[] =>
   Array.from({ length: count }, (_, i) => `k${(i * 7) % different}`);
 
 describe('the write path of a node', () => {
-  test('flushes the memory table when it has its records, and merges tables of one size', () => {
+  test('flushes the memtable when it is full, and compacts SSTables of similar size', () => {
     const { state, counts, ...rest } = told({ keys: many(64, 40), options: { memoryRecords: 4, compactionFanIn: 4 } });
     expectAllKept({ state, counts, ...rest });
-    // Some records come while a table is being flushed, and are in the next one.
+    // Records that arrive during a flush go into the next table.
     expect(counts['memory tables flushed']).toBeGreaterThanOrEqual(10);
     expect(counts['damaged sorted tables']).toBe(0);
     expect(counts['sorted tables merged']).toBeGreaterThanOrEqual(12);
@@ -166,17 +166,17 @@ describe('the write path of a node', () => {
     expect(state.segments.first).toBe(state.segments.last);
   });
 
-  test('reads sorted tables for what is not in the memory table, and takes its time for it', () => {
+  test('reads SSTables for keys that are not in the memtable, which takes time', () => {
     const slow = { memoryRecords: 2, compactionFanIn: 100, tableRead: '10ms' } as const;
     const once = told({ keys: many(20, 20), options: slow });
     const again = told({ keys: [...many(20, 20), ...many(20, 20)], options: slow });
-    // A put makes its version from the present one. Filters keep it from tables that do not have the key.
+    // A put reads the current version first. Bloom filters skip the tables that do not have the key.
     expect(once.counts['sorted tables read']).toBeLessThan(10);
     expect(again.counts['sorted tables read']).toBeGreaterThanOrEqual(18);
     expectAllKept(again);
   });
 
-  test('reads its tables although its clock stands still', () => {
+  test('reads its tables even when its clock is frozen', () => {
     const faults = [clockFreeze({ node: 'n1', at: ms(5), clock: 'monotonic' })];
     const story = told({ keys: [...many(20, 20), ...many(20, 20)], faults, options: { memoryRecords: 2 } });
     expect(story.counts['sorted tables read']).toBeGreaterThan(10);
@@ -185,7 +185,7 @@ describe('the write path of a node', () => {
   });
 
   test.each(['nothing', 'prefix', 'subset', 'torn'] as const)(
-    'keeps every acknowledged put through crashes at any instant of flushes and merges; a crash keeps %s',
+    'keeps every acknowledged put through crashes during flushes and compactions; a crash keeps %s',
     (crashKeeps) => {
       const crashes = fc.array(fc.integer({ min: 100_000, max: 700_000 }), { minLength: 1, maxLength: 4 });
       const sizes = fc.record({
@@ -208,14 +208,14 @@ describe('the write path of a node', () => {
     },
   );
 
-  test('goes on with the memory table while the disk is full, and flushes it later', () => {
+  test('keeps using the memtable while the disk is full, and flushes it later', () => {
     const faults = [diskFull({ node: 'n1', at: ms(30), for: ms(400) })];
     const story = told({ keys: many(80, 80), faults, options: { memoryRecords: 8, compactionFanIn: 2 } });
     expectAllKept(story);
     expect(story.counts['memory tables flushed']).toBeGreaterThan(3);
   });
 
-  test('takes nothing for durable that a failed sync has lost', () => {
+  test('does not treat data as durable after a failed fsync', () => {
     const options = { memoryRecords: 2, compactionFanIn: 2, tableRead: '4ms' } as const;
     fc.assert(
       fc.property(fc.integer({ min: 20_000, max: 400_000 }), fc.integer({ min: 500, max: 4_000 }), (at, length) => {
@@ -229,7 +229,7 @@ describe('the write path of a node', () => {
     );
   });
 
-  test('comes back without a sorted table that has rotted, counts it, and serves the rest', () => {
+  test('recovers without a corrupt SSTable, counts it, and serves the remaining data', () => {
     const faults = [bitRot({ node: 'n1', at: s(3), probability: 0.3 }), crash({ node: 'n1', at: s(3.1), for: ms(30) })];
     const story = told({ keys: many(60, 60), faults, options: { memoryRecords: 4, compactionFanIn: 50 }, seed: 'rot' });
     expect(story.counts['damaged sorted tables']).toBeGreaterThan(0);
@@ -237,14 +237,14 @@ describe('the write path of a node', () => {
     expect(story.state.broken).toBe(false);
   });
 
-  test('serves nobody when both copies of its manifest have rotted', () => {
+  test('serves no requests when both copies of its manifest are corrupt', () => {
     const faults = [bitRot({ node: 'n1', at: s(3), probability: 1 }), crash({ node: 'n1', at: s(3.1), for: ms(30) })];
     const { state } = told({ keys: many(20, 20), faults, options: { memoryRecords: 4 } });
     expect(state).toMatchObject({ broken: true, ready: false });
   });
 
   test.each([{ memoryRecords: 0 }, { compactionFanIn: 1 }, { bloomBitsPerKey: 0 }, { tableRead: '-1ms' }])(
-    'refuses %j',
+    'rejects %j',
     (options) => {
       expect(() => dynamoNode({ nodes: [{ id: 'n1', index: 0 }], ...options })).toThrow(ConfigError);
     },

@@ -1,4 +1,7 @@
-/** Versioning: the contract that all policies share, Dynamo's figure 3 (oracle K7), and what a truncated clock costs. */
+/**
+ * Tests of versioning: the laws that all policies share, Dynamo's figure 3 (oracle K7), and the effects of truncating
+ * clocks.
+ */
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { brokenMergeLaw } from '../../../sim/index.ts';
@@ -42,7 +45,7 @@ describe('Dynamo, figure 3 (K7)', () => {
     ]);
   });
 
-  test('D3 and D4 are concurrent, and all else is in one line', () => {
+  test('D3 and D4 are concurrent, and all other pairs are ordered', () => {
     expect(compareClocks(d3, d4)).toBe('concurrent');
     for (const [a, b] of [
       [d1, d2],
@@ -56,7 +59,7 @@ describe('Dynamo, figure 3 (K7)', () => {
     }
   });
 
-  test('a store that follows the clients of the figure has siblings D3 and D4, and D5 replaces both', () => {
+  test("replaying the figure's writes gives the siblings D3 and D4, and D5 replaces both", () => {
     const policy = vectorClocks();
     const write = (cell: typeof policy.empty, value: string, context: VectorClock, actor: string) =>
       policy.write(cell, value, context, { actor, at: 0 }) ?? cell;
@@ -77,7 +80,7 @@ describe('a truncated clock', () => {
       [],
     );
 
-  test('keeps ten pairs, those that were updated last', () => {
+  test('keeps the ten most recently updated pairs', () => {
     expect(TRUNCATION_THRESHOLD).toBe(10);
     expect(truncatedClock(grown(10), TRUNCATION_THRESHOLD)).toEqual(grown(10));
     const kept = truncatedClock(grown(12), TRUNCATION_THRESHOLD);
@@ -88,13 +91,13 @@ describe('a truncated clock', () => {
     );
   });
 
-  test('takes a version that descends from another one for concurrent: a false sibling', () => {
+  test('can make a descendant look concurrent: a false sibling', () => {
     const policy = vectorClocks({ limit: 2 });
     const write = (cell: typeof policy.empty, value: string, actor: string, at: number) =>
       policy.write(cell, value, policy.read(cell).context, { actor, at }) ?? cell;
     const first = write(policy.empty, 'first', 'a', 1);
     const last = write(write(write(first, 'second', 'b', 2), 'third', 'c', 3), 'fourth', 'd', 4);
-    // One writer after the other, each having read the one before it: nothing here is concurrent.
+    // Each writer has read the previous write, so nothing here is concurrent.
     expect(policy.read(policy.merge(first, last)).values).toEqual(['first', 'fourth']);
     const unbounded = vectorClocks({ limit: Infinity });
     const context = incrementClock(incrementClock([], 'a', 1), 'b', 2);
@@ -102,8 +105,8 @@ describe('a truncated clock', () => {
     expect(unbounded.read(unbounded.merge(first, whole)).values).toEqual(['third']);
   });
 
-  test('takes a version that is concurrent with another one for its ancestor: a lost update', () => {
-    // Ten nodes have written one after the other. Then one whose clock is slow, and one of the ten, write without knowing of each other.
+  test('can make a concurrent version look like an ancestor: a lost update', () => {
+    // Ten nodes write in sequence. Then a node with a slow clock and one of the ten write concurrently.
     const lastTwo = (limit: number): readonly unknown[] => {
       const policy = vectorClocks({ limit });
       const cell = [{ clock: grown(10).map((entry) => ({ ...entry, at: entry.at + 10 })), value: 'base' }];
@@ -116,14 +119,14 @@ describe('a truncated clock', () => {
     expect(lastTwo(TRUNCATION_THRESHOLD)).toEqual(['other']);
   });
 
-  test.each([0, -1, 1.5, Number.NaN])('refuses a limit of %p', (limit) => {
+  test.each([0, -1, 1.5, Number.NaN])('rejects a limit of %p', (limit) => {
     expect(() => vectorClocks({ limit })).toThrow(
       `vectorClocks.limit: got ${limit}, expected a whole number of at least 1, or Infinity`,
     );
   });
 });
 
-/** What happens to three replicas that never lose anything: writes with what a replica has read, and merges. */
+/** A step on three replicas that never lose data: a write with a context read from some replica, or a merge. */
 type Step = { readonly replica: number; readonly read?: number; readonly from?: number };
 const steps = fc.array(
   fc.oneof(
@@ -135,11 +138,11 @@ const steps = fc.array(
 
 interface Played {
   readonly cells: unknown[];
-  /** By value: the values that its writer had seen, and what those had replaced. */
+  /** For each value, all the values that it supersedes, directly or transitively. */
   readonly history: Map<string, ReadonlySet<string>>;
 }
 
-/** Actors are replicas: each writes at itself, with the context of what it or somebody else has. */
+/** Runs the steps with the replicas as actors. Each writes locally, with its own context or another replica's. */
 function play(
   policy: Versioning,
   sequence: readonly Step[],
@@ -163,7 +166,7 @@ function play(
 }
 
 describe.each(policies.map((policy) => ({ name: policy.name, policy })))('$name', ({ policy }) => {
-  test('merges in any order, and twice, to the same', () => {
+  test('merge is commutative, associative and idempotent', () => {
     const laws = {
       merge: (a: unknown, b: unknown) => policy.merge(a, b),
       textOf: (cell: unknown) => policy.textOf(cell),
@@ -176,7 +179,7 @@ describe.each(policies.map((policy) => ({ name: policy.name, policy })))('$name'
     );
   });
 
-  test('compares as it merges, and its text tells cells apart', () => {
+  test('compare agrees with merge, and textOf distinguishes cells', () => {
     fc.assert(
       fc.property(steps, (sequence) => {
         const [a, b] = play(policy, sequence).cells;
@@ -188,7 +191,7 @@ describe.each(policies.map((policy) => ({ name: policy.name, policy })))('$name'
     );
   });
 
-  test('replaces what the writer has read, and the cell after a write comes after the one before it', () => {
+  test('a write replaces the versions in its context and comes after the previous cell', () => {
     fc.assert(
       fc.property(steps, (sequence) => {
         const [cell] = play(policy, sequence).cells;
@@ -201,12 +204,12 @@ describe.each(policies.map((policy) => ({ name: policy.name, policy })))('$name'
   });
 });
 
-describe('updates that did not know of each other', () => {
-  /** Values that no other one in `all` had seen. */
+describe('concurrent updates', () => {
+  /** Returns the values that no other value in `all` supersedes. */
   const unseen = ({ history }: Played, all: readonly string[]): string[] =>
     all.filter((value) => !all.some((other) => history.get(other)?.has(value) === true)).toSorted();
 
-  test('are all kept by dotted version vectors, also by way of one coordinator', () => {
+  test('are all kept by dotted version vectors, even through one coordinator', () => {
     const policy = dottedVersionVectors() as Versioning;
     fc.assert(
       fc.property(steps, (sequence) => {
@@ -217,7 +220,7 @@ describe('updates that did not know of each other', () => {
     );
   });
 
-  test('are all kept by vector clocks when each writer has a name of its own', () => {
+  test('are all kept by vector clocks when each writer is a separate actor', () => {
     const policy = vectorClocks({ limit: Infinity }) as Versioning;
     fc.assert(
       fc.property(steps, (sequence) => {
@@ -235,7 +238,7 @@ describe('updates that did not know of each other', () => {
     return policy.read(policy.write(first, 'second', context, by) ?? first).values;
   };
 
-  test('and share a coordinator: kept by dots, lost by plain clocks and timestamps, refused by version numbers', () => {
+  test('through one coordinator are kept by dots, lost by plain clocks and timestamps, and rejected by version numbers', () => {
     expect(twoWritersOneCoordinator(dottedVersionVectors() as Versioning)).toEqual(['first', 'second']);
     expect(twoWritersOneCoordinator(vectorClocks() as Versioning)).toEqual(['second']);
     expect(twoWritersOneCoordinator(timestamps() as Versioning)).toEqual(['second']);

@@ -55,13 +55,13 @@ describe('hash functions give the published values', () => {
   test('[H3] CRC-16/XMODEM and key slots of Redis Cluster', () => {
     expect(crc16(CRC16_CHECK.text)).toBe(CRC16_CHECK.crc);
     for (const [key, slot] of KEY_SLOTS_OF) expect([key, keySlot(key)]).toEqual([key, slot]);
-    // A tag that is empty or not closed is none; only the first one counts.
+    // An empty or unclosed tag is ignored, and only the first tag counts.
     expect(keySlot('{}a')).not.toBe(keySlot('{}b'));
     expect(keySlot('{a')).not.toBe(keySlot('a'));
     expect(keySlot('x{tag}y{other}')).toBe(keySlot('{tag}'));
   });
 
-  test('texts are hashed as UTF-8', () => {
+  test('strings are hashed as UTF-8', () => {
     fc.assert(
       fc.property(fc.string({ unit: 'binary' }), (text) => {
         const bytes = new TextEncoder().encode(text);
@@ -95,7 +95,7 @@ describe('hash functions give the published values', () => {
     );
   });
 
-  test('[H3] Maglev’s table is the paper’s', () => {
+  test('[H3] the Maglev table matches the paper', () => {
     const { backends, slots, all, withoutSecond } = MAGLEV;
     expect([...maglevTable(backends, slots)].join('')).toBe(all);
     const two = maglevTable([backends[0], backends[2]], slots);
@@ -109,7 +109,7 @@ const KEYS = Array.from({ length: 2_000 }, (_, i) => `key-${i}`);
 interface Kind {
   readonly name: string;
   make(members: readonly string[]): Placement;
-  /** Whether the order of the members decides. */
+  /** Whether the placement depends on the order of the members. */
   readonly ordered?: true;
 }
 
@@ -124,7 +124,7 @@ const KINDS: readonly Kind[] = [
 const someMembers = fc.uniqueArray(fc.constantFrom(...NAMES), { minLength: 1, maxLength: 8 });
 
 describe.each(KINDS.map((kind) => [kind.name, kind] as const))('the contract of placements: %s', (name, kind) => {
-  test('an owner is a member, and the first of n different ones', () => {
+  test('the owner is a member, and is the first of n distinct owners', () => {
     fc.assert(
       fc.property(someMembers, fc.string(), fc.integer({ min: 1, max: 10 }), (members, key, n) => {
         const placement = kind.make(members);
@@ -138,7 +138,7 @@ describe.each(KINDS.map((kind) => [kind.name, kind] as const))('the contract of 
     );
   });
 
-  test('is a pure value: the same members place keys alike, however they came together', () => {
+  test('places keys identically for the same members, however they were added', () => {
     fc.assert(
       fc.property(
         someMembers,
@@ -165,7 +165,7 @@ describe.each(KINDS.map((kind) => [kind.name, kind] as const))('the contract of 
     expect(new Set(KEYS.map((key) => placement.owner(key))).size).toBe(NAMES.length);
   });
 
-  test('says what is wrong with its members', () => {
+  test('rejects invalid members', () => {
     expect(() => kind.make([])).toThrow('at least one member, each once');
     expect(() => kind.make(['a', 'a'])).toThrow('at least one member, each once');
     expect(() => kind.make(['a']).with('a')).toThrow('each once');
@@ -175,7 +175,7 @@ describe.each(KINDS.map((kind) => [kind.name, kind] as const))('the contract of 
   });
 });
 
-/** How many of `keys` have another owner, and whether each that moved came from or went to `member`. */
+/** Counts the keys that changed owner, and reports whether all of them moved from or to `member`. */
 function moves(before: Placement, after: Placement, member: string, keys: readonly string[] = KEYS) {
   const moved = keys.filter((key) => before.owner(key) !== after.owner(key));
   const only = moved.every((key) => before.owner(key) === member || after.owner(key) === member);
@@ -185,7 +185,7 @@ function moves(before: Placement, after: Placement, member: string, keys: readon
 describe('keys move', () => {
   const consistent = KINDS.filter(({ name }) => name === 'hash-ring' || name === 'rendezvous');
   test.each(consistent.map((kind) => [kind.name, kind] as const))(
-    '%s: only from or to the member that goes or comes, and what it had goes to the next in line',
+    "%s: only from or to the member that leaves or joins, and a leaver's keys go to their next owner",
     (_name, kind) => {
       fc.assert(
         fc.property(
@@ -208,7 +208,7 @@ describe('keys move', () => {
     },
   );
 
-  test('jump: only to the last bucket that comes; from the middle others move too', () => {
+  test('jump: only to a new last bucket, but removing a middle bucket moves other keys too', () => {
     const five = jump({ members: NAMES.slice(0, 5) });
     expect(moves(five, five.with('z'), 'z').only).toBe(true);
     expect(moves(five, five.without('b'), 'b').only).toBe(false);
@@ -223,7 +223,8 @@ describe('keys move', () => {
         const before = kind.make(NAMES.slice(0, n));
         const { share } = moves(before, before.with('z'), 'z');
         const expected = kind.name === 'modulo' ? n / (n + 1) : 1 / (n + 1);
-        // 2,000 keys: 4 standard errors are at most 4.5 points; one ring is as uneven as it is, and Maglev moves a little more.
+        // With 2,000 keys, 4 standard errors are at most 4.5 percentage points. A single ring adds its own imbalance,
+        // and Maglev moves slightly more keys.
         expect([kind.name, n, Math.abs(share - expected) < tolerance + (kind.name === 'maglev' ? 0.05 : 0)]).toEqual([
           kind.name,
           n,
@@ -233,7 +234,7 @@ describe('keys move', () => {
     }
   });
 
-  test('Maglev: slots differ by one at most, and few keys move that had nothing to do with the member', () => {
+  test('Maglev: slot counts differ by at most one, and few unrelated keys move', () => {
     const table = (n: number) => maglev({ members: NAMES.slice(0, n), size: 65_537 });
     const counts = new Map<string, number>();
     const permutations = NAMES.map((_, i) => ({ offset: (i * 97) % 251, skip: 1 + ((i * 31) % 250), weight: 1 }));
@@ -254,7 +255,7 @@ describe('weights', () => {
     ['hash-ring', hashRing({ members: heavy, virtualNodes: 2_000 })],
     ['rendezvous', rendezvous({ members: heavy })],
     ['maglev', maglev({ members: heavy })],
-  ])('%s: shares go by weight', (_name, placement) => {
+  ])('%s: shares are proportional to weights', (_name, placement) => {
     const keys = Array.from({ length: 20_000 }, (_, i) => `k${i}`);
     const mine = keys.filter((key) => placement.owner(key) === 'a').length / keys.length;
     expect(Math.abs(mine - 0.6)).toBeLessThan(0.03);
@@ -269,7 +270,7 @@ describe('weights', () => {
     for (const key of KEYS) if (lighter.owner(key) !== heavier.owner(key)) expect(heavier.owner(key)).toBe('d');
   });
 
-  test('placements without weights refuse them', () => {
+  test('placements that do not support weights reject them', () => {
     expect(() => jump({ members: ['a'] }).with('b', 2)).toThrow('jump: weight of b');
     expect(() => modulo({ members: ['a'] }).with('b', 2)).toThrow('modulo: weight of b');
     expect(() => rendezvous({ members: [{ id: 'a', weight: 0 }] })).toThrow('rendezvous.members: weight of a');
@@ -277,7 +278,7 @@ describe('weights', () => {
 });
 
 describe('the ring', () => {
-  test('shares add up to 1 and are what the owners of keys say', () => {
+  test('shares add up to 1 and match the distribution of keys', () => {
     const ring = hashRing({ members: NAMES, virtualNodes: 20, hash: xxhash32 });
     const shares = ring.shares();
     expect([...shares.values()].reduce((sum, share) => sum + share, 0)).toBeCloseTo(1, 9);
@@ -288,7 +289,7 @@ describe('the ring', () => {
     }
   });
 
-  test('agrees with a walk along all points', () => {
+  test('agrees with a linear scan of all points', () => {
     fc.assert(
       fc.property(someMembers, fc.integer({ min: 1, max: 6 }), fc.string(), (members, virtualNodes, key) => {
         const points = members
@@ -302,7 +303,7 @@ describe('the ring', () => {
     );
   });
 
-  test('FNV-1a makes an uneven ring of names that differ at the end', () => {
+  test('FNV-1a gives an uneven ring for names that differ only at the end', () => {
     const deviation = (hash: typeof murmur3): number => {
       let squares = 0;
       for (let ring = 0; ring < 10; ring++) {
@@ -311,13 +312,13 @@ describe('the ring', () => {
       }
       return Math.sqrt(squares / (19 / 2_001));
     };
-    // In units of the closed form, whose standard error over 200 shares is 5 %.
+    // The deviation is relative to the closed form. Its standard error over 200 shares is 5 %.
     expect(Math.abs(deviation(murmur3) - 1)).toBeLessThan(0.2);
     expect(Math.abs(deviation(xxhash32) - 1)).toBeLessThan(0.2);
     expect(deviation(fnv1a)).toBeGreaterThan(3);
   });
 
-  test('wrong options are named', () => {
+  test('errors name the invalid option', () => {
     expect(() => hashRing({ members: ['a'], virtualNodes: 0 })).toThrow('hashRing.virtualNodes: got 0');
     expect(() => maglev({ members: ['a'], size: 100 })).toThrow('maglev.size: got 100, expected a prime');
     expect(() => maglev({ members: NAMES, size: 7 })).toThrow('a prime above the number of members, 8');
@@ -325,7 +326,7 @@ describe('the ring', () => {
 });
 
 describe('bounded loads', () => {
-  test('nobody has more than c times its share, and c near infinity is the placement alone', () => {
+  test('no member exceeds c times its share, and a very large c gives the plain placement', () => {
     fc.assert(
       fc.property(
         someMembers,
@@ -344,7 +345,7 @@ describe('bounded loads', () => {
     );
   });
 
-  test('a key that does not fit goes to the next of its owners', () => {
+  test('a key whose owner is full goes to its next owner', () => {
     const ring = hashRing({ members: ['a', 'b', 'c'], virtualNodes: 1 });
     const keys = KEYS.slice(0, 300);
     const loads = new Map<string, number>();

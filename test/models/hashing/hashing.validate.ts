@@ -1,4 +1,4 @@
-/** Hashing against Lamping and Veach's table, closed forms and Mirrokni's bound. */
+/** Validates hashing against Lamping and Veach's table, closed forms and Mirrokni's bound. */
 import { describe, expect, test } from '@jest/globals';
 import { boundedAssignment, hashRing, jump, maglev, modulo, rendezvous, xxhash32 } from '../../../models/index.ts';
 import type { Placement } from '../../../models/index.ts';
@@ -6,7 +6,7 @@ import { judge, tell } from '../oracle-table.ts';
 
 const names = (n: number, ring: number): string[] => Array.from({ length: n }, (_, i) => `ring${ring}/node${i}`);
 
-/** Shares, in units of the mean, of every node of `rings` rings, ascending; and of each ring the standard deviation. */
+/** Builds `rings` rings. Returns all nodes' shares relative to the mean, sorted, and each ring's standard deviation. */
 function sharesOf(n: number, virtualNodes: number, rings: number, hash?: typeof xxhash32) {
   const all = new Float64Array(n * rings);
   const deviations: number[] = [];
@@ -22,7 +22,7 @@ function sharesOf(n: number, virtualNodes: number, rings: number, hash?: typeof 
   return { shares: all.sort(), deviations };
 }
 
-describe('[H1] a ring of n nodes with v points each: deviation of a share, in units of the mean; also (50, 40), in no table', () => {
+describe('[H1] relative deviation of a share on a ring of n nodes with v points each, including the unpublished case (50, 40)', () => {
   test.each([
     [1000, 1, 0.9979, 0.005, 5.25, 400],
     [1000, 10, 0.31518, 0.37, 1.98, 200],
@@ -38,7 +38,7 @@ describe('[H1] a ring of n nodes with v points each: deviation of a share, in un
       {
         name: `${name} sd, closed form`,
         published: Math.sqrt((n - 1) / (n * v + 1)),
-        // The mean of the squares is what the form gives.
+        // The closed form predicts the root mean square.
         figures: [Math.sqrt(deviations.reduce((sum, d) => sum + d * d, 0) / rings)],
         tolerance: 0.02,
       },
@@ -68,7 +68,7 @@ describe('[H1] a ring of n nodes with v points each: deviation of a share, in un
   });
 });
 
-describe('[H2] keys that move from n to n + 1 members; also 3 → 4 and 20 → 21, in no table', () => {
+describe('[H2] keys that move from n to n + 1 members, including the unpublished cases 3 → 4 and 20 → 21', () => {
   const kinds: readonly (readonly [string, (members: readonly string[]) => Placement])[] = [
     ['hash-ring', (members) => hashRing({ members, virtualNodes: 400 })],
     ['rendezvous', (members) => rendezvous({ members })],
@@ -94,7 +94,7 @@ describe('[H2] keys that move from n to n + 1 members; also 3 → 4 and 20 → 2
     );
   });
 
-  test('Maglev moves little more than that, the less the larger its table (its paper, figure 12)', () => {
+  test('Maglev moves slightly more, and the excess falls with the table size (figure 12 of its paper)', () => {
     const excess = [251, 4_093, 65_537].map((size) => {
       const figures = Array.from({ length: 10 }, (_, series) =>
         moved((members) => maglev({ members, size }), 9, series),
@@ -108,11 +108,11 @@ describe('[H2] keys that move from n to n + 1 members; also 3 → 4 and 20 → 2
   });
 });
 
-describe('bounded loads (Mirrokni, Thorup and Zadimoghaddam): what a member that goes moves does not grow with their number', () => {
-  /** Keys that move for each that an average member has. */
+describe('bounded loads (Mirrokni, Thorup and Zadimoghaddam): the keys moved per removal do not grow with the number of members', () => {
+  /** Returns the number of moved keys relative to the average number per member. */
   const movesOf = (n: number, factor: number): number => {
     const rings = 8_000 / n;
-    // With n or n − 1 members c times that is rounded to the same whole number: capacities stay as they are.
+    // c times this load rounds to the same integer with n and n − 1 members, so capacities do not change.
     const perMember = 18.3;
     let moves = 0;
     for (let series = 0; series < rings; series++) {
@@ -129,7 +129,7 @@ describe('bounded loads (Mirrokni, Thorup and Zadimoghaddam): what a member that
     tell(`[D1] bounded loads, c ${factor}: ${few.toFixed(2)} moves of 100 members, ${many.toFixed(2)} of 400`);
     expect(many).toBeLessThan(1.5 * few);
     expect(few).toBeGreaterThan(0.8);
-    // The order of the bound, O(1/ε²), with the paper's factor 2.
+    // The bound is O(1/ε²), with the paper's constant of 2.
     expect(many).toBeLessThan(2 / (factor - 1) ** 2);
   });
 });

@@ -1,4 +1,7 @@
-/** [K8] Updates lost where the last write wins, and where failover does not wait: Kingsbury's first Jepsen reports (2013) and arithmetic. */
+/**
+ * [K8] Validates the updates lost under last write wins and asynchronous failover against Kingsbury's first Jepsen
+ * reports (2013) and calculated values.
+ */
 import { describe, expect, test } from '@jest/globals';
 import {
   constant,
@@ -40,7 +43,7 @@ interface Books {
   readonly lost: number;
 }
 
-/** The books of a run: they always balance. */
+/** Tallies the acknowledged, lost and surviving writes of a run. The counts always add up. */
 function booksOf(operations: readonly Operation[], survivors: readonly unknown[]): Books {
   const kept = new Set(survivors);
   const acknowledged = operations.filter(({ outcome }) => outcome === 'ok');
@@ -56,7 +59,10 @@ function booksOf(operations: readonly Operation[], survivors: readonly unknown[]
   };
 }
 
-/** `clients` read a set, add to it and write it back, each leg an exponential time: nothing else happens in a cycle. */
+/**
+ * Runs `clients` that repeatedly read a set, add to it and write it back. Each message takes an exponential time, and
+ * there are no other delays.
+ */
 function readModifyWrite(clients: number, adds: number, seed: string): Books & { readonly shareLost: number } {
   let survivors: readonly unknown[] = [];
   const policy = lwwValues();
@@ -95,7 +101,7 @@ function readModifyWrite(clients: number, adds: number, seed: string): Books & {
     expect: holds(),
   });
   const { operations } = run(scenario, { seed });
-  // Who is ready first leaves the others alone, and they lose less: what counts is how it is while all are at it.
+  // Contention drops once the first client finishes, so measure only the period in which all clients are active.
   const ends = Array.from({ length: clients }, (_, i) =>
     Math.max(...operations.filter(({ client }) => client === `c${i + 1}`).map(({ completedAt }) => completedAt)),
   );
@@ -105,7 +111,7 @@ function readModifyWrite(clients: number, adds: number, seed: string): Books & {
   return { ...booksOf(operations, survivors), shareLost };
 }
 
-describe('[K8] clients that read, change and write back one set, the last write wins', () => {
+describe('[K8] read-modify-write on one set under last write wins', () => {
   test.each([
     [2, 0.3752],
     [3, 0.5367],
@@ -117,7 +123,7 @@ describe('[K8] clients that read, change and write back one set, the last write 
     judge([{ name: `[K8] share of updates lost, ${clients} clients`, published, figures, tolerance: 0.02 }]);
   });
 
-  test('Riak without a partition: 1434 of 2000 were gone', () => {
+  test('Riak without a partition: 1434 of 2000 writes were lost', () => {
     const { acknowledged, total, lost, unacknowledgedPresent } = readModifyWrite(5, 400, 'riak');
     expect([total, acknowledged, unacknowledgedPresent]).toEqual([2_000, 2_000, 0]);
     expect(Math.abs(lost / acknowledged - 1_434 / 2_000)).toBeLessThan(0.1);
@@ -128,11 +134,11 @@ interface Group {
   readonly size: number;
   readonly failover: 'naive' | 'quorum';
   readonly faults: readonly Fault[];
-  /** The store of the i-th of five clients, of the groups' nodes in order. */
+  /** Returns the store that the i-th of five clients uses, given the group's nodes in order. */
   readonly storeOf: (nodes: readonly NodeRef<ReplicaProtocol>[], client: number) => KvStore;
 }
 
-/** Five clients add to one set, each its own numbers; the books, and who lost what when. */
+/** Runs five clients that add distinct numbers to one set. Returns the tally and the details of the lost writes. */
 function additions({ size, failover, faults, storeOf }: Group): {
   books: Books;
   operations: readonly Operation[];
@@ -180,31 +186,32 @@ function additions({ size, failover, faults, storeOf }: Group): {
 }
 
 describe('[K8] the first Jepsen reports', () => {
-  test('Postgres: an acknowledgement that is lost on its way says nothing about the write', () => {
+  test('Postgres: a lost acknowledgement leaves the outcome of the write unknown', () => {
     const { books, operations } = additions({
       size: 1,
       failover: 'naive',
-      // What n1 is asked arrives, and is done; what it answers does not.
+      // Requests reach n1 and are executed, but its responses are lost.
       faults: [partitionOneWay({ at: s(9), for: ms(400), from: ['n1'], to: ['c1', 'c2', 'c3', 'c4', 'c5'] })],
       storeOf: (nodes) => primaryStore({ nodes, attempt: ms(200), patience: ms(200) }),
     });
     expect(books.lost).toBe(0);
     expect(books.unacknowledgedPresent).toBeGreaterThan(0);
     expect(books.survivors).toBe(books.acknowledged + books.unacknowledgedPresent);
-    // Five clients, one addition each in flight when the answers stop, at most three before they come again.
+    // Each of five clients has one addition in flight when responses stop, and sends at most three before they resume.
     expect(operations.filter(({ outcome }) => outcome === 'info').length).toBeGreaterThanOrEqual(
       books.unacknowledgedPresent,
     );
     expect(books.unacknowledgedPresent).toBeLessThanOrEqual(15);
   });
 
-  test('Redis Sentinel: asynchronous failover loses what all wrote before it, and what the old primary’s clients wrote after it', () => {
+  test('Redis Sentinel: asynchronous failover loses all writes between the partition and the failover, and later writes to the old primary', () => {
     const cut = s(3);
     const announced = s(8);
     const { books, operations, kept } = additions({
       size: 5,
       failover: 'naive',
-      // The nodes are cut apart, the clients reach them all; until the new primary is announced everybody writes to the old one.
+      // The nodes are partitioned, but clients reach them all. All clients write to the old primary until the new one
+      // is announced.
       faults: [
         partition({
           at: cut,

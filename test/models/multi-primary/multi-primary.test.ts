@@ -1,4 +1,4 @@
-/** Multi-primary replication: what each policy keeps, how changes travel, what crashes and clients do to it. */
+/** Tests of multi-primary replication: conflict policies, propagation, crashes and clients. */
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import {
@@ -53,7 +53,7 @@ interface Setup {
   readonly options?: Partial<MultiPrimaryOptions>;
   readonly edit?: (key: string, value: string) => Change;
   readonly readFirst?: boolean;
-  /** Edits of each client, 20 ms apart. */
+  /** The number of edits per client, 20 ms apart. */
   readonly edits?: number;
   readonly clients?: readonly number[];
 }
@@ -61,13 +61,13 @@ interface Setup {
 interface Ended {
   readonly result: RunResult;
   readonly states: readonly MultiPrimaryState[];
-  /** Edits sent to other nodes. */
+  /** The number of edits sent to other nodes. */
   readonly sent: number;
 }
 
 const add = (key: string, value: string): Change => ({ f: 'add', key, value });
 
-/** Three nodes, a client beside each of `clients`, and what the nodes hold in the end. */
+/** Builds three nodes, with a client at each node in `clients`, and reports the nodes' final states. */
 function group({ policy, options = {}, edit = add, readFirst = false, edits = 20, clients = [0, 1, 2] }: Setup): {
   readonly scenario: Scenario;
   readonly play: (faults?: readonly Fault[], seed?: string, record?: boolean) => Ended;
@@ -144,7 +144,7 @@ const CUT = partition({
 const failures = ({ verdicts }: RunResult): string[] =>
   verdicts.filter(({ status }) => status !== 'held').map(({ check, message }) => `${check}: ${message}`);
 
-describe('what a policy keeps of 60 additions on both sides of a cut', () => {
+describe('60 additions on both sides of a partition', () => {
   const kept = (policy: ConflictPolicy, readFirst = false): number => {
     const { states, result } = group({ policy, readFirst }).play([CUT]);
     expect(failures(result)).toEqual([]);
@@ -152,27 +152,27 @@ describe('what a policy keeps of 60 additions on both sides of a cut', () => {
     return (valueAt(policy, states[0]) as unknown[]).length;
   };
 
-  test('a set of its own kind keeps all of them', () => {
+  test('a CRDT set keeps all of them', () => {
     expect(kept(mergedSet())).toBe(60);
   });
 
-  test('siblings keep all of them, changed at the node or at the client', () => {
+  test('siblings keep all of them, whether the node or the client applies the change', () => {
     expect(kept(siblings())).toBe(60);
     expect(kept(siblings(), true)).toBe(60);
   });
 
-  test('the last write keeps one side’s', () => {
+  test('last write wins keeps only those of one side', () => {
     expect(kept(lwwValues())).toBeLessThan(45);
     expect(kept(lwwValues(), true)).toBeLessThan(45);
   });
 
-  test('a counter counts all', () => {
+  test('a CRDT counter counts all of them', () => {
     const policy = mergedCounter();
     const { states } = group({ policy, edit: (key) => ({ f: 'increment', key, by: 2 }) }).play([CUT]);
     expect(states.map((state) => valueAt(policy, state))).toEqual([120, 120, 120]);
   });
 
-  test('what a policy does not know is refused, and certainly has not happened', () => {
+  test('an unsupported change is rejected definitely', () => {
     const edits = (policy: ConflictPolicy, edit: (key: string, value: string) => Change) =>
       group({ policy, edit, edits: 1 })
         .play()
@@ -184,10 +184,10 @@ describe('what a policy keeps of 60 additions on both sides of a cut', () => {
   });
 });
 
-describe('how changes travel', () => {
+describe('propagation', () => {
   const policy = mergedSet();
 
-  test('a mesh tells everybody once, a ring passes a change on until it is back at its origin', () => {
+  test('a mesh sends a change to each node once, and a ring forwards it until the next node is its origin', () => {
     const quiet = { antiEntropy: 'off' as const };
     const calls = 2 * 10;
     const mesh = group({ policy, options: quiet, clients: [0], edits: 10 }).play();
@@ -200,7 +200,7 @@ describe('how changes travel', () => {
     }
   });
 
-  test('a ring with a node down is cut: behind it nobody hears, until comparisons start again', () => {
+  test('a failed node breaks a ring, and later nodes miss changes until anti-entropy resumes', () => {
     const down = [crash({ node: 'n2', at: ms(900), for: s(2) })];
     const heard = (antiEntropy: 'off' | '300ms') => {
       const { states } = group({ policy, options: { topology: 'ring', antiEntropy }, clients: [0], edits: 10 }).play(
@@ -212,7 +212,7 @@ describe('how changes travel', () => {
     expect(heard('300ms')).toEqual([10, 10, 10]);
   });
 
-  test('without comparisons what the network loses stays lost', () => {
+  test('without anti-entropy, lost messages are never repaired', () => {
     const lossy = [loss({ at: ms(900), for: s(2), probability: 0.3, from: NAMES, to: NAMES })];
     const sizes = (antiEntropy: 'off' | '300ms') =>
       new Set(
@@ -220,7 +220,7 @@ describe('how changes travel', () => {
           .play(lossy)
           .states.map((state) => canonicalJson(state.cells)),
       ).size;
-    // The last state of each node tells all that it knows; losing that one leaves the nodes apart.
+    // A node's last message contains its whole state, so losing it leaves the nodes diverged.
     const tail = [loss({ at: ms(1_250), for: s(1), probability: 1, from: NAMES, to: NAMES })];
     const apart = group({ policy, options: { antiEntropy: 'off' } }).play(tail);
     expect(failures(apart.result).join()).toMatch(/the replicas converge/);
@@ -232,8 +232,8 @@ describe('crashes', () => {
   const policy = mergedCounter();
   const edit = (key: string): Change => ({ f: 'increment', key, by: 1 });
 
-  test('an acknowledged edit that nobody else has got survives its node’s crash, when it is synced first', () => {
-    // n1 stands alone, accepts, and crashes before it can tell anybody.
+  test('an acknowledged but unreplicated edit survives a crash if it was synced first', () => {
+    // n1 is isolated, accepts edits, and crashes before it can replicate them.
     const cut = partition({
       at: ms(900),
       for: s(3),
@@ -255,7 +255,7 @@ describe('crashes', () => {
     expect(total('1h')).toEqual([20, 0]);
   });
 
-  test('a node that has forgotten what others got of it takes a new name, and its new edits count as well', () => {
+  test('a node that lost replicated edits in a crash takes a new name, so its new edits also count', () => {
     const { states, result } = group({ policy, edit, clients: [0], edits: 40, options: { fsync: '1h' } }).play([
       crash({ node: 'n1', at: ms(1_400), for: ms(100) }),
     ]);
@@ -275,13 +275,14 @@ describe('under any faults that heal', () => {
     ['mesh', mergedSet()],
     ['ring', siblings()],
     ['mesh', lwwValues()],
-  ] as const)('%s: replicas with the same deliveries are in the same state, and all end in one', (topology, policy) => {
+  ] as const)('%s: replicas that received the same edits have the same state, and all converge', (topology, policy) => {
     const { play } = group({ policy, options: { topology }, edits: 15 });
     const shape = { nodes: NAMES, clients: ['c1', 'c2', 'c3'], before: s(5) };
     fc.assert(
       fc.property(faultsFor(shape), fc.string({ minLength: 1, maxLength: 6 }), (faults, seed) => {
         const { result, states } = play(faults, seed);
-        // A failed disk stops edits, not sharing; a crash loop or a frozen clock may leave work to the end.
+        // A failed disk stops edits but not replication. A crash loop or a frozen clock may leave work unfinished at
+        // the end.
         expect(
           failures(result).filter((line) => !line.includes('the run ended') && !line.includes('still open')),
         ).toEqual([]);
@@ -295,7 +296,7 @@ describe('under any faults that heal', () => {
     );
   });
 
-  test('is the same on the fast and on the recorded path', () => {
+  test('has the same digest with and without recording', () => {
     for (const policy of [mergedSet(), siblings(), lwwValues()]) {
       const { play } = group({ policy, edits: 6 });
       expect(play([CUT], 'paths', true).result.digest).toBe(play([CUT], 'paths').result.digest);
@@ -304,7 +305,7 @@ describe('under any faults that heal', () => {
 });
 
 describe('options', () => {
-  test('names what is wrong', () => {
+  test('errors name the invalid option', () => {
     const nodes = [{ id: 'n1', index: 0 }];
     const policy = mergedSet();
     expect(() => multiPrimary({ nodes: [], policy })).toThrow(/multiPrimary\.nodes: .*at least one node/);
@@ -324,14 +325,14 @@ describe('options', () => {
       { nodes: [1, 2].map(() => ({ id: 'n1', index: 0 })) },
       'multiPrimary.nodes: got ["n1","n1"], expected each node once',
     ],
-  ])('refuses %j', (options, message) => {
+  ])('rejects %j', (options, message) => {
     const right = { nodes: [{ id: 'n1', index: 0 }], policy: mergedSet() };
     expect(() => multiPrimary({ ...right, ...options } as MultiPrimaryOptions)).toThrow(message);
   });
 
-  test('a store refuses to wait for no time at all', () => {
+  test('a store rejects a timeout of zero', () => {
     expect(() => multiPrimaryStore({ nodes: [{ id: 'n1', index: 0 }], attempt: 0 })).toThrow(
-      'multiPrimaryStore.attempt: got 0, expected a duration above 0',
+      'multiPrimaryStore.timeout: got 0, expected a duration above 0',
     );
   });
 });

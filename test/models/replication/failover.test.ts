@@ -1,4 +1,4 @@
-/** Failover by an operator: on a schedule and on silence, of the freshest and of the first in line. */
+/** Tests of operator failover, on a schedule and after an outage, promoting by log position or by rank. */
 import { describe, expect, test } from '@jest/globals';
 import {
   crash,
@@ -73,7 +73,7 @@ function play(
 const lost = ({ result }: Ended): string | undefined => result.verdicts[0]?.status;
 
 describe('an operator', () => {
-  test('promotes nobody while somebody serves', () => {
+  test('promotes no node while a primary is serving', () => {
     const { nodes, operator } = play('semi-sync', {});
     expect(nodes.map(({ role, term }) => [role, term])).toEqual([
       ['primary', 1],
@@ -88,33 +88,33 @@ describe('an operator', () => {
     expect(lost(ended)).toBe('held');
     expect(ended.operator).toMatchObject({ promoted: 2, scheduled: 2, term: 3 });
     expect(ended.nodes.filter(({ role }) => role === 'primary')).toHaveLength(1);
-    // To another node than the one that served, and back.
+    // The first switchover picks another node, and the second switches back.
     expect(play('semi-sync', { at: [s(2)], silence: 'never' }).operator).toMatchObject({ promoted: 1, primary: 'n2' });
     expect(ended.operator).toMatchObject({ primary: 'n1' });
     expect(new Set(ended.nodes.map(({ log }) => log)).size).toBe(1);
   });
 
-  test('does not promote on silence when it is told not to', () => {
+  test('does not fail over during an outage when that is disabled', () => {
     const ended = play('semi-sync', { silence: 'never' }, [crash({ node: 'n1', at: s(2), for: s(1) })]);
     expect(ended.nodes.map(({ role }) => role)).toEqual(['replica', 'replica', 'replica']);
     expect(ended.operator?.promoted).toBe(0);
   });
 
-  test('promotes on silence, and the old primary follows when it is back', () => {
+  test('fails over during an outage, and the old primary returns as a replica', () => {
     const ended = play('semi-sync', {}, [crash({ node: 'n1', at: s(2), for: s(1) })]);
     expect(lost(ended)).toBe('held');
     expect(ended.nodes[0]).toMatchObject({ role: 'replica' });
     expect(ended.operator?.promoted).toBe(1);
   });
 
-  test('does not promote again the one that has just fallen silent, however often that one comes back', () => {
+  test('does not promote a primary that is in a crash loop again', () => {
     const flapping = crashLoop({ node: 'n1', at: s(2), for: s(3), every: ms(700), down: ms(200) });
     const ended = play('semi-sync', {}, [flapping]);
     expect(lost(ended)).toBe('held');
     expect(ended.operator).toMatchObject({ promoted: 1, primary: 'n2', lastPrimary: 'n2' });
   });
 
-  test('promotes even that one when the others alone are too few', () => {
+  test('promotes the previous primary if too few other nodes respond', () => {
     const faults = [crash({ node: 'n1', at: s(2), for: ms(150) }), crash({ node: 'n2', at: s(1.8), for: s(4) })];
     const ended = play('semi-sync', {}, faults);
     expect(lost(ended)).toBe('held');
@@ -122,17 +122,20 @@ describe('an operator', () => {
     expect(ended.nodes.filter(({ role }) => role === 'primary')).toHaveLength(1);
   });
 
-  test.each(['n1', 'n2'])('of a pair promotes the survivor of %s once at most, and both serve again later', (gone) => {
-    const ended = play('semi-sync', {}, [crash({ node: gone, at: s(2), for: s(2) })], 2);
-    expect(lost(ended)).toBe('held');
-    expect(ended.operator?.promoted).toBe(gone === 'n1' ? 1 : 0);
-    expect(ended.operator?.primary).toBe(gone === 'n1' ? 'n2' : 'n1');
-    const since = ({ outcome, invokedAt }: { outcome: unknown; invokedAt: number }) =>
-      outcome === 'ok' && invokedAt > s(4.5);
-    expect(ended.result.operations.filter(since).length).toBeGreaterThan(2);
-  });
+  test.each(['n1', 'n2'])(
+    'in a pair, promotes the survivor of %s at most once, and both nodes work again later',
+    (gone) => {
+      const ended = play('semi-sync', {}, [crash({ node: gone, at: s(2), for: s(2) })], 2);
+      expect(lost(ended)).toBe('held');
+      expect(ended.operator?.promoted).toBe(gone === 'n1' ? 1 : 0);
+      expect(ended.operator?.primary).toBe(gone === 'n1' ? 'n2' : 'n1');
+      const since = ({ outcome, invokedAt }: { outcome: unknown; invokedAt: number }) =>
+        outcome === 'ok' && invokedAt > s(4.5);
+      expect(ended.result.operations.filter(since).length).toBeGreaterThan(2);
+    },
+  );
 
-  test('promotes nobody when too few nodes answer', () => {
+  test('promotes no node when too few respond', () => {
     const ended = play('semi-sync', {}, [
       crash({ node: 'n1', at: s(2), for: s(3) }),
       crash({ node: 'n2', at: s(2), for: s(3) }),
@@ -146,11 +149,11 @@ describe('an operator', () => {
     ).toEqual([]);
   });
 
-  test('names what is wrong with its options', () => {
+  test('names the invalid option', () => {
     const nodes = [{ id: 'n1', index: 0 }];
     expect(() => failoverOperator({ nodes: [] })).toThrow(/failoverOperator\.nodes/);
     expect(() => failoverOperator({ nodes, answers: 2 })).toThrow(
-      /failoverOperator\.answers: got 2, expected a whole number from 1 to 1/,
+      /failoverOperator\.minResponses: got 2, expected a whole number from 1 to 1/,
     );
     expect(() => primaryReplica({ nodes, replication: 'semi-sync' })).toThrow(/primaryReplica\.replication/);
   });
@@ -158,7 +161,7 @@ describe('an operator', () => {
   test.each([
     [{ choose: 'fresh' }, 'failoverOperator.choose: got "fresh", expected one of freshest, rank'],
     [{ every: 0 }, 'failoverOperator.every: got 0, expected a duration above 0'],
-  ] as [Partial<FailoverOperatorOptions>, string][])('refuses %j', (options, message) => {
+  ] as [Partial<FailoverOperatorOptions>, string][])('rejects %j', (options, message) => {
     const nodes = [{ id: 'n1', index: 0 }];
     expect(() => failoverOperator({ nodes, ...options })).toThrow(message);
   });

@@ -25,7 +25,7 @@ import {
 import failover from '../../../scenarios/failover.ts';
 import { designOf } from '../../support/design.ts';
 
-/** Whether each key has its last acknowledged write, where the primary is asked at the end. */
+/** Checks that the final primary has each key's last acknowledged write. */
 const lastWrites = lastWritesKept({
   values(view: RunView) {
     const states = view.nodes.flatMap(({ role, state }) => (role === 'replica' ? [state as ReplicaState] : []));
@@ -40,7 +40,7 @@ const watched = {
   checks: (built: Parameters<typeof behind.checks>[0]) => [...behind.checks(built), lastWrites],
 };
 
-/** Writes that have names of their own, as those of all parts that are asked. */
+/** A scenario whose writes carry idempotency keys, like all component requests. */
 const named = defineScenario({
   name: 'named-writes',
   question: 'Does what comes back write over what is later?',
@@ -63,7 +63,7 @@ const named = defineScenario({
     world.node('ann', { actor: writer });
     return {};
   },
-  // Ann and the first node are alone for a second. It comes back when she has written her last.
+  // Ann and n1 are partitioned from the rest for a second. The partition heals after her last write.
   faults: () => [
     partition({ at: s(2), for: s(1), groups: [['n1', 'ann'], ['*']] }),
     crash({ at: s(3), for: s(3), node: 'n1' }),
@@ -72,9 +72,9 @@ const named = defineScenario({
   expect: holds(),
 });
 
-describe('what a former primary alone has', () => {
+describe('updates that only a former primary has', () => {
   test.each(['1', '2', '3'])(
-    'comes back when it is fetched, and writes over nothing that is later (seed %s)',
+    'are recovered with lostTail: fetch, without overwriting later writes (seed %s)',
     (seed) => {
       const { verdicts, metrics } = run(watched, { seed, params: { lostTail: 'fetch' } });
       const status = new Map(verdicts.map((verdict) => [verdict.check, verdict.status]));
@@ -84,13 +84,13 @@ describe('what a former primary alone has', () => {
     },
   );
 
-  test('writes over nothing that is later when writes have names of their own', () => {
+  test('do not overwrite later writes that have idempotency keys', () => {
     const { verdicts, metrics } = run(named, { seed: '1' });
     expect(verdicts.map(({ status, message }) => [status, message])).toEqual([['held', expect.any(String)]]);
     expect(metrics.counters.find(({ name }) => name === 'returned')?.value).toBeGreaterThan(5);
   });
 
-  test('is cut off otherwise', () => {
+  test('are truncated by default', () => {
     const { verdicts } = run(behind, { seed: '1' });
     expect(verdicts.find(({ check }) => check === 'no acknowledged write is lost')?.status).toBe('violated');
   });

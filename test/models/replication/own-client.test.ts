@@ -28,7 +28,7 @@ const primaryGroup = (world: World): KvStore => {
 test.each([
   ['raftStore', raftGroup],
   ['primaryStore', primaryGroup],
-])('%s: an actor of one’s own updates twice by calling update twice', (_name, placed) => {
+])('%s: two calls of update from a custom actor are two separate updates', (_name, placed) => {
   const world = newWorld();
   const store = placed(world);
   const read: unknown[] = [];

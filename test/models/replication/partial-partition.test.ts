@@ -1,4 +1,7 @@
-/** Partial partitions: clients that cannot reach a leader which still has a majority, and servers too busy for most requests. */
+/**
+ * Tests of partial partitions: clients that cannot reach a leader that still has a majority, and servers that are too
+ * overloaded for most requests.
+ */
 import { describe, expect, test } from '@jest/globals';
 import {
   brownOut,
@@ -83,19 +86,19 @@ const scenarioOf = (place: Place): Scenario =>
 const underFault = (place: Place, fault: Fault): RunResult =>
   run(scenarioOf(place), { seed: 'partial2', faults: [fault] });
 
-/** Operations that have begun when clients have had time to find their way, and have ended well. */
+/** Counts the successful operations that started after the clients had time to find a route. */
 const doneLate = ({ operations }: RunResult): number =>
   operations.filter(({ invokedAt, outcome }) => invokedAt > CUT + s(2) && outcome === 'ok').length;
 
 describe.each(GROUPS)('a %s group', (_, place) => {
-  test.each(SERVERS)('serves clients that cannot reach %s, whoever leads', (server) => {
+  test.each(SERVERS)('serves clients that cannot reach %s, whichever node leads', (server) => {
     const pairs = ['c1', 'c2'].map((client) => [server, client] as const);
     const result = underFault(place, partitionPartial({ at: CUT, pairs }));
     expect(result.status).toBe('held');
     expect(doneLate(result)).toBeGreaterThan(100);
   });
 
-  test.each(SERVERS)('serves clients although %s refuses nine of ten requests unseen', (server) => {
+  test.each(SERVERS)('serves clients although %s sheds nine in ten requests', (server) => {
     const result = underFault(place, brownOut({ at: CUT, node: server, probability: 0.9 }));
     expect(result.status).toBe('held');
     expect(doneLate(result)).toBeGreaterThan(20);

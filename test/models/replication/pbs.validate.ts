@@ -1,6 +1,7 @@
 /**
- * [K2] Latency and staleness of partial quorums with the delays measured at LinkedIn: Bailis et al., "Probabilistically Bounded Staleness
- * for Practical Partial Quorums", VLDB 2012, table 4. N = 3; a writer sends to all and waits for W, a reader asks all and takes the first R.
+ * [K2] Validates the latency and staleness of partial quorums, using the delays measured at LinkedIn: Bailis et al.,
+ * "Probabilistically Bounded Staleness for Practical Partial Quorums", VLDB 2012, table 4. N = 3. A writer sends to all
+ * replicas and waits for W; a reader queries all and uses the first R.
  */
 import { describe, test } from '@jest/globals';
 import {
@@ -38,9 +39,9 @@ const DISK = mixture([
 ]);
 
 interface Figures {
-  /** Share of the reads that return the write. */
+  /** The fraction of reads that return the write. */
   readonly fresh: number;
-  /** Shares of the operations that took longer than the published 99.9th percentile. */
+  /** The fractions of operations that were slower than the published p99.9. */
   readonly slowReads: number;
   readonly slowWrites: number;
 }
@@ -49,9 +50,9 @@ interface Trials {
   readonly w: number;
   readonly r: number;
   readonly disk: boolean;
-  /** How long after the write was acknowledged the read begins, ms. */
+  /** The time from the write's acknowledgement to the start of the read, in milliseconds. */
   readonly after: number;
-  /** Published 99.9th percentiles, ms. */
+  /** The published p99.9 latencies, in milliseconds. */
   readonly read: number;
   readonly write: number;
   readonly seed: string;
@@ -59,7 +60,7 @@ interface Trials {
 }
 
 interface Ready {
-  /** The write of that key has been acknowledged. */
+  /** Reports that the write to this key has been acknowledged. */
   ready(message: { readonly key: string }): void;
 }
 
@@ -133,7 +134,10 @@ function quorums({ w, r, disk, after, read, write, seed, trials }: Trials): Figu
 const RUNS = 8;
 const TRIALS = 4_500;
 
-/** Settings, and what is published: shares by time after the write, tails by side. */
+/**
+ * The configurations and their published results: the fraction of fresh reads by time after the write, and the read and
+ * write tail latencies.
+ */
 const TABLE = [
   { name: 'SSD R1 W1', disk: false, r: 1, w: 1, fresh: { 0: 0.9736, 1.96: 0.999 }, read: 0.65, write: 0.65 },
   { name: 'SSD R1 W2', disk: false, r: 1, w: 2, fresh: { 1.85: 0.999 }, read: 0.66, write: 1.63 },
@@ -154,7 +158,7 @@ const TABLE = [
 ];
 
 describe('[K2] partial quorums with measured delays', () => {
-  // A percentile so far out is compared by how many operations are beyond it, which needs no guess of its own spread.
+  // Compare such an extreme percentile by counting the operations beyond it, which needs no estimate of its variance.
   test.each(TABLE)('$name', ({ name, disk, r, w, fresh, read, write, atLeast = false }) => {
     const cells: Cell[] = [];
     const slow: { reads: number[]; writes: number[] } = { reads: [], writes: [] };

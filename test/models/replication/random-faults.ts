@@ -1,4 +1,7 @@
-/** Arbitrary fault schedules for a group of nodes and its clients: what a sound design must live with. All heal by `before`. */
+/**
+ * Generates fault schedules that a correct design must tolerate, for a group of nodes and its clients. All faults heal
+ * by `before`.
+ */
 import fc from 'fast-check';
 import {
   clockDrift,
@@ -22,7 +25,7 @@ import {
 interface Shape {
   readonly nodes: readonly string[];
   readonly clients: readonly string[];
-  /** Every fault is over by then, µs. */
+  /** The time by which every fault has ended, in microseconds. */
   readonly before: number;
 }
 

@@ -1,4 +1,7 @@
-/** What a consensus group must keep under random schedules of faults and on rotten disks, whatever its protocol: one suite for all. */
+/**
+ * The test suite that all consensus protocols share, which checks their guarantees under random fault schedules and
+ * disk corruption.
+ */
 import { describe, expect, test } from '@jest/globals';
 import {
   bitRot,
@@ -23,16 +26,16 @@ import { kvClient } from '../../../models/index.ts';
 import type { PlacedStore } from './store-contract.ts';
 
 export interface GroupUnderTest {
-  /** Of the scenario. */
+  /** The name of the scenario. */
   readonly name: string;
   readonly question: string;
-  /** `after`: what is placed behind the clients. */
+  /** Places the group. The optional `after` places further nodes after the clients. */
   readonly place: (world: WorldBuilder) => PlacedStore & { readonly after?: () => void };
-  /** What the protocol promises beside a linearizable register. */
+  /** Returns the protocol's invariants, which are checked in addition to linearizability. */
   readonly invariants: () => readonly Check[];
 }
 
-/** Five seconds of three clients, with an operator that no fault meets where there is one. */
+/** Builds a five-second scenario with three clients. The operator, if there is one, is exempt from faults. */
 export const groupUnderTest = ({ name, question, place, invariants }: GroupUnderTest): Scenario =>
   defineScenario({
     name,
@@ -63,7 +66,7 @@ export const broken = ({ verdicts }: RunResult): string[] =>
     .filter(({ status }) => status !== 'held')
     .map(({ check, status, message }) => `${check} ${status}: ${message}`);
 
-/** One schedule each of three profiles. */
+/** Checks the guarantees under one fault schedule from each of three profiles. */
 export function expectPromisesKept(scenario: Scenario, protocol: string): void {
   const { draw, profiles } = nemesisOf(scenario);
   const chosen = profiles.filter(({ name }) => ['partitions', 'disks', 'mixed'].includes(name));
@@ -83,7 +86,7 @@ export function expectSameWhilePartlyRecorded(scenario: Scenario): void {
   expect(run(scenario, { ...options, record }).digest).toBe(run(scenario, options).digest);
 }
 
-/** `count` schedules of every profile for each shape. */
+/** Defines tests that run `count` fault schedules of every profile for each shape. */
 export function survivesRandomSchedules<S extends { readonly name: string }>(
   shapes: readonly S[],
   scenarioOf: (shape: S) => Scenario,
@@ -107,15 +110,18 @@ export function survivesRandomSchedules<S extends { readonly name: string }>(
         `${shape.name}, ${profile.name}: ${count} schedules, ${rate.toFixed(0)}/s, ${(acknowledged / count).toFixed(0)} operations each, ${found.length} violations\n`,
       );
       expect(found).toEqual([]);
-      // Safe by doing nothing does not count.
+      // A group that is safe only because it makes no progress must not pass.
       expect(acknowledged / count).toBeGreaterThan(30);
     });
   });
 }
 
-/** One disk of three rots, its server crashes, and then another one does; lines that match `excused` are a loss that shows only in the server. */
+/**
+ * Defines a test in which one of three disks is corrupted, its server crashes, and then another server crashes.
+ * Violations that match `excused` are local to that server and are ignored.
+ */
 export function survivesRottenDisk(scenario: Scenario, count: number, excused: RegExp): void {
-  test(`a rotten disk loses nothing for the group: ${count} schedules`, () => {
+  test(`the group loses nothing when one disk is corrupted: ${count} schedules`, () => {
     const found: string[] = [];
     for (let k = 0; k < count; k++) {
       const random = new RandomStream('rot', `schedule/${k}`);

@@ -72,7 +72,7 @@ storeContract('primary-replica, quorum', primary({ failover: 'quorum' }), NAMES)
 storeContract('primary-replica, naive', primary({ failover: 'naive' }), NAMES);
 storeContract('quorum register with write-back', quorum(), NAMES);
 
-/** The same scenario with the promises of a primary-replica group. */
+/** Adds the checks of a primary-replica group to a scenario. */
 const guarded = (scenario: Scenario, size: number): Scenario => {
   const nodes = Array.from({ length: size }, (_, i) => ({ id: `n${i + 1}`, index: i }));
   const promises = replicatedGroupChecks({ nodes, clients: [], failover: 'fenced' }).filter(
@@ -92,12 +92,12 @@ const shape = (size: number) => ({
 });
 
 describe('under any faults that heal', () => {
-  test.each([3, 5])('fenced failover among %i nodes loses nothing, stays linearizable, and comes back', (size) => {
+  test.each([3, 5])('fenced failover among %i nodes loses nothing, stays linearizable, and recovers', (size) => {
     const scenario = guarded(around(primary({}, size), { cas: 0.3 }, 10), size);
     fc.assert(
       fc.property(faultsFor(shape(size)), fc.string({ minLength: 1, maxLength: 8 }), (faults, seed) => {
         const result = run(scenario, { seed, faults });
-        // A node stops for good when its disk fails. Without a majority nobody is served, and nothing is left to show.
+        // A node stops permanently when its disk fails. Without a majority, no progress can be expected.
         const stopped = new Set(faults.flatMap((fault) => (fault.kind === 'fsync-fail' ? [fault.node] : []))).size;
         const late = result.operations.filter(({ outcome, completedAt }) => outcome === 'ok' && completedAt > s(8));
         if (stopped * 2 < size) {
@@ -123,7 +123,7 @@ describe('under any faults that heal', () => {
   });
 });
 
-/** The second cut crosses the first: primaries that have begun the same term apart from each other meet. */
+/** Two overlapping partitions, which connect primaries that started the same term independently. */
 const crossingCuts = [
   partition({
     at: ms(2_200),
@@ -189,23 +189,23 @@ describe('primary-replica', () => {
     },
   );
 
-  test('a replica that was away for long catches up in batches', () => {
+  test('a replica catches up in batches after a long outage', () => {
     const { end } = states('fenced', [crash({ node: 'n3', at: s(1), for: s(3) })]);
     expect(end[2]?.log).toEqual(end[0]?.log);
     expect(end[2]?.log.length).toBeGreaterThan(64);
   });
 
-  test('an isolated candidate does not raise its term, and deposes nobody when it returns', () => {
+  test('an isolated candidate does not raise its term, and does not depose the primary when it returns', () => {
     const { end } = states('fenced', [isolate({ node: 'n3', at: s(1), for: s(3) })]);
     expect(end.map(({ term }) => term)).toEqual([1, 1, 1]);
   });
 
-  test('naive primaries of one term that meet before the first entry ask no log for what stands before it', () => {
+  test('naive primaries of the same term do not retreat past the start of the log', () => {
     expect(retreat([], 0)).toBe(0);
     expect(run(splitBrain, { seed: 's3', faults: crossingCuts }).status).toBe('violated');
   });
 
-  test('naive primaries of one term that refuse each other do so no more often when every refusal comes twice', () => {
+  test('duplicated rejections between naive primaries of the same term do not multiply', () => {
     const twice = duplicate({ at: ms(6_000), for: ms(7_000), from: '*', to: '*', probability: 1 });
     const faults = [...crossingCuts, twice];
     const { engine } = run(splitBrain, { seed: 's3', faults, limits: { maxEvents: 100_000 } });
@@ -262,7 +262,7 @@ describe('primary-replica', () => {
     expect(log.map(({ command }) => command?.f === 'write' && command.value)).toEqual(kept);
   });
 
-  test('fenced failover does not trust clocks: with quorum failover a primary whose clock stands still answers stale reads', () => {
+  test('fenced failover does not depend on clocks, but a quorum primary with a frozen clock serves stale reads', () => {
     const linear = (failover: FailoverPolicy): string | undefined => {
       const scenario = defineScenario({
         name: 'frozen-clock',
@@ -276,7 +276,7 @@ describe('primary-replica', () => {
           world.node<KvClientState, object>('c2', { actor: kvClient({ store, reads: 0, think, from: s(1) }) });
           return {};
         },
-        // c1 can reach n1 alone; everybody else goes on with a new primary.
+        // Only c1 can reach n1. The other nodes continue with a new primary.
         faults: () => [
           clockFreeze({ node: 'n1', at: s(2), for: s(2), clock: 'monotonic' }),
           partition({ at: s(2), for: s(2), groups: [['n1', 'c1'], ['*']] }),
@@ -290,7 +290,7 @@ describe('primary-replica', () => {
     expect(linear('fenced')).toBe('held');
   });
 
-  test('acknowledges nothing that a power cut can still take, on slow disks', () => {
+  test('acknowledges nothing that a power cut could lose, even on slow disks', () => {
     const place = (world: WorldBuilder): PlacedStore => {
       const nodes = world.refs<ReplicaProtocol>('n', 3);
       const actor = primaryReplica({ nodes, electionTimeout: '500ms' });
@@ -303,7 +303,7 @@ describe('primary-replica', () => {
     expect(result.operations.filter(({ f, outcome }) => f === 'write' && outcome === 'info').length).toBeGreaterThan(3);
   });
 
-  test('reads from its log what a crash left in order, and no more', () => {
+  test('recovers only the consistent prefix of its log after a crash', () => {
     const world = newWorld();
     const nodes = world.refs<ReplicaProtocol>('n', 3);
     const actor = primaryReplica({ nodes });
@@ -311,7 +311,7 @@ describe('primary-replica', () => {
     drive(world, ms(1));
     const node = world.named('n1');
     const entry = (index: number, term: number, before: number) => ({ index, term, before, command: undefined });
-    // The truncation to 2 and entry (3, 2) were lost, (4, 2) was kept: it does not follow on (3, 1).
+    // The truncation to 2 and entry (3, 2) were lost. Entry (4, 2) survived, but does not follow (3, 1).
     for (const record of [entry(1, 1, 0), entry(2, 1, 1), entry(3, 1, 1), entry(4, 2, 2), entry(5, 2, 2)])
       node.disk.append('log', record);
     const state = actor.recover?.(node.disk, node.ctx as never);
@@ -324,7 +324,7 @@ describe('primary-replica', () => {
     expect(state?.term).toBe(1);
   });
 
-  test('names the option that is wrong', () => {
+  test('names the invalid option', () => {
     const nodes = [{ id: 'n1', index: 0 }];
     expect(() => primaryReplica({ nodes: [] })).toThrow(ConfigError);
     expect(() => primaryReplica({ nodes, replication: 'async' })).toThrow(/primaryReplica\.replication: got "async"/);
@@ -343,21 +343,21 @@ describe('primary-replica', () => {
       { nodes: [1, 2].map(() => ({ id: 'n1', index: 0 })) },
       'primaryReplica.nodes: got ["n1","n1"], expected each node once',
     ],
-  ] as [Partial<PrimaryReplicaOptions>, string][])('refuses %j', (options, message) => {
+  ] as [Partial<PrimaryReplicaOptions>, string][])('rejects %j', (options, message) => {
     const nodes = [{ id: 'n1', index: 0 }];
     expect(() => primaryReplica({ nodes, ...options })).toThrow(message);
   });
 
   test.each([
-    [{ attempt: 0 }, 'primaryStore.attempt: got 0, expected a duration above 0'],
+    [{ attempt: 0 }, 'primaryStore.timeout: got 0, expected a duration above 0'],
     [{ pause: '0s' }, 'primaryStore.pause: got "0s", expected a duration above 0'],
     [{ nodes: [] }, 'primaryStore.nodes: got [], expected at least one node'],
-  ])('its store refuses %j', (options, message) => {
+  ])('its store rejects %j', (options, message) => {
     const nodes = [{ id: 'n1', index: 0 }];
     expect(() => primaryStore({ nodes, ...options })).toThrow(message);
   });
 
-  test.each([Number.NaN, -3, 1.5])('its clients refuse to make %p operations', (operations) => {
+  test.each([Number.NaN, -3, 1.5])('its clients reject an operation count of %p', (operations) => {
     const store = primaryStore({ nodes: [{ id: 'n1', index: 0 }] });
     expect(() => kvClient({ store, operations })).toThrow(
       `kvClient.operations: got ${operations}, expected a whole number of at least 0, or Infinity`,
@@ -366,7 +366,7 @@ describe('primary-replica', () => {
 });
 
 describe('an update', () => {
-  /** Sends the same update twice to a single-node group, and reads what came of it. */
+  /** Sends the same update twice to a single-node group, and reads the result. */
   function* twice(
     node: NodeRef<ReplicaProtocol>,
     ctx: Parameters<NonNullable<ReturnType<typeof kvClient>['start']>>[1],
@@ -383,7 +383,7 @@ describe('an update', () => {
     found.push(yield* ctx.call(node, 'read', { key: 'x' }));
   }
 
-  test('that is sent again is applied once and answered the same', () => {
+  test('that is sent twice is applied once and gets the same response', () => {
     const world = newWorld();
     const node = world.ref<ReplicaProtocol>('n1');
     world.node(node, { actor: primaryReplica({ nodes: [node] }) });
@@ -408,7 +408,7 @@ describe('an update', () => {
 });
 
 describe('quorum register', () => {
-  test('serves while a majority is up, and refuses without one', () => {
+  test('serves while a majority is up, and fails without one', () => {
     const minority = run(around(quorum()), { seed: 'one', faults: [crash({ node: 'n1', at: s(1), for: s(2) })] });
     expect(minority.operations.every(({ outcome }) => outcome === 'ok')).toBe(true);
     const majority = run(around(quorum()), {
@@ -441,24 +441,25 @@ describe('quorum register', () => {
   test.each([
     [{ readRepair: 'write_back' }, 'quorumStore.readRepair: got "write_back", expected one of write-back, none'],
     [{ reach: 'some' }, 'quorumStore.reach: got "some", expected one of all, random'],
-    [{ attempt: 0 }, 'quorumStore.attempt: got 0, expected a duration above 0'],
+    [{ attempt: 0 }, 'quorumStore.timeout: got 0, expected a duration above 0'],
     [
       { replicas: [1, 2].map(() => ({ id: 'n1', index: 0 })) },
       'quorumStore.replicas: got ["n1","n1"], expected each node once',
     ],
-  ] as [Partial<QuorumStoreOptions>, string][])('refuses %j', (options, message) => {
+  ] as [Partial<QuorumStoreOptions>, string][])('rejects %j', (options, message) => {
     const replicas = [{ id: 'n1', index: 0 }];
     expect(() => quorumStore({ replicas, ...options })).toThrow(message);
   });
 
-  test('has replicas that either flush or do not', () => {
+  test('rejects an fsync option that is not a boolean', () => {
     expect(() => registerReplica({ fsync: 'never' as unknown as boolean })).toThrow(
       'registerReplica.fsync: got "never", expected true or false',
     );
   });
 
   test('[K1] misses the last write as often as random quorums do', () => {
-    // N = 3, R = W = 1: 1 − C(2,1)/C(3,1) = 1/3 see it. One run of 900: within 4 standard errors.
+    // With N = 3 and R = W = 1, 1 − C(2,1)/C(3,1) = 1/3 of the reads see the write. One run of 900 reads is within 4
+    // standard errors.
     const { fresh, reads } = staleShare({ n: 3, r: 1, w: 1, seed: 'k1', rounds: 900, versions: 1 });
     expect(reads).toBe(900);
     expect(Math.abs((fresh[0] as number) - 1 / 3)).toBeLessThan(4 * Math.sqrt((1 / 3) * (2 / 3) * (1 / 900)));

@@ -1,4 +1,7 @@
-/** Replication against theory: staleness of random quorums [K1], availability of majorities [K4], and long searches for a violation. */
+/**
+ * Validates replication against theory: the staleness of random quorums [K1] and the availability of majorities [K4].
+ * It also runs long searches for violations.
+ */
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import {
@@ -55,7 +58,10 @@ describe('[K1] k-staleness of partial quorums', () => {
   });
 });
 
-/** Each node fails and is repaired after exponential times, in equilibrium from the start; nothing else goes wrong. */
+/**
+ * Generates crashes with exponential times to failure and repair, starting in the steady state. There are no other
+ * faults.
+ */
 function failures(
   seed: string,
   nodes: readonly string[],
@@ -70,7 +76,7 @@ function failures(
     const up = compile(exponential({ mean: meanUp }));
     const down = compile(exponential({ mean: meanDown }));
     let at = 1;
-    // Exponential times have no memory: the rest of a stretch is as long as a whole one.
+    // The exponential distribution is memoryless, so the rest of a period is distributed like a whole one.
     if (random.chance(availability)) at += up.sample(random);
     while (at < end) {
       const length = Math.max(1, down.sample(random));
@@ -83,7 +89,7 @@ function failures(
 
 describe('[K4] availability of majorities', () => {
   function unavailable(n: number, availability: number, seed: string): number {
-    // The rarer it is, the longer one must look.
+    // Rarer outages need a longer run.
     const end = availability > 0.95 ? s(60_000) : s(20_000);
     const repair = availability > 0.95 ? s(2) : s(10);
     const scenario: Scenario = defineScenario({
@@ -96,7 +102,7 @@ describe('[K4] availability of majorities', () => {
         const replicas: NodeRef<RegisterReplicaProtocol>[] = world.refs('n', n);
         for (const node of replicas) world.node(node, { actor: registerReplica({ fsync: false }), bootTime: 1 });
         const store = quorumStore({ replicas, readRepair: 'none', attempts: 1, attempt: ms(50) });
-        // Probes at regular instants see time averages, as long as they do not keep step with what they measure.
+        // Periodic probes measure the time average, provided that they are not synchronised with the failures.
         world.node<KvClientState, Record<never, never>>('probe', {
           actor: kvClient({ store, reads: 1, think: constant(s(1)) }),
         });
@@ -115,7 +121,7 @@ describe('[K4] availability of majorities', () => {
     [3, 0.9, 0.028],
     [5, 0.9, 0.00856],
     [7, 0.9, 0.002728],
-    // An even group needs one more: 3 of 4.
+    // A majority of 4 nodes is 3.
     [4, 0.9, 1 - 0.9 ** 4 - 4 * 0.9 ** 3 * 0.1],
     [3, 0.99, 2.98e-4],
   ])('%i nodes, each up %d of the time', (n, availability, published) => {
@@ -137,7 +143,7 @@ describe('long searches', () => {
     before: s(6),
   });
 
-  test('no schedule of faults makes fenced failover or write-back lie', () => {
+  test('no fault schedule makes fenced failover or write-back violate linearizability', () => {
     const fenced = (world: WorldBuilder): PlacedStore => {
       const nodes = world.refs<ReplicaProtocol>('n', 5);
       for (const node of nodes) world.node(node, { actor: primaryReplica({ nodes }) });

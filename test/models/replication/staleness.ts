@@ -1,4 +1,7 @@
-/** How stale reads are when both quorums are chosen at random and nothing spreads writes: for comparison with [K1]. */
+/**
+ * Measures the staleness of reads with random read and write quorums and no background replication, for comparison with
+ * [K1].
+ */
 import { constant, defineActor, s, ms, type Flow, type NodeRef } from '../../../sim/index.ts';
 import {
   quorumStore,
@@ -16,14 +19,14 @@ export interface StalenessRun {
   readonly r: number;
   readonly w: number;
   readonly seed: string;
-  /** Reads, each of a key of its own that has had `versions` writes. */
+  /** The number of reads. Each reads a separate key that has been written `versions` times. */
   readonly rounds: number;
   readonly versions: number;
 }
 
 export interface Staleness {
   readonly reads: number;
-  /** fresh[k − 1]: share of the reads that returned one of the last k versions. */
+  /** `fresh[k − 1]` is the fraction of reads that returned one of the last k versions. */
   readonly fresh: number[];
 }
 
@@ -37,7 +40,7 @@ export function staleShare({ n, r, w, seed, rounds, versions }: StalenessRun): S
 
   function* asking(ctx: KvClientContext): Flow {
     for (let round = 0; round < rounds; round++) {
-      // A key that has never been written is older than all its versions: age = versions.
+      // A read that finds no value is older than all versions, so its age is `versions`.
       const key = `k${round}`;
       for (let version = 1; version <= versions; version++)
         yield* store.update({ f: 'write', key, value: version }, 0, ctx);

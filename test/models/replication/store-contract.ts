@@ -1,4 +1,4 @@
-/** What every replicated store promises, whatever it is made of: one suite for all. */
+/** The conformance suite that every replicated store must pass. */
 import { describe, expect, test } from '@jest/globals';
 import {
   correlated,
@@ -24,7 +24,7 @@ export interface PlacedStore {
   readonly store: KvStore;
 }
 
-/** A scenario around a store: five clients' worth of reads and writes on two keys. */
+/** Builds a scenario in which clients read and write two keys of a store. */
 export function around(
   place: (world: WorldBuilder) => PlacedStore,
   clients: Partial<KvClientOptions> = {},
@@ -65,7 +65,10 @@ export const violations = (result: RunResult): string[] =>
 
 const powerCut = (nodes: readonly string[]): Fault => correlated({ nodes, at: s(3), for: ms(400), mode: 'crash' });
 
-/** `durable`: acknowledged writes survive when all nodes lose power at once. */
+/**
+ * Defines the conformance tests for a store. `durable` means that acknowledged writes must survive when all nodes lose
+ * power at once.
+ */
 export function storeContract(
   name: string,
   place: (world: WorldBuilder) => PlacedStore,
@@ -74,14 +77,14 @@ export function storeContract(
   describe(name, () => {
     const scenario = around(place);
 
-    test('is linearizable while nothing goes wrong, and answers everything', () => {
+    test('is linearizable and completes every operation when there are no faults', () => {
       const result = run(scenario, { seed: 'calm' });
       expect(violations(result)).toEqual([]);
       expect(result.operations.length).toBeGreaterThan(100);
       expect(result.operations.filter(({ outcome }) => outcome !== 'ok')).toEqual([]);
     });
 
-    test('completes every operation once, also when all nodes lose power', () => {
+    test('completes every operation once, even when all nodes lose power', () => {
       const { operations } = run(scenario, { seed: 'power', faults: [powerCut(nodes)] });
       expect(operations.filter(({ outcome }) => outcome === 'pending')).toEqual([]);
       expect(
@@ -93,7 +96,7 @@ export function storeContract(
       expect(violations(run(scenario, { seed: 'power', faults: [powerCut(nodes)] }))).toEqual([]);
     });
 
-    test('is the same on the fast and on the recorded path, under faults', () => {
+    test('has the same digest with and without recording, under faults', () => {
       const options = { seed: 'paths', faults: [powerCut(nodes)] };
       expect(run(scenario, { ...options, record: true }).digest).toBe(run(scenario, options).digest);
     });

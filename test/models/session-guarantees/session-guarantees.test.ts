@@ -1,6 +1,7 @@
 /**
- * Consistency models, one below the other: for each a store that keeps it in every run, and one that breaks it and keeps whatever does not
- * imply it. (Terry et al., PDIS 1994; PRAM is the first three guarantees, and causal all four: Brzezinski et al., 2004.)
+ * Tests the hierarchy of consistency models. For each model, one store satisfies it in every run, and another violates
+ * it while satisfying all models that do not imply it. See Terry et al., PDIS 1994. PRAM equals the first three session
+ * guarantees, and causal consistency equals all four (Brzezinski et al., 2004).
  */
 import { describe, expect, test } from '@jest/globals';
 import {
@@ -48,7 +49,7 @@ const MODELS: Readonly<Record<string, Judge>> = {
 
 const RUNS = 24;
 
-/** The runs' histories: a store, three clients, and the servers apart for a while. */
+/** Returns the histories of several runs with three clients and a temporary partition between the servers. */
 function histories(place: (world: WorldBuilder) => void): readonly (readonly Operation[])[] {
   const scenario = defineScenario({
     name: 'sessions',
@@ -79,7 +80,7 @@ const sessions =
       world.node<SessionClientState, Record<never, never>>(client, { actor });
   };
 
-/** One session that writes now and then, at one server, and three that only read, all the time. */
+/** Places one session that occasionally writes to one server, and three that read continuously. */
 const seldomWritten =
   (promises: readonly SessionPromise[]) =>
   (world: WorldBuilder): void => {
@@ -115,7 +116,7 @@ const without = (promise: SessionPromise): readonly SessionPromise[] =>
 
 const STRONGER_THAN_SESSIONS = ['linearizable', 'sequential', 'causal', 'PRAM'];
 
-describe('which models a store keeps', () => {
+describe('the consistency models that each store satisfies', () => {
   test.each<[string, (world: WorldBuilder) => void, readonly string[], readonly string[]]>([
     ['one log, read by majority', replicated, Object.keys(MODELS), []],
     [
@@ -148,7 +149,8 @@ describe('which models a store keeps', () => {
       without('monotonic writes'),
       ['monotonic writes', ...STRONGER_THAN_SESSIONS],
     ],
-    // Who goes back to what he has not read himself sees the writes of others in the wrong order: these readers have read everything.
+    // A reader that goes back to a state it has not read itself would see other sessions' writes out of order. These
+    // readers have read every write.
     [
       'all but monotonic reads, of what is read far more often than written',
       seldomWritten(without('monotonic reads')),
@@ -168,7 +170,7 @@ describe('which models a store keeps', () => {
   });
 });
 
-test('options name what is wrong', () => {
+test('errors name the invalid option', () => {
   const servers = [{ id: 'n1', index: 0 }];
   expect(() => sessionClient({ servers: [] })).toThrow(/sessionClient\.servers/);
   expect(() => sessionClient({ servers, writeAt: [] })).toThrow(/sessionClient\.writeAt/);
@@ -176,14 +178,14 @@ test('options name what is wrong', () => {
   expect(() => sessionClient({ servers, reads: 2 })).toThrow(ConfigError);
 });
 
-test('a session refuses a promise that nobody knows', () => {
+test('a session rejects an unknown guarantee', () => {
   const promises = ['monotonic read' as SessionPromise];
   expect(() => sessionClient({ servers: [{ id: 'n1', index: 0 }], promises })).toThrow(
-    'sessionClient.promises: got "monotonic read", expected one of read your writes, monotonic reads',
+    'sessionClient.guarantees: got "monotonic read", expected one of read your writes, monotonic reads',
   );
 });
 
-test('a server refuses to ask others all the time', () => {
+test('a server rejects an anti-entropy interval of zero', () => {
   expect(() => sessionServer({ servers: [{ id: 'n1', index: 0 }], antiEntropy: 0 })).toThrow(
     'sessionServer.antiEntropy: got 0, expected a duration above 0',
   );

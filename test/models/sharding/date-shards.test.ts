@@ -5,7 +5,7 @@ import { dateShards, rangeSharding, shardMap, shardOf } from '../../../models/in
 const DAY = 86_400_000_000;
 const owners = ['s1', 's2', 's3', 's4'];
 
-/** How many of 4,000 things of the last of five days each server stores. */
+/** Returns how many of 4,000 items from the last of five days each server stores. */
 function lastDay(buckets: number): readonly number[] {
   const { shards, keyOf } = dateShards({ days: 5, owners, buckets });
   const sharding = rangeSharding();
@@ -18,17 +18,17 @@ function lastDay(buckets: number): readonly number[] {
   return [...counts.values()].toSorted((a, b) => a - b);
 }
 
-test('all that is written on a day goes to its shard: the last is hot, the others rest', () => {
+test('all writes of a day go to one shard, so the latest shard is hot and the others are idle', () => {
   expect(lastDay(1)).toEqual([0, 0, 0, 4_000]);
 });
 
-test('in buckets a day is spread over the servers', () => {
+test('buckets spread a day over the servers', () => {
   const [least = 0, , , most = 0] = lastDay(4);
   expect(least).toBeGreaterThan(900);
   expect(most).toBeLessThan(1_100);
 });
 
-test('whatever is stored is found under the beginnings of its day, in one of its shards', () => {
+test("every key has one of its day's prefixes and is in one of that day's shards", () => {
   fc.assert(
     fc.property(fc.string(), fc.nat(4), fc.nat(DAY - 1), fc.integer({ min: 1, max: 9 }), (id, day, within, buckets) => {
       const { shards, keyOf, beginningsOf } = dateShards({ days: 5, owners, buckets });

@@ -1,4 +1,4 @@
-/** Sharding: one owner for each key whatever the scheme, and none of what was written lost when shards move. */
+/** Tests of sharding: every scheme gives each key one owner, and no write is lost when shards move. */
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { type CallError, ConfigError, ms, s, type Context, type Flow, type NodeRef } from '../../../sim/index.ts';
@@ -36,13 +36,13 @@ interface Scheme {
   readonly name: string;
   readonly sharding: Sharding;
   readonly shards: readonly Placed[];
-  /** Where to divide the first shard, and the others if they can be. */
+  /** The point at which to split the first shard, and the others where possible. */
   readonly at: string;
   readonly keys: fc.Arbitrary<string>;
 }
 
 const words = fc.oneof(fc.string(), fc.constantFrom('ant', 'de/1', 'fr/x', 'us/7', 'jp/3', 'z', ''));
-/** Nearly all doubles are close to zero; whole degrees are all over the globe. */
+/** Generates coordinates. Most generated doubles are close to zero, so integers are mixed in to cover the globe. */
 const degrees = (most: number): fc.Arbitrary<number> =>
   fc.oneof(fc.integer({ min: -most, max: most }), fc.double({ min: -most, max: most, noNaN: true }));
 const globe = fc.tuple(degrees(90), degrees(400)).map(([latitude, longitude]) => `${latitude},${longitude}/x`);
@@ -127,7 +127,7 @@ describe.each(SCHEMES)('$name sharding', (own) => {
     );
   });
 
-  test('divides a shard in two that have its keys and its owner', () => {
+  test('splits a shard into two with the same keys and owner', () => {
     const next = divided(sharding, map, { id: 'p1', at, into: 'p0' });
     fc.assert(
       fc.property(keys, (key) => {
@@ -143,7 +143,7 @@ describe.each(SCHEMES)('$name sharding', (own) => {
     expect(met).toContain('p1');
   });
 
-  test('refuses a map in which keys would have no owner or two', () => {
+  test('rejects a map in which a key would have no owner or two', () => {
     const [first, ...rest] = shards as [Placed, ...Placed[]];
     expect(() => shardMap(sharding, rest)).toThrow(ConfigError);
     expect(() => shardMap(sharding, [...shards, { ...first, id: 'again' }])).toThrow(ConfigError);
@@ -153,7 +153,7 @@ describe.each(SCHEMES)('$name sharding', (own) => {
   });
 });
 
-test('each scheme says what is wrong with its shards', () => {
+test('each scheme reports why its shards are invalid', () => {
   const [range, hash, list, directory, geographic] = SCHEMES.map(({ sharding }) => sharding) as [
     Sharding,
     Sharding,
@@ -196,7 +196,10 @@ interface Group {
 
 type Body = (group: Group, ctx: Context<string[]>, log: (line: string) => void) => Flow<unknown>;
 
-/** Servers s1 and s2 with keys to and from 'h', the map service m1, a router that refreshes rarely, and `body` on a node of its own. */
+/**
+ * Runs `body` on its own node against the servers s1 and s2 (split at key 'h'), the map service m1, and a router that
+ * rarely refreshes its map.
+ */
 function tried(body: Body, { fencing = true, until = s(5) } = {}) {
   const world = newWorld('sharding');
   const servers = world.refs<ShardProtocol>('s', 2);
@@ -233,7 +236,7 @@ function* codeOf(step: Flow<unknown>): Flow<string> {
   }
 }
 
-test('a shard that moves takes along what it has, and a router with an old map is sent on', () => {
+test('a moved shard keeps its data, and a router with a stale map finds the new owner', () => {
   const { log, server, known, router } = tried(function* ({ router: r, service }, ctx, note) {
     yield* ctx.call(r, 'update', write('ant', '1', 1));
     yield* ctx.call(service, 'move', { shard: 'a', to: 's2' });
@@ -249,7 +252,7 @@ test('a shard that moves takes along what it has, and a router with an old map i
   expect(router).toMatchObject({ retried: 1, map: { epoch: 2 } });
 });
 
-test('what is written between the copy and the release moves as well', () => {
+test('writes between the copy and the release are moved too', () => {
   const { log } = tried(function* ({ servers: [s1], router }, ctx, note) {
     const shard = { shard: 'a', epoch: 1 };
     const source = s1 as NodeRef<ShardProtocol>;
@@ -289,7 +292,7 @@ test('messages of an earlier handover change nothing', () => {
   expect(server('s2').shards['a']).toBeUndefined();
 });
 
-test('a shard that is split serves both halves in the new epoch, and the old one no more', () => {
+test('a split shard serves both halves in the new epoch and rejects the old epoch', () => {
   const { log, server, known } = tried(function* ({ servers: [s1], router, service }, ctx, note) {
     for (const [i, key] of ['ant', 'cat'].entries()) yield* ctx.call(router, 'update', write(key, key, i + 1));
     yield* ctx.call(service, 'split', { shard: 'a', at: 'c', into: 'c' });
@@ -302,11 +305,11 @@ test('a shard that is split serves both halves in the new epoch, and the old one
   });
   expect(log).toEqual(['moved', '{"ant":"ant","cat":"cat"}']);
   expect(Object.keys(server('s1').shards['c']?.entries ?? {})).toEqual(['cat']);
-  // What cannot be split there is forgotten.
+  // A split at an invalid key is discarded.
   expect(known.map.shards.map(({ id, epoch }) => `${id} ${epoch}`)).toEqual(['a 2', 'c 2', 'h 1']);
 });
 
-test('a query over all shards finds every key once, also while one moves', () => {
+test('a scan finds every key once, even while a shard moves', () => {
   const { log } = tried(function* ({ router, service }, ctx, note) {
     for (const [i, key] of ['ant', 'bee', 'owl', 'yak'].entries())
       yield* ctx.call(router, 'update', write(key, key, i + 1));
@@ -323,7 +326,7 @@ test('a query over all shards finds every key once, also while one moves', () =>
   expect(log).toEqual(Array.from({ length: 4 }, () => 'ant,bee,owl,yak'));
 });
 
-test('a server that does not look at epochs makes a shard again that it has given away', () => {
+test('a server without fencing recreates a shard that it has given away', () => {
   const { server } = tried(
     function* ({ servers: [s1], service }, ctx) {
       yield* ctx.call(service, 'move', { shard: 'a', to: 's2' });
@@ -337,7 +340,7 @@ test('a server that does not look at epochs makes a shard again that it has give
   expect(server('s2').shards['a']?.entries).toEqual({});
 });
 
-test('data that may not leave a region stays there, whoever asks for a move', () => {
+test('a move that would violate data residency is rejected', () => {
   const sharding = residentSharding({
     sharding: listSharding(),
     regions: { s1: 'eu', s2: 'eu', s3: 'us' },
@@ -366,7 +369,7 @@ test('data that may not leave a region stays there, whoever asks for a move', ()
   ]);
 });
 
-test('a request that comes twice is applied once', () => {
+test('a duplicate request is applied once', () => {
   const { log } = tried(function* ({ router }, ctx, note) {
     const increment = { f: 'increment', key: 'ant', by: 2, session: 'c', seq: 1 } as const;
     for (let i = 0; i < 3; i++) yield* ctx.call(router, 'update', increment);
@@ -375,7 +378,7 @@ test('a request that comes twice is applied once', () => {
   expect(log).toEqual(['2']);
 });
 
-test('a spread counter adds up, over several owners', () => {
+test('a split counter sums its sub-keys across several owners', () => {
   const world = newWorld('spread');
   const servers = world.refs<ShardProtocol>('s', 2);
   const [service] = world.refs<MapProtocol>('m', 1) as [NodeRef<MapProtocol>];
@@ -414,7 +417,7 @@ test('a spread counter adds up, over several owners', () => {
   expect(() => spreadKeys({ store, hot: [], ways: 1 })).toThrow('spreadKeys.ways');
 });
 
-test('columns in groups make the record again', () => {
+test('a vertically partitioned record can be split and joined again', () => {
   const partition = verticalPartition({ profile: ['name', 'email'], photo: ['image'], secret: ['hash', 'salt'] });
   const columns = ['name', 'email', 'image', 'hash', 'salt'];
   fc.assert(
