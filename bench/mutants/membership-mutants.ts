@@ -1,7 +1,7 @@
 /** Mutants of SWIM and in gossip membership. */
 import type { Mutant } from './mutant.ts';
 
-const NEWS = 'models/membership/swim-news.ts';
+const NEWS = 'models/membership/swim-dissemination.ts';
 const SWIM = 'models/membership/swim.ts';
 const OPINION = 'models/membership/opinion.ts';
 const GOSSIP = 'models/membership/gossip-membership.ts';

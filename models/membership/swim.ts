@@ -21,7 +21,7 @@
 import { checkOptions, defineActor, type Actor, type Context } from '../../sim/index.ts';
 import { isPresent } from './opinion.ts';
 import { nextProbed } from './probe-order.ts';
-import { everything, learn, piggybacked, setOpinion, spread } from './swim-news.ts';
+import { everything, learn, piggybacked, setOpinion, spread } from './swim-dissemination.ts';
 import { SWIM_OPTIONS, readSwimOptions, spreadTime, type SwimOptions, type SwimSettings } from './swim-options.ts';
 import { copyRef, type SwimProtocol, type SwimRef } from './swim-protocol.ts';
 import type { SwimMember, SwimState } from './swim-state.ts';

@@ -11,7 +11,7 @@ import { becomeFollower, follow } from './roles.ts';
 import { nodeNamed, type MultiPaxosSettings } from './settings.ts';
 import { lastSlot, slotAt, type Slot } from './slots.ts';
 import { isAllOnDisk, onDisk, writePromise, writeVote } from './storage.ts';
-import { tells, tellsVote } from './telling.ts';
+import { tells, tellsVote } from './sent-state.ts';
 
 /** Returns whether this acceptor's durable state is intact, so that a promise would report all of its votes. */
 export const mayPromise = ({ broken, lostTo }: MultiPaxosState): boolean => broken === '' && lostTo === 0;

@@ -18,7 +18,7 @@ import type { Candidacy, MultiPaxosState, PaxosContext } from './multi-paxos-sta
 import { becomeFollower, isLoyal } from './roles.ts';
 import { nodeNamed, type MultiPaxosSettings } from './settings.ts';
 import { onDisk, writePromise } from './storage.ts';
-import { tells } from './telling.ts';
+import { tells } from './sent-state.ts';
 
 /** Handles an election timeout without contact from a leader. */
 export function onElectionTimeout(state: MultiPaxosState, settings: MultiPaxosSettings, ctx: PaxosContext): void {

@@ -11,7 +11,7 @@ import { becomeFollower, follow, reachesQuorum } from './roles.ts';
 import { nodeNamed, type MultiPaxosSettings } from './settings.ts';
 import { slotAt, type Slot } from './slots.ts';
 import { onDisk, writeVote } from './storage.ts';
-import { tellsVote } from './telling.ts';
+import { tellsVote } from './sent-state.ts';
 
 /**
  * Proposes a command in the next free slot and returns that slot.

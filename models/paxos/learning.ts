@@ -10,7 +10,7 @@ import { PROGRESS, type MultiPaxosState, type PaxosContext, type Snapshot } from
 import { nodeNamed, type MultiPaxosSettings } from './settings.ts';
 import { roomAt, slotAt } from './slots.ts';
 import { compactTo, onDisk, writeSnapshot } from './storage.ts';
-import { touch } from './telling.ts';
+import { touch } from './sent-state.ts';
 
 /** Records the value that was chosen for a slot. */
 export function learn(state: MultiPaxosState, slot: number, content: MachineInput, ctx: PaxosContext): void {

@@ -9,7 +9,7 @@ import type { TimeoutNow, Vote, VoteRequest } from './raft-protocol.ts';
 import { configurationOf, type RaftContext, type RaftState } from './raft-state.ts';
 import { becomeFollower, followTerm, PROGRESS, reachesQuorum } from './roles.ts';
 import { nodeNamed, type RaftSettings } from './settings.ts';
-import { heartbeatAll, keepBooks } from './shipping.ts';
+import { heartbeatAll, keepBooks } from './replication.ts';
 import { enterTerm, onDisk, votingPlace } from './storage.ts';
 
 /** Handles an election timeout without contact from a leader. */

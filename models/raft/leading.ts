@@ -10,7 +10,7 @@ import { lastIndex, lastTerm, termAt, type Content } from './raft-log.ts';
 import { configurationOf, type RaftContext, type RaftState } from './raft-state.ts';
 import { becomeFollower } from './roles.ts';
 import { nodeNamed, type RaftSettings } from './settings.ts';
-import { keepBooks, shipAll } from './shipping.ts';
+import { keepBooks, shipAll } from './replication.ts';
 import { onDisk, writeEntry } from './storage.ts';
 
 /**

@@ -26,7 +26,7 @@ import { unlessDiskFull } from '../base/unless-disk-full.ts';
 import { servedByLeader } from '../replication/passing-on.ts';
 import { awaitLeader } from '../replication/election-timing.ts';
 import { otherLeader } from '../replication/must-lead.ts';
-import { onAppended, onInstalled } from './answers.ts';
+import { onAppended, onInstalled } from './responses.ts';
 import { onElectionTimeout, onHeartbeat, onRequestVote, onTimeoutNow, onVote } from './election.ts';
 import { onAppend } from './following.ts';
 import { onInstall } from './installing.ts';

@@ -11,11 +11,11 @@
 import { copyOf, reject, type Flow } from '../../sim/index.ts';
 import type { ReadReply, ReadRequest } from '../replication/command.ts';
 import { mustLead } from '../replication/must-lead.ts';
-import { roundDone } from './answers.ts';
+import { roundDone } from './responses.ts';
 import type { RaftContext, RaftState } from './raft-state.ts';
 import { leaseEnd } from './roles.ts';
 import { nodeNamed, type RaftSettings } from './settings.ts';
-import { heartbeatAll } from './shipping.ts';
+import { heartbeatAll } from './replication.ts';
 import { until } from './waiting.ts';
 
 export function* read({ key }: ReadRequest, settings: RaftSettings, ctx: RaftContext): Flow<ReadReply> {

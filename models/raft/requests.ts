@@ -8,7 +8,7 @@ import { appendAsLeader } from './leading.ts';
 import type { Content } from './raft-log.ts';
 import type { RaftContext } from './raft-state.ts';
 import type { RaftSettings } from './settings.ts';
-import { shipAll } from './shipping.ts';
+import { shipAll } from './replication.ts';
 import { until } from './waiting.ts';
 
 /** Opens a client session. An unused session is eventually evicted. */

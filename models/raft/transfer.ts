@@ -6,7 +6,7 @@ import { lastIndex } from './raft-log.ts';
 import { configurationOf, type RaftContext } from './raft-state.ts';
 import { leaseEnd } from './roles.ts';
 import { nodeNamed, type RaftSettings } from './settings.ts';
-import { shipAll } from './shipping.ts';
+import { shipAll } from './replication.ts';
 import { until } from './waiting.ts';
 
 /**

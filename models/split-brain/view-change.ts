@@ -26,7 +26,7 @@ import {
   type Sets,
   type View,
 } from './member-state.ts';
-import { isMajority } from './resolvers/keep-majority.ts';
+import { isMajority } from './keep-majority.ts';
 import { attemptsOf, isSameView, isWhole, mayGoOn, splitsOf, type ViewSplit } from './sides.ts';
 
 /** Tries to install a view of these members. A failure is ignored, because the next heartbeat retries. */

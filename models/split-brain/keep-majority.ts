@@ -1,4 +1,4 @@
-import type { Split, SplitBrainResolver } from '../resolver.ts';
+import type { Split, SplitBrainResolver } from './resolver.ts';
 
 /**
  * Returns whether the side has more than half of the view, or exactly half including the lowest name. The group can

@@ -1,5 +1,5 @@
-import { ConfigError, checkOptions, type OptionFields } from '../../../sim/index.ts';
-import type { SplitBrainResolver } from '../resolver.ts';
+import { ConfigError, checkOptions, type OptionFields } from '../../sim/index.ts';
+import type { SplitBrainResolver } from './resolver.ts';
 import { isMajority } from './keep-majority.ts';
 
 export interface KeepPreferredOptions {

@@ -1,5 +1,5 @@
-import { ConfigError, checkOptions, type OptionFields } from '../../../sim/index.ts';
-import type { SplitBrainResolver } from '../resolver.ts';
+import { ConfigError, checkOptions, type OptionFields } from '../../sim/index.ts';
+import type { SplitBrainResolver } from './resolver.ts';
 
 export interface StaticQuorumOptions {
   /** The number of members that a side needs. It must be more than half of `of`. */

@@ -1,4 +1,4 @@
-import type { SplitBrainResolver } from '../resolver.ts';
+import type { SplitBrainResolver } from './resolver.ts';
 
 /**
  * Creates the naive, unsafe resolver that declares unreachable members dead and always continues. A partition causes

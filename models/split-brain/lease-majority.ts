@@ -5,9 +5,9 @@ import {
   type Duration,
   type NodeRef,
   type OptionFields,
-} from '../../../sim/index.ts';
-import type { ArbiterProtocol } from '../arbiter.ts';
-import type { SplitBrainResolver } from '../resolver.ts';
+} from '../../sim/index.ts';
+import type { ArbiterProtocol } from './arbiter.ts';
+import type { SplitBrainResolver } from './resolver.ts';
 
 export interface LeaseMajorityOptions {
   /** The `splitArbiter` node that grants the lease. */

@@ -6,7 +6,7 @@ import type { Appended, ChunkInstalled, Conflict } from './raft-protocol.ts';
 import { configurationOf, type Progress, type RaftContext, type RaftState } from './raft-state.ts';
 import { followTerm, leaseEnd, PROGRESS } from './roles.ts';
 import type { RaftSettings } from './settings.ts';
-import { heartbeatAll, sendChunk, ship } from './shipping.ts';
+import { heartbeatAll, sendChunk, ship } from './replication.ts';
 
 export function onAppended(state: RaftState, message: Appended, settings: RaftSettings, ctx: RaftContext): void {
   const peer = heard(state, message, settings, ctx);

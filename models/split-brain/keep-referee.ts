@@ -1,4 +1,4 @@
-import type { SplitBrainResolver } from '../resolver.ts';
+import type { SplitBrainResolver } from './resolver.ts';
 
 /**
  * Creates a split brain resolver that keeps the side with the referee node. The referee is a single point of failure:

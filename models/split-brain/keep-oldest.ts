@@ -1,5 +1,5 @@
-import { checkOptions, type OptionFields } from '../../../sim/index.ts';
-import type { SplitBrainResolver } from '../resolver.ts';
+import { checkOptions, type OptionFields } from '../../sim/index.ts';
+import type { SplitBrainResolver } from './resolver.ts';
 
 export interface KeepOldestOptions {
   /**
