@@ -2,7 +2,7 @@
 import type { Mutant } from './mutant.ts';
 
 const PUT = 'models/dynamo/coordinate-put.ts';
-const HAND_OFF = 'models/dynamo/hand-off.ts';
+const HAND_OFF = 'models/dynamo/hinted-handoff.ts';
 const TABLES = 'models/storage/cell-tables.ts';
 const SORTED = 'models/storage/sorted-cells.ts';
 const LOGS = 'models/storage/commit-log.ts';

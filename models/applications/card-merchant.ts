@@ -21,9 +21,9 @@ import {
   wholeNumber,
 } from '../../sim/index.ts';
 import type { Actor, Context, Duration, Flow, Micros, NodeRef, OptionFields } from '../../sim/index.ts';
-import { inShare } from '../hashing/in-share.ts';
+import { inShare } from '../hashing/hash-sampling.ts';
 import type { ComponentResponse, ComponentRequest, ComponentProtocol } from '../base/component-request.ts';
-import { ownName } from '../replication/ask-group.ts';
+import { ownName } from '../replication/component-requests.ts';
 import { Journal } from '../storage/journal.ts';
 import type { CardProtocol, SettlementFile, SettlementProtocol } from './card-provider.ts';
 import { emptyLedger, postEntry, type Ledger, type LedgerEntry } from './ledger.ts';

@@ -32,7 +32,7 @@ import type {
   OptionFields,
   Sampler,
 } from '../../sim/index.ts';
-import { inShare } from '../hashing/in-share.ts';
+import { inShare } from '../hashing/hash-sampling.ts';
 import { Journal } from '../storage/journal.ts';
 
 interface Requested {

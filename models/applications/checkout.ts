@@ -16,7 +16,7 @@ import { CallError, checkOptions, defineActor, oneOf, parsePeriod, reject, renam
 import type { Actor, Context, Duration, Flow, Micros, NodeRef, OptionFields } from '../../sim/index.ts';
 import type { EventStoreProtocol } from '../event-sourcing/stored-event.ts';
 import type { ComponentResponse, ComponentRequest, ComponentProtocol } from '../base/component-request.ts';
-import { ownName } from '../replication/ask-group.ts';
+import { ownName } from '../replication/component-requests.ts';
 import { Journal } from '../storage/journal.ts';
 import type { CardProtocol } from './card-provider.ts';
 import { retryUntilResponse } from '../base/retry-until-response.ts';

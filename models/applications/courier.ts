@@ -6,7 +6,7 @@
 import { checkOptions, compile, constant, defineActor, ms, renamedTo } from '../../sim/index.ts';
 import type { Actor, Context, Distribution, Flow, OptionFields } from '../../sim/index.ts';
 import type { ComponentProtocol } from '../base/component-request.ts';
-import { ownName } from '../replication/ask-group.ts';
+import { ownName } from '../replication/component-requests.ts';
 import { Journal } from '../storage/journal.ts';
 
 export interface CourierOptions {

@@ -11,7 +11,7 @@
 import { checkOptions, defineActor, parsePeriod, reject, s, wholeNumber } from '../../sim/index.ts';
 import type { Actor, Context, Duration, Flow, Micros, OptionFields } from '../../sim/index.ts';
 import type { ComponentResponse, ComponentRequest, ComponentProtocol } from '../base/component-request.ts';
-import { ownName } from '../replication/ask-group.ts';
+import { ownName } from '../replication/component-requests.ts';
 import { Journal } from '../storage/journal.ts';
 
 export interface WarehouseOptions {

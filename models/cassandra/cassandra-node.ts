@@ -22,7 +22,7 @@ import { rounds } from '../dynamo/background.ts';
 import { groupFlush, recoveredTables } from '../storage/commit-log.ts';
 import { booted, phaseOf, serving } from '../dynamo/dynamo-state.ts';
 import { noTables, type Recovered } from '../storage/cell-state.ts';
-import { handOff } from '../dynamo/hand-off.ts';
+import { handOff } from '../dynamo/hinted-handoff.ts';
 import { initialMembers } from '../dynamo/membership.ts';
 import { keepSorted } from '../storage/sorted-cells.ts';
 import type { CassandraProtocol } from './cassandra-protocol.ts';

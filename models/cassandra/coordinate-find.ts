@@ -16,7 +16,7 @@ import type { CassandraSettings } from './cassandra-settings.ts';
 import type { CassandraContext } from './cassandra-state.ts';
 import { isMet, required } from './consistency-level.ts';
 import { read } from './coordinate-read.ts';
-import { isLive } from './is-live.ts';
+import { isLive } from './liveness.ts';
 import type { RowCell } from './row-versions.ts';
 
 type Wanted = Pick<RowFind, 'index' | 'value'>;

@@ -17,7 +17,7 @@ import type { CassandraSettings } from './cassandra-settings.ts';
 import type { CassandraContext } from './cassandra-state.ts';
 import { isMet, required, type Share } from './consistency-level.ts';
 import { putCopy } from './coordinate-write.ts';
-import { isLive } from './is-live.ts';
+import { isLive } from './liveness.ts';
 import type { RowCell } from './row-versions.ts';
 
 /** One node's version of the row. */

@@ -18,7 +18,7 @@ import type { RowWrite } from './cassandra-protocol.ts';
 import type { CassandraSettings } from './cassandra-settings.ts';
 import type { CassandraContext } from './cassandra-state.ts';
 import { isMet, required } from './consistency-level.ts';
-import { isLive } from './is-live.ts';
+import { isLive } from './liveness.ts';
 import type { RowVersion } from './row-versions.ts';
 import { keepRow } from './views.ts';
 

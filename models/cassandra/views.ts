@@ -17,7 +17,7 @@ import type { CassandraProtocol, FoundRow, ViewRead } from './cassandra-protocol
 import type { CassandraSettings, RowView } from './cassandra-settings.ts';
 import type { CassandraContext, CassandraState } from './cassandra-state.ts';
 import { isMet, required } from './consistency-level.ts';
-import { isLive } from './is-live.ts';
+import { isLive } from './liveness.ts';
 import type { RowCell, RowVersion } from './row-versions.ts';
 
 /** A row's key and version. */

@@ -38,7 +38,7 @@ import type { DynamoProtocol, StoreRequest } from './dynamo-protocol.ts';
 import { DYNAMO_OPTIONS, dynamoSettings, type DynamoOptions, type DynamoSettings } from './dynamo-settings.ts';
 import { noTables } from '../storage/cell-state.ts';
 import { booted, phaseOf, serving, type DynamoContext, type DynamoState } from './dynamo-state.ts';
-import { handOff } from './hand-off.ts';
+import { handOff } from './hinted-handoff.ts';
 import { changed, initialMembers, reconciled, ringOf, type Members } from './membership.ts';
 import { callPeer } from './reachability.ts';
 import { keepSorted } from '../storage/sorted-cells.ts';

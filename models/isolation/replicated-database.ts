@@ -11,7 +11,7 @@ import { checkOptions, ConfigError, copyOf, defineActor, reject } from '../../si
 import type { Actor, Context, Flow, NodeRef, OptionFields } from '../../sim/index.ts';
 import { ownEntriesDurable } from '../replication/election.ts';
 import { shipNew } from '../replication/log-shipping.ts';
-import { servedByLeader } from '../replication/passing-on.ts';
+import { servedByLeader } from '../replication/forwarding.ts';
 import {
   mustBePrimary,
   mustBeWritable,

@@ -15,9 +15,9 @@ import { raft } from '../raft/raft.ts';
 import type { RaftProtocol } from '../raft/raft-protocol.ts';
 import type { RaftState } from '../raft/raft-state.ts';
 import { RAFT_OPTIONS, type RaftOptions } from '../raft/settings.ts';
-import { ownName } from '../replication/ask-group.ts';
-import { otherLeader } from '../replication/must-lead.ts';
-import { servedByLeader, type Passable } from '../replication/passing-on.ts';
+import { ownName } from '../replication/component-requests.ts';
+import { otherLeader } from '../replication/leadership.ts';
+import { servedByLeader, type Passable } from '../replication/forwarding.ts';
 import type { LeaseGrant } from './lease-service.ts';
 
 export interface LockProtocol {

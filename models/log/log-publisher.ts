@@ -9,7 +9,7 @@ import { checkOptions, ConfigError, defineActor, parsePeriod, reject } from '../
 import type { Actor, Context, Duration, Flow, OptionFields } from '../../sim/index.ts';
 import { murmur3 } from '../hashing/murmur3.ts';
 import type { ComponentProtocol } from '../base/component-request.ts';
-import { ownName } from '../replication/ask-group.ts';
+import { ownName } from '../replication/component-requests.ts';
 import { IdempotentWriter } from './idempotent-writer.ts';
 import { emptyLeaderCache, type Brokers, type LeaderCache } from './partition-leaders.ts';
 

@@ -13,7 +13,7 @@
 export type { MultiPrimaryState } from './cells.ts';
 export type { ConflictPolicy, Edit } from './conflict-policy.ts';
 export { lwwValues } from './lww-values.ts';
-export { mergedCounter, mergedSet } from './merged.ts';
+export { mergedCounter, mergedSet } from './crdt-policies.ts';
 export { multiPrimaryStore, type MultiPrimaryStoreOptions } from './multi-primary-store.ts';
 export { multiPrimary } from './multi-primary.ts';
 export type { Cell, MultiPrimaryOptions, MultiPrimaryProtocol } from './settings.ts';

@@ -5,7 +5,7 @@
  */
 import { reject } from '../../sim/index.ts';
 import { lwwRegister, type LwwState } from '../crdt/lww-register.ts';
-import { changed } from '../replication/changed.ts';
+import { changed } from '../replication/apply-change.ts';
 import type { StoredValue } from '../replication/command.ts';
 import type { ConflictPolicy } from './conflict-policy.ts';
 

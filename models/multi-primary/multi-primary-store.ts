@@ -16,7 +16,7 @@ import {
   type OptionFields,
   type Waitable,
 } from '../../sim/index.ts';
-import { changed } from '../replication/changed.ts';
+import { changed } from '../replication/apply-change.ts';
 import type { Change } from '../replication/command.ts';
 import { namedUpdate, type Answered, type KvClientContext, type KvStore } from '../replication/kv-client.ts';
 import type { Edit } from './conflict-policy.ts';

@@ -27,7 +27,7 @@ import {
   type NodeRef,
 } from '../../sim/index.ts';
 import type { ComponentResponse, ComponentRequest } from '../base/component-request.ts';
-import { ownName } from '../replication/ask-group.ts';
+import { ownName } from '../replication/component-requests.ts';
 import { nextIncarnation } from '../base/next-incarnation.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
 import type { ReadRequest, UpdateReply } from '../replication/command.ts';

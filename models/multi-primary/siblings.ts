@@ -8,7 +8,7 @@
  */
 import { checkOptions, reject, type OptionFields } from '../../sim/index.ts';
 import { mvRegister } from '../crdt/mv-register.ts';
-import { changed } from '../replication/changed.ts';
+import { changed } from '../replication/apply-change.ts';
 import type { StoredValue } from '../replication/command.ts';
 import type { DottedCell } from '../versioning/dotted-version-vectors.ts';
 import type { ConflictPolicy } from './conflict-policy.ts';

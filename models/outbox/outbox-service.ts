@@ -36,7 +36,7 @@ import { DatabaseClient, type DatabaseClientState, type DatabaseNodes } from '..
 import type { OpenTransaction } from '../isolation/open-transaction.ts';
 import type { ComponentResponse, ComponentRequest, ComponentProtocol } from '../base/component-request.ts';
 import type { QueueProtocol } from '../queue/work-queue.ts';
-import { ownName } from '../replication/ask-group.ts';
+import { ownName } from '../replication/component-requests.ts';
 import { OUTBOX, type OutboxEvent } from './outbox-event.ts';
 
 /** How a service publishes events: through a transactional outbox, or by a dual write after or before the commit. */

@@ -22,9 +22,9 @@
  */
 import { checkOptions, defineActor, type Actor } from '../../sim/index.ts';
 import { unlessDiskFull } from '../base/unless-disk-full.ts';
-import { servedByLeader } from '../replication/passing-on.ts';
+import { servedByLeader } from '../replication/forwarding.ts';
 import { awaitLeader } from '../replication/election-timing.ts';
-import { otherLeader } from '../replication/must-lead.ts';
+import { otherLeader } from '../replication/leadership.ts';
 import { onAccept, onPrepare } from './accepting.ts';
 import { onCanvass, onCanvassed, onElectionTimeout, onPromise, onRefused } from './electing.ts';
 import { onAccepted, onAlive, onHeartbeat, onPulse } from './leading.ts';

@@ -4,7 +4,7 @@ import type { Command, ReadReply, ReadRequest, UpdateReply } from '../replicatio
 import { answerTo, isApplied, sessionName, type MachineInput } from '../replication/session-machine.ts';
 import type { SessionOpened } from '../replication/session-store.ts';
 import { untilSignalled } from '../base/wait-for-signal.ts';
-import { mustLead } from '../replication/must-lead.ts';
+import { mustLead } from '../replication/leadership.ts';
 import { heartbeatAll, propose, roundDone } from './leading.ts';
 import { PROGRESS, type MultiPaxosState, type PaxosContext } from './multi-paxos-state.ts';
 import type { MultiPaxosSettings } from './settings.ts';

@@ -26,7 +26,7 @@ import type { DiskView, Flow } from '../../sim/index.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
 import { copyToWriteFirst, readTwin, writeTwin } from '../storage/twin-record.ts';
 import { unlessDiskFull } from '../base/unless-disk-full.ts';
-import { latestSnapshot, writeInTurn } from '../replication/snapshot-places.ts';
+import { latestSnapshot, writeInTurn } from '../replication/snapshot-files.ts';
 import {
   PROGRESS,
   type FileMark,

@@ -20,7 +20,7 @@ import { singleCache } from '../cache/single-cache.ts';
 import type { MultiPrimaryState } from '../multi-primary/cells.ts';
 import type { ConflictPolicy } from '../multi-primary/conflict-policy.ts';
 import { lwwValues } from '../multi-primary/lww-values.ts';
-import { mergedSet } from '../multi-primary/merged.ts';
+import { mergedSet } from '../multi-primary/crdt-policies.ts';
 import { multiPrimary } from '../multi-primary/multi-primary.ts';
 import type { MultiPrimaryProtocol } from '../multi-primary/settings.ts';
 import type { ComponentProtocol } from '../base/component-request.ts';

@@ -31,7 +31,7 @@ import {
   type OptionFields,
   type Sampler,
 } from '../../sim/index.ts';
-import { inShare } from '../hashing/in-share.ts';
+import { inShare } from '../hashing/hash-sampling.ts';
 import { nextIncarnation } from '../base/next-incarnation.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
 import { consume, type ProcessOutcome } from './consumer-loop.ts';

@@ -47,7 +47,7 @@ import {
   type Sampler,
 } from '../../sim/index.ts';
 import type { ComponentResponse, ComponentRequest } from '../base/component-request.ts';
-import { ownName } from '../replication/ask-group.ts';
+import { ownName } from '../replication/component-requests.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
 import { QueueDelay } from './queue-delay.ts';
 import type { MessageBody, PublishRequest, QueueProtocol, ReceiveRequest } from './queue-protocol.ts';

@@ -1,5 +1,5 @@
 /** Cluster configurations and their quorums (paper §6: joint consensus). */
-import { reachedBy } from '../replication/reached-by.ts';
+import { reachedBy } from '../replication/quorum-index.ts';
 
 /**
  * The membership of a Raft group, as recorded in a log entry. A server uses the latest configuration in its log, even

@@ -12,7 +12,7 @@
  * single-server changes do (the bug found in 2015).
  */
 import { reject, type Flow } from '../../sim/index.ts';
-import { mustLead } from '../replication/must-lead.ts';
+import { mustLead } from '../replication/leadership.ts';
 import { isJoint, membersOf } from './configuration.ts';
 import { appendConfiguration } from './leading.ts';
 import { lastIndex } from './raft-log.ts';

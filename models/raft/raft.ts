@@ -21,11 +21,11 @@
  */
 import { checkOptions, defineActor, type Actor, type Flow } from '../../sim/index.ts';
 import type { ComponentResponse, ComponentRequest } from '../base/component-request.ts';
-import { answered, type OwnOperations } from '../replication/ask-group.ts';
+import { answered, type OwnOperations } from '../replication/component-requests.ts';
 import { unlessDiskFull } from '../base/unless-disk-full.ts';
-import { servedByLeader } from '../replication/passing-on.ts';
+import { servedByLeader } from '../replication/forwarding.ts';
 import { awaitLeader } from '../replication/election-timing.ts';
-import { otherLeader } from '../replication/must-lead.ts';
+import { otherLeader } from '../replication/leadership.ts';
 import { onAppended, onInstalled } from './responses.ts';
 import { onElectionTimeout, onHeartbeat, onRequestVote, onTimeoutNow, onVote } from './election.ts';
 import { onAppend } from './following.ts';

@@ -10,7 +10,7 @@
  */
 import { copyOf, reject, type Flow } from '../../sim/index.ts';
 import type { ReadReply, ReadRequest } from '../replication/command.ts';
-import { mustLead } from '../replication/must-lead.ts';
+import { mustLead } from '../replication/leadership.ts';
 import { roundDone } from './responses.ts';
 import type { RaftContext, RaftState } from './raft-state.ts';
 import { leaseEnd } from './roles.ts';

@@ -3,7 +3,7 @@ import { reject, type Flow } from '../../sim/index.ts';
 import type { Command, UpdateReply } from '../replication/command.ts';
 import { answerTo, isApplied, sessionName } from '../replication/session-machine.ts';
 import type { SessionOpened } from '../replication/session-store.ts';
-import { mustLead } from '../replication/must-lead.ts';
+import { mustLead } from '../replication/leadership.ts';
 import { appendAsLeader } from './leading.ts';
 import type { Content } from './raft-log.ts';
 import type { RaftContext } from './raft-state.ts';

@@ -24,7 +24,7 @@ import type { DiskView, Flow } from '../../sim/index.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
 import { copyToWriteFirst as firstCopyOf, readTwin, writeTwin } from '../storage/twin-record.ts';
 import { unlessDiskFull } from '../base/unless-disk-full.ts';
-import { latestSnapshot, writeInTurn } from '../replication/snapshot-places.ts';
+import { latestSnapshot, writeInTurn } from '../replication/snapshot-files.ts';
 import { entryAt, lastIndex, lastPlace, termAt, upToDate, type LogEntry, type RaftLog } from './raft-log.ts';
 import type { Place } from './raft-protocol.ts';
 import type { RaftContext, RaftState, Snapshot } from './raft-state.ts';

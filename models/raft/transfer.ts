@@ -1,6 +1,6 @@
 /** Leadership transfer (dissertation §3.10). */
 import { reject, type Flow } from '../../sim/index.ts';
-import { mustLead } from '../replication/must-lead.ts';
+import { mustLead } from '../replication/leadership.ts';
 import { isVoter } from './configuration.ts';
 import { lastIndex } from './raft-log.ts';
 import { configurationOf, type RaftContext } from './raft-state.ts';

@@ -6,7 +6,7 @@
 import { checkOptions, defineActor, reject, wholeNumber, renamedTo } from '../../sim/index.ts';
 import type { Actor, Context, Flow, OptionFields } from '../../sim/index.ts';
 import type { ComponentResponse, ComponentRequest, ComponentProtocol } from '../base/component-request.ts';
-import { ownName } from '../replication/ask-group.ts';
+import { ownName } from '../replication/component-requests.ts';
 import { Journal } from '../storage/journal.ts';
 import { addTo, noMessages, since, type LiveMessage, type PollProtocol, type Tail } from './live-messages.ts';
 import { whenThereAre } from './polling.ts';
@@ -26,7 +26,11 @@ export interface MessageFeedOptions {
   readonly role?: string;
 }
 
-const OPTIONS: OptionFields<MessageFeedOptions> = { historySize: true, remembers: renamedTo('historySize'), role: true };
+const OPTIONS: OptionFields<MessageFeedOptions> = {
+  historySize: true,
+  remembers: renamedTo('historySize'),
+  role: true,
+};
 
 export interface MessageFeedState {
   tail: Tail;

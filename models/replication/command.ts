@@ -1,5 +1,5 @@
 /** The requests and responses of a replicated key-value store. */
-import type { Passable } from './passing-on.ts';
+import type { Passable } from './forwarding.ts';
 
 /** The value of a register or counter, or the elements of a set. */
 export type StoredValue = string | number | readonly (string | number)[];

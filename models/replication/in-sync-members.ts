@@ -13,7 +13,7 @@
  * has answered it within the lease, and the operator lets that lease expire before it promotes another node.
  */
 import type { Micros } from '../../sim/index.ts';
-import { reachedBy } from './reached-by.ts';
+import { reachedBy } from './quorum-index.ts';
 import type { MemberChange, ReplicaSettings, ReplicationMode } from './replica-protocol.ts';
 import { NEVER_HEARD } from './replica-role.ts';
 import type { InSync, Progress, ReplicaContext, ReplicaState } from './replica-state.ts';

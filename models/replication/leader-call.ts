@@ -22,7 +22,7 @@ import {
   type OptionFields,
 } from '../../sim/index.ts';
 import { checkDistinctNodes } from '../base/distinct-nodes.ts';
-import type { Passable } from './passing-on.ts';
+import type { Passable } from './forwarding.ts';
 
 export interface LeaderCallOptions<P> {
   /** The nodes that may be the leader, without duplicates. */

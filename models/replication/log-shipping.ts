@@ -4,7 +4,7 @@ import { replicatedIndex } from './in-sync-members.ts';
 import { handBack, lostBy } from './lost-tail.ts';
 import { commitTo, retreat, takeOver, termAt } from './replicated-log.ts';
 import { peerNamed, type Append, type Appended, type ReplicaSettings } from './replica-protocol.ts';
-import { reachedBy } from './reached-by.ts';
+import { reachedBy } from './quorum-index.ts';
 import { becomeReplica, followTerm, NEVER_HEARD, onDisk, PROGRESS } from './replica-role.ts';
 import type { Progress, ReplicaContext, ReplicaState } from './replica-state.ts';
 

@@ -36,11 +36,11 @@ import {
   type Sampler,
 } from '../../sim/index.ts';
 import type { ComponentResponse, ComponentRequest } from '../base/component-request.ts';
-import { answered, type OwnOperations } from './ask-group.ts';
+import { answered, type OwnOperations } from './component-requests.ts';
 import type { Command, ReadReply, ReadRequest, UpdateReply } from './command.ts';
 import { ownEntriesDurable } from './election.ts';
 import { appendToAll, shipNew } from './log-shipping.ts';
-import { servedByLeader } from './passing-on.ts';
+import { servedByLeader } from './forwarding.ts';
 import {
   PRIMARY_REPLICA_OPTIONS,
   replicaSettings,
@@ -52,7 +52,7 @@ import { mustBePrimary, mustBeWritable, otherPrimary, until, untilReadable, unti
 import { replicaHandlers } from './replica-handlers.ts';
 import { freshState, recoveredState, type ReplicaContext, type ReplicaState } from './replica-state.ts';
 import { appendCommand } from './replicated-log.ts';
-import { takeBack } from './taken-back.ts';
+import { takeBack } from './tail-adoption.ts';
 
 /**
  * Creates a node of a primary-replica key-value store with a configurable failover policy, replication mode and

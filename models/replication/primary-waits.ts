@@ -1,7 +1,7 @@
 /** The conditions that a primary checks, or waits for, before it responds to a client. */
 import { reject, type Flow } from '../../sim/index.ts';
 import { heldLeaseAt, writeQuorum } from './in-sync-members.ts';
-import { reachedBy } from './reached-by.ts';
+import { reachedBy } from './quorum-index.ts';
 import type { ReplicaSettings } from './replica-protocol.ts';
 import { holdsLease, PROGRESS } from './replica-role.ts';
 import type { ReplicaContext, ReplicaState } from './replica-state.ts';

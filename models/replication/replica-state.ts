@@ -7,7 +7,7 @@
 import { byName } from '../../sim/index.ts';
 import type { Context, DiskView } from '../../sim/index.ts';
 import type { Command, StoredValue } from './command.ts';
-import type { NamedOperations } from './named-operations.ts';
+import type { NamedOperations } from './idempotency-keys.ts';
 
 /**
  * An entry of the replicated log. If two logs have an entry with the same index and term, they are identical up to that

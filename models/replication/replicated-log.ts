@@ -6,9 +6,9 @@
  * (storage/journal.ts) or `LogFile` (storage/log-file.ts).
  */
 import { byName } from '../../sim/index.ts';
-import { change } from './changed.ts';
+import { change } from './apply-change.ts';
 import type { Command } from './command.ts';
-import { doOnce } from './named-operations.ts';
+import { doOnce } from './idempotency-keys.ts';
 import { LOG_FILE, type LogEntry, type ReplicaContext, type ReplicaState, type Store } from './replica-state.ts';
 
 /** Returns the term of the entry at `index`, or 0 for index 0. `index` must not exceed the log's length. */

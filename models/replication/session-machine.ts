@@ -7,9 +7,9 @@
  * longer known whether it was applied.
  */
 import { canonicalJson, reject, byName } from '../../sim/index.ts';
-import { change } from './changed.ts';
+import { change } from './apply-change.ts';
 import type { Command, StoredValue, UpdateReply } from './command.ts';
-import { doOnce, type NamedOperations } from './named-operations.ts';
+import { doOnce, type NamedOperations } from './idempotency-keys.ts';
 
 /** The state machine input that a log entry holds. */
 export type MachineInput =

@@ -15,7 +15,7 @@ import {
   type LeaderCallOptions,
   type LeaderCallSettings,
 } from './leader-call.ts';
-import type { Passable } from './passing-on.ts';
+import type { Passable } from './forwarding.ts';
 
 /**
  * The requests that a group with sessions accepts. A follower rejects them with `not-leader` and the detail

@@ -7,7 +7,7 @@
  */
 import { ConfigError } from '../../sim/index.ts';
 import { murmur3 } from '../hashing/murmur3.ts';
-import { listedOnce } from './listed-once.ts';
+import { listedOnce } from './listed-values.ts';
 import type { Sharding } from './sharding.ts';
 
 /** The keys that a shard covers under directory sharding. */

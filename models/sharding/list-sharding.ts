@@ -4,7 +4,7 @@
  * values have an owner.
  */
 import { ConfigError, checkOptions, type OptionFields } from '../../sim/index.ts';
-import { listedOnce } from './listed-once.ts';
+import { listedOnce } from './listed-values.ts';
 import type { Sharding } from './sharding.ts';
 
 /** The attribute values that a shard holds. */

@@ -28,7 +28,7 @@ import {
 } from '../../sim/index.ts';
 import type { Actor, Duration, Flow, Micros } from '../../sim/index.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
-import { changed } from '../replication/changed.ts';
+import { changed } from '../replication/apply-change.ts';
 import type { Command, StoredValue } from '../replication/command.ts';
 import type { Addressed, Copied, Entries, Entry, Handover, Released, ShardProtocol } from './shard-protocol.ts';
 import { bootState, cutTornRecord, record, recovered } from './shard-state.ts';

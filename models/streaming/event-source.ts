@@ -17,7 +17,7 @@ import {
 } from '../../sim/index.ts';
 import type { Actor, Context, Duration, Flow, Micros, OptionFields } from '../../sim/index.ts';
 import type { ComponentResponse, ComponentRequest } from '../base/component-request.ts';
-import { ownName } from '../replication/ask-group.ts';
+import { ownName } from '../replication/component-requests.ts';
 import { Journal, type JournalledState } from '../storage/journal.ts';
 import type { EventSourceProtocol, StreamEntry } from './stream-protocol.ts';
 import type { TimedEvent } from './timed-event.ts';

@@ -18,7 +18,7 @@ import {
   s,
 } from '../../sim/index.ts';
 import type { Actor, Context, Distribution, Duration, Flow, Micros, OptionFields, Sampler } from '../../sim/index.ts';
-import { ownName } from '../replication/ask-group.ts';
+import { ownName } from '../replication/component-requests.ts';
 import { Journal } from '../storage/journal.ts';
 import type { WebhookCall, WebhookProtocol } from './webhook-protocol.ts';
 

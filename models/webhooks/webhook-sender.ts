@@ -25,7 +25,7 @@ import {
 } from '../../sim/index.ts';
 import type { Actor, Context, Duration, Flow, Micros, NodeRef, OptionFields, RetryPolicy } from '../../sim/index.ts';
 import type { ComponentResponse, ComponentRequest, ComponentProtocol } from '../base/component-request.ts';
-import { ownName } from '../replication/ask-group.ts';
+import { ownName } from '../replication/component-requests.ts';
 import { signalWithin } from '../base/wait-for-signal.ts';
 import { Journal } from '../storage/journal.ts';
 import { unlessDiskFull } from '../base/unless-disk-full.ts';
