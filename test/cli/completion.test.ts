@@ -50,7 +50,10 @@ describe('completion offers', () => {
     ],
     [['run', '--se'], ['--seed']],
     [['run', 'split-brain', '--seed', 'a', '--se'], []],
-    [['search', '--no-m'], ['--no-minimise']],
+    [
+      ['search', '--no-m'],
+      ['--no-minimise', '--no-minimize'],
+    ],
     [['search', 'split-brain', '--no-sh'], ['--no-shrink']],
     [['sweep', 'split-brain', '--fig'], ['--figure']],
     [

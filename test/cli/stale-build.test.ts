@@ -18,9 +18,7 @@ beforeEach(() => {
   root = mkdtempSync(join(tmpdir(), 'orrery-checkout-'));
   for (const folder of ['sim', 'bench', 'scripts', 'dist']) mkdirSync(join(root, folder));
   writeFileSync(join(root, 'scripts/build.mjs'), '');
-  const built = Object.fromEntries(
-    ['bench/base/row.ts', 'sim/a.ts', 'sim/world.ts'].map((file) => [file, digestOf(file)]),
-  );
+  const built = Object.fromEntries(['bench/a.ts', 'sim/a.ts', 'sim/world.ts'].map((file) => [file, digestOf(file)]));
   for (const file of Object.keys(built)) writeFileSync(join(root, file), file);
   writeFileSync(join(root, 'dist/build.json'), JSON.stringify(built));
 });
@@ -32,7 +30,7 @@ test('a freshly built checkout has no changes', () => {
 
 test('sources that were edited or deleted after the build are listed, but benchmarks are not', () => {
   write('sim/a.ts', 'edited');
-  write('bench/base/row.ts', 'edited');
+  write('bench/a.ts', 'edited');
   rmSync(join(root, 'sim/world.ts'));
   expect(changedSources(root)).toEqual(['sim/a.ts', 'sim/world.ts']);
 });

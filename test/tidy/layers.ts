@@ -64,6 +64,7 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'programs/',
     'cli/search/',
     'cli/host/package-paths.ts',
+    'cli/host/worker-threads.ts',
   ],
 };
 
