@@ -3,7 +3,7 @@
  * seen.
  */
 import { holds, ms, s, span, violates } from '../sim/index.ts';
-import { SESSION_PROMISES, type SessionPromise } from '../models/index.ts';
+import { SESSION_GUARANTEES, type SessionGuarantee } from '../models/index.ts';
 import { serversApart, sessionGroup, sessionGroupChecks, sessionNemesis } from './worlds/session-group.ts';
 import { defineVariants } from './worlds/variants.ts';
 
@@ -20,7 +20,7 @@ const design = defineVariants({
   params: { faultFor: span('2s', 'how long the servers cannot reach each other') },
   duration: s(8),
   recovery: s(1),
-  build: ({ world, duration }, own: { promises: readonly SessionPromise[] }) =>
+  build: ({ world, duration }, own: { promises: readonly SessionGuarantee[] }) =>
     sessionGroup({ world, duration, ...own }),
   faults: (group) => serversApart(group, { at: ms(1_500), for: group.params.faultFor }),
   checks: sessionGroupChecks,
@@ -46,7 +46,7 @@ export default [
     name: 'session-goes-back-tokens',
     title: 'Session guarantees with version vectors',
     question: 'Do version vectors carried by the session preserve its guarantees on every replica?',
-    with: { promises: SESSION_PROMISES },
+    with: { promises: SESSION_GUARANTEES },
     expect: holds(),
   }),
 ];

@@ -23,7 +23,7 @@ import {
 import type { Actor, Context, Duration, Flow, Micros, NodeRef, OptionFields } from '../../sim/index.ts';
 import { inShare } from '../hashing/hash-sampling.ts';
 import type { ComponentResponse, ComponentRequest, ComponentProtocol } from '../base/component-request.ts';
-import { ownName } from '../replication/component-requests.ts';
+import { newIdempotencyKey } from '../replication/component-requests.ts';
 import { Journal } from '../storage/journal.ts';
 import type { CardProtocol, SettlementFile, SettlementProtocol } from './card-provider.ts';
 import { emptyLedger, postEntry, type Ledger, type LedgerEntry } from './ledger.ts';
@@ -197,7 +197,7 @@ class CardTill {
   }
 
   *sell(asked: ComponentRequest, ctx: MerchantContext): Flow<ComponentResponse> {
-    const { operation = ownName(ctx) } = asked;
+    const { operation = newIdempotencyKey(ctx) } = asked;
     const { open, over } = ctx.state;
     if (open.has(operation)) {
       if (!this.duplicatesWait) throw reject('under-way', operation, undefined, false);

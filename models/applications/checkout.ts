@@ -16,7 +16,7 @@ import { CallError, checkOptions, defineActor, oneOf, parsePeriod, reject, renam
 import type { Actor, Context, Duration, Flow, Micros, NodeRef, OptionFields } from '../../sim/index.ts';
 import type { EventStoreProtocol } from '../event-sourcing/stored-event.ts';
 import type { ComponentResponse, ComponentRequest, ComponentProtocol } from '../base/component-request.ts';
-import { ownName } from '../replication/component-requests.ts';
+import { newIdempotencyKey } from '../replication/component-requests.ts';
 import { Journal } from '../storage/journal.ts';
 import type { CardProtocol } from './card-provider.ts';
 import { retryUntilResponse } from '../base/retry-until-response.ts';
@@ -156,7 +156,7 @@ class CheckoutDesk {
   }
 
   *buy(asked: ComponentRequest, ctx: CheckoutContext): Flow<ComponentResponse> {
-    const { operation = ownName(ctx) } = asked;
+    const { operation = newIdempotencyKey(ctx) } = asked;
     const { open, over } = ctx.state;
     const order = this.knowsNames ? operation : `${operation}#${open.size + over.size + 1}`;
     if (!over.has(order)) {

@@ -6,7 +6,7 @@
 import { checkOptions, compile, constant, defineActor, ms, renamedTo } from '../../sim/index.ts';
 import type { Actor, Context, Distribution, Flow, OptionFields } from '../../sim/index.ts';
 import type { ComponentProtocol } from '../base/component-request.ts';
-import { ownName } from '../replication/component-requests.ts';
+import { newIdempotencyKey } from '../replication/component-requests.ts';
 import { Journal } from '../storage/journal.ts';
 
 export interface CourierOptions {
@@ -71,7 +71,7 @@ export function courier(given: CourierOptions = {}): Actor<CourierState, Courier
     flows: { send },
     optionalFlows: {
       *ask({ op, operation, key }, ctx) {
-        const id = operation ?? ownName(ctx);
+        const id = operation ?? newIdempotencyKey(ctx);
         if (op !== 'read') yield* send({ id, of: key ?? id }, ctx);
         return { by: ctx.self.id };
       },

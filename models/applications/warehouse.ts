@@ -11,7 +11,7 @@
 import { checkOptions, defineActor, parsePeriod, reject, s, wholeNumber } from '../../sim/index.ts';
 import type { Actor, Context, Duration, Flow, Micros, OptionFields } from '../../sim/index.ts';
 import type { ComponentResponse, ComponentRequest, ComponentProtocol } from '../base/component-request.ts';
-import { ownName } from '../replication/component-requests.ts';
+import { newIdempotencyKey } from '../replication/component-requests.ts';
 import { Journal } from '../storage/journal.ts';
 
 export interface WarehouseOptions {
@@ -120,7 +120,7 @@ export function warehouse(options: WarehouseOptions): Actor<WarehouseState, Ware
     },
     optionalFlows: {
       *ask(asked: ComponentRequest, ctx): Flow<ComponentResponse> {
-        const { op, operation: order = ownName(ctx) } = asked;
+        const { op, operation: order = newIdempotencyKey(ctx) } = asked;
         const by = ctx.self.id;
         yield* perform(ctx, ({ free, reserved, sold }) => {
           if (op === 'read' || sold.has(order)) return undefined;

@@ -8,7 +8,7 @@
  * times its fair share of in-flight requests is skipped, so a hot key spills over instead of overloading its owner.
  */
 import { checkOptions, type OptionFields } from '../../sim/index.ts';
-import { balanceFactor, boundedCapacity, firstWithRoom } from '../hashing/bounded-loads.ts';
+import { balanceFactor, boundedCapacity, firstWithCapacity } from '../hashing/bounded-loads.ts';
 import { hashRing } from '../hashing/hash-ring.ts';
 import type { Placement, WeightedMember } from '../hashing/placement.ts';
 import type { BackendIdentity, BackendView, BalancerPolicy } from './policy.ts';
@@ -60,7 +60,7 @@ export function consistentHash(options: ConsistentHashOptions = {}): BalancerPol
       const candidate = (id: string): BackendView | undefined => candidates.find((one) => one.id === id);
       const fits = ({ inFlight, weight }: BackendView): boolean =>
         factor === undefined || inFlight < boundedCapacity(total, weight / weights, factor);
-      const id = firstWithRoom(placementOf(state), key, (member) => {
+      const id = firstWithCapacity(placementOf(state), key, (member) => {
         const view = candidate(member);
         return view !== undefined && fits(view);
       });

@@ -20,7 +20,7 @@ import { checkOptions, defineActor, type Actor, type Flow, byName } from '../../
 import { comparingSteps } from '../dynamo/anti-entropy.ts';
 import { rounds } from '../dynamo/background.ts';
 import { groupFlush, recoveredTables } from '../storage/commit-log.ts';
-import { booted, phaseOf, serving } from '../dynamo/dynamo-state.ts';
+import { booted, phaseOf, requireServing } from '../dynamo/dynamo-state.ts';
 import { noTables, type Recovered } from '../storage/cell-state.ts';
 import { handOff } from '../dynamo/hinted-handoff.ts';
 import { initialMembers } from '../dynamo/membership.ts';
@@ -64,11 +64,11 @@ export function cassandraNode(given: CassandraOptions): Actor<CassandraState, Ca
       read: (request, ctx) => read(request, settings, ctx),
       holds: (request, ctx) => holds(request, settings, ctx),
       *fetch({ key }, ctx) {
-        serving(ctx.state);
+        requireServing(ctx.state);
         return yield* own(key, settings, ctx);
       },
       *store(copy, ctx) {
-        serving(ctx.state);
+        requireServing(ctx.state);
         yield* keepRow(copy as RowCopy, settings, ctx);
       },
     },

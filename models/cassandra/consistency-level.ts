@@ -27,12 +27,12 @@ export const WRITE_LEVELS = [...READ_LEVELS, 'ANY'] as const;
 export type ConsistencyLevel = (typeof WRITE_LEVELS)[number];
 
 /** A requirement that `needed` of `nodes` respond. */
-export interface Share {
+export interface QuorumRequirement {
   readonly nodes: readonly string[];
   readonly needed: number;
 }
 
-const majority = (nodes: readonly string[]): Share => ({ nodes, needed: Math.floor(nodes.length / 2) + 1 });
+const majority = (nodes: readonly string[]): QuorumRequirement => ({ nodes, needed: Math.floor(nodes.length / 2) + 1 });
 
 /**
  * Returns the requirements of a consistency level, all of which must be met. `replicas` lists all replicas of the row,
@@ -43,7 +43,7 @@ export function required(
   replicas: readonly string[],
   datacentreOf: (node: string) => string,
   local: string,
-): readonly Share[] {
+): readonly QuorumRequirement[] {
   const within = (datacentre: string): readonly string[] =>
     replicas.filter((node) => datacentreOf(node) === datacentre);
   switch (level) {
@@ -69,5 +69,5 @@ export function required(
 }
 
 /** Returns whether responses from the nodes in `answered` meet every requirement. */
-export const isMet = (shares: readonly Share[], answered: readonly string[]): boolean =>
+export const isMet = (shares: readonly QuorumRequirement[], answered: readonly string[]): boolean =>
   shares.every(({ nodes, needed }) => nodes.filter((node) => answered.includes(node)).length >= needed);

@@ -8,7 +8,7 @@
  */
 import { reject, type Flow, type NodeRef } from '../../sim/index.ts';
 import { gather } from '../dynamo/gather.ts';
-import { serving } from '../dynamo/dynamo-state.ts';
+import { requireServing } from '../dynamo/dynamo-state.ts';
 import { PARTITION_END } from '../dynamo/preference-list.ts';
 import { consult, ownEntries } from '../storage/cell-tables.ts';
 import type { CassandraProtocol, FoundRow, RowFind } from './cassandra-protocol.ts';
@@ -26,7 +26,7 @@ export function* find(
   settings: CassandraSettings,
   ctx: CassandraContext,
 ): Flow<{ readonly rows: readonly FoundRow[] }> {
-  serving(ctx.state);
+  requireServing(ctx.state);
   if (level === 'ANY') throw reject('invalid-level', 'ANY is only valid for writes');
   const indexed = indexOf(wanted, settings);
   const { datacentreOf, patience, placementOf, replicas } = settings;
@@ -63,7 +63,7 @@ export function* ownMatches(
   settings: CassandraSettings,
   ctx: CassandraContext,
 ): Flow<readonly string[]> {
-  serving(ctx.state);
+  requireServing(ctx.state);
   const indexed = indexOf(wanted, settings);
   const keys: string[] = [];
   for (const [key, { cell }] of ownEntries(ctx.state)) {

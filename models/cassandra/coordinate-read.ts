@@ -9,13 +9,13 @@
  */
 import { copyOf, reject, type Flow } from '../../sim/index.ts';
 import { consult, entryOf, OWN } from '../storage/cell-tables.ts';
-import { ownersOf, serving } from '../dynamo/dynamo-state.ts';
+import { ownersOf, requireServing } from '../dynamo/dynamo-state.ts';
 import { gather } from '../dynamo/gather.ts';
-import { atFirstOrSpare, callPeer } from '../dynamo/reachability.ts';
+import { withFallback, callPeer } from '../dynamo/reachability.ts';
 import type { RowRead } from './cassandra-protocol.ts';
 import type { CassandraSettings } from './cassandra-settings.ts';
 import type { CassandraContext } from './cassandra-state.ts';
-import { isMet, required, type Share } from './consistency-level.ts';
+import { isMet, required, type QuorumRequirement } from './consistency-level.ts';
 import { putCopy } from './coordinate-write.ts';
 import { isLive } from './liveness.ts';
 import type { RowCell } from './row-versions.ts';
@@ -31,7 +31,7 @@ export function* read(
   settings: CassandraSettings,
   ctx: CassandraContext,
 ): Flow<{ readonly value: unknown }> {
-  serving(ctx.state);
+  requireServing(ctx.state);
   if (level === 'ANY') throw reject('invalid-level', 'ANY is only valid for writes');
   const began = ctx.clock.monotonic;
   const { datacentreOf, patience } = settings;
@@ -69,7 +69,7 @@ function fetchFrom(
   settings: CassandraSettings,
   ctx: CassandraContext,
 ): Flow<Copy> {
-  return atFirstOrSpare(first, spare, function* copyAt(node) {
+  return withFallback(first, spare, function* copyAt(node) {
     const cell = node === ctx.self.id ? own(key, settings, ctx) : callPeer(node, 'fetch', { key }, settings, ctx);
     return { node, cell: (yield* cell) as RowCell };
   });
@@ -85,7 +85,7 @@ function* repairRead(
   key: string,
   cell: RowCell,
   copies: readonly Copy[],
-  shares: readonly Share[],
+  shares: readonly QuorumRequirement[],
   settings: CassandraSettings,
   ctx: CassandraContext,
 ): Flow {

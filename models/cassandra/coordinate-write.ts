@@ -11,7 +11,7 @@ import { CallError, copyOf, reject, type Flow, type Micros } from '../../sim/ind
 import { unlessDiskFull } from '../base/unless-disk-full.ts';
 import { keep } from '../storage/cell-tables.ts';
 import { durable } from '../storage/commit-log.ts';
-import { ownersOf, serving } from '../dynamo/dynamo-state.ts';
+import { ownersOf, requireServing } from '../dynamo/dynamo-state.ts';
 import { gather } from '../dynamo/gather.ts';
 import { callPeer } from '../dynamo/reachability.ts';
 import type { RowWrite } from './cassandra-protocol.ts';
@@ -33,7 +33,7 @@ export function* write(
   settings: CassandraSettings,
   ctx: CassandraContext,
 ): Flow<{ readonly timestamp: Micros }> {
-  serving(ctx.state);
+  requireServing(ctx.state);
   const { key, value, level } = request;
   const replicas = ownersOf(key, ctx.state, settings);
   const { datacentreOf, patience } = settings;

@@ -9,7 +9,7 @@
  */
 import { copyOf, reject, type Flow, type NodeRef } from '../../sim/index.ts';
 import { gather } from '../dynamo/gather.ts';
-import { ownersOf, serving } from '../dynamo/dynamo-state.ts';
+import { ownersOf, requireServing } from '../dynamo/dynamo-state.ts';
 import { PARTITION_END } from '../dynamo/preference-list.ts';
 import { consult, entryOf, keep, keepDurably, OWN, ownEntries } from '../storage/cell-tables.ts';
 import { unlessDiskFull } from '../base/unless-disk-full.ts';
@@ -73,7 +73,7 @@ export function* readView(
   settings: CassandraSettings,
   ctx: CassandraContext,
 ): Flow<{ readonly rows: readonly FoundRow[] }> {
-  serving(ctx.state);
+  requireServing(ctx.state);
   const known = settings.views.get(view);
   if (known === undefined) throw reject('no-such-view', `the view ${view} is not defined in cassandra.views`);
   if (level === 'ANY') throw reject('invalid-level', 'ANY is only valid for writes');
@@ -120,7 +120,7 @@ export function* ownSection(
   settings: CassandraSettings,
   ctx: CassandraContext,
 ): Flow<readonly KeyedRow[]> {
-  serving(ctx.state);
+  requireServing(ctx.state);
   const rows = [...ownEntries(ctx.state)].flatMap(([key, { cell }]) =>
     key.startsWith(begins) && cell !== null ? [{ key, cell: copyOf(cell) as RowVersion }] : [],
   );

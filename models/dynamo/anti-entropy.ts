@@ -8,7 +8,7 @@ import { keep, OWN, ownEntries } from '../storage/cell-tables.ts';
 import { durable } from '../storage/commit-log.ts';
 import type { DynamoProtocol, KeyedCell, RangeHash } from './dynamo-protocol.ts';
 import type { DynamoSettings } from './dynamo-settings.ts';
-import { nodeNamed, serving, type DynamoContext, type DynamoState } from './dynamo-state.ts';
+import { nodeNamed, requireServing, type DynamoContext, type DynamoState } from './dynamo-state.ts';
 import { differingLeaves, hashAt, leafOf, merkleTree, ROOT, type MerkleTree } from './merkle-tree.ts';
 import { rangeOf } from './preference-list.ts';
 import { callPeer } from './reachability.ts';
@@ -53,16 +53,16 @@ export const comparingSteps = (
   settings: DynamoSettings,
 ): Pick<Required<NonNullable<Actor<DynamoState, Pick<DynamoProtocol, ComparingStep>>['on']>>, ComparingStep> => ({
   roots(state, { roots }) {
-    serving(state);
+    requireServing(state);
     return differingRanges(state, roots, settings);
   },
   hashes(state, { range, nodes }) {
-    serving(state);
+    requireServing(state);
     const tree = treeOf(state, range, settings);
     return nodes.map((node) => hashAt(tree, node));
   },
   leaves(state, { range, leaves }) {
-    serving(state);
+    requireServing(state);
     return cellsUnder(state, range, leaves, settings);
   },
 });

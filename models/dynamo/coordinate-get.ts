@@ -7,12 +7,12 @@ import { CallError, copyOf, type Flow } from '../../sim/index.ts';
 import type { Reading } from '../versioning/versioning.ts';
 import { consult, keep, knownCell, OWN } from '../storage/cell-tables.ts';
 import type { DynamoSettings } from './dynamo-settings.ts';
-import { ownersOf, serving, type DynamoContext } from './dynamo-state.ts';
+import { ownersOf, requireServing, type DynamoContext } from './dynamo-state.ts';
 import { gather, type Answer } from './gather.ts';
 import { callPeer, targetsFor } from './reachability.ts';
 
 export function* get(key: string, settings: DynamoSettings, ctx: DynamoContext): Flow<Reading> {
-  serving(ctx.state);
+  requireServing(ctx.state);
   const { targets } = targetsFor(key, settings, ctx);
   const asks = targets.map(({ node }) => ({ node, flow: fetchFrom(node, key, settings, ctx) }));
   const needed = Math.min(settings.readQuorum, targets.length);

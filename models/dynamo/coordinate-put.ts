@@ -11,15 +11,15 @@ import { consult, entryOf, OWN, replace } from '../storage/cell-tables.ts';
 import { durable } from '../storage/commit-log.ts';
 import type { CoordinateRequest, KeyedCell, PutReply, PutRequest } from './dynamo-protocol.ts';
 import type { DynamoSettings } from './dynamo-settings.ts';
-import { ownersOf, serving, type DynamoContext, type DynamoState } from './dynamo-state.ts';
+import { ownersOf, requireServing, type DynamoContext, type DynamoState } from './dynamo-state.ts';
 import { gather } from './gather.ts';
-import { atFirstOrSpare, callPeer, firstReachable, REFUSALS, targetsFor, type Target } from './reachability.ts';
+import { withFallback, callPeer, firstReachable, REFUSALS, targetsFor, type Target } from './reachability.ts';
 
 /** The maximum number of coordinators that are tried in turn for one put. */
 const HOPS = 3;
 
 export function* put(request: PutRequest, settings: DynamoSettings, ctx: DynamoContext): Flow<PutReply> {
-  serving(ctx.state);
+  requireServing(ctx.state);
   let certain = true;
   for (let hop = 1; ; hop++) {
     const { targets } = targetsFor(request.key, settings, ctx);
@@ -42,7 +42,7 @@ export function* coordinate(
   settings: DynamoSettings,
   ctx: DynamoContext,
 ): Flow<PutReply> {
-  serving(ctx.state);
+  requireServing(ctx.state);
   const { targets, spare } = targetsFor(key, settings, ctx);
   const owners = ownersOf(key, ctx.state, settings);
   const mine = targets.find(({ node }) => node === ctx.self.id);
@@ -96,7 +96,7 @@ function storeAt(
   ctx: DynamoContext,
 ): Flow<void> {
   const owner = kept(target);
-  return atFirstOrSpare(target.node, spare, (node) => {
+  return withFallback(target.node, spare, (node) => {
     const request = node === owner ? { key, cell } : { key, cell, hintFor: owner };
     return callPeer(node, 'store', request, settings, ctx);
   });

@@ -37,9 +37,9 @@ import { coordinate, put } from './coordinate-put.ts';
 import type { DynamoProtocol, StoreRequest } from './dynamo-protocol.ts';
 import { DYNAMO_OPTIONS, dynamoSettings, type DynamoOptions, type DynamoSettings } from './dynamo-settings.ts';
 import { noTables } from '../storage/cell-state.ts';
-import { booted, phaseOf, serving, type DynamoContext, type DynamoState } from './dynamo-state.ts';
+import { booted, phaseOf, requireServing, type DynamoContext, type DynamoState } from './dynamo-state.ts';
 import { handOff } from './hinted-handoff.ts';
-import { changed, initialMembers, reconciled, ringOf, type Members } from './membership.ts';
+import { changeMember, initialMembers, reconcileMembers, ringOf, type Members } from './membership.ts';
 import { callPeer } from './reachability.ts';
 import { keepSorted } from '../storage/sorted-cells.ts';
 
@@ -72,13 +72,13 @@ export function dynamoNode(given: DynamoOptions): Actor<DynamoState, DynamoProto
       put: (request, ctx) => put(request, settings, ctx),
       coordinate: (request, ctx) => coordinate(request, settings, ctx),
       *fetch({ key }, ctx) {
-        serving(ctx.state);
+        requireServing(ctx.state);
         yield* consult(key, settings, ctx);
         return copyOf(knownCell(ctx.state, key, settings));
       },
       store: (request, ctx) => store(request, settings, ctx),
       *change({ node, status }, ctx) {
-        ctx.update((state) => learn(state, changed(copyOf(state.members), node, status), ctx));
+        ctx.update((state) => learn(state, changeMember(copyOf(state.members), node, status), ctx));
         yield* durable({ ...settings, fsync: 'always' }, ctx);
       },
     },
@@ -95,8 +95,8 @@ function lastOf<T>(file: string, disk: DiskView, ctx: DynamoContext): T | undefi
 
 const stepsOf = (settings: DynamoSettings): NonNullable<Actor<DynamoState, DynamoProtocol>['on']> => ({
   gossip(state, { members }, ctx) {
-    serving(state);
-    learn(state, reconciled(state.members, members), ctx);
+    requireServing(state);
+    learn(state, reconcileMembers(state.members, members), ctx);
     return copyOf(state.members);
   },
   ...comparingSteps(settings),
@@ -105,14 +105,14 @@ const stepsOf = (settings: DynamoSettings): NonNullable<Actor<DynamoState, Dynam
 /** Adopts a membership history and logs it. */
 function learn(state: DynamoState, members: Members, ctx: DynamoContext): void {
   if (members === state.members) return;
-  serving(state);
+  requireServing(state);
   ctx.disk.append(MEMBERSHIP, members);
   state.members = copyOf(members);
   state.ring = ringOf(members);
 }
 
 function* store({ key, cell, hintFor = OWN }: StoreRequest, settings: DynamoSettings, ctx: DynamoContext): Flow {
-  serving(ctx.state);
+  requireServing(ctx.state);
   yield* keepDurably(hintFor === ctx.self.id ? OWN : hintFor, { key, cell }, settings, ctx);
 }
 
@@ -144,7 +144,7 @@ function* gossip(settings: DynamoSettings, ctx: DynamoContext): Flow {
   try {
     const members = copyOf(ctx.state.members);
     const theirs = yield* callPeer(ctx.random.pick(othersIn(ctx)), 'gossip', { members }, settings, ctx);
-    ctx.update((state) => learn(state, reconciled(state.members, theirs), ctx));
+    ctx.update((state) => learn(state, reconcileMembers(state.members, theirs), ctx));
   } catch (error) {
     if (!(error instanceof CallError)) throw error;
   }

@@ -45,7 +45,7 @@ export const booted = (boot: number, members: Members, tables: Recovered): Dynam
  * Checks that the node can serve requests.
  * @throws CallError with the definite code `starting` or `disk-failed` if it cannot.
  */
-export function serving({ ready, broken }: Pick<DynamoState, 'ready' | 'broken'>): void {
+export function requireServing({ ready, broken }: Pick<DynamoState, 'ready' | 'broken'>): void {
   if (broken) throw reject('disk-failed');
   if (!ready) throw reject('starting');
 }

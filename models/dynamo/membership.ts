@@ -22,14 +22,14 @@ export const initialMembers = (nodes: readonly string[]): Members =>
   byName(Object.fromEntries(nodes.map((node) => [node, { status: 'in' as const, version: 1 }])));
 
 /** Applies an operator's change. Returns the same object if the node already has that status. */
-export function changed(members: Members, node: string, status: MemberStatus): Members {
+export function changeMember(members: Members, node: string, status: MemberStatus): Members {
   const known = members[node];
   if (known?.status === status) return members;
   return byName({ ...members, [node]: { status, version: (known?.version ?? 0) + 1 } });
 }
 
 /** Merges two membership histories. Returns `mine` itself if `theirs` has nothing newer. */
-export function reconciled(mine: Members, theirs: Members): Members {
+export function reconcileMembers(mine: Members, theirs: Members): Members {
   const newer = Object.entries(theirs).filter(([node, member]) => supersedes(member, mine[node]));
   if (newer.length === 0) return mine;
   return {

@@ -71,7 +71,7 @@ export function targetsFor(key: string, settings: DynamoSettings, ctx: DynamoCon
  * Calls `ask` on `first`, and on each failure removes the next node from `spare` and tries that. Concurrent calls may
  * share `spare`.
  */
-export function* atFirstOrSpare<T>(first: string, spare: string[], ask: (node: string) => Flow<T>): Flow<T> {
+export function* withFallback<T>(first: string, spare: string[], ask: (node: string) => Flow<T>): Flow<T> {
   for (let node = first; ;) {
     try {
       return yield* ask(node);

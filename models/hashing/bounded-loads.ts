@@ -43,7 +43,7 @@ export function boundedAssignment(
   const loads = new Map(members.map((member) => [member, 0]));
   const assignment = new Map<string, string>();
   for (const key of keys) {
-    const member = firstWithRoom(placement, key, (one) => (loads.get(one) as number) < capacity);
+    const member = firstWithCapacity(placement, key, (one) => (loads.get(one) as number) < capacity);
     loads.set(member, (loads.get(member) as number) + 1);
     assignment.set(key, member);
   }
@@ -51,7 +51,7 @@ export function boundedAssignment(
 }
 
 /** Returns the first member in the key's preference order that has spare capacity, or the owner if none has. */
-export function firstWithRoom(placement: Placement, key: string, hasRoom: (member: string) => boolean): string {
+export function firstWithCapacity(placement: Placement, key: string, hasRoom: (member: string) => boolean): string {
   const owner = placement.owner(key);
   if (hasRoom(owner)) return owner;
   // The second or third member usually has room, so compute the full list only if needed.

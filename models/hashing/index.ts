@@ -10,7 +10,7 @@
  *
  * @module orrery/models/hashing
  */
-export { balanceFactor, boundedAssignment, boundedCapacity, firstWithRoom } from './bounded-loads.ts';
+export { balanceFactor, boundedAssignment, boundedCapacity, firstWithCapacity } from './bounded-loads.ts';
 export { crc16 } from './crc16.ts';
 export { fnv1a } from './fnv1a.ts';
 export type { HashFunction } from './hash-function.ts';
@@ -23,3 +23,4 @@ export { murmur3 } from './murmur3.ts';
 export type { Members, Placement, WeightedMember } from './placement.ts';
 export { rendezvous, type RendezvousOptions } from './rendezvous.ts';
 export { xxhash32 } from './xxhash32.ts';
+export * from './deprecated.ts';

@@ -11,7 +11,7 @@ const rotl = (x: number, by: number): number => (x << by) | (x >>> (32 - by));
 const scrambled = (k: number): number => Math.imul(rotl(Math.imul(k, C1), 15), C2);
 
 /** Applies the MurmurHash3 finaliser (fmix32), a 32-bit bijection in which every input bit affects every output bit. */
-export function stirred(h: number): number {
+export function fmix32(h: number): number {
   h = Math.imul(h ^ (h >>> 16), 0x85ebca6b);
   h = Math.imul(h ^ (h >>> 13), 0xc2b2ae35);
   return (h ^ (h >>> 16)) >>> 0;
@@ -27,5 +27,5 @@ export function murmur3(text: string, seed = 0): number {
   let rest = 0;
   for (let i = length - 1; i >= whole; i--) rest = (rest << 8) | bytes.charCodeAt(i);
   if (whole < length) h ^= scrambled(rest);
-  return stirred(h ^ length);
+  return fmix32(h ^ length);
 }

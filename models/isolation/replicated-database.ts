@@ -11,7 +11,7 @@ import { checkOptions, ConfigError, copyOf, defineActor, reject } from '../../si
 import type { Actor, Context, Flow, NodeRef, OptionFields } from '../../sim/index.ts';
 import { ownEntriesDurable } from '../replication/election.ts';
 import { shipNew } from '../replication/log-shipping.ts';
-import { servedByLeader } from '../replication/forwarding.ts';
+import { leaderForwarder } from '../replication/forwarding.ts';
 import {
   mustBePrimary,
   mustBeWritable,
@@ -105,7 +105,7 @@ export function replicatedDatabase(
   const settings = replicaSettings({ nodes: group, failover: 'operator', replication, lag, onReplicaLoss });
   const manager = new TransactionManager(options, replicatedLog(settings), 'replicatedDatabase');
   const [replica, store] = [replicaHandlers(settings), transactionHandlers(manager)];
-  const byPrimary = servedByLeader<ReplicatedDatabaseState>(nodes, settings.patience, otherPrimary);
+  const byPrimary = leaderForwarder<ReplicatedDatabaseState>(nodes, settings.patience, otherPrimary);
   const booted = (state: ReplicaState): ReplicatedDatabaseState => ({
     ...state,
     life: '',

@@ -15,9 +15,9 @@ import { raft } from '../raft/raft.ts';
 import type { RaftProtocol } from '../raft/raft-protocol.ts';
 import type { RaftState } from '../raft/raft-state.ts';
 import { RAFT_OPTIONS, type RaftOptions } from '../raft/settings.ts';
-import { ownName } from '../replication/component-requests.ts';
+import { newIdempotencyKey } from '../replication/component-requests.ts';
 import { otherLeader } from '../replication/leadership.ts';
-import { servedByLeader, type Passable } from '../replication/forwarding.ts';
+import { leaderForwarder, type Forwardable } from '../replication/forwarding.ts';
 import type { LeaseGrant } from './lease-service.ts';
 
 export interface LockProtocol {
@@ -25,9 +25,9 @@ export interface LockProtocol {
    * Acquires the lock. Rejects with `held` while another client holds it. If the holder requests it again, it gets a
    * new grant with a new token.
    */
-  lock(request: LockRequest & Passable): LeaseGrant;
+  lock(request: LockRequest & Forwardable): LeaseGrant;
   /** Releases the lock. Rejects with `expired` if the lock has been granted again in the meantime. */
-  unlock(request: LockRequest & Passable & { readonly token: number }): void;
+  unlock(request: LockRequest & Forwardable & { readonly token: number }): void;
 }
 
 export interface LockRequest {
@@ -87,12 +87,12 @@ export function lockServer(given: LockServerOptions): Actor<LockServerState, Loc
   const term = parsePeriod(length ?? '1s', 'lockServer.term');
   const server = raft(group as RaftOptions) as unknown as Actor<LockServerState, LockServerProtocol>;
   const { read, update } = server.flows as unknown as { read: OwnFlow<'read'>; update: OwnFlow<'update'> };
-  const byLeader = servedByLeader<LockServerState>(options.nodes as readonly NodeRef[], term, otherLeader);
+  const byLeader = leaderForwarder<LockServerState>(options.nodes as readonly NodeRef[], term, otherLeader);
 
   /** Replaces the lock with a compare-and-set. Returns false if another request changed it first. */
   function* replace(resource: string, from: Lock, to: Lock, ctx: LockContext): Flow<boolean> {
     const before = from.token === 0 ? null : textOf(from);
-    const operation = ownName(ctx);
+    const operation = newIdempotencyKey(ctx);
     const change = { f: 'cas', key: resource, from: before, to: textOf(to), session: '', seq: 0, operation } as const;
     const { applied } = yield* update(change, ctx);
     return applied;

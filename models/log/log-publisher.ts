@@ -9,7 +9,7 @@ import { checkOptions, ConfigError, defineActor, parsePeriod, reject } from '../
 import type { Actor, Context, Duration, Flow, OptionFields } from '../../sim/index.ts';
 import { murmur3 } from '../hashing/murmur3.ts';
 import type { ComponentProtocol } from '../base/component-request.ts';
-import { ownName } from '../replication/component-requests.ts';
+import { newIdempotencyKey } from '../replication/component-requests.ts';
 import { IdempotentWriter } from './idempotent-writer.ts';
 import { emptyLeaderCache, type Brokers, type LeaderCache } from './partition-leaders.ts';
 
@@ -54,7 +54,7 @@ export function logPublisher(options: LogPublisherOptions): Actor<LeaderCache, C
     flows: {
       *ask(asked, ctx) {
         if (asked.op === 'read') return { by: ctx.self.id };
-        const { operation: id = ownName(ctx), key = id, value: body = id } = asked;
+        const { operation: id = newIdempotencyKey(ctx), key = id, value: body = id } = asked;
         const partition = partitions[murmur3(key) % partitions.length] as string;
         const writer = new IdempotentWriter(id, brokers, ctx);
         yield* ctx.race([writer.write(partition, { id, key, body }), givesUp(partition, ctx)]);

@@ -5,7 +5,7 @@
  */
 import { reject } from '../../sim/index.ts';
 import { lwwRegister, type LwwState } from '../crdt/lww-register.ts';
-import { changed } from '../replication/apply-change.ts';
+import { applyChange } from '../replication/apply-change.ts';
 import type { StoredValue } from '../replication/command.ts';
 import type { ConflictPolicy } from './conflict-policy.ts';
 
@@ -19,7 +19,7 @@ export function lwwValues(): ConflictPolicy<LwwState<StoredValue>> {
     ...register,
     name: 'last write wins',
     apply(state, { change }, at) {
-      const value = change.f === 'cas' ? undefined : changed(state.value, change);
+      const value = change.f === 'cas' ? undefined : applyChange(state.value, change);
       if (value === undefined) throw reject('unsupported', `last write wins does not support ${change.f}`);
       return register.apply(state, { value }, at);
     },

@@ -16,9 +16,9 @@ import {
   type OptionFields,
   type Waitable,
 } from '../../sim/index.ts';
-import { changed } from '../replication/apply-change.ts';
+import { applyChange } from '../replication/apply-change.ts';
 import type { Change } from '../replication/command.ts';
-import { namedUpdate, type Answered, type KvClientContext, type KvStore } from '../replication/kv-client.ts';
+import { updateId, type KvResult, type KvClientContext, type KvStore } from '../replication/kv-client.ts';
 import type { Edit } from './conflict-policy.ts';
 import type { MultiPrimaryProtocol } from './settings.ts';
 
@@ -80,12 +80,12 @@ export function multiPrimaryStore(given: MultiPrimaryStoreOptions): KvStore {
   }
 
   return {
-    *read(key, _operation, ctx): Flow<Answered> {
+    *read(key, _operation, ctx): Flow<KvResult> {
       const { reply, by } = yield* atSomeNode(ctx, true, (node) => ctx.call(node, 'read', { key }, { deadline }));
       return { value: reply.value, by };
     },
-    *update(change, _operation, ctx, seq): Flow<Answered> {
-      const name = namedUpdate(ctx, seq);
+    *update(change, _operation, ctx, seq): Flow<KvResult> {
+      const name = updateId(ctx, seq);
       const { reply, by } = yield* atSomeNode(ctx, false, function* (node) {
         const edit: Edit = readFirst ? yield* wholeValue(change, node, deadline, ctx) : { change };
         return yield* ctx.call(node, 'edit', { ...edit, ...name }, { deadline });
@@ -104,7 +104,7 @@ function* wholeValue(
 ): Flow<Edit> {
   const { key } = change;
   const { value, context } = yield* ctx.call(node, 'read', { key }, { deadline });
-  const after = changed(value, change);
+  const after = applyChange(value, change);
   if (after === undefined) return { change };
   const edit = { change: { f: 'write', key, value: after } } as const;
   return context === undefined ? edit : { ...edit, context };

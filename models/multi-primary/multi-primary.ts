@@ -27,7 +27,7 @@ import {
   type NodeRef,
 } from '../../sim/index.ts';
 import type { ComponentResponse, ComponentRequest } from '../base/component-request.ts';
-import { ownName } from '../replication/component-requests.ts';
+import { newIdempotencyKey } from '../replication/component-requests.ts';
 import { nextIncarnation } from '../base/next-incarnation.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
 import type { ReadRequest, UpdateReply } from '../replication/command.ts';
@@ -102,7 +102,7 @@ function* onAsk(
   ctx: MultiPrimaryContext,
 ): Flow<ComponentResponse> {
   const by = ctx.self.id;
-  const { op, operation = ownName(ctx) } = asked;
+  const { op, operation = newIdempotencyKey(ctx) } = asked;
   const { key = operation, value = operation } = asked;
   if (op === 'read') return { by, value: (yield* onRead({ key }, settings, ctx)).value };
   yield* onEdit({ change: settings.changeAsked(key, value), session: operation, seq: 1 }, settings, ctx);

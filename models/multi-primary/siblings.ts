@@ -8,7 +8,7 @@
  */
 import { checkOptions, reject, type OptionFields } from '../../sim/index.ts';
 import { mvRegister } from '../crdt/mv-register.ts';
-import { changed } from '../replication/apply-change.ts';
+import { applyChange } from '../replication/apply-change.ts';
 import type { StoredValue } from '../replication/command.ts';
 import type { DottedCell } from '../versioning/dotted-version-vectors.ts';
 import type { ConflictPolicy } from './conflict-policy.ts';
@@ -44,7 +44,7 @@ export function siblings(options: SiblingsOptions = {}): ConflictPolicy<DottedCe
     name: 'siblings',
     apply(state, { change, context }, at) {
       const known = register.value(state);
-      const value = change.f === 'cas' ? undefined : changed(one(known.values), change);
+      const value = change.f === 'cas' ? undefined : applyChange(one(known.values), change);
       if (value === undefined) throw reject('unsupported', `the siblings policy does not support ${change.f}`);
       return register.apply(state, { value, context: context ?? known.context }, at);
     },

@@ -36,7 +36,7 @@ import { DatabaseClient, type DatabaseClientState, type DatabaseNodes } from '..
 import type { OpenTransaction } from '../isolation/open-transaction.ts';
 import type { ComponentResponse, ComponentRequest, ComponentProtocol } from '../base/component-request.ts';
 import type { QueueProtocol } from '../queue/work-queue.ts';
-import { ownName } from '../replication/component-requests.ts';
+import { newIdempotencyKey } from '../replication/component-requests.ts';
 import { OUTBOX, type OutboxEvent } from './outbox-event.ts';
 
 /** How a service publishes events: through a transactional outbox, or by a dual write after or before the commit. */
@@ -180,7 +180,7 @@ class Service {
 
   private *take(asked: ComponentRequest, ctx: ServerContext): Flow<ComponentResponse> {
     const { entity } = this;
-    const { op, operation = ownName(ctx), value } = asked;
+    const { op, operation = newIdempotencyKey(ctx), value } = asked;
     const { key = operation } = asked;
     const event = {
       id: operation,

@@ -4,7 +4,7 @@
  */
 import { copyOf, type Flow } from '../../sim/index.ts';
 import { unlessDiskFull } from '../base/unless-disk-full.ts';
-import { apply, restored, textOf, type MachineInput } from '../replication/session-machine.ts';
+import { apply, restoreMachine, textOf, type MachineInput } from '../replication/session-machine.ts';
 import type { CatchUp, Chosen, Proposal, SnapshotCopy } from './multi-paxos-protocol.ts';
 import { PROGRESS, type MultiPaxosState, type PaxosContext, type Snapshot } from './multi-paxos-state.ts';
 import { nodeNamed, type MultiPaxosSettings } from './settings.ts';
@@ -151,7 +151,7 @@ function* install(snapshot: Snapshot, from: string, settings: MultiPaxosSettings
     state.snapshot = snapshot;
     if (snapshot.slot <= state.appliedTo || state.role === 'leader') return;
     ctx.note(`installs a snapshot up to slot ${snapshot.slot}`);
-    state.machine = restored(snapshot);
+    state.machine = restoreMachine(snapshot);
     state.appliedTo = snapshot.slot;
     compactTo(state, snapshot.slot, ctx);
     hasApplied(state, settings, ctx);

@@ -22,7 +22,7 @@
  */
 import { checkOptions, defineActor, type Actor } from '../../sim/index.ts';
 import { unlessDiskFull } from '../base/unless-disk-full.ts';
-import { servedByLeader } from '../replication/forwarding.ts';
+import { leaderForwarder } from '../replication/forwarding.ts';
 import { awaitLeader } from '../replication/election-timing.ts';
 import { otherLeader } from '../replication/leadership.ts';
 import { onAccept, onPrepare } from './accepting.ts';
@@ -43,7 +43,7 @@ import { MULTI_PAXOS_OPTIONS, multiPaxosSettings, type MultiPaxosOptions } from 
 export function multiPaxos(given: MultiPaxosOptions): Actor<MultiPaxosState, MultiPaxosProtocol> {
   const options = checkOptions(given, MULTI_PAXOS_OPTIONS, 'multiPaxos');
   const settings = multiPaxosSettings(options);
-  const byLeader = servedByLeader(settings.nodes, settings.patience, otherLeader);
+  const byLeader = leaderForwarder(settings.nodes, settings.patience, otherLeader);
   return defineActor<MultiPaxosState, MultiPaxosProtocol>({
     role: 'replica',
     init: freshState,

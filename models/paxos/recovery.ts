@@ -1,6 +1,6 @@
 /** Recovers a server's state from disk after a crash. */
 import type { DiskView } from '../../sim/index.ts';
-import { restored } from '../replication/session-machine.ts';
+import { restoreMachine } from '../replication/session-machine.ts';
 import { freshState, type MultiPaxosState, type PaxosContext } from './multi-paxos-state.ts';
 import { readPromise, readSnapshot, readVotes } from './storage.ts';
 
@@ -20,7 +20,7 @@ export function recoveredState(disk: DiskView, ctx: PaxosContext): MultiPaxosSta
   const snapshot = readSnapshot(disk);
   if (snapshot !== null) {
     state.snapshot = snapshot;
-    state.machine = restored(snapshot);
+    state.machine = restoreMachine(snapshot);
     state.appliedTo = snapshot.slot;
     state.log.base = snapshot.slot;
   }

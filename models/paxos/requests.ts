@@ -1,10 +1,10 @@
 /** The client requests that the leader handles: opening sessions, updates and reads. */
 import { copyOf, reject, type Flow } from '../../sim/index.ts';
 import type { Command, ReadReply, ReadRequest, UpdateReply } from '../replication/command.ts';
-import { answerTo, isApplied, sessionName, type MachineInput } from '../replication/session-machine.ts';
+import { resultOf, isApplied, sessionName, type MachineInput } from '../replication/session-machine.ts';
 import type { SessionOpened } from '../replication/session-store.ts';
 import { untilSignalled } from '../base/wait-for-signal.ts';
-import { mustLead } from '../replication/leadership.ts';
+import { requireLeader } from '../replication/leadership.ts';
 import { heartbeatAll, propose, roundDone } from './leading.ts';
 import { PROGRESS, type MultiPaxosState, type PaxosContext } from './multi-paxos-state.ts';
 import type { MultiPaxosSettings } from './settings.ts';
@@ -16,9 +16,9 @@ export function* open(settings: MultiPaxosSettings, ctx: PaxosContext): Flow<Ses
 
 /** Proposes the update and responds once it is applied. */
 export function* update(command: Command, settings: MultiPaxosSettings, ctx: PaxosContext): Flow<UpdateReply> {
-  mustLead(ctx.state, ctx);
+  requireLeader(ctx.state, ctx);
   if (!isApplied(ctx.state.machine, command)) yield* chosen({ kind: 'command', command }, settings, ctx);
-  return answerTo(ctx.state.machine, command);
+  return resultOf(ctx.state.machine, command);
 }
 
 /**
@@ -34,7 +34,7 @@ export function* read({ key }: ReadRequest, settings: MultiPaxosSettings, ctx: P
 
 function* confirmed(settings: MultiPaxosSettings, ctx: PaxosContext): Flow {
   const { ballot, round, slot } = ctx.update((state) => {
-    mustLead(state, ctx);
+    requireLeader(state, ctx);
     // Everything that earlier leaders acknowledged is within the slots that this leader found in phase 1.
     const needed = Math.max(state.appliedTo, state.barrier);
     if (roundDone(state, state.round, settings)) heartbeatAll(state, settings, ctx);
@@ -51,7 +51,7 @@ function* confirmed(settings: MultiPaxosSettings, ctx: PaxosContext): Flow {
 /** Proposes a command and waits until its slot is applied. */
 function* chosen(content: MachineInput, settings: MultiPaxosSettings, ctx: PaxosContext): Flow<number> {
   const { ballot, slot } = ctx.update((state) => {
-    mustLead(state, ctx);
+    requireLeader(state, ctx);
     return { ballot: state.ballot, slot: propose(state, content, settings, ctx) };
   });
   yield* until({ ballot, effect: true }, settings, ctx, (state) => state.appliedTo >= slot);

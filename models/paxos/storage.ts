@@ -26,7 +26,7 @@ import type { DiskView, Flow } from '../../sim/index.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
 import { copyToWriteFirst, readTwin, writeTwin } from '../storage/twin-record.ts';
 import { unlessDiskFull } from '../base/unless-disk-full.ts';
-import { latestSnapshot, writeInTurn } from '../replication/snapshot-files.ts';
+import { latestSnapshot, writeAlternateSnapshot } from '../replication/snapshot-files.ts';
 import {
   PROGRESS,
   type FileMark,
@@ -147,7 +147,7 @@ const reach = ({ slot }: Snapshot): number => slot;
  * @throws CallError if the disk is full.
  */
 export function writeSnapshot(state: MultiPaxosState, snapshot: Snapshot, ctx: PaxosContext): void {
-  writeInTurn(ctx, snapshot, reach);
+  writeAlternateSnapshot(ctx, snapshot, reach);
   state.writingSnapshot = true;
 }
 

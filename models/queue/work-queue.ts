@@ -47,7 +47,7 @@ import {
   type Sampler,
 } from '../../sim/index.ts';
 import type { ComponentResponse, ComponentRequest } from '../base/component-request.ts';
-import { ownName } from '../replication/component-requests.ts';
+import { newIdempotencyKey } from '../replication/component-requests.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
 import { QueueDelay } from './queue-delay.ts';
 import type { MessageBody, PublishRequest, QueueProtocol, ReceiveRequest } from './queue-protocol.ts';
@@ -268,7 +268,7 @@ function* publish(request: PublishRequest, settings: Settings, ctx: QueueContext
  * request priority while the queue delivers higher values first.
  */
 function* ask(asked: ComponentRequest, settings: Settings, ctx: QueueContext): Flow<ComponentResponse> {
-  const { op, operation = ownName(ctx), key, value, priority = 0 } = asked;
+  const { op, operation = newIdempotencyKey(ctx), key, value, priority = 0 } = asked;
   if (op === 'read') return { by: ctx.self.id };
   const body: MessageBody = {
     op,

@@ -1,6 +1,6 @@
 /** The follower's side of snapshot transfer (paper §7, figure 13: InstallSnapshot). */
 import type { Flow } from '../../sim/index.ts';
-import { restored } from '../replication/session-machine.ts';
+import { restoreMachine } from '../replication/session-machine.ts';
 import { followsSender } from './following.ts';
 import { termAt } from './raft-log.ts';
 import type { ChunkInstalled, SnapshotChunk } from './raft-protocol.ts';
@@ -49,7 +49,7 @@ function replaceState(state: RaftState, snapshot: Snapshot, ctx: RaftContext): v
   const { last } = snapshot;
   ctx.note(`installs a snapshot up to ${last.index}`);
   state.snapshot = snapshot;
-  state.machine = restored(snapshot);
+  state.machine = restoreMachine(snapshot);
   state.commitIndex = last.index;
   state.appliedIndex = last.index;
   // Entries after the snapshot's last entry are kept (paper figure 13, step 6).

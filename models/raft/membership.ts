@@ -12,7 +12,7 @@
  * single-server changes do (the bug found in 2015).
  */
 import { reject, type Flow } from '../../sim/index.ts';
-import { mustLead } from '../replication/leadership.ts';
+import { requireLeader } from '../replication/leadership.ts';
 import { isJoint, membersOf } from './configuration.ts';
 import { appendConfiguration } from './leading.ts';
 import { lastIndex } from './raft-log.ts';
@@ -73,7 +73,7 @@ function admit(
 
 /** Rejects the request if a membership change is in progress or its outcome is unknown. */
 function mustBeFree(state: RaftState, ctx: RaftContext): void {
-  mustLead(state, ctx);
+  requireLeader(state, ctx);
   if (state.commitIndex >= state.termStart && isSettled(state)) return;
   throw reject('change-in-progress', `${ctx.self.id} has another change to finish`, undefined, true);
 }

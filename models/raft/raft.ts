@@ -21,9 +21,9 @@
  */
 import { checkOptions, defineActor, type Actor, type Flow } from '../../sim/index.ts';
 import type { ComponentResponse, ComponentRequest } from '../base/component-request.ts';
-import { answered, type OwnOperations } from '../replication/component-requests.ts';
+import { serveComponentRequest, type StoreOperations } from '../replication/component-requests.ts';
 import { unlessDiskFull } from '../base/unless-disk-full.ts';
-import { servedByLeader } from '../replication/forwarding.ts';
+import { leaderForwarder } from '../replication/forwarding.ts';
 import { awaitLeader } from '../replication/election-timing.ts';
 import { otherLeader } from '../replication/leadership.ts';
 import { onAppended, onInstalled } from './responses.ts';
@@ -40,11 +40,11 @@ import { RAFT_OPTIONS, raftSettings, type RaftOptions, type RaftSettings } from 
 import { transfer } from './transfer.ts';
 
 function ask(asked: ComponentRequest, settings: RaftSettings, ctx: RaftContext): Flow<ComponentResponse> {
-  const own: OwnOperations = {
+  const own: StoreOperations = {
     read: (request) => read(request, settings, ctx),
     update: (command) => update(command, settings, ctx),
   };
-  return answered(asked, own, ctx);
+  return serveComponentRequest(asked, own, ctx);
 }
 
 /**
@@ -55,7 +55,7 @@ function ask(asked: ComponentRequest, settings: RaftSettings, ctx: RaftContext):
 export function raft(given: RaftOptions): Actor<RaftState, RaftProtocol> {
   const options = checkOptions(given, RAFT_OPTIONS, 'raft');
   const settings = raftSettings(options);
-  const byLeader = servedByLeader([...settings.nodes.values()], settings.patience, otherLeader);
+  const byLeader = leaderForwarder([...settings.nodes.values()], settings.patience, otherLeader);
   return defineActor<RaftState, RaftProtocol>({
     role: 'replica',
     init: () => freshState(settings),

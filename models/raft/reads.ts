@@ -10,7 +10,7 @@
  */
 import { copyOf, reject, type Flow } from '../../sim/index.ts';
 import type { ReadReply, ReadRequest } from '../replication/command.ts';
-import { mustLead } from '../replication/leadership.ts';
+import { requireLeader } from '../replication/leadership.ts';
 import { roundDone } from './responses.ts';
 import type { RaftContext, RaftState } from './raft-state.ts';
 import { leaseEnd } from './roles.ts';
@@ -43,7 +43,7 @@ function* askReadIndex(settings: RaftSettings, ctx: RaftContext): Flow<{ readonl
  * leader.
  */
 function mayTrust(state: RaftState, settings: RaftSettings, ctx: RaftContext): boolean {
-  mustLead(state, ctx);
+  requireLeader(state, ctx);
   if (settings.reads === 'local') return true;
   // A leader does not know the true commit index until it has committed an entry of its own term (§6.4, step 1).
   if (state.commitIndex < state.termStart) return false;
@@ -58,7 +58,7 @@ function mayTrust(state: RaftState, settings: RaftSettings, ctx: RaftContext): b
  */
 export function* readIndex(settings: RaftSettings, ctx: RaftContext): Flow<{ readonly index: number }> {
   const { term, round, index } = ctx.update((state) => {
-    mustLead(state, ctx);
+    requireLeader(state, ctx);
     // Everything committed in earlier terms precedes the first entry of this term (§6.4, step 1).
     const needed = Math.max(state.commitIndex, state.termStart);
     if (roundDone(state, state.round, ctx)) heartbeatAll(state, settings, ctx);

@@ -1,7 +1,7 @@
 /** Recovers a server's state from disk after a crash (paper §5.1). */
 import type { DiskView } from '../../sim/index.ts';
 import { unlessDiskFull } from '../base/unless-disk-full.ts';
-import { restored } from '../replication/session-machine.ts';
+import { restoreMachine } from '../replication/session-machine.ts';
 import { lastIndex, lastPlace, upToDate } from './raft-log.ts';
 import { freshState, type RaftContext, type RaftState } from './raft-state.ts';
 import type { RaftSettings } from './settings.ts';
@@ -25,7 +25,7 @@ export function recoveredState(disk: DiskView, settings: RaftSettings, ctx: Raft
   const snapshot = readSnapshot(disk);
   if (snapshot !== null) {
     state.snapshot = snapshot;
-    state.machine = restored(snapshot);
+    state.machine = restoreMachine(snapshot);
     state.commitIndex = snapshot.last.index;
     state.appliedIndex = snapshot.last.index;
   }

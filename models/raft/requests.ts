@@ -1,9 +1,9 @@
 /** The client requests for sessions and updates (paper §8, dissertation §6.3). */
 import { reject, type Flow } from '../../sim/index.ts';
 import type { Command, UpdateReply } from '../replication/command.ts';
-import { answerTo, isApplied, sessionName } from '../replication/session-machine.ts';
+import { resultOf, isApplied, sessionName } from '../replication/session-machine.ts';
 import type { SessionOpened } from '../replication/session-store.ts';
-import { mustLead } from '../replication/leadership.ts';
+import { requireLeader } from '../replication/leadership.ts';
 import { appendAsLeader } from './leading.ts';
 import type { Content } from './raft-log.ts';
 import type { RaftContext } from './raft-state.ts';
@@ -19,14 +19,14 @@ export function* open(settings: RaftSettings, ctx: RaftContext): Flow<SessionOpe
 
 /** Appends and replicates the command, and responds once it is applied. */
 export function* update(command: Command, settings: RaftSettings, ctx: RaftContext): Flow<UpdateReply> {
-  mustLead(ctx.state, ctx);
+  requireLeader(ctx.state, ctx);
   if (!isApplied(ctx.state.machine, command)) yield* committed({ kind: 'command', command }, settings, ctx);
-  return answerTo(ctx.state.machine, command);
+  return resultOf(ctx.state.machine, command);
 }
 
 function* committed(content: Content, settings: RaftSettings, ctx: RaftContext): Flow<number> {
   const { term, index } = ctx.update((state) => {
-    mustLead(state, ctx);
+    requireLeader(state, ctx);
     if (state.transferTo !== '')
       throw reject('transferring', `${ctx.self.id} is transferring leadership to ${state.transferTo}`, { primary: '' });
     const at = appendAsLeader(state, content, settings, ctx);

@@ -24,7 +24,7 @@ import type { DiskView, Flow } from '../../sim/index.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
 import { copyToWriteFirst as firstCopyOf, readTwin, writeTwin } from '../storage/twin-record.ts';
 import { unlessDiskFull } from '../base/unless-disk-full.ts';
-import { latestSnapshot, writeInTurn } from '../replication/snapshot-files.ts';
+import { latestSnapshot, writeAlternateSnapshot } from '../replication/snapshot-files.ts';
 import { entryAt, lastIndex, lastPlace, termAt, upToDate, type LogEntry, type RaftLog } from './raft-log.ts';
 import type { Place } from './raft-protocol.ts';
 import type { RaftContext, RaftState, Snapshot } from './raft-state.ts';
@@ -158,7 +158,7 @@ const reach = ({ last }: Snapshot): number => last.index;
  * @throws CallError if the disk is full.
  */
 export function writeSnapshot(state: RaftState, snapshot: Snapshot, ctx: RaftContext): void {
-  writeInTurn(ctx, snapshot, reach);
+  writeAlternateSnapshot(ctx, snapshot, reach);
   state.writingSnapshot = true;
 }
 

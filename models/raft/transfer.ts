@@ -1,6 +1,6 @@
 /** Leadership transfer (dissertation §3.10). */
 import { reject, type Flow } from '../../sim/index.ts';
-import { mustLead } from '../replication/leadership.ts';
+import { requireLeader } from '../replication/leadership.ts';
 import { isVoter } from './configuration.ts';
 import { lastIndex } from './raft-log.ts';
 import { configurationOf, type RaftContext } from './raft-state.ts';
@@ -20,7 +20,7 @@ export function* transfer(
   ctx: RaftContext,
 ): Flow<{ readonly term: number }> {
   const term = ctx.update((state) => {
-    mustLead(state, ctx);
+    requireLeader(state, ctx);
     if (to === ctx.self.id || !isVoter(configurationOf(state), to))
       throw reject('bad-transfer', `${to} is not another voter of the group`);
     if (state.transferTo !== '')

@@ -6,7 +6,7 @@
 import { checkOptions, defineActor, reject, wholeNumber, renamedTo } from '../../sim/index.ts';
 import type { Actor, Context, Flow, OptionFields } from '../../sim/index.ts';
 import type { ComponentResponse, ComponentRequest, ComponentProtocol } from '../base/component-request.ts';
-import { ownName } from '../replication/component-requests.ts';
+import { newIdempotencyKey } from '../replication/component-requests.ts';
 import { Journal } from '../storage/journal.ts';
 import { addTo, noMessages, since, type LiveMessage, type PollProtocol, type Tail } from './live-messages.ts';
 import { whenThereAre } from './polling.ts';
@@ -64,7 +64,7 @@ export function messageFeed(given: MessageFeedOptions = {}): Actor<MessageFeedSt
   };
 
   function* post(asked: ComponentRequest, ctx: Context<MessageFeedState>): Flow<ComponentResponse> {
-    const { op, key = '', operation = ownName(ctx) } = asked;
+    const { op, key = '', operation = newIdempotencyKey(ctx) } = asked;
     if (op !== 'do') throw reject('not-a-message', 'a feed accepts only `do` requests, each of which posts a message');
     // Remember this post's position, because messages that are appended during its sync are not durable yet.
     let written = 0;

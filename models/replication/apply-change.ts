@@ -6,7 +6,7 @@ import type { Change, StoredValue, WholeWrite } from './command.ts';
  * Returns the value after `change`, or undefined if a compare-and-set finds a different value. It does not modify
  * `value`.
  */
-export function changed(value: StoredValue | null, change: Change | WholeWrite): StoredValue | undefined {
+export function applyChange(value: StoredValue | null, change: Change | WholeWrite): StoredValue | undefined {
   switch (change.f) {
     case 'write':
       return change.value;
@@ -23,7 +23,7 @@ export function changed(value: StoredValue | null, change: Change | WholeWrite):
 
 /** Applies a change to a store in place. Returns false if a compare-and-set finds a different value. */
 export function change({ values }: { readonly values: Record<string, StoredValue> }, asked: Change): boolean {
-  const after = changed(values[asked.key] ?? null, asked);
+  const after = applyChange(values[asked.key] ?? null, asked);
   if (after !== undefined) values[asked.key] = after;
   return after !== undefined;
 }

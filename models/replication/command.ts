@@ -1,5 +1,5 @@
 /** The requests and responses of a replicated key-value store. */
-import type { Passable } from './forwarding.ts';
+import type { Forwardable } from './forwarding.ts';
 
 /** The value of a register or counter, or the elements of a set. */
 export type StoredValue = string | number | readonly (string | number)[];
@@ -52,6 +52,6 @@ export interface UpdateReply {
  * the detail `{ primary: string }`, which is '' if the primary is unknown.
  */
 export interface ReplicatedKvProtocol {
-  read(request: ReadRequest & Passable): ReadReply;
-  update(command: Command & Passable): UpdateReply;
+  read(request: ReadRequest & Forwardable): ReadReply;
+  update(command: Command & Forwardable): UpdateReply;
 }

@@ -8,7 +8,7 @@ import { enterTerm, type ReplicaContext, type ReplicaState } from './replica-sta
 import { appendCommand, atLeastAsRecent, termAt } from './replicated-log.ts';
 
 /** Handles the election timeout. */
-export function onSilence(state: ReplicaState, settings: ReplicaSettings, ctx: ReplicaContext): void {
+export function onElectionTimeout(state: ReplicaState, settings: ReplicaSettings, ctx: ReplicaContext): void {
   awaitPrimary(state, settings, ctx);
   if (state.broken || state.role === 'primary') return;
   state.primary = '';

@@ -7,7 +7,7 @@
 import type { Context, Flow, Micros, NodeRef } from '../../sim/index.ts';
 
 /** A request that a follower may have to forward to the leader. */
-export interface Passable {
+export interface Forwardable {
   /**
    * Asks a follower to forward the request instead of rejecting it. A client sets this after a server has failed to
    * respond.
@@ -20,10 +20,15 @@ export interface Passable {
  * leader with the timeout `deadline`. Errors from either path propagate. `leaderOf` returns the other server that this
  * one believes to be the leader, or '' if there is none.
  */
-export function servedByLeader<S>(nodes: readonly NodeRef[], deadline: Micros, leaderOf: (state: S) => string) {
+export function leaderForwarder<S>(nodes: readonly NodeRef[], deadline: Micros, leaderOf: (state: S) => string) {
   type Serve<Q, R> = (request: Q) => Flow<R>;
 
-  function* passedOn<Q extends Passable, R>(message: string, request: Q, ctx: Context<S>, serve: Serve<Q, R>): Flow<R> {
+  function* passedOn<Q extends Forwardable, R>(
+    message: string,
+    request: Q,
+    ctx: Context<S>,
+    serve: Serve<Q, R>,
+  ): Flow<R> {
     const { passOn: _, ...bare } = request;
     const id = leaderOf(ctx.state);
     const leader = nodes.find((node) => node.id === id);
@@ -31,6 +36,6 @@ export function servedByLeader<S>(nodes: readonly NodeRef[], deadline: Micros, l
     return (yield* ctx.forward(leader, message, bare, { deadline })) as R;
   }
 
-  return <Q extends Passable, R>(message: string, request: Q, ctx: Context<S>, serve: Serve<Q, R>): Flow<R> =>
+  return <Q extends Forwardable, R>(message: string, request: Q, ctx: Context<S>, serve: Serve<Q, R>): Flow<R> =>
     request.passOn === true ? passedOn(message, request, ctx, serve) : serve(request);
 }

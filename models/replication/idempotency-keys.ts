@@ -5,13 +5,13 @@
  */
 
 /** Maps each idempotency key to whether its operation changed anything, oldest first. */
-export type NamedOperations = Map<string, boolean>;
+export type IdempotencyKeys = Map<string, boolean>;
 
 /** The number of idempotency keys retained. This is enough because retries arrive within seconds. */
 const MOST = 10_000;
 
 /** Runs `act` and records its result, unless the idempotency key `name` has been seen before. */
-export function doOnce(operations: NamedOperations, name: string, act: () => boolean): void {
+export function doOnce(operations: IdempotencyKeys, name: string, act: () => boolean): void {
   if (operations.has(name)) return;
   operations.set(name, act());
   if (operations.size > MOST) operations.delete(operations.keys().next().value as string);

@@ -22,7 +22,7 @@ export { failoverOperator, type FailoverOperatorOptions, type FailoverOperatorSt
 export { replicaLogView } from './inspection.ts';
 export {
   kvClient,
-  type Answered,
+  type KvResult,
   type KvClientContext,
   type KvClientOptions,
   type KvClientState,
@@ -51,3 +51,4 @@ export type {
   ReplicationProtocol,
 } from './replica-protocol.ts';
 export type { InSync, LogEntry, Progress, ReplicaState } from './replica-state.ts';
+export * from './deprecated.ts';

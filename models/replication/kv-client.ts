@@ -55,7 +55,7 @@ export interface KvClientState {
 export type KvClientContext = Context<KvClientState>;
 
 /** The result of a successful store operation. */
-export interface Answered {
+export interface KvResult {
   /** The value read, or undefined for an update. */
   readonly value?: StoredValue | null;
   /**
@@ -69,21 +69,18 @@ export interface Answered {
 
 /** A client-side adapter for a key-value store. Its flows run on the client's node and fail with CallError. */
 export interface KvStore {
-  read(key: string, operation: number, ctx: KvClientContext): Flow<Answered>;
+  read(key: string, operation: number, ctx: KvClientContext): Flow<KvResult>;
   /**
    * Performs an update. Every call counts as a separate update. A caller that increments `issued` itself passes the
    * sequence number as `seq`; otherwise the store increments `issued`.
    */
-  update(change: Change, operation: number, ctx: KvClientContext, seq?: number): Flow<Answered>;
+  update(change: Change, operation: number, ctx: KvClientContext, seq?: number): Flow<KvResult>;
 }
 
 /**
  * Returns the session and sequence number that identify an update, so that it is applied once however often it is sent.
  */
-export const namedUpdate = (
-  ctx: KvClientContext,
-  seq?: number,
-): { readonly session: string; readonly seq: number } => ({
+export const updateId = (ctx: KvClientContext, seq?: number): { readonly session: string; readonly seq: number } => ({
   session: ctx.state.session,
   seq: seq ?? ctx.update((state) => ++state.issued),
 });

@@ -22,7 +22,7 @@ import {
   type OptionFields,
 } from '../../sim/index.ts';
 import { checkDistinctNodes } from '../base/distinct-nodes.ts';
-import type { Passable } from './forwarding.ts';
+import type { Forwardable } from './forwarding.ts';
 
 export interface LeaderCallOptions<P> {
   /** The nodes that may be the leader, without duplicates. */
@@ -104,7 +104,7 @@ const isSilent = ({ kind }: CallError): boolean => kind === 'timeout' || kind ==
 export function* callLeader<P, T, S extends LeaderTarget>(
   { nodes, pause, patience, attempt: longest }: LeaderCallSettings<P>,
   ctx: Context<S>,
-  call: (node: NodeRef<P>, deadline: Micros, passing: Passable) => Op<T>,
+  call: (node: NodeRef<P>, deadline: Micros, passing: Forwardable) => Op<T>,
   isFinal: (error: CallError) => boolean = () => false,
 ): Flow<{ readonly reply: T; readonly by: NodeRef }> {
   const end = ctx.clock.monotonic + patience;

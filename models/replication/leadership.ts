@@ -9,7 +9,7 @@ interface Led {
 export const otherLeader = ({ role, leader }: Led): string => (role === 'leader' ? '' : leader);
 
 /** Rejects the request with a leader hint, unless this server believes that it is the leader. */
-export function mustLead<S>({ role, leader }: Led, ctx: Context<S>): void {
+export function requireLeader<S>({ role, leader }: Led, ctx: Context<S>): void {
   if (role === 'leader') return;
   throw reject('not-leader', `${ctx.self.id} is not leader`, { primary: leader });
 }

@@ -1,7 +1,7 @@
 /** Log shipping: the primary's appends, the replicas' responses, and the commit rule. */
 import { copyOf, type Flow } from '../../sim/index.ts';
 import { replicatedIndex } from './in-sync-members.ts';
-import { handBack, lostBy } from './lost-tail.ts';
+import { sendTail, conflictingTail } from './lost-tail.ts';
 import { commitTo, retreat, takeOver, termAt } from './replicated-log.ts';
 import { peerNamed, type Append, type Appended, type ReplicaSettings } from './replica-protocol.ts';
 import { reachedBy } from './quorum-index.ts';
@@ -77,9 +77,9 @@ export function onAppend(state: ReplicaState, message: Append, settings: Replica
     becomeReplica(state, message.primary, settings, ctx);
     state.heardAt = ctx.clock.monotonic;
   }
-  const lost = lostBy(state, message, settings);
+  const lost = conflictingTail(state, message, settings);
   if (lost.length > 0) {
-    ctx.spawn(handBack(lost, message, settings, ctx));
+    ctx.spawn(sendTail(lost, message, settings, ctx));
     return;
   }
   const matched = takeOver(state, message.previous, message.entries, ctx);

@@ -12,7 +12,7 @@ import { termAt } from './replicated-log.ts';
  * Returns the entries that this append would truncate. The result is empty if `lostTail` is not `'fetch'` or the
  * successor has already adopted them.
  */
-export function lostBy(
+export function conflictingTail(
   { log, returned }: ReplicaState,
   { previous, entries }: Append,
   settings: ReplicaSettings,
@@ -25,7 +25,7 @@ export function lostBy(
 }
 
 /** Sends the conflicting tail to the new primary. The primary's next append can then truncate it. */
-export function* handBack(
+export function* sendTail(
   tail: readonly LogEntry[],
   { primary }: Append,
   settings: ReplicaSettings,

@@ -36,11 +36,11 @@ import {
   type Sampler,
 } from '../../sim/index.ts';
 import type { ComponentResponse, ComponentRequest } from '../base/component-request.ts';
-import { answered, type OwnOperations } from './component-requests.ts';
+import { serveComponentRequest, type StoreOperations } from './component-requests.ts';
 import type { Command, ReadReply, ReadRequest, UpdateReply } from './command.ts';
 import { ownEntriesDurable } from './election.ts';
 import { appendToAll, shipNew } from './log-shipping.ts';
-import { servedByLeader } from './forwarding.ts';
+import { leaderForwarder } from './forwarding.ts';
 import {
   PRIMARY_REPLICA_OPTIONS,
   replicaSettings,
@@ -52,7 +52,7 @@ import { mustBePrimary, mustBeWritable, otherPrimary, until, untilReadable, unti
 import { replicaHandlers } from './replica-handlers.ts';
 import { freshState, recoveredState, type ReplicaContext, type ReplicaState } from './replica-state.ts';
 import { appendCommand } from './replicated-log.ts';
-import { takeBack } from './tail-adoption.ts';
+import { adoptTail } from './tail-adoption.ts';
 
 /**
  * Creates a node of a primary-replica key-value store with a configurable failover policy, replication mode and
@@ -62,7 +62,7 @@ import { takeBack } from './tail-adoption.ts';
 export function primaryReplica(given: PrimaryReplicaOptions): Actor<ReplicaState, ReplicaProtocol> {
   const options = checkOptions(given, PRIMARY_REPLICA_OPTIONS, 'primaryReplica');
   const settings = replicaSettings(options);
-  const byPrimary = servedByLeader(settings.nodes, settings.patience, otherPrimary);
+  const byPrimary = leaderForwarder(settings.nodes, settings.patience, otherPrimary);
   const handlers = replicaHandlers(settings);
   return defineActor<ReplicaState, ReplicaProtocol>({
     ...handlers,
@@ -77,7 +77,7 @@ export function primaryReplica(given: PrimaryReplicaOptions): Actor<ReplicaState
     // Any node accepts component requests and forwards them, so callers need not know the primary.
     doors: {
       ask: (asked, ctx) => byPrimary('ask', { ...asked, passOn: true }, ctx, (own) => ask(own, settings, ctx)),
-      takeBack: (tail, ctx) => takeBack(tail, settings, ctx),
+      takeBack: (tail, ctx) => adoptTail(tail, settings, ctx),
       ...handlers.doors,
     },
   });
@@ -170,9 +170,9 @@ function* serve(service: Sampler, settings: ReplicaSettings, ctx: ReplicaContext
 }
 
 function ask(asked: ComponentRequest, settings: ReplicaSettings, ctx: ReplicaContext): Flow<ComponentResponse> {
-  const own: OwnOperations = {
+  const own: StoreOperations = {
     read: (request) => read(request, settings, ctx),
     update: (command) => update(command, settings, ctx),
   };
-  return answered(asked, own, ctx);
+  return serveComponentRequest(asked, own, ctx);
 }

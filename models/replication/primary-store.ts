@@ -6,7 +6,7 @@
  */
 import { checkOptions } from '../../sim/index.ts';
 import type { ReplicatedKvProtocol } from './command.ts';
-import { namedUpdate, type KvStore } from './kv-client.ts';
+import { updateId, type KvStore } from './kv-client.ts';
 import { LEADER_CALL_OPTIONS, callLeader, leaderCallSettings, type LeaderCallOptions } from './leader-call.ts';
 
 export type PrimaryStoreOptions = LeaderCallOptions<ReplicatedKvProtocol>;
@@ -27,7 +27,7 @@ export function primaryStore(given: PrimaryStoreOptions): KvStore {
       return { value: reply.value, by };
     },
     *update(change, _operation, ctx, seq) {
-      const command = { ...change, ...namedUpdate(ctx, seq) };
+      const command = { ...change, ...updateId(ctx, seq) };
       const { reply, by } = yield* callLeader(settings, ctx, (node, deadline, passing) =>
         ctx.call(node, 'update', { ...command, ...passing }, { deadline }),
       );

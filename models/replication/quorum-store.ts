@@ -35,7 +35,7 @@ import {
   type Waitable,
 } from '../../sim/index.ts';
 import { checkDistinctNodes } from '../base/distinct-nodes.ts';
-import type { Answered, KvClientContext, KvStore } from './kv-client.ts';
+import type { KvResult, KvClientContext, KvStore } from './kv-client.ts';
 import { isLater, UNWRITTEN, type RegisterReplicaProtocol, type Stamped } from './quorum-register.ts';
 
 export interface QuorumStoreOptions {
@@ -136,7 +136,7 @@ export function quorumStore(given: QuorumStoreOptions): KvStore {
       });
       const answers = yield* storeAll(key, { stamp, value }, settings, ctx);
       remember('write', key, answers, operation, ctx);
-      return {} satisfies Answered;
+      return {} satisfies KvResult;
     },
   };
 }

@@ -1,6 +1,6 @@
 /** The handlers that replicate the log and change the primary. They are the same whatever the log's entries mean. */
 import type { Flow } from '../../sim/index.ts';
-import { onAskVote, onHeartbeat, onSilence, onVoted } from './election.ts';
+import { onAskVote, onHeartbeat, onElectionTimeout, onVoted } from './election.ts';
 import { onAppend, onAppended, shipHeld } from './log-shipping.ts';
 import { confirmMembers, fence, polledStatus, promote } from './promotion.ts';
 import type { Append, Appended, ReplicaProtocol, ReplicaSettings, Vote, VoteRequest } from './replica-protocol.ts';
@@ -37,7 +37,7 @@ export function replicaHandlers(settings: ReplicaSettings) {
       confirmMembers: (request: Payload<'confirmMembers'>, ctx: Ctx): Flow => confirmMembers(request, settings, ctx),
     },
     timers: {
-      election: (state: State, ctx: Ctx) => onSilence(state, settings, ctx),
+      election: (state: State, ctx: Ctx) => onElectionTimeout(state, settings, ctx),
       heartbeat: (state: State, ctx: Ctx) => onHeartbeat(state, settings, ctx),
       ship: (state: State, ctx: Ctx) => shipHeld(state, settings, ctx),
     },

@@ -7,7 +7,7 @@
 import { byName } from '../../sim/index.ts';
 import type { Context, DiskView } from '../../sim/index.ts';
 import type { Command, StoredValue } from './command.ts';
-import type { NamedOperations } from './idempotency-keys.ts';
+import type { IdempotencyKeys } from './idempotency-keys.ts';
 
 /**
  * An entry of the replicated log. If two logs have an entry with the same index and term, they are identical up to that
@@ -47,7 +47,7 @@ export interface Store {
   /** The last applied update of each session and its result, so that no update is applied twice. */
   sessions: Record<string, { seq: number; applied: boolean }>;
   /** The applied idempotency keys. It is absent until an operation has one. */
-  operations?: NamedOperations;
+  operations?: IdempotencyKeys;
 }
 
 /** A primary's view of the in-sync members (in-sync-members.ts). */

@@ -9,7 +9,7 @@
 import { canonicalJson, reject, byName } from '../../sim/index.ts';
 import { change } from './apply-change.ts';
 import type { Command, StoredValue, UpdateReply } from './command.ts';
-import { doOnce, type NamedOperations } from './idempotency-keys.ts';
+import { doOnce, type IdempotencyKeys } from './idempotency-keys.ts';
 
 /** The state machine input that a log entry holds. */
 export type MachineInput =
@@ -32,7 +32,7 @@ export interface SessionMachine {
   values: Record<string, StoredValue>;
   sessions: Record<string, Session>;
   /** The applied idempotency keys. It is absent until an operation has one. */
-  operations?: NamedOperations;
+  operations?: IdempotencyKeys;
 }
 
 export const emptyMachine = (): SessionMachine => ({ values: byName(), sessions: byName() });
@@ -42,7 +42,7 @@ export const textOf = ({ operations, ...machine }: SessionMachine): string =>
   canonicalJson(operations === undefined ? machine : { ...machine, operations: [...operations] });
 
 /** Restores the state machine from a snapshot. */
-export function restored({ text }: { readonly text: string }): SessionMachine {
+export function restoreMachine({ text }: { readonly text: string }): SessionMachine {
   const { values, sessions, operations } = JSON.parse(text) as SessionMachine;
   const machine = { values: byName(values), sessions: byName(sessions) };
   return operations === undefined ? machine : { ...machine, operations: new Map(operations) };
@@ -62,7 +62,7 @@ export const isApplied = ({ sessions, operations }: SessionMachine, { session, s
   operation === undefined ? sessions[session]?.seq === seq : operations?.has(operation) === true;
 
 /** Returns the result of an applied command. Rejects with an indefinite error if the session no longer has it. */
-export function answerTo(
+export function resultOf(
   { sessions, operations }: SessionMachine,
   { session: name, seq, operation }: Command,
 ): UpdateReply {

@@ -7,7 +7,7 @@
  */
 import { CallError, checkOptions, oneOf, type Flow, type OptionFields } from '../../sim/index.ts';
 import type { ReplicatedKvProtocol } from './command.ts';
-import { namedUpdate, type KvClientContext, type KvStore } from './kv-client.ts';
+import { updateId, type KvClientContext, type KvStore } from './kv-client.ts';
 import {
   LEADER_CALL_OPTIONS,
   callLeader,
@@ -15,7 +15,7 @@ import {
   type LeaderCallOptions,
   type LeaderCallSettings,
 } from './leader-call.ts';
-import type { Passable } from './forwarding.ts';
+import type { Forwardable } from './forwarding.ts';
 
 /**
  * The requests that a group with sessions accepts. A follower rejects them with `not-leader` and the detail
@@ -23,7 +23,7 @@ import type { Passable } from './forwarding.ts';
  */
 export interface SessionKvProtocol extends ReplicatedKvProtocol {
   /** Opens a client session and returns the name that its updates must carry (Raft dissertation §6.3). */
-  open(request: Passable): SessionOpened;
+  open(request: Forwardable): SessionOpened;
 }
 
 export interface SessionOpened {
@@ -64,7 +64,7 @@ export function sessionStore(given: SessionStoreOptions, where: string): KvStore
     },
     *update(change, _operation, ctx, seq) {
       yield* withSession(settings, ctx);
-      const command = { ...change, ...namedUpdate(ctx, seq) };
+      const command = { ...change, ...updateId(ctx, seq) };
       try {
         const { reply, by } = yield* callLeader(
           settings,

@@ -10,7 +10,7 @@ type Reach<T> = (snapshot: T) => number;
  * Overwrites the older of the two snapshots. The new one is durable after the next fsync.
  * @throws CallError if the disk is full.
  */
-export function writeInTurn<T>({ disk }: Pick<Context, 'disk'>, snapshot: T, reach: Reach<T>): void {
+export function writeAlternateSnapshot<T>({ disk }: Pick<Context, 'disk'>, snapshot: T, reach: Reach<T>): void {
   const [a, b] = PLACES.map((file) => {
     const there = disk.read<T>(file);
     return there === undefined ? -1 : reach(there);

@@ -17,7 +17,7 @@ import { appendCommand } from './replicated-log.ts';
  * Adopts a former primary's updates and responds once they are on disk. `since` is the index at which the two logs
  * diverge.
  */
-export function* takeBack(
+export function* adoptTail(
   { since, commands }: { readonly since: number; readonly commands: readonly Command[] },
   settings: ReplicaSettings,
   ctx: ReplicaContext,

@@ -9,11 +9,12 @@
  * @module orrery/models/session-guarantees
  */
 export {
-  SESSION_PROMISES,
+  SESSION_GUARANTEES,
   sessionClient,
   type SessionClientOptions,
   type SessionClientState,
-  type SessionPromise,
+  type SessionGuarantee,
 } from './session-client.ts';
 export type { AcceptedWrite, SessionServerProtocol } from './session-protocol.ts';
 export { sessionServer, type SessionServerOptions, type SessionServerState } from './session-server.ts';
+export * from './deprecated.ts';

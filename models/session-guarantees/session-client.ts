@@ -40,7 +40,7 @@ import { joined, type VersionVector } from '../versioning/version-vector.ts';
 import type { SessionServerProtocol } from './session-protocol.ts';
 
 /** The name of one of the four session guarantees. */
-export type SessionPromise = 'read your writes' | 'monotonic reads' | 'monotonic writes' | 'writes follow reads';
+export type SessionGuarantee = 'read your writes' | 'monotonic reads' | 'monotonic writes' | 'writes follow reads';
 
 export interface SessionClientOptions {
   /** The servers that the client may use. */
@@ -55,9 +55,9 @@ export interface SessionClientOptions {
    * The session guarantees to enforce.
    * @defaultValue All four.
    */
-  readonly guarantees?: readonly SessionPromise[];
+  readonly guarantees?: readonly SessionGuarantee[];
   /** @deprecated Use `guarantees`. */
-  readonly promises?: readonly SessionPromise[];
+  readonly promises?: readonly SessionGuarantee[];
   /**
    * The keys to choose from, with equal probability.
    * @defaultValue `['x', 'y']`
@@ -117,7 +117,7 @@ export interface SessionClientState {
 type ClientContext = Context<SessionClientState>;
 
 /** All four session guarantees, which together give causal consistency. */
-export const SESSION_PROMISES: readonly SessionPromise[] = [
+export const SESSION_GUARANTEES: readonly SessionGuarantee[] = [
   'read your writes',
   'monotonic reads',
   'monotonic writes',
@@ -127,7 +127,7 @@ export const SESSION_PROMISES: readonly SessionPromise[] = [
 interface Settings extends Pace {
   readonly servers: readonly NodeRef<SessionServerProtocol>[];
   readonly writeAt: readonly NodeRef<SessionServerProtocol>[];
-  readonly promises: readonly SessionPromise[];
+  readonly promises: readonly SessionGuarantee[];
   readonly keys: readonly string[];
   readonly reads: number;
   readonly patience: number;
@@ -143,7 +143,7 @@ export function sessionClient(given: SessionClientOptions): Actor<SessionClientS
   const {
     servers,
     writeAt = servers,
-    guarantees: promises = SESSION_PROMISES,
+    guarantees: promises = SESSION_GUARANTEES,
     keys = ['x', 'y'],
     reads = 0.6,
     until,
@@ -152,7 +152,7 @@ export function sessionClient(given: SessionClientOptions): Actor<SessionClientS
   if (writeAt.length === 0) throw new ConfigError('sessionClient.writeAt', writeAt, 'at least one server');
   if (keys.length === 0) throw new ConfigError('sessionClient.keys', keys, 'at least one key');
   checkFraction(reads, 'sessionClient.reads');
-  for (const promise of promises) oneOf(promise, SESSION_PROMISES, 'sessionClient.guarantees');
+  for (const promise of promises) oneOf(promise, SESSION_GUARANTEES, 'sessionClient.guarantees');
   const settings = {
     ...{ servers, writeAt, promises, keys, reads },
     pause: compile(options.think ?? exponential({ mean: ms(60) })),
@@ -187,8 +187,8 @@ function next(settings: Settings, ctx: ClientContext): Flow {
 function needs(
   { promises }: Settings,
   { written, read: seen }: SessionClientState,
-  mine: SessionPromise,
-  others: SessionPromise,
+  mine: SessionGuarantee,
+  others: SessionGuarantee,
 ): VersionVector {
   const own = promises.includes(mine) ? written : {};
   return promises.includes(others) ? joined(own, seen) : own;

@@ -8,7 +8,7 @@
 import { ConfigError, checkOptions, wholeNumber, type Micros, type OptionFields } from '../../sim/index.ts';
 import { murmur3 } from '../hashing/murmur3.ts';
 import type { KeyRange } from './range-sharding.ts';
-import type { Placed } from './sharding.ts';
+import type { ShardPlacement } from './sharding.ts';
 
 export interface DateShardsOptions {
   /** The number of days that have their own shards, starting at day 0 of the wall clock. It must be at least 1. */
@@ -31,7 +31,7 @@ const DATE_SHARDS_OPTIONS: OptionFields<DateShardsOptions> = {
 /** The shards and key format of a date-based layout. */
 export interface DateShards {
   /** The initial shards, to pass to `shardMap` with `rangeSharding`. */
-  readonly shards: readonly Placed<KeyRange>[];
+  readonly shards: readonly ShardPlacement<KeyRange>[];
   /** Returns the storage key for an id and a wall-clock time. */
   readonly keyOf: (id: string, at: Micros) => string;
   /** Returns the key prefixes of a day, one per bucket. */

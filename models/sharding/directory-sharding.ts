@@ -7,7 +7,7 @@
  */
 import { ConfigError } from '../../sim/index.ts';
 import { murmur3 } from '../hashing/murmur3.ts';
-import { listedOnce } from './listed-values.ts';
+import { shardsByListedValue } from './listed-values.ts';
 import type { Sharding } from './sharding.ts';
 
 /** The keys that a shard covers under directory sharding. */
@@ -26,7 +26,7 @@ export function directorySharding(): Sharding<DirectoryEntry> {
   return {
     name: 'directory',
     check(shards) {
-      const lister = listedOnce('directory', 'keys', shards);
+      const lister = shardsByListedValue('directory', 'keys', shards);
       const buckets = shards.flatMap(({ covers: { bucket } }) => (bucket === undefined ? [] : [bucket]));
       const numbers = new Set(buckets.map(({ number }) => number));
       const fits = buckets.every(({ number, of }) => of === buckets.length && number >= 0 && number < of);

@@ -24,14 +24,15 @@ export { shardServer, type ShardServerOptions } from './shard-server.ts';
 export type { HeldShard, ShardServerState } from './shard-state.ts';
 export { shardedStore, type ShardedStoreOptions } from './sharded-store.ts';
 export {
-  divided,
-  moved,
+  splitShard,
+  moveShard,
   shardMap,
   shardOf,
-  type Placed,
+  type ShardPlacement,
   type Shard,
   type Sharding,
   type ShardMap,
 } from './sharding.ts';
 export { spreadKeys, type SpreadKeysOptions } from './spread-key.ts';
 export { verticalPartition, type Row, type VerticalPartition } from './vertical-partition.ts';
+export * from './deprecated.ts';

@@ -4,7 +4,7 @@
  * values have an owner.
  */
 import { ConfigError, checkOptions, type OptionFields } from '../../sim/index.ts';
-import { listedOnce } from './listed-values.ts';
+import { shardsByListedValue } from './listed-values.ts';
 import type { Sharding } from './sharding.ts';
 
 /** The attribute values that a shard holds. */
@@ -33,7 +33,7 @@ export function listSharding(options: ListShardingOptions = {}): Sharding<Listed
   return {
     name: 'list',
     check(shards) {
-      const lister = listedOnce('list', 'values', shards);
+      const lister = shardsByListedValue('list', 'values', shards);
       const rest = shards.filter(({ covers }) => covers.except !== undefined);
       if (rest.length !== 1)
         throw new ConfigError(

@@ -1,14 +1,14 @@
 import { ConfigError } from '../../sim/index.ts';
-import type { Placed } from './sharding.ts';
+import type { ShardPlacement } from './sharding.ts';
 
 /**
  * Maps each listed value to the id of the shard that lists it.
  * @throws ConfigError for the field `scheme: shard …: field` if a value is listed twice.
  */
-export function listedOnce<C, F extends string>(
+export function shardsByListedValue<C, F extends string>(
   scheme: string,
   field: F,
-  shards: readonly Placed<C & Readonly<Record<F, readonly string[]>>>[],
+  shards: readonly ShardPlacement<C & Readonly<Record<F, readonly string[]>>>[],
 ): ReadonlyMap<string, string> {
   const lister = new Map<string, string>();
   for (const { id, covers } of shards) {

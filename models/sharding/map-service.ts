@@ -26,7 +26,7 @@ import {
 import type { Actor, Context, Duration, DiskView, Flow, Micros, NodeRef } from '../../sim/index.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
 import type { MapProtocol, ShardProtocol } from './shard-protocol.ts';
-import { divided, moved, shardNamed, type Sharding, type ShardMap } from './sharding.ts';
+import { splitShard, moveShard, shardNamed, type Sharding, type ShardMap } from './sharding.ts';
 
 /** A resharding step: moving a shard to another server, or splitting it. */
 export type Reshard =
@@ -141,7 +141,7 @@ export function mapService<C>(given: MapServiceOptions<C>): Actor<MapServiceStat
         const { map } = ctx.state.known;
         shardNamed(map, shard);
         serverNamed(settings, to);
-        const flaw = flawOf(settings.sharding, moved(map, shard, to));
+        const flaw = flawOf(settings.sharding, moveShard(map, shard, to));
         if (flaw !== undefined) throw reject('not-allowed', flaw);
         yield* ask({ kind: 'move', shard, to }, ctx);
         return {};
@@ -271,10 +271,10 @@ function flawOf(sharding: Sharding, map: ShardMap): string | undefined {
 function isPossible(work: Work, map: ShardMap, sharding: Sharding): boolean {
   if (work.kind === 'move') {
     const isElsewhere = shardNamed(map, work.shard).owner !== work.to;
-    return isElsewhere && flawOf(sharding, moved(map, work.shard, work.to)) === undefined;
+    return isElsewhere && flawOf(sharding, moveShard(map, work.shard, work.to)) === undefined;
   }
   try {
-    divided(sharding, map, { id: work.shard, at: work.at, into: work.into });
+    splitShard(sharding, map, { id: work.shard, at: work.at, into: work.into });
     return true;
   } catch (error) {
     if (error instanceof ConfigError) return false;
@@ -289,7 +289,7 @@ function* handOver(work: Work & { readonly kind: 'move' }, settings: Settings, c
   const request = { shard, epoch, covers, from };
   yield* ctx.call(serverNamed(settings, to), 'take', request, { deadline: settings.patience });
   yield* commit(ctx, ({ map, work: [, ...rest] }) => ({
-    map: moved(map, shard, to),
+    map: moveShard(map, shard, to),
     work: [{ ...work, phase: 'switched' }, ...rest],
   }));
 }
@@ -297,9 +297,9 @@ function* handOver(work: Work & { readonly kind: 'move' }, settings: Settings, c
 function* split(work: Work & { readonly kind: 'split' }, settings: Settings, ctx: MapContext): Flow {
   const { shard, at, into, epoch } = work;
   const place = { id: shard, at, into };
-  const next = divided(settings.sharding, ctx.state.known.map, place);
+  const next = splitShard(settings.sharding, ctx.state.known.map, place);
   const parts = copyOf([shardNamed(next, shard).covers, shardNamed(next, into).covers] as const);
   const owner = serverNamed(settings, work.from);
   yield* ctx.call(owner, 'divide', { shard, epoch, into, parts }, { deadline: settings.patience });
-  yield* commit(ctx, (known) => ({ map: divided(settings.sharding, known.map, place), ...isDone(known) }));
+  yield* commit(ctx, (known) => ({ map: splitShard(settings.sharding, known.map, place), ...isDone(known) }));
 }

@@ -28,7 +28,7 @@ import {
 } from '../../sim/index.ts';
 import type { Actor, Duration, Flow, Micros } from '../../sim/index.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
-import { changed } from '../replication/apply-change.ts';
+import { applyChange } from '../replication/apply-change.ts';
 import type { Command, StoredValue } from '../replication/command.ts';
 import type { Addressed, Copied, Entries, Entry, Handover, Released, ShardProtocol } from './shard-protocol.ts';
 import { bootState, cutTornRecord, record, recovered } from './shard-state.ts';
@@ -204,7 +204,7 @@ function update(
   const { key, session, seq } = command;
   const { value, sessions }: Entry = held(state, shard).entries[key] ?? { value: null, sessions: byName() };
   if ((sessions[session] ?? 0) >= seq) return true;
-  const after = changed(value, command);
+  const after = applyChange(value, command);
   if (after === undefined) return false;
   const entry = copyOf({ value: after, sessions: byName({ ...sessions, [session]: seq }) });
   record(state, ctx, { event: 'wrote', shard, key, entry }, sharding);

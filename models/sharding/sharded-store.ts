@@ -9,7 +9,7 @@ import {
   type OptionFields,
 } from '../../sim/index.ts';
 import type { StoredValue } from '../replication/command.ts';
-import { namedUpdate, type KvStore } from '../replication/kv-client.ts';
+import { updateId, type KvStore } from '../replication/kv-client.ts';
 import type { RouterProtocol } from './shard-protocol.ts';
 
 export interface ShardedStoreOptions {
@@ -50,7 +50,7 @@ export function shardedStore(given: ShardedStoreOptions): KvStore {
       return { value: value ?? initial, by: router };
     },
     *update(change, _operation, ctx, seq) {
-      const { applied } = yield* ctx.call(router, 'update', { ...change, ...namedUpdate(ctx, seq) }, { deadline });
+      const { applied } = yield* ctx.call(router, 'update', { ...change, ...updateId(ctx, seq) }, { deadline });
       return { applied, by: router };
     },
   };

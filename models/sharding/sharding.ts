@@ -8,14 +8,14 @@
 import { ConfigError, checkOptions } from '../../sim/index.ts';
 
 /** A shard and the node that owns it. `covers` describes its keys, in a type `C` that the sharding scheme defines. */
-export interface Placed<C = unknown> {
+export interface ShardPlacement<C = unknown> {
   readonly id: string;
   readonly covers: C;
   readonly owner: string;
 }
 
 /** A shard in a shard map. */
-export interface Shard<C = unknown> extends Placed<C> {
+export interface Shard<C = unknown> extends ShardPlacement<C> {
   /** The map epoch in which the shard got its current owner and keys. */
   readonly epoch: number;
 }
@@ -34,7 +34,7 @@ export interface Sharding<C = unknown> {
    * Validates a list of shards.
    * @throws ConfigError unless every key is covered by exactly one shard.
    */
-  check(shards: readonly Placed<C>[]): void;
+  check(shards: readonly ShardPlacement<C>[]): void;
   /** Returns whether `covers` includes the key. */
   holds(covers: C, key: string): boolean;
   /**
@@ -48,7 +48,7 @@ export interface Sharding<C = unknown> {
  * Creates the initial shard map, with epoch 1.
  * @throws ConfigError if a key would have no owner or more than one.
  */
-export function shardMap<C>(sharding: Sharding<C>, shards: readonly Placed<C>[]): ShardMap<C> {
+export function shardMap<C>(sharding: Sharding<C>, shards: readonly ShardPlacement<C>[]): ShardMap<C> {
   return checked(
     sharding,
     1,
@@ -88,7 +88,7 @@ export function shardNamed<C>(map: ShardMap<C>, id: string): Shard<C> {
  * Returns the next map, in which `owner` owns the shard `id`.
  * @throws ConfigError if there is no such shard.
  */
-export function moved<C>(map: ShardMap<C>, id: string, owner: string): ShardMap<C> {
+export function moveShard<C>(map: ShardMap<C>, id: string, owner: string): ShardMap<C> {
   const epoch = map.epoch + 1;
   const shard = shardNamed(map, id);
   return { epoch, shards: map.shards.map((one) => (one === shard ? { ...one, owner, epoch } : one)) };
@@ -101,7 +101,7 @@ const DIVISION = { id: 'the name of a shard', at: 'the first key of the new shar
  * same owner.
  * @throws ConfigError if the shard, split point or new name is invalid.
  */
-export function divided<C>(
+export function splitShard<C>(
   sharding: Sharding<C>,
   map: ShardMap<C>,
   options: { readonly id: string; readonly at: string; readonly into: string },

@@ -9,7 +9,7 @@
  */
 import { checkOptions, reject, wholeNumber, type Flow, type OptionFields } from '../../sim/index.ts';
 import type { StoredValue } from '../replication/command.ts';
-import type { Answered, KvClientContext, KvStore } from '../replication/kv-client.ts';
+import type { KvResult, KvClientContext, KvStore } from '../replication/kv-client.ts';
 
 export interface SpreadKeysOptions {
   /** The underlying store, typically a sharded one. */
@@ -35,7 +35,7 @@ export function spreadKeys(options: SpreadKeysOptions): KvStore {
   const { store, hot, ways } = options;
   wholeNumber(ways, 'spreadKeys.ways', { least: 2 });
   const all = (key: string): string[] => Array.from({ length: ways }, (_, i) => `${key}#${i}`);
-  function* readAll(key: string, operation: number, ctx: KvClientContext): Flow<Answered> {
+  function* readAll(key: string, operation: number, ctx: KvClientContext): Flow<KvResult> {
     const parts = yield* ctx.all(all(key).map((one) => store.read(one, operation, ctx)));
     return { value: sumOf(parts.map(({ value }) => value ?? null)) };
   }

@@ -8,7 +8,7 @@
  * per key it gives 2.5 times the predicted false positive rate. This implementation therefore mixes each sum again.
  */
 import { checkOptions, maths, numberWithin, wholeNumber, type OptionFields } from '../../sim/index.ts';
-import { murmur3, stirred } from '../hashing/murmur3.ts';
+import { murmur3, fmix32 } from '../hashing/murmur3.ts';
 
 export interface BloomFilterOptions {
   /**
@@ -74,6 +74,6 @@ function placesOf(key: string, size: number, hashes: number): readonly number[] 
   const first = murmur3(key);
   const second = murmur3(key, SECOND_SEED);
   const places: number[] = [];
-  for (let i = 0; i < hashes; i++) places.push(stirred(first ^ stirred(second + i)) % size);
+  for (let i = 0; i < hashes; i++) places.push(fmix32(first ^ fmix32(second + i)) % size);
   return places;
 }

@@ -17,7 +17,7 @@ import {
 } from '../../sim/index.ts';
 import type { Actor, Context, Duration, Flow, Micros, OptionFields } from '../../sim/index.ts';
 import type { ComponentResponse, ComponentRequest } from '../base/component-request.ts';
-import { ownName } from '../replication/component-requests.ts';
+import { newIdempotencyKey } from '../replication/component-requests.ts';
 import { Journal, type JournalledState } from '../storage/journal.ts';
 import type { EventSourceProtocol, StreamEntry } from './stream-protocol.ts';
 import type { TimedEvent } from './timed-event.ts';
@@ -113,7 +113,7 @@ function* record(event: TimedEvent, ctx: SourceContext): Flow {
 /** Records each request other than a read as an event with value 1 and the arrival time as its event time. */
 function* ask(asked: ComponentRequest, ctx: SourceContext): Flow<ComponentResponse> {
   if (asked.op === 'read') return { by: ctx.self.id };
-  const { operation: id = ownName(ctx), key = '' } = asked;
+  const { operation: id = newIdempotencyKey(ctx), key = '' } = asked;
   yield* record({ id, key, time: ctx.clock.wall, value: 1 }, ctx);
   return { by: ctx.self.id };
 }

@@ -18,7 +18,7 @@ import {
   s,
 } from '../../sim/index.ts';
 import type { Actor, Context, Distribution, Duration, Flow, Micros, OptionFields, Sampler } from '../../sim/index.ts';
-import { ownName } from '../replication/component-requests.ts';
+import { newIdempotencyKey } from '../replication/component-requests.ts';
 import { Journal } from '../storage/journal.ts';
 import type { WebhookCall, WebhookProtocol } from './webhook-protocol.ts';
 
@@ -92,7 +92,8 @@ export function webhookReceiver(given: WebhookReceiverOptions = {}): Actor<Webho
     flows: { deliver: (call, ctx) => receiver.take(call, ctx) },
     optionalFlows: {
       *ask({ op, operation }, ctx) {
-        if (op !== 'read') yield* receiver.take({ id: operation ?? ownName(ctx), signedAt: ctx.clock.wall }, ctx);
+        if (op !== 'read')
+          yield* receiver.take({ id: operation ?? newIdempotencyKey(ctx), signedAt: ctx.clock.wall }, ctx);
         return { by: ctx.self.id };
       },
     },

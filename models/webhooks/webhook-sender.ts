@@ -25,7 +25,7 @@ import {
 } from '../../sim/index.ts';
 import type { Actor, Context, Duration, Flow, Micros, NodeRef, OptionFields, RetryPolicy } from '../../sim/index.ts';
 import type { ComponentResponse, ComponentRequest, ComponentProtocol } from '../base/component-request.ts';
-import { ownName } from '../replication/component-requests.ts';
+import { newIdempotencyKey } from '../replication/component-requests.ts';
 import { signalWithin } from '../base/wait-for-signal.ts';
 import { Journal } from '../storage/journal.ts';
 import { unlessDiskFull } from '../base/unless-disk-full.ts';
@@ -193,7 +193,7 @@ class Sender {
   readonly isOff = (failures: number): boolean => failures >= this.disableAfter;
 
   *accept(asked: ComponentRequest, ctx: SenderContext): Flow<ComponentResponse> {
-    const { op, operation = ownName(ctx), value } = asked;
+    const { op, operation = newIdempotencyKey(ctx), value } = asked;
     const { key = operation } = asked;
     if (op === 'read') return { by: ctx.self.id };
     yield* JOURNAL.perform(ctx, ({ accepted }) =>

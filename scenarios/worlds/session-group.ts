@@ -24,7 +24,7 @@ import {
   sessionClient,
   sessionServer,
   type SessionClientState,
-  type SessionPromise,
+  type SessionGuarantee,
   type SessionServerProtocol,
   type SessionServerState,
 } from '../../models/index.ts';
@@ -37,7 +37,7 @@ export interface SessionGroup {
 
 export interface SessionGroupOptions {
   readonly world: WorldBuilder;
-  readonly promises: readonly SessionPromise[];
+  readonly promises: readonly SessionGuarantee[];
   /** The length of the run. Clients stop three seconds before it ends. */
   readonly duration: Micros;
 }

@@ -22,7 +22,13 @@ import {
   type DynamoState,
   type VersionedReading,
 } from '../../../models/index.ts';
-import { changed, initialMembers, reconciled, ringOf, type Members } from '../../../models/dynamo/membership.ts';
+import {
+  changeMember,
+  initialMembers,
+  reconcileMembers,
+  ringOf,
+  type Members,
+} from '../../../models/dynamo/membership.ts';
 import { leafOf } from '../../../models/dynamo/merkle-tree.ts';
 import lostCartItemDesigns from '../../../scenarios/lost-cart-item.ts';
 import lostNodeDesigns from '../../../scenarios/lost-node.ts';
@@ -99,24 +105,27 @@ describe('membership histories', () => {
   const histories = fc
     .array(fc.tuple(fc.constantFrom('a', 'b', 'c'), fc.constantFrom('in' as const, 'out' as const)), { maxLength: 6 })
     .map((orders) =>
-      orders.reduce<Members>((members, [node, status]) => changed(members, node, status), initialMembers(['a', 'b'])),
+      orders.reduce<Members>(
+        (members, [node, status]) => changeMember(members, node, status),
+        initialMembers(['a', 'b']),
+      ),
     );
 
   test('converge in any order of reconciliation', () => {
     fc.assert(
       fc.property(histories, histories, histories, (a, b, c) => {
-        expect(reconciled(a, b)).toEqual(reconciled(b, a));
-        expect(reconciled(reconciled(a, b), c)).toEqual(reconciled(a, reconciled(b, c)));
-        expect(reconciled(a, a)).toBe(a);
+        expect(reconcileMembers(a, b)).toEqual(reconcileMembers(b, a));
+        expect(reconcileMembers(reconcileMembers(a, b), c)).toEqual(reconcileMembers(a, reconcileMembers(b, c)));
+        expect(reconcileMembers(a, a)).toBe(a);
       }),
     );
   });
 
   test('a later change wins over an earlier one that arrives late', () => {
     const before = initialMembers(['a', 'b']);
-    const after = changed(before, 'b', 'out');
-    expect(ringOf(reconciled(after, before))).toBe('a');
-    expect(ringOf(reconciled(before, after))).toBe('a');
+    const after = changeMember(before, 'b', 'out');
+    expect(ringOf(reconcileMembers(after, before))).toBe('a');
+    expect(ringOf(reconcileMembers(before, after))).toBe('a');
   });
 });
 

@@ -25,13 +25,13 @@ import {
   kvClient,
   primaryReplica,
   primaryStore,
-  SESSION_PROMISES,
+  SESSION_GUARANTEES,
   sessionClient,
   sessionServer,
   type KvClientState,
   type ReplicaProtocol,
   type SessionClientState,
-  type SessionPromise,
+  type SessionGuarantee,
   type SessionServerProtocol,
 } from '../../../models/index.ts';
 
@@ -43,7 +43,10 @@ const MODELS: Readonly<Record<string, Judge>> = {
   causal: (operations) => checkCausal(operations, 'causal'),
   PRAM: (operations) => checkCausal(operations, 'pram'),
   ...Object.fromEntries(
-    SESSION_PROMISES.map((promise): [string, Judge] => [promise, (operations) => checkGuarantee(operations, promise)]),
+    SESSION_GUARANTEES.map((promise): [string, Judge] => [
+      promise,
+      (operations) => checkGuarantee(operations, promise),
+    ]),
   ),
 };
 
@@ -68,7 +71,7 @@ function histories(place: (world: WorldBuilder) => void): readonly (readonly Ope
 }
 
 const sessions =
-  (promises: readonly SessionPromise[], writeAt?: number) =>
+  (promises: readonly SessionGuarantee[], writeAt?: number) =>
   (world: WorldBuilder): void => {
     const servers: readonly NodeRef<SessionServerProtocol>[] = world.refs('n', 3);
     for (const server of servers) world.node(server, { actor: sessionServer({ servers }) });
@@ -82,7 +85,7 @@ const sessions =
 
 /** Places one session that occasionally writes to one server, and three that read continuously. */
 const seldomWritten =
-  (promises: readonly SessionPromise[]) =>
+  (promises: readonly SessionGuarantee[]) =>
   (world: WorldBuilder): void => {
     const servers: readonly NodeRef<SessionServerProtocol>[] = world.refs('n', 3);
     for (const server of servers) world.node(server, { actor: sessionServer({ servers }) });
@@ -111,8 +114,8 @@ const replicated = (world: WorldBuilder): void => {
     world.node<KvClientState, Record<never, never>>(ref, { actor: client });
 };
 
-const without = (promise: SessionPromise): readonly SessionPromise[] =>
-  SESSION_PROMISES.filter((other) => other !== promise);
+const without = (promise: SessionGuarantee): readonly SessionGuarantee[] =>
+  SESSION_GUARANTEES.filter((other) => other !== promise);
 
 const STRONGER_THAN_SESSIONS = ['linearizable', 'sequential', 'causal', 'PRAM'];
 
@@ -121,13 +124,13 @@ describe('the consistency models that each store satisfies', () => {
     ['one log, read by majority', replicated, Object.keys(MODELS), []],
     [
       'one server that writes, all promises',
-      sessions(SESSION_PROMISES, 1),
+      sessions(SESSION_GUARANTEES, 1),
       Object.keys(MODELS).slice(1),
       ['linearizable'],
     ],
     [
       'any server, all promises',
-      sessions(SESSION_PROMISES),
+      sessions(SESSION_GUARANTEES),
       Object.keys(MODELS).slice(2),
       ['linearizable', 'sequential'],
     ],
@@ -157,7 +160,7 @@ describe('the consistency models that each store satisfies', () => {
       without('monotonic reads'),
       ['monotonic reads', ...STRONGER_THAN_SESSIONS],
     ],
-    ['no promise', sessions([]), [], [...SESSION_PROMISES, ...STRONGER_THAN_SESSIONS]],
+    ['no promise', sessions([]), [], [...SESSION_GUARANTEES, ...STRONGER_THAN_SESSIONS]],
   ])('%s', (_name, place, kept, broken) => {
     const runs = histories(place);
     const judged = (model: string): string[] => runs.map((operations) => (MODELS[model] as Judge)(operations).status);
@@ -179,7 +182,7 @@ test('errors name the invalid option', () => {
 });
 
 test('a session rejects an unknown guarantee', () => {
-  const promises = ['monotonic read' as SessionPromise];
+  const promises = ['monotonic read' as SessionGuarantee];
   expect(() => sessionClient({ servers: [{ id: 'n1', index: 0 }], promises })).toThrow(
     'sessionClient.guarantees: got "monotonic read", expected one of read your writes, monotonic reads',
   );

@@ -4,13 +4,13 @@ import fc from 'fast-check';
 import { type CallError, ConfigError, ms, s, type Context, type Flow, type NodeRef } from '../../../sim/index.ts';
 import {
   directorySharding,
-  divided,
+  splitShard,
   geographicSharding,
   hashSharding,
   kvClient,
   listSharding,
   mapService,
-  moved,
+  moveShard,
   rangeSharding,
   residentSharding,
   shardedStore,
@@ -23,7 +23,7 @@ import {
   type KvClientState,
   type MapProtocol,
   type MapServiceState,
-  type Placed,
+  type ShardPlacement,
   type RouterProtocol,
   type RouterState,
   type Sharding,
@@ -35,7 +35,7 @@ import { drive, newWorld, runner } from '../../support/bare-world.ts';
 interface Scheme {
   readonly name: string;
   readonly sharding: Sharding;
-  readonly shards: readonly Placed[];
+  readonly shards: readonly ShardPlacement[];
   /** The point at which to split the first shard, and the others where possible. */
   readonly at: string;
   readonly keys: fc.Arbitrary<string>;
@@ -116,7 +116,7 @@ describe.each(SCHEMES)('$name sharding', (own) => {
   });
 
   test('moves the keys of one shard and no other, in the next epoch', () => {
-    const next = moved(map, 'p1', 's9');
+    const next = moveShard(map, 'p1', 's9');
     expect(next.epoch).toBe(2);
     fc.assert(
       fc.property(keys, (key) => {
@@ -128,7 +128,7 @@ describe.each(SCHEMES)('$name sharding', (own) => {
   });
 
   test('splits a shard into two with the same keys and owner', () => {
-    const next = divided(sharding, map, { id: 'p1', at, into: 'p0' });
+    const next = splitShard(sharding, map, { id: 'p1', at, into: 'p0' });
     fc.assert(
       fc.property(keys, (key) => {
         const before = shardOf(sharding, map, key);
@@ -144,12 +144,12 @@ describe.each(SCHEMES)('$name sharding', (own) => {
   });
 
   test('rejects a map in which a key would have no owner or two', () => {
-    const [first, ...rest] = shards as [Placed, ...Placed[]];
+    const [first, ...rest] = shards as [ShardPlacement, ...ShardPlacement[]];
     expect(() => shardMap(sharding, rest)).toThrow(ConfigError);
     expect(() => shardMap(sharding, [...shards, { ...first, id: 'again' }])).toThrow(ConfigError);
     expect(() => shardMap(sharding, [...shards.slice(1), { ...first, id: 'p2' }])).toThrow(ConfigError);
-    expect(() => divided(sharding, map, { id: 'p1', at: 'nowhere/9', into: 'p0' })).toThrow(ConfigError);
-    expect(() => moved(map, 'p7', 's1')).toThrow('p7');
+    expect(() => splitShard(sharding, map, { id: 'p1', at: 'nowhere/9', into: 'p0' })).toThrow(ConfigError);
+    expect(() => moveShard(map, 'p7', 's1')).toThrow('p7');
   });
 });
 
