@@ -2,7 +2,7 @@
  * Computes the availability steps of an estimate: assuming independent failures, with common-cause failures, and as
  * measured in a simulation of the system.
  */
-import { downtimeAYear, enoughOf, serialAvailability } from './availability.ts';
+import { downtimePerYear, probabilityAtLeast, serialAvailability } from './availability.ts';
 import type { EstimateStep } from './estimate.ts';
 import { measuredAvailability, type MeasuredAvailability } from './measured-availability.ts';
 import type { Cause, Part, PartsAndCauses } from './parts.ts';
@@ -15,7 +15,7 @@ export interface Measurement {
 
 /** Returns the availability of a component whose instances have the availabilities in `shares`. */
 function availableOf({ count, needed, failover, mtbf, mttr }: Part, shares: readonly number[]): number {
-  const enough = enoughOf(shares, needed);
+  const enough = probabilityAtLeast(shares, needed);
   // Each failure of an active instance costs one failover, if there is a spare instance.
   const away = count === needed ? 0 : Math.min(1, (needed * failover) / (mtbf + mttr));
   return enough * (1 - away);
@@ -115,7 +115,7 @@ function partFormula(part: Part, index: number, causes: readonly Cause[]): strin
 }
 
 function downtime(whole: number, measured: MeasuredAvailability | undefined): EstimateStep {
-  const value = downtimeAYear(whole);
+  const value = downtimePerYear(whole);
   const step = {
     name: 'downtime per year',
     value,
@@ -124,7 +124,7 @@ function downtime(whole: number, measured: MeasuredAvailability | undefined): Es
   };
   if (measured === undefined) return step;
   const { years } = measured;
-  const mean = downtimeAYear(measured.whole);
+  const mean = downtimePerYear(measured.whole);
   const [middle, next] = [(years.length - 1) >> 1, years.length >> 1].map((i) => years[i] as number) as [
     number,
     number,

@@ -37,14 +37,14 @@ export function redundantAvailability(options: RedundantOptions): number {
   checkFraction(share, 'redundantAvailability.share');
   wholeNumber(count, 'redundantAvailability.count', { most: 1_000 });
   wholeNumber(needed, 'redundantAvailability.needed', { most: count });
-  return enoughOf(
+  return probabilityAtLeast(
     Array.from({ length: count }, () => share),
     needed,
   );
 }
 
 /** Returns the probability that at least `needed` instances are up, given the availability of each. */
-export function enoughOf(shares: readonly number[], needed: number): number {
+export function probabilityAtLeast(shares: readonly number[], needed: number): number {
   // up[k] is the probability that k instances are up. Adding one instance at a time avoids powers that underflow and
   // factorials that overflow.
   let up = [1];
@@ -74,13 +74,13 @@ const REPAIRED_OPTIONS: OptionFields<RepairedOptions> = {
 };
 
 /** Returns the steady-state availability of a repairable component: MTBF / (MTBF + MTTR). */
-export function repaired(options: RepairedOptions): number {
-  checkOptions(options, REPAIRED_OPTIONS, 'repaired');
+export function steadyStateAvailability(options: RepairedOptions): number {
+  checkOptions(options, REPAIRED_OPTIONS, 'steadyStateAvailability');
   const { mtbf, mttr } = options;
-  numberWithin(mtbf, 'repaired.mtbf', { above: 0 });
-  numberWithin(mttr, 'repaired.mttr', { least: 0 });
+  numberWithin(mtbf, 'steadyStateAvailability.mtbf', { above: 0 });
+  numberWithin(mttr, 'steadyStateAvailability.mttr', { least: 0 });
   return mtbf / (mtbf + mttr);
 }
 
 /** Returns the downtime in seconds per year of 365 days for an availability from 0 to 1. */
-export const downtimeAYear = (share: number): number => (1 - checkFraction(share, 'downtimeAYear')) * YEAR;
+export const downtimePerYear = (share: number): number => (1 - checkFraction(share, 'downtimePerYear')) * YEAR;

@@ -7,3 +7,15 @@ export {
   /** @deprecated Use `redundantAvailability`. */
   redundantAvailability as redundant,
 } from './availability.ts';
+export {
+  /** @deprecated Use `downtimePerYear`. */
+  downtimePerYear as downtimeAYear,
+} from './availability.ts';
+export {
+  /** @deprecated Use `steadyStateAvailability`. */
+  steadyStateAvailability as repaired,
+} from './availability.ts';
+export {
+  /** @deprecated Use `typicalLatencies`. */
+  typicalLatencies as usualLatencies,
+} from './latencies.ts';

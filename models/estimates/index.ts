@@ -8,10 +8,10 @@
  * @module orrery/models/estimates
  */
 export {
-  downtimeAYear,
+  downtimePerYear,
   serialAvailability,
   redundantAvailability,
-  repaired,
+  steadyStateAvailability,
   type RedundantOptions,
   type RepairedOptions,
 } from './availability.ts';
@@ -24,7 +24,7 @@ export {
   type EstimateStep,
 } from './estimate.ts';
 export { estimatedDesign } from './estimated-design.ts';
-export { usualLatencies } from './latencies.ts';
+export { typicalLatencies } from './latencies.ts';
 export type { EstimatedCause, EstimatedPart } from './parts.ts';
 export type { Quantity } from './quantities.ts';
 export * from './deprecated.ts';

@@ -24,7 +24,7 @@ const NANOSECONDS = {
  * Returns the "latency numbers every programmer should know" in seconds, fastest first, each with the number of such
  * operations per second.
  */
-export const usualLatencies = (): readonly EstimateStep[] =>
+export const typicalLatencies = (): readonly EstimateStep[] =>
   Object.entries(NANOSECONDS).map(([name, time]) => ({
     name,
     value: time / 1e9,

@@ -12,7 +12,24 @@
  * This log layout is frozen: stored repros from release 0.1.0 depend on its digests. New models should use `Journal`
  * (storage/journal.ts) or `LogFile` (storage/log-file.ts).
  */
-import { CallError, ConfigError, checkOptions, defineActor, ms, oneOf, parseDuration, reject, renamedTo, type Actor, type Context, type Duration, type Flow, type Micros, type NodeRef, type OptionFields } from '../../sim/index.ts';
+import {
+  CallError,
+  ConfigError,
+  checkOptions,
+  defineActor,
+  ms,
+  oneOf,
+  parseDuration,
+  reject,
+  renamedTo,
+  type Actor,
+  type Context,
+  type Duration,
+  type Flow,
+  type Micros,
+  type NodeRef,
+  type OptionFields,
+} from '../../sim/index.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
 import { STARTS_AT, type IdProtocol } from './id-protocol.ts';
 import type { MachineLease, MachineRegistryProtocol } from './machine-registry.ts';
@@ -54,7 +71,8 @@ export interface SnowflakeGeneratorOptions {
 const SNOWFLAKE_GENERATOR_OPTIONS: OptionFields<SnowflakeGeneratorOptions> = {
   machine: 'an integer, or { registry }',
   clockBack: true,
-  maxWait: true, waitAtMost: renamedTo('maxWait'),
+  maxWait: true,
+  waitAtMost: renamedTo('maxWait'),
   reserve: true,
   startsAt: true,
   epoch: true,

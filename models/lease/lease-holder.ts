@@ -6,7 +6,26 @@
  * worker trusts its lease for at most term · (1 − ρ)/(1 + ρ). No margin protects against a pause between checking the
  * clock and writing.
  */
-import { CallError, ConfigError, checkOptions, compile, defineActor, exponential, ms, parseDuration, renamedTo, type Actor, type Context, type Distribution, type Duration, type Flow, type Micros, type NodeRef, type OptionFields, type Sampler } from '../../sim/index.ts';
+import {
+  CallError,
+  ConfigError,
+  checkOptions,
+  compile,
+  defineActor,
+  exponential,
+  ms,
+  parseDuration,
+  renamedTo,
+  type Actor,
+  type Context,
+  type Distribution,
+  type Duration,
+  type Flow,
+  type Micros,
+  type NodeRef,
+  type OptionFields,
+  type Sampler,
+} from '../../sim/index.ts';
 import { sequentialLoop, type Pace } from '../base/sequential-loop.ts';
 import type { LeaseGrant, LeaseServiceProtocol } from './lease-service.ts';
 import type { ProtectedResourceProtocol } from './protected-resource.ts';
@@ -68,7 +87,8 @@ const LEASE_HOLDER_OPTIONS: OptionFields<LeaseHolderOptions> = {
   changes: true,
   work: true,
   rest: true,
-  timeout: true, deadline: renamedTo('timeout'),
+  timeout: true,
+  deadline: renamedTo('timeout'),
   until: true,
 };
 

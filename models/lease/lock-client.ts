@@ -1,5 +1,19 @@
 /** A client of the replicated lock service. It acquires and releases a lock through any of the servers. */
-import { CallError, ConfigError, checkOptions, ms, parseDuration, renamedTo, type Context, type Duration, type Flow, type Micros, type NodeRef, type Op, type OptionFields } from '../../sim/index.ts';
+import {
+  CallError,
+  ConfigError,
+  checkOptions,
+  ms,
+  parseDuration,
+  renamedTo,
+  type Context,
+  type Duration,
+  type Flow,
+  type Micros,
+  type NodeRef,
+  type Op,
+  type OptionFields,
+} from '../../sim/index.ts';
 import type { LeaseGrant } from './lease-service.ts';
 import type { LockProtocol } from './lock-server.ts';
 
@@ -17,7 +31,12 @@ export interface LockUse {
   readonly deadline?: Duration;
 }
 
-const LOCK_USE: OptionFields<LockUse> = { service: 'a list of nodes', resource: 'a name', timeout: true, deadline: renamedTo('timeout') };
+const LOCK_USE: OptionFields<LockUse> = {
+  service: 'a list of nodes',
+  resource: 'a name',
+  timeout: true,
+  deadline: renamedTo('timeout'),
+};
 
 /** The maximum fraction of its lease that a holder uses. */
 const USED = 0.5;

@@ -24,7 +24,7 @@ export function checkFacts(kinds: Readonly<Record<string, FactKind>>): void {
 }
 
 /** Returns a member's facts after it has adopted any higher cluster-wide values from `heard`. */
-export function takenOver(own: Facts, heard: Facts | undefined, kinds: Readonly<Record<string, FactKind>>): Facts {
+export function adoptFacts(own: Facts, heard: Facts | undefined, kinds: Readonly<Record<string, FactKind>>): Facts {
   const higher = Object.entries(heard ?? {}).filter(
     ([name, value]) => kinds[name] === 'highest' && value > (own[name] ?? -Infinity),
   );

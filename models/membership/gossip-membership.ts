@@ -34,7 +34,7 @@ import {
 } from '../../sim/index.ts';
 import { checkDirection, type Direction } from './direction.ts';
 import { suspects, type FailureDetector } from './failure-detector.ts';
-import { checkFacts, takenOver, type FactKind } from './gossip-facts.ts';
+import { checkFacts, adoptFacts, type FactKind } from './gossip-facts.ts';
 import type { GossipEntry, GossipMember, GossipProtocol, GossipRef, GossipState } from './gossip-state.ts';
 
 export interface GossipMembershipOptions<D> {
@@ -229,7 +229,7 @@ class Group<D> {
 
   private learn(state: GossipState<D>, member: GossipMember<D>, { facts }: GossipEntry): void {
     Object.assign(member, said(facts));
-    state.facts = takenOver(state.facts ?? {}, facts, this.facts ?? {});
+    state.facts = adoptFacts(state.facts ?? {}, facts, this.facts ?? {});
   }
 
   private meet(state: GossipState<D>, entry: GossipEntry, now: number): void {

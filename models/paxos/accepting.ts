@@ -11,7 +11,7 @@ import { becomeFollower, follow } from './roles.ts';
 import { nodeNamed, type MultiPaxosSettings } from './settings.ts';
 import { lastSlot, slotAt, type Slot } from './slots.ts';
 import { isAllOnDisk, onDisk, writePromise, writeVote } from './storage.ts';
-import { tells, tellsVote } from './sent-state.ts';
+import { recordSentPromise, recordSentVote } from './sent-state.ts';
 
 /** Returns whether this acceptor's durable state is intact, so that a promise would report all of its votes. */
 export const mayPromise = ({ broken, lostTo }: MultiPaxosState): boolean => broken === '' && lostTo === 0;
@@ -56,7 +56,7 @@ function tellPromise(
 ): void {
   // A higher ballot arrived during the sync.
   if (state.promised !== ballot || !mayPromise(state)) return;
-  tells(state, ballot);
+  recordSentPromise(state, ballot);
   const reports = reportsFrom(state, slot);
   const { base: compactedTo } = state.log;
   const sizeBytes = 128 + 96 * reports.length;
@@ -116,7 +116,7 @@ function tellAccepted(
   ctx: PaxosContext,
 ): void {
   if (state.broken !== '') return;
-  for (const { slot, content } of proposals) tellsVote(state, slot, { ballot, content }, ctx);
+  for (const { slot, content } of proposals) recordSentVote(state, slot, { ballot, content }, ctx);
   const slots = proposals.map(({ slot }) => slot);
   ctx.send(nodeNamed(settings, from), 'accepted', { from: ctx.self.id, ballot, slots }, { sizeBytes: 128 });
 }

@@ -1,5 +1,17 @@
 /** The state, messages and options of a single-decree Paxos server. */
-import { ConfigError, ms, oneOf, parseDuration, parsePeriod, renamedTo, type Context, type Duration, type Micros, type NodeRef, type OptionFields } from '../../sim/index.ts';
+import {
+  ConfigError,
+  ms,
+  oneOf,
+  parseDuration,
+  parsePeriod,
+  renamedTo,
+  type Context,
+  type Duration,
+  type Micros,
+  type NodeRef,
+  type OptionFields,
+} from '../../sim/index.ts';
 import type { AcceptedValue, PaxosView } from '../../sim/index.ts';
 import { checkDistinctNodes } from '../base/distinct-nodes.ts';
 import { NO_BALLOT } from './ballots.ts';
@@ -69,7 +81,8 @@ export const SINGLE_DECREE_OPTIONS: OptionFields<SingleDecreeOptions> = {
   ...QUORUM_OPTIONS,
   nodes: 'a list of nodes',
   attempt: true,
-  maxWait: true, patience: renamedTo('maxWait'),
+  maxWait: true,
+  patience: renamedTo('maxWait'),
   backoff: true,
   sync: true,
 };

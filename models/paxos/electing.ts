@@ -18,7 +18,7 @@ import type { Candidacy, MultiPaxosState, PaxosContext } from './multi-paxos-sta
 import { becomeFollower, isLoyal } from './roles.ts';
 import { nodeNamed, type MultiPaxosSettings } from './settings.ts';
 import { onDisk, writePromise } from './storage.ts';
-import { tells } from './sent-state.ts';
+import { recordSentPromise } from './sent-state.ts';
 
 /** Handles an election timeout without contact from a leader. */
 export function onElectionTimeout(state: MultiPaxosState, settings: MultiPaxosSettings, ctx: PaxosContext): void {
@@ -105,7 +105,7 @@ function* campaign(ballot: number, settings: MultiPaxosSettings, ctx: PaxosConte
   ctx.update((state) => {
     const { candidacy } = state;
     if (state.role !== 'candidate' || state.ballot !== ballot || candidacy === null) return;
-    tells(state, ballot);
+    recordSentPromise(state, ballot);
     const message = { from: ctx.self.id, ballot, slot: candidacy.from };
     for (const node of settings.nodes)
       if (node.id !== ctx.self.id) ctx.send(node, 'prepare', message, { sizeBytes: 128 });

@@ -11,7 +11,7 @@ import { becomeFollower, follow, reachesQuorum } from './roles.ts';
 import { nodeNamed, type MultiPaxosSettings } from './settings.ts';
 import { slotAt, type Slot } from './slots.ts';
 import { onDisk, writeVote } from './storage.ts';
-import { tellsVote } from './sent-state.ts';
+import { recordSentVote } from './sent-state.ts';
 
 /**
  * Proposes a command in the next free slot and returns that slot.
@@ -71,7 +71,7 @@ function* ownVotes(ballot: number, slots: readonly number[], settings: MultiPaxo
     if (state.role !== 'leader' || ballot !== state.ballot) return;
     for (const slot of slots) {
       const vote = slotAt(state.log, slot)?.vote ?? null;
-      if (vote !== null) tellsVote(state, slot, vote, ctx);
+      if (vote !== null) recordSentVote(state, slot, vote, ctx);
     }
     onAccepted(state, { from: ctx.self.id, ballot, slots }, settings, ctx);
   });
@@ -100,7 +100,7 @@ export function onAccepted(
  * Handles the heartbeat timer. A leader that cannot reach a phase 2 quorum steps down, so that its clients try other
  * servers.
  */
-export function onPulse(state: MultiPaxosState, settings: MultiPaxosSettings, ctx: PaxosContext): void {
+export function onHeartbeatTimer(state: MultiPaxosState, settings: MultiPaxosSettings, ctx: PaxosContext): void {
   if (state.role !== 'leader') return;
   if (settings.canvass && !reachesQuorum(state, settings, ctx)) {
     ctx.note('no quorum has responded within an election timeout');

@@ -8,14 +8,14 @@ import { apply, restoreMachine, textOf, type MachineInput } from '../replication
 import type { CatchUp, Chosen, Proposal, SnapshotCopy } from './multi-paxos-protocol.ts';
 import { PROGRESS, type MultiPaxosState, type PaxosContext, type Snapshot } from './multi-paxos-state.ts';
 import { nodeNamed, type MultiPaxosSettings } from './settings.ts';
-import { roomAt, slotAt } from './slots.ts';
+import { ensureSlot, slotAt } from './slots.ts';
 import { compactTo, onDisk, writeSnapshot } from './storage.ts';
 import { touch } from './sent-state.ts';
 
 /** Records the value that was chosen for a slot. */
 export function learn(state: MultiPaxosState, slot: number, content: MachineInput, ctx: PaxosContext): void {
   if (slot <= state.appliedTo) return;
-  const there = roomAt(state.log, slot);
+  const there = ensureSlot(state.log, slot);
   if (there.chosen !== null) return;
   there.chosen = content;
   delete state.pending[slot];

@@ -27,7 +27,7 @@ import { awaitLeader } from '../replication/election-timing.ts';
 import { otherLeader } from '../replication/leadership.ts';
 import { onAccept, onPrepare } from './accepting.ts';
 import { onCanvass, onCanvassed, onElectionTimeout, onPromise, onRefused } from './electing.ts';
-import { onAccepted, onAlive, onHeartbeat, onPulse } from './leading.ts';
+import { onAccepted, onAlive, onHeartbeat, onHeartbeatTimer } from './leading.ts';
 import { onCatchUp, onChosen, onSnapshot } from './learning.ts';
 import type { MultiPaxosProtocol } from './multi-paxos-protocol.ts';
 import { freshState, type MultiPaxosState } from './multi-paxos-state.ts';
@@ -72,7 +72,7 @@ export function multiPaxos(given: MultiPaxosOptions): Actor<MultiPaxosState, Mul
     },
     timers: {
       election: (state, ctx) => onElectionTimeout(state, settings, ctx),
-      heartbeat: (state, ctx) => unlessDiskFull(() => onPulse(state, settings, ctx)),
+      heartbeat: (state, ctx) => unlessDiskFull(() => onHeartbeatTimer(state, settings, ctx)),
     },
     phase: ({ broken, role }) => (broken === '' ? role : 'broken'),
   });

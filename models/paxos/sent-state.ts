@@ -6,13 +6,18 @@ import type { MultiPaxosState, PaxosContext } from './multi-paxos-state.ts';
 import { slotAt, type Vote } from './slots.ts';
 
 /** Records that a promise is being sent. */
-export function tells(state: MultiPaxosState, ballot: number): void {
+export function recordSentPromise(state: MultiPaxosState, ballot: number): void {
   state.toldPromise = Math.max(state.toldPromise, ballot);
 }
 
 /** Records that a vote is being sent. */
-export function tellsVote(state: MultiPaxosState, slot: number, { ballot, content }: Vote, ctx: PaxosContext): void {
-  tells(state, ballot);
+export function recordSentVote(
+  state: MultiPaxosState,
+  slot: number,
+  { ballot, content }: Vote,
+  ctx: PaxosContext,
+): void {
+  recordSentPromise(state, ballot);
   const there = slotAt(state.log, slot);
   if (there === undefined || (there.told !== null && there.told.ballot >= ballot)) return;
   there.told = { ballot, content };

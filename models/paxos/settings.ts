@@ -1,5 +1,15 @@
 /** The options of a Multi-Paxos group. */
-import { ConfigError, oneOf, parseDuration, wholeNumber, renamedTo, type Duration, type Micros, type NodeRef, type OptionFields } from '../../sim/index.ts';
+import {
+  ConfigError,
+  oneOf,
+  parseDuration,
+  wholeNumber,
+  renamedTo,
+  type Duration,
+  type Micros,
+  type NodeRef,
+  type OptionFields,
+} from '../../sim/index.ts';
 import { checkDistinctNodes } from '../base/distinct-nodes.ts';
 import {
   ELECTION_TIMING_OPTIONS,
@@ -72,8 +82,10 @@ export const MULTI_PAXOS_OPTIONS: OptionFields<MultiPaxosOptions> = {
   batch: true,
   snapshotEvery: true,
   keepSlots: true,
-  maxSessions: true, mostSessions: renamedTo('maxSessions'),
-  maxWait: true, patience: renamedTo('maxWait'),
+  maxSessions: true,
+  mostSessions: renamedTo('maxSessions'),
+  maxWait: true,
+  patience: renamedTo('maxWait'),
 };
 
 /** The validated options, with defaults applied. */

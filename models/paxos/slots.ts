@@ -29,7 +29,7 @@ export const lastSlot = ({ base, slots }: SlotLog): number => base + slots.lengt
 export const slotAt = (log: SlotLog, slot: number): Slot | undefined => log.slots[slot - log.base - 1];
 
 /** Returns the slot with this number, extending the log if necessary. The number must be above `base`. */
-export function roomAt(log: SlotLog, slot: number): Slot {
+export function ensureSlot(log: SlotLog, slot: number): Slot {
   while (lastSlot(log) < slot) log.slots.push({ vote: null, told: null, chosen: null });
   return slotAt(log, slot) as Slot;
 }

@@ -35,7 +35,7 @@ import {
   type Snapshot,
 } from './multi-paxos-state.ts';
 import type { MultiPaxosSettings } from './settings.ts';
-import { dropTo, roomAt, type Vote } from './slots.ts';
+import { dropTo, ensureSlot, type Vote } from './slots.ts';
 
 const PROMISES = ['promise-a', 'promise-b'] as const;
 /** The number of votes per journal file. */
@@ -92,7 +92,7 @@ export function writeVote(state: MultiPaxosState, slot: number, vote: Vote, ctx:
   const record: VoteRecord = { slot, ballot: vote.ballot, content: vote.content };
   ctx.disk.append(`${JOURNAL}${file}`, record);
   state.journal.records++;
-  roomAt(state.log, slot).vote = vote;
+  ensureSlot(state.log, slot).vote = vote;
   state.unsettled.push({ slot, file });
 }
 
@@ -199,7 +199,7 @@ export function readVotes(state: MultiPaxosState, disk: DiskView, record: Promis
 function takeVote(state: MultiPaxosState, slot: number, vote: Vote): void {
   state.promised = Math.max(state.promised, vote.ballot);
   if (slot <= state.log.base) return;
-  const there = roomAt(state.log, slot);
+  const there = ensureSlot(state.log, slot);
   if (there.vote !== null && there.vote.ballot > vote.ballot) return;
   there.vote = vote;
   there.told = vote;

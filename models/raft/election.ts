@@ -9,7 +9,7 @@ import type { TimeoutNow, Vote, VoteRequest } from './raft-protocol.ts';
 import { configurationOf, type RaftContext, type RaftState } from './raft-state.ts';
 import { becomeFollower, followTerm, PROGRESS, reachesQuorum } from './roles.ts';
 import { nodeNamed, type RaftSettings } from './settings.ts';
-import { heartbeatAll, keepBooks } from './replication.ts';
+import { heartbeatAll, updatePeers } from './replication.ts';
 import { enterTerm, onDisk, votingPlace } from './storage.ts';
 
 /** Handles an election timeout without contact from a leader. */
@@ -172,7 +172,7 @@ function becomeLeader(state: RaftState, settings: RaftSettings, ctx: RaftContext
   state.leaseVoid = false;
   state.peers = {};
   state.incoming = null;
-  keepBooks(state, ctx);
+  updatePeers(state, ctx);
   // Start probing each follower at the entry before the new one.
   for (const id of Object.keys(state.peers)) (state.peers[id] as RaftState['peers'][string]).next = termStart;
   ctx.cancelTimer('election');

@@ -10,7 +10,7 @@ import { lastIndex, lastTerm, termAt, type Content } from './raft-log.ts';
 import { configurationOf, type RaftContext, type RaftState } from './raft-state.ts';
 import { becomeFollower } from './roles.ts';
 import { nodeNamed, type RaftSettings } from './settings.ts';
-import { keepBooks, shipAll } from './replication.ts';
+import { updatePeers, shipAll } from './replication.ts';
 import { onDisk, writeEntry } from './storage.ts';
 
 /**
@@ -84,7 +84,7 @@ export function appendConfiguration(
   const from = outgoing.length === 0 ? '' : `, from ${outgoing.join(' ')}`;
   const others = learners.length === 0 ? '' : `, learners ${learners.join(' ')}`;
   ctx.note(`configuration ${index}: voters ${voters.join(' ')}${from}${others}`);
-  keepBooks(state, ctx);
+  updatePeers(state, ctx);
   shipAll(state, settings, ctx);
   return index;
 }

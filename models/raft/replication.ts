@@ -28,7 +28,7 @@ const unknownProgress = (state: RaftState): Progress => ({
 });
 
 /** Adds progress records for new members and deletes those of removed members. */
-export function keepBooks(state: RaftState, ctx: RaftContext): void {
+export function updatePeers(state: RaftState, ctx: RaftContext): void {
   const members = membersOf(configurationOf(state));
   for (const id of members) if (id !== ctx.self.id) state.peers[id] ??= unknownProgress(state);
   for (const id of Object.keys(state.peers)) if (!members.includes(id)) delete state.peers[id];

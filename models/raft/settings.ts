@@ -1,5 +1,15 @@
 /** The options of a Raft group. */
-import { ConfigError, oneOf, parseDuration, wholeNumber, renamedTo, type Duration, type Micros, type NodeRef, type OptionFields } from '../../sim/index.ts';
+import {
+  ConfigError,
+  oneOf,
+  parseDuration,
+  wholeNumber,
+  renamedTo,
+  type Duration,
+  type Micros,
+  type NodeRef,
+  type OptionFields,
+} from '../../sim/index.ts';
 import { checkDistinctNodes } from '../base/distinct-nodes.ts';
 import {
   ELECTION_TIMING_OPTIONS,
@@ -110,8 +120,10 @@ export const RAFT_OPTIONS: OptionFields<RaftOptions> = {
   snapshotEvery: true,
   keepEntries: true,
   chunk: true,
-  maxSessions: true, mostSessions: renamedTo('maxSessions'),
-  maxWait: true, patience: renamedTo('maxWait'),
+  maxSessions: true,
+  mostSessions: renamedTo('maxSessions'),
+  maxWait: true,
+  patience: renamedTo('maxWait'),
 };
 
 /** The validated options, with defaults applied. */

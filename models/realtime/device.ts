@@ -12,7 +12,20 @@
  * messages, unless the device is `durable`. It then resumes from the position on its disk, and receives later messages
  * again.
  */
-import { CallError, checkOptions, compile, copyOf, defineActor, hours, oneOf, parseDuration, parsePeriod, s, checkFraction, renamedTo } from '../../sim/index.ts';
+import {
+  CallError,
+  checkOptions,
+  compile,
+  copyOf,
+  defineActor,
+  hours,
+  oneOf,
+  parseDuration,
+  parsePeriod,
+  s,
+  checkFraction,
+  renamedTo,
+} from '../../sim/index.ts';
 import type {
   Actor,
   Context,
@@ -140,16 +153,19 @@ const OPTIONS: OptionFields<DeviceOptions> = {
   by: true,
   resumes: true,
   begins: true,
-  durable: true, keeps: renamedTo('durable'),
+  durable: true,
+  keeps: renamedTo('durable'),
   receipts: true,
   pollInterval: true,
   hold: true,
   connectTimeout: true,
-  idleTimeout: true, silence: renamedTo('idleTimeout'),
+  idleTimeout: true,
+  silence: renamedTo('idleTimeout'),
   reconnect: true,
   startsWithin: true,
   staysFor: true,
-  serviceTime: true, service: renamedTo('serviceTime'),
+  serviceTime: true,
+  service: renamedTo('serviceTime'),
   role: true,
 };
 const RECONNECT: OptionFields<ReconnectOptions> = { first: true, max: true, most: renamedTo('max'), spread: true };
@@ -194,7 +210,7 @@ type DeviceContext = Context<DeviceState>;
  */
 export function device(given: DeviceOptions): Actor<DeviceState, DeviceProtocol> {
   const options = checkOptions(given, OPTIONS, 'device');
-  const ear = new Ear(options);
+  const ear = new DeviceBehaviour(options);
   return defineActor<DeviceState, DeviceProtocol>({
     role: options.role ?? 'device',
     init: (ctx) => ear.initial(ctx, 0),
@@ -218,7 +234,7 @@ export function device(given: DeviceOptions): Actor<DeviceState, DeviceProtocol>
 }
 
 /** The behaviour of a device. It holds only configuration and no mutable state. */
-class Ear {
+class DeviceBehaviour {
   readonly receipts: readonly Receipts[];
   private readonly options: DeviceOptions;
   private readonly by: (typeof WAYS)[number];

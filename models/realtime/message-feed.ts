@@ -9,7 +9,7 @@ import type { ComponentResponse, ComponentRequest, ComponentProtocol } from '../
 import { newIdempotencyKey } from '../replication/component-requests.ts';
 import { Journal } from '../storage/journal.ts';
 import { addTo, noMessages, since, type LiveMessage, type PollProtocol, type Tail } from './live-messages.ts';
-import { whenThereAre } from './polling.ts';
+import { waitForMessages } from './polling.ts';
 
 export interface MessageFeedOptions {
   /**
@@ -90,7 +90,7 @@ export function messageFeed(given: MessageFeedOptions = {}): Actor<MessageFeedSt
     flows: {
       ask: post,
       poll: (request, ctx) =>
-        whenThereAre(request, ctx, ({ durable }, after) => since(durable, after, request.channel)),
+        waitForMessages(request, ctx, ({ durable }, after) => since(durable, after, request.channel)),
     },
   });
 }

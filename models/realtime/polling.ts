@@ -4,7 +4,7 @@ import { signalWithin } from '../base/wait-for-signal.ts';
 import type { PollRequest, Polled } from './live-messages.ts';
 
 /** Calls `look` each time the node signals `message`, until it finds messages or a gap, or `hold` has passed. */
-export function* whenThereAre<S>(
+export function* waitForMessages<S>(
   { after, hold = 0 }: PollRequest,
   ctx: Context<S>,
   look: (state: S, after: number | undefined) => Polled,

@@ -12,7 +12,21 @@
  * gateway's memory. Messages from before it connected are sent only as fast as it acknowledges them (backpressure).
  * `drain` closes all connections gradually.
  */
-import { CallError, checkOptions, compile, copyOf, defineActor, ms, NEVER, oneOf, parsePeriod, reject, s, wholeNumber, renamedTo } from '../../sim/index.ts';
+import {
+  CallError,
+  checkOptions,
+  compile,
+  copyOf,
+  defineActor,
+  ms,
+  NEVER,
+  oneOf,
+  parsePeriod,
+  reject,
+  s,
+  wholeNumber,
+  renamedTo,
+} from '../../sim/index.ts';
 import type {
   Actor,
   Context,
@@ -36,7 +50,7 @@ import {
   type PollProtocol,
   type Tail,
 } from './live-messages.ts';
-import { whenThereAre } from './polling.ts';
+import { waitForMessages } from './polling.ts';
 
 export interface DeviceProtocol {
   /** Delivers messages. The first event confirms the connection, and an event without messages is a ping. */
@@ -146,13 +160,16 @@ export interface PushGatewayOptions {
 const OPTIONS: OptionFields<PushGatewayOptions> = {
   feed: 'the node of a message feed',
   handshake: true,
-  maxHandshakes: true, admits: renamedTo('maxHandshakes'),
+  maxHandshakes: true,
+  admits: renamedTo('maxHandshakes'),
   buffer: true,
-  historySize: true, remembers: renamedTo('historySize'),
+  historySize: true,
+  remembers: renamedTo('historySize'),
   pingInterval: true,
   pingTimeout: true,
   directory: true,
-  reportInterval: true, reports: renamedTo('reportInterval'),
+  reportInterval: true,
+  reports: renamedTo('reportInterval'),
   sendsTo: true,
   role: true,
 };
@@ -194,7 +211,7 @@ const attemptIn = (key: string): number => Number(key.slice(key.lastIndexOf('/')
  */
 export function pushGateway(given: PushGatewayOptions): Actor<PushGatewayState, PushGatewayProtocol> {
   const options = checkOptions(given, OPTIONS, 'pushGateway');
-  const desk = new GatewayDesk(options);
+  const desk = new GatewayBehaviour(options);
   return defineActor<PushGatewayState, PushGatewayProtocol>({
     role: options.role ?? 'gateway',
     init: () => ({ tail: noMessages(), follows: false, connections: new Map(), handshakes: 0, draining: false }),
@@ -239,14 +256,14 @@ export function pushGateway(given: PushGatewayOptions): Actor<PushGatewayState, 
       *poll(request, ctx) {
         ctx.count('polls');
         if (!ctx.state.follows) throw reject('starting');
-        return yield* whenThereAre(request, ctx, ({ tail }, after) => since(tail, after, request.channel));
+        return yield* waitForMessages(request, ctx, ({ tail }, after) => since(tail, after, request.channel));
       },
     },
   });
 }
 
 /** The behaviour of a gateway. It holds only configuration and no mutable state. */
-class GatewayDesk {
+class GatewayBehaviour {
   private readonly feed: NodeRef<PollProtocol>;
   private readonly handshake: Sampler;
   private readonly admits: number;

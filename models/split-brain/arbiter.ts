@@ -103,5 +103,6 @@ function decide(state: ArbiterState, { epoch, side }: LeaseRequest, wait: Micros
   if (now - Math.min(...sides.map(({ since }) => since)) < wait)
     throw reject('undecided', `an operator is still deciding on the partition of view ${epoch}`);
   const larger = sides.find((one) => now - one.last < wait && one.side.length > side.length);
-  if (larger !== undefined) throw reject('other-side', `${larger.side.join(', ')} were chosen to succeed view ${epoch}`);
+  if (larger !== undefined)
+    throw reject('other-side', `${larger.side.join(', ')} were chosen to succeed view ${epoch}`);
 }

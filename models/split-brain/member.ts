@@ -42,7 +42,7 @@ import {
   type MemberState,
   type View,
 } from './member-state.ts';
-import { attemptsOf, heardNow, mayGoOn, mutuallyReachable, splitsOf } from './sides.ts';
+import { attemptsOf, heardNow, survivesAll, mutuallyReachable, splitsOf } from './sides.ts';
 import { agree, changeView, install } from './view-change.ts';
 
 /**
@@ -182,7 +182,7 @@ function decide(state: MemberState, hears: readonly string[], settings: MemberSe
   if (now - state.sideSince < settings.stableAfter) return;
   const isWhole = kept.length === view.members.length;
   const splits = splitsOf(view, kept, attempts, [...kept, ...joining]);
-  const goesOn = kept.includes(self) && mayGoOn(splits, settings.resolver);
+  const goesOn = kept.includes(self) && survivesAll(splits, settings.resolver);
   state.role = goesOn ? 'member' : 'left';
   const isStuck = state.waitsSince !== null && now - state.waitsSince > settings.timeout;
   if (!goesOn || kept[0] !== self || state.changing || (isWhole && joining.length === 0 && !isStuck)) return;

@@ -76,5 +76,5 @@ export const splitsOf = (
 export const isWhole = ({ view, side }: Split): boolean => side.length === view.length;
 
 /** Returns whether the resolver lets the side survive every one of these splits. */
-export const mayGoOn = (splits: readonly Split[], { survives }: SplitBrainResolver): boolean =>
+export const survivesAll = (splits: readonly Split[], { survives }: SplitBrainResolver): boolean =>
   splits.every((split) => isWhole(split) || survives(split));

@@ -27,7 +27,7 @@ import {
   type View,
 } from './member-state.ts';
 import { isMajority } from './keep-majority.ts';
-import { attemptsOf, isSameView, isWhole, mayGoOn, splitsOf, type ViewSplit } from './sides.ts';
+import { attemptsOf, isSameView, isWhole, survivesAll, splitsOf, type ViewSplit } from './sides.ts';
 
 /** Tries to install a view of these members. A failure is ignored, because the next heartbeat retries. */
 export function* changeView(
@@ -128,7 +128,7 @@ function mayFollow(
   return (
     base === own.epoch &&
     attempts.every((one) => instead.some((other) => isSameView(one, other))) &&
-    mayGoOn(splitsOf(own, kept, attempts, view.members), resolver)
+    survivesAll(splitsOf(own, kept, attempts, view.members), resolver)
   );
 }
 

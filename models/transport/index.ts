@@ -13,4 +13,5 @@ export { messageReceiver, type MessageReceiverState } from './message-receiver.t
 export { messageSender, type MessageSenderOptions, type MessageSenderState } from './message-sender.ts';
 export { STREAM_TIMER, StreamHost, type HasStreams, type StreamEvent } from './stream-host.ts';
 export type { Segment, StreamOptions, StreamProtocol, StreamRef, StreamState } from './stream-state.ts';
-export { noCalls, RpcHost, type HasCalls, type RpcEvent, type RpcOptions } from './streaming-rpc.ts';
+export { initialRpcState, RpcHost, type HasCalls, type RpcEvent, type RpcOptions } from './streaming-rpc.ts';
+export * from './deprecated.ts';

@@ -20,7 +20,7 @@
  * measured for one segment at a time.
  */
 import { copyOf, type Context, type Micros } from '../../sim/index.ts';
-import { acknowledged, heardRoom, persisted, timedOut, transmit } from './stream-sending.ts';
+import { acknowledged, updatePeerWindow, persisted, timedOut, transmit } from './stream-sending.ts';
 import {
   readStreamOptions,
   type Segment,
@@ -255,7 +255,8 @@ export class StreamHost<S extends HasStreams> {
     // A window update or a response to a zero-window probe is not a duplicate acknowledgement (RFC 5681, 2).
     const mayBeDuplicate = segment.kind === 'ack' && segment.room === stream.room && stream.room !== 0;
     acknowledged(stream, this.settings, segment.acknowledged, mayBeDuplicate, now, emit);
-    if (segment.room !== undefined && segment.acknowledged === stream.unacknowledged) heardRoom(stream, segment.room);
+    if (segment.room !== undefined && segment.acknowledged === stream.unacknowledged)
+      updatePeerWindow(stream, segment.room);
     transmit(stream, this.settings, now, emit);
     if (segment.kind !== 'data') return [];
     const { sequence, payload } = segment;

@@ -52,7 +52,7 @@ export function persisted(stream: StreamState, settings: StreamSettings): void {
 }
 
 /** Records the peer's advertised window, which also shows that the peer is alive. */
-export function heardRoom(stream: StreamState, room: number): void {
+export function updatePeerWindow(stream: StreamState, room: number): void {
   // Segments sent into a zero window were dropped.
   if (stream.room === 0 && room > 0) stream.next = stream.unacknowledged;
   stream.room = room;

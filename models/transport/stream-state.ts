@@ -1,5 +1,16 @@
 /** The options, segments and per-connection state of a stream. */
-import { ConfigError, checkOptions, parseDuration, parsePeriod, wholeNumber, renamedTo, type Duration, type Micros, type NodeRef, type OptionFields } from '../../sim/index.ts';
+import {
+  ConfigError,
+  checkOptions,
+  parseDuration,
+  parsePeriod,
+  wholeNumber,
+  renamedTo,
+  type Duration,
+  type Micros,
+  type NodeRef,
+  type OptionFields,
+} from '../../sim/index.ts';
 
 /** One datagram of a stream. */
 export interface Segment {
@@ -82,7 +93,8 @@ export const STREAM_OPTIONS: OptionFields<StreamOptions> = {
   retries: true,
   window: true,
   initialWindow: true,
-  receiveBuffer: true, holds: renamedTo('receiveBuffer'),
+  receiveBuffer: true,
+  holds: renamedTo('receiveBuffer'),
   linger: true,
   ackEvery: true,
 };

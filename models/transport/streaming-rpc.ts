@@ -46,7 +46,12 @@ export interface HasCalls extends HasStreams {
 }
 
 /** Returns the initial state that an actor needs to use `RpcHost`. */
-export const noCalls = (): HasCalls => ({ streams: new Map(), calls: new Map(), channels: new Map(), begun: 0 });
+export const initialRpcState = (): HasCalls => ({
+  streams: new Map(),
+  calls: new Map(),
+  channels: new Map(),
+  begun: 0,
+});
 
 /** An event that a call reports to the application. */
 export interface RpcEvent {

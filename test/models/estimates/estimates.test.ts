@@ -1,13 +1,13 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import {
-  downtimeAYear,
+  downtimePerYear,
   estimate,
   estimatedLoad,
   serialAvailability,
   redundantAvailability,
-  repaired,
-  usualLatencies,
+  steadyStateAvailability,
+  typicalLatencies,
   type EstimateOptions,
 } from '../../../models/index.ts';
 
@@ -24,10 +24,10 @@ describe('availability', () => {
       0.999,
     ]);
     expect(whole).toBeCloseTo(0.998973, 6);
-    expect(downtimeAYear(whole) / 60).toBeCloseTo(540, 0);
+    expect(downtimePerYear(whole) / 60).toBeCloseTo(540, 0);
     expect(serialAvailability([0.999, 0.99, 0.995, 0.999])).toBeCloseTo(0.983081, 6);
     expect(redundantAvailability({ share: 0.99, count: 3, needed: 2 })).toBeCloseTo(0.999702, 6);
-    expect(repaired({ mtbf: 1_000, mttr: 1 })).toBeCloseTo(0.999001, 6);
+    expect(steadyStateAvailability({ mtbf: 1_000, mttr: 1 })).toBeCloseTo(0.999001, 6);
   });
 
   test('an extra spare never lowers availability, and an extra required instance never raises it', () => {
@@ -123,12 +123,15 @@ describe('an estimate', () => {
       { writes: '20M/day', size: '20 MB' },
     ];
     expect(valueOf('stored', { items: media, keep: '1 day' })).toBeCloseTo(500e12, 0);
-    expect(valueOf('item: written per day', { items: [{ writes: '500M/day', size: '500 KB' }] })).toBeCloseTo(250e12, 0);
+    expect(valueOf('item: written per day', { items: [{ writes: '500M/day', size: '500 KB' }] })).toBeCloseTo(
+      250e12,
+      0,
+    );
   });
 
   test('[J5a] shows typical latencies in the units of the published table', () => {
     expect(
-      usualLatencies()
+      typicalLatencies()
         .map(({ text }) => text)
         .join(', '),
     ).toBe('0.5 ns, 7 ns, 25 ns, 100 ns, 10 µs, 10 µs, 150 µs, 250 µs, 500 µs, 1 ms, 10 ms, 30 ms, 150 ms');

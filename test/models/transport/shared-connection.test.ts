@@ -1,7 +1,7 @@
 /** Tests of many calls to one peer, on a shared connection or on one connection each. */
 import { expect, test } from '@jest/globals';
 import { constant, defineActor, ms, s, World, type Context } from '../../../sim/index.ts';
-import { noCalls, RpcHost, type HasCalls, type RpcEvent, type StreamProtocol } from '../../../models/index.ts';
+import { initialRpcState, RpcHost, type HasCalls, type RpcEvent, type StreamProtocol } from '../../../models/index.ts';
 import { drive } from '../../support/bare-world.ts';
 
 const CALLS = 8;
@@ -32,7 +32,7 @@ function lateShare(shares: boolean): { readonly late: number; readonly connectio
   world.node(to, {
     actor: defineActor<HasCalls, StreamProtocol>({
       role: 'server',
-      init: noCalls,
+      init: initialRpcState,
       on: {
         segment: (state, { from, segment }, ctx) => answer(state, answering.received(state, from, segment, ctx), ctx),
       },
@@ -50,7 +50,7 @@ function lateShare(shares: boolean): { readonly late: number; readonly connectio
   world.node('caller', {
     actor: defineActor<CallerState, StreamProtocol>({
       role: 'caller',
-      init: () => ({ ...noCalls(), names: [], answers: 0, late: 0, connections: 0 }),
+      init: () => ({ ...initialRpcState(), names: [], answers: 0, late: 0, connections: 0 }),
       start(state, ctx) {
         for (let i = 0; i < CALLS; i++) state.names.push(asking.open(state, to, 'echo', ctx));
         state.connections = state.streams.size;

@@ -17,7 +17,7 @@ import { crash, restart } from '../../../sim/world/lifecycle.ts';
 import {
   messageReceiver,
   messageSender,
-  noCalls,
+  initialRpcState,
   RpcHost,
   StreamHost,
   type HasCalls,
@@ -234,7 +234,7 @@ describe('streaming calls', () => {
     };
     return {
       role: 'server',
-      init: () => ({ ...noCalls(), sums: {} }),
+      init: () => ({ ...initialRpcState(), sums: {} }),
       on: { segment: (state, { from, segment }, ctx) => serve(state, host.received(state, from, segment, ctx), ctx) },
       timers: { stream: (state, ctx) => serve(state, host.due(state, ctx), ctx) },
     };
@@ -250,7 +250,7 @@ describe('streaming calls', () => {
     };
     return {
       role: 'caller',
-      init: () => ({ ...noCalls(), results: {}, names: [] }),
+      init: () => ({ ...initialRpcState(), results: {}, names: [] }),
       start(state, ctx) {
         state.names = calls.map(([method]) => host.open(state, to, method, ctx));
         for (const name of state.names) state.results[name] = [];
