@@ -74,11 +74,11 @@ const REPAIRED_OPTIONS: OptionFields<RepairedOptions> = {
 };
 
 /** Returns the steady-state availability of a repairable component: MTBF / (MTBF + MTTR). */
-export function steadyStateAvailability(options: RepairedOptions): number {
-  checkOptions(options, REPAIRED_OPTIONS, 'steadyStateAvailability');
+export function repaired(options: RepairedOptions): number {
+  checkOptions(options, REPAIRED_OPTIONS, 'repaired');
   const { mtbf, mttr } = options;
-  numberWithin(mtbf, 'steadyStateAvailability.mtbf', { above: 0 });
-  numberWithin(mttr, 'steadyStateAvailability.mttr', { least: 0 });
+  numberWithin(mtbf, 'repaired.mtbf', { above: 0 });
+  numberWithin(mttr, 'repaired.mttr', { least: 0 });
   return mtbf / (mtbf + mttr);
 }
 

@@ -12,10 +12,6 @@ export {
   downtimePerYear as downtimeAYear,
 } from './availability.ts';
 export {
-  /** @deprecated Use `steadyStateAvailability`. */
-  steadyStateAvailability as repaired,
-} from './availability.ts';
-export {
   /** @deprecated Use `typicalLatencies`. */
   typicalLatencies as usualLatencies,
 } from './latencies.ts';

@@ -11,7 +11,7 @@ export {
   downtimePerYear,
   serialAvailability,
   redundantAvailability,
-  steadyStateAvailability,
+  repaired,
   type RedundantOptions,
   type RepairedOptions,
 } from './availability.ts';

@@ -1,6 +1,6 @@
 /** Parses the components and the common causes of failure in an availability estimate. */
 import { checkOptions, ConfigError, nearest, wholeNumber, type OptionFields } from '../../sim/index.ts';
-import { steadyStateAvailability } from './availability.ts';
+import { repaired } from './availability.ts';
 import { readName, readShare, readTime, timeText, type Quantity } from './quantities.ts';
 
 /** Describes how often something fails and for how long, either as an availability such as `99.9 %` or as an MTBF. */
@@ -145,7 +145,7 @@ function failureOf({ name, availability, mtbf, mttr = '1 h' }: Failing, what: st
   const lives = readTime(mtbf, `${field}.mtbf`);
   if (lives === 0) throw new ConfigError(`${field}.mtbf`, mtbf, 'a time above 0, such as 1000 h');
   const formula = `${timeText(lives)} ÷ (${timeText(lives)} + ${timeText(repair)})`;
-  return { ...common, share: steadyStateAvailability({ mtbf: lives, mttr: repair }), mtbf: lives, formula };
+  return { ...common, share: repaired({ mtbf: lives, mttr: repair }), mtbf: lives, formula };
 }
 
 function causeFrom(cause: EstimatedCause, parts: readonly Part[], field: string): Cause {

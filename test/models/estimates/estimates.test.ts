@@ -6,7 +6,7 @@ import {
   estimatedLoad,
   serialAvailability,
   redundantAvailability,
-  steadyStateAvailability,
+  repaired,
   typicalLatencies,
   type EstimateOptions,
 } from '../../../models/index.ts';
@@ -27,7 +27,7 @@ describe('availability', () => {
     expect(downtimePerYear(whole) / 60).toBeCloseTo(540, 0);
     expect(serialAvailability([0.999, 0.99, 0.995, 0.999])).toBeCloseTo(0.983081, 6);
     expect(redundantAvailability({ share: 0.99, count: 3, needed: 2 })).toBeCloseTo(0.999702, 6);
-    expect(steadyStateAvailability({ mtbf: 1_000, mttr: 1 })).toBeCloseTo(0.999001, 6);
+    expect(repaired({ mtbf: 1_000, mttr: 1 })).toBeCloseTo(0.999001, 6);
   });
 
   test('an extra spare never lowers availability, and an extra required instance never raises it', () => {
@@ -151,7 +151,7 @@ describe('an estimate', () => {
       'post: writes 3,472/s = 150 million × 2 ÷ 86,400 s',
       'post: written per day 37.8 GB = 300 million per day × 90 % × 140 B',
       'peak request rate 6,944/s = (3,472/s + 0/s) × 2',
-      'stored 69 TB = 37.8 GB a day for 5 years',
+      'stored 69 TB = 37.8 GB per day for 5 years',
       'stored with replication 207 TB = 69 TB × 3',
       'bandwidth in 875 kB/s = 37.8 GB ÷ 86,400 s × 2',
       'servers 7 = 6,944/s ÷ 1,000/s, rounded up',
@@ -164,8 +164,8 @@ describe('an estimate', () => {
   });
 
   test.each<[EstimateOptions, string]>([
-    [{}, 'items that are written'],
-    [{ items: [{ writes: '1/s', size: '140Mb' }] }, 'Mb are bits; did you mean MB?'],
+    [{}, 'items (to estimate load and storage)'],
+    [{ items: [{ writes: '1/s', size: '140Mb' }] }, 'Mb means bits; did you mean MB?'],
     [{ items: [{ writes: '1/s' }], server: '0/s' }, 'a rate above 0'],
     [{ items: [{ writes: 2 }] }, 'estimate.items[0].writes: got 2, expected a rate such as 500/min'],
     [{ items: [{ writes: '500/constructor' }] }, 'a rate such as 500/min'],
@@ -178,14 +178,14 @@ describe('an estimate', () => {
     [{ items: null as never }, 'expected a list'],
     [{ parts: [{ availability: 0.9, needed: 2 }] }, 'estimate.parts[0].needed: got 2, expected at most its count'],
     [{ parts: [{ name: 'web' }] }, 'estimate.parts[0].availability: got undefined'],
-    [{ parts: [{ availability: 0.9, mtbf: '9 h' }] }, 'either that or mtbf'],
+    [{ parts: [{ availability: 0.9, mtbf: '9 h' }] }, 'either availability or mtbf'],
     [{ parts: [{ mtbf: 0 }] }, 'estimate.parts[0].mtbf'],
     [
       { parts: [{ name: 'web', availability: 0.9, count: 2 }], causes: [{ mtbf: '9 h', takes: ['web.3'] }] },
-      'estimate.causes[0].takes[0]: got "web.3", expected a part (web) or one of its copies; did you mean web.1?',
+      'estimate.causes[0].takes[0]: got "web.3", expected a component (web) or one of its instances; did you mean web.1?',
     ],
-    [{ parts: [{ availability: 0.9 }], measure: '5 h' }, 'whole years, 1 to 100'],
-    [{ items: [{ writes: '2/s' }], measure: '5 years' }, 'parts that can be measured'],
+    [{ parts: [{ availability: 0.9 }], measure: '5 h' }, 'a whole number of years from 1 to 100'],
+    [{ items: [{ writes: '2/s' }], measure: '5 years' }, 'parts to simulate'],
     [{ users: 9, growth: 30, items: [{ writes: 2, size: 1 }] }, 'estimate.growth: got 30'],
   ])('rejects %j and names the field', (options, message) => {
     expect(() => estimate(options)).toThrow(message);

@@ -235,7 +235,7 @@ describe('a Snowflake generator', () => {
   test('rejects invalid options', () => {
     expect(() => snowflakeGenerator({ machine: 1_024 })).toThrow(/snowflakeGenerator.machine.*0 to 1023/);
     expect(() => snowflakeGenerator({ machine: '5' as unknown as number })).toThrow(
-      'snowflakeGenerator.machine: got "5", expected a whole number from 0 to 1023, or { registry }',
+      'snowflakeGenerator.machine: got "5", expected an integer from 0 to 1023, or { registry }',
     );
     expect(() => snowflakeGenerator({ machine: 1, startsAt: 5 })).toThrow(/startsAt/);
     expect(() => snowflakeGenerator({ machine: 1, startsAt: TWITTER_EPOCH + 0.5 })).toThrow(/startsAt.*whole/);

@@ -409,7 +409,7 @@ describe('gossip membership', () => {
     const { verdicts } = run(falseWitnessSecond, { seed: 'review/13', params: { detector: 'phi' }, faults });
     expect(verdicts.filter(({ status }) => status !== 'held')).toEqual([]);
     const accuracy = verdicts.find(({ check }) => check.startsWith('no live node is declared dead'));
-    expect(accuracy?.message).toMatch(/^0 mistakes, [1-9]/);
+    expect(accuracy?.message).toMatch(/^0 false positives, and [1-9]/);
   });
 
   test('downtime does not count as a heartbeat interval, so φ detects the next crash just as fast', () => {

@@ -391,7 +391,7 @@ describe('one decree', () => {
 test('unflushed votes are lost and two values are chosen for one slot, which flushing prevents', () => {
   for (const seed of ['1', '2']) {
     const lost = broken(run(paxosLostPromise, { seed })).map((line) => line.split(' violated')[0]);
-    expect(lost).toEqual(expect.arrayContaining(['promises never go back', 'one value is chosen a slot']));
+    expect(lost).toEqual(expect.arrayContaining(['promises never go back', 'one value is chosen per slot']));
     expect(broken(run(paxosDurablePromise, { seed }))).toEqual([]);
   }
 });
@@ -403,7 +403,10 @@ test.each([
   [{ prepareQuorum: 4 }, 'multiPaxos.prepareQuorum'],
   [{ batch: 0 }, 'multiPaxos.batch'],
   [{ snapshotEvery: 0.5 }, 'multiPaxos.snapshotEvery'],
-  [{ nodes: [1, 2].map(() => ({ id: 'n1', index: 0 })) }, 'multiPaxos.nodes: got ["n1","n1"], expected each node once'],
+  [
+    { nodes: [1, 2].map(() => ({ id: 'n1', index: 0 })) },
+    'multiPaxos.nodes: got ["n1","n1"], expected no duplicate nodes',
+  ],
   [{ reads: 'logs' }, 'multiPaxos.reads: got "logs", expected one of read-index, log; did you mean "log"?'],
   [{ sync: 'always' }, 'multiPaxos.sync: got "always", expected one of before-answering, never'],
 ] as [Partial<MultiPaxosOptions>, string][])('rejects %j, naming %s', (options, field) => {

@@ -153,7 +153,7 @@ describe('safety assumptions', () => {
 
   test('a volatile vote allows two leaders in one term, and a durable vote does not', () => {
     const naive = violated(run(raftVolatileVote, { seed: 'vote' }));
-    expect(naive).toEqual(expect.arrayContaining(['election safety', 'one vote a term', 'state-machine safety']));
+    expect(naive).toEqual(expect.arrayContaining(['election safety', 'one vote per term', 'state-machine safety']));
     expect(violated(run(raftVolatileVote, { seed: 'vote', params: { persistence: 'full' } }))).toEqual([]);
   });
 
@@ -175,7 +175,7 @@ test.each([
   [{ batch: 0 }, 'raft.batch'],
   [{ snapshotEvery: 0.5 }, 'raft.snapshotEvery'],
   [{ voters: ['n1', 'n1'] }, 'raft.voters: got ["n1","n1"], expected each voter once'],
-  [{ nodes: [1, 2].map(() => ({ id: 'n1', index: 0 })) }, 'raft.nodes: got ["n1","n1"], expected each node once'],
+  [{ nodes: [1, 2].map(() => ({ id: 'n1', index: 0 })) }, 'raft.nodes: got ["n1","n1"], expected no duplicate nodes'],
   [{ persistence: 'ful' }, 'raft.persistence: got "ful", expected one of full, no-vote; did you mean "full"?'],
   [{ reads: 'leases' }, 'raft.reads: got "leases", expected one of read-index, lease, local'],
 ] as [Partial<RaftOptions>, string][])('rejects %j, naming %s', (options, field) => {

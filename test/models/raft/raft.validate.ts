@@ -93,4 +93,4 @@ test('[P4] Raft paper, figure 16: time without a leader, five servers, two of fo
 survivesRandomSchedules(SHAPES, underTest, 50);
 
 // A server that has lost its term-and-vote record is back in term 0, but no longer participates.
-survivesRottenDisk(underTest(SHAPES[1] as Shape), 300, /^(terms never go back|one vote a term)/);
+survivesRottenDisk(underTest(SHAPES[1] as Shape), 300, /^(terms never go back|one vote per term)/);

@@ -220,7 +220,7 @@ describe('a partitioned group', () => {
       const result = run(twoSidesMajority, { seed: 'shapes', params: { rule, nodes }, faults });
       const judged = result.verdicts.filter(({ kind }) => kind === 'always' || kind === 'history');
       expect(judged.map(({ check, status }) => [check, status])).toEqual([
-        ['one side is active', 'held'],
+        ['at most one side is active', 'held'],
         ['no acknowledged write is lost', 'held'],
       ]);
       // Excluded members have rejoined, so all are in one view at the end.
@@ -313,7 +313,7 @@ describe('partitions that change during a view change', () => {
       });
     });
 
-  test.each(rules)('%s: one side is active and nothing is lost under any sequence of partitions', (rule) => {
+  test.each(rules)('%s: at most one side is active and nothing is lost under any sequence of partitions', (rule) => {
     fc.assert(
       fc.property(cuts, fc.string({ minLength: 1, maxLength: 6 }), (faults, seed) => {
         expect(unsafe(run(twoSidesMajority, { seed, params: { rule }, faults }))).toEqual([]);
