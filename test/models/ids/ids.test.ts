@@ -238,7 +238,7 @@ describe('a Snowflake generator', () => {
       'snowflakeGenerator.machine: got "5", expected an integer from 0 to 1023, or { registry }',
     );
     expect(() => snowflakeGenerator({ machine: 1, startsAt: 5 })).toThrow(/startsAt/);
-    expect(() => snowflakeGenerator({ machine: 1, startsAt: TWITTER_EPOCH + 0.5 })).toThrow(/startsAt.*whole/);
+    expect(() => snowflakeGenerator({ machine: 1, startsAt: TWITTER_EPOCH + 0.5 })).toThrow(/startsAt.*integer/);
     const registry = { id: 'registry', index: 0 };
     expect(() => snowflakeGenerator({ machine: { registry }, clockBack: 'trust' })).toThrow(
       /clockBack.*wait or refuse/,
