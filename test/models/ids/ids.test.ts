@@ -247,7 +247,7 @@ describe('a Snowflake generator', () => {
       'snowflakeGenerator.clockBack: got "waits", expected one of wait, refuse, trust; did you mean "wait"?',
     );
     expect(() => ticketServer({ increment: 2, offset: 3 })).toThrow(
-      /ticketServer.offset: got 3, expected a whole number from 1 to 2/,
+      /ticketServer.offset: got 3, expected an integer from 1 to 2/,
     );
     expect(() => machineRegistry({ machines: 0 })).toThrow(/machineRegistry.machines/);
   });
