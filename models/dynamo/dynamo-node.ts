@@ -9,7 +9,7 @@
  * are reachable. A get may miss the last put even if R + W > N, because two sloppy quorums need not overlap.
  *
  * Files: versions (models/versioning), placement (preference-list.ts), writes and reads (coordinate-put.ts,
- * coordinate-get.ts), outages (reachability.ts, hand-off.ts), lasting divergence (anti-entropy.ts, merkle-tree.ts),
+ * coordinate-get.ts), outages (reachability.ts, hinted-handoff.ts), divergence (anti-entropy.ts, merkle-tree.ts),
  * ring membership (membership.ts), storage (commit-log.ts, sorted-cells.ts).
  *
  * Simplifications: every value fits in one message, and old membership entries are never removed.

@@ -1,7 +1,8 @@
 /**
  * Multi-primary replication. Every node accepts updates immediately, without coordination, and replicates them
  * asynchronously. Any reachable node therefore serves clients, even during a partition. A conflict policy resolves
- * concurrent updates: last write wins, version vectors with siblings, or CRDTs (lww-values.ts, siblings.ts, merged.ts).
+ * concurrent updates: last write wins, version vectors with siblings, or CRDTs (lww-values.ts, siblings.ts,
+ * crdt-policies.ts).
  *
  * Guarantees: every acknowledged edit eventually reaches all nodes after the network heals, unless the policy discards
  * it. Nodes that have received the same edits are in the same state (strong eventual consistency). An edit is

@@ -106,7 +106,7 @@ export function splitShard<C>(
   map: ShardMap<C>,
   options: { readonly id: string; readonly at: string; readonly into: string },
 ): ShardMap<C> {
-  checkOptions(options, DIVISION, 'divided');
+  checkOptions(options, DIVISION, 'splitShard');
   const { id, at, into } = options;
   const epoch = map.epoch + 1;
   const shard = shardNamed(map, id);

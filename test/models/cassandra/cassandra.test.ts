@@ -338,7 +338,7 @@ describe('the store', () => {
     });
     const places = own && { places: { n1: own } };
     expect(() => cassandraNode({ nodes: [{ id: 'n1', index: 0 }], strategy, ...places })).toThrow(
-      `cassandra.places.n1: got ${shown}, expected what the strategy has: {"datacentre":"east","rack":"r"}`,
+      `cassandra.places.n1: got ${shown}, expected the same place as in the strategy: {"datacentre":"east","rack":"r"}`,
     );
   });
 });

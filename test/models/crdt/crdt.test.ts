@@ -181,9 +181,7 @@ describe('semantics of each type', () => {
     const a = g.apply(g.apply(g.empty(), { by: 2 }, at('a')), { by: 3 }, at('a'));
     const b = g.apply(g.empty(), { by: 4 }, at('b'));
     expect(g.value(g.merge(g.merge(a, b), b))).toBe(9);
-    expect(() => g.apply(a, { by: -1 }, at('a'))).toThrow(
-      /gCounter\.by: got -1, expected a whole number of at least 0/,
-    );
+    expect(() => g.apply(a, { by: -1 }, at('a'))).toThrow(/gCounter\.by: got -1, expected a non-negative integer/);
     const pn = pnCounter();
     const one = pn.apply(pn.empty(), { by: 5 }, at('a'));
     expect(pn.value(pn.merge(pn.apply(one, { by: -2 }, at('b')), pn.apply(one, { by: -2 }, at('a'))))).toBe(1);

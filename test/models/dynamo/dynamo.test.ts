@@ -248,12 +248,15 @@ describe('the store', () => {
   });
 
   test.each([
-    [{ replicas: 5, writeQuorum: 4 }, 'dynamo.replicas: got 5, expected a whole number of nodes from 1 to 3'],
+    [{ replicas: 5, writeQuorum: 4 }, 'dynamo.replicas: got 5, expected an integer number of nodes from 1 to 3'],
     [{ quorum: 'strickt' }, 'dynamo.quorum: got "strickt", expected one of sloppy, strict; did you mean "strict"?'],
     [{ fsync: 'allways' }, 'dynamo.fsync: got "allways", expected one of always, group, never'],
-    [{ versioning: 'timestamps' }, 'dynamo.versioning: got "timestamps", expected a versioning such as'],
+    [{ versioning: 'timestamps' }, 'dynamo.versioning: got "timestamps", expected a versioning policy such as'],
     [{ readRepair: 'none' }, 'dynamo.readRepair: got "none", expected true or false'],
-    [{ nodes: [1, 2].map(() => ({ id: 'n1', index: 0 })) }, 'dynamo.nodes: got ["n1","n1"], expected each node once'],
+    [
+      { nodes: [1, 2].map(() => ({ id: 'n1', index: 0 })) },
+      'dynamo.nodes: got ["n1","n1"], expected no duplicate nodes',
+    ],
   ])('rejects %j', (options, message) => {
     const nodes = ['n1', 'n2', 'n3'].map((id, index) => ({ id, index }));
     expect(() => dynamoNode({ nodes, ...options } as DynamoOptions)).toThrow(message);
@@ -289,6 +292,6 @@ describe('the scenarios', () => {
 
   test('with last write wins, replicas converge on carts that lack items', () => {
     expect(verdict(lostCartItem, 'the copies of cart-1 converge')?.status).toBe('held');
-    expect(verdict(lostCartItem, 'no acknowledged add is lost')?.message).toMatch(/acknowledged writes are gone/);
+    expect(verdict(lostCartItem, 'no acknowledged add is lost')?.message).toMatch(/acknowledged writes are lost/);
   });
 });

@@ -119,7 +119,7 @@ function told({ options = {}, faults = [], crashKeeps, keys, seed = 'storage' }:
     expect: holds(),
   });
   const { metrics, verdicts } = run(scenario, { seed });
-  const restart = verdicts.find(({ check }) => check === 'a restart finds what was on the disk');
+  const restart = verdicts.find(({ check }) => check === 'a restart recovers all durable data');
   if (state === undefined) throw new Error('the node is down at the end');
   const found = new Map(
     [...dynamoEntries(state)].map(([key, { cell }]) => [key, policy.read(cell).values.at(-1)] as const),

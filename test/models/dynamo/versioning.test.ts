@@ -121,7 +121,7 @@ describe('a truncated clock', () => {
 
   test.each([0, -1, 1.5, Number.NaN])('rejects a limit of %p', (limit) => {
     expect(() => vectorClocks({ limit })).toThrow(
-      `vectorClocks.limit: got ${limit}, expected a whole number of at least 1, or Infinity`,
+      `vectorClocks.limit: got ${limit}, expected an integer of at least 1, or Infinity`,
     );
   });
 });

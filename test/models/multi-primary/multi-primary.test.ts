@@ -310,10 +310,10 @@ describe('options', () => {
     const policy = mergedSet();
     expect(() => multiPrimary({ nodes: [], policy })).toThrow(/multiPrimary\.nodes: .*at least one node/);
     expect(() => multiPrimary({ nodes, policy, antiEntropy: 0 })).toThrow(
-      /multiPrimary\.antiEntropy: got 0, expected a time above 0/,
+      /multiPrimary\.antiEntropy: got 0, expected a positive duration/,
     );
     expect(() => multiPrimary({ nodes, policy, fsync: 0 })).toThrow(
-      /multiPrimary\.fsync: got 0, expected a time above 0/,
+      /multiPrimary\.fsync: got 0, expected a positive duration/,
     );
     expect(() => multiPrimaryStore({ nodes: [] })).toThrow(/multiPrimaryStore\.nodes/);
   });
@@ -323,7 +323,7 @@ describe('options', () => {
     [{ policy: 'lww' }, 'multiPrimary.policy: got "lww", expected a conflict policy such as lwwValues()'],
     [
       { nodes: [1, 2].map(() => ({ id: 'n1', index: 0 })) },
-      'multiPrimary.nodes: got ["n1","n1"], expected each node once',
+      'multiPrimary.nodes: got ["n1","n1"], expected no duplicate nodes',
     ],
   ])('rejects %j', (options, message) => {
     const right = { nodes: [{ id: 'n1', index: 0 }], policy: mergedSet() };

@@ -153,7 +153,7 @@ describe('an operator', () => {
     const nodes = [{ id: 'n1', index: 0 }];
     expect(() => failoverOperator({ nodes: [] })).toThrow(/failoverOperator\.nodes/);
     expect(() => failoverOperator({ nodes, answers: 2 })).toThrow(
-      /failoverOperator\.minResponses: got 2, expected a whole number from 1 to 1/,
+      /failoverOperator\.minResponses: got 2, expected an integer from 1 to 1/,
     );
     expect(() => primaryReplica({ nodes, replication: 'semi-sync' })).toThrow(/primaryReplica\.replication/);
   });

@@ -43,7 +43,7 @@ const watched = {
 /** A scenario whose writes carry idempotency keys, like all component requests. */
 const named = defineScenario({
   name: 'named-writes',
-  question: 'Does what comes back write over what is later?',
+  question: 'Can a recovered update overwrite a later write?',
   duration: s(9),
   recovery: false,
   build({ world }) {
@@ -79,7 +79,7 @@ describe('updates that only a former primary has', () => {
       const { verdicts, metrics } = run(watched, { seed, params: { lostTail: 'fetch' } });
       const status = new Map(verdicts.map((verdict) => [verdict.check, verdict.status]));
       expect(status.get('no acknowledged write is lost')).toBe('held');
-      expect(status.get('the last acknowledged write is there')).toBe('held');
+      expect(status.get('the last acknowledged write is kept')).toBe('held');
       expect(JSON.stringify(metrics)).toContain('returned');
     },
   );

@@ -341,7 +341,7 @@ describe('primary-replica', () => {
     ],
     [
       { nodes: [1, 2].map(() => ({ id: 'n1', index: 0 })) },
-      'primaryReplica.nodes: got ["n1","n1"], expected each node once',
+      'primaryReplica.nodes: got ["n1","n1"], expected no duplicate nodes',
     ],
   ] as [Partial<PrimaryReplicaOptions>, string][])('rejects %j', (options, message) => {
     const nodes = [{ id: 'n1', index: 0 }];
@@ -360,7 +360,7 @@ describe('primary-replica', () => {
   test.each([Number.NaN, -3, 1.5])('its clients reject an operation count of %p', (operations) => {
     const store = primaryStore({ nodes: [{ id: 'n1', index: 0 }] });
     expect(() => kvClient({ store, operations })).toThrow(
-      `kvClient.operations: got ${operations}, expected a whole number of at least 0, or Infinity`,
+      `kvClient.operations: got ${operations}, expected an integer of at least 0, or Infinity`,
     );
   });
 });
@@ -434,7 +434,7 @@ describe('quorum register', () => {
   test('names the quorum that is too large', () => {
     const replicas = [{ id: 'n1', index: 0 }];
     expect(() => quorumStore({ replicas, readQuorum: 2 })).toThrow(
-      /quorumStore\.readQuorum: got 2, expected a whole number of replicas from 1 to 1/,
+      /quorumStore\.readQuorum: got 2, expected an integer number of replicas from 1 to 1/,
     );
   });
 
@@ -444,7 +444,7 @@ describe('quorum register', () => {
     [{ attempt: 0 }, 'quorumStore.timeout: got 0, expected a duration above 0'],
     [
       { replicas: [1, 2].map(() => ({ id: 'n1', index: 0 })) },
-      'quorumStore.replicas: got ["n1","n1"], expected each node once',
+      'quorumStore.replicas: got ["n1","n1"], expected no duplicate nodes',
     ],
   ] as [Partial<QuorumStoreOptions>, string][])('rejects %j', (options, message) => {
     const replicas = [{ id: 'n1', index: 0 }];

@@ -177,7 +177,9 @@ test('each scheme reports why its shards are invalid', () => {
   expect(message(hash, [{ from: 0, to: 64 }])).toContain('a slot from 0 to 63');
   expect(message(hash, [{ from: 0, to: 62 }])).toContain('owners for all 64');
   expect(message(list, { values: ['a'], except: [] }, { values: ['a'] })).toContain('p0 does not list');
-  expect(message(list, { values: ['a'], except: [] }, { values: ['b'] })).toContain('what the other shards list: b');
+  expect(message(list, { values: ['a'], except: [] }, { values: ['b'] })).toContain(
+    'the values that the other shards list: b',
+  );
   expect(message(list, { values: ['a'] })).toContain('exactly one shard');
   expect(message(directory, { keys: ['a'] })).toContain('buckets');
   expect(message(directory, { keys: [], bucket: { number: 0, of: 1, listedElsewhere: ['q'] } })).toContain(
