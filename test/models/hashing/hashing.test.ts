@@ -170,7 +170,7 @@ describe.each(KINDS.map((kind) => [kind.name, kind] as const))('the contract of 
     expect(() => kind.make(['a', 'a'])).toThrow('at least one member, each once');
     expect(() => kind.make(['a']).with('a')).toThrow('each once');
     expect(() => kind.make(['a', 'b']).without('c')).toThrow('a member that is not the only one; the members are a, b');
-    expect(() => kind.make(['a']).without('a')).toThrow('one of several members');
+    expect(() => kind.make(['a']).without('a')).toThrow('a member that is not the only one');
     expect(() => kind.make(['a']).with('b', -1)).toThrow('weight of b');
   });
 });

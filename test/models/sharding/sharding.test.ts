@@ -185,7 +185,7 @@ test('each scheme reports why its shards are invalid', () => {
   expect(message(directory, { keys: [], bucket: { number: 0, of: 1, listedElsewhere: ['q'] } })).toContain(
     'some shard lists',
   );
-  expect(message(geographic, { south: 0, north: 91, west: 0, east: 9 })).toContain('whole degrees');
+  expect(message(geographic, { south: 0, north: 91, west: 0, east: 9 })).toContain('integer degrees');
   expect(message(geographic, { south: -90, north: 0, west: -180, east: 180 })).toContain('the whole globe');
   expect(() => hashSharding({ slots: 48 })).toThrow('a power of two');
 });
