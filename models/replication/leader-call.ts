@@ -74,8 +74,8 @@ export function leaderCallSettings<P>(options: LeaderCallOptions<P>, where: stri
   checkDistinctNodes(nodes, `${where}.nodes`);
   return {
     nodes,
-    attempt: parsePeriod(options.timeout ?? options.attempt ?? ms(400), `${where}.timeout`),
-    patience: parseDuration(options.maxWait ?? options.patience ?? '2s', `${where}.maxWait`),
+    attempt: parsePeriod(options.timeout ?? ms(400), `${where}.timeout`),
+    patience: parseDuration(options.maxWait ?? '2s', `${where}.maxWait`),
     pause: parsePeriod(options.pause ?? ms(20), `${where}.pause`),
   };
 }
