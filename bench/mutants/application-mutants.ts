@@ -19,7 +19,7 @@ export const APPLICATION_MUTANTS: readonly Mutant[] = [
   {
     ...BILLED,
     name: 'relay-empties-the-outbox',
-    bug: 'When its events are sent, the relay takes away everything that stands in the outbox, also what has come meanwhile.',
+    bug: 'After publishing, the relay deletes the whole outbox, including events that were added meanwhile.',
     file: 'models/outbox/outbox-relay.ts',
     find: "for (const { id } of events) yield* transaction.execute({ op: 'delete', key: `${OUTBOX}${id}` });",
     replace: "yield* transaction.execute({ op: 'delete', where: { startsWith: OUTBOX } });",
@@ -27,7 +27,7 @@ export const APPLICATION_MUTANTS: readonly Mutant[] = [
   {
     ...BILLED,
     name: 'feed-tells-what-is-not-on-disk',
-    bug: 'The change feed shows commits before they are on disk: a crash takes them back, and the event is out.',
+    bug: 'The change feed exposes commits before they are durable, so a crash can undo a published event.',
     params: { tells: 'change-feed' },
     profile: 'crashes',
     file: 'models/isolation/transactional-store.ts',
@@ -37,7 +37,7 @@ export const APPLICATION_MUTANTS: readonly Mutant[] = [
   {
     ...PAID,
     name: 'restart-leaves-payments-open',
-    bug: 'A shop that restarts does not go on with the payments that it had begun.',
+    bug: 'A restarted shop does not resume its open payments.',
     file: 'models/applications/card-merchant.ts',
     find: 'for (const order of state.open) ctx.spawn(till.goesOn(order, ctx));',
     replace: 'for (const order of state.open) void [order, ctx];',
@@ -45,7 +45,7 @@ export const APPLICATION_MUTANTS: readonly Mutant[] = [
   {
     ...PAID,
     name: 'capture-without-a-name',
-    bug: 'The provider does not remember which captures it has done, and refuses the second attempt of one that went well.',
+    bug: 'The provider forgets its captures, and rejects the retry of a successful one.',
     file: 'models/applications/card-provider.ts',
     find: 'state.done.add(id);',
     replace: 'void id;',
@@ -53,7 +53,7 @@ export const APPLICATION_MUTANTS: readonly Mutant[] = [
   {
     ...SALE,
     name: 'late-payment-is-kept',
-    bug: 'Whose reservation has run out while he paid, pays all the same.',
+    bug: 'A customer is charged although the reservation expired during the payment.',
     property: 'each sold item has exactly one payment',
     file: 'models/applications/checkout.ts',
     find: "yield* this.until(this.provider, 'void', { payment: order }, ctx);",
@@ -62,7 +62,7 @@ export const APPLICATION_MUTANTS: readonly Mutant[] = [
   {
     ...SALE,
     name: 'expired-reservation-is-sold',
-    bug: 'The warehouse sells a piece whose reservation has run out and which is free again.',
+    bug: 'The warehouse sells an item whose reservation has expired and was released.',
     property: 'free, reserved and sold items add up to the initial stock',
     file: 'models/applications/warehouse.ts',
     find: 'if (!reserved.has(order)) throw',
@@ -80,7 +80,7 @@ export const APPLICATION_MUTANTS: readonly Mutant[] = [
   {
     ...CHAT,
     name: 'delivery-side-by-side',
-    bug: 'Messages of a chat are delivered at the same time, and come in any order.',
+    bug: 'The messages of a chat are delivered concurrently, so they arrive in any order.',
     params: { rate: 200 },
     property: 'a reply never appears before its message',
     file: 'models/products/chat.ts',
@@ -90,7 +90,7 @@ export const APPLICATION_MUTANTS: readonly Mutant[] = [
   {
     ...CHAT,
     name: 'phone-begins-with-the-next',
-    bug: 'A phone that restarts hears what comes from then on, and not what came while it was off.',
+    bug: 'A restarted phone misses the messages that arrived while it was off.',
     property: 'each message reaches exactly the members at send time',
     file: 'models/realtime/device.ts',
     find: 'state.position = position;\n      state.kept',
@@ -99,7 +99,7 @@ export const APPLICATION_MUTANTS: readonly Mutant[] = [
   {
     ...MATCH,
     name: 'regretted-like-counts',
-    bug: 'A like that was taken back still makes a match.',
+    bug: 'A withdrawn like still creates a match.',
     property: 'both users see a match exactly once',
     file: 'models/products/pair-events.ts',
     find: 'pair.likes.delete(by)',
@@ -108,7 +108,7 @@ export const APPLICATION_MUTANTS: readonly Mutant[] = [
   {
     ...MATCH,
     name: 'limiter-forgets-swipes',
-    bug: 'A limiter that has crashed admits as many swipes again.',
+    bug: 'A rate limiter resets its counts after a crash.',
     property: 'no user exceeds the swipe limit',
     file: 'models/products/matching.ts',
     find: "afterCrash: 'wait'",
@@ -116,7 +116,7 @@ export const APPLICATION_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'endpoint-notes-no-ids',
-    bug: 'An endpoint does not note which events it has had.',
+    bug: 'A webhook receiver does not record the events that it has processed.',
     scenario: 'missed-callback-stored-first',
     profile: 'mixed',
     property: 'the shop applies each accepted event exactly once',
@@ -126,7 +126,7 @@ export const APPLICATION_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'second-mark-is-a-repeat',
-    bug: 'A directory takes the second mark of a number for a repeat of the first.',
+    bug: 'The directory treats a second spam report of a number as a duplicate of the first.',
     scenario: 'hot-number-merged',
     profile: 'load',
     property: 'every spam report reaches every region',
@@ -136,7 +136,7 @@ export const APPLICATION_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'end-of-an-order-is-told-once',
-    bug: 'A till tells how an order has ended, and does not look whether anybody has heard it.',
+    bug: 'The checkout publishes the outcome of an order without waiting for an acknowledgement.',
     scenario: 'flash-sale-reserved',
     profile: 'crashes',
     property: 'each payment has exactly one parcel',
@@ -146,7 +146,7 @@ export const APPLICATION_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'flag-falls-on-a-move',
-    bug: 'The clock stops when the server begins to write a move, and not when it has it.',
+    bug: 'The chess clock stops when the server starts to store a move, not when it receives it.',
     scenario: 'lost-on-time-stopped',
     profile: 'disks',
     property: 'no player loses on time while the server holds the move',
@@ -156,7 +156,7 @@ export const APPLICATION_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'call-is-done-when-it-is-begun',
-    bug: 'A lift tells the queue that it has been there when it sets out.',
+    bug: 'A lift acknowledges a call when it departs instead of when it arrives.',
     scenario: 'forgotten-call-kept',
     profile: 'crashes',
     property: 'no call is forgotten',

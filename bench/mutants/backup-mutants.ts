@@ -4,9 +4,9 @@ import type { Mutant } from './mutant.ts';
 export const BACKUP_MUTANTS: readonly Mutant[] = [
   {
     name: 'drained-log-not-fetched',
-    bug: 'The old store is drained, and the new one serves without what came last.',
+    bug: 'After a drain, the new store serves without the last writes of the old one.',
     file: 'models/backup/recovery-proxy.ts',
-    find: "return yield* ctx.call(store, 'restore', { ...target, until: position }, { deadline: RESTORE_DEADLINE });",
+    find: "return yield* ctx.call(store, 'restore', { ...target, until: position }, { timeout: RESTORE_DEADLINE });",
     replace: 'return reached;',
     scenario: 'write-during-restore-drained',
     profile: 'mixed',
@@ -14,7 +14,7 @@ export const BACKUP_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'mistake-replayed',
-    bug: 'A restore that is to leave removals out makes them again.',
+    bug: 'A restore that should skip deletions applies them again.',
     file: 'models/backup/archive.ts',
     find: 'changes.filter((change) => !isUndone(change))',
     replace: 'changes',
@@ -24,7 +24,7 @@ export const BACKUP_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'drill-without-consequence',
-    bug: 'A drill counts the copies that cannot be read, and replaces them only when the log is short too.',
+    bug: 'A restore drill replaces unreadable backups only if the log is incomplete too.',
     file: 'models/backup/backup-server.ts',
     find: 'if (bad.length === 0 && !isShort) return;',
     replace: 'if (bad.length === 0 || !isShort) return;',

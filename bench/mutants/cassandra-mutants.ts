@@ -8,7 +8,7 @@ export const CASSANDRA_MUTANTS: readonly Mutant[] = [
   {
     ...REGISTER,
     name: 'half-is-a-quorum',
-    bug: 'QUORUM is half of the copies, rounded down: one too few.',
+    bug: 'QUORUM is half of the replicas, rounded down, which is one too few.',
     file: 'models/cassandra/consistency-level.ts',
     find: 'Math.floor(nodes.length / 2) + 1',
     replace: 'Math.floor(nodes.length / 2)',
@@ -26,7 +26,7 @@ export const CASSANDRA_MUTANTS: readonly Mutant[] = [
   {
     ...REGISTER,
     name: 'hint-counts-as-a-copy',
-    bug: 'A write counts a hint for a copy that has not answered as if the copy had.',
+    bug: 'A write counts a hint as an acknowledgement from the missing replica.',
     file: 'models/cassandra/coordinate-write.ts',
     find: '    if (node !== ctx.self.id) hint(node, copy, settings, ctx);\n    throw error;\n',
     replace: '    if (node !== ctx.self.id) hint(node, copy, settings, ctx);\n',
@@ -36,7 +36,7 @@ export const CASSANDRA_MUTANTS: readonly Mutant[] = [
     ...REGISTER,
     name: 'read-repair-not-awaited',
     seed: 'mutants/2',
-    bug: 'A read answers before those that were behind are up to date: a later read returns less.',
+    bug: 'A read responds before read repair has finished, so a later read can return an older value.',
     file: 'models/cassandra/coordinate-read.ts',
     find: '(nodes) => isMet(shares, [...current, ...nodes])',
     replace: '() => true',
@@ -54,7 +54,7 @@ export const CASSANDRA_MUTANTS: readonly Mutant[] = [
   {
     ...DELETED,
     name: 'repaired-without-the-absent',
-    bug: 'A repair marks tombstones that the copies which took part have, whether all did or not.',
+    bug: 'A repair marks tombstones as repaired even if some replicas did not take part.',
     file: 'models/cassandra/repair.ts',
     find: 'node === ctx.self.id || confirmed.get(node)?.includes(key)',
     replace: '!confirmed.has(node) || confirmed.get(node)?.includes(key)',

@@ -4,7 +4,7 @@ import type { Mutant } from './mutant.ts';
 export const CDN_MUTANTS: readonly Mutant[] = [
   {
     name: 'purge-missed-before-another',
-    bug: 'Whoever hears of a purge believes to have heard of all before it.',
+    bug: 'A cache that receives a purge assumes that it has received all earlier ones.',
     file: 'models/cdn/purge-sync.ts',
     find: 'epoch === heard.epoch && since === heard.since + 1',
     replace: 'epoch === heard.epoch && since > heard.since',
@@ -14,7 +14,7 @@ export const CDN_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'age-from-arrival',
-    bug: 'A page is taken for as old as its way was long ago: its age counts from when it came, not from when it was asked for.',
+    bug: 'The age of a response is counted from its arrival instead of from its request.',
     file: 'models/cdn/cdn-cache.ts',
     find: 'updated, confirmed, askedAt, ctx);',
     replace: 'updated, confirmed, ctx.clock.monotonic, ctx);',
@@ -24,7 +24,7 @@ export const CDN_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'pieces-of-two-pages',
-    bug: 'A cache puts the pieces of an address together, whatever page they are of.',
+    bug: 'A cache combines byte ranges from different versions of a resource.',
     file: 'models/cdn/response-store.ts',
     find: 'old !== undefined && tag !== undefined && strongTag(old.headers) === tag',
     replace: 'old !== undefined && tag !== undefined',

@@ -21,7 +21,7 @@ export const COMMIT_MUTANTS: readonly Mutant[] = [
   {
     ...TWO_PHASE,
     name: 'decision-not-forced',
-    bug: 'The coordinator tells its decision before it is on disk.',
+    bug: 'The coordinator announces its decision before it is durable.',
     file: COORDINATOR,
     find: '  if (forced) yield* syncOrStop(ctx, stopCoordinator);\n',
     replace: '  void syncOrStop;\n  void stopCoordinator;\n  void forced;\n',
@@ -40,7 +40,7 @@ export const COMMIT_MUTANTS: readonly Mutant[] = [
   {
     ...TWO_PHASE,
     name: 'in-doubt-aborts-alone',
-    bug: 'A participant in doubt that can reach nobody who knows the outcome aborts.',
+    bug: 'An in-doubt participant aborts if it cannot learn the outcome.',
     file: PARTICIPANT,
     find: 'else if (answer === undefined) ctx.update((state) => block(state, id, ctx));',
     replace: "else if (answer === undefined) { void block; yield* conclude(id, 'aborted', ctx); }",
@@ -49,7 +49,7 @@ export const COMMIT_MUTANTS: readonly Mutant[] = [
   {
     ...TWO_PHASE,
     name: 'presumed-commit-without-its-records',
-    bug: 'The coordinator tells those who ask about a transaction that it does not know to commit, as if it had written down who has to agree.',
+    bug: 'The coordinator presumes commit for an unknown transaction, although it does not log the participants.',
     file: COORDINATOR,
     find: `        keepOutcome(state, id, 'aborted', participants, ctx.clock.monotonic);
         return 'aborted';`,
@@ -60,7 +60,7 @@ export const COMMIT_MUTANTS: readonly Mutant[] = [
   {
     ...TWO_PHASE,
     name: 'undecided-taken-for-aborted',
-    bug: 'Who asks while votes are still out is told that the transaction was aborted.',
+    bug: 'A query during the voting phase is answered with abort.',
     file: COORDINATOR,
     find: "return known.stage === 'committed' ? 'committed' : 'undecided';",
     replace: "return known.stage === 'committed' ? 'committed' : 'aborted';",
@@ -69,7 +69,7 @@ export const COMMIT_MUTANTS: readonly Mutant[] = [
   {
     ...TWO_PHASE,
     name: 'decisions-not-read-back',
-    bug: 'A coordinator that comes back knows nothing of what it had decided, and presumes that it was aborted.',
+    bug: 'A restarted coordinator forgets its decisions and presumes abort.',
     file: COORDINATOR,
     find: "        if (record.event === 'committed')\n          state.transactions.set",
     replace: "        if (record.event === 'committed' && ctx.self.id === '')\n          state.transactions.set",
@@ -78,7 +78,7 @@ export const COMMIT_MUTANTS: readonly Mutant[] = [
   {
     ...TWO_PHASE,
     name: 'any-vote-will-do',
-    bug: 'One vote of yes is taken for all of them.',
+    bug: 'One yes vote is treated as a unanimous vote.',
     file: VOTES,
     find: "votes.every((vote) => vote === 'yes')",
     replace: "votes.some((vote) => vote === 'yes')",
@@ -105,7 +105,7 @@ export const COMMIT_MUTANTS: readonly Mutant[] = [
   {
     ...THREE_PHASE,
     name: 'recovered-backs-up',
-    bug: 'A participant that was down meanwhile decides as if it had been there.',
+    bug: 'A recovered participant takes part in termination as if it had never been down.',
     file: THREE,
     find: '  if (recovered) return yield* afterTotalFailure(id, answers, ctx);\n',
     replace: '  void recovered;\n  void afterTotalFailure;\n',
@@ -114,7 +114,7 @@ export const COMMIT_MUTANTS: readonly Mutant[] = [
   {
     ...SAGA,
     name: 'compensated-twice',
-    bug: 'A service that is asked to undo a step again undoes it again.',
+    bug: 'A repeated compensation is applied again.',
     file: SERVICE,
     find: "          if (known === 'done') settle",
     replace: "          if (known === 'done' || known === 'undone') settle",
@@ -122,7 +122,7 @@ export const COMMIT_MUTANTS: readonly Mutant[] = [
   {
     ...SAGA,
     name: 'late-step-not-refused',
-    bug: 'A step that was cancelled before it came is done when it comes.',
+    bug: 'A step that arrives after its cancellation is still executed.',
     file: SERVICE,
     find: '          if (known !== undefined) return known;\n          return settle(state, saga, step, state.stock',
     replace:
@@ -131,7 +131,7 @@ export const COMMIT_MUTANTS: readonly Mutant[] = [
   {
     ...SAGA,
     name: 'step-not-forced',
-    bug: 'The next step is asked for before it is on disk that the last one is done.',
+    bug: 'The next step starts before the completion of the previous one is durable.',
     file: ORCHESTRATOR,
     find: "keep({ event: 'step', id, done: done + 1 }, true, settings, ctx)",
     replace: "keep({ event: 'step', id, done: done + 1 }, false, settings, ctx)",
@@ -139,7 +139,7 @@ export const COMMIT_MUTANTS: readonly Mutant[] = [
   {
     ...SAGA,
     name: 'saga-begun-not-forced',
-    bug: 'The first step is asked for before it is on disk that the saga has begun.',
+    bug: 'The first step starts before the start of the saga is durable.',
     file: ORCHESTRATOR,
     find: "keep({ event: 'begun', id }, true, settings, ctx)",
     replace: "keep({ event: 'begun', id }, false, settings, ctx)",
@@ -147,7 +147,7 @@ export const COMMIT_MUTANTS: readonly Mutant[] = [
   {
     ...SAGA,
     name: 'failed-step-not-undone',
-    bug: 'What did not answer is taken for not done: only the steps before it are undone.',
+    bug: 'A step that timed out is assumed not to have run, so it is not compensated.',
     file: ORCHESTRATOR,
     find: "keep({ event: 'turned', id, done: done + 1 }, false",
     replace: "keep({ event: 'turned', id, done }, false",

@@ -4,7 +4,7 @@ import type { Mutant } from './mutant.ts';
 export const DNS_MUTANTS: readonly Mutant[] = [
   {
     name: 'last-checker-decides',
-    bug: 'A site is as healthy as the checker found it that has reported last.',
+    bug: 'The health of a site depends only on the latest report of any checker.',
     file: 'models/dns/name-server.ts',
     find: 'const isSo = opinions.filter((one) => one).length > this.healthyShare * opinions.length;',
     replace: 'const isSo = isHealthy || opinions.length === 0;',
@@ -14,7 +14,7 @@ export const DNS_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'back-at-once',
-    bug: 'A site that was unhealthy counts as one that has always been well, with the first good report.',
+    bug: 'An unhealthy site is treated as always healthy after one good report.',
     file: 'models/dns/name-server.ts',
     find: 'known.healthySince = isSo ? ctx.clock.monotonic : undefined;',
     replace: 'known.healthySince = undefined;',
@@ -24,7 +24,7 @@ export const DNS_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'drained-and-answered',
-    bug: 'A site that is drained is answered for as long as it is healthy.',
+    bug: 'A drained site is still returned while it is healthy.',
     file: 'models/dns/name-server.ts',
     find: 'records.filter(({ target }) => state.drained[target.id] !== true)',
     replace: '[...records]',

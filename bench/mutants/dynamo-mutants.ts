@@ -20,7 +20,7 @@ export const DYNAMO_MUTANTS: readonly Mutant[] = [
   {
     ...LOST,
     name: 'hint-deleted-before-delivered',
-    bug: 'A stand-in forgets a hint when it begins to hand it over, whether the owner takes it or not.',
+    bug: 'A node deletes a hint when the handoff starts, whether or not the owner accepts it.',
     file: HAND_OFF,
     find: '  const request = { key, cell: copyOf(entry.cell) };\n',
     replace:
@@ -50,7 +50,7 @@ export const DYNAMO_MUTANTS: readonly Mutant[] = [
     name: 'copy-acked-before-fsync',
     bug: 'A node acknowledges a copy before it is on its disk.',
     file: TABLES,
-    find: '  // Also for what it has already: it may not be on disk yet.\n  yield* durable(settings, ctx);\n',
+    find: '  // Sync even if nothing changed, because the existing version may not be durable yet.\n  yield* durable(settings, ctx);\n',
     replace: '',
     profile: 'crashes',
   },
@@ -77,7 +77,7 @@ export const DYNAMO_MUTANTS: readonly Mutant[] = [
   {
     ...RESTART,
     name: 'log-cut-before-the-flush',
-    bug: 'Segments of the commit log go when the memory table begins to be flushed, not when the sorted table is on disk.',
+    bug: 'Commit log segments are deleted when a flush starts, not when the sorted table is durable.',
     file: SORTED,
     find: '  const upTo = ctx.state.written;\n',
     replace:
@@ -105,7 +105,7 @@ export const DYNAMO_MUTANTS: readonly Mutant[] = [
   {
     ...LOST,
     name: 'oldest-table-counts',
-    bug: 'Sorted tables are read from the oldest on: what a flush has written hides nothing.',
+    bug: 'Sorted tables are read oldest first, so newer versions are hidden.',
     file: SORTED_TABLE,
     find: 'for (const table of tables) {',
     replace: 'for (const table of tables.toReversed()) {',

@@ -9,7 +9,7 @@ export const ENGINE_MUTANTS: readonly Mutant[] = [
     ...LSM,
     property: 'goodput recovers',
     name: 'flush-forgets-the-log',
-    bug: 'The manifest of a flush says that the log begins with what is written from then on, not with what the memory table has.',
+    bug: 'A flush records the wrong log position in the manifest, and skips records that are only in the memory table.',
     file: 'models/engines/lsm-background.ts',
     find: 'log: log ?? before.log,',
     replace: 'log: { segment: host.state.log.segment, after: host.state.log.last },',
@@ -25,7 +25,7 @@ export const ENGINE_MUTANTS: readonly Mutant[] = [
   {
     ...LSM,
     name: 'oldest-table-wins',
-    bug: 'A read takes what the last table says that has the key.',
+    bug: 'A read takes the value from the oldest table that has the key.',
     file: 'models/engines/lsm-read.ts',
     find: 'for (const level of tables.levels) {',
     replace: 'for (const level of tables.levels.toReversed()) {',
@@ -34,7 +34,7 @@ export const ENGINE_MUTANTS: readonly Mutant[] = [
     ...BTREE,
     property: 'goodput recovers',
     name: 'checkpoint-drops-newer-changes',
-    bug: 'A checkpoint begins the log with what is written when it ends, not when it began.',
+    bug: 'A checkpoint records the log position at its end instead of at its start.',
     file: 'models/engines/btree-recovery.ts',
     find: 'writeCurrent(disk, CHECKPOINT, { serial, tree, log } satisfies Checkpoint);',
     replace:
@@ -52,10 +52,10 @@ export const ENGINE_MUTANTS: readonly Mutant[] = [
   {
     ...LSM,
     name: 'group-commit-not-awaited',
-    bug: 'A write is answered without the sync that it shares.',
+    bug: 'A write is acknowledged without waiting for its group commit.',
     file: 'models/engines/engine-commit.ts',
-    find: '  else yield* together(ctx, settings);',
-    replace: '  else void together;',
+    find: '  else yield* groupCommit(ctx, settings);',
+    replace: '  else void groupCommit;',
   },
   {
     name: 'flushing-tombstone-overlooked',
@@ -79,7 +79,7 @@ export const ENGINE_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'torn-tail-not-cut',
-    bug: 'Recovery leaves a torn record in the log, and writes behind it.',
+    bug: 'Recovery keeps a torn record in the log and appends after it.',
     file: 'models/engines/write-ahead-log.ts',
     find: 'if (kept > 0) segmentFile(end.segment).cut(disk, kept);',
     replace: 'if (kept > 0) return begun(now);',
@@ -89,7 +89,7 @@ export const ENGINE_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'failed-sync-forgotten',
-    bug: 'A failed sync fails its own write, and the store goes on.',
+    bug: 'A failed sync fails only its own write, and the store continues.',
     file: 'models/engines/engine-commit.ts',
     find: '(state.failed = true)',
     replace: '(state.synced = written)',

@@ -23,7 +23,7 @@ export const EVENT_MUTANTS: readonly Mutant[] = [
   {
     ...MISSED,
     name: 'gaps-not-kept',
-    bug: 'A view is kept with its position, and without the gaps before it.',
+    bug: 'A projection saves its position without the gaps before it.',
     file: 'models/event-sourcing/projection.ts',
     find: 'ctx.disk.write(KEPT, { ...course, followed,',
     replace: 'ctx.disk.write(KEPT, { ...course, followed: { ...followed, gaps: new Map() },',
@@ -40,7 +40,7 @@ export const EVENT_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'first-append-expects-nothing',
-    bug: 'The first event of a stream is appended whatever is there.',
+    bug: 'The first event of a stream is appended without a version check.',
     file: 'models/event-sourcing/command-server.ts',
     find: "version < 0 ? 'no-stream'",
     replace: "version < 0 ? 'any'",
@@ -50,7 +50,7 @@ export const EVENT_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'ids-known-until-the-next',
-    bug: 'An endpoint knows only the last event that it has had.',
+    bug: 'A webhook receiver remembers only its last event.',
     file: 'models/webhooks/webhook-receiver.ts',
     find: 'known.add(id);',
     replace: 'known.clear();\n    known.add(id);',
@@ -62,7 +62,7 @@ export const EVENT_MUTANTS: readonly Mutant[] = [
     name: 'expired-capture-confirmed',
     bug: 'A capture after the hold has expired is answered as if it were a repeat.',
     file: 'models/applications/card-provider.ts',
-    find: "throw reject('expired', `the authorisation of ${payment} is over`);",
+    find: "throw reject('expired', `the authorisation of ${payment} has expired`);",
     replace: 'return undefined;',
     scenario: 'expired-hold-heeded',
     profile: 'crashes',
@@ -70,7 +70,7 @@ export const EVENT_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'expired-piece-not-freed',
-    bug: 'A reservation that is over does not give its piece back.',
+    bug: 'An expired reservation does not release its item.',
     file: 'models/applications/warehouse.ts',
     find: 'state.free++;',
     replace: '',

@@ -10,7 +10,7 @@ export const FAILOVER_MUTANTS: readonly Mutant[] = [
   {
     ...FRESHEST,
     name: 'semi-sync-off-by-one',
-    bug: 'A primary acknowledges what one disk has, be it its own.',
+    bug: 'A primary acknowledges a write that is on one disk only, even its own.',
     file: SHIPPING,
     find: `reachedBy(Math.min(2, `,
     replace: `reachedBy(Math.min(1, `,
@@ -20,7 +20,7 @@ export const FAILOVER_MUTANTS: readonly Mutant[] = [
   {
     ...FRESHEST,
     name: 'fences-one-node-too-few',
-    bug: 'The operator promotes with one answer less than needed.',
+    bug: 'The operator promotes a replica with one response too few.',
     file: OPERATOR,
     find: 'fenced.length < needed',
     replace: 'fenced.length + 1 < needed',

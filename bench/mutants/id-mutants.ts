@@ -14,7 +14,7 @@ export const ID_MUTANTS: readonly Mutant[] = [
   {
     ...CLOCK,
     name: 'clock-back-not-noticed',
-    bug: 'A clock that shows less than before is taken for one that shows a new millisecond.',
+    bug: 'A clock that has gone backwards is treated as a new millisecond.',
     file: SNOWFLAKE,
     find: "  if (now < clock.last) return 'back';\n  if (now > clock.last) {",
     replace: '  if (now !== clock.last) {',

@@ -16,7 +16,7 @@ export const ISOLATION_MUTANTS: readonly Mutant[] = [
   {
     ...SERIALIZABLE,
     name: 'pivot-not-aborted-at-commit',
-    bug: 'A commit does not look for others that it puts in the middle of a cycle.',
+    bug: 'A commit does not detect other transactions that it makes the pivot of a cycle.',
     scenario: 'write-skew-serializable',
     file: DEPENDENCIES,
     find: 'isActive(middle) && knownOf',
@@ -25,7 +25,7 @@ export const ISOLATION_MUTANTS: readonly Mutant[] = [
   {
     ...SERIALIZABLE,
     name: 'readers-pass-writers',
-    bug: 'A shared lock is given although somebody has written the row.',
+    bug: 'A shared lock is granted on a row that another transaction has written.',
     scenario: 'write-skew-locks',
     file: LOCKS,
     find: "a === 'exclusive' || b === 'exclusive'",
@@ -34,7 +34,7 @@ export const ISOLATION_MUTANTS: readonly Mutant[] = [
   {
     ...COUNTER,
     name: 'locking-read-does-not-keep-its-lock',
-    bug: 'SELECT … FOR UPDATE waits for others, and gives its own lock back at once.',
+    bug: 'SELECT … FOR UPDATE releases its lock immediately.',
     file: TABLE,
     find: "const keeps = lock !== undefined || readLocks === 'transaction';",
     replace: "const keeps = readLocks === 'transaction';",
@@ -69,7 +69,7 @@ export const ISOLATION_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'no-delay-means-no-search',
-    bug: 'Who is to look for a deadlock at once never looks.',
+    bug: 'Immediate deadlock detection never runs.',
     file: 'models/isolation/transaction-manager.ts',
     find: "if (deadlocks === 'graph' && !looksAgain && isOpen()) look();",
     replace: '',

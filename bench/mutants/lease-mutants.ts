@@ -19,7 +19,7 @@ export const LEASE_MUTANTS: readonly Mutant[] = [
   {
     ...LEASE,
     name: 'skipped-token-refused',
-    bug: 'The resource takes the token after one that nobody has used, because its holder crashed, for a forged one.',
+    bug: 'The resource rejects a valid token if the previous one was never used.',
     file: RESOURCE,
     find: 'if (token < state.highestToken) {',
     replace: 'if (token < state.highestToken || (state.highestToken > 0 && token > state.highestToken + 1)) {',
@@ -49,7 +49,7 @@ export const LEASE_MUTANTS: readonly Mutant[] = [
   {
     ...LEASE,
     name: 'grant-told-before-fsync',
-    bug: 'The service tells a token before it is on its disk.',
+    bug: 'The service issues a token before it is durable.',
     file: SERVICE,
     find: '        yield* syncOrStop(ctx, (state) => void (state.broken = true));\n',
     replace: '',
@@ -59,7 +59,7 @@ export const LEASE_MUTANTS: readonly Mutant[] = [
   {
     ...LEASE,
     name: 'no-wait-after-a-restart',
-    bug: 'A restarted service grants at once, although the leases of its last life have not ended.',
+    bug: 'A restarted service grants a lease while earlier leases are still valid.',
     file: SERVICE,
     find: 'closedUntil: ctx.clock.monotonic + term,',
     replace: 'closedUntil: 0,',

@@ -27,7 +27,7 @@ export const MEMBERSHIP_MUTANTS: readonly Mutant[] = [
   {
     ...FALSE_ALARM,
     name: 'second-suspicion-timed-from-the-first',
-    bug: 'A member that is suspected again, having refuted the first suspicion, is given what was left of that.',
+    bug: 'A second suspicion of a member gets only the remaining time of the first.',
     file: NEWS,
     find: '    before.suspectedIn = state.period;\n',
     replace: "    if (status !== 'suspect' || before.suspectedIn === 0) before.suspectedIn ||= state.period;\n",
@@ -45,7 +45,7 @@ export const MEMBERSHIP_MUTANTS: readonly Mutant[] = [
   {
     ...FALSE_ALARM,
     name: 'old-death-stands-over-a-new-life',
-    bug: 'A death stands over any incarnation, as in the paper, although members come back.',
+    bug: 'A death overrides every incarnation, as in the paper, although members can rejoin.',
     file: OPINION,
     find: '  now.incarnation > before.incarnation ||\n',
     replace:
@@ -56,7 +56,7 @@ export const MEMBERSHIP_MUTANTS: readonly Mutant[] = [
   {
     ...FALSE_ALARM,
     name: 'the-dead-are-never-asked',
-    bug: 'What is known is exchanged with those only who are taken for alive.',
+    bug: 'State is exchanged only with members that are considered alive.',
     file: SWIM,
     find: "filter(({ status }) => status !== 'left')",
     replace: "filter(({ status }) => status === 'alive')",
@@ -66,7 +66,7 @@ export const MEMBERSHIP_MUTANTS: readonly Mutant[] = [
   {
     ...FALSE_ALARM,
     name: 'answers-for-whom-it-should-ask',
-    bug: 'A member that is asked to ping another answers in its place, without having asked.',
+    bug: 'A member acknowledges an indirect ping without pinging the target.',
     file: SWIM,
     find: "ctx.send(target, 'ping', { number: state.number, ...tell(state, target, ctx) });",
     replace: "ctx.send(from, 'ack', { number, ...tell(state, from, ctx) });",
@@ -113,7 +113,7 @@ export const MEMBERSHIP_MUTANTS: readonly Mutant[] = [
   {
     ...ONE_WITNESS,
     name: 'same-heartbeat-taken-for-a-sign-of-life',
-    bug: 'A heartbeat that is known already counts as a sign of life: others keep the dead alive.',
+    bug: 'A known heartbeat counts as a sign of life, so gossip keeps dead members alive.',
     file: GOSSIP,
     find: 'a.heartbeat > b.heartbeat',
     replace: 'a.heartbeat >= b.heartbeat',

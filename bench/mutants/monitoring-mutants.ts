@@ -11,7 +11,7 @@ export const MONITORING_MUTANTS: readonly Mutant[] = [
   {
     ...SILENCE,
     name: 'silence-leaves-it-up',
-    bug: 'A look that gets no answer writes nothing, so whoever was up stays so.',
+    bug: 'A failed scrape records nothing, so the target stays up.',
     file: 'models/monitoring/scraping-monitor.ts',
     find: "own('up', Number(isUp)),",
     replace: "...(isUp ? [own('up', 1)] : []),",
@@ -19,7 +19,7 @@ export const MONITORING_MUTANTS: readonly Mutant[] = [
   {
     ...SILENCE,
     name: 'pending-begins-anew',
-    bug: 'Each evaluation takes the condition for new, so it has never held for long enough.',
+    bug: 'Each evaluation restarts the pending time of an alert, so it never fires.',
     file: 'models/monitoring/alert.ts',
     find: 'const began = since ?? at;',
     replace: 'const began = Math.max(since ?? at, at);',
@@ -29,7 +29,7 @@ export const MONITORING_MUTANTS: readonly Mutant[] = [
     profile: 'crashes',
     property: 'an alert fires within 2 s of an outage',
     name: 'dropped-labels-are-kept',
-    bug: 'The monitor takes the label away that it is to drop by the name of its value.',
+    bug: 'The monitor matches a label to drop by its value instead of its name.',
     file: 'models/monitoring/scraping-monitor.ts',
     find: '!sample.labels.some(([name]) => this.drops.includes(name))',
     replace: '!sample.labels.some(([, value]) => this.drops.includes(value))',

@@ -8,7 +8,7 @@ export const PAXOS_MUTANTS: readonly Mutant[] = [
   {
     ...DURABLE,
     name: 'promise-told-before-fsync',
-    bug: 'An acceptor tells its promise while it is still on its way to the disk.',
+    bug: 'An acceptor sends its promise before it is durable.',
     file: `${ROOM}/accepting.ts`,
     find: `  if (isAllOnDisk(ctx)) tellPromise(state, message, settings, ctx);
   else ctx.spawn(promiseDurably(message, settings, ctx));`,
@@ -20,7 +20,7 @@ export const PAXOS_MUTANTS: readonly Mutant[] = [
   {
     ...DURABLE,
     name: 'vote-told-before-fsync',
-    bug: 'An acceptor tells its vote while it is still on its way to the disk.',
+    bug: 'An acceptor sends its vote before it is durable.',
     file: `${ROOM}/accepting.ts`,
     find: `  if (isAllOnDisk(ctx)) tellAccepted(state, message, settings, ctx);
   else ctx.spawn(acceptDurably(message, settings, ctx));`,

@@ -20,7 +20,7 @@ export const QUEUE_MUTANTS: readonly Mutant[] = [
   {
     ...LOST,
     name: 'flush-vouches-for-what-came-later',
-    bug: 'A group flush vouches for records that were written while it was under way.',
+    bug: 'A group flush confirms records that were written after it started.',
     file: QUEUE,
     find: 'state.synced = Math.max(state.synced, written);',
     replace: 'void written; state.synced = state.written;',
@@ -30,7 +30,7 @@ export const QUEUE_MUTANTS: readonly Mutant[] = [
   {
     ...LOST,
     name: 'redelivery-forgets-the-message',
-    bug: 'A message that is taken back from its consumer is not put into the queue again.',
+    bug: 'A message whose visibility timeout expires is not requeued.',
     file: QUEUE,
     find: '    enqueue(state.ready, message);\n  }\n  ctx.gauge',
     replace: '  }\n  ctx.gauge',
@@ -49,7 +49,7 @@ export const QUEUE_MUTANTS: readonly Mutant[] = [
     ...LOST,
     params: { producers: 1, consumers: 1 },
     name: 'journal-not-cut-behind-a-torn-record',
-    bug: 'Recovery writes on behind a torn record, where nobody will read it.',
+    bug: 'Recovery appends after a torn record, where later recoveries will not read.',
     file: STATE,
     find: '  ctx.disk.truncate(JOURNAL, journal.length);\n',
     replace: '',
@@ -62,7 +62,7 @@ export const QUEUE_MUTANTS: readonly Mutant[] = [
     file: CONSUMER,
     find: `    const operation = ctx.invoked({ f: 'process', key: broker.id, input: id, background: true }, \`\${worker}\`);
 `,
-    replace: `    yield* ctx.call(broker, 'acknowledge', { id, receipt }, { deadline: ms(200) });
+    replace: `    yield* ctx.call(broker, 'acknowledge', { id, receipt: message.receipt }, { timeout: 200_000 });
     const operation = ctx.invoked({ f: 'process', key: broker.id, input: id, background: true }, \`\${worker}\`);
 `,
     profile: 'crashes',

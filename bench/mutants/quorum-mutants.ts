@@ -18,7 +18,7 @@ export const QUORUM_MUTANTS: readonly Mutant[] = [
   {
     ...ABD,
     name: 'read-quorum-off-by-one',
-    bug: 'A read is content with one answer less than its quorum.',
+    bug: 'A read completes with one response less than its quorum.',
     file: STORE,
     find: 'atQuorum(settings.readQuorum, ',
     replace: 'atQuorum(settings.readQuorum - 1, ',
@@ -27,7 +27,7 @@ export const QUORUM_MUTANTS: readonly Mutant[] = [
   {
     ...ABD,
     name: 'write-quorum-off-by-one',
-    bug: 'A write is content with one acknowledgement less than its quorum.',
+    bug: 'A write completes with one acknowledgement less than its quorum.',
     file: STORE,
     find: 'atQuorum(settings.writeQuorum, ',
     replace: 'atQuorum(settings.writeQuorum - 1, ',

@@ -4,7 +4,7 @@ import type { Mutant } from './mutant.ts';
 export const REALTIME_MUTANTS: readonly Mutant[] = [
   {
     name: 'heard-before-read',
-    bug: 'A gateway goes on where its own memory ends, instead of where the device has heard.',
+    bug: 'A gateway resumes from the end of its own buffer instead of from the position of the device.',
     file: 'models/realtime/push-gateway.ts',
     find: 'const sent = after ?? state.tail.last;',
     replace: 'const sent = Math.max(after ?? 0, state.tail.last);',
@@ -14,7 +14,7 @@ export const REALTIME_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'believed-for-ever',
-    bug: 'The directory goes on showing what no gateway has repeated for long.',
+    bug: 'The directory does not expire entries that no gateway has refreshed.',
     file: 'models/realtime/directory.ts',
     find: '.filter(({ until }) => now < until).toSorted(',
     replace: '.toSorted(',

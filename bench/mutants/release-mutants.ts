@@ -14,7 +14,7 @@ export const RELEASE_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'flags-for-ever',
-    bug: 'Nobody looks at how long ago the flags were heard.',
+    bug: 'Servers use cached feature flags regardless of their age.',
     file: 'models/deployment/flag-reader.ts',
     find: 'clock.monotonic - flags.at <= this.trust',
     replace: 'clock.monotonic > flags.at',
@@ -44,7 +44,7 @@ export const RELEASE_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'told-once',
-    bug: 'The monitor tells of an alert when it begins to fire, and never again: the message may be lost.',
+    bug: 'The monitor sends an alert only once, so a lost message is never repeated.',
     file: 'models/monitoring/rule-evaluation.ts',
     find: 'isNew || (next.firing && at - sent >= tellsAgain)',
     replace: 'isNew || at < sent',
@@ -54,9 +54,9 @@ export const RELEASE_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'route-forgotten',
-    bug: 'A traffic split begins anew after a crash, and sends everybody to the old version again.',
+    bug: 'After a crash, a traffic split sends all requests to the old version again.',
     file: 'models/deployment/traffic-split.ts',
-    find: 'lastKept<TrafficRoute>(ctx, FILE) ?? desk.first',
+    find: 'readDurable<TrafficRoute>(ctx, FILE) ?? desk.first',
     replace: 'desk.first',
     scenario: 'changed-sides-pinned',
     profile: 'crashes',

@@ -90,7 +90,7 @@ export const REPLICATION_MUTANTS: readonly Mutant[] = [
   {
     ...FENCED,
     name: 'log-recency-not-compared',
-    bug: 'A vote goes to whoever asks first, however old its log is.',
+    bug: 'A vote goes to the first candidate, however old its log is.',
     file: ELECTION,
     find: '!loyal && atLeastAsRecent(last, state.log)',
     replace: '!loyal',
@@ -163,7 +163,7 @@ export const REPLICATION_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'stale-primary-does-not-step-down',
-    bug: 'A primary that has heard from no majority for a lease goes on serving.',
+    bug: 'A primary keeps serving after its lease has expired.',
     file: 'models/replication/replica-role.ts',
     find: 'const since = ctx.clock.monotonic - settings.lease;',
     replace: 'const since = 0;',

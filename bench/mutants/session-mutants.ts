@@ -30,7 +30,7 @@ export const SESSION_MUTANTS: readonly Mutant[] = [
   {
     ...TOKENS,
     name: 'last-told-wins-ties',
-    bug: 'Of two writes with the same clock the one that is told last counts, which is another one at each server.',
+    bug: 'Of two writes with the same clock the later arrival wins, which differs between servers.',
     file: SERVER,
     find: '(write.counter === counts.counter && write.server > counts.server)',
     replace: 'write.counter === counts.counter',
@@ -40,7 +40,7 @@ export const SESSION_MUTANTS: readonly Mutant[] = [
   {
     ...TOKENS,
     name: 'write-acks-before-fsync',
-    bug: 'A server tells of a write, and acknowledges it, before it is on its disk.',
+    bug: 'A server replicates and acknowledges a write before it is durable.',
     file: SERVER,
     find: '  yield* syncOrStop(ctx, (state) => void (state.broken = true));\n',
     replace: '',

@@ -40,7 +40,7 @@ export const SHARDING_MUTANTS: readonly Mutant[] = [
   {
     ...LOST,
     name: 'shard-changes-since-the-copy-lost',
-    bug: 'The new owner takes the copy for all, and leaves out what was written until the release.',
+    bug: 'The new owner of a shard misses the writes between the copy and the release.',
     file: SERVER,
     find: '{ ...copy.entries, ...rest.entries }',
     replace: '{ ...rest.entries, ...copy.entries }',

@@ -20,7 +20,7 @@ export const SPLIT_BRAIN_MUTANTS: readonly Mutant[] = [
   {
     ...ACTIVE,
     name: 'down-if-alone-leaves-any-other-side',
-    bug: 'With keep-oldest any side without the oldest goes on, not only the one with all the others.',
+    bug: 'With keep-oldest, any side without the oldest member survives, not only one with all the others.',
     file: 'models/split-brain/keep-oldest.ts',
     find: 'side.length === view.length - 1',
     replace: 'side.length > 1',
@@ -48,7 +48,7 @@ export const SPLIT_BRAIN_MUTANTS: readonly Mutant[] = [
   {
     ...LOST,
     name: 'views-sets-are-the-proposer-s-joiners',
-    bug: 'Who joins brings its sets along instead of those of the members.',
+    bug: 'A joining node keeps its own sets instead of taking those of the members.',
     file: CHANGE,
     find: 'for (const one of kept) for',
     replace: 'for (const one of joining.length > 0 ? joining : kept) for',
@@ -57,7 +57,7 @@ export const SPLIT_BRAIN_MUTANTS: readonly Mutant[] = [
   {
     ...ACTIVE,
     name: 'any-of-the-preferred-centre',
-    bug: 'A side goes on when it has any member of the preferred data centre, and not most of them.',
+    bug: 'A side survives with any member of the preferred data centre instead of a majority of them.',
     file: 'models/split-brain/keep-preferred.ts',
     find: 'side.length > 0 && isMajority({ view, side })',
     replace: 'side.length > 0',
@@ -67,7 +67,7 @@ export const SPLIT_BRAIN_MUTANTS: readonly Mutant[] = [
   {
     ...ACTIVE,
     name: 'person-forgets-what-was-decided',
-    bug: 'Somebody who decides splits looks at each side anew, whichever has been let go on.',
+    bug: 'The arbiter evaluates each side independently, even after it has chosen one.',
     file: 'models/split-brain/arbiter.ts',
     find: 'if (others.some((one) => !one.side.some((name) => side.includes(name)))) {',
     replace: 'if (wait === 0 && others.some((one) => !one.side.some((name) => side.includes(name)))) {',

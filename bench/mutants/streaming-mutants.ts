@@ -11,7 +11,7 @@ export const STREAMING_MUTANTS: readonly Mutant[] = [
   {
     ...ADDED_UP,
     name: 'restart-owes-no-answers',
-    bug: 'A worker that restarts does not deliver the answers of its last checkpoint, which it may have owed when it crashed.',
+    bug: 'A restarted worker does not redeliver the output of its last checkpoint.',
     file: 'models/streaming/window-worker.ts',
     find: 'if (life === undefined && ctx.state.checkpoint > 0)',
     replace: 'if (life === undefined && ctx.state.checkpoint < 0)',
@@ -19,7 +19,7 @@ export const STREAMING_MUTANTS: readonly Mutant[] = [
   {
     ...ADDED_UP,
     name: 'sink-takes-repeats',
-    bug: 'The sink does not know a delivery that comes again.',
+    bug: 'The sink does not detect a duplicate delivery.',
     file: 'models/streaming/result-sink.ts',
     find: 'if ((had.get(lifeOf(delivery)) ?? 0) >= delivery.batch) return undefined;',
     replace: 'void had;',

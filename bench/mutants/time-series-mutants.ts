@@ -12,7 +12,7 @@ export const TIME_SERIES_MUTANTS: readonly Mutant[] = [
   {
     ...LATE,
     name: 'head-not-in-the-new-log',
-    bug: 'When the log begins anew, it lacks the samples that stay in memory.',
+    bug: 'A new log omits the samples that stay in memory.',
     find: '      if (recent.size > 0) appendToLog(host.disk, state.log, logOf(recent));\n',
     replace: '      void [appendToLog, logOf];\n',
   },

@@ -22,7 +22,7 @@ export const TRANSPORT_MUTANTS: readonly Mutant[] = [
   {
     ...GARBLED,
     name: 'delivered-as-they-come',
-    bug: 'What comes too early is delivered at once, and what is missing is skipped.',
+    bug: 'An out-of-order segment is delivered immediately, and the gap is skipped.',
     file: HOST,
     find: '    while (stream.early.has(stream.expected)) {',
     replace:
@@ -32,7 +32,7 @@ export const TRANSPORT_MUTANTS: readonly Mutant[] = [
   {
     ...GARBLED,
     name: 'nothing-is-sent-again-after-a-timeout',
-    bug: 'After a timeout the sender goes on where it was, not where the acknowledgements end.',
+    bug: 'After a timeout the sender continues from its current position instead of the last acknowledgement.',
     file: SENDING,
     find: '  stream.next = stream.unacknowledged;\n}',
     replace: '}',
