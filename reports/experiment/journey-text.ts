@@ -75,6 +75,16 @@ export function journeyText(steps: readonly JourneyStep[]): string {
   return `${textTable(head, rows, 1)}\n\n${textTable(['step', 'faults'], changes, 2)}\n\n${journeySentence(all)}`;
 }
 
+/** The CSV names of faults. They are part of the released format, so they differ from the names in reports. */
+const CSV_NAMES = new Map([
+  ['data centre outage', 'a data centre'],
+  ['traffic spike', 'a crowd'],
+  ['undetected outage', 'an unseen outage'],
+]);
+
+const csvNamesOf = (faults: readonly Fault[]): string =>
+  faults.map(({ name }) => CSV_NAMES.get(name) ?? name).join(', ');
+
 /** Exports a journey as CSV with one line for each step. Durations are in µs. */
 export const journeyCsv = (steps: readonly JourneyStep[]): string =>
   [
@@ -98,8 +108,8 @@ export const journeyCsv = (steps: readonly JourneyStep[]): string =>
         fullAt ?? '',
         step.load,
         String(isNeededByLoad),
-        namesOf(faults.filter((fault) => !open.includes(fault))),
-        namesOf(open),
+        csvNamesOf(faults.filter((fault) => !open.includes(fault))),
+        csvNamesOf(open),
       ]),
     ),
   ].join('');
