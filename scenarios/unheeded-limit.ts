@@ -1,4 +1,4 @@
-/** A traffic spike briefly exceeds a rate limit, and each rejection tells the client when to retry. */
+/** A traffic spike briefly exceeds a rate limit, and each rejection says when to retry. */
 import { latencySlo, count, fullJitter, holds, ms, s, sometimes, trafficSpike, violates } from '../sim/index.ts';
 import type { RetryPolicy } from '../sim/index.ts';
 import { requestMix, client, fixedWindow, respectRetryAfter, limiter, openLoop, serverNode } from '../models/index.ts';

@@ -145,7 +145,7 @@ export function globalService(options: GlobalServiceOptions): GlobalService {
   return { sites, names, checkers };
 }
 
-/** Creates an operator that tells the name server to drain a site, and later to restore it. */
+/** Creates an operator that instructs the name server to drain a site, and later to restore it. */
 const drainer = (
   names: NodeRef<NameServerProtocol>,
   target: string,

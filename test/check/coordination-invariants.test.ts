@@ -284,7 +284,7 @@ describe('atomic commitment', () => {
     expect(alone({ presumedAbort: true })).toEqual([]);
   });
 
-  const WAITS = 'no participant blocks for ever';
+  const WAITS = 'no participant blocks indefinitely';
 
   test('two-phase commit may block while the coordinator is down, which is reported but is not a violation', () => {
     const run = prepared({ maxWait: s(1) }, { end: 9_000_000 }).crash('c');

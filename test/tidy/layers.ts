@@ -49,7 +49,7 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   models: ['sim/index.ts'],
   design: ['sim/index.ts', 'models/'],
   compat: ['models/', 'design/'],
-  scenarios: ['sim/index.ts', 'models/', 'design/index.ts'],
+  scenarios: ['sim/index.ts', 'models/', 'design/index.ts', 'compat/check-ids.ts'],
   reports: ['sim/base/', 'sim/metrics/', 'sim/history/client-groups.ts'],
   'reports/page': ['reports/', 'sim/base/', 'sim/metrics/', 'sim/index.ts'],
   'reports/workbench': ['reports/', 'sim/base/', 'sim/metrics/', 'sim/index.ts', 'design/'],

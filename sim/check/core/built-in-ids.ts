@@ -9,7 +9,7 @@ const ID_BY_TITLE: ReadonlyMap<string, string> = new Map([
   ['sagas complete or are fully compensated', 'sagas are done or undone, whole and once'],
   ['all nodes reach the same decision', 'all decide the same'],
   ['a prepared participant does not abort unilaterally', 'who voted yes does not abort by itself'],
-  ['no participant blocks for ever', 'nobody waits for ever'],
+  ['no participant blocks indefinitely', 'nobody waits for ever'],
   ['the cache stays within its capacity', 'the cache keeps its capacity'],
   ['one load per key at a time', 'one loader a key'],
   ['invalidated versions are not cached again', 'what was invalidated does not come back'],

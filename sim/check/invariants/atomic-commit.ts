@@ -88,7 +88,7 @@ const SAME = 'all nodes reach the same decision';
 const UNANIMOUS = 'committed only if all voted yes';
 const FINAL = 'decisions and votes are final';
 const ALONE = 'a prepared participant does not abort unilaterally';
-const WAITS = 'no participant blocks for ever';
+const WAITS = 'no participant blocks indefinitely';
 
 /**
  * Checks the invariants of two-phase or three-phase commit: agreement, unanimity, final decisions and bounded blocking.
