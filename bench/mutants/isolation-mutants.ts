@@ -70,7 +70,7 @@ export const ISOLATION_MUTANTS: readonly Mutant[] = [
   {
     name: 'no-delay-means-no-search',
     bug: 'Immediate deadlock detection never runs.',
-    file: 'models/isolation/transaction-manager.ts',
+    file: 'models/isolation/transaction-executor.ts',
     find: "if (deadlocks === 'graph' && !looksAgain && isOpen()) look();",
     replace: '',
     scenario: 'half-transfer-whole',

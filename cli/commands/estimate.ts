@@ -1,6 +1,6 @@
 /** `orrery estimate`: back-of-the-envelope calculations, each shown with its formula. */
 import { ConfigError } from '../../sim/index.ts';
-import { estimate, estimatedDesign, usualLatencies, type EstimateOptions } from '../../models/index.ts';
+import { estimate, estimatedDesign, typicalLatencies, type EstimateOptions } from '../../models/index.ts';
 import { dataOfYaml } from '../../models/base/yaml-data.ts';
 import { estimateText } from '../../reports/index.ts';
 import { Exit, ExitCode } from '../host/exit-codes.ts';
@@ -32,7 +32,7 @@ export function estimateLoad(args: EstimateArguments, terminal: Terminal): ExitC
     terminal.out(estimatedDesign(assumptions));
     return ExitCode.asExpected;
   }
-  const steps = [...(isBare ? [] : estimate(assumptions)), ...(args.latencies ? usualLatencies() : [])];
+  const steps = [...(isBare ? [] : estimate(assumptions)), ...(args.latencies ? typicalLatencies() : [])];
   terminal.out(json ? experimentJson('estimate', { steps }) : estimateText(steps));
   return ExitCode.asExpected;
 }

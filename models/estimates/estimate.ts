@@ -21,6 +21,7 @@ import {
   YEAR,
   type Quantity,
 } from './quantities.ts';
+import { withReleasedName } from './step-names.ts';
 
 /** A kind of data that users write and read, such as posts or photos. */
 export interface EstimatedItem {
@@ -134,7 +135,10 @@ const ITEM: OptionFields<EstimatedItem> = {
 };
 
 export interface EstimateStep {
+  /** The stable name of the quantity. */
   readonly name: string;
+  /** The name to display, if it differs from `name`. */
+  readonly title?: string;
   /** The exact value in base units: a count, bytes, seconds, or one of these per second. */
   readonly value: number;
   /** The value, rounded and formatted with its unit. */
@@ -168,7 +172,7 @@ export function estimate(options: EstimateOptions): readonly EstimateStep[] {
   return [
     ...(items.length === 0 ? [] : loadOf(options, items).steps),
     ...availabilitySteps(system, measurementOf(options, parts.length)),
-  ];
+  ].map(withReleasedName);
 }
 
 /** The client workload in the busiest hour. */

@@ -64,7 +64,7 @@ export {
   type ReplicatedDatabaseProtocol,
   type ReplicatedDatabaseState,
 } from './replicated-database.ts';
-export type { TransactionOptions } from './transaction-manager.ts';
+export type { TransactionOptions } from './transaction-executor.ts';
 export {
   committed,
   transact,

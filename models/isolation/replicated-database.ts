@@ -41,11 +41,11 @@ import type { StoreContext, TransactionalStoreState } from './store-state.ts';
 import { isolationState } from './table-state.ts';
 import {
   TRANSACTION_OPTIONS,
-  TransactionManager,
+  TransactionExecutor,
   transactionHandlers,
   type CommitLog,
   type TransactionOptions,
-} from './transaction-manager.ts';
+} from './transaction-executor.ts';
 import type { Rows } from './transaction-table.ts';
 
 /** The messages of a replicated database: transactions and replication. */
@@ -103,7 +103,7 @@ export function replicatedDatabase(
     throw new ConfigError('replicatedDatabase.changeFeed', changeFeed, "false, or replication: 'sync' or 'semi-sync'");
   const group = nodes as PrimaryReplicaOptions['nodes'];
   const settings = replicaSettings({ nodes: group, failover: 'operator', replication, lag, onReplicaLoss });
-  const manager = new TransactionManager(options, replicatedLog(settings), 'replicatedDatabase');
+  const manager = new TransactionExecutor(options, replicatedLog(settings), 'replicatedDatabase');
   const [replica, store] = [replicaHandlers(settings), transactionHandlers(manager)];
   const byPrimary = leaderForwarder<ReplicatedDatabaseState>(nodes, settings.patience, otherPrimary);
   const booted = (state: ReplicaState): ReplicatedDatabaseState => ({

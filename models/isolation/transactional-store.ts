@@ -20,11 +20,11 @@ import type { StoreContext, TransactionalStoreState } from './store-state.ts';
 import { isolationState } from './table-state.ts';
 import {
   TRANSACTION_OPTIONS,
-  TransactionManager,
+  TransactionExecutor,
   transactionHandlers,
   type CommitLog,
   type TransactionOptions,
-} from './transaction-manager.ts';
+} from './transaction-executor.ts';
 
 export type { TransactionalStoreState } from './store-state.ts';
 
@@ -74,7 +74,7 @@ export function transactionalStore(
   given: TransactionalStoreOptions = {},
 ): Actor<TransactionalStoreState, TransactionalStoreProtocol> {
   const options = checkOptions(given, STORE_OPTIONS, 'transactionalStore');
-  const manager = new TransactionManager(options, localLog(options), 'transactionalStore');
+  const manager = new TransactionExecutor(options, localLog(options), 'transactionalStore');
   const rows = Object.entries(options.rows ?? {});
   const booted = (life: string, committed: readonly CommitRecord[]): TransactionalStoreState => {
     const latest = new Map(rows);

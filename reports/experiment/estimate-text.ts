@@ -6,6 +6,7 @@ import { textTable } from './text-table.ts';
 
 interface Step {
   readonly name: string;
+  readonly title?: string;
   readonly text: string;
   readonly formula: string;
   readonly measured?: { readonly text: string };
@@ -16,8 +17,8 @@ export function estimateText(steps: readonly Step[]): string {
   const isMeasured = steps.some(({ measured }) => measured !== undefined);
   return textTable(
     ['quantity', 'estimate', ...(isMeasured ? ['measured'] : []), 'formula'],
-    steps.map(({ name, text, measured, formula }) => [
-      name,
+    steps.map(({ name, title = name, text, measured, formula }) => [
+      title,
       text,
       ...(isMeasured ? [measured?.text ?? ''] : []),
       formula,

@@ -13,7 +13,6 @@ import { EventQueue, NO_EVENT, type EventHandle } from '../kernel/event-queue.ts
 import { Metrics } from '../metrics/metrics.ts';
 import { RandomStream } from '../random/stream.ts';
 import { Digest } from '../trace/digest.ts';
-import type { Trace } from '../trace/trace.ts';
 import type { Actor, Flow, NodeRef } from './actor.ts';
 import { type CallOp, Response, badVersionResponse } from './call.ts';
 import type { DiskLoss } from './disk.ts';
@@ -35,39 +34,10 @@ import { RecordedPath } from './recorded-path.ts';
 import { alarm, ArmedTimers, cancelTimer, disarmAll, retimeNode } from './timers.ts';
 import { Topology, type NetworkOptions } from './topology.ts';
 import { Tracer } from './tracer.ts';
-import { trafficCounts, type TrafficCounts, type TrafficOptions } from './traffic.ts';
+import { trafficCounts, type TrafficCounts } from './traffic.ts';
 import { Output, type PrintedLine } from './output.ts';
-import { OperationWithheld, Withholding, type OperationLimits } from './operation-limits.ts';
-
-export interface WorldOptions {
-  /** The seed from which all randomness derives. */
-  readonly seed: string;
-  /**
-   * The trace to record into.
-   * @defaultValue No recording.
-   */
-  readonly trace?: Trace | undefined;
-  /**
-   * The maximum number of pending events.
-   * @defaultValue 2^24 − 1
-   */
-  readonly maxPending?: number | undefined;
-  /**
-   * Whether network latencies are sampled (`drawn`) or fixed at their means (`nominal`).
-   * @defaultValue `'drawn'`
-   */
-  readonly noise?: 'drawn' | 'nominal' | undefined;
-  /**
-   * Limits the operations that clients may start.
-   * @defaultValue No limit.
-   */
-  readonly operations?: OperationLimits | undefined;
-  /**
-   * Whether to count calls and messages by link and time.
-   * @defaultValue `false`
-   */
-  readonly traffic?: boolean | TrafficOptions | undefined;
-}
+import { OperationWithheld, Withholding } from './operation-limits.ts';
+import type { WorldOptions } from './world-options.ts';
 
 /** Observes a running world, for checks and coverage. */
 export interface Observer {

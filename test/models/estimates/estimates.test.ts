@@ -12,7 +12,7 @@ import {
 } from '../../../models/index.ts';
 
 const valueOf = (name: string, options: EstimateOptions): number =>
-  estimate(options).find((step) => step.name === name)?.value ?? NaN;
+  estimate(options).find((step) => (step.title ?? step.name) === name)?.value ?? NaN;
 
 describe('availability', () => {
   test('[J4a] serial and redundant components match the published availabilities', () => {
@@ -146,7 +146,7 @@ describe('an estimate', () => {
 
   test('shows the formula of each number, and rounds only for display', () => {
     const steps = estimate({ ...posts, server: '1k/s' });
-    expect(steps.map(({ name, text, formula }) => `${name} ${text} = ${formula}`)).toEqual([
+    expect(steps.map(({ name, title = name, text, formula }) => `${title} ${text} = ${formula}`)).toEqual([
       'daily active users 150 million = 300 million × 50 %',
       'post: writes 3,472/s = 150 million × 2 ÷ 86,400 s',
       'post: written per day 37.8 GB = 300 million per day × 90 % × 140 B',
@@ -210,4 +210,18 @@ test.each([
   const stored = (more) =>
     valueOf('stored', { users: '1B', items: [{ name: 'post', writes: 2, size: '1 kB' }], ...more });
   expect(stored({ keep, growth: '100 %' }) / stored({ keep: '1 year' })).toBeCloseTo(times, 9);
+});
+
+test('steps keep the names of release 0.2.0', () => {
+  const items = [{ name: 'post', writes: 2, size: '1 kB' }];
+  const steps = estimate({ users: '1M', items, parts: [{ name: 'web', availability: '99 %' }] });
+  expect(steps.map(({ name }) => name)).toEqual(
+    expect.arrayContaining([
+      'active users a day',
+      'post: written a day',
+      'requests at the peak',
+      'stored with all copies',
+      'away in a year',
+    ]),
+  );
 });

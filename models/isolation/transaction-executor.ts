@@ -61,7 +61,7 @@ export interface CommitLog {
 const MAX_ATTEMPTS = 20;
 
 /** Executes the requests of a store's clients. It holds only options, no state. */
-export class TransactionManager {
+export class TransactionExecutor {
   private readonly table: TransactionTable;
   private readonly idleTimeout: Micros;
   private readonly serviceTime: Sampler | undefined;
@@ -299,7 +299,7 @@ function disconnect(id: number | undefined, ctx: StoreContext): void {
 }
 
 /** Fields of an actor's definition. The order of the handlers determines message numbers, and so digests. */
-export function transactionHandlers(manager: TransactionManager) {
+export function transactionHandlers(manager: TransactionExecutor) {
   type State = TransactionalStoreState;
   const statement =
     <O extends RowStatement['op']>(op: O) =>

@@ -1,0 +1,34 @@
+/** The options of a world. */
+import type { Trace } from '../trace/trace.ts';
+import type { OperationLimits } from './operation-limits.ts';
+import type { TrafficOptions } from './traffic.ts';
+
+export interface WorldOptions {
+  /** The seed from which all randomness derives. */
+  readonly seed: string;
+  /**
+   * The trace to record into.
+   * @defaultValue No recording.
+   */
+  readonly trace?: Trace | undefined;
+  /**
+   * The maximum number of pending events.
+   * @defaultValue 2^24 − 1
+   */
+  readonly maxPending?: number | undefined;
+  /**
+   * Whether network latencies are sampled (`drawn`) or fixed at their means (`nominal`).
+   * @defaultValue `'drawn'`
+   */
+  readonly noise?: 'drawn' | 'nominal' | undefined;
+  /**
+   * Limits the operations that clients may start.
+   * @defaultValue No limit.
+   */
+  readonly operations?: OperationLimits | undefined;
+  /**
+   * Whether to count calls and messages by link and time.
+   * @defaultValue `false`
+   */
+  readonly traffic?: boolean | TrafficOptions | undefined;
+}
