@@ -43,7 +43,7 @@ export default [
         "whether the old primary's unreplicated writes are truncated or fetched when it rejoins",
       ),
     },
-    with: ({ lostTail }) => ({ replication: 'async', choose: 'rank', answers: 1, lostTail }),
+    with: ({ lostTail }) => ({ replication: 'async', choose: 'rank', minResponses: 1, lostTail }),
     // Fetched writes are not lost, but they are unreadable until the old primary rejoins.
     expect: ({ lostTail }) =>
       violates([

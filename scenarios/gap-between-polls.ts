@@ -58,7 +58,7 @@ export default [
     title: 'WebSocket that resumes from a cursor',
     question:
       'Does a device receive every message over a WebSocket that resumes from its last position on another gateway?',
-    with: { by: 'websocket', connectTimeout: s(1), silence: s(1) },
+    with: { by: 'websocket', connectTimeout: s(1), idleTimeout: s(1) },
     expect: holds(),
   }),
 ];

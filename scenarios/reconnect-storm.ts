@@ -30,19 +30,22 @@ const design = defineVariants({
   },
   duration: s(16),
   recovery: false,
-  build: ({ world, params, duration }, own: { reconnect: ReconnectOptions } & Pick<PushGatewayOptions, 'admits'>) =>
+  build: (
+    { world, params, duration },
+    own: { reconnect: ReconnectOptions } & Pick<PushGatewayOptions, 'maxHandshakes'>,
+  ) =>
     liveChannel({
       world,
       duration,
       rate: 1,
       devices: params.devices,
       quiet: s(3),
-      device: { connectTimeout: ms(400), silence: s(3), startsWithin: s(4), reconnect: own.reconnect },
+      device: { connectTimeout: ms(400), idleTimeout: s(3), startsWithin: s(4), reconnect: own.reconnect },
       gateway: {
         handshake: HANDSHAKE,
         pingInterval: s(1),
         pingTimeout: s(1),
-        ...(own.admits === undefined ? {} : { admits: own.admits }),
+        ...(own.maxHandshakes === undefined ? {} : { maxHandshakes: own.maxHandshakes }),
       },
     }),
   faults: () => [crash({ node: 'g1', at: s(5), for: ms(500) }), crash({ node: 'g2', at: s(5), for: ms(500) })],
@@ -65,7 +68,7 @@ export default [
     name: 'reconnect-storm',
     title: 'Reconnect storm',
     question: 'Do devices get reconnected when gateways restart and all devices retry at the same time?',
-    with: { reconnect: { first: ms(100), most: ms(100), spread: 0 } },
+    with: { reconnect: { first: ms(100), max: ms(100), spread: 0 } },
     expect: violates(CONNECTED),
   }),
   // Gateways immediately reject connections that would wait too long, and jitter spreads the retries.
@@ -74,7 +77,7 @@ export default [
     title: 'Reconnect with jitter and admission control',
     question:
       'Do devices reconnect soon after a gateway restart when they back off with jitter and gateways shed excess load?',
-    with: { reconnect: { first: ms(400), most: s(2), spread: 0.5 }, admits: 4 },
+    with: { reconnect: { first: ms(400), max: s(2), spread: 0.5 }, maxHandshakes: 4 },
     expect: holds(),
   }),
 ];

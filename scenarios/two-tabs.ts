@@ -19,7 +19,7 @@ const design = defineVariants({
       devices: 2,
       quiet: s(7),
       gateway,
-      device: { connectTimeout: s(1), silence: s(1), reconnect: { first: ms(200), most: s(1) } },
+      device: { connectTimeout: s(1), idleTimeout: s(1), reconnect: { first: ms(200), max: s(1) } },
     }),
   faults: () => [crash({ node: 'g1', at: s(4), for: s(1) })],
   checks: (built) => [receivedByAll(built), messageReceived(built)],

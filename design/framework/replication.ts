@@ -69,7 +69,7 @@ export function operatorNode(component: Component, id: string, site: Site): AnyN
   const { nodes, replication } = replicationOptions(component, site);
   const use = site.use({ failoverOperator });
   return asNode({
-    actor: use.failoverOperator({ nodes, replication, silence: valueOf(component, FAILOVER) }),
+    actor: use.failoverOperator({ nodes, replication, failoverAfter: valueOf(component, FAILOVER) }),
     ...defined({ zone: isSet(component, ZONES) ? id : undefined, region: valueOf(component, REGION) }),
   });
 }

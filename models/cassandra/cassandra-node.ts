@@ -72,7 +72,7 @@ export function cassandraNode(given: CassandraOptions): Actor<CassandraState, Ca
         yield* keepRow(copy as RowCopy, settings, ctx);
       },
     },
-    doors: {
+    optionalFlows: {
       find: (request, ctx) => find(request, settings, ctx),
       matches: (request, ctx) => ownMatches(request, settings, ctx),
       view: (request, ctx) => readView(request, settings, ctx),

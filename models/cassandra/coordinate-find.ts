@@ -54,7 +54,7 @@ function* matchesAt(
 ): Flow<readonly string[]> {
   if (node === ctx.self.id) return yield* ownMatches(wanted, settings, ctx);
   const peer = settings.peers[node] as NodeRef<CassandraProtocol>;
-  return yield* ctx.call(peer, 'matches', wanted, { deadline: settings.attempt });
+  return yield* ctx.call(peer, 'matches', wanted, { timeout: settings.attempt });
 }
 
 /** Returns the keys of the rows that match in this node's local index. */

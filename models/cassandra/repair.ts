@@ -55,7 +55,7 @@ function* ask(
   ctx: CassandraContext,
 ): Flow<readonly string[]> {
   try {
-    return yield* ctx.call(nodeOf(peer, settings), 'holds', { versions }, { deadline: settings.attempt });
+    return yield* ctx.call(nodeOf(peer, settings), 'holds', { versions }, { timeout: settings.attempt });
   } catch (error) {
     if (!(error instanceof CallError)) throw error;
     return [];

@@ -151,7 +151,7 @@ function* next(settings: Settings, ctx: RowClientContext): Flow {
   const key = ctx.random.pick(settings.reads);
   const id = ctx.invoked({ f: 'read', key });
   yield* perform(id, settings, ctx, function* reading(node) {
-    return (yield* ctx.call(node, 'read', { key, level: settings.readLevel }, { deadline: settings.deadline })).value;
+    return (yield* ctx.call(node, 'read', { key, level: settings.readLevel }, { timeout: settings.deadline })).value;
   });
 }
 
@@ -168,7 +168,7 @@ function* change(key: string, settings: Settings, ctx: RowClientContext): Flow {
   const id = ctx.invoked({ f: 'write', key, input: value });
   const asked = timestamps === 'client' ? { ...request, timestamp } : request;
   const done = yield* perform(id, settings, ctx, function* writing(node) {
-    yield* ctx.call(node, 'write', asked, { deadline });
+    yield* ctx.call(node, 'write', asked, { timeout: deadline });
     return undefined;
   });
   // A deletion that may have failed is retried the next time the row is chosen.

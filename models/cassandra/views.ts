@@ -111,7 +111,7 @@ function* sectionAt(
 ): Flow<readonly KeyedRow[]> {
   if (node === ctx.self.id) return yield* ownSection(begins, settings, ctx);
   const peer = settings.peers[node] as NodeRef<CassandraProtocol>;
-  return yield* ctx.call(peer, 'section', { begins }, { deadline: settings.attempt });
+  return yield* ctx.call(peer, 'section', { begins }, { timeout: settings.attempt });
 }
 
 /** Returns this node's rows of a partition, including tombstones. */

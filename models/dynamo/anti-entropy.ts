@@ -125,6 +125,6 @@ function* send(
     const known = theirs.find((other) => other.key === key)?.cell ?? versioning.empty;
     if (versioning.compare(known, cell) === 'equal') continue;
     ctx.count('cells repaired');
-    yield* ctx.call(nodeNamed(peer, settings), 'store', { key, cell }, { deadline: 2 * settings.attempt });
+    yield* ctx.call(nodeNamed(peer, settings), 'store', { key, cell }, { timeout: 2 * settings.attempt });
   }
 }

@@ -220,16 +220,16 @@ export function dynamoSettings(options: DynamoOptions, listOf = byZones(options)
   if (new Set(members).size < members.length) throw new ConfigError('dynamo.members', members, 'each member once');
   checkDistinctNodes(options.nodes, 'dynamo.nodes');
   const { replicas = Math.min(3, options.nodes.length) } = options;
-  wholeNumber(replicas, 'dynamo.replicas', { most: options.nodes.length }, 'an integer number of nodes');
+  wholeNumber(replicas, 'dynamo.replicas', { max: options.nodes.length }, 'an integer number of nodes');
   const { readQuorum = Math.min(2, replicas), writeQuorum = Math.min(2, replicas) } = options;
-  wholeNumber(readQuorum, 'dynamo.readQuorum', { most: replicas });
-  wholeNumber(writeQuorum, 'dynamo.writeQuorum', { most: replicas });
-  wholeNumber(ranges, 'dynamo.ranges', { most: 65_536 });
-  wholeNumber(virtualNodes, 'dynamo.virtualNodes', { most: 100_000 });
-  wholeNumber(treeDepth, 'dynamo.treeDepth', { most: 20 });
-  wholeNumber(memoryRecords, 'dynamo.memoryRecords', { most: 1e9 });
-  wholeNumber(compactionFanIn, 'dynamo.compactionFanIn', { least: 2, most: 1_000 });
-  numberWithin(bloomBitsPerKey, 'dynamo.bloomBitsPerKey', { above: 0, most: 1_000 });
+  wholeNumber(readQuorum, 'dynamo.readQuorum', { max: replicas });
+  wholeNumber(writeQuorum, 'dynamo.writeQuorum', { max: replicas });
+  wholeNumber(ranges, 'dynamo.ranges', { max: 65_536 });
+  wholeNumber(virtualNodes, 'dynamo.virtualNodes', { max: 100_000 });
+  wholeNumber(treeDepth, 'dynamo.treeDepth', { max: 20 });
+  wholeNumber(memoryRecords, 'dynamo.memoryRecords', { max: 1e9 });
+  wholeNumber(compactionFanIn, 'dynamo.compactionFanIn', { min: 2, max: 1_000 });
+  numberWithin(bloomBitsPerKey, 'dynamo.bloomBitsPerKey', { above: 0, max: 1_000 });
   if (typeof versioning?.merge !== 'function')
     throw new ConfigError('dynamo.versioning', versioning, 'a versioning policy such as dottedVersionVectors()');
   if (typeof readRepair !== 'boolean') throw new ConfigError('dynamo.readRepair', readRepair, 'true or false');

@@ -21,7 +21,7 @@ export function* callPeer<M extends MessageOf<DynamoProtocol>>(
   deadline = settings.attempt,
 ): Flow<Reply<DynamoProtocol, M>> {
   try {
-    const reply = yield* ctx.call(nodeNamed(node, settings), message, payload, { deadline });
+    const reply = yield* ctx.call(nodeNamed(node, settings), message, payload, { timeout: deadline });
     if (ctx.state.suspected[node] !== undefined) ctx.update((state) => void delete state.suspected[node]);
     return reply;
   } catch (error) {

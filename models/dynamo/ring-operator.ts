@@ -77,7 +77,7 @@ function* order(
   ctx: Context<RingOperatorState>,
 ): Flow<boolean> {
   try {
-    yield* ctx.call(ctx.random.pick(nodes), 'change', { node, status }, { deadline: ms(500) });
+    yield* ctx.call(ctx.random.pick(nodes), 'change', { node, status }, { timeout: ms(500) });
     return true;
   } catch (error) {
     if (!(error instanceof CallError)) throw error;

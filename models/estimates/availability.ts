@@ -35,8 +35,8 @@ export function redundantAvailability(options: RedundantOptions): number {
   checkOptions(options, REDUNDANT_OPTIONS, 'redundantAvailability');
   const { share, count, needed = 1 } = options;
   checkFraction(share, 'redundantAvailability.share');
-  wholeNumber(count, 'redundantAvailability.count', { most: 1_000 });
-  wholeNumber(needed, 'redundantAvailability.needed', { most: count });
+  wholeNumber(count, 'redundantAvailability.count', { max: 1_000 });
+  wholeNumber(needed, 'redundantAvailability.needed', { max: count });
   return probabilityAtLeast(
     Array.from({ length: count }, () => share),
     needed,
@@ -78,7 +78,7 @@ export function repaired(options: RepairedOptions): number {
   checkOptions(options, REPAIRED_OPTIONS, 'repaired');
   const { mtbf, mttr } = options;
   numberWithin(mtbf, 'repaired.mtbf', { above: 0 });
-  numberWithin(mttr, 'repaired.mttr', { least: 0 });
+  numberWithin(mttr, 'repaired.mttr', { min: 0 });
   return mtbf / (mtbf + mttr);
 }
 

@@ -166,7 +166,7 @@ export function estimate(options: EstimateOptions): readonly EstimateStep[] {
       options,
       'items (to estimate load and storage) or parts (to estimate availability)',
     );
-  numberWithin(peak, 'estimate.peak', { least: 1 });
+  numberWithin(peak, 'estimate.peak', { min: 1 });
   wholeNumber(replicas, 'estimate.replicas');
   const system = readParts(parts, listOf(options.causes, 'estimate.causes'));
   return [
@@ -189,7 +189,7 @@ export interface EstimatedLoad {
  */
 export function estimatedLoad(options: EstimateOptions): EstimatedLoad {
   checkOptions(options, OPTIONS, 'estimate');
-  const peak = numberWithin(options.peak ?? 2, 'estimate.peak', { least: 1 });
+  const peak = numberWithin(options.peak ?? 2, 'estimate.peak', { min: 1 });
   const { reads, writes } = loadOf(options, listOf(options.items, 'estimate.items')).sum;
   if (reads + writes === 0)
     throw new ConfigError('estimate.items', options.items, 'at least one item with writes or reads');

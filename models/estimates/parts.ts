@@ -114,7 +114,7 @@ export function readParts(parts: readonly EstimatedPart[], causes: readonly Esti
 function partFrom(part: EstimatedPart, field: string): Part {
   checkOptions(part, PART, field);
   const { count = 1, needed = 1, failover = 0 } = part;
-  wholeNumber(count, `${field}.count`, { most: 1_000 });
+  wholeNumber(count, `${field}.count`, { max: 1_000 });
   wholeNumber(needed, `${field}.needed`);
   if (needed > count) throw new ConfigError(`${field}.needed`, needed, `at most its count, which is ${count}`);
   return { ...failureOf(part, 'part', field), count, needed, failover: readTime(failover, `${field}.failover`) };

@@ -82,7 +82,7 @@ function read(value: Quantity, field: string, units: Readonly<Record<string, num
     if (amount <= MAX_QUANTITY) return amount;
     throw new ConfigError(field, value, `${expected}, at most ${MAX_QUANTITY}`);
   };
-  if (typeof value === 'number') return limited(numberWithin(value, field, { least: 0 }));
+  if (typeof value === 'number') return limited(numberWithin(value, field, { min: 0 }));
   const [, digits, unit] =
     /^\s*(\d{1,3}(?:[, _]\d{3})+(?:\.\d+)?|\d*\.?\d+(?:e\d+)?)\s*(.*?)\s*$/i.exec(textOf(value)) ?? [];
   const word = unit?.toLowerCase() ?? '';

@@ -55,7 +55,7 @@ const CIRCLE = 2 ** 32;
 export function hashRing(options: HashRingOptions): HashRing {
   checkOptions(options, HASH_RING_OPTIONS, 'hashRing');
   const { virtualNodes = 100, hash = murmur3 } = options;
-  wholeNumber(virtualNodes, 'hashRing.virtualNodes', { most: 100_000 });
+  wholeNumber(virtualNodes, 'hashRing.virtualNodes', { max: 100_000 });
   return new Ring(weightedMembers(options.members, 'hashRing.members'), virtualNodes, hash);
 }
 

@@ -50,7 +50,7 @@ export function weightedMembers(members: Members, field: string): readonly Weigh
   if (weighted.length === 0 || new Set(weighted.map(({ id }) => id)).size < weighted.length)
     throw new ConfigError(field, members, 'at least one member, each once');
   for (const { id, weight } of weighted) {
-    numberWithin(weight, `${field}: weight of ${id}`, { above: 0, most: 1_000_000 });
+    numberWithin(weight, `${field}: weight of ${id}`, { above: 0, max: 1_000_000 });
   }
   return weighted.toSorted((a, b) => (a.id < b.id ? -1 : 1));
 }

@@ -26,8 +26,8 @@ export const INCREMENT_OPTIONS: OptionFields<IncrementOptions> = { increment: tr
  */
 export function checkedIncrement(options: IncrementOptions, field: string): Required<IncrementOptions> {
   const { increment = 1, offset = 1 } = options;
-  wholeNumber(increment, `${field}.increment`, { most: Number.MAX_SAFE_INTEGER });
-  wholeNumber(offset, `${field}.offset`, { most: increment });
+  wholeNumber(increment, `${field}.increment`, { max: Number.MAX_SAFE_INTEGER });
+  wholeNumber(offset, `${field}.offset`, { max: increment });
   return { increment, offset };
 }
 

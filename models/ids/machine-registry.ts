@@ -93,7 +93,7 @@ export function machineRegistry(
   const term = Math.floor(parseDuration(options.term ?? '1s', 'machineRegistry.term') / 1_000);
   if (term < 1) throw new ConfigError('machineRegistry.term', options.term, 'a duration of at least 1ms');
   const { machines = MACHINES } = options;
-  wholeNumber(machines, 'machineRegistry.machines', { most: MACHINES });
+  wholeNumber(machines, 'machineRegistry.machines', { max: MACHINES });
   return defineActor<MachineRegistryState, MachineRegistryProtocol>({
     role: 'registry',
     init: () => ({ machines: new Map(), given: new Map(), broken: false }),

@@ -260,7 +260,7 @@ function* lease(
       registry,
       'lease',
       { holder: ctx.self.id, request, now },
-      { deadline: Math.min(left, ms(100)) },
+      { timeout: Math.min(left, ms(100)) },
     );
   } catch (error) {
     if (error instanceof CallError) throw reject('no-lease', `${ctx.self.id} could not obtain a lease: ${error.code}`);

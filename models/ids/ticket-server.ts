@@ -54,7 +54,7 @@ export function ticketServer(options: TicketServerOptions = {}): Actor<TicketSer
   checkOptions(options, TICKET_SERVER_OPTIONS, 'ticketServer');
   const sequence = checkedIncrement(options, 'ticketServer');
   const { block = 1 } = options;
-  wholeNumber(block, 'ticketServer.block', { most: Number.MAX_SAFE_INTEGER });
+  wholeNumber(block, 'ticketServer.block', { max: Number.MAX_SAFE_INTEGER });
   const next = (state: TicketServerState, ctx: Context<TicketServerState>): number => {
     if (state.broken) throw reject('disk-failed');
     const ticket = nextInSequence(state.last, sequence);

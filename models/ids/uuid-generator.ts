@@ -26,7 +26,7 @@ export function uuidGenerator(options: UuidGeneratorOptions = {}): Actor<UuidV7S
   checkOptions(options, UUID_GENERATOR_OPTIONS, 'uuidGenerator');
   const { version = 7, startsAt = STARTS_AT } = options;
   if (version !== 4 && version !== 7) throw new ConfigError('uuidGenerator.version', version, '4 or 7');
-  wholeNumber(startsAt, 'uuidGenerator.startsAt', { least: 0, most: Number.MAX_SAFE_INTEGER });
+  wholeNumber(startsAt, 'uuidGenerator.startsAt', { min: 0, max: Number.MAX_SAFE_INTEGER });
   return defineActor<UuidV7State, IdProtocol>({
     role: 'generator',
     init: () => ({ timestamp: -1, counter: 0 }),

@@ -121,7 +121,7 @@ export function replicatedDatabase(
     on: { ...replica.on, ...store.on },
     flows: { ...replica.flows, ...store.flows },
     optionalFlows: {
-      ...replica.doors,
+      ...replica.optionalFlows,
       ask: (asked, ctx) => byPrimary('ask', { ...asked, passOn: true }, ctx, (own) => manager.ask(own, ctx)),
       *changes(asked, ctx) {
         if (!changeFeed) throw reject('no-change-feed', 'replicatedDatabase.changeFeed is off');

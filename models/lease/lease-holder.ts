@@ -135,7 +135,7 @@ function* tenure(settings: Settings, ctx: HolderContext): Flow {
   const asked = ctx.clock.monotonic;
   let grant: LeaseGrant;
   try {
-    grant = yield* ctx.call(settings.service, 'acquire', { holder: ctx.self.id }, { deadline: settings.deadline });
+    grant = yield* ctx.call(settings.service, 'acquire', { holder: ctx.self.id }, { timeout: settings.deadline });
   } catch (error) {
     if (!(error instanceof CallError)) throw error;
     return;
@@ -163,7 +163,7 @@ function* useLease(token: number, settings: Settings, ctx: HolderContext): Flow 
   }
   if (!believes(ctx)) return;
   try {
-    yield* ctx.call(service, 'release', { holder: ctx.self.id, token }, { deadline });
+    yield* ctx.call(service, 'release', { holder: ctx.self.id, token }, { timeout: deadline });
   } catch (error) {
     // If the release fails, the lease simply expires.
     if (!(error instanceof CallError)) throw error;
@@ -183,13 +183,13 @@ function* change(
   const access = { holder: ctx.self.id, token, seq };
   const id = ctx.invoked({ f: 'save', key: resource.id, input: token });
   try {
-    const { version } = yield* ctx.call(resource, 'load', access, { deadline });
+    const { version } = yield* ctx.call(resource, 'load', access, { timeout: deadline });
     yield* ctx.sleep(work.sample(ctx.random));
     if (!believes(ctx)) {
       ctx.completed(id, 'fail', 'lease-over');
       return false;
     }
-    const saved = yield* ctx.call(resource, 'save', { ...access, seq: seq + 1, base: version }, { deadline });
+    const saved = yield* ctx.call(resource, 'save', { ...access, seq: seq + 1, base: version }, { timeout: deadline });
     ctx.completed(id, 'ok', saved.version, resource);
     ctx.update((state) => state.saved++);
     return true;

@@ -66,14 +66,14 @@ export class LockClient {
   *take<S>(ctx: Context<S>): Flow<HeldLock> {
     const asked = ctx.clock.monotonic;
     const request = { resource: this.resource, holder: ctx.self.id };
-    const grant: LeaseGrant = yield* this.ask((node) => ctx.call(node, 'lock', request, { deadline: this.deadline }));
+    const grant: LeaseGrant = yield* this.ask((node) => ctx.call(node, 'lock', request, { timeout: this.deadline }));
     return { token: grant.token, giveBackAt: asked + Math.floor(grant.term * USED) };
   }
 
   *giveBack<S>({ token }: HeldLock, ctx: Context<S>): Flow {
     const request = { resource: this.resource, holder: ctx.self.id, token };
     try {
-      yield* this.ask((node) => ctx.call(node, 'unlock', request, { deadline: this.deadline }));
+      yield* this.ask((node) => ctx.call(node, 'unlock', request, { timeout: this.deadline }));
     } catch (error) {
       // If the release fails, the lease simply expires.
       if (!(error instanceof CallError)) throw error;

@@ -100,7 +100,7 @@ export interface SwimSettings extends Required<Omit<SwimOptions, 'period' | 'pin
 }
 
 function whole(value: number, least: number, field: string): number {
-  return wholeNumber(value, `swim.${field}`, { least });
+  return wholeNumber(value, `swim.${field}`, { min: least });
 }
 
 /**

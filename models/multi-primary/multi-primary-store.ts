@@ -81,14 +81,16 @@ export function multiPrimaryStore(given: MultiPrimaryStoreOptions): KvStore {
 
   return {
     *read(key, _operation, ctx): Flow<KvResult> {
-      const { reply, by } = yield* atSomeNode(ctx, true, (node) => ctx.call(node, 'read', { key }, { deadline }));
+      const { reply, by } = yield* atSomeNode(ctx, true, (node) =>
+        ctx.call(node, 'read', { key }, { timeout: deadline }),
+      );
       return { value: reply.value, by };
     },
     *update(change, _operation, ctx, seq): Flow<KvResult> {
       const name = updateId(ctx, seq);
       const { reply, by } = yield* atSomeNode(ctx, false, function* (node) {
         const edit: Edit = readFirst ? yield* wholeValue(change, node, deadline, ctx) : { change };
-        return yield* ctx.call(node, 'edit', { ...edit, ...name }, { deadline });
+        return yield* ctx.call(node, 'edit', { ...edit, ...name }, { timeout: deadline });
       });
       return { applied: reply.applied, by };
     },
@@ -103,7 +105,7 @@ function* wholeValue(
   ctx: KvClientContext,
 ): Flow<Edit> {
   const { key } = change;
-  const { value, context } = yield* ctx.call(node, 'read', { key }, { deadline });
+  const { value, context } = yield* ctx.call(node, 'read', { key }, { timeout: deadline });
   const after = applyChange(value, change);
   if (after === undefined) return { change };
   const edit = { change: { f: 'write', key, value: after } } as const;

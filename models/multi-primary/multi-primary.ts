@@ -78,7 +78,7 @@ export function multiPrimary(given: MultiPrimaryOptions): Actor<MultiPrimaryStat
       read: (request, ctx) => onRead(request, settings, ctx),
       edit: (edit, ctx) => onEdit(edit, settings, ctx),
     },
-    doors: { ask: (asked, ctx) => onAsk(asked, settings, ctx) },
+    optionalFlows: { ask: (asked, ctx) => onAsk(asked, settings, ctx) },
     timers: {
       compare: (state, ctx) => compareWithNext(state, settings, ctx),
       flush(state, ctx) {

@@ -54,14 +54,14 @@ function* ballotFor(
   const others = settings.nodes.filter(({ id }) => id !== ctx.self.id);
   const promises = yield* ctx.quorum<DecreePromise>(
     settings.prepareQuorum - 1,
-    others.map((node) => heeding(decree, ctx, ctx.call(node, 'prepare', { decree, ballot }, { deadline }))),
+    others.map((node) => heeding(decree, ctx, ctx.call(node, 'prepare', { decree, ballot }, { timeout: deadline }))),
   );
   const value = bound([first, ...promises]) ?? own;
   const proposal = { decree, ballot, value };
   const ask = (node: Acceptor): Waitable<{ readonly accepted: true }> =>
     node.id === ctx.self.id
       ? accept(proposal, settings, ctx)
-      : heeding(decree, ctx, ctx.call(node, 'accept', proposal, { deadline }));
+      : heeding(decree, ctx, ctx.call(node, 'accept', proposal, { timeout: deadline }));
   yield* ctx.quorum(settings.acceptQuorum, settings.nodes.map(ask));
   ctx.note(`${value} is chosen for ${decree} in ballot ${ballot}`);
   ctx.update((state) => {

@@ -37,7 +37,7 @@ export function quorumSizes(nodes: number, options: QuorumOptions, where: string
     acceptQuorum: options.acceptQuorum ?? majority,
   };
   for (const [field, size] of Object.entries(sizes)) {
-    wholeNumber(size, `${where}.${field}`, { most: nodes }, 'an integer number of nodes');
+    wholeNumber(size, `${where}.${field}`, { max: nodes }, 'an integer number of nodes');
   }
   const { prepareQuorum, acceptQuorum } = sizes;
   if (prepareQuorum + acceptQuorum <= nodes) {

@@ -117,8 +117,8 @@ export function multiPaxosSettings(options: MultiPaxosOptions): MultiPaxosSettin
     reads: oneOf(reads, ['read-index', 'log'], `${where}.reads`),
     syncs: oneOf(sync, ['before-answering', 'never'], `${where}.sync`) === 'before-answering',
     batch: wholeNumber(options.batch ?? 64, `${where}.batch`),
-    snapshotEvery: wholeNumber(options.snapshotEvery ?? 1_000, `${where}.snapshotEvery`, { most: Infinity }),
-    keepSlots: wholeNumber(options.keepSlots ?? 100, `${where}.keepSlots`, { least: 0 }),
+    snapshotEvery: wholeNumber(options.snapshotEvery ?? 1_000, `${where}.snapshotEvery`, { max: Infinity }),
+    keepSlots: wholeNumber(options.keepSlots ?? 100, `${where}.keepSlots`, { min: 0 }),
     mostSessions: wholeNumber(options.maxSessions ?? 1_000, `${where}.maxSessions`),
     patience: parseDuration(options.maxWait ?? '1s', `${where}.maxWait`),
   };

@@ -83,7 +83,10 @@ export function callerIdentification(
   const parts = nodes.map((directory, i) => {
     const region = `region-${i + 1}`;
     const role = directory.id;
-    world.node(directory, { actor: multiPrimary({ nodes, policy, writes: 'element', service: '2ms', role }), region });
+    world.node(directory, {
+      actor: multiPrimary({ nodes, policy, writes: 'element', serviceTime: '2ms', role }),
+      region,
+    });
     const kept = cacheServer({ capacity: 10_000, policy: lru(), ttl, tokens: 'exclusive', tokenFor: '100ms' });
     const cache = world.node(`cache${i + 1}`, { actor: kept, region });
     const calls = [{ target: directory as NodeRef, cached: { tier: singleCache(cache), patience: '100ms' } }];

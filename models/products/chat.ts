@@ -134,7 +134,7 @@ export function chat(world: Pick<WorldBuilder, 'links' | 'node' | 'refs'>, optio
   const uploads = world.node('uploads', serverNode({ calls, role: 'uploads' }));
 
   // Fan messages out to the members' inboxes.
-  const inboxes = world.node('inboxes', { actor: messageFeed({ remembers: REMEMBERS, role: 'inboxes' }) });
+  const inboxes = world.node('inboxes', { actor: messageFeed({ historySize: REMEMBERS, role: 'inboxes' }) });
   const isFollowed = (name: string): boolean => Object.hasOwn(followed, name);
   const said = deliveryHandler({ inboxes, isFollowed, ...(members === 'when-said' ? {} : { members: history }) });
   world.node('delivery', { actor: reactor({ store, inOrder: true, reactions: { said }, role: 'delivery' }) });
@@ -150,7 +150,7 @@ export function chat(world: Pick<WorldBuilder, 'links' | 'node' | 'refs'>, optio
   });
   const gateways = world.refs<PushGatewayProtocol>('gateway', 2);
   for (const ref of gateways)
-    world.node(ref, { actor: pushGateway({ feed: inboxes, remembers: REMEMBERS, ...PINGS }) });
+    world.node(ref, { actor: pushGateway({ feed: inboxes, historySize: REMEMBERS, ...PINGS }) });
   const after = options.reading ?? exponential({ mean: ms(500) });
   const devices = new Map<string, readonly NodeRef<DeviceProtocol>[]>();
   for (const [user, count] of Object.entries(users)) {

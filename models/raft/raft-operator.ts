@@ -93,12 +93,14 @@ function* attempt(
       yield* callLeader(
         settings,
         ctx,
-        (node, deadline) => ctx.call(node, 'transfer', { to: transferTo }, { deadline }),
+        (node, deadline) => ctx.call(node, 'transfer', { to: transferTo }, { timeout: deadline }),
         isFinal,
       );
     else if (voters !== undefined) {
       const request = learners === undefined ? { voters } : { voters, learners };
-      yield* callLeader(settings, ctx, (node, deadline) => ctx.call(node, 'reconfigure', request, { deadline }));
+      yield* callLeader(settings, ctx, (node, deadline) =>
+        ctx.call(node, 'reconfigure', request, { timeout: deadline }),
+      );
     }
     return true;
   } catch (error) {

@@ -84,7 +84,7 @@ export function raft(given: RaftOptions): Actor<RaftState, RaftProtocol> {
       transfer: (request, ctx) => transfer(request, settings, ctx),
     },
     // Any server forwards the request to the leader, so callers need not know which one leads.
-    doors: {
+    optionalFlows: {
       ask: (asked, ctx) => byLeader('ask', { ...asked, passOn: true }, ctx, (own) => ask(own, settings, ctx)),
     },
     timers: {

@@ -350,7 +350,7 @@ class DeviceBehaviour {
     const { channel } = this.options;
     ctx.count('polls');
     const request = { channel, hold: this.hold, ...this.after(ctx) };
-    const answer = yield* ctx.call(gateway, 'poll', request, { deadline: this.hold + this.connectTimeout });
+    const answer = yield* ctx.call(gateway, 'poll', request, { timeout: this.hold + this.connectTimeout });
     if (answer.anew) ctx.count('anew');
     ctx.update((state) => void Object.assign(state, { isConnected: true, failures: 0 }));
     yield* this.hear({ ...answer, after: request.after ?? 0, attempt: ctx.state.attempt }, ctx);
@@ -368,7 +368,7 @@ class DeviceBehaviour {
     });
     const device = ctx.self as NodeRef<DeviceProtocol>;
     const request = { device, attempt, channel, answers: this.by === 'websocket', ...this.after(ctx) };
-    const open = ctx.call(gateway, 'open', request, { deadline: hours(24 * 365) });
+    const open = ctx.call(gateway, 'open', request, { timeout: hours(24 * 365) });
     const { why } = yield* ctx.race([open, this.untilSilent(ctx)]);
     if (why === 'silent') ctx.send(gateway, 'close', { device: device.id, attempt });
     if (why === 'anew') {

@@ -285,7 +285,7 @@ class GatewayBehaviour {
   }: PushGatewayOptions) {
     this.feed = feed;
     this.handshake = compile(handshake, 'pushGateway.handshake');
-    this.admits = wholeNumber(admits, 'pushGateway.maxHandshakes', { most: Infinity });
+    this.admits = wholeNumber(admits, 'pushGateway.maxHandshakes', { max: Infinity });
     this.buffer = wholeNumber(buffer, 'pushGateway.buffer');
     this.remembers = wholeNumber(remembers, 'pushGateway.historySize');
     this.pingInterval = parsePeriod(rest.pingInterval ?? s(25), 'pushGateway.pingInterval');
@@ -326,7 +326,7 @@ class GatewayBehaviour {
           this.feed,
           'poll',
           { after, hold },
-          { deadline: hold + ms(500) },
+          { timeout: hold + ms(500) },
         );
         ctx.update((state) => {
           if (anew) state.tail = noMessages();

@@ -183,7 +183,7 @@ function settingsOf(options: FailoverOperatorOptions): Settings {
   const { nodes, choose = 'freshest', minResponses: answers = Math.max(1, nodes.length - 1), at = [] } = options;
   if (nodes.length === 0) throw new ConfigError('failoverOperator.nodes', nodes, 'at least one node');
   checkDistinctNodes(nodes, 'failoverOperator.nodes');
-  wholeNumber(answers, 'failoverOperator.minResponses', { most: nodes.length });
+  wholeNumber(answers, 'failoverOperator.minResponses', { max: nodes.length });
   const { failoverAfter: silence = ms(500), replication } = options;
   if (replication !== undefined) {
     oneOf(replication, ['sync', 'semi-sync', 'async'], 'failoverOperator.replication');
@@ -210,7 +210,7 @@ function* watch(settings: Settings, ctx: OperatorContext): Flow {
   for (;;) {
     yield* ctx.sleep(settings.every);
     const heard: ReplicaStatus[] = yield* answersOf(settings, ctx, (node) =>
-      ctx.call(node, 'status', {}, { deadline: settings.every }),
+      ctx.call(node, 'status', {}, { timeout: settings.every }),
     );
     const now = ctx.clock.monotonic;
     const due = ctx.update((state) => {
@@ -270,7 +270,7 @@ function* recordMembers(primary: ReplicaStatus, settings: Settings, ctx: Operato
   const isSaved = yield* orNothing(saveRecord(ctx));
   if (isSaved === undefined || change === undefined) return;
   const node = nodes.find((one) => one.id === id) as NodeRef<ReplicationProtocol>;
-  yield* orNothing(ctx.call(node, 'confirmMembers', { term, version: change.version }, { deadline: every }));
+  yield* orNothing(ctx.call(node, 'confirmMembers', { term, version: change.version }, { timeout: every }));
 }
 
 function* saveRecord(ctx: OperatorContext): Flow<true> {
@@ -311,7 +311,7 @@ function* failOver(settings: Settings, ctx: OperatorContext): Flow {
   if (settings.tracksMembers && (yield* orNothing(saveRecord(ctx))) === undefined) return;
   ctx.note(`fences the group for term ${term}`);
   const answered: ReplicaStatus[] = yield* answersOf(settings, ctx, (node) =>
-    ctx.call(node, 'fence', { term }, { deadline: every }),
+    ctx.call(node, 'fence', { term }, { timeout: every }),
   );
   const fenced = eligibleAmong(answered, ctx.state);
   const needed = answersNeeded(settings, ctx.state);
@@ -344,7 +344,12 @@ function* promotion(
   ctx: OperatorContext,
 ): Flow<true> {
   const { members } = ctx.state;
-  yield* ctx.call(node, 'promote', { term, ...(members === undefined ? {} : { members: [...members] }) }, { deadline });
+  yield* ctx.call(
+    node,
+    'promote',
+    { term, ...(members === undefined ? {} : { members: [...members] }) },
+    { timeout: deadline },
+  );
   return true;
 }
 

@@ -33,7 +33,7 @@ export function leaderForwarder<S>(nodes: readonly NodeRef[], deadline: Micros, 
     const id = leaderOf(ctx.state);
     const leader = nodes.find((node) => node.id === id);
     if (leader === undefined) return yield* serve(bare as Q);
-    return (yield* ctx.forward(leader, message, bare, { deadline })) as R;
+    return (yield* ctx.forward(leader, message, bare, { timeout: deadline })) as R;
   }
 
   return <Q extends Forwardable, R>(message: string, request: Q, ctx: Context<S>, serve: Serve<Q, R>): Flow<R> =>

@@ -178,7 +178,7 @@ function settingsOf(options: KvClientOptions) {
   if (keys.length === 0) throw new ConfigError('kvClient.keys', keys, 'at least one key');
   checkFraction(reads, 'kvClient.reads');
   checkFraction(cas, 'kvClient.cas');
-  wholeNumber(operations, 'kvClient.operations', { least: 0, most: Infinity });
+  wholeNumber(operations, 'kvClient.operations', { min: 0, max: Infinity });
   const until = options.until === undefined ? Infinity : parseDuration(options.until, 'kvClient.until');
   const from = parseDuration(options.from ?? 0, 'kvClient.from');
   return {

@@ -75,10 +75,10 @@ export function primaryReplica(given: PrimaryReplicaOptions): Actor<ReplicaState
       ...handlers.flows,
     },
     // Any node accepts component requests and forwards them, so callers need not know the primary.
-    doors: {
+    optionalFlows: {
       ask: (asked, ctx) => byPrimary('ask', { ...asked, passOn: true }, ctx, (own) => ask(own, settings, ctx)),
       takeBack: (tail, ctx) => adoptTail(tail, settings, ctx),
-      ...handlers.doors,
+      ...handlers.optionalFlows,
     },
   });
 }

@@ -22,14 +22,14 @@ export function primaryStore(given: PrimaryStoreOptions): KvStore {
   return {
     *read(key, _operation, ctx) {
       const { reply, by } = yield* callLeader(settings, ctx, (node, deadline, passing) =>
-        ctx.call(node, 'read', { key, ...passing }, { deadline }),
+        ctx.call(node, 'read', { key, ...passing }, { timeout: deadline }),
       );
       return { value: reply.value, by };
     },
     *update(change, _operation, ctx, seq) {
       const command = { ...change, ...updateId(ctx, seq) };
       const { reply, by } = yield* callLeader(settings, ctx, (node, deadline, passing) =>
-        ctx.call(node, 'update', { ...command, ...passing }, { deadline }),
+        ctx.call(node, 'update', { ...command, ...passing }, { timeout: deadline }),
       );
       return { applied: reply.applied, by };
     },

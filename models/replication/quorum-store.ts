@@ -152,7 +152,7 @@ function settingsOf(options: QuorumStoreOptions): Settings {
     ['readQuorum', readQuorum],
     ['writeQuorum', writeQuorum],
   ] as const) {
-    wholeNumber(size, `quorumStore.${field}`, { most: replicas.length }, 'an integer number of replicas');
+    wholeNumber(size, `quorumStore.${field}`, { max: replicas.length }, 'an integer number of replicas');
   }
   const deadline = parsePeriod(options.timeout ?? ms(200), 'quorumStore.timeout');
   // Do not retry rejections, whose cause persists. Retry timeouts, because the request may have been lost.
@@ -163,7 +163,7 @@ function settingsOf(options: QuorumStoreOptions): Settings {
     writeQuorum,
     writeBack: readRepair === 'write-back',
     random: reach === 'random',
-    call: { deadline, retry },
+    call: { timeout: deadline, retry },
   };
 }
 

@@ -33,7 +33,7 @@ export function replicaHandlers(settings: ReplicaSettings) {
       fence: ({ term }: Payload<'fence'>, ctx: Ctx) => fence(term, settings, ctx),
       promote: (request: Payload<'promote'>, ctx: Ctx): Flow => promote(request, settings, ctx),
     },
-    doors: {
+    optionalFlows: {
       confirmMembers: (request: Payload<'confirmMembers'>, ctx: Ctx): Flow => confirmMembers(request, settings, ctx),
     },
     timers: {

@@ -58,7 +58,7 @@ export function sessionStore(given: SessionStoreOptions, where: string): KvStore
         });
       }
       const { reply, by } = yield* callLeader(settings, ctx, (node, deadline, passing) =>
-        ctx.call(node, 'read', { key, ...passing }, { deadline }),
+        ctx.call(node, 'read', { key, ...passing }, { timeout: deadline }),
       );
       return { value: reply.value, by };
     },
@@ -69,7 +69,7 @@ export function sessionStore(given: SessionStoreOptions, where: string): KvStore
         const { reply, by } = yield* callLeader(
           settings,
           ctx,
-          (node, deadline, passing) => ctx.call(node, 'update', { ...command, ...passing }, { deadline }),
+          (node, deadline, passing) => ctx.call(node, 'update', { ...command, ...passing }, { timeout: deadline }),
           (error) => isFinal(error),
         );
         return { applied: reply.applied, by };
@@ -88,7 +88,7 @@ function* withSession(settings: LeaderCallSettings<SessionKvProtocol>, ctx: KvCl
   if (isOpened(ctx.state.session)) return;
   try {
     const { reply } = yield* callLeader(settings, ctx, (node, deadline, passing) =>
-      ctx.call(node, 'open', passing, { deadline }),
+      ctx.call(node, 'open', passing, { timeout: deadline }),
     );
     ctx.update((state) => {
       state.session = reply.session;

@@ -199,7 +199,7 @@ function* read(key: string, settings: Settings, ctx: ClientContext): Flow {
   const id = ctx.invoked({ f: 'read', key }, `${ctx.state.sessions}`);
   try {
     const { reply, by } = yield* somewhere(settings.servers, settings, ctx, true, (server) =>
-      ctx.call(server, 'read', { key, needs: required }, { deadline: ms(100) }),
+      ctx.call(server, 'read', { key, needs: required }, { timeout: ms(100) }),
     );
     ctx.completed(id, 'ok', reply.value, by);
     ctx.update((state) => {
@@ -220,7 +220,7 @@ function* write(key: string, settings: Settings, ctx: ClientContext): Flow {
   const id = ctx.invoked({ f: 'write', key, input: value }, `${sessions}`);
   try {
     const { reply, by } = yield* somewhere(settings.writeAt, settings, ctx, false, (server) =>
-      ctx.call(server, 'write', { key, value, needs: required, clock, session, seq }, { deadline: ms(100) }),
+      ctx.call(server, 'write', { key, value, needs: required, clock, session, seq }, { timeout: ms(100) }),
     );
     ctx.completed(id, 'ok', undefined, by);
     ctx.update((state) => {

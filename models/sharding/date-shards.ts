@@ -49,7 +49,7 @@ export function dateShards(options: DateShardsOptions): DateShards {
   checkOptions(options, DATE_SHARDS_OPTIONS, 'dateShards');
   const { owners, buckets = 1 } = options;
   const days = wholeNumber(options.days, 'dateShards.days');
-  wholeNumber(buckets, 'dateShards.buckets', { most: 1_000 });
+  wholeNumber(buckets, 'dateShards.buckets', { max: 1_000 });
   if (!Array.isArray(owners) || owners.length === 0)
     throw new ConfigError('dateShards.owners', owners, 'at least one server');
   const beginning = (bucket: number, day: number): string => `${numbered(bucket, 3)}/${numbered(day, 6)}`;

@@ -241,9 +241,9 @@ function* advance(work: Work, settings: Settings, ctx: MapContext): Flow {
   else {
     const { epoch } = work;
     const deadline = settings.patience;
-    yield* ctx.call(serverNamed(settings, work.to), 'activate', { shard, epoch }, { deadline });
+    yield* ctx.call(serverNamed(settings, work.to), 'activate', { shard, epoch }, { timeout: deadline });
     yield* ctx.sleep(settings.dropAfter);
-    yield* ctx.call(serverNamed(settings, work.from), 'drop', { shard, epoch }, { deadline });
+    yield* ctx.call(serverNamed(settings, work.from), 'drop', { shard, epoch }, { timeout: deadline });
     yield* commit(ctx, isDone);
   }
 }
@@ -287,7 +287,7 @@ function* handOver(work: Work & { readonly kind: 'move' }, settings: Settings, c
   const covers = copyOf(shardNamed(ctx.state.known.map, shard).covers);
   const from = serverNamed(settings, work.from);
   const request = { shard, epoch, covers, from };
-  yield* ctx.call(serverNamed(settings, to), 'take', request, { deadline: settings.patience });
+  yield* ctx.call(serverNamed(settings, to), 'take', request, { timeout: settings.patience });
   yield* commit(ctx, ({ map, work: [, ...rest] }) => ({
     map: moveShard(map, shard, to),
     work: [{ ...work, phase: 'switched' }, ...rest],
@@ -300,6 +300,6 @@ function* split(work: Work & { readonly kind: 'split' }, settings: Settings, ctx
   const next = splitShard(settings.sharding, ctx.state.known.map, place);
   const parts = copyOf([shardNamed(next, shard).covers, shardNamed(next, into).covers] as const);
   const owner = serverNamed(settings, work.from);
-  yield* ctx.call(owner, 'divide', { shard, epoch, into, parts }, { deadline: settings.patience });
+  yield* ctx.call(owner, 'divide', { shard, epoch, into, parts }, { timeout: settings.patience });
   yield* commit(ctx, (known) => ({ map: splitShard(settings.sharding, known.map, place), ...isDone(known) }));
 }

@@ -151,7 +151,7 @@ function scanAll({ servers, deadline }: Settings, ctx: RouterContext) {
     shards.set(owner, [...(shards.get(owner) ?? []), { shard, epoch }]);
   return ctx.all(
     [...shards].map(([owner, own]) =>
-      ctx.call(servers.get(owner) as NodeRef<ShardProtocol>, 'scan', { shards: own }, { deadline }),
+      ctx.call(servers.get(owner) as NodeRef<ShardProtocol>, 'scan', { shards: own }, { timeout: deadline }),
     ),
   );
 }
@@ -181,7 +181,7 @@ function* keepUp(settings: Settings, ctx: RouterContext): Flow {
 /** Fetches the map and keeps it if it is newer. Failures are ignored. */
 function* refresh({ mapService, deadline }: Settings, ctx: RouterContext): Flow {
   try {
-    const { map } = yield* ctx.call(mapService, 'map', {}, { deadline });
+    const { map } = yield* ctx.call(mapService, 'map', {}, { timeout: deadline });
     ctx.update((state) => {
       if (map.epoch > state.map.epoch) state.map = copyOf(map);
     });

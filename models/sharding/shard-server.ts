@@ -234,9 +234,9 @@ function* take(
 ): Flow<Record<never, never>> {
   const isHere = (state: ShardServerState): boolean => (state.shards[shard]?.epoch ?? 0) >= epoch;
   if (!isHere(ctx.state)) {
-    const copy = yield* ctx.call(from, 'copy', { shard, epoch }, { deadline: patience });
+    const copy = yield* ctx.call(from, 'copy', { shard, epoch }, { timeout: patience });
     const { life, at: since } = copy;
-    const rest = yield* ctx.call(from, 'release', { shard, epoch, life, since }, { deadline: patience });
+    const rest = yield* ctx.call(from, 'release', { shard, epoch, life, since }, { timeout: patience });
     const entries = rest.whole ? rest.entries : byName({ ...copy.entries, ...rest.entries });
     return yield* durably(ctx, (state) => {
       // Another attempt may have finished first, and clients may have written since.

@@ -46,11 +46,16 @@ export function shardedStore(given: ShardedStoreOptions): KvStore {
   const deadline = parseDuration(options.timeout ?? ms(1_500), 'shardedStore.timeout');
   return {
     *read(key, _operation, ctx) {
-      const { value } = yield* ctx.call(router, 'read', { key }, { deadline });
+      const { value } = yield* ctx.call(router, 'read', { key }, { timeout: deadline });
       return { value: value ?? initial, by: router };
     },
     *update(change, _operation, ctx, seq) {
-      const { applied } = yield* ctx.call(router, 'update', { ...change, ...updateId(ctx, seq) }, { deadline });
+      const { applied } = yield* ctx.call(
+        router,
+        'update',
+        { ...change, ...updateId(ctx, seq) },
+        { timeout: deadline },
+      );
       return { applied, by: router };
     },
   };

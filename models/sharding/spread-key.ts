@@ -33,7 +33,7 @@ const SPREAD_KEYS_OPTIONS: OptionFields<SpreadKeysOptions> = {
 export function spreadKeys(options: SpreadKeysOptions): KvStore {
   checkOptions(options, SPREAD_KEYS_OPTIONS, 'spreadKeys');
   const { store, hot, ways } = options;
-  wholeNumber(ways, 'spreadKeys.ways', { least: 2 });
+  wholeNumber(ways, 'spreadKeys.ways', { min: 2 });
   const all = (key: string): string[] => Array.from({ length: ways }, (_, i) => `${key}#${i}`);
   function* readAll(key: string, operation: number, ctx: KvClientContext): Flow<KvResult> {
     const parts = yield* ctx.all(all(key).map((one) => store.read(one, operation, ctx)));

@@ -144,7 +144,7 @@ function hear(state: MemberState, beat: Beat, settings: MemberSettings, ctx: Mem
 
 function* catchUp({ epoch }: View, from: string, settings: MemberSettings, ctx: MemberContext): Flow {
   try {
-    const asked = ctx.call(nodeNamed(settings, from), 'current', { epoch }, { deadline: settings.attempt });
+    const asked = ctx.call(nodeNamed(settings, from), 'current', { epoch }, { timeout: settings.attempt });
     yield* install(yield* asked, ctx);
   } catch (error) {
     if (!(error instanceof CallError)) throw error;
@@ -216,7 +216,7 @@ function* update(command: Command, settings: MemberSettings, ctx: MemberContext)
     yield* ctx.all<unknown>([
       synced(ctx),
       ...others.map((name) =>
-        ctx.call(nodeNamed(settings, name), 'copy', { epoch, key, value }, { deadline: settings.attempt }),
+        ctx.call(nodeNamed(settings, name), 'copy', { epoch, key, value }, { timeout: settings.attempt }),
       ),
     ]);
   } catch (error) {

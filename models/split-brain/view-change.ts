@@ -47,7 +47,7 @@ export function* changeView(
       members.map((name) =>
         name === ctx.self.id
           ? agree(proposal, settings, ctx)
-          : ctx.call(nodeNamed(settings, name), 'propose', proposal, { deadline: settings.attempt }),
+          : ctx.call(nodeNamed(settings, name), 'propose', proposal, { timeout: settings.attempt }),
       ),
     );
     const brought = together(answers.slice(0, kept.length), answers.slice(kept.length), settings.reconcile);
@@ -56,7 +56,7 @@ export function* changeView(
     const others = members.filter((name) => name !== ctx.self.id);
     yield* ctx.all(
       others.map((name) =>
-        ctx.call(nodeNamed(settings, name), 'install', copyOf(installation), { deadline: settings.attempt }),
+        ctx.call(nodeNamed(settings, name), 'install', copyOf(installation), { timeout: settings.attempt }),
       ),
     );
   } catch (error) {
@@ -89,7 +89,7 @@ function* askArbiter(
   if (arbiter === undefined || parts.length === 0) return;
   if (!parts.every(isMajority)) yield* ctx.sleep(arbiter.minorityDelay);
   for (const { epoch, side } of parts)
-    yield* ctx.call(arbiter.node, 'acquire', { epoch, side: [...side] }, { deadline: attempt });
+    yield* ctx.call(arbiter.node, 'acquire', { epoch, side: [...side] }, { timeout: attempt });
 }
 
 /**

@@ -45,7 +45,7 @@ const VECTOR_CLOCKS_OPTIONS: OptionFields<VectorClocksOptions> = { limit: true }
 export function vectorClocks(options: VectorClocksOptions = {}): Versioning<ClockedVersions, VectorClock> {
   checkOptions(options, VECTOR_CLOCKS_OPTIONS, 'vectorClocks');
   const { limit = TRUNCATION_THRESHOLD } = options;
-  wholeNumber(limit, 'vectorClocks.limit', { most: Infinity });
+  wholeNumber(limit, 'vectorClocks.limit', { max: Infinity });
   return {
     name: 'vector-clocks',
     keepsConcurrent: true,

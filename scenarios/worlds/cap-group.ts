@@ -83,7 +83,7 @@ function majorities(world: WorldBuilder): [readonly NodeRef[], (place: number) =
   const replicas = world.refs<RegisterReplicaProtocol>('n', SIZE);
   const actor = registerReplica();
   for (const node of replicas) world.node(node, { actor });
-  const store = quorumStore({ replicas, attempt: ms(80), attempts: 2 });
+  const store = quorumStore({ replicas, timeout: ms(80), attempts: 2 });
   return [replicas as readonly NodeRef[], () => store];
 }
 
@@ -92,7 +92,7 @@ function anyNode(world: WorldBuilder): [readonly NodeRef[], (place: number) => K
   const actor = multiPrimary({ nodes, policy: lwwValues() });
   for (const node of nodes) world.node(node, { actor });
   const storeOf = (place: number): KvStore =>
-    multiPrimaryStore({ nodes: [...nodes.slice(place), ...nodes.slice(0, place)], attempt: ms(80) });
+    multiPrimaryStore({ nodes: [...nodes.slice(place), ...nodes.slice(0, place)], timeout: ms(80) });
   return [nodes as readonly NodeRef[], storeOf];
 }
 

@@ -73,8 +73,8 @@ export function cassandraGroup(options: CassandraGroupOptions): CassandraGroup {
     virtualNodes: 8,
     treeDepth: 4,
     memoryRecords: MEMORY_RECORDS,
-    attempt: ms(60),
-    patience: ms(200),
+    timeout: ms(60),
+    maxWait: ms(200),
     ...store,
   });
   for (const node of nodes) world.node(node, { actor });

@@ -70,7 +70,7 @@ function idClients({ world, duration, rate }: IdGroupOptions, generators: readon
 export function clockedIds(options: IdGroupOptions & { readonly clockBack: 'wait' | 'refuse' | 'trust' }): IdGroup {
   const generators = GENERATORS.map((id, i) =>
     options.world.node<SnowflakeState, IdProtocol>(id, {
-      actor: snowflakeGenerator({ machine: i + 1, clockBack: options.clockBack, waitAtMost: ms(80) }),
+      actor: snowflakeGenerator({ machine: i + 1, clockBack: options.clockBack, maxWait: ms(80) }),
     }),
   );
   return { generators, clients: idClients(options, generators) };
@@ -85,7 +85,7 @@ export function numberedIds(options: IdGroupOptions & { readonly numbers: 'confi
   const registry = world.node('registry', { actor: machineRegistry({ term: s(1) }) });
   const generators = GENERATORS.map((id, i) =>
     world.node<SnowflakeState, IdProtocol>(id, {
-      actor: snowflakeGenerator({ machine: numbers === 'leased' ? { registry } : Math.max(1, i), waitAtMost: ms(80) }),
+      actor: snowflakeGenerator({ machine: numbers === 'leased' ? { registry } : Math.max(1, i), maxWait: ms(80) }),
     }),
   );
   return { generators, clients: idClients(options, generators) };

@@ -48,7 +48,7 @@ export function sessionGroup({ world, promises, duration }: SessionGroupOptions)
   for (const server of servers) world.node(server, { actor: sessionServer({ servers, role: `server ${server.id}` }) });
   const actor = sessionClient({
     servers,
-    promises,
+    guarantees: promises,
     think: { kind: 'exponential', mean: ms(90) },
     until: duration - s(3),
   });

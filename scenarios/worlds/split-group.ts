@@ -67,7 +67,7 @@ export function splitGroup(options: SplitGroupOptions): SplitGroup {
   const clients = world.refs<Record<never, never>>('c', size);
   clients.forEach((ref, i) => {
     // Each client tries its local member first.
-    const store = primaryStore({ nodes: [...nodes.slice(i), ...nodes.slice(0, i)], attempt: ms(250), patience: s(1) });
+    const store = primaryStore({ nodes: [...nodes.slice(i), ...nodes.slice(0, i)], timeout: ms(250), maxWait: s(1) });
     const client = kvClient({
       store,
       sets: true,

@@ -41,7 +41,7 @@ test('a Compose file can use an anchor hundreds of times, and Compose tags', asy
   const text = `x-base: &base { scale: 2 }\nx-app: &app { <<: *base, image: shop }\nservices:\n${services}`;
   const { code, out } = await attempt(['import', write('compose.yaml', text)]);
   expect(code).toBe(0);
-  expect(parse(out.join('\n')).parts.app299).toMatchObject({ copies: 2 });
+  expect(parse(out.join('\n')).components.app299).toMatchObject({ instances: 2 });
 });
 
 test('rule files resolve merge keys and many aliases', () => {

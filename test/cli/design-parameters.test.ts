@@ -59,7 +59,7 @@ describe('--grid', () => {
 
 test('a rerun command includes undeclared parameters', () => {
   const params = readParams(scenario.params, { 'db.work': '1ms' });
-  expect({ ...changedParams(scenario, params) }).toEqual({ 'db.work': '1ms' });
+  expect({ ...changedParams(scenario, params) }).toEqual({ 'db.service-time': '1ms' });
 });
 
 test('sweep varies a field without variants, and its report has a chart', async () => {
@@ -86,7 +86,7 @@ test('capacity finds the rate that saturates a server', async () => {
 
 test('journey rejects an invalid value before it runs a step', async () => {
   const { code, err } = await attempt(['journey', file, '-p', 'db.lag=1ms']);
-  expect([code, err]).toEqual([2, expect.stringContaining('parts.db.lag')]);
+  expect([code, err]).toEqual([2, expect.stringContaining('components.db.replication lag')]);
 });
 
 test.each([['run'], ['explain'], ['journey'], ['weak-points'], ['search'], ['sweep']])(

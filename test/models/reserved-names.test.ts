@@ -48,7 +48,7 @@ const stores: Readonly<Record<string, (world: WorldBuilder, names: readonly stri
   quorum: (world, names) => {
     const replicas = names.map((name) => world.ref(name)) as NodeRef<never>[];
     for (const node of replicas) world.node(node, { actor: registerReplica() as never });
-    return quorumStore({ replicas, attempt: ms(80), attempts: 2 });
+    return quorumStore({ replicas, timeout: ms(80), attempts: 2 });
   },
   raft: (world, names) => {
     const nodes = names.map((name) => world.ref(name)) as NodeRef<never>[];

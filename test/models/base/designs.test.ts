@@ -52,7 +52,7 @@ const shop = (cached) =>
         nodes: postgres,
         failover: 'operator',
         replication: 'semi-sync',
-        service: '2ms',
+        serviceTime: '2ms',
       });
       for (const node of postgres) world.node(node, { actor: replica });
       world.node('operator', { actor: failoverOperator({ nodes: postgres }) });

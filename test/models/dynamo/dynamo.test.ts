@@ -147,10 +147,10 @@ const stored = (script: Script, options: Partial<DynamoOptions> = {}, faults: re
     script: ({ ctx, at, until }) =>
       script({
         *get(node, key) {
-          return yield* ctx.call(at(node), 'get', { key }, { deadline: s(1) });
+          return yield* ctx.call(at(node), 'get', { key }, { timeout: s(1) });
         },
         *put(node, key, value, context = {}) {
-          yield* ctx.call(at(node), 'put', { key, value, context }, { deadline: s(1) });
+          yield* ctx.call(at(node), 'put', { key, value, context }, { timeout: s(1) });
         },
         until,
       }),

@@ -70,7 +70,7 @@ const putting = (keys: readonly string[], node: NodeRef<DynamoProtocol>, puts: P
             const known = puts.get(key) ?? [];
             puts.set(key, [...known, put]);
             try {
-              yield* ctx.call(node, 'put', { key, value: put.value, context: {} }, { deadline: ms(100) });
+              yield* ctx.call(node, 'put', { key, value: put.value, context: {} }, { timeout: ms(100) });
               put.acknowledged = true;
             } catch (error) {
               if (!(error instanceof CallError)) throw error;

@@ -82,7 +82,7 @@ function noted<G>(
 
 function* ask(ctx: Context<string[]>, from: NodeRef<IdProtocol>): Flow<string> {
   try {
-    return yield* ctx.call(from, 'generate', {}, { deadline: ms(300) });
+    return yield* ctx.call(from, 'generate', {}, { timeout: ms(300) });
   } catch (error) {
     return (error as CallError).code;
   }

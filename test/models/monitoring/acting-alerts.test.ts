@@ -100,7 +100,9 @@ describe('a failover operator', () => {
     const nodes = world.refs<ReplicaProtocol>('n', 3);
     const actor = primaryReplica({ nodes, failover: 'operator', replication: 'semi-sync' });
     for (const node of nodes) world.node(node, { actor });
-    const operator = world.node('o', { actor: failoverOperator({ nodes, silence: 'never', alerts: ['slow disk'] }) });
+    const operator = world.node('o', {
+      actor: failoverOperator({ nodes, failoverAfter: 'never', alerts: ['slow disk'] }),
+    });
     tells(world, operator as NodeRef, [
       [2, firing('something else')],
       [4, firing('slow disk')],

@@ -75,7 +75,7 @@ function readModifyWrite(clients: number, adds: number, seed: string): Books & {
       const [node] = world.refs<MultiPrimaryProtocol>('n', 1);
       if (node === undefined) return {};
       world.node(node, { actor: multiPrimary({ nodes: [node], policy, antiEntropy: 'off', fsync: '1h' }) });
-      const store = multiPrimaryStore({ nodes: [node], readFirst: true, attempt: s(1_000) });
+      const store = multiPrimaryStore({ nodes: [node], readFirst: true, timeout: s(1_000) });
       const pairs = [];
       for (let i = 1; i <= clients; i++) {
         const options = { store, reads: 0, sets: true, think: constant(0), operations: adds };
@@ -192,7 +192,7 @@ describe('[K8] the first Jepsen reports', () => {
       failover: 'naive',
       // Requests reach n1 and are executed, but its responses are lost.
       faults: [partitionOneWay({ at: s(9), for: ms(400), from: ['n1'], to: ['c1', 'c2', 'c3', 'c4', 'c5'] })],
-      storeOf: (nodes) => primaryStore({ nodes, attempt: ms(200), patience: ms(200) }),
+      storeOf: (nodes) => primaryStore({ nodes, timeout: ms(200), maxWait: ms(200) }),
     });
     expect(books.lost).toBe(0);
     expect(books.unacknowledgedPresent).toBeGreaterThan(0);

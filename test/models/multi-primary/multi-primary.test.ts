@@ -331,7 +331,7 @@ describe('options', () => {
   });
 
   test('a store rejects a timeout of zero', () => {
-    expect(() => multiPrimaryStore({ nodes: [{ id: 'n1', index: 0 }], attempt: 0 })).toThrow(
+    expect(() => multiPrimaryStore({ nodes: [{ id: 'n1', index: 0 }], timeout: 0 })).toThrow(
       'multiPrimaryStore.timeout: got 0, expected a duration above 0',
     );
   });

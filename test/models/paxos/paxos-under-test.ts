@@ -41,7 +41,7 @@ export function paxosUnderTest({ name, nodes: size, options }: PaxosShape): Scen
       const nodes = world.refs<MultiPaxosProtocol>('n', size);
       const actor = multiPaxos({ nodes, ...options });
       for (const node of nodes) world.node(node, { actor });
-      return { nodes, store: multiPaxosStore({ nodes, patience: '1s', attempt: '200ms' }) };
+      return { nodes, store: multiPaxosStore({ nodes, maxWait: '1s', timeout: '200ms' }) };
     },
     invariants: () =>
       paxosInvariants<MultiPaxosState>({ view: multiPaxosView, roles: ['replica'], quorum, prepareQuorum }),

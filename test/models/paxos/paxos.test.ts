@@ -232,7 +232,7 @@ describe('leader changes', () => {
       size: 3,
       seconds: 4,
       reads: 0.5,
-      options: { reads: 'log', snapshotEvery: Infinity, patience: '200ms' },
+      options: { reads: 'log', snapshotEvery: Infinity, maxWait: '200ms' },
       loses: loses as never,
       checks: (nodes) => [
         sometimes('slot 20 is filled with nothing', (view) =>

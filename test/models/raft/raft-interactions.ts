@@ -83,7 +83,7 @@ class Group {
       checkQuorum: words.includes('check-quorum') || words.includes('lease'),
       reads: words.includes('lease') ? 'lease' : words.includes('local') ? 'local' : 'read-index',
       followerReads: words.includes('follower-reads'),
-      patience: '40ms',
+      maxWait: '40ms',
       ...(options['voters'] === undefined ? {} : { voters: options['voters'].split(',') }),
       ...number('snapshot', 'snapshotEvery'),
       ...number('keep', 'keepEntries'),

@@ -55,7 +55,7 @@ export const underTest = ({ name, nodes: size, options, readAt = 'leader', steps
       const nodes = world.refs<RaftProtocol>('n', size);
       const actor = raft({ nodes, ...options });
       for (const node of nodes) world.node(node, { actor });
-      const store = raftStore({ nodes, readAt, patience: '1s', attempt: '200ms' });
+      const store = raftStore({ nodes, readAt, maxWait: '1s', timeout: '200ms' });
       const after = (): void => {
         if (steps !== undefined) world.node('operator', { actor: raftOperator({ nodes, steps }) });
       };

@@ -56,7 +56,7 @@ export function liveWorld(options: LiveWorldOptions = {}) {
   const receipts = receipt === undefined ? [] : [{ to: world.node('marks', { actor: kvStore() }), ...receipt }];
   const ear = device({ gateways: refs, channel: 'news', receipts, ...options.device });
   for (const ref of ears) world.node(ref, { actor: ear });
-  const operation = requestMix({ does: true, keys: ['news'] });
+  const operation = requestMix({ sideEffects: true, keys: ['news'] });
   world.node('author', { actor: client({ ...operation, target: feed, workload: openLoop({ rate }) }) });
   return {
     world,

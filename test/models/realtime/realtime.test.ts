@@ -26,7 +26,7 @@ describe.each(['polling', 'long-polling', 'events', 'websocket'] as const)('%s',
 });
 
 test('a durable device has every message once and in order across its own restarts', () => {
-  const live = liveWorld({ rate: 5, device: { begins: 'first', keeps: true, channel: ['sport', 'news'] } });
+  const live = liveWorld({ rate: 5, device: { begins: 'first', durable: true, channel: ['sport', 'news'] } });
   for (const second of [3, 6, 6.1, 9]) {
     drive(live.world, s(second));
     crash(live.world, live.world.named('d1'));
@@ -42,7 +42,7 @@ test('a durable device has every message once and in order across its own restar
 });
 
 test('[I1a] a device that has processed seven of ten messages is sent only the last three', () => {
-  const live = liveWorld({ gateways: 1, device: { begins: 'first', keeps: true } });
+  const live = liveWorld({ gateways: 1, device: { begins: 'first', durable: true } });
   const { world } = live;
   const untilPosted = (messages: number): void => {
     while (live.posted().length < messages) drive(world, world.now + ms(10));
@@ -61,7 +61,7 @@ test('[I1a] a device that has processed seven of ten messages is sent only the l
 
 test('[I1a] a receipt is cumulative and is sent again after a restart', () => {
   const of = (value: string) => ({ op: 'write', key: 'read', value, operation: value }) as const;
-  const live = liveWorld({ rate: 50, device: { keeps: true }, receipt: { of, after: constant(s(1)) } });
+  const live = liveWorld({ rate: 50, device: { durable: true }, receipt: { of, after: constant(s(1)) } });
   drive(live.world, s(10));
   expect(live.count('d1', 'messages')).toBeGreaterThan(400);
   expect(live.count('marks', 'writes')).toBeLessThan(10);
@@ -84,7 +84,11 @@ test('a slow device is disconnected without affecting the others', () => {
 });
 
 test('a device that has missed more than the buffer size catches up at its own pace', () => {
-  const live = liveWorld({ rate: 20, gateway: { buffer: 10 }, device: { keeps: true, service: constant(ms(5)) } });
+  const live = liveWorld({
+    rate: 20,
+    gateway: { buffer: 10 },
+    device: { durable: true, serviceTime: constant(ms(5)) },
+  });
   drive(live.world, s(5));
   crash(live.world, live.world.named('d1'));
   drive(live.world, s(15));
@@ -100,7 +104,7 @@ test('a device that has missed more than the buffer size catches up at its own p
 });
 
 test('a gateway whose history is too short tells the device instead of leaving a gap', () => {
-  const live = liveWorld({ rate: 20, gateway: { remembers: 5 }, device: { reconnect: { first: s(2) } } });
+  const live = liveWorld({ rate: 20, gateway: { historySize: 5 }, device: { reconnect: { first: s(2) } } });
   drive(live.world, s(5));
   for (const id of ['g1', 'g2']) crash(live.world, live.world.named(id));
   for (const id of ['g1', 'g2']) restart(live.world, live.world.named(id));
@@ -133,8 +137,8 @@ test('a draining gateway disconnects its devices gradually, and all move to the 
 test('a directory locates devices even after their gateway crashes, and forgets them when they disconnect', () => {
   const live = liveWorld({
     devices: 6,
-    directory: { expires: s(5) },
-    gateway: { reports: s(1) },
+    directory: { ttl: s(5) },
+    gateway: { reportInterval: s(1) },
     device: { staysFor: s(60) },
   });
   const shown: string[] = [];

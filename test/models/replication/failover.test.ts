@@ -84,18 +84,21 @@ describe('an operator', () => {
   });
 
   test('switches over on schedule, and nothing acknowledged is lost', () => {
-    const ended = play('semi-sync', { at: [s(2), s(3)], silence: 'never' });
+    const ended = play('semi-sync', { at: [s(2), s(3)], failoverAfter: 'never' });
     expect(lost(ended)).toBe('held');
     expect(ended.operator).toMatchObject({ promoted: 2, scheduled: 2, term: 3 });
     expect(ended.nodes.filter(({ role }) => role === 'primary')).toHaveLength(1);
     // The first switchover picks another node, and the second switches back.
-    expect(play('semi-sync', { at: [s(2)], silence: 'never' }).operator).toMatchObject({ promoted: 1, primary: 'n2' });
+    expect(play('semi-sync', { at: [s(2)], failoverAfter: 'never' }).operator).toMatchObject({
+      promoted: 1,
+      primary: 'n2',
+    });
     expect(ended.operator).toMatchObject({ primary: 'n1' });
     expect(new Set(ended.nodes.map(({ log }) => log)).size).toBe(1);
   });
 
   test('does not fail over during an outage when that is disabled', () => {
-    const ended = play('semi-sync', { silence: 'never' }, [crash({ node: 'n1', at: s(2), for: s(1) })]);
+    const ended = play('semi-sync', { failoverAfter: 'never' }, [crash({ node: 'n1', at: s(2), for: s(1) })]);
     expect(ended.nodes.map(({ role }) => role)).toEqual(['replica', 'replica', 'replica']);
     expect(ended.operator?.promoted).toBe(0);
   });
@@ -152,7 +155,7 @@ describe('an operator', () => {
   test('names the invalid option', () => {
     const nodes = [{ id: 'n1', index: 0 }];
     expect(() => failoverOperator({ nodes: [] })).toThrow(/failoverOperator\.nodes/);
-    expect(() => failoverOperator({ nodes, answers: 2 })).toThrow(
+    expect(() => failoverOperator({ nodes, minResponses: 2 })).toThrow(
       /failoverOperator\.minResponses: got 2, expected an integer from 1 to 1/,
     );
     expect(() => primaryReplica({ nodes, replication: 'semi-sync' })).toThrow(/primaryReplica\.replication/);

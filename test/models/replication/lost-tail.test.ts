@@ -50,14 +50,14 @@ const named = defineScenario({
     const nodes = world.refs<ReplicaProtocol>('n', 3);
     const actor = primaryReplica({ nodes, failover: 'operator', replication: 'async', lostTail: 'fetch' });
     for (const node of nodes) world.node(node, { actor });
-    world.node('operator', { actor: failoverOperator({ nodes, choose: 'rank', answers: 1 }) });
+    world.node('operator', { actor: failoverOperator({ nodes, choose: 'rank', minResponses: 1 }) });
     const writer = client({
       ...requestMix({ keys: 3, reads: 0 }),
       target: nodes,
       routing: 'sticky',
       policies: [nextAddress({ addresses: 3 }) as Policy],
       retry: fullJitter({ attempts: 5, base: ms(50) }),
-      deadline: ms(200),
+      timeout: ms(200),
       workload: openLoop({ rate: 20, from: s(1), until: s(5) }),
     });
     world.node('ann', { actor: writer });

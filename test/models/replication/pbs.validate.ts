@@ -73,7 +73,7 @@ function quorums({ w, r, disk, after, read, write, seed, trials }: Trials): Figu
   const writes: number[] = [];
   let fresh = 0;
 
-  const fresher = quorumStore({ replicas, readQuorum: r, writeQuorum: w, readRepair: 'none', attempt: s(30) });
+  const fresher = quorumStore({ replicas, readQuorum: r, writeQuorum: w, readRepair: 'none', timeout: s(30) });
   const client = (): KvClientState => ({ session: 'c', issued: 0, target: 0, counter: 0, succeeded: 0, quorums: [] });
   const readerNode = world.node<KvClientState, Ready>(reader, {
     actor: defineActor<KvClientState, Ready>({
@@ -96,7 +96,7 @@ function quorums({ w, r, disk, after, read, write, seed, trials }: Trials): Figu
     const stamp = { counter: 1, writer: 'w' };
     yield* ctx.quorum(
       w,
-      replicas.map((node) => ctx.call(node, 'store', { key, stamp, value: 1 }, { deadline: s(1_000) })),
+      replicas.map((node) => ctx.call(node, 'store', { key, stamp, value: 1 }, { timeout: s(1_000) })),
     );
     writes.push(ctx.clock.monotonic - began);
     ctx.send(readerNode, 'ready', { key });

@@ -295,7 +295,7 @@ describe('primary-replica', () => {
       const nodes = world.refs<ReplicaProtocol>('n', 3);
       const actor = primaryReplica({ nodes, electionTimeout: '500ms' });
       for (const node of nodes) world.node(node, { actor, disk: { fsync: constant(ms(20)), crashKeeps: 'nothing' } });
-      return { nodes: nodes as readonly NodeRef[], store: primaryStore({ nodes, patience: ms(500) }) };
+      return { nodes: nodes as readonly NodeRef[], store: primaryStore({ nodes, maxWait: ms(500) }) };
     };
     const faults = [3, 5, 7, 9].map((at) => correlated({ nodes: NAMES, at: s(at), for: ms(50), mode: 'crash' }));
     const result = run(guarded(around(place, { think: constant(ms(2)), reads: 0.1 }, 12), 3), { seed: 'cuts', faults });
@@ -441,7 +441,7 @@ describe('quorum register', () => {
   test.each([
     [{ readRepair: 'write_back' }, 'quorumStore.readRepair: got "write_back", expected one of write-back, none'],
     [{ reach: 'some' }, 'quorumStore.reach: got "some", expected one of all, random'],
-    [{ attempt: 0 }, 'quorumStore.timeout: got 0, expected a duration above 0'],
+    [{ timeout: 0 }, 'quorumStore.timeout: got 0, expected a duration above 0'],
     [
       { replicas: [1, 2].map(() => ({ id: 'n1', index: 0 })) },
       'quorumStore.replicas: got ["n1","n1"], expected no duplicate nodes',

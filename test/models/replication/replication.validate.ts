@@ -101,7 +101,7 @@ describe('[K4] availability of majorities', () => {
         world.links({ latency: constant(ms(1)) });
         const replicas: NodeRef<RegisterReplicaProtocol>[] = world.refs('n', n);
         for (const node of replicas) world.node(node, { actor: registerReplica({ fsync: false }), bootTime: 1 });
-        const store = quorumStore({ replicas, readRepair: 'none', attempts: 1, attempt: ms(50) });
+        const store = quorumStore({ replicas, readRepair: 'none', attempts: 1, timeout: ms(50) });
         // Periodic probes measure the time average, provided that they are not synchronised with the failures.
         world.node<KvClientState, Record<never, never>>('probe', {
           actor: kvClient({ store, reads: 1, think: constant(s(1)) }),
@@ -147,7 +147,7 @@ describe('long searches', () => {
     const fenced = (world: WorldBuilder): PlacedStore => {
       const nodes = world.refs<ReplicaProtocol>('n', 5);
       for (const node of nodes) world.node(node, { actor: primaryReplica({ nodes }) });
-      return { nodes: nodes as readonly NodeRef[], store: primaryStore({ nodes, patience: ms(400) }) };
+      return { nodes: nodes as readonly NodeRef[], store: primaryStore({ nodes, maxWait: ms(400) }) };
     };
     const written = (world: WorldBuilder): PlacedStore => {
       const replicas = world.refs<RegisterReplicaProtocol>('n', 5);

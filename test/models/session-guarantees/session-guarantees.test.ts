@@ -78,7 +78,7 @@ const sessions =
     const think = { kind: 'exponential', mean: ms(30) } as const;
     const writers = writeAt === undefined ? {} : { writeAt: servers.slice(0, writeAt) };
     const keys = ['x', 'y', 'z'];
-    const actor = sessionClient({ servers, promises, keys, reads: 0.4, think, until: s(2), ...writers });
+    const actor = sessionClient({ servers, guarantees: promises, keys, reads: 0.4, think, until: s(2), ...writers });
     for (const client of world.refs<Record<never, never>>('c', 4))
       world.node<SessionClientState, Record<never, never>>(client, { actor });
   };
@@ -183,7 +183,7 @@ test('errors name the invalid option', () => {
 
 test('a session rejects an unknown guarantee', () => {
   const promises = ['monotonic read' as SessionGuarantee];
-  expect(() => sessionClient({ servers: [{ id: 'n1', index: 0 }], promises })).toThrow(
+  expect(() => sessionClient({ servers: [{ id: 'n1', index: 0 }], guarantees: promises })).toThrow(
     'sessionClient.guarantees: got "monotonic read", expected one of read your writes, monotonic reads',
   );
 });

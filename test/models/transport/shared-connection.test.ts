@@ -39,7 +39,7 @@ function lateShare(shares: boolean): { readonly late: number; readonly connectio
       timers: { stream: (state, ctx) => answer(state, answering.due(state, ctx), ctx) },
     }),
   });
-  const asking = new RpcHost<CallerState>({ shares });
+  const asking = new RpcHost<CallerState>({ multiplex: shares });
   const note = (state: CallerState, events: readonly RpcEvent[], ctx: Context<CallerState>): void => {
     for (const { kind, value } of events) {
       if (kind !== 'message') continue;
