@@ -15,7 +15,7 @@ function htmlFrom(command: string, out: string, name: RegExp): string {
   // A search exits with 1 when it finds a violation.
   if (status !== 0 && status !== 1) throw new Error(`orrery ${command} failed: ${stderr}`);
   const file = readdirSync(join(folder, out))
-    .sort()
+    .sort((a, b) => a.length - b.length)
     .find((one) => name.test(one));
   if (file === undefined) throw new Error(`orrery ${command} wrote no file that matches ${name}`);
   return join(folder, out, file);
