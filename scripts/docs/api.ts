@@ -70,7 +70,7 @@ function faultsPage(): string {
   return paragraphs(
     '# Faults',
     introduction('sim/faults/index.ts', 'orrery/faults'),
-    'Every fault also takes the [common fields](../concepts/faults.md#standard-fields) `at`, `for`, `id` and `stays`.',
+    'Every fault also takes the [common fields](../concepts/faults.md#common-fields) `at`, `for`, `id` and `stays`.',
     '## Fault constructors',
     ...faults,
     section(
