@@ -14,7 +14,7 @@ const THREE_PHASE = { scenario: 'blocked-commit-three-phase', profile: 'crashes'
 const SAGA = {
   scenario: 'half-done-saga-logged',
   profile: 'mixed',
-  property: 'sagas complete or are fully compensated',
+  property: 'each saga completes or is fully compensated',
 } as const;
 
 export const COMMIT_MUTANTS: readonly Mutant[] = [

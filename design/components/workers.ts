@@ -31,7 +31,7 @@ const CONCURRENCY = concurrencyField('The number of jobs that each instance proc
 const SOURCE_QUEUE = field('queue', anyText, 'The queue to consume. Without one, the workers create their own jobs.', {
   absent: 'none',
   key: 'takes from',
-  synonyms: ['source'],
+  synonyms: ['source', 'consumes'],
   refersTo: 'queue',
 });
 const INBOX = field(

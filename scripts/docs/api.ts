@@ -9,6 +9,7 @@ type Export = readonly [name: string, declaration: Declaration];
 const TYPES = [
   'Actor',
   'Context',
+  'CustomComponentContext',
   'CallOptions',
   'NodeOptions',
   'LinkOptions',
@@ -115,6 +116,24 @@ const OTHER_ENTRY_POINTS = [
   ['reports', 'Reports API', 'reports/index.ts'],
 ] as const;
 
+function deprecatedPage(): string {
+  const files = ['sim', 'models', 'design', 'reports', 'programs'].flatMap((folder) =>
+    readdirSync(folder, { recursive: true, encoding: 'utf8' })
+      .filter((path) => path.endsWith('deprecated.ts'))
+      .map((path) => `${folder}/${path}`),
+  );
+  const aliases = files.flatMap((path) => [...sourceFile(path).text.matchAll(/^ *(?:type )?(\w+) as (\w+),$/gm)]);
+  const rows = [...new Set(aliases.map(([, current, old]) => `\`${old}\` \`${current}\``))]
+    .sort()
+    .map((row) => row.split(' '));
+  return paragraphs(
+    '# Deprecated names',
+    'These names keep working. Your editor shows the replacement of a deprecated option. See also the deprecated [flags](commands.md) and [YAML keys](yaml.md).',
+    'The import path `orrery/models/documents` is replaced by `orrery/design`, and `orrery/models/parts` by `orrery/models/base`.',
+    table(['Deprecated export', 'Use'], rows),
+  );
+}
+
 export function apiPages(): Record<string, string> {
   const elsewhere = new Set(
     ['faults', 'check', 'search', 'experiment'].flatMap((part) => exportedNames(sourceFile(`sim/${part}/index.ts`))),
@@ -122,6 +141,7 @@ export function apiPages(): Record<string, string> {
   const core = exportsOf('sim/index.ts').filter(([name]) => !elsewhere.has(name));
   const checks = sections('Checks', exportsOf('sim/check/index.ts'), returns(/\bCheck\b/));
   return {
+    'docs/reference/deprecated.md': deprecatedPage(),
     'docs/reference/faults.md': faultsPage(),
     'docs/reference/checks.md': page('Checks', 'sim/check/index.ts', 'orrery/check', checks),
     'docs/reference/api/core.md': page('Core API', 'sim/index.ts', 'orrery', section('Exports', core)),

@@ -174,9 +174,9 @@ export function pairFaults(singles: readonly FaultImpact[]): readonly InjectedFa
 }
 
 /** Runs the scenario with one injected fault, and measures its impact against the baseline. */
-export function faultImpact(scenario: Scenario, fault: InjectedFault, baseline: BaselineRun): FaultImpact {
+export function faultImpact(scenario: Scenario, injected: InjectedFault, baseline: BaselineRun): FaultImpact {
   const { at, end, violated } = baseline;
-  const result = runWithFault(scenario, baseline, fault);
+  const result = runWithFault(scenario, baseline, injected);
   const names = Object.keys(baseline.groups);
   const groups = answersIn(result, names);
   const answers = merged(groups);
@@ -184,7 +184,7 @@ export function faultImpact(scenario: Scenario, fault: InjectedFault, baseline: 
   const late = (instants: readonly Micros[] = []): number => between(instants, ...afterFailover(baseline));
   const downFor = names.filter((name) => late(groups[name]) < OUTAGE_THRESHOLD * late(baseline.groups[name]));
   return {
-    ...fault,
+    ...injected,
     lost: Math.max(0, of - left),
     of,
     takesDown: downFor.length > 0,

@@ -16,6 +16,7 @@ const READERS_OF_FAULTS = ['faultText', 'targetsOf'];
 
 /** These functions destructure data of a run or a state, which can have additional fields. */
 const READERS_OF_DATA = [
+  ...['latencyStart', 'livenessStart', 'nextAlertState', 'postEntry', 'replayOptionsOf', 'singleFaults'],
   ...[
     'advanceWatermark',
     'awaitedFrom',
@@ -106,5 +107,5 @@ describe.each(withOptions)('$name', ({ name, callable, parameters, at }) => {
 
 test('a function that destructures a parameter reads data, not options', () => {
   const taking = functions.filter(({ parameters }) => parameters.some((parameter) => parameter.startsWith('{')));
-  expect(taking.map(({ name }) => name).toSorted()).toEqual(READERS_OF_DATA);
+  expect(taking.map(({ name }) => name).toSorted()).toEqual(READERS_OF_DATA.toSorted());
 });

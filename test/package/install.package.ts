@@ -91,6 +91,7 @@ test('the package contains the build and its sources, in at most 5 MB', () => {
   expect([...folders].sort()).toEqual(
     [
       'CHANGELOG.md',
+      'CONTRIBUTING.md',
       'LICENSE',
       'README.md',
       'compat',

@@ -5,12 +5,9 @@ import { basename, join } from 'node:path';
 import { afterAll, describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { scenarioFile } from '../../cli/host/package-paths.ts';
-import { readParams, reproOf, run } from '../../sim/index.ts';
+import { reproOf, run } from '../../sim/index.ts';
 import deadBackendDesigns from '../../scenarios/dead-backend.ts';
 import { questions } from '../../scenarios/index.ts';
-import { isNamed } from '../../scenarios/worlds/check-ids.ts';
-import { checksOf } from '../../scripts/docs/catalogue.ts';
-import { SMALLEST } from '../search/smallest-schedules.ts';
 import { designOf } from '../support/design.ts';
 import { digestsIn, orrery } from './run-files.ts';
 
@@ -21,22 +18,6 @@ test('each file holds the variants of one design, whose names start with the fil
   const files = questions.map((designs) => [...new Set(designs.map(({ name }) => basename(scenarioFile(name))))]);
   const there = readdirSync('scenarios').filter((name) => name.endsWith('.ts') && name !== 'index.ts');
   expect(files).toEqual(there.sort().map((name) => [name]));
-});
-
-test('the table of minimal schedules lists every expected violation', () => {
-  const unlisted = questions.flat().flatMap((scenario) => {
-    const expected = scenario.expect(readParams(scenario.params));
-    if (expected.kind === 'holds') return [];
-    // The expectation and the table may each name a check by its title or by its ID.
-    const checks = checksOf(scenario);
-    const isSame = (a: string, b: string): boolean =>
-      a === b || checks.some((one) => isNamed(one, a) && isNamed(one, b));
-    const listed = Object.keys(SMALLEST[scenario.name] ?? {});
-    return expected.checks
-      .filter((name) => !listed.some((key) => isSame(key, name)))
-      .map((name) => [scenario.name, name]);
-  });
-  expect(unlisted).toEqual([]);
 });
 
 // scenarios.validate.ts covers all scenarios.

@@ -3,7 +3,7 @@ import { minimise, necessity, reproOf, run } from '../../sim/index.ts';
 import { scenarios } from '../../scenarios/index.ts';
 
 test('shrinking and the necessity analysis accept the id of a check whose title was reworded', () => {
-  const scenario = scenarios.find(({ name }) => name === 'blocked-commit');
+  const scenario = scenarios.find(({ name }) => name === 'lost-decision');
   const result = run(scenario, { seed: scenario.seed });
   const { id, check } = result.verdicts.find(({ status }) => status === 'violated');
   expect(id).not.toBe(check);

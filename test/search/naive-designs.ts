@@ -79,8 +79,8 @@ export function describeNaiveDesigns(half: 0 | 1): void {
 
   describe.each(inShard(naive).filter((_, i) => i % 2 === half))('$name', ({ name, scenario, properties }) => {
     test.each(properties)(`is found to violate “%s” from each of ${SEEDS} seeds`, (expected) => {
-      const { title: property, id } = namedCheck(scenario, expected);
-      const smallest = SMALLEST[name]?.[id];
+      const { title: property } = namedCheck(scenario, expected);
+      const smallest = SMALLEST[name]?.[property];
       if (smallest === undefined) throw new Error(`add the smallest schedule known to break “${property}” of ${name}`);
       const hunts = Array.from({ length: SEEDS }, (_, k) => hunt(scenario, property, `naive/${k + 1}`, k < SHRUNK));
       const left = hunts.slice(0, SHRUNK).map(({ finding }) => finding?.schedule.length ?? Infinity);

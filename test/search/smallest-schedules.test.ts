@@ -7,8 +7,10 @@ import { SMALLEST } from './smallest-schedules.ts';
 test('every expected violation of a bundled design has a smallest known schedule', () => {
   const missing = scenarios.flatMap((scenario) => {
     const expected = scenario.expect(readParams(scenario.params));
-    const ids = expected.kind === 'violates' ? expected.checks.map((name) => namedCheck(scenario, name).id) : [];
-    return ids.filter((id) => SMALLEST[scenario.name]?.[id] === undefined).map((id) => `${scenario.name}: ${id}`);
+    const titles = expected.kind === 'violates' ? expected.checks.map((name) => namedCheck(scenario, name).title) : [];
+    return titles
+      .filter((title) => SMALLEST[scenario.name]?.[title] === undefined)
+      .map((title) => `${scenario.name}: ${title}`);
   });
   expect(missing).toEqual([]);
 });

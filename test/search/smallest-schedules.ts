@@ -1,7 +1,7 @@
 /** The expected shrinking results for the naive designs. */
 
 /**
- * The number of faults in the smallest known failing schedule, by design and check id. The canary fails without any fault.
+ * The number of faults in the smallest known failing schedule, by design and check title. The canary fails without any fault.
  */
 export const SMALLEST: Readonly<Record<string, Readonly<Record<string, number>>>> = {
   'asymmetric-partition': { 'no acknowledged write is lost': 1 },
@@ -57,7 +57,7 @@ export const SMALLEST: Readonly<Record<string, Readonly<Record<string, number>>>
   'garbled-feed': { 'messages arrive in order, without gaps or duplicates': 1 },
   'ghost-online': { 'the presence directory matches the open connections': 1 },
   'gray-backend': { 'latency SLO': 1 },
-  'half-done-saga': { 'sagas complete or are fully compensated': 1 },
+  'half-done-saga': { 'each saga completes or is fully compensated': 1 },
   'half-split': { 'a row that was stored is found': 1 },
   'half-split-full-disk': { 'a row that was stored is found': 1 },
   'half-transfer': { 'the sum of all accounts never changes': 1 },

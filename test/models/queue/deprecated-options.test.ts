@@ -1,5 +1,5 @@
 /** A deprecated option name behaves exactly like its replacement. */
-import { constant, defineScenario, ms, run, s } from '../../../sim/index.ts';
+import { constant, defineScenario, holds, ms, run, s } from '../../../sim/index.ts';
 import {
   queueConsumer,
   queueProducer,
@@ -31,6 +31,7 @@ function digestOf({ queue, producer, consumer, worker }: Options): string {
       return {};
     },
     checks: () => [],
+    expect: holds(),
   });
   return run(scenario, { seed: 'aliases' }).digest;
 }
