@@ -44,7 +44,7 @@ function readOptions() {
   const { only, seeds } = parsed();
   const count = Number(seeds);
   if (!Number.isSafeInteger(count) || count < 1)
-    throw new ConfigError('--seeds', seeds, 'a whole number of at least 1');
+    throw new ConfigError('--seeds', seeds, 'an integer of at least 1');
   for (const name of only ?? [])
     if (!MUTANTS.some((mutant) => mutant.name === name)) throw new ConfigError('--only', name, 'the name of a mutant');
   return {

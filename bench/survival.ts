@@ -52,7 +52,7 @@ function readOptions() {
 
 function whole(option: string, text: string): number {
   const count = Number(text);
-  if (!Number.isSafeInteger(count) || count < 1) throw new ConfigError(option, text, 'a whole number of at least 1');
+  if (!Number.isSafeInteger(count) || count < 1) throw new ConfigError(option, text, 'an integer of at least 1');
   return count;
 }
 

@@ -14,7 +14,7 @@ export const COMPONENT_TYPES: readonly ComponentType[] = Object.values(registry)
 
 const BY_KEY: ReadonlyMap<string, ComponentType> = new Map(COMPONENT_TYPES.map((type) => [type.key, type]));
 
-/** Returns the type for a name under `uses`. It accepts the fields of a server, and is assumed to wait for its calls before it responds. */
+/** Returns the type of a custom component, which a design declares under `uses`. Such a component accepts the fields of a server, and is assumed to wait for its calls before it responds. */
 export const customType = (name: string): ComponentType => ({
   ...term(name),
   description: 'A custom component.',
