@@ -43,8 +43,7 @@ function parsed() {
 function readOptions() {
   const { only, seeds } = parsed();
   const count = Number(seeds);
-  if (!Number.isSafeInteger(count) || count < 1)
-    throw new ConfigError('--seeds', seeds, 'an integer of at least 1');
+  if (!Number.isSafeInteger(count) || count < 1) throw new ConfigError('--seeds', seeds, 'an integer of at least 1');
   for (const name of only ?? [])
     if (!MUTANTS.some((mutant) => mutant.name === name)) throw new ConfigError('--only', name, 'the name of a mutant');
   return {
