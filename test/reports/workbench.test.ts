@@ -66,8 +66,8 @@ test('a design with errors reports all of them and does not run', () => {
   const heard = request(SMALL.replace('cores: 2', 'cors: 2').replace('50/s', 'many'), 'small');
   expect(heard.map(({ kind }) => kind)).toEqual(['read', 'done']);
   const [read] = heard as [Extract<WorkerMessage, { kind: 'read' }>];
-  const paths = read.problems.map(({ path }) => path.replace(/^(components|parts)\./, ''));
-  expect(paths).toEqual(['app.rate', 'shop.cors']);
+  const paths = read.problems.map(({ path }) => path);
+  expect(paths).toEqual(['components.app.rate', 'components.shop.cors']);
 });
 
 test.each([
