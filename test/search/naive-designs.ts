@@ -15,7 +15,7 @@ import {
 } from '../../sim/index.ts';
 import { scenarios } from '../../scenarios/index.ts';
 import { inShard } from '../support/shard.ts';
-import { namedCheck } from './named-check.ts';
+import { checkTitle } from './named-check.ts';
 import { SMALLEST } from './smallest-schedules.ts';
 
 /** The number of seeds. Use `ORRERY_SEEDS=20` for a full validation. */
@@ -79,7 +79,7 @@ export function describeNaiveDesigns(half: 0 | 1): void {
 
   describe.each(inShard(naive).filter((_, i) => i % 2 === half))('$name', ({ name, scenario, properties }) => {
     test.each(properties)(`is found to violate “%s” from each of ${SEEDS} seeds`, (expected) => {
-      const { title: property } = namedCheck(scenario, expected);
+      const property = checkTitle(scenario, expected);
       const smallest = SMALLEST[name]?.[property];
       if (smallest === undefined) throw new Error(`add the smallest schedule known to break “${property}” of ${name}`);
       const hunts = Array.from({ length: SEEDS }, (_, k) => hunt(scenario, property, `naive/${k + 1}`, k < SHRUNK));

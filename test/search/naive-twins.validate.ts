@@ -7,7 +7,7 @@ import { nemesisOf, readParams, searchSchedules, type NemesisProfile, type Scena
 import { RandomStream } from '../../sim/random/stream.ts';
 import { questions } from '../../scenarios/index.ts';
 import { inShard } from '../support/shard.ts';
-import { namedCheck } from './named-check.ts';
+import { checkTitle } from './named-check.ts';
 
 const SEED = 'twins';
 /** The default of `orrery search`. */
@@ -40,7 +40,7 @@ const isInSample = ({ name, scenario }: Pair): boolean =>
 /** Takes the profiles in turn, as `orrery search` does, and stops as soon as each of the checks has been violated. */
 function search({ scenario, checks }: Pair): { readonly schedules: number; readonly unbroken: readonly string[] } {
   const { profiles } = nemesisOf(scenario);
-  const unbroken = new Set(checks.map((name) => namedCheck(scenario, name).title));
+  const unbroken = new Set(checks.map((name) => checkTitle(scenario, name)));
   let schedules = 0;
   for (; schedules < MOST_SCHEDULES && unbroken.size > 0; schedules++) {
     const profile = profiles[schedules % profiles.length] as NemesisProfile;

@@ -2,8 +2,8 @@
 import { isCheckNamed } from '../../sim/check/core/check-id.ts';
 import { goodputRecovers, readParams, World, type Scenario } from '../../sim/index.ts';
 
-/** Returns the title that a search reports for a check, and its stable id. */
-export function namedCheck(scenario: Scenario, name: string): { readonly title: string; readonly id: string } {
+/** Returns the title that a search reports for a check. */
+export function checkTitle(scenario: Scenario, name: string): string {
   const params = readParams(scenario.params);
   const duration = scenario.duration(params);
   const built = scenario.build({ world: new World({ seed: scenario.seed }), params, duration });
@@ -11,5 +11,5 @@ export function namedCheck(scenario: Scenario, name: string): { readonly title: 
   const found = checks
     .map((check) => ({ check: check.name, id: check.id ?? check.name }))
     .find((check) => isCheckNamed(check, name));
-  return { title: found?.check ?? name, id: found?.id ?? name };
+  return found?.check ?? name;
 }

@@ -1,13 +1,13 @@
 import { expect, test } from '@jest/globals';
 import { scenarios } from '../../scenarios/index.ts';
 import { readParams } from '../../sim/index.ts';
-import { namedCheck } from './named-check.ts';
+import { checkTitle } from './named-check.ts';
 import { SMALLEST } from './smallest-schedules.ts';
 
 test('every expected violation of a bundled design has a smallest known schedule', () => {
   const missing = scenarios.flatMap((scenario) => {
     const expected = scenario.expect(readParams(scenario.params));
-    const titles = expected.kind === 'violates' ? expected.checks.map((name) => namedCheck(scenario, name).title) : [];
+    const titles = expected.kind === 'violates' ? expected.checks.map((name) => checkTitle(scenario, name)) : [];
     return titles
       .filter((title) => SMALLEST[scenario.name]?.[title] === undefined)
       .map((title) => `${scenario.name}: ${title}`);
