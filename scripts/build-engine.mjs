@@ -8,6 +8,7 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { build } from 'esbuild';
+import { buildStandalone } from './build-standalone.mjs';
 import { native } from './native-stdlib.mjs';
 import { ROOT, SHORT } from './sources.mjs';
 
@@ -20,6 +21,7 @@ const PRODUCT = [
   'programs/index.ts',
   'cli/orrery.ts',
   'cli/run/run-worker.ts',
+  'cli/standalone-worker.ts',
   'cli/run/file-worker.ts',
   'cli/load/scenario-list.ts',
   'cli/search/search-worker.ts',
@@ -174,6 +176,7 @@ export async function buildEngine(folder) {
     buildFileSystem(folder),
     build({ ...shared, entryPoints: BENCH, chunkNames: join('bench', 'chunks', '[name]-[hash]'), plugins: [native] }),
     writeSubpaths(folder),
+    buildStandalone(folder, { ...shared, plugins: [native] }),
   ]);
   return [product, fileSystem].flatMap(({ metafile }) => Object.keys(metafile.inputs));
 }

@@ -5,6 +5,7 @@
 import { pathToFileURL } from 'node:url';
 import { Worker, type WorkerOptions } from 'node:worker_threads';
 import { inPackage } from './package-paths.ts';
+import { disableHelperThreads } from './worker-threads.ts';
 
 /** The `workerData` of a thread that will run a YAML design. */
 export const FOR_DESIGN = 'design';
@@ -15,21 +16,26 @@ export const FOR_DESIGN = 'design';
  */
 const YOUNG_GENERATION = 12;
 
-const start = (options: WorkerOptions = {}): Worker =>
-  new Worker(pathToFileURL(inPackage('dist/cli/run/run-worker.js')), options);
+const start = (entry: string, options: WorkerOptions = {}): Worker =>
+  new Worker(pathToFileURL(inPackage(`dist/cli/${entry}.js`)), options);
+
+/** Starts the thread for a YAML design. */
+export const startDesignThread = (entry: 'run/run-worker' | 'standalone-worker'): Worker =>
+  start(entry, { workerData: FOR_DESIGN, resourceLimits: { maxYoungGenerationSizeMb: YOUNG_GENERATION } });
 
 let early: Worker | undefined;
 
-/** Starts the thread for a YAML design. If it fails before it is used, `runThread` starts another. */
-export function startDesignThread(): void {
+/** Keeps a thread for `runThread`. If it fails before it is used, `runThread` starts another. */
+export function keepThread(thread: Worker): void {
   const discard = (): void => (early = undefined);
-  const resourceLimits = { maxYoungGenerationSizeMb: YOUNG_GENERATION };
-  early = start({ workerData: FOR_DESIGN, resourceLimits }).on('error', discard).on('exit', discard);
+  early = thread.on('error', discard).on('exit', discard);
 }
 
 /** Returns the thread that was started early, or else a new one. */
 export function runThread(): Worker {
-  const worker = early ?? start();
+  // The early thread changes the flags itself. Changing them while it loads would invalidate its code caches.
+  if (early === undefined) disableHelperThreads();
+  const worker = early ?? start('run/run-worker');
   early = undefined;
   return worker;
 }

@@ -8,7 +8,7 @@ import { parseWallTime, requireInteger } from '../args/parse-values.ts';
 import { readJson } from '../host/files.ts';
 import { importFile } from '../load/load-scenario.ts';
 import { checkOptionLimit } from '../args/option-limits.ts';
-import { CONFIGURATIONS } from './project.ts';
+import { CONFIGURATIONS } from '../host/find-up.ts';
 
 const FIELDS: OptionFields<ProjectConfig> = {
   scenarios: true,

@@ -7,7 +7,7 @@ import { dirname, join, relative, resolve, sep } from 'node:path';
 import { quoted } from '../load/command-text.ts';
 import { readJson } from '../host/files.ts';
 import { inPackage } from '../host/package-paths.ts';
-import { findUp } from './project.ts';
+import { findUp } from '../host/find-up.ts';
 import type { Runner } from './templates/test.ts';
 
 export interface Plan {

@@ -1,14 +1,10 @@
 /** Finds the user's project and its scenario files. */
-import { existsSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { findUp } from '../host/find-up.ts';
 import type { Configuration } from './configuration.ts';
 import { findFiles } from './find-files.ts';
 
 /** The default glob for scenario files. */
 const USUAL = ['**/*.orrery.{ts,mts,js,mjs,yaml,yml}'];
-
-/** The names of configuration files. The nearest one, searching upwards, defines the project. */
-export const CONFIGURATIONS = ['ts', 'js', 'mjs', 'json'].map((extension) => `orrery.config.${extension}`);
 
 export interface Project {
   readonly root: string;
@@ -45,10 +41,4 @@ export function projectAt(folder: string, configuration?: Configuration): Projec
     if (project?.files.length) return project;
   }
   return undefined;
-}
-
-/** Returns the nearest folder that contains one of the names, searching upwards from `folder`. */
-export function findUp(folder: string, names: readonly string[]): string | undefined {
-  if (names.some((name) => existsSync(join(folder, name)))) return folder;
-  return dirname(folder) === folder ? undefined : findUp(dirname(folder), names);
 }

@@ -1,5 +1,7 @@
 /** Runs one scenario of `orrery run`, and writes its repro and HTML report. */
 import { join } from 'node:path';
+// The global would load this module after V8's flags have changed, and so without its precompiled code.
+import { performance } from 'node:perf_hooks';
 import {
   ConfigError,
   reproOf,

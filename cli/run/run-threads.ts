@@ -4,7 +4,6 @@ import { SimulationError } from '../../sim/index.ts';
 import { runThread } from '../host/run-thread.ts';
 import type { RunPlan } from './run-one.ts';
 import { READY, type RunResponse, type RunBroken, type RunTask } from './run-task.ts';
-import { disableHelperThreads } from '../host/worker-threads.ts';
 import { TaskQueue } from '../host/task-queue.ts';
 
 /**
@@ -69,7 +68,6 @@ export interface Threads {
 
 /** Yields the results in task order, each as soon as it and all earlier ones are ready. */
 export async function* resultsInOrder({ count, kins, plan, taskOf }: Threads): AsyncGenerator<ThreadResult> {
-  disableHelperThreads();
   const threads: Thread[] = [];
   const settle: ((answer: ThreadResult) => void)[] = [];
   const answers = Array.from(

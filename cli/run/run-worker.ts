@@ -8,6 +8,7 @@ import { runForEntry, type RunPlan, type Write } from './run-one.ts';
 import { SimulationError } from '../../sim/index.ts';
 import { messageOf } from '../host/error-location.ts';
 import { FOR_DESIGN } from '../host/run-thread.ts';
+import { disableHelperThreads } from '../host/worker-threads.ts';
 import { loadDesignBuilder } from '../load/design-bundle.ts';
 import { READY, type RunResponse, type RunBroken, type RunTask } from './run-task.ts';
 
@@ -56,10 +57,12 @@ async function answer(task: RunTask, plan: RunPlan): Promise<void> {
   }
 }
 
-if (workerData === FOR_DESIGN) await loadDesignBuilder();
+// If this fails, the first task loads the builder again and reports the error.
+if (workerData === FOR_DESIGN) loadDesignBuilder().catch(() => undefined);
 
 // The first message is the plan, and all others are tasks.
 parentPort?.once('message', (plan: RunPlan) => {
+  if (workerData === FOR_DESIGN) disableHelperThreads();
   parentPort?.on('message', (task: RunTask) => void answer(task, plan));
   parentPort?.postMessage(READY);
 });
