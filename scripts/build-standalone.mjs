@@ -62,4 +62,6 @@ export async function buildStandalone(folder, shared) {
     env: { ...process.env, NODE_OPTIONS: '' },
   });
   rmSync(writer);
+  // The script and its cache would add 1.7 MB to the npm package, which would exceed its size limit.
+  writeFileSync(join(folder, 'cli/.npmignore'), 'standalone.cjs*\n');
 }

@@ -2,10 +2,11 @@
  * Decides whether a command can use the standalone script (standalone.ts). The script has its own copy of the engine,
  * so it must not load code that imports the package: scenario files, custom components or a configuration module.
  */
-import { readFileSync, statSync } from 'node:fs';
+import { existsSync, readFileSync, statSync } from 'node:fs';
 import { CONFIGURATIONS, findUp } from './find-up.ts';
 import { inPackage } from './package-paths.ts';
 
+/** The script exists only in a checkout (scripts/build-standalone.mjs). */
 export const standaloneFile = (): string => inPackage('dist/cli/standalone.cjs');
 
 /** Options of `orrery run` that load no code. Any other option selects the ordinary modules, which support all. */
@@ -14,7 +15,7 @@ const WITHOUT_VALUE = /^--(json|summary|no-summary)$/;
 
 /** Returns whether the command runs one YAML design and no user code. In case of doubt it returns false. */
 export function isStandaloneRun([command, ...words]: readonly string[], folder = process.cwd()): boolean {
-  if (command !== 'run') return false;
+  if (command !== 'run' || !existsSync(standaloneFile())) return false;
   const files: string[] = [];
   for (let i = 0; i < words.length; i++) {
     const word = words[i] as string;
