@@ -86,7 +86,6 @@ export class EventQueue {
   a = 0;
   b = 0;
   c = 0;
-  payload: unknown = undefined;
   /** The popped event's sequence number: 1 for the first push, and so on. */
   sequence = 0;
   /** The value of `currentCause` when the popped event was pushed. */
@@ -95,6 +94,9 @@ export class EventQueue {
   now: Micros = 0;
   /** The event being handled, which is stored with each push. By convention it is a sequence number, or 0 for none. */
   currentCause = 0;
+  /** Holds the popped payload. It is replaced regularly, for the same reason as in `EventSlots.rejuvenate`. */
+  private popped: { payload: unknown } = { payload: undefined };
+  private popsUntilRejuvenation = 0;
   private readonly maxPending: number;
   private readonly slots: EventSlots;
   private readonly heap: TimeHeap;
@@ -120,6 +122,11 @@ export class EventQueue {
     this.window = new TimeWindow(this.slots);
   }
 
+  /** The payload of the last popped event. */
+  get payload(): unknown {
+    return this.popped.payload;
+  }
+
   /** The number of pending events, excluding cancelled ones. */
   get size(): number {
     return this.slots.size;
@@ -132,6 +139,12 @@ export class EventQueue {
    * @throws SimulationError (`queue-length`) if `maxPending` is exceeded.
    */
   push(at: Micros, kind: number, node: number, a: number, b: number, c: number, payload: unknown): EventHandle {
+    const slot = this.add(at, kind, node, a, b, c, payload);
+    return this.slots.reals[slot * REALS + HANDLE] as number;
+  }
+
+  /** Like `push`, for an event that is never cancelled. It returns the slot, which unlike a handle needs no allocation. */
+  add(at: Micros, kind: number, node: number, a: number, b: number, c: number, payload: unknown): number {
     if (!(at >= this.now && at < NEVER) || Math.floor(at) !== at) this.refuseTime(at);
     if (this.slots.size >= this.maxPending) this.refuseLength();
     this.peeked = NONE;
@@ -143,13 +156,12 @@ export class EventQueue {
     ints[i + A] = a;
     ints[i + B] = b;
     ints[i + C] = c;
-    const handle = this.slots.reals[slot * REALS + HANDLE] as number;
-    if (at === this.now) this.ring.push(handle);
+    if (at === this.now) this.ring.push(this.slots.reals[slot * REALS + HANDLE] as number);
     else if (!this.window.add(at, sequence, slot)) {
       this.heap.push(at, sequence, slot);
       if (this.heap.size > this.heapLimit) this.redistribute();
     }
-    return handle;
+    return slot;
   }
 
   /**
@@ -208,7 +220,7 @@ export class EventQueue {
   /** Removes the first event and copies it into the public fields. Returns false if the queue is empty. */
   pop(): boolean {
     const popped = this.popUntil(NEVER);
-    if (!popped) this.payload = undefined;
+    if (!popped) this.popped.payload = undefined;
     return popped;
   }
 
@@ -234,9 +246,15 @@ export class EventQueue {
     this.a = ints[i + A] as number;
     this.b = ints[i + B] as number;
     this.c = ints[i + C] as number;
-    this.payload = this.slots.payloadOf(slot);
+    if (--this.popsUntilRejuvenation < 0) this.rejuvenate();
+    this.popped.payload = this.slots.payloadOf(slot);
     this.slots.release(slot);
     return true;
+  }
+
+  private rejuvenate(): void {
+    this.popped = { payload: undefined };
+    this.popsUntilRejuvenation = this.slots.rejuvenate();
   }
 
   /**
@@ -268,7 +286,7 @@ export class EventQueue {
     this.a = ints[i + A] as number;
     this.b = ints[i + B] as number;
     this.c = ints[i + C] as number;
-    this.payload = this.slots.payloadOf(slot);
+    this.popped.payload = this.slots.payloadOf(slot);
     this.cancel(handle);
   }
 
@@ -316,13 +334,21 @@ export class EventQueue {
     this.stale = 0;
     this.peeked = NONE;
     this.heapLimit = WIDE;
-    this.payload = undefined;
+    this.popped.payload = undefined;
   }
 
   /** Returns the slot of the first pending event, or -1, and sets `source`. Drops any stale entries in front of it. */
   private firstSlot(): number {
-    const { heap, run, ring } = this;
+    const { heap } = this;
     heap.settle();
+    if (heap.size === 0 || this.stale + this.ring.size + this.run.left > 0) return this.searchFirstSlot();
+    this.source = HEAP;
+    return heap.firstSlot();
+  }
+
+  /** The general case of `firstSlot`. It is separate so that the common case is small enough to be inlined. */
+  private searchFirstSlot(): number {
+    const { heap, run, ring } = this;
     if (this.stale > 0) this.dropStale();
     while (run.left === 0 && heap.size === 0 && this.window.size > 0) this.openBucket();
     // In a tie the run's entry is older: the heap holds either events added after the bucket was opened, or the whole

@@ -39,6 +39,9 @@ export const ELSEWHERE = -1;
 /** A flag in KIND for slots that have a payload, so that other slots never touch the payload array. */
 const HAS_PAYLOAD = 256;
 
+/** `rejuvenate` copies at most this many payloads. */
+const MOST_COPIED = 4096;
+
 export const slotOf = (handle: EventHandle): number => handle & SLOT_MASK;
 
 export class EventSlots {
@@ -52,7 +55,7 @@ export class EventSlots {
   used = 0;
   private capacity: number;
   private freeSlot = -1;
-  private readonly payloads: unknown[] = [];
+  private payloads: unknown[] = [];
 
   constructor(capacity: number) {
     this.capacity = capacity;
@@ -120,6 +123,15 @@ export class EventSlots {
 
   payloadOf(slot: number): unknown {
     return (this.ints[slot * INTS + KIND] as number) >= HAS_PAYLOAD ? this.payloads[slot] : undefined;
+  }
+
+  /**
+   * Replaces a short payload array with a copy, and returns the number of events after which to repeat that. Payloads
+   * are mostly new objects, and V8's write barrier is slow when one is stored in an object of the old generation.
+   */
+  rejuvenate(): number {
+    if (this.used <= MOST_COPIED) this.payloads = this.payloads.slice();
+    return 256 + 4 * Math.min(this.used, MOST_COPIED);
   }
 
   /** Returns true if the handle's event is still pending. */

@@ -45,6 +45,7 @@ export interface Envelope {
 const LOOPBACK: Micros = 1;
 /** The random values of retransmission k of message i use the index i + k · 2^32. */
 const ATTEMPT_STRIDE = 0x1_0000_0000;
+const CACHED_LINKS = 128;
 
 /** Queues a message on shared bandwidth, and returns the time until it has been transmitted. */
 function queueFor(wire: Wire, now: Micros, sizeBytes: number): Micros {
@@ -76,6 +77,8 @@ export class Network {
    * or until first use.
    */
   private usual: LinkSettings | undefined = undefined;
+  /** A direct-mapped cache of pooled links without faults. It is cleared when settings or conditions change. */
+  private readonly pooledLinks = new Array<Link | undefined>(CACHED_LINKS).fill(undefined);
   /** The number of active conditions that can stop a message on arrival. */
   private cutting = 0;
   /** The number of streams with segments to retransmit. */
@@ -111,6 +114,13 @@ export class Network {
   lawsChanged(): void {
     this.laws = [];
     this.usual = undefined;
+    this.pooledLinks.fill(undefined);
+  }
+
+  private conditionsChanged(): void {
+    this.reconsider();
+    this.version++;
+    this.pooledLinks.fill(undefined);
   }
 
   private reconsider(): void {
@@ -178,9 +188,10 @@ export class Network {
       queue.currentCause = world.trace.sent(world.nodes[from] as Node, world.nodes[to] as Node, kind, message, payload);
     const law = from === to ? undefined : this.directLaw(from, to, kind);
     if (law !== undefined || from === to) {
-      const latency = law?.latency.sample(this.drawsOf(from, to, this.table.key(row), index)) ?? LOOPBACK;
+      const latency =
+        law === undefined ? LOOPBACK : law.latency.sample(this.drawsOf(from, to, this.table.key(row), index));
       // A heavy-tailed latency can exceed the maximum time.
-      queue.push(Math.min(NEVER - 1, queue.now + latency), kind, to, message, from, index, payload);
+      queue.add(Math.min(NEVER - 1, queue.now + latency), kind, to, message, from, index, payload);
     } else {
       const envelope = { kind, message, payload, sizeBytes, index, cause: queue.currentCause };
       this.sendOver(this.link(world.nodes[from] as Node, world.nodes[to] as Node), envelope);
@@ -190,12 +201,23 @@ export class Network {
 
   /** Returns a link's settings if sending a message of this kind only needs a latency sample, and otherwise undefined. */
   private directLaw(from: number, to: number, kind: number): LinkSettings | undefined {
-    const law = this.usual ?? (this.conditions.length === 0 ? this.lawByPlace(from, to) : undefined);
+    if (this.usual !== undefined) return this.usual;
+    const entry = (from * 17 + to) & (CACHED_LINKS - 1);
+    const link = this.pooledLinks[entry];
+    const isCached = link !== undefined && link.from.index === from && link.to.index === to;
+    return isCached && isPooled(link, kind) ? link.law : this.findDirectLaw(from, to, kind, entry);
+  }
+
+  private findDirectLaw(from: number, to: number, kind: number, entry: number): LinkSettings | undefined {
+    const law = this.conditions.length === 0 ? this.lawByPlace(from, to) : undefined;
     if (law !== undefined && law.plain) return law;
     const { nodes } = this.world;
     const link = this.link(nodes[from] as Node, nodes[to] as Node);
     this.refresh(link);
-    return link.plain || (link.clear && link.held.length === 0 && isPooled(link, kind)) ? link.law : undefined;
+    if (link.plain) return link.law;
+    if (!link.clear || link.held.length > 0 || !isPooled(link, kind)) return undefined;
+    this.pooledLinks[entry] = link;
+    return link.law;
   }
 
   /** Updates a link with the active conditions. */
@@ -426,8 +448,7 @@ export class Network {
   /** Activates a condition. */
   impose(condition: Condition): void {
     this.conditions = [...this.conditions, condition];
-    this.reconsider();
-    this.version++;
+    this.conditionsChanged();
     if (condition.disturbance.kind === 'drop' || condition.disturbance.kind === 'hold') this.cutting++;
   }
 
@@ -435,8 +456,7 @@ export class Network {
   lift(condition: Condition): void {
     if (!this.conditions.includes(condition)) return;
     this.conditions = this.conditions.filter((c) => c !== condition);
-    this.reconsider();
-    this.version++;
+    this.conditionsChanged();
     if (condition.disturbance.kind === 'drop' || condition.disturbance.kind === 'hold') this.cutting--;
     if (condition.disturbance.kind === 'hold') for (const link of this.links) this.release(link);
   }

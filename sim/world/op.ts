@@ -7,6 +7,7 @@
 import { SimulationError } from '../base/errors.ts';
 import { NO_EVENT, type EventHandle } from '../kernel/event-queue.ts';
 import type { Node } from './node.ts';
+import { CANCELLED, FAILED, NEW, SUCCEEDED, WAITING } from './op-stage.ts';
 
 /** The flow, combinator or reply that waits for an operation. */
 export interface Waiter {
@@ -15,8 +16,6 @@ export interface Waiter {
   /** Called once when `op` settles, unless the node has crashed. */
   opSettled(op: Op<unknown>): void;
 }
-
-type Stage = 'new' | 'waiting' | 'succeeded' | 'failed' | 'cancelled';
 
 /** An operation that a flow can wait for with `yield*`, such as a call, a sleep or an fsync. */
 export abstract class Op<T> implements Iterable<Op<unknown>, T, unknown> {
@@ -29,7 +28,7 @@ export abstract class Op<T> implements Iterable<Op<unknown>, T, unknown> {
   protected waiter: Waiter | undefined = undefined;
   /** The pending timer event of this operation, if any. */
   protected alarm: EventHandle = NO_EVENT;
-  private stage: Stage = 'new';
+  private stage = NEW;
   private failure: unknown = undefined;
 
   [Symbol.iterator](): Iterator<Op<unknown>, T, unknown> {
@@ -37,18 +36,18 @@ export abstract class Op<T> implements Iterable<Op<unknown>, T, unknown> {
   }
 
   next(): this {
-    if (this.stage === 'succeeded') this.done = true;
-    else if (this.stage === 'failed') throw this.failure;
+    if (this.stage === SUCCEEDED) this.done = true;
+    else if (this.stage === FAILED) throw this.failure;
     else this.value = this;
     return this;
   }
 
   /** Starts the operation for `waiter`. It may settle immediately. */
   begin(waiter: Waiter): void {
-    if (this.stage !== 'new') {
+    if (this.stage !== NEW) {
       throw new SimulationError('flow', 'an operation can be awaited only once: create a new one for each wait');
     }
-    this.stage = 'waiting';
+    this.stage = WAITING;
     this.waiter = waiter;
     this.life = waiter.node.life;
     this.start(waiter.node);
@@ -66,8 +65,8 @@ export abstract class Op<T> implements Iterable<Op<unknown>, T, unknown> {
 
   /** Cancels the operation, which releases its timers and queue positions. */
   cancel(): void {
-    if (this.stage !== 'waiting') return;
-    this.stage = 'cancelled';
+    if (this.stage !== WAITING) return;
+    this.stage = CANCELLED;
     this.stop();
   }
 
@@ -79,15 +78,15 @@ export abstract class Op<T> implements Iterable<Op<unknown>, T, unknown> {
   }
 
   get settled(): boolean {
-    return this.stage === 'succeeded' || this.stage === 'failed';
+    return this.stage === SUCCEEDED || this.stage === FAILED;
   }
 
   get waiting(): boolean {
-    return this.stage === 'waiting';
+    return this.stage === WAITING;
   }
 
   get succeeded(): boolean {
-    return this.stage === 'succeeded';
+    return this.stage === SUCCEEDED;
   }
 
   /** The failure, if the operation failed. */
@@ -97,16 +96,16 @@ export abstract class Op<T> implements Iterable<Op<unknown>, T, unknown> {
 
   /** Settles with a result. It does nothing if the operation is already settled or cancelled. */
   succeed(value: T): void {
-    if (this.stage !== 'waiting') return;
-    this.stage = 'succeeded';
+    if (this.stage !== WAITING) return;
+    this.stage = SUCCEEDED;
     this.value = value;
     this.waiter?.opSettled(this);
   }
 
   /** Settles with a failure. It does nothing if the operation is already settled or cancelled. */
   fail(failure: unknown): void {
-    if (this.stage !== 'waiting') return;
-    this.stage = 'failed';
+    if (this.stage !== WAITING) return;
+    this.stage = FAILED;
     this.failure = failure;
     this.waiter?.opSettled(this);
   }
