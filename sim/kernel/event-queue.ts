@@ -226,17 +226,18 @@ export class EventQueue {
 
   /** Like `pop`, but does nothing and returns false if the first event is due after `until`. */
   popUntil(until: Micros): boolean {
-    const slot = this.peeked >= 0 ? this.peeked : this.firstSlot();
+    const { heap } = this;
+    heap.settle();
+    let slot: number;
+    // The common case of a short queue. Keeping the others out of line saves recompiling this when one first occurs.
+    if (heap.size > 0 && this.stale + this.ring.size + this.run.left === 0 && heap.firstTime() <= until) {
+      slot = heap.firstSlot();
+      heap.removeFirst();
+    } else slot = this.removeFirstUntil(until);
+    if (slot < 0) return false;
+    this.peeked = NONE;
     const { reals, ints } = this.slots;
     const r = slot * REALS;
-    if (slot < 0 || (reals[r + AT] as number) > until) {
-      this.peeked = slot;
-      return false;
-    }
-    this.peeked = NONE;
-    if (this.source === RUN) this.run.removeFirst();
-    else if (this.source === HEAP) this.heap.removeFirst();
-    else this.ring.removeFirst();
     this.at = this.now = compact(reals[r + AT] as number);
     this.sequence = compact(reals[r + SEQUENCE] as number);
     this.cause = compact(reals[r + CAUSE] as number);
@@ -250,6 +251,17 @@ export class EventQueue {
     this.popped.payload = this.slots.payloadOf(slot);
     this.slots.release(slot);
     return true;
+  }
+
+  /** Removes the first event's entry and returns its slot, or NONE if no event is due by `until`. */
+  private removeFirstUntil(until: Micros): number {
+    const slot = this.peeked >= 0 ? this.peeked : this.firstSlot();
+    this.peeked = slot;
+    if (slot < 0 || (this.slots.reals[slot * REALS + AT] as number) > until) return NONE;
+    if (this.source === RUN) this.run.removeFirst();
+    else if (this.source === HEAP) this.heap.removeFirst();
+    else this.ring.removeFirst();
+    return slot;
   }
 
   private rejuvenate(): void {
@@ -339,16 +351,8 @@ export class EventQueue {
 
   /** Returns the slot of the first pending event, or -1, and sets `source`. Drops any stale entries in front of it. */
   private firstSlot(): number {
-    const { heap } = this;
-    heap.settle();
-    if (heap.size === 0 || this.stale + this.ring.size + this.run.left > 0) return this.searchFirstSlot();
-    this.source = HEAP;
-    return heap.firstSlot();
-  }
-
-  /** The general case of `firstSlot`. It is separate so that the common case is small enough to be inlined. */
-  private searchFirstSlot(): number {
     const { heap, run, ring } = this;
+    heap.settle();
     if (this.stale > 0) this.dropStale();
     while (run.left === 0 && heap.size === 0 && this.window.size > 0) this.openBucket();
     // In a tie the run's entry is older: the heap holds either events added after the bucket was opened, or the whole

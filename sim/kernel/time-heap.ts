@@ -30,13 +30,11 @@ export class TimeHeap {
   }
 
   push(at: Micros, sequence: number, slot: number): void {
-    if (this.vacant) {
-      this.vacant = false;
-      this.lift(this.sink(++this.size, at), at, sequence, slot);
-      return;
-    }
-    if (this.size === this.slots.length) this.grow();
-    this.lift(this.size++, at, sequence, slot);
+    const last = this.size++;
+    if (last === this.slots.length) this.grow();
+    const hole = this.vacant ? this.sink(last + 1, at) : last;
+    this.vacant = false;
+    this.lift(hole, at, sequence, slot);
   }
 
   /** Refills a vacant root. Call it before `firstTime`, `firstSlot` and `firstIsLive`. */

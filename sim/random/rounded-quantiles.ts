@@ -8,6 +8,7 @@
 import { NEVER, type Micros } from '../base/time.ts';
 
 const CELLS = 4096;
+const EARLY_FILL_INTERVAL = 256;
 /** An entry is the cell's value, or one of these. */
 const UNKNOWN = 0;
 const VARIES = -1;
@@ -39,7 +40,8 @@ export class RoundedQuantiles {
   }
 
   #fill(cell: number): void {
-    if (++this.#misses < CELLS) return;
+    // A few early cells are filled too, so that V8 has seen the code below when it optimises the callers.
+    if (++this.#misses < CELLS && this.#misses % EARLY_FILL_INTERVAL !== 0) return;
     if (this.#cells === EMPTY) this.#cells = new Int16Array(CELLS);
     const low = rounded(this.#quantile(cell / CELLS) * (1 - MARGIN));
     const isConstant = cell < CELLS - 1 && low === rounded(this.#quantile((cell + 1) / CELLS) * (1 + MARGIN));

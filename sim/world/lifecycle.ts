@@ -117,7 +117,7 @@ function tellLoss(world: World, node: Node, loss: DiskLoss, by: Effect | undefin
 
 /** Completes the open operations of a crashed client as `info`, because it never learns their outcome. */
 function abandonOperations(world: World, node: Node): void {
-  for (const id of [...node.openOperations]) world.complete(node, id, 'info', 'client crashed', undefined);
+  for (const id of node.openOperations.sorted()) world.complete(node, id, 'info', 'client crashed', undefined);
 }
 
 /** Restarts a node after its boot time. Returns false if it is not crashed. */

@@ -32,6 +32,7 @@ import { NtpClient, type NtpOptions } from './ntp.ts';
 import { Supervisor, type SupervisorOptions } from './supervisor.ts';
 import { Release } from './release.ts';
 import type { Unsent } from './unsent-messages.ts';
+import { OpenOperations } from './open-operations.ts';
 import { Pool } from './pool.ts';
 import type { World } from './world.ts';
 
@@ -167,7 +168,7 @@ export class Node {
   private frozenAlarms: Map<EventHandle, Micros> | undefined = undefined;
   private signalWaits: Map<string, SignalOp[]> | undefined = undefined;
   private poolsUsed: Map<string, Pool> | undefined = undefined;
-  private open: Set<number> | undefined = undefined;
+  private open: OpenOperations | undefined = undefined;
   private linkTable: Map<number, Link> | undefined = undefined;
   /** The total time spent paused, by which running jobs are delayed. */
   pausedTotal: Micros = 0;
@@ -282,8 +283,8 @@ export class Node {
   }
 
   /** The ids of this client's pending operations. */
-  get openOperations(): Set<number> {
-    return (this.open ??= new Set());
+  get openOperations(): OpenOperations {
+    return (this.open ??= new OpenOperations());
   }
 
   /** The outgoing links, by destination index. */
