@@ -21,9 +21,14 @@ export class LevelSeries {
   #level = 0;
   /** The areas include all time before this instant. */
   #since: Micros = 0;
-  /** The index and end time of the bucket that contains `#since`. */
+  /**
+   * The index, end time, area and maximum of the open bucket, which is the one that `set` changed last. They are written
+   * to the arrays when it is closed. `#end` is 0 if no bucket is open.
+   */
   #current = 0;
   #end: Micros = 0;
+  #area = 0;
+  #peak = 0;
 
   constructor(options?: BucketOptions) {
     this.#buckets = new Buckets(options);
@@ -32,9 +37,11 @@ export class LevelSeries {
   /** Sets the level from time `at`. Time must not go backwards, and the level must not be negative. */
   set(at: Micros, level: number): void {
     if (!(level >= 0)) throw new AssertionError(`LevelSeries.set: level ${level}, expected at least 0`);
-    this.#advance(at);
+    if (!(at < this.#end && at >= this.#since)) this.#open(at);
+    else if (at > this.#since) this.#area += this.#level * (at - this.#since);
+    this.#since = at;
     this.#level = level;
-    this.#touch(this.#current, 0);
+    if (level > this.#peak) this.#peak = level;
   }
 
   /** Returns the series up to `at`, which is taken as the current time. */
@@ -48,18 +55,24 @@ export class LevelSeries {
     return { mode: 'level', bucketUs: width, values, max: this.#max.slice() };
   }
 
-  #advance(at: Micros): void {
-    if (!(at >= this.#since)) throw new AssertionError(`LevelSeries: time went back from ${this.#since} to ${at} us`);
-    if (at < this.#end) {
-      // The common case: still in the same bucket as the last change.
-      if (at > this.#since) this.#touch(this.#current, this.#level * (at - this.#since));
-      this.#since = at;
-    } else {
-      this.#moveTo(at);
-    }
+  /** Opens the bucket that contains `at`. */
+  #open(at: Micros): void {
+    this.#advance(at);
+    this.#current = this.#buckets.indexOf(at);
+    this.#end = (this.#current + 1) * this.#buckets.width;
+    this.#extendTo(this.#current);
+    this.#area = this.#areas[this.#current] as number;
+    this.#peak = this.#max[this.#current] as number;
   }
 
-  #moveTo(at: Micros): void {
+  /** Closes the open bucket, and adds the time up to `at` to the arrays. */
+  #advance(at: Micros): void {
+    if (!(at >= this.#since)) throw new AssertionError(`LevelSeries: time went back from ${this.#since} to ${at} us`);
+    if (this.#end > 0) {
+      this.#areas[this.#current] = this.#area;
+      this.#max[this.#current] = this.#peak;
+      this.#end = 0;
+    }
     const buckets = this.#buckets;
     while (buckets.indexOf(at) >= buckets.max) {
       halve(this.#areas, (a, b) => a + b);
@@ -69,19 +82,17 @@ export class LevelSeries {
     while (this.#since < at) {
       const index = buckets.indexOf(this.#since);
       const until = Math.min(at, (index + 1) * buckets.width);
-      this.#touch(index, this.#level * (until - this.#since));
+      this.#extendTo(index);
+      this.#areas[index] = (this.#areas[index] as number) + this.#level * (until - this.#since);
+      if (this.#level > (this.#max[index] as number)) this.#max[index] = this.#level;
       this.#since = until;
     }
-    this.#current = buckets.indexOf(at);
-    this.#end = (this.#current + 1) * buckets.width;
   }
 
-  #touch(index: number, area: number): void {
+  #extendTo(index: number): void {
     while (this.#areas.length <= index) {
       this.#areas.push(0);
       this.#max.push(0);
     }
-    this.#areas[index] = (this.#areas[index] as number) + area;
-    if (this.#level > (this.#max[index] as number)) this.#max[index] = this.#level;
   }
 }

@@ -17,6 +17,8 @@ export class SumSeries {
   readonly #buckets: Buckets;
   readonly #values: number[] = [];
   #current = 0;
+  /** The total of the current bucket, which is written to `#values` only when it is needed there. */
+  #total = 0;
   #start = 0;
   #end = 0;
 
@@ -27,14 +29,20 @@ export class SumSeries {
   /** Adds `amount` at instant `at`. */
   add(at: Micros, amount: number): void {
     if (at >= this.#end || at < this.#start) this.#moveTo(at);
-    this.#values[this.#current] = (this.#values[this.#current] as number) + amount;
+    this.#total += amount;
   }
 
   toJSON(): SumSeriesJson {
+    this.#flush();
     return { mode: 'sum', bucketUs: this.#buckets.width, values: this.#values.slice() };
   }
 
+  #flush(): void {
+    if (this.#values.length > 0) this.#values[this.#current] = this.#total;
+  }
+
   #moveTo(at: Micros): void {
+    this.#flush();
     const buckets = this.#buckets;
     while (buckets.indexOf(at) >= buckets.max) {
       halve(this.#values, (a, b) => a + b);
@@ -44,5 +52,6 @@ export class SumSeries {
     this.#start = this.#current * buckets.width;
     this.#end = this.#start + buckets.width;
     while (this.#values.length <= this.#current) this.#values.push(0);
+    this.#total = this.#values[this.#current] as number;
   }
 }

@@ -17,7 +17,7 @@ import { FlowOp } from './flow.ts';
 import { exit } from './lifecycle.ts';
 import type { Load } from './load.ts';
 import type { LogBatch, LogPosition } from './logs.ts';
-import type { Measured } from './meters.ts';
+import type { Measured, Meters } from './meters.ts';
 import type { Node } from './node.ts';
 import type { NodeClock } from './node-clock.ts';
 import type { Op } from './op.ts';
@@ -70,6 +70,9 @@ const REFUSAL_DELAY: Micros = 100;
 const duration = (value: Duration, field: string): Micros =>
   typeof value === 'number' && value >= 0 ? value : parseDuration(value, field);
 
+const onlyForFlows = (what: string, instead: string): SimulationError =>
+  new SimulationError('step', `${what} is for flows: ${instead}`);
+
 /** The API that handlers receive as `ctx`: messaging, timers, clocks, CPU, disk, randomness and metrics. */
 export class Context<S = unknown> {
   readonly #world: World;
@@ -77,6 +80,9 @@ export class Context<S = unknown> {
   readonly #actor: CompiledActor;
   readonly #firstTimer: number;
   readonly #node: Node;
+  /** The node's clock and meters, cached on first use because most requests need them. */
+  #clock: ClockView | undefined = undefined;
+  #meters: Meters | undefined = undefined;
 
   constructor(world: World, node: Node) {
     this.#world = world;
@@ -93,7 +99,7 @@ export class Context<S = unknown> {
 
   /** This node's local clocks, which may differ from true time. */
   get clock(): ClockView {
-    return this.#node.clock;
+    return (this.#clock ??= this.#node.clock);
   }
 
   /** This node's own random stream. */
@@ -117,13 +123,13 @@ export class Context<S = unknown> {
 
   /** The current state, for reading in a flow. Read it again after each wait, and change it only through `update`. */
   get state(): S {
-    this.#notInStep('ctx.state', 'in a step, read the state argument');
+    if (this.#world.inStep) throw onlyForFlows('ctx.state', 'in a step, read the state argument');
     return this.#node.state as S;
   }
 
   /** Changes the state from a flow. `recipe` mutates the state and cannot wait. Returns the result of `recipe`. */
   update<R>(recipe: (state: S) => R): R {
-    this.#notInStep('ctx.update', 'in a step, change the state argument');
+    if (this.#world.inStep) throw onlyForFlows('ctx.update', 'in a step, change the state argument');
     return this.#world.step(this.#node, recipe as (state: unknown) => R);
   }
 
@@ -300,7 +306,7 @@ export class Context<S = unknown> {
 
   /** Increments a counter of this node. */
   count(name: string, n = 1): void {
-    this.#node.meters.count(name, n);
+    (this.#meters ??= this.#node.meters).count(name, n);
   }
 
   /** Sets a gauge of this node, which is recorded as a time series. The value must not be negative. */
@@ -365,9 +371,5 @@ export class Context<S = unknown> {
     const names = this.#actor.timerNames;
     for (let number = 0; number < names.length; number++) if (names[number] === name) return number;
     throw new SimulationError('timer', `${this.#node.id} (${this.#node.actor.spec.role}) has no timer ${name}`);
-  }
-
-  #notInStep(what: string, instead: string): void {
-    if (this.#world.inStep) throw new SimulationError('step', `${what} is for flows: ${instead}`);
   }
 }

@@ -82,13 +82,20 @@ export class Meters {
   readonly #gauges = new Map<string, LabelledName & { readonly gauge: Gauge }>();
   readonly #histograms = new Map<string, Kept<Histogram, Sums>>();
   #cpuBefore = 0;
+  /** The counter that was used last, and its name. Most nodes increment the same one for each request. */
+  #recent: Kept<Counter, number> | undefined = undefined;
+  #recentText = '';
 
   constructor(node: Node) {
     this.#node = node;
   }
 
   count(text: string, n: number): void {
-    const counter = this.#counters.get(text) ?? this.#newCounter(text);
+    let counter = this.#recent;
+    if (counter === undefined || text !== this.#recentText) {
+      this.#recent = counter = this.#counters.get(text) ?? this.#newCounter(text);
+      this.#recentText = text;
+    }
     counter.all.add(n);
     if (counter.own !== counter.all) counter.own.add(n);
   }
@@ -132,6 +139,7 @@ export class Meters {
   forget(): void {
     for (const name of VOLATILE) this.#gauges.get(name)?.gauge.set(0);
     this.#counters.clear();
+    this.#recent = undefined;
     this.#gauges.clear();
     this.#histograms.clear();
     this.#cpuBefore = this.#node.used.cpu?.busyTime ?? 0;
