@@ -1,6 +1,6 @@
 /** Restricts a check to some clients, or evaluates it separately for several scopes. */
 import { ConfigError } from '../base/errors.ts';
-import { clientNodeOf } from '../history/client-groups.ts';
+import { cachedClientNodeOf } from '../history/client-groups.ts';
 import type { Operation } from '../history/operation.ts';
 import type { NodeRef } from '../world/actor.ts';
 import type { Check, CheckRun, RunView } from './core/check.ts';
@@ -17,10 +17,11 @@ export function withOperations(view: RunView, select: (all: readonly Operation[]
 
 /** Returns a check that sees only the operations of client nodes for which `includes` is true. */
 export function filterClients(includes: (node: string) => boolean, check: Check): Check {
-  const isIncluded = (one: { readonly client: string }): boolean => includes(clientNodeOf(one));
   return {
     ...check,
     begin(view): CheckRun {
+      const nodeOf = cachedClientNodeOf();
+      const isIncluded = (one: { readonly client: string }): boolean => includes(nodeOf(one));
       const follow: RunView['follow'] =
         view.follow && ((read) => view.follow?.((one) => isIncluded(one) && read(one)) as () => boolean);
       const narrowed = Object.create(

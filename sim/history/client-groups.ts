@@ -7,6 +7,19 @@ export function clientNodeOf({ client }: { readonly client: string }): string {
   return slash < 0 ? client : client.slice(0, slash);
 }
 
+/**
+ * Returns a `clientNodeOf` for many operations. It reuses the previous name if it matches, which avoids building and
+ * hashing a string for each operation.
+ */
+export function cachedClientNodeOf(): typeof clientNodeOf {
+  let node = '';
+  return (operation) => {
+    const { client } = operation;
+    const endsThere = client.length === node.length || client[node.length] === '/';
+    return endsThere && client.startsWith(node) ? node : (node = clientNodeOf(operation));
+  };
+}
+
 /** Returns the operations that users wait for. If a run has only background jobs, they are its workload and are returned instead. */
 export function userRequests(operations: readonly Operation[]): readonly Operation[] {
   const requests = operations.filter(({ background }) => background !== true);
