@@ -29,7 +29,8 @@ import {
   checkMethods,
   byName,
 } from '../../sim/index.ts';
-import type { Actor, Context, Flow, Micros, NodeRef } from '../../sim/index.ts';
+import type { Actor, CallOptions, Context, Flow, Micros, NodeRef } from '../../sim/index.ts';
+import { resultOf } from '../base/result-of.ts';
 import { affinity, type Affinity, type StickTable } from './affinity.ts';
 import { activeRules, freshBackend, isUsable, passiveRules } from './health.ts';
 import type { ActiveRules, BackendState, PassiveRules } from './health.ts';
@@ -120,7 +121,7 @@ class BalancerDesk<P, S> {
   private readonly options: LoadBalancerOptions<P, S>;
   private readonly identities: readonly BackendIdentity[];
   private readonly pools: readonly Pool[];
-  private readonly timeout: Micros;
+  private readonly callOptions: CallOptions;
   private readonly attempts: number;
   private readonly idempotent: ReadonlySet<string>;
   private readonly affinity: Affinity | undefined;
@@ -151,7 +152,7 @@ class BalancerDesk<P, S> {
     this.identities = backends.map(({ id }, index) => ({ index, id, weight: weights?.[index] ?? 1 }));
     this.pools = poolsOf(options);
     this.panic = panic;
-    this.timeout = parsePeriod(options.timeout ?? '1s', 'balancer.timeout');
+    this.callOptions = { timeout: parsePeriod(options.timeout ?? '1s', 'balancer.timeout') };
     this.attempts = wholeNumber(attempts, 'balancer.attempts');
     const { idempotent = [] } = options;
     if (!Array.isArray(idempotent)) throw new ConfigError('balancer.idempotent', idempotent, 'a list of messages');
@@ -202,37 +203,59 @@ class BalancerDesk<P, S> {
     return reply;
   }
 
+  /** Contains no closure, because its variables would then need a heap-allocated scope for each request. */
   private *forward(message: string, payload: unknown, ctx: Context<LoadBalancerState<S>>): Flow<unknown> {
-    const { keyOf, poolOf, backends } = this.options;
+    const request = this.place(message, payload, ctx);
+    for (;;) {
+      const chosen = this.beginAttempt(request, ctx);
+      const sent = ctx.clock.monotonic;
+      try {
+        const backend = this.options.backends[chosen] as NodeRef;
+        const call = ctx.forward(backend, message, payload, this.callOptions);
+        yield call;
+        const reply = resultOf(call);
+        this.ended(ctx, request.pool, chosen, sent, undefined);
+        return this.affinity?.write === undefined ? reply : this.affinity.write(reply, backend.id);
+      } catch (error) {
+        if (!(error instanceof CallError)) throw error;
+        this.ended(ctx, request.pool, chosen, sent, error);
+        request.tried.push(chosen);
+        if (!this.mayRetry(request, message, error, ctx)) throw error;
+      }
+    }
+  }
+
+  private place(message: string, payload: unknown, ctx: Context<LoadBalancerState<S>>): Placed {
+    const { keyOf, poolOf } = this.options;
     const pool = this.poolNamed(poolOf === undefined ? '' : poolOf(message, payload)) ?? this.poolNamed('');
     if (pool === undefined) throw reject('no-route', `${ctx.self.id} has no pool for this request`);
-    const request: Placed = {
+    return {
       pool,
       key: keyOf?.(message, payload) ?? '',
       session: this.affinity?.sessionOf?.(message, payload) ?? '',
       cookie: this.affinity?.cookie?.(message, payload),
       tried: [],
     };
-    for (;;) {
-      const chosen = ctx.update((state) => this.choose(state, request, ctx));
-      ctx.count(request.tried.length === 0 ? 'forwarded' : 'retried');
-      const sent = ctx.clock.monotonic;
-      try {
-        const backend = backends[chosen] as NodeRef;
-        const reply = yield* ctx.forward(backend, message, payload, { timeout: this.timeout });
-        this.ended(ctx, pool, chosen, sent, undefined);
-        return this.affinity?.write === undefined ? reply : this.affinity.write(reply, backend.id);
-      } catch (error) {
-        if (!(error instanceof CallError)) throw error;
-        this.ended(ctx, pool, chosen, sent, error);
-        request.tried.push(chosen);
-        const repeatable = error.definite || this.idempotent.has(message);
-        if (!repeatable || request.tried.length >= Math.min(this.attempts, pool.members.length)) throw error;
-        const isUntried = (index: number): boolean =>
-          !request.tried.includes(index) && ctx.isEndpoint(backends[index] as NodeRef);
-        if (this.options.discovery === true && !pool.members.some(isUntried)) throw error;
-      }
-    }
+  }
+
+  /** Counts an attempt and returns the index of its backend. */
+  private beginAttempt(request: Placed, ctx: Context<LoadBalancerState<S>>): number {
+    const chosen = ctx.update((state) => this.choose(state, request, ctx));
+    ctx.count(request.tried.length === 0 ? 'forwarded' : 'retried');
+    return chosen;
+  }
+
+  private mayRetry(
+    { pool, tried }: Placed,
+    message: string,
+    error: CallError,
+    ctx: Context<LoadBalancerState<S>>,
+  ): boolean {
+    const repeatable = error.definite || this.idempotent.has(message);
+    if (!repeatable || tried.length >= Math.min(this.attempts, pool.members.length)) return false;
+    const { backends, discovery } = this.options;
+    const isUntried = (index: number): boolean => !tried.includes(index) && ctx.isEndpoint(backends[index] as NodeRef);
+    return discovery !== true || pool.members.some(isUntried);
   }
 
   private poolNamed(name: string | undefined): Pool | undefined {
@@ -246,9 +269,11 @@ class BalancerDesk<P, S> {
   private choose(state: LoadBalancerState<S>, request: Placed, ctx: Context<LoadBalancerState<S>>): number {
     const now = ctx.clock.monotonic;
     const { policy } = this.options;
-    const candidates = this.candidates(state, request, now, ctx);
+    const candidates = this.isUnrestricted(state, request, now)
+      ? state.backends
+      : this.candidates(state, request, now, ctx);
     const stuck = this.stuckTo(state, request, now);
-    let chosen = stuck === undefined ? undefined : candidates.find(({ index }) => index === stuck)?.index;
+    let chosen = stuck === undefined ? undefined : indexAmong(candidates, stuck);
     if (chosen === undefined) {
       if (stuck !== undefined) ctx.count('rebound');
       const placing = { key: request.key, now, random: ctx.random };
@@ -260,6 +285,13 @@ class BalancerDesk<P, S> {
     backend.inFlight++;
     if (request.session !== '') this.affinity?.stick(state.sessions, request.session, chosen, now);
     return chosen;
+  }
+
+  /** Returns true if every backend is a candidate with its full weight, which is the common case. */
+  private isUnrestricted(state: LoadBalancerState<S>, { pool, tried }: Placed, now: Micros): boolean {
+    const isFixed = this.options.discovery !== true && this.priorities === undefined && this.slowStart === undefined;
+    const isHealthy = state.down === 0 && state.outUntil <= now;
+    return isFixed && isHealthy && tried.length === 0 && pool.members.length === state.backends.length;
   }
 
   /**
@@ -321,7 +353,7 @@ class BalancerDesk<P, S> {
   }
 
   private stuckTo(state: LoadBalancerState<S>, { session, cookie }: Placed, now: Micros): number | undefined {
-    if (cookie !== undefined) return this.identities.find(({ id }) => id === cookie)?.index ?? -1;
+    if (cookie !== undefined) return indexOfId(this.identities, cookie);
     return session === '' ? undefined : this.affinity?.find(state.sessions, session, now);
   }
 
@@ -388,6 +420,12 @@ interface Placed {
   /** The backends on which this request has already failed. */
   readonly tried: number[];
 }
+
+const indexAmong = (candidates: readonly BackendView[], wanted: number): number | undefined =>
+  candidates.find(({ index }) => index === wanted)?.index;
+
+const indexOfId = (identities: readonly BackendIdentity[], wanted: string): number =>
+  identities.findIndex(({ id }) => id === wanted);
 
 function poolsOf<P, S>(options: LoadBalancerOptions<P, S>): readonly Pool[] {
   const { backends, pools, poolOf } = options;

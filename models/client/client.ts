@@ -23,7 +23,8 @@ import {
   parsePeriod,
   checkMethods,
 } from '../../sim/index.ts';
-import type { Actor, Context, Flow, Invocation, Micros, NodeRef } from '../../sim/index.ts';
+import type { Actor, Context, Flow, Invocation, Micros, NodeRef, Waitable } from '../../sim/index.ts';
+import { isOp, resultOf } from '../base/result-of.ts';
 import type { ClientState, ScheduledOperation } from './client-state.ts';
 import { ROUTINGS, chooseTarget, learnTarget, PREFERRED, preferringCall } from './routing.ts';
 import { isLocator, type TargetLocator } from './target-locator.ts';
@@ -129,6 +130,29 @@ interface ClientDraws {
   readonly shared: KeyedRandom;
 }
 
+/** An operation in progress. Keeping it outside the flow keeps the generator small. */
+interface OpenOperation<P> {
+  readonly n: number;
+  /** The intended start time. */
+  readonly at: Micros;
+  readonly request: RequestOf<P>;
+  /** The id in the history, or −1 if operations are not recorded. */
+  readonly id: number;
+  readonly begun: Micros;
+  /** The number of the current attempt, from 1. */
+  attempt: number;
+  /** The target of the current attempt. Between attempts, it is set only after a redirect. */
+  target: NodeRef<P> | undefined;
+  /** The previous backoff. */
+  wait: Micros;
+  /** Whether an attempt may have taken effect. */
+  indefinite: boolean;
+}
+
+function deposit(budget: ReturnType<typeof retryBudget>, ctx: ClientContext): void {
+  ctx.update((state) => (state.budget = budget.deposit(state.budget)));
+}
+
 /** Runs the client's operations. Holds configuration only, no simulation state. */
 class OperationRunner<P> {
   readonly budget: ReturnType<typeof retryBudget> | undefined;
@@ -222,8 +246,7 @@ class OperationRunner<P> {
     ctx.update((state) => {
       state.open--;
       if (this.options.record !== false) state.free.push(session);
-      const waiting = state.backlog.shift();
-      if (waiting !== undefined) this.begin(state, ctx, { ...waiting });
+      if (state.backlog.length > 0) this.begin(state, ctx, { ...(state.backlog.shift() as ScheduledOperation) });
     });
   }
 
@@ -258,46 +281,66 @@ class OperationRunner<P> {
    * double the cost.
    */
   private *perform(ctx: ClientContext, intended: ScheduledOperation, session: number, isLoose: boolean): Flow {
+    const operation = this.open(ctx, intended, session);
+    for (;;) {
+      ctx.count('attempts');
+      let pause: Micros;
+      try {
+        const targets = this.locator === undefined ? this.targets : yield* this.locator.locate(ctx, intended.n);
+        const call = this.attempt(ctx, operation, targets);
+        if (isOp(call)) {
+          yield call;
+          this.succeed(ctx, operation, resultOf(call));
+        } else {
+          this.succeed(ctx, operation, yield* call);
+        }
+        break;
+      } catch (error) {
+        if (!(error instanceof CallError)) throw error;
+        pause = this.afterFailure(ctx, operation, error);
+      }
+      if (pause < 0) break;
+      if (pause > 0) yield* ctx.sleep(pause);
+    }
+    if (isLoose) this.leave(ctx, session);
+  }
+
+  /** Creates an operation's request and records its invocation. */
+  private open(ctx: ClientContext, intended: ScheduledOperation, session: number): OpenOperation<P> {
     const { n, at } = intended;
     const request = this.options.operation(ctx, n, this.drawsOf(ctx).operations.at(n), intended);
     const begun = ctx.clock.monotonic;
     const id = this.options.record === false ? -1 : this.invoke(ctx, request, session, at < begun ? at : undefined);
-    if (this.budget !== undefined) {
-      const { budget } = this;
-      ctx.update((state) => (state.budget = budget.deposit(state.budget)));
+    if (this.budget !== undefined) deposit(this.budget, ctx);
+    return { n, at, request, id, begun, attempt: 1, target: undefined, wait: 0, indefinite: false };
+  }
+
+  /** Selects the target of the next attempt, unless it is redirected, and returns the call. */
+  private attempt(ctx: ClientContext, operation: OpenOperation<P>, targets: readonly NodeRef<P>[]): Waitable<unknown> {
+    const { n, at, request, attempt } = operation;
+    const now = attempt === 1 && targets === this.targets ? operation.begun : ctx.clock.monotonic;
+    const target = (operation.target ??=
+      request.target ?? chooseTarget(this.options.routing, targets, ctx, n, attempt));
+    const timeout =
+      this.overall === Infinity ? this.timeout : Math.min(this.timeout, Math.max(0, at + this.overall - now));
+    return this.chain === undefined
+      ? ctx.call(target, request.message, request.payload, { timeout })
+      : this.guarded(this.chain, ctx, request, targets, target, `${n}/${attempt}`, timeout, at);
+  }
+
+  /** Prepares a retry and returns the pause before it, or completes the operation and returns −1. */
+  private afterFailure(ctx: ClientContext, operation: OpenOperation<P>, error: CallError): Micros {
+    if (!error.definite) operation.indefinite = true;
+    operation.wait = this.nextWait(ctx, error, operation.attempt, operation.wait);
+    const pause = operation.wait + (this.options.retry?.told?.(error) ?? 0);
+    if (operation.wait < 0 || operation.at + this.overall <= ctx.clock.monotonic + pause) {
+      this.giveUp(ctx, operation, error);
+      return -1;
     }
-    let indefinite = false;
-    let wait: Micros = 0;
-    let pause: Micros = 0;
-    let redirected: NodeRef<P> | undefined;
-    for (let attempt = 1; ; attempt++) {
-      ctx.count('attempts');
-      try {
-        const targets = this.locator === undefined ? this.targets : yield* this.locator.locate(ctx, n);
-        const left = at + this.overall - (attempt === 1 && targets === this.targets ? begun : ctx.clock.monotonic);
-        const target = redirected ?? request.target ?? chooseTarget(this.options.routing, targets, ctx, n, attempt);
-        const timeout = Math.min(this.timeout, Math.max(0, left));
-        const reply = yield* this.chain === undefined
-          ? ctx.call(target, request.message, request.payload, { timeout })
-          : this.guarded(this.chain, ctx, request, targets, target, `${n}/${attempt}`, timeout, at);
-        if (this.targets.length > 1) learnTarget(this.options.routing, this.targets, ctx, target);
-        this.succeed(ctx, request, id, at, reply, target);
-        break;
-      } catch (error) {
-        if (!(error instanceof CallError)) throw error;
-        if (!error.definite) indefinite = true;
-        wait = this.nextWait(ctx, error, attempt, wait);
-        pause = wait + (this.options.retry?.told?.(error) ?? 0);
-        if (wait < 0 || at + this.overall <= ctx.clock.monotonic + pause) {
-          this.giveUp(ctx, id, indefinite, error);
-          break;
-        }
-        redirected = this.options.redirect?.(error);
-      }
-      ctx.count('retries');
-      if (pause > 0) yield* ctx.sleep(pause);
-    }
-    if (isLoose) this.leave(ctx, session);
+    operation.target = this.options.redirect?.(error);
+    operation.attempt++;
+    ctx.count('retries');
+    return Math.max(0, pause);
   }
 
   /** Runs one attempt through the resilience policies. */
@@ -370,21 +413,17 @@ class OperationRunner<P> {
     return retry.delay(attempt, before, ctx.random);
   }
 
-  private succeed(
-    ctx: ClientContext,
-    request: RequestOf<P>,
-    id: number,
-    at: Micros,
-    reply: unknown,
-    target: NodeRef<P>,
-  ): void {
+  private succeed(ctx: ClientContext, operation: OpenOperation<P>, reply: unknown): void {
+    const { request, id, at } = operation;
+    const target = operation.target as NodeRef<P>;
+    if (this.targets.length > 1) learnTarget(this.options.routing, this.targets, ctx, target);
     const { outcome, output } = this.options.outcome?.(reply, request) ?? { outcome: 'ok', output: reply };
     ctx.count(outcome);
     if (outcome === 'ok' && at >= this.warmUp) ctx.observe('latency', ctx.clock.monotonic - at);
     if (id >= 0) ctx.completed(id, outcome, output, target as NodeRef);
   }
 
-  private giveUp(ctx: ClientContext, id: number, indefinite: boolean, error: CallError): void {
+  private giveUp(ctx: ClientContext, { id, indefinite }: OpenOperation<P>, error: CallError): void {
     const outcome = indefinite ? 'info' : 'fail';
     ctx.count(outcome);
     if (id >= 0) ctx.completed(id, outcome, error.code);

@@ -70,10 +70,13 @@ export class Downstream<S extends Guarded> {
    * last required call, or undefined if there are no synchronous calls.
    */
   make(served: Served, ctx: Context<S>): Waitable<unknown> | undefined {
+    const { calls } = this;
+    if (calls.length === 0) return undefined;
     let only: Call | undefined;
     let several: Call[] | undefined;
     let isMade = false;
-    for (const call of this.calls) {
+    for (let i = 0; i < calls.length; i++) {
+      const call = calls[i] as Call;
       if (call.wants?.(served.payload) === false) continue;
       if (!call.isRepeat) isMade = ctx.random.chance(call.chance);
       if (!isMade) continue;

@@ -10,6 +10,7 @@ import {
   type Sampler,
 } from '../../sim/index.ts';
 import type { ComponentResponse } from '../base/component-request.ts';
+import { isOp, resultOf } from '../base/result-of.ts';
 import type { ServiceRequest } from '../base/service-protocol.ts';
 import { PolicyChain, type PolicyStates } from '../resilience/chain.ts';
 import { Downstream } from './downstream.ts';
@@ -34,7 +35,7 @@ const admitted = (state: ServerState): PolicyStates => (state.guard as Guard).st
 
 /** Builds the response, including any value that was read downstream. */
 function answered(by: string, answer: unknown): ComponentResponse {
-  const { value } = (answer ?? {}) as Partial<ComponentResponse>;
+  const value = (answer as Partial<ComponentResponse> | null | undefined)?.value;
   return value === undefined ? { by } : { by, value };
 }
 
@@ -76,45 +77,79 @@ export class RequestHandler {
    * Handles a request. If `asked` is set, it was an `ask` and returns the response of the last required downstream
    * call.
    */
-  *request(
+  request(payload: ServiceRequest, asked: boolean, ctx: ServerContext, version?: VersionCost): Flow<ComponentResponse> {
+    return this.isPlain && payload.within === undefined
+      ? this.plainRequest(payload, asked, ctx, version)
+      : this.controlledRequest(payload, asked, ctx, version);
+  }
+
+  /** Handles a request without a deadline on a plain server. It is a single flow, because nesting doubles the cost. */
+  private *plainRequest(
     payload: ServiceRequest,
     asked: boolean,
     ctx: ServerContext,
-    version?: VersionCost,
+    version: VersionCost | undefined,
   ): Flow<ComponentResponse> {
-    const expires = payload.within === undefined ? Infinity : ctx.clock.monotonic + payload.within;
-    if (ctx.state.inFlight >= this.maxInFlight) {
-      ctx.count('shed');
-      throw reject('overloaded', `${ctx.self.id} has ${ctx.state.inFlight} requests in progress`);
-    }
-    if (ctx.state.inFlight >= this.settings.maxInMemory) throw outOfMemory(ctx);
-    ctx.update(begun);
+    this.accept(ctx);
     try {
       const cost = this.costOf(payload, version);
-      const amount = this.workFor(cost, version?.factor ?? 1, ctx);
+      const work = ctx.work(this.workFor(cost, version, ctx));
+      yield work;
+      resultOf(work);
+      if (cost.latency !== undefined) yield* waitFor(cost.latency, ctx);
+      failAtTimes(cost, ctx);
+      const calls = this.downstream.make({ payload, expires: Infinity, asked }, ctx);
       let answer: unknown;
-      if (this.isPlain && expires === Infinity) {
-        // Fast path for the common case, because nested flows would double the cost.
-        yield* ctx.work(amount);
-        if (cost.latency !== undefined) yield* waitFor(cost.latency, ctx);
-        failAtTimes(cost, ctx);
-        const calls = this.downstream.make({ payload, expires, asked }, ctx);
-        if (calls !== undefined) answer = yield* calls;
-      } else {
-        const job: Job = { amount, cost, payload, expires, asked };
-        const served = this.admission === undefined ? this.serve(job, ctx) : this.admit(this.admission, job, ctx);
-        yield* isAbortable(job, this.settings) ? ctx.race([served, abortAt(expires, ctx)]) : served;
-        ({ answer } = job);
+      if (calls !== undefined && isOp(calls)) {
+        yield calls;
+        answer = resultOf(calls);
+      } else if (calls !== undefined) {
+        answer = yield* calls;
       }
-      ctx.count('served');
-      if (this.countsKeys) ctx.count(`served by key{key=${JSON.stringify(payload.key ?? '')}}`);
-      return asked ? answered(ctx.self.id, answer) : { by: ctx.self.id };
+      return this.respond(payload, asked, answer, ctx);
     } catch (error) {
       ctx.count('failed');
       throw error;
     } finally {
       ctx.update(ended);
     }
+  }
+
+  /** Handles a request that is subject to a deadline, admission policies or a queue in the server's state. */
+  private *controlledRequest(
+    payload: ServiceRequest,
+    asked: boolean,
+    ctx: ServerContext,
+    version: VersionCost | undefined,
+  ): Flow<ComponentResponse> {
+    const expires = payload.within === undefined ? Infinity : ctx.clock.monotonic + payload.within;
+    this.accept(ctx);
+    try {
+      const cost = this.costOf(payload, version);
+      const job: Job = { amount: this.workFor(cost, version, ctx), cost, payload, expires, asked };
+      const served = this.admission === undefined ? this.serve(job, ctx) : this.admit(this.admission, job, ctx);
+      yield* isAbortable(job, this.settings) ? ctx.race([served, abortAt(expires, ctx)]) : served;
+      return this.respond(payload, asked, job.answer, ctx);
+    } catch (error) {
+      ctx.count('failed');
+      throw error;
+    } finally {
+      ctx.update(ended);
+    }
+  }
+
+  /** Counts a request as in progress, or throws if there are too many. */
+  private accept(ctx: ServerContext): void {
+    const { inFlight } = ctx.state;
+    if (inFlight >= this.maxInFlight) throw shed(ctx);
+    if (inFlight >= this.settings.maxInMemory) throw outOfMemory(ctx);
+    ctx.update(begun);
+  }
+
+  private respond(payload: ServiceRequest, asked: boolean, answer: unknown, ctx: ServerContext): ComponentResponse {
+    ctx.count('served');
+    if (this.countsKeys) ctx.count(`served by key{key=${JSON.stringify(payload.key ?? '')}}`);
+    return answered(ctx.self.id, asked ? answer : undefined);
   }
 
   /**
@@ -140,7 +175,8 @@ export class RequestHandler {
   }
 
   /** Samples the service time, including the slowdown from concurrent work. */
-  private workFor({ service }: RequestCost, factor: number, ctx: ServerContext): Micros {
+  private workFor({ service }: RequestCost, version: VersionCost | undefined, ctx: ServerContext): Micros {
+    const factor = version?.factor ?? 1;
     const amount = service.sample(ctx.random);
     const { slowdown, capacity } = this.settings;
     if (slowdown === undefined) return factor === 1 ? amount : Math.round(amount * factor);
@@ -214,6 +250,11 @@ function deadlineExceeded(isDefinite: boolean, ctx: ServerContext): CallError {
 function* abortAt(expires: number, ctx: ServerContext): Flow {
   yield* ctx.sleep(Math.max(0, expires - ctx.clock.monotonic));
   throw deadlineExceeded(false, ctx);
+}
+
+function shed(ctx: ServerContext): CallError {
+  ctx.count('shed');
+  return reject('overloaded', `${ctx.self.id} has ${ctx.state.inFlight} requests in progress`);
 }
 
 /** Ends the process, and returns the error of the request that did not fit. */
