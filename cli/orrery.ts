@@ -5,7 +5,7 @@ import { useCompileCache, optimiseLater } from './host/v8-settings.ts';
 import { restartWhenNeeded } from './host/node-flags.ts';
 import { staleBuildWarning } from './host/stale-build.ts';
 import { isStandaloneRun, standaloneFile } from './host/standalone-run.ts';
-import { loadScript } from './host/cached-script.ts';
+import { cacheForNextTime, loadScript } from './host/cached-script.ts';
 import { keepThread, startDesignThread } from './host/run-thread.ts';
 import type * as Standalone from './standalone.ts';
 
@@ -34,7 +34,7 @@ async function runStandalone(argv: readonly string[]): Promise<number> {
   // The command first waits when the worker has its task, so the check does not delay the run.
   await new Promise((resolve) => setImmediate(resolve));
   warnIfStale();
-  return running;
+  return running.finally(() => cacheForNextTime(standaloneFile()));
 }
 
 async function runFromModules(argv: readonly string[]): Promise<number> {

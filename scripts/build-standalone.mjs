@@ -1,13 +1,10 @@
 /** Bundles the standalone script of `orrery run` (cli/standalone.ts) and writes its V8 code cache. */
 import { execFile } from 'node:child_process';
-import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { promisify } from 'node:util';
 import { build } from 'esbuild';
 import { ROOT } from './sources.mjs';
-
-/** The code cache contains the functions that these designs call. V8 compiles the others when they are needed. */
-const WARM_UP = ['examples/journey/06-cache.yaml', 'examples/designs/retries.yaml'];
 
 /** Lazily imported modules that the script never needs: the other commands, the bundled scenarios and Node programs. */
 const UNUSED = /^(cli\/commands\/(?!run\.)|cli\/project\/watch|cli\/load\/scenario-list|scenarios\/|programs\/|sim\/)/;
@@ -56,12 +53,10 @@ export async function buildStandalone(folder, shared) {
   ]);
   const script = join(folder, 'cli/standalone.cjs');
   writeFileSync(script, toAscii(readFileSync(script, 'utf8')));
-  const writer = join(folder, 'cli/write-code-cache.mjs');
-  await promisify(execFile)(process.execPath, [writer, script, ...WARM_UP], {
+  await promisify(execFile)(process.execPath, [join(folder, 'cli/write-code-cache.mjs'), script], {
     cwd: ROOT,
     env: { ...process.env, NODE_OPTIONS: '' },
   });
-  rmSync(writer);
-  // The script and its cache would add 1.7 MB to the npm package, which would exceed its size limit.
-  writeFileSync(join(folder, 'cli/.npmignore'), 'standalone.cjs*\n');
+  // The cache fits only this version of Node, so an installed package writes its own.
+  writeFileSync(join(folder, 'cli/.npmignore'), '*.cache\n');
 }

@@ -6,7 +6,6 @@ import { existsSync, readFileSync, statSync } from 'node:fs';
 import { CONFIGURATIONS, findUp } from './find-up.ts';
 import { inPackage } from './package-paths.ts';
 
-/** The script exists only in a checkout (scripts/build-standalone.mjs). */
 export const standaloneFile = (): string => inPackage('dist/cli/standalone.cjs');
 
 /** Options of `orrery run` that load no code. Any other option selects the ordinary modules, which support all. */

@@ -4,7 +4,7 @@ import { followRecoveries, type ClientRecovery } from '../check/client-recovery.
 import type { RunView } from '../check/core/check.ts';
 import { foldRequests } from '../check/core/request-fold.ts';
 import { unsentRequests } from '../check/core/unsent-requests.ts';
-import { clientNodeOf } from '../history/client-groups.ts';
+import { cachedClientNodeOf } from '../history/client-groups.ts';
 import type { Operation } from '../history/operation.ts';
 import { OperationTallies } from '../metrics/operation-tally.ts';
 import { waitingAt } from '../world/load-backlog.ts';
@@ -54,8 +54,9 @@ export class HistoryReaders {
     this.totals = () => totals().sink;
     this.recoveries = followRecoveries(view);
     const openLoop = new Set(nodes.flatMap(({ id, actor }) => (actor.spec.waiting === undefined ? [] : id)));
+    const nodeOf = cachedClientNodeOf();
     history.follow((operation) => {
-      const node = clientNodeOf(operation);
+      const node = nodeOf(operation);
       // The requests that a closed-loop user never sent are estimated from all its requests.
       if (operation.background !== true && !openLoop.has(node)) history.keep();
       this.tallies.add(node, operation);

@@ -85,7 +85,7 @@ beforeAll(() => {
   tarball = join(scratch, packed?.filename ?? '');
 });
 
-test('the package contains the build and its sources in at most 5.5 MB, and the manual in at most 1 MB', () => {
+test('the package contains the build and its sources in at most 6.5 MB, and the manual in at most 1 MB', () => {
   const listed = command(scratch, 'tar', '-tzf', tarball).trim().split('\n');
   const folders = new Set(listed.map((path) => path.split('/')[1]));
   expect([...folders].sort()).toEqual(
@@ -108,7 +108,7 @@ test('the package contains the build and its sources in at most 5.5 MB, and the 
   const manual = join(scratch, 'manual.tgz');
   command(process.cwd(), 'tar', '-czf', manual, 'docs');
   expect(readFileSync(manual).length).toBeLessThan(1_000_000);
-  expect(readFileSync(tarball).length - readFileSync(manual).length).toBeLessThan(5_500_000);
+  expect(readFileSync(tarball).length - readFileSync(manual).length).toBeLessThan(6_500_000);
 });
 
 /** Creates a repository with this checkout's files, including uncommitted ones. */
