@@ -12,9 +12,11 @@ import {
   type WorldBuilder,
 } from '../sim/index.ts';
 import type { Recording } from './history/recorder.ts';
-import { programActor, type ProgramWorld, type ProgramProtocol, type ProgramState } from './machine/actor.ts';
-import type { Program } from './machine/machine.ts';
+import { programActor } from './machine/actor.ts';
+import type { ProgramWorld } from './machine/incarnation.ts';
+import type { ProgramProtocol, ProgramState } from './machine/state.ts';
 import { packageAbove } from './modules/source.ts';
+import type { Program } from './runtime/program.ts';
 
 export interface ProgramOptions {
   /** The program's entry file, in JavaScript or TypeScript: a path relative to the scenario file, or a URL. */
@@ -80,6 +82,7 @@ export const machinesIn =
       ),
       addresses: Object.fromEntries(names.map((name, i) => [name, addressOf(i)])),
       nodes,
+      epoch: Date.UTC(2030, 0, 1) * 1_000,
       supervised: new Set(names.filter((name) => programs[name].node?.supervisor !== undefined)),
       running: new Map(),
     };

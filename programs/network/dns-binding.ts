@@ -4,6 +4,7 @@
  */
 import { bindingOf } from '../realm/internals.ts';
 import { uv } from '../node/uv.ts';
+import type { Thread } from '../runtime/thread.ts';
 import type { Network } from './network.ts';
 import type { Request } from './tcp-binding.ts';
 
@@ -16,10 +17,10 @@ interface CaresWrap {
 
 type Query = Pick<Request, 'oncomplete'>;
 
-export function namesBinding(network: Network): object {
+export function namesBinding({ loop }: Thread, network: Network): object {
   const given = bindingOf<CaresWrap>('cares_wrap');
   const later = (request: Query, ...answer: unknown[]): number => {
-    network.loop.after(0, () => request.oncomplete?.(...answer));
+    loop.after(0, () => request.oncomplete?.(...answer));
     return 0;
   };
   return {

@@ -1,17 +1,28 @@
-/** The base class of socket handles. It provides the async context that Node's library expects. */
+/** The base class of socket handles. It provides the async context that Node's library expects, and keeps the event loop alive. */
 import { AsyncResource } from 'node:async_hooks';
+import type { Thread } from '../runtime/thread.ts';
 
 export class Handle {
-  readonly fd = -1;
+  readonly fd: number = -1;
+  protected readonly thread: Thread;
   private readonly resource: AsyncResource;
+  private isReferenced = true;
+  private isActive = false;
 
-  constructor(type: string) {
+  constructor(thread: Thread, type: string) {
+    this.thread = thread;
     this.resource = new AsyncResource(type);
   }
 
   /** Calls back into the program. */
   protected within(act: () => void): void {
-    this.resource.runInAsyncScope(act);
+    this.thread.turn(() => this.resource.runInAsyncScope(act));
+  }
+
+  /** Sets whether the handle is listening or reading. It then keeps the event loop alive, unless it is unreferenced. */
+  protected setActive(isActive: boolean): void {
+    this.isActive = isActive;
+    this.thread.loop.hold(this, isActive && this.isReferenced);
   }
 
   getAsyncId(): number {
@@ -20,9 +31,15 @@ export class Handle {
   getProviderType(): number {
     return 0;
   }
-  ref(): void {}
-  unref(): void {}
+  ref(): void {
+    this.isReferenced = true;
+    this.setActive(this.isActive);
+  }
+  unref(): void {
+    this.isReferenced = false;
+    this.setActive(this.isActive);
+  }
   hasRef(): boolean {
-    return true;
+    return this.isReferenced;
   }
 }

@@ -3,6 +3,7 @@ import type { EventLoop } from '../realm/event-loop.ts';
 import type { Segment } from './segment.ts';
 
 export interface Network {
+  /** The kernel's timers. */
   readonly loop: EventLoop;
   /** The machine's own address. */
   readonly address: string;
@@ -20,6 +21,4 @@ export interface Network {
   transmit(peer: string, segment: Segment): void;
   /** Adds data that the program has read from a socket to the machine's digest. */
   heard(text: string): void;
-  /** Creates the error for an unsupported feature. */
-  refusal(what: string, instead: string): Error;
 }

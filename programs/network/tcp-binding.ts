@@ -7,10 +7,13 @@
 import { AsyncResource } from 'node:async_hooks';
 import { bindingOf } from '../realm/internals.ts';
 import { uv } from '../node/uv.ts';
+import type { Feature, Thread } from '../runtime/thread.ts';
+import { refusal } from '../runtime/unsupported.ts';
 import { SEND_BUFFER, type Connection, type Failure, type Reader } from './connection.ts';
 import { Handle } from './handle.ts';
 import type { Network } from './network.ts';
 import { encoded, toLatin1 } from './segment.ts';
+import type { NetworkStack } from './stack.ts';
 import type { Listener, Tcp } from './tcp.ts';
 
 interface StreamWrap {
@@ -61,6 +64,9 @@ export interface SocketName {
 
 /** The state that a machine's handles share, including the result array that Node reads after each call. */
 class Sockets {
+  readonly thread: Thread;
+  /** The handles that are not closed. The kernel closes them when the thread ends. */
+  readonly open = new Set<TcpHandle>();
   readonly network: Network;
   readonly tcp: Tcp;
   readonly state: Int32Array;
@@ -68,9 +74,11 @@ class Sockets {
   newHandle: () => TcpHandle = () => new TcpHandle(this, CLIENT);
   private readonly stream: StreamWrap;
 
-  constructor(network: Network, tcp: Tcp, stream: StreamWrap) {
+  constructor(thread: Thread, network: NetworkStack, stream: StreamWrap) {
+    this.thread = thread;
     this.network = network;
-    this.tcp = tcp;
+    this.tcp = network.tcp;
+    thread.onEnd(() => this.open.forEach((handle) => handle.close()));
     this.stream = stream;
     this.state = new Int32Array(stream.streamBaseState.length);
   }
@@ -105,7 +113,8 @@ class TcpHandle extends Handle implements Reader, Listener {
   private readonly sockets: Sockets;
 
   constructor(sockets: Sockets, type: number) {
-    super(type === SERVER ? 'TCPSERVERWRAP' : 'TCPWRAP');
+    super(sockets.thread, type === SERVER ? 'TCPSERVERWRAP' : 'TCPWRAP');
+    sockets.open.add(this);
     this.sockets = sockets;
   }
 
@@ -120,13 +129,16 @@ class TcpHandle extends Handle implements Reader, Listener {
   }
   listen(): number {
     this.port ??= this.sockets.tcp.freePort();
+    this.setActive(true);
     return this.sockets.tcp.listen(this.port, this);
   }
   accept(connection: Connection): void {
-    const handle = this.sockets.newHandle();
-    handle.connection = connection;
-    connection.reader = handle;
-    this.within(() => this.onconnection?.(0, handle));
+    this.within(() => {
+      const handle = this.sockets.newHandle();
+      handle.connection = connection;
+      connection.reader = handle;
+      this.onconnection?.(0, handle);
+    });
   }
 
   // Clients.
@@ -134,10 +146,11 @@ class TcpHandle extends Handle implements Reader, Listener {
   connect(request: Request, address: string, port: number): number {
     const peer = this.sockets.network.route(address);
     if (peer === undefined) {
-      this.sockets.network.loop.after(0, () => request.answer(uv('ENETUNREACH'), this, request, false, false));
+      this.thread.loop.after(0, () => request.answer(uv('ENETUNREACH'), this, request, false, false));
       return 0;
     }
     this.connecting = request;
+    this.thread.loop.hold(request, true);
     this.connection = this.sockets.tcp.connect(
       { port: this.port ?? this.sockets.tcp.freePort(), peer, peerPort: port },
       this,
@@ -148,17 +161,22 @@ class TcpHandle extends Handle implements Reader, Listener {
     return this.connect(request, address, port);
   }
   opened(): void {
+    this.connected(0);
+  }
+  private connected(status: number): void {
     const request = this.connecting;
+    if (request === undefined) return;
     this.connecting = undefined;
-    request?.answer(0, this, request, true, true);
+    this.thread.loop.hold(request, false);
+    this.thread.turn(() => request.answer(status, this, request, status === 0, status === 0));
   }
   failed(failure: Failure, wasOpening: boolean): void {
     const error = uv(failure === 'refused' ? 'ECONNREFUSED' : failure === 'timeout' ? 'ETIMEDOUT' : 'ECONNRESET');
-    const request = this.connecting;
-    if (wasOpening) return request?.answer(error, this, request, false, false);
+    if (wasOpening) return this.connected(error);
+    this.thread.loop.hold(this.writes, false);
     this.failure = error;
     for (const { request: write } of this.writes.splice(0))
-      this.sockets.network.loop.after(0, () => write.answer(error, this, undefined));
+      this.thread.loop.after(0, () => write.answer(error, this, undefined));
     if (this.isReading) this.read(error);
   }
 
@@ -166,7 +184,8 @@ class TcpHandle extends Handle implements Reader, Listener {
 
   readStart(): number {
     this.isReading = true;
-    this.sockets.network.loop.after(0, () => {
+    this.setActive(true);
+    this.thread.loop.after(0, () => {
       if (this.failure !== 0 && this.isReading && this.connection?.state === 'closed') this.read(this.failure);
       else this.connection?.deliver();
     });
@@ -174,10 +193,12 @@ class TcpHandle extends Handle implements Reader, Listener {
   }
   readStop(): number {
     this.isReading = false;
+    this.setActive(false);
     return 0;
   }
   ended(): void {
     this.isReading = false;
+    this.setActive(false);
     this.read(uv('EOF'));
   }
   received(text: string): void {
@@ -215,6 +236,7 @@ class TcpHandle extends Handle implements Reader, Listener {
   }
   private write(request: Request | null, bytes: string): number | Request {
     const { connection } = this;
+    this.thread.assertRunning();
     this.sockets.wrote(bytes.length, false);
     if (this.failure !== 0 || connection === undefined || connection.state === 'closed') return uv('EPIPE');
     connection.write(bytes);
@@ -223,13 +245,15 @@ class TcpHandle extends Handle implements Reader, Listener {
     // Since Node 24 the binding creates the request, and only if the write is asynchronous.
     const own = request ?? new WriteRequest();
     this.sockets.wrote(bytes.length, request !== null);
+    this.thread.loop.hold(this.writes, true);
     this.writes.push({ request: own, until: connection.taken });
     return request === null ? own : 0;
   }
   acknowledged(bytes: number): void {
     while (this.writes[0] !== undefined && this.writes[0].until <= bytes + SEND_BUFFER) {
       const { request } = this.writes.shift() as { request: Request };
-      this.sockets.network.loop.after(0, () => request.answer(0, this, undefined));
+      this.thread.loop.after(0, () => request.answer(0, this, undefined));
+      this.thread.loop.hold(this.writes, this.writes.length > 0);
     }
   }
   writev(request: Request | null, chunks: readonly unknown[], areBuffers: boolean): number | Request {
@@ -255,16 +279,19 @@ class TcpHandle extends Handle implements Reader, Listener {
   shutdown(request: Request): number {
     if (this.connection === undefined || this.connection.state === 'closed') return uv('ENOTCONN');
     this.connection.end();
-    this.sockets.network.loop.soon(() => request.answer(0));
+    this.thread.loop.soon(() => request.answer(0));
     return 0;
   }
 
   // Closing.
 
   close(done?: () => void): void {
+    this.sockets.open.delete(this);
+    this.setActive(false);
+    for (const holder of [this.writes, this.connecting ?? this]) this.thread.loop.hold(holder, false);
     if (this.port !== undefined) this.sockets.tcp.unlisten(this.port, this);
     this.connection?.close();
-    if (done !== undefined) this.sockets.network.loop.close(() => this.within(done));
+    if (done !== undefined) this.thread.loop.close(() => this.within(done));
   }
   reset(done?: () => void): number {
     this.connection?.reset();
@@ -299,9 +326,9 @@ class TcpHandle extends Handle implements Reader, Listener {
 }
 
 /** Returns the bindings, by name. */
-export function tcpBindings(network: Network, tcp: Tcp): Readonly<Record<string, object>> {
+export function tcpBindings(thread: Thread, network: NetworkStack): NonNullable<Feature['bindings']> {
   const stream = bindingOf<StreamWrap>('stream_wrap');
-  const sockets = new Sockets(network, tcp, stream);
+  const sockets = new Sockets(thread, network, stream);
   class TCP extends TcpHandle {
     constructor(type: number) {
       super(sockets, type);
@@ -310,13 +337,18 @@ export function tcpBindings(network: Network, tcp: Tcp): Readonly<Record<string,
   sockets.newHandle = () => new TCP(CLIENT);
   class Pipe {
     constructor() {
-      throw network.refusal('a Unix socket', 'listen on a port');
+      throw refusal('a Unix socket', 'listen on a port');
     }
   }
   const { constants } = bindingOf<{ readonly constants: object }>('tcp_wrap');
   return {
-    tcp_wrap: { TCP, TCPConnectWrap: ConnectRequest, constants },
-    stream_wrap: { ...stream, streamBaseState: sockets.state, WriteWrap: WriteRequest, ShutdownWrap: ShutdownRequest },
-    pipe_wrap: { ...bindingOf('pipe_wrap'), Pipe },
+    tcp_wrap: () => ({ TCP, TCPConnectWrap: ConnectRequest, constants }),
+    stream_wrap: () => ({
+      ...stream,
+      streamBaseState: sockets.state,
+      WriteWrap: WriteRequest,
+      ShutdownWrap: ShutdownRequest,
+    }),
+    pipe_wrap: () => ({ ...bindingOf('pipe_wrap'), Pipe }),
   };
 }

@@ -96,11 +96,4 @@ export class Tcp {
   settle(): void {
     for (const connection of this.table.owing) connection.settle();
   }
-
-  /** Resets every connection. It is called when the program exits while its machine stays up. */
-  closeAll(): void {
-    this.listeners.clear();
-    this.portsChanged = true;
-    for (const connection of [...this.table.all.values()]) connection.reset();
-  }
 }

@@ -5,6 +5,7 @@
 import { AsyncResource } from 'node:async_hooks';
 import { bindingOf } from '../realm/internals.ts';
 import { uv } from '../node/uv.ts';
+import type { Thread } from '../runtime/thread.ts';
 import { Handle } from './handle.ts';
 import type { Network } from './network.ts';
 import type { Segment } from './segment.ts';
@@ -41,8 +42,9 @@ class UdpHandle extends Handle {
   private peer: { readonly address: string; readonly port: number } | undefined;
   private isReading = false;
 
-  constructor(udp: Udp) {
-    super('UDPWRAP');
+  constructor(thread: Thread, udp: Udp) {
+    super(thread, 'UDPWRAP');
+    thread.onEnd(() => this.close());
     this.udp = udp;
   }
   bind(_address: string, port: number): number {
@@ -95,10 +97,12 @@ class UdpHandle extends Handle {
   }
   recvStart(): number {
     this.isReading = true;
+    this.setActive(true);
     return 0;
   }
   recvStop(): number {
     this.isReading = false;
+    this.setActive(false);
     return 0;
   }
   getsockname(out: SocketName): number {
@@ -112,7 +116,8 @@ class UdpHandle extends Handle {
   }
   close(done?: () => void): void {
     if (this.udp.bound.get(this.port) === this) this.udp.bound.delete(this.port);
-    if (done !== undefined) this.udp.network.loop.close(() => this.within(done));
+    this.setActive(false);
+    if (done !== undefined) this.thread.loop.close(() => this.within(done));
   }
   bufferSize(size: number): number {
     return size === 0 ? BUFFER : size;
@@ -142,12 +147,11 @@ class SendRequest extends AsyncResource {
   }
 }
 
-/** Returns the bindings, by name. */
-export function udpBindings(udp: Udp): Readonly<Record<string, object>> {
+export function udpBinding(thread: Thread, udp: Udp): object {
   class UDP extends UdpHandle {
     constructor() {
-      super(udp);
+      super(thread, udp);
     }
   }
-  return { udp_wrap: { ...bindingOf('udp_wrap'), UDP, SendWrap: SendRequest } };
+  return { ...bindingOf('udp_wrap'), UDP, SendWrap: SendRequest };
 }

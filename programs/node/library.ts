@@ -9,19 +9,12 @@ import { KeptRef, SilentRegistry } from '../realm/deterministic-builtins.ts';
 import { sharedModule } from '../realm/turn.ts';
 import { VirtualDate } from '../realm/virtual-date.ts';
 import { bindingOf, primordials } from '../realm/internals.ts';
-
-const FRESH: ReadonlySet<string> = new Set([
-  ...['timers', 'internal/timers', 'timers/promises', 'internal/abort_controller'],
-  ...['internal/stream_base_commons', 'net', 'internal/js_stream_socket', 'dgram', 'internal/dgram'],
-  ...['dns', 'dns/promises', 'internal/dns/utils', 'internal/dns/promises', 'internal/dns/callback_resolver'],
-  ...['internal/http', 'http', '_http_agent', '_http_client', '_http_common', '_http_incoming', '_http_outgoing'],
-  ...['_http_server', 'https', 'tls', '_tls_wrap', '_tls_common', 'zlib', 'internal/deps/undici/undici'],
-]);
+import type { Exports, Feature, Library } from '../runtime/thread.ts';
+import { REFUSED, refusedModule } from '../runtime/unsupported.ts';
 
 const PARAMETERS = ['exports', 'require', 'module', 'process', 'internalBinding', 'primordials'];
 
 type Wrapper = (...given: unknown[]) => void;
-type Exports = Readonly<Record<string, unknown>>;
 
 /** Each module is compiled to one function, which is called once per machine. */
 const compiled = new Map<string, Wrapper>();
@@ -56,43 +49,40 @@ function primordialsOfMachines(): object {
   return ours;
 }
 
-export interface LibraryOf {
-  readonly process: object;
-  /** The bindings that replace Node's, by name. */
-  readonly bindings: Readonly<Record<string, object>>;
-  /** Returns a module that the machine implements itself, such as crypto. */
-  readonly own: (id: string) => unknown;
-  readonly refusal: (what: string, instead: string) => Error;
+export interface NodeLibrary {
+  readonly load: Library;
+  readonly binding: (name: string) => object;
 }
 
-/** The `require` function of Node's own modules on one machine. */
-export type Library = (id: string) => Exports;
-
-export function makeLibrary({ process, bindings, own, refusal }: LibraryOf): Library {
-  const cache = new Map<string, { exports: Exports; readonly id: string; loaded: boolean }>();
-  const binding = (name: string): object => bindings[name] ?? bindingOf(name);
+/** If several features provide the same module or binding, the last one wins. */
+export function makeLibrary(process: object, features: readonly Feature[]): NodeLibrary {
+  const merged = <K extends 'bindings' | 'modules'>(key: K): NonNullable<Feature[K]> =>
+    Object.assign(Object.create(null), ...features.map((feature) => feature[key])) as NonNullable<Feature[K]>;
+  const [bindings, modules] = [merged('bindings'), merged('modules')];
+  const fresh = new Set(features.flatMap((feature) => feature.fresh ?? []));
+  const bound = new Map<string, object>();
+  const cache = new Map<string, { exports: Exports }>();
+  const binding = (name: string): object => {
+    if (!bound.has(name)) bound.set(name, bindings[name]?.() ?? bindingOf(name));
+    return bound.get(name) as object;
+  };
+  const ready = (id: string): unknown => {
+    if (modules[id] !== undefined) return modules[id]();
+    if (REFUSED[id] !== undefined) return refusedModule(id, REFUSED[id]);
+    return sharedModule(id.startsWith('internal/') ? id : `node:${id}`);
+  };
   const load = (request: string): Exports => {
-    const id = request.replace(/^node:/, '');
-    if (id === 'crypto' || id === 'perf_hooks') return own(id) as Exports;
-    if (!FRESH.has(id)) return sharedModule(id) as Exports;
+    const id = request.startsWith('node:') ? request.slice('node:'.length) : request;
     const known = cache.get(id);
     if (known !== undefined) return known.exports;
-    const module = { exports: {} as Exports, id, loaded: false };
+    const isFresh = fresh.has(id) && modules[id] === undefined;
+    const module = { exports: (isFresh ? {} : ready(id)) as Exports, id, loaded: false };
     cache.set(id, module);
+    if (!isFresh) return module.exports;
     wrapperOf(id).call(undefined, module.exports, load, module, process, binding, primordialsOfMachines());
     module.loaded = true;
-    if (id === 'tls') refuseTls(module.exports, refusal);
+    for (const { loaded } of features) loaded?.[id]?.(module.exports);
     return module.exports;
   };
-  return load;
-}
-
-/** Disables TLS. OpenSSL uses its own random numbers, so an encrypted connection could not be replayed. */
-function refuseTls(tls: Exports, refusal: LibraryOf['refusal']): void {
-  for (const name of ['connect', 'createServer'])
-    Object.assign(tls, {
-      [name]: () => {
-        throw refusal('TLS', 'use http: or a plain socket between the machines');
-      },
-    });
+  return { load, binding };
 }

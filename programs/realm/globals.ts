@@ -51,7 +51,7 @@ function askCurrent(name: PropertyKey): void {
   asks.add(get);
   define(globalThis, name, {
     configurable: true,
-    enumerable: was?.enumerable ?? true,
+    enumerable: was?.enumerable ?? false,
     get,
     set(value: unknown) {
       const machine = currentMachine();

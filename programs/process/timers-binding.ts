@@ -35,8 +35,9 @@ export function timersBinding(loop: EventLoop): TimersBinding {
   const fire = (): void => {
     timer = undefined;
     // A negative result means that only unreferenced timers remain.
-    const next = Math.abs(callbacks.processTimers(now()));
-    if (next !== 0) schedule(Math.max(1, next - now()));
+    const next = callbacks.processTimers(now());
+    loop.hold(timerInfo, next > 0);
+    if (next !== 0) schedule(Math.max(1, Math.abs(next) - now()));
   };
   const check = (): void => {
     immediate = undefined;
@@ -52,7 +53,7 @@ export function timersBinding(loop: EventLoop): TimersBinding {
     timerInfo,
     getLibuvNow: now,
     scheduleTimer: schedule,
-    toggleTimerRef: () => undefined,
+    toggleTimerRef: (isReferenced: boolean) => loop.hold(timerInfo, isReferenced),
     toggleImmediateRef: wantImmediate,
   };
   return { binding, start: (own) => (callbacks = own) };

@@ -1,6 +1,7 @@
 /** A machine's `process` object. */
 import { EventEmitter } from 'node:events';
 import { Readable } from 'node:stream';
+import type { ProcessObject } from '../runtime/thread.ts';
 import type { Output } from './output.ts';
 
 export interface ProcessOf {
@@ -24,13 +25,11 @@ const OWN_PID = 1000;
 /** The exit code of a process that a signal ends is 128 plus the signal's number. */
 const SIGNALS: Readonly<Record<string, number>> = { SIGHUP: 129, SIGINT: 130, SIGKILL: 137, SIGTERM: 143 };
 
-export type MachineProcess = EventEmitter & { exitCode: number | undefined };
-
-export function makeProcess(of: ProcessOf): MachineProcess {
+export function makeProcess(of: ProcessOf): ProcessObject {
   const { cwd, refusal, exit } = of;
   // Client libraries check this class name to detect Node.
   const prototype = Object.create(EventEmitter.prototype, { constructor: { value: { name: 'process' } } }) as object;
-  const own = Object.create(Object.create(prototype) as object) as MachineProcess;
+  const own = Object.create(Object.create(prototype) as object) as ProcessObject;
   EventEmitter.call(own);
   const host = hostProcess as unknown as Readonly<Record<string, unknown>>;
   for (const name of SHARED) Object.assign(own, { [name]: host[name] });
@@ -71,7 +70,7 @@ export function makeProcess(of: ProcessOf): MachineProcess {
     hasUncaughtExceptionCaptureCallback: () => false,
     setSourceMapsEnabled: () => undefined,
     getActiveResourcesInfo: () => [],
-  }) as MachineProcess;
+  }) as ProcessObject;
 }
 
 function clocksOf(monotonic: () => number): object {

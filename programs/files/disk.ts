@@ -5,6 +5,9 @@
  * one. After a restart the files are rebuilt from the surviving records.
  */
 import { relative, resolve, sep } from 'node:path';
+import { currentMachine } from '../realm/turn.ts';
+import type { Thread } from '../runtime/thread.ts';
+import type { Storage } from './storage.ts';
 import { Image } from './image.ts';
 import { Change, fileSystemOf, newVolume, type FileChange, type FileSystem, type Volume } from './volume.ts';
 
@@ -18,23 +21,14 @@ export type FileRecord =
   | { readonly op: 'remove'; readonly file: string }
   | { readonly op: 'move'; readonly file: string; readonly to: string };
 
-export interface Storage {
-  /** The records that survive from earlier incarnations. */
-  readonly records: readonly FileRecord[];
-  /** Throws when the disk is full. */
-  append(record: FileRecord): void;
-  /** Calls `done` when everything written so far is durable, or when the sync has failed. */
-  flush(done: (isDurable: boolean) => void): void;
-  /** Blocks the program until everything written so far is durable. */
-  block(): void;
-}
-
 export interface FilesOf {
   readonly storage: Storage;
-  readonly process: object;
   /** The program's folder. */
   readonly root: string;
+  readonly cwd: string;
 }
+
+const LOG = 'files';
 
 export interface Files {
   readonly fs: FileSystem;
@@ -46,13 +40,16 @@ export interface Files {
 
 const NONE = Buffer.alloc(0);
 
-export function makeFiles({ storage, process, root }: FilesOf): Files {
-  const volume = newVolume(process);
+export function makeFiles({ storage, cwd, root }: FilesOf): Files {
+  const records = storage.disk.log<FileRecord>(LOG);
+  // A torn record would hide everything that this incarnation appends after it.
+  if (storage.disk.damage().length > 0) storage.disk.truncate(LOG, records.length);
+  const volume = newVolume({ cwd: () => cwd, getuid: () => 1000, getgid: () => 1000 });
   const image = new Image(volume, root);
   const named = (path: string): string => (path.startsWith(root + sep) ? relative(root, path) : path);
   const placed = (file: string): string => resolve(root, file);
   const known = new Map<string, Buffer>();
-  for (const record of storage.records) replay(volume, record, placed);
+  for (const record of records) replay(volume, record, placed);
   const sizes: Record<string, number> = {};
   const files: Files = { fs: withSync(fileSystemOf(volume), volume, storage), sizes, hasChanged: false };
   const keep = (path: string, bytes: Buffer | undefined): void => {
@@ -65,7 +62,7 @@ export function makeFiles({ storage, process, root }: FilesOf): Files {
       sizes[named(path)] = bytes.length;
     }
   };
-  for (const { op, file } of storage.records)
+  for (const { op, file } of records)
     if (op === 'write' && volume.existsSync(placed(file))) keep(placed(file), volume.readFileSync(placed(file)));
   volume._core.changes.listen((change) => {
     const path = `/${change.steps.slice(1).join('/')}`;
@@ -127,7 +124,7 @@ const withNames = (record: FileRecord, named: (path: string) => string): FileRec
 
 function store(storage: Storage, record: FileRecord): void {
   try {
-    storage.append(record);
+    storage.disk.append(LOG, record);
   } catch (cause) {
     const message = 'ENOSPC: no space left on device, write';
     throw Object.assign(new Error(message, { cause }), { errno: -28, code: 'ENOSPC', syscall: 'write' });
@@ -138,9 +135,15 @@ function store(storage: Storage, record: FileRecord): void {
 function withSync(fs: FileSystem, volume: Volume, storage: Storage): FileSystem {
   const failure = (): NodeJS.ErrnoException =>
     Object.assign(new Error('EIO: i/o error, fsync'), { errno: -5, code: 'EIO', syscall: 'fsync' });
-  const sync = (_file: number, done: (error: Error | null) => void): void =>
-    storage.flush((isDurable) => done(isDurable ? null : failure()));
-  const syncNow = (): void => storage.block();
+  const sync = (_file: number, done: (error: Error | null) => void): void => {
+    const { loop } = currentMachine() as Thread;
+    loop.hold(done, true);
+    storage.wait(storage.disk.fsync(), (isDurable) => {
+      loop.hold(done, false);
+      loop.soon(() => done(isDurable ? null : failure()));
+    });
+  };
+  const syncNow = (): void => storage.block(storage.disk.fsync());
   // A FileHandle calls the methods of its volume.
   Object.assign(volume, { fsync: sync, fdatasync: sync });
   return Object.assign(fs, { fsync: sync, fdatasync: sync, fsyncSync: syncNow, fdatasyncSync: syncNow });

@@ -1,0 +1,31 @@
+/** Lists the features of a thread. They are installed in this order. */
+import { cryptoFeature } from '../crypto/feature.ts';
+import type { Files } from '../files/disk.ts';
+import { filesFeature } from '../files/feature.ts';
+import { http2Feature } from '../http2/feature.ts';
+import { modulesFeature } from '../modules/feature.ts';
+import { networkFeature } from '../network/feature.ts';
+import type { NetworkStack } from '../network/stack.ts';
+import { processFeatures } from '../process/feature.ts';
+import type { Feature, Thread } from '../runtime/thread.ts';
+import { threadsFeature } from '../threads/feature.ts';
+import { tlsFeature } from '../tls/feature.ts';
+import { recordingFeature } from './recording.ts';
+
+/** The parts of a machine that outlive a process. */
+export interface Kernel {
+  readonly network: NetworkStack;
+  readonly files: Files;
+}
+
+export const featuresOf = (thread: Thread, { network, files }: Kernel): readonly Feature[] => [
+  ...processFeatures(thread),
+  filesFeature(thread, files),
+  networkFeature(thread, network),
+  cryptoFeature(thread),
+  tlsFeature(thread),
+  http2Feature(thread),
+  threadsFeature(thread),
+  recordingFeature(thread),
+  modulesFeature(thread),
+];

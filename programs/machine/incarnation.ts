@@ -1,0 +1,250 @@
+/**
+ * Connects a machine to its node, from one boot to the next crash. Segments are ordinary messages, the event loop is
+ * one named timer, and files are records on the node's disk, so all faults, checks and searches apply.
+ */
+import type { Context, Invocation, Micros, NodeRef, Op } from '../../sim/index.ts';
+import type { Storage } from '../files/storage.ts';
+import { recorded, type Recorder } from '../history/recorder.ts';
+import { sizeOf, type Segment } from '../network/segment.ts';
+import type { Program } from '../runtime/program.ts';
+import type { Addresses, Host, OutputStream } from './host.ts';
+import { Machine } from './machine.ts';
+import { Sessions } from './sessions.ts';
+import { StartUpLog } from './start-up-log.ts';
+import type { ProgramProtocol, ProgramState } from './state.ts';
+
+/** All programs of one `machines()` call. */
+export interface ProgramWorld {
+  /** Identifies the run. Its time is true time, which can differ from a machine's clock. */
+  readonly world: { readonly now: Micros };
+  readonly programs: Readonly<Record<string, Program>>;
+  readonly addresses: Addresses;
+  readonly nodes: Readonly<Record<string, NodeRef<ProgramProtocol>>>;
+  /** The wall-clock time at which the run starts, in microseconds since 1970. */
+  readonly epoch: number;
+  /** The nodes whose process is restarted when it exits. */
+  readonly supervised: ReadonlySet<string>;
+  /** The current incarnation of each node. */
+  readonly running: Map<string, Incarnation>;
+}
+
+export const WAKE = 'event loop';
+const LINES = 30;
+const FNV_PRIME = 0x01000193;
+
+export class Incarnation implements Host {
+  readonly name: string;
+  readonly address: string;
+  readonly addresses: Addresses;
+  readonly run: object;
+  readonly storage: Storage;
+  readonly recorder: Recorder;
+  readonly api: object;
+  readonly endsWhenIdle: boolean = true;
+  readonly machine: Machine;
+  /** Shared by all incarnations of this node. */
+  readonly startUps: StartUpLog;
+  private readonly park: ProgramWorld;
+  private readonly ctx: Context<ProgramState>;
+  private readonly sessions: Sessions;
+  private readonly byAddress: Readonly<Record<string, NodeRef<ProgramProtocol>>>;
+  private isBooting = false;
+  private hasListened = false;
+  /** While the process is blocked in a synchronous call, this holds its outgoing actions and incoming events. */
+  private held: (() => void)[] = [];
+  private blockers = 0;
+  private state: ProgramState | undefined;
+  private armed: number | undefined;
+  /** A hash of everything that the machine has sent, read and printed. */
+  private digest = 0;
+
+  constructor(park: ProgramWorld, ctx: Context<ProgramState>) {
+    this.park = park;
+    this.ctx = ctx;
+    this.name = ctx.self.id;
+    this.run = park.world;
+    const { addresses, nodes, programs } = park;
+    this.addresses = addresses;
+    this.address = addresses[this.name] as string;
+    this.startUps = park.running.get(this.name)?.startUps ?? new StartUpLog();
+    this.byAddress = Object.fromEntries(
+      Object.entries(addresses).map(([name, at]) => [at, nodes[name] as NodeRef<ProgramProtocol>]),
+    );
+    this.recorder = this.sessions = new Sessions(ctx, (act) => this.out(act));
+    this.storage = {
+      disk: ctx.disk,
+      wait: (op, done) => this.wait(op, done),
+      block: (op, done) => this.block(op, done),
+    };
+    this.api = {
+      publish: (facts: Readonly<Record<string, unknown>>) => this.publish(facts),
+      operation: <T>(invocation: Invocation, work: () => Promise<T> | T) => recorded(this.recorder, invocation, work),
+    };
+    this.machine = new Machine(this, programs[this.name] as Program, (text) => this.fold(text));
+  }
+
+  // Event handling.
+
+  /** Starts a process. */
+  start(state: ProgramState): void {
+    this.startUps.booted(this.now());
+    state.exitCode = null;
+    state.facts = {};
+    this.hasListened = false;
+    this.sessions.open();
+    this.isBooting = true;
+    this.step(state, (machine) => machine.start());
+    this.isBooting = false;
+  }
+
+  /** Runs the machine until it has no immediate work, then sets the timer for its next task. */
+  step(state: ProgramState, act: (machine: Machine) => void): void {
+    if (this.isBlocked) this.held.push(() => act(this.machine));
+    else this.force(state, act);
+  }
+
+  wake(state: ProgramState): void {
+    this.armed = undefined;
+    this.step(state, (machine) => machine.wake());
+  }
+
+  private force(state: ProgramState, act: (machine: Machine) => void): void {
+    const { machine, ctx } = this;
+    const before = this.state;
+    this.state = state;
+    try {
+      act(machine);
+    } finally {
+      this.state = before;
+    }
+    this.report(state);
+    const due = this.isBlocked ? undefined : machine.due;
+    if (due === this.armed) return;
+    this.armed = due;
+    if (due === undefined) ctx.cancelTimer(WAKE);
+    else ctx.setTimer(WAKE, Math.max(0, Math.ceil(due - ctx.clock.monotonic)));
+  }
+
+  private report(state: ProgramState): void {
+    const { network, files } = this.machine;
+    state.digest = this.digest;
+    if (network.tcp.hasChanged) {
+      network.tcp.hasChanged = false;
+      state.ports = [...network.tcp.ports];
+      this.hasListened ||= state.ports.length > 0;
+      state.connections = [...network.tcp.connections].map(
+        ({ port, peer, peerPort }) => `${port} → ${network.nameOf(peer) ?? peer}:${peerPort}`,
+      );
+    }
+    if (files.hasChanged) {
+      files.hasChanged = false;
+      state.files = { ...files.sizes };
+    }
+  }
+
+  private publish(facts: Readonly<Record<string, unknown>>): void {
+    const { state } = this;
+    if (state !== undefined && this.machine.process?.exitCode === undefined) state.facts = { ...state.facts, ...facts };
+  }
+
+  private fold(text: string): void {
+    let { digest } = this;
+    for (let i = 0; i < text.length; i++) digest = Math.imul(digest ^ text.charCodeAt(i), FNV_PRIME);
+    this.digest = digest;
+  }
+
+  // The Host interface.
+
+  get isBlocked(): boolean {
+    return this.blockers > 0;
+  }
+  now(): number {
+    return this.park.world.now;
+  }
+  monotonic(): number {
+    return this.ctx.clock.monotonic;
+  }
+  wall(): number {
+    return this.park.epoch + this.ctx.clock.wall;
+  }
+  random(): number {
+    return this.ctx.random.next();
+  }
+  send(peer: string, segment: Segment): void {
+    const to = this.byAddress[peer] as NodeRef<ProgramProtocol>;
+    this.out(() => this.ctx.send(to, segment.kind, segment, { sizeBytes: sizeOf(segment) }));
+  }
+  print(line: string, stream: OutputStream): void {
+    this.fold(line);
+    this.ctx.print(line, stream);
+    const { state } = this;
+    if (state === undefined) return;
+    state.output.push(line);
+    if (state.output.length > LINES) state.output.shift();
+  }
+  uses(name: string, version: string): void {
+    this.ctx.uses(name, version);
+  }
+  exited(code: number): void {
+    const { process } = this.machine;
+    const isInitialising = process?.main.isEvaluating === true && !this.hasListened && !this.sessions.hasCompleted;
+    this.startUps.exited({
+      at: this.now(),
+      code,
+      error: process?.lastError,
+      isBooting: this.isBooting,
+      isInitialising,
+    });
+    this.sessions.close();
+    this.out(() => {
+      (this.state as ProgramState).exitCode = code;
+      this.ctx.note(`the program has ended with exit code ${code}`);
+      if (this.park.supervised.has(this.name)) this.ctx.exit(`exit code ${code}`);
+    });
+  }
+
+  // Waiting for the disk.
+
+  /** Runs an outgoing action, or defers it while the process is blocked. */
+  private out(act: () => void): void {
+    if (this.isBlocked) this.held.push(act);
+    else act();
+  }
+
+  private wait(op: Op<unknown>, done: (succeeded: boolean) => void): void {
+    this.afterSettling(op, (state, succeeded) =>
+      this.step(state, (machine) => {
+        done(succeeded);
+        machine.wake();
+      }),
+    );
+  }
+
+  private block(op: Op<unknown>, done?: (succeeded: boolean) => void): void {
+    this.blockers++;
+    this.afterSettling(op, (state, succeeded) =>
+      this.force(state, (machine) => {
+        done?.(succeeded);
+        if (--this.blockers > 0) return;
+        // If one action blocks again, the remaining ones are deferred again.
+        for (const act of this.held.splice(0)) this.out(act);
+        machine.wake();
+      }),
+    );
+  }
+
+  private afterSettling(op: Op<unknown>, then: (state: ProgramState, succeeded: boolean) => void): void {
+    const { ctx } = this;
+    ctx.spawn(
+      (function* () {
+        let succeeded = true;
+        try {
+          yield* op;
+        } catch {
+          succeeded = false;
+        }
+        ctx.update((state) => then(state, succeeded));
+      })(),
+    );
+  }
+}

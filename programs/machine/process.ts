@@ -1,0 +1,101 @@
+/** A simulated process: its threads, its output and the signals that it receives. */
+import { constants } from 'node:os';
+import { dirname } from 'node:path';
+import { inspect } from 'node:util';
+import type { Program } from '../runtime/program.ts';
+import type { ProcessServices, Thread, ThreadStart } from '../runtime/thread.ts';
+import type { OutputStream } from './host.ts';
+import { ProgramThread, type Platform } from './thread.ts';
+
+/** Matches the stack frames of the simulator itself. */
+const OWN_FRAME = new RegExp(`^\\s+at .*${dirname(dirname(import.meta.url)).replace(/[.*+?^${}()|[\]\\]/g, '\\$&')}/`);
+/** The signals that do not end a process without a handler. Node ignores SIGPIPE and reserves SIGUSR1. */
+const IGNORED: ReadonlySet<string> = new Set(['SIGCHLD', 'SIGCONT', 'SIGURG', 'SIGWINCH', 'SIGPIPE', 'SIGUSR1']);
+const STREAMS = { 1: 'stdout', 2: 'stderr' } as const;
+
+export class ProgramProcess implements ProcessServices {
+  readonly program: Program;
+  readonly pid: number;
+  readonly main: ProgramThread;
+  /** Absent while the process runs. */
+  exitCode: number | undefined;
+  /** The last unindented line on stderr: usually the message of an error, without its stack trace. */
+  lastError: string | undefined;
+  private readonly platform: Platform;
+  private readonly workers = new Set<ProgramThread>();
+  private readonly releases: (() => void)[] = [];
+  /** The incomplete last line of each descriptor. */
+  private readonly partial = { 1: '', 2: '' };
+
+  constructor(platform: Platform, program: Program, pid: number) {
+    this.platform = platform;
+    this.program = program;
+    this.pid = pid;
+    this.main = new ProgramThread(platform, this, { program, ended: (code, why) => this.end(code, why) }, true);
+  }
+
+  start(): void {
+    const { main } = this;
+    main.turn(() => main.boot());
+    main.loop.isBeforePoll = false;
+  }
+
+  spawn(start: ThreadStart): Thread {
+    const ended: ThreadStart['ended'] = (code, failure) => {
+      this.workers.delete(worker);
+      start.ended(code, failure);
+    };
+    const worker: ProgramThread = new ProgramThread(this.platform, this, { ...start, ended }, false);
+    this.workers.add(worker);
+    worker.loop.after(1, () => worker.boot());
+    return worker;
+  }
+
+  /** Ends the threads whose event loops are empty. */
+  endIdleThreads(): void {
+    for (const worker of this.workers) worker.endIfIdle();
+    if (this.platform.host.endsWhenIdle || this.main.process.exitCode) this.main.endIfIdle();
+  }
+
+  signal(name: string): void {
+    const { main } = this;
+    const number = constants.signals[name as NodeJS.Signals];
+    if (name !== 'SIGKILL' && main.process.listenerCount(name) > 0)
+      main.loop.after(0, () => main.process.emit(name, name, number));
+    else if (!IGNORED.has(name)) main.terminate(128 + number);
+  }
+
+  write(fd: 1 | 2, text: string): void {
+    if (this.exitCode !== undefined) return;
+    const lines = text.split('\n');
+    lines[0] = this.partial[fd] + (lines[0] as string);
+    this.partial[fd] = lines.pop() as string;
+    for (const line of lines) this.print(line, STREAMS[fd]);
+  }
+
+  onEnd(release: () => void): void {
+    this.releases.push(release);
+  }
+
+  private print(line: string, stream: OutputStream): void {
+    if (OWN_FRAME.test(line)) return;
+    // Paths are made relative, so that output does not depend on the program's location.
+    const text = line.replaceAll(`file://${this.program.root}/`, './').replaceAll(`${this.program.root}/`, './');
+    if (stream === 'stderr' && /^[^\s}\]]/.test(text)) this.lastError = text;
+    this.platform.host.print(text, stream);
+  }
+
+  private end(code: number, failure: { readonly error: unknown } | undefined): void {
+    for (const fd of [1, 2] as const) if (this.partial[fd] !== '') this.write(fd, '\n');
+    if (failure !== undefined) this.write(2, `Uncaught ${textOf(failure.error)}\n`);
+    this.exitCode = code;
+    for (const worker of this.workers) worker.terminate(1);
+    for (const release of this.releases.splice(0)) release();
+    this.platform.host.exited(code);
+  }
+}
+
+function textOf(error: unknown): string {
+  if (error instanceof Error) return String(error.stack ?? error.message);
+  return typeof error === 'string' ? error : inspect(error);
+}

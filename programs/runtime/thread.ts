@@ -1,0 +1,114 @@
+/**
+ * What a feature of Node, such as `fs` or `tls`, can use of the simulation. A machine runs one process at a time, and a
+ * process has a main thread and any number of workers. Each thread evaluates Node's library and the program's modules.
+ */
+import type { EventEmitter } from 'node:events';
+import type { Recorder } from '../history/recorder.ts';
+import type { EventLoop } from '../realm/event-loop.ts';
+import type { RealmMachine } from '../realm/turn.ts';
+import type { Program } from './program.ts';
+
+export type Exports = Readonly<Record<string, unknown>>;
+
+/** The `require` function of Node's own modules in one thread. */
+export type Library = (id: string) => Exports;
+
+/** The `process` object that a program sees. */
+export type ProcessObject = EventEmitter & {
+  exitCode: number | undefined;
+  /** The function given to `setUncaughtExceptionCaptureCallback`. */
+  uncaughtExceptionCapture?: ((error: unknown) => void) | undefined;
+};
+
+/** A simulated machine. It lasts from one boot to the next crash. */
+export interface MachineServices {
+  /** The host name. */
+  readonly name: string;
+  readonly address: string;
+  /** Identifies the run. State that machines share, such as a test certificate authority, is keyed by it. */
+  readonly run: object;
+  readonly recorder: Recorder;
+  /** The clocks in microseconds: `monotonic` since boot, and `wall` since 1970. */
+  monotonic(): number;
+  wall(): number;
+  /** Returns a random number in [0, 1). */
+  random(): number;
+  /** Records the version or digest of something that the run depends on. */
+  uses(name: string, version: string): void;
+}
+
+/** A simulated process. */
+export interface ProcessServices {
+  readonly program: Program;
+  readonly pid: number;
+  /** Writes text to descriptor 1 or 2. */
+  write(fd: 1 | 2, text: string): void;
+  /** Sends a signal to the process. Its handlers run in a later turn. */
+  signal(name: string): void;
+  /** Registers a function that frees a resource, such as a descriptor, when the process ends. */
+  onEnd(release: () => void): void;
+  /** Creates a worker thread. */
+  spawn(start: ThreadStart): Thread;
+}
+
+/** How to start a thread. */
+export interface ThreadStart {
+  /** The entry file, arguments and environment. */
+  readonly program: Program;
+  /** Returns features that take precedence over the usual ones. */
+  readonly features?: (thread: Thread) => readonly Feature[];
+  /** Called once when the thread has ended, with the uncaught error that ended it, if any. */
+  readonly ended: (code: number, failure?: { readonly error: unknown }) => void;
+}
+
+export interface Thread extends RealmMachine {
+  readonly machine: MachineServices;
+  readonly owner: ProcessServices;
+  readonly program: Program;
+  readonly isMain: boolean;
+  readonly loop: EventLoop;
+  readonly process: ProcessObject;
+  readonly library: Library;
+  readonly hasEnded: boolean;
+  /** Whether the main module is an ES module that is still being evaluated, such as during a top-level `await`. */
+  isEvaluating: boolean;
+  /** Returns a built-in module as the program sees it, or undefined if the request does not name one. */
+  builtin(request: string): unknown;
+  /** Returns a binding as Node's library sees it in this thread. */
+  binding(name: string): object;
+  /** Runs a callback in this thread, followed by its ticks and promise jobs. Inside a turn of this thread, it only calls `act`. */
+  turn(act: () => void): void;
+  /** Reads the monotonic clock for the program's own code, which ends the run if it busy-waits. */
+  readClock(): number;
+  /** Emits `exit` and ends the thread. For the main thread, that ends the process. */
+  exit(code: number): never;
+  /** Ends the thread at once, without running any of its code. */
+  terminate(code: number): void;
+  /** Throws if the thread has ended. Call it before a side effect, because a program can catch what `exit` throws. */
+  assertRunning(): void;
+  /** Registers a function that frees a resource, such as a socket, when the thread ends. */
+  onEnd(release: () => void): void;
+}
+
+/** One part of Node, as a thread provides it. Everything is created on first use. */
+export interface Feature {
+  /** Node's modules that each thread evaluates for itself, because they use a replaced binding or hold state. */
+  readonly fresh?: readonly string[];
+  /** The replacements of Node's native bindings, by name. */
+  readonly bindings?: Readonly<Record<string, () => object>>;
+  /** The replacements of whole modules, for the program and for Node's library. */
+  readonly modules?: Readonly<Record<string, () => unknown>>;
+  /** Functions that adjust a fresh module after it has been evaluated, by module. */
+  readonly loaded?: Readonly<Record<string, (exports: Record<string, unknown>) => void>>;
+  /** Runs in the thread's first turn, before the program. It defines globals, for example. */
+  readonly install?: () => void;
+}
+
+/** Defines a global whose value is created on first use. */
+export function lazyGlobal({ globals }: Thread, name: string, create: () => unknown): void {
+  const set = (value: unknown): unknown => {
+    Object.defineProperty(globals, name, { value, writable: true, configurable: true });
+    return value;
+  };
+  Object.defineProperty(globals, name, { configurable: true, get: () => set(create()), set });
+}
