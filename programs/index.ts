@@ -13,6 +13,7 @@ export { redisCommands, type RedisCommandsOptions } from './history/redis-comman
 export type { RedisCommand } from './history/redis-operations.ts';
 export { sqlQueries, type SqlAnswer, type SqlQueriesOptions, type SqlQuery } from './history/sql-queries.ts';
 export { machines, machinesIn, type Machines, type PlaceMachines, type ProgramOptions } from './machines.ts';
+export type { MachinesOptions } from './machines-options.ts';
 export type { ProgramProtocol, ProgramState } from './machine/state.ts';
 export type { Segment, SegmentKind } from './network/segment.ts';
 export { runFile, type RunFileOptions } from './run-file.ts';

@@ -15,6 +15,7 @@ import type { Recording } from './history/recorder.ts';
 import { programActor } from './machine/actor.ts';
 import type { ProgramWorld } from './machine/incarnation.ts';
 import type { ProgramProtocol, ProgramState } from './machine/state.ts';
+import { settingsFrom, type MachinesOptions } from './machines-options.ts';
 import { packageAbove } from './modules/source.ts';
 import type { Program } from './runtime/program.ts';
 
@@ -66,12 +67,13 @@ export type Machines<K extends string> = { readonly [N in K]: NodeRef<ProgramPro
 export type PlaceMachines = <K extends string>(
   world: WorldBuilder,
   programs: Readonly<Record<K, ProgramOptions>>,
+  options?: MachinesOptions,
 ) => Machines<K>;
 
 /** Returns a `machines` function that resolves relative paths against `folder`. */
 export const machinesIn =
   (folder: string): PlaceMachines =>
-  (world, programs) => {
+  (world, programs, options = {}) => {
     checkPrograms(programs);
     const names = Object.keys(programs) as (keyof typeof programs)[];
     const nodes = Object.fromEntries(names.map((name) => [name, world.ref<ProgramProtocol>(name)]));
@@ -82,8 +84,7 @@ export const machinesIn =
       ),
       addresses: Object.fromEntries(names.map((name, i) => [name, addressOf(i)])),
       nodes,
-      epoch: Date.UTC(2030, 0, 1) * 1_000,
-      supervised: new Set(names.filter((name) => programs[name].node?.supervisor !== undefined)),
+      settings: settingsFrom(options),
       running: new Map(),
     };
     const actor = programActor(park);
@@ -95,7 +96,8 @@ export const machinesIn =
  * Adds one simulated machine per Node program: `machines(world, { db: { main: 'server.js' } })`. Paths are relative to
  * the scenario file if the command line loaded it, and otherwise to the working directory.
  */
-export const machines: PlaceMachines = (world, programs) => machinesIn(process.cwd())(world, programs);
+export const machines: PlaceMachines = (world, programs, options) =>
+  machinesIn(process.cwd())(world, programs, options);
 
 /** Returns the address of the i-th machine, starting at 10.0.0.1. */
 const addressOf = (i: number): string => `10.0.${Math.floor((i + 1) / 256)}.${(i + 1) % 256}`;

@@ -13,7 +13,10 @@ import { checkOptions, ConfigError, type OptionFields, type RunOptions, type Run
 import { inBuild } from './node/in-build.ts';
 import { NODE_FLAGS } from './realm/internals.ts';
 
-export interface RunFileOptions extends Pick<RunOptions, 'params' | 'faults' | 'noise' | 'record'> {
+export interface RunFileOptions extends Pick<
+  RunOptions,
+  'params' | 'faults' | 'noise' | 'record' | 'keepsIdlePrograms'
+> {
   /**
    * The seed of the run.
    * @defaultValue The scenario's own seed.
@@ -33,6 +36,7 @@ const OPTIONS: OptionFields<RunFileOptions> = {
   faults: true,
   noise: true,
   record: true,
+  keepsIdlePrograms: true,
 };
 
 /** The response of the worker thread (cli/run/file-worker.ts). */

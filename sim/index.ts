@@ -51,6 +51,8 @@ export {
   type Actor,
   type ConservationRule,
   type EndOfRun,
+  type ProcessHandlers,
+  type Signal,
   type Flow,
   type MessageOf,
   type NodeRef,

@@ -35,6 +35,10 @@ export function programActor(park: ProgramWorld): Actor<ProgramState, ProgramPro
       park.running.set(ctx.self.id, life);
       life.start(state);
     },
+    process: {
+      signal: (state, name, ctx) => hosted(ctx).signal(state, name),
+      start: (state, ctx) => hosted(ctx).start(state),
+    },
     on: Object.fromEntries(SEGMENT_KINDS.map((kind) => [kind, take])),
     timers: { [WAKE]: (state, ctx) => hosted(ctx).wake(state) },
     inventory: ({ ports, connections, files }) => ({

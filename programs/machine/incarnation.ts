@@ -7,6 +7,7 @@ import type { Storage } from '../files/storage.ts';
 import { recorded, type Recorder } from '../history/recorder.ts';
 import { sizeOf, type Segment } from '../network/segment.ts';
 import type { Program } from '../runtime/program.ts';
+import type { Settings } from '../runtime/settings.ts';
 import type { Addresses, Host, OutputStream } from './host.ts';
 import { Machine } from './machine.ts';
 import { Sessions } from './sessions.ts';
@@ -16,14 +17,11 @@ import type { ProgramProtocol, ProgramState } from './state.ts';
 /** All programs of one `machines()` call. */
 export interface ProgramWorld {
   /** Identifies the run. Its time is true time, which can differ from a machine's clock. */
-  readonly world: { readonly now: Micros };
+  readonly world: { readonly now: Micros; readonly keepsIdlePrograms: boolean };
   readonly programs: Readonly<Record<string, Program>>;
   readonly addresses: Addresses;
   readonly nodes: Readonly<Record<string, NodeRef<ProgramProtocol>>>;
-  /** The wall-clock time at which the run starts, in microseconds since 1970. */
-  readonly epoch: number;
-  /** The nodes whose process is restarted when it exits. */
-  readonly supervised: ReadonlySet<string>;
+  readonly settings: Settings;
   /** The current incarnation of each node. */
   readonly running: Map<string, Incarnation>;
 }
@@ -37,10 +35,11 @@ export class Incarnation implements Host {
   readonly address: string;
   readonly addresses: Addresses;
   readonly run: object;
+  readonly settings: Settings;
   readonly storage: Storage;
   readonly recorder: Recorder;
   readonly api: object;
-  readonly endsWhenIdle: boolean = true;
+  readonly endsWhenIdle: boolean;
   readonly machine: Machine;
   /** Shared by all incarnations of this node. */
   readonly startUps: StartUpLog;
@@ -63,6 +62,8 @@ export class Incarnation implements Host {
     this.ctx = ctx;
     this.name = ctx.self.id;
     this.run = park.world;
+    this.settings = park.settings;
+    this.endsWhenIdle = !park.world.keepsIdlePrograms;
     const { addresses, nodes, programs } = park;
     this.addresses = addresses;
     this.address = addresses[this.name] as string;
@@ -101,6 +102,14 @@ export class Incarnation implements Host {
   step(state: ProgramState, act: (machine: Machine) => void): void {
     if (this.isBlocked) this.held.push(() => act(this.machine));
     else this.force(state, act);
+  }
+
+  /**
+   * A handler runs in a later event, so that it waits while the node is paused. A process that is blocked on the disk
+   * gets the signal when its call returns.
+   */
+  signal(state: ProgramState, name: string): void {
+    this.step(state, (machine) => machine.process?.signal(name));
   }
 
   wake(state: ProgramState): void {
@@ -165,7 +174,7 @@ export class Incarnation implements Host {
     return this.ctx.clock.monotonic;
   }
   wall(): number {
-    return this.park.epoch + this.ctx.clock.wall;
+    return this.settings.epoch + this.ctx.clock.wall;
   }
   random(): number {
     return this.ctx.random.next();
@@ -199,7 +208,7 @@ export class Incarnation implements Host {
     this.out(() => {
       (this.state as ProgramState).exitCode = code;
       this.ctx.note(`the program has ended with exit code ${code}`);
-      if (this.park.supervised.has(this.name)) this.ctx.exit(`exit code ${code}`);
+      this.ctx.exit(`exit code ${code}`);
     });
   }
 

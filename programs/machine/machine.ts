@@ -38,7 +38,7 @@ export class Machine implements Platform {
     });
     const { address, addresses } = host;
     this.network = new NetworkStack({
-      ...{ address, addresses, loop, fold },
+      ...{ address, addresses, loop, fold, program, settings: host.settings },
       now: () => host.now(),
       send: (peer, segment) => host.send(peer, segment),
     });

@@ -1,5 +1,7 @@
 /** A machine's network stack. It is part of the kernel, so it keeps working when the process has ended. */
 import type { EventLoop } from '../realm/event-loop.ts';
+import type { Program } from '../runtime/program.ts';
+import type { Settings } from '../runtime/settings.ts';
 import type { Network } from './network.ts';
 import type { Segment } from './segment.ts';
 import { Tcp } from './tcp.ts';
@@ -10,6 +12,8 @@ export interface NetworkCard {
   readonly address: string;
   /** The IP address of each machine, by name. */
   readonly addresses: Readonly<Record<string, string>>;
+  readonly program: Program;
+  readonly settings: Settings;
   /** The kernel's timers. Their callbacks run outside any thread. */
   readonly loop: EventLoop;
   /** Returns the time of the run in microseconds, which can differ from the machine's clock. */

@@ -21,9 +21,9 @@ export interface TimersBinding {
 }
 
 export function timersBinding(loop: EventLoop): TimersBinding {
-  const given = bindingOf<{ readonly immediateInfo: Uint32Array; readonly timerInfo: Int32Array }>('timers');
+  const given = bindingOf<{ readonly immediateInfo: Uint32Array; readonly timeoutInfo: Int32Array }>('timers');
   const immediateInfo = new Uint32Array(given.immediateInfo.length);
-  const timerInfo = new Int32Array(given.timerInfo?.length ?? 1);
+  const timeoutInfo = new Int32Array(given.timeoutInfo.length);
   let callbacks: TimerCallbacks;
   let timer: Task | undefined;
   let immediate: Task | undefined;
@@ -36,7 +36,7 @@ export function timersBinding(loop: EventLoop): TimersBinding {
     timer = undefined;
     // A negative result means that only unreferenced timers remain.
     const next = callbacks.processTimers(now());
-    loop.hold(timerInfo, next > 0);
+    loop.hold(timeoutInfo, next > 0);
     if (next !== 0) schedule(Math.max(1, Math.abs(next) - now()));
   };
   const check = (): void => {
@@ -50,10 +50,10 @@ export function timersBinding(loop: EventLoop): TimersBinding {
   const binding = {
     ...given,
     immediateInfo,
-    timerInfo,
+    timeoutInfo,
     getLibuvNow: now,
     scheduleTimer: schedule,
-    toggleTimerRef: (isReferenced: boolean) => loop.hold(timerInfo, isReferenced),
+    toggleTimerRef: (isReferenced: boolean) => loop.hold(timeoutInfo, isReferenced),
     toggleImmediateRef: wantImmediate,
   };
   return { binding, start: (own) => (callbacks = own) };

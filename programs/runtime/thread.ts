@@ -7,6 +7,7 @@ import type { Recorder } from '../history/recorder.ts';
 import type { EventLoop } from '../realm/event-loop.ts';
 import type { RealmMachine } from '../realm/turn.ts';
 import type { Program } from './program.ts';
+import type { Settings } from './settings.ts';
 
 export type Exports = Readonly<Record<string, unknown>>;
 
@@ -27,6 +28,7 @@ export interface MachineServices {
   readonly address: string;
   /** Identifies the run. State that machines share, such as a test certificate authority, is keyed by it. */
   readonly run: object;
+  readonly settings: Settings;
   readonly recorder: Recorder;
   /** The clocks in microseconds: `monotonic` since boot, and `wall` since 1970. */
   monotonic(): number;

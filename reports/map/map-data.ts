@@ -127,6 +127,9 @@ const WORDS: Readonly<Record<string, string>> = {
   destroy: 'destroyed',
   restart: 'restarted',
   wipe: 'wiped',
+  kill: 'killed',
+  terminate: 'terminated',
+  'rolling-restart': 'restarted',
   pause: 'paused',
   stall: 'stalled',
   partition: 'partitioned',
@@ -139,7 +142,7 @@ const WORDS: Readonly<Record<string, string>> = {
 };
 
 /** The faults that have no duration, and the time for which the map shows them, in µs. */
-const INSTANT: readonly string[] = ['restart', 'connection-reset'];
+const INSTANT: readonly string[] = ['restart', 'rolling-restart', 'connection-reset'];
 const SHOWN_FOR = 1e6;
 
 interface Planned {

@@ -11,6 +11,7 @@ export type * from './kinds/clock.ts';
 export type * from './kinds/disk.ts';
 export type * from './kinds/place.ts';
 export type * from './kinds/load.ts';
+export type * from './kinds/process.ts';
 export type * from './kinds/release.ts';
 export {
   faultText,

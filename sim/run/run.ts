@@ -122,6 +122,11 @@ export interface RunOptions {
    * @defaultValue `2`
    */
   readonly streams?: Streams;
+  /**
+   * Keeps a Node program running when its event loop is empty. Use it to repeat runs that Orrery 0.2.0 recorded.
+   * @defaultValue `false`
+   */
+  readonly keepsIdlePrograms?: boolean;
 }
 
 const RUN_OPTIONS: OptionFields<RunOptions> = {
@@ -139,6 +144,7 @@ const RUN_OPTIONS: OptionFields<RunOptions> = {
   redraw: true,
   owedFrom: true,
   streams: true,
+  keepsIdlePrograms: true,
 };
 
 /**
@@ -249,9 +255,9 @@ function spanOf(planned: FaultSchedule, end: Micros, owedFrom: Micros | undefine
 }
 
 function worldOf(options: RunOptions, trace: Trace | undefined, { maxPending }: Limits): World {
-  const { seed, noise, operations, traffic = trace !== undefined, streams = 2 } = options;
+  const { seed, noise, operations, traffic = trace !== undefined, streams = 2, keepsIdlePrograms } = options;
   if (streams !== 1 && streams !== 2) throw new ConfigError('streams', streams, '1 or 2');
-  return new World({ seed: seedFor(seed, streams), trace, maxPending, noise, operations, traffic });
+  return new World({ seed: seedFor(seed, streams), trace, maxPending, noise, operations, traffic, keepsIdlePrograms });
 }
 
 /** Handles every event until `end`, in time order or in the order that the director chooses. */
@@ -343,6 +349,7 @@ function conclude(
     durations: Object.keys(scenario.params).filter((name) => scenario.params[name]?.kind === 'duration'),
     seed,
     ...(streams === 1 ? { streams } : {}),
+    ...(world.keepsIdlePrograms ? { keepsIdlePrograms: true } : {}),
     ...(noise === 'nominal' ? { noise } : {}),
     ...(operations === undefined ? {} : { limited: operations }),
     ...(owedFrom === undefined || owedFrom === healed ? {} : { owedFrom }),

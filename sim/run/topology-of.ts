@@ -44,8 +44,15 @@ export function nemesisOf(scenario: Scenario, given?: Readonly<Record<string, un
   const built = guarded('build', () => scenario.build({ world, params, duration: end }));
   const topology: NemesisTopology = {
     nodes: world.nodes.map(({ id, role, zone, region, actor }) => {
-      const { versions } = actor.spec;
-      return { id, role, zone, region, ...(versions === undefined ? {} : { versions }) };
+      const { versions, process } = actor.spec;
+      return {
+        id,
+        role,
+        zone,
+        region,
+        ...(versions === undefined ? {} : { versions }),
+        ...(process && { hasProcess: true as const }),
+      };
     }),
     end,
   };

@@ -18,6 +18,8 @@ export interface Trial {
   readonly noise?: 'nominal';
   /** Set if the run uses the random streams of version 0.1.0. */
   readonly streams?: 1;
+  /** Set if Node programs keep running with an empty event loop, as in version 0.2.0. */
+  readonly keepsIdlePrograms?: true;
   /** The limits on client operations, if any. */
   readonly limited?: OperationLimits;
   /** The time from which liveness is required, in µs. If absent, it is the time at which the last fault heals. */
@@ -57,12 +59,22 @@ export interface Attempt {
 /** Formats an error for a finding, for example with the source line that threw it. */
 export type ErrorText = (error: Error) => string;
 
-export const optionsOf = ({ seed, params, faults, noise, streams, limited, owedFrom }: Trial): RunOptions => ({
+export const optionsOf = ({
+  seed,
+  params,
+  faults,
+  noise,
+  streams,
+  keepsIdlePrograms,
+  limited,
+  owedFrom,
+}: Trial): RunOptions => ({
   seed,
   params,
   faults,
   ...(noise === undefined ? {} : { noise }),
   ...(streams === undefined ? {} : { streams }),
+  ...(keepsIdlePrograms && { keepsIdlePrograms }),
   ...(limited === undefined ? {} : { operations: limited }),
   ...(owedFrom === undefined ? {} : { owedFrom }),
 });

@@ -17,6 +17,8 @@ export const slightlyWeakerThan = (fault: Fault, nodes: readonly string[]): read
   ...smallerNumbers(fault, [0.8]),
 ];
 
+const USUAL_GRACE = 30_000_000;
+
 /** Returns the fields that all faults have. */
 const frame = ({ id, at, for: length, stays }: Fault) => ({
   id,
@@ -43,6 +45,8 @@ function otherKinds(fault: Fault, nodes: readonly string[]): Fault[] {
       return [{ ...common, kind: 'crash', node: fault.node }];
     case 'crash':
       return fault.for === undefined ? [] : [{ ...common, kind: 'pause', node: fault.node }];
+    case 'kill':
+      return [{ ...common, kind: 'terminate', node: fault.node, grace: USUAL_GRACE }];
     case 'flapping':
       return [{ ...common, kind: 'partition', groups: fault.groups }];
     case 'isolate':
@@ -119,6 +123,7 @@ export function fewerTargets(fault: Fault, nodes: readonly string[]): Fault[] {
       return fewerOf(fault.pairs).map((pairs) => ({ ...fault, pairs }));
     case 'noisy-neighbour':
     case 'breakdowns':
+    case 'rolling-restart':
       return fewerOf(fault.nodes).map((names) => ({ ...fault, nodes: names }));
     case 'correlated':
       return fewerOf(fault.nodes).map((names) => ({ ...fault, nodes: names }));

@@ -66,6 +66,17 @@ export interface EndOfRun {
   readonly now: Micros;
 }
 
+/** The signals with which faults stop a process. */
+export type Signal = 'SIGTERM' | 'SIGKILL';
+
+/** The life cycle of a process, for an actor that also models the machine on which it runs. */
+export interface ProcessHandlers<S> {
+  /** Handles a signal. Call `ctx.exit` when the process has ended, which must be at once after SIGKILL. */
+  signal(state: S, signal: Signal, ctx: Context<S>): void;
+  /** Starts a new process after one has exited. */
+  start(state: S, ctx: Context<S>): void;
+}
+
 /** The behaviour of a node. `S` is its state, and `P` is the protocol that it implements. */
 export interface Actor<S, P> {
   /** The kind of node, such as `server`, `replica` or `client`. Coverage and reports group nodes by role. */
@@ -111,6 +122,11 @@ export interface Actor<S, P> {
    * bad version.
    */
   readonly versions?: readonly string[];
+  /**
+   * Separates the process from its machine. The node then stays up after `ctx.exit`, and can handle signals.
+   * @defaultValue A signal or `ctx.exit` takes the node down at once.
+   */
+  readonly process?: ProcessHandlers<S>;
   /** The timer handlers, by name. `data` is the payload given to `ctx.setTimer`. */
   readonly timers?: { readonly [name: string]: (state: S, ctx: Context<S>, data: unknown) => void };
   /**

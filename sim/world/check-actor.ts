@@ -20,6 +20,7 @@ const ACTOR_FIELDS = [
   'controlMessages',
   'versions',
   'collects',
+  'process',
 ];
 
 const DEPRECATED_FIELDS = ['doors', 'books', 'upkeep'];

@@ -14,7 +14,7 @@ import type { Disk } from './disk.ts';
 import { Endpoints, refusedCall } from './endpoints.ts';
 import { EventKind } from './event-kind.ts';
 import { FlowOp } from './flow.ts';
-import { exit } from './lifecycle.ts';
+import { exit } from './process.ts';
 import type { Load } from './load.ts';
 import type { LogBatch, LogPosition } from './logs.ts';
 import type { Measured, Meters } from './meters.ts';

@@ -1,4 +1,4 @@
-/** The node lifecycle: boot, crash, exit, restart, pause, resume, disk wipe and permanent loss. */
+/** The node lifecycle: boot, crash, restart, pause, resume, disk wipe and permanent loss. */
 import { guarded } from '../base/guarded.ts';
 import { instantText } from '../base/time.ts';
 import { giveUpStreamsOf, hangUp } from './broken-connection.ts';
@@ -25,7 +25,7 @@ function bootUnguarded(world: World, node: Node, fresh: boolean): void {
   const { queue } = world;
   const before = queue.currentCause;
   node.status = 'up';
-  node.supervisor?.started(world.now);
+  node.processStarted();
   node.reconsider();
   if (world.trace !== undefined) queue.currentCause = world.trace.at('boot', node, spec.role, before);
   node.state = !fresh && spec.recover !== undefined ? spec.recover(node.disk, node.ctx) : spec.init(node.ctx);
@@ -35,7 +35,7 @@ function bootUnguarded(world: World, node: Node, fresh: boolean): void {
   world.drain();
   if (fresh && node.ntp !== undefined) pollNtp(world, node);
   world.trace?.phase(node, queue.currentCause);
-  if (node.watched) for (const observer of world.observers) observer.handled(node);
+  if (node.watched && !fresh) for (const observer of world.observers) observer.handled(node);
   queue.currentCause = before;
 }
 
@@ -53,6 +53,7 @@ function pollNtp(world: World, node: Node): void {
 export function crash(world: World, node: Node, by?: Effect): boolean {
   if (node.status === 'gone') return false;
   if (node.status !== 'crashed') {
+    node.hasExited = false;
     tellLoss(world, node, endProcess(world, node, 'machine'), by);
     return true;
   }
@@ -63,18 +64,10 @@ export function crash(world: World, node: Node, by?: Effect): boolean {
   return true;
 }
 
-/**
- * Exits the process. The machine keeps running, so all writes survive. The supervisor, if any, restarts the process.
- */
-export function exit(world: World, node: Node, why: string): void {
+/** Ends a process whose actor does not model the machine separately. The node is down, but all its writes survive. */
+export function abandonProcess(world: World, node: Node, why: string): void {
   world.note(node, `exits: ${why}`);
-  const loss = endProcess(world, node, 'process');
-  node.hasExited = true;
-  tellLoss(world, node, loss, undefined);
-  const wait = node.supervisor?.exited(world.now);
-  if (wait === undefined) return;
-  const { life } = node;
-  world.after(wait, { fire: () => node.hasExited && node.life === life && restart(world, node) });
+  tellLoss(world, node, endProcess(world, node, 'process'), undefined);
 }
 
 /** Stops everything on a node. Returns the disk's loss, which is nothing if only the process ended. */

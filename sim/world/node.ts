@@ -153,6 +153,12 @@ export class Node {
   readonly supervisor: Supervisor | undefined;
   /** True if the process has exited while the machine is still running. */
   hasExited = false;
+  /** Whether the process has been sent a signal that stops it. */
+  isStopping = false;
+  /** Whether a fault keeps the process from starting. */
+  isHeld = false;
+  /** The number of processes that have started. */
+  processes = 0;
   readonly perMessage: Sampler | undefined;
   /** The indices of the callees in the option `multiplexed`. */
   readonly multiplexed: ReadonlySet<number> | undefined;
@@ -353,6 +359,13 @@ export class Node {
       (this.releaseUnit === undefined || this.releaseUnit.spoilings.length === 0) &&
       this.perMessage === undefined;
     this.world.columns.mark(this.index, NOT_PROMPT, !this.prompt);
+  }
+
+  processStarted(): void {
+    this.processes++;
+    this.hasExited = false;
+    this.isStopping = false;
+    this.supervisor?.started(this.world.now);
   }
 
   /** The phase that the actor reports, or the lifecycle status if the node is not running. */

@@ -31,4 +31,9 @@ export interface WorldOptions {
    * @defaultValue `false`
    */
   readonly traffic?: boolean | TrafficOptions | undefined;
+  /**
+   * Whether a Node program keeps running when its event loop is empty.
+   * @defaultValue `false`
+   */
+  readonly keepsIdlePrograms?: boolean | undefined;
 }

@@ -100,6 +100,7 @@ export class World {
   inStep = false;
   /** The background flows that ended with an unhandled failure. */
   readonly unhandled: { count: number; first: string | undefined } = { count: 0, first: undefined };
+  readonly keepsIdlePrograms: boolean;
   private started = false;
   private readonly recording: RecordedPath | undefined;
   private readonly tracer: Tracer | undefined;
@@ -112,6 +113,7 @@ export class World {
 
   constructor(options: WorldOptions) {
     this.seed = options.seed;
+    this.keepsIdlePrograms = options.keepsIdlePrograms === true;
     this.queue = new EventQueue(options.maxPending === undefined ? {} : { maxPending: options.maxPending });
     this.metrics = new Metrics(this.queue);
     const nominal = options.noise === 'nominal' ? nominalLatencies() : undefined;
@@ -208,6 +210,8 @@ export class World {
     this.started = true;
     this.record();
     for (const node of this.nodes) boot(this, node, true);
+    // Checks look only now, because a node that has not booted has no state.
+    for (const node of this.nodes) if (node.watched) for (const observer of this.observers) observer.handled(node);
   }
 
   // ── Running ───────────────────────────────────────────────────────────────────────────────────────────────────────

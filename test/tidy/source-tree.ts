@@ -11,7 +11,7 @@ export function readSourceTree(root: string): readonly SourceModule[] {
     .flatMap((folder) =>
       readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' }).map((path) => join(folder, path)),
     )
-    .filter((path) => path.endsWith('.ts'))
+    .filter((path) => path.endsWith('.ts') && !path.includes('node_modules'))
     .map((path) => path.replaceAll('\\', '/'))
     .sort()
     .map((path) => parseModule(path, readFileSync(join(root, path), 'utf8')));

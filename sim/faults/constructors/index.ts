@@ -19,4 +19,5 @@ export * from './clock.ts';
 export * from './disk.ts';
 export * from './place.ts';
 export * from './load.ts';
+export * from './process.ts';
 export * from './release.ts';

@@ -42,6 +42,7 @@ const DURATIONS: ReadonlySet<string> = new Set([
   'busy',
   'quiet',
   'diesAfter',
+  'grace',
 ]);
 
 /** Converts one fault to plain JSON. */

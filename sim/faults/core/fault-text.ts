@@ -140,9 +140,17 @@ type LinkFault = {
     | 'bandwidth';
 };
 
-/** Describes clock, disk, multi-node, load and release faults. */
+/** Describes process, clock, disk, multi-node, load and release faults. */
 function localText(fault: Local, { set, some }: Names): string {
   switch (fault.kind) {
+    case 'kill':
+      return `SIGKILL to ${fault.node}`;
+    case 'terminate':
+      return `SIGTERM to ${fault.node}, grace ${durationText(fault.grace)}`;
+    case 'rolling-restart': {
+      const apart = fault.nodes.length > 1 ? ` ${durationText(fault.stagger)} apart` : '';
+      return `rolling restart of ${some(fault.nodes)}${apart}, grace ${durationText(fault.grace)}`;
+    }
     case 'clock-offset':
       return `wall clock of ${fault.node} off by ${sign(fault.by)}`;
     case 'clock-step':

@@ -3,7 +3,7 @@
  * shrunk.
  *
  * `at` is the start time and `for` the duration. Without `for`, a fault lasts until the end of the run. `restart`,
- * `destroy`, `bit-rot` and `connection-reset` are instantaneous. Durations are integer microseconds, and the parser
+ * `destroy`, `rolling-restart`, `bit-rot` and `connection-reset` are instantaneous. Durations are integer microseconds, and the parser
  * also accepts strings such as "250ms".
  */
 import * as v from 'valibot';
@@ -15,6 +15,7 @@ import type { LoadFault } from '../kinds/load.ts';
 import type { NetworkFault } from '../kinds/network.ts';
 import type { NodeFault } from '../kinds/node.ts';
 import type { PlaceFault } from '../kinds/place.ts';
+import type { ProcessFault } from '../kinds/process.ts';
 import type { ReleaseFault } from '../kinds/release.ts';
 import type { SameFields } from '../schemas/same-type.ts';
 import { clockFaults } from '../schemas/clock.ts';
@@ -23,13 +24,22 @@ import { loadFaults } from '../schemas/load.ts';
 import { networkFaults } from '../schemas/network.ts';
 import { nodeFaults } from '../schemas/node.ts';
 import { placeFaults } from '../schemas/place.ts';
+import { processFaults } from '../schemas/process.ts';
 import { releaseFaults } from '../schemas/release.ts';
 
 /**
  * A scheduled fault. Its `id` names it in results and seeds its random streams, and is '' until a schedule assigns one.
  * `for` can be read on every fault.
  */
-export type Fault = NodeFault | NetworkFault | ClockFault | DiskFault | PlaceFault | LoadFault | ReleaseFault;
+export type Fault =
+  | NodeFault
+  | NetworkFault
+  | ClockFault
+  | DiskFault
+  | PlaceFault
+  | LoadFault
+  | ReleaseFault
+  | ProcessFault;
 /** The kind of a fault, such as `crash`, `partition` or `clock-step`. */
 export type FaultKind = Fault['kind'];
 /** The type of the faults of one kind, such as `FaultOf<'crash'>`. */
@@ -43,6 +53,7 @@ const schemas = [
   ...placeFaults,
   ...loadFaults,
   ...releaseFaults,
+  ...processFaults,
 ] as const;
 const faultSchema = v.variant('kind', schemas);
 

@@ -92,6 +92,7 @@ export function recoveryFrom(planned: FaultSchedule, end: Micros): Micros | unde
 
 function overAt(fault: Fault): Micros | undefined {
   if (fault.kind === 'restart' || fault.kind === 'bit-rot' || fault.kind === 'connection-reset') return fault.at;
+  if (fault.kind === 'rolling-restart') return fault.at + (fault.nodes.length - 1) * fault.stagger;
   if (fault.kind === 'destroy' || fault.for === undefined) return undefined;
   if (fault.kind === 'crash' && fault.restart === false) return undefined;
   return fault.at + fault.for;

@@ -22,6 +22,7 @@ import { injectBrownOut, injectLoadFault } from './load.ts';
 import { injectNetworkFault, isolateNodes } from './network.ts';
 import { injectNoisyNeighbour } from './noisy-neighbour.ts';
 import { injectBreakdowns, injectNodeFault, injectCorrelated, holdDown } from './node.ts';
+import { injectProcessFault } from './process.ts';
 import { checkVersion, injectBadVersion } from './release.ts';
 import { Factors, Outages } from './outages.ts';
 import { schedule, type FaultSchedule } from '../core/schedule.ts';
@@ -120,6 +121,10 @@ export class Injector {
       case 'slow':
       case 'destroy':
         return injectNodeFault(fault, force, node(), outages, this.cpus);
+      case 'kill':
+      case 'terminate':
+      case 'rolling-restart':
+        return injectProcessFault(fault, force, outages);
       case 'isolate':
         return isolateNodes(force, [node()]);
       case 'zone-outage':

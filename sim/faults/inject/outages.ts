@@ -5,6 +5,7 @@
 import { credit, type Effect } from '../../world/effect.ts';
 import { crash, destroy, pause, restart, resume, wipe } from '../../world/lifecycle.ts';
 import type { Node } from '../../world/node.ts';
+import { restartProcess } from '../../world/process.ts';
 import type { World } from '../../world/world.ts';
 
 export class Outages {
@@ -18,10 +19,15 @@ export class Outages {
 
   /** Crashes the node and holds it down until `letGo`. */
   hold(node: Node, effect: Effect): void {
-    const holds = this.holds.get(node);
-    if (holds === undefined) this.holds.set(node, [effect]);
-    else holds.push(effect);
+    this.holds.set(node, [...(this.holds.get(node) ?? []), effect]);
     this.crash(node, effect);
+  }
+
+  /** Keeps the node's process from starting until `letGo`, or without an effect until a `restart` fault. */
+  holdProcess(node: Node, effect: Effect | undefined): void {
+    if (effect === undefined) this.left.add(node);
+    else this.holds.set(node, [...(this.holds.get(node) ?? []), effect]);
+    node.isHeld = true;
   }
 
   /** Releases a hold and restarts the node. If other faults still hold it, they are credited with an effect instead. */
@@ -31,7 +37,10 @@ export class Outages {
     if (at < 0) return;
     holds.splice(at, 1);
     if (holds.length > 0) credit(holds);
-    else if (!this.left.has(node)) restart(this.world, node);
+    else if (!this.left.has(node)) {
+      node.isHeld = false;
+      restartProcess(this.world, node);
+    }
   }
 
   /** Crashes the node and leaves it down until a `restart` fault. */
@@ -47,7 +56,9 @@ export class Outages {
   reboot(node: Node, effect: Effect): void {
     this.crash(node, effect);
     this.left.delete(node);
-    if ((this.holds.get(node) ?? []).length === 0 && restart(this.world, node)) effect.count++;
+    if ((this.holds.get(node) ?? []).length > 0) return;
+    node.isHeld = false;
+    if (restart(this.world, node)) effect.count++;
   }
 
   /** Erases the node's disk. The caller takes the node down, before or after this call. */

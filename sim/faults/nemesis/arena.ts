@@ -41,7 +41,10 @@ export class Arena {
   /** Returns the nodes that a fault family may target. */
   targets(family: FaultFamily): readonly NemesisNode[] {
     const { spare, roles } = this.limits;
-    return this.nodes.filter(({ id, role }) => !spare.has(id) && (roles[role]?.includes(family) ?? true));
+    return this.nodes.filter(
+      ({ id, role, hasProcess }) =>
+        !spare.has(id) && (roles[role]?.includes(family) ?? true) && (family !== 'shutdown' || hasProcess === true),
+    );
   }
 
   /** Returns whether a family may target every node. */

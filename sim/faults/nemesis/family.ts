@@ -3,7 +3,8 @@
 /**
  * The fault families that the nemesis can generate.
  *
- * - `crash`: a node loses its volatile state and restarts (once, in a loop, or with a torn last write)
+ * - `crash`: a node loses its volatile state and restarts (once, in a loop, or with a torn last write); a program
+ *   may also be killed or shut down
  * - `pause`: a node is suspended for a while
  * - `slow`: a node works slowly
  * - `partition`: nodes cannot reach each other (uniform, one isolated, by size, one-way, partial or flapping)
@@ -18,6 +19,7 @@
  * - `release`: a bad version returns errors, runs slowly or crashes
  * - `corruption`: lost writes, bit rot or a wiped disk (only if liveness is not required)
  * - `permanent`: a node never comes back (only if liveness is not required)
+ * - `shutdown`: a program gets SIGTERM, alone or in a rolling restart
  */
 export const FAULT_FAMILIES = [
   'crash',
@@ -37,6 +39,7 @@ export const FAULT_FAMILIES = [
   'release',
   'corruption',
   'permanent',
+  'shutdown',
 ] as const;
 
 /** The name of a fault family. */
@@ -46,7 +49,7 @@ export type FaultFamily = (typeof FAULT_FAMILIES)[number];
 export const UNRECOVERABLE: readonly FaultFamily[] = ['corruption', 'permanent'];
 
 /** Families that `mixed` and `safety` do not include, so that their schedules stay the same for a given seed. */
-export const LATER_FAMILIES: readonly FaultFamily[] = ['release'];
+export const LATER_FAMILIES: readonly FaultFamily[] = ['release', 'shutdown'];
 
 /** The minimum number of nodes with which a role keeps a quorum when one fails. */
 export const KEEPS_QUORUM_FROM = 3;

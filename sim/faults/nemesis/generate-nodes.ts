@@ -10,12 +10,15 @@ import {
   diskFull,
   diskSlow,
   fsyncFail,
+  kill,
   lostWrites,
   noisyNeighbour,
   pause,
   restart,
+  rollingRestart,
   slow,
   stall,
+  terminate,
   tornWrite,
   wipe,
 } from '../constructors/index.ts';
@@ -48,10 +51,27 @@ export const generateCrash: FaultGenerator = (draw) => {
   const aimed = pickTarget(draw, 'crash', { down: true, least: loops ? ms(20) : 1 });
   if (aimed === undefined) return [];
   const { hit } = aimed;
+  if (aimed.node.hasProcess === true && random.chance(0.4))
+    return random.chance(0.5) ? [kill(hit)] : shutdown(draw, aimed.node, hit);
   if (!loops) return [crash(hit)];
   const every = arena.whole(Math.floor(hit.for / random.between(2, 5)), ms(2));
   return [crashLoop({ ...hit, every, down: arena.whole(Math.floor(every / random.between(2, 4)), ms(1)) })];
 };
+
+export const generateShutdown: FaultGenerator = (draw) => {
+  const aimed = pickTarget(draw, 'shutdown', { down: true });
+  return aimed === undefined ? [] : shutdown(draw, aimed.node, aimed.hit);
+};
+
+/** Generates SIGTERM to a node, or a rolling restart that starts with it and has signalled all nodes by the end of `hit`. */
+function shutdown({ arena, random }: GeneratorContext, first: NemesisNode, hit: Hit): Fault[] {
+  const others = arena.targets('shutdown').filter((node) => node !== first && node.role === first.role);
+  if (others.length === 0 || random.chance(0.5)) return [terminate(hit)];
+  const nodes = [first, ...randomSubset(random, others, others.length)];
+  const stagger = arena.whole(Math.floor(hit.for / nodes.length), 1);
+  // The first node has claimed the whole interval, and the nodes go down one after the other.
+  return [rollingRestart({ at: hit.at, nodes: idsOf(nodes), stagger })];
+}
 
 export const generatePause: FaultGenerator = (draw) => {
   const aimed = pickTarget(draw, 'pause', { down: true });

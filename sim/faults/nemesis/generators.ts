@@ -18,6 +18,7 @@ import {
   generateDisk,
   generatePause,
   generatePermanent,
+  generateShutdown,
   generateSlow,
   generateSlowHost,
   generatePauseOrStall,
@@ -47,6 +48,7 @@ export const GENERATORS: Readonly<Record<FaultFamily, FaultGenerator>> = {
   release: generateRelease,
   corruption: generateCorruption,
   permanent: generatePermanent,
+  shutdown: generateShutdown,
 };
 
 /** The generators that cover more kinds of fault, for profiles with `allKinds`. */

@@ -42,6 +42,9 @@ export const PROFILES: Readonly<Record<string, NemesisProfile>> = {
     maxFaults: 2,
     allKinds: true,
   }),
+  shutdowns: restricted('shutdowns', 'programs get SIGTERM, alone or in a rolling restart', ['shutdown'], {
+    maxFaults: 3,
+  }),
   mixed: restricted('mixed', 'a random mix of recoverable faults (swarm testing)', RECOVERABLE, {
     maxFaults: 8,
     severity: 4,

@@ -9,6 +9,8 @@ export interface NemesisNode {
   readonly region: string;
   /** The versions that the node can run, starting with its initial one. */
   readonly versions?: readonly string[];
+  /** Set if the node's process can end while its machine keeps running, as a program's can. */
+  readonly hasProcess?: true;
 }
 
 /** The nodes and the length of a run, for which a schedule is generated. */

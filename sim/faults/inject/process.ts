@@ -1,0 +1,34 @@
+/** Injects faults that stop a process and leave its machine running. */
+import type { Micros } from '../../base/time.ts';
+import type { Node } from '../../world/node.ts';
+import { signal } from '../../world/process.ts';
+import type { ProcessFault } from '../kinds/process.ts';
+import type { ActiveFault } from './active-fault.ts';
+import type { Outages } from './outages.ts';
+
+export function injectProcessFault(fault: ProcessFault, force: ActiveFault, outages: Outages): void {
+  const { world } = force;
+  if (fault.kind === 'rolling-restart') {
+    for (const [i, name] of fault.nodes.entries()) {
+      const node = world.named(name);
+      force.after(i * fault.stagger, () => {
+        outages.holdProcess(node, force.effect);
+        stop(node, force, fault.grace);
+        outages.letGo(node, force.effect);
+      });
+    }
+    return;
+  }
+  const node = world.named(fault.node);
+  outages.holdProcess(node, fault.for === undefined ? undefined : force.effect);
+  stop(node, force, fault.kind === 'terminate' ? fault.grace : undefined);
+  force.atEnd(() => outages.letGo(node, force.effect));
+}
+
+/** Sends SIGKILL, or SIGTERM and after the grace period SIGKILL. The grace period can outlast the fault. */
+function stop(node: Node, { world, effect }: ActiveFault, grace: Micros | undefined): void {
+  const { processes } = node;
+  if (signal(world, node, grace === undefined ? 'SIGKILL' : 'SIGTERM')) effect.count++;
+  if (grace !== undefined)
+    world.after(grace, { fire: () => node.processes === processes && signal(world, node, 'SIGKILL') });
+}

@@ -1,0 +1,65 @@
+/** The life cycle of a node's process on a machine that keeps running: signals, exit and restart. */
+import type { Signal } from './actor.ts';
+import { abandonProcess, restart } from './lifecycle.ts';
+import type { Node } from './node.ts';
+import type { World } from './world.ts';
+
+/** How often a paused machine is checked for whether its process can start, in µs. */
+const PAUSE_POLL = 10_000;
+
+/** Sends a signal that stops the process. Returns false if no process is running. */
+export function signal(world: World, node: Node, name: Signal): boolean {
+  if ((node.status !== 'up' && node.status !== 'paused') || node.hasExited) return false;
+  node.isStopping = true;
+  const { process } = node.actor.spec;
+  if (process === undefined) exit(world, node, name);
+  else {
+    world.note(node, `receives ${name}`);
+    act(world, node, (state) => process.signal(state, name, node.ctx));
+  }
+  return true;
+}
+
+/** Starts a process that has exited, or a machine that is down, after the node's boot time. */
+export function restartProcess(world: World, node: Node): void {
+  const { process } = node.actor.spec;
+  if (node.status === 'crashed') return void restart(world, node);
+  // A program that has finished by itself stays finished.
+  if (process === undefined || !node.hasExited || !(node.isStopping || node.supervisor !== undefined)) return;
+  const { processes } = node;
+  const cause = world.queue.currentCause;
+  world.after(node.bootTime, {
+    fire: () => {
+      if (node.processes !== processes || !node.hasExited || node.isHeld) return;
+      // A paused machine starts nothing.
+      if (node.status === 'paused') return void world.after(PAUSE_POLL, { fire: () => restartProcess(world, node) });
+      world.queue.currentCause = cause;
+      node.processStarted();
+      world.note(node, 'starts a new process');
+      act(world, node, (state) => process.start(state, node.ctx));
+    },
+  });
+}
+
+/** Runs a step outside the handling of a message or timer. */
+function act(world: World, node: Node, step: (state: unknown) => void): void {
+  world.begin(node, step);
+  world.drain();
+  world.trace?.phase(node, world.queue.currentCause);
+  if (node.watched) for (const observer of world.observers) observer.handled(node);
+}
+
+/**
+ * Exits the process. The machine keeps running, so all writes survive. The process restarts if a signal told it to
+ * stop, or else when its supervisor, if any, decides. A fault that holds the node down prevents both.
+ */
+export function exit(world: World, node: Node, why: string): void {
+  const { isStopping, processes } = node;
+  if (node.actor.spec.process === undefined) abandonProcess(world, node, why);
+  node.hasExited = true;
+  const wait = isStopping ? 0 : node.supervisor?.exited(world.now);
+  if (wait === undefined) return;
+  world.after(wait, {
+    fire: () => node.hasExited && node.processes === processes && !node.isHeld && restartProcess(world, node),
+  });
+}

@@ -1,0 +1,76 @@
+import { expect, test } from '@jest/globals';
+import { runFile } from '../../programs/index.ts';
+import {
+  crash,
+  kill,
+  parseRepro,
+  pause,
+  replayOptionsOf,
+  reproOf,
+  rollingRestart,
+  terminate,
+} from '../../sim/index.ts';
+
+const FILE = 'test/programs/life-cycle/life-cycle.ts';
+const window = { node: 'a', at: '1s', for: '1s' };
+
+async function linesUnder(mode, ...faults) {
+  const { output } = await runFile(FILE, { params: { mode }, faults });
+  const of = (node) => output.lines.filter((line) => line.node === node);
+  const startsOf = (node) =>
+    of(node).flatMap(({ at, text }) => (text.startsWith('starts') ? Math.round(at / 1e5) / 10 : []));
+  return { a: of('a').map(({ text }) => text), client: of('client').map(({ text }) => text), startsOf };
+}
+
+test('a kill keeps the page cache, breaks open connections and refuses new ones', async () => {
+  const { a, client } = await linesUnder('drain', kill(window));
+  expect(a).toEqual(['starts after 0 requests', 'starts after 1 requests']);
+  expect(client).toEqual(['ECONNRESET', 'ECONNREFUSED', 'done']);
+});
+
+test('a crash loses the page cache', async () => {
+  expect((await linesUnder('drain', crash(window))).a).toEqual(['starts after 0 requests', 'starts after 0 requests']);
+});
+
+test('SIGTERM ends a process without a handler at once, without its exit event', async () => {
+  const { a, client } = await linesUnder('default', terminate(window));
+  expect(a).not.toContain('exit 0');
+  expect(client).toEqual(['ECONNRESET', 'ECONNREFUSED', 'done']);
+});
+
+test('a process that drains answers its open request and then exits', async () => {
+  const { a, client, startsOf } = await linesUnder('drain', terminate(window));
+  expect(a).toContain('exit 0');
+  expect(client).toEqual(['done', 'ECONNREFUSED', 'done']);
+  expect(startsOf('a')).toEqual([0, 2.1]);
+});
+
+test('a process that ignores SIGTERM is killed after the grace period, even if the fault has ended', async () => {
+  const { client, startsOf } = await linesUnder('ignore', terminate({ ...window, grace: '2s' }));
+  expect(client).toEqual(['done', 'done', 'done']);
+  expect(startsOf('a')).toEqual([0, 3.1]);
+});
+
+test('a paused process handles SIGTERM when it resumes', async () => {
+  const { startsOf } = await linesUnder('drain', pause({ node: 'a', at: '0.5s', for: '2s' }), terminate(window));
+  expect(startsOf('a')[1]).toBeGreaterThan(2.5);
+});
+
+test('a rolling restart starts each process again as soon as it has drained', async () => {
+  const { startsOf } = await linesUnder('drain', rollingRestart({ nodes: ['a', 'b'], at: '1s', stagger: '2s' }));
+  expect([startsOf('a'), startsOf('b')]).toEqual([
+    [0, 1.3],
+    [0, 3.1],
+  ]);
+});
+
+test('a program ends when its event loop is empty, except in a repro of 0.2.0', async () => {
+  const result = await runFile(FILE);
+  expect(result.status).toBe('violated');
+  const repro = reproOf(result);
+  expect(replayOptionsOf(parseRepro(repro)).keepsIdlePrograms).toBeUndefined();
+  const { keepsIdlePrograms } = replayOptionsOf(parseRepro({ ...repro, engine: '0.2.0' }));
+  const old = await runFile(FILE, { keepsIdlePrograms });
+  expect(old.status).toBe('held');
+  expect(reproOf(old).keepsIdlePrograms).toBe(true);
+});
