@@ -1,5 +1,4 @@
 import { expect, test } from '@jest/globals';
-import { runFile } from '../../programs/index.ts';
 import {
   crash,
   kill,
@@ -11,11 +10,19 @@ import {
   terminate,
 } from '../../sim/index.ts';
 
-const FILE = 'test/programs/life-cycle/life-cycle.ts';
+import { runFile } from '../../programs/index.ts';
+import { simulate } from './simulate.ts';
+
+const programsFor = (MODE) => ({
+  a: { main: 'server.mjs', env: { MODE }, node: { disk: { crashKeeps: 'nothing' } } },
+  b: { main: 'server.mjs', env: { MODE } },
+  client: { main: 'client.mjs', env: { TO: 'a', AT: '900,1500,3500' } },
+});
+const runWith = (mode, options) => simulate('test/programs/life-cycle', programsFor(mode), options);
 const window = { node: 'a', at: '1s', for: '1s' };
 
 async function linesUnder(mode, ...faults) {
-  const { output } = await runFile(FILE, { params: { mode }, faults });
+  const { output } = await runWith(mode, { faults });
   const of = (node) => output.lines.filter((line) => line.node === node);
   const startsOf = (node) =>
     of(node).flatMap(({ at, text }) => (text.startsWith('starts') ? Math.round(at / 1e5) / 10 : []));
@@ -65,12 +72,17 @@ test('a rolling restart starts each process again as soon as it has drained', as
 });
 
 test('a program ends when its event loop is empty, except in a repro of 0.2.0', async () => {
-  const result = await runFile(FILE);
-  expect(result.status).toBe('violated');
+  const result = await runWith('default');
+  expect(result.states.client.exitCode).toBe(0);
   const repro = reproOf(result);
   expect(replayOptionsOf(parseRepro(repro)).keepsIdlePrograms).toBeUndefined();
   const { keepsIdlePrograms } = replayOptionsOf(parseRepro({ ...repro, engine: '0.2.0' }));
-  const old = await runFile(FILE, { keepsIdlePrograms });
-  expect(old.status).toBe('held');
+  const old = await runWith('default', { keepsIdlePrograms });
+  expect(old.states.client.exitCode).toBeNull();
   expect(reproOf(old).keepsIdlePrograms).toBe(true);
+});
+
+test('a check on a machine does not fail because another one boots first', async () => {
+  const { status } = await runFile('test/programs/life-cycle/life-cycle.ts', { keepsIdlePrograms: true });
+  expect(status).toBe('held');
 });
