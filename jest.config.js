@@ -10,6 +10,7 @@ const SUITES = {
   manual: {},
   browser: { passWithNoTests: true },
   validate: { passWithNoTests: true, reporters: ['default', '<rootDir>/test/support/one-table.js'] },
+  compatibility: { globalSetup: '<rootDir>/test/compatibility/install.mjs' },
   fleet: { maxWorkers: 1 },
   package: { setupFiles: SETUP, maxWorkers: 1 },
   // One file at a time, so that the measurements do not disturb each other.
@@ -23,6 +24,7 @@ export default {
   runner: 'jest-light-runner',
   testSequencer: '<rootDir>/test/runner/sequencer.mjs',
   roots: ['<rootDir>/test'],
+  modulePathIgnorePatterns: ['<rootDir>/test/compatibility/node_modules'],
   testMatch: [`**/*.${suite}.ts`],
   setupFiles: [...SETUP, '<rootDir>/test/support/save-time.ts'],
   // By default Jest leaves one of two cores idle.

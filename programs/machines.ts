@@ -38,6 +38,12 @@ export interface ProgramOptions {
    */
   readonly cwd?: string;
   /**
+   * Files that exist on the machine's disk from the start, such as a configuration or a certificate. The keys are paths,
+   * absolute or relative to `cwd`, and the values are their text.
+   * @defaultValue `{}`
+   */
+  readonly files?: Readonly<Record<string, string>>;
+  /**
    * The outgoing calls to record in the history that checks evaluate, such as `httpCalls()` or `redisCommands()`.
    * @defaultValue `[]`
    */
@@ -54,6 +60,7 @@ const PROGRAM: OptionFields<ProgramOptions> = {
   args: true,
   env: true,
   cwd: true,
+  files: true,
   records: true,
   node: true,
 };
@@ -122,5 +129,12 @@ function programFrom(given: ProgramOptions, where: string, folder: string): Prog
     if (typeof word !== 'string') throw new ConfigError(`${where}.args[${i}]`, word, 'a string');
   for (const [name, value] of Object.entries(env))
     if (typeof value !== 'string') throw new ConfigError(`${where}.env.${name}`, value, 'a string');
-  return { main, root, seenFrom: folder, args, env, cwd: resolve(folder, cwd), records };
+  const files = Object.fromEntries(
+    Object.entries(given.files ?? {}).map(([path, text]) => {
+      if (typeof text !== 'string') throw new ConfigError(`${where}.files.${path}`, text, 'the text of the file');
+      return [resolve(folder, cwd, path), text];
+    }),
+  );
+  const places = { root, workspace: root, seenFrom: folder, cwd: resolve(folder, cwd) };
+  return { main, args, execArgv: [], env, files, records, ...places };
 }

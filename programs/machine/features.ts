@@ -18,7 +18,7 @@ export interface Kernel {
   readonly files: Files;
 }
 
-export const featuresOf = (thread: Thread, { network, files }: Kernel): readonly Feature[] => [
+const partsOf = (thread: Thread, { network, files }: Kernel): readonly Feature[] => [
   ...processFeatures(thread),
   filesFeature(thread, files),
   networkFeature(thread, network),
@@ -27,5 +27,9 @@ export const featuresOf = (thread: Thread, { network, files }: Kernel): readonly
   http2Feature(thread),
   threadsFeature(thread),
   recordingFeature(thread),
-  modulesFeature(thread),
 ];
+
+export function featuresOf(thread: Thread, kernel: Kernel): readonly Feature[] {
+  const parts = partsOf(thread, kernel);
+  return [...parts, modulesFeature(thread, parts)];
+}

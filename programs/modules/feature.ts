@@ -5,6 +5,7 @@ import type { Feature, Thread } from '../runtime/thread.ts';
 import { refusal } from '../runtime/unsupported.ts';
 import { setImporter } from './dynamic-import.ts';
 import { EsModules } from './es-modules.ts';
+import { replacementsOf } from './replacements.ts';
 import { CommonJs, type Loading } from './required-modules.ts';
 import { isModule, lockFileAbove, sourceOf } from './source.ts';
 
@@ -14,10 +15,11 @@ function usesFile({ machine, program }: Thread, file: string): void {
   machine.uses(relative(program.seenFrom, file).split(sep).join('/'), sourceOf(file).digest);
 }
 
-export function modulesFeature(thread: Thread): Feature {
+export function modulesFeature(thread: Thread, features: readonly Feature[]): Feature {
+  const replacement = replacementsOf(thread, features);
   const { main, records, root } = thread.program;
   const loading: Loading = {
-    builtin: (request) => thread.builtin(request),
+    builtin: (request) => thread.builtin(request) ?? replacement(request),
     refusal,
     loading(file) {
       thread.hasLoaded = true;

@@ -5,10 +5,16 @@ export interface Program {
   /** The absolute path of the entry file. */
   readonly main: string;
   readonly args: readonly string[];
+  /** Node's own options, such as `--require`. NODE_OPTIONS in `env` adds to them. */
+  readonly execArgv: readonly string[];
   readonly env: Readonly<Record<string, string>>;
   readonly cwd: string;
   /** The folder of the program's package. */
   readonly root: string;
+  /** The root of the npm, Yarn or pnpm workspace that contains `root`. Outside a workspace, it equals `root`. */
+  readonly workspace: string;
+  /** The text of the files that exist on the machine's disk from the start, by absolute path. */
+  readonly files: Readonly<Record<string, string>>;
   /** The folder to which the file names in repros are relative. */
   readonly seenFrom: string;
   /** The recorders that turn the program's calls into the history. */

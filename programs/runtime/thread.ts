@@ -100,6 +100,10 @@ export interface Feature {
   readonly bindings?: Readonly<Record<string, () => object>>;
   /** The replacements of whole modules, for the program and for Node's library. */
   readonly modules?: Readonly<Record<string, () => unknown>>;
+  /** The replacements of npm packages, by the name that a program requires or imports. They need not be installed. */
+  readonly packages?: Readonly<Record<string, () => unknown>>;
+  /** The replacements of native addons, by file name, such as `addon.node`. The file need not exist. */
+  readonly addons?: Readonly<Record<string, () => unknown>>;
   /** Functions that adjust a fresh module after it has been evaluated, by module. */
   readonly loaded?: Readonly<Record<string, (exports: Record<string, unknown>) => void>>;
   /** Runs in the thread's first turn, before the program. It defines globals, for example. */

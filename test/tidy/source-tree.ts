@@ -4,6 +4,9 @@ import { join } from 'node:path';
 import { parseModule, type SourceModule } from './module.ts';
 import { FOLDERS } from './layers.ts';
 
+/** The programs that tests run follow the conventions of their frameworks, such as decorators. */
+const PROGRAMS = /^test\/compatibility\/[^/]+\//;
+
 /** Every TypeScript file of the product and of its tests, sorted by path. */
 export function readSourceTree(root: string): readonly SourceModule[] {
   return [...FOLDERS, 'test']
@@ -13,6 +16,7 @@ export function readSourceTree(root: string): readonly SourceModule[] {
     )
     .filter((path) => path.endsWith('.ts') && !path.includes('node_modules'))
     .map((path) => path.replaceAll('\\', '/'))
+    .filter((path) => !PROGRAMS.test(path))
     .sort()
     .map((path) => parseModule(path, readFileSync(join(root, path), 'utf8')));
 }
