@@ -5,8 +5,8 @@
 import { bindingOf } from '../realm/internals.ts';
 import { uv } from '../node/uv.ts';
 import type { Thread } from '../runtime/thread.ts';
+import type { Request } from './handle.ts';
 import type { Network } from './network.ts';
-import type { Request } from './tcp-binding.ts';
 
 /** The TTL of a response, in seconds. */
 const TIME_TO_LIVE = 60;

@@ -2,7 +2,9 @@
 import { lazyGlobal, type Feature, type Thread } from '../runtime/thread.ts';
 import { namesBinding } from './dns-binding.ts';
 import { httpBinding } from './http-binding.ts';
+import { jsStreamBinding } from './js-stream-binding.ts';
 import type { NetworkStack } from './stack.ts';
+import { streamBinding } from './stream-handle.ts';
 import { tcpBindings } from './tcp-binding.ts';
 import { udpBinding } from './udp.ts';
 
@@ -30,6 +32,8 @@ export function networkFeature(thread: Thread, stack: NetworkStack): Feature {
     fresh: FRESH,
     bindings: {
       ...tcpBindings(thread, stack),
+      stream_wrap: streamBinding,
+      js_stream: () => jsStreamBinding(thread),
       udp_wrap: () => udpBinding(thread, stack.udp),
       cares_wrap: () => namesBinding(thread, stack),
       http_parser: () => httpBinding(thread.loop),
