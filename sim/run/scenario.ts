@@ -6,7 +6,7 @@ import { parseDuration, s, type Duration, type Micros } from '../base/time.ts';
 import type { Check } from '../check/core/check.ts';
 import type { Fault } from '../faults/core/fault.ts';
 import type { NemesisLimits } from '../faults/nemesis/limits.ts';
-import { PROFILES, profileNamed } from '../faults/nemesis/profiles.ts';
+import { profileNamed, USUAL_PROFILES } from '../faults/nemesis/profiles.ts';
 import type { Limits } from '../kernel/limits.ts';
 import type { ParamSpecs, ParamsOf } from './params.ts';
 import type { World } from '../world/world.ts';
@@ -144,8 +144,7 @@ function nemesisFrom<D extends ParamSpecs>(
   where: string,
 ): Scenario['nemesis'] {
   rejectUnknownFields(nemesis, ['profiles', 'limits'], `${where}: nemesis`);
-  const { profiles = Object.values(PROFILES).flatMap(({ name, unrestricted }) => (unrestricted ? [] : [name])) } =
-    nemesis;
+  const { profiles = USUAL_PROFILES } = nemesis;
   for (const [i, name] of profiles.entries()) profileNamed(name, `${where}: nemesis.profiles[${i}]`);
   const { limits = {} } = nemesis;
   if (typeof limits !== 'function' && (typeof limits !== 'object' || limits === null))

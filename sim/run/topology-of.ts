@@ -6,7 +6,7 @@ import type { Micros } from '../base/time.ts';
 import { scheduleStream, generateSchedule } from '../faults/nemesis/generate-schedule.ts';
 import type { NemesisLimits } from '../faults/nemesis/limits.ts';
 import type { NemesisProfile } from '../faults/nemesis/profile.ts';
-import { profileNamed } from '../faults/nemesis/profiles.ts';
+import { profileNamed, USUAL_PROFILES } from '../faults/nemesis/profiles.ts';
 import type { NemesisTopology } from '../faults/nemesis/topology.ts';
 import type { FaultSchedule } from '../faults/core/schedule.ts';
 import { readParams } from './params.ts';
@@ -57,8 +57,14 @@ export function nemesisOf(scenario: Scenario, given?: Readonly<Record<string, un
     end,
   };
   const own = guarded('nemesis.limits', () => scenario.nemesis.limits({ ...(built as object), params, duration: end }));
-  const limits: NemesisLimits = { quietAfter: quietAfter(scenario.recovery, end), ...own };
-  const profiles = scenario.nemesis.profiles.map((name) => profileNamed(name));
+  const programs = topology.nodes.filter(({ hasProcess }) => hasProcess === true);
+  // A load generator stands for the users, so its failure says nothing about the system.
+  const generators = programs.flatMap(({ id, role }) => (role === 'client' ? id : []));
+  const spared = generators.length === 0 ? {} : { spare: [...new Set([...(own.spare ?? []), ...generators])] };
+  const limits: NemesisLimits = { quietAfter: quietAfter(scenario.recovery, end), ...own, ...spared };
+  const claimed = scenario.nemesis.profiles;
+  const names = claimed === USUAL_PROFILES && programs.length > 0 ? [...claimed, 'shutdowns'] : claimed;
+  const profiles = names.map((name) => profileNamed(name));
   return {
     topology,
     limits,

@@ -57,7 +57,12 @@ export function restrictionsOf(nemesis: NemesisOf, searched: readonly NemesisPro
     );
     if (exempt.length > 0) exemptRoles[node.role] = exempt;
   }
-  const unclaimed = Object.values(PROFILES).filter((profile) => !profile.unrestricted && !claimed.includes(profile));
+  const unclaimed = Object.values(PROFILES).filter(
+    (profile) =>
+      !profile.unrestricted &&
+      !claimed.includes(profile) &&
+      (profile.name !== 'shutdowns' || usual.targets('shutdown').length > 0),
+  );
   return {
     unclaimedProfiles: unclaimed.map(({ name }) => name),
     removedFaults,

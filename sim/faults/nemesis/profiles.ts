@@ -66,6 +66,11 @@ export const PROFILES: Readonly<Record<string, NemesisProfile>> = {
   }),
 };
 
+/** The profiles that a scenario claims if it names none. With programs, it also claims `shutdowns`. */
+export const USUAL_PROFILES: readonly string[] = Object.values(PROFILES).flatMap(({ name, unrestricted }) =>
+  unrestricted || name === 'shutdowns' ? [] : name,
+);
+
 /**
  * Returns the built-in profile with this name.
  * @throws ConfigError, with a suggestion, if there is none.
