@@ -1,0 +1,69 @@
+/**
+ * Replaces `internalBinding('crypto')`. Deterministic operations stay in OpenSSL. Operations that would use its random
+ * numbers take them from the machine's seeded stream instead, and no job uses the thread pool.
+ */
+import type { Thread } from '../runtime/thread.ts';
+import { refusal } from '../runtime/unsupported.ts';
+import { arrayBufferOf, bytesOf, integerOf, viewOf, type Bytes } from './integers.ts';
+import { jobClass, nativeJob, type Job } from './jobs.ts';
+import { agreementClasses } from './key-agreement.ts';
+import { seedKeyExports } from './key-export.ts';
+import { keyPairJobs } from './key-generation.ts';
+import { keyHandle, native } from './native.ts';
+import { randomPrime } from './primes.ts';
+import { randomBytes, type RandomSource } from './random.ts';
+import { publicEncrypt, rsaCipherJob } from './rsa-padding.ts';
+import { signClass, signJob } from './signatures.ts';
+
+/** Matches the jobs whose result depends only on their arguments. A job that a later Node adds is not trusted. */
+const DETERMINISTIC =
+  /^(\w+KeyExport|\w+Bits|AESCipher|ChaCha20Poly1305Cipher|Hash|Hmac|Kmac|HKDF|PBKDF2|Scrypt|Argon2|CheckPrime|KEMDecapsulate|TurboShake|KangarooTwelve)Job$/;
+
+const primeJob =
+  (source: RandomSource): Job =>
+  (bits: number, safe: boolean, add?: Bytes, rem?: Bytes) => {
+    const work = nativeJob('RandomPrimeJob', [bits, safe, add, rem]);
+    // OpenSSL rejects these sizes.
+    if (bits < 2 || (safe && add === undefined && bits < 6 && bits !== 3)) return work;
+    const options = { bits, safe, add: add && integerOf(add), rem: rem && integerOf(rem) };
+    return () => arrayBufferOf(bytesOf(randomPrime(source, options)));
+  };
+
+const seededJobs = (source: RandomSource): Readonly<Record<string, Job>> => ({
+  ...keyPairJobs(source),
+  RandomBytesJob: (target: Bytes, offset: number, size: number) => () =>
+    viewOf(target).set(randomBytes(source, size), offset),
+  RandomPrimeJob: primeJob(source),
+  SecretKeyGenJob: (bits: number) => () => keyHandle(native().kKeyTypeSecret, randomBytes(source, bits >>> 3)),
+  SignJob: signJob(source),
+  RSACipherJob: rsaCipherJob(source),
+});
+
+function otherJob(name: string): Job {
+  if (DETERMINISTIC.test(name)) return (...args) => nativeJob(name, args);
+  return () => {
+    const instead = name === 'KEMEncapsulateJob' ? 'agree on the key with X25519 or ECDH' : 'use another algorithm';
+    throw refusal(`the crypto operation ${name.slice(0, -'Job'.length)}`, instead);
+  };
+}
+
+export function setFips(isEnabled: unknown): void {
+  if (isEnabled) throw refusal('FIPS mode', 'leave it off in the simulation');
+}
+
+export function cryptoBinding(thread: Thread): Record<string, unknown> {
+  seedKeyExports();
+  const binding: Record<string, unknown> = {
+    ...native(),
+    ...agreementClasses(thread),
+    Sign: signClass(thread),
+    publicEncrypt: publicEncrypt(thread),
+    secureBuffer: (size: number) => new Uint8Array(size),
+    getFipsCrypto: () => 0,
+    setFipsCrypto: setFips,
+  };
+  const seeded = seededJobs(thread);
+  for (const name of Object.keys(binding))
+    if (name.endsWith('Job')) binding[name] = jobClass(thread, name, seeded[name] ?? otherJob(name));
+  return binding;
+}

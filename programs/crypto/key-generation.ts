@@ -1,0 +1,124 @@
+/**
+ * Generates key pairs from the seeded stream. Where it is cheap, OpenSSL generates a template key, which checks the
+ * options and encodes the algorithm's parameters. Only its secret is replaced.
+ */
+import { refusal } from '../runtime/unsupported.ts';
+import { multiplyBase, orderOf } from './curves.ts';
+import { encode, integer, integerAt, sequence, TAG } from './der.ts';
+import { byteLength, bytesOf, gcd, inverse, power, type Bytes } from './integers.ts';
+import { nativeJob, type Job } from './jobs.ts';
+import { needsPrime, randomExponent } from './key-agreement.ts';
+import { argumentsOf, keyFromParts, keyHandle, native, partsOf, type KeyHandle } from './native.ts';
+import { diffieHellmanPrime, randomPrime } from './primes.ts';
+import { randomBelow, randomBytes, type RandomSource } from './random.ts';
+
+/** Returns OpenSSL's private key for these parameters, or throws its error. */
+type Template = (...parameters: readonly unknown[]) => KeyHandle;
+type KeyGenerator = (source: RandomSource, template: Template, ...parameters: never[]) => KeyHandle;
+
+type PrivateEncoding = [format?: number, type?: number, cipher?: string, passphrase?: Bytes];
+/** The arguments of each job end with the encodings of both keys: two values and four values. */
+const ENCODING_ARGUMENTS = 6;
+
+const MIN_MODULUS_BITS = 512;
+const RSA_ALGORITHM = '300d06092a864886f70d0101010500';
+const DSA_IDENTIFIER = '06072a8648ce380401';
+/** The context-specific tag of the public key in an EC private key (RFC 5915). */
+const EC_PUBLIC_KEY = 0xa1;
+
+/** Throws OpenSSL's error for unusual parameters, or a refusal if OpenSSL accepts them. */
+function reject(template: Template, parameters: readonly unknown[], instead: string): never {
+  template(...parameters);
+  throw refusal('generating a key with these options', instead);
+}
+
+const rsa: KeyGenerator = (source, template, variant: number, bits: number, exponent: number, ...pss: unknown[]) => {
+  if (bits < MIN_MODULUS_BITS || exponent < 3 || exponent % 2 === 0)
+    reject(template, [variant, bits, exponent, ...pss], 'use at least 512 bits and an odd exponent');
+  const algorithm =
+    variant === native().kKeyVariantRSA_PSS
+      ? partsOf(template(variant, MIN_MODULUS_BITS, 65_537, ...pss)).algorithm.encoded
+      : Buffer.from(RSA_ALGORITHM, 'hex');
+  const e = BigInt(exponent);
+  const p = randomPrime(source, { bits: Math.ceil(bits / 2), coprime: e });
+  const q = randomPrime(source, { bits: Math.floor(bits / 2), coprime: e });
+  const d = inverse(e, ((p - 1n) * (q - 1n)) / gcd(p - 1n, q - 1n));
+  const numbers = [0n, p * q, e, d, p, q, d % (p - 1n), d % (q - 1n), inverse(q, p)];
+  return keyFromParts(algorithm, sequence(...numbers.map(integer)));
+};
+
+const dsa: KeyGenerator = (source, template, bits: number, divisorBits: number) => {
+  if (bits < MIN_MODULUS_BITS || ![-1, 160, 224, 256].includes(divisorBits))
+    reject(template, [bits, divisorBits], 'use at least 512 bits and a divisorLength of 160, 224 or 256');
+  const q = randomPrime(source, { bits: divisorBits === -1 ? 224 : divisorBits });
+  const p = randomPrime(source, { bits, add: 2n * q });
+  const parameters = sequence(...[p, q, power(2n, (p - 1n) / q, p)].map(integer));
+  return keyFromParts(sequence(Buffer.from(DSA_IDENTIFIER, 'hex'), parameters), integer(randomBelow(source, q)));
+};
+
+const ec: KeyGenerator = (source, template, name: string, parameterEncoding: number) => {
+  const key = template(name, parameterEncoding);
+  const { namedCurve = name } = key.getAsymmetricKeyType() === 'ec' ? key.keyDetail({}) : {};
+  const order = orderOf(namedCurve);
+  const scalar = randomBelow(source, order);
+  const point = encode(TAG.bitString, Uint8Array.of(0), multiplyBase(namedCurve, scalar));
+  const secret = encode(TAG.octetString, bytesOf(scalar, byteLength(order)));
+  return keyFromParts(partsOf(key).algorithm.encoded, sequence(integer(1n), secret, encode(EC_PUBLIC_KEY, point)));
+};
+
+/** Generates the keys of RFC 8410, whose secret is any string of the right length. */
+const octets: KeyGenerator = (source, template, id: number) => {
+  const { EVP_PKEY_ED25519, EVP_PKEY_ED448, EVP_PKEY_X25519, EVP_PKEY_X448 } = native();
+  if (![EVP_PKEY_ED25519, EVP_PKEY_ED448, EVP_PKEY_X25519, EVP_PKEY_X448].includes(id))
+    throw refusal('generating a post-quantum key', 'generate it in advance and read it from a file');
+  const { algorithm, secret } = partsOf(template(id));
+  return keyFromParts(algorithm.encoded, encode(TAG.octetString, randomBytes(source, secret.body.length)));
+};
+
+/** `group` is a name, a prime or the length of a prime. */
+const dh: KeyGenerator = (source, template, group: unknown, ...generator: number[]) => {
+  const [base = 2] = generator;
+  const given = needsPrime(group, base) ? bytesOf(diffieHellmanPrime(source, group, base)) : group;
+  const { algorithm } = partsOf(template(given, ...generator));
+  return keyFromParts(algorithm.encoded, integer(randomExponent(source, integerAt(algorithm, 1, 0))));
+};
+
+function encodeKey(key: KeyHandle, ...encoding: PrivateEncoding): unknown {
+  const [format, type] = encoding;
+  const { kKeyFormatJWK, kKeyFormatRawPublic, kKeyFormatRawPrivate, kKeyFormatRawSeed } = native();
+  if (format === undefined) return key;
+  if (format === kKeyFormatJWK) return key.exportJwk({}, false);
+  const isEc = key.getAsymmetricKeyType() === 'ec';
+  if (format === kKeyFormatRawPublic) return isEc ? key.exportECPublicRaw(type) : key.rawPublicKey();
+  if (format === kKeyFormatRawPrivate) return isEc ? key.exportECPrivateRaw() : key.rawPrivateKey();
+  return format === kKeyFormatRawSeed ? key.rawSeed() : key.export(...encoding);
+}
+
+const GENERATORS: Readonly<Record<string, KeyGenerator>> = {
+  RsaKeyPairGenJob: rsa,
+  DsaKeyPairGenJob: dsa,
+  EcKeyPairGenJob: ec,
+  NidKeyPairGenJob: octets,
+  DhKeyPairGenJob: dh,
+};
+
+const keyPairJob =
+  (source: RandomSource, name: string, generate: KeyGenerator): Job =>
+  (...args) => {
+    nativeJob(name, args);
+    const unencoded = Array.from({ length: ENCODING_ARGUMENTS });
+    const template: Template = (...parameters) =>
+      (nativeJob(name, [...parameters, ...unencoded])() as [KeyHandle, KeyHandle])[1];
+    const encodings = args.slice(-ENCODING_ARGUMENTS);
+    return () => {
+      const privateKey = generate(source, template, ...args.slice(0, -ENCODING_ARGUMENTS));
+      const publicKey = keyHandle(native().kKeyTypePublic, ...argumentsOf(privateKey));
+      return [
+        encodeKey(publicKey, ...(encodings.slice(0, 2) as PrivateEncoding)),
+        encodeKey(privateKey, ...(encodings.slice(2) as PrivateEncoding)),
+      ];
+    };
+  };
+
+export const keyPairJobs = (source: RandomSource): Readonly<Record<string, Job>> =>
+  Object.fromEntries(Object.entries(GENERATORS).map(([name, generate]) => [name, keyPairJob(source, name, generate)]));
