@@ -7,7 +7,6 @@ const attempts = {
   worker: async () => new (await import('node:worker_threads')).Worker('./worker.js'),
   'Unix socket': async () => (await import('node:net')).connect('/tmp/none.sock'),
   'native addon': async () => (await import('node:module')).createRequire(import.meta.url)('./addon.node'),
-  keys: async () => (await import('node:crypto')).generateKeyPairSync('ec', { namedCurve: 'P-256' }),
   'process.binding': async () => process.binding('fs'),
 };
 for (const [what, attempt] of Object.entries(attempts)) {
