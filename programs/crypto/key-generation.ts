@@ -109,7 +109,7 @@ const keyPairJob =
     const unencoded = Array.from({ length: ENCODING_ARGUMENTS });
     const template: Template = (...parameters) =>
       (nativeJob(name, [...parameters, ...unencoded])() as [KeyHandle, KeyHandle])[1];
-    const encodings = args.slice(-ENCODING_ARGUMENTS);
+    const encodings: readonly unknown[] = args.slice(-ENCODING_ARGUMENTS);
     return () => {
       const privateKey = generate(source, template, ...args.slice(0, -ENCODING_ARGUMENTS));
       const publicKey = keyHandle(native().kKeyTypePublic, ...argumentsOf(privateKey));
