@@ -1,28 +1,27 @@
-/**
- * A machine's `console`. It is Node's Console on the machine's output streams, and its timers use the machine's clock.
- */
-import { Console } from 'node:console';
-import type { Output } from './output.ts';
+/** Node's own `console`, `readline` and `tty`, on a thread's streams, clock and environment. */
+import { lazyGlobal, type Feature, type Thread } from '../runtime/thread.ts';
+import { ttyBinding } from './stdio.ts';
 
-const MS_IN_SECOND = 1_000;
+const FRESH = [
+  ...['console', 'internal/console/global', 'internal/console/constructor'],
+  ...['internal/util/debuglog', 'internal/util/colors', 'tty', 'internal/tty'],
+  ...['readline', 'readline/promises', 'internal/readline/interface', 'internal/readline/emitKeypressEvents'],
+];
 
-export function makeConsole(stdout: Output, stderr: Output, now: () => number): Console {
-  const own = new Console(stdout, stderr);
-  const begun = new Map<string, number>();
-  const tell = (label: string, ...more: readonly unknown[]): boolean => {
-    const since = begun.get(label);
-    if (since === undefined) return false;
-    const ms = now() - since;
-    own.log(`${label}: ${ms >= MS_IN_SECOND ? `${(ms / MS_IN_SECOND).toFixed(3)}s` : `${+ms.toFixed(3)}ms`}`, ...more);
-    return true;
-  };
-  return Object.assign(own, {
-    time: (label = 'default') => void begun.set(label, now()),
-    timeLog: (label = 'default', ...more: unknown[]) => void tell(label, ...more),
-    timeEnd: (label = 'default') => {
-      if (tell(label)) begun.delete(label);
+/** These methods only have an effect in a debugger. */
+const FOR_INSPECTOR = ['profile', 'profileEnd', 'timeStamp'];
+
+export const consoleFeature = (thread: Thread): Feature => ({
+  fresh: FRESH,
+  bindings: { tty_wrap: ttyBinding },
+  loaded: {
+    'internal/util/debuglog': ({ initializeDebugEnv }) =>
+      (initializeDebugEnv as (sections: unknown) => void)(thread.process.env['NODE_DEBUG']),
+    'internal/console/global'(console) {
+      const bindStreams = thread.library('internal/console/constructor')['kBindStreamsLazy'] as string;
+      (console[bindStreams] as (process: object) => void)(thread.process);
+      for (const name of FOR_INSPECTOR) console[name] = (): void => undefined;
     },
-    // Some packages use this constructor to create another console.
-    Console,
-  });
-}
+  },
+  install: () => lazyGlobal(thread, 'console', () => thread.library('console')),
+});

@@ -1,85 +1,53 @@
-/** A machine's `node:os` and `performance`. */
-import * as hostOs from 'node:os';
-import { performance as hostPerformance } from 'node:perf_hooks';
+/** Replaces `internalBinding('os')`. */
+import type { Thread } from '../runtime/thread.ts';
+import { errno } from './node-errors.ts';
+import { KERNEL, MEMORY, USER } from './system.ts';
 
-export interface OsOf {
-  readonly name: string;
-  readonly address: string;
-  /** Returns the microseconds since the machine booted. */
-  readonly monotonic: () => number;
+const NO_MAC = '00:00:00:00:00:00';
+const NO_SCOPE = -1;
+
+/** Returns seven values per address: interface, address, netmask, family, MAC address, whether it is internal, scope. */
+function interfacesOf(address: string): readonly unknown[] {
+  const mac = `02:42:${Buffer.from(address.split('.').map(Number)).toString('hex').replace(/..(?=.)/g, '$&:')}`;
+  return [
+    ...['lo', '127.0.0.1', '255.0.0.0', 'IPv4', NO_MAC, true, NO_SCOPE],
+    ...['lo', '::1', 'ffff:ffff:ffff:ffff:ffff:ffff:ffff:ffff', 'IPv6', NO_MAC, true, 0],
+    ...['eth0', address, '255.0.0.0', 'IPv4', mac, false, NO_SCOPE],
+  ];
 }
 
-const TOTAL_MEMORY = 2_000_000_000;
-
-export const makeOs = ({ name, address, monotonic }: OsOf): Readonly<Record<string, unknown>> => ({
-  ...hostOs,
-  hostname: () => name,
-  networkInterfaces: () => ({
-    eth0: [
-      {
-        address,
-        family: 'IPv4',
-        internal: false,
-        netmask: '255.0.0.0',
-        mac: '02:00:00:00:00:01',
-        cidr: `${address}/8`,
-      },
-    ],
-  }),
-  cpus: () => [{ model: 'simulated', speed: 1_000, times: { user: 0, nice: 0, sys: 0, idle: 0, irq: 0 } }],
-  availableParallelism: () => 1,
-  loadavg: () => [0, 0, 0],
-  freemem: () => TOTAL_MEMORY / 2,
-  totalmem: () => TOTAL_MEMORY,
-  uptime: () => monotonic() / 1e6,
-  homedir: () => '/root',
-  tmpdir: () => '/tmp',
-  userInfo: () => ({ uid: 1000, gid: 1000, username: 'node', homedir: '/root', shell: '/bin/sh' }),
-});
-
-interface Entry {
-  readonly name: string;
-  readonly entryType: 'mark' | 'measure';
-  readonly startTime: number;
-  readonly duration: number;
-  readonly detail: null;
-}
-
-/** `now` returns the milliseconds since boot, and `origin` is the boot time in milliseconds since 1970. */
-export function makePerformance(now: () => number, origin: number): object {
-  let entries: readonly Entry[] = [];
-  const add = (entry: Omit<Entry, 'detail'>): Entry => {
-    const whole = { ...entry, detail: null };
-    entries = [...entries, whole];
-    return whole;
-  };
-  const at = (mark: string | undefined, otherwise: number): number =>
-    entries.findLast(({ name }) => name === mark)?.startTime ?? otherwise;
-  const clear = (type: Entry['entryType']) => (name?: string) => {
-    entries = entries.filter((entry) => entry.entryType !== type || (name !== undefined && entry.name !== name));
-  };
+export function osBinding(thread: Thread): object {
+  const { machine, owner, process } = thread;
+  let priority = 0;
+  const fail = (context: object, code: string, message: string, syscall: string): undefined =>
+    void Object.assign(context, { errno: errno(code), code, message, syscall });
+  const isOwn = (pid: number): boolean => pid === 0 || pid === owner.pid;
   return {
-    now,
-    timeOrigin: origin,
-    mark: (name: string) => add({ name, entryType: 'mark', startTime: now(), duration: 0 }),
-    measure(name: string, from?: string, to?: string) {
-      const startTime = at(from, 0);
-      return add({ name, entryType: 'measure', startTime, duration: at(to, now()) - startTime });
+    isBigEndian: false,
+    getOSInformation: () => [KERNEL.type, KERNEL.version, KERNEL.release, KERNEL.machine],
+    getHostname: () => machine.name,
+    getInterfaceAddresses: () => interfacesOf(machine.address),
+    getAvailableParallelism: () => 1,
+    // The model, the speed in MHz, and the milliseconds spent in the modes user, nice, sys, idle and irq.
+    getCPUs: () => ['simulated', 1_000, 0, 0, 0, Math.floor(thread.readClock() / 1_000), 0],
+    getLoadAvg: (values: Float64Array) => values.fill(0),
+    getFreeMem: () => MEMORY.free,
+    getTotalMem: () => MEMORY.total,
+    getUptime: () => thread.readClock() / 1e6,
+    getHomeDirectory: () => process.env['HOME'] ?? USER.homedir,
+    getUserInfo(options: { readonly encoding?: string } | null) {
+      const encode = (value: unknown): unknown =>
+        options?.encoding === 'buffer' && typeof value === 'string' ? Buffer.from(value) : value;
+      const fields = Object.entries(USER).map(([name, value]) => [name, encode(value)]);
+      return Object.setPrototypeOf(Object.fromEntries(fields), null) as object;
     },
-    clearMarks: clear('mark'),
-    clearMeasures: clear('measure'),
-    getEntries: () => entries,
-    getEntriesByName: (wanted: string) => entries.filter(({ name }) => name === wanted),
-    getEntriesByType: (wanted: string) => entries.filter(({ entryType }) => entryType === wanted),
-    markResourceTiming: () => undefined,
-    clearResourceTimings: () => undefined,
-    setResourceTimingBufferSize: () => undefined,
-    eventLoopUtilization: () => ({ idle: 0, active: 0, utilization: 0 }),
-    timerify: (work: unknown) => work,
-    toJSON: () => ({ timeOrigin: origin }),
-    nodeTiming: { name: 'node', entryType: 'node', startTime: 0, duration: 0 },
-    addEventListener: () => undefined,
-    removeEventListener: () => undefined,
-    constructor: hostPerformance.constructor,
+    getPriority: (pid: number, context: object) =>
+      isOwn(pid) ? priority : fail(context, 'ESRCH', 'no such process', 'uv_os_getpriority'),
+    setPriority(pid: number, wanted: number, context: object) {
+      if (!isOwn(pid)) return fail(context, 'ESRCH', 'no such process', 'uv_os_setpriority');
+      if (wanted < priority) return fail(context, 'EACCES', 'permission denied', 'uv_os_setpriority');
+      priority = wanted;
+      return 0;
+    },
   };
 }

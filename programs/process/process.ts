@@ -1,96 +1,167 @@
-/** A machine's `process` object. */
+/** A thread's `process` object. Node's own wrappers provide most of its methods, on the bindings of methods-binding.ts. */
 import { EventEmitter } from 'node:events';
-import { Readable } from 'node:stream';
-import type { ProcessObject } from '../runtime/thread.ts';
-import type { Output } from './output.ts';
+import { bindingOf } from '../realm/internals.ts';
+import { asHost, sharedModule } from '../realm/turn.ts';
+import type { ProcessObject, Thread } from '../runtime/thread.ts';
+import { refusal } from '../runtime/unsupported.ts';
+import { activeResources, makeReport } from './diagnostics.ts';
+import { makeEnv } from './env.ts';
+import { kill, PARENT_PID, stateOf } from './methods-binding.ts';
+import { nodeError, systemError, validate } from './node-errors.ts';
+import { makeInput, makeOutput } from './stdio.ts';
+import { EXEC_PATH, MEMORY, PLATFORM, USER } from './system.ts';
+import { installWarnings } from './warnings.ts';
 
-export interface ProcessOf {
-  readonly env: Readonly<Record<string, string>>;
-  readonly argv: readonly string[];
-  readonly cwd: string;
-  readonly stdout: Output;
-  readonly stderr: Output;
-  /** Returns the microseconds since the machine booted. The program's own code calls it. */
-  readonly monotonic: () => number;
-  readonly refusal: (what: string, instead: string) => Error;
-  /** Ends the program. Never returns. */
-  readonly exit: (code: number) => never;
-  readonly warn: (text: string) => void;
-  readonly builtin: (id: string) => unknown;
+const host = process;
+const hostNextTick = process.nextTick;
+
+const PER_THREAD = 'internal/process/per_thread';
+const OF_MAIN_THREAD = 'internal/bootstrap/switches/does_own_process_state';
+const OF_WORKER = 'internal/bootstrap/switches/does_not_own_process_state';
+
+/** The modules of Node that fill in a `process` object. */
+export const PROCESS_MODULES: readonly string[] = [
+  ...[PER_THREAD, OF_MAIN_THREAD, OF_WORKER],
+  ...['internal/process/warning', 'internal/process/finalization'],
+];
+
+/** Creates the object with its data. Node's library is not available yet, so `installProcess` adds the methods. */
+export function makeProcess(thread: Thread): ProcessObject {
+  // Client libraries check this class name to detect Node.
+  const Process = function process(): void {};
+  Object.setPrototypeOf(Process.prototype, EventEmitter.prototype);
+  const own = Object.create(Process.prototype as object) as ProcessObject;
+  EventEmitter.call(own);
+  const { program, owner } = thread;
+  Object.defineProperties(own, {
+    [Symbol.toStringTag]: { value: 'process', writable: true },
+    uncaughtExceptionCapture: { value: undefined, writable: true },
+    exitCode: exitCodeProperty(),
+  });
+  // The process starts now.
+  stateOf(thread);
+  return Object.assign(own, {
+    ...{ version: host.version, versions: { ...host.versions }, release: { ...host.release }, config: host.config },
+    ...{ arch: 'x64', platform: PLATFORM, title: 'node', pid: owner.pid, ppid: PARENT_PID, debugPort: 9229 },
+    ...{ execPath: EXEC_PATH, argv0: 'node', argv: [EXEC_PATH, program.main, ...program.args] },
+    execArgv: [...((program as { readonly execArgv?: readonly string[] }).execArgv ?? [])],
+    env: makeEnv(program.env),
+    ...{ domain: null, _exiting: false, moduleLoadList: [], _preload_modules: [], sourceMapsEnabled: false },
+    nextTick: function nextTick(callback: () => void, ...args: unknown[]): void {
+      if (!thread.hasEnded) hostNextTick(callback, ...args);
+    },
+  });
 }
 
-const hostProcess = process;
-const SHARED = ['version', 'versions', 'arch', 'platform', 'release', 'config', 'features', 'execPath', 'nextTick'];
-const OWN_PID = 1000;
-/** The exit code of a process that a signal ends is 128 plus the signal's number. */
-const SIGNALS: Readonly<Record<string, number>> = { SIGHUP: 129, SIGINT: 130, SIGKILL: 137, SIGTERM: 143 };
-
-export function makeProcess(of: ProcessOf): ProcessObject {
-  const { cwd, refusal, exit } = of;
-  // Client libraries check this class name to detect Node.
-  const prototype = Object.create(EventEmitter.prototype, { constructor: { value: { name: 'process' } } }) as object;
-  const own = Object.create(Object.create(prototype) as object) as ProcessObject;
-  EventEmitter.call(own);
-  const host = hostProcess as unknown as Readonly<Record<string, unknown>>;
-  for (const name of SHARED) Object.assign(own, { [name]: host[name] });
-  const kill = (pid: number, signal: string | number = 'SIGTERM'): true => {
-    if (pid !== OWN_PID) throw Object.assign(new Error('kill ESRCH'), { code: 'ESRCH', errno: -3, syscall: 'kill' });
-    if (signal === 0) return true;
-    if (typeof signal === 'string' && own.listenerCount(signal) > 0) return own.emit(signal, signal) as true;
-    return exit(SIGNALS[signal] ?? 128);
+function exitCodeProperty(): PropertyDescriptor {
+  let exitCode: number | undefined;
+  return {
+    enumerable: true,
+    get: () => exitCode,
+    set(code: unknown) {
+      const value = typeof code === 'string' && code !== '' && !Number.isNaN(Number(code)) ? Number(code) : code;
+      if (value !== null && value !== undefined) validate('Integer', value, 'code');
+      exitCode = (value ?? undefined) as number | undefined;
+    },
   };
-  return Object.assign(own, {
-    [Symbol.toStringTag]: 'process',
-    env: { ...of.env },
-    argv: [...of.argv],
-    ...{ argv0: 'node', execArgv: [], title: 'node', pid: OWN_PID, ppid: 1, exitCode: undefined },
-    ...{ stdout: of.stdout, stderr: of.stderr, stdin: Readable.from([]) },
-    ...clocksOf(of.monotonic),
-    ...usageOf(),
-    ...{ getuid: () => 1000, geteuid: () => 1000, getgid: () => 1000, getegid: () => 1000, umask: () => 0o22 },
-    cwd: () => cwd,
-    chdir: () => {
-      throw refusal('process.chdir', "set the program's `cwd` option");
+}
+
+/** Defines a property whose value is created on first use. */
+function defineLazily(target: object, name: string, create: () => unknown): void {
+  const set = (value: unknown): unknown => {
+    Object.defineProperty(target, name, { value, writable: true, enumerable: true, configurable: true });
+    return value;
+  };
+  Object.defineProperty(target, name, { enumerable: true, configurable: true, get: () => set(create()), set });
+}
+
+export function installProcess(thread: Thread): void {
+  const { process: own, library } = thread;
+  Object.setPrototypeOf(Object.getPrototypeOf(own), library('events')['prototype'] as object);
+  const { wrapProcessMethods, hrtime, hrtimeBigInt, ref, unref } = library(PER_THREAD);
+  const wrapped = (wrapProcessMethods as (binding: object) => object)(thread.binding('process_methods'));
+  Object.assign(own, wrapped, endingMethods(thread), otherMethods(thread), activeResources(thread));
+  Object.assign(own, { hrtime: Object.assign(hrtime as object, { bigint: hrtimeBigInt }) }, ref ? { ref, unref } : {});
+  library(thread.isMain ? OF_MAIN_THREAD : OF_WORKER);
+  defineLazily(own, 'stdin', () => makeInput(thread));
+  defineLazily(own, 'stdout', () => makeOutput(thread, 1));
+  defineLazily(own, 'stderr', () => makeOutput(thread, 2));
+  defineLazily(own, 'report', () => makeReport(thread));
+  defineLazily(own, 'features', () => ({ ...host.features, inspector: false }));
+  defineLazily(own, 'allowedNodeEnvironmentFlags', () => asHost(() => host.allowedNodeEnvironmentFlags));
+  if ('finalization' in host)
+    defineLazily(own, 'finalization', () =>
+      (library('internal/process/finalization')['createFinalization'] as () => object)(),
+    );
+  if ('assert' in host) Object.assign(own, { assert: deprecatedAssert(thread) });
+  installWarnings(thread);
+  own.on('newListener', (name) => {
+    if (name === 'SIGKILL' || name === 'SIGSTOP')
+      throw systemError('EINVAL', 'uv_signal_start', 'uv_signal_start EINVAL');
+  });
+}
+
+function endingMethods(thread: Thread): object {
+  const { process: own } = thread;
+  return {
+    exit(code?: number): never {
+      thread.assertRunning();
+      if (code !== undefined) own.exitCode = code;
+      return thread.exit(own.exitCode ?? 0);
     },
-    exit: (code: number = own.exitCode ?? 0) => exit(Number(code)),
-    abort: () => exit(134),
-    kill,
-    emitWarning: (warning: string | Error, type?: string | { readonly type?: string }) => {
-      const kind = typeof type === 'string' ? type : (type?.type ?? 'Warning');
-      of.warn(warning instanceof Error ? `${warning.name}: ${warning.message}` : `${kind}: ${warning}`);
+    reallyExit(code = 0): void {
+      thread.terminate(code);
+      thread.assertRunning();
     },
-    getBuiltinModule: (id: string) => of.builtin(id),
-    binding: () => {
-      throw refusal('process.binding', "use Node's public modules");
+    _kill: (pid: number | string, signal: number) => kill(thread, Number(pid), signal),
+    hasUncaughtExceptionCaptureCallback: () => own.uncaughtExceptionCapture !== undefined,
+    setUncaughtExceptionCaptureCallback(capture: ((error: unknown) => void) | null): void {
+      if (capture !== null && typeof capture !== 'function')
+        throw nodeError('ERR_INVALID_ARG_TYPE', 'fn', ['Function', 'null'], capture);
+      if (capture !== null && own.uncaughtExceptionCapture !== undefined)
+        throw nodeError('ERR_UNCAUGHT_EXCEPTION_CAPTURE_ALREADY_SET');
+      own.uncaughtExceptionCapture = capture ?? undefined;
     },
-    dlopen: () => {
+  };
+}
+
+function otherMethods(thread: Thread): object {
+  const own = thread.process as unknown as NodeJS.Process;
+  return {
+    uptime: () => (thread.readClock() - stateOf(thread).startedAt) / 1e6,
+    ...{ constrainedMemory: () => MEMORY.total, availableMemory: () => MEMORY.free },
+    ...{ getuid: () => USER.uid, geteuid: () => USER.uid, getgid: () => USER.gid, getegid: () => USER.gid },
+    getgroups: () => [USER.gid],
+    openStdin: () => own.stdin.resume(),
+    getBuiltinModule(id: string): unknown {
+      validate('String', id, 'id');
+      return thread.builtin(id);
+    },
+    setSourceMapsEnabled(isEnabled: boolean): void {
+      validate('Boolean', isEnabled, 'val');
+      Object.assign(own, { sourceMapsEnabled: isEnabled });
+    },
+    binding: legacyBinding,
+    dlopen(): never {
       throw refusal('a native addon', 'use a JavaScript or WebAssembly version');
     },
-    setUncaughtExceptionCaptureCallback: () => undefined,
-    hasUncaughtExceptionCaptureCallback: () => false,
-    setSourceMapsEnabled: () => undefined,
-    getActiveResourcesInfo: () => [],
-  }) as ProcessObject;
-}
-
-function clocksOf(monotonic: () => number): object {
-  const nanos = (): bigint => BigInt(Math.floor(monotonic())) * 1_000n;
-  const hrtime = (since?: readonly [number, number]): [number, number] => {
-    const from = since === undefined ? 0n : BigInt(since[0]) * 1_000_000_000n + BigInt(since[1]);
-    const passed = nanos() - from;
-    return [Number(passed / 1_000_000_000n), Number(passed % 1_000_000_000n)];
   };
-  return { hrtime: Object.assign(hrtime, { bigint: nanos }), uptime: () => monotonic() / 1e6 };
 }
 
-/** Returns fixed values, so that resource usage is the same on every host. */
-function usageOf(): object {
-  const memory = { rss: 50_000_000, heapTotal: 30_000_000, heapUsed: 20_000_000, external: 1_000_000, arrayBuffers: 0 };
-  return {
-    memoryUsage: Object.assign(() => ({ ...memory }), { rss: () => memory.rss }),
-    cpuUsage: () => ({ user: 0, system: 0 }),
-    resourceUsage: () => ({ userCPUTime: 0, systemCPUTime: 0, maxRSS: memory.rss / 1_000 }),
-    constrainedMemory: () => 0,
-    availableMemory: () => 1_000_000_000,
+/** `process.binding`, for the bindings that hold only data and pure functions. */
+function legacyBinding(name: string): object {
+  if (name === 'constants' || name === 'uv' || name === 'config') return { ...bindingOf(name) };
+  if (name === 'natives') return { ...bindingOf<{ readonly natives: object }>('builtins').natives };
+  if (name === 'util') return (sharedModule('internal/legacy/processbinding') as { util(): object }).util();
+  throw refusal(`process.binding('${name}')`, "use Node's public modules");
+}
+
+function deprecatedAssert(thread: Thread): (value: unknown, message?: string) => void {
+  let hasWarned = false;
+  return (value, message) => {
+    const advice = 'process.assert() is deprecated. Please use the `assert` module instead.';
+    if (!hasWarned) (thread.process as unknown as NodeJS.Process).emitWarning(advice, 'DeprecationWarning', 'DEP0100');
+    hasWarned = true;
+    (thread.library(PER_THREAD)['assert'] as (...args: unknown[]) => void)(value, message);
   };
 }

@@ -7,12 +7,21 @@ export interface TimerCallbacks {
   processImmediate(): void;
 }
 
+/** The counters that Node's library shares with the binding. */
+export interface TimerCounts {
+  readonly immediateInfo: Uint32Array;
+  /** Its only element is the number of referenced timers. */
+  readonly timeoutInfo: Int32Array;
+}
+
 /**
  * The duration of a loop iteration in microseconds. It is not zero, so that polling with setImmediate lets time
  * advance.
  */
 const ROUND = 1;
-const COUNT = 0;
+/** The fields of `immediateInfo`. */
+const IMMEDIATES = 0;
+export const IMMEDIATE_REFS = 1;
 
 export interface TimersBinding {
   readonly binding: object;
@@ -21,7 +30,7 @@ export interface TimersBinding {
 }
 
 export function timersBinding(loop: EventLoop): TimersBinding {
-  const given = bindingOf<{ readonly immediateInfo: Uint32Array; readonly timeoutInfo: Int32Array }>('timers');
+  const given = bindingOf<TimerCounts>('timers');
   const immediateInfo = new Uint32Array(given.immediateInfo.length);
   const timeoutInfo = new Int32Array(given.timeoutInfo.length);
   let callbacks: TimerCallbacks;
@@ -35,17 +44,34 @@ export function timersBinding(loop: EventLoop): TimersBinding {
   const fire = (): void => {
     timer = undefined;
     // A negative result means that only unreferenced timers remain.
-    const next = callbacks.processTimers(now());
+    const next = resumingAfterError(fire, () => callbacks.processTimers(now()));
     loop.hold(timeoutInfo, next > 0);
     if (next !== 0) schedule(Math.max(1, Math.abs(next) - now()));
   };
   const check = (): void => {
+    loop.cancel(immediate);
     immediate = undefined;
-    callbacks.processImmediate();
-    if ((immediateInfo[COUNT] ?? 0) > 0) wantImmediate(true);
+    resumingAfterError(check, () => callbacks.processImmediate());
+    wantImmediate(immediateInfo[IMMEDIATE_REFS] !== 0);
   };
-  const wantImmediate = (wanted: boolean): void => {
-    if (wanted) immediate ??= loop.after(ROUND, check);
+  /** If the program survives a callback that throws, the remaining callbacks run in the same phase. */
+  const resumingAfterError = <T>(resume: () => void, work: () => T): T => {
+    let hasThrown = true;
+    try {
+      const result = work();
+      hasThrown = false;
+      return result;
+    } finally {
+      if (hasThrown) loop.soon(resume);
+    }
+  };
+  /** An unreferenced immediate does not wake the loop. It runs at the end of the millisecond, before the next timers. */
+  const wantImmediate = (isReferenced: boolean): void => {
+    if (isReferenced && immediate?.isReferenced === true) return;
+    loop.cancel(immediate);
+    immediate = undefined;
+    if (isReferenced) immediate = loop.after(ROUND, check);
+    else if (immediateInfo[IMMEDIATES] !== 0) immediate = loop.after(Math.max(ROUND, 999 - (loop.now % 1_000)), check, false);
   };
   const binding = {
     ...given,

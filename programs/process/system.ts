@@ -1,0 +1,21 @@
+/** The fixed properties of every simulated machine, so that none of the host's reaches a run. */
+
+export const USER = { uid: 1000, gid: 1000, username: 'node', homedir: '/home/node', shell: '/bin/sh' } as const;
+
+export const EXEC_PATH = '/usr/local/bin/node';
+
+/** Paths keep the host's syntax, so a program has to know if that is the syntax of Windows. */
+export const PLATFORM = process.platform === 'win32' ? 'win32' : 'linux';
+
+export const KERNEL = { type: 'Linux', version: '#1 SMP', release: '6.1.0', machine: 'x86_64' } as const;
+
+/** Memory sizes in bytes. */
+export const MEMORY = {
+  total: 2_000_000_000,
+  free: 1_000_000_000,
+  rss: 50_000_000,
+  heapLimit: 1_000_000_000,
+  heapTotal: 30_000_000,
+  heapUsed: 20_000_000,
+  external: 1_000_000,
+} as const;
