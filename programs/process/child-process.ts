@@ -87,7 +87,8 @@ function makeCluster(thread: Thread): object {
     setupMaster: setupPrimary,
     disconnect: (done?: () => void) => void (typeof done === 'function' && process.nextTick(done)),
     fork(): never {
-      const instead = "turn off the program's cluster mode or make the worker's file `main`, with one machine per worker";
+      const instead =
+        "turn off the program's cluster mode or make the worker's file `main`, with one machine per worker";
       throw refusal('cluster.fork', instead);
     },
   });

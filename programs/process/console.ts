@@ -1,11 +1,10 @@
-/** Node's own `console`, `readline` and `tty`, on a thread's streams, clock and environment. */
+/** Node's own `console` and `tty`, on a thread's streams, clock and environment. */
 import { lazyGlobal, type Feature, type Thread } from '../runtime/thread.ts';
 import { ttyBinding } from './stdio.ts';
 
 const FRESH = [
   ...['console', 'internal/console/global', 'internal/console/constructor'],
   ...['internal/util/debuglog', 'internal/util/colors', 'tty', 'internal/tty'],
-  ...['readline', 'readline/promises', 'internal/readline/interface', 'internal/readline/emitKeypressEvents'],
 ];
 
 /** These methods only have an effect in a debugger. */

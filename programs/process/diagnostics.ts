@@ -17,7 +17,8 @@ function ownerOf(handle: object): object | undefined {
 /** Returns the name that Node gives to the native class of a resource. */
 function typeOf(resource: object): string {
   const { name } = resource.constructor;
-  if (/^TCP$/i.test(name)) return 'onconnection' in resource && resource.onconnection ? 'TCPServerWrap' : 'TCPSocketWrap';
+  if (/^TCP$/i.test(name))
+    return 'onconnection' in resource && resource.onconnection ? 'TCPServerWrap' : 'TCPSocketWrap';
   return /^(Pipe|UDP|FSEvent)$/i.test(name) ? `${name.replace('Udp', 'UDP')}Wrap` : name;
 }
 
@@ -55,7 +56,10 @@ function reportOf(thread: Thread, filename: string | null, error: Error): object
       cpus: os.cpus().map(({ model, speed, times }) => ({ model, speed, ...times })),
       host: os.hostname(),
     },
-    javascriptStack: { message, stack: stack.map((line) => line.trim()).filter((line) => line.includes(process.cwd())) },
+    javascriptStack: {
+      message,
+      stack: stack.map((line) => line.trim()).filter((line) => line.includes(process.cwd())),
+    },
     javascriptHeap: { totalMemory: MEMORY.heapTotal, usedMemory: MEMORY.heapUsed, memoryLimit: MEMORY.heapLimit },
     resourceUsage: { rss: MEMORY.rss, userCpuSeconds: 0, kernelCpuSeconds: 0 },
     ...{ nativeStack: [], libuv: [], workers: [], userLimits: {}, sharedObjects: [] },

@@ -52,12 +52,8 @@ function timersFeature(thread: Thread): Feature {
 }
 
 const zlibFeature = (thread: Thread): Feature => ({
-  fresh: ['zlib', 'stream/web', 'internal/webstreams/compression'],
+  fresh: ['zlib'],
   bindings: { zlib: () => zlibBinding(thread) },
-  install() {
-    for (const name of ['CompressionStream', 'DecompressionStream'])
-      lazyGlobal(thread, name, () => thread.library('internal/webstreams/compression')[name]);
-  },
 });
 
 export const processFeatures = (thread: Thread): readonly Feature[] =>

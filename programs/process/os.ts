@@ -8,7 +8,9 @@ const NO_SCOPE = -1;
 
 /** Returns seven values per address: interface, address, netmask, family, MAC address, whether it is internal, scope. */
 function interfacesOf(address: string): readonly unknown[] {
-  const mac = `02:42:${Buffer.from(address.split('.').map(Number)).toString('hex').replace(/..(?=.)/g, '$&:')}`;
+  const mac = `02:42:${Buffer.from(address.split('.').map(Number))
+    .toString('hex')
+    .replace(/..(?=.)/g, '$&:')}`;
   return [
     ...['lo', '127.0.0.1', '255.0.0.0', 'IPv4', NO_MAC, true, NO_SCOPE],
     ...['lo', '::1', 'ffff:ffff:ffff:ffff:ffff:ffff:ffff:ffff', 'IPv6', NO_MAC, true, 0],

@@ -17,7 +17,7 @@ interface PerformanceBinding {
   readonly constants: Readonly<Record<string, number>>;
   readonly milestones: Float64Array;
   readonly observerCounts: Uint32Array;
-  readonly RecordableHistogram: new (lowest: number, highest: number, figures: number) => Histogram;
+  readonly Histogram: new (lowest: number, highest: number, figures: number) => Histogram;
 }
 
 /** The times at which a thread started, in microseconds. */
@@ -32,7 +32,7 @@ function performanceBinding(thread: Thread, origin: Origin, now: () => number): 
   milestones[given.constants['NODE_PERFORMANCE_MILESTONE_TIME_ORIGIN_TIMESTAMP'] as number] = origin.wall;
   milestones[given.constants['NODE_PERFORMANCE_MILESTONE_LOOP_EXIT'] as number] = -1;
   const ignore = (): void => undefined;
-  class RecordableHistogram extends given.RecordableHistogram {
+  class RecordableHistogram extends given.Histogram {
     #previous: number | undefined;
 
     recordDelta(): void {
@@ -45,15 +45,17 @@ function performanceBinding(thread: Thread, origin: Origin, now: () => number): 
   const createELDHistogram = (resolutionMs: number): Histogram => {
     const histogram = new RecordableHistogram(1_000, Number.MAX_SAFE_INTEGER, 3);
     let task: Task | undefined;
-    const start = (): void => void (task = thread.loop.at(thread.loop.now + resolutionMs * 1_000, sample));
-    const sample = (): void => {
-      histogram.recordDelta();
-      start();
+    const start = (): void => {
+      const since = thread.loop.now;
+      task = thread.loop.at(since + resolutionMs * 1_000, () => {
+        histogram.record(Math.ceil((thread.loop.now - since) * 1_000));
+        start();
+      });
     };
     return Object.assign(histogram, { start, stop: () => thread.loop.cancel(task) });
   };
   return {
-    ...{ constants: given.constants, milestones, now, RecordableHistogram, createELDHistogram },
+    ...{ constants: given.constants, milestones, now, Histogram: RecordableHistogram, createELDHistogram },
     observerCounts: new Uint32Array(given.observerCounts.length),
     // Code takes no virtual time, so the loop is always idle.
     loopIdleTime: now,

@@ -44,7 +44,7 @@ export function makeProcess(thread: Thread): ProcessObject {
     ...{ version: host.version, versions: { ...host.versions }, release: { ...host.release }, config: host.config },
     ...{ arch: 'x64', platform: PLATFORM, title: 'node', pid: owner.pid, ppid: PARENT_PID, debugPort: 9229 },
     ...{ execPath: EXEC_PATH, argv0: 'node', argv: [EXEC_PATH, program.main, ...program.args] },
-    execArgv: [...((program as { readonly execArgv?: readonly string[] }).execArgv ?? [])],
+    execArgv: [...program.execArgv],
     env: makeEnv(program.env),
     ...{ domain: null, _exiting: false, moduleLoadList: [], _preload_modules: [], sourceMapsEnabled: false },
     nextTick: function nextTick(callback: () => void, ...args: unknown[]): void {

@@ -71,7 +71,8 @@ export function timersBinding(loop: EventLoop): TimersBinding {
     loop.cancel(immediate);
     immediate = undefined;
     if (isReferenced) immediate = loop.after(ROUND, check);
-    else if (immediateInfo[IMMEDIATES] !== 0) immediate = loop.after(Math.max(ROUND, 999 - (loop.now % 1_000)), check, false);
+    else if (immediateInfo[IMMEDIATES] !== 0)
+      immediate = loop.after(Math.max(ROUND, 999 - (loop.now % 1_000)), check, false);
   };
   const binding = {
     ...given,

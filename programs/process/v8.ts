@@ -34,13 +34,10 @@ const heapSpaces = (): readonly object[] =>
     physical_space_size: Math.round(MEMORY.heapTotal * share),
   }));
 
-/** A promise hook would see the promises of all machines. */
-const PROMISE_HOOKS = ['onInit', 'onBefore', 'onAfter', 'onSettled', 'createHook'];
-
 export function makeV8(thread: Thread): object {
   const given = sharedModule('node:v8') as typeof V8;
-  const refuse = (name: string, instead = 'profile the program outside the simulation') => (): never => {
-    throw refusal(`v8.${name}`, instead);
+  const refuse = (name: string) => (): never => {
+    throw refusal(`v8.${name}`, 'profile the program outside the simulation');
   };
   const ignore = (): void => undefined;
   return {
@@ -53,8 +50,7 @@ export function makeV8(thread: Thread): object {
     setFlagsFromString: (flags: unknown) => validate('String', flags, 'flags'),
     // In Node these do nothing either, unless coverage is being collected or the heap is full.
     ...{ takeCoverage: ignore, stopCoverage: ignore, setHeapSnapshotNearHeapLimit: ignore },
-    promiseHooks: Object.fromEntries(
- PROMISE_HOOKS.map((name) => [name, refuse(`promiseHooks.${name}`, 'use createHook of node:async_hooks')])),
+    promiseHooks: thread.library('internal/promise_hooks'),
     GCProfiler: class GCProfiler {
       #startTime: number | undefined;
 
@@ -64,7 +60,9 @@ export function makeV8(thread: Thread): object {
       stop(): object | undefined {
         const startTime = this.#startTime;
         this.#startTime = undefined;
-        return startTime === undefined ? undefined : { version: 1, startTime, statistics: [], endTime: thread.wallMs() };
+        return startTime === undefined
+          ? undefined
+          : { version: 1, startTime, statistics: [], endTime: thread.wallMs() };
       }
     },
   };

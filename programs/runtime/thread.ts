@@ -17,6 +17,7 @@ export type Library = (id: string) => Exports;
 /** The `process` object that a program sees. */
 export type ProcessObject = EventEmitter & {
   exitCode: number | undefined;
+  env: Record<string, string | undefined>;
   /** The function given to `setUncaughtExceptionCaptureCallback`. */
   uncaughtExceptionCapture?: ((error: unknown) => void) | undefined;
 };

@@ -7,8 +7,6 @@ export const refusal = (what: string, instead: string): Error =>
 
 /** These modules can be imported, which many packages do without using them, but their functions throw. */
 export const REFUSED: Readonly<Record<string, string>> = {
-  child_process: 'run it as a separate machine',
-  cluster: 'run each worker as a separate machine',
   inspector: 'debug the program outside the simulation',
   repl: 'run the program outside the simulation',
   trace_events: 'use orrery export to get a trace',
