@@ -19,3 +19,4 @@ export type { Segment, SegmentKind } from './network/segment.ts';
 export { runFile, type RunFileOptions } from './run-file.ts';
 export { NODE_FLAGS } from './realm/internals.ts';
 export { inOwnTurn } from './realm/own-turn.ts';
+export { testAuthority, type CertificateOptions, type IssuedCertificate, type TestAuthority } from './tls/authority.ts';

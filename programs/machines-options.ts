@@ -1,5 +1,6 @@
 /** The options of `machines()` that apply to all its machines. */
 import { checkOptions, ConfigError, type OptionFields } from '../sim/index.ts';
+import { parseIsoDate } from './runtime/iso-date.ts';
 import type { Settings } from './runtime/settings.ts';
 
 export interface MachinesOptions {
@@ -18,13 +19,9 @@ export function settingsFrom(given: MachinesOptions): Settings {
   return { epoch: epochOf(startDate) };
 }
 
-const ISO_DATE = /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d(?::\d\d(?:\.\d+)?)?)(Z|[+-]\d\d:\d\d)?)?$/;
-
 function epochOf(text: string): number {
-  const [, day, time = '00:00', offset = 'Z'] = (typeof text === 'string' ? ISO_DATE.exec(text) : null) ?? [];
-  const ms = Date.parse(`${day}T${time}${offset}`);
-  // Date.parse accepts 30 February, and microseconds stay exact only until 2255.
-  if (ms >= 0 && ms < Date.UTC(2200, 0) && new Date(day as string).toISOString().startsWith(day as string))
-    return ms * 1_000;
+  const ms = parseIsoDate(text);
+  // Microseconds stay exact only until 2255.
+  if (ms >= 0 && ms < Date.UTC(2200, 0)) return ms * 1_000;
   throw new ConfigError('machines.options.startDate', text, "a date from 1970 to 2199, such as '2025-06-01T12:00:00Z'");
 }

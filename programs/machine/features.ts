@@ -9,7 +9,7 @@ import type { NetworkStack } from '../network/stack.ts';
 import { processFeatures } from '../process/feature.ts';
 import type { Feature, Thread } from '../runtime/thread.ts';
 import { threadsFeature } from '../threads/feature.ts';
-import { tlsFeature } from '../tls/feature.ts';
+import { withTls } from '../tls/feature.ts';
 import { recordingFeature } from './recording.ts';
 
 /** The parts of a machine that outlive a process. */
@@ -22,8 +22,7 @@ const partsOf = (thread: Thread, { network, files }: Kernel): readonly Feature[]
   ...processFeatures(thread),
   filesFeature(thread, files),
   networkFeature(thread, network),
-  cryptoFeature(thread),
-  tlsFeature(thread),
+  ...withTls(thread, cryptoFeature(thread)),
   http2Feature(thread),
   threadsFeature(thread),
   recordingFeature(thread),

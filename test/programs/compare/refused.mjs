@@ -1,7 +1,5 @@
 /** Tries each unsupported feature and prints the error. */
 const attempts = {
-  TLS: async () => (await import('node:tls')).connect(443, 'host'),
-  HTTPS: async () => (await import('node:https')).get('https://host/'),
   'HTTP/2': async () => (await import('node:http2')).connect('http://host'),
   'child process': async () => (await import('node:child_process')).execSync('true'),
   worker: async () => new (await import('node:worker_threads')).Worker('./worker.js'),

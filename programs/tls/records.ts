@@ -1,0 +1,135 @@
+/**
+ * Translates between real TLS records and their stand-ins on the simulated network.
+ *
+ * A stand-in has the header of its record, an identifier and padding. Its length cannot be the real one, because
+ * signatures and tickets vary in size, so it is derived from the amount of cleartext. A ClientHello keeps everything
+ * that is not random, so that a proxy can route by server name. Bytes that are not a stand-in pass through unchanged.
+ */
+import type { Endpoint, StandIns } from './stand-ins.ts';
+
+/** The size of a record's header: type, version and length. */
+export const HEADER = 5;
+
+const TYPE = { first: 20, handshake: 22, data: 23 } as const;
+const MAX_CLEARTEXT = 16_384;
+const MAX_BODY = MAX_CLEARTEXT + 2_048;
+/** The size of an empty record's body in TLS 1.3. */
+const OVERHEAD = 17;
+/** With this size per record, a handshake is about as long as a real one. */
+const HANDSHAKE_BODY = 256;
+/** The identifier lies in the random field of a ClientHello. */
+const ID_START = 11;
+const ID_END = HEADER + OVERHEAD;
+const PADDING = '.';
+
+const uint16 = (value: number): string => String.fromCharCode(value >> 8, value & 0xff);
+const uint16At = (text: string, at: number): number => text.charCodeAt(at) * 256 + text.charCodeAt(at + 1);
+const withLength = (text: string): string => uint16(text.length) + text;
+
+export class RecordWriter {
+  /** Whether the first handshake is complete. */
+  isEstablished = false;
+  /** The number of bytes of cleartext that no stand-in has accounted for yet. */
+  cleartext = 0;
+  readonly #standIns: StandIns;
+  readonly #sender: Endpoint;
+  #isFirst = true;
+  #partial: Buffer | undefined;
+  #output = '';
+
+  constructor(standIns: StandIns, sender: Endpoint) {
+    this.#standIns = standIns;
+    this.#sender = sender;
+  }
+
+  /** Returns the stand-ins. If the ciphertext ends within a record, they are held back until the rest has come. */
+  write(ciphertext: Buffer): string {
+    let rest = this.#partial === undefined ? ciphertext : Buffer.concat([this.#partial, ciphertext]);
+    while (rest.length >= HEADER && rest.length >= HEADER + rest.readUInt16BE(3)) {
+      const end = HEADER + rest.readUInt16BE(3);
+      this.#output += this.#replace(rest.subarray(0, end));
+      rest = rest.subarray(end);
+    }
+    this.#partial = rest.length > 0 ? rest : undefined;
+    const ready = rest.length > 0 ? '' : this.#output;
+    this.#output = this.#output.slice(ready.length);
+    return ready;
+  }
+
+  #replace(real: Buffer): string {
+    // An unencrypted alert or ChangeCipherSpec has nothing random in it.
+    if (real.length <= HEADER + 2) return real.toString('latin1');
+    const id = String(this.#standIns.nextId()).padStart(ID_END - ID_START, '0');
+    const isHello = this.#isFirst && real[HEADER] === 1 && real.readUIntBE(HEADER + 1, 3) === real.length - HEADER - 4;
+    this.#isFirst = false;
+    const body = isHello
+      ? clientHello(real.toString('latin1'), id)
+      : (PADDING.repeat(ID_START - HEADER) + id).padEnd(this.#bodySize(real), PADDING);
+    const standIn = real.toString('latin1', 0, 3) + withLength(body);
+    this.#standIns.records.set(id, { real, standIn, sender: this.#sender });
+    return standIn;
+  }
+
+  #bodySize(real: Buffer): number {
+    if (!this.isEstablished || real[0] === TYPE.handshake) return HANDSHAKE_BODY;
+    const size = real[0] === TYPE.data ? Math.min(this.cleartext, MAX_CLEARTEXT) : 0;
+    this.cleartext -= size;
+    return OVERHEAD + size;
+  }
+}
+
+const EXTENSION = { padding: 21, ticket: 35, preSharedKey: 41, keyShare: 51 } as const;
+
+/** Returns the ClientHello message of a record, with its random parts replaced. */
+function clientHello(record: string, id: string): string {
+  const sessionAt = ID_START + 32;
+  const sessionSize = record.charCodeAt(sessionAt);
+  const ciphersAt = sessionAt + 1 + sessionSize;
+  const compressionAt = ciphersAt + 2 + uint16At(record, ciphersAt);
+  const extensionsAt = compressionAt + 1 + record.charCodeAt(compressionAt);
+  let extensions = '';
+  for (let at = extensionsAt + 2; at < record.length; at += 4 + uint16At(record, at + 2)) {
+    const type = uint16At(record, at);
+    let value = record.slice(at + 4, at + 4 + uint16At(record, at + 2));
+    if (type === EXTENSION.keyShare) value = value.slice(0, 6).padEnd(value.length, PADDING);
+    if (value !== '' && (type === EXTENSION.ticket || type === EXTENSION.preSharedKey)) value = PADDING.repeat(192);
+    if (type !== EXTENSION.padding) extensions += uint16(type) + withLength(value);
+  }
+  const version = record.slice(ID_START - 2, ID_START);
+  const session = record.charAt(sessionAt) + PADDING.repeat(sessionSize);
+  const fields = version + id.padEnd(32, PADDING) + session + record.slice(ciphersAt, extensionsAt);
+  return `\x01\x00${withLength(fields + withLength(extensions))}`;
+}
+
+export class RecordReader {
+  /** The sender of the last stand-in. */
+  peer: Endpoint | undefined;
+  readonly #standIns: StandIns;
+  #input = '';
+
+  constructor(standIns: StandIns) {
+    this.#standIns = standIns;
+  }
+
+  push(bytes: string): void {
+    this.#input += bytes;
+  }
+
+  /** Returns the next real record, or bytes that are not TLS, or undefined if more input is needed. */
+  next(): Buffer | undefined {
+    const input = this.#input;
+    if (input.length < HEADER) return undefined;
+    const [type, size] = [input.charCodeAt(0), uint16At(input, 3)];
+    const isRecord = type >= TYPE.first && type <= TYPE.data && input[1] === '\x03' && size <= MAX_BODY;
+    const end = isRecord ? HEADER + size : input.length;
+    if (input.length < end) return undefined;
+    const [bytes, id] = [input.slice(0, end), input.slice(ID_START, ID_END)];
+    this.#input = input.slice(end);
+    const record = this.#standIns.records.get(id);
+    // OpenSSL rejects a stand-in that has been changed or replayed, as it would reject the real record.
+    if (record?.standIn !== bytes) return Buffer.from(bytes, 'latin1');
+    this.#standIns.records.delete(id);
+    this.peer = record.sender;
+    return record.real;
+  }
+}
