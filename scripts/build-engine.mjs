@@ -120,26 +120,6 @@ async function writeSubpaths(folder) {
 }
 
 /**
- * Bundles memfs, the file system of simulated machines, as a file that Node loads directly.
- *
- * @param {string} folder
- */
-const buildFileSystem = (folder) =>
-  build({
-    absWorkingDir: ROOT,
-    stdin: { contents: "export { Volume, createFsFromVolume } from 'memfs'", resolveDir: ROOT },
-    outfile: join(folder, 'programs/memfs.cjs'),
-    bundle: true,
-    minify: true,
-    metafile: true,
-    format: 'cjs',
-    platform: 'node',
-    target: 'node20',
-    legalComments: 'none',
-    logLevel: 'warning',
-  });
-
-/**
  * @param {string} folder
  *
  * @returns {Promise<string[]>} The paths of the bundled modules.
@@ -165,7 +145,7 @@ export async function buildEngine(folder) {
     legalComments: 'none',
     logLevel: 'warning',
   };
-  const [product, fileSystem] = await Promise.all([
+  const [product] = await Promise.all([
     build({
       ...shared,
       entryPoints: [...PRODUCT, MODELS],
@@ -173,10 +153,9 @@ export async function buildEngine(folder) {
       metafile: true,
       plugins: [native, COMMANDS_TOGETHER],
     }),
-    buildFileSystem(folder),
     build({ ...shared, entryPoints: BENCH, chunkNames: join('bench', 'chunks', '[name]-[hash]'), plugins: [native] }),
     writeSubpaths(folder),
     buildStandalone(folder, { ...shared, plugins: [native] }),
   ]);
-  return [product, fileSystem].flatMap(({ metafile }) => Object.keys(metafile.inputs));
+  return Object.keys(product.metafile.inputs);
 }

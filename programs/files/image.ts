@@ -1,68 +1,128 @@
 /**
- * The initial contents of a machine's disk: the program's folder and its packages. A file is copied from the host on
- * first access, and the program's changes never reach the host.
+ * The contents of a machine's disk before its first write: a few system directories and the program's project, which is
+ * read from the host on first use. Times, owners, modes and inode numbers do not depend on the host.
  */
-import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
-import { dirname, join, sep } from 'node:path';
-import type { Volume } from './volume.ts';
+import { lstatSync, readdirSync, readFileSync, readlinkSync, type Dirent, type Stats } from 'node:fs';
+import { posix } from 'node:path';
+import { asHost } from '../realm/turn.ts';
+import { Content } from './content.ts';
+import { fail } from './errno.ts';
+import { Directory, newInode, Type, type Inode, type Unread } from './inode.ts';
+import { bytesOf, childPath, hashOf, isWithin } from './names.ts';
+import { foldersOf, ifReadable, type Project } from './project-folders.ts';
+
+/** The time of every file: 1 January 2000, in microseconds. */
+const BUILT = 946_684_800_000_000;
+
+/** The program owns these directories, so it can create `/data` or `/var/lib/app`. */
+const OWN = '/ /etc /home /home/node /mnt /opt /root /run /srv /usr /var /var/cache /var/lib /var/log /var/run';
+const TEMPORARY = '/tmp /var/tmp /dev/shm';
+const DEVICES = '/dev/full /dev/null /dev/random /dev/stderr /dev/stdin /dev/stdout /dev/urandom /dev/zero';
+
+const withMode = (paths: string, mode: number): [string, number][] => paths.split(' ').map((path) => [path, mode]);
+
+const FOLDER = Type.directory | 0o755;
+const SYSTEM: ReadonlyMap<string, number> = new Map([
+  ...withMode(`${OWN} /dev`, FOLDER),
+  ...withMode('/usr/local /usr/local/bin', FOLDER),
+  ['/usr/local/bin/node', Type.file | 0o755],
+  ...withMode(TEMPORARY, Type.directory | 0o1777),
+  ...withMode(DEVICES, Type.device | 0o666),
+]);
+
+/** The command line writes to this folder between runs. */
+const REPORTS = 'orrery-report';
+
+const onHost = (path: string): Buffer => Buffer.from(path, 'latin1');
+
+function typeOf(entry: Dirent | Stats): number | undefined {
+  if (entry.isDirectory()) return Type.directory;
+  if (entry.isSymbolicLink()) return Type.link;
+  return entry.isFile() ? Type.file : undefined;
+}
 
 export class Image {
-  private readonly volume: Volume;
-  private readonly root: string;
-  private readonly removed = new Set<string>();
-  /** True while a file is being copied from the host. Such a write is not recorded as a change. */
-  isLending = false;
+  /** The folder of the program's package. */
+  readonly home: string;
+  readonly root: Directory;
+  private readonly folders: readonly string[];
+  /** The paths that exist, with all directories above them, whatever the host has. */
+  private readonly fixed: readonly string[];
+  /** The contents of the files that the scenario provides, by path. They hide the host's files. */
+  private readonly given: ReadonlyMap<string, string>;
+  private readonly inodes = new Map<string, Inode | undefined>();
 
-  constructor(volume: Volume, root: string) {
-    this.volume = volume;
-    this.root = root;
-    const { _core: core } = volume;
-    // Every call that takes a path goes through this method.
-    const stepsOf = core.filenameToSteps.bind(core);
-    core.filenameToSteps = (name) => {
-      const steps = stepsOf(name);
-      if (!this.isLending) this.lend(`/${steps.join('/')}`);
-      return steps;
-    };
+  constructor(project: Project) {
+    this.home = bytesOf(project.root);
+    this.folders = asHost(() => foldersOf(project)).map(bytesOf);
+    this.given = new Map(Object.entries(project.files).map(([path, text]) => [bytesOf(path), text]));
+    this.fixed = [...SYSTEM.keys(), ...this.given.keys(), ...this.folders, bytesOf(project.cwd)];
+    this.root = this.at('/') as Directory;
   }
 
-  /** Records that the program removed a file, so that it is not copied from the host again. */
-  remove(path: string): void {
-    this.removed.add(path);
+  /** Returns the inode with this key, wherever the program has moved it since. */
+  find(key: string): Inode | undefined {
+    return this.at(posix.resolve(this.home, key));
   }
 
-  private has(path: string): boolean {
-    if (!path.startsWith(this.root + sep) && path !== this.root && !path.includes('/node_modules/')) return false;
-    for (let at = path; at !== dirname(at); at = dirname(at)) if (this.removed.has(at)) return false;
-    return existsSync(path);
+  private at(path: string): Inode | undefined {
+    if (!this.inodes.has(path)) this.inodes.set(path, this.read(path));
+    return this.inodes.get(path);
   }
 
-  private lend(path: string): void {
-    this.isLending = true;
-    try {
-      if (this.has(path)) this.copy(path);
-      // The parent folder must exist before a file can be created in it.
-      else if (this.has(dirname(path))) this.volume.mkdirSync(dirname(path), { recursive: true });
-    } finally {
-      this.isLending = false;
+  private isOfProject(path: string): boolean {
+    return path !== '/dev' && !this.given.has(path) && this.folders.some((folder) => isWithin(path, folder));
+  }
+
+  private read(path: string): Inode | undefined {
+    const [stats] =
+      !SYSTEM.has(path) && this.isOfProject(path) ? asHost(() => ifReadable(() => [lstatSync(onHost(path))])) : [];
+    const mode = SYSTEM.get(path) ?? (stats === undefined ? this.fixedMode(path) : modeOf(stats));
+    if (mode === undefined) return undefined;
+    // Keys are relative, so that a run does not depend on the project's location.
+    const key = SYSTEM.has(path) ? path : `./${posix.relative(this.home, path)}`;
+    const node = newInode(key, (hashOf(`${key}/`) % 0xffff) * 2 ** 32 + 2 ** 32 + hashOf(key), mode, BUILT);
+    if (path !== '/') node.links = [{ parent: this.at(posix.dirname(path)) as Directory, name: posix.basename(path) }];
+    if (path === '/dev' || node.type === Type.device) node.uid = node.gid = 0;
+    if (node instanceof Directory) node.list = () => this.list(path);
+    else if (node.type === Type.device) node.target = posix.basename(path);
+    else if (node.type === Type.link) node.target = asHost(() => readlinkSync(onHost(path), 'latin1'));
+    else if (stats !== undefined) node.content = new Content(stats.size, () => contentOf(path));
+    else node.content.write(Buffer.from(this.given.get(path) ?? ''), 0);
+    return node;
+  }
+
+  private fixedMode(path: string): number | undefined {
+    if (this.given.has(path)) return Type.file | 0o644;
+    return this.fixed.some((one) => isWithin(one, path)) ? FOLDER : undefined;
+  }
+
+  private list(path: string): Map<string, Inode | Unread> {
+    const entries = new Map<string, Inode | Unread>();
+    const read = (): Dirent[] => readdirSync(onHost(path), { withFileTypes: true, encoding: 'latin1' });
+    for (const entry of this.isOfProject(path) ? asHost(() => ifReadable(read)) : []) {
+      const { name } = entry;
+      const type = typeOf(entry);
+      if (type !== undefined && name !== REPORTS)
+        entries.set(name, { type, read: () => this.at(childPath(path, name)) });
     }
-  }
-
-  private copy(path: string): void {
-    const isFolder = statSync(path).isDirectory();
-    if (!isFolder) return this.copyFile(path);
-    this.volume.mkdirSync(path, { recursive: true });
-    for (const entry of readdirSync(path, { withFileTypes: true })) {
-      const child = join(path, entry.name);
-      if (this.removed.has(child) || this.volume.existsSync(child)) continue;
-      if (entry.isDirectory()) this.volume.mkdirSync(child);
-      else if (entry.isFile()) this.copyFile(child);
+    const prefix = childPath(path, '');
+    for (const one of this.fixed) {
+      if (one === path || !one.startsWith(prefix)) continue;
+      const [name = ''] = one.slice(prefix.length).split('/');
+      const node = this.at(prefix + name);
+      if (node !== undefined) entries.set(name, node);
     }
-  }
-
-  private copyFile(path: string): void {
-    if (this.volume.existsSync(path)) return;
-    this.volume.mkdirSync(dirname(path), { recursive: true });
-    this.volume.writeFileSync(path, readFileSync(path));
+    return entries;
   }
 }
+
+/** Keeps only what a Git checkout keeps: the type, and whether a file is executable. */
+function modeOf(stats: Stats): number | undefined {
+  const type = typeOf(stats);
+  if (type === Type.file) return type | ((stats.mode & 0o100) === 0 ? 0o644 : 0o755);
+  return type === undefined ? undefined : type | (type === Type.link ? 0o777 : 0o755);
+}
+
+const contentOf = (path: string): Uint8Array =>
+  asHost(() => ifReadable(() => [readFileSync(onHost(path))]))[0] ?? fail('EIO');

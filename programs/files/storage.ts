@@ -11,3 +11,18 @@ export interface Storage {
    */
   block(op: Op<unknown>, done?: (succeeded: boolean) => void): void;
 }
+
+export interface StoredRecord {
+  readonly value: unknown;
+  readonly condition: 'intact' | 'torn' | 'corrupt';
+}
+
+/** A node's disk with the operations that are not part of the public interface. sim/world/disk.ts documents them. */
+export type Device = Context['disk'] & {
+  journal(file: string, value: unknown): void;
+  fsyncFiles(files: readonly string[], blocks: boolean): { readonly op: Op<void>; readonly fails: boolean };
+  scan(): readonly (readonly [file: string, records: readonly StoredRecord[]])[];
+  isFull(): boolean;
+};
+
+export const deviceOf = ({ disk }: Storage): Device => disk as Device;

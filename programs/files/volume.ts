@@ -1,54 +1,166 @@
-/** An in-memory file system with Node's interface. It uses memfs, including a few of its internals. */
-import type * as fs from 'node:fs';
-import { inBuild } from '../node/in-build.ts';
-import { nodeRequire } from '../realm/internals.ts';
+/**
+ * A machine's mounted file system. Every change goes to the inodes in memory (the page cache), to the simulated disk
+ * and to the watchers. Callers have checked that the change is allowed.
+ *
+ * An fsync makes one inode durable: a file's data and attributes, or a directory's entries. As on ext4, the first fsync
+ * of a new inode also covers the name under which it was created, and new directories above it. A later rename, link or
+ * unlink is durable only once its directory has been synced.
+ */
+import { forEachPage } from './content.ts';
+import { Dependencies } from './dependencies.ts';
+import { fail } from './errno.ts';
+import { Image } from './image.ts';
+import { Directory, newInode, pathOf, relink, type Entry, type Inode } from './inode.ts';
+import { isWithin } from './names.ts';
+import type { Project } from './project-folders.ts';
+import {
+  applyRecord,
+  ENTRY_LOG,
+  INODE_LOG,
+  keyOfNumber,
+  numberOfKey,
+  type Attributes,
+  type InodeRecord,
+  type Place,
+} from './records.ts';
+import { recover } from './recovery.ts';
+import { Sizes } from './sizes.ts';
+import { deviceOf, type Device, type Storage } from './storage.ts';
 
-/** The file system has the interface of `node:fs`. */
-export type FileSystem = typeof fs;
-
-export const Change = { create: 0, remove: 1, modify: 2, move: 4 } as const;
-
-export interface FileChange {
-  readonly type: number;
-  /** The segments of the path. The first one is empty. */
-  readonly steps: readonly string[];
-  readonly oldSteps?: readonly string[];
-  readonly node: { isDirectory(): boolean; getBuffer(): Uint8Array };
+export interface Mount {
+  readonly storage: Storage;
+  readonly project: Project;
+  /** Returns the machine's wall clock, in microseconds since 1970. */
+  readonly wall: () => number;
 }
 
-interface Core {
-  readonly changes: { listen(listener: (change: FileChange) => void): void };
-  process: object;
-  filenameToSteps(name: string): string[];
-  readonly constructor: { fd: number };
+/** The numbers below this one belong to the pipes of a process. */
+const FIRST_ID = 16;
+
+const placeOf = (entry: Entry | undefined): Place | null =>
+  entry === undefined ? null : [entry.parent.key, entry.name];
+
+export class Volume {
+  readonly root: Directory;
+  readonly sizes: Sizes;
+  readonly now: () => number;
+  /** The paths at which a program has written, created or removed something. */
+  readonly touched = new Set<string>();
+  private readonly home: string;
+  private readonly storage: Storage;
+  private readonly device: Device;
+  private readonly dependencies = new Dependencies();
+  private nextId: number;
+
+  constructor({ storage, project, wall }: Mount) {
+    const image = new Image(project);
+    ({ root: this.root, home: this.home } = image);
+    this.storage = storage;
+    this.device = deviceOf(storage);
+    this.now = () => Math.floor(wall());
+    this.sizes = new Sizes(image.home);
+    const { changes, changed, lastId } = recover(this.device, image, (entry) => this.touched.add(pathOf(entry)));
+    this.nextId = Math.max(FIRST_ID, lastId + 1);
+    for (const node of changed) this.sizes.touch(node);
+    // If the node restarted without losing its page cache, any of these changes may still need a sync.
+    if (this.device.unsynced > 0) for (const change of changes) this.dependencies.add(change);
+  }
+
+  isFull(): boolean {
+    return this.device.isFull();
+  }
+
+  create(entry: Entry, mode: number, target = ''): Inode {
+    const node = newInode(keyOfNumber(this.nextId), this.nextId, mode, this.now());
+    node.target = target;
+    this.move(node, undefined, entry);
+    return node;
+  }
+
+  /** Links `node` at `to`, unlinks it at `from`, or both. */
+  move(node: Inode, from: Entry | undefined, to: Entry | undefined): void {
+    if (from === undefined && this.isFull()) fail('ENOSPC');
+    const { key, mode } = node;
+    const removed = to === undefined ? node : to.parent.get(to.name);
+    const target = isWithin(node.target, this.home) ? `\0${node.target.slice(this.home.length)}` : node.target;
+    const change = { id: this.nextId++, time: this.now(), key, mode, target, from: placeOf(from), to: placeOf(to) };
+    const record = { ...change, after: this.dependencies.of(change, removed?.key) };
+    this.device.journal(ENTRY_LOG + record.id, record);
+    this.dependencies.add(record);
+    for (const entry of [from, to]) if (entry !== undefined) this.touched.add(pathOf(entry));
+    relink(node, from, to, record.time);
+    if (node instanceof Directory && from !== undefined && to !== undefined) this.sizes.touchAll();
+    this.sizes.touch(node);
+    if (removed !== undefined) this.sizes.touch(removed);
+    notifyOfMove(node, from, to, removed);
+  }
+
+  write(node: Inode, bytes: Uint8Array, at: number): void {
+    if (bytes.length === 0) return;
+    if (this.isFull()) fail('ENOSPC');
+    const time = this.now();
+    const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+    node.content.write(bytes, at);
+    node.mtime = node.ctime = time;
+    // Pages reach the disk independently of each other.
+    forEachPage(at, bytes.length, (_index, _offset, done, count) => {
+      const record: InodeRecord = { time, at: at + done, data: buffer.toString('latin1', done, done + count) };
+      this.device.append(INODE_LOG + node.key, record);
+    });
+    this.changed(node);
+  }
+
+  truncate(node: Inode, size: number): void {
+    this.update(node, { time: this.now(), size });
+  }
+
+  setAttributes(node: Inode, attributes: Attributes): void {
+    this.update(node, { time: this.now(), attributes });
+  }
+
+  /** Calls `done`, outside any turn, when the flush has ended. */
+  sync(node: Inode, done: (succeeded: boolean) => void): void {
+    const ids = this.dependencies.coveredBy(node.key);
+    this.storage.wait(this.device.fsyncFiles(logsOf(node, ids), false).op, (succeeded) => {
+      if (succeeded) this.dependencies.markDurable(ids);
+      done(succeeded);
+    });
+  }
+
+  /** Blocks the process for the flush. It fails if the fault `fsync-fail` is active at the call. */
+  syncNow(node: Inode): void {
+    const ids = this.dependencies.coveredBy(node.key);
+    const { op, fails } = this.device.fsyncFiles(logsOf(node, ids), true);
+    this.storage.block(op);
+    if (fails) fail('EIO');
+    this.dependencies.markDurable(ids);
+  }
+
+  private update(node: Inode, record: InodeRecord): void {
+    applyRecord(node, record);
+    this.device.journal(INODE_LOG + node.key, record);
+    this.changed(node);
+  }
+
+  private changed(node: Inode): void {
+    this.sizes.touch(node);
+    const isOfImage = numberOfKey(node.key) === undefined && !(node instanceof Directory);
+    if (isOfImage) for (const entry of node.links) this.touched.add(pathOf(entry));
+    for (const { parent, name } of node.links) parent.notify('change', name);
+    node.notify('change');
+  }
 }
 
-export type Volume = FileSystem & { readonly _core: Core };
+const logsOf = (node: Inode, ids: readonly number[]): readonly string[] => [
+  INODE_LOG + node.key,
+  ...ids.map((id) => ENTRY_LOG + id),
+];
 
-interface Memfs {
-  readonly Volume: new () => Volume;
-  readonly createFsFromVolume: (volume: Volume) => FileSystem;
+/** Reports what inotify reports. A change of the link count is a change of attributes. */
+function notifyOfMove(node: Inode, from: Entry | undefined, to: Entry | undefined, removed: Inode | undefined): void {
+  for (const entry of [from, to]) entry?.parent.notify('rename', entry.name);
+  if (to !== undefined) node.notify(from === undefined ? 'change' : 'rename');
+  if (removed === undefined) return;
+  if (!(removed instanceof Directory)) removed.notify('change');
+  if (removed.links.length === 0) removed.notify('rename');
 }
-
-/** The build bundles memfs into one file. */
-const load = (): Memfs => nodeRequire(inBuild('programs/memfs.cjs') ?? 'memfs') as Memfs;
-
-let memfs: Memfs | undefined;
-
-const FIRST_DESCRIPTOR = 0x7fffffff;
-
-/** Resets the file descriptor counter, which all volumes share, so that each run starts from the same number. */
-export function resetDescriptors(): void {
-  memfs ??= load();
-  new memfs.Volume()._core.constructor.fd = FIRST_DESCRIPTOR;
-}
-
-/** Creates a volume that takes its working directory and user from `process`. */
-export function newVolume(process: object): Volume {
-  memfs ??= load();
-  const volume = new memfs.Volume();
-  volume._core.process = process;
-  return volume;
-}
-
-export const fileSystemOf = (volume: Volume): FileSystem => (memfs ??= load()).createFsFromVolume(volume);

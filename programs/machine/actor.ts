@@ -1,6 +1,5 @@
 /** The actor that runs a program on a node. */
 import { defineActor, START_UP_FAILURE, type Actor, type Context, type ReportsStartUp } from '../../sim/index.ts';
-import { resetDescriptors } from '../files/volume.ts';
 import { closeParsers } from '../network/http-binding.ts';
 import { SEGMENT_KINDS, type Segment } from '../network/segment.ts';
 import { shareGlobals } from '../realm/globals.ts';
@@ -58,5 +57,4 @@ function beginRun(world: object): void {
   assertDrainable();
   closeParsers();
   shareGlobals();
-  resetDescriptors();
 }

@@ -5,7 +5,7 @@
  * The simulation drives it. `start`, `receive` and `wake` return when no immediate work is left, and `due` is the time
  * of the next wake-up.
  */
-import { makeFiles, type Files } from '../files/disk.ts';
+import { Files } from '../files/disk.ts';
 import type { Segment } from '../network/segment.ts';
 import { NetworkStack } from '../network/stack.ts';
 import { EventLoop, TaskQueue } from '../realm/event-loop.ts';
@@ -42,7 +42,7 @@ export class Machine implements Platform {
       now: () => host.now(),
       send: (peer, segment) => host.send(peer, segment),
     });
-    this.files = makeFiles({ storage: host.storage, root: program.root, cwd: program.cwd });
+    this.files = new Files({ storage: host.storage, project: program, wall: () => host.wall() });
   }
 
   get due(): number | undefined {

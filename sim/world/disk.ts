@@ -6,6 +6,8 @@
  * a crash keeps none, a prefix, a subset, or a prefix with a torn last record, chosen at random. Records have
  * checksums: a torn or corrupt record reads as absent, ends its log, and is listed by `damage`. After a failed fsync,
  * the pages are marked clean although they never reached the disk, as on Linux ("fsyncgate", 2018).
+ *
+ * The file system of programs also uses `journal`, `fsyncFiles` and `scan`, which actors do not have.
  */
 import { copyOf } from '../base/json.ts';
 import { NEVER, us, type Micros } from '../base/time.ts';
@@ -20,6 +22,7 @@ import { credit, type Effect } from './effect.ts';
 import { EventKind } from './event-kind.ts';
 import type { Node } from './node.ts';
 import { Op } from './op.ts';
+import { PendingWrites } from './pending-writes.ts';
 
 /** The unsynced writes that survive a crash: none, a prefix, a random subset, or a prefix with a torn last write. */
 export type CrashKeeps = 'nothing' | 'prefix' | 'subset' | 'torn';
@@ -50,11 +53,22 @@ interface File {
   entries: Stored[];
 }
 
-type Write = { readonly file: string; readonly at: Micros } & (
-  | { readonly op: 'write' | 'append'; readonly value: unknown }
+type Write = { readonly file: string; readonly at: Micros; readonly serial: number } & (
+  | { readonly op: 'write' | 'append' | 'journal'; readonly value: unknown }
   | { readonly op: 'truncate'; readonly length: number }
   | { readonly op: 'remove' }
 );
+
+/** The writes that an fsync of selected files covers. */
+interface Selection {
+  readonly files: readonly string[];
+  /** The serial number of the first write after the call. */
+  readonly before: number;
+  /** Only a blocking call has this: the faults that made it fail, which are decided at the call. */
+  readonly failedBy: readonly Effect[] | undefined;
+}
+
+const isBlocking = (op: FsyncOp): boolean => op.selection?.failedBy !== undefined;
 
 /** The data that a crash lost. */
 export interface DiskLoss {
@@ -87,8 +101,8 @@ const applyWrite = (files: Map<string, File>, write: Write, condition: Condition
   if (write.op === 'remove') files.delete(write.file);
   else if (write.op === 'truncate')
     fileOf(files, write.file).entries.length = Math.min(write.length, fileOf(files, write.file).entries.length);
-  else if (write.op === 'append') fileOf(files, write.file).entries.push({ value: write.value, condition });
-  else fileOf(files, write.file).record = { value: write.value, condition };
+  else if (write.op === 'write') fileOf(files, write.file).record = { value: write.value, condition };
+  else fileOf(files, write.file).entries.push({ value: write.value, condition });
 };
 
 const copyFiles = (files: Map<string, File>): Map<string, File> =>
@@ -116,7 +130,8 @@ export class Disk implements DiskView {
   private readonly crashKeeps: CrashKeeps | undefined;
   private durable = new Map<string, File>();
   private cached = new Map<string, File>();
-  private pending: Write[] = [];
+  private readonly pending = new PendingWrites<Write>();
+  private serial = 0;
   private flushing: FsyncOp[] = [];
   private covered = 0;
   private nextGroup: FsyncOp[] = [];
@@ -171,7 +186,7 @@ export class Disk implements DiskView {
    * @throws CallError `disk-full` if the disk is full.
    */
   write(file: string, value: unknown): void {
-    this.put({ op: 'write', file, at: this.now, value: copyOf(value) });
+    this.put({ op: 'write', file, at: this.now, serial: this.serial++, value: copyOf(value) });
   }
 
   /**
@@ -179,16 +194,16 @@ export class Disk implements DiskView {
    * @throws CallError `disk-full` if the disk is full.
    */
   append(file: string, value: unknown): void {
-    this.put({ op: 'append', file, at: this.now, value: copyOf(value) });
+    this.put({ op: 'append', file, at: this.now, serial: this.serial++, value: copyOf(value) });
   }
 
   /** Keeps the first `length` records of the log in `file`. */
   truncate(file: string, length: number): void {
-    this.put({ op: 'truncate', file, at: this.now, length });
+    this.put({ op: 'truncate', file, at: this.now, serial: this.serial++, length });
   }
 
   remove(file: string): void {
-    this.put({ op: 'remove', file, at: this.now });
+    this.put({ op: 'remove', file, at: this.now, serial: this.serial++ });
   }
 
   /** Waits until all earlier writes are durable. It can fail with CallError `fsync-failed`. */
@@ -201,9 +216,36 @@ export class Disk implements DiskView {
     return new FsyncOp<T>(this, result);
   }
 
+  /** Appends file system metadata. It has reserved space on a full disk, and stays pending if `fsyncFiles` fails. */
+  journal(file: string, value: unknown): void {
+    this.put({ op: 'journal', file, at: this.now, serial: this.serial++, value: copyOf(value) });
+  }
+
+  /**
+   * Like `fsync`, but only for the writes to `files`. A caller that `blocks` goes on before the flush has ended, as if
+   * it had waited. Therefore `fails` tells the outcome at once, and a crash during the flush loses all later writes.
+   */
+  fsyncFiles(files: readonly string[], blocks: boolean): { readonly op: Op<void>; readonly fails: boolean } {
+    const failedBy = blocks ? [...this.faults.failing] : undefined;
+    const op = new FsyncOp<void>(this, undefined, { files, before: this.serial, failedBy });
+    return { op, fails: failedBy !== undefined && failedBy.length > 0 };
+  }
+
+  /** Returns every log with all its records, including the damaged ones. The values must not be changed. */
+  scan(): (readonly [file: string, records: readonly Stored[]])[] {
+    return [...this.cached].map(([name, file]) => [name, file.entries]);
+  }
+
+  /** Returns whether there is no space for new data. The faults responsible count as having had an effect. */
+  isFull(): boolean {
+    if (this.faults.full.length === 0) return false;
+    credit(this.faults.full);
+    return true;
+  }
+
   /** The number of writes that a crash could lose now. */
   get unsynced(): number {
-    return this.pending.length;
+    return this.pending.size;
   }
 
   private get now(): Micros {
@@ -211,12 +253,11 @@ export class Disk implements DiskView {
   }
 
   private put(write: Write): void {
-    if (this.faults.full.length > 0 && (write.op === 'write' || write.op === 'append')) {
-      credit(this.faults.full);
+    if ((write.op === 'write' || write.op === 'append') && this.isFull()) {
       throw new CallError('disk', 'disk-full', `no space left on the disk of ${this.node.id}`, true);
     }
     applyWrite(this.cached, write, 'intact');
-    this.pending.push(write);
+    this.pending.add(write);
   }
 
   /** Adds an fsync to the next group commit, and starts a flush if none is running. */
@@ -226,9 +267,11 @@ export class Disk implements DiskView {
   }
 
   private flush(): void {
+    // The calls after a blocking one have not been made yet in real time, so they cannot share its flush.
+    const blocking = this.nextGroup.findIndex(isBlocking);
     this.flushing = this.nextGroup;
-    this.nextGroup = [];
-    this.covered = this.pending.length;
+    this.nextGroup = blocking < 0 ? [] : this.flushing.splice(blocking + 1);
+    this.covered = this.serial;
     let latency = this.latency.sample(this.random);
     if (this.pace !== 1) {
       latency = Math.round(latency * this.pace);
@@ -263,18 +306,32 @@ export class Disk implements DiskView {
   /** Completes the flush in progress. */
   flushed(): void {
     const group = this.flushing;
-    const written = this.pending.splice(0, this.covered);
-    const { failing, lying } = this.faults;
+    const { failing } = this.faults;
+    let isWhole = false;
+    for (const { selection } of group) {
+      if (selection === undefined) isWhole = true;
+      else this.commitSelection(selection);
+    }
+    if (isWhole) this.commit(this.pending.takeAll(this.covered), failing);
+    this.flushing = [];
+    if (this.nextGroup.length > 0) this.flush();
+    for (const op of group) {
+      if ((op.selection?.failedBy ?? failing).length === 0) op.conclude();
+      else op.fail(new CallError('disk', 'fsync-failed', `fsync failed on ${this.node.id}`, false));
+    }
+  }
+
+  private commitSelection({ files, before, failedBy = this.faults.failing }: Selection): void {
+    const stays = (write: Write): boolean => failedBy.length > 0 && write.op === 'journal';
+    this.commit(this.pending.take(files, before, stays), failedBy);
+  }
+
+  private commit(written: readonly Write[], failing: readonly Effect[]): void {
+    const { lying } = this.faults;
     if (failing.length > 0 || lying.length > 0) this.hide(written[0]?.at, failing.length > 0 ? failing : lying);
     if (failing.length > 0) credit(failing);
     else if (lying.length > 0 && written.length > 0) credit(lying);
     else if (lying.length === 0) for (const write of written) applyWrite(this.durable, write, 'intact');
-    this.flushing = [];
-    if (this.nextGroup.length > 0) this.flush();
-    for (const op of group) {
-      if (failing.length > 0) op.fail(new CallError('disk', 'fsync-failed', `fsync failed on ${this.node.id}`, false));
-      else op.conclude();
-    }
   }
 
   private hide(since: Micros | undefined, by: readonly Effect[]): void {
@@ -295,21 +352,24 @@ export class Disk implements DiskView {
 
   /** Handles a power loss. The page cache is lost, and only some of the unsynced writes survive. */
   crash(): DiskLoss {
-    if (this.pending.length > 0) {
+    const blockedAt = [...this.flushing, ...this.nextGroup].find(isBlocking)?.selection?.before;
+    const issued = this.pending.takeAll(blockedAt ?? this.serial);
+    if (issued.length > 0) {
       let keeps = this.crashKeeps ?? this.crashRandom.pick(['nothing', 'prefix', 'subset', 'torn'] as const);
       const tearing = this.faults.tearing.splice(0);
       if (tearing.length > 0) {
         credit(tearing);
         keeps = 'torn';
       }
-      const lost = this.pending[this.keep(keeps)];
+      const lost = issued[this.keep(issued, keeps)];
       // A torn write also destroys the previous record, however old.
       this.hide(keeps === 'torn' && lost?.op === 'write' ? 0 : lost?.at, tearing);
     }
+    this.hide(this.pending.list()[0]?.at, []);
     const loss = { lostSince: this.hiddenSince, diskFaults: [...this.hiders] };
     this.hiddenSince = NEVER;
     this.hiders.clear();
-    this.pending = [];
+    this.pending.clear();
     this.flushing = [];
     this.nextGroup = [];
     this.cached = copyFiles(this.durable);
@@ -317,18 +377,18 @@ export class Disk implements DiskView {
   }
 
   /** Applies the surviving writes, and returns the index of the first one that did not survive intact. */
-  private keep(keeps: CrashKeeps): number {
+  private keep(issued: readonly Write[], keeps: CrashKeeps): number {
     if (keeps === 'nothing') return 0;
     if (keeps === 'subset') {
-      const kept = this.pending.map((write) => {
+      const kept = issued.map((write) => {
         const isKept = this.crashRandom.chance(0.5);
         if (isKept) applyWrite(this.durable, write, 'intact');
         return isKept;
       });
       return kept.includes(false) ? kept.indexOf(false) : kept.length;
     }
-    const length = this.crashRandom.between(keeps === 'torn' ? 1 : 0, this.pending.length);
-    this.pending.slice(0, length).forEach((write, i) => {
+    const length = this.crashRandom.between(keeps === 'torn' ? 1 : 0, issued.length);
+    issued.slice(0, length).forEach((write, i) => {
       applyWrite(this.durable, write, keeps === 'torn' && i === length - 1 ? 'torn' : 'intact');
     });
     return keeps === 'torn' ? length - 1 : length;
@@ -362,7 +422,7 @@ export class Disk implements DiskView {
 
   private reread(): void {
     this.cached = copyFiles(this.durable);
-    for (const write of this.pending) applyWrite(this.cached, write, 'intact');
+    for (const write of this.pending.list()) applyWrite(this.cached, write, 'intact');
   }
 
   get isEmpty(): boolean {
@@ -373,7 +433,7 @@ export class Disk implements DiskView {
   wipe(): void {
     this.durable = new Map();
     this.cached = new Map();
-    this.pending = [];
+    this.pending.clear();
     this.flushing = [];
     this.nextGroup = [];
   }
@@ -387,9 +447,12 @@ export class Disk implements DiskView {
 class FsyncOp<T = unknown> extends Op<T> {
   private readonly disk: Disk;
   private readonly result: T;
+  /** Absent if the call covers the whole disk. */
+  readonly selection: Selection | undefined;
 
-  constructor(disk: Disk, result: T) {
+  constructor(disk: Disk, result: T, selection?: Selection) {
     super();
+    this.selection = selection;
     this.disk = disk;
     this.result = result;
   }

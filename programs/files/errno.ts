@@ -1,0 +1,81 @@
+/** The errors of system calls. */
+import { getSystemErrorMap } from 'node:util';
+
+export type ErrorCode =
+  | 'EACCES'
+  | 'EBADF'
+  | 'EBUSY'
+  | 'EEXIST'
+  | 'EFBIG'
+  | 'EINVAL'
+  | 'EIO'
+  | 'EISDIR'
+  | 'ELOOP'
+  | 'ENAMETOOLONG'
+  | 'ENOENT'
+  | 'ENOSPC'
+  | 'ENOTDIR'
+  | 'ENOTEMPTY'
+  | 'ENOTSUP'
+  | 'ENXIO'
+  | 'EPERM'
+  | 'ESPIPE';
+
+/** A failed system call. It is not an Error, because programs probe for files often and a stack trace is slow. */
+export class Errno {
+  readonly code: ErrorCode;
+
+  constructor(code: ErrorCode) {
+    this.code = code;
+  }
+
+  /** libuv's number, which is negative. */
+  get errno(): number {
+    return describe(this.code).errno;
+  }
+}
+
+export function fail(code: ErrorCode): never {
+  throw new Errno(code);
+}
+
+/** Returns the result of `work`, or the failure of a system call in it. */
+export function attempt<T>(work: () => T): T | Errno {
+  try {
+    return work();
+  } catch (error) {
+    if (error instanceof Errno) return error;
+    throw error;
+  }
+}
+
+interface Description {
+  readonly errno: number;
+  readonly text: string;
+}
+
+let descriptions: ReadonlyMap<string, Description> | undefined;
+
+function describe(code: ErrorCode): Description {
+  descriptions ??= new Map([...getSystemErrorMap()].map(([errno, [name, text]]) => [name, { errno, text }]));
+  return descriptions.get(code) as Description;
+}
+
+/** A path as Node's library passes it. */
+export type Path = string | Uint8Array;
+
+/** The name of a system call and the paths that its error mentions. */
+export type Call = readonly [syscall: string, path?: Path | undefined, dest?: Path];
+
+/** Creates the error that Node's native code throws. */
+export function systemError({ code }: Errno, [syscall, ...given]: Call): Error {
+  const { errno, text } = describe(code);
+  const [path, dest] = given.map((one) => (typeof one === 'object' ? Buffer.from(one).toString() : one));
+  const places = `${path === undefined ? '' : ` '${path}'`}${dest === undefined ? '' : ` -> '${dest}'`}`;
+  return Object.assign(
+    new Error(`${code}: ${text}, ${syscall}${places}`),
+    { errno, code, syscall },
+    path === undefined ? {} : { path },
+    dest === undefined ? {} : { dest },
+  );
+}

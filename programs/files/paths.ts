@@ -1,0 +1,88 @@
+/** Resolves paths and checks permissions as Linux does; see path_resolution(7). */
+import { fail, type Path } from './errno.ts';
+import { Directory, Type, USER, type Entry, type Inode } from './inode.ts';
+import { bytesOf } from './names.ts';
+
+export const Access = { execute: 1, write: 2, read: 4 } as const;
+
+const MAX_LINKS = 40;
+const MAX_NAME = 255;
+const MAX_PATH = 4095;
+
+/** The last component of a path. `name` is empty for the root, and may be `.` or `..`. */
+export interface Location extends Entry {
+  readonly node: Inode | undefined;
+  /** Whether the path ends with a slash. */
+  readonly hasSlash: boolean;
+}
+
+export const isSpecial = ({ name }: Entry): boolean => name === '' || name === '.' || name === '..';
+
+export function checkAccess({ mode, uid, gid }: Inode, wanted: number): void {
+  const shift = uid === USER ? 6 : gid === USER ? 3 : 0;
+  if (((mode >> shift) & wanted) !== wanted) fail('EACCES');
+}
+
+/** Returns the inode at a location, which must exist. */
+export function existing({ node, hasSlash }: Location): Inode {
+  if (node === undefined) fail('ENOENT');
+  return hasSlash && !(node instanceof Directory) ? fail('ENOTDIR') : node;
+}
+
+export class Paths {
+  private readonly root: Directory;
+  private readonly cwd: () => string;
+  /** The number of symbolic links that the current call has followed. */
+  private links = 0;
+
+  constructor(root: Directory, cwd: () => string) {
+    this.root = root;
+    this.cwd = cwd;
+  }
+
+  /** Resolves all components but the last. */
+  locate(path: Path): Location {
+    const bytes = bytesOf(path);
+    if (bytes === '') fail('ENOENT');
+    if (bytes.length > MAX_PATH) fail('ENAMETOOLONG');
+    this.links = 0;
+    const start = bytes[0] === '/' ? this.root : this.enter(this.walk(this.root, bytesOf(this.cwd())));
+    return this.walk(start, bytes);
+  }
+
+  /** Follows the symbolic links at a location that `locate` has just returned. `stops` ends that early. */
+  follow(start: Location, stops?: (location: Location) => boolean): Location {
+    let location = start;
+    while (location.node?.type === Type.link && !stops?.(location)) {
+      if (++this.links > MAX_LINKS) fail('ELOOP');
+      const next = this.walk(location.parent, location.node.target);
+      location = location.hasSlash ? { ...next, hasSlash: true } : next;
+    }
+    return location;
+  }
+
+  find(path: Path, followsLink = true): Inode {
+    const location = this.locate(path);
+    return existing(followsLink || location.hasSlash ? this.follow(location) : location);
+  }
+
+  private walk(start: Directory, path: string): Location {
+    const names = path.split('/').filter((name) => name !== '');
+    const last = names.pop() ?? '';
+    let parent = path[0] === '/' ? this.root : start;
+    for (const name of names) parent = this.enter({ parent, name, node: lookUp(parent, name), hasSlash: false });
+    return { parent, name: last, node: last === '' ? parent : lookUp(parent, last), hasSlash: path.endsWith('/') };
+  }
+
+  private enter(location: Location): Directory {
+    const node = existing(this.follow(location));
+    return node instanceof Directory ? node : fail('ENOTDIR');
+  }
+}
+
+function lookUp(parent: Directory, name: string): Inode | undefined {
+  checkAccess(parent, Access.execute);
+  if (name.length > MAX_NAME) fail('ENAMETOOLONG');
+  if (name === '.') return parent;
+  return name === '..' ? parent.parent : parent.get(name);
+}

@@ -1,0 +1,39 @@
+/** Keeps the sizes of the files that a program has changed, for its visible state. */
+import { pathOf, Type, type Inode } from './inode.ts';
+import { childPath, textOf } from './names.ts';
+
+export class Sizes {
+  hasChanged = false;
+  private readonly prefix: string;
+  private readonly byPath = new Map<string, number>();
+  private readonly paths = new Map<Inode, readonly string[]>();
+  private readonly stale = new Set<Inode>();
+
+  /** Paths in `home` are relative to it. */
+  constructor(home: string) {
+    this.prefix = childPath(home, '');
+  }
+
+  touch(node: Inode): void {
+    if (node.type !== Type.file) return;
+    this.stale.add(node);
+    this.hasChanged = true;
+  }
+
+  touchAll(): void {
+    for (const node of this.paths.keys()) this.touch(node);
+  }
+
+  current(): Readonly<Record<string, number>> {
+    const { byPath, paths, stale, prefix } = this;
+    for (const node of stale) for (const path of paths.get(node) ?? []) byPath.delete(path);
+    for (const node of stale) {
+      const now = node.links.map(pathOf).map((path) => textOf(path.slice(path.startsWith(prefix) ? prefix.length : 0)));
+      for (const path of now) byPath.set(path, node.content.size);
+      if (now.length === 0) paths.delete(node);
+      else paths.set(node, now);
+    }
+    stale.clear();
+    return Object.fromEntries(byPath);
+  }
+}
