@@ -2,7 +2,7 @@
  * Connects a machine to its node, from one boot to the next crash. Segments are ordinary messages, the event loop is
  * one named timer, and files are records on the node's disk, so all faults, checks and searches apply.
  */
-import type { Context, Invocation, Micros, NodeRef, Op } from '../../sim/index.ts';
+import type { Context, Invocation, NodeRef, Op, World } from '../../sim/index.ts';
 import type { Storage } from '../files/storage.ts';
 import { recorded, type Recorder } from '../history/recorder.ts';
 import { sizeOf, type Segment } from '../network/segment.ts';
@@ -17,7 +17,7 @@ import type { ProgramProtocol, ProgramState } from './state.ts';
 /** All programs of one `machines()` call. */
 export interface ProgramWorld {
   /** Identifies the run. Its time is true time, which can differ from a machine's clock. */
-  readonly world: { readonly now: Micros; readonly keepsIdlePrograms: boolean };
+  readonly world: Pick<World, 'now' | 'keepsIdlePrograms' | 'cleanUps'>;
   readonly programs: Readonly<Record<string, Program>>;
   readonly addresses: Addresses;
   readonly nodes: Readonly<Record<string, NodeRef<ProgramProtocol>>>;
@@ -152,8 +152,11 @@ export class Incarnation implements Host {
   }
 
   private publish(facts: Readonly<Record<string, unknown>>): void {
-    const { state } = this;
-    if (state !== undefined && this.machine.process?.exitCode === undefined) state.facts = { ...state.facts, ...facts };
+    if (this.machine.process?.exitCode !== undefined) return;
+    this.out(() => {
+      const { state } = this;
+      if (state !== undefined) state.facts = { ...state.facts, ...facts };
+    });
   }
 
   private fold(text: string): void {
@@ -184,12 +187,17 @@ export class Incarnation implements Host {
     this.out(() => this.ctx.send(to, segment.kind, segment, { sizeBytes: sizeOf(segment) }));
   }
   print(line: string, stream: OutputStream): void {
-    this.fold(line);
-    this.ctx.print(line, stream);
-    const { state } = this;
-    if (state === undefined) return;
-    state.output.push(line);
-    if (state.output.length > LINES) state.output.shift();
+    this.out(() => {
+      this.fold(line);
+      this.ctx.print(line, stream);
+      const { state } = this;
+      if (state === undefined) return;
+      state.output.push(line);
+      if (state.output.length > LINES) state.output.shift();
+    });
+  }
+  onRunEnd(release: () => void): void {
+    this.park.world.cleanUps.push(release);
   }
   uses(name: string, version: string): void {
     this.ctx.uses(name, version);

@@ -49,6 +49,12 @@ export class TaskQueue {
     return place >= 0;
   }
 
+  /** Removes and returns the first task that matches. */
+  take(matches: (task: Task) => boolean): Task | undefined {
+    const place = this.tasks.findIndex(matches);
+    return place < 0 ? undefined : this.tasks.splice(place, 1)[0];
+  }
+
   removeAllOf(loop: EventLoop): void {
     this.tasks = this.tasks.filter((task) => task.loop !== loop);
   }
@@ -147,6 +153,13 @@ export class EventLoop {
     this.isStopped = true;
     this.queue.removeAllOf(this);
     this.closing = [];
+  }
+
+  /** Runs the next task of one of `loops`, even before it is due unless it is a timer. Returns false if there is none. */
+  runAhead(loops: ReadonlySet<EventLoop>): boolean {
+    const task = this.queue.take((one) => loops.has(one.loop) && (one.due <= this.now || !one.isEarly));
+    task?.loop.perform(task);
+    return task !== undefined;
   }
 
   /** Called by the queue. */

@@ -38,6 +38,8 @@ export interface MachineServices {
   random(): number;
   /** Records the version or digest of something that the run depends on. */
   uses(name: string, version: string): void;
+  /** Registers a function that frees a host resource when the run ends, even if it ends with an error. */
+  onRunEnd(release: () => void): void;
 }
 
 /** A simulated process. */

@@ -168,6 +168,8 @@ export function run(scenario: Scenario, options: RunOptions): RunResult {
     if (!world.history.isMissed) return result;
   } catch (error) {
     if (!world.history.isMissed) throw error;
+  } finally {
+    for (const cleanUp of world.cleanUps.splice(0).reverse()) cleanUp();
   }
   // The history was needed after all. Runs are deterministic, so the same run is repeated with it.
   return run(scenario, { ...options, history: 'keep' });

@@ -101,6 +101,8 @@ export class World {
   /** The background flows that ended with an unhandled failure. */
   readonly unhandled: { count: number; first: string | undefined } = { count: 0, first: undefined };
   readonly keepsIdlePrograms: boolean;
+  /** The functions that free host resources when the run ends. */
+  readonly cleanUps: (() => void)[] = [];
   private started = false;
   private readonly recording: RecordedPath | undefined;
   private readonly tracer: Tracer | undefined;
