@@ -193,7 +193,9 @@ export class Decoder {
       if (entry === undefined && (index > 0 || first >= INDEXED)) return undefined;
       const isSensitive = first >= NEVER_INDEXED && first < RESIZED;
       const field =
-        first >= INDEXED ? (entry as Field) : { name: entry?.name ?? reader.string(), value: reader.string(), isSensitive };
+        first >= INDEXED
+          ? (entry as Field)
+          : { name: entry?.name ?? reader.string(), value: reader.string(), isSensitive };
       if (first >= ADDED && first < INDEXED) table.add(field);
       fields.push(field);
     }

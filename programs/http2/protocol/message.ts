@@ -37,7 +37,8 @@ function readBlock(all: readonly Field[], pseudo: readonly string[], isStrict: b
   for (const field of all) {
     const { name, value } = field;
     const isPseudo = name.startsWith(':');
-    const isValid = NAME.test(name) && (SYNTAX.get(name) ?? VALUE).test(value) && !(isStrict && OUTER_WHITESPACE.test(value));
+    const isValid =
+      NAME.test(name) && (SYNTAX.get(name) ?? VALUE).test(value) && !(isStrict && OUTER_WHITESPACE.test(value));
     if (isPseudo && (!isValid || hasRegular || !pseudo.includes(name))) return undefined;
     hasRegular ||= !isPseudo;
     if (!isValid && /[A-Z]/.test(name)) return undefined;

@@ -78,11 +78,13 @@ function beginPromise(session: Session, id: number, promised: number): number | 
   const { options, local, submitted } = session;
   if (options.isServer || local[SETTING.enablePush] === 0 || !session.isLocal(id)) return void connectionError(session);
   if (!acceptsStreams(session)) return undefined;
-  if (session.isLocal(promised) || !session.isIdle(promised) || session.isIdle(id)) return void connectionError(session);
+  if (session.isLocal(promised) || !session.isIdle(promised) || session.isIdle(id))
+    return void connectionError(session);
   session.lastReceivedId = promised;
   const parent = session.streams.get(id);
   const isUnwanted = submitted[SETTING.enablePush] === 0 || session.count.reserved >= options.maxReservedStreams;
-  if (parent === undefined || parent.state === 'closing' || isUnwanted) return void session.reset(promised, CODE.cancel);
+  if (parent === undefined || parent.state === 'closing' || isUnwanted)
+    return void session.reset(promised, CODE.cancel);
   if (parent.hasReceivedEnd) return void connectionError(session, CODE.streamClosed);
   session.open(promised, true).hasSentEnd = true;
   session.lastProcessedId = promised;
@@ -90,7 +92,13 @@ function beginPromise(session: Session, id: number, promised: number): number | 
 }
 
 /** Returns the valid fields of a block, or undefined if the message is malformed. */
-function validate(session: Session, stream: Stream, category: number, isEnd: boolean, all: Field[]): Field[] | undefined {
+function validate(
+  session: Session,
+  stream: Stream,
+  category: number,
+  isEnd: boolean,
+  all: Field[],
+): Field[] | undefined {
   const { message } = stream;
   const { isServer, isStrict } = session.options;
   const allowsProtocol = isServer && session.submitted[SETTING.enableConnectProtocol] === 1;

@@ -1,6 +1,5 @@
 /** Tries each unsupported feature and prints the error. */
 const attempts = {
-  'HTTP/2': async () => (await import('node:http2')).connect('http://host'),
   'child process': async () => (await import('node:child_process')).execSync('true'),
   worker: async () => new (await import('node:worker_threads')).Worker('./worker.js'),
   'Unix socket': async () => (await import('node:net')).connect('/tmp/none.sock'),
