@@ -1,7 +1,4 @@
 /** Adds a machine for each program to a scenario's world. */
-import { existsSync, statSync } from 'node:fs';
-import { dirname, resolve } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import {
   checkOptions,
   ConfigError,
@@ -16,33 +13,10 @@ import { programActor } from './machine/actor.ts';
 import type { ProgramWorld } from './machine/incarnation.ts';
 import type { ProgramProtocol, ProgramState } from './machine/state.ts';
 import { settingsFrom, type MachinesOptions } from './machines-options.ts';
-import { packageAbove } from './modules/source.ts';
+import { startOf, type StartOptions } from './project/program.ts';
 import type { Program } from './runtime/program.ts';
 
-export interface ProgramOptions {
-  /** The program's entry file, in JavaScript or TypeScript: a path relative to the scenario file, or a URL. */
-  readonly main: string | URL;
-  /**
-   * The command-line arguments.
-   * @defaultValue `[]`
-   */
-  readonly args?: readonly string[];
-  /**
-   * The environment variables. The host's environment is not inherited.
-   * @defaultValue `{}`
-   */
-  readonly env?: Readonly<Record<string, string>>;
-  /**
-   * The working directory.
-   * @defaultValue The folder of the nearest package.json above `main`.
-   */
-  readonly cwd?: string;
-  /**
-   * Files that exist on the machine's disk from the start, such as a configuration or a certificate. The keys are paths,
-   * absolute or relative to `cwd`, and the values are their text.
-   * @defaultValue `{}`
-   */
-  readonly files?: Readonly<Record<string, string>>;
+export interface ProgramOptions extends StartOptions {
   /**
    * The outgoing calls to record in the history that checks evaluate, such as `httpCalls()` or `redisCommands()`.
    * @defaultValue `[]`
@@ -56,11 +30,14 @@ export interface ProgramOptions {
 }
 
 const PROGRAM: OptionFields<ProgramOptions> = {
-  main: 'the path of the entry file',
+  main: true,
+  command: true,
   args: true,
+  execArgv: true,
   env: true,
   cwd: true,
   files: true,
+  alias: true,
   records: true,
   node: true,
 };
@@ -120,21 +97,5 @@ function checkPrograms(programs: Readonly<Record<string, ProgramOptions>>): void
 
 function programFrom(given: ProgramOptions, where: string, folder: string): Program {
   checkOptions(given, PROGRAM, where);
-  const main = given.main instanceof URL ? fileURLToPath(given.main) : resolve(folder, given.main);
-  if (!existsSync(main) || !statSync(main).isFile())
-    throw new ConfigError(`${where}.main`, String(given.main), `an existing file; there is no ${main}`);
-  const root = packageAbove(main)?.folder ?? dirname(main);
-  const { args = [], env = {}, cwd = root, records = [] } = given;
-  for (const [i, word] of args.entries())
-    if (typeof word !== 'string') throw new ConfigError(`${where}.args[${i}]`, word, 'a string');
-  for (const [name, value] of Object.entries(env))
-    if (typeof value !== 'string') throw new ConfigError(`${where}.env.${name}`, value, 'a string');
-  const files = Object.fromEntries(
-    Object.entries(given.files ?? {}).map(([path, text]) => {
-      if (typeof text !== 'string') throw new ConfigError(`${where}.files.${path}`, text, 'the text of the file');
-      return [resolve(folder, cwd, path), text];
-    }),
-  );
-  const places = { root, workspace: root, seenFrom: folder, cwd: resolve(folder, cwd) };
-  return { main, args, execArgv: [], env, files, records, ...places };
+  return { ...startOf(given, where, folder), records: given.records ?? [] };
 }

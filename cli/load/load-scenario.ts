@@ -13,6 +13,7 @@ import { pathToFileURL } from 'node:url';
 import { inspect } from 'node:util';
 import { ConfigError, nearest, textDigest, type Scenario } from '../../sim/index.ts';
 import { bundler } from './bundler.ts';
+import { DataFiles, dataFilesPlugin, IMPORT_META, withBuiltinAdvice } from './data-files.ts';
 import { designBundle, designJsonIn, scenarioOfJson } from './design-bundle.ts';
 import { encodingPlugin } from './encoding-plugin.ts';
 import { inPackage } from '../host/package-paths.ts';
@@ -32,11 +33,11 @@ export interface LoadedScenario {
   readonly given?: string;
   /** Whether the file has several scenarios, so that commands refer to this one as `file#name`. */
   readonly isOneOfMany?: boolean;
-  /** The digest of the bundled code. It is the same in any folder. */
+  /** The digest of the bundled code and of the data files that it read when it was loaded. It is the same in any folder. */
   readonly code?: string;
   /** The bundled code. Other threads load this, so that they do not see later edits of the file. */
   readonly bundle?: string;
-  /** The absolute paths of the bundle's source files. */
+  /** The absolute paths of the bundle's source files, and of the data files that it read when it was loaded. */
   readonly inputs?: readonly string[];
   /** The scenario's script for HTML reports (html/engine.ts). It is only set if reports are written. */
   readonly pageScript?: string;
@@ -167,29 +168,35 @@ export async function loadFile(path: string): Promise<LoadedScenario[]> {
   const design = isYamlFile(file) ? await readDesign(file, path) : undefined;
   const isData = design !== undefined && Object.keys(design.uses).length === 0;
   const { bundle, inputs } = isData ? { bundle: designBundle(design), inputs: [file] } : await bundleOf(file);
-  return (await loadBundle(bundle, path)).map((one) => ({ ...one, inputs }));
+  return (await loadBundle(bundle, path)).map((one) => ({ ...one, inputs: [...inputs, ...(one.inputs ?? [])] }));
 }
 
 /** Returns the default export of a user's file other than a scenario file. */
 export const importFile = async (path: string): Promise<unknown> =>
-  importCode((await bundleOf(resolve(path))).bundle, path);
+  importCode((await bundleOf(resolve(path))).bundle, path, new DataFiles(dirname(resolve(path))));
 
 /** Loads a bundle that `loadFile` has produced. */
 export async function loadBundle(bundle: string, path: string): Promise<LoadedScenario[]> {
   const file = resolve(path);
   const json = designJsonIn(bundle);
-  const code = json === undefined ? await codeDigest(bundle) : textDigest(json);
-  const exported = await (json === undefined ? importCode(bundle, path) : loading(path, () => scenarioOfJson(json)));
+  const data = new DataFiles(dirname(file));
+  const exported = await (json === undefined
+    ? importCode(bundle, path, data)
+    : loading(path, () => scenarioOfJson(json)));
+  const code = json === undefined ? await codeDigest(bundle, data) : textDigest(json);
   const list = Array.isArray(exported) ? (exported as unknown[]) : [exported];
   if (list.length === 0) throw new ConfigError(`${path}: default export`, exported, 'at least one scenario');
   const isOneOfMany = list.length > 1;
-  const origin = { file, given: path, code, bundle, ...(isOneOfMany ? { isOneOfMany } : {}) };
-  return list.map((scenario) => ({ scenario: checkScenario(scenario, path), ...origin }));
+  const origin = { file, given: path, code, bundle, inputs: data.paths, ...(isOneOfMany ? { isOneOfMany } : {}) };
+  return list.map((scenario) => ({ scenario: data.recordedIn(checkScenario(scenario, path), bundle), ...origin }));
 }
 
-async function codeDigest(bundle: string): Promise<string> {
+async function codeDigest(bundle: string, data: DataFiles): Promise<string> {
   const { createHash } = await import('node:crypto');
-  return createHash('sha256').update(placeless(bundle)).digest('hex').slice(0, 16);
+  return createHash('sha256')
+    .update(placeless(bundle) + data.fingerprint)
+    .digest('hex')
+    .slice(0, 16);
 }
 
 /** Removes the source map and the location of this Orrery instance from a bundle. */
@@ -236,7 +243,8 @@ async function bundleOf(file: string): Promise<{ readonly bundle: string; readon
       sourcesContent: false,
       outfile: join(dirname(file), 'scenario.mjs'),
       sourceRoot: pathToFileURL(`${dirname(file)}/`).href,
-      plugins: [entryPointPlugin, yamlDesignPlugin, encodingPlugin],
+      define: IMPORT_META,
+      plugins: [entryPointPlugin, dataFilesPlugin, yamlDesignPlugin, encodingPlugin],
     });
     const inputs = Object.keys(built.metafile.inputs).map((path) => resolve(dirname(file), path));
     return { bundle: built.outputFiles[0]?.text ?? '', inputs };
@@ -246,21 +254,22 @@ async function bundleOf(file: string): Promise<{ readonly bundle: string; readon
         .errors ?? [];
     const at = first?.location;
     const place = at ? `${resolve(dirname(file), at.file)}:${at.line}:${at.column + 1}` : file;
-    throw new Exit(ExitCode.usage, `${place}: ${first?.text ?? (error as Error).message}`);
+    throw new Exit(ExitCode.usage, `${place}: ${withBuiltinAdvice(first?.text ?? (error as Error).message)}`);
   }
 }
 
-async function importCode(code: string, path: string): Promise<unknown> {
+async function importCode(code: string, path: string, data: DataFiles): Promise<unknown> {
   if (hasPrograms(code)) await ensureNodeFlags();
   const folder = mkdtempSync(join(tmpdir(), 'orrery-'));
   try {
-    return await loading(path, async () => {
+    const load = async (served: string): Promise<unknown> => {
       const module = join(folder, 'scenario.mjs');
-      writeFileSync(module, inFolder(code, dirname(resolve(path))));
+      writeFileSync(module, inFolder(served, dirname(resolve(path))));
       process.setSourceMapsEnabled(true);
       const loaded = (await withoutExit(() => import(pathToFileURL(module).href))) as { default?: unknown };
       return loaded.default;
-    });
+    };
+    return await loading(path, () => data.serve(code, load));
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }

@@ -30,5 +30,5 @@ const partsOf = (thread: Thread, { network, files }: Kernel): readonly Feature[]
 
 export function featuresOf(thread: Thread, kernel: Kernel): readonly Feature[] {
   const parts = partsOf(thread, kernel);
-  return [...parts, modulesFeature(thread, parts)];
+  return [...parts, modulesFeature(thread, parts, (path) => kernel.files.isOwn(path))];
 }

@@ -1,226 +1,175 @@
 /**
- * Loads the ES modules of one machine as `SourceTextModule`s of the main context. Files are read synchronously, so
- * import(), top-level await and cycles need only promise jobs.
+ * Loads the ES modules of one thread. Files are read synchronously, so import(), top-level await and cycles need only
+ * promise jobs.
  */
-import { createRequire } from 'node:module';
-import { dirname } from 'node:path';
-import { fileURLToPath, pathToFileURL } from 'node:url';
-import * as vm from 'node:vm';
-import { bindingOf, nodeRequire } from '../realm/internals.ts';
-import type { CommonJs, Loading } from './required-modules.ts';
-import { importFromCurrent } from './dynamic-import.ts';
-import { isModule, remembered, sourceOf, typeScriptFile } from './source.ts';
+import { pathToFileURL } from 'node:url';
+import { cached, nodeError } from '../project/file-view.ts';
+import { conditionsFor } from '../project/resolver.ts';
+import type { Attributes } from './dynamic-import.ts';
+import { defaultLoad, defaultResolve, translate } from './es-translation.ts';
+import type { HookChain, HookContext, Loaded, Resolved } from './hooks.ts';
+import type { Loading } from './loading.ts';
+import {
+  evaluateNow,
+  facadeOf,
+  hasTopLevelAwait,
+  instantiate,
+  requestsOf,
+  type ModuleRequest,
+  type VmModule,
+} from './vm-modules.ts';
 
-/**
- * The native side of a module. It is used directly because `module.link` is asynchronous and `require` of an ES module
- * cannot wait.
- */
-interface Wrap {
-  getModuleRequests(): readonly { readonly specifier: string }[];
-  link(...parts: readonly unknown[]): void;
-  instantiate(): void;
-  evaluateSync?(file: string, parent: undefined): void;
+/** The hooks of `module.register`. */
+export interface AsyncHooks {
+  readonly chain: HookChain;
+  /** Settles when all hooks that have been registered so far are in the chain. */
+  ready: Promise<void> | undefined;
 }
 
-interface VmModule {
-  readonly identifier: string;
-  readonly status: string;
-  readonly namespace: Readonly<Record<string, unknown>>;
-  readonly error: unknown;
-  evaluate(): Promise<undefined>;
-}
-
-interface SyntheticModule extends VmModule {
-  setExport(name: string, value: unknown): void;
-}
-
-/** These classes need --experimental-vm-modules. */
-const { SourceTextModule, SyntheticModule } = vm as unknown as {
-  readonly SourceTextModule: new (text: string, options: object) => VmModule;
-  readonly SyntheticModule: new (
-    names: readonly string[],
-    evaluate: (this: SyntheticModule) => void,
-    options: object,
-  ) => SyntheticModule;
-};
-
-interface Resolution {
-  readonly defaultResolve: (specifier: string, context: object) => { readonly url: string };
-}
-
-function wrapOf(module: VmModule): Wrap {
-  const key = Object.getOwnPropertySymbols(module).find(({ description }) => description === 'kWrap') as symbol;
-  return (module as unknown as Record<symbol, Wrap>)[key] as Wrap;
-}
-
-const LINKS_BY_NAME = process.versions.node.startsWith('20.');
-
-let nothing: VmModule | undefined;
-
-/**
- * Unlinks a module. Node 20 keeps native references to linked modules, which would prevent their machine from being
- * garbage-collected.
- */
-function forgetLinks(module: VmModule): void {
-  if (!(module instanceof SourceTextModule)) return;
-  const empty = wrapOf((nothing ??= new SourceTextModule('', {})));
-  const specifiers = wrapOf(module)
-    .getModuleRequests()
-    .map(({ specifier }) => specifier);
-  wrapOf(module).link(
-    specifiers,
-    specifiers.map(() => empty),
-  );
-}
-
-const resolveUrl = (specifier: string, parentURL: string): string => {
-  const { defaultResolve } = nodeRequire('internal/modules/esm/resolve') as Resolution;
-  return defaultResolve(specifier, { parentURL, conditions: ['node', 'import'], importAttributes: {} }).url;
-};
+const keyOf = (url: string, attributes: Attributes): string => `${attributes['type'] ?? ''}\0${url}`;
 
 export class EsModules {
-  private readonly given: Loading;
-  private readonly byUrl = new Map<string, VmModule>();
-  private readonly linked = new Set<VmModule>();
-  private readonly evaluated = new Map<VmModule, Promise<VmModule>>();
-  /** The CommonJS loader. It is set after construction, because each loader needs the other. */
-  commonJs: CommonJs | undefined;
+  private readonly loading: Loading;
+  private readonly asyncHooks: AsyncHooks;
+  private readonly isOfHooks: boolean;
+  private readonly modules = new Map<string, VmModule>();
+  private readonly dependencies = new Map<VmModule, readonly VmModule[]>();
+  private readonly evaluations = new Map<VmModule, Promise<undefined>>();
+  /** What the asynchronous hooks are loading. */
+  private readonly pendingModules = new Map<string, Promise<VmModule>>();
+  private readonly pendingDependencies = new Map<VmModule, Promise<readonly VmModule[]>>();
+  private readonly builtins: (() => void)[] = [];
 
-  constructor(given: Loading) {
-    this.given = given;
+  /** With `isOfHooks`, it loads the asynchronous hooks themselves, and so does not wait for them. */
+  constructor(loading: Loading, asyncHooks: AsyncHooks, isOfHooks: boolean) {
+    this.loading = loading;
+    this.asyncHooks = asyncHooks;
+    this.isOfHooks = isOfHooks;
   }
 
-  /** Implements `import()`. */
-  async import(specifier: string, from: string): Promise<VmModule> {
-    this.given.loading();
-    const module = this.ready(this.moduleFor(specifier, from));
-    let done = this.evaluated.get(module);
-    if (done === undefined) this.evaluated.set(module, (done = module.evaluate().then(() => module)));
-    return done;
+  /** Implements `import()`. The main module has no parent. `text` replaces the module's own. */
+  async import(
+    specifier: string,
+    parent: string | undefined,
+    attributes: Attributes = {},
+    text?: string,
+  ): Promise<VmModule> {
+    // The importing module finishes first.
+    await (this.isOfHooks ? undefined : this.asyncHooks.ready);
+    const request = { specifier, attributes };
+    const isHooked = !this.asyncHooks.chain.isEmpty;
+    let module: VmModule;
+    if (text !== undefined) module = this.create(specifier, attributes, { format: 'module', source: text }, true);
+    else module = isHooked ? await this.fetchLater(request, parent) : this.fetch(request, parent);
+    if (isHooked) await this.fetchGraph(module, new Set());
+    this.link(module, false);
+    this.loading.thread.hasLoaded = true;
+    await cached(this.evaluations, module, () => module.evaluate());
+    return module;
   }
 
-  /** Implements `require` of an ES module. */
-  require(file: string): unknown {
-    const module = this.ready(this.moduleFor(pathToFileURL(file).href, 'file:///'));
-    if (module.status === 'linked') evaluateNow(module, file);
+  /** Implements `require` of an ES module. Asynchronous hooks cannot apply. */
+  require(file: string, text: string): unknown {
+    const url = pathToFileURL(file).href;
+    const module = this.create(url, {}, { format: 'module', source: text }, false);
+    this.link(module, true);
     if (module.status === 'errored') throw module.error;
+    if (hasTopLevelAwait(module))
+      throw nodeError(
+        'ERR_REQUIRE_ASYNC_MODULE',
+        `require() cannot be used on an ESM graph with top-level await. Use import() instead. Requiring ${file}`,
+      );
+    if (module.status === 'linked') evaluateNow(module, file);
     const names = module.namespace;
     if ('module.exports' in names) return names['module.exports'];
-    return 'default' in names && !('__esModule' in names) ? { ...names, __esModule: true } : names;
+    return 'default' in names && !('__esModule' in names) ? facadeOf(module) : names;
   }
 
-  private ready(module: VmModule): VmModule {
-    const before = this.linked.size;
-    this.link(module);
-    if (module.status === 'unlinked') wrapOf(module).instantiate();
-    if (LINKS_BY_NAME && this.linked.size > before) for (const one of [...this.linked].slice(before)) forgetLinks(one);
-    return module;
+  /** Implements `module.syncBuiltinESMExports`. */
+  syncBuiltins(): void {
+    for (const sync of this.builtins) sync();
   }
 
-  private link(module: VmModule): void {
-    if (this.linked.has(module)) return;
-    this.linked.add(module);
-    if (!(module instanceof SourceTextModule)) return;
-    const wrap = wrapOf(module);
-    const specifiers = wrap.getModuleRequests().map(({ specifier }) => specifier);
-    const parts = specifiers.map((specifier) => this.moduleFor(specifier, module.identifier));
-    if (LINKS_BY_NAME) wrap.link(specifiers, parts.map(wrapOf));
-    else wrap.link(parts.map(wrapOf));
-    for (const part of parts) this.link(part);
+  private contextOf(importAttributes: Attributes, more: Partial<HookContext>): HookContext {
+    return { conditions: conditionsFor('import', this.loading.sources.settings), importAttributes, ...more };
   }
 
-  private moduleFor(specifier: string, from: string): VmModule {
-    const library = this.given.builtin(specifier);
-    const url = library === undefined ? urlOf(specifier, from) : `node:${specifier.replace(/^node:/, '')}`;
-    let module = this.byUrl.get(url);
-    if (module === undefined) {
-      const names = Object.keys(library ?? {});
-      module = library === undefined ? this.moduleAt(url) : synthetic(url, names, () => library);
-      this.byUrl.set(url, module);
-    }
-    return module;
+  private readonly resolve = (specifier: string, context: HookContext): Resolved =>
+    this.loading.hooks.run('resolve', specifier, context, (...given) => defaultResolve(this.loading, ...given));
+
+  private readonly load = (url: string, context: HookContext): Loaded =>
+    this.loading.hooks.run('load', url, context, (...given) => defaultLoad(this.loading, ...given));
+
+  private fetch({ specifier, attributes }: ModuleRequest, parentURL: string | undefined): VmModule {
+    const {
+      url,
+      format,
+      importAttributes = attributes,
+    } = this.resolve(specifier, this.contextOf(attributes, { parentURL }));
+    const known = this.modules.get(keyOf(url, importAttributes));
+    if (known !== undefined) return known;
+    const loaded = this.load(url, this.contextOf(importAttributes, { format }));
+    return this.create(url, importAttributes, loaded, parentURL === undefined);
   }
 
-  private moduleAt(url: string): VmModule {
-    const file = fileURLToPath(url);
-    if (!isModule(file)) return synthetic(url, exportsOf(file), () => this.commonJs?.load(file));
-    this.given.loading(file);
-    const resolve = (specifier: string): string => resolveUrl(specifier, url);
-    return new SourceTextModule(sourceOf(file).text, {
-      identifier: url,
-      importModuleDynamically: importFromCurrent(url),
-      initializeImportMeta: (meta: object) =>
-        void Object.assign(meta, { url, filename: file, dirname: dirname(file), resolve }),
-    });
+  private async fetchLater({ specifier, attributes }: ModuleRequest, parentURL: string | undefined): Promise<VmModule> {
+    const { chain } = this.asyncHooks;
+    const context = this.contextOf(attributes, { parentURL });
+    const resolved = await chain.run('resolve', specifier, context, async (...given) => this.resolve(...given));
+    const { url, format, importAttributes = attributes } = resolved;
+    const key = keyOf(url, importAttributes);
+    const load = async (): Promise<VmModule> => {
+      const loaded = await chain.run('load', url, this.contextOf(importAttributes, { format }), async (...given) =>
+        this.load(...given),
+      );
+      return this.create(url, importAttributes, loaded, parentURL === undefined);
+    };
+    return this.modules.get(key) ?? cached(this.pendingModules, key, load);
   }
-}
 
-function evaluateNow(module: VmModule, file: string): void {
-  const wrap = wrapOf(module);
-  if (wrap.evaluateSync !== undefined) wrap.evaluateSync(file, undefined);
-  else void module.evaluate();
-}
+  private async fetchGraph(module: VmModule, seen: Set<VmModule>): Promise<void> {
+    if (seen.has(module) || module.status !== 'unlinked') return;
+    seen.add(module);
+    const fetchAll = (): Promise<VmModule[]> =>
+      Promise.all(requestsOf(module).map((request) => this.fetchLater(request, module.identifier)));
+    const parts = this.dependencies.get(module) ?? (await cached(this.pendingDependencies, module, fetchAll));
+    if (!this.dependencies.has(module)) this.dependencies.set(module, parts);
+    await Promise.all(parts.map((part) => this.fetchGraph(part, seen)));
+  }
 
-const urlOf = (specifier: string, from: string): string =>
-  remembered(from, specifier, () => {
-    const file =
-      from.startsWith('file:///') && from !== 'file:///' ? typeScriptFile(fileURLToPath(from), specifier) : undefined;
-    return file === undefined ? resolveUrl(specifier, from) : pathToFileURL(file).href;
-  });
+  private create(url: string, attributes: Attributes, loaded: Loaded, isMain: boolean): VmModule {
+    return cached(this.modules, keyOf(url, attributes), () =>
+      translate(this.loading, loaded, {
+        ...{ url, isMain, type: attributes['type'], isOfHooks: this.isOfHooks },
+        resolve: (specifier, parent = url) => this.urlOf(String(specifier), String(parent)),
+        onBuiltin: (sync) => this.builtins.push(sync),
+      }),
+    );
+  }
 
-function synthetic(url: string, names: readonly string[], get: () => unknown): VmModule {
-  const all = [...new Set(['default', ...names])];
-  return new SyntheticModule(
-    all,
-    function () {
-      const value = get() as Readonly<Record<string, unknown>> | undefined;
-      for (const name of all)
-        this.setExport(name, name === 'default' || name === 'module.exports' ? value : value?.[name]);
-    },
-    { identifier: url },
-  );
-}
-
-interface Lexed {
-  readonly exports: Iterable<string>;
-  readonly reexports: Iterable<string>;
-}
-
-let lexer: ((text: string) => Lexed) | undefined;
-
-/** Returns the running Node's CommonJS lexer, which is JavaScript before Node 24 and a native binding since. */
-function lexerOfNode(): (text: string) => Lexed {
-  const { natives } = bindingOf<{ readonly natives: Readonly<Record<string, string>> }>('builtins');
-  const id = 'internal/deps/cjs-module-lexer/lexer';
-  if (natives[id] !== undefined) return (nodeRequire(id) as { readonly parse: (text: string) => Lexed }).parse;
-  const { parse } = bindingOf<{ readonly parse: (text: string) => [Iterable<string>, Iterable<string>] }>('cjs_lexer');
-  return (text) => {
-    const [exports, reexports] = parse(text);
-    return { exports, reexports };
-  };
-}
-
-const exported = new Map<string, readonly string[]>();
-
-/** Returns the names that a CommonJS file exports, found by static analysis as in Node. */
-function exportsOf(file: string): readonly string[] {
-  let names = exported.get(file);
-  if (names === undefined) exported.set(file, (names = findExports(file, new Set())));
-  return names;
-}
-
-function findExports(file: string, seen: Set<string>): readonly string[] {
-  if (seen.has(file) || !/\.(c?js|c?ts)$/.test(file)) return [];
-  seen.add(file);
-  const { exports, reexports } = (lexer ??= lexerOfNode())(sourceOf(file).text);
-  const more = [...reexports].flatMap((request) => {
+  /** As in Node, a file need not exist to have a URL. */
+  private urlOf(specifier: string, parentURL: string): string {
     try {
-      return findExports(createRequire(file).resolve(request), seen);
-    } catch {
-      return [];
+      return this.resolve(specifier, this.contextOf({}, { parentURL })).url;
+    } catch (error) {
+      const { url } = error as { readonly url?: string };
+      if (url === undefined) throw error;
+      return url;
     }
-  });
-  // Since Node 23, `module.exports` is also a named export.
-  const whole = Number.parseInt(process.versions.node, 10) >= 23 ? ['module.exports'] : [];
-  return [...new Set([...exports, ...more, ...whole])];
+  }
+
+  private link(root: VmModule, isRequired: boolean): void {
+    const graph = new Map<VmModule, readonly VmModule[]>();
+    const visit = (module: VmModule): void => {
+      if (isRequired && module.status === 'evaluating')
+        throw nodeError('ERR_REQUIRE_CYCLE_MODULE', `Cannot require() ES Module ${root.identifier} in a cycle.`);
+      if (graph.has(module) || module.status !== 'unlinked') return;
+      const fetchAll = (): VmModule[] => requestsOf(module).map((request) => this.fetch(request, module.identifier));
+      const parts = cached(this.dependencies, module, fetchAll);
+      graph.set(module, parts);
+      parts.forEach(visit);
+    };
+    visit(root);
+    instantiate(root, graph);
+  }
 }

@@ -1,56 +1,64 @@
 /** Node's module system. Installing it starts the program. */
-import { relative, sep } from 'node:path';
-import { sharedModule } from '../realm/turn.ts';
+import { isAbsolute, join, resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { nodeArgumentsOf, parseNodeOptions, type NodeOptions } from '../project/node-options.ts';
+import { lockFileAbove } from '../project/workspace.ts';
 import type { Feature, Thread } from '../runtime/thread.ts';
-import { refusal } from '../runtime/unsupported.ts';
 import { setImporter } from './dynamic-import.ts';
-import { EsModules } from './es-modules.ts';
-import { replacementsOf } from './replacements.ts';
-import { CommonJs, type Loading } from './required-modules.ts';
-import { isModule, lockFileAbove, sourceOf } from './source.ts';
+import { Loader } from './loader.ts';
+import { Sources } from './sources.ts';
 
-/** Records a source file as a dependency of the run. The lock file stands for the files of packages. */
-function usesFile({ machine, program }: Thread, file: string): void {
-  if (file.includes(`${sep}node_modules${sep}`)) return;
-  machine.uses(relative(program.seenFrom, file).split(sep).join('/'), sourceOf(file).digest);
+/** `isChanged` tells whether a path on the machine's disk differs from the host's. */
+export function modulesFeature(
+  thread: Thread,
+  features: readonly Feature[],
+  isChanged: (path: string) => boolean,
+): Feature {
+  const { program } = thread;
+  const options = parseNodeOptions(nodeArgumentsOf(program.env, program.execArgv));
+  let created: Loader | undefined;
+  const loaderOfThread = (): Loader =>
+    (created ??= new Loader(thread, new Sources(thread, options, isChanged), features));
+  return {
+    modules: { module: () => loaderOfThread().Module },
+    install() {
+      const loader = loaderOfThread();
+      setImporter(thread, (specifier, from, attributes, isOfHooks) =>
+        (isOfHooks ? loader.hooksLoader : loader).esModules.import(specifier, from, attributes),
+      );
+      thread.machine.uses('Node', process.versions.node);
+      const envFiles = options.envFiles.map(({ path }) => resolve(program.cwd, path));
+      for (const file of [lockFileAbove(program.root) ?? [], envFiles].flat()) loader.sources.uses(file);
+      if (options.names.has('--expose-gc')) thread.globals['gc'] = () => undefined;
+      start(loader, options);
+    },
+  };
 }
 
-export function modulesFeature(thread: Thread, features: readonly Feature[]): Feature {
-  const replacement = replacementsOf(thread, features);
-  const { main, records, root } = thread.program;
-  const loading: Loading = {
-    builtin: (request) => thread.builtin(request) ?? replacement(request),
-    refusal,
-    loading(file) {
-      thread.hasLoaded = true;
-      if (file !== undefined) usesFile(thread, file);
-    },
-    loaded(file, exports) {
-      for (const recording of records) recording.module?.(file, exports, thread.machine.recorder);
-    },
+/** Runs the preloaded modules and then the main module, in Node's order. */
+function start(loader: Loader, { requires, imports, loaders }: NodeOptions): void {
+  const { thread, sources, esModules } = loader;
+  const { main, cwd, source } = thread.program;
+  const folder = pathToFileURL(join(cwd, '/')).href;
+  Object.assign(thread.process, { _preload_modules: [...requires] });
+  const preloader = loader.moduleAt(join(cwd, '[preload]'));
+  for (const request of requires) preloader.require(request);
+  for (const specifier of loaders) loader.register(specifier, folder);
+  // A worker's path may lack its extension.
+  const file = source === undefined && isAbsolute(main) ? loader.Module._resolveFilename(main, null, true) : main;
+  const isModule = (source?.type ?? (isAbsolute(file) ? sources.format(file) : 'module')) === 'module';
+  const runCommonJs = (): void =>
+    void (source === undefined ? loader.Module._load(file, null, true) : loader.requireFile(file, false, source.text));
+  if (!isModule && imports.length === 0 && !loader.hasAsyncHooks) return runCommonJs();
+  const run = async (): Promise<void> => {
+    for (const specifier of imports) await esModules.import(specifier, folder);
+    if (!isModule && source !== undefined) return runCommonJs();
+    await esModules.import(isAbsolute(file) ? pathToFileURL(file).href : file, undefined, {}, source?.text);
   };
-  const modules = new EsModules(loading);
-  const commonJs = new CommonJs(loading, (file) => modules.require(file));
-  modules.commonJs = commonJs;
-  return {
-    modules: {
-      module: () =>
-        Object.assign(Object.create(sharedModule('node:module') as object) as object, {
-          createRequire: (from: string | URL) => commonJs.createRequire(from),
-        }),
-    },
-    install() {
-      setImporter(thread, (specifier, from) => modules.import(specifier, from));
-      thread.machine.uses('Node', process.versions.node);
-      const lock = lockFileAbove(root);
-      if (lock !== undefined) usesFile(thread, lock);
-      if (!isModule(main)) return void commonJs.load(main);
-      // The import starts in a promise job, as in Node, so the program's process.nextTick callbacks run after its first
-      // promises.
-      thread.isEvaluating = true;
-      void Promise.resolve()
-        .then(() => modules.import(main, 'file:///'))
-        .then(() => (thread.isEvaluating = false));
-    },
-  };
+  // The import starts in a promise job, as in Node, so the program's process.nextTick callbacks run after its first
+  // promises.
+  thread.isEvaluating = true;
+  void run()
+    .catch((error) => thread.uncaught(error))
+    .then(() => (thread.isEvaluating &&= thread.hasEnded));
 }

@@ -1,16 +1,34 @@
-/** Finds what a thread's features provide instead of an npm package, a native addon or a module of a newer Node. */
+/** Finds what a thread provides instead of an npm package, a native addon or a module of a newer Node. */
 import { basename } from 'node:path';
+import { cached } from '../project/file-view.ts';
+import { typeScriptRunnerOf } from '../project/node-options.ts';
 import type { Feature, Thread } from '../runtime/thread.ts';
 
-/** Returns a function that returns the replacement for a request, or undefined if there is none. */
-export function replacementsOf(thread: Thread, features: readonly Feature[]): (request: string) => unknown {
+/**
+ * Returns a function that finds the replacement for a request. Its result creates the module once per thread.
+ * `useTypeScript` is called when the program loads a tool such as ts-node.
+ */
+export function replacementsOf(
+  thread: Thread,
+  features: readonly Feature[],
+  useTypeScript: () => void,
+): (request: string) => (() => unknown) | undefined {
+  const merged = (kind: 'modules' | 'packages' | 'addons'): Map<string, () => unknown> =>
+    new Map(features.flatMap((feature) => Object.entries(feature[kind] ?? {})));
+  const [modules, packages, addons] = [merged('modules'), merged('packages'), merged('addons')];
   const created = new Map<() => unknown, unknown>();
-  const find = (kind: 'modules' | 'packages' | 'addons', name: string): (() => unknown) | undefined =>
-    features.findLast((feature) => Object.hasOwn(feature[kind] ?? {}, name))?.[kind]?.[name];
+  const typeScriptRunner = (): object => {
+    useTypeScript();
+    return { register: () => () => undefined };
+  };
   return (request) => {
-    if (request.startsWith('node:')) return find('modules', request.slice('node:'.length)) && thread.library(request);
-    const create = request.endsWith('.node') ? find('addons', basename(request)) : find('packages', request);
-    if (create !== undefined && !created.has(create)) created.set(create, create());
-    return create && created.get(create);
+    if (request.startsWith('node:')) {
+      const id = request.slice('node:'.length);
+      return modules.has(id) && !id.startsWith('internal/') ? () => thread.library(request) : undefined;
+    }
+    const create = request.endsWith('.node')
+      ? addons.get(basename(request))
+      : (packages.get(request) ?? (typeScriptRunnerOf(request) && typeScriptRunner));
+    return create && (() => cached(created, create, create));
   };
 }

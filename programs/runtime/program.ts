@@ -2,8 +2,10 @@
 import type { Recording } from '../history/recorder.ts';
 
 export interface Program {
-  /** The absolute path of the entry file. */
+  /** The absolute path of the entry file. A worker's can also be a `data:` URL. */
   readonly main: string;
+  /** The code that a worker runs instead of reading `main`. */
+  readonly source?: { readonly text: string; readonly type: 'commonjs' | 'module' } | undefined;
   readonly args: readonly string[];
   /** Node's own options, such as `--require`. NODE_OPTIONS in `env` adds to them. */
   readonly execArgv: readonly string[];
@@ -15,6 +17,8 @@ export interface Program {
   readonly workspace: string;
   /** The text of the files that exist on the machine's disk from the start, by absolute path. */
   readonly files: Readonly<Record<string, string>>;
+  /** The package name or absolute path of the module to load instead of another, by the name of that module. */
+  readonly alias: Readonly<Record<string, string>>;
   /** The folder to which the file names in repros are relative. */
   readonly seenFrom: string;
   /** The recorders that turn the program's calls into the history. */

@@ -1,9 +1,33 @@
 /** Reports features that a simulated machine does not have. */
+import { basename } from 'node:path';
 import { sharedModule } from '../realm/turn.ts';
+import { adviceFor, packageOf, packagesOnStack } from './culprit.ts';
 
-/** Creates the error for an unsupported feature, which says what to do instead. */
-export const refusal = (what: string, instead: string): Error =>
-  Object.assign(new Error(`${what} cannot run in a simulated machine: ${instead}`), { code: 'ERR_ORRERY_UNSUPPORTED' });
+function refusalBy(packages: readonly string[], what: string, instead: string): Error {
+  const [inner, outer] = [packages[0], packages.at(-1)];
+  const user = inner === undefined ? '' : `, which the package ${inner} uses${inner === outer ? '' : ` for ${outer}`},`;
+  const message = `${what}${user} cannot run in a simulated machine: ${adviceFor(packages, instead)}`;
+  return Object.assign(new Error(message), { code: 'ERR_ORRERY_UNSUPPORTED' });
+}
+
+/** Creates the error for an unsupported feature, which names the package that used it and says what to do instead. */
+export const refusal = (what: string, instead: string): Error => refusalBy(packagesOnStack(), what, instead);
+
+const NO_ADDON = 'use a JavaScript or WebAssembly version';
+
+/** An ES module that loads an addon may have no frame on the stack. */
+function packagesOfAddon(file: string): string[] {
+  const packages = packagesOnStack();
+  return packages.length > 0 ? packages : [packageOf(file) ?? []].flat();
+}
+
+/** Creates the error for a native addon. A package can catch it and fall back to JavaScript. */
+export const addonRefusal = (file: string): Error =>
+  refusalBy(packagesOfAddon(file), `the native addon ${basename(file)}`, NO_ADDON);
+
+/** Returns advice to append to the message about an addon that has not been built. */
+export const addonAdvice = (file: string): string =>
+  `; native addons cannot run in a simulated machine: ${adviceFor(packagesOfAddon(file), NO_ADDON)}`;
 
 /** These modules can be imported, which many packages do without using them, but their functions throw. */
 export const REFUSED: Readonly<Record<string, string>> = {

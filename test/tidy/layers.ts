@@ -86,6 +86,7 @@ export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   valibot: ['sim/', 'models/', 'scenarios/', 'reports/', 'cli/'],
   '@noble': ['reports/', 'programs/crypto/'],
   'get-tsconfig': ['programs/'],
+  'resolve-pkg-maps': ['programs/project/'],
   '@codemirror': ['reports/workbench/editor/'],
   '@lezer': ['reports/workbench/editor/'],
   chalk: ['cli/'],

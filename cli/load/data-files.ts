@@ -1,0 +1,165 @@
+/**
+ * Lets a scenario file read data files with `node:fs`, and locate them with `node:path`, `node:url` and `import.meta`.
+ * A scenario's result depends on these files, so each one is read once and its digest is recorded.
+ */
+import { createHash } from 'node:crypto';
+import * as fs from 'node:fs';
+import { isBuiltin } from 'node:module';
+import { dirname, relative, resolve, sep } from 'node:path';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import type { Plugin } from 'esbuild';
+import type { Scenario, World } from '../../sim/index.ts';
+
+/** Placeholders keep a bundle the same in any folder and process. */
+const [READER, PATH, URL_OF] = ['orrery-reader:', 'orrery-path:', 'orrery-url:'];
+const REGISTRY = 'orrery.dataFiles';
+const META = ['url', 'dirname', 'filename'];
+
+/** esbuild's `define` option. Each file that needs the variable imports its own. */
+export const IMPORT_META = Object.fromEntries(META.map((name) => [`import.meta.${name}`, `orreryMeta.${name}`]));
+
+/** Adds the variable of IMPORT_META to the text of a source file, without moving any line. */
+export const withImportMeta = (text: string): string =>
+  /\bimport\.meta\.(?:url|dirname|filename)\b/.test(text)
+    ? `${text}\n;import * as orreryMeta from 'orrery-meta:';`
+    : text;
+
+const reader = `const files = globalThis[Symbol.for('${REGISTRY}')].get(${JSON.stringify(READER)});`;
+const PROMISES = `{ readFile: async (...a) => files.readFileSync(...a), readdir: async (...a) => files.readdirSync(...a) }`;
+const MODULES: Readonly<Record<string, string>> = {
+  fs: `${reader}
+export const { readFileSync, readdirSync, existsSync } = files;
+export const promises = ${PROMISES};
+export default { readFileSync, readdirSync, existsSync, promises };`,
+  'fs/promises': `${reader}
+export const { readFile, readdir } = ${PROMISES};
+export default { readFile, readdir };`,
+};
+
+export const dataFilesPlugin: Plugin = {
+  name: 'orrery-data-files',
+  setup(build) {
+    const { absWorkingDir: root = '.' } = build.initialOptions;
+    const fromRoot = (path: string): string => relative(root, path).split(sep).join('/');
+    build.onResolve(
+      { filter: /^(node:)?(fs|fs\/promises|path|url)$/ },
+      async ({ path, kind, resolveDir, pluginData }) => {
+        if (pluginData === REGISTRY) return undefined;
+        // A package of the same name, such as `url`, takes precedence.
+        const installed = path.startsWith('node:')
+          ? undefined
+          : await build.resolve(path, { kind, resolveDir, pluginData: REGISTRY });
+        if (installed?.errors.length === 0) return installed;
+        const id = path.replace(/^node:/, '');
+        return id in MODULES ? { path: id, namespace: 'data-files' } : { path: `node:${id}`, external: true };
+      },
+    );
+    build.onLoad({ filter: /.*/, namespace: 'data-files' }, ({ path }) => ({ contents: MODULES[path] ?? '' }));
+    build.onResolve({ filter: /^orrery-meta:$/ }, ({ importer }) => ({ path: fromRoot(importer), namespace: 'meta' }));
+    build.onLoad({ filter: /.*/, namespace: 'meta' }, ({ path }) => ({
+      contents: [URL_OF + path, PATH + dirname(path), PATH + path]
+        .map((value, i) => `export const ${META[i]} = ${JSON.stringify(value)};`)
+        .join('\n'),
+    }));
+  },
+};
+
+/** Explains an esbuild error about one of Node's modules. */
+export function withBuiltinAdvice(message: string): string {
+  const [, name = ''] = /^Could not resolve "(.+)"/.exec(message) ?? [];
+  if (!isBuiltin(name) && !message.includes('"data-files:')) return message;
+  return `${message}: of Node's modules, a scenario can use only path, url, and readFileSync, readdirSync and existsSync of fs; run other code as a program with machines()`;
+}
+
+const registry = ((globalThis as Record<symbol, unknown>)[Symbol.for(REGISTRY)] ??= new Map()) as Map<string, object>;
+let readers = 0;
+
+/** The data files of one loaded bundle. */
+export class DataFiles {
+  private readonly folder: string;
+  private readonly contents = new Map<string, Buffer>();
+  /** The digest of each file or listing that has been read, by its path relative to the scenario file. */
+  private digests = new Map<string, string>();
+
+  /** `folder` contains the scenario file. */
+  constructor(folder: string) {
+    this.folder = folder;
+  }
+
+  /** The absolute paths of the files that have been read. */
+  get paths(): string[] {
+    return [...this.contents.keys()];
+  }
+
+  /** A text that changes with the files that have been read. It is empty if there are none. */
+  get fingerprint(): string {
+    return [...this.digests].flat().join('\n');
+  }
+
+  /** Calls `load` with the bundle's placeholders replaced. */
+  async serve<T>(bundle: string, load: (code: string) => Promise<T>): Promise<T> {
+    const key = String(readers++);
+    const code = bundle.replace(/"orrery-(?:reader|path|url):(?:[^"\\]|\\.)*"/g, (literal) => {
+      const text = JSON.parse(literal) as string;
+      const path = resolve(this.folder, text.slice(text.indexOf(':') + 1));
+      return JSON.stringify(text === READER ? key : text.startsWith(PATH) ? path : pathToFileURL(path).href);
+    });
+    registry.set(key, this.functions());
+    try {
+      return await load(code);
+    } finally {
+      registry.delete(key);
+    }
+  }
+
+  /** Returns the scenario with a `build` that records the files in each run's `uses`, including those that it reads. */
+  recordedIn(scenario: Scenario, bundle: string): Scenario {
+    if (!bundle.includes(READER)) return scenario;
+    const build: Scenario['build'] = (context) => {
+      const atLoad = this.digests;
+      this.digests = new Map(atLoad);
+      try {
+        return scenario.build(context);
+      } finally {
+        for (const [name, digest] of this.digests) (context.world as World).uses.set(name, digest);
+        this.digests = atLoad;
+      }
+    };
+    return { ...scenario, build };
+  }
+
+  /** A relative path starts at the scenario file, like those of programs, or else at the working directory. */
+  private locate(given: string | URL): string {
+    if (typeof given !== 'string') return fileURLToPath(given);
+    const beside = resolve(this.folder, given);
+    return fs.existsSync(beside) || !fs.existsSync(given) ? beside : resolve(given);
+  }
+
+  private record(path: string, content: string | Buffer): void {
+    const digest = createHash('sha256').update(content).digest('hex').slice(0, 16);
+    this.digests.set(relative(this.folder, path).split(sep).join('/') || '.', digest);
+  }
+
+  private functions(): object {
+    return {
+      readFileSync: (given: string | URL, options?: BufferEncoding | { readonly encoding?: BufferEncoding }) => {
+        const path = this.locate(given);
+        const bytes = this.contents.get(path) ?? fs.readFileSync(path);
+        this.contents.set(path, bytes);
+        this.record(path, bytes);
+        const encoding = typeof options === 'string' ? options : options?.encoding;
+        return encoding ? bytes.toString(encoding) : Buffer.from(bytes);
+      },
+      readdirSync: (given: string | URL, options?: { readonly withFileTypes: true }) => {
+        const path = this.locate(given);
+        this.record(path, fs.readdirSync(path).join('/'));
+        return fs.readdirSync(path, options as { readonly withFileTypes: true });
+      },
+      existsSync: (given: string | URL) => {
+        const path = this.locate(given);
+        if (!fs.existsSync(path)) this.record(path, '\0absent');
+        return fs.existsSync(path);
+      },
+    };
+  }
+}

@@ -1,0 +1,134 @@
+/**
+ * Creates and links V8's ES modules in the main context. The native side of a module is used directly, because
+ * `module.link` is asynchronous and `require` of an ES module cannot wait.
+ */
+import * as vm from 'node:vm';
+import { bindingOf } from '../realm/internals.ts';
+import type { Attributes } from './dynamic-import.ts';
+
+export interface ModuleRequest {
+  readonly specifier: string;
+  readonly attributes: Attributes;
+}
+
+interface Wrap {
+  readonly hasAsyncGraph?: boolean;
+  isGraphAsync?(): boolean;
+  getModuleRequests(): readonly ModuleRequest[];
+  link(...parts: readonly unknown[]): void;
+  instantiate(): void;
+  evaluateSync(file: string, parent: undefined): void;
+}
+
+export interface VmModule {
+  readonly identifier: string;
+  readonly status: string;
+  readonly namespace: Readonly<Record<string, unknown>>;
+  readonly error: unknown;
+  evaluate(): Promise<undefined>;
+}
+
+export interface SyntheticModule extends VmModule {
+  setExport(name: string, value: unknown): void;
+}
+
+/** These classes need --experimental-vm-modules. */
+const { SourceTextModule, SyntheticModule } = vm as unknown as {
+  readonly SourceTextModule: new (text: string, options: object) => VmModule & { createCachedData(): Buffer };
+  readonly SyntheticModule: new (
+    names: readonly string[],
+    evaluate: (this: SyntheticModule) => void,
+    options: object,
+  ) => SyntheticModule;
+};
+
+let wrapKey: symbol | undefined;
+
+function wrapOf(module: VmModule): Wrap {
+  wrapKey ??= Object.getOwnPropertySymbols(module).find(({ description }) => description === 'kWrap') as symbol;
+  return (module as unknown as Record<symbol, Wrap>)[wrapKey] as Wrap;
+}
+
+/** V8's code cache of each module that has been compiled more than once. */
+const codeCache = new Map<string, { readonly text: string; data?: Buffer }>();
+
+/** With `isShared`, the compiled code is cached for other machines. */
+export function sourceModule(text: string, url: string, options: object, isShared: boolean): VmModule {
+  const known = codeCache.get(url);
+  const cachedData = known?.text === text ? known.data : undefined;
+  try {
+    const module = new SourceTextModule(text, { ...options, identifier: url, cachedData });
+    if (known?.text === text) known.data ??= module.createCachedData();
+    // Older versions of V8 lose the `import()` callback of cached code.
+    else if (isShared && !/\bimport\s*\(/.test(text)) codeCache.set(url, { text });
+    return module;
+  } catch (error) {
+    // V8 rejects cached code after its flags have changed.
+    if (cachedData === undefined) throw error;
+    codeCache.delete(url);
+    return sourceModule(text, url, options, false);
+  }
+}
+
+/** `evaluate` returns a function that gives the value of each export. */
+export function syntheticModule(
+  url: string,
+  names: readonly string[],
+  evaluate: () => (name: string) => unknown,
+): SyntheticModule {
+  const all = [...new Set(['default', ...names])];
+  return new SyntheticModule(
+    all,
+    function () {
+      const valueOf = evaluate();
+      for (const name of all) this.setExport(name, valueOf(name));
+    },
+    { identifier: url },
+  );
+}
+
+export const requestsOf = (module: VmModule): readonly ModuleRequest[] =>
+  module instanceof SourceTextModule ? wrapOf(module).getModuleRequests() : [];
+
+const LINKS_BY_NAME = process.versions.node.startsWith('20.');
+
+let nothing: VmModule | undefined;
+
+/** Instantiates `root`. `graph` has the dependencies of each module that has not been instantiated, in request order. */
+export function instantiate(root: VmModule, graph: ReadonlyMap<VmModule, readonly VmModule[]>): void {
+  const link = (module: VmModule, parts: readonly VmModule[]): void => {
+    if (!(module instanceof SourceTextModule)) return;
+    const wraps = parts.map(wrapOf);
+    if (LINKS_BY_NAME)
+      wrapOf(module).link(
+        requestsOf(module).map(({ specifier }) => specifier),
+        wraps,
+      );
+    else wrapOf(module).link(wraps);
+  };
+  for (const [module, parts] of graph) link(module, parts);
+  try {
+    if (root.status === 'unlinked') wrapOf(root).instantiate();
+  } finally {
+    // Node 20 keeps native references to linked modules, which would keep their machine from being garbage-collected.
+    if (LINKS_BY_NAME)
+      for (const [module, parts] of graph)
+        link(
+          module,
+          parts.map(() => (nothing ??= new SourceTextModule('', {}))),
+        );
+  }
+}
+
+export const hasTopLevelAwait = (module: VmModule): boolean =>
+  wrapOf(module).isGraphAsync?.() ?? wrapOf(module).hasAsyncGraph === true;
+
+export const evaluateNow = (module: VmModule, file: string): void => wrapOf(module).evaluateSync(file, undefined);
+
+interface ModuleWrapBinding {
+  createRequiredModuleFacade(wrap: Wrap): object;
+}
+
+/** Returns the module's namespace with the additional export `__esModule`. */
+export const facadeOf = (module: VmModule): object =>
+  bindingOf<ModuleWrapBinding>('module_wrap').createRequiredModuleFacade(wrapOf(module));

@@ -1,0 +1,115 @@
+/** Read-only access to a project's files, either on the host or on a machine's disk. */
+import { createHash } from 'node:crypto';
+import * as hostFs from 'node:fs';
+import { dirname, join, sep } from 'node:path';
+
+/** The fields of a package.json that Orrery reads. */
+export interface Manifest {
+  /** The folder that contains the package.json. */
+  readonly folder: string;
+  readonly name?: string;
+  readonly version?: string;
+  readonly type?: string;
+  readonly main?: unknown;
+  readonly exports?: unknown;
+  readonly imports?: unknown;
+  readonly scripts?: Readonly<Record<string, string>>;
+  readonly config?: Readonly<Record<string, unknown>>;
+  readonly workspaces?: unknown;
+  readonly nodemonConfig?: unknown;
+}
+
+export type ReadingFs = Pick<typeof hostFs, 'statSync' | 'realpathSync' | 'readFileSync'>;
+
+/** Returns the value for a key, and computes it on first use. */
+export function cached<K, V>(cache: Map<K, V>, key: K, compute: () => V): V {
+  const known = cache.get(key);
+  if (known !== undefined || cache.has(key)) return known as V;
+  const value = compute();
+  cache.set(key, value);
+  return value;
+}
+
+/** Creates an error with one of Node's codes. */
+export const nodeError = (code: string, message: string, Type: ErrorConstructor = Error): Error & { code: string } =>
+  Object.assign(new Type(message), { code });
+
+export const withoutBom = (text: string): string => (text.charCodeAt(0) === 0xfeff ? text.slice(1) : text);
+
+export const isInPackages = (path: string): boolean => path.includes(`${sep}node_modules${sep}`);
+
+/** Returns a folder and all folders above it, nearest first. */
+export const foldersFrom = (folder: string): string[] =>
+  folder === dirname(folder) ? [folder] : [folder, ...foldersFrom(dirname(folder))];
+
+/** A view caches every result, so it shows each file as it was when it was first read. */
+export class FileView {
+  private readonly fs: ReadingFs;
+  private readonly kinds = new Map<string, 'file' | 'folder' | undefined>();
+  private readonly realPaths = new Map<string, string>();
+  private readonly texts = new Map<string, string>();
+  private readonly digests = new Map<string, string>();
+  private readonly manifests = new Map<string, Manifest | undefined>();
+  private readonly scopes = new Map<string, Manifest | undefined>();
+
+  constructor(fs: ReadingFs) {
+    this.fs = fs;
+  }
+
+  kind(path: string): 'file' | 'folder' | undefined {
+    return cached(this.kinds, path, () => {
+      try {
+        const stats = this.fs.statSync(path, { throwIfNoEntry: false });
+        return stats && (stats.isDirectory() ? 'folder' : 'file');
+      } catch {
+        // A part of the path is not a folder, or cannot be read.
+        return undefined;
+      }
+    });
+  }
+
+  isFile(path: string): boolean {
+    return this.kind(path) === 'file';
+  }
+
+  /** Resolves symbolic links. A path that does not exist is returned unchanged. */
+  real(path: string): string {
+    return cached(this.realPaths, path, () => (this.kind(path) === undefined ? path : this.fs.realpathSync(path)));
+  }
+
+  read(file: string): string {
+    return cached(this.texts, file, () => this.fs.readFileSync(file, 'utf8'));
+  }
+
+  /** Returns a hash of the file, of 16 hexadecimal digits. */
+  digest(file: string): string {
+    return cached(this.digests, file, () => createHash('sha256').update(this.read(file)).digest('hex').slice(0, 16));
+  }
+
+  /** Returns the package.json in a folder. */
+  manifest(folder: string): Manifest | undefined {
+    return cached(this.manifests, folder, () => {
+      const file = join(folder, 'package.json');
+      if (!this.isFile(file)) return undefined;
+      try {
+        return { ...(JSON.parse(withoutBom(this.read(file))) as object), folder };
+      } catch (error) {
+        throw nodeError('ERR_INVALID_PACKAGE_CONFIG', `Invalid package config ${file}: ${(error as Error).message}`);
+      }
+    });
+  }
+
+  /** Returns the nearest package.json in or above a folder. As in Node, the search ends at `node_modules`. */
+  scope(folder: string): Manifest | undefined {
+    return cached(this.scopes, folder, () => {
+      if (folder.endsWith(`${sep}node_modules`)) return undefined;
+      return this.manifest(folder) ?? (folder === dirname(folder) ? undefined : this.scope(dirname(folder)));
+    });
+  }
+}
+
+/** The host's files, as all machines of all runs in this thread see them. */
+export const hostFiles = new FileView(hostFs);
+
+/** Returns a view of the host's files as they are now. */
+export const currentHostFiles = (): FileView => new FileView(hostFs);

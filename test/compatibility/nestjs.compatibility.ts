@@ -1,0 +1,31 @@
+import { fileURLToPath } from 'node:url';
+import { expect, test } from '@jest/globals';
+import { temporaryProjects } from '../programs/project.ts';
+import { simulate } from '../programs/simulate.ts';
+import { throughCrash } from './through-crash.ts';
+
+const project = temporaryProjects();
+
+test('@nestjs/core, typescript: runs `npm start` from TypeScript sources, with dependency injection and path aliases', async () => {
+  const programs = {
+    server: { command: 'npm start', env: { NO_COLOR: '1' } },
+    client: { main: '../clients/poll.js', args: ['http://server/stock/g', '{"amount":3}'] },
+  };
+  const { lines, after } = await throughCrash('nestjs', programs, 'server');
+  expect(lines('client')).toEqual(['201 97 g String,Object', 'failed', '201 97 g String,Object']);
+  expect(after('server').join('\n')).toContain('successfully started');
+}, 120_000);
+
+test.each(['module', 'commonjs'])("the project's compiler handles types in other files with type %s", async (type) => {
+  const folder = project({
+    'package.json': { type },
+    'tsconfig.json': { compilerOptions: { module: 'nodenext', lib: ['es5'] } },
+    node_modules: { link: fileURLToPath(new URL('node_modules', import.meta.url)) },
+    'ambient.d.ts': 'declare const enum Ambient { One = 1 }',
+    'types.ts': 'export interface Shape {}\nexport const two = 2;',
+    'index.ts': 'export { Shape, two } from "./types.js";',
+    'main.ts': 'import { Shape, two } from "./index.js";\nconsole.log(Ambient.One, two as Shape);\nimport("./broken.js").catch((e) => console.log(e.name));',
+    'broken.ts': 'const = ;',
+  });
+  expect((await simulate(folder, { app: { main: 'main.ts' } })).lines()).toEqual(['1 2', 'SyntaxError']);
+}, 120_000);

@@ -1,0 +1,2 @@
+export { StockController } from './stock.controller';
+export { StockService } from './stock.service';
