@@ -94,11 +94,11 @@ export class Resolver {
       this.files.kind(file) === 'folder'
         ? nodeError(
             'ERR_UNSUPPORTED_DIR_IMPORT',
-            `Directory import '${file}' is not supported resolving ES modules imported from ${from}`,
+            `Directory import '${file}' is not supported resolving ES modules imported from ${shown(from)}`,
           )
         : nodeError(
             'ERR_MODULE_NOT_FOUND',
-            `Cannot find module '${file}' imported from ${from}${buildAdvice(this.files, file)}`,
+            `Cannot find module '${file}' imported from ${shown(from)}${buildAdvice(this.files, file)}`,
           );
     throw Object.assign(error, { url: url.href });
   }
@@ -111,7 +111,7 @@ export class Resolver {
       .map((packages) => join(packages, name))
       .find((candidate) => this.files.kind(candidate) === 'folder');
     if (folder === undefined)
-      throw nodeError('ERR_MODULE_NOT_FOUND', `Cannot find package '${name}' imported from ${from}`);
+      throw nodeError('ERR_MODULE_NOT_FOUND', `Cannot find package '${name}' imported from ${shown(from)}`);
     const manifest = this.packageAt(folder);
     if (hasExports(manifest)) return this.exported(manifest, subpath, conditions, false);
     if (subpath !== '') return join(folder, subpath);
@@ -212,6 +212,9 @@ export class Resolver {
     return isKept ? path : (this.files.real(path) as T);
   }
 }
+
+/** A folder imports as if through a file `_` inside it. */
+const shown = (from = ''): string => from.replace(/(?<=[/\\])_$/, '');
 
 const hasExports = (manifest: Manifest | undefined): manifest is Manifest & { readonly exports: object } =>
   manifest?.exports !== undefined && manifest.exports !== null;

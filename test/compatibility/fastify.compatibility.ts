@@ -12,6 +12,8 @@ test('fastify: validates, serves and logs requests with its logger', async () =>
   expect(lines('careless')[0]).toMatch(/^400 /);
   for (const log of [before('server'), after('server')]) {
     const completed = log.map((line) => JSON.parse(line)).filter(({ res }) => res !== undefined);
-    expect(completed.map(({ hostname, res }) => `${hostname} ${res.statusCode}`)).toEqual(expect.arrayContaining(['server 200', 'server 400']));
+    expect(completed.map(({ hostname, res }) => `${hostname} ${res.statusCode}`)).toEqual(
+      expect.arrayContaining(['server 200', 'server 400']),
+    );
   }
 });

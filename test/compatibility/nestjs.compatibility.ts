@@ -16,16 +16,21 @@ test('@nestjs/core, typescript: runs `npm start` from TypeScript sources, with d
   expect(after('server').join('\n')).toContain('successfully started');
 }, 120_000);
 
-test.each(['module', 'commonjs'])("the project's compiler handles types in other files with type %s", async (type) => {
-  const folder = project({
-    'package.json': { type },
-    'tsconfig.json': { compilerOptions: { module: 'nodenext', lib: ['es5'] } },
-    node_modules: { link: fileURLToPath(new URL('node_modules', import.meta.url)) },
-    'ambient.d.ts': 'declare const enum Ambient { One = 1 }',
-    'types.ts': 'export interface Shape {}\nexport const two = 2;',
-    'index.ts': 'export { Shape, two } from "./types.js";',
-    'main.ts': 'import { Shape, two } from "./index.js";\nconsole.log(Ambient.One, two as Shape);\nimport("./broken.js").catch((e) => console.log(e.name));',
-    'broken.ts': 'const = ;',
-  });
-  expect((await simulate(folder, { app: { main: 'main.ts' } })).lines()).toEqual(['1 2', 'SyntaxError']);
-}, 120_000);
+test.each(['module', 'commonjs'])(
+  "the project's compiler handles types in other files with type %s",
+  async (type) => {
+    const folder = project({
+      'package.json': { type },
+      'tsconfig.json': { compilerOptions: { module: 'nodenext', lib: ['es5'] } },
+      node_modules: { link: fileURLToPath(new URL('node_modules', import.meta.url)) },
+      'ambient.d.ts': 'declare const enum Ambient { One = 1 }',
+      'types.ts': 'export interface Shape {}\nexport const two = 2;',
+      'index.ts': 'export { Shape, two } from "./types.js";',
+      'main.ts':
+        'import { Shape, two } from "./index.js";\nconsole.log(Ambient.One, two as Shape);\nimport("./broken.js").catch((e) => console.log(e.name));',
+      'broken.ts': 'const = ;',
+    });
+    expect((await simulate(folder, { app: { main: 'main.ts' } })).lines()).toEqual(['1 2', 'SyntaxError']);
+  },
+  120_000,
+);

@@ -3,8 +3,8 @@ import { throughCrash } from './through-crash.ts';
 
 async function expectTraces(main, execArgv) {
   const programs = {
-    server: { main, execArgv, args: ['serve'] },
-    client: { main, execArgv, args: ['server'] },
+    server: { main, execArgv, cwd: '.', args: ['serve'] },
+    client: { main, execArgv, cwd: '.', args: ['server'] },
     plain: { main, args: ['serve'] },
     untraced: { main, args: ['plain'] },
   };

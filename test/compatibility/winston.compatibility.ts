@@ -7,7 +7,7 @@ test('winston: logs to the console and to a file, whose unsynced lines a crash l
   expect(lines().map((line) => JSON.parse(line))).toMatchObject([
     { message: 'started', timestamp: '2030-01-01T00:00:00.000Z' },
     { message: 'read', lines: 1 },
-    { message: 'started', timestamp: '2030-01-01T00:00:03.000Z' },
+    { message: 'started', timestamp: '2030-01-01T00:00:03.100Z' },
     { message: 'read', lines: 1 },
   ]);
 });

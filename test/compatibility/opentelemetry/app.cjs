@@ -1,4 +1,9 @@
 const { createServer, get } = require('node:http');
 
-if (process.argv[2] === 'serve') createServer(({ headers }, response) => response.end(headers.traceparent ?? 'none')).listen(80);
-else for (const at of [1000, 4000]) setTimeout(get, at, `http://${process.argv[2]}`, (response) => response.on('data', (header) => console.log(`header ${header}`)));
+if (process.argv[2] === 'serve')
+  createServer(({ headers }, response) => response.end(headers.traceparent ?? 'none')).listen(80);
+else
+  for (const at of [1000, 4000])
+    setTimeout(get, at, `http://${process.argv[2]}`, (response) =>
+      response.on('data', (header) => console.log(`header ${header}`)),
+    );

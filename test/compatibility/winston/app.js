@@ -9,5 +9,8 @@ const logger = winston.createLogger({
 });
 
 logger.info('started');
-setTimeout(() => logger.warn('read', { lines: existsSync(LOG) ? readFileSync(LOG, 'utf8').split('\n').length - 1 : 0 }), 500);
+setTimeout(
+  () => logger.warn('read', { lines: existsSync(LOG) ? readFileSync(LOG, 'utf8').split('\n').length - 1 : 0 }),
+  500,
+);
 setInterval(() => logger.debug('hidden'), 1000);
