@@ -1,7 +1,7 @@
 /** Replaces `internalBinding('fs')`. It includes the functions and argument checks of Node 20, 22 and 24. */
 import type { Thread } from '../runtime/thread.ts';
 import { copyBinding } from './copy-binding.ts';
-import { attempt, Errno, fail, type Path } from './errno.ts';
+import { attempt, Errno, fail, likeNative, type Path } from './errno.ts';
 import { fileHandleClass } from './file-handle.ts';
 import { Directory, type Inode } from './inode.ts';
 import { bytesOf, encode, textOf } from './names.ts';
@@ -24,14 +24,14 @@ export function fsBinding(thread: Thread, calls: SystemCalls): object {
   const requests = new Requests(thread, calls.volume);
   const validate = thread.library('internal/validators')['validateInt32'] as (...given: unknown[]) => void;
   const parts: Parts = { thread, calls, requests, checkFd: (fd) => validate(fd, 'fd', 0) };
-  return {
+  return likeNative({
     ...{ ...opening(parts), ...transfers(parts), ...status(parts), ...attributes(parts), ...entries(parts) },
     ...copyBinding(thread),
     FSReqCallback,
     StatWatcher: statWatcherClass(thread, calls),
     kFsStatsFieldsNumber: STAT_FIELDS,
     kUsePromises: USE_PROMISES,
-  };
+  });
 }
 
 function opening({ thread, calls, requests, checkFd }: Parts): object {

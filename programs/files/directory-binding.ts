@@ -1,6 +1,6 @@
 /** Replaces `internalBinding('fs_dir')`, on which `fs.opendir` is built. */
 import type { Thread } from '../runtime/thread.ts';
-import type { Path } from './errno.ts';
+import { likeNative, type Path } from './errno.ts';
 import type { Directory } from './inode.ts';
 import { encode } from './names.ts';
 import { Requests, type Request } from './requests.ts';
@@ -36,5 +36,5 @@ export function directoryBinding(thread: Thread, calls: SystemCalls): object {
 
   const opendir = (path: Path, _encoding?: unknown, request?: Request): unknown =>
     requests.run(request, ['opendir', path], () => new DirHandle(calls.opendir(path)));
-  return { DirHandle, opendir, opendirSync: opendir };
+  return likeNative({ DirHandle, opendir, opendirSync: opendir });
 }

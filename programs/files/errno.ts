@@ -67,6 +67,24 @@ export type Path = string | Uint8Array;
 /** The name of a system call and the paths that its error mentions. */
 export type Call = readonly [syscall: string, path?: Path | undefined, dest?: Path];
 
+/** Makes the functions of a binding throw errors whose stack starts at their caller, as native functions do. */
+export function likeNative(functions: object): object {
+  const wrap = (work: (...given: unknown[]) => unknown) =>
+    function native(...given: unknown[]): unknown {
+      try {
+        return work(...given);
+      } catch (error) {
+        if (error instanceof Error) Error.captureStackTrace(error, native);
+        throw error;
+      }
+    };
+  // Classes have capitalised names.
+  const isPlain = (name: string, value: unknown): boolean => typeof value === 'function' && /^[a-z]/.test(name);
+  return Object.fromEntries(
+    Object.entries(functions).map(([name, value]) => [name, isPlain(name, value) ? wrap(value) : value]),
+  );
+}
+
 /** Creates the error that Node's native code throws. */
 export function systemError({ code }: Errno, [syscall, ...given]: Call): Error {
   const { errno, text } = describe(code);

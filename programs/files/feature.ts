@@ -45,8 +45,21 @@ export const filesFeature = (thread: Thread, files: Files): Feature => ({
     fs_dir: () => directoryBinding(thread, systemCallsOf(thread)),
     fs_event_wrap: () => eventBinding(thread, systemCallsOf(thread)),
   },
-  loaded: { fs: (exports) => void (exports['openAsBlob'] = blobOpener(thread)) },
+  loaded: { fs: (exports) => replaceHostFunctions(thread, exports) },
 });
+
+/** Replaces the parts of `fs` that come from modules that all machines share, and would use the host's disk. */
+function replaceHostFunctions(thread: Thread, exports: Record<string, unknown>): void {
+  exports['openAsBlob'] = blobOpener(thread);
+  for (const name of ['Dir', 'opendir', 'opendirSync']) {
+    const set = (value: unknown): unknown => {
+      Object.defineProperty(exports, name, { value, writable: true, enumerable: true, configurable: true });
+      return value;
+    };
+    const get = (): unknown => set(thread.library('internal/fs/dir')[name]);
+    Object.defineProperty(exports, name, { get, set, enumerable: true, configurable: true });
+  }
+}
 
 /** Node's own function would read the host's disk. This one copies the file, so later changes do not show. */
 const blobOpener = (thread: Thread): typeof fs.openAsBlob =>

@@ -65,6 +65,12 @@ export class Image {
     return this.at(posix.resolve(this.home, key));
   }
 
+  /** Makes a path in or above the project relative to `home`, so that a run does not depend on the project's location. */
+  portable(path: string): string {
+    const isRelated = this.folders.some((folder) => isWithin(path, folder) || isWithin(folder, path));
+    return isRelated ? posix.relative(this.home, path) : path;
+  }
+
   private at(path: string): Inode | undefined {
     if (!this.inodes.has(path)) this.inodes.set(path, this.read(path));
     return this.inodes.get(path);
@@ -79,8 +85,7 @@ export class Image {
       !SYSTEM.has(path) && this.isOfProject(path) ? asHost(() => ifReadable(() => [lstatSync(onHost(path))])) : [];
     const mode = SYSTEM.get(path) ?? (stats === undefined ? this.fixedMode(path) : modeOf(stats));
     if (mode === undefined) return undefined;
-    // Keys are relative, so that a run does not depend on the project's location.
-    const key = SYSTEM.has(path) ? path : `./${posix.relative(this.home, path)}`;
+    const key = SYSTEM.has(path) ? path : this.portable(path).replace(/^(?!\/)/, './');
     const node = newInode(key, (hashOf(`${key}/`) % 0xffff) * 2 ** 32 + 2 ** 32 + hashOf(key), mode, BUILT);
     if (path !== '/') node.links = [{ parent: this.at(posix.dirname(path)) as Directory, name: posix.basename(path) }];
     if (path === '/dev' || node.type === Type.device) node.uid = node.gid = 0;

@@ -1,17 +1,17 @@
 /** Keeps the sizes of the files that a program has changed, for its visible state. */
 import { pathOf, Type, type Inode } from './inode.ts';
-import { childPath, textOf } from './names.ts';
+import { textOf } from './names.ts';
 
 export class Sizes {
   hasChanged = false;
-  private readonly prefix: string;
+  private readonly nameOf: (path: string) => string;
   private readonly byPath = new Map<string, number>();
   private readonly paths = new Map<Inode, readonly string[]>();
   private readonly stale = new Set<Inode>();
 
-  /** Paths in `home` are relative to it. */
-  constructor(home: string) {
-    this.prefix = childPath(home, '');
+  /** `nameOf` converts an absolute path to the one that is shown. */
+  constructor(nameOf: (path: string) => string) {
+    this.nameOf = nameOf;
   }
 
   touch(node: Inode): void {
@@ -25,10 +25,10 @@ export class Sizes {
   }
 
   current(): Readonly<Record<string, number>> {
-    const { byPath, paths, stale, prefix } = this;
+    const { byPath, paths, stale, nameOf } = this;
     for (const node of stale) for (const path of paths.get(node) ?? []) byPath.delete(path);
     for (const node of stale) {
-      const now = node.links.map(pathOf).map((path) => textOf(path.slice(path.startsWith(prefix) ? prefix.length : 0)));
+      const now = node.links.map((entry) => textOf(nameOf(pathOf(entry))));
       for (const path of now) byPath.set(path, node.content.size);
       if (now.length === 0) paths.delete(node);
       else paths.set(node, now);

@@ -58,7 +58,7 @@ export class Volume {
     this.storage = storage;
     this.device = deviceOf(storage);
     this.now = () => Math.floor(wall());
-    this.sizes = new Sizes(image.home);
+    this.sizes = new Sizes((path) => image.portable(path));
     const { changes, changed, lastId } = recover(this.device, image, (entry) => this.touched.add(pathOf(entry)));
     this.nextId = Math.max(FIRST_ID, lastId + 1);
     for (const node of changed) this.sizes.touch(node);
