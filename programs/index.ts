@@ -15,6 +15,7 @@ export { sqlQueries, type SqlAnswer, type SqlQueriesOptions, type SqlQuery } fro
 export { machines, machinesIn, type Machines, type PlaceMachines, type ProgramOptions } from './machines.ts';
 export type { MachinesOptions } from './machines-options.ts';
 export type { ProgramProtocol, ProgramState } from './machine/state.ts';
+export type { DnsChange, DnsNameOptions } from './network/options.ts';
 export type { Segment, SegmentKind } from './network/segment.ts';
 export { runFile, type RunFileOptions } from './run-file.ts';
 export { NODE_FLAGS } from './realm/internals.ts';

@@ -1,5 +1,6 @@
 /** The options of `machines()` that apply to all its machines. */
-import { checkOptions, ConfigError, type OptionFields } from '../sim/index.ts';
+import { checkOptions, ConfigError, type Duration, type OptionFields } from '../sim/index.ts';
+import { idleTimeoutsFrom, namesFrom, type DnsNameOptions } from './network/options.ts';
 import { parseIsoDate } from './runtime/iso-date.ts';
 import type { Settings } from './runtime/settings.ts';
 
@@ -9,14 +10,31 @@ export interface MachinesOptions {
    * @defaultValue `'2030-01-01'`
    */
   readonly startDate?: string;
+  /**
+   * Additional DNS names. Each stands for one machine, such as `{ 'db.internal': 'db' }`, for several, such as
+   * `{ api: ['a', 'b'] }`, or for machines that change during the run. It takes precedence over a machine's own name.
+   * @defaultValue `{}`
+   */
+  readonly names?: Readonly<Record<string, string | readonly string[] | DnsNameOptions>>;
+  /**
+   * The time after which a middlebox, such as a NAT gateway, silently drops an idle TCP connection. Any segment keeps
+   * the connection alive, including a keep-alive probe. An object such as `{ db: '350s' }` affects only the connections
+   * of those machines.
+   * @defaultValue Idle connections are never dropped.
+   */
+  readonly idleTimeout?: Duration | Readonly<Record<string, Duration>>;
 }
 
-const OPTIONS: OptionFields<MachinesOptions> = { startDate: true };
+const OPTIONS: OptionFields<MachinesOptions> = { startDate: true, names: true, idleTimeout: true };
 
 /** @throws ConfigError if an option is invalid. */
-export function settingsFrom(given: MachinesOptions): Settings {
-  const { startDate = '2030-01-01' } = checkOptions(given, OPTIONS, 'machines.options');
-  return { epoch: epochOf(startDate) };
+export function settingsFrom(given: MachinesOptions, machines: readonly string[]): Settings {
+  const { startDate = '2030-01-01', names = {}, idleTimeout } = checkOptions(given, OPTIONS, 'machines.options');
+  return {
+    epoch: epochOf(startDate),
+    names: namesFrom(names, 'machines.options.names', machines),
+    idleTimeouts: idleTimeoutsFrom(idleTimeout, 'machines.options.idleTimeout', machines),
+  };
 }
 
 function epochOf(text: string): number {

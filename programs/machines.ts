@@ -68,7 +68,7 @@ export const machinesIn =
       ),
       addresses: Object.fromEntries(names.map((name, i) => [name, addressOf(i)])),
       nodes,
-      settings: settingsFrom(options),
+      settings: settingsFrom(options, names),
       running: new Map(),
     };
     const actor = programActor(park);

@@ -1,6 +1,5 @@
 /** The actor that runs a program on a node. */
 import { defineActor, START_UP_FAILURE, type Actor, type Context, type ReportsStartUp } from '../../sim/index.ts';
-import { closeParsers } from '../network/http-binding.ts';
 import { SEGMENT_KINDS, type Segment } from '../network/segment.ts';
 import { shareGlobals } from '../realm/globals.ts';
 import { assertDrainable } from '../realm/turn.ts';
@@ -55,6 +54,5 @@ const begun = new WeakSet<object>();
 function beginRun(world: object): void {
   begun.add(world);
   assertDrainable();
-  closeParsers();
   shareGlobals();
 }

@@ -1,12 +1,14 @@
 /** Node's `net`, `dgram`, `dns`, `http` and `fetch`. */
 import { lazyGlobal, type Feature, type Thread } from '../runtime/thread.ts';
-import { namesBinding } from './dns-binding.ts';
+import { dnsBinding } from './dns-binding.ts';
 import { httpBinding } from './http-binding.ts';
 import { jsStreamBinding } from './js-stream-binding.ts';
+import { pipeBinding } from './pipe-binding.ts';
+import { Sockets } from './socket-handle.ts';
 import type { NetworkStack } from './stack.ts';
 import { streamBinding } from './stream-handle.ts';
-import { tcpBindings } from './tcp-binding.ts';
-import { udpBinding } from './udp.ts';
+import { tcpBinding } from './tcp-binding.ts';
+import { udpBinding } from './udp-binding.ts';
 
 const FRESH = [
   ...['internal/stream_base_commons', 'net', 'internal/js_stream_socket', 'dgram', 'internal/dgram'],
@@ -28,16 +30,21 @@ const FROM_UNDICI = [
 
 export function networkFeature(thread: Thread, stack: NetworkStack): Feature {
   const undici = (name: string): unknown => thread.library('internal/deps/undici/undici')[name];
+  let shared: Sockets | undefined;
+  const sockets = (): Sockets => (shared ??= new Sockets(thread, stack));
   return {
     fresh: FRESH,
     bindings: {
-      ...tcpBindings(thread, stack),
+      tcp_wrap: () => tcpBinding(sockets()),
+      pipe_wrap: () => pipeBinding(sockets()),
       stream_wrap: streamBinding,
       js_stream: () => jsStreamBinding(thread),
-      udp_wrap: () => udpBinding(thread, stack.udp),
-      cares_wrap: () => namesBinding(thread, stack),
-      http_parser: () => httpBinding(thread.loop),
+      udp_wrap: () => udpBinding(sockets()),
+      cares_wrap: () => dnsBinding(sockets()),
+      http_parser: () => httpBinding(thread),
     },
+    // Node calls this during its own start-up. It sets the default order of addresses.
+    loaded: { 'internal/dns/utils': (exports) => (exports['initializeDns'] as () => void)() },
     install() {
       // undici is loaded on first use, because that takes as long as loading everything else.
       for (const name of FROM_UNDICI) lazyGlobal(thread, name, () => undici(name));

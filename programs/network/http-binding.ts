@@ -1,6 +1,6 @@
 /** Replaces `internalBinding('http_parser')`. The parser is real, but connection timeouts use the machine's clock. */
-import type { EventLoop } from '../realm/event-loop.ts';
 import { bindingOf } from '../realm/internals.ts';
+import type { Thread } from '../runtime/thread.ts';
 
 interface Parser {
   initialize(type: number, resource: object, ...rest: unknown[]): void;
@@ -13,82 +13,127 @@ interface Parser {
 interface ParserClass {
   new (): Parser;
   readonly kOnMessageBegin: number;
+  readonly kOnHeadersComplete: number;
   readonly kOnMessageComplete: number;
 }
 
-/** A server's connections, each with the start time of its current request, or undefined if it is idle. */
-class ConnectionsList {
-  readonly since = new Map<object, number | undefined>();
+/** The progress of the current request on one connection. */
+interface Progress {
+  /** When the request began, in milliseconds. It is absent while the connection is idle. */
+  since: number | undefined;
+  hasHeaders: boolean;
+  hasExpired: boolean;
+}
+
+/** A server's connections. */
+class Connections {
+  readonly progress = new Map<object, Progress>();
+
   all(): object[] {
-    return [...this.since.keys()];
+    return [...this.progress.keys()];
   }
   idle(): object[] {
-    return [...this.since].flatMap(([parser, at]) => (at === undefined ? [parser] : []));
+    return this.where(({ since }) => since === undefined);
   }
   active(): object[] {
-    return [...this.since].flatMap(([parser, at]) => (at === undefined ? [] : [parser]));
+    return this.where(({ since, hasExpired }) => since !== undefined && !hasExpired);
+  }
+  protected where(test: (progress: Progress) => boolean): object[] {
+    return [...this.progress].flatMap(([parser, progress]) => (test(progress) ? [parser] : []));
   }
 }
 
-export function httpBinding(loop: EventLoop): object {
+export function httpBinding(thread: Thread): object {
   const given = bindingOf<{ readonly HTTPParser: ParserClass }>('http_parser');
-  const now = (): number => loop.now / 1_000;
-  class OwnList extends ConnectionsList {
-    expired(headers: number, request: number): object[] {
-      const limit = Math.min(...[headers, request].filter((ms) => ms > 0));
-      return [...this.since].flatMap(([parser, at]) => (at !== undefined && now() - at >= limit ? [parser] : []));
+  const now = (): number => thread.loop.now / 1_000;
+  class ConnectionsList extends Connections {
+    /** Returns each late request once. A timeout of 0 is disabled, and the headers never get longer than the request. */
+    expired(first: number, second: number): object[] {
+      const [headers, request] = second > 0 && first > second ? [second, first] : [first, second];
+      return this.where((progress) => {
+        if (progress.since === undefined || progress.hasExpired) return false;
+        const limit = (progress.hasHeaders ? 0 : headers) || request;
+        return (progress.hasExpired = limit > 0 && now() - progress.since > limit);
+      });
     }
   }
-  return { ...given, HTTPParser: parserClass(given.HTTPParser, now), ConnectionsList: OwnList };
+  return { ...given, HTTPParser: parserClass(given.HTTPParser, now, parsersOf(thread)), ConnectionsList };
 }
 
-/** The open parsers. Node keeps a parser until it is closed, and a parser keeps its machine alive. */
-const open = new Set<Parser>();
+/** The open parsers of each machine's latest process, by host name. */
+type OpenParsers = Map<string, { readonly owner: object; readonly parsers: Set<Parser> }>;
 
-/** Closes all parsers, so that the machines of finished runs can be garbage-collected. */
-export function closeParsers(): void {
-  for (const parser of open) parser.close();
+const open = new WeakMap<object, OpenParsers>();
+
+/**
+ * Node keeps a parser until it is closed, and a parser keeps its process alive. A process can end inside a parser's
+ * callback, so its parsers are closed when the machine's next process needs one, or when the run ends.
+ */
+function parsersOf({ machine, owner }: Thread): Set<Parser> {
+  const machines = open.get(machine.run) ?? openRun(machine);
+  const known = machines.get(machine.name);
+  if (known?.owner === owner) return known.parsers;
+  known?.parsers.forEach((parser) => parser.close());
+  const parsers = new Set<Parser>();
+  machines.set(machine.name, { owner, parsers });
+  return parsers;
 }
 
-function parserClass(given: ParserClass, now: () => number): ParserClass {
-  const { kOnMessageBegin, kOnMessageComplete } = given;
+function openRun(machine: Thread['machine']): OpenParsers {
+  const machines: OpenParsers = new Map();
+  open.set(machine.run, machines);
+  machine.onRunEnd(() => machines.forEach(({ parsers }) => parsers.forEach((parser) => parser.close())));
+  return machines;
+}
+
+function parserClass(given: ParserClass, now: () => number, parsers: Set<Parser>): ParserClass {
+  const { kOnMessageBegin, kOnHeadersComplete, kOnMessageComplete } = given;
   return class HTTPParser extends given {
-    private list: ConnectionsList | undefined;
-    private isWatched = false;
+    readonly #progress: Progress = { since: undefined, hasHeaders: false, hasExpired: false };
+    #list: Connections | undefined;
+    #isWatched = false;
 
     constructor() {
       super();
-      open.add(this);
+      parsers.add(this);
     }
 
     override initialize(type: number, resource: object, ...rest: unknown[]): void {
-      const [size, lenient, list] = rest;
-      super.initialize(type, resource, size, lenient);
-      this.list = list as ConnectionsList | undefined;
-      if (this.list === undefined) return;
-      this.list.since.set(this, now());
-      this[kOnMessageBegin] = () => void this.list?.since.set(this, now());
-      // Node reuses a parser for the next connection.
-      if (this.isWatched) return;
-      this.isWatched = true;
-      const complete = this[kOnMessageComplete] as (() => unknown) | undefined;
-      this[kOnMessageComplete] = () => {
-        this.list?.since.set(this, undefined);
-        return complete?.call(this);
+      const [size = 0, lenient = 0, list, ...more] = rest;
+      super.initialize(type, resource, size, lenient, ...(more.length > 0 ? [undefined, ...more] : []));
+      this.#list = (list ?? undefined) as Connections | undefined;
+      if (this.#list === undefined) return;
+      const progress = this.#progress;
+      const begin = (): void => void Object.assign(progress, { since: now(), hasHeaders: false, hasExpired: false });
+      begin();
+      this.#list.progress.set(this, progress);
+      this[kOnMessageBegin] = begin;
+      // Node reuses a parser for the next connection, and keeps these two callbacks.
+      if (this.#isWatched) return;
+      this.#isWatched = true;
+      this.#before(kOnHeadersComplete, () => (progress.hasHeaders = true));
+      this.#before(kOnMessageComplete, () => (progress.since = undefined));
+    }
+
+    #before(slot: number, note: () => unknown): void {
+      const callback = this[slot] as ((...args: unknown[]) => unknown) | undefined;
+      this[slot] = (...args: unknown[]) => {
+        note();
+        return callback?.apply(this, args);
       };
     }
+
     override remove(): void {
-      this.list?.since.delete(this);
+      this.#list?.progress.delete(this);
       super.remove();
     }
     override free(): void {
-      this.list?.since.delete(this);
-      this.list = undefined;
+      this.#list?.progress.delete(this);
       super.free();
     }
     override close(): void {
-      this.list?.since.delete(this);
-      open.delete(this);
+      this.#list?.progress.delete(this);
+      parsers.delete(this);
       super.close();
     }
   };

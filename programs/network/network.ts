@@ -2,23 +2,52 @@
 import type { EventLoop } from '../realm/event-loop.ts';
 import type { Segment } from './segment.ts';
 
+/** The addresses at the two ends of a path. */
+export interface Route {
+  readonly source: string;
+  readonly target: string;
+}
+
 export interface Network {
   /** The kernel's timers. */
   readonly loop: EventLoop;
   /** The machine's own address. */
   readonly address: string;
-  /**
-   * Returns the address of the machine that `address` reaches, or undefined if there is no route. A loopback address
-   * reaches this machine.
-   */
-  route(address: string): string | undefined;
-  /** Resolves a host name. */
-  lookUp(name: string): string | undefined;
-  /** Returns the host name of an address. */
-  nameOf(address: string): string | undefined;
   /** The addresses of all other machines. */
   readonly others: readonly string[];
+  /** Returns the time of the run in microseconds, which can differ from the machine's clock. */
+  now(): number;
+  /** Whether the address belongs to this machine. */
+  isOwn(address: string): boolean;
+  /** Returns the route from a socket that is bound to `bound`, or a libuv error number. */
+  route(bound: string, target: string): Route | number;
+  /** Sends a segment. A segment for this machine waits for `flush`. */
   transmit(peer: string, segment: Segment): void;
-  /** Adds data that the program has read from a socket to the machine's digest. */
-  heard(text: string): void;
+  /** Delivers the segments that this machine has sent to itself. */
+  flush(): void;
+}
+
+/** A connected TCP or Unix socket in the kernel. No call blocks. Bytes are latin1 strings. */
+export interface ByteStream {
+  /** Called when the result of `read`, `write` or `isConnecting` may have changed. */
+  onReady: (() => void) | undefined;
+  /** Whether the peer is on the same machine. */
+  readonly isLocal: boolean;
+  readonly isConnecting: boolean;
+  readonly isReadable: boolean;
+  /** Returns data, or a libuv error number such as EOF. The stream must be readable. */
+  read(limit: number): string | number;
+  /** Returns the number of bytes that fit into the send buffer, or a libuv error number. */
+  write(bytes: string): number;
+  /** Returns and clears the pending error, or returns 0. */
+  takeError(): number;
+  /** Closes the sending side. */
+  end(): void;
+  close(): void;
+}
+
+/** The connections that a listening socket has not accepted yet. */
+export interface Backlog<S extends ByteStream> {
+  readonly waiting: S[];
+  readonly onReady: (isLocal: boolean) => void;
 }

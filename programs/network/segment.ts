@@ -3,6 +3,8 @@ export interface Segment {
   readonly kind: SegmentKind;
   /** The sender's address. */
   readonly source: string;
+  /** The destination address, if it is a loopback, multicast or broadcast address. */
+  readonly target?: string;
   /** The source and destination ports. */
   readonly from: number;
   readonly to: number;
@@ -12,8 +14,21 @@ export interface Segment {
   readonly ack?: number;
   /** The sender's receive window, in bytes. */
   readonly window?: number;
+  /**
+   * The sender's and the receiver's identifiers of the connection. Like TCP's initial sequence numbers, they tell it from
+   * an earlier connection between the same ports.
+   */
+  readonly tag?: number;
+  readonly peerTag?: number;
+  /** Whether the receiver must respond: to a keep-alive or window probe, or to a datagram for a closed port. */
+  readonly isProbe?: boolean;
+  /** Whether this datagram reports that a port is closed, as ICMP does. */
+  readonly isUnreachable?: boolean;
   readonly data?: string;
 }
+
+/** A segment that is being built. */
+export type Draft = { -readonly [K in keyof Segment]: Segment[K] };
 
 /** The message names that reports and faults use. */
 export const SEGMENT_KINDS = ['connect', 'accept', 'ack', 'data', 'end', 'reset', 'datagram'] as const;

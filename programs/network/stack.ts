@@ -1,11 +1,17 @@
 /** A machine's network stack. It is part of the kernel, so it keeps working when the process has ended. */
+import { uv } from '../node/uv.ts';
 import type { EventLoop } from '../realm/event-loop.ts';
 import type { Program } from '../runtime/program.ts';
 import type { Settings } from '../runtime/settings.ts';
-import type { Network } from './network.ts';
+import { familyOf, isLoopback, isWildcard, LOOPBACK } from './address.ts';
+import { middleboxOf } from './middlebox.ts';
+import { Names } from './names.ts';
+import type { Network, Route } from './network.ts';
+import { Poller } from './poller.ts';
 import type { Segment } from './segment.ts';
 import { Tcp } from './tcp.ts';
 import { Udp } from './udp.ts';
+import type { UnixListeners } from './unix-socket.ts';
 
 /** What the stack needs of its machine. */
 export interface NetworkCard {
@@ -26,14 +32,28 @@ export interface NetworkCard {
 export class NetworkStack implements Network {
   readonly loop: EventLoop;
   readonly address: string;
-  readonly tcp: Tcp = new Tcp(this);
-  readonly udp: Udp = new Udp(this);
+  readonly tcp: Tcp;
+  readonly udp: Udp;
+  readonly unix: UnixListeners = new Map();
+  readonly names: Names;
+  readonly poller: Poller;
   private readonly card: NetworkCard;
+  /** The segments that this machine has sent to itself. They are not simulated messages, so no fault affects them. */
+  private readonly loopback: Segment[] = [];
+  private isFlushing = false;
 
   constructor(card: NetworkCard) {
     this.card = card;
     this.loop = card.loop;
     this.address = card.address;
+    this.tcp = new Tcp(this);
+    this.udp = new Udp(this);
+    this.names = new Names(card.addresses, card.settings.names, () => card.now());
+    this.poller = new Poller(card.loop);
+  }
+
+  now(): number {
+    return this.card.now();
   }
 
   receive(segment: Segment): void {
@@ -43,20 +63,36 @@ export class NetworkStack implements Network {
   /** Called after each turn and each segment. */
   settle(): void {
     this.tcp.settle();
+    this.flush();
   }
 
-  route(address: string): string | undefined {
-    if (/^(127\.|0\.0\.0\.0$|::1?$)/.test(address)) return this.address;
-    return this.nameOf(address) === undefined ? undefined : address;
+  flush(): void {
+    if (this.isFlushing || this.loopback.length === 0) return;
+    this.isFlushing = true;
+    while (this.loopback.length > 0) {
+      for (const segment of this.loopback.splice(0)) this.receive(segment);
+      this.tcp.settle(true);
+    }
+    this.isFlushing = false;
   }
 
-  lookUp(name: string): string | undefined {
-    return name === 'localhost' ? '127.0.0.1' : this.card.addresses[name];
+  isOwn(address: string): boolean {
+    return address === this.address || isLoopback(address);
   }
 
+  route(bound: string, to: string): Route | number {
+    const family = familyOf(to);
+    const own = this.isOwn(bound) ? bound : undefined;
+    if (own !== undefined && familyOf(own) !== family) return uv('ENETUNREACH');
+    const target = isWildcard(to) ? (own ?? LOOPBACK[family]) : to;
+    if (isLoopback(target)) return { source: own ?? LOOPBACK[family], target };
+    if (this.nameOf(target) === undefined) return uv('ENETUNREACH');
+    return isLoopback(bound) && target !== this.address ? uv('EINVAL') : { source: own ?? this.address, target };
+  }
+
+  /** Returns the name of the machine that has this address. */
   nameOf(address: string): string | undefined {
-    const { addresses } = this.card;
-    return Object.keys(addresses).find((name) => addresses[name] === address);
+    return this.names.machineAt(address);
   }
 
   get others(): readonly string[] {
@@ -64,11 +100,21 @@ export class NetworkStack implements Network {
   }
 
   transmit(peer: string, segment: Segment): void {
+    if (this.isOwn(peer)) return void this.loopback.push(segment);
     this.card.fold(`${peer} ${segment.kind} ${segment.from} ${segment.to} ${segment.seq} ${segment.ack} `);
     this.card.fold(segment.data ?? '');
-    this.card.send(peer, segment);
+    if (this.passesMiddlebox(peer, segment)) this.card.send(peer, segment);
   }
 
+  private passesMiddlebox(peer: string, segment: Segment): boolean {
+    const { settings } = this.card;
+    if (settings.idleTimeouts.size === 0 || segment.kind === 'datagram') return true;
+    const timeoutAt = (address: string): number => settings.idleTimeouts.get(this.nameOf(address) ?? '') ?? Infinity;
+    const timeout = Math.min(timeoutAt(this.address), timeoutAt(peer));
+    return timeout === Infinity || middleboxOf(settings).forwards(segment, peer, this.now(), timeout);
+  }
+
+  /** Adds data that the program has read from a socket to the machine's digest. */
   heard(text: string): void {
     this.card.fold(text);
   }

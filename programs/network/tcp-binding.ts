@@ -1,236 +1,141 @@
-/**
- * Implements the bindings of Node's lib/net.js (`tcp_wrap`, `stream_wrap`) on simulated connections.
- *
- * Names and semantics follow Node. A write that fits into the send buffer completes immediately. A larger one completes
- * when the peer has acknowledged enough data.
- */
-import { bindingOf } from '../realm/internals.ts';
+/** Replaces `tcp_wrap`, the binding of Node's lib/net.js. Names and error numbers follow libuv on Linux. */
 import { uv } from '../node/uv.ts';
-import type { Feature, Thread } from '../runtime/thread.ts';
-import { refusal } from '../runtime/unsupported.ts';
-import { SEND_BUFFER, type Connection, type Failure, type Reader } from './connection.ts';
+import { bindingOf } from '../realm/internals.ts';
+import { parseAddress, socketName, WILDCARD, type Family, type SocketName } from './address.ts';
+import type { Connection } from './connection.ts';
 import { Request } from './handle.ts';
-import type { Network } from './network.ts';
-import type { NetworkStack } from './stack.ts';
-import { PENDING, StreamHandle, type Completion } from './stream-handle.ts';
-import type { Listener, Tcp } from './tcp.ts';
+import { SocketHandle, type Sockets } from './socket-handle.ts';
+import type { Listener, TcpBinding } from './tcp.ts';
 
 const CLIENT = 0;
 const SERVER = 1;
+/** The flags of `bind`. */
+const IPV6_ONLY = 1;
+const REUSE_PORT = 2;
+/** The keep-alive delay in seconds that libuv uses if keep-alive was enabled before the socket existed. */
+const EARLY_KEEP_ALIVE = 60;
 
-export interface SocketName {
-  address?: string;
-  port?: number | undefined;
-  family?: string;
-}
+abstract class TcpHandle extends SocketHandle<Connection> {
+  /** Absent until the socket exists. */
+  #family: Family | undefined;
+  #binding: TcpBinding | undefined;
+  #listener: Listener | undefined;
+  /** libuv reports EADDRINUSE from the call that follows `bind`. */
+  #delayedError = 0;
+  #keepsAlive = false;
+  #typeOfService = 0;
 
-/** The state that a machine's handles share, including the result array that Node reads after each call. */
-class Sockets {
-  readonly thread: Thread;
-  /** The handles that are not closed. The kernel closes them when the thread ends. */
-  readonly open = new Set<TcpHandle>();
-  readonly network: Network;
-  readonly tcp: Tcp;
-  /** Creates the handle of an accepted connection, using the class that Node knows. */
-  newHandle: () => TcpHandle = () => new TcpHandle(this, CLIENT);
+  protected abstract create(): TcpHandle;
 
-  constructor(thread: Thread, network: NetworkStack) {
-    this.thread = thread;
-    this.network = network;
-    this.tcp = network.tcp;
-    thread.onEnd(() => this.open.forEach((handle) => handle.close()));
-  }
-}
-
-class TcpHandle extends StreamHandle implements Reader, Listener {
-  isReading = false;
-  onconnection?: (status: number, handle: TcpHandle) => void;
-  private port: number | undefined;
-  private connection: Connection | undefined;
-  private connecting: Request | undefined;
-  private failure = 0;
-  private readonly writes: { readonly done: Completion; readonly until: number }[] = [];
-
-  private readonly sockets: Sockets;
-
-  constructor(sockets: Sockets, type: number) {
-    super(sockets.thread, type === SERVER ? 'TCPSERVERWRAP' : 'TCPWRAP');
-    sockets.open.add(this);
-    this.sockets = sockets;
+  protected createPeer(): TcpHandle {
+    const handle = this.create();
+    handle.#family = this.#family;
+    return handle;
   }
 
-  // Servers.
-
-  bind(_address: string, port: number): number {
-    this.port = port === 0 ? this.sockets.tcp.freePort() : port;
+  bind(address: string, port: number, flags = 0): number {
+    return this.#bind(4, address, port, flags & ~IPV6_ONLY);
+  }
+  bind6(address: string, port: number, flags = 0): number {
+    return this.#bind(6, address, port, flags);
+  }
+  #bind(family: Family, text: string, port: number, flags: number): number {
+    this.thread.assertRunning();
+    const address = parseAddress(text, family);
+    if (address === undefined || this.#binding !== undefined || this.stream !== undefined) return uv('EINVAL');
+    this.#family = family;
+    const [isV6Only, isShared] = [(flags & IPV6_ONLY) !== 0, (flags & REUSE_PORT) !== 0];
+    const binding = this.network.tcp.bind({ address, port: port & 0xffff, isV6Only, isShared });
+    if (typeof binding !== 'number') this.#binding = binding;
+    else if (binding === uv('EADDRINUSE')) this.#delayedError = binding;
+    else return binding;
     return 0;
   }
-  bind6(address: string, port: number): number {
-    return this.bind(address, port);
-  }
-  listen(): number {
-    this.port ??= this.sockets.tcp.freePort();
-    this.setActive(true);
-    return this.sockets.tcp.listen(this.port, this);
-  }
-  accept(connection: Connection): void {
-    this.within(() => {
-      const handle = this.sockets.newHandle();
-      handle.connection = connection;
-      connection.reader = handle;
-      this.onconnection?.(0, handle);
-    });
-  }
 
-  // Clients.
+  listen(): number {
+    this.thread.assertRunning();
+    if (this.stream !== undefined) return uv('EINVAL');
+    if (this.#binding === undefined && this.#delayedError === 0) this.bind(WILDCARD[4], 0);
+    if (this.#binding === undefined || this.#listener !== undefined) return this.#delayedError;
+    const listener = { ...this.#binding, ...this.startAccepting() };
+    const status = this.network.tcp.listen(listener);
+    if (status === 0) this.#listener = listener;
+    return status;
+  }
 
   connect(request: Request, address: string, port: number): number {
-    request.dispatch('TCPCONNECTWRAP');
-    const peer = this.sockets.network.route(address);
-    if (peer === undefined) {
-      this.thread.loop.after(0, () => request.complete(uv('ENETUNREACH'), this, request, false, false));
-      return 0;
-    }
-    this.connecting = request;
-    this.thread.loop.hold(request, true);
-    this.connection = this.sockets.tcp.connect(
-      { port: this.port ?? this.sockets.tcp.freePort(), peer, peerPort: port },
-      this,
-    );
-    return 0;
+    return this.#connect(4, request, address, port);
   }
   connect6(request: Request, address: string, port: number): number {
-    return this.connect(request, address, port);
+    return this.#connect(6, request, address, port);
   }
-  opened(): void {
-    this.connected(0);
-  }
-  private connected(status: number): void {
-    const request = this.connecting;
-    if (request === undefined) return;
-    this.connecting = undefined;
-    this.thread.loop.hold(request, false);
-    this.thread.turn(() => request.complete(status, this, request, status === 0, status === 0));
-  }
-  failed(failure: Failure, wasOpening: boolean): void {
-    const error = uv(failure === 'refused' ? 'ECONNREFUSED' : failure === 'timeout' ? 'ETIMEDOUT' : 'ECONNRESET');
-    if (wasOpening) return this.connected(error);
-    this.thread.loop.hold(this.writes, false);
-    this.failure = error;
-    for (const { done } of this.writes.splice(0)) this.thread.loop.after(0, () => done(error));
-    if (this.isReading) this.emitEnd(error);
+  #connect(family: Family, request: Request, text: string, port: number): number {
+    this.thread.assertRunning();
+    const address = parseAddress(text, family);
+    if (address === undefined || (this.#family ?? family) !== family) return uv('EINVAL');
+    if (this.stream !== undefined) return uv(this.stream.isConnecting ? 'EALREADY' : 'EISCONN');
+    if (this.#delayedError !== 0) return this.startConnecting(request, 'TCPCONNECTWRAP', this.#delayedError);
+    this.#family = family;
+    const local = this.#binding ?? { address: WILDCARD[family], port: 0 };
+    const connection = this.network.tcp.connect(local, { address, port: port & 0xffff });
+    if (typeof connection === 'number') return connection;
+    if (this.#keepsAlive) connection.setKeepAlive(true, EARLY_KEEP_ALIVE);
+    return this.startConnecting(request, 'TCPCONNECTWRAP', connection);
   }
 
-  // Reading.
-
-  readStart(): number {
-    this.isReading = true;
-    this.setActive(true);
-    this.thread.loop.after(0, () => {
-      if (this.failure !== 0 && this.isReading && this.connection?.state === 'closed') this.emitEnd(this.failure);
-      else this.connection?.deliver();
-    });
-    return 0;
-  }
-  readStop(): number {
-    this.isReading = false;
-    this.setActive(false);
-    return 0;
-  }
-  ended(): void {
-    this.isReading = false;
-    this.setActive(false);
-    this.emitEnd(uv('EOF'));
-  }
-  received(text: string): void {
-    this.sockets.network.heard(text);
-    this.emitData(text);
-  }
-
-  // Writing.
-
-  protected doWrite(bytes: string, done: Completion): number {
-    const { connection } = this;
-    if (this.failure !== 0 || connection === undefined || connection.state === 'closed') return uv('EPIPE');
-    connection.write(bytes);
-    if (connection.queued <= SEND_BUFFER) return 0;
-    this.thread.loop.hold(this.writes, true);
-    this.writes.push({ done, until: connection.taken });
-    return PENDING;
-  }
-  acknowledged(bytes: number): void {
-    while (this.writes[0] !== undefined && this.writes[0].until <= bytes + SEND_BUFFER) {
-      const { done } = this.writes.shift() as { done: Completion };
-      this.thread.loop.after(0, () => done(0));
-      this.thread.loop.hold(this.writes, this.writes.length > 0);
-    }
-  }
-  protected doShutdown(done: Completion): number {
-    if (this.connection === undefined || this.connection.state === 'closed') return uv('ENOTCONN');
-    this.connection.end();
-    this.thread.loop.soon(() => done(0));
-    return 0;
-  }
-
-  // Closing.
-
-  close(done?: () => void): void {
-    this.sockets.open.delete(this);
-    this.setActive(false);
-    for (const holder of [this.writes, this.connecting ?? this]) this.thread.loop.hold(holder, false);
-    if (this.port !== undefined) this.sockets.tcp.unlisten(this.port, this);
-    this.connection?.close();
-    if (done !== undefined) this.thread.loop.close(() => this.within(done));
-  }
   reset(done?: () => void): number {
-    this.connection?.reset();
+    this.thread.assertRunning();
+    this.stream?.reset();
     this.close(done);
     return 0;
   }
 
-  // Addresses, and socket options that have no effect here.
+  override release(): void {
+    if (this.#listener !== undefined) this.network.tcp.unlisten(this.#listener);
+    if (this.#binding !== undefined) this.network.tcp.unbind(this.#binding);
+    this.#listener = this.#binding = undefined;
+    super.release();
+  }
 
   getsockname(out: SocketName): number {
-    Object.assign(out, {
-      address: this.sockets.network.address,
-      port: this.connection?.port ?? this.port,
-      family: 'IPv4',
-    });
+    const family = this.#family;
+    if (family === undefined || this.#delayedError !== 0) return this.#delayedError || uv('EBADF');
+    Object.assign(out, socketName(family, this.stream ?? this.#binding ?? { address: WILDCARD[family], port: 0 }));
     return 0;
   }
   getpeername(out: SocketName): number {
-    if (this.connection === undefined) return uv('ENOTCONN');
-    Object.assign(out, { address: this.connection.peer, port: this.connection.peerPort, family: 'IPv4' });
+    const { stream } = this;
+    if (stream === undefined || stream.isConnecting || this.#family === undefined) return uv('ENOTCONN');
+    Object.assign(out, socketName(this.#family, { address: stream.peer, port: stream.peerPort }));
     return 0;
   }
+
+  setKeepAlive(isEnabled: boolean, seconds: number): number {
+    this.#keepsAlive = Boolean(isEnabled);
+    this.stream?.setKeepAlive(this.#keepsAlive, seconds);
+    return 0;
+  }
+  /** Nagle's algorithm is not modelled. */
   setNoDelay(): number {
     return 0;
   }
-  setKeepAlive(): number {
+  setTypeOfService(value: number): number {
+    this.#typeOfService = value;
     return 0;
   }
-  setSimultaneousAccepts(): number {
-    return 0;
+  getTypeOfService(): number {
+    return this.#typeOfService;
   }
 }
 
-/** Returns the bindings, by name. */
-export function tcpBindings(thread: Thread, network: NetworkStack): NonNullable<Feature['bindings']> {
-  const sockets = new Sockets(thread, network);
+export function tcpBinding(sockets: Sockets): object {
   class TCP extends TcpHandle {
     constructor(type: number) {
-      super(sockets, type);
+      super(sockets, type === SERVER ? 'TCPSERVERWRAP' : 'TCPWRAP');
+    }
+    protected create(): TCP {
+      return new TCP(CLIENT);
     }
   }
-  sockets.newHandle = () => new TCP(CLIENT);
-  class Pipe {
-    constructor() {
-      throw refusal('a Unix socket', 'listen on a port');
-    }
-  }
-  const { constants } = bindingOf<{ readonly constants: object }>('tcp_wrap');
-  return {
-    tcp_wrap: () => ({ TCP, TCPConnectWrap: Request, constants }),
-    pipe_wrap: () => ({ ...bindingOf('pipe_wrap'), Pipe }),
-  };
+  return { ...bindingOf('tcp_wrap'), TCP, TCPConnectWrap: class TCPConnectWrap extends Request {} };
 }

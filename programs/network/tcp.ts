@@ -1,99 +1,167 @@
 /** A machine's TCP stack: its listening ports and its connections. */
 import { uv } from '../node/uv.ts';
-import { Connection, keyOf, type ConnectionTable, type Ends, type Reader } from './connection.ts';
-import type { Network } from './network.ts';
-import type { Segment } from './segment.ts';
+import { covers, isWildcard, overlaps, type Binding, type Endpoint } from './address.ts';
+import { Connection, type ConnectionTable, type Ends } from './connection.ts';
+import type { Backlog, Network } from './network.ts';
+import { Ports } from './ports.ts';
+import type { Draft, Segment } from './segment.ts';
 
-/** Accepts the connections to a port. */
-export interface Listener {
-  /** Called when a connection is open. It must set the connection's reader. */
-  accept(connection: Connection): void;
+export interface TcpBinding extends Binding {
+  /** Whether other sockets with `reusePort` can listen on the same port. */
+  readonly isShared: boolean;
 }
 
-const FIRST_FREE_PORT = 32768;
-const LAST_FREE_PORT = 60999;
+export interface Listener extends TcpBinding, Backlog<Connection> {}
 
-export class Tcp {
-  private readonly network: Network;
-  private readonly listeners = new Map<number, Listener>();
-  private readonly table: ConnectionTable = { all: new Map(), owing: new Set(), hasChanged: false };
-  private lastPort = FIRST_FREE_PORT - 1;
-  private portsChanged = false;
+/** How long the last acknowledgement of a closed connection can be repeated. */
+const TIME_WAIT = 60_000_000;
+
+const keyOf = ({ address, port, peer, peerPort }: Ends): string => `${address} ${port} ${peer} ${peerPort}`;
+
+export class Tcp implements ConnectionTable {
+  readonly network: Network;
+  readonly owing = new Set<Connection>();
+  /** Whether ports or connections have changed since this flag was last cleared. */
+  hasChanged = false;
+  private readonly listeners = new Map<number, readonly Listener[]>();
+  private readonly all = new Map<string, Connection>();
+  /** The connections in TIME_WAIT by tag, oldest first. */
+  private readonly closed = new Map<number, { readonly ack: number; readonly until: number }>();
+  private readonly ephemeral: Ports;
+  private lastTag = 0;
 
   constructor(network: Network) {
     this.network = network;
-  }
-
-  /** Whether ports or connections have changed since this flag was last cleared. */
-  get hasChanged(): boolean {
-    return this.portsChanged || this.table.hasChanged;
-  }
-  set hasChanged(value: boolean) {
-    this.portsChanged = value;
-    this.table.hasChanged = value;
+    this.ephemeral = new Ports(network.now());
   }
 
   get connections(): Iterable<Ends> {
-    return this.table.all.values();
+    return this.all.values();
   }
 
   get ports(): Iterable<number> {
     return this.listeners.keys();
   }
 
-  /** Returns an unused ephemeral port. */
-  freePort(): number {
-    const used = new Set([...this.listeners.keys(), ...[...this.table.all.values()].map(({ port }) => port)]);
-    do this.lastPort = this.lastPort >= LAST_FREE_PORT ? FIRST_FREE_PORT : this.lastPort + 1;
-    while (used.has(this.lastPort));
-    return this.lastPort;
+  /** Returns the binding with its port, or a libuv error number. libuv sets SO_REUSEADDR, so only listeners conflict. */
+  bind(wanted: TcpBinding): TcpBinding | number {
+    if (!isWildcard(wanted.address) && !this.network.isOwn(wanted.address)) return uv('EADDRNOTAVAIL');
+    const port = wanted.port || this.ephemeral.pick();
+    if (port === undefined || this.isTaken({ ...wanted, port })) return uv('EADDRINUSE');
+    this.ephemeral.retain(port);
+    return { ...wanted, port };
+  }
+
+  unbind({ port }: TcpBinding): void {
+    this.ephemeral.release(port);
+  }
+
+  private isTaken(binding: TcpBinding): boolean {
+    const others = this.listeners.get(binding.port) ?? [];
+    return others.some((other) => overlaps(other, binding) && !(other.isShared && binding.isShared));
   }
 
   /** Returns 0, or a libuv error number. */
-  listen(port: number, listener: Listener): number {
-    if (this.listeners.has(port)) return uv('EADDRINUSE');
-    this.listeners.set(port, listener);
-    this.portsChanged = true;
+  listen(listener: Listener): number {
+    if (this.isTaken(listener)) return uv('EADDRINUSE');
+    this.listeners.set(listener.port, [...(this.listeners.get(listener.port) ?? []), listener]);
+    this.hasChanged = true;
     return 0;
   }
 
-  unlisten(port: number, listener: Listener): void {
-    if (this.listeners.get(port) !== listener) return;
-    this.listeners.delete(port);
-    this.portsChanged = true;
+  /** Resets the connections that the program has not accepted. */
+  unlisten(listener: Listener): void {
+    const others = this.listeners.get(listener.port)?.filter((other) => other !== listener) ?? [];
+    if (others.length > 0) this.listeners.set(listener.port, others);
+    else this.listeners.delete(listener.port);
+    this.hasChanged = true;
+    for (const connection of listener.waiting.splice(0)) connection.reset();
   }
 
-  connect(ends: Ends, reader: Reader): Connection {
-    const connection = new Connection(this.network, ends, 'connecting', this.table);
-    connection.reader = reader;
+  /** Returns the new connection, or a libuv error number. A local port of 0 selects a free one. */
+  connect(local: Endpoint, remote: Endpoint): Connection | number {
+    const route = this.network.route(local.address, remote.address);
+    if (typeof route === 'number') return route;
+    const port = local.port || this.ephemeral.pick(remote.port);
+    if (port === undefined) return uv('EADDRNOTAVAIL');
+    const ends = { address: route.source, port, peer: route.target, peerPort: remote.port };
+    if (this.all.has(keyOf(ends))) return uv('EADDRNOTAVAIL');
+    const connection = this.add(ends);
+    this.network.flush();
     return connection;
   }
 
+  private add(ends: Ends, peerTag?: number): Connection {
+    // Tags follow the time of the run, so that they also grow across reboots.
+    this.lastTag = Math.max(this.lastTag + 1, this.network.now() * 16);
+    const connection = new Connection(this, ends, this.lastTag, peerTag);
+    this.all.set(keyOf(ends), connection);
+    this.ephemeral.retain(ends.port);
+    this.hasChanged = true;
+    return connection;
+  }
+
+  remove(connection: Connection, lastAck?: number): void {
+    this.all.delete(keyOf(connection));
+    this.ephemeral.release(connection.port);
+    this.hasChanged = true;
+    if (lastAck === undefined || connection.isLocal) return;
+    const { now } = this.network.loop;
+    for (const [tag, { until }] of this.closed) {
+      if (until > now) break;
+      this.closed.delete(tag);
+    }
+    this.closed.set(connection.tag, { ack: lastAck, until: now + TIME_WAIT });
+  }
+
   receive(segment: Segment): void {
-    const { source: peer, from: peerPort, to: port, kind } = segment;
-    const ends: Ends = { port, peer, peerPort };
-    const connection = this.table.all.get(keyOf(ends));
-    const listener = this.listeners.get(port);
-    if (connection !== undefined) connection.receive(segment);
-    else if (kind === 'connect' && listener !== undefined) this.take(ends, listener);
-    else if (kind !== 'reset')
-      this.network.transmit(peer, { source: this.network.address, kind: 'reset', from: port, to: peerPort });
+    const { source: peer, from: peerPort, to: port, target: address = this.network.address, tag = 0 } = segment;
+    const ends = { address, port, peer, peerPort };
+    const known = this.all.get(keyOf(ends));
+    if (segment.kind !== 'connect') {
+      const isCurrent = known !== undefined && segment.peerTag === known.tag && (known.peerTag ?? tag) === tag;
+      return isCurrent ? known.receive(segment) : this.reject(segment);
+    }
+    if (known !== undefined) {
+      if (known.peerTag === tag) return known.receive(segment);
+      if (known.peerTag === undefined || tag < known.peerTag) return;
+      // The peer has forgotten the old connection.
+      known.fail(uv('ECONNRESET'));
+    }
+    if (this.listenerFor(ends) === undefined) return this.reject(segment);
+    const connection = this.add(ends, tag);
+    connection.onReady = () => this.enqueue(connection);
   }
 
-  private take(ends: Ends, listener: Listener): void {
-    const connection = new Connection(this.network, ends, 'accepting', this.table);
-    connection.reader = {
-      isReading: false,
-      opened: () => listener.accept(connection),
-      received: () => undefined,
-      ended: () => undefined,
-      failed: () => undefined,
-      acknowledged: () => undefined,
-    };
+  private listenerFor({ address, port, peerPort }: Ends): Listener | undefined {
+    const matching = this.listeners.get(port)?.filter((listener) => covers(listener, address)) ?? [];
+    return matching[peerPort % matching.length];
   }
 
-  /** Sends the pending acknowledgements at the end of a turn. */
-  settle(): void {
-    for (const connection of this.table.owing) connection.settle();
+  /** Hands a connection to its listener when the handshake has ended. */
+  private enqueue(connection: Connection): void {
+    connection.onReady = undefined;
+    if (connection.state === 'closed') return;
+    const listener = this.listenerFor(connection);
+    if (listener === undefined) return connection.reset();
+    listener.waiting.push(connection);
+    listener.onReady(connection.isLocal);
+  }
+
+  /** Responds to a segment that belongs to no connection. */
+  private reject({ kind, source, target, from, to, tag = 0, peerTag = 0, isProbe }: Segment): void {
+    const { network } = this;
+    const closed = this.closed.get(peerTag);
+    const isInTimeWait = closed !== undefined && closed.until > network.loop.now;
+    if (kind === 'reset' || (isInTimeWait && kind === 'ack' && !isProbe)) return;
+    const response: Draft = { source: target ?? network.address, kind: 'reset', from: to, to: from };
+    Object.assign(response, { tag: peerTag, peerTag: tag }, isInTimeWait && { kind: 'ack', ack: closed.ack });
+    if (target !== undefined) response.target = source;
+    network.transmit(source, response);
+  }
+
+  /** Sends the pending acknowledgements, or only those within this machine. */
+  settle(isLocalOnly = false): void {
+    for (const connection of this.owing) if (connection.isLocal || !isLocalOnly) connection.settle();
   }
 }

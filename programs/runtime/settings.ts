@@ -2,4 +2,16 @@
 export interface Settings {
   /** The wall-clock time at which the run starts, in microseconds since 1970. */
   readonly epoch: number;
+  /** The additional DNS names, in lower case. */
+  readonly names: ReadonlyMap<string, DnsName>;
+  /** The time after which a middlebox drops an idle connection of a machine, in microseconds, by machine. */
+  readonly idleTimeouts: ReadonlyMap<string, number>;
+}
+
+/** A DNS name that stands for machines. Times are in microseconds. */
+export interface DnsName {
+  /** The machines from each time on, in the order of time. */
+  readonly versions: readonly { readonly at: number; readonly machines: readonly string[] }[];
+  readonly ttl: number;
+  readonly port?: number | undefined;
 }

@@ -2,7 +2,6 @@
 const attempts = {
   'child process': async () => (await import('node:child_process')).execSync('true'),
   worker: async () => new (await import('node:worker_threads')).Worker('./worker.js'),
-  'Unix socket': async () => (await import('node:net')).connect('/tmp/none.sock'),
   'native addon': async () => (await import('node:module')).createRequire(import.meta.url)('./addon.node'),
   'process.binding': async () => process.binding('fs'),
 };

@@ -1,0 +1,62 @@
+/** IP addresses, and the rules by which a bound socket matches them. */
+import { isIPv4 } from 'node:net';
+import { bindingOf } from '../realm/internals.ts';
+
+export type Family = 4 | 6;
+
+export interface Endpoint {
+  readonly address: string;
+  readonly port: number;
+}
+
+/** The local end of a socket. Its address can be a wildcard. */
+export interface Binding extends Endpoint {
+  readonly isV6Only: boolean;
+}
+
+/** The object that `getsockname` and `getpeername` fill in. */
+export interface SocketName {
+  address?: string;
+  family?: string;
+  port?: number;
+}
+
+export const WILDCARD = { 4: '0.0.0.0', 6: '::' } as const;
+export const LOOPBACK = { 4: '127.0.0.1', 6: '::1' } as const;
+const MAPPED = '::ffff:';
+
+export const familyOf = (address: string): Family => (address.includes(':') ? 6 : 4);
+export const isWildcard = (address: string): boolean => address === WILDCARD[4] || address === WILDCARD[6];
+export const isLoopback = (address: string): boolean => address.startsWith('127.') || address === LOOPBACK[6];
+export const isMulticast = (address: string): boolean => /^(2(2[4-9]|3\d)\.|ff..:)/.test(address);
+/** The machines share the subnet 10.0.0.0/8. */
+export const isBroadcast = (address: string): boolean => address === '255.255.255.255' || address === '10.255.255.255';
+
+/** Returns the standard notation of an address, or undefined if the text is not one. */
+export const canonical = (text: string): string | undefined =>
+  bindingOf<{ canonicalizeIP(text: string): string | undefined }>('cares_wrap').canonicalizeIP(text);
+
+/** Returns the address as packets carry it, or undefined if it is invalid. A mapped address becomes an IPv4 address. */
+export function parseAddress(text: string, family: Family): string | undefined {
+  if (family === 4) return isIPv4(text) ? text : undefined;
+  const address = familyOf(text) === 6 ? canonical(text.replace(/%.*/, '')) : undefined;
+  return address?.startsWith(MAPPED) && address.includes('.') ? address.slice(MAPPED.length) : address;
+}
+
+/** Returns an address as a socket of this family reports it. */
+export const addressIn = (family: Family, address: string): string =>
+  family === 6 && familyOf(address) === 4 ? MAPPED + address : address;
+
+export const socketName = (family: Family, { address, port }: Endpoint): SocketName => ({
+  address: addressIn(family, address),
+  family: `IPv${family}`,
+  port,
+});
+
+/** Whether a socket with this binding receives the packets for an address. */
+export function covers(binding: Binding, address: string): boolean {
+  if (binding.address === WILDCARD[6]) return !binding.isV6Only || familyOf(address) === 6;
+  return binding.address === WILDCARD[4] ? familyOf(address) === 4 : binding.address === address;
+}
+
+export const overlaps = (a: Binding, b: Binding): boolean => covers(a, b.address) || covers(b, a.address);

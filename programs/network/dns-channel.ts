@@ -1,0 +1,173 @@
+/**
+ * Replaces the channel of c-ares, which `dns.resolve` and `dns.Resolver` use. The default server responds from the run's
+ * names without a message. Any other server gets real queries.
+ */
+import { domainToASCII } from 'node:url';
+import { uv } from '../node/uv.ts';
+import { canonical, familyOf, LOOPBACK, parseAddress, type Endpoint, type Family } from './address.ts';
+import { DnsQuery } from './dns-client.ts';
+import { encodeQuery, TYPES, type DnsRecord, type DnsResult, type RecordType } from './dns-message.ts';
+import type { Request } from './handle.ts';
+import { normalizeName, type Names } from './names.ts';
+import type { Sockets } from './socket-handle.ts';
+
+/** The address of Docker's embedded name server. */
+const DEFAULT_SERVER: Endpoint = { address: '127.0.0.11', port: 53 };
+/** The timeouts of c-ares, in milliseconds. */
+const TIMEOUT = { initial: 2_000, min: 250, max: 5_000 };
+/** The error number with which Node rejects new servers. */
+const QUERIES_PENDING = -1000;
+/** The order of the records in the result of `resolveAny`. */
+const ANY_ORDER: readonly RecordType[] = [
+  ...(['A', 'CNAME', 'AAAA', 'MX', 'NS', 'TXT'] as const),
+  ...(['SRV', 'NAPTR', 'PTR', 'SOA', 'TLSA', 'CAA'] as const),
+];
+
+/** Returns the name whose PTR record is the host name of an address. */
+function reverseName(address: string): string {
+  if (familyOf(address) === 4) return `${address.split('.').reverse().join('.')}.in-addr.arpa`;
+  const [left = [], right = []] = address.split('::').map((half) => half.split(':').filter(Boolean));
+  const groups = [...left, ...Array.from({ length: 8 - left.length - right.length }, () => '0'), ...right];
+  return `${[...groups.map((group) => group.padStart(4, '0')).join('')].reverse().join('.')}.ip6.arpa`;
+}
+
+/** Returns all records of a name on the default server. */
+function recordsOf(names: Names, text: string): DnsResult {
+  const name = normalizeName(text);
+  if (name === 'localhost')
+    return [
+      { type: 'A', ttl: 0, value: LOOPBACK[4] },
+      { type: 'AAAA', ttl: 0, value: LOOPBACK[6] },
+    ];
+  if (name.endsWith('.arpa')) {
+    const isLocal = name === reverseName(LOOPBACK[4]) || name === reverseName(LOOPBACK[6]);
+    const value = isLocal ? 'localhost' : names.machineAt(name.split('.').slice(0, -2).reverse().join('.'));
+    if (value !== undefined) return [{ type: 'PTR', ttl: 0, value }];
+  }
+  const host = names.resolve(name);
+  // A name with a port also provides the services below it, such as _http._tcp.api.
+  const found = host ?? names.resolve(name.replace(/^_[^.]+\._(tcp|udp)\./, ''));
+  if (found === undefined || (host === undefined && found.port === undefined)) return 'ENOTFOUND';
+  const { machines, ttl, port } = found;
+  return machines.flatMap(({ name: target, address }): DnsRecord[] => [
+    ...(host === undefined ? [] : [{ type: 'A', ttl, value: address } as const]),
+    ...(port === undefined
+      ? []
+      : [{ type: 'SRV', ttl, value: { name: target, port, priority: 0, weight: 1 } } as const]),
+  ]);
+}
+
+function withType({ type, ttl, value }: DnsRecord): object {
+  if (type === 'A' || type === 'AAAA') return { address: value, ttl, type };
+  if (type === 'TXT') return { entries: value, type };
+  return typeof value === 'string' ? { value, type } : { ...value, type };
+}
+
+/** Returns the arguments of a query's completion callback. */
+function completionOf(type: RecordType, result: DnsResult): readonly unknown[] {
+  if (typeof result === 'string') return [result];
+  const records = (type === 'ANY' ? ANY_ORDER : [type]).flatMap((one) => result.filter((it) => it.type === one));
+  if (records.length === 0) return ['ENODATA'];
+  if (type === 'ANY') return [0, records.map(withType)];
+  const values = records.map(({ value }) => value);
+  if (type === 'A' || type === 'AAAA') return [0, values, records.map(({ ttl }) => ttl)];
+  return [0, type === 'SOA' ? values[0] : values];
+}
+
+const invalid = (message: string): Error => Object.assign(new TypeError(message), { code: 'ERR_INVALID_ARG_VALUE' });
+
+class Channel {
+  readonly #sockets: Sockets;
+  readonly #timeout: (round: number) => number;
+  readonly #tries: number;
+  readonly #pending = new Map<Request, DnsQuery>();
+  #servers: readonly Endpoint[] = [DEFAULT_SERVER];
+  #local: Partial<Record<Family, string>> = {};
+  #lastId = 0;
+
+  constructor(sockets: Sockets, timeout: number, tries: number, maxTimeout: number) {
+    const first = Math.max(TIMEOUT.min, timeout < 0 ? TIMEOUT.initial : timeout);
+    this.#sockets = sockets;
+    this.#timeout = (round) => 1_000 * Math.min(first * 2 ** round, maxTimeout || Math.max(first, TIMEOUT.max));
+    this.#tries = tries;
+  }
+
+  getServers(): (string | number)[][] {
+    return this.#servers.map(({ address, port }) => [address, port]);
+  }
+
+  setServers(servers: readonly (readonly [family: Family, address: string, port: number])[]): number {
+    if (this.#pending.size > 0) return QUERIES_PENDING;
+    const all = servers.map(([family, text, port]) => ({ address: parseAddress(text, family) ?? text, port }));
+    this.#servers = [...new Map(all.map((server) => [`${server.address} ${server.port}`, server])).values()];
+    return 0;
+  }
+
+  setLocalAddress(first: string, second?: string): void {
+    const [one, other] = [canonical(first), second === undefined ? undefined : canonical(second)];
+    if (one === undefined) throw invalid('Invalid first argument.');
+    if (second !== undefined && other === undefined) throw invalid('Invalid second argument.');
+    if (other !== undefined && familyOf(one) === familyOf(other))
+      throw invalid(`Cannot specify two local IPv${familyOf(one)} addresses.`);
+    this.#local = { [familyOf(one)]: one, ...(other && { [familyOf(other)]: other }) };
+  }
+
+  getHostByAddr(request: Request, text: string): number {
+    const address = canonical(text);
+    return address === undefined ? uv('EINVAL') : this.query(request, reverseName(address), 'PTR');
+  }
+
+  query(request: Request, text: string, type: RecordType): number {
+    const { thread, network, open } = this.#sockets;
+    thread.assertRunning();
+    request.dispatch('QUERYWRAP');
+    const name = /^[ -~]*$/.test(text) ? text : domainToASCII(text);
+    const message = encodeQuery((this.#lastId = (this.#lastId + 1) & 0xffff), name, type);
+    if (message === undefined) {
+      thread.loop.after(1, () => request.complete('EBADNAME'));
+      return 0;
+    }
+    const shortcut = ({ address, port }: Endpoint): DnsResult | undefined =>
+      address === DEFAULT_SERVER.address && port === DEFAULT_SERVER.port ? recordsOf(network.names, name) : undefined;
+    const settings = { servers: this.#servers, local: this.#local, tries: this.#tries, timeout: this.#timeout };
+    const done = (result: DnsResult): void => this.#complete(request, completionOf(type, result));
+    this.#pending.set(request, new DnsQuery(network, { ...settings, name, message, shortcut }, done));
+    open.add(this);
+    thread.loop.hold(request, true);
+    return 0;
+  }
+
+  #complete(request: Request, results: readonly unknown[]): void {
+    const { thread, open } = this.#sockets;
+    this.#pending.delete(request);
+    if (this.#pending.size === 0) open.delete(this);
+    thread.loop.hold(request, false);
+    thread.loop.after(1, () => request.complete(...results));
+  }
+
+  cancel(): void {
+    this.release();
+    for (const request of this.#pending.keys()) this.#complete(request, ['ECANCELLED']);
+  }
+
+  /** Frees the kernel's resources. */
+  release(): void {
+    for (const query of this.#pending.values()) query.stop();
+  }
+}
+
+// Node calls queryA, queryAaaa, queryMx and so on.
+for (const type of Object.keys(TYPES) as RecordType[])
+  Object.defineProperty(Channel.prototype, `query${type[0]}${type.slice(1).toLowerCase()}`, {
+    writable: true,
+    value(this: Channel, request: Request, name: string): number {
+      return this.query(request, name, type);
+    },
+  });
+
+export const channelClass = (sockets: Sockets): object =>
+  class ChannelWrap extends Channel {
+    constructor(timeout = -1, tries = 4, maxTimeout = 0) {
+      super(sockets, timeout, tries, maxTimeout);
+    }
+  };

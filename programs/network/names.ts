@@ -1,0 +1,61 @@
+/** The host names of a run, as one machine's caching resolver sees them. Names are case-insensitive. */
+import type { DnsName } from '../runtime/settings.ts';
+
+/** The TTL of a machine's own name in seconds. Its address never changes. */
+const MACHINE_TTL = 60;
+const SECOND = 1_000_000;
+
+export interface Resolution {
+  readonly machines: readonly { readonly name: string; readonly address: string }[];
+  /** The seconds until the cached response expires. */
+  readonly ttl: number;
+  /** The port of the name's SRV records, if it has any. */
+  readonly port?: number | undefined;
+}
+
+/** Returns the form in which names are compared. */
+export const normalizeName = (name: string): string => name.toLowerCase().replace(/\.$/, '');
+
+export class Names {
+  private readonly addresses: Readonly<Record<string, string>>;
+  private readonly configured: ReadonlyMap<string, DnsName>;
+  private readonly now: () => number;
+  private readonly byAddress: ReadonlyMap<string, string>;
+  /** When each configured name was last fetched into the cache. */
+  private readonly fetched = new Map<string, number>();
+
+  /** `now` returns the time of the run. */
+  constructor(addresses: Names['addresses'], configured: Names['configured'], now: () => number) {
+    this.addresses = addresses;
+    this.configured = configured;
+    this.now = now;
+    this.byAddress = new Map(Object.entries(addresses).map(([name, address]) => [address, name]));
+  }
+
+  machineAt(address: string): string | undefined {
+    return this.byAddress.get(address);
+  }
+
+  /** Returns undefined if the name does not exist. A configured name takes precedence over a machine's. */
+  resolve(text: string): Resolution | undefined {
+    const key = normalizeName(text);
+    const withAddress = (name: string): Resolution['machines'][number] => ({
+      name,
+      address: this.addresses[name] as string,
+    });
+    const entry = this.configured.get(key);
+    if (entry === undefined) {
+      const name = Object.hasOwn(this.addresses, text)
+        ? text
+        : Object.keys(this.addresses).find((one) => normalizeName(one) === key);
+      return name === undefined ? undefined : { machines: [withAddress(name)], ttl: MACHINE_TTL };
+    }
+    const now = this.now();
+    const last = this.fetched.get(key) ?? -Infinity;
+    const fetched = now < last + entry.ttl ? last : now;
+    this.fetched.set(key, fetched);
+    const machines = entry.versions.findLast(({ at }) => at <= fetched)?.machines.map(withAddress) ?? [];
+    const ttl = Math.ceil((fetched + entry.ttl - now) / SECOND);
+    return machines.length === 0 ? undefined : { machines, ttl, port: entry.port };
+  }
+}

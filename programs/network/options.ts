@@ -1,0 +1,90 @@
+/** Validates the network options of `machines()`. */
+import { checkOptions, ConfigError, parseDuration, type Duration, type OptionFields } from '../../sim/index.ts';
+import type { DnsName } from '../runtime/settings.ts';
+import { normalizeName } from './names.ts';
+
+/** A change of the machines behind a DNS name. */
+export interface DnsChange {
+  /** The time of the change, from the start of the run. */
+  readonly at: Duration;
+  /** The machines from then on. With an empty list, the name does not exist. */
+  readonly machines: string | readonly string[];
+}
+
+/** A DNS name that stands for one or more machines. */
+export interface DnsNameOptions {
+  /** The machines at the start of the run. Lookups return their addresses in this order. */
+  readonly machines: string | readonly string[];
+  /**
+   * The changes during the run.
+   * @defaultValue `[]`
+   */
+  readonly changes?: readonly DnsChange[];
+  /**
+   * How long each machine caches a response. A machine can see the old addresses for this long after a change.
+   * @defaultValue `0`
+   */
+  readonly ttl?: Duration;
+  /**
+   * The port of the SRV records for this name and for its services, such as `_http._tcp.api`.
+   * @defaultValue The name has no SRV records.
+   */
+  readonly port?: number;
+}
+
+const NAME: OptionFields<DnsNameOptions> = { machines: 'a list of machines', changes: true, ttl: true, port: true };
+const CHANGE: OptionFields<DnsChange> = { at: 'the time of the change', machines: 'a list of machines' };
+
+const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
+  typeof value === 'object' && value !== null && !Array.isArray(value);
+
+function machinesFrom(given: unknown, where: string, known: readonly string[]): readonly string[] {
+  const list: readonly unknown[] = Array.isArray(given) ? given : [given];
+  for (const name of list)
+    if (!known.includes(name as string)) throw new ConfigError(where, name, `one of the machines ${known.join(', ')}`);
+  return [...new Set(list as readonly string[])];
+}
+
+function nameFrom(given: unknown, where: string, known: readonly string[]): DnsName {
+  if (!isRecord(given)) return { versions: [{ at: 0, machines: machinesFrom(given, where, known) }], ttl: 0 };
+  const { machines, changes = [], ttl = 0, port } = checkOptions(given as unknown as DnsNameOptions, NAME, where);
+  if (port !== undefined && !(Number.isInteger(port) && port > 0 && port < 65_536))
+    throw new ConfigError(`${where}.port`, port, 'an integer from 1 to 65535');
+  if (!Array.isArray(changes))
+    throw new ConfigError(`${where}.changes`, changes, "a list such as [{ at: '10s', machines: ['b'] }]");
+  const later = changes.map((change: DnsChange, i) => {
+    const place = `${where}.changes[${i}]`;
+    checkOptions(change ?? {}, CHANGE, place);
+    const at = parseDuration(change.at, `${place}.at`);
+    return { at, machines: machinesFrom(change.machines, `${place}.machines`, known) };
+  });
+  const first = { at: 0, machines: machinesFrom(machines, `${where}.machines`, known) };
+  return { versions: [first, ...later.sort((a, b) => a.at - b.at)], ttl: parseDuration(ttl, `${where}.ttl`), port };
+}
+
+/** @throws ConfigError if the option is invalid. */
+export function namesFrom(given: unknown, where: string, known: readonly string[]): ReadonlyMap<string, DnsName> {
+  if (!isRecord(given)) throw new ConfigError(where, given, "an object such as { api: ['a', 'b'] }");
+  const names = new Map<string, DnsName>();
+  for (const [name, value] of Object.entries(given)) {
+    const key = normalizeName(name);
+    if (!/^[\w-]{1,63}(\.[\w-]{1,63})*$/.test(key) || /(^|\.)localhost$|^[\d.]+$/.test(key))
+      throw new ConfigError(where, name, "a host name other than localhost, such as 'db.internal'");
+    if (names.has(key)) throw new ConfigError(where, name, 'each name only once; names are case-insensitive');
+    names.set(key, nameFrom(value, `${where}.${name}`, known));
+  }
+  return names;
+}
+
+/** @throws ConfigError if the option is invalid. */
+export function idleTimeoutsFrom(given: unknown, where: string, known: readonly string[]): ReadonlyMap<string, number> {
+  const timeoutFrom = (value: unknown, place: string): number => {
+    const timeout = parseDuration(value, place);
+    if (timeout === 0) throw new ConfigError(place, value, "a duration above 0, such as '350s'");
+    return timeout;
+  };
+  if (given === undefined) return new Map();
+  if (!isRecord(given)) return new Map(known.map((name) => [name, timeoutFrom(given, where)]));
+  const names = machinesFrom(Object.keys(given), where, known);
+  return new Map(names.map((name) => [name, timeoutFrom(given[name], `${where}.${name}`)]));
+}
