@@ -123,8 +123,9 @@ class Channel {
     request.dispatch('QUERYWRAP');
     const name = /^[ -~]*$/.test(text) ? text : domainToASCII(text);
     const message = encodeQuery((this.#lastId = (this.#lastId + 1) & 0xffff), name, type);
-    if (message === undefined) {
-      thread.loop.after(1, () => request.complete('EBADNAME'));
+    // Names under .onion must never be sent to a server (RFC 7686).
+    if (message === undefined || /\.onion\.?$/i.test(name)) {
+      thread.loop.after(1, () => request.complete(message === undefined ? 'EBADNAME' : 'ENOTFOUND'));
       return 0;
     }
     const shortcut = ({ address, port }: Endpoint): DnsResult | undefined =>
