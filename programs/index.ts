@@ -12,6 +12,15 @@ export type { Ending, OpenOperation, Recorder, Recording } from './history/recor
 export { redisCommands, type RedisCommandsOptions } from './history/redis-commands.ts';
 export type { RedisCommand } from './history/redis-operations.ts';
 export { sqlQueries, type SqlAnswer, type SqlQueriesOptions, type SqlQuery } from './history/sql-queries.ts';
+export {
+  grpcLoad,
+  type GrpcAnswer,
+  type GrpcCall,
+  type GrpcLoadOptions,
+  type GrpcLoadRequest,
+} from './load/grpc-load.ts';
+export { httpLoad, type HttpLoadOptions, type HttpLoadRequest } from './load/http-load.ts';
+export type { LoadGenerator, LoadOptions, LoadRequests, LoadTlsOptions } from './load/options.ts';
 export { machines, machinesIn, type Machines, type PlaceMachines, type ProgramOptions } from './machines.ts';
 export type { MachinesOptions } from './machines-options.ts';
 export type { ProgramProtocol, ProgramState } from './machine/state.ts';

@@ -9,6 +9,8 @@ import {
   type WorldBuilder,
 } from '../sim/index.ts';
 import type { Recording } from './history/recorder.ts';
+import type { LoadGenerator } from './load/options.ts';
+import { placementsOf } from './load/placement.ts';
 import { programActor } from './machine/actor.ts';
 import type { ProgramWorld } from './machine/incarnation.ts';
 import type { ProgramProtocol, ProgramState } from './machine/state.ts';
@@ -50,7 +52,7 @@ export type Machines<K extends string> = { readonly [N in K]: NodeRef<ProgramPro
  */
 export type PlaceMachines = <K extends string>(
   world: WorldBuilder,
-  programs: Readonly<Record<K, ProgramOptions>>,
+  programs: Readonly<Record<K, ProgramOptions | LoadGenerator>>,
   options?: MachinesOptions,
 ) => Machines<K>;
 
@@ -61,18 +63,18 @@ export const machinesIn =
     checkPrograms(programs);
     const names = Object.keys(programs) as (keyof typeof programs)[];
     const nodes = Object.fromEntries(names.map((name) => [name, world.ref<ProgramProtocol>(name)]));
+    const placed = placementsOf(programs, folder, (given, name) => programFrom(given, `machines.${name}`, folder));
     const park: ProgramWorld = {
       world: world as World,
-      programs: Object.fromEntries(
-        names.map((name) => [name, programFrom(programs[name], `machines.${name}`, folder)]),
-      ),
+      programs: Object.fromEntries(names.map((name) => [name, placed[name].program])),
       addresses: Object.fromEntries(names.map((name, i) => [name, addressOf(i)])),
       nodes,
       settings: settingsFrom(options, names),
       running: new Map(),
     };
     const actor = programActor(park);
-    for (const name of names) world.node(nodes[name] as NodeRef<ProgramProtocol>, { ...programs[name].node, actor });
+    for (const name of names)
+      world.node(nodes[name] as NodeRef<ProgramProtocol>, { ...programs[name].node, actor: placed[name].adapt(actor) });
     return nodes as Machines<keyof typeof programs>;
   };
 
@@ -86,7 +88,7 @@ export const machines: PlaceMachines = (world, programs, options) =>
 /** Returns the address of the i-th machine, starting at 10.0.0.1. */
 const addressOf = (i: number): string => `10.0.${Math.floor((i + 1) / 256)}.${(i + 1) % 256}`;
 
-function checkPrograms(programs: Readonly<Record<string, ProgramOptions>>): void {
+function checkPrograms(programs: object): void {
   if (typeof programs !== 'object' || programs === null || Object.keys(programs).length === 0)
     throw new ConfigError(
       'machines',

@@ -37,13 +37,15 @@ const OPTIONS: OptionFields<HttpCallsOptions> = { operation: true, ending: true 
 
 const NAMES: Readonly<Record<string, string>> = { GET: 'read', HEAD: 'read', PUT: 'write', DELETE: 'write' };
 
-const byMethod = ({ method, url, body }: HttpCall): Invocation => {
+/** The default operation of a request. */
+export const byMethod = ({ method, url, body }: HttpCall): Invocation => {
   const f = NAMES[method] ?? method.toLowerCase();
   const key = `${url.pathname}${url.search}`;
   return f === 'read' ? { f, key } : { f, key, input: body };
 };
 
-function byStatus({ status, body }: HttpAnswer, { method }: HttpCall): readonly [Ending, unknown?] {
+/** The default outcome of a response. */
+export function byStatus({ status, body }: HttpAnswer, { method }: HttpCall): readonly [Ending, unknown?] {
   if (status < 400) return ['ok', method === 'PUT' || method === 'DELETE' ? undefined : body];
   if (status === 404 && NAMES[method] === 'read') return ['ok', null];
   return [status < 500 ? 'fail' : 'info', `status ${status}`];
@@ -130,7 +132,8 @@ class Followed {
   }
 }
 
-function bodyOf(text: string): unknown {
+/** Returns a body as the history records it. */
+export function bodyOf(text: string): unknown {
   if (text === '') return null;
   try {
     return JSON.parse(text) as unknown;

@@ -11,6 +11,7 @@ import type { Feature, Thread } from '../runtime/thread.ts';
 import { threadsFeature } from '../threads/feature.ts';
 import { withTls } from '../tls/feature.ts';
 import { recordingFeature } from './recording.ts';
+import { responsesFeature } from './responses.ts';
 
 /** The parts of a machine that outlive a process. */
 export interface Kernel {
@@ -26,9 +27,12 @@ const partsOf = (thread: Thread, { network, files }: Kernel): readonly Feature[]
   http2Feature(thread),
   threadsFeature(thread),
   recordingFeature(thread),
+  responsesFeature(thread),
 ];
 
 export function featuresOf(thread: Thread, kernel: Kernel): readonly Feature[] {
   const parts = partsOf(thread, kernel);
+  const { builtIn } = thread.program;
+  if (builtIn !== undefined) return [...parts, { install: () => builtIn(thread) }];
   return [...parts, modulesFeature(thread, parts, (path) => kernel.files.isOwn(path))];
 }

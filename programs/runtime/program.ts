@@ -1,5 +1,6 @@
 /** A program as `machines()` has validated it. */
 import type { Recording } from '../history/recorder.ts';
+import type { Thread } from './thread.ts';
 
 export interface Program {
   /** The absolute path of the entry file. A worker's can also be a `data:` URL. */
@@ -23,4 +24,8 @@ export interface Program {
   readonly seenFrom: string;
   /** The recorders that turn the program's calls into the history. */
   readonly records: readonly Recording[];
+  /** Code of the simulator, such as a load generator, that runs instead of `main`. */
+  readonly builtIn?: (thread: Thread) => void;
+  /** Called for each response of the program's HTTP and gRPC servers. */
+  readonly onResponse?: (isError: boolean) => void;
 }

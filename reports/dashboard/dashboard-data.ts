@@ -153,6 +153,16 @@ function sentRequests(nodes: readonly string[], { result, bins, metrics, request
   );
 }
 
+/** A Node program receives TCP segments instead of calls, but it counts the responses of its servers. */
+function responsesOf({ role, ids }: ComponentNodes, { bins, metrics }: Run): RequestSeries | undefined {
+  if (role !== 'program' || metrics.total(ids, 'served', 'failed') === 0) return undefined;
+  return countedRequests(bins, {
+    offered: counterSeries(metrics, ids, ['served', 'failed']),
+    successful: counterSeries(metrics, ids, ['served']),
+    failed: counterSeries(metrics, ids, ['failed']),
+  });
+}
+
 function componentSubjects(components: readonly ComponentNodes[], run: Run): readonly Subject[] {
   const { result, bins, metrics } = run;
   const jobsByNode = clientGroups(result.operations.filter(({ background }) => background === true));
@@ -163,7 +173,7 @@ function componentSubjects(components: readonly ComponentNodes[], run: Run): rea
       const { name, ids } = component;
       const jobs = ids.map((id) => jobsByNode.get(id) ?? []);
       const isWorker = jobs.some((list) => list.length > 0);
-      const requests = isWorker ? recordedRequests(bins, jobs) : callsTo(component);
+      const requests = isWorker ? recordedRequests(bins, jobs) : (callsTo(component) ?? responsesOf(component, run));
       return {
         name,
         nodes: ids.slice(0, MAX_NODES),

@@ -1,9 +1,11 @@
 /** The worker thread of simulate.ts. */
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { parentPort } from 'node:worker_threads';
 import { inOwnTurn, machinesIn } from '../../programs/index.ts';
 import { defineScenario, holds, run } from '../../sim/index.ts';
 
-function simulate({ folder, programs, settings, duration = '5s', ...options }) {
+function simulate({ folder, programs, settings, checks = [], duration = '5s', ...options }) {
   let nodes = [];
   const scenario = defineScenario({
     name: 'programs',
@@ -14,16 +16,25 @@ function simulate({ folder, programs, settings, duration = '5s', ...options }) {
       ({ nodes } = world);
       return machinesIn(folder)(world, programs, settings);
     },
-    checks: () => [],
+    checks: () => checks,
     expect: holds(),
   });
   const result = run(scenario, { seed: '1', ...options });
   return { ...result, states: Object.fromEntries(nodes.map(({ id, state }) => [id, state])) };
 }
 
+/** A message cannot carry functions, so `programs` can be `file#name`, whose export returns the programs and checks. */
+async function imported({ folder, programs }) {
+  if (typeof programs !== 'string') return {};
+  const [file, name] = programs.split('#');
+  return (await import(pathToFileURL(join(folder, file)).href))[name]();
+}
+
 parentPort.on('message', (request) => {
-  inOwnTurn(() => simulate(request)).then(
-    (result) => parentPort.postMessage({ result }),
-    (error) => parentPort.postMessage({ error: error.stack }),
-  );
+  imported(request)
+    .then((more) => inOwnTurn(() => simulate({ ...request, ...more })))
+    .then(
+      (result) => parentPort.postMessage({ result }),
+      (error) => parentPort.postMessage({ error: error.stack }),
+    );
 });

@@ -53,7 +53,7 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   reports: ['sim/base/', 'sim/metrics/', 'sim/history/client-groups.ts'],
   'reports/page': ['reports/', 'sim/base/', 'sim/metrics/', 'sim/index.ts'],
   'reports/workbench': ['reports/', 'sim/base/', 'sim/metrics/', 'sim/index.ts', 'design/'],
-  programs: ['sim/index.ts'],
+  programs: ['sim/index.ts', 'models/client/workload.ts'],
   cli: ['sim/', 'models/', 'design/', 'scenarios/', 'reports/', 'programs/', 'package.json'],
   bench: [
     'sim/',
