@@ -26,14 +26,6 @@ export interface CodecOwner {
 export const withoutThreadId = (text: string): string =>
   text.replaceAll(/\b[0-9A-F]+(?=:error:[0-9A-F]{8}:)/g, '0000000000000000');
 
-/** A native write request is never garbage-collected while it is pending, and it keeps its whole run alive. */
-const open = new Set<Codec>();
-
-/** Frees the codecs of earlier runs. */
-export function releaseCodecs(): void {
-  for (const codec of open) codec.release();
-}
-
 export class Codec {
   readonly native: NativeTls;
   readonly #stream: NativeStream;
@@ -61,7 +53,6 @@ export class Codec {
       const bytes = Buffer.from(buffer, streamBaseState[kArrayBufferOffset], streamBaseState[kReadBytesOrError]);
       owner.received(bytes.toString('latin1'));
     });
-    open.add(this);
   }
 
   get isOpen(): boolean {
@@ -132,7 +123,6 @@ export class Codec {
   destroy(): void {
     if (!this.isOpen) return;
     this.#state = 'destroyed';
-    open.delete(this);
     this.#defer(() => {
       this.native.destroySSL();
       for (const request of this.#sending) this.#sent(request, uv('ECANCELED'));

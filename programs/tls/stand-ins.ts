@@ -3,7 +3,6 @@
  * for everything that depends on them, and the real values stay in tables that the machines of one run share.
  */
 import { createHash } from 'node:crypto';
-import { releaseCodecs } from './codec.ts';
 import type { Failure } from './verify.ts';
 
 /** The facts about one end of a connection that a resumed session needs. */
@@ -64,9 +63,6 @@ const expand = (seed: number, outputLength: number): Buffer =>
 const ofRuns = new WeakMap<object, StandIns>();
 
 export function standInsOf(run: object): StandIns {
-  if (!ofRuns.has(run)) {
-    releaseCodecs();
-    ofRuns.set(run, new StandIns());
-  }
+  if (!ofRuns.has(run)) ofRuns.set(run, new StandIns());
   return ofRuns.get(run) as StandIns;
 }

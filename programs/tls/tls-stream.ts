@@ -13,13 +13,19 @@ import { standInsOf, type Endpoint } from './stand-ins.ts';
 
 const WRITES = ['writeBuffer', 'writev', ...['Utf8', 'Latin1', 'Ascii', 'Ucs2'].map((name) => `write${name}String`)];
 
-/** The codecs that each thread frees when it ends. */
+/** The open codecs of each thread. A pending native write is never garbage-collected, and would keep its run alive. */
 const codecs = new WeakMap<Thread, Set<Codec>>();
 
 function codecsOf(thread: Thread): Set<Codec> {
   if (!codecs.has(thread)) {
-    codecs.set(thread, new Set());
-    thread.onEnd(() => codecs.get(thread)?.forEach((codec) => codec.release()));
+    const open = new Set<Codec>();
+    const release = (): void => {
+      for (const codec of open) codec.release();
+      open.clear();
+    };
+    codecs.set(thread, open);
+    thread.onEnd(release);
+    thread.machine.onRunEnd(release);
   }
   return codecs.get(thread) as Set<Codec>;
 }
