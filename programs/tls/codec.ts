@@ -28,6 +28,8 @@ export const withoutThreadId = (text: string): string =>
 
 export class Codec {
   readonly native: NativeTls;
+  /** Whether any ciphertext has been produced. */
+  hasSent = false;
   readonly #stream: NativeStream;
   readonly #streams = bindingOf<NativeStreams>('stream_wrap');
   readonly #owner: CodecOwner;
@@ -123,7 +125,7 @@ export class Codec {
   destroy(): void {
     if (!this.isOpen) return;
     this.#state = 'destroyed';
-    this.#defer(() => {
+    this.defer(() => {
       this.native.destroySSL();
       for (const request of this.#sending) this.#sent(request, uv('ECANCELED'));
       for (const { cancel } of this.#operations.splice(0)) this.guard(cancel)(uv('ECANCELED'));
@@ -146,12 +148,13 @@ export class Codec {
   #finishOperation(): void {
     this.#operations.shift();
     const next = this.#operations[0];
-    if (next !== undefined) this.#defer(() => void (this.isOpen && next.start()));
+    if (next !== undefined) this.defer(() => void (this.isOpen && next.start()));
   }
 
   #send(request: NativeRequest, buffers: readonly Buffer[]): number {
+    this.hasSent = true;
     this.#sending.add(request);
-    const done = (status: number): void => this.#defer(() => this.#sent(request, status));
+    const done = (status: number): void => this.defer(() => this.#sent(request, status));
     const ciphertext = buffers.length === 1 ? (buffers[0] as Buffer) : Buffer.concat(buffers);
     const status = this.isOpen ? this.guard(() => this.#owner.send(ciphertext, done))() : uv('ECANCELED');
     if (status !== undefined) done(status);
@@ -162,7 +165,8 @@ export class Codec {
     if (this.#sending.delete(request)) this.#stream.finishWrite(request, status);
   }
 
-  #defer(step: () => void): void {
+  /** Runs `step` as soon as no native call is in progress. */
+  defer(step: () => void): void {
     this.#enter(() => this.#deferred.push(step));
   }
 

@@ -5,10 +5,13 @@
  * signatures and tickets vary in size, so it is derived from the amount of cleartext. A ClientHello keeps everything
  * that is not random, so that a proxy can route by server name. Bytes that are not a stand-in pass through unchanged.
  */
+import { clientHelloIn, EXTENSION, uint16At, type ClientHello } from './client-hello.ts';
 import type { Endpoint, StandIns } from './stand-ins.ts';
 
 /** The size of a record's header: type, version and length. */
 export const HEADER = 5;
+/** The size of the stand-in of a session ticket. */
+export const TICKET_SIZE = 192;
 
 const TYPE = { first: 20, handshake: 22, data: 23 } as const;
 const MAX_CLEARTEXT = 16_384;
@@ -23,7 +26,6 @@ const ID_END = HEADER + OVERHEAD;
 const PADDING = '.';
 
 const uint16 = (value: number): string => String.fromCharCode(value >> 8, value & 0xff);
-const uint16At = (text: string, at: number): number => text.charCodeAt(at) * 256 + text.charCodeAt(at + 1);
 const withLength = (text: string): string => uint16(text.length) + text;
 
 export class RecordWriter {
@@ -60,10 +62,10 @@ export class RecordWriter {
     // An unencrypted alert or ChangeCipherSpec has nothing random in it.
     if (real.length <= HEADER + 2) return real.toString('latin1');
     const id = String(this.#standIns.nextId()).padStart(ID_END - ID_START, '0');
-    const isHello = this.#isFirst && real[HEADER] === 1 && real.readUIntBE(HEADER + 1, 3) === real.length - HEADER - 4;
+    const hello = this.#isFirst ? clientHelloIn(real) : undefined;
     this.#isFirst = false;
-    const body = isHello
-      ? clientHello(real.toString('latin1'), id)
+    const body = hello
+      ? concealHello(hello, id)
       : (PADDING.repeat(ID_START - HEADER) + id).padEnd(this.#bodySize(real), PADDING);
     const standIn = real.toString('latin1', 0, 3) + withLength(body);
     this.#standIns.records.set(id, { real, standIn, sender: this.#sender });
@@ -78,27 +80,16 @@ export class RecordWriter {
   }
 }
 
-const EXTENSION = { padding: 21, ticket: 35, preSharedKey: 41, keyShare: 51 } as const;
-
-/** Returns the ClientHello message of a record, with its random parts replaced. */
-function clientHello(record: string, id: string): string {
-  const sessionAt = ID_START + 32;
-  const sessionSize = record.charCodeAt(sessionAt);
-  const ciphersAt = sessionAt + 1 + sessionSize;
-  const compressionAt = ciphersAt + 2 + uint16At(record, ciphersAt);
-  const extensionsAt = compressionAt + 1 + record.charCodeAt(compressionAt);
-  let extensions = '';
-  for (let at = extensionsAt + 2; at < record.length; at += 4 + uint16At(record, at + 2)) {
-    const type = uint16At(record, at);
-    let value = record.slice(at + 4, at + 4 + uint16At(record, at + 2));
-    if (type === EXTENSION.keyShare) value = value.slice(0, 6).padEnd(value.length, PADDING);
-    if (value !== '' && (type === EXTENSION.ticket || type === EXTENSION.preSharedKey)) value = PADDING.repeat(192);
-    if (type !== EXTENSION.padding) extensions += uint16(type) + withLength(value);
+/** Returns the message with its random parts replaced. */
+function concealHello({ version, sessionId, algorithms, extensions }: ClientHello, id: string): string {
+  let list = '';
+  for (const [type, real] of extensions) {
+    const isTicket = real !== '' && (type === EXTENSION.ticket || type === EXTENSION.preSharedKey);
+    const value = type === EXTENSION.keyShare ? real.slice(0, 6).padEnd(real.length, PADDING) : real;
+    if (type !== EXTENSION.padding) list += uint16(type) + withLength(isTicket ? PADDING.repeat(TICKET_SIZE) : value);
   }
-  const version = record.slice(ID_START - 2, ID_START);
-  const session = record.charAt(sessionAt) + PADDING.repeat(sessionSize);
-  const fields = version + id.padEnd(32, PADDING) + session + record.slice(ciphersAt, extensionsAt);
-  return `\x01\x00${withLength(fields + withLength(extensions))}`;
+  const session = String.fromCharCode(sessionId.length) + PADDING.repeat(sessionId.length);
+  return `\x01\x00${withLength(version + id.padEnd(32, PADDING) + session + algorithms + withLength(list))}`;
 }
 
 export class RecordReader {

@@ -8,7 +8,9 @@ import type { Thread } from '../runtime/thread.ts';
 import { refusal } from '../runtime/unsupported.ts';
 import { certificateFrom, type Certificate } from './certificate.ts';
 import { withoutThreadId } from './codec.ts';
+import { HelloCallbacks } from './hello-callbacks.ts';
 import type { NativeContext } from './native.ts';
+import { TICKET_SIZE } from './records.ts';
 import { settingsOf, type ContextSettings } from './secure-context.ts';
 import { Sessions } from './sessions.ts';
 import { standInsOf, type Endpoint, type StandIns } from './stand-ins.ts';
@@ -16,16 +18,6 @@ import { TlsStream } from './tls-stream.ts';
 import { verifyError, withoutFrames } from './verify-error.ts';
 import { verify } from './verify.ts';
 
-/** The native methods that are deterministic as they are. */
-const UNCHANGED = [
-  ...['start', 'renegotiate', 'certCbDone', 'endParser', 'newSessionDone', 'requestOCSP', 'isSessionReused'],
-  ...['enableCertCb', 'enableALPNCb', 'enableKeylogCallback', 'enableSessionCallbacks', 'enablePskCallback'],
-  ...['setALPNProtocols', 'setOCSPResponse', 'setServername', 'setMaxSendFragment', 'setPskIdentityHint'],
-  ...['getALPNNegotiatedProtocol', 'getCertificate', 'getX509Certificate', 'getCipher', 'getEphemeralKeyInfo'],
-  ...['getPeerCertificate', 'getPeerX509Certificate', 'getProtocol', 'getServername', 'getSharedSigalgs'],
-];
-
-const TICKET_SIZE = 192;
 /** A ticket starts with the name of its key, which is not random. */
 const KEY_NAME_SIZE = 16;
 
@@ -39,14 +31,20 @@ class TlsHandle extends TlsStream {
   readonly #own: Endpoint;
   readonly #standIns: StandIns;
   readonly #sessions: Sessions;
+  readonly #hello: HelloCallbacks | undefined;
   #trust: ContextSettings;
   #rejectsUnauthorized = false;
 
-  static {
-    for (const name of UNCHANGED)
+  /** Passes on the native methods that this class does not replace, such as `getCipher`. They differ between releases. */
+  static inherit(native: object): void {
+    for (const [name, { value }] of Object.entries(Object.getOwnPropertyDescriptors(native))) {
+      if (typeof value !== 'function' || name in this.prototype) continue;
       Reflect.set(this.prototype, name, function (this: TlsHandle, ...args: unknown[]) {
-        return this.codec.call(name, ...args);
+        const result = this.codec.call(name, ...args);
+        this.#hello?.afterCall(name);
+        return result;
       });
+    }
   }
 
   constructor(thread: Thread, below: StreamHandle, context: NativeContext, isServer: boolean) {
@@ -58,7 +56,13 @@ class TlsHandle extends TlsStream {
     this.#trust = settings;
     this.#standIns = standInsOf(thread.machine.run);
     this.#sessions = new Sessions(thread.machine, own, this.reader, isServer);
+    this.#hello = isServer ? new HelloCallbacks(this.codec) : undefined;
     this.#forwardCallbacks();
+  }
+
+  protected override decodeRecord(record: Buffer): void {
+    super.decodeRecord(record);
+    this.#hello?.afterRecord(record);
   }
 
   #forwardCallbacks(): void {
@@ -69,6 +73,7 @@ class TlsHandle extends TlsStream {
         let result: unknown;
         const callback = Reflect.get(this, name) as ((...args: unknown[]) => unknown) | undefined;
         const converted = convert(...args);
+        this.#hello?.beforeCallback(name);
         this.callBack(() => (result = callback?.apply(this, converted)));
         return result;
       });
@@ -174,8 +179,10 @@ class TlsHandle extends TlsStream {
 
 /** Node adds methods to the class, so each thread has its own. */
 export function tlsBinding(thread: Thread): object {
+  const native = bindingOf<{ readonly TLSWrap: { readonly prototype: object } }>('tls_wrap');
+  TlsHandle.inherit(native.TLSWrap.prototype);
   class TLSWrap extends TlsHandle {}
   const wrap = (below: StreamHandle, context: NativeContext, isServer: boolean): TLSWrap =>
     new TLSWrap(thread, below, context, isServer);
-  return { ...bindingOf('tls_wrap'), TLSWrap, wrap };
+  return { ...native, TLSWrap, wrap };
 }

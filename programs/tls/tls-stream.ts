@@ -117,10 +117,14 @@ export class TlsStream extends StreamHandle {
     this.#isDecoding = true;
     this.#mayRunTicks = mayRunTicks;
     try {
-      for (let record; (record = this.#reader.next()) !== undefined;) this.#codec.decode(record);
+      for (let record; (record = this.#reader.next()) !== undefined;) this.decodeRecord(record);
     } finally {
       this.#isDecoding = this.#mayRunTicks = false;
     }
+  }
+
+  protected decodeRecord(record: Buffer): void {
+    this.#codec.decode(record);
   }
 
   #end(status: number): void {

@@ -17,7 +17,13 @@ test('axios: sends HTTPS requests to a server that crashes', async () => {
 });
 
 test('undici: sends requests with mutual TLS to a server that crashes', async () => {
-  expect(await linesOf('undici.js', { MUTUAL: '1' })).toEqual(['/0 alice', '/1 alice', 'failed', '/3 alice', '/4 alice']);
+  expect(await linesOf('undici.js', { MUTUAL: '1' })).toEqual([
+    '/0 alice',
+    '/1 alice',
+    'failed',
+    '/3 alice',
+    '/4 alice',
+  ]);
 });
 
 test('ws: exchanges messages over TLS with a server that crashes', async () => {

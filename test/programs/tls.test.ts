@@ -150,7 +150,9 @@ describe('testAuthority', () => {
   });
 
   test('issues the same certificate in every process and release, because digests depend on it', () => {
-    expect(new X509Certificate(issue('api').cert).fingerprint).toBe('33:4E:11:7E:7A:D2:91:9C:C4:15:79:86:BB:00:9D:8B:2F:6B:C3:DB');
+    expect(new X509Certificate(issue('api').cert).fingerprint).toBe(
+      '33:4E:11:7E:7A:D2:91:9C:C4:15:79:86:BB:00:9D:8B:2F:6B:C3:DB',
+    );
   });
 
   test.each([

@@ -1,6 +1,6 @@
 /** Prints what TLS connections report. The output must be the same in Node and on a simulated machine. */
 import { AsyncLocalStorage } from 'node:async_hooks';
-import { createHash } from 'node:crypto';
+import { constants, createHash } from 'node:crypto';
 import { once } from 'node:events';
 import net from 'node:net';
 import { Duplex, PassThrough } from 'node:stream';
@@ -47,6 +47,21 @@ console.log(await outcome(connect(selected, { servername: 'other', ALPNProtocols
 console.log(await outcome(connect(selected, { ALPNProtocols: ['c'] })));
 console.log(await outcome(connect(await serve({ minVersion: 'TLSv1.3' }), { maxVersion: 'TLSv1.2' })));
 
+// A server keeps sessions in its own store, and staples an OCSP response.
+const store = new Map();
+const secureOptions = constants.SSL_OP_NO_TICKET;
+const storing = tls.createServer({ ...good, maxVersion: 'TLSv1.2', secureOptions }, (s) => s.end(describe(s)));
+storing.on('newSession', (id, session, done) => setTimeout(done, 1, void store.set(id.toString('hex'), session)));
+storing.on('resumeSession', (id, done) => setTimeout(done, 1, null, store.get(id.toString('hex'))));
+storing.on('OCSPRequest', (_certificate, _issuer, done) => done(null, Buffer.from('stapled')));
+const stapled = connect(await listening(storing), { requestOCSP: true });
+const [[response], [saved]] = await Promise.all([once(stapled, 'OCSPResponse'), once(stapled, 'session')]);
+console.log(
+  String(response),
+  await outcome(stapled),
+  await outcome(connect(storing.address().port, { session: saved })),
+);
+
 const plain = await listening(net.createServer((socket) => socket.resume().end('HTTP/1.1 400 Bad Request\r\n\r\n')));
 const mistaken = connect(plain);
 mistaken.write('GET / HTTP/1.1\r\n\r\n');
@@ -67,7 +82,12 @@ raw.write('upgrade');
 await once(raw, 'data');
 const transport = Duplex.from({ readable: raw.pipe(new PassThrough()), writable: raw });
 const echo = tls.connect({ socket: transport, servername: 'api', ca }).end('0123456789'.repeat(30_000));
-console.log('echo', createHash('sha256').update(await text(echo)).digest('hex'));
+console.log(
+  'echo',
+  createHash('sha256')
+    .update(await text(echo))
+    .digest('hex'),
+);
 
 const storage = new AsyncLocalStorage();
 const port = await serve();

@@ -11,6 +11,8 @@ const server = https.createServer(options, (request, response) => {
 if (SECRETS) {
   console.log(server.getTicketKeys().toString('hex'));
   server.on('keylog', (line) => console.log(line.toString().trim()));
-  server.on('secureConnection', (socket) => console.log('material', socket.exportKeyingMaterial(16, 'x').toString('hex')));
+  server.on('secureConnection', (socket) =>
+    console.log('material', socket.exportKeyingMaterial(16, 'x').toString('hex')),
+  );
 }
 server.listen(443);
