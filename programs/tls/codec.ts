@@ -104,10 +104,13 @@ export class Codec {
       done(status, description && withoutThreadId(description));
     };
     this.#enqueue(done, () => {
-      const given = this.#streams.kLastWriteWasAsync === undefined ? null : new this.#streams.WriteWrap();
+      const { WriteWrap, streamBaseState, kLastWriteErr } = this.#streams;
+      const given = kLastWriteErr === undefined ? new WriteWrap() : null;
       const result = this.native.writeLatin1String(given, cleartext);
       if (typeof result === 'number' && (result !== 0 || given === null)) return finish(result, given?.error);
       const request = given ?? (result as NativeRequest);
+      const error = kLastWriteErr === undefined ? 0 : (streamBaseState[kLastWriteErr] ?? 0);
+      if (error !== 0) return finish(error, request.error);
       request.oncomplete = this.guard((status: number) => finish(status, request.error));
     });
   }

@@ -48,7 +48,8 @@ export interface NativeStreams {
   readonly streamBaseState: Int32Array;
   readonly kReadBytesOrError: number;
   readonly kArrayBufferOffset: number;
-  readonly kLastWriteWasAsync?: number;
+  /** Only the releases that take no request have this slot. */
+  readonly kLastWriteErr?: number;
 }
 
 type Wrap = (stream: NativeStream, context: NativeContext, isServer: boolean, hasPendingWrite: boolean) => NativeTls;

@@ -43,16 +43,18 @@ export class TlsStream extends StreamHandle {
   #queued = 0;
   /** Empty writes that wait for the handshake, so that a shutdown after them does not cut it off. */
   readonly #early: Completion[] = [];
-  /** The request of the write that Node's library is starting. */
-  #request: NativeRequest | null = null;
+  /** The write that Node's library is starting. Newer releases get the request only as its result. */
+  #starting: { request: NativeRequest | null } | undefined;
 
   static {
     // Node takes the description of a failed write from its request, which the base class does not pass on.
     for (const name of WRITES) {
       const write = Reflect.get(StreamHandle.prototype, name) as (...args: unknown[]) => unknown;
       Reflect.set(this.prototype, name, function (this: TlsStream, request: NativeRequest | null, ...rest: unknown[]) {
-        this.#request = request;
-        return write.call(this, request, ...rest);
+        const starting = (this.#starting = { request });
+        const result = write.call(this, request, ...rest);
+        if (typeof result === 'object') starting.request = result;
+        return result;
       });
     }
   }
@@ -140,13 +142,13 @@ export class TlsStream extends StreamHandle {
   }
 
   protected doWrite(bytes: string, done: Completion): number {
-    const request = this.#request;
-    this.#request = null;
+    const write = this.#starting;
+    this.#starting = undefined;
     let isStarting = true;
     let result = PENDING;
     this.#writer.cleartext += bytes.length;
     this.#codec.write(bytes, (status, description) => {
-      if (request !== null && description) request.error = description;
+      if (write?.request && description) write.request.error = description;
       // As in Node, a write succeeds in a later phase of the loop, but fails at once.
       if (status === 0 && !this.#writer.isEstablished) this.#early.push(done);
       else if (status === 0) this.thread.loop.after(0, () => done(0));
