@@ -103,7 +103,8 @@ describe("the machine's clock", () => {
     expect(lines('client')).toEqual([
       'CERT_NOT_YET_VALID CERT_NOT_YET_VALID',
       'new new',
-      'resumed resumed',
+      // Whether fetch resumes a session depends on the version of undici.
+      expect.stringMatching(/^(new|resumed) resumed$/),
       'CERT_HAS_EXPIRED CERT_HAS_EXPIRED',
     ]);
   });
