@@ -3,6 +3,7 @@ import { drainer } from '../realm/turn.ts';
 import { lazyGlobal, type Feature, type Thread } from '../runtime/thread.ts';
 import { childProcessFeature } from './child-process.ts';
 import { consoleFeature } from './console.ts';
+import { flagsFeature } from './flags.ts';
 import { credentialsBinding, methodsBinding } from './methods-binding.ts';
 import { osBinding } from './os.ts';
 import { performanceFeature } from './performance.ts';
@@ -57,6 +58,12 @@ const zlibFeature = (thread: Thread): Feature => ({
 });
 
 export const processFeatures = (thread: Thread): readonly Feature[] =>
-  [processFeature, timersFeature, consoleFeature, performanceFeature, zlibFeature, childProcessFeature].map((feature) =>
-    feature(thread),
-  );
+  [
+    flagsFeature,
+    processFeature,
+    timersFeature,
+    consoleFeature,
+    performanceFeature,
+    zlibFeature,
+    childProcessFeature,
+  ].map((feature) => feature(thread));

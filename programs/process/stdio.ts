@@ -30,7 +30,9 @@ export function makeOutput(thread: Thread, fd: 1 | 2): Stream.Writable {
     decodeStrings: false,
     write(chunk: string | Buffer, encoding, done) {
       const isText = typeof chunk === 'string' && encoding === 'utf8';
-      thread.owner.write(fd, isText ? chunk : decoder.write(Buffer.from(chunk as string, encoding)));
+      // Promise jobs still run after `process.exit`.
+      if (!thread.hasEnded)
+        thread.owner.write(fd, isText ? chunk : decoder.write(Buffer.from(chunk as string, encoding)));
       done();
     },
     // The descriptor stays open, as in Node.

@@ -1,5 +1,6 @@
 /** Process warnings. Node's own printer is not used, because it follows the command line of the host. */
 import type { Thread } from '../runtime/thread.ts';
+import { flagsOf } from './flags.ts';
 
 type Warning = Error & { readonly code?: string; readonly detail?: unknown };
 
@@ -14,14 +15,14 @@ const PROPERTIES: Readonly<Record<string, string>> = {
 
 export function installWarnings(thread: Thread): void {
   const process = thread.process as unknown as NodeJS.Process & Record<string, unknown>;
-  const flags = [...process.execArgv, ...(process.env['NODE_OPTIONS']?.split(/\s+/) ?? [])];
+  const flags = flagsOf(thread);
   for (const flag of flags) if (Object.hasOwn(PROPERTIES, flag)) process[PROPERTIES[flag] as string] = true;
   process.emitWarning = thread.library('internal/process/warning')['emitWarning'] as typeof process.emitWarning;
   if (process['noProcessWarnings'] === true || process.env['NODE_NO_WARNINGS'] === '1') return;
-  const disabled = [...flags.join(' ').matchAll(/--disable-warning[= ](\S+)/g)].map(([, name]) => name);
+  const disabled = flags.filter((_, i) => flags[i - 1] === '--disable-warning');
   let hasHinted = false;
   process.on('warning', function onWarning(warning: Warning) {
-    if (!(warning instanceof Error) || disabled.includes(warning.name) || disabled.includes(warning.code)) return;
+    if (!(warning instanceof Error) || disabled.includes(warning.name) || disabled.includes(warning.code ?? '')) return;
     const isDeprecation = warning.name === 'DeprecationWarning';
     if (isDeprecation && process.noDeprecation) return;
     const isTraced = Boolean(process['traceProcessWarnings'] || (isDeprecation && process.traceDeprecation));

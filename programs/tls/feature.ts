@@ -1,6 +1,5 @@
 /** Node's `tls` and `https`. */
 import { bindingOf } from '../realm/internals.ts';
-import { sharedModule } from '../realm/turn.ts';
 import type { Feature, Thread } from '../runtime/thread.ts';
 import { DefaultRoots } from './roots.ts';
 import { secureContextClass } from './secure-context.ts';
@@ -25,23 +24,4 @@ const tlsFeature = (thread: Thread, crypto: Feature): Feature => ({
       return Object.create(base, Object.getOwnPropertyDescriptors(own)) as object;
     },
   },
-  modules: {
-    'internal/options': () => ({
-      ...(sharedModule('internal/options') as object),
-      getAllowUnauthorized: allowUnauthorized(thread),
-    }),
-  },
 });
-
-function allowUnauthorized(thread: Thread): () => boolean {
-  const process = thread.process as unknown as NodeJS.Process;
-  let hasWarned = false;
-  return () => {
-    if (process.env['NODE_TLS_REJECT_UNAUTHORIZED'] !== '0') return false;
-    const effect = 'makes TLS connections and HTTPS requests insecure by disabling certificate verification';
-    if (!hasWarned)
-      process.emitWarning(`Setting the NODE_TLS_REJECT_UNAUTHORIZED environment variable to '0' ${effect}.`);
-    hasWarned = true;
-    return true;
-  };
-}

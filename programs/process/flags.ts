@@ -1,0 +1,43 @@
+/** Node's command-line flags, as a thread's library reads them: those of the program, not those of the host. */
+import { constants } from 'node:crypto';
+import { sharedModule } from '../realm/turn.ts';
+import type { Feature, Thread } from '../runtime/thread.ts';
+
+/** The flags that change what the simulated modules do, with Node's defaults. */
+const DEFAULTS: Readonly<Record<string, boolean | number | string>> = {
+  '--dns-result-order': '',
+  '--insecure-http-parser': false,
+  '--max-http-header-size': 16_384,
+  '--network-family-autoselection': true,
+  '--pending-deprecation': false,
+  '--tls-cipher-list': constants.defaultCoreCipherList,
+  '--tls-keylog': '',
+  ...Object.fromEntries(['0', '1', '2', '3'].map((minor) => [`--tls-min-v1.${minor}`, false])),
+  ...{ '--tls-max-v1.2': false, '--tls-max-v1.3': false, '--trace-tls': false, '--use-env-proxy': false },
+};
+
+/** Returns the words of NODE_OPTIONS, followed by those of the command line. `--name=value` is two words. */
+export const flagsOf = ({ program }: Thread): readonly string[] =>
+  [...(program.env['NODE_OPTIONS']?.split(/\s+/) ?? []), ...program.execArgv].flatMap(
+    (word) => /^(--[^=]+)=(.*)$/.exec(word)?.slice(1) ?? word,
+  );
+
+function valueOf(flags: readonly string[], name: string, usual: boolean | number | string): unknown {
+  const at = flags.lastIndexOf(name);
+  if (typeof usual !== 'boolean') return at < 0 ? usual : (typeof usual === 'number' ? Number : String)(flags[at + 1]);
+  const negatedAt = flags.lastIndexOf(`--no-${name.slice(2)}`);
+  return at === negatedAt ? usual : at > negatedAt;
+}
+
+/** Node's own module is evaluated again, because it also reads NODE_TLS_REJECT_UNAUTHORIZED. */
+export const flagsFeature = (thread: Thread): Feature => ({
+  fresh: ['internal/options'],
+  loaded: {
+    'internal/options'(exports) {
+      const { getOptionValue } = sharedModule('internal/options') as { getOptionValue: (name: string) => unknown };
+      const flags = flagsOf(thread);
+      exports['getOptionValue'] = (name: string): unknown =>
+        DEFAULTS[name] === undefined ? getOptionValue(name) : valueOf(flags, name, DEFAULTS[name]);
+    },
+  },
+});
