@@ -1,7 +1,7 @@
 /** The actor that runs a program on a node. */
 import { defineActor, START_UP_FAILURE, type Actor, type Context, type ReportsStartUp } from '../../sim/index.ts';
 import { SEGMENT_KINDS, type Segment } from '../network/segment.ts';
-import { shareGlobals } from '../realm/globals.ts';
+import { restoreGlobals, shareGlobals } from '../realm/globals.ts';
 import { assertDrainable } from '../realm/turn.ts';
 import { Incarnation, WAKE, type ProgramWorld } from './incarnation.ts';
 import type { ProgramProtocol, ProgramState } from './state.ts';
@@ -51,8 +51,9 @@ export function programActor(park: ProgramWorld): Actor<ProgramState, ProgramPro
 
 const begun = new WeakSet<object>();
 
-function beginRun(world: object): void {
+function beginRun(world: ProgramWorld['world']): void {
   begun.add(world);
   assertDrainable();
   shareGlobals();
+  world.cleanUps.push(restoreGlobals);
 }

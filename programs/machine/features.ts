@@ -3,6 +3,7 @@ import { cryptoFeature } from '../crypto/feature.ts';
 import type { Files } from '../files/disk.ts';
 import { filesFeature } from '../files/feature.ts';
 import { http2Feature } from '../http2/feature.ts';
+import { isolationFeatures } from '../isolation/feature.ts';
 import { modulesFeature } from '../modules/feature.ts';
 import { networkFeature } from '../network/feature.ts';
 import type { NetworkStack } from '../network/stack.ts';
@@ -28,6 +29,7 @@ const partsOf = (thread: Thread, { network, files }: Kernel): readonly Feature[]
   threadsFeature(thread),
   recordingFeature(thread),
   responsesFeature(thread),
+  ...isolationFeatures(thread),
 ];
 
 export function featuresOf(thread: Thread, kernel: Kernel): readonly Feature[] {

@@ -3,10 +3,10 @@ import { SimulationError } from '../../sim/index.ts';
 import { makeLibrary } from '../node/library.ts';
 import { processObjectOf } from '../process/feature.ts';
 import { EventLoop, type TaskQueue } from '../realm/event-loop.ts';
-import { adoptGlobals } from '../realm/globals.ts';
-import { currentMachine, turn } from '../realm/turn.ts';
+import { currentMachine, turn, viewOf } from '../realm/turn.ts';
 import type { Program } from '../runtime/program.ts';
 import type { Feature, Library, ProcessObject, ProcessServices, Thread, ThreadStart } from '../runtime/thread.ts';
+import { unwindsBeforeExit } from '../threads/family.ts';
 import { makeBuiltins } from './builtins.ts';
 import { featuresOf, type Kernel } from './features.ts';
 import type { Host } from './host.ts';
@@ -45,6 +45,8 @@ export class ProgramThread implements Thread {
   private readonly features: readonly Feature[];
   private readonly releases: (() => void)[] = [];
   private isExiting = false;
+  /** The code of a `process.exit` that takes effect after the current turn. */
+  private deferredExit: number | undefined;
   private clockReads = 0;
   /** An error that ends the whole run, even if the program catches it. */
   private broken: SimulationError | undefined;
@@ -77,9 +79,10 @@ export class ProgramThread implements Thread {
     const current = currentMachine();
     if (current === this) return act();
     // Ticks and promise jobs belong to the thread that is running, so another thread has to wait for its own turn.
-    if (current !== undefined) return void this.loop.soon(act);
+    if (current !== undefined || viewOf(this).isSuspended) return void this.loop.soon(act);
     this.clockReads = 0;
-    turn(this, act, adoptGlobals);
+    turn(this, act);
+    if (this.deferredExit !== undefined) this.resumeExit(this.deferredExit);
     if (this.broken !== undefined) throw this.broken;
     this.platform.network.settle();
   }
@@ -141,8 +144,19 @@ export class ProgramThread implements Thread {
 
   exit(code: number): never {
     this.process.exitCode = code;
-    this.end(code);
+    if (this.hasEnded || this.isExiting || !unwindsBeforeExit(this)) this.end(code);
+    else {
+      this.deferredExit = code;
+      // The rest of this turn has no effect.
+      this.hasEnded = true;
+    }
     throw EXIT;
+  }
+
+  private resumeExit(code: number): void {
+    this.deferredExit = undefined;
+    this.hasEnded = false;
+    turn(this, () => this.end(code));
   }
 
   terminate(code: number): void {

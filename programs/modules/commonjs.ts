@@ -4,6 +4,7 @@ import { pathToFileURL } from 'node:url';
 import { compileFunction, runInThisContext } from 'node:vm';
 import { withoutBom } from '../project/file-view.ts';
 import { conditionsFor } from '../project/resolver.ts';
+import { watchAssignments } from '../realm/assignments.ts';
 import { addonRefusal } from '../runtime/unsupported.ts';
 import { importFromCurrent } from './dynamic-import.ts';
 import { textOf, type Loaded } from './hooks.ts';
@@ -68,6 +69,7 @@ export function addEvaluation(Class: ModuleClass, loading: Loading): void {
       if (format === 'commonjs' || !hasModuleSyntax(text, file)) throw error;
     }
     if (wrapper === undefined) return void (this.exports = loading.requireModule(file, text));
+    watchAssignments(thread, file, text);
     return wrapper.call(this.exports, this.exports, requireOf(Class, this, loading), this, file, dirname(file));
   };
 }

@@ -3,6 +3,7 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { nodeError, withoutBom } from '../project/file-view.ts';
 import { isTypeScript } from '../project/tsconfig.ts';
+import { watchAssignments } from '../realm/assignments.ts';
 import { importFromCurrent } from './dynamic-import.ts';
 import { exportNamesOf } from './export-names.ts';
 import { textOf, type HookContext, type Loaded, type Resolved } from './hooks.ts';
@@ -103,9 +104,14 @@ function builtinModule(loading: Loading, { url, onBuiltin }: Translation): VmMod
   return module;
 }
 
-function esModule({ sources }: Loading, text: string, { url, isMain, isOfHooks, resolve }: Translation): VmModule {
+function esModule(
+  { sources, thread }: Loading,
+  text: string,
+  { url, isMain, isOfHooks, resolve }: Translation,
+): VmModule {
   const file = fileOf(url);
   if (file !== undefined) sources.uses(file);
+  watchAssignments(thread, url, text);
   const paths = file === undefined ? {} : { dirname: dirname(file), filename: file };
   const options = {
     importModuleDynamically: importFromCurrent(url, isOfHooks),

@@ -6,8 +6,9 @@
  */
 import { compileFunction } from 'node:vm';
 import { KeptRef, SilentRegistry } from '../realm/deterministic-builtins.ts';
-import { sharedModule } from '../realm/turn.ts';
-import { VirtualDate } from '../realm/virtual-date.ts';
+import { isTracked, trackWithClasses } from '../realm/patches.ts';
+import { asHost, currentMachine, sharedModule } from '../realm/turn.ts';
+import { VirtualDate, virtualNow } from '../realm/virtual-date.ts';
 import { bindingOf, primordials } from '../realm/internals.ts';
 import type { Exports, Feature, Library } from '../runtime/thread.ts';
 import { REFUSED, refusedModule } from '../runtime/unsupported.ts';
@@ -40,13 +41,32 @@ function primordialsOfMachines(): object {
     ...Object.getOwnPropertyDescriptors(primordials()),
     ...Object.getOwnPropertyDescriptors({
       Date: VirtualDate,
-      DateNow: VirtualDate.now,
-      MathRandom: () => Math.random(),
+      DateNow: virtualNow,
+      MathRandom: () => currentMachine()?.random(),
       ...{ WeakRef: KeptRef, SafeWeakRef: KeptRef },
       ...{ FinalizationRegistry: SilentRegistry, SafeFinalizationRegistry: SilentRegistry },
     }),
   }) as object;
   return ours;
+}
+
+/** Evaluates a private copy of one of Node's modules, with its own dependencies. */
+export function evaluateModule(
+  id: string,
+  require: Library,
+  process: object,
+  binding: (name: string) => object,
+): Exports {
+  const module = { exports: {}, id };
+  wrapperOf(id).call(undefined, module.exports, require, module, process, binding, primordialsOfMachines());
+  return module.exports;
+}
+
+/** Returns a public module that all threads share. Each thread's changes to it and to its classes are its own. */
+function trackedModule(id: string): unknown {
+  const exports = sharedModule(`node:${id}`) as object;
+  if (!isTracked(exports)) asHost(() => trackWithClasses(exports));
+  return exports;
 }
 
 export interface NodeLibrary {
@@ -69,7 +89,7 @@ export function makeLibrary(process: object, features: readonly Feature[]): Node
   const ready = (id: string): unknown => {
     if (modules[id] !== undefined) return modules[id]();
     if (REFUSED[id] !== undefined) return refusedModule(id, REFUSED[id]);
-    return sharedModule(id.startsWith('internal/') ? id : `node:${id}`);
+    return id.startsWith('internal/') ? sharedModule(id) : trackedModule(id);
   };
   const load = (request: string): Exports => {
     const id = request.startsWith('node:') ? request.slice('node:'.length) : request;

@@ -4,18 +4,40 @@
  */
 import { createHash } from 'node:crypto';
 import { setFlagsFromString } from 'node:v8';
-import { currentMachine } from './turn.ts';
-import { VirtualDate, HostDate } from './virtual-date.ts';
+import { localize } from './locale.ts';
+import { replaceMethod } from './replace.ts';
+import { redirectSharedModules } from './shared-modules.ts';
+import { filterStackTraces } from './stack-traces.ts';
+import { currentMachine, currentView } from './turn.ts';
+import { localizeDates, VirtualDate } from './virtual-date.ts';
+
+/** The built-ins of a context that would reveal the host. */
+export type BuiltIns = Pick<typeof globalThis, 'Date' | 'Math' | 'Intl' | 'Number' | 'BigInt' | 'String' | 'Atomics'>;
+
+/** Gives the built-ins of a context the random numbers, time zone, locale and threads of the current machine. */
+export function adaptBuiltIns(builtIns: BuiltIns, date: DateConstructor): void {
+  builtIns.Date.prototype.constructor = date;
+  localizeDates(builtIns.Date.prototype);
+  localize(builtIns);
+  replaceMethod(builtIns.Math, 'random', (random) => () => currentMachine()?.random() ?? random());
+  for (const name of ['wait', 'waitAsync', 'notify'])
+    replaceMethod(
+      builtIns.Atomics,
+      name,
+      (original) =>
+        (...args: unknown[]) =>
+          (currentView()?.atomics?.[name] ?? original)(...args),
+    );
+}
 
 /** Installs the replacements. Call it once per process. */
 export function replaceHostOnly(): void {
+  adaptBuiltIns(globalThis, VirtualDate);
   globalThis.Date = VirtualDate;
-  HostDate.prototype.constructor = VirtualDate;
-  const { random } = Math;
-  Math.random = () => currentMachine()?.random() ?? random();
   replaceCollection();
   replaceCompilation();
-  replaceFormats();
+  redirectSharedModules();
+  filterStackTraces();
   takeErrors();
   // V8's compilation cache would keep every ES module of every run alive, and its machine with it. The entries are
   // never reused.
@@ -50,7 +72,7 @@ function define(name: string, value: new (target: object) => object): void {
   Reflect.set(globalThis, name, value);
 }
 
-type WebAssemblyApi = Record<'compile' | 'instantiate', unknown> & {
+type WebAssemblyApi = Record<`${'compile' | 'instantiate'}${'' | 'Streaming'}`, unknown> & {
   readonly Module: new (bytes: unknown) => object;
   readonly Instance: new (module: object, imports: unknown) => object;
 };
@@ -78,28 +100,24 @@ function replaceCompilation(): void {
     return module;
   };
   api.compile = async (bytes: unknown) => compile(bytes);
-  api.instantiate = async (source: unknown, imports: unknown) => {
+  const instantiate = async (source: unknown, imports: unknown): Promise<object> => {
     if (source instanceof api.Module) return new api.Instance(source, imports);
     const module = compile(source);
     return { module, instance: new api.Instance(module, imports) };
   };
+  api.instantiate = instantiate;
+  api.compileStreaming = async (source: unknown) => compile(await bodyOf(source));
+  api.instantiateStreaming = async (source: unknown, imports: unknown) => instantiate(await bodyOf(source), imports);
 }
 
-/** Makes date formatters default to the simulated time instead of the host's. */
-function replaceFormats(): void {
-  const { prototype } = Intl.DateTimeFormat;
-  const { get } = Object.getOwnPropertyDescriptor(prototype, 'format') as { get: () => (date: unknown) => string };
-  Object.defineProperty(prototype, 'format', {
-    configurable: true,
-    get(this: Intl.DateTimeFormat) {
-      const format = get.call(this);
-      return (date: unknown = VirtualDate.now()) => format(date);
-    },
-  });
-  const { formatToParts } = prototype;
-  prototype.formatToParts = function (date: Date | number = VirtualDate.now()) {
-    return formatToParts.call(this, date);
-  };
+/** Reads a response that contains a WebAssembly module. */
+async function bodyOf(source: unknown): Promise<ArrayBuffer> {
+  const response = await source;
+  if (!(response instanceof Response)) throw new TypeError('The "source" argument must be an instance of Response');
+  const type = response.headers.get('content-type');
+  if (type === 'application/wasm' && response.ok) return response.arrayBuffer();
+  const what = response.ok ? `has unsupported MIME type '${type}'` : `has status code ${response.status}`;
+  throw Object.assign(new TypeError(`WebAssembly response ${what}`), { code: 'ERR_WEBASSEMBLY_RESPONSE' });
 }
 
 /**

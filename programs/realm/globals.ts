@@ -1,55 +1,95 @@
 /**
- * Replaces machine-specific globals with getters that delegate to the current machine. Host code still sees the
- * original values.
- *
- * The getters are reinstalled before each run, because the caller may have replaced them.
+ * Separates the globals of machines. Node's machine-specific globals are getters that delegate to the current machine,
+ * and any other global belongs to the thread that sets it. Host code still sees the original values.
  */
-import { currentMachine, pin, type RealmMachine } from './turn.ts';
+import { inspect, types } from 'node:util';
+import { assertDeclared, nameClasses } from './assignments.ts';
 import { replaceHostOnly } from './deterministic-builtins.ts';
+import { acceptChange, acceptChanges, isTracked, revertChanges, track, trackWithClasses } from './patches.ts';
+import { interceptReflection } from './reflection.ts';
+import { asHost, currentMachine, currentView, sharedModule, type RealmMachine } from './turn.ts';
+import { belongsToHost, delegated, pinned, recordGlobals } from './view.ts';
 
-/** The globals that a machine, or a module that it loaded, has defined. */
-const perMachine = new Set<PropertyKey>([
-  ...['process', 'console', 'performance', 'crypto', 'navigator', 'orrery'],
-  ...['setTimeout', 'clearTimeout', 'setInterval', 'clearInterval', 'setImmediate', 'clearImmediate'],
-  ...['AbortController', 'AbortSignal', 'fetch', 'Headers', 'Request', 'Response', 'FormData'],
-  ...['WebSocket', 'MessageEvent', 'EventSource', 'CloseEvent'],
+/** These globals are delegated even if a machine does not define them, so that it never sees the host's. */
+const ALWAYS: readonly PropertyKey[] = [
+  ...['process', 'console', 'performance', 'crypto', 'navigator', 'orrery', 'structuredClone'],
+  ...['localStorage', 'sessionStorage'].filter((name) => name in globalThis),
+  ...['setTimeout', 'clearTimeout', 'setInterval', 'clearInterval', 'setImmediate', 'clearImmediate', 'fetch'],
   // Copies of undici share their connection pool through these symbols, and the host's pool would reach the real
   // network.
   ...['undici.globalDispatcher.1', 'undici.globalDispatcher.2', 'undici.globalOrigin.1'].map((name) =>
     Symbol.for(name),
   ),
-]);
+];
 
-const define = Object.defineProperty;
-const asks = new WeakSet<object>();
-let ofTheHost: ReadonlySet<PropertyKey> | undefined;
-let count = 0;
+const { defineProperty, getOwnPropertyDescriptor, getPrototypeOf, setPrototypeOf, set: assign } = Reflect;
+const getters = new WeakSet<object>();
+const inherited = getPrototypeOf(globalThis) as object;
+let isPrepared = false;
 
-/** Installs the getters. Call it before each run. */
+/** An assignment to a global that does not exist yet reaches the prototype of the global object. */
+const trap: object = new Proxy(inherited, {
+  set: function set(target, name, value, receiver): boolean {
+    if (receiver !== globalThis) return assign(target, name, value, receiver);
+    const view = currentView();
+    if (view !== undefined) assertDeclared(name, set);
+    view?.patches.claim(globalThis, name);
+    const isSet = assign(target, name, value, receiver);
+    if (view === undefined) acceptChange(globalThis, name);
+    return isSet;
+  },
+});
+
+/** Call it before each run, because the caller may have changed globals since the last one. */
 export function shareGlobals(): void {
-  if (ofTheHost === undefined) {
+  for (const name of ALWAYS) delegated.add(name);
+  for (const name of delegated) delegate(name);
+  if (!isPrepared) {
+    isPrepared = true;
+    // The lazy globals load the host's undici, which would otherwise replace the getters of its symbols.
+    track(globalThis);
+    interceptReflection();
+    loadLazyGlobals();
     replaceHostOnly();
-    Object.defineProperty = defineForCurrent;
+    trackBuiltIns();
   }
-  for (const name of perMachine) askCurrent(name);
-  if (ofTheHost !== undefined) return;
-  const names = Reflect.ownKeys(globalThis);
-  ofTheHost = new Set(names);
-  count = names.length;
+  setPrototypeOf(globalThis, trap);
+  acceptChanges();
+  recordGlobals();
 }
 
-function askCurrent(name: PropertyKey): void {
-  const was = Object.getOwnPropertyDescriptor(globalThis, name);
-  if (was?.get !== undefined && asks.has(was.get)) return;
-  if (was?.configurable === false) return pin(name);
+/** Call it after each run. It undoes the changes that no turn has noticed. */
+export function restoreGlobals(): void {
+  setPrototypeOf(globalThis, inherited);
+  revertChanges();
+}
+
+/** Delegates the globals that the features of a machine have defined. Call it before its program starts. */
+export function delegateGlobalsOf(machine: RealmMachine): void {
+  const names = Reflect.ownKeys(machine.globals).filter((name) => !delegated.has(name));
+  if (names.length === 0) return;
+  asHost(() => {
+    for (const name of names) {
+      delegated.add(name);
+      delegate(name);
+      acceptChange(globalThis, name);
+    }
+    recordGlobals();
+  });
+}
+
+function delegate(name: PropertyKey): void {
+  const was = getOwnPropertyDescriptor(globalThis, name);
+  if (was?.get !== undefined && getters.has(was.get)) return;
+  if (was?.configurable === false) return void (pinned.includes(name) || pinned.push(name));
   // Node defines some globals lazily on first access, which would overwrite the getter, so read the value first.
-  let own: unknown = Reflect.get(globalThis, name);
+  let own: unknown = String(name).endsWith('Storage') ? undefined : Reflect.get(globalThis, name);
   const get = (): unknown => {
     const machine = currentMachine();
     return machine === undefined ? own : machine.globals[name as string];
   };
-  asks.add(get);
-  define(globalThis, name, {
+  getters.add(get);
+  defineProperty(globalThis, name, {
     configurable: true,
     enumerable: was?.enumerable ?? false,
     get,
@@ -61,48 +101,31 @@ function askCurrent(name: PropertyKey): void {
   });
 }
 
-/**
- * Moves the globals that modules have just defined to their machine. Some modules keep connections or load counters
- * there.
- */
-export function adoptGlobals(machine: RealmMachine): void {
-  machine.hasLoaded = false;
-  const names = Reflect.ownKeys(globalThis);
-  if (names.length === count) return;
-  for (const name of names) {
-    if (ofTheHost?.has(name) === true || perMachine.has(name)) continue;
-    const value = (globalThis as Record<PropertyKey, unknown>)[name];
-    if (!Reflect.deleteProperty(globalThis, name)) continue;
-    machine.globals[name as string] = value;
-    perMachine.add(name);
-    askCurrent(name);
+const globalsOfNode = (): readonly PropertyKey[] =>
+  Reflect.ownKeys(globalThis).filter((name) => !delegated.has(name) && !belongsToHost(name));
+
+/** Turns Node's lazy globals into plain values. Their setters would store a machine's value for all machines. */
+function loadLazyGlobals(): void {
+  for (const name of globalsOfNode()) {
+    const { get, enumerable = false } = getOwnPropertyDescriptor(globalThis, name) as PropertyDescriptor;
+    if (get === undefined) continue;
+    const value: unknown = Reflect.get(globalThis, name);
+    defineProperty(globalThis, name, { value, enumerable, writable: true, configurable: true });
   }
-  count = Reflect.ownKeys(globalThis).length;
 }
 
-/**
- * Replaces `Object.defineProperty`. A non-configurable global could not be moved later, so it is defined on the machine
- * from the start.
- */
-function defineForCurrent<T>(target: T, name: PropertyKey, descriptor: PropertyDescriptor & ThisType<unknown>): T {
-  const machine = currentMachine();
-  if ((target as unknown) !== globalThis) return define(target, name, descriptor);
-  if (machine === undefined) {
-    if (!perMachine.has(name) || !('value' in descriptor)) return define(target, name, descriptor);
-    // Store the host's value through the setter, so that the getter stays in place.
-    Reflect.set(globalThis, name, descriptor.value);
-    return target;
+function trackBuiltIns(): void {
+  for (const name of globalsOfNode()) trackWithClasses(Reflect.get(globalThis, name));
+  for (const id of ['events', 'stream', 'string_decoder']) {
+    const exports = sharedModule(`node:${id}`) as object;
+    trackWithClasses(exports);
+    nameClasses(id, exports);
   }
-  // A non-configurable global of the host holds the machine's value during its turn.
-  if (Object.getOwnPropertyDescriptor(globalThis, name)?.configurable === false) {
-    Reflect.set(globalThis, name, descriptor.value);
-    return target;
-  }
-  define(machine.globals, name, { ...descriptor, configurable: true });
-  if (!perMachine.has(name)) {
-    perMachine.add(name);
-    askCurrent(name);
-    count = Reflect.ownKeys(globalThis).length;
-  }
-  return target;
+  trackWithClasses(getPrototypeOf(Uint8Array));
+  for (const one of [inspect, inspect.defaultOptions, inspect.styles, inspect.colors, types]) track(one);
+  // The prototypes of these values have no global name.
+  const generators = [(function* () {})(), (async function* () {})()];
+  const iterators = [[].values(), new Map().values(), new Set().values(), ''[Symbol.iterator]()];
+  for (const value of [...generators.map((one) => getPrototypeOf(one) as object), ...iterators, async () => {}])
+    for (let one = getPrototypeOf(value); one !== null && !isTracked(one); one = getPrototypeOf(one)) track(one);
 }

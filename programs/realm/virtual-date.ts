@@ -1,23 +1,105 @@
-/** The Date of all machines: the host's class with another now, so that dates of one machine are dates on any other. */
+/**
+ * The `Date` of all machines. It is the host's class with the current machine's clock and time zone, so a date of one
+ * machine is a date on any other.
+ */
+import { replaceMethod, type Method } from './replace.ts';
+import { currentZone, type TimeZone } from './time-zone.ts';
 import { currentMachine } from './turn.ts';
 
-export const HostDate = Date;
+const HostDate = Date;
+const { now: hostNow, parse: hostParse, UTC } = HostDate;
+const { getTime, setTime, toUTCString } = HostDate.prototype;
+const MINUTE = 60_000;
 
-const now = (): number => currentMachine()?.wallMs() ?? HostDate.now();
+export const virtualNow = (): number => currentMachine()?.wallMs() ?? hostNow();
 
-function VirtualDate(this: unknown, ...args: unknown[]): unknown {
-  if (new.target === undefined) return new HostDate(now()).toString();
-  return Reflect.construct(HostDate, args.length === 0 ? [now()] : args, new.target);
+const ISO_DATE = /^([+-]\d{6}|\d{4})(-\d\d){0,2}$/;
+const ISO_LOCAL = /^[+-]?\d+(-\d\d){0,2}T\d\d:\d\d(:\d\d(\.\d+)?)?$/i;
+const NAMES_ZONE = /(?<![a-z])(z|utc?|gmt|[ecmp][sd]t)(?![a-z])|:\d+(\.\d+)?\s*([ap]m\s*)?[+-]\d/i;
+
+function parse(value: unknown): number {
+  const text = `${value as string}`;
+  const zone = currentZone();
+  if (zone === undefined || ISO_DATE.test(text)) return hostParse(text);
+  const bare = text.replace(/\(.*?(\)|$)/g, ' ');
+  if (NAMES_ZONE.test(bare)) return hostParse(text);
+  return zone.toUtc(hostParse(ISO_LOCAL.test(text) ? `${text}Z` : `${bare} 00:00 Z`.replace(/(:.*) 00:00 Z$/, '$1 Z')));
 }
 
-Object.defineProperties(VirtualDate, {
-  prototype: { value: HostDate.prototype },
-  name: { value: 'Date' },
-  length: { value: 7 },
-  now: { value: now, writable: true, configurable: true },
-  parse: { value: HostDate.parse, writable: true, configurable: true },
-  UTC: { value: HostDate.UTC, writable: true, configurable: true },
-});
+function argumentsFor(args: unknown[]): unknown[] {
+  if (args.length === 0) return [virtualNow()];
+  if (args.length === 1) return typeof args[0] === 'string' ? [parse(args[0])] : args;
+  const zone = currentZone();
+  return zone === undefined ? args : [zone.toUtc(UTC(...(args as [number, number])))];
+}
 
-const virtual = VirtualDate as unknown as DateConstructor;
-export { virtual as VirtualDate };
+/** Returns the replacement for the `Date` of a context. */
+export function virtualDateOf(Original: DateConstructor): DateConstructor {
+  function Virtual(this: unknown, ...args: unknown[]): unknown {
+    if (new.target === undefined) return new Original(virtualNow()).toString();
+    return Reflect.construct(Original, argumentsFor(args), new.target);
+  }
+  const method = (value: unknown): PropertyDescriptor => ({ value, writable: true, configurable: true });
+  const now = (): number => virtualNow();
+  return Object.defineProperties(Virtual, {
+    prototype: { value: Original.prototype },
+    name: { value: 'Date' },
+    length: { value: 7 },
+    now: method(now),
+    parse: method(parse),
+    UTC: method(Original.UTC),
+  }) as unknown as DateConstructor;
+}
+
+export const VirtualDate: DateConstructor = virtualDateOf(HostDate);
+
+/** Returns a date whose UTC fields are the local fields of `time`. */
+const shifted = (zone: TimeZone, time: number): Date => new HostDate(time + zone.offsetAt(time));
+
+const twoDigits = (value: number): string => String(Math.floor(value)).padStart(2, '0');
+
+function describe(zone: TimeZone, time: number): { readonly date: string; readonly clock: string } {
+  const [weekday = '', day, month, year, clock] = toUTCString.call(shifted(zone, time)).split(' ');
+  const minutes = zone.offsetAt(time) / MINUTE;
+  const offset = `${minutes < 0 ? '-' : '+'}${twoDigits(Math.abs(minutes) / 60)}${twoDigits(Math.abs(minutes) % 60)}`;
+  return {
+    date: `${weekday.slice(0, 3)} ${month} ${day} ${year?.replace(/^-(\d+)/, (_, digits: string) => `-${digits.padStart(6, '0')}`)}`,
+    clock: `${clock} GMT${offset} (${zone.longName(time)})`,
+  };
+}
+
+const FIELDS = ['FullYear', 'Month', 'Date', 'Day', 'Hours', 'Minutes', 'Seconds'];
+
+/** Makes the methods of a `Date.prototype` that use local time use that of the current machine. */
+export function localizeDates(prototype: Date): void {
+  const utc = { ...Object.getOwnPropertyDescriptors(prototype) } as Record<string, PropertyDescriptor>;
+  const methodOf = (name: string): Method => utc[name]?.value as Method;
+  const replace = (name: string, local: (zone: TimeZone, time: number, args: unknown[], date: Date) => unknown): void =>
+    replaceMethod(
+      prototype,
+      name,
+      (original) =>
+        function (this: Date, ...args: unknown[]) {
+          const zone = currentZone();
+          if (zone === undefined) return original.apply(this, args);
+          const time = getTime.call(this);
+          const isInvalid = Number.isNaN(time) && !name.endsWith('Year');
+          return isInvalid ? original.apply(this, args) : local(zone, time, args, this);
+        },
+    );
+  const set = (field: string, zone: TimeZone, time: number, args: unknown[], date: Date): number =>
+    setTime.call(date, zone.toUtc(methodOf(`setUTC${field}`).apply(shifted(zone, time), args) as number));
+  for (const field of [...FIELDS, 'Milliseconds']) {
+    const get = methodOf(`getUTC${field}`);
+    replace(`get${field}`, (zone, time) => get.call(shifted(zone, time)));
+    replace(`set${field}`, (...all) => set(field, ...all));
+  }
+  replace('getYear', (zone, time) => shifted(zone, time).getUTCFullYear() - 1900);
+  replace('setYear', (zone, time, [year], date) =>
+    set('FullYear', zone, time, [new HostDate(UTC(year as number, 0)).getUTCFullYear()], date),
+  );
+  replace('getTimezoneOffset', (zone, time) => Math.trunc(-zone.offsetAt(time) / MINUTE) + 0);
+  replace('toDateString', (zone, time) => describe(zone, time).date);
+  replace('toTimeString', (zone, time) => describe(zone, time).clock);
+  replace('toString', (zone, time) => Object.values(describe(zone, time)).join(' '));
+}

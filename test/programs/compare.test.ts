@@ -26,7 +26,7 @@ test.each(['order', 'sockets'])('%s: a simulated machine prints what Node prints
 
 test('an unsupported feature is rejected by name, with an alternative', async () => {
   const lines = await simulated('refused');
-  expect(lines).toHaveLength(4);
+  expect(lines).toHaveLength(3);
   for (const line of lines)
     expect(line).toMatch(/^[\w./ ]+: ERR_ORRERY_UNSUPPORTED: .+ cannot run in a simulated machine: \w+/);
 });

@@ -17,6 +17,9 @@ const SCENARIO = `
 import { always, defineScenario, holds, s } from 'orrery';
 import { machines } from 'orrery/programs';
 
+// The scenario hands a function of the host to the programs.
+Object.defineProperty(globalThis, 'checkOnHost', { value: process.getBuiltinModule('crypto').checkPrime, configurable: true });
+
 export default defineScenario({
   name: 'lone',
   question: 'Does the program go on?',
@@ -28,8 +31,8 @@ export default defineScenario({
 });
 `;
 const PROGRAM = `
-const crypto = require('node:crypto');
-crypto.checkPrime(7n, () => undefined);
+const candidate = 7n;
+checkOnHost(candidate, () => undefined);
 setTimeout(() => { throw new Error('out of tea'); }, 500);
 `;
 

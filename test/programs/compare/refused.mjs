@@ -1,7 +1,6 @@
 /** Tries each unsupported feature and prints the error. */
 const attempts = {
   'child process': async () => (await import('node:child_process')).execSync('true'),
-  worker: async () => new (await import('node:worker_threads')).Worker('./worker.js'),
   'native addon': async () => (await import('node:module')).createRequire(import.meta.url)('./addon.node'),
   'process.binding': async () => process.binding('fs'),
 };

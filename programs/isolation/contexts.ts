@@ -1,0 +1,55 @@
+/** Node's `vm`. A new context has its own built-ins, which would use the host's clock and random numbers. */
+import { runInContext } from 'node:vm';
+import { adaptBuiltIns, KeptRef, SilentRegistry, type BuiltIns } from '../realm/deterministic-builtins.ts';
+import { bindingOf } from '../realm/internals.ts';
+import { virtualDateOf } from '../realm/virtual-date.ts';
+import type { Feature, Thread } from '../runtime/thread.ts';
+
+interface Contextify {
+  readonly ContextifyScript: new (...args: unknown[]) => { runInContext(...args: unknown[]): unknown };
+  makeContext(sandbox: unknown, ...options: unknown[]): object | undefined;
+}
+
+const NAMES = ['Date', 'Math', 'Intl', 'Number', 'BigInt', 'String', 'Atomics', 'WeakRef', 'FinalizationRegistry'];
+
+/** The properties of the sandbox hide the context's own globals, so they are removed meanwhile. */
+function adapt(context: object, isSandbox: boolean): void {
+  const hiding = isSandbox ? NAMES.map((name) => Reflect.getOwnPropertyDescriptor(context, name)) : [];
+  if (isSandbox) for (const name of NAMES) Reflect.deleteProperty(context, name);
+  const global = runInContext('this', context) as BuiltIns;
+  // A sandbox can also inherit the built-ins of the main context, which are adapted already.
+  if (global.Math !== Math && global.Date !== Date) {
+    const date = virtualDateOf(global.Date);
+    adaptBuiltIns(global, date);
+    for (const [name, value] of Object.entries({ Date: date, WeakRef: KeptRef, FinalizationRegistry: SilentRegistry }))
+      Reflect.defineProperty(global, name, { value, writable: true, configurable: true });
+  }
+  for (const [i, descriptor] of hiding.entries()) {
+    if (descriptor === undefined) Reflect.deleteProperty(context, NAMES[i] as string);
+    else Reflect.defineProperty(context, NAMES[i] as string, descriptor);
+  }
+}
+
+function contextifyBinding(thread: Thread): object {
+  const real = bindingOf<Contextify>('contextify');
+  return {
+    ...real,
+    ContextifyScript: class ContextifyScript extends real.ContextifyScript {
+      /** A script of the main context can declare globals. */
+      override runInContext(...args: unknown[]): unknown {
+        if (args[0] === null) thread.hasLoaded = true;
+        return super.runInContext(...args);
+      }
+    },
+    makeContext(sandbox: unknown, ...options: unknown[]): object | undefined {
+      const context = real.makeContext(sandbox, ...options);
+      adapt(context ?? (sandbox as object), typeof sandbox === 'object');
+      return context;
+    },
+  };
+}
+
+export const contextsFeature = (thread: Thread): Feature => ({
+  fresh: ['vm'],
+  bindings: { contextify: () => contextifyBinding(thread) },
+});

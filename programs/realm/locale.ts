@@ -1,0 +1,74 @@
+/** Makes `Intl` and the `toLocale...` methods default to the locale, time zone and clock of the current machine. */
+import { adjustArguments, replaceMethod } from './replace.ts';
+import { currentEnvironment, currentZone } from './time-zone.ts';
+import { virtualNow } from './virtual-date.ts';
+
+const DEFAULT = 'en-US';
+const { getCanonicalLocales } = Intl;
+const locales = new Map<string, string>();
+let ofTheHost: string | undefined;
+
+/** Converts a POSIX locale, such as `de_DE.UTF-8`, to a language tag. */
+function tagOf(name: string): string {
+  const [tag = ''] = name.replaceAll('_', '-').split(/[.@]/);
+  try {
+    return tag === 'POSIX' ? DEFAULT : (getCanonicalLocales(tag)[0] as string);
+  } catch {
+    return DEFAULT;
+  }
+}
+
+/** Appends the machine's locale, so that the host's is never the fallback. */
+function withLocale(requested: unknown): unknown {
+  const env = currentEnvironment();
+  if (env === undefined) return requested;
+  const name = env['LC_ALL'] || env['LC_MESSAGES'] || env['LANG'] || 'C';
+  let locale = locales.get(name);
+  if (locale === undefined) locales.set(name, (locale = tagOf(name)));
+  // V8 caches formatters only for one locale that is given as a string, or for none.
+  if (locale === ofTheHost) return requested;
+  if (requested === undefined && locale === DEFAULT) return locale;
+  return [...getCanonicalLocales(requested as string[]), locale, DEFAULT];
+}
+
+function withZone(options: unknown): unknown {
+  const zone = currentZone();
+  if (zone === undefined || options === null) return options;
+  const given = Object(options) as Intl.DateTimeFormatOptions;
+  return given.timeZone === undefined ? Object.create(given, { timeZone: { value: zone.name } }) : options;
+}
+
+const forDates = ([locale, options]: unknown[]): unknown[] => [withLocale(locale), withZone(options)];
+const forOthers = ([locale, options]: unknown[]): unknown[] => [withLocale(locale), options];
+
+/** Replaces the locale-sensitive functions of a context. */
+export function localize(global: Pick<typeof globalThis, 'Intl' | 'Date' | 'Number' | 'BigInt' | 'String'>): void {
+  ofTheHost ??= new Intl.Collator().resolvedOptions().locale;
+  const adjust = (prototype: object, name: string, change: (args: unknown[]) => unknown[]): void =>
+    replaceMethod(
+      prototype,
+      name,
+      (original) =>
+        function (this: unknown, ...args: unknown[]) {
+          return original.apply(this, change(args));
+        },
+    );
+  for (const name of ['toLocaleString', 'toLocaleDateString', 'toLocaleTimeString'])
+    adjust(global.Date.prototype, name, forDates);
+  for (const { prototype } of [global.Number, global.BigInt]) adjust(prototype, 'toLocaleString', forOthers);
+  for (const name of ['toLocaleLowerCase', 'toLocaleUpperCase']) adjust(global.String.prototype, name, forOthers);
+  adjust(global.String.prototype, 'localeCompare', ([other, locale, options]) => [other, withLocale(locale), options]);
+
+  const { prototype } = global.Intl.DateTimeFormat;
+  const { get } = Object.getOwnPropertyDescriptor(prototype, 'format') as { get: () => (date: unknown) => string };
+  Object.defineProperty(prototype, 'format', {
+    get(this: Intl.DateTimeFormat) {
+      const format = get.call(this);
+      return (date: unknown = virtualNow()) => format(date);
+    },
+  });
+  adjust(prototype, 'formatToParts', ([date = virtualNow()]) => [date]);
+  for (const name of Object.getOwnPropertyNames(global.Intl))
+    if (/^[A-Z]/.test(name) && name !== 'Locale')
+      adjustArguments(global.Intl, name, name === 'DateTimeFormat' ? forDates : forOthers);
+}

@@ -1,0 +1,164 @@
+/**
+ * Gives each thread its own view of the objects that all machines share, such as the global object and the built-in
+ * prototypes.
+ *
+ * A thread claims each property that it changes. Its values are swapped in when its turn begins and out when it ends,
+ * so a program that changes nothing pays nothing. A change that nothing announced is found by comparing the shared
+ * objects with a baseline.
+ */
+
+/** The descriptor of a property, or undefined if it is absent. */
+type Slot = PropertyDescriptor | undefined;
+
+interface Claim {
+  readonly target: object;
+  readonly key: PropertyKey;
+  own: Slot;
+  host: Slot;
+  /** Whether the property has been redefined, which can change its attributes without changing its value. */
+  isRedefined: boolean;
+}
+
+/** The part of a snapshot that is compared first. */
+interface Snapshot {
+  readonly keys: readonly PropertyKey[];
+  readonly slots: readonly Slot[];
+}
+
+// Programs can replace these functions.
+const { defineProperty, deleteProperty, getOwnPropertyDescriptor, ownKeys, set } = Reflect;
+const { hasOwn, is, setPrototypeOf } = Object;
+
+const baseline = new Map<object, Snapshot>();
+
+/** A descriptor must not inherit `get` or `value` from a changed `Object.prototype`. */
+function read(target: object, key: PropertyKey): Slot {
+  const slot = getOwnPropertyDescriptor(target, key);
+  return slot === undefined ? undefined : (setPrototypeOf(slot, null) as Slot);
+}
+
+/** A `var` of a script cannot be deleted or redefined, so only its value changes. */
+function write(target: object, key: PropertyKey, slot: Slot): void {
+  const isDone = slot === undefined ? deleteProperty(target, key) : defineProperty(target, key, slot);
+  if (!isDone) set(target, key, slot?.value);
+}
+
+function holds(target: object, key: PropertyKey, slot: Slot): boolean {
+  if (slot === undefined) return !hasOwn(target, key);
+  if (slot.writable !== undefined) return is((target as Record<PropertyKey, unknown>)[key], slot.value);
+  const now = getOwnPropertyDescriptor(target, key);
+  return now !== undefined && now.get === slot.get && now.set === slot.set;
+}
+
+function snapshot(target: object): Snapshot {
+  const keys = ownKeys(target);
+  return { keys, slots: keys.map((key) => read(target, key)) };
+}
+
+function isUnchanged(target: object, { keys, slots }: Snapshot): boolean {
+  if (ownKeys(target).length !== keys.length) return false;
+  for (let i = 0; i < keys.length; i++) if (!holds(target, keys[i] as PropertyKey, slots[i])) return false;
+  return true;
+}
+
+/** Calls `found` with the baseline of each property that differs from it. */
+function findChanges(target: object, was: Snapshot, found: (key: PropertyKey, slot: Slot) => void): void {
+  if (isUnchanged(target, was)) return;
+  const slots = new Map(was.keys.map((key, i) => [key, was.slots[i]]));
+  for (const key of new Set([...was.keys, ...ownKeys(target)]))
+    if (!holds(target, key, slots.get(key))) found(key, slots.get(key));
+  baseline.set(target, snapshot(target));
+}
+
+export const isTracked = (target: unknown): target is object => baseline.has(target as object);
+
+/** Adds an object to the baseline. */
+export function track(target: unknown): void {
+  if (Object(target) === target && !isTracked(target)) baseline.set(target as object, snapshot(target as object));
+}
+
+/** Adds a class or a module to the baseline, with the classes that it contains and their prototypes. */
+export function trackWithClasses(target: unknown): void {
+  if (Object(target) !== target || isTracked(target)) return;
+  track(target);
+  track(read(target as object, 'prototype')?.value);
+  for (const key of ownKeys(target as object)) {
+    const value: unknown = read(target as object, key)?.value;
+    if (typeof value === 'function' && /^[A-Z]/.test(String(key))) trackWithClasses(value);
+  }
+}
+
+/** Accepts the host's changes to all shared objects. No thread's values may be swapped in. */
+export function acceptChanges(): void {
+  for (const [target, was] of baseline) if (!isUnchanged(target, was)) baseline.set(target, snapshot(target));
+}
+
+/** Accepts the host's change to one property. */
+export function acceptChange(target: object, key: PropertyKey): void {
+  const { keys, slots } = baseline.get(target) as Snapshot;
+  const others = (_: unknown, i: number): boolean => keys[i] !== key;
+  baseline.set(target, { keys: [...keys.filter(others), key], slots: [...slots.filter(others), read(target, key)] });
+}
+
+/** Undoes the changes that no thread has claimed. */
+export function revertChanges(): void {
+  for (const [target, was] of baseline) findChanges(target, was, (key, slot) => write(target, key, slot));
+}
+
+/** The properties that one thread has claimed. */
+export class Patches {
+  private readonly claims: Claim[] = [];
+
+  /** Claims a property before the running thread changes it. */
+  claim(target: object, key: PropertyKey, isRedefined = false): void {
+    const known = this.find(target, key);
+    if (known !== undefined) return void (known.isRedefined ||= isRedefined);
+    // The thread may have changed the property already.
+    const was = baseline.get(target);
+    const host = was === undefined ? read(target, key) : was.slots[was.keys.indexOf(key)];
+    this.claims.push({ target, key, own: host, host, isRedefined });
+  }
+
+  /** Sets the value with which a thread starts, whatever the host has. */
+  preset(target: object, key: PropertyKey, own: Slot): void {
+    this.claims.push({ target, key, own, host: read(target, key), isRedefined: false });
+  }
+
+  enter(): void {
+    const { claims } = this;
+    for (let i = 0; i < claims.length; i++) {
+      const claim = claims[i] as Claim;
+      const { target, key } = claim;
+      if (!holds(target, key, claim.host)) claim.host = read(target, key);
+      if (claim.own === claim.host) continue;
+      if (!claim.isRedefined && holds(target, key, claim.own)) claim.own = claim.host;
+      else write(target, key, claim.own);
+    }
+  }
+
+  leave(): void {
+    const { claims } = this;
+    for (let i = 0; i < claims.length; i++) {
+      const claim = claims[i] as Claim;
+      const { target, key } = claim;
+      if (claim.isRedefined || !holds(target, key, claim.own)) claim.own = read(target, key);
+      if (claim.own !== claim.host) write(target, key, claim.host);
+    }
+  }
+
+  /** Claims all changes since the baseline, or only those of one object. Call it after `leave`. */
+  adopt(only?: object): void {
+    for (const [target, was] of baseline) {
+      if (only !== undefined && target !== only) continue;
+      findChanges(target, was, (key, host) => {
+        if (this.find(target, key) !== undefined) return;
+        this.claims.push({ target, key, own: read(target, key), host, isRedefined: false });
+        write(target, key, host);
+      });
+    }
+  }
+
+  private find(target: object, key: PropertyKey): Claim | undefined {
+    return this.claims.find((claim) => claim.target === target && claim.key === key);
+  }
+}

@@ -1,0 +1,85 @@
+/**
+ * Converts between UTC and the local time of the current machine. V8 has one time zone for the whole process, so the
+ * offsets come from `Intl`.
+ */
+import { currentView } from './turn.ts';
+
+const HostFormat = Intl.DateTimeFormat;
+const DAY = 86_400_000;
+const MAX_TIME = 8.64e15;
+const MAX_CACHED = 4_096;
+
+export class TimeZone {
+  readonly name: string;
+  private readonly offsets: Intl.DateTimeFormat | undefined;
+  private names: Intl.DateTimeFormat | undefined;
+  /** The offset at the start of each day, by its number. */
+  private readonly daily = new Map<number, number>();
+
+  /** Throws a RangeError for an unknown name. */
+  constructor(name: string) {
+    this.name = name;
+    if (name !== 'UTC') this.offsets = new HostFormat('en-US', { timeZone: name, timeZoneName: 'longOffset' });
+  }
+
+  /** Returns local time minus UTC at an instant, in milliseconds. */
+  offsetAt(time: number): number {
+    if (this.offsets === undefined || Number.isNaN(time)) return 0;
+    const day = Math.floor(time / DAY);
+    const first = this.offsetOnDay(day);
+    return first === this.offsetOnDay(day + 1) ? first : this.lookUp(time);
+  }
+
+  /** Converts local time to UTC. A skipped or repeated time uses the offset before the transition, as in ECMAScript. */
+  toUtc(local: number): number {
+    const [before, after] = [this.offsetAt(local - DAY), this.offsetAt(local + DAY)];
+    if (before === after || this.offsetAt(local - before) === before) return local - before;
+    return local - (this.offsetAt(local - after) === after ? after : before);
+  }
+
+  /** Returns a name such as "Central European Summer Time". */
+  longName(time: number): string {
+    if (this.offsets === undefined) return 'Coordinated Universal Time';
+    this.names ??= new HostFormat('en-US', { timeZone: this.name, timeZoneName: 'long' });
+    return this.names.formatToParts(time).find(({ type }) => type === 'timeZoneName')?.value ?? '';
+  }
+
+  private offsetOnDay(day: number): number {
+    if (this.daily.size > MAX_CACHED) this.daily.clear();
+    let offset = this.daily.get(day);
+    if (offset === undefined) this.daily.set(day, (offset = this.lookUp(day * DAY)));
+    return offset;
+  }
+
+  private lookUp(time: number): number {
+    const text = this.offsets?.format(Math.max(-MAX_TIME, Math.min(MAX_TIME, time))) ?? '';
+    const [, sign, hours = 0, minutes = 0, seconds = 0] = /GMT([+−-])(\d+):(\d+)(?::(\d+))?/.exec(text) ?? [];
+    return (sign === '+' ? 1_000 : -1_000) * (Number(hours) * 3_600 + Number(minutes) * 60 + Number(seconds)) + 0;
+  }
+}
+
+/** Returns the environment of the current machine, or undefined for host code. */
+export const currentEnvironment = (): Readonly<Record<string, string | undefined>> | undefined => {
+  const process = currentView()?.process as { readonly env?: Record<string, string> } | undefined;
+  return process === undefined ? undefined : (process.env ?? {});
+};
+
+const UTC = new TimeZone('UTC');
+const zones = new Map<string, TimeZone>();
+
+/** Returns the time zone that `TZ` names, or undefined for host code. As in Node, an unknown name means UTC. */
+export function currentZone(): TimeZone | undefined {
+  const env = currentEnvironment();
+  if (env === undefined) return undefined;
+  const name = env['TZ'];
+  if (name === undefined) return UTC;
+  let zone = zones.get(name);
+  if (zone !== undefined) return zone;
+  try {
+    zone = new TimeZone(name.replace(/^:?(.*\/zoneinfo\/)?/, ''));
+  } catch {
+    zone = UTC;
+  }
+  zones.set(name, zone);
+  return zone;
+}

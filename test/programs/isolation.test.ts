@@ -1,0 +1,70 @@
+import { execFileSync } from 'node:child_process';
+import { expect, test } from '@jest/globals';
+import { NODE_FLAGS } from '../../programs/realm/internals.ts';
+import { inPlainNode, simulate } from './simulate.ts';
+
+const FOLDER = 'test/programs/isolation';
+const namesWith = (value, line) => Object.entries(JSON.parse(line)).flatMap(([name, is]) => (is === value ? name : []));
+
+test('changes to globals, prototypes and modules reach no other machine, successor or run', async () => {
+  const patcher = { main: 'patcher.cjs', env: { PATCH: '1' } };
+  const other = { main: 'patcher.cjs' };
+  const faults = [{ kind: 'kill', node: 'patcher', at: '1s', for: '1s' }];
+  const { lines } = await simulate(FOLDER, { first: other, patcher, last: other }, { faults, duration: '3s' });
+  const [own, ofSuccessor] = lines('patcher');
+  expect(namesWith(false, own)).toEqual([]);
+  const next = await simulate(FOLDER, { other });
+  for (const line of [ofSuccessor, ...lines('first'), ...lines('last'), ...next.lines()])
+    expect(namesWith(true, line)).toEqual([]);
+});
+
+const LOCAL = {
+  usual: {},
+  york: { TZ: 'America/New_York', LANG: 'sv_SE.UTF-8' },
+  howe: { TZ: 'Australia/Lord_Howe', LC_ALL: 'fr_FR', LANG: 'de_DE' },
+};
+
+const ON_ANOTHER_HOST = `
+  import { inOwnTurn, machines } from './programs/index.ts';
+  import { defineScenario, holds, run } from './sim/index.ts';
+  const local = Object.entries(${JSON.stringify(LOCAL)}).map(([name, env]) => [name, { main: '${FOLDER}/local.cjs', env }]);
+  const patcher = { main: '${FOLDER}/patcher.cjs', env: { PATCH: '1' } };
+  const build = ({ world }) => machines(world, { ...Object.fromEntries(local), patcher });
+  const scenario = defineScenario({ name: 'local', question: 'Whose zone?', duration: '1s', build, checks: () => [], expect: holds() });
+  const { lines } = (await inOwnTurn(() => run(scenario, { seed: '1' }))).output;
+  const patched = ['owner' in globalThis, 'early' in [], Date.now() === 7, Object.isFrozen(Object.prototype)];
+  console.log(JSON.stringify({ lines, patched, host: [new Date(0).getHours(), (0.5).toLocaleString()] }));
+`;
+
+test('each machine has its own time zone and locale, and the host keeps its own and its built-ins', async () => {
+  const sources = ['--conditions=orrery-source', '--import=./test/runner/typescript.mjs', '--no-warnings'];
+  const args = [...NODE_FLAGS, ...sources, '--input-type=module', '--eval', ON_ANOTHER_HOST];
+  const env = { ...process.env, TZ: 'Asia/Tokyo', LC_ALL: 'de_DE.UTF-8' };
+  const { lines, patched, host } = JSON.parse(execFileSync(process.execPath, args, { encoding: 'utf8', env }));
+  expect(host).toEqual([9, '0,5']);
+  expect(patched).not.toContain(true);
+  for (const [name, own] of Object.entries(LOCAL)) {
+    const expected = await inPlainNode(`${FOLDER}/local.cjs`, { env: { TZ: 'UTC', LANG: 'en_US', ...own } });
+    expect(lines.flatMap(({ node, text }) => (node === name ? text : []))).toEqual(expected);
+  }
+});
+
+test('shared modules and new contexts show nothing of the host or of an earlier run', async () => {
+  const observe = async () => {
+    const { lines } = await simulate(FOLDER, { app: { main: 'sealed.cjs', args: ['own'] } });
+    return JSON.parse(lines().at(-1));
+  };
+  const seen = await observe();
+  expect(await observe()).toEqual(seen);
+  expect(seen).toMatchObject({
+    ...{ context: [2030, expect.any(Number)], sandbox: [], memory: true, file: 2030, args: ['own'] },
+    ...{ undeclared: 'ReferenceError', warnings: ['DeprecationWarning', 'MaxListenersExceededWarning'] },
+    ...{ stack: [expect.stringContaining('sealed.cjs')], blob: 'ab', zipped: 'c', wasm: ['instance', 'module'] },
+  });
+});
+
+test('AsyncLocalStorage and async hooks work as in Node on several machines at once', async () => {
+  const { lines } = await simulate(FOLDER, { a: { main: 'storage.cjs' }, b: { main: 'storage.cjs' } });
+  const expected = await inPlainNode(`${FOLDER}/storage.cjs`);
+  expect([lines('a'), lines('b')]).toEqual([expected, expected]);
+});

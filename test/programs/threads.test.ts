@@ -1,0 +1,20 @@
+import { expect, test } from '@jest/globals';
+import { inPlainNode, simulate } from './simulate.ts';
+
+const FOLDER = 'test/programs/threads';
+
+test.each(['messages.cjs', 'workers.cjs'])('%s prints the same as in Node and ends by itself', async (main) => {
+  const { lines, states } = await simulate(FOLDER, { a: { main }, b: { main } });
+  const expected = await inPlainNode(`${FOLDER}/${main}`);
+  expect([lines('a'), lines('b')]).toEqual([expected, expected]);
+  expect(states.a.exitCode).toBe(0);
+});
+
+test('a blocking wait that nothing can end is refused', async () => {
+  const { lines } = await simulate(FOLDER, { app: { main: 'blocked.cjs' } });
+  expect(lines()).toEqual(['ERR_ORRERY_UNSUPPORTED']);
+});
+
+test('an endless loop of blocking waits ends the run', async () => {
+  await expect(simulate(FOLDER, { app: { main: 'blocked.cjs', env: { LOOP: '1' } } })).rejects.toThrow('busy-waits');
+});
