@@ -23,6 +23,8 @@ function internalUtil(thread: Thread): Exports {
   const copy = evaluateModule('internal/util', (id) => sharedModule(id) as Exports, thread.process, thread.binding);
   const own: Record<string, unknown> = { ...shared };
   for (const name in shared) if (STATEFUL.test(name)) own[name] = copy[name];
+  // Sockets have no descriptors here, and Node's function would inspect the host's.
+  own['guessHandleType'] = (fd: number): string => (fd >= 0 && fd <= 2 ? 'FILE' : 'UNKNOWN');
   return own;
 }
 

@@ -64,9 +64,12 @@ export function restoreGlobals(): void {
   revertChanges();
 }
 
-/** Delegates the globals that the features of a machine have defined. Call it before its program starts. */
+/**
+ * Delegates the globals that the features of a machine have defined, if the running version of Node has them. Call it
+ * before its program starts.
+ */
 export function delegateGlobalsOf(machine: RealmMachine): void {
-  const names = Reflect.ownKeys(machine.globals).filter((name) => !delegated.has(name));
+  const names = Reflect.ownKeys(machine.globals).filter((name) => !delegated.has(name) && name in globalThis);
   if (names.length === 0) return;
   asHost(() => {
     for (const name of names) {
