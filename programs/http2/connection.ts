@@ -120,10 +120,10 @@ export class Connection implements SessionListener {
   }
 
   onHeaders(id: number, category: number, flags: number, fields: readonly Field[]): void {
-    const size = fields.reduce((sum, field) => sum + sizeOf(field), 0);
-    const isTooLarge = size > this.session.local[SETTING.maxHeaderListSize] || !this.hasMemoryFor(size);
-    if (isTooLarge || fields.length > this.options.maxHeaderPairs) return this.session.reset(id, CODE.enhanceYourCalm);
     const stream = this.streams.get(id) ?? new Http2StreamHandle(this, id, 0);
+    const size = fields.reduce((sum, field) => sum + sizeOf(field), 0);
+    const isTooLarge = size > stream.maxHeaderListSize || !this.hasMemoryFor(size);
+    if (isTooLarge || fields.length > this.options.maxHeaderPairs) return this.session.reset(id, CODE.enhanceYourCalm);
     const flat = fields.flatMap(({ name, value }) => [name, value]);
     const sensitive = fields.filter(({ isSensitive }) => isSensitive).map(({ name }) => name);
     stream.receiveHeaders();

@@ -7,8 +7,8 @@ import type { Http2StreamHandle } from './stream-handle.ts';
 /** The `FileHandle` of the `fs` binding. A negative offset is the current position, and a negative length is unlimited. */
 interface Source {
   readonly fd: number;
-  readonly offset?: number;
-  readonly length?: number;
+  readonly offset: number;
+  readonly length: number;
   onread(): void;
 }
 
@@ -30,7 +30,7 @@ export class FilePipe {
   #isStopped = false;
 
   constructor(thread: Thread, source: Source, sink: Http2StreamHandle) {
-    const { offset = -1, length = -1 } = source;
+    const { offset, length } = source;
     this.source = source;
     this.sink = sink;
     this.#thread = thread;

@@ -3,7 +3,7 @@ import { PENDING, StreamHandle, type Completion } from '../network/stream-handle
 import { uv } from '../node/uv.ts';
 import { makeCallback } from './callbacks.ts';
 import type { Connection } from './connection.ts';
-import { DEFAULT_WEIGHT, TYPE, encodePriority, type Priority } from './protocol/frames.ts';
+import { SETTING, TYPE, encodePriority, type Priority } from './protocol/frames.ts';
 import type { Field } from './protocol/hpack.ts';
 import type { Body, BodyPart } from './protocol/stream.ts';
 import { StreamStatistics } from './statistics.ts';
@@ -34,13 +34,15 @@ export function decodeHeaderList([wide, count]: HeaderList): Field[] {
 
 export const priorityOf = (parent: number, weight: number, isExclusive: boolean): Priority => ({
   parent,
-  weight: Math.min(256, Math.max(1, weight ?? DEFAULT_WEIGHT)),
+  weight: Math.min(256, Math.max(1, weight)),
   isExclusive,
 });
 
 export class Http2StreamHandle extends StreamHandle {
   /** Called when the stream is destroyed. */
   declare ondestroy?: () => void;
+  /** The setting that was in force when the stream began. */
+  readonly maxHeaderListSize: number;
   readonly #connection: Connection;
   readonly #id: number;
   readonly #statistics: StreamStatistics;
@@ -54,6 +56,7 @@ export class Http2StreamHandle extends StreamHandle {
 
   constructor(connection: Connection, id: number, options: number) {
     super(connection.thread, 'HTTP2STREAM');
+    this.maxHeaderListSize = connection.session.local[SETTING.maxHeaderListSize];
     this.#connection = connection;
     this.#id = id;
     this.#statistics = new StreamStatistics(connection.thread);

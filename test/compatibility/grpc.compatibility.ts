@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+import { testAuthority } from '../../programs/index.ts';
 import { throughCrash } from './through-crash.ts';
 
 const CALLS = [
@@ -16,6 +17,22 @@ test('@grpc/grpc-js, @grpc/proto-loader: unary calls, streams, deadlines, large 
   const programs = { server: { main: 'server.cjs' }, client: { main: 'client.cjs' } };
   const { before, after } = await throughCrash('grpc', programs, 'server');
   expect(before('client')).toEqual(CALLS);
-  expect(before('server')).toEqual(['cancelled']);
+  expect(before('server')).toEqual(['caller unknown', 'cancelled']);
   expect(after('client')).toEqual(RECOVERY);
+});
+
+test('@grpc/grpc-js: the same calls with mutual TLS, which rejects clients without a trusted certificate', async () => {
+  const { ca: CA } = testAuthority().issue('server');
+  const identity = ({ cert, key }) => ({ CA, CERT: cert, KEY: key });
+  const programs = {
+    server: { main: 'server.cjs', env: identity(testAuthority().issue('server')) },
+    client: { main: 'client.cjs', env: identity(testAuthority().issue('client')) },
+    anonymous: { main: 'client.cjs', env: { CA } },
+    stranger: { main: 'client.cjs', env: identity(testAuthority('other').issue('stranger')) },
+  };
+  const { before, after, lines } = await throughCrash('grpc', programs, 'server');
+  expect(before('client')).toEqual(CALLS);
+  expect(before('server')).toEqual(['caller client', 'cancelled']);
+  expect(after('client')).toEqual(RECOVERY);
+  expect([...lines('anonymous'), ...lines('stranger')]).toEqual(['rejected UNAVAILABLE', 'rejected UNAVAILABLE']);
 });

@@ -3,13 +3,17 @@ const { setTimeout: sleep } = require('node:timers/promises');
 const grpc = require('@grpc/grpc-js');
 const Stock = require('./service.cjs');
 
-const client = new Stock('server:50051', grpc.credentials.createInsecure());
+const [ca, key, cert] = ['CA', 'KEY', 'CERT'].map((name) => process.env[name] && Buffer.from(process.env[name]));
+const credentials = ca ? grpc.credentials.createSsl(ca, key, cert) : grpc.credentials.createInsecure();
+const client = new Stock('server:50051', credentials);
 const call = (method, ...args) =>
   new Promise((resolve) => client[method](...args, (error, item) => resolve(error ?? item)));
 const amountsOf = async (stream) => (await stream.toArray()).map(({ amount }) => amount).join(' ');
 
 async function main() {
-  console.log('unary', (await call('Count', { name: 'tea' })).amount);
+  const first = await call('Count', { name: 'tea' });
+  if (first instanceof Error) return console.log('rejected', grpc.status[first.code]);
+  console.log('unary', first.amount);
   const metadata = new grpc.Metadata();
   metadata.set('user', 'ada');
   console.log('error', (await call('Count', { name: 'coffee' }, metadata)).message);

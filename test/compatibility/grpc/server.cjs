@@ -9,6 +9,7 @@ server.addService(Stock.service, {
     else done(null, { ...request, amount: 7 });
   },
   Stall(call) {
+    console.log('caller', call.getAuthContext().sslPeerCertificate?.subject.CN ?? 'unknown');
     call.on('cancelled', () => console.log('cancelled'));
   },
   Watch(call) {
@@ -24,6 +25,14 @@ server.addService(Stock.service, {
     call.on('data', (item) => call.write({ amount: 2 * item.amount })).on('end', () => call.end());
   },
 });
-server.bindAsync('0.0.0.0:50051', grpc.ServerCredentials.createInsecure(), (error) => {
+const { CA, CERT, KEY } = process.env;
+const credentials = CA
+  ? grpc.ServerCredentials.createSsl(
+      Buffer.from(CA),
+      [{ cert_chain: Buffer.from(CERT), private_key: Buffer.from(KEY) }],
+      true,
+    )
+  : grpc.ServerCredentials.createInsecure();
+server.bindAsync('0.0.0.0:50051', credentials, (error) => {
   if (error) throw error;
 });
