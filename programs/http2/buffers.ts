@@ -47,6 +47,9 @@ const SETTINGS = [
 ] as const;
 const CUSTOM_COUNT = SETTINGS.length + 1;
 
+/** The session behaves like the nghttp2 of the running Node, which changed in version 1.67. */
+const PROMOTES_STREAM_ERRORS = Number(process.versions['nghttp2']?.split('.')[1]) >= 67;
+
 /** The states of a stream, numbered as in nghttp2. */
 const STATE = { idle: 1, open: 2, reservedLocal: 3, reservedRemote: 4, halfClosedLocal: 5, halfClosedRemote: 6 };
 
@@ -85,6 +88,7 @@ export class Buffers {
       resetRate: option(10, 33),
       resetBurst: option(11, 1000),
       isStrict: option(12, 0) === 0,
+      promotesStreamErrors: PROMOTES_STREAM_ERRORS,
       customSettings: Array.from(
         { length: settingsBuffer[CUSTOM_COUNT] ?? 0 },
         (_, i) => settingsBuffer[CUSTOM_COUNT + 1 + 2 * i] as number,

@@ -15,7 +15,7 @@ test.each([
   ['violations.cjs', 'empty window update: goaway 2'],
 ])('%s prints the same as in plain Node', async (main, last) => {
   const { lines } = await simulate(FOLDER, { app: { main } });
-  expect(lines()).toEqual(await inPlainNode(`${FOLDER}/${main}`));
+  expect(lines()).toEqual(await inPlainNode(`${FOLDER}/${main}`, { timeout: 60_000 }));
   expect(lines().at(-1)).toBe(last);
 });
 

@@ -13,8 +13,14 @@ export function connectionError(session: Session, code: number = CODE.protocol):
   session.terminate(code);
 }
 
+/** Rejects a malformed message or a violation of a stream's window. */
+export function rejectStream(session: Session, id: number, code: number): void {
+  if (session.options.promotesStreamErrors && code !== CODE.refusedStream) session.terminate(code);
+  else session.reset(id, code);
+}
+
 export function streamError(session: Session, id: number, code: number): void {
-  session.reset(id, code);
+  rejectStream(session, id, code);
   session.listener.onInvalidFrame();
 }
 

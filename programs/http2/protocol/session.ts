@@ -21,7 +21,10 @@ export interface SessionOptions {
   /** The token bucket for RST_STREAM frames that a server receives. The rate is per second. */
   readonly resetBurst: number;
   readonly resetRate: number;
+  /** Whether a field is dropped if its value begins or ends with whitespace. */
   readonly isStrict: boolean;
+  /** Whether a malformed message ends the session instead of its stream. */
+  readonly promotesStreamErrors: boolean;
 }
 
 /** The events of a session. A listener may call back into the session. */

@@ -1,5 +1,5 @@
 /** Handles the incoming frames that carry messages: DATA, HEADERS and PUSH_PROMISE. */
-import { connectionError, streamError } from './errors.ts';
+import { connectionError, rejectStream, streamError } from './errors.ts';
 import { CATEGORY, CODE, FLAG, SETTING, TYPE, decodePriority, readUint31, type Frame } from './frames.ts';
 import type { Field } from './hpack.ts';
 import type { MessageRules } from './message.ts';
@@ -24,14 +24,15 @@ export function receiveData(session: Session, frame: Frame): void {
   if (!session.window.receive(payload.length)) return session.terminate(CODE.flowControl);
   session.consume(0, payload.length);
   if (stream === undefined || stream.state === 'closing') return;
-  if (!stream.window.receive(payload.length)) session.reset(id, CODE.flowControl);
+  if (!stream.window.receive(payload.length)) rejectStream(session, id, CODE.flowControl);
+  if (session.ignoresInput) return;
   if (data.length < payload.length) session.consume(id, payload.length - data.length);
-  if (data.length > 0 && !stream.message.data(data.length)) return session.reset(id, CODE.protocol);
+  if (data.length > 0 && !stream.message.data(data.length)) return rejectStream(session, id, CODE.protocol);
   if (data.length > 0) session.listener.onData(id, data);
   if ((flags & FLAG.endStream) === 0) return payload.length === 0 ? session.listener.onInvalidFrame() : undefined;
   if (session.streams.get(id) !== stream) return;
   if (stream.message.isComplete) session.listener.onDataEnd(id);
-  else session.reset(id, CODE.protocol);
+  else rejectStream(session, id, CODE.protocol);
   stream.hasReceivedEnd = true;
   if (stream.message.isComplete) session.closeIfDone(stream);
 }

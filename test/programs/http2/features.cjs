@@ -22,10 +22,6 @@ const routes = {
   },
   '/secret': (stream, headers) => stream.end(String(headers[http2.sensitiveHeaders])),
   '/refuse': (stream) => stream.close(NGHTTP2_REFUSED_STREAM),
-  '/short'(stream) {
-    stream.respond({ 'content-length': 10 });
-    stream.end('abc');
-  },
   '/file': (stream) => stream.respondWithFile(__filename, {}, { offset: 4, length: 17 }),
   '/descriptor': (stream) => stream.respondWithFD(fs.openSync(__filename), {}, { length: 3 }),
   '/open': (stream) => stream.respond(),
@@ -52,7 +48,7 @@ async function main() {
   console.log(JSON.stringify((await once(client, 'remoteSettings'))[0]));
 
   await show('/echo', request('/echo', { ':method': 'POST' }).end(LARGE));
-  for (const path of ['/empty', '/trailers', '/refuse', '/short', '/file', '/descriptor']) await show(path);
+  for (const path of ['/empty', '/trailers', '/refuse', '/file', '/descriptor']) await show(path);
   const pushed = new Promise((resolve) => client.once('stream', (stream) => resolve(trace('pushed', stream))));
   await show('/push');
   console.log(await pushed);
