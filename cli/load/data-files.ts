@@ -18,13 +18,17 @@ const META = ['url', 'dirname', 'filename'];
 /** esbuild's `define` option. Each file that needs the variable imports its own. */
 export const IMPORT_META = Object.fromEntries(META.map((name) => [`import.meta.${name}`, `orreryMeta.${name}`]));
 
+const USES_META = /\bimport\.meta\.(?:url|dirname|filename)\b/;
+/** A CommonJS file may mention `import.meta` in a comment, and an import would turn it into an ES module. */
+const MODULE_SYNTAX = /^\s*(?:import|export)[\s{*'"]|[;}]export\s*\{/m;
+
 /** Adds the variable of IMPORT_META to the text of a source file, without moving any line. */
 export const withImportMeta = (text: string): string =>
-  /\bimport\.meta\.(?:url|dirname|filename)\b/.test(text)
-    ? `${text}\n;import * as orreryMeta from 'orrery-meta:';`
-    : text;
+  USES_META.test(text) && MODULE_SYNTAX.test(text) ? `${text}\n;import * as orreryMeta from 'orrery-meta:';` : text;
 
-const reader = `const files = globalThis[Symbol.for('${REGISTRY}')].get(${JSON.stringify(READER)});`;
+/** The import keeps the scenario out of HTML reports, which cannot read the files. */
+const reader = `import 'node:path';
+const files = globalThis[Symbol.for('${REGISTRY}')].get(${JSON.stringify(READER)});`;
 const PROMISES = `{ readFile: async (...a) => files.readFileSync(...a), readdir: async (...a) => files.readdirSync(...a) }`;
 const MODULES: Readonly<Record<string, string>> = {
   fs: `${reader}

@@ -1,6 +1,6 @@
 /** The last step of the `resolve` and `load` hooks, and the creation of a module from what they return. */
 import { dirname, join } from 'node:path';
-import { fileURLToPath, pathToFileURL } from 'node:url';
+import { pathToFileURL } from 'node:url';
 import { nodeError, withoutBom } from '../project/file-view.ts';
 import { isTypeScript } from '../project/tsconfig.ts';
 import { watchAssignments } from '../realm/assignments.ts';
@@ -8,12 +8,12 @@ import { importFromCurrent } from './dynamic-import.ts';
 import { exportNamesOf } from './export-names.ts';
 import { textOf, type HookContext, type Loaded, type Resolved } from './hooks.ts';
 import type { Loading } from './loading.ts';
+import { fileOf } from './sources.ts';
 import { sourceModule, syntheticModule, type VmModule } from './vm-modules.ts';
 
 /** The URL scheme of packages that a thread replaces. */
 const REPLACED = 'orrery:';
 
-const fileOf = (url: string): string | undefined => (url.startsWith('file:') ? fileURLToPath(url) : undefined);
 const requestOf = (url: string): string => (url.startsWith(REPLACED) ? url.slice(REPLACED.length) : url);
 
 export function defaultResolve(loading: Loading, given: string, { parentURL, conditions }: HookContext): Resolved {

@@ -28,6 +28,17 @@ interface Shared {
 const sharedBySettings = new Map<string, Shared>();
 const detected = new Map<string, boolean>();
 
+const filesByUrl = new Map<string, string>();
+
+/** Returns the path of a `file:` URL. It is cached, because a boot converts the same URLs thousands of times. */
+export function fileOf(url: string): string | undefined {
+  const known = filesByUrl.get(url);
+  if (known !== undefined || !url.startsWith('file:')) return known;
+  const file = fileURLToPath(url);
+  if (!url.includes('?') && !url.includes('#') && hostFiles.isFile(file)) filesByUrl.set(url, file);
+  return file;
+}
+
 interface Contextify {
   containsModuleSyntax(text: string, file: string): boolean;
 }
@@ -172,7 +183,7 @@ export class Sources {
     let failure: unknown;
     try {
       const found = cached(this.shared.resolved, key, () => search(this.shared.resolver));
-      const file = found?.startsWith('file:') === true ? fileURLToPath(found) : found;
+      const file = found && (fileOf(found) ?? found);
       if (file === undefined ? isOptional : !isAbsolute(file) || !this.isChanged(file)) return found;
     } catch (error) {
       failure = error;

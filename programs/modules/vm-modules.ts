@@ -87,8 +87,13 @@ export function syntheticModule(
   );
 }
 
-export const requestsOf = (module: VmModule): readonly ModuleRequest[] =>
-  module instanceof SourceTextModule ? wrapOf(module).getModuleRequests() : [];
+const requests = new WeakMap<VmModule, readonly ModuleRequest[]>();
+
+export function requestsOf(module: VmModule): readonly ModuleRequest[] {
+  if (!requests.has(module))
+    requests.set(module, module instanceof SourceTextModule ? wrapOf(module).getModuleRequests() : []);
+  return requests.get(module) as readonly ModuleRequest[];
+}
 
 const LINKS_BY_NAME = process.versions.node.startsWith('20.');
 

@@ -3,7 +3,7 @@ import { basename, resolve } from 'node:path';
 import { installedExecutable } from './executable.ts';
 import { CommandError, LAUNCHERS, lineOf, type Shell, type Step } from './launchers.ts';
 import { NOT_A_PROGRAM, parseNodeOptions } from './node-options.ts';
-import { PACKAGE_MANAGERS, scriptStep } from './package-managers.ts';
+import { PACKAGE_MANAGERS, scriptStep } from './package-scripts.ts';
 import { commandsOf, unsupportedSyntaxIn, wordsOf, type ShellCommand } from './shell.ts';
 
 export interface Invocation {

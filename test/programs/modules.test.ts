@@ -123,8 +123,8 @@ const HOOKS = {
       const loaded = await next(url);
       return url.endsWith('main.mjs') ? { ...loaded, source: String(loaded.source).replace('OLD', 'new') } : loaded;
     }`,
-  'register.mjs': `import { register } from 'node:module'; register('./hooks.mjs', import.meta.url, { data: 'given' }); console.log('imported');`,
-  'first.cjs': `if (require('worker_threads').isMainThread) console.log('required', require.main);`,
+  'register.mjs': `import { register } from 'node:module'; register('./hooks.mjs', import.meta.url, { data: 'given' }); console.log('imported', preloaded);`,
+  'first.cjs': `globalThis.preloaded = typeof require.main;`,
   'main.mjs': `import word from 'word'; import { a } from './a.cjs'; console.log(word, 'OLD', a); console.log('done');`,
   'a.cjs': 'exports.a = 1;',
 };
