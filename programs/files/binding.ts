@@ -123,9 +123,7 @@ function modeOf(given: unknown): number {
   if (typeof given !== 'number')
     throw Object.assign(new TypeError('mode must be int32 or null/undefined'), { code: 'ERR_INVALID_ARG_TYPE' });
   if (Number.isFinite(given) && Math.trunc(given) >= 0 && given < 8) return Math.trunc(given);
-  const message = Number.isFinite(given)
-    ? `mode is out of range: >= 0 && <= 7. Received ${given}`
-    : 'mode is out of range';
+  const message = Number.isFinite(given) ? 'mode is out of range: >= 0 && <= 7' : 'mode is out of range';
   throw Object.assign(new RangeError(message), { code: 'ERR_OUT_OF_RANGE' });
 }
 

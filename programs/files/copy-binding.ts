@@ -73,7 +73,7 @@ function copyTree(modules: Modules, from: string, to: string, options: TreeOptio
     else if (stats.isDirectory()) copyTree(modules, source, target, options);
     else if (!stats.isFile()) continue;
     else if (force || !fs.existsSync(target)) copyFile(modules, source, target, 0, preserveTimestamps);
-    else if (errorOnExist) reject('CP_EEXIST', `[cp] returned EEXIST (${target} already exists)`);
+    else if (errorOnExist) reject('CP_EEXIST', `Target already exists: cp returned EEXIST (${target} already exists)`);
   }
 }
 
