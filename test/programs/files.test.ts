@@ -4,13 +4,13 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
+import { describeIfPresent } from '../support/shared.ts';
 import { crashStatesAreExplained } from './files/crash-states.ts';
 import { behavesLikeTheRealDisk } from './files/sequences.ts';
 import { inPlainNode, simulate } from './simulate.ts';
 
 const FOLDER = 'test/programs/files';
 const CRASH = { kind: 'crash', node: 'box', at: '1s', for: '100ms' };
-const onLinux = process.platform === 'linux' ? test : test.skip;
 
 /** Runs the function `before` on a machine. If `after` is given, crashes the machine and runs that too. */
 async function perform(before, after, { faults = [], crashKeeps, files, ...options } = {}) {
@@ -31,15 +31,18 @@ async function outcomes(before, after, options = {}, seeds = 12) {
 
 const NOTHING = { crashKeeps: 'nothing' };
 
-describe('fs', () => {
-  onLinux('gives the same results as in plain Node', async () => {
+// Other systems than Linux report other errors.
+describeIfPresent('/proc/self', 'fs, compared with Linux,', () => {
+  test('gives the same results as in plain Node', async () => {
     const { lines } = await simulate(FOLDER, { box: { main: 'everyday.mjs' } });
     expect(lines()).toEqual(await inPlainNode(`${FOLDER}/everyday.mjs`));
     expect(lines().at(-1)).toBe('removed: true');
   });
 
-  onLinux('behaves like the real disk in random sequences', () => fc.assert(behavesLikeTheRealDisk, { numRuns: 40 }));
+  test('behaves like the real disk in random sequences', () => fc.assert(behavesLikeTheRealDisk, { numRuns: 40 }));
+});
 
+describe('fs', () => {
   test('applies the permissions of user 1000, whoever runs the simulation', async () => {
     const { first } = await perform(async ({ fs, codeOf }) => {
       fs.writeFileSync('locked', '', { mode: 0o400 });
