@@ -32,7 +32,10 @@ interface StreamWrap {
   readonly streamBaseState: Int32Array;
 }
 
-class WriteWrap extends Request {}
+class WriteWrap extends Request {
+  /** Newer releases of Node take any other value to mean that the write has already completed. */
+  readonly writeStatus = null;
+}
 class ShutdownWrap extends Request {}
 
 /** Replaces `stream_wrap`. Each thread has its own array for the results that Node reads after a call. */
