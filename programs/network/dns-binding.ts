@@ -14,6 +14,9 @@ interface CaresWrap {
   readonly DNS_ORDER_IPV6_FIRST: number;
 }
 
+/** A lookup runs in the thread pool, so it outlasts the current iteration of the event loop. In microseconds. */
+const LOOKUP_TIME = 10;
+
 /** The common entries of /etc/services. */
 const SERVICES: Readonly<Record<number, string>> = {
   ...{ 21: 'ftp', 22: 'ssh', 23: 'telnet', 25: 'smtp', 53: 'domain', 80: 'http', 110: 'pop3', 143: 'imap2' },
@@ -38,7 +41,7 @@ export function dnsBinding(sockets: Sockets): object {
   const given = bindingOf<CaresWrap>('cares_wrap');
   const later = (request: Request, type: string, ...results: unknown[]): number => {
     request.dispatch(type);
-    thread.loop.after(0, () => request.complete(...results));
+    thread.loop.after(LOOKUP_TIME, () => request.complete(...results));
     return 0;
   };
   return {

@@ -35,6 +35,8 @@ export function networkFeature(thread: Thread, stack: NetworkStack): Feature {
   return {
     fresh: FRESH,
     bindings: {
+      // Node does not have this binding. It lets other features list the open handles.
+      orrery_sockets: sockets,
       tcp_wrap: () => tcpBinding(sockets()),
       pipe_wrap: () => pipeBinding(sockets()),
       stream_wrap: streamBinding,

@@ -77,7 +77,10 @@ const cases = {
       socketPath,
     );
     const request = http.request({ socketPath, method: 'POST' }).end('x'.repeat(500_000));
-    const { length } = await textOf((await once(request, 'response'))[0]);
+    const [{ length }] = await Promise.all([
+      once(request, 'response').then(([body]) => textOf(body)),
+      once(request, 'finish'),
+    ]);
     const seen = [missing, length, fs.statSync(socketPath).isSocket()];
     seen.push(await errorOf(net.createServer().listen(socketPath)));
     await once(server.close(), 'close');
