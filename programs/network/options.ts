@@ -32,8 +32,8 @@ export interface DnsNameOptions {
   readonly port?: number;
 }
 
-const NAME: OptionFields<DnsNameOptions> = { machines: true, changes: true, ttl: true, port: true };
-const CHANGE: OptionFields<DnsChange> = { at: 'the time of the change', machines: true };
+const NAME: OptionFields<DnsNameOptions> = { machines: 'one or more machines', changes: true, ttl: true, port: true };
+const CHANGE: OptionFields<DnsChange> = { at: 'the time of the change', machines: 'one or more machines' };
 
 const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
