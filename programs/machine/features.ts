@@ -9,6 +9,7 @@ import { networkFeature } from '../network/feature.ts';
 import type { NetworkStack } from '../network/stack.ts';
 import { processFeatures } from '../process/feature.ts';
 import type { Feature, Thread } from '../runtime/thread.ts';
+import { sqliteFeature } from '../sqlite/feature.ts';
 import { threadsFeature } from '../threads/feature.ts';
 import { withTls } from '../tls/feature.ts';
 import { recordingFeature } from './recording.ts';

@@ -35,7 +35,6 @@ export const REFUSED: Readonly<Record<string, string>> = {
   repl: 'run the program outside the simulation',
   trace_events: 'use orrery export to get a trace',
   wasi: 'use a JavaScript version',
-  sqlite: 'use a JavaScript or WebAssembly database',
 };
 
 /** Returns a copy of one of Node's modules in which every function throws. */
