@@ -56,14 +56,29 @@ const dsa: KeyGenerator = (source, template, bits: number, divisorBits: number) 
   return keyFromParts(sequence(Buffer.from(DSA_IDENTIFIER, 'hex'), parameters), integer(randomBelow(source, q)));
 };
 
+/** Keys on these curves have no encoding in DER. */
+const WITHOUT_OID = /^Oakley/;
+
+function keyFromPoint(namedCurve: string, point: Buffer, secret: Buffer): KeyHandle {
+  const middle = (point.length + 1) / 2;
+  const [x, y, d] = [point.subarray(1, middle), point.subarray(middle), secret].map((n) => n.toString('base64url'));
+  const key = new (native().KeyObjectHandle)();
+  key.initJwk({ kty: 'EC', x, y, d }, namedCurve);
+  return key;
+}
+
 const ec: KeyGenerator = (source, template, name: string, parameterEncoding: number) => {
   const key = template(name, parameterEncoding);
   const { namedCurve = name } = key.getAsymmetricKeyType() === 'ec' ? key.keyDetail({}) : {};
   const order = orderOf(namedCurve);
   const scalar = randomBelow(source, order);
-  const point = encode(TAG.bitString, Uint8Array.of(0), multiplyBase(namedCurve, scalar));
-  const secret = encode(TAG.octetString, bytesOf(scalar, byteLength(order)));
-  return keyFromParts(partsOf(key).algorithm.encoded, sequence(integer(1n), secret, encode(EC_PUBLIC_KEY, point)));
+  const [point, secret] = [multiplyBase(namedCurve, scalar), bytesOf(scalar, byteLength(order))];
+  if (WITHOUT_OID.test(namedCurve)) return keyFromPoint(namedCurve, point, secret);
+  const publicKey = encode(EC_PUBLIC_KEY, encode(TAG.bitString, Uint8Array.of(0), point));
+  return keyFromParts(
+    partsOf(key).algorithm.encoded,
+    sequence(integer(1n), encode(TAG.octetString, secret), publicKey),
+  );
 };
 
 /** Generates the keys of RFC 8410, whose secret is any string of the right length. */
@@ -105,12 +120,14 @@ const GENERATORS: Readonly<Record<string, KeyGenerator>> = {
 const keyPairJob =
   (source: RandomSource, name: string, generate: KeyGenerator): Job =>
   (...args) => {
-    nativeJob(name, args);
+    const work = nativeJob(name, args);
     const unencoded = Array.from({ length: ENCODING_ARGUMENTS });
     const template: Template = (...parameters) =>
       (nativeJob(name, [...parameters, ...unencoded])() as [KeyHandle, KeyHandle])[1];
     const encodings: readonly unknown[] = args.slice(-ENCODING_ARGUMENTS);
     return () => {
+      // OpenSSL throws if such a key is to be encoded.
+      if (WITHOUT_OID.test(String(args[0]))) work();
       const privateKey = generate(source, template, ...args.slice(0, -ENCODING_ARGUMENTS));
       const publicKey = keyHandle(native().kKeyTypePublic, ...argumentsOf(privateKey));
       return [

@@ -5,6 +5,7 @@ import type { Bytes } from './integers.ts';
 
 export interface KeyHandle {
   init(type: number, ...key: readonly unknown[]): void;
+  initJwk(jwk: object, namedCurve: string): void;
   export(format?: number, type?: number, cipher?: string, passphrase?: Bytes): Buffer | string;
   exportJwk(target: object, handleRsaPss: boolean): object;
   equals(other: KeyHandle): boolean;

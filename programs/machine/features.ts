@@ -26,6 +26,7 @@ const partsOf = (thread: Thread, { network, files }: Kernel): readonly Feature[]
   filesFeature(thread, files),
   networkFeature(thread, network),
   ...withTls(thread, cryptoFeature(thread)),
+  sqliteFeature(thread),
   http2Feature(thread),
   threadsFeature(thread),
   recordingFeature(thread),

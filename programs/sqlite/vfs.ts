@@ -1,10 +1,9 @@
 /**
- * SQLite's interface to the operating system (its VFS), on a thread's `fs`, clock and random numbers. It follows
+ * SQLite's interface to the operating system (its VFS), on a thread's `fs` and clock. It follows
  * SQLite's VFS for Unix, but always syncs the directory after it deletes a journal, so a commit is durable at once.
  */
 import type * as Fs from 'node:fs';
 import { dirname } from 'node:path';
-import { randomBytes } from '../crypto/random.ts';
 import type { Thread } from '../runtime/thread.ts';
 import { OPEN, RESULT } from './codes.ts';
 import { vfsOf } from './layout.ts';
@@ -12,7 +11,7 @@ import { FileLocks, WalIndex, type Holder } from './locks.ts';
 import { Wasm, type Callback } from './webassembly.ts';
 
 /** The offsets of the replaced methods in `sqlite3_vfs`. */
-const VFS = { open: 24, delete: 28, access: 32, fullPath: 36, randomness: 56, sleep: 60, currentTime: 72 };
+const VFS = { open: 24, delete: 28, access: 32, fullPath: 36, sleep: 60, currentTime: 72 };
 /** The open flags of a rollback journal, a super-journal and a WAL. */
 const JOURNAL = 0x8_00 | 0x40_00 | 0x8_00_00;
 const SECTOR_BYTES = 4096;
@@ -47,9 +46,9 @@ function attempt(failure: number, work: () => number | void): number {
 
 /** One thread's SQLite. */
 export class Vfs {
-  readonly wasm = new Wasm();
+  readonly wasm: Wasm;
   /** Two words of memory for the results of calls. */
-  readonly out = this.wasm.allocate(8);
+  readonly out: number;
   private readonly thread: Thread;
   private readonly fs: typeof Fs;
   private readonly locks: Map<string, FileLocks>;
@@ -58,7 +57,8 @@ export class Vfs {
   private readonly methods: number;
 
   constructor(thread: Thread) {
-    const { wasm, out } = this;
+    const wasm = (this.wasm = new Wasm(thread));
+    const out = (this.out = wasm.allocate(8));
     this.thread = thread;
     this.fs = thread.library('fs') as unknown as typeof Fs;
     this.locks = locksOf.get(thread.owner) ?? new Map<string, FileLocks>();
@@ -122,7 +122,6 @@ export class Vfs {
       delete: ['iiii', (_: number, name: number) => attempt(RESULT.delete, () => this.remove(text(name)))],
       access: ['iiiii', access],
       fullPath: ['iiiii', fullPath],
-      randomness: ['iiii', (_: number, size: number, to: number) => randomBytes(thread, size).copy(wasm.bytes, to)],
       // No other code can run during a call, so waiting for a lock would not help.
       sleep: ['iii', (_: number, microseconds: number) => microseconds],
       currentTime: ['iii', currentTime],

@@ -4,6 +4,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { randomBytes, type RandomSource } from '../crypto/random.ts';
 import { nodeRequire } from '../realm/internals.ts';
 import { asHost } from '../realm/turn.ts';
 import { refusal } from '../runtime/unsupported.ts';
@@ -90,7 +91,7 @@ export class Wasm {
   private readonly table: Table;
   private view: Buffer;
 
-  constructor() {
+  constructor(source: RandomSource) {
     const { module, names } = (build ??= asHost(loadBuild));
     const abort = (): never => {
       throw new Error('SQLite has aborted');
@@ -101,8 +102,9 @@ export class Wasm {
           .Module.imports(module)
           .map(({ name }) => [name, abort]),
       ),
-      // The longest path, `tzset`, `localtime` and the growth of the heap. The others serve the replaced file system.
+      // The longest path, random bytes, `tzset`, `localtime` and the growth of the heap. The others are never called.
       g: () => 4096,
+      h: (_: number, size: number, target: number) => randomBytes(source, size).copy(this.view, target),
       p: () => undefined,
       o: (seconds: bigint, target: number) => this.writeLocalTime(new Date(1000 * Number(seconds)), target),
       j: (size: number) => this.grow(size >>> 0),

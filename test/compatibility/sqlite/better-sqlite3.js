@@ -5,7 +5,10 @@ const db = new Database('shop.db');
 const count = () => db.prepare('SELECT count(*) FROM orders').pluck().get();
 const show = (name, work) => {
   try {
-    console.log(name, JSON.stringify(work(), (_, value) => (typeof value === 'bigint' ? `${value}n` : value)));
+    console.log(
+      name,
+      JSON.stringify(work(), (_, value) => (typeof value === 'bigint' ? `${value}n` : value)),
+    );
   } catch (error) {
     console.log(name, error instanceof Database.SqliteError ? error.code : error.name);
   }
@@ -24,7 +27,14 @@ if (count() === 0) {
   show('no change', () => db.prepare('CREATE INDEX items ON orders (item)').run().changes);
   show('modes', () => [select.get(1), select.raw().get([2]), select.expand().get(3), select.pluck().all(4)]);
   show('flags', () => [select.reader, select.readonly, insert.reader, insert.readonly]);
-  show('bigint', () => db.prepare('SELECT ? + 1').pluck().safeIntegers().bind(2n ** 60n).get());
+  show('bigint', () =>
+    db
+      .prepare('SELECT ? + 1')
+      .pluck()
+      .safeIntegers()
+      .bind(2n ** 60n)
+      .get(),
+  );
   show('blob', () => db.prepare('SELECT ?').pluck().get(Buffer.from('a')).toString());
   show('missing', () => insert.run({}));
   show('two', () => db.prepare('SELECT 1; SELECT 2'));

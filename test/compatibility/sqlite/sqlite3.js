@@ -21,7 +21,16 @@ await show('orders', call(db, 'all', 'SELECT item FROM orders ORDER BY id'));
 await show('run', call(db, 'run', 'INSERT INTO orders (item) VALUES ($item)', { $item: 'jam' }));
 await show('get', call(db, 'get', 'SELECT ? AS yes, "text" AS quoted', [true]));
 await show('syntax', call(db, 'all', 'SELEC 1'));
-await show('each', new Promise((resolve) => db.each('SELECT 1 UNION SELECT 2', () => {}, (_, n) => resolve(n))));
+await show(
+  'each',
+  new Promise((resolve) =>
+    db.each(
+      'SELECT 1 UNION SELECT 2',
+      () => {},
+      (_, n) => resolve(n),
+    ),
+  ),
+);
 
 const other = new sqlite3.Database('shop.db');
 await call(db, 'exec', 'BEGIN IMMEDIATE');

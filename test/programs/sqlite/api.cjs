@@ -4,7 +4,10 @@ const { DatabaseSync } = require('node:sqlite');
 
 function show(name, work) {
   try {
-    console.log(name, JSON.stringify(work(), (_, value) => (typeof value === 'bigint' ? `${value}n` : value)));
+    console.log(
+      name,
+      JSON.stringify(work(), (_, value) => (typeof value === 'bigint' ? `${value}n` : value)),
+    );
   } catch ({ code, errcode, message }) {
     console.log(name, code, errcode ?? '-', message);
   }
