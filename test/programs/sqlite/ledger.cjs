@@ -22,7 +22,7 @@ async function main() {
     db.exec('BEGIN');
     for (let i = 0; i < 6; i++) {
       insert.run(batch);
-      await sleep(2);
+      await sleep(5);
     }
     db.exec('COMMIT');
     console.log(JSON.stringify({ committed: batch }));

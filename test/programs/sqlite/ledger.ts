@@ -5,10 +5,14 @@ import { simulate } from '../simulate.ts';
 /** Returns what each start found, with the last batch whose commit had been reported before. */
 export async function startsOfLedger(env, seed) {
   const faults = [crash, kill, crash, crash].map((fault, i) =>
-    fault({ node: 'db', at: `${100 * (i + 1) + ((seed * 7 * (i + 1)) % 29)}ms`, for: '10ms' }),
+    fault({ node: 'db', at: `${300 * (i + 1) + ((seed * 7 * (i + 1)) % 37)}ms`, for: '10ms' }),
   );
   const programs = { db: { main: 'ledger.cjs', env } };
-  const { lines } = await simulate('test/programs/sqlite', programs, { faults, seed: String(seed), duration: '500ms' });
+  const { lines } = await simulate('test/programs/sqlite', programs, {
+    faults,
+    seed: String(seed),
+    duration: '1500ms',
+  });
   let acknowledged = 0;
   return lines('db').flatMap((line) => {
     if (!line.startsWith('{')) throw new Error(lines('db').join('\n'));
