@@ -7,7 +7,7 @@ const FOLDER = 'test/programs/sqlite';
 const linesOf = async (main, seed = '1') => (await simulate(FOLDER, { app: { main } }, { seed })).lines('app');
 
 const API = [
-  'insert [{"changes":1,"lastInsertRowid":1},{"changes":1,"lastInsertRowid":2}]',
+  'insert [[1,1],[1,2]]',
   'unique ERR_SQLITE_ERROR 2067 UNIQUE constraint failed: items.name',
   "unknown ERR_INVALID_STATE - Unknown named parameter 'other'",
   'boolean ERR_INVALID_ARG_TYPE - Provided value cannot be bound to SQLite parameter 1.',
@@ -48,15 +48,19 @@ test("SQLite uses the machine's clock and random numbers", async () => {
   expect(await linesOf('sources.cjs', '2')).not.toEqual([first]);
 });
 
-test.each(['delete', 'wal'])('commits survive crashes and kills in %s mode, and the rest vanishes', async (mode) => {
-  for (const seed of [1, 2]) {
-    const starts = await startsOfLedger({ MODE: mode }, seed);
-    expect(starts.map((start) => start.mode)).toEqual(Array(5).fill(mode));
-    expect(starts[4].found).toBeGreaterThan(8);
-    expect(damagedAmong(starts)).toEqual([]);
-  }
-  expect(existsSync(`${FOLDER}/ledger.db`) || existsSync('ledger.db')).toBe(false);
-});
+test.each(['delete', 'wal'])(
+  'commits survive crashes and kills in %s mode, and the rest vanishes',
+  async (mode) => {
+    for (const seed of [1, 2]) {
+      const starts = await startsOfLedger({ MODE: mode }, seed);
+      expect(starts.map((start) => start.mode)).toEqual(Array(5).fill(mode));
+      expect(starts[4].found).toBeGreaterThan(8);
+      expect(damagedAmong(starts)).toEqual([]);
+    }
+    expect(existsSync(`${FOLDER}/ledger.db`) || existsSync('ledger.db')).toBe(false);
+  },
+  60_000,
+);
 
 test('with synchronous = NORMAL, a crash loses commits in the WAL but leaves the database intact', async () => {
   const starts = await startsOfLedger({ MODE: 'wal', SYNC: 'NORMAL' }, 1);

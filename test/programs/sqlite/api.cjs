@@ -19,7 +19,12 @@ const get = (sql, ...values) => db.prepare(sql).get(...values);
 db.exec('CREATE TABLE items (id INTEGER PRIMARY KEY, name TEXT UNIQUE, price REAL)');
 const insert = db.prepare('INSERT INTO items (name, price) VALUES (:name, ?)');
 
-show('insert', () => [insert.run({ name: 'tea' }, 2.5), insert.run({ ':name': 'caf\u00e9\u{1F375}' }, null)]);
+show('insert', () =>
+  [insert.run({ name: 'tea' }, 2.5), insert.run({ ':name': 'caf\u00e9\u{1F375}' }, null)].map((result) => [
+    result.changes,
+    result.lastInsertRowid,
+  ]),
+);
 show('unique', () => insert.run({ name: 'tea' }, 1));
 show('unknown', () => insert.run({ other: 1 }));
 show('boolean', () => get('SELECT ?', true));
