@@ -270,8 +270,8 @@ class PreparedStatement {
         throw error;
       }
     };
-    const iterator = { statement: this, next, return: finish, [Symbol.iterator]: (): typeof iterator => iterator };
-    return iterator;
+    const iterator: IterableIterator<unknown> = { next, return: finish, [Symbol.iterator]: () => iterator };
+    return Object.assign(iterator, { statement: this });
   }
 
   bind(...args: unknown[]): this {
