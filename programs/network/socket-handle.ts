@@ -226,7 +226,7 @@ export abstract class SocketHandle<S extends ByteStream> extends StreamHandle {
     this.thread.assertRunning();
     const cancelled = [...(this.#connecting ? [this.#connecting] : []), ...this.#queue];
     this.release();
-    if (done === undefined && cancelled.length === 0) return;
+    // Even without a callback, a closing handle keeps the event loop alive for this iteration.
     this.thread.loop.close(() => {
       for (const request of cancelled) request.done(uv('ECANCELED'));
       if (done !== undefined) this.within(done);

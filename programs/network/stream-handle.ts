@@ -151,6 +151,8 @@ export abstract class StreamHandle extends Handle {
     this.#userBuffer = buffer;
   }
   writeBuffer(request: Request | null, bytes: Uint8Array): number | Request {
+    if (!ArrayBuffer.isView(bytes))
+      throw Object.assign(new TypeError('Second argument must be a buffer'), { code: 'ERR_INVALID_ARG_TYPE' });
     return this.#write(request, toLatin1(bytes));
   }
   writeUtf8String(request: Request | null, text: string): number | Request {

@@ -222,7 +222,7 @@ class UdpHandle extends Handle {
 
   close(done?: () => void): void {
     this.release();
-    if (done !== undefined) this.thread.loop.close(() => this.within(done));
+    this.thread.loop.close(() => done && this.within(done));
   }
 
   /** Frees the kernel's resources. */
