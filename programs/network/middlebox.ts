@@ -5,7 +5,7 @@
 import type { Settings } from '../runtime/settings.ts';
 import type { Segment } from './segment.ts';
 
-export class Middlebox {
+class Middlebox {
   /** When each connection is forgotten, by its two ends. */
   private readonly deadlines = new Map<string, number>();
   private nextSweep = 1024;
