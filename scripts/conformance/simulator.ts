@@ -11,6 +11,8 @@ export interface Outcome {
 }
 
 const DURATION = s(120);
+/** Ends a test that sends requests until a timeout which, in virtual time, never comes. */
+const MAX_EVENTS = 400_000;
 
 function simulate(file: string): Outcome {
   let exitCode: number | null = null;
@@ -29,7 +31,8 @@ function simulate(file: string): Outcome {
     ],
     expect: holds(),
   });
-  const output = run(scenario, { seed: '1' }).output?.lines.map(({ text }) => text) ?? [];
+  const output =
+    run(scenario, { seed: '1', limits: { maxEvents: MAX_EVENTS } }).output?.lines.map(({ text }) => text) ?? [];
   return { failure: failureOf(exitCode, output), output };
 }
 
