@@ -80,8 +80,8 @@ export class ProgramProcess implements ProcessServices {
   private print(line: string, stream: OutputStream): void {
     if (OWN_FRAME.test(line)) return;
     // Paths are made relative, so that output does not depend on the program's location.
-    const text = line.replaceAll(`file://${this.program.root}/`, './').replaceAll(`${this.program.root}/`, './');
-    if (stream === 'stderr' && /^[^\s}\]]/.test(text)) this.lastError = text;
+    const text = line.includes('/') ? withRelativePaths(line, this.program.root, this.program.workspace) : line;
+    if (stream === 'stderr' && /^(?![\s}\]]|- |Require stack:)./.test(text)) this.lastError = text;
     this.platform.host.print(text, stream);
   }
 
@@ -93,6 +93,20 @@ export class ProgramProcess implements ProcessServices {
     for (const release of this.releases.splice(0)) release();
     this.platform.host.exited(code);
   }
+}
+
+/** Rewrites paths inside the program's folder, and inside the `node_modules` folders and workspace above it. */
+function withRelativePaths(line: string, root: string, workspace: string): string {
+  let text = line;
+  for (
+    let folder = root, up = './';
+    folder !== dirname(folder);
+    folder = dirname(folder), up = up === './' ? '../' : `${up}../`
+  ) {
+    const inside = folder === root || folder.startsWith(workspace) ? '' : 'node_modules/';
+    text = text.replaceAll(`file://${folder}/${inside}`, up + inside).replaceAll(`${folder}/${inside}`, up + inside);
+  }
+  return text;
 }
 
 function textOf(error: unknown): string {

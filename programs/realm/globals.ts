@@ -52,6 +52,8 @@ export function shareGlobals(): void {
     loadLazyGlobals();
     replaceHostOnly();
     trackBuiltIns();
+    // Loading the host's undici can define its symbols as non-configurable globals, which must then be pinned.
+    for (const name of delegated) delegate(name);
   }
   setPrototypeOf(globalThis, trap);
   acceptChanges();
