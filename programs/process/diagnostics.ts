@@ -9,6 +9,10 @@ import { IMMEDIATE_REFS, type TimerCounts } from './timers-binding.ts';
 /** Matches the classes of libuv's requests. Any other object that holds the event loop is a handle. */
 const REQUEST = /Req|(Connect|Write|Shutdown|Send)Wrap$/;
 
+interface OpenSockets {
+  readonly open: ReadonlySet<{ hasRef?(): boolean }>;
+}
+
 function ownerOf(handle: object): object | undefined {
   const { symbols } = sharedModule('internal/async_hooks') as { symbols: { owner_symbol: symbol } };
   return (handle as Record<symbol, object | undefined>)[symbols.owner_symbol];
@@ -26,7 +30,11 @@ export function activeResources(thread: Thread): object {
   const timers = (): TimerCounts => thread.binding('timers') as TimerCounts;
   const holders = (): readonly object[] => [...thread.loop['holders']].filter((one) => one !== timers().timeoutInfo);
   const requests = (): readonly object[] => holders().filter((one) => REQUEST.test(one.constructor.name));
-  const handles = (): readonly object[] => holders().filter((one) => !REQUEST.test(one.constructor.name));
+  // An open socket is listed even if it is not reading, and so does not hold the loop.
+  const sockets = (): readonly object[] =>
+    [...(thread.binding('orrery_sockets') as OpenSockets).open].filter((one) => one.hasRef?.());
+  const handles = (): readonly object[] =>
+    [...new Set([...holders(), ...sockets()])].filter((one) => !REQUEST.test(one.constructor.name));
   return {
     _getActiveRequests: requests,
     _getActiveHandles: () => handles().map((handle) => ownerOf(handle) ?? handle),

@@ -1,6 +1,7 @@
 /** The `process` object, timers, the console, `os`, `perf_hooks`, `v8`, `zlib`, `child_process` and `cluster`. */
 import { drainer } from '../realm/turn.ts';
 import { lazyGlobal, type Feature, type Thread } from '../runtime/thread.ts';
+import { ABORT_MODULE, delegateAbortSignalAny } from './abort-signal.ts';
 import { childProcessFeature } from './child-process.ts';
 import { consoleFeature } from './console.ts';
 import { flagsFeature } from './flags.ts';
@@ -37,9 +38,10 @@ const processFeature = (thread: Thread): Feature => ({
 });
 
 function timersFeature(thread: Thread): Feature {
-  const timers = timersBinding(thread.loop);
+  const timers = timersBinding(thread);
+  delegateAbortSignalAny();
   return {
-    fresh: ['timers', 'internal/timers', 'timers/promises', 'internal/abort_controller'],
+    fresh: ['timers', 'internal/timers', 'timers/promises', ABORT_MODULE],
     bindings: { timers: () => timers.binding },
     install() {
       const { globals, library } = thread;
@@ -47,7 +49,7 @@ function timersFeature(thread: Thread): Feature {
       timers.start(getTimerCallbacks(drainer()));
       for (const name of FROM_TIMERS) globals[name] = library('timers')[name];
       for (const name of ['AbortController', 'AbortSignal'])
-        lazyGlobal(thread, name, () => library('internal/abort_controller')[name]);
+        lazyGlobal(thread, name, () => library(ABORT_MODULE)[name]);
     },
   };
 }

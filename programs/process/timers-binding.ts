@@ -1,6 +1,8 @@
 /** Replaces `internalBinding('timers')`: libuv's timer and immediates become simulated events. */
-import type { EventLoop, Task } from '../realm/event-loop.ts';
+import type { Task } from '../realm/event-loop.ts';
 import { bindingOf } from '../realm/internals.ts';
+import { attempt } from '../realm/turn.ts';
+import type { Thread } from '../runtime/thread.ts';
 
 export interface TimerCallbacks {
   processTimers(now: number): number;
@@ -29,7 +31,8 @@ export interface TimersBinding {
   readonly start: (callbacks: TimerCallbacks) => void;
 }
 
-export function timersBinding(loop: EventLoop): TimersBinding {
+export function timersBinding(thread: Thread): TimersBinding {
+  const { loop } = thread;
   const given = bindingOf<TimerCounts>('timers');
   const immediateInfo = new Uint32Array(given.immediateInfo.length);
   const timeoutInfo = new Int32Array(given.timeoutInfo.length);
@@ -44,26 +47,19 @@ export function timersBinding(loop: EventLoop): TimersBinding {
   const fire = (): void => {
     timer = undefined;
     // A negative result means that only unreferenced timers remain.
-    const next = resumingAfterError(fire, () => callbacks.processTimers(now()));
+    let next = 0;
+    toCompletion(() => (next = callbacks.processTimers(now())));
     loop.hold(timeoutInfo, next > 0);
     if (next !== 0) schedule(Math.max(1, Math.abs(next) - now()));
   };
   const check = (): void => {
-    loop.cancel(immediate);
     immediate = undefined;
-    resumingAfterError(check, () => callbacks.processImmediate());
+    toCompletion(() => callbacks.processImmediate());
     wantImmediate(immediateInfo[IMMEDIATE_REFS] !== 0);
   };
-  /** If the program survives a callback that throws, the remaining callbacks run in the same phase. */
-  const resumingAfterError = <T>(resume: () => void, work: () => T): T => {
-    let hasThrown = true;
-    try {
-      const result = work();
-      hasThrown = false;
-      return result;
-    } finally {
-      if (hasThrown) loop.soon(resume);
-    }
+  /** If the program survives a callback that throws, the remaining callbacks run at once. */
+  const toCompletion = (work: () => void): void => {
+    while (!attempt(thread, work) && !thread.hasEnded);
   };
   /** An unreferenced immediate does not wake the loop. It runs at the end of the millisecond, before the next timers. */
   const wantImmediate = (isReferenced: boolean): void => {

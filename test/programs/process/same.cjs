@@ -69,6 +69,14 @@ const cases = {
     for (let value = 1; value <= 100; value++) histogram.record(value);
     return [histogram.percentile(90), histogram.max];
   },
+  'a signal aborts a stream operator'() {
+    const controller = new AbortController();
+    setTimeout(() => controller.abort(), 5);
+    const { signal } = controller;
+    return require('node:stream')
+      .Readable.from([1, 2])
+      .forEach(() => sleep(200), { signal });
+  },
   'promisified timer': () => promisify(setTimeout)(1, 'late'),
   'cluster is a primary': () => [cluster.isPrimary, cluster.workers, cluster.on('exit', () => undefined) === cluster],
   'loopback interface': () =>
