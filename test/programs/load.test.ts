@@ -93,6 +93,12 @@ test('https verifies the certificate', async () => {
   expect(endings(result, 'wary')[0]).toEqual(['fail', 'ERR_TLS_CERT_ALTNAME_INVALID']);
 });
 
+test('gRPC sends encoded messages over TLS', async () => {
+  const result = await run('secureGrpc');
+  expect(of(result, 'users')).toMatchObject([{ f: 'Say', outcome: 'ok', output: btoa('tea') }]);
+  expect(endings(result, 'wary')).toEqual([['fail', 'ERR_TLS_CERT_ALTNAME_INVALID']]);
+});
+
 test('a mistake in a generated request ends the run', async () => {
   await expect(run('mistaken')).rejects.toThrow('httpLoad.requests(0)');
 });

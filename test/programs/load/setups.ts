@@ -1,6 +1,6 @@
 /** The machines and checks of load.test.ts. */
 import { closedLoop, openLoop } from '../../../models/client/workload.ts';
-import { httpLoad, testAuthority } from '../../../programs/index.ts';
+import { grpcLoad, httpLoad, testAuthority } from '../../../programs/index.ts';
 import { availabilitySlo, latencySlo, linearizable, register } from '../../../sim/index.ts';
 
 const api = { main: 'server.mjs' };
@@ -71,6 +71,18 @@ export const secure = () => {
       api: { ...api, env: { CERT: cert, KEY: key } },
       users: httpLoad(options),
       wary: httpLoad({ ...options, tls: { servername: 'bank' } }),
+    },
+  };
+};
+
+export const secureGrpc = () => {
+  const { cert, key } = testAuthority().issue('api');
+  const options = { target: 'api:443', method: 'Echo/Say', message: Buffer.from('tea'), users: 1, operations: 1 };
+  return {
+    programs: {
+      api: { main: 'grpc-echo.mjs', env: { CERT: cert, KEY: key } },
+      users: grpcLoad({ ...options, tls: true }),
+      wary: grpcLoad({ ...options, tls: { servername: 'bank' } }),
     },
   };
 };
