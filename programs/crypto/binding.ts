@@ -51,8 +51,21 @@ export function setFips(isEnabled: unknown): void {
   if (isEnabled) throw refusal('FIPS mode', 'leave it off in the simulation');
 }
 
+/**
+ * Some calls leave an error in OpenSSL's queue, and a later call reports it as its own, even in another run. Node has
+ * no function that only empties the queue, but parsing a certificate does.
+ */
+function clearErrors(): void {
+  try {
+    native().parseX509(new Uint8Array(1));
+  } catch {
+    // The input is not a certificate.
+  }
+}
+
 export function cryptoBinding(thread: Thread): Record<string, unknown> {
   seedKeyExports();
+  clearErrors();
   const binding: Record<string, unknown> = {
     ...native(),
     ...agreementClasses(thread),

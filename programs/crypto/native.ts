@@ -67,6 +67,7 @@ interface NativeCrypto extends Readonly<Record<Constant, number>> {
   readonly DiffieHellman: AgreementClass;
   readonly DiffieHellmanGroup: AgreementClass;
   readonly ECDH: AgreementClass;
+  readonly parseX509: (bytes: Uint8Array) => unknown;
   readonly publicEncrypt: RsaOperation;
   readonly privateEncrypt: RsaOperation;
 }

@@ -86,3 +86,9 @@ test('callbacks stay on their machine and keep their async context, as in Node',
 test("a program cannot reconfigure the host's OpenSSL", async () => {
   expect(await linesOf('refused.cjs')).toEqual(['ERR_ORRERY_UNSUPPORTED', 'ERR_ORRERY_UNSUPPORTED']);
 });
+
+test('an error of OpenSSL does not reach the next run', async () => {
+  const first = await linesOf('error-queue.cjs');
+  expect(first).toHaveLength(1);
+  expect(await linesOf('error-queue.cjs')).toEqual(first);
+});
