@@ -138,14 +138,21 @@ export class AsyncState {
   /** It has no `destroy`, because native code reports that on garbage collection or from the host's event loop. */
   private bridge(): object {
     const { symbols } = asyncInternals().hooks;
-    const init: Init = (id, type, trigger, resource) => {
-      observer?.(id, type, trigger, resource);
-      this.emitters?.init(id, type, trigger, resource);
-    };
+    const forward =
+      (name: keyof HookEmitters): Init =>
+      (id, type, trigger, resource) => {
+        if (name === 'init') observer?.(id, type, trigger, resource);
+        try {
+          if (name === 'init') this.emitters?.init(id, type, trigger, resource);
+          else this.emitters?.[name](id);
+        } catch {
+          // A hook that fails calls the thread's `process.exit`, which throws. That would end the host's process too.
+        }
+      };
     return {
-      [symbols.init_symbol]: init,
-      [symbols.before_symbol]: (id: number) => this.emitters?.before(id),
-      [symbols.after_symbol]: (id: number) => this.emitters?.after(id),
+      [symbols.init_symbol]: forward('init'),
+      [symbols.before_symbol]: forward('before'),
+      [symbols.after_symbol]: forward('after'),
     };
   }
 }

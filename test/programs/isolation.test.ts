@@ -68,3 +68,9 @@ test('AsyncLocalStorage and async hooks work as in Node on several machines at o
   const expected = await inPlainNode(`${FOLDER}/storage.cjs`);
   expect([lines('a'), lines('b')]).toEqual([expected, expected]);
 });
+
+test('an async hook that throws ends its own process and not the host', async () => {
+  const { lines, states } = await simulate(FOLDER, { app: { main: 'failing-hook.cjs' } });
+  expect([lines()[0], states.app.exitCode]).toEqual(['Error: broken hook', 1]);
+  expect(lines()).not.toContain('went on');
+});
