@@ -29,7 +29,7 @@ test('@grpc/proto-loader: encodes the unary and streaming calls of grpcLoad', as
     ['Total', 'ok', { amount: 5 }],
   ]);
   expect(of('raw')).toEqual([
-    ['Count', 'ok', Buffer.of(0x0a, 1, 0x61, 0x10, 7).toString('base64')],
+    ['Count', 'ok', Buffer.of(0x0a, 1, 0x61, 0x10, 7, 0x1a, 0).toString('base64')],
     ['Missing', 'fail', 'UNIMPLEMENTED'],
   ]);
   expect(of('lost')).toEqual([['Count', 'fail', 'ECONNREFUSED']]);
