@@ -30,6 +30,15 @@ const SYSTEM: ReadonlyMap<string, number> = new Map([
   ...withMode(DEVICES, Type.device | 0o666),
 ]);
 
+/** The files that libraries read to learn about the system. They agree with `os` and `dns`. */
+const CONFIGURATION: Readonly<Record<string, string>> = {
+  '/etc/group': 'root:x:0:\nnode:x:1000:\n',
+  '/etc/hosts': '127.0.0.1\tlocalhost\n::1\tlocalhost\n',
+  '/etc/os-release': 'NAME="Linux"\nID=linux\nPRETTY_NAME="Linux"\n',
+  '/etc/passwd': 'root:x:0:0::/root:/bin/sh\nnode:x:1000:1000::/home/node:/bin/sh\n',
+  '/etc/resolv.conf': 'nameserver 127.0.0.11\n',
+};
+
 /** The command line writes to this folder between runs. */
 const REPORTS = 'orrery-report';
 
@@ -55,7 +64,8 @@ export class Image {
   constructor(project: Project) {
     this.home = bytesOf(project.root);
     this.folders = asHost(() => foldersOf(project)).map(bytesOf);
-    this.given = new Map(Object.entries(project.files).map(([path, text]) => [bytesOf(path), text]));
+    const files = { ...CONFIGURATION, ...project.files };
+    this.given = new Map(Object.entries(files).map(([path, text]) => [bytesOf(path), text]));
     this.fixed = [...SYSTEM.keys(), ...this.given.keys(), ...this.folders, bytesOf(project.cwd)];
     this.root = this.at('/') as Directory;
   }

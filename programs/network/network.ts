@@ -25,6 +25,8 @@ export interface Network {
   transmit(peer: string, segment: Segment): void;
   /** Delivers the segments that this machine has sent to itself. */
   flush(): void;
+  /** Reports a likely mistake in the scenario, once per boot. */
+  warn(text: string): void;
 }
 
 /** A connected TCP or Unix socket in the kernel. No call blocks. Bytes are latin1 strings. */

@@ -27,6 +27,8 @@ export interface NetworkCard {
   send(peer: string, segment: Segment): void;
   /** Adds text to the machine's digest. */
   fold(text: string): void;
+  /** Adds a line to the machine's output. */
+  print(line: string): void;
 }
 
 export class NetworkStack implements Network {
@@ -40,6 +42,7 @@ export class NetworkStack implements Network {
   private readonly card: NetworkCard;
   /** The segments that this machine has sent to itself. They are not simulated messages, so no fault affects them. */
   private readonly loopback: Segment[] = [];
+  private readonly warnings = new Set<string>();
   private isFlushing = false;
 
   constructor(card: NetworkCard) {
@@ -74,6 +77,11 @@ export class NetworkStack implements Network {
       this.tcp.settle(true);
     }
     this.isFlushing = false;
+  }
+
+  warn(text: string): void {
+    if (!this.warnings.has(text)) this.card.print(`orrery: ${text}`);
+    this.warnings.add(text);
   }
 
   isOwn(address: string): boolean {

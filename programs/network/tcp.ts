@@ -1,6 +1,6 @@
 /** A machine's TCP stack: its listening ports and its connections. */
 import { uv } from '../node/uv.ts';
-import { covers, isWildcard, overlaps, type Binding, type Endpoint } from './address.ts';
+import { covers, isLoopback, isWildcard, overlaps, type Binding, type Endpoint } from './address.ts';
 import { Connection, type ConnectionTable, type Ends } from './connection.ts';
 import type { Backlog, Network } from './network.ts';
 import { Ports } from './ports.ts';
@@ -128,7 +128,10 @@ export class Tcp implements ConnectionTable {
       // The peer has forgotten the old connection.
       known.fail(uv('ECONNRESET'));
     }
-    if (this.listenerFor(ends) === undefined) return this.reject(segment);
+    if (this.listenerFor(ends) === undefined) {
+      this.warnOfLoopback(ends);
+      return this.reject(segment);
+    }
     const connection = this.add(ends, tag);
     connection.onReady = () => this.enqueue(connection);
   }
@@ -136,6 +139,16 @@ export class Tcp implements ConnectionTable {
   private listenerFor({ address, port, peerPort }: Ends): Listener | undefined {
     const matching = this.listeners.get(port)?.filter((listener) => covers(listener, address)) ?? [];
     return matching[peerPort % matching.length];
+  }
+
+  /** Many servers listen on localhost by default, and the client's ECONNREFUSED does not reveal that. */
+  private warnOfLoopback({ port, peer }: Ends): void {
+    const local = this.listeners.get(port)?.find(({ address }) => isLoopback(address));
+    if (local === undefined || this.network.isOwn(peer)) return;
+    this.network.warn(
+      `a connection from another machine to port ${port} was refused, because the server listens only on ` +
+        `${local.address}. To accept it, configure the server to listen on 0.0.0.0.`,
+    );
   }
 
   /** Hands a connection to its listener when the handshake has ended. */

@@ -9,7 +9,7 @@ import { makeEnv } from './env.ts';
 import { kill, PARENT_PID, stateOf } from './methods-binding.ts';
 import { nodeError, systemError, validate } from './node-errors.ts';
 import { makeInput, makeOutput } from './stdio.ts';
-import { EXEC_PATH, MEMORY, PLATFORM, USER } from './system.ts';
+import { defaultEnvOf, EXEC_PATH, MEMORY, PLATFORM, USER } from './system.ts';
 import { installWarnings } from './warnings.ts';
 
 const host = process;
@@ -45,7 +45,7 @@ export function makeProcess(thread: Thread): ProcessObject {
     ...{ arch: 'x64', platform: PLATFORM, title: 'node', pid: owner.pid, ppid: PARENT_PID, debugPort: 9229 },
     ...{ execPath: EXEC_PATH, argv0: 'node', argv: [EXEC_PATH, program.main, ...program.args] },
     execArgv: [...program.execArgv],
-    env: makeEnv(program.env),
+    env: makeEnv({ ...(thread.isMain && defaultEnvOf(thread.machine.name)), ...program.env }),
     ...{ domain: null, _exiting: false, moduleLoadList: [], _preload_modules: [], sourceMapsEnabled: false },
     nextTick: function nextTick(callback: () => void, ...args: unknown[]): void {
       if (!thread.hasEnded) hostNextTick(callback, ...args);

@@ -4,6 +4,13 @@ export const USER = { uid: 1000, gid: 1000, username: 'node', homedir: '/home/no
 
 export const EXEC_PATH = '/usr/local/bin/node';
 
+/** Returns the variables that every container has. Programs use them without checking that they exist. */
+export const defaultEnvOf = (hostname: string): Readonly<Record<string, string>> => ({
+  PATH: '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin',
+  HOSTNAME: hostname,
+  HOME: USER.homedir,
+});
+
 /** Paths keep the host's syntax, so a program has to know if that is the syntax of Windows. */
 export const PLATFORM = process.platform === 'win32' ? 'win32' : 'linux';
 

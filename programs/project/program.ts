@@ -35,7 +35,8 @@ export interface StartOptions {
    */
   readonly execArgv?: readonly string[];
   /**
-   * The environment variables. The host's environment is not inherited.
+   * The environment variables. The host's environment is not inherited. As in a container, `HOME`, `HOSTNAME` and
+   * `PATH` have defaults.
    * @defaultValue `{}`
    */
   readonly env?: Readonly<Record<string, string>>;

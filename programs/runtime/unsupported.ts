@@ -32,17 +32,24 @@ export const addonAdvice = (file: string): string =>
 /** These modules can be imported, which many packages do without using them, but their functions throw. */
 export const REFUSED: Readonly<Record<string, string>> = {
   inspector: 'debug the program outside the simulation',
+  'inspector/promises': 'debug the program outside the simulation',
   repl: 'run the program outside the simulation',
   trace_events: 'use orrery export to get a trace',
   wasi: 'use a JavaScript version',
 };
 
-/** Returns a copy of one of Node's modules in which every function throws. */
+/** These functions only query or turn off a feature. They return undefined, as in Node when the feature is off. */
+const INACTIVE: ReadonlySet<string> = new Set(['url', 'close', 'getEnabledCategories']);
+
+/** Returns a copy of one of Node's modules in which every other function throws. */
 export function refusedModule(id: string, instead: string): Readonly<Record<string, unknown>> {
-  const refuse = (name: string): (() => never) =>
+  const refuse = (name: string): (() => void) =>
     function () {
-      throw refusal(`${id}.${name}`, instead);
+      if (!INACTIVE.has(name)) throw refusal(`${id}.${name}`, instead);
     };
+  // Node cannot load this module in a worker thread, where searches run.
+  if (id === 'trace_events')
+    return { createTracing: refuse('createTracing'), getEnabledCategories: refuse('getEnabledCategories') };
   return Object.fromEntries(
     Object.entries(sharedModule(`node:${id}`) as object).map(([name, value]) => [
       name,

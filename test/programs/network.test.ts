@@ -24,7 +24,20 @@ describe('bind addresses', () => {
     });
     const [plain, mapped] = ['10.0.0.2 to 10.0.0.1', '::ffff:10.0.0.2 to ::ffff:10.0.0.1'];
     expect(lines('client')).toEqual(['ECONNREFUSED', plain, mapped, plain, 'ECONNREFUSED']);
-    expect(lines('server')).toEqual(['EADDRNOTAVAIL']);
+    expect(lines('server')).toEqual([
+      'EADDRNOTAVAIL',
+      expect.stringMatching(/^orrery: .*port 80 .* 127\.0\.0\.1.* 0\.0\.0\.0/),
+      expect.stringMatching(/^orrery: .*port 84 .* ::1/),
+    ]);
+  });
+
+  test('a server on localhost causes one warning, and a closed port none', async () => {
+    const { lines } = await run({
+      server: ['listen', 'localhost'],
+      client: ['visit', 'server 80', 'server 80', 'server 81'],
+    });
+    expect(lines('client')).toEqual(Array(3).fill('ECONNREFUSED'));
+    expect(lines('server')).toEqual([expect.stringContaining('port 80')]);
   });
 
   test('the file of a Unix socket survives a kill', async () => {

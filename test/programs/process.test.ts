@@ -26,7 +26,13 @@ test('a process sees nothing of the host, cannot start another, and does nothing
   expect(states.app.facts).toEqual({
     user: [1000, 'node', '/usr/local/bin/node', 'EPERM'],
     heap: [1e9, 2e7],
-    env: { GIVEN: 'kept', LOADED: '1' },
+    env: {
+      GIVEN: 'kept',
+      LOADED: '1',
+      HOME: '/home/node',
+      HOSTNAME: 'app',
+      PATH: expect.stringMatching(/^\/usr\/local\/sbin:/),
+    },
     maxHeaderSize: 1000,
     delayMs: [20, 520],
     utilization: 0,
