@@ -42,7 +42,12 @@ const CONFIGURATION: Readonly<Record<string, string>> = {
 /** The command line writes to this folder between runs. */
 const REPORTS = 'orrery-report';
 
-const onHost = (path: string): Buffer => Buffer.from(path, 'latin1');
+/**
+ * A boot can look up thousands of paths, so lookups avoid `asHost`, which swaps all of the program's globals twice. They
+ * must not use the machine's buffer pool either.
+ */
+const onHost = (path: string): string | Buffer =>
+  /[\x80-\xff]/.test(path) ? asHost(() => Buffer.from(path, 'latin1')) : path;
 
 function typeOf(entry: Dirent | Stats): number | undefined {
   if (entry.isDirectory()) return Type.directory;
@@ -92,7 +97,9 @@ export class Image {
 
   private read(path: string): Inode | undefined {
     const [stats] =
-      !SYSTEM.has(path) && this.isOfProject(path) ? asHost(() => ifReadable(() => [lstatSync(onHost(path))])) : [];
+      !SYSTEM.has(path) && this.isOfProject(path)
+        ? ifReadable(() => [lstatSync(onHost(path), { throwIfNoEntry: false })])
+        : [];
     const mode = SYSTEM.get(path) ?? (stats === undefined ? this.fixedMode(path) : modeOf(stats));
     if (mode === undefined) return undefined;
     const key = SYSTEM.has(path) ? path : this.portable(path).replace(/^(?!\/)/, './');
@@ -115,7 +122,7 @@ export class Image {
   private list(path: string): Map<string, Inode | Unread> {
     const entries = new Map<string, Inode | Unread>();
     const read = (): Dirent[] => readdirSync(onHost(path), { withFileTypes: true, encoding: 'latin1' });
-    for (const entry of this.isOfProject(path) ? asHost(() => ifReadable(read)) : []) {
+    for (const entry of this.isOfProject(path) ? ifReadable(read) : []) {
       const { name } = entry;
       const type = typeOf(entry);
       if (type !== undefined && name !== REPORTS)

@@ -10,6 +10,12 @@ interface Contextify {
   makeContext(sandbox: unknown, ...options: unknown[]): object | undefined;
 }
 
+/**
+ * A script takes no virtual time, but its `timeout` counts real time. A short one would depend on the host's load, so it
+ * is extended and only ends a runaway script.
+ */
+const MIN_TIMEOUT_MS = 5_000;
+
 const NAMES = ['Date', 'Math', 'Intl', 'Number', 'BigInt', 'String', 'Atomics', 'WeakRef', 'FinalizationRegistry'];
 
 /** The properties of the sandbox hide the context's own globals, so they are removed meanwhile. */
@@ -36,9 +42,9 @@ function contextifyBinding(thread: Thread): object {
     ...real,
     ContextifyScript: class ContextifyScript extends real.ContextifyScript {
       /** A script of the main context can declare globals. */
-      override runInContext(...args: unknown[]): unknown {
-        if (args[0] === null) thread.hasLoaded = true;
-        return super.runInContext(...args);
+      override runInContext(context: unknown, timeout: number, ...options: unknown[]): unknown {
+        if (context === null) thread.hasLoaded = true;
+        return super.runInContext(context, timeout > 0 ? Math.max(timeout, MIN_TIMEOUT_MS) : timeout, ...options);
       }
     },
     makeContext(sandbox: unknown, ...options: unknown[]): object | undefined {

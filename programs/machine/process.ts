@@ -109,7 +109,12 @@ function withRelativePaths(line: string, root: string, workspace: string): strin
   return text;
 }
 
-function textOf(error: unknown): string {
-  if (error instanceof Error) return String(error.stack ?? error.message);
-  return typeof error === 'string' ? error : inspect(error);
+/** Includes the errors that an error wraps, because a message such as "fetch failed" does not name the problem. */
+function textOf(error: unknown, seen = new Set<unknown>()): string {
+  if (!(error instanceof Error)) return typeof error === 'string' ? error : inspect(error);
+  seen.add(error);
+  const lines = [String(error.stack ?? error.message)];
+  for (const cause of [error.cause, ...(error instanceof AggregateError ? [error.errors].flat() : [])])
+    if (cause !== undefined && !seen.has(cause)) lines.push(`Caused by: ${textOf(cause, seen)}`.replace(/^/gm, '  '));
+  return lines.join('\n');
 }

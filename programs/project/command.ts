@@ -1,5 +1,6 @@
 /** Finds the Node program that a shell command, such as `npm start`, would start. */
 import { basename, resolve } from 'node:path';
+import { USER } from '../process/system.ts';
 import { installedExecutable } from './executable.ts';
 import { CommandError, LAUNCHERS, lineOf, type Shell, type Step } from './launchers.ts';
 import { NOT_A_PROGRAM, parseNodeOptions } from './node-options.ts';
@@ -69,7 +70,7 @@ function parse({ text }: ShellCommand, shell: Shell): Pick<Shell, 'env'> & { rea
   const unsupported = unsupportedSyntaxIn(text);
   if (unsupported !== undefined)
     throw new CommandError(`"${text}" has ${unsupported}; use the options main, args and env instead`);
-  const words = wordsOf(text, { PWD: shell.cwd, ...shell.env });
+  const words = wordsOf(text, { HOME: USER.homedir, PWD: shell.cwd, ...shell.env });
   const first = words.findIndex((word) => !ASSIGNMENT.test(word));
   const count = first < 0 ? words.length : first;
   return { words: words.slice(count), env: { ...shell.env, ...assignmentsIn(words.slice(0, count)) } };
