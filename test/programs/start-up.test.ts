@@ -1,34 +1,92 @@
-import { expect, test } from '@jest/globals';
-import { simulate } from './simulate.ts';
+/** A program that dies during start-up must not pass, whatever the checks of its scenario say. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, test } from '@jest/globals';
+import { runFile } from '../../programs/index.ts';
+import { crash, ms, type Fault, type RunResult } from '../../sim/index.ts';
 
-const FOLDER = 'test/programs/process';
+const folder = mkdtempSync(join(tmpdir(), 'orrery-start-up-'));
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-async function outputOf(source, options = { main: 'inline.cjs' }) {
-  const { lines } = await simulate(FOLDER, { app: { cwd: '.', files: { 'inline.cjs': source }, ...options } });
-  return lines();
+const exitAfter = (delay: number): string => `setTimeout(() => process.exit(1), ${delay});`;
+const CONNECT = `require('node:net').connect(80, 'db')`;
+
+/** Each entry is a machine: its program, and whether a supervisor restarts it. */
+type Programs = Readonly<Record<string, readonly [code: string, supervised?: true]>>;
+
+const FAILING: Programs = {
+  'syntax-error': ['const = ;'],
+  'missing-import': ["import 'no-such-package';"],
+  'missing-require': ["require('./no-such-file.js');"],
+  throws: ["throw new Error('no configuration');"],
+  exits: ['process.exit(1);'],
+  rejects: ["require('node:fs/promises').readFile('missing.json');"],
+  'exits-soon': [exitAfter(50)],
+  'sets-exit-code': ['Promise.reject(new Error()).catch(() => { process.exitCode = 2; });'],
+  'slow-await': ["import { setTimeout } from 'node:timers/promises'; await setTimeout(1500); throw new Error('late');"],
+  'crash-loop': ['const = ;', true],
+  'slow-crash-loop': [exitAfter(450), true],
+};
+
+const STARTING: Programs = {
+  db: ["setTimeout(() => require('node:net').createServer().listen(80), 50);"],
+  finishes: ["console.log('done');"],
+  'exits-with-0': ['process.exit(0);'],
+  'crashes-later': [exitAfter(1500)],
+  'handles-error': ["process.on('uncaughtException', () => {}); throw new Error('handled');"],
+  'resets-exit-code': ['process.exitCode = 1; setTimeout(() => { process.exitCode = 0; }, 100);'],
+  'waits-for-db': [CONNECT, true],
+};
+
+let count = 0;
+
+function runPrograms(programs: Programs, checks: string, faults: readonly Fault[] = []): Promise<RunResult> {
+  const prefix = String(count++);
+  const machines = Object.entries(programs).map(([name, [code, supervised]]) => {
+    const main = `${prefix}-${name}.${code.startsWith('import') ? 'mjs' : 'cjs'}`;
+    writeFileSync(join(folder, main), code);
+    return [name, { main, ...(supervised ? { node: { supervisor: { first: '100ms', factor: 1 } } } : {}) }];
+  });
+  const file = join(folder, `${prefix}.scenario.ts`);
+  writeFileSync(
+    file,
+    `import { always, defineScenario, holds } from 'orrery';
+     import { machines } from 'orrery/programs';
+     export default defineScenario({
+       name: 'start-up', question: 'Do the programs start?', duration: '2s', recovery: false, expect: holds(),
+       build: ({ world }) => machines(world, ${JSON.stringify(Object.fromEntries(machines))}),
+       checks: () => [${checks}],
+     });`,
+  );
+  return runFile(file, { faults });
 }
 
-test('a command expands $HOME, and env overrides it', async () => {
-  const [source, command] = ['console.log(process.argv[2], process.env.HOME)', 'node inline.cjs $HOME/db'];
-  expect(await outputOf(source, { command })).toEqual(['/home/node/db /home/node']);
-  expect(await outputOf(source, { command, env: { HOME: '/srv' } })).toEqual(['/srv/db /srv']);
-}, 60_000);
+const TRIVIAL = "always('trivial', () => true)";
+const notHeld = ({ verdicts }: RunResult): string[] =>
+  verdicts.filter(({ status }) => status !== 'held').map(({ check }) => check);
 
-test('an uncaught error is printed with its causes, even if they form a cycle', async () => {
-  const lines = await outputOf(`
-    const inner = new Error('refused');
-    throw (inner.cause = new Error('failed', { cause: new AggregateError([inner, 'late'], 'all') }));`);
-  expect(lines.map((line) => line.trim()).filter((line) => !line.startsWith('at '))).toEqual([
-    'Uncaught Error: failed',
-    'Caused by: AggregateError: all',
-    'Caused by: Error: refused',
-    'Caused by: late',
-  ]);
-}, 60_000);
+test('each program that dies during start-up makes the run undecided, and no other program does', async () => {
+  const result = await runPrograms({ ...FAILING, ...STARTING }, TRIVIAL);
+  expect(notHeld(result)).toEqual(Object.keys(FAILING).map((name) => `${name} starts`));
+  expect(result).toMatchObject({ status: 'undecided', expectation: { met: false } });
+  expect(result.verdicts.find(({ check }) => check === 'throws starts')?.message).toContain('no configuration');
+});
 
-test("the timeout of a vm script does not depend on the host's speed", async () => {
-  const source = `
-    const script = 'let n = 0; for (let i = 0; i < 3e6; i++) n += i % 2; n';
-    console.log(require('node:vm').runInNewContext(script, {}, { timeout: 1 }));`;
-  expect(await outputOf(source)).toEqual(['1500000']);
-}, 60_000);
+test('a syntax error does not pass without checks, nor behind a fault at time 0', async () => {
+  const result = await runPrograms({ app: ['const = ;'] }, '', [crash({ node: 'app', at: 0, for: ms(100) })]);
+  expect(notHeld(result)).toEqual(['app starts']);
+  expect(result.expectation.met).toBe(false);
+});
+
+test('a program that dies because of a fault is left to the checks of the scenario', async () => {
+  const programs: Programs = {
+    db: ["require('node:net').createServer().listen(80);"],
+    app: [
+      `setTimeout(() => ${CONNECT}.setTimeout(100, () => process.exit(1)).on('connect', () => process.exit(0)), 300);`,
+    ],
+  };
+  const result = await runPrograms(programs, TRIVIAL, [crash({ node: 'db', at: ms(100), for: ms(500) })]);
+  expect(result.nodes.find(({ id }) => id === 'app')?.phase).toBe('ended');
+  expect(result.status).toBe('held');
+});
