@@ -84,7 +84,7 @@ export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   '@stdlib': ['sim/base/'],
   yaml: ['models/base/yaml-data.ts', 'design/'],
   valibot: ['sim/', 'models/', 'scenarios/', 'reports/', 'cli/'],
-  '@noble': ['reports/', 'programs/crypto/'],
+  '@noble': ['reports/'],
   'get-tsconfig': ['programs/'],
   'resolve-pkg-maps': ['programs/project/'],
   '@codemirror': ['reports/workbench/editor/'],
