@@ -3,12 +3,16 @@ import { bytesOf } from './names.ts';
 import { deviceOf } from './storage.ts';
 import { Volume, type Mount } from './volume.ts';
 
+/** Linux looks every 5 s for data that has been dirty for 30 s, and writes it to the disk. */
+const WRITEBACK = 35_000_000;
+
 export class Files {
   private readonly mount: Mount;
   private mounted: Volume | undefined;
 
   constructor(mount: Mount) {
     this.mount = mount;
+    deviceOf(mount.storage).writesBackAfter = WRITEBACK;
     // The files of earlier boots are part of the visible state.
     if (deviceOf(mount.storage).scan().length > 0) this.mounted = new Volume(mount);
   }

@@ -19,6 +19,7 @@ export interface StoredRecord {
 
 /** A node's disk with the operations that are not part of the public interface. sim/world/disk.ts documents them. */
 export type Device = Context['disk'] & {
+  writesBackAfter: number;
   journal(file: string, value: unknown): void;
   fsyncFiles(files: readonly string[], blocks: boolean): { readonly op: Op<void>; readonly fails: boolean };
   scan(): readonly (readonly [file: string, records: readonly StoredRecord[]])[];

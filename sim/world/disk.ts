@@ -132,6 +132,8 @@ export class Disk implements DiskView {
   private cached = new Map<string, File>();
   private readonly pending = new PendingWrites<Write>();
   private serial = 0;
+  /** The age at which an unsynced write has reached the disk anyway. The file system of programs sets it. */
+  writesBackAfter: Micros = NEVER;
   private flushing: FsyncOp[] = [];
   private covered = 0;
   private nextGroup: FsyncOp[] = [];
@@ -353,7 +355,10 @@ export class Disk implements DiskView {
   /** Handles a power loss. The page cache is lost, and only some of the unsynced writes survive. */
   crash(): DiskLoss {
     const blockedAt = [...this.flushing, ...this.nextGroup].find(isBlocking)?.selection?.before;
-    const issued = this.pending.takeAll(blockedAt ?? this.serial);
+    const unsynced = this.pending.takeAll(blockedAt ?? this.serial);
+    const writtenBackUntil = this.now - this.writesBackAfter;
+    for (const write of unsynced) if (write.at <= writtenBackUntil) applyWrite(this.durable, write, 'intact');
+    const issued = unsynced.filter(({ at }) => at > writtenBackUntil);
     if (issued.length > 0) {
       let keeps = this.crashKeeps ?? this.crashRandom.pick(['nothing', 'prefix', 'subset', 'torn'] as const);
       const tearing = this.faults.tearing.splice(0);

@@ -259,3 +259,13 @@ describe('disk faults', () => {
     expect(lines().at(-1)).toBe('"cached"');
   });
 });
+
+test.each([
+  ['34s', false],
+  ['36s', true],
+])('after a crash at %s, a file that was written at the start and never synced exists: %s', async (at, exists) => {
+  const args = [String(({ fs }) => fs.writeFileSync('old', 'x')), String(({ fs }) => fs.existsSync('old'))];
+  const box = { main: 'script.mjs', args, node: { disk: NOTHING } };
+  const { lines } = await simulate(FOLDER, { box }, { duration: '40s', faults: [{ ...CRASH, at }] });
+  expect(JSON.parse(lines().at(-1))).toBe(exists);
+});
