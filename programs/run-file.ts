@@ -15,7 +15,7 @@ import { NODE_FLAGS } from './realm/internals.ts';
 
 export interface RunFileOptions extends Pick<
   RunOptions,
-  'params' | 'faults' | 'noise' | 'record' | 'keepsIdlePrograms'
+  'params' | 'faults' | 'noise' | 'record' | 'legacyPrograms'
 > {
   /**
    * The seed of the run.
@@ -36,7 +36,7 @@ const OPTIONS: OptionFields<RunFileOptions> = {
   faults: true,
   noise: true,
   record: true,
-  keepsIdlePrograms: true,
+  legacyPrograms: true,
 };
 
 /** The response of the worker thread (cli/run/file-worker.ts). */

@@ -3,6 +3,8 @@ import type { Context, Op } from '../../sim/index.ts';
 
 export interface Storage {
   readonly disk: Context['disk'];
+  /** Whether old data reaches the disk without a sync. */
+  readonly writesBack: boolean;
   /** Calls `done`, outside any turn, when `op` has settled. */
   wait(op: Op<unknown>, done: (succeeded: boolean) => void): void;
   /**

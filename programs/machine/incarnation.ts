@@ -17,7 +17,7 @@ import type { ProgramProtocol, ProgramState } from './state.ts';
 /** All programs of one `machines()` call. */
 export interface ProgramWorld {
   /** Identifies the run. Its time is true time, which can differ from a machine's clock. */
-  readonly world: Pick<World, 'now' | 'keepsIdlePrograms' | 'cleanUps'>;
+  readonly world: Pick<World, 'now' | 'legacyPrograms' | 'cleanUps'>;
   readonly programs: Readonly<Record<string, Program>>;
   readonly addresses: Addresses;
   readonly nodes: Readonly<Record<string, NodeRef<ProgramProtocol>>>;
@@ -63,7 +63,7 @@ export class Incarnation implements Host {
     this.name = ctx.self.id;
     this.run = park.world;
     this.settings = park.settings;
-    this.endsWhenIdle = !park.world.keepsIdlePrograms;
+    this.endsWhenIdle = !park.world.legacyPrograms;
     const { addresses, nodes, programs } = park;
     this.addresses = addresses;
     this.address = addresses[this.name] as string;
@@ -74,6 +74,7 @@ export class Incarnation implements Host {
     this.recorder = this.sessions = new Sessions(ctx, (act) => this.out(act));
     this.storage = {
       disk: ctx.disk,
+      writesBack: !park.world.legacyPrograms,
       wait: (op, done) => this.wait(op, done),
       block: (op, done) => this.block(op, done),
     };

@@ -36,8 +36,8 @@ export type Repro = {
   seed: string;
   /** The version of the algorithm that derives random streams from the seed. It is 1 for a version 1 repro. */
   streams?: Streams | undefined;
-  /** Set if Node programs keep running with an empty event loop. A repro of engine 0.2.0 implies it. */
-  keepsIdlePrograms?: true | undefined;
+  /** Set if Node programs run as version 0.2.0 documented. A repro of engine 0.2.0 implies it. */
+  legacyPrograms?: true | undefined;
   /** The fault schedule, as JSON. */
   schedule: unknown[];
   /** Set if network latencies were fixed at their means. */
@@ -92,7 +92,7 @@ const schema = v.strictObject({
   params: recordOf(v.unknown()),
   seed: text,
   streams: v.optional(v.picklist([1, 2])),
-  keepsIdlePrograms: v.optional(v.literal(true)),
+  legacyPrograms: v.optional(v.literal(true)),
   schedule: v.array(v.unknown()),
   noise: v.optional(v.literal('nominal')),
   limited: v.optional(
@@ -147,7 +147,7 @@ export function reproOf(result: RunResult, source: ReproSource = {}): Repro {
     params: result.params,
     seed: result.seed,
     streams: result.streams ?? 2,
-    ...(result.keepsIdlePrograms && { keepsIdlePrograms: true }),
+    ...(result.legacyPrograms && { legacyPrograms: true }),
     schedule: [...result.schedule],
     ...(result.noise === undefined ? {} : { noise: result.noise }),
     ...(result.limited === undefined ? {} : { limited: result.limited }),
@@ -177,8 +177,8 @@ function expectedBy(issue: v.BaseIssue<unknown>): string {
 const streamsOf = ({ schemaVersion, streams }: Pick<Repro, 'schemaVersion' | 'streams'>): Streams =>
   streams ?? (schemaVersion === 1 ? 1 : 2);
 
-const idleProgramsOf = ({ keepsIdlePrograms, engine, uses }: Repro): { keepsIdlePrograms?: true } =>
-  keepsIdlePrograms === true || (engine === '0.2.0' && uses?.['Node'] !== undefined) ? { keepsIdlePrograms: true } : {};
+const legacyOf = ({ legacyPrograms, engine, uses }: Repro): { legacyPrograms?: true } =>
+  legacyPrograms === true || (engine === '0.2.0' && uses?.['Node'] !== undefined) ? { legacyPrograms: true } : {};
 
 /**
  * Parses a repro of any schema version and upgrades it to the current one.
@@ -212,7 +212,7 @@ export function parseRepro(value: unknown, where = 'repro'): Repro {
     throw error;
   }
   const repro = parsed.output satisfies SameFields<Repro, typeof parsed.output>;
-  return { ...repro, schemaVersion: REPRO_SCHEMA_VERSION, streams: streamsOf(repro), ...idleProgramsOf(repro) };
+  return { ...repro, schemaVersion: REPRO_SCHEMA_VERSION, streams: streamsOf(repro), ...legacyOf(repro) };
 }
 
 /**
@@ -222,13 +222,13 @@ export function parseRepro(value: unknown, where = 'repro'): Repro {
 export function replayOptionsOf({
   noise,
   streams,
-  keepsIdlePrograms,
+  legacyPrograms,
   limited,
   owedFrom,
   order,
-}: Pick<Repro, 'noise' | 'streams' | 'keepsIdlePrograms' | 'limited' | 'owedFrom' | 'order'>): Pick<
+}: Pick<Repro, 'noise' | 'streams' | 'legacyPrograms' | 'limited' | 'owedFrom' | 'order'>): Pick<
   RunOptions,
-  'noise' | 'streams' | 'keepsIdlePrograms' | 'operations' | 'owedFrom' | 'director'
+  'noise' | 'streams' | 'legacyPrograms' | 'operations' | 'owedFrom' | 'director'
 > {
   const operations: OperationLimits | undefined = limited && {
     ...(limited.before === undefined ? {} : { before: limited.before }),
@@ -237,7 +237,7 @@ export function replayOptionsOf({
   return {
     ...(noise === undefined ? {} : { noise }),
     ...(streams === undefined ? {} : { streams }),
-    ...(keepsIdlePrograms && { keepsIdlePrograms }),
+    ...(legacyPrograms && { legacyPrograms }),
     ...(operations === undefined ? {} : { operations }),
     ...(owedFrom === undefined ? {} : { owedFrom }),
     ...(order === undefined ? {} : { director: directorOf(order) }),
@@ -273,7 +273,7 @@ export function replay(scenario: Scenario, repro: Repro, options: Pick<RunOption
     ...options,
     ...replayOptionsOf(repro),
     streams: streamsOf(repro),
-    ...idleProgramsOf(repro),
+    ...legacyOf(repro),
     ...director,
     seed,
     params,

@@ -59,8 +59,8 @@ export interface RunResult {
   readonly seed: string;
   /** Present if the random streams were derived from the seed as in version 0.1.0. */
   readonly streams?: 1;
-  /** Present if Node programs kept running with an empty event loop, as in version 0.2.0. */
-  readonly keepsIdlePrograms?: true;
+  /** Present if Node programs ran as version 0.2.0 documented. */
+  readonly legacyPrograms?: true;
   /** Present if network latencies were fixed at their means. */
   readonly noise?: 'nominal';
   /** The limits on client operations, if any. */

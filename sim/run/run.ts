@@ -123,10 +123,11 @@ export interface RunOptions {
    */
   readonly streams?: Streams;
   /**
-   * Keeps a Node program running when its event loop is empty. Use it to repeat runs that Orrery 0.2.0 recorded.
+   * Runs Node programs as Orrery 0.2.0 documented, to repeat runs that it recorded: a program keeps running when its
+   * event loop is empty, and a crash can lose unsynced data of any age.
    * @defaultValue `false`
    */
-  readonly keepsIdlePrograms?: boolean;
+  readonly legacyPrograms?: boolean;
 }
 
 const RUN_OPTIONS: OptionFields<RunOptions> = {
@@ -144,7 +145,7 @@ const RUN_OPTIONS: OptionFields<RunOptions> = {
   redraw: true,
   owedFrom: true,
   streams: true,
-  keepsIdlePrograms: true,
+  legacyPrograms: true,
 };
 
 /**
@@ -257,9 +258,9 @@ function spanOf(planned: FaultSchedule, end: Micros, owedFrom: Micros | undefine
 }
 
 function worldOf(options: RunOptions, trace: Trace | undefined, { maxPending }: Limits): World {
-  const { seed, noise, operations, traffic = trace !== undefined, streams = 2, keepsIdlePrograms } = options;
+  const { seed, noise, operations, traffic = trace !== undefined, streams = 2, legacyPrograms } = options;
   if (streams !== 1 && streams !== 2) throw new ConfigError('streams', streams, '1 or 2');
-  return new World({ seed: seedFor(seed, streams), trace, maxPending, noise, operations, traffic, keepsIdlePrograms });
+  return new World({ seed: seedFor(seed, streams), trace, maxPending, noise, operations, traffic, legacyPrograms });
 }
 
 /** Handles every event until `end`, in time order or in the order that the director chooses. */
@@ -351,7 +352,7 @@ function conclude(
     durations: Object.keys(scenario.params).filter((name) => scenario.params[name]?.kind === 'duration'),
     seed,
     ...(streams === 1 ? { streams } : {}),
-    ...(world.keepsIdlePrograms ? { keepsIdlePrograms: true } : {}),
+    ...(world.legacyPrograms ? { legacyPrograms: true } : {}),
     ...(noise === 'nominal' ? { noise } : {}),
     ...(operations === undefined ? {} : { limited: operations }),
     ...(owedFrom === undefined || owedFrom === healed ? {} : { owedFrom }),

@@ -18,8 +18,8 @@ export interface Trial {
   readonly noise?: 'nominal';
   /** Set if the run uses the random streams of version 0.1.0. */
   readonly streams?: 1;
-  /** Set if Node programs keep running with an empty event loop, as in version 0.2.0. */
-  readonly keepsIdlePrograms?: true;
+  /** Set if Node programs run as version 0.2.0 documented. */
+  readonly legacyPrograms?: true;
   /** The limits on client operations, if any. */
   readonly limited?: OperationLimits;
   /** The time from which liveness is required, in µs. If absent, it is the time at which the last fault heals. */
@@ -65,7 +65,7 @@ export const optionsOf = ({
   faults,
   noise,
   streams,
-  keepsIdlePrograms,
+  legacyPrograms,
   limited,
   owedFrom,
 }: Trial): RunOptions => ({
@@ -74,7 +74,7 @@ export const optionsOf = ({
   faults,
   ...(noise === undefined ? {} : { noise }),
   ...(streams === undefined ? {} : { streams }),
-  ...(keepsIdlePrograms && { keepsIdlePrograms }),
+  ...(legacyPrograms && { legacyPrograms }),
   ...(limited === undefined ? {} : { operations: limited }),
   ...(owedFrom === undefined ? {} : { owedFrom }),
 });

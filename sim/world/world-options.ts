@@ -32,8 +32,8 @@ export interface WorldOptions {
    */
   readonly traffic?: boolean | TrafficOptions | undefined;
   /**
-   * Whether a Node program keeps running when its event loop is empty.
+   * Whether Node programs run as version 0.2.0 documented.
    * @defaultValue `false`
    */
-  readonly keepsIdlePrograms?: boolean | undefined;
+  readonly legacyPrograms?: boolean | undefined;
 }

@@ -100,7 +100,7 @@ export class World {
   inStep = false;
   /** The background flows that ended with an unhandled failure. */
   readonly unhandled: { count: number; first: string | undefined } = { count: 0, first: undefined };
-  readonly keepsIdlePrograms: boolean;
+  readonly legacyPrograms: boolean;
   /** The functions that free host resources when the run ends. */
   readonly cleanUps: (() => void)[] = [];
   private started = false;
@@ -115,7 +115,7 @@ export class World {
 
   constructor(options: WorldOptions) {
     this.seed = options.seed;
-    this.keepsIdlePrograms = options.keepsIdlePrograms === true;
+    this.legacyPrograms = options.legacyPrograms === true;
     this.queue = new EventQueue(options.maxPending === undefined ? {} : { maxPending: options.maxPending });
     this.metrics = new Metrics(this.queue);
     const nominal = options.noise === 'nominal' ? nominalLatencies() : undefined;

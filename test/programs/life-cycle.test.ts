@@ -75,14 +75,14 @@ test('a program ends when its event loop is empty, except in a repro of 0.2.0', 
   const result = await runWith('default');
   expect(result.states.client.exitCode).toBe(0);
   const repro = reproOf(result);
-  expect(replayOptionsOf(parseRepro(repro)).keepsIdlePrograms).toBeUndefined();
-  const { keepsIdlePrograms } = replayOptionsOf(parseRepro({ ...repro, engine: '0.2.0' }));
-  const old = await runWith('default', { keepsIdlePrograms });
+  expect(replayOptionsOf(parseRepro(repro)).legacyPrograms).toBeUndefined();
+  const { legacyPrograms } = replayOptionsOf(parseRepro({ ...repro, engine: '0.2.0' }));
+  const old = await runWith('default', { legacyPrograms });
   expect(old.states.client.exitCode).toBeNull();
-  expect(reproOf(old).keepsIdlePrograms).toBe(true);
+  expect(reproOf(old).legacyPrograms).toBe(true);
 });
 
 test('a check on a machine does not fail because another one boots first', async () => {
-  const { status } = await runFile('test/programs/life-cycle/life-cycle.ts', { keepsIdlePrograms: true });
+  const { status } = await runFile('test/programs/life-cycle/life-cycle.ts', { legacyPrograms: true });
   expect(status).toBe('held');
 });
