@@ -20,7 +20,7 @@ export const markersOf = (result: RunResult): readonly Marker[] =>
     .toSorted((a, b) => a.at - b.at);
 
 /** A fault of another kind that has no end lasts until the end of the run. */
-const INSTANTANEOUS: ReadonlySet<unknown> = new Set(['restart', 'connection-reset', 'bit-rot']);
+const INSTANTANEOUS: ReadonlySet<unknown> = new Set(['restart', 'rolling-restart', 'connection-reset', 'bit-rot']);
 
 /** Faults of one kind with the same window, such as the crash of every instance, share a marker. */
 function faultMarkers({ faults, schedule, nodes, engine }: RunResult): readonly Marker[] {

@@ -69,7 +69,11 @@ function beginLater(m: Minimiser, id: string): void {
 const shortest = (length: Micros): Micros => Math.max(SHORTEST, Math.floor(length / 64));
 
 export const isInstant = ({ kind }: Fault): boolean =>
-  kind === 'restart' || kind === 'destroy' || kind === 'bit-rot' || kind === 'connection-reset';
+  kind === 'restart' ||
+  kind === 'rolling-restart' ||
+  kind === 'destroy' ||
+  kind === 'bit-rot' ||
+  kind === 'connection-reset';
 
 /** Rounds fault times for readability, to 1 s, 100 ms, 10 ms or 1 ms, as long as the failure remains. */
 export function roundTimes(m: Minimiser): void {
