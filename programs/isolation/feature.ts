@@ -1,6 +1,7 @@
 /** The parts of Node's library that hold state, or that would use the host's timers if they were shared. */
 import { evaluateModule } from '../node/library.ts';
 import { delegateGlobalsOf } from '../realm/globals.ts';
+import { callingFile } from '../realm/stack-traces.ts';
 import { sharedModule } from '../realm/turn.ts';
 import { lazyGlobal, type Exports, type Feature, type Thread } from '../runtime/thread.ts';
 import { refusal } from '../runtime/unsupported.ts';
@@ -9,7 +10,7 @@ import { buffersFeature } from './buffers.ts';
 import { contextsFeature } from './contexts.ts';
 
 const FRESH = [
-  ...['diagnostics_channel', 'util', 'sys', 'url', 'punycode', 'stream/web', 'internal/webstreams/compression'],
+  ...['diagnostics_channel', 'util', 'sys', 'url', 'stream/web', 'internal/webstreams/compression'],
   ...['readline', 'readline/promises', 'internal/readline/interface', 'internal/readline/emitKeypressEvents'],
   'internal/streams/fast-utf8-stream',
 ];
@@ -26,6 +27,14 @@ function internalUtil(thread: Thread): Exports {
   // Sockets have no descriptors here, and Node's function would inspect the host's.
   own['guessHandleType'] = (fd: number): string => (fd >= 0 && fd <= 2 ? 'FILE' : 'UNKNOWN');
   return own;
+}
+
+/** Node reports the deprecation only outside node_modules. Its own check would take the simulator for the caller. */
+function punycode(thread: Thread): Exports {
+  const util = { isInsideNodeModules: () => /[/\\]node_modules[/\\]/.test(callingFile() ?? '') };
+  return evaluateModule('punycode', thread.library, thread.process, (name) =>
+    name === 'util' ? util : thread.binding(name),
+  );
 }
 
 /** Native code publishes to no channel of a machine. */
@@ -46,7 +55,7 @@ function testRunner(): unknown {
 const libraryFeature = (thread: Thread): Feature => ({
   fresh: FRESH,
   bindings: { diagnostics_channel: channelsBinding },
-  modules: { 'internal/util': () => internalUtil(thread), test: testRunner },
+  modules: { 'internal/util': () => internalUtil(thread), punycode: () => punycode(thread), test: testRunner },
   install() {
     for (const name of ['CompressionStream', 'DecompressionStream'])
       lazyGlobal(thread, name, () => thread.library('internal/webstreams/compression')[name]);

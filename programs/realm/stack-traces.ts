@@ -32,6 +32,18 @@ function framesOfMachine(sites: Site[], keepsDepth: boolean): Site[] {
   return keepsDepth ? own.map((site) => (isOwn(site) ? standIn(site) : site)) : own.filter((site) => !isOwn(site));
 }
 
+/** Returns the file of the nearest caller in this turn that is part of neither Node nor the simulator. */
+export function callingFile(): string | undefined {
+  type Frame = { readonly scriptName: string; readonly functionName: string };
+  const { getCallSites } = bindingOf<{ getCallSites?: (count: number) => readonly Frame[] }>('util');
+  for (const { scriptName, functionName } of getCallSites?.(100) ?? []) {
+    if (scriptName.startsWith(OWN_FOLDER)) {
+      if (functionName === runCallback.name) break;
+    } else if (scriptName !== '' && !scriptName.startsWith('node:')) return scriptName;
+  }
+  return undefined;
+}
+
 export function filterStackTraces(): void {
   const errors = nodeRequire('internal/errors') as {
     prepareStackTraceCallback: Prepare;

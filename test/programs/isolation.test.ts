@@ -74,3 +74,14 @@ test('an async hook that throws ends its own process and not the host', async ()
   expect([lines()[0], states.app.exitCode]).toEqual(['Error: broken hook', 1]);
   expect(lines()).not.toContain('went on');
 });
+
+test('the deprecation of punycode is reported for the program, but not for its dependencies', async () => {
+  const use = "console.log(require('punycode').toASCII('bücher.example'));";
+  const files = { 'own.cjs': use, 'indirect.cjs': "require('idn');", 'node_modules/idn/index.js': use };
+  const start = (main) => ({ main, cwd: '.', files, execArgv: ['--pending-deprecation'] });
+  const { lines } = await simulate(FOLDER, { own: start('own.cjs'), indirect: start('indirect.cjs') });
+  expect(lines('indirect')[0]).toBe('xn--bcher-kva.example');
+  // Older versions of Node make no exception for dependencies.
+  if (!process.binding('natives').punycode.includes('isInsideNodeModules')) return;
+  expect(['own', 'indirect'].map((name) => lines(name).join().includes('DEP0040'))).toEqual([true, false]);
+});
