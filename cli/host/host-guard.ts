@@ -62,19 +62,14 @@ export async function catchUnhandledRejections<T>(
   }
 }
 
+/** Assigns the functions instead of redefining them, because simulated machines turn the timers into accessors. */
 function replace(all: readonly Replaced[]): () => void {
-  const before = all.map(({ owner, name }) => Object.getOwnPropertyDescriptor(owner, name));
-  for (const { owner, name, why } of all) {
-    const refuse = (code?: unknown): never => {
+  const before = all.map(({ owner, name }): unknown => Reflect.get(owner, name));
+  for (const { owner, name, why } of all)
+    Reflect.set(owner, name, (code?: unknown): never => {
       throw new Error(`${owner === process ? 'process.' : ''}${name}(${typeof code === 'number' ? code : ''}) ${why}`);
-    };
-    Object.defineProperty(owner, name, { value: refuse, configurable: true, writable: true, enumerable: true });
-  }
+    });
   return () => {
-    for (const [i, { owner, name }] of all.entries()) {
-      const was = before[i];
-      if (was === undefined) Reflect.deleteProperty(owner, name);
-      else Object.defineProperty(owner, name, was);
-    }
+    for (const [i, { owner, name }] of all.entries()) Reflect.set(owner, name, before[i]);
   };
 }

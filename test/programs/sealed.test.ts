@@ -1,3 +1,4 @@
+import { spawnSync } from 'node:child_process';
 import { expect, test } from '@jest/globals';
 import { runFile } from '../../programs/index.ts';
 
@@ -6,4 +7,11 @@ test("the first and the second run of a thread do not see the host's connection 
     const { output } = await runFile('test/programs/sealed/dispatcher.ts', { seed });
     expect(output.lines.map(({ text }) => text)).toEqual(['undefined', 'undefined']);
   }
+});
+
+test("the host's timers work again after each of several scenarios", () => {
+  const args = ['dist/cli/orrery.js', 'run', 'test/programs/sealed/several.ts', '--jobs', '1'];
+  const { status, stdout } = spawnSync(process.execPath, args, { encoding: 'utf8' });
+  expect(stdout).toContain('4 as expected');
+  expect(status).toBe(0);
 });
