@@ -2,6 +2,7 @@
  * Connects a machine to its node, from one boot to the next crash. Segments are ordinary messages, the event loop is
  * one named timer, and files are records on the node's disk, so all faults, checks and searches apply.
  */
+import { crc32 } from 'node:zlib';
 import type { Context, Invocation, NodeRef, Op, World } from '../../sim/index.ts';
 import type { Storage } from '../files/storage.ts';
 import { recorded, type Recorder } from '../history/recorder.ts';
@@ -28,7 +29,6 @@ export interface ProgramWorld {
 
 export const WAKE = 'event loop';
 const LINES = 30;
-const FNV_PRIME = 0x01000193;
 
 export class Incarnation implements Host {
   readonly name: string;
@@ -161,9 +161,7 @@ export class Incarnation implements Host {
   }
 
   private fold(text: string): void {
-    let { digest } = this;
-    for (let i = 0; i < text.length; i++) digest = Math.imul(digest ^ text.charCodeAt(i), FNV_PRIME);
-    this.digest = digest;
+    if (text !== '') this.digest = crc32(text, this.digest >>> 0) | 0;
   }
 
   // The Host interface.

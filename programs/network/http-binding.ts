@@ -99,12 +99,15 @@ function parserClass(given: ParserClass, now: () => number, parsers: Set<Parser>
     }
 
     override initialize(type: number, resource: object, ...rest: unknown[]): void {
-      const [size = 0, lenient = 0, list, ...more] = rest;
-      super.initialize(type, resource, size, lenient, ...(more.length > 0 ? [undefined, ...more] : []));
-      this.#list = (list ?? undefined) as Connections | undefined;
+      if (rest.length <= 3) super.initialize(type, resource, rest[0] ?? 0, rest[1] ?? 0);
+      else super.initialize(type, resource, rest[0] ?? 0, rest[1] ?? 0, undefined, ...rest.slice(3));
+      this.#list = (rest[2] ?? undefined) as Connections | undefined;
       if (this.#list === undefined) return;
       const progress = this.#progress;
-      const begin = (): void => void Object.assign(progress, { since: now(), hasHeaders: false, hasExpired: false });
+      const begin = (): void => {
+        progress.since = now();
+        progress.hasHeaders = progress.hasExpired = false;
+      };
       begin();
       this.#list.progress.set(this, progress);
       this[kOnMessageBegin] = begin;

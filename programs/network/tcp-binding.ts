@@ -1,6 +1,7 @@
 /** Replaces `tcp_wrap`, the binding of Node's lib/net.js. Names and error numbers follow libuv on Linux. */
 import { uv } from '../node/uv.ts';
 import { bindingOf } from '../realm/internals.ts';
+import { trackWithClasses } from '../realm/patches.ts';
 import { parseAddress, socketName, WILDCARD, type Family, type SocketName } from './address.ts';
 import type { Connection } from './connection.ts';
 import { Request } from './handle.ts';
@@ -15,7 +16,9 @@ const REUSE_PORT = 2;
 /** The keep-alive delay in seconds that libuv uses if keep-alive was enabled before the socket existed. */
 const EARLY_KEEP_ALIVE = 60;
 
-abstract class TcpHandle extends SocketHandle<Connection> {
+/** All threads share this class, so that V8 does not recompile the code that uses handles for each of them. */
+class TCP extends SocketHandle<Connection> {
+  readonly #sockets: Sockets;
   /** Absent until the socket exists. */
   #family: Family | undefined;
   #binding: TcpBinding | undefined;
@@ -25,10 +28,18 @@ abstract class TcpHandle extends SocketHandle<Connection> {
   #keepsAlive = false;
   #typeOfService = 0;
 
-  protected abstract create(): TcpHandle;
+  constructor(sockets: Sockets, type: number) {
+    super(sockets, type === SERVER ? 'TCPSERVERWRAP' : 'TCPWRAP');
+    this.#sockets = sockets;
+  }
 
-  protected createPeer(): TcpHandle {
-    const handle = this.create();
+  /** The socket or server, under its legacy name. */
+  get owner(): unknown {
+    return Reflect.get(this, bindingOf<{ readonly owner_symbol: symbol }>('symbols').owner_symbol);
+  }
+
+  protected createPeer(): TCP {
+    const handle = new TCP(this.#sockets, CLIENT);
     handle.#family = this.#family;
     return handle;
   }
@@ -129,13 +140,11 @@ abstract class TcpHandle extends SocketHandle<Connection> {
 }
 
 export function tcpBinding(sockets: Sockets): object {
-  class TCP extends TcpHandle {
-    constructor(type: number) {
-      super(sockets, type === SERVER ? 'TCPSERVERWRAP' : 'TCPWRAP');
-    }
-    protected create(): TCP {
-      return new TCP(CLIENT);
-    }
+  trackWithClasses(TCP);
+  // Node's library defines properties on this function's prototype, which no handle inherits.
+  function create(type: number): TCP {
+    return new TCP(sockets, type);
   }
-  return { ...bindingOf('tcp_wrap'), TCP, TCPConnectWrap: class TCPConnectWrap extends Request {} };
+  Object.defineProperty(create, Symbol.hasInstance, { value: (value: unknown) => value instanceof TCP });
+  return { ...bindingOf('tcp_wrap'), TCP: create, TCPConnectWrap: class TCPConnectWrap extends Request {} };
 }

@@ -18,6 +18,9 @@ const TIME_WAIT = 60_000_000;
 
 const keyOf = ({ address, port, peer, peerPort }: Ends): string => `${address} ${port} ${peer} ${peerPort}`;
 
+const areSame = (a: Ends, b: Ends): boolean =>
+  a.port === b.port && a.peerPort === b.peerPort && a.peer === b.peer && a.address === b.address;
+
 export class Tcp implements ConnectionTable {
   readonly network: Network;
   readonly owing = new Set<Connection>();
@@ -25,6 +28,8 @@ export class Tcp implements ConnectionTable {
   hasChanged = false;
   private readonly listeners = new Map<number, readonly Listener[]>();
   private readonly all = new Map<string, Connection>();
+  /** The same connections. Most segments are found here, which needs no key to be built. */
+  private readonly byTag = new Map<number, Connection>();
   /** The connections in TIME_WAIT by tag, oldest first. */
   private readonly closed = new Map<number, { readonly ack: number; readonly until: number }>();
   private readonly ephemeral: Ports;
@@ -96,6 +101,7 @@ export class Tcp implements ConnectionTable {
     this.lastTag = Math.max(this.lastTag + 1, this.network.now() * 16);
     const connection = new Connection(this, ends, this.lastTag, peerTag);
     this.all.set(keyOf(ends), connection);
+    this.byTag.set(connection.tag, connection);
     this.ephemeral.retain(ends.port);
     this.hasChanged = true;
     return connection;
@@ -103,6 +109,7 @@ export class Tcp implements ConnectionTable {
 
   remove(connection: Connection, lastAck?: number): void {
     this.all.delete(keyOf(connection));
+    this.byTag.delete(connection.tag);
     this.ephemeral.release(connection.port);
     this.hasChanged = true;
     if (lastAck === undefined || connection.isLocal) return;
@@ -117,11 +124,12 @@ export class Tcp implements ConnectionTable {
   receive(segment: Segment): void {
     const { source: peer, from: peerPort, to: port, target: address = this.network.address, tag = 0 } = segment;
     const ends = { address, port, peer, peerPort };
-    const known = this.all.get(keyOf(ends));
     if (segment.kind !== 'connect') {
-      const isCurrent = known !== undefined && segment.peerTag === known.tag && (known.peerTag ?? tag) === tag;
-      return isCurrent ? known.receive(segment) : this.reject(segment);
+      const tagged = this.byTag.get(segment.peerTag ?? 0);
+      const isCurrent = tagged !== undefined && areSame(tagged, ends) && (tagged.peerTag ?? tag) === tag;
+      return isCurrent ? tagged.receive(segment) : this.reject(segment);
     }
+    const known = this.all.get(keyOf(ends));
     if (known !== undefined) {
       if (known.peerTag === tag) return known.receive(segment);
       if (known.peerTag === undefined || tag < known.peerTag) return;

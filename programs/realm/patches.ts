@@ -55,9 +55,15 @@ function snapshot(target: object): Snapshot {
   return { keys, slots: keys.map((key) => read(target, key)) };
 }
 
+/** Such a property cannot change, and some are slow to read: a function's `arguments` and `caller` walk the stack. */
+const isConstant = (slot: Slot): boolean => slot?.configurable === false && slot.writable !== true;
+
 function isUnchanged(target: object, { keys, slots }: Snapshot): boolean {
   if (ownKeys(target).length !== keys.length) return false;
-  for (let i = 0; i < keys.length; i++) if (!holds(target, keys[i] as PropertyKey, slots[i])) return false;
+  for (let i = 0; i < keys.length; i++) {
+    const slot = slots[i];
+    if (!isConstant(slot) && !holds(target, keys[i] as PropertyKey, slot)) return false;
+  }
   return true;
 }
 
