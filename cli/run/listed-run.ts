@@ -1,5 +1,6 @@
 /** Runs a scenario for the reporters that show only a few of its operations, so that a long run need not keep its history. */
 import { run, type RunOptions, type RunResult, type Scenario } from '../../sim/index.ts';
+import { violationTime } from '../../reports/analysis/violation-time.ts';
 import { sparseList } from './abridge.ts';
 
 /**
@@ -10,9 +11,10 @@ export function runForList(scenario: Scenario, options: RunOptions): RunResult {
   const result = run(scenario, { ...options, history: 'auto' });
   const { tallies, excerpt, expectation, verdicts, engine } = result;
   if (tallies === undefined || excerpt === undefined) return result;
-  const violations = verdicts.flatMap(({ witness }) => witness?.at ?? []);
+  const count = tallies.reduce((sum, tally) => sum + tally.count, 0);
+  const abridged = { ...result, operations: sparseList(excerpt.operations, count) };
+  const violations = verdicts.flatMap((verdict) => violationTime(verdict, abridged) ?? []);
   const explainedUntil = violations.length === 0 ? engine.reached : Math.max(...violations);
   if (!expectation.met && explainedUntil >= excerpt.failuresUntil) return run(scenario, options);
-  const count = tallies.reduce((sum, tally) => sum + tally.count, 0);
-  return { ...result, operations: sparseList(excerpt.operations, count) };
+  return abridged;
 }

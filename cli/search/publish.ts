@@ -5,6 +5,7 @@
 import { basename, dirname, join } from 'node:path';
 import { replay } from '../../sim/index.ts';
 import type { FindingEntry, SearchEntry } from '../../reports/index.ts';
+import { violationTime } from '../../reports/analysis/violation-time.ts';
 import type { LoadedScenario } from '../load/load-scenario.ts';
 import type { PageKind } from '../args/shared-options.ts';
 import { writeRunReport, writeSearch } from '../html/write-reports.ts';
@@ -87,5 +88,12 @@ function withPage({ finding, base, replayCommand }: KeptFinding, { folder, index
   if (repro === undefined) return { finding, replayCommand };
   const { result } = replay(one.scenario, repro);
   const page = writeRunReport(folder, one, { result, replayCommand }, { name: base, index, kind, found: finding });
-  return { finding, replayCommand, page, pagePath: join(folder, page) };
+  const verdict = result.verdicts.find(({ check }) => check === finding.property);
+  const at = verdict === undefined ? undefined : violationTime(verdict, result);
+  return {
+    finding: at === undefined ? finding : { ...finding, at },
+    replayCommand,
+    page,
+    pagePath: join(folder, page),
+  };
 }

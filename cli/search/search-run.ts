@@ -21,6 +21,7 @@ import type { Interruptible } from './interruptible.ts';
 import { lostSchedule, unshrunkFinding } from './lost-schedule.ts';
 import { SearchPool } from './search-pool.ts';
 import { FailureLog, type ShardRecord } from './shard-record.ts';
+import { withoutSparedRoles } from './spared-roles.ts';
 import { Stop, type Investigation, type SearchSetting } from './search-task.ts';
 import { LostWorker } from './watchdog.ts';
 import type { Workers } from './workers.ts';
@@ -92,6 +93,7 @@ export class SearchRun implements Interruptible {
   /** A key that identifies the set of findings last saved. */
   private kept = '';
   private readonly empty: SearchSummary;
+  private readonly nodes: ReturnType<typeof topologyOf>['nodes'];
   private readonly pool: Workers;
   private readonly stopFlag: Int32Array<SharedArrayBuffer>;
   private readonly busy = new Set<Promise<void>>();
@@ -126,8 +128,9 @@ export class SearchRun implements Interruptible {
     this.observer = observer;
     this.empty = emptySummary(scenario, plan.seed, plan.params, plan.profiles);
     this.stopFlag = new Int32Array(new SharedArrayBuffer(4));
+    this.nodes = topologyOf(scenario, plan.params).nodes;
     this.findings = new Findings({
-      nodes: topologyOf(scenario, plan.params).nodes,
+      nodes: this.nodes,
       minimised: plan.minimiseRuns > 0,
     });
     this.setting = {
@@ -152,7 +155,7 @@ export class SearchRun implements Interruptible {
   }
 
   get summary(): SearchSummary {
-    return this.tally.summary(this.empty, this.findings);
+    return this.tally.summary(withoutSparedRoles(this.empty, this.nodes), this.findings);
   }
 
   /** The data that `orrery merge` needs, or undefined for an unsharded search. */

@@ -4,6 +4,7 @@ import type { Status, Verdict } from '../../sim/check/core/verdict.ts';
 import type { Operation } from '../../sim/history/operation.ts';
 import type { FaultOutcome, RunResult } from '../../sim/run/result.ts';
 import { lossesOf, type Loss } from './data-loss.ts';
+import { violationTime } from './violation-time.ts';
 import { counted, instant, length } from '../base/quantity.ts';
 import { memoize } from '../base/memoize.ts';
 
@@ -14,6 +15,7 @@ export interface Headline {
   readonly sentence: string;
   /**
    * The time of the first event that no valid behaviour explains. For data loss, the time of the loss, if it is known.
+   * For an SLO, the time at which the first request failed or became late.
    */
   readonly at?: Micros;
   /** For data loss, the operation that was acknowledged and later lost. */
@@ -59,7 +61,7 @@ export const headline = memoize((result: RunResult): Headline => {
     status: result.status,
     verdict,
     sentence: witness?.sentence ?? verdict.message,
-    ...(witness === undefined ? {} : { at: loss?.at ?? witness.at }),
+    ...(witness === undefined ? {} : { at: loss?.at ?? violationTime(verdict, result) ?? witness.at }),
     ...(acknowledged === undefined ? {} : { acknowledged }),
     ...(loss === undefined ? {} : { loss }),
   };

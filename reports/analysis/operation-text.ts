@@ -15,7 +15,14 @@ export function formatRequest({ f, key, input }: Operation): string {
   return `${object}${f === 'write' || f === 'put' || f === 'set' ? ' =' : ''} ${valueText(input)}`;
 }
 
-/** Formats the response: `887`, `acknowledged`, `rejected: stale`, `no response`. */
+/** The errors that a client reports itself when it stops waiting or loses its connection. */
+const NO_RESPONSE = /time[d ]*out|deadline|reset|EPIPE|hang up|abort|cut off|closed|crash|exited|no (answer|response)/i;
+
+/** Returns true if the outcome is unknown because no response arrived, as opposed to an error such as status 502. */
+export const isUnanswered = ({ outcome, error }: Operation): boolean =>
+  outcome === 'info' && (error === undefined || NO_RESPONSE.test(valueText(error)));
+
+/** Formats the response: `887`, `acknowledged`, `rejected: stale`, `no response`, `error "status 502" (outcome unknown)`. */
 export function formatResponse(operation: Operation): string {
   switch (operation.outcome) {
     case 'ok':
@@ -23,6 +30,7 @@ export function formatResponse(operation: Operation): string {
     case 'fail':
       return `rejected${operation.error === undefined ? '' : `: ${valueText(operation.error)}`}`;
     case 'info':
+      if (!isUnanswered(operation)) return `error ${valueText(operation.error)} (outcome unknown)`;
       return `no response${operation.error === undefined ? '' : ` (${valueText(operation.error)})`}`;
     case 'pending':
       return 'still pending';

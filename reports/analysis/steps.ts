@@ -9,13 +9,14 @@ import type { Operation } from '../../sim/history/operation.ts';
 import type { FaultOutcome, RunResult } from '../../sim/run/result.ts';
 import { headline } from './headline.ts';
 import { faultLine, type Loss } from './data-loss.ts';
-import { formatResponse, formatRequest, hasResponse, isRead } from './operation-text.ts';
+import { formatResponse, formatRequest, hasResponse, isRead, isUnanswered } from './operation-text.ts';
 import { isActivity, phaseRank } from '../../sim/base/phases.ts';
 import { counted, grouped } from '../base/quantity.ts';
 import { queueGrowth } from './queue-growth.ts';
 import { isRecorded } from './recording.ts';
 import { memoize } from '../base/memoize.ts';
 import { readerOf, type TraceReader, type TraceRow } from './trace-reader.ts';
+import { faultKind, isInstantaneous } from './fault-window.ts';
 import { failedOperationsIn } from './failed-operations.ts';
 
 export type StepKind = 'fault' | 'heal' | 'phase' | 'operation' | 'answer' | 'note' | 'violation' | 'end';
@@ -176,6 +177,7 @@ function healSteps(told: StepContext): Candidate[] {
   const { result, reader, until } = told;
   const at = result.healedAt;
   if (at === undefined || at === 0 || !result.faults.some((fault) => fault.effects > 0)) return [];
+  if (result.faults.some((fault) => fault.at === at && isInstantaneous(faultKind(fault, result)))) return [];
   return [
     {
       at,
@@ -257,7 +259,7 @@ function witnessSteps(told: StepContext): Candidate[] {
   const last =
     operations.findLast((op) => op.completedAt === until) ??
     operations.findLast((op) => op.completedAt <= until) ??
-    operations.at(-1);
+    operations.at(verdict.kind === 'slo' ? 0 : -1);
   const edges = verdict.witness?.edges ?? [];
   const isDirect = (op: Operation): boolean => edges.some((edge) => edge.before === op.id && edge.after === last?.id);
   // If there are many operations, keep only those that are linked to the wrong response.
@@ -300,9 +302,10 @@ function operationStep({ reader, until }: StepContext, op: Operation, weight: nu
 }
 
 function answeredText(op: Operation): string {
-  const by = op.node === undefined ? '' : ` from ${op.node}`;
+  const by = op.node === undefined || isUnanswered(op) ? '' : ` from ${op.node}`;
   if (op.outcome === 'fail') return `${op.client}'s ${formatRequest(op)} is ${formatResponse(op)}`;
-  if (isRead(op)) return `${op.client} gets ${formatResponse(op)} for ${formatRequest(op)}${by}`;
+  if (isRead(op) || op.outcome === 'info')
+    return `${op.client} gets ${formatResponse(op)} for ${formatRequest(op)}${by}`;
   if (op.output === undefined) {
     return op.node === undefined
       ? `${op.client}'s ${formatRequest(op)} is acknowledged`
@@ -314,7 +317,7 @@ function answeredText(op: Operation): string {
 /** Returns the step in which the server sends the wrong response, because that is where the wrong decision was made. */
 function answerSteps({ reader }: StepContext, op: Operation): Candidate[] {
   const complete = reader?.operation(op.id, 'complete') ?? 0;
-  if (reader === undefined || complete === 0 || (op.output === undefined && !isRead(op))) return [];
+  if (reader === undefined || complete === 0 || isUnanswered(op) || (op.output === undefined && !isRead(op))) return [];
   const host = hostOf(op.client);
   const sending = reader
     .causes(complete)
@@ -383,6 +386,8 @@ function unansweredStep({ result, reader, until, verdict }: StepContext, since: 
   const gaveUp = failedOperationsIn(result.operations, since, until);
   const first = gaveUp[0];
   if (first === undefined) return [];
+  // The violation step already describes this operation.
+  if (first.completedAt === until && verdict?.witness?.operations.includes(first.id) === true) return [];
   const others = gaveUp.length === 1 ? '' : `, the first of ${counted(gaveUp.length, 'failed operation')}`;
   const text = `${first.client}'s ${formatRequest(first)} ${first.outcome === 'fail' ? 'is' : 'gets'} ${formatResponse(first)}${others}`;
   const row = reader?.operation(first.id, 'complete') ?? 0;

@@ -32,8 +32,9 @@ export const withUnits = (sentence: string): string =>
       us !== undefined ? length(Number(us)) : n !== undefined ? `${n} ${unit}` : found,
   );
 
-/** Formats the time window of a fault: `4.800–8.200 s`, `4.800 s to the end`. */
-export function window(at: Micros, until: Micros | undefined): string {
+/** Formats the time window of a fault: `4.800–8.200 s`, `4.800 s to the end`, `at 4.800 s`. */
+export function window(at: Micros, until: Micros | undefined, isInstantaneous = false): string {
   const seconds = (t: Micros): string => (t / 1_000_000).toFixed(3);
-  return until === undefined ? `${seconds(at)} s to the end` : `${seconds(at)}–${seconds(until)} s`;
+  if (until !== undefined) return `${seconds(at)}–${seconds(until)} s`;
+  return isInstantaneous ? `at ${seconds(at)} s` : `${seconds(at)} s to the end`;
 }

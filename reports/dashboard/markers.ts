@@ -1,6 +1,7 @@
 /** The events that a dashboard marks on its time axes: faults, rollouts and operator actions. */
 import type { Micros } from '../../sim/base/time.ts';
 import type { FaultOutcome, RunResult } from '../../sim/run/result.ts';
+import { isInstantaneous } from '../analysis/fault-window.ts';
 import { clipped } from '../base/markup.ts';
 
 export interface Marker {
@@ -19,9 +20,6 @@ export const markersOf = (result: RunResult): readonly Marker[] =>
     .map((marker) => ({ ...marker, text: clipped(marker.text, MAX_TEXT) }))
     .toSorted((a, b) => a.at - b.at);
 
-/** A fault of another kind that has no end lasts until the end of the run. */
-const INSTANTANEOUS: ReadonlySet<unknown> = new Set(['restart', 'rolling-restart', 'connection-reset', 'bit-rot']);
-
 /** Faults of one kind with the same window, such as the crash of every instance, share a marker. */
 function faultMarkers({ faults, schedule, nodes, engine }: RunResult): readonly Marker[] {
   const planned = schedule as readonly { readonly id?: unknown; readonly kind?: unknown }[];
@@ -36,7 +34,7 @@ function faultMarkers({ faults, schedule, nodes, engine }: RunResult): readonly 
   }
   return [...groups.values()].map((group) => {
     const { id, at, until } = group[0];
-    const isInstant = until === undefined && INSTANTANEOUS.has(kinds.get(id));
+    const isInstant = until === undefined && isInstantaneous(kinds.get(id));
     const end = isInstant ? {} : { until: Math.min(until ?? engine.reached, engine.reached) };
     return { kind: 'fault', text: sharedText(group, nodes), at, ...end };
   });

@@ -7,7 +7,8 @@ import { isAsExpected, isBroken, nameOf, type ReportEntry, seedOf } from './entr
 import { headline } from '../analysis/headline.ts';
 import { escapeMarkup } from '../base/markup.ts';
 import { formatOutcome } from '../analysis/outcome.ts';
-import { instant, window } from '../base/quantity.ts';
+import { faultWindow } from '../analysis/fault-window.ts';
+import { instant } from '../base/quantity.ts';
 
 /** Escapes text and removes the two characters that XML 1.0 forbids even as references. */
 const xml = (text: string): string => escapeMarkup(text).replace(/[\ufffe\uffff]/g, '');
@@ -68,7 +69,7 @@ function outcome(entry: ReportEntry): string {
       .filter((other) => other.status !== 'held' && other !== verdict)
       .flatMap(({ check, status, witness, message }) => [`${check}: ${status}`, witness?.sentence ?? message]),
     ...result.faults.map(
-      (fault) => `fault ${fault.id}: ${fault.text}, ${window(fault.at, fault.until)}, ${fault.effects} effects`,
+      (fault) => `fault ${fault.id}: ${fault.text}, ${faultWindow(fault, result)}, ${fault.effects} effects`,
     ),
     `seed: ${result.seed}`,
     `replay: ${replayCommand}`,

@@ -6,7 +6,8 @@ import { explainOperations } from '../analysis/operation-explanation.ts';
 import { formatResponse, formatRequest } from '../analysis/operation-text.ts';
 import { printable } from '../base/markup.ts';
 import { formatOutcome, outcomeOf } from '../analysis/outcome.ts';
-import { counted, instant, length, window } from '../base/quantity.ts';
+import { faultWindow } from '../analysis/fault-window.ts';
+import { counted, instant, length } from '../base/quantity.ts';
 import { md } from '../base/markdown-text.ts';
 import { isRecorded, recordedWindowOf } from '../analysis/recording.ts';
 import { witnessOperations, stepsOf } from '../analysis/steps.ts';
@@ -72,7 +73,7 @@ function faultsPart(result: RunResult, necessity: RunEntry['necessity'] = []): s
   const rows = result.faults.map((fault) => {
     const effect = fault.effects === 0 ? 'had no effect' : counted(fault.effects, 'effect');
     const force = told.loss?.fault === fault.id ? 'caused the loss' : isActiveAtFailure(fault, told) ? 'active' : '';
-    const cells = `${md(fault.id)} | ${md(fault.text)} | ${window(fault.at, fault.until)} | ${effect} | ${force}`;
+    const cells = `${md(fault.id)} | ${md(fault.text)} | ${faultWindow(fault, result)} | ${effect} | ${force}`;
     return `| ${cells} |${last(without.get(fault.id) ?? 'not tested')}`;
   });
   const part = told.acknowledged === undefined ? 'at the failure' : 'from acknowledgement to loss';

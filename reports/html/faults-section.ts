@@ -5,7 +5,8 @@ import type { NecessityRow } from '../../sim/search/necessity.ts';
 import { headline, isActiveAtFailure, type Headline } from '../analysis/headline.ts';
 import { html, isolated, type Markup } from '../base/markup.ts';
 import { FAULT_HUES } from './page-data.ts';
-import { grouped, window } from '../base/quantity.ts';
+import { faultWindow } from '../analysis/fault-window.ts';
+import { grouped } from '../base/quantity.ts';
 
 /** Renders the fault table. `necessity` gives the outcome of the run without each fault, if it is known. */
 export function faultsSection(result: RunResult, necessity: readonly NecessityRow[] = []): Markup {
@@ -33,7 +34,7 @@ export function faultsSection(result: RunResult, necessity: readonly NecessityRo
           </tr>
         </thead>
         <tbody>
-          ${faults.map((fault, i) => faultRow(fault, i, told, known))}
+          ${faults.map((fault, i) => faultRow(fault, i, faultWindow(fault, result), told, known))}
         </tbody>
       </table>
     </div>
@@ -60,7 +61,7 @@ function withoutMark(without: Without | undefined): Markup {
   return html`<span class="mark undecided">${without ?? 'not tested'}</span>`;
 }
 
-function faultRow(fault: FaultOutcome, i: number, told: Headline, known: Known | undefined): Markup {
+function faultRow(fault: FaultOutcome, i: number, when: string, told: Headline, known: Known | undefined): Markup {
   const idle = fault.effects === 0;
   const { inForce, text } = faultRole(fault, told);
   const part = inForce
@@ -83,7 +84,7 @@ function faultRow(fault: FaultOutcome, i: number, told: Headline, known: Known |
             </details>`
       }
     </th>
-    <td class="window">${window(fault.at, fault.until)}</td>
+    <td class="window">${when}</td>
     ${effects}${cell}${known === undefined ? '' : html`<td>${withoutMark(known.get(fault.id))}</td>`}
   </tr> `;
 }

@@ -1,6 +1,7 @@
 /** Draws the states of circuit breakers, rate limiters and pools as timelines, with the faults in the background. */
 import { NEVER, type Micros } from '../../sim/base/time.ts';
 import type { FaultOutcome, RunResult } from '../../sim/run/result.ts';
+import { violationTime } from '../analysis/violation-time.ts';
 import { html, isolated, Markup } from '../base/markup.ts';
 import { FAULT_HUES } from './page-data.ts';
 import { counted, instant } from '../base/quantity.ts';
@@ -35,7 +36,7 @@ function stripPart({ name, spans, shares, remark }: StateStrip, { faults, ...res
     return html`<path class="${gravity}" stroke-width="${TALL[gravity]}" d="${path}"><title>${state}</title></path>`;
   });
   const failed = result.verdicts.find(({ status, witness }) => status === 'violated' && witness !== undefined);
-  const at = failed?.witness?.at;
+  const at = failed === undefined ? undefined : violationTime(failed, result);
   const line =
     at === undefined || at > end ? '' : `<rect class="failure" x="${x(at)}" y="0" width="2" height="${HEIGHT}"/>`;
   const share = (part: number): string => (part < 0.001 ? '<0.1 %' : `${Number((part * 100).toPrecision(3))} %`);

@@ -40,7 +40,7 @@ export function groupedMap(map: MapData, grouping: Grouping, expanded: ReadonlyS
 }
 
 function mergedPart(name: string, role: string, members: readonly MapPart[]): MapPart {
-  const total = (series: 'asked' | 'good'): number[] =>
+  const total = (series: 'asked' | 'good' | 'open'): number[] =>
     members.reduce((sum: number[], member) => added(sum, member[series]), []);
   return {
     name,
@@ -48,6 +48,8 @@ function mergedPart(name: string, role: string, members: readonly MapPart[]): Ma
     count: members.reduce((sum, { count }) => sum + count, 0),
     nodes: members.flatMap(({ nodes }) => nodes),
     members,
-    ...(members.some(({ asked }) => asked !== undefined) ? { asked: total('asked'), good: total('good') } : {}),
+    ...(members.some(({ asked }) => asked !== undefined)
+      ? { asked: total('asked'), good: total('good'), open: total('open') }
+      : {}),
   };
 }

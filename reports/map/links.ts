@@ -14,6 +14,8 @@ export interface MapLink {
   readonly bad: readonly number[];
   /** `fail` if the link carries mostly calls, and `lost` if it carries mostly messages. */
   readonly word: 'fail' | 'lost';
+  /** What a link to or from a program counts. One request takes several packets. */
+  readonly unit?: 'packets' | 'requests';
 }
 
 const sum = (values: readonly number[] = []): number => values.reduce((total, value) => total + value, 0);
@@ -41,13 +43,39 @@ export function linksOf({ every, links }: Traffic, bins: Bins, parts: readonly C
       const messages = sum(members.map((link) => sum(link.messages)));
       const isTold = messages > calls;
       const sent = of('calls', 'messages');
+      const [from, to] = [Math.floor(key / parts.length), key % parts.length];
+      const isPackets = isTold && [from, to].some((part) => parts[part]?.role === 'program');
       return {
-        from: Math.floor(key / parts.length),
-        to: key % parts.length,
+        from,
+        to,
         sent,
         ended: isTold ? sent : of('answered', 'refused', 'failed', 'timedOut'),
         bad: isTold ? of('lost') : of('refused', 'failed', 'timedOut'),
         word: isTold ? 'lost' : 'fail',
+        ...(isPackets ? { unit: 'packets' } : {}),
       };
     });
+}
+
+interface Sender {
+  readonly role: string;
+  readonly asked?: readonly number[];
+  readonly good?: readonly number[];
+  readonly open?: readonly number[];
+}
+
+/** Replaces the packets between a load generator and its target with its requests, if it has only one target. */
+export function withRequests(links: readonly MapLink[], parts: readonly Sender[]): readonly MapLink[] {
+  const hasOneTarget = (part: number): boolean =>
+    parts[part]?.role === 'client' &&
+    parts[part].asked !== undefined &&
+    links.filter(({ from }) => from === part).length === 1;
+  return links.flatMap((link): MapLink[] => {
+    if (link.unit !== 'packets') return [link];
+    if (!hasOneTarget(link.from)) return hasOneTarget(link.to) ? [] : [link];
+    const { asked = [], good = [], open = [] } = parts[link.from] as Sender;
+    const ended = asked.map((count, i) => count - (open[i] ?? 0));
+    const bad = ended.map((count, i) => count - (good[i] ?? 0));
+    return [{ ...link, sent: asked, ended, bad, word: 'fail', unit: 'requests' }];
+  });
 }

@@ -6,10 +6,11 @@
 import type { Micros } from '../../sim/base/time.ts';
 import { latencyStart } from '../../sim/metrics/latency-start.ts';
 import type { RunResult } from '../../sim/run/result.ts';
+import { faultKind, isInstantaneous } from '../analysis/fault-window.ts';
 import { bandNodes } from '../analysis/lanes.ts';
 import { hostOf } from '../analysis/steps.ts';
 import { smoothedAt, type Bins, countsIn } from './bins.ts';
-import { linksOf, type MapLink } from './links.ts';
+import { linksOf, type MapLink, withRequests } from './links.ts';
 import { type MapNode, nodesOf, unusedNodes } from './map-nodes.ts';
 import { groupComponents, type ComponentNodes } from './component-names.ts';
 
@@ -23,6 +24,8 @@ export interface MapPart {
   /** For clients, the number of operations offered in each bin. `good` counts those of them that succeeded. */
   readonly asked?: readonly number[];
   readonly good?: readonly number[];
+  /** Those that were in flight at the end of the run and could still succeed. They are not failures. */
+  readonly open?: readonly number[];
   /** The regions of its nodes, if the system has more than one. */
   readonly regions?: readonly string[];
   /** For a box that stands for a tier or a region, the components in it. */
@@ -75,11 +78,12 @@ export function mapOf(result: RunResult, components?: readonly ComponentNodes[])
   }));
   const shown = new Set(grouped.flatMap(({ ids }) => ids));
   const asked = askedBy(grouped, result);
+  const parts = grouped.map((part, i) => partOf(part, asked[i], result, bins));
   const map = {
     end,
     bins,
-    parts: grouped.map((part, i) => partOf(part, asked[i], result, bins)),
-    links: linksOf(traffic, bins, grouped),
+    parts,
+    links: withRequests(linksOf(traffic, bins, grouped), parts),
     faults: faultsOf(result)
       .filter((fault) => fault.nodes.length === 0 || fault.nodes.some((id) => !unused.has(id)))
       .map((fault) => withoutHidden(fault, shown)),
@@ -97,6 +101,9 @@ interface Asked {
   /** The intended start times of all operations. `good` has those of the successful ones, so none is missed while in flight. */
   readonly due: Micros[];
   readonly good: Micros[];
+  readonly pending: Micros[];
+  /** The latency of the slowest success. A pending operation that has waited longer counts as failed. */
+  slowest: Micros;
 }
 
 /** Returns the client operations of each component, or undefined for a component without any. */
@@ -106,15 +113,32 @@ function askedBy(parts: readonly ComponentNodes[], { operations }: RunResult): r
   for (const op of operations) {
     const part = partOfNode.get(hostOf(op.client));
     if (part === undefined) continue;
-    const { due, good } = (asked[part] ??= { due: [], good: [] });
-    due.push(latencyStart(op));
-    if (op.outcome === 'ok') good.push(latencyStart(op));
+    const own: Asked = (asked[part] ??= { due: [], good: [], pending: [], slowest: 0 });
+    const start = latencyStart(op);
+    own.due.push(start);
+    if (op.outcome === 'pending') own.pending.push(start);
+    if (op.outcome !== 'ok') continue;
+    own.good.push(start);
+    own.slowest = Math.max(own.slowest, op.completedAt - start);
   }
   return asked;
 }
 
+function seriesOf(
+  { due, good, pending, slowest }: Asked,
+  end: Micros,
+  bins: Bins,
+): Pick<MapPart, 'asked' | 'good' | 'open'> {
+  const open = pending.filter((start) => end - start <= slowest);
+  return {
+    asked: countsIn(bins, due),
+    good: countsIn(bins, good),
+    ...(open.length === 0 ? {} : { open: countsIn(bins, open) }),
+  };
+}
+
 function partOf({ name, role, ids }: ComponentNodes, asked: Asked | undefined, result: RunResult, bins: Bins): MapPart {
-  const clients = asked === undefined ? {} : { asked: countsIn(bins, asked.due), good: countsIn(bins, asked.good) };
+  const clients = asked === undefined ? {} : seriesOf(asked, result.engine.reached, bins);
   const own = new Set(ids);
   const regions = [...new Set(result.nodes.filter(({ id }) => own.has(id)).map(({ region }) => region))];
   const placed = result.nodes.some(({ region }) => region !== result.nodes[0]?.region) ? { regions } : {};
@@ -141,28 +165,21 @@ const WORDS: Readonly<Record<string, string>> = {
   loss: 'packet loss',
 };
 
-/** The faults that have no duration, and the time for which the map shows them, in µs. */
-const INSTANT: readonly string[] = ['restart', 'rolling-restart', 'connection-reset'];
+/** The time for which the map shows an instantaneous fault, in µs. */
 const SHOWN_FOR = 1e6;
-
-interface Planned {
-  readonly id?: unknown;
-  readonly kind?: unknown;
-}
 
 const faultsOf = (result: RunResult): readonly MapFault[] =>
   result.faults
     .filter(({ effects }) => effects > 0)
     .map((fault) => {
-      const planned = (result.schedule as readonly Planned[]).find(({ id }) => id === fault.id);
-      const kind = String(planned?.kind ?? 'fault');
+      const kind = String(faultKind(fault, result) ?? 'fault');
       return {
         id: fault.id,
         text: fault.text,
         word: WORDS[kind] ?? kind.replaceAll('-', ' '),
         nodes: bandNodes(fault, result),
         at: fault.at,
-        until: fault.until ?? (INSTANT.includes(kind) ? fault.at + SHOWN_FOR : result.engine.reached),
+        until: fault.until ?? (isInstantaneous(kind) ? fault.at + SHOWN_FOR : result.engine.reached),
       };
     });
 
@@ -175,7 +192,7 @@ function openingOf({ bins, parts, links, faults, end }: Omit<MapData, 'opening'>
   const total = (lists: readonly (readonly number[])[], at: Micros): number =>
     lists.reduce((sum, list) => sum + smoothedAt(bins, list, at), 0);
   const asked = parts.map((part) => part.asked ?? []);
-  const good = parts.map((part) => part.good ?? []);
+  const good = parts.flatMap((part) => [part.good ?? [], part.open ?? []]);
   const bad = links.map((link) => link.bad);
   const missing = (at: Micros): number => total(asked, at) - total(good, at);
   for (const wrong of [missing, (at: Micros): number => total(bad, at)]) {
@@ -183,5 +200,5 @@ function openingOf({ bins, parts, links, faults, end }: Omit<MapData, 'opening'>
     if (wrong(worst) > total(asked, worst) * 0.2) return Math.round(worst);
   }
   const [first] = faults;
-  return Math.round(first === undefined ? end / 2 : (first.at + first.until) / 2);
+  return Math.round(first === undefined ? end / 2 : (first.at + Math.min(end, first.until)) / 2);
 }

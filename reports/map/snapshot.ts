@@ -41,11 +41,12 @@ const percent = (share: number): string => `${Math.round(share * 100)} %`;
 /** A rate per second below this is an artefact of smoothing and counts as idle. */
 export const IDLE_RATE = 0.05;
 
-export function linkAt({ bins }: MapData, { sent, ended, bad, word }: MapLink, at: Micros): LinkSnapshot {
+export function linkAt({ bins }: MapData, { sent, ended, bad, word, unit }: MapLink, at: Micros): LinkSnapshot {
   const rate = (smoothedAt(bins, sent, at) * 1e6) / bins.width;
   const over = smoothedAt(bins, ended, at);
   const share = rate < IDLE_RATE || over === 0 ? 0 : Math.min(1, smoothedAt(bins, bad, at) / over);
-  return { rate, share, said: perSecond(rate), trouble: share < 0.01 ? '' : `${percent(share)} ${word}` };
+  const said = unit === undefined ? perSecond(rate) : perSecond(rate).replace('/', ` ${unit}/`);
+  return { rate, share, said, trouble: share < 0.01 ? '' : `${percent(share)} ${word}` };
 }
 
 /** A queue shorter than this is not highlighted. */
@@ -106,17 +107,17 @@ export interface ComponentSnapshot {
 
 export function partAt(map: MapData, part: MapPart, at: Micros): ComponentSnapshot {
   const { bins } = map;
-  const { name, role, asked, good } = part;
+  const { name, role, asked, good, open = [] } = part;
   const count = instancesAt(map, part, at);
   const kind = name === role ? '' : role;
   const copies = count === 1 ? '' : `${grouped(count)} ${name === role ? 'nodes' : 'instances'}`;
   if (asked === undefined || good === undefined)
     return { text: [kind, copies].filter((text) => text !== '').join(', '), tone: 'calm' };
-  const [due, done] = [asked, good].map((counts) => (smoothedAt(bins, counts, at) * 1e6) / bins.width) as [
-    number,
-    number,
-  ];
-  if (due < IDLE_RATE) return { text: 'idle', tone: 'calm' };
+  const rateOf = (counts: readonly number[]): number => (smoothedAt(bins, counts, at) * 1e6) / bins.width;
+  const [done, inFlight] = [rateOf(good), rateOf(open)];
+  const due = rateOf(asked) - inFlight;
+  if (due < IDLE_RATE)
+    return { text: inFlight < IDLE_RATE ? 'idle' : `${perSecond(inFlight)} in flight`, tone: 'calm' };
   const text = `${perSecond(Math.min(due, done)).slice(0, -2)} of ${perSecond(due)} succeed`;
   return { text, tone: done < due * 0.8 ? 'bad' : 'calm' };
 }

@@ -2,6 +2,7 @@
 import { editableFields, faultsOf, type PlannedFault, parseFieldInput } from '../analysis/plan-edits.ts';
 import type { PageFault } from '../html/page-data.ts';
 import type { Plan } from '../analysis/plan.ts';
+import { isInstantaneous } from '../analysis/fault-window.ts';
 import { grouped, window as windowText } from '../base/quantity.ts';
 import { makeElement } from './elements.ts';
 import { button, field } from './forms.ts';
@@ -85,7 +86,10 @@ function row(parts: FaultTableParts, fault: PlannedFault, i: number): HTMLElemen
 function windowCell(parts: FaultTableParts, fault: PlannedFault, outcome: PageFault | undefined): HTMLElement {
   const cell = makeElement('td', 'window');
   const lasting = fault['for'] !== undefined;
-  const text = outcome === undefined ? '' : windowText(outcome.at, lasting ? outcome.until : undefined);
+  const text =
+    outcome === undefined
+      ? ''
+      : windowText(outcome.at, lasting ? outcome.until : undefined, isInstantaneous(fault['kind']));
   const button = makeElement('button', 'plain', text);
   button.type = 'button';
   button.title = 'Edit this fault';

@@ -98,9 +98,21 @@ export const workTexts = ({ findings, virtualTime, extraRuns }: SearchSummary): 
   ...(extraRuns === 0 ? [] : [`${counted(extraRuns, 'run')} to analyse failures`]),
 ];
 
-/** Lists the checks that had nothing to evaluate: `linearizable register in 5 schedules`. */
-export const notEvaluatedTexts = ({ coverage }: SearchSummary): string[] =>
-  Object.entries(coverage.unjudged).map(([check, runs]) => `${check} in ${counted(runs, 'schedule')}`);
+/**
+ * Lists the checks that had nothing to evaluate: `linearizable register in 5 schedules`. A summary does not keep the
+ * checks' messages, but its counts show the usual reason, which is that no operation succeeded.
+ */
+export function notEvaluatedTexts({ coverage: { unjudged, mixes } }: SearchSummary): string[] {
+  const withoutSuccess = Object.values(mixes).reduce(
+    (sum, { runs, begun, ok }) => sum + (begun > 0 && ok === 0 ? runs : 0),
+    0,
+  );
+  const reason =
+    withoutSuccess === 0 ? '' : ` (no operation succeeded in at least ${counted(withoutSuccess, 'schedule')})`;
+  return Object.entries(unjudged).map(
+    ([check, runs], i, all) => `${check} in ${counted(runs, 'schedule')}${i === all.length - 1 ? reason : ''}`,
+  );
+}
 
 /** Lists the coverage gaps: `clock on client (idle)`. */
 export const gapTexts = ({ gaps }: SearchSummary): string[] =>

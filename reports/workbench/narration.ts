@@ -26,7 +26,10 @@ export interface Narration {
 export function narrationAt({ map, latency, promises }: Outcome, design: Design, at: Micros): Narration {
   const askers = map.parts.filter((part) => part.asked !== undefined);
   const fares = askers.map((part) => fareOf(map, part, { isUser: isUser(design, part), latency, at }));
-  const worst = fares.toSorted((a, b) => b.rank - a.rank)[0] ?? { text: 'There are no requests.', rank: 0 };
+  const worst = fares.toSorted((a, b) => b.rank - a.rank)[0] ?? {
+    text: inFlight < IDLE_RATE ? 'There are no requests.' : 'The last requests are still in flight.',
+    rank: 0,
+  };
   const isBad = worst.rank > 0;
   const broken = promises.filter(({ from, check }) => from !== undefined && from <= at && wordOf(check) !== undefined);
   const [first] = broken;
@@ -122,7 +125,8 @@ interface Asked {
 
 function fareOf({ bins, parts }: MapData, part: MapPart, { isUser: asks, latency, at }: Asked): Fare {
   const perSecond = (counts: readonly number[] = []): number => (smoothedAt(bins, counts, at) * 1e6) / bins.width;
-  const [due, done] = [perSecond(part.asked), perSecond(part.good)];
+  const inFlight = perSecond(part.open);
+  const [due, done] = [perSecond(part.asked) - inFlight, perSecond(part.good)];
   const who = parts.filter(({ asked }) => asked !== undefined).length > 1 ? ` from ${part.name}` : '';
   const what = `${amount(due)} ${asks ? 'requests' : 'jobs'} per second${who}`;
 

@@ -1,0 +1,15 @@
+/** Tells instantaneous faults from those that last until the end of the run. Neither has an end time in a result. */
+import type { FaultOutcome, RunResult } from '../../sim/run/result.ts';
+import { window } from '../base/quantity.ts';
+
+const INSTANTANEOUS: ReadonlySet<unknown> = new Set(['restart', 'rolling-restart', 'connection-reset', 'bit-rot']);
+
+export const isInstantaneous = (kind: unknown): boolean => INSTANTANEOUS.has(kind);
+
+/** Returns the kind of a fault, as the schedule has it. */
+export const faultKind = ({ id }: FaultOutcome, { schedule }: RunResult): unknown =>
+  (schedule as readonly { readonly id?: unknown; readonly kind?: unknown }[]).find((one) => one.id === id)?.kind;
+
+/** Formats when a fault applies: `4.800–8.200 s`, `4.800 s to the end`, or `at 4.800 s`. */
+export const faultWindow = (fault: FaultOutcome, result: RunResult): string =>
+  window(fault.at, fault.until, isInstantaneous(faultKind(fault, result)));

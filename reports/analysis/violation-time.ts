@@ -1,0 +1,20 @@
+/** Dates a violation. The witness of an SLO has the start of the first bad request, which can precede the fault. */
+import { NEVER, parseDuration, type Micros } from '../../sim/base/time.ts';
+import type { Verdict } from '../../sim/check/core/verdict.ts';
+import { latencyStart } from '../../sim/metrics/latency-start.ts';
+import type { RunResult } from '../../sim/run/result.ts';
+
+/** Returns the time at which the first request failed or became late for an SLO, and otherwise that of the witness. */
+export function violationTime(
+  { kind, witness, measured }: Verdict,
+  { operations, engine }: Pick<RunResult, 'operations' | 'engine'>,
+): Micros | undefined {
+  if (witness === undefined || kind !== 'slo') return witness?.at;
+  const requests = witness.operations.flatMap((id) => operations[id] ?? []);
+  if (requests[0]?.invokedAt !== witness.at) return witness.at;
+  // A verdict has the limit of a latency SLO only in the name of its metric.
+  const [, limit] = /^requests within ([\d.]+(?:us|ms|s|m))$/.exec(measured?.metric ?? '') ?? [];
+  const within = limit === undefined ? NEVER : parseDuration(limit, 'within');
+  const failures = requests.map((op) => Math.max(op.invokedAt, Math.min(op.completedAt, latencyStart(op) + within)));
+  return Math.min(engine.reached, ...failures);
+}
