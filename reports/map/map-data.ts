@@ -88,7 +88,14 @@ export function mapOf(result: RunResult, components?: readonly ComponentNodes[])
       .filter((fault) => fault.nodes.length === 0 || fault.nodes.some((id) => !unused.has(id)))
       .map((fault) => withoutHidden(fault, shown)),
   };
-  return { ...map, opening: openingOf(map) };
+  return { ...map, opening: openingOf(map, earliestOpening(map.faults, result)) };
+}
+
+/** Operations are counted at their start, so those that the first fault interrupts seem to fail before it. */
+function earliestOpening(faults: readonly MapFault[], { operations }: RunResult): Micros {
+  if (faults.length === 0) return 0;
+  const first = Math.min(...faults.map(({ at }) => at));
+  return operations.some(({ outcome, completedAt }) => outcome !== 'ok' && completedAt < first) ? 0 : first;
 }
 
 /** A fault that affects only internal nodes keeps them, so that it can still be described. */
@@ -187,8 +194,10 @@ const faultsOf = (result: RunResult): readonly MapFault[] =>
  * Returns the time at which the most client operations fail, otherwise the time at which the most calls fail or
  * messages are lost. If few fail, returns the middle of the first fault, or of the run.
  */
-function openingOf({ bins, parts, links, faults, end }: Omit<MapData, 'opening'>): Micros {
-  const middles = Array.from({ length: bins.count }, (_, i) => Math.min(end, (i + 0.5) * bins.width));
+function openingOf({ bins, parts, links, faults, end }: Omit<MapData, 'opening'>, from: Micros): Micros {
+  const middles = Array.from({ length: bins.count }, (_, i) => Math.min(end, (i + 0.5) * bins.width)).filter(
+    (at) => at >= from,
+  );
   const total = (lists: readonly (readonly number[])[], at: Micros): number =>
     lists.reduce((sum, list) => sum + smoothedAt(bins, list, at), 0);
   const asked = parts.map((part) => part.asked ?? []);
@@ -196,7 +205,7 @@ function openingOf({ bins, parts, links, faults, end }: Omit<MapData, 'opening'>
   const bad = links.map((link) => link.bad);
   const missing = (at: Micros): number => total(asked, at) - total(good, at);
   for (const wrong of [missing, (at: Micros): number => total(bad, at)]) {
-    const worst = middles.reduce((a, b) => (wrong(b) > wrong(a) ? b : a), 0);
+    const worst = middles.reduce((a, b) => (wrong(b) > wrong(a) ? b : a), from);
     if (wrong(worst) > total(asked, worst) * 0.2) return Math.round(worst);
   }
   const [first] = faults;

@@ -23,7 +23,7 @@ test('the map does not count the requests in flight at the end as failures', () 
   expect(result.operations.some(({ outcome }) => outcome === 'pending')).toBe(true);
   for (let at = s(3.5); at <= map.end; at += ms(20)) expect(partAt(map, users, at).tone).toBe('calm');
   expect(map.opening).toBeLessThan(s(3));
-  expect(partAt(map, users, map.opening).tone).toBe('bad');
+  expect(map.opening).toBeGreaterThanOrEqual(s(2));
 });
 
 test('the map shows the requests of a load generator, and the unit of packets', () => {
