@@ -26,10 +26,7 @@ export interface Narration {
 export function narrationAt({ map, latency, promises }: Outcome, design: Design, at: Micros): Narration {
   const askers = map.parts.filter((part) => part.asked !== undefined);
   const fares = askers.map((part) => fareOf(map, part, { isUser: isUser(design, part), latency, at }));
-  const worst = fares.toSorted((a, b) => b.rank - a.rank)[0] ?? {
-    text: inFlight < IDLE_RATE ? 'There are no requests.' : 'The last requests are still in flight.',
-    rank: 0,
-  };
+  const worst = fares.toSorted((a, b) => b.rank - a.rank)[0] ?? { text: 'There are no requests.', rank: 0 };
   const isBad = worst.rank > 0;
   const broken = promises.filter(({ from, check }) => from !== undefined && from <= at && wordOf(check) !== undefined);
   const [first] = broken;
@@ -130,6 +127,7 @@ function fareOf({ bins, parts }: MapData, part: MapPart, { isUser: asks, latency
   const who = parts.filter(({ asked }) => asked !== undefined).length > 1 ? ` from ${part.name}` : '';
   const what = `${amount(due)} ${asks ? 'requests' : 'jobs'} per second${who}`;
 
+  if (due < IDLE_RATE && inFlight >= IDLE_RATE) return { text: 'The last requests are still in flight.', rank: 0 };
   if (due < IDLE_RATE) return { text: 'There are no requests.', rank: 0 };
   if (done < due * NEXT_TO_NONE) return { text: `None of ${what} succeed.`, rank: 3 };
   if (done < due * ENOUGH) return { text: `Only ${amount(done)} of ${what} succeed.`, rank: 2 };
