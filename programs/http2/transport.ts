@@ -165,7 +165,7 @@ export class Transport {
   private finishClose(): void {
     const done = this.onClosed;
     this.onClosed = () => undefined;
-    // Reading goes on, to notice when the peer closes the connection.
+    // Reading continues, to notice when the peer closes the connection.
     this.regulateReading();
     done?.();
   }

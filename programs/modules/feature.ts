@@ -8,7 +8,7 @@ import { setImporter } from './dynamic-import.ts';
 import { Loader } from './loader.ts';
 import { Sources } from './sources.ts';
 
-/** `isChanged` tells whether a path on the machine's disk differs from the host's. */
+/** `isChanged` returns whether a path on the machine's disk differs from the host's. */
 export function modulesFeature(
   thread: Thread,
   features: readonly Feature[],

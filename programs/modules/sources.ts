@@ -65,7 +65,7 @@ export class Sources {
   private readonly isChanged: (path: string) => boolean;
   private readonly shared: Shared;
 
-  /** `isChanged` tells whether a path on the machine's disk differs from the host's. */
+  /** `isChanged` returns whether a path on the machine's disk differs from the host's. */
   constructor(thread: Thread, options: NodeOptions, isChanged: (path: string) => boolean) {
     const settings = settingsOf(thread.program, options);
     this.thread = thread;

@@ -22,7 +22,7 @@ interface Waiter {
 type Outcome = 'ok' | 'timed-out';
 type Handler = ((outcome: Outcome) => unknown) | null | undefined;
 
-/** A wait gives up after this many callbacks of other threads, which may poll for ever. */
+/** A wait gives up after this many callbacks of other threads, which may poll forever. */
 const MAX_CALLBACKS = 10_000;
 const { wait: nativeWait, notify: nativeNotify } = Atomics;
 const waiting = new WeakMap<ProcessServices, Set<Waiter>>();

@@ -20,7 +20,7 @@ const MAX_BODY = MAX_CLEARTEXT + 2_048;
 const OVERHEAD = 17;
 /** With this size per record, a handshake is about as long as a real one. */
 const HANDSHAKE_BODY = 256;
-/** The identifier lies in the random field of a ClientHello. */
+/** The identifier is in the random field of a ClientHello. */
 const ID_START = 11;
 const ID_END = HEADER + OVERHEAD;
 const PADDING = '.';
