@@ -13,10 +13,7 @@ import { checkOptions, ConfigError, type OptionFields, type RunOptions, type Run
 import { inBuild } from './node/in-build.ts';
 import { NODE_FLAGS } from './realm/internals.ts';
 
-export interface RunFileOptions extends Pick<
-  RunOptions,
-  'params' | 'faults' | 'noise' | 'record' | 'legacyPrograms'
-> {
+export interface RunFileOptions extends Pick<RunOptions, 'params' | 'faults' | 'noise' | 'record' | 'legacyPrograms'> {
   /**
    * The seed of the run.
    * @defaultValue The scenario's own seed.
