@@ -8,8 +8,11 @@ import { attempt, Errno, systemError, type Call } from './errno.ts';
 import type { Inode } from './inode.ts';
 import type { Volume } from './volume.ts';
 
-/** The time of a trip through libuv's thread pool, in microseconds. */
-export const LATENCY = 20;
+/**
+ * The time of a trip through the thread pool, in microseconds. It is short, so that a server that reads its files at
+ * start-up listens before the first connection request arrives.
+ */
+export const LATENCY = 1;
 
 export const USE_PROMISES = Symbol('fs_use_promises_symbol');
 

@@ -242,8 +242,10 @@ expect: { broken: [latency] }
 });
 
 describe('the language', () => {
-  test('has every fault type of the engine', () => {
-    expect(FAULT_TYPES.map(({ kind }) => kind).toSorted()).toEqual([...FAULT_KINDS].toSorted());
+  test('has every fault type of the engine, except those that send signals', () => {
+    // No component handles signals, so SIGTERM would bypass a server's `drain`. Designs restart servers with a `release`.
+    const signals = ['kill', 'terminate', 'rolling-restart'];
+    expect([...FAULT_TYPES.map(({ kind }) => kind), ...signals].toSorted()).toEqual([...FAULT_KINDS].toSorted());
   });
 
   const SAMPLES = {
@@ -271,7 +273,7 @@ describe('the language', () => {
     region: 'here',
   };
 
-  test.each(FAULT_KINDS)('schedules a fault of the type %s', (kind) => {
+  test.each(FAULT_TYPES.map(({ kind }) => kind))('schedules a fault of the type %s', (kind) => {
     const { target, fields, isInstant } = FAULT_TYPES.find((type) => type.kind === kind);
     const given = fields
       .filter(({ isRequired }) => isRequired)
