@@ -44,7 +44,7 @@ export function programActor(park: ProgramWorld): Actor<ProgramState, ProgramPro
       connections: [...connections],
       files: Object.entries(files).map(([name, size]) => `${name} (${size} bytes)`),
     }),
-    phase: ({ exitCode }) => (exitCode === null ? 'program' : 'ended'),
+    phase: ({ exitCode, signal }) => (exitCode === null && signal === undefined ? 'program' : 'ended'),
   });
   return { ...actor, [START_UP_FAILURE]: (node, now) => park.running.get(node)?.startUps.failure(now) };
 }

@@ -3,7 +3,7 @@
  * one named timer, and files are records on the node's disk, so all faults, checks and searches apply.
  */
 import { crc32 } from 'node:zlib';
-import type { Context, Invocation, NodeRef, Op, World } from '../../sim/index.ts';
+import type { Context, Invocation, NodeRef, Op, Signal, World } from '../../sim/index.ts';
 import type { Storage } from '../files/storage.ts';
 import { recorded, type Recorder } from '../history/recorder.ts';
 import { sizeOf, type Segment } from '../network/segment.ts';
@@ -49,6 +49,8 @@ export class Incarnation implements Host {
   private readonly byAddress: Readonly<Record<string, NodeRef<ProgramProtocol>>>;
   private isBooting = false;
   private hasListened = false;
+  /** The signal that a fault is delivering. */
+  private arriving: Signal | undefined;
   /** While the process is blocked in a synchronous call, this holds its outgoing actions and incoming events. */
   private held: (() => void)[] = [];
   private blockers = 0;
@@ -91,6 +93,7 @@ export class Incarnation implements Host {
   start(state: ProgramState): void {
     this.startUps.booted(this.now());
     state.exitCode = null;
+    delete state.signal;
     state.facts = {};
     this.hasListened = false;
     this.sessions.open();
@@ -109,8 +112,12 @@ export class Incarnation implements Host {
    * A handler runs in a later event, so that it waits while the node is paused. A process that is blocked on the disk
    * gets the signal when its call returns.
    */
-  signal(state: ProgramState, name: string): void {
-    this.step(state, (machine) => machine.process?.signal(name));
+  signal(state: ProgramState, name: Signal): void {
+    this.step(state, (machine) => {
+      this.arriving = name;
+      machine.process?.signal(name);
+      this.arriving = undefined;
+    });
   }
 
   wake(state: ProgramState): void {
@@ -212,9 +219,12 @@ export class Incarnation implements Host {
       isInitialising,
     });
     this.sessions.close();
+    const signal = this.arriving;
     this.out(() => {
-      (this.state as ProgramState).exitCode = code;
-      this.ctx.note(`the program has ended with exit code ${code}`);
+      const state = this.state as ProgramState;
+      if (signal === undefined) state.exitCode = code;
+      else state.signal = signal;
+      this.ctx.note(`the program has ended with ${signal ?? `exit code ${code}`}`);
       this.ctx.exit(`exit code ${code}`);
     });
   }

@@ -1,12 +1,15 @@
 /** The messages and the visible state of a program's node. */
+import type { Signal } from '../../sim/index.ts';
 import type { Segment, SegmentKind } from '../network/segment.ts';
 
 export type ProgramProtocol = { readonly [K in SegmentKind]: (segment: Segment) => void };
 
 /** The state of a program that checks and reports can see. */
 export interface ProgramState {
-  /** The exit code, or null while the program runs. */
+  /** The exit code. It is null while the program runs, and if the signal of a fault has killed it. */
   exitCode: number | null;
+  /** The signal with which a fault has killed the program, until it starts again. */
+  signal?: Signal;
   /** The last lines of its output. */
   output: string[];
   /** The ports on which it listens. */

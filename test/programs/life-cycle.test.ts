@@ -35,6 +35,16 @@ test('a kill keeps the page cache, breaks open connections and refuses new ones'
   expect(client).toEqual(['ECONNRESET', 'ECONNREFUSED', 'done']);
 });
 
+test.each([
+  ['default', kill, { exitCode: null, signal: 'SIGKILL' }],
+  ['default', terminate, { exitCode: null, signal: 'SIGTERM' }],
+  ['drain', terminate, { exitCode: 0, signal: undefined }],
+])('only a program that exits by itself has an exit code (%#)', async (mode, fault, expected) => {
+  const { exitCode, signal } = (await runWith(mode, { faults: [fault({ node: 'a', at: '1s' })] })).states.a;
+  expect({ exitCode, signal }).toEqual(expected);
+  expect((await runWith(mode, { faults: [fault(window)] })).states.a).not.toHaveProperty('signal');
+});
+
 test('a crash loses the page cache', async () => {
   expect((await linesUnder('drain', crash(window))).a).toEqual(['starts after 0 requests', 'starts after 0 requests']);
 });
