@@ -6,6 +6,7 @@
  * This function syncs the term and the vote to a file before any packet reveals them, and handles one packet at a time.
  */
 import fs from 'node:fs';
+import { dirname } from 'node:path';
 
 export function keepVotes(server, file) {
   if (fs.existsSync(file)) {
@@ -17,11 +18,12 @@ export function keepVotes(server, file) {
   const keep = () => {
     const now = JSON.stringify({ term: server.term, vote: server.votes.for });
     if (now === kept) return;
-    fs.writeFileSync(`${file}.new`, now);
-    const handle = fs.openSync(`${file}.new`, 'r');
-    fs.fsyncSync(handle);
-    fs.closeSync(handle);
+    fs.writeFileSync(`${file}.new`, now, { flush: true });
     fs.renameSync(`${file}.new`, file);
+    // The rename is durable only when its directory has been synced.
+    const directory = fs.openSync(dirname(file), 'r');
+    fs.fsyncSync(directory);
+    fs.closeSync(directory);
     kept = now;
   };
 
@@ -32,7 +34,8 @@ export function keepVotes(server, file) {
     const answer = async (result) => {
       const own = await result;
       keep();
-      write(own);
+      // A response to one of this server's own packets comes without a function to reply.
+      write?.(own);
     };
     last = last.then(() => take(packet, answer)).catch((error) => server.emit('error', error));
   });

@@ -10,6 +10,7 @@ import { runUnder } from './busy-world.ts';
 const soon = anySchedule.map((faults) =>
   parseSchedule(faults, PLACES).map((fault) => {
     const at = fault.at % ms(300);
+    if (fault.kind === 'rolling-restart') return { ...fault, at, stagger: fault.stagger % ms(100) };
     if (fault.for === undefined) return { ...fault, at };
     const shortest = fault.kind === 'correlated' ? 1 + fault.stagger * fault.nodes.length : 1;
     return { ...fault, at, for: shortest + (fault.for % ms(300)) };
@@ -47,7 +48,7 @@ describe('for any schedule', () => {
   });
 
   test('all effects are undone once the last fault has ended', () => {
-    const instants = ['restart', 'destroy', 'bit-rot', 'connection-reset'];
+    const instants = ['restart', 'rolling-restart', 'destroy', 'bit-rot', 'connection-reset'];
     const lasting = soon.map((faults) =>
       faults.map((fault) => (instants.includes(fault.kind) ? fault : ({ for: ms(50), ...fault } as Fault))),
     );
