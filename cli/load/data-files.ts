@@ -95,7 +95,7 @@ export class DataFiles {
     return [...this.contents.keys()];
   }
 
-  /** A text that changes with the files that have been read. It is empty if there are none. */
+  /** A string that changes with the files that have been read. It is empty if there are none. */
   get fingerprint(): string {
     return [...this.digests].flat().join('\n');
   }

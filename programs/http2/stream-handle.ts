@@ -14,7 +14,7 @@ export type HeaderList = readonly [text: string, count: number];
 /** The bits of the `options` argument. */
 export const EMPTY_PAYLOAD = 1;
 const WANTS_TRAILERS = 2;
-/** Tells Node's library that a shutdown is already complete. */
+/** Signals to Node's library that a shutdown is already complete. */
 const SYNCHRONOUS = 1;
 
 export function decodeHeaderList([wide, count]: HeaderList): Field[] {

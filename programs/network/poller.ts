@@ -4,7 +4,7 @@
  */
 import type { EventLoop } from '../realm/event-loop.ts';
 
-/** The delays in microseconds that leave room for the immediates and close callbacks of the current iteration. */
+/** The delays in microseconds that allow time for the immediates and close callbacks of the current iteration. */
 const AFTER_POLL = 2;
 const AFTER_EARLY_POLL = 4;
 

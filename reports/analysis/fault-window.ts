@@ -1,4 +1,4 @@
-/** Tells instantaneous faults from those that last until the end of the run. Neither has an end time in a result. */
+/** Distinguishes instantaneous faults from those that last until the run ends. Neither has an end time in a result. */
 import type { FaultOutcome, RunResult } from '../../sim/run/result.ts';
 import { window } from '../base/quantity.ts';
 
