@@ -46,6 +46,12 @@ const PRIORITIES = field(
   'Whether messages are delivered by the `priority` of their request, 0 first, instead of in order of arrival. A job in progress is never preempted.',
   { default: 'no', synonyms: ['priority'] },
 );
+const DEDUPLICATION = field(
+  'deduplication',
+  yesOrNo,
+  'Whether publishes with the same idempotency key become one message. With `no`, a retry adds a message, and so does each component that publishes for the same request.',
+  { default: 'yes' },
+);
 const MAX_LENGTH = field(
   'max length',
   count,
@@ -115,7 +121,16 @@ const delay: ComponentCheck = {
 export const QUEUE: ComponentType = {
   ...term('queue', { synonyms: ['message queue', 'sqs'] }),
   description: 'A durable message queue with at-least-once delivery to workers. It ignores reads.',
-  fields: [VISIBILITY_TIMEOUT, MAX_ATTEMPTS, DEAD_LETTER_QUEUE, PRIORITIES, MAX_LENGTH, STEP_TIME, CORES],
+  fields: [
+    VISIBILITY_TIMEOUT,
+    MAX_ATTEMPTS,
+    DEAD_LETTER_QUEUE,
+    PRIORITIES,
+    DEDUPLICATION,
+    MAX_LENGTH,
+    STEP_TIME,
+    CORES,
+  ],
   buffers: true,
   forward,
   validate,
@@ -131,6 +146,7 @@ export const QUEUE: ComponentType = {
         priorities: valueOf(component, PRIORITIES),
         ...defined({
           deadLetterQueue: deadLetters === undefined ? undefined : refOf<QueueProtocol>(site, deadLetters),
+          deduplication: valueOf(component, DEDUPLICATION) ? undefined : false,
           capacity: valueOf(component, MAX_LENGTH),
           serviceTime: valueOf(component, STEP_TIME),
         }),

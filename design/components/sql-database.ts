@@ -4,15 +4,17 @@ import { replicatedDatabase } from '../../models/isolation/replicated-database.t
 import { transactionalStore } from '../../models/isolation/transactional-store.ts';
 import { storedRows } from '../checks/state-readers.ts';
 import { field, isSet, valueOf } from '../core/field.ts';
+import { namedRecords, record } from '../core/record-types.ts';
 import { term } from '../core/terms.ts';
 import { count, oneOf, type ValueType } from '../core/value-types.ts';
-import { coresField, cpuOf, serviceTimeField } from '../framework/standard-fields.ts';
+import { coresField, cpuOf, optionalServiceTimeField, serviceTimeField } from '../framework/standard-fields.ts';
 import { durabilityCheck, linearizabilityCheck } from '../framework/component-checks.ts';
 import { failOver } from '../framework/action-handlers.ts';
 import type { ComponentType } from '../framework/component-type.ts';
 import { REPLICAS, REPLICATION, replicationOptions, replicationProblems } from '../framework/replication.ts';
-import { asNode, refsOf } from '../framework/site.ts';
+import { asNode, defined, refsOf } from '../framework/site.ts';
 import { deadlineOptions } from '../framework/store-deadlines.ts';
+import { ENDPOINTS } from '../framework/validation.ts';
 import { needsChangeFeed } from './outbox-relay.ts';
 
 /** More connections than any run opens. */
@@ -35,6 +37,13 @@ const QUERY_CORES = coresField('The number of CPU cores of each node. Each core 
 const QUERY_TIME = serviceTimeField(
   'The CPU time of one query, which is a plain call or one statement of a transaction.',
 );
+const OWN_TIME = optionalServiceTimeField('The CPU time of one query.', 'that of the database');
+const QUERIES = field(
+  ENDPOINTS.name,
+  namedRecords(record([OWN_TIME])),
+  'Queries that have their own `service time`. Clients and calls select one with `endpoint`.',
+  { absent: 'none' },
+);
 const MAX_CONNECTIONS = field(
   'max connections',
   connectionLimit,
@@ -46,8 +55,9 @@ export const SQL_DATABASE: ComponentType = {
   ...term('sql database', { key: 'database', synonyms: ['db', 'postgres', 'postgresql', 'mysql', 'mariadb'] }),
   description:
     'A transactional database with MVCC, modelled on PostgreSQL. It supports primary-replica replication with failover and read replicas.',
-  fields: [ISOLATION, QUERY_CORES, QUERY_TIME, MAX_CONNECTIONS, ...REPLICATION],
+  fields: [ISOLATION, QUERY_CORES, QUERY_TIME, QUERIES, MAX_CONNECTIONS, ...REPLICATION],
   storesValues: true,
+  endpoints: (component) => Object.keys(valueOf(component, QUERIES) ?? {}),
   actions: [failOver],
   checks: {
     writes: durabilityCheck((subject) =>
@@ -58,9 +68,13 @@ export const SQL_DATABASE: ComponentType = {
   validate: replicationProblems,
   build(component, site) {
     const use = site.use({ postgres, replicatedDatabase, transactionalStore });
+    const endpoints = Object.entries(valueOf(component, QUERIES) ?? {}).map(
+      ([name, values]) => [name, defined({ serviceTime: valueOf({ values }, OWN_TIME) })] as const,
+    );
     const options = {
       level: use.postgres(valueOf(component, ISOLATION)),
       serviceTime: valueOf(component, QUERY_TIME),
+      ...(endpoints.length === 0 ? {} : { endpoints: Object.fromEntries(endpoints) }),
       maxConnections: valueOf(component, MAX_CONNECTIONS),
       ...deadlineOptions(site),
       ...(needsChangeFeed(component, site) ? { changeFeed: true } : {}),

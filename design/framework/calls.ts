@@ -186,8 +186,10 @@ function budgetOf(call: CallDesign): { readonly budget?: RetryBudgetOptions } {
 const sendsDeadline = (call: CallDesign): boolean => valueOf(call, DEADLINE_PROPAGATION) || valueOf(call, CANCELLATION);
 
 /** Only a server can remove a request from its queue. */
-const cancelsHedges = (call: CallDesign, { components }: Site): boolean =>
-  valueOf(call, CANCELLATION) && isSet(call, HEDGE) && components.get(call.to)?.type.endpoints !== undefined;
+function cancelsHedges(call: CallDesign, { components }: Site): boolean {
+  const { endpoints, storesValues = false } = components.get(call.to)?.type ?? {};
+  return valueOf(call, CANCELLATION) && isSet(call, HEDGE) && endpoints !== undefined && !storesValues;
+}
 
 /** Converts the call of a client group to the options of the `client` model, except for its target. */
 export function clientCallOptions(

@@ -111,8 +111,11 @@ export function replicatedDatabase(
   const [replica, store] = [replicaHandlers(settings), transactionHandlers(manager)];
   const dispatch = requestDispatcher(settings, {
     asPrimary: (asked, ctx) => manager.ask(asked, ctx as unknown as StoreContext),
-    asReplica: (asked, ctx) =>
-      onConnection(options.maxConnections ?? Infinity, () => readStandby(asked, settings, ctx), ctx),
+    asReplica(asked, ctx) {
+      const service = manager.endpointTimes.get(asked.endpoint);
+      const own = service === undefined ? settings : { ...settings, service };
+      return onConnection(options.maxConnections ?? Infinity, () => readStandby(asked, own, ctx), ctx);
+    },
   });
   const booted = (state: ReplicaState): ReplicatedDatabaseState => ({
     ...state,

@@ -1,5 +1,14 @@
 /** Runs the transactions of a store's clients: sessions, connections, CPU time and lock waits. A `CommitLog` makes the commits durable. */
-import { CallError, compile, copyOf, parsePeriod, reject, renamedTo, wholeNumber } from '../../sim/index.ts';
+import {
+  CallError,
+  checkOptions,
+  compile,
+  copyOf,
+  parsePeriod,
+  reject,
+  renamedTo,
+  wholeNumber,
+} from '../../sim/index.ts';
 import type { Distribution, Duration, Flow, Micros, OptionFields, Sampler } from '../../sim/index.ts';
 import type { ComponentResponse, ComponentRequest } from '../base/component-request.ts';
 import { signalWithin } from '../base/wait-for-signal.ts';
@@ -36,6 +45,11 @@ export interface TransactionOptions extends DeadlineOptions {
   /** @deprecated Use `serviceTime`. */
   readonly service?: Distribution;
   /**
+   * The queries that have their own CPU time, by name. An `ask` selects one with its `endpoint` field.
+   * @defaultValue All queries take `serviceTime`.
+   */
+  readonly endpoints?: Readonly<Record<string, { readonly serviceTime?: Distribution }>>;
+  /**
    * The maximum number of connections. At least 1. A transaction holds a connection from its first statement to its
    * end. When all are in use, the next one is rejected with `too-many-connections`, as in PostgreSQL.
    * @defaultValue No limit.
@@ -48,6 +62,7 @@ export const TRANSACTION_OPTIONS: OptionFields<TransactionOptions> = {
   idleTimeout: true,
   serviceTime: true,
   service: renamedTo('serviceTime'),
+  endpoints: true,
   maxConnections: true,
   dropExpired: true,
 };
@@ -73,6 +88,8 @@ export class TransactionExecutor {
   private readonly table: TransactionTable;
   private readonly idleTimeout: Micros;
   private readonly serviceTime: Sampler | undefined;
+  /** The CPU times of the endpoints that have their own. */
+  readonly endpointTimes = new Map<string | undefined, Sampler>();
   private readonly maxConnections: number | undefined;
   /** Whether a statement takes CPU time or a connection. */
   private readonly isMetered: boolean;
@@ -92,7 +109,12 @@ export class TransactionExecutor {
     this.serviceTime = serviceTime === undefined ? undefined : compile(serviceTime, `${where}.serviceTime`);
     this.maxConnections =
       maxConnections === undefined ? undefined : wholeNumber(maxConnections, `${where}.maxConnections`);
-    this.isMetered = serviceTime !== undefined || maxConnections !== undefined;
+    for (const [name, given] of Object.entries(options.endpoints ?? {})) {
+      const at = `${where}.endpoints.${name}`;
+      const own = checkOptions(given, { serviceTime: true }, at).serviceTime;
+      if (own !== undefined) this.endpointTimes.set(name, compile(own, `${at}.serviceTime`));
+    }
+    this.isMetered = serviceTime !== undefined || maxConnections !== undefined || this.endpointTimes.size > 0;
   }
 
   begin(
@@ -138,12 +160,13 @@ export class TransactionExecutor {
     ctx: StoreContext,
     isCharged = true,
     deadline = Infinity,
+    serviceTime = this.serviceTime,
   ): Flow<RowsResponse> {
     const id = numberOf(ctx.state, asked.transaction);
     try {
       this.admit(asked, statement.op !== 'read', ctx);
       if (isCharged && this.isMetered && id !== undefined && ctx.state.sessions.has(id))
-        yield* this.run(asked, id, deadline, ctx);
+        yield* this.run(asked, id, deadline, serviceTime, ctx);
       const own = this.step(asked, id, (state, known) => this.table.execute(state.table, known, statement), ctx);
       if (isWaiting(ctx.state, own)) yield* this.wait(own, ctx);
       return responseOf(ctx.state, own, asked);
@@ -165,8 +188,14 @@ export class TransactionExecutor {
   }
 
   /** Takes a connection if the transaction has none yet, and spends the service time. */
-  private *run({ transaction }: InTransaction, id: number, deadline: Micros, ctx: StoreContext): Flow {
-    const { maxConnections, serviceTime } = this;
+  private *run(
+    { transaction }: InTransaction,
+    id: number,
+    deadline: Micros,
+    serviceTime: Sampler | undefined,
+    ctx: StoreContext,
+  ): Flow {
+    const { maxConnections } = this;
     const { connections } = ctx.state;
     if (maxConnections !== undefined && connections?.has(id) !== true && (connections?.size ?? 0) >= maxConnections) {
       ctx.update((state) => this.abort(state, transaction, ctx));
@@ -279,6 +308,7 @@ export class TransactionExecutor {
   *ask(asked: ComponentRequest, ctx: StoreContext): Flow<ComponentResponse> {
     const { op, operation = '', key = operation, value = operation } = asked;
     const deadline = deadlineOf(asked, this.dropExpired, ctx);
+    const time = this.endpointTimes.get(asked.endpoint);
     const by = ctx.self.id;
     const name = `operation ${operation}`;
     for (let attempt = 1, age: number | undefined; ; attempt++) {
@@ -288,14 +318,15 @@ export class TransactionExecutor {
       const next = (): InTransaction => ({ transaction: begun.transaction, seq: ++seq });
       try {
         if (op === 'read') {
-          const { rows } = yield* this.execute(next(), { op: 'read', key }, ctx, true, deadline);
+          const { rows } = yield* this.execute(next(), { op: 'read', key }, ctx, true, deadline, time);
           yield* this.commit(next(), ctx);
           return { by, value: rows[0]?.[1] ?? null };
         }
         const isNew =
           operation === '' ||
-          (yield* this.execute(next(), { op: 'insert', key: name, value: true }, ctx, true, deadline)).rows.length > 0;
-        if (isNew) yield* this.execute(next(), { op: 'write', key, value }, ctx, operation === '', deadline);
+          (yield* this.execute(next(), { op: 'insert', key: name, value: true }, ctx, true, deadline, time)).rows
+            .length > 0;
+        if (isNew) yield* this.execute(next(), { op: 'write', key, value }, ctx, operation === '', deadline, time);
         yield* this.commit(next(), ctx, true);
         return { by };
       } catch (error) {

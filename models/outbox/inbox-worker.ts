@@ -119,7 +119,10 @@ export interface InboxWorkerState extends DatabaseClientState {
 type WorkerContext = Context<InboxWorkerState>;
 
 /** An outbox event keeps its own id, even if it is published again under another message id. */
-const idOf = ({ id, body }: Delivered): string => (body as Partial<OutboxEvent> | null | undefined)?.id ?? id;
+function idOf({ id, body }: Delivered): string {
+  const named = body as Partial<OutboxEvent & { readonly operation: string }> | null | undefined;
+  return named?.id ?? named?.operation ?? id;
+}
 
 /**
  * Creates a queue consumer that achieves exactly-once processing by storing each event's idempotency key in an inbox

@@ -69,6 +69,12 @@ export interface WorkQueueOptions {
    */
   readonly dedupeWindow?: number;
   /**
+   * Whether `ask` requests with the same idempotency key become one message. Otherwise each, even a retry, gets its own
+   * message id, and workers pass on the original key.
+   * @defaultValue `true`
+   */
+  readonly deduplication?: boolean;
+  /**
    * The CPU time to enqueue, deliver or acknowledge a message.
    * @defaultValue No CPU time.
    */
@@ -88,6 +94,7 @@ const WORK_QUEUE_OPTIONS: OptionFields<WorkQueueOptions> = {
   capacity: true,
   fullWait: true,
   dedupeWindow: true,
+  deduplication: true,
   serviceTime: true,
   service: renamedTo('serviceTime'),
 };
@@ -104,6 +111,7 @@ export interface Settings {
   readonly priorities: boolean;
   readonly capacity: number;
   readonly dedupeWindow: number;
+  readonly deduplication: boolean;
   readonly serviceTime: Sampler | undefined;
   readonly delay: QueueDelay;
 }
@@ -111,7 +119,7 @@ export interface Settings {
 /** @throws ConfigError if an option is invalid. */
 export function settingsOf(given: WorkQueueOptions): Settings {
   const options = checkOptions(given, WORK_QUEUE_OPTIONS, 'workQueue');
-  const { deadLetterQueue, priorities = true } = options;
+  const { deadLetterQueue, priorities = true, deduplication = true } = options;
   if (deadLetterQueue !== undefined && typeof deadLetterQueue?.id !== 'string')
     throw new ConfigError('workQueue.deadLetterQueue', deadLetterQueue, 'the node of another workQueue');
   const delivery = oneOf(options.delivery ?? 'at-least-once', ['at-least-once', 'at-most-once'], 'workQueue.delivery');
@@ -127,6 +135,6 @@ export function settingsOf(given: WorkQueueOptions): Settings {
   const fullWait = parseDuration(options.fullWait ?? 0, 'workQueue.fullWait');
   const serviceTime =
     options.serviceTime === undefined ? undefined : compile(options.serviceTime, 'workQueue.serviceTime');
-  const limits = { maxAttempts, capacity, dedupeWindow, visibilityTimeout, fullWait };
+  const limits = { maxAttempts, capacity, dedupeWindow, deduplication, visibilityTimeout, fullWait };
   return { delivery, fsync, groupEvery, serviceTime, deadLetterQueue, priorities, ...limits, delay: new QueueDelay() };
 }

@@ -20,8 +20,8 @@ export interface QueueProtocol extends ComponentProtocol {
   extend(request: { readonly id: string; readonly receipt: number }): void;
 }
 
-/** The fields of an `ask` request that are passed on to workers. */
-export type MessageBody = Pick<ComponentRequest, 'op' | 'key' | 'value' | 'endpoint' | 'priority'>;
+/** The fields of an `ask` request that are passed on to workers. `operation` is absent if it is the message id. */
+export type MessageBody = Pick<ComponentRequest, 'op' | 'operation' | 'key' | 'value' | 'endpoint' | 'priority'>;
 
 export interface PublishRequest {
   readonly id: string;

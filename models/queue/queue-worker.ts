@@ -264,7 +264,7 @@ class Worker {
 
   private *serve(job: Job, ctx: WorkerContext): Flow {
     yield* this.work.run(job.id, ctx);
-    yield* this.call({ ...job.body, op: 'do', operation: job.id }, ctx);
+    yield* this.call({ ...job.body, op: 'do', operation: job.body.operation ?? job.id }, ctx);
   }
 
   private *call(payload: ComponentRequest, ctx: WorkerContext): Flow {
@@ -277,7 +277,7 @@ class Worker {
     const { resource: key } = this.lock as LockClient;
     yield* this.call({ op: 'read', key, token }, ctx);
     yield* this.work.run(job.id, ctx);
-    yield* this.call({ op: 'write', key, value: job.id, operation: job.id, token }, ctx);
+    yield* this.call({ op: 'write', key, value: job.id, operation: job.body.operation ?? job.id, token }, ctx);
   }
 }
 

@@ -20,7 +20,7 @@
  * duplicate after a broker crash costs one visibility timeout.
  *
  * A generic `ask` request is enqueued with its idempotency key as the message id, for a worker to process
- * (queue-worker.ts).
+ * (queue-worker.ts). Without `deduplication`, the id is derived from the key and differs for each request.
  *
  * These guarantees hold across broker crashes as far as the journal is synced before each response (`fsync`).
  * Simplifications: there is one broker with one queue, the journal is never compacted, and a broker crash ends all
@@ -152,12 +152,14 @@ function* ask(asked: ComponentRequest, settings: Settings, ctx: QueueContext): F
   if (op === 'read') return { by: ctx.self.id };
   const body: MessageBody = {
     op,
+    ...(settings.deduplication ? {} : { operation }),
     ...(key === undefined ? {} : { key }),
     ...(value === undefined ? {} : { value }),
     ...(endpoint === undefined ? {} : { endpoint }),
     ...(priority === 0 ? {} : { priority }),
   };
-  yield* publish({ id: operation, body, priority: priority === 0 ? 0 : -priority }, settings, ctx);
+  const id = settings.deduplication ? operation : `${operation}/${ctx.random.int(2 ** 32)}`;
+  yield* publish({ id, body, priority: priority === 0 ? 0 : -priority }, settings, ctx);
   return { by: ctx.self.id };
 }
 

@@ -23,6 +23,27 @@ describe('capacity', () => {
     expect(counterOf(result, 'db', 'too-many-connections')).toBe(failed.length);
   });
 
+  test.each([
+    ['reads', '', 100],
+    ['writes', '', 0],
+    ['replica reads', ', replicas: 1, read from: replicas', 100],
+  ])('%s take the service time of their endpoint', (_, fields, reads) => {
+    const fastest = (endpoint: string) => {
+      const parts = [
+        `users: { is: clients, rate: 5/s, reads: ${reads}%, endpoint: ${endpoint}, calls: db }`,
+        `db: { is: database, work: 20ms, endpoints: { report: { work: 80ms }, plain: {} }${fields} }`,
+      ];
+      const done = requestsBetween(runDesign({ parts })).filter(({ outcome }) => outcome === 'ok');
+      return Math.min(...done.map(({ invokedAt, completedAt }) => completedAt! - invokedAt));
+    };
+    expect([fastest('report'), fastest('plain')].map((us) => Math.floor(us / 20_000))).toEqual([4, 1]);
+  });
+
+  test('an endpoint makes no calls', () => {
+    const parts = [...direct(', endpoints: { report: { calls: api } }', 1), 'api: { is: server }'];
+    expect(problemPaths({ parts })).not.toEqual([]);
+  });
+
   test('unlimited connections queue for the CPU instead', () => {
     const faults = ['slow: db, by: 100x, at: 2s, for: 500ms'];
     expect(successRate(runDesign({ parts: direct('', 400), faults }))).toBeLessThan(1);

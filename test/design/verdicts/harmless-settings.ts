@@ -53,7 +53,7 @@ export const COMPONENT_SETTINGS: Readonly<Record<string, Groups>> = {
     ],
   ],
   store: [connections],
-  database: [connections],
+  database: [connections, [{ endpoints: { report: { 'service time': '2ms' } } }]],
   cache: [
     [{ instances: 3 }],
     [{ capacity: 5 }],
@@ -62,7 +62,7 @@ export const COMPONENT_SETTINGS: Readonly<Record<string, Groups>> = {
     [{ 'hit rate': '80%', 'working set': 50 }],
     [{ 'service time': '200us', cores: 2 }],
   ],
-  queue: [[{ priorities: 'yes' }], [{ 'max length': 10_000 }]],
+  queue: [[{ priorities: 'yes' }], [{ 'max length': 10_000 }], [{ deduplication: 'yes' }]],
   workers: [[{ latency: '3ms' }]],
   limiter: [[{ 'lets in': ['5000/s', '2000/s from 3s'] }]],
   'dns name': [
