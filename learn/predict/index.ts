@@ -2,14 +2,15 @@
  * Answers "what if" for a design. Each figure is an estimate with a range that covers three sources of error: chance,
  * the ends of the design's uncertain values, and the difference between the recording and its replay.
  */
-import { ConfigError, readParams, findParam } from '../../sim/index.ts';
+import { compile, ConfigError, readParams, findParam } from '../../sim/index.ts';
 import { uncertainFields, type Design, type UncertainField } from '../../design/index.ts';
+import { distribution } from '../../design/core/value-types.ts';
 import { isAsWritten, withParams } from '../../design/language/overrides.ts';
 import { paramsOf } from '../../design/parameters.ts';
 import { problemsWithParams } from '../../design/validation/validate.ts';
 import { latencyCurve } from './curve.ts';
 import type { Simulate } from './measurement.ts';
-import type { Prediction } from './prediction.ts';
+import type { Prediction, UncertainValue } from './prediction.ts';
 import { predictedRows } from './rows.ts';
 import { Runner } from './runner.ts';
 import { saturationOf, type Sample } from './saturation.ts';
@@ -55,6 +56,16 @@ function checkLoad(design: Design, load: number): void {
 const stillUncertain = (design: Design, names: readonly string[]): readonly UncertainField[] =>
   uncertainFields(design).filter(({ param }) => !names.some((name) => param === name || param.startsWith(`${name}.`)));
 
+function withMeans(field: UncertainField): UncertainValue {
+  const [value, low, high] = [field.value, field.optimistic, field.pessimistic].map((text) => {
+    const time = /^\d+$/.test(field.value) ? undefined : distribution.parse(text);
+    return time === undefined ? undefined : compile(time).mean;
+  });
+  return value === undefined || low === undefined || high === undefined
+    ? field
+    : { ...field, meanUs: { value, low, high } };
+}
+
 /** @throws ConfigError if the question does not fit the design. */
 export function predict(design: Design, question: Question, simulate: Simulate): Prediction {
   const { seed, load = 1, slower = {} } = question;
@@ -94,7 +105,7 @@ export function predict(design: Design, question: Question, simulate: Simulate):
     load,
     replications,
     durationUs: usual.design.run,
-    uncertain,
+    uncertain: uncertain.map(withMeans),
     rows,
     saturation,
     curve: question.hasCurve === true ? latencyCurve(centre, ends, highest, runner) : [],

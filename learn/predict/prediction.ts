@@ -23,6 +23,8 @@ export interface PredictedRow extends Subject {
   readonly replayed?: Metrics;
   /** The metrics in which the replay differs from the recording by more than chance explains. */
   readonly disagrees: readonly Metric[];
+  /** The predicted metrics for which a run or the recording has too few requests, so that their ranges mean little. */
+  readonly tooFewRequests: readonly Metric[];
 }
 
 export interface Saturation {
@@ -49,6 +51,11 @@ export interface PredictionWarning {
   readonly message: string;
 }
 
+export interface UncertainValue extends UncertainField {
+  /** For a distribution, the means of its estimate and of its two ends. */
+  readonly meanUs?: Range;
+}
+
 export interface Prediction {
   /** The factor for the design's load. */
   readonly load: number;
@@ -56,7 +63,7 @@ export interface Prediction {
   readonly replications: number;
   /** The length of one run. */
   readonly durationUs: number;
-  readonly uncertain: readonly UncertainField[];
+  readonly uncertain: readonly UncertainValue[];
   readonly rows: readonly PredictedRow[];
   /** In the order in which the components saturate. */
   readonly saturation: readonly Saturation[];

@@ -1,6 +1,7 @@
 /** Combines runs into predicted rows, and compares a replay with the recording. */
 import { maths } from '../../sim/index.ts';
 import type { Design, RecordedValues } from '../../design/index.ts';
+import { sumOf } from '../base/collections.ts';
 import { mean } from '../base/statistics.ts';
 import { METRICS, predictionInterval, spanning, withModelError } from './interval.ts';
 import type { MeasuredRow, Measurement } from './measurement.ts';
@@ -19,6 +20,9 @@ export interface Runs {
 
 /** A replay agrees with the recording if it is this close, even if chance does not explain the difference. */
 const TOLERANCE = 0.1;
+
+/** A tail percentile needs a request beyond it. */
+const MIN_REQUESTS: Metrics = { p50Us: 5, p95Us: 20, p99Us: 100 };
 
 const keyOf = ({ kind, name }: Subject): string => `${kind} ${name}`;
 
@@ -77,8 +81,10 @@ export function predictedRows(
       const [real, model] = [own?.metrics[metric], replayed[metric]];
       return real === undefined || model === undefined ? range : withModelError(metric, range, real, model);
     });
-    if (own === undefined) return { name, kind, predicted, disagrees: [] };
+    const requests = Math.min(own?.requests ?? Infinity, sumOf(rows, (row) => row.requests) / runs.centre.length);
+    const tooFewRequests = METRICS.filter((metric) => metric in predicted && requests < (MIN_REQUESTS[metric] ?? 0));
+    if (own === undefined) return { name, kind, predicted, disagrees: [], tooFewRequests };
     const different = METRICS.filter((metric) => disagrees(metric, own, again));
-    return { name, kind, predicted, recorded: own.metrics, replayed, disagrees: different };
+    return { name, kind, predicted, recorded: own.metrics, replayed, disagrees: different, tooFewRequests };
   });
 }

@@ -8,7 +8,7 @@ import { distribution } from '../../design/core/value-types.ts';
 import { requestCounter } from '../../design/framework/load-profile.ts';
 import { WARM_UP } from '../../design/framework/site.ts';
 import { ENDPOINTS } from '../../design/framework/validation.ts';
-import { withType } from '../../design/language/component-types.ts';
+import { isBuiltIn, withType } from '../../design/language/component-types.ts';
 
 interface ClientValues {
   readonly rate?: RateSchedule;
@@ -88,8 +88,9 @@ export function shortened(design: Design, length: Micros): Design {
 
 const WORK = ['service time', 'latency'];
 
-/** Returns the component with its times multiplied, or undefined if it has none. */
+/** Returns the component with its times multiplied, or undefined if it has none. Those of a custom one are in its code. */
 function slowed(part: ComponentDesign, factor: number): ComponentDesign | undefined {
+  if (!isBuiltIn(part.is)) return undefined;
   const fields = withType(part).type.fields.filter(({ name, type }) => WORK.includes(name) && type === distribution);
   const scaled = (values: Values, hasDefaults: boolean): Values =>
     Object.fromEntries(
@@ -114,7 +115,7 @@ function slowed(part: ComponentDesign, factor: number): ComponentDesign | undefi
 export function withSlower(design: Design, factors: Readonly<Record<string, number>>): Design {
   const names = design.parts.filter((part) => slowed(part, 1) !== undefined).map(({ name }) => name);
   for (const name of Object.keys(factors).filter((one) => !names.includes(one))) {
-    const expected = `a component with a service time: ${names.join(', ') || 'the design has none'}`;
+    const expected = `a built-in component with a service time: ${names.join(', ') || 'the design has none'}`;
     const isKnown = design.parts.some((part) => part.name === name);
     throw new ConfigError('--slower', name, `${expected}${isKnown ? '' : didYouMean(name, names)}`);
   }

@@ -22,6 +22,7 @@ export const METRIC_NAMES: Readonly<Record<Metric, string>> = {
 
 const NONE = '–';
 const DISAGREES = '≠';
+const TOO_FEW = 'too few requests';
 const UNLIMITED = 'no limit';
 
 /** The figures are estimates, so they have at most three digits. */
@@ -56,15 +57,18 @@ export function metricCells(prediction: Prediction, view: View): Cells {
     (metric) => metric !== 'backlog' || shown.some(({ kind }) => kind === 'queue'),
   );
   const rows = shown.flatMap((row) => {
-    const line = (label: string, values: Metrics<Range | number> = {}, marked: readonly Metric[] = []): string[] => [
+    const line = (label: string, values: Metrics = {}, marked: readonly Metric[] = []): string[] => [
       label,
       ...metrics.map((one) => `${metricText(one, values[one])}${marked.includes(one) ? ` ${DISAGREES}` : ''}`),
     ];
+    const predicted = metrics.map((one) =>
+      row.tooFewRequests.includes(one) ? TOO_FEW : metricText(one, row.predicted[one]),
+    );
     const hasReplay = view === 'replayed' || row.disagrees.length > 0;
     const lines = [
       ...(row.recorded === undefined ? [] : [line('recorded', row.recorded)]),
       ...(hasReplay ? [line('replayed', row.replayed, row.disagrees)] : []),
-      ...(view === 'predicted' ? [line('predicted', row.predicted)] : []),
+      ...(view === 'predicted' ? [['predicted', ...predicted]] : []),
     ];
     return lines.map((cells, i) => [i === 0 ? rowName(row) : '', ...cells]);
   });
@@ -120,20 +124,30 @@ export function legendOf({ replications, durationUs, uncertain, rows }: Predicti
   ];
   const list = sources.length === 1 ? sources.join('') : `${sources.slice(0, -1).join(', ')} and ${sources.at(-1)}`;
   const mark = `${DISAGREES} marks a replay at the recorded load that is over 10 % off, and more than chance explains.`;
+  const tooFew = `Where there are ${TOO_FEW} for a percentile, record for longer or raise the duration.`;
   return [
     view === 'predicted' ? `Ranges cover ${list}.` : `The replay is the mean of ${runs}.`,
     ...(rows.some(({ disagrees }) => disagrees.length > 0) ? [mark] : []),
+    ...(view === 'predicted' && rows.some(({ tooFewRequests }) => tooFewRequests.length > 0) ? [tooFew] : []),
   ];
 }
 
 /** Returns whether an uncertain value is a count. The others are distributions, whose texts can be long. */
 export const isCount = ({ value }: Prediction['uncertain'][number]): boolean => /^\d+$/.test(value);
 
+/** A margin of a few percent only shows with three digits. */
+const meanText = (us: number): string =>
+  us < 1_000_000 ? `${Number((us / 1_000).toPrecision(3))} ms` : `${Number((us / 1_000_000).toPrecision(3))} s`;
+
 export const uncertainCells = ({ uncertain }: Prediction): Cells => ({
   head: ['parameter', 'estimate', 'range'],
   rows: uncertain.map((one) =>
-    isCount(one)
+    one.meanUs === undefined
       ? [one.param, one.value, `${one.pessimistic} to ${one.optimistic}`]
-      : [one.param, one.value.startsWith('percentiles') ? 'percentiles' : one.value, 'its ± margin in the design'],
+      : [
+          one.param,
+          `mean ${meanText(one.meanUs.value)}`,
+          `${meanText(one.meanUs.low)} to ${meanText(one.meanUs.high)}`,
+        ],
   ),
 });

@@ -49,6 +49,7 @@ function latencySection(prediction: Prediction, view: View): Markup {
       const [recorded, value] = [row.recorded?.[metric], row.replayed?.[metric] ?? 0];
       const range = view === 'predicted' ? row.predicted[metric] : { value, low: value, high: value };
       if (range === undefined || range.high === 0) return [];
+      if (view === 'predicted' && row.tooFewRequests.includes(metric)) return [];
       const text = `${recorded === undefined ? '' : `${metricText(metric, recorded)} → `}${metricText(metric, range)}`;
       return [{ name: rowName(row), range, recorded, text }];
     });

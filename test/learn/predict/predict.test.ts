@@ -7,6 +7,7 @@ import { predict, type Question } from '../../../learn/predict/index.ts';
 import { predictionInterval } from '../../../learn/predict/interval.ts';
 import type { Prediction, Range } from '../../../learn/predict/prediction.ts';
 import { peakToMean, shortened, withLoad } from '../../../learn/predict/what-if.ts';
+import { metricCells, uncertainCells } from '../../../reports/prediction/cells.ts';
 import { ConfigError } from '../../../sim/index.ts';
 
 function designOf(components: string, rest = 'duration: 22s') {
@@ -202,3 +203,21 @@ test.each<Partial<Question>>([
   { params: { 'api.cors': '2' } },
   { load: 1_000 },
 ])('%j is rejected', (question) => expect(() => ask(station(FOUR, 'duration: 10m'), question)).toThrow(ConfigError));
+
+test('percentiles of too few simulated or recorded requests are marked, and shown without a number', () => {
+  const recorded = 'duration: 22s\nrecorded: { api: { requests: 12, p50: 20ms } }';
+  const prediction = ask(station(FOUR, recorded, 'rate: 2/s'));
+  expect(rowOf(prediction, 'users').tooFewRequests).toEqual(['p99Us']);
+  expect(rowOf(prediction, 'api').tooFewRequests).toEqual(['p95Us', 'p99Us']);
+  expect(rowOf(prediction, 'api').predicted.p99Us).toBeDefined();
+  const [users = []] = metricCells(prediction, 'predicted').rows;
+  expect(users.slice(2, 5).map((cell) => /\d/.test(cell))).toEqual([true, true, false]);
+});
+
+test('an uncertain distribution is shown with the means of its ends', () => {
+  const prediction = ask(station('cores: 4 (3 to 6), service time: between 10ms and 30ms ±10%', 'duration: 4s'));
+  expect(uncertainCells(prediction).rows).toEqual([
+    ['api.cores', '4', '3 to 6'],
+    ['api.service-time', 'mean 20 ms', '18 ms to 22 ms'],
+  ]);
+});
