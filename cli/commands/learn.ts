@@ -1,8 +1,9 @@
 /** `orrery learn`: writes a YAML design from recorded traces, and replays it at the recorded load. */
 import { fstatSync, statSync, type Stats } from 'node:fs';
-import { dirname } from 'node:path';
+import { dirname, isAbsolute, relative, resolve, sep } from 'node:path';
 import { parseDesign, uncertainFields, type Design } from '../../design/index.ts';
-import { learnDesign } from '../../learn/index.ts';
+import { learnDesign, type LearnOptions, type LearnResult } from '../../learn/index.ts';
+import type { Span } from '../../learn/base/span.ts';
 import { fillInto } from '../../learn/into/index.ts';
 import type { Prediction } from '../../learn/predict/prediction.ts';
 import { recordingText, undeterminedText } from '../../reports/prediction/learned-text.ts';
@@ -70,6 +71,21 @@ function parsed(text: string, name: string): Design {
   throw new Exit(ExitCode.internal, ['the learned design is not valid, so it was not written:', ...lines].join('\n'));
 }
 
+/** Returns the path by which a design in the folder `to` finds a file that a design in `from` names. */
+function movedPath(path: string, from: string, to: string): string {
+  if (isAbsolute(path) || resolve(from) === resolve(to)) return path;
+  const moved = relative(to, resolve(from, path)).replaceAll(sep, '/');
+  return isAbsolute(moved) || moved.startsWith('../') ? moved : `./${moved}`;
+}
+
+function learnWithProgress(spans: readonly Span[], options: LearnOptions, { live }: Terminal): LearnResult {
+  try {
+    return learnDesign(spans, { ...options, onStep: (step) => live?.(`  ${step}`) });
+  } finally {
+    live?.('');
+  }
+}
+
 export async function learnFromRecordings(
   args: LearnArguments,
   argv: readonly string[],
@@ -83,13 +99,18 @@ export async function learnFromRecordings(
   checkOutputs(args, outlets);
   const existing = into === undefined ? undefined : { path: into, text: readText(into, '--into') };
 
-  const { spans, warnings: unread } = await readRecordings(recordings);
+  const { spans, warnings: unread } = await readRecordings(recordings, terminal.live).finally(() =>
+    terminal.live?.(''),
+  );
   const source = recordings.map((path) => (path === '-' ? 'stdin' : path)).join(', ');
   const summary = recordingText(spans);
   terminal.err(`read ${summary}`);
   for (const warning of unread) terminal.err(`warning: ${warning}`);
-  const learned = learnDesign(spans, { source, cores, ...sampling });
-  const filled = existing && fillInto(existing.text, learned.text, existing.path);
+  const learned = learnWithProgress(spans, { source, cores, ...sampling }, terminal);
+  const folder = dirname(output ?? into ?? '.');
+  const filled =
+    existing &&
+    fillInto(existing.text, learned.text, existing.path, (path) => movedPath(path, dirname(existing.path), folder));
   const { text } = filled ?? learned;
   const doubts = [...learned.warnings, ...(filled?.warnings ?? [])];
   for (const warning of doubts) terminal.err(`warning: ${warning}`);
@@ -108,7 +129,7 @@ export async function learnFromRecordings(
     replications: REPLICATIONS,
     hasCurve: outlets.some(({ format }) => format === 'html'),
   };
-  const replay = args.replay ? await runPrediction(design, dirname(into ?? '.'), question, terminal) : undefined;
+  const replay = args.replay ? await runPrediction(design, folder, question, terminal) : undefined;
   if (replay !== undefined) terminal.err(`\n${predictionText(replay, 'replayed')}`);
   const warnings = [...unread, ...doubts];
   const command = ['orrery', ...argv].map(quoted).join(' ');

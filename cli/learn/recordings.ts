@@ -1,11 +1,12 @@
 /** Reads the spans of files, folders and stdin, compressed with gzip or not. */
 import { readdirSync, statSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { type Recording, SpanReader, checkSpanCount, counted } from '../../learn/read/index.ts';
 import { isUnknownFormat, mergeSpans, unknownFormat } from '../../learn/read/index.ts';
 import { ConfigError } from '../../sim/index.ts';
 import { TextDecoding } from '../host/decode.ts';
 import { unreadable } from '../host/files.ts';
+import type { Terminal } from '../host/terminal.ts';
 import { bytesOf } from '../host/text-lines.ts';
 
 const WHAT = 'recording';
@@ -13,6 +14,7 @@ const EXTENSION = /\.(?:json|jsonl|ndjson|csv|tsv)(?:\.gz)?$/i;
 /** The number of bytes that show whether a file is text. */
 const HEAD = 512;
 const MAX_FILE_WARNINGS = 10;
+const MB = 1_000_000;
 
 /** Binary formats by their first bytes as Latin-1, each with its fix. */
 const BINARY: readonly (readonly [RegExp, string, string])[] = [
@@ -25,10 +27,16 @@ const BINARY: readonly (readonly [RegExp, string, string])[] = [
 
 /**
  * Reads recordings, and counts a span that several of them contain once. `-` is stdin. A folder stands for the JSON and
- * CSV files in it and its subfolders, of which those in other formats are skipped with a warning.
+ * CSV files in it and its subfolders, of which those in other formats are skipped with a warning. `live` shows the progress.
  * @throws ConfigError if an input is unreadable or invalid, or if there are no spans.
  */
-export async function readRecordings(paths: readonly string[]): Promise<Recording> {
+export async function readRecordings(paths: readonly string[], live?: Terminal['live']): Promise<Recording> {
+  let bytes = 0;
+  const advance = (file: string, size: number): void => {
+    const isDue = bytes === 0 || Math.floor((bytes + size) / MB) > Math.floor(bytes / MB);
+    bytes += size;
+    if (isDue) live?.(`  read ${Math.floor(bytes / MB)} MB · ${file === '-' ? 'stdin' : basename(file)}`);
+  };
   const parts: Recording[] = [];
   const skipped: string[] = [];
   let count = 0;
@@ -36,7 +44,7 @@ export async function readRecordings(paths: readonly string[]): Promise<Recordin
     const inFolder = path === '-' ? undefined : filesIn(path);
     for (const file of inFolder ?? [path]) {
       try {
-        const part = await readRecording(file);
+        const part = await readRecording(file, (size) => advance(file, size));
         count += part.spans.length;
         checkSpanCount(count, file);
         parts.push(part);
@@ -79,7 +87,7 @@ function filesIn(path: string): string[] | undefined {
   }
 }
 
-async function readRecording(path: string): Promise<Recording> {
+async function readRecording(path: string, onRead: (size: number) => void): Promise<Recording> {
   const name = path === '-' ? 'stdin' : path;
   const reader = new SpanReader(name);
   const decoding = new TextDecoding(name, WHAT);
@@ -89,6 +97,7 @@ async function readRecording(path: string): Promise<Recording> {
     reader.add(decoding.text(bytes, false));
   };
   for await (const bytes of bytesOf(path, WHAT)) {
+    onRead(bytes.length);
     if (head === undefined) reader.add(decoding.text(bytes, false));
     else {
       head = Buffer.concat([head, bytes]);

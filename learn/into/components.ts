@@ -1,10 +1,12 @@
 /** Fills in the capacity and the work of a component. */
 import type { YAMLMap } from 'yaml';
-import { valueOf } from '../../design/core/field.ts';
+import { valueOf, type Field } from '../../design/core/field.ts';
 import { countBounds } from '../../design/core/uncertainty.ts';
 import type { Component } from '../../design/framework/component-type.ts';
 import { INSTANCES } from '../../design/framework/standard-fields.ts';
 import { ENDPOINTS } from '../../design/framework/validation.ts';
+import { isBuiltIn } from '../../design/language/component-types.ts';
+import { SEVERAL_PUBLISHERS } from '../output/component-text.ts';
 import { endpointName, fieldNamed, type Context } from './context.ts';
 import { isGuess, mapIn, pairAt, remove, textOf, unfold, type Draft, type Edit } from './draft.ts';
 import { overallTime, type LearnedPart, type Work } from './learned.ts';
@@ -22,13 +24,32 @@ export function componentEdits(component: Component, part: LearnedPart, context:
     subject: `The ${subject} of "${component.name}"`,
     apply: (draft) => apply(draft, draft.component(component.name)),
   });
-  // The queue of a learned design has no measured values.
-  if (part.type === 'queue' || isProxy(component)) return [];
+  if (isProxy(component)) return [];
+  // The queue of a learned design has no measured times.
+  if (part.type === 'queue') {
+    const [field, value] = [fieldNamed(component, 'deduplication'), part.fields['deduplication']];
+    if (field === undefined || value === undefined) return [];
+    return [edit('deduplication', (draft, map) => fillDeduplication(draft, map, component, field))];
+  }
+  const instances = edit('number of instances', (draft, map) => fillInstances(draft, map, component, part, context));
+  if (!isBuiltIn(component.is)) {
+    const warning = `"${component.name}" is a custom component, so its code decides its service time and concurrency. Learn without --into to see the recorded ones.`;
+    return [edit('service time', (draft) => draft.warn(warning)), instances];
+  }
   return [
     edit('service time', (draft, map) => fillWork(draft, map, component, part, context)),
     edit('concurrency', (draft, map) => fillConcurrency(draft, map, component, part)),
-    edit('number of instances', (draft, map) => fillInstances(draft, map, component, part, context)),
+    instances,
   ];
+}
+
+/** What the owner states about the broker is kept, because the recording only shows that it needs separate messages. */
+function fillDeduplication(draft: Draft, map: YAMLMap, component: Component, field: Field): void {
+  if (textOf(map, field) === undefined) draft.set(map, field, 'no', SEVERAL_PUBLISHERS);
+  else if (valueOf(component, field) === true)
+    draft.warn(
+      `"${component.name}" has \`deduplication: yes\`, so it drops some recorded messages. ${SEVERAL_PUBLISHERS}`,
+    );
 }
 
 function fillWork(draft: Draft, map: YAMLMap, component: Component, part: LearnedPart, context: Context): void {
@@ -44,7 +65,7 @@ function fillWork(draft: Draft, map: YAMLMap, component: Component, part: Learne
   };
   const declared = component.type.endpoints?.(component);
   const names = part.works.map(({ endpoint }) => endpointName(component, endpoint, context));
-  if (declared !== undefined || (part.works.length === 1 && fieldNamed(component, 'latency') !== undefined)) {
+  if (fieldNamed(component, 'latency') !== undefined && (declared !== undefined || part.works.length === 1)) {
     // Endpoints would inherit these, although the recording shows none.
     for (const field of component.type.fields)
       if (['latency', 'error rate'].includes(field.name) && names[0]) remove(map, field);
@@ -55,6 +76,14 @@ function fillWork(draft: Draft, map: YAMLMap, component: Component, part: Learne
       'service time',
       'error rate',
     ]);
+    for (const [i, work] of part.works.entries()) {
+      if (names[i] === undefined) continue;
+      fill(mapOfWork(map, names[i]), { 'service time': overallTime(part, context.learned, [work]) }, ['service time']);
+    }
+    if (declared === undefined && part.works.length > 1 && fieldNamed(component, 'service time') !== undefined)
+      draft.warn(
+        `"${component.name}" has type ${component.type.name}, which has no endpoints, so its ${part.works.length} recorded operations share one \`service time\`.`,
+      );
   }
   if (part.fields['hit rate'] !== undefined) fill(map, part.fields, ['hit rate']);
   for (const name of declared?.filter((one) => !names.includes(one)) ?? []) {

@@ -2,7 +2,7 @@
 import { Scalar, type YAMLMap } from 'yaml';
 import { ConfigError } from '../../sim/index.ts';
 import { withType } from '../../design/language/component-types.ts';
-import { LATENCY, NETWORK, RECORDED } from '../../design/language/top-level.ts';
+import { LATENCY, NETWORK, RECORDED, USES } from '../../design/language/top-level.ts';
 import { parseDesign, type Design, type Problem } from '../../design/index.ts';
 import { cleanPasted } from '../../design/parse.ts';
 import { withDesignedCaches } from './caches.ts';
@@ -24,9 +24,15 @@ export interface FilledDesign {
 
 /**
  * @param fileName The name of the existing design in errors.
+ * @param moved Returns a path under `uses` as the result has to write it, if that is saved in another folder.
  * @throws ConfigError if a design is invalid, or if the two have no component in common.
  */
-export function fillInto(existingText: string, learnedText: string, fileName: string): FilledDesign {
+export function fillInto(
+  existingText: string,
+  learnedText: string,
+  fileName: string,
+  moved = (path: string): string => path,
+): FilledDesign {
   const design = validDesign(existingText, fileName);
   const recorded = readLearned(learnedText, validDesign(learnedText, 'the learned design'));
   const components = design.parts.map(withType);
@@ -45,6 +51,7 @@ export function fillInto(existingText: string, learnedText: string, fileName: st
   }
   const groups = clientGroups(context);
   const edits = [
+    ...usesEdits(design, moved),
     ...networkEdits(context),
     ...pairs.flatMap(({ one, part }) => componentEdits(one, part, context)),
     ...pairs.flatMap(({ one, part }) => callEdits(one, part, context)),
@@ -98,6 +105,14 @@ function sectionOf(draft: Draft, key: typeof NETWORK): YAMLMap {
   if (isNew) (pairAt(draft.root, key).key as Scalar).spaceBefore = true;
   return section;
 }
+
+const usesEdits = ({ uses }: Design, moved: (path: string) => string): readonly Edit[] =>
+  Object.entries(uses)
+    .filter(([, path]) => moved(path) !== path)
+    .map(([name, path]) => ({
+      subject: `The path of "${name}"`,
+      apply: (draft) => draft.set(draft.section(USES), name, moved(path)),
+    }));
 
 /** The recorded times include the network, so the default latency would count it twice. */
 function networkEdits({ design, learned }: Context): readonly Edit[] {

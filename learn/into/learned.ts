@@ -5,6 +5,7 @@ import { distribution, duration, percent } from '../../design/core/value-types.t
 import type { Design } from '../../design/index.ts';
 import { fitTime } from '../fit/index.ts';
 import { sumOf } from '../base/collections.ts';
+import { shortDistribution } from '../output/short-distribution.ts';
 
 /** Fields by their preferred names. */
 export type Fields = Readonly<Record<string, unknown>>;
@@ -119,19 +120,19 @@ function endpointRates({ parts, design }: Learned, target: string): ReadonlyMap<
 
 const SAMPLES = 20_000;
 
-/** Returns one distribution for the service times and latencies of all endpoints, for a type that has only one. */
-export function overallTime(part: LearnedPart, learned: Learned): unknown {
-  const [first, ...others] = part.works;
+/** Returns one distribution for the service times and latencies of `works`, for a type that has only one. */
+export function overallTime(part: LearnedPart, learned: Learned, works = part.works): unknown {
+  const [first, ...others] = works;
   if (others.length === 0 && first?.fields['latency'] === undefined) return first?.fields['service time'];
   const rates = endpointRates(learned, part.name);
   const weightOf = ({ endpoint }: Work): number => rates.get(endpoint) || Number.MIN_VALUE;
-  const total = sumOf(part.works, weightOf);
+  const total = sumOf(works, weightOf);
   const random = new RandomStream(part.name, 'overall time');
-  const samples = part.works.flatMap((work) => {
+  const samples = works.flatMap((work) => {
     const times = ['service time', 'latency'].flatMap((name) => distribution.parse(work.fields[name]) ?? []);
     const samplers = times.map((time: Distribution) => compile(time));
     const length = Math.round(SAMPLES * (weightOf(work) / total));
     return Array.from({ length }, () => sumOf(samplers, (one) => one.sample(random)));
   });
-  return fitTime(samples).text;
+  return shortDistribution(fitTime(samples).text);
 }

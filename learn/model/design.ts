@@ -39,6 +39,8 @@ export interface LearnedComponent {
   readonly endpoints: readonly LearnedEndpoint[];
   /** The queue of workers. */
   readonly queue: string | undefined;
+  /** Whether one request publishes to that queue from several places. */
+  readonly isQueueShared: boolean;
   readonly hitRate: number | undefined;
 }
 

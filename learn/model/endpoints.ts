@@ -21,6 +21,7 @@ export interface Endpoints {
 const MAX_PATTERNS = 8;
 const ALL_PATTERNS = 400;
 const MIN_REQUESTS = 10;
+const MIN_ROUTE_REQUESTS = 3;
 const MIN_SHARE = 0.01;
 /** The fraction of the requests that independent shares may get wrong. */
 const MAX_DISTANCE = 0.05;
@@ -54,6 +55,28 @@ function hasDistinctPatterns(requests: readonly CallsByTarget[], targets: readon
   return excess > MAX_DISTANCE * requests.length;
 }
 
+/**
+ * Groups the rows that have no pattern yet by their callees, if these exclude each other, as the routes of a gateway do.
+ * With independent shares, some simulated requests would take several routes and others none.
+ */
+function alternativesOf(
+  calls: readonly CallsByTarget[],
+  targets: readonly Operation[],
+  taken: ReadonlySet<number>,
+): readonly (readonly number[])[] {
+  const rest = [...calls.keys()].filter((row) => !taken.has(row));
+  const calleesOf = (row: number): number[] =>
+    [...targets.keys()].filter((i) => calls[row]?.has(targets[i] as Operation));
+  const groups = largestGroups(rest, (row) => calleesOf(row).join())
+    .map(([, rows]) => rows)
+    .filter((rows) => rows.length >= Math.max(MIN_ROUTE_REQUESTS, MIN_SHARE * calls.length));
+  const sets = groups.map(([row = 0]) => calleesOf(row));
+  const hasOwnCallee = (set: readonly number[]): boolean =>
+    set.some((callee) => sets.every((other) => other === set || !other.includes(callee)));
+  const routes = groups.filter((_, i) => hasOwnCallee(sets[i] as number[]));
+  return routes.length > 1 ? routes : [];
+}
+
 /** Numbers the frequent patterns of an operation from 1, and records that of each request. Rare ones have none. */
 function findPatterns(
   { requests }: Operation,
@@ -76,7 +99,9 @@ function findPatterns(
   const groups = largestGroups(calls.keys(), (row) => targets.map((one) => partOf(calls[row]?.get(one))).join());
   const frequent = groups.filter(([, rows]) => rows.length >= Math.max(MIN_REQUESTS, MIN_SHARE * complete.length));
   if (groups.length === 1) return;
-  for (const [i, [, rows]] of frequent.slice(0, limit).entries())
+  const chosen = frequent.slice(0, limit).map(([, rows]) => rows);
+  const alternatives = isDistinct ? alternativesOf(calls, targets, new Set(chosen.flat())).slice(0, limit) : [];
+  for (const [i, rows] of [...chosen, ...alternatives].entries())
     for (const row of rows) patterns.set(complete[row] as Request, i + 1);
   // A failure cuts the calls short, so such a request gets the pattern of a recent one that began in the same way.
   let row = 0;

@@ -9,7 +9,7 @@ import { endpointsOf, type Endpoint } from './endpoints.ts';
 import { uniqueNames } from './names.ts';
 import { learnPolicies, type Policy } from './policies.ts';
 import { MAX_STEPS, stepsOf, type Step } from './steps.ts';
-import { accessOf, isCache, isSql, isUniform, type Access } from './stores.ts';
+import { accessOf, isCache, isSql, isUniform, sharedQueues, type Access } from './stores.ts';
 
 export interface NamedEndpoint {
   readonly name: string;
@@ -36,6 +36,8 @@ export interface Layout {
   readonly clientPolicies: ReadonlyMap<Operation, Policy>;
   readonly access: Access;
   readonly caches: Caches;
+  /** The workers to whose queue one request publishes from several places. */
+  readonly sharedQueues: ReadonlySet<Component>;
   readonly notes: readonly string[];
   /** Returns an unused name for a component. */
   readonly newName: (text: string) => string;
@@ -91,6 +93,7 @@ export function layoutOf(topology: Topology, resolution: Micros): Layout {
     clientPolicies,
     access,
     caches,
+    sharedQueues: sharedQueues(topology),
     notes: crowded.map(
       ({ name }) => `"${name}" has an endpoint with too many callees. The rarest count as its own time.`,
     ),

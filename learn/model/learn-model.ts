@@ -8,11 +8,15 @@ import { layoutOf } from './layout.ts';
 import { loadOf } from './load.ts';
 import { routingOf } from './routing.ts';
 import { withinLimits } from './size.ts';
-import { sharedQueues } from './stores.ts';
 import { capacityOf, learnComponent, type WorkContext } from './work.ts';
 
 /** `cores` has the concurrency that the user states, by the name of a component or of its service. */
-export function learnModel(recording: Recording, cores: ReadonlyMap<string, number>): LearnedDesign {
+export function learnModel(
+  recording: Recording,
+  cores: ReadonlyMap<string, number>,
+  onStep?: (step: string) => void,
+): LearnedDesign {
+  onStep?.('finding endpoints and calls');
   const { entries, resolution } = recording;
   const topology = topologyOf(entries);
   const layout = layoutOf(topology, resolution);
@@ -31,7 +35,8 @@ export function learnModel(recording: Recording, cores: ReadonlyMap<string, numb
     queued,
     clientSpans: new Map(entries.flatMap(({ call }) => call?.attempts ?? []).map((one) => [one.callee, one])),
   };
-  const components = named.toReversed().map((one): LearnedComponent => {
+  const components = named.toReversed().map((one, i): LearnedComponent => {
+    onStep?.(`fitting ${i + 1} of ${named.length} · ${one.name}`);
     const stated =
       cores.get(one.name) ?? (names.has(one.component.service) ? undefined : cores.get(one.component.service));
     const learned = learnComponent(one, capacityOf(one, { resolution, sampling, cores: stated }, queued), context);
@@ -58,10 +63,6 @@ export function learnModel(recording: Recording, cores: ReadonlyMap<string, numb
       ...topology.notes,
       ...layout.notes,
       ...sizeNotes,
-      ...sharedQueues(topology).map(
-        (queue) =>
-          `Some requests publish to "${layout.components.get(queue)?.address}" from several places. The simulated queue keeps only the first of these messages.`,
-      ),
       ...unknown.map((name) => `The cores of "${name}" are ignored, because the recording has no such service.`),
     ],
   };

@@ -86,9 +86,15 @@ function isAsync(byRequest: CallsByRequest, resolution: Micros): boolean {
   return late > LATE_SHARE * sumOf(successful, ([, calls]) => calls.length);
 }
 
+/** Returns whether a request succeeded despite these calls, or continued with another call and failed in it. */
+function survives({ isError, calls: all }: Request, calls: readonly Call[]): boolean {
+  const [end, own] = [endOf(calls.at(-1) as Call), new Set(calls)];
+  return !isError || all.some((call) => !own.has(call) && startOf(call) >= end && lastAttempt(call).isError);
+}
+
 function isOptional(byRequest: CallsByRequest): boolean {
   const affected = [...byRequest].filter(([, calls]) => calls.some((call) => lastAttempt(call).isError));
-  return countOf(affected, ([request]) => !request.isError) > affected.length / 2;
+  return countOf(affected, ([request, calls]) => survives(request, calls)) > affected.length / 2;
 }
 
 /** Returns the steps in order. The calls of the rarest ones are removed from their requests if there are too many. */

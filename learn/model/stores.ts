@@ -4,7 +4,7 @@
  */
 import { mean } from '../base/statistics.ts';
 import { countOf, valueAt } from '../base/collections.ts';
-import { allRequests, durationOf } from '../traces/request.ts';
+import { allRequests, durationOf, type Request } from '../traces/request.ts';
 import type { Component, Operation, Topology } from './components.ts';
 
 export interface Access {
@@ -63,17 +63,18 @@ export function accessOf({ components, entries, operationOf, targetOf }: Topolog
   return { publishes, stores, isReadOnly: (one) => !written.has(one) && !commanded.has(one) };
 }
 
-/** Returns the workers to whose queue one request publishes from several operations. A queue takes those for duplicates. */
-export function sharedQueues({ components, entries, operationOf, targetOf }: Topology): readonly Component[] {
+/**
+ * Returns the workers to whose queue several requests of one trace publish. Their messages can have the same idempotency
+ * key in a run, whereas the messages of one request never do.
+ */
+export function sharedQueues({ components, entries, targetOf }: Topology): ReadonlySet<Component> {
   const shared = new Set<Component>();
   for (const entry of components.some(({ role }) => role === 'consumer') ? entries : []) {
-    const publishers = new Map<Component, Operation>();
-    for (const request of allRequests([entry])) {
-      const publisher = operationOf(request);
+    const publishers = new Map<Component, Request>();
+    for (const request of allRequests([entry]))
       for (const { component } of request.calls.map(targetOf))
-        if (component.role === 'consumer' && valueAt(publishers, component, () => publisher) !== publisher)
+        if (component.role === 'consumer' && valueAt(publishers, component, () => request) !== request)
           shared.add(component);
-    }
   }
-  return [...shared];
+  return shared;
 }

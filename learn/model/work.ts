@@ -81,5 +81,6 @@ export function learnComponent(named: NamedComponent, capacity: Capacity, contex
     };
   });
   const [queue, hitRate] = [type === 'workers' ? address : undefined, context.layout.caches.hitRates.get(component)];
-  return { name, type, note: noteOf(named), capacity, endpoints, queue, hitRate };
+  const isQueueShared = context.layout.sharedQueues.has(component);
+  return { name, type, note: noteOf(named), capacity, endpoints, queue, isQueueShared, hitRate };
 }

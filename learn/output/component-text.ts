@@ -5,10 +5,12 @@ import { scaledDistribution } from '../../design/index.ts';
 import type { FittedTime } from '../base/estimate.ts';
 import type { LearnedCall, LearnedClients, LearnedComponent, LearnedEndpoint } from '../model/design.ts';
 import type { Policy } from '../model/policies.ts';
-import { fittedText, percentText, rangeText, rateText, timeText } from './values.ts';
+import { fittedText, shortDistribution } from './short-distribution.ts';
+import { percentText, rangeText, rateText, timeText } from './values.ts';
 
 /** Clients start after this time. */
 export const WARM_UP = 1_000_000;
+export const SEVERAL_PUBLISHERS = 'One request publishes from several places.';
 const MAX_LINE = 100;
 
 type Fields = Readonly<Record<string, string | number | undefined>>;
@@ -40,7 +42,7 @@ function callLines(call: LearnedCall, longTimeout: Micros): readonly string[] {
     optional: call.isOptional ? 'yes' : undefined,
     routing: call.isRandom ? 'random' : undefined,
     ...policyFields(call, longTimeout),
-    'network delay': call.networkDelay?.text,
+    'network delay': call.networkDelay && shortDistribution(call.networkDelay.text),
   };
   return mapLines(`- ${call.to}`, fields, '    ');
 }
@@ -98,8 +100,9 @@ export function componentLines(component: LearnedComponent, longTimeout: Micros)
         : ['endpoints:', ...indented(endpoints.flatMap(endpointLines))];
   // Each recorded delivery counts as a message, so the queue delivers none again.
   const queueFields = { type: 'queue', 'max attempts': 1, 'visibility timeout': timeText(longTimeout) };
+  const deduplication = entry('deduplication', component.isQueueShared ? 'no' : undefined, SEVERAL_PUBLISHERS);
   return [
-    ...(queue === undefined ? [] : [`${queue}:`, ...indented(entries(queueFields)), '']),
+    ...(queue === undefined ? [] : [`${queue}:`, ...indented([...entries(queueFields), ...deduplication]), '']),
     ...(note === undefined ? [] : [comment(note)]),
     `${name}:${endpoints.length === 1 ? ` ${comment(first.description, 100)}` : ''}`,
     ...indented([...entries({ type, queue }), ...capacityLines(component), ...work]),

@@ -6,6 +6,7 @@ import { percentText, rateText, timeText } from './values.ts';
 
 const SECOND = 1_000_000;
 const MINUTE = 60 * SECOND;
+const RARE_FAILURES = 0.005;
 
 const recordedLine = ({ name, perSecond, requests, p50, p95, p99, errorRate }: Measurement): string =>
   `${name}: ${flowMap({
@@ -23,14 +24,21 @@ function checkLines({ clients, recorded, longest }: LearnedDesign): readonly str
   const limits = groups.map(({ p99, requests }) => (requests < 100 ? 5 * longest : 3 * p99));
   const errors = groups.map(({ errorRate, requests }) => 2 * errorRate + 3 / requests);
   const errorLimit = Math.max(0.01, ...errors);
-  if (groups.length === 0) return [];
+  // A failed request also misses a latency SLO, so that SLO allows for the recorded errors.
+  const failures = Math.max(0, ...errors.filter((_, i) => (groups[i]?.errorRate ?? 0) > 0));
+  const limit = timeText(Math.max(10_000, ...limits), 2);
+  const share = Math.floor(99 - 100 * failures);
+  const checks = [
+    ...(share < 1
+      ? []
+      : [failures <= RARE_FAILURES ? `latency: p99 <= ${limit}` : `latency: ${share}% within ${limit}`]),
+    ...(errorLimit < 1 ? [`error rate: at most ${percentText(Math.ceil(100 * errorLimit) / 100)}`] : []),
+  ];
+  if (groups.length === 0 || checks.length === 0) return [];
   return [
     comment('Placeholders with a margin above what was recorded. Replace them with your SLOs.'),
     'checks:',
-    ...indented([
-      `latency: p99 <= ${timeText(Math.max(10_000, ...limits), 2)}`,
-      ...(errorLimit < 1 ? [`error rate: at most ${percentText(Math.ceil(100 * errorLimit) / 100)}`] : []),
-    ]),
+    ...indented(checks),
     '',
   ];
 }

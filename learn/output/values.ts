@@ -1,6 +1,6 @@
 /** Formats the values of a learned design. */
 import type { Micros } from '../../sim/index.ts';
-import type { FittedTime, Range } from '../base/estimate.ts';
+import type { Range } from '../base/estimate.ts';
 
 /** The longest time that a design accepts. */
 const MAX_TIME = 3_600_000_000_000;
@@ -21,9 +21,3 @@ const countText = (count: number): string => (count === Infinity ? 'unlimited' :
 
 export const rangeText = ({ value, low, high }: Range): string =>
   low === high ? countText(value) : `${countText(value)} (${countText(low)} to ${countText(high)})`;
-
-/** An error below half a percent is left out. */
-export function fittedText({ text, error }: FittedTime): string {
-  const percent = Math.round(100 * error);
-  return percent === 0 ? text : `${text} ±${percent}%`;
-}

@@ -2,31 +2,17 @@
 import type { Span } from '../base/span.ts';
 import type { Hop } from './clocks.ts';
 import { groupBy, largestGroups } from '../base/collections.ts';
-import type { Request } from './request.ts';
+import { newRequest, type Request } from './request.ts';
 
 /** Returns the request that a client span implies, as if its callee had no spans. */
 export function impliedRequest(span: Span): Request {
-  const { system, peer, destination, operation, start, end, isError } = span;
+  const { system, peer, destination } = span;
   const isAddress = peer === undefined || /^(localhost|[\d.]+|\[?[\da-f]*:[\da-f:]*\]?)(:\d+)?$/i.test(peer);
   const service =
     (span.kind === 'producer' ? destination : undefined) ??
     (isAddress ? (system ?? peer) : peer) ??
     `${span.service} external`;
-  return {
-    service,
-    role: 'external',
-    system,
-    destination,
-    instance: '',
-    operation,
-    start,
-    end,
-    isError,
-    isLost: false,
-    delay: undefined,
-    calls: [],
-    group: 0,
-  };
+  return newRequest(span, { service, role: 'external', system, destination, instance: '' });
 }
 
 const addressOf = ({ service, peer, destination, system }: Span): string =>

@@ -4,7 +4,7 @@ import type { Span } from '../base/span.ts';
 import { findLostCallees, impliedRequest } from './callees.ts';
 import { correctSkew, measureDelays, resolutionOf, type Hop } from './clocks.ts';
 import { counted, groupBy } from '../base/collections.ts';
-import { allRequests, calleeOf, durationOf, endOf, lastAttempt, startOf } from './request.ts';
+import { allRequests, calleeOf, durationOf, endOf, lastAttempt, newRequest, startOf } from './request.ts';
 import type { Attempt, Call, Entry, Recording, Request } from './request.ts';
 import { isOutgoing, type SpanNode } from './span-node.ts';
 import { spanForest } from './span-tree.ts';
@@ -51,8 +51,26 @@ export function recordingOf(spans: readonly Span[], sampling: number | undefined
     entries,
     resolution,
     traces: forest.traces,
-    notes: notes.filter(([count]) => count > 0).map(([count, noun, text]) => `${counted(count, noun)} ${text}.`),
+    notes: [
+      ...notes.filter(([count]) => count > 0).map(([count, noun, text]) => `${counted(count, noun)} ${text}.`),
+      ...spellingNotes(spans),
+    ],
   };
+}
+
+/** Names that differ only in case, punctuation or Unicode form may be one service, whose load would then be split. */
+function spellingNotes(spans: readonly Span[]): readonly string[] {
+  const keyOf = (name: string): string =>
+    name
+      .normalize('NFKC')
+      .toLowerCase()
+      .replaceAll(/[\p{P}\s]/gu, '');
+  return [...groupBy(new Set(spans.map(({ service }) => service)), keyOf).values()]
+    .filter((names) => names.length > 1)
+    .map(
+      (names) =>
+        `The services ${names.map((name) => JSON.stringify(name)).join(' and ')} count as different ones. If they are the same, spell them alike.`,
+    );
 }
 
 /** A few traces that begin at another service, such as housekeeping or fragments, would add a client group of no weight. */
@@ -114,25 +132,11 @@ class RequestBuilder {
   }
 
   private begin(node: SpanNode): Request {
-    const { service, instance, operation, start, end, isError, kind } = node.span;
+    const { service, instance, kind } = node.span;
     const producer = node.parent?.span.kind === 'producer' ? node.parent.span : undefined;
     const role = kind === 'consumer' || producer !== undefined ? 'consumer' : 'service';
     const destination = role === 'consumer' ? (node.span.destination ?? producer?.destination) : undefined;
-    const request: Request = {
-      service,
-      role,
-      system: undefined,
-      destination,
-      instance,
-      operation,
-      start,
-      end,
-      isError,
-      isLost: false,
-      delay: undefined,
-      calls: [],
-      group: 0,
-    };
+    const request = newRequest(node.span, { service, role, system: undefined, destination, instance });
     this.pending.push({ node, request, shift: 0, isAsync: false });
     return request;
   }

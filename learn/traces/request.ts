@@ -1,5 +1,6 @@
 /** The requests and calls of a recording. They are built from spans, and later steps complete them in place. */
 import type { Micros } from '../../sim/index.ts';
+import type { Span } from '../base/span.ts';
 
 /** `external` is a callee without spans of its own, such as a database. */
 export type Role = 'service' | 'consumer' | 'external';
@@ -60,6 +61,34 @@ export interface Recording {
   readonly traces: number;
   /** Describes the defects of the recording and how they were handled. */
   readonly notes: readonly string[];
+}
+
+/** Returns the request that a span records, without its calls. */
+export function newRequest(
+  { operation, start, end, isError }: Span,
+  {
+    service,
+    role,
+    system,
+    destination,
+    instance,
+  }: Pick<Request, 'service' | 'role' | 'system' | 'destination' | 'instance'>,
+): Request {
+  return {
+    service,
+    role,
+    system,
+    destination,
+    instance,
+    operation,
+    start,
+    end,
+    isError,
+    isLost: false,
+    delay: undefined,
+    calls: [],
+    group: 0,
+  };
 }
 
 export const durationOf = ({ start, end }: { readonly start: Micros; readonly end: Micros }): Micros => end - start;

@@ -1,6 +1,6 @@
 /** `orrery learn` and `orrery predict`: their outputs, and the files that they must not overwrite. */
 import { spawnSync } from 'node:child_process';
-import { closeSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { closeSync, mkdirSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from '@jest/globals';
@@ -91,6 +91,25 @@ test('--into changes its file only if --output names it', async () => {
   expect(out.join('\n')).toContain('# mine');
   expect(await attempt(['learn', traces, '--into', own, '-o', own, '--no-replay'])).toMatchObject({ code: 0, out: [] });
   expect(readFileSync(own, 'utf8').trimEnd()).toBe(out.join('\n'));
+});
+
+test('a custom component keeps its code, also if the filled design is saved in another folder', async () => {
+  file('custom.mjs', 'export default () => ({});');
+  const text = `uses: { mine: ./custom.mjs }\n${DESIGN.replace('type: server, service time: 5ms', 'type: mine')}`;
+  const [own, output] = [file('custom.yaml', text), join(root, 'other', 'filled.yaml')];
+  mkdirSync(join(root, 'other'));
+  const { code, err } = await attempt(['learn', traces, '--into', own, '-o', output, '--no-replay']);
+  const { uses, parts } = parseDesign(readFileSync(output, 'utf8'), 'filled').design;
+  expect([code, uses, parts[1]?.values]).toEqual([
+    0,
+    { mine: '../custom.mjs' },
+    parseDesign(text, 'own').design.parts[1]?.values,
+  ]);
+  expect(err).toMatch(/warning: "api"/);
+  expect(await attempt(['predict', output, '--slower', 'api=2x'])).toMatchObject({
+    code: 2,
+    err: expect.stringContaining('--slower'),
+  });
 });
 
 test('learn does not write to a stdout that is one of its inputs', () => {

@@ -115,15 +115,39 @@ describe('components', () => {
     expect(warnings).toContainEqual(expect.stringMatching(/"postgresql".* only in the recording/));
   });
 
-  test('without endpoints get the mixture of the recorded ones', () => {
-    const { components } = filled(
-      ['api: { type: server, calls: db }', 'db: { type: sql database }'],
+  const withQueries = (type) =>
+    filled(
+      ['api: { type: server, calls: db }', `db: { type: ${type} }`],
       [
-        'api: { type: server, calls: [{ mysql: { endpoint: select, times: 3 } }, { mysql: { endpoint: update } }] }',
-        'mysql: { type: server, endpoints: { select: { service time: 2ms }, update: { service time: 4ms, latency: 6ms } } }',
+        'api: { type: server, calls: [{ db: { endpoint: select, times: 3 } }, { db: { endpoint: update } }] }',
+        'db: { type: server, endpoints: { select: { service time: 2ms }, update: { service time: 4ms, latency: 6ms } } }',
       ],
       'recorded: { api: { rate: 47/s } }',
     );
+
+  test('of type sql database keep the time of each operation', () => {
+    const { components, warnings } = withQueries('sql database');
+    expect(components.api.calls).toEqual([{ db: { endpoint: 'select', times: 3 } }, { db: { endpoint: 'update' } }]);
+    expect(components.db.endpoints).toEqual({ select: { 'service time': '2ms' }, update: { 'service time': '10ms' } });
+    expect(warnings).toEqual([]);
+  });
+
+  test.each([
+    ['', 'no', 0],
+    [', deduplication: yes', 'yes', 1],
+  ])('of type queue%s have deduplication: %s if several places publish', (stated, expected, warnings) => {
+    const parts = (fields) => [
+      'api: { type: server, calls: jobs }',
+      `jobs: { type: queue${fields} }`,
+      'mailer: { type: workers, queue: jobs }',
+    ];
+    const result = filled(parts(stated), parts(', deduplication: no'));
+    expect([result.components.jobs.deduplication, result.warnings.length]).toEqual([expected, warnings]);
+  });
+
+  test('without endpoints get the mixture of the recorded ones, with a warning', () => {
+    const { components, warnings } = withQueries('kv store');
+    expect(warnings).toEqual([expect.stringContaining('"db"')]);
     expect(components.api.calls).toEqual([{ db: { times: 3 } }, 'db']);
     expect(compile(distribution.parse(components.db['service time'])).mean / ms(4)).toBeCloseTo(1, 1);
   });

@@ -1,5 +1,7 @@
 /** The calls, endpoints and load of a learned design reproduce the recording. */
 import { describe, expect, test } from '@jest/globals';
+import { parseDesign, scenarioOf } from '../../../design/index.ts';
+import { run } from '../../../sim/index.ts';
 import { call, callsOf, expectNear, learn, query, server, span, traces } from './recordings.ts';
 
 const api = (end, children, fields = {}) => server('api', 'GET /', 0, end, children, fields);
@@ -19,6 +21,15 @@ describe('order', () => {
       'd,,',
     ]);
     expectNear(simulate(200).users.p50Us, 45_000);
+  });
+
+  test('the rare routes of a gateway exclude each other', () => {
+    const root = (n) => (n % 8 < 3 ? api(102, [to(`rare${n % 8}`, 1, 101)]) : api(12, [to('usual', 1, 11)]));
+    const rows = learn(
+      traces(40, root, (n) => 2_000 * n),
+      { cores: { rare0: 9, rare1: 9, rare2: 9 } },
+    ).simulate(500);
+    expectNear(rows.users.p99Us, 102_000);
   });
 
   test('start times in milliseconds do not make short calls parallel', () => {
@@ -112,6 +123,12 @@ describe('failures', () => {
     expectNear(perRequest(simulate(), 'b'), 0.9);
   });
 
+  test('a request that continues after a failed call still makes its later calls', () => {
+    const root = () => api(23, [to('a', 1, 11, FAILED), to('b', 12, 22, FAILED)], FAILED);
+    const rows = learn(traces(50, root)).simulate(100);
+    expect([perRequest(rows, 'b'), rows.users.errorRate]).toEqual([expect.closeTo(1, 1), 1]);
+  });
+
   test('a call whose failure the request survives is optional', () => {
     const { components } = learn(traces(100, (n) => api(12, [to('ads', 1, 11, n % 5 === 0 ? FAILED : {})])));
     expect(callsOf(components.api)).toMatchObject([{ to: 'ads', optional: 'yes' }]);
@@ -184,6 +201,23 @@ describe('caches and queues', () => {
     expectNear(rows.billing.p50Us, 50_000, 0.1);
   });
 
+  const publish = (service, from) =>
+    span(service, 'producer', 'send', from, from + 2, { destination: 'orders' }, [
+      span('mailer', 'consumer', 'process', from + 3, from + 8),
+    ]);
+  const via = (caller, callee, from, inner) => call(caller, callee, 'post', from, from + 9, [inner]);
+  const deep = (middle, from) =>
+    call('api', middle, 'post', from, from + 14, [via(middle, 'outbox', from + 2, publish('outbox', from + 4))]);
+
+  test.each([
+    ['one service', [publish('api', 1), publish('api', 20)]],
+    ['two services', [publish('api', 1), via('api', 'stock', 20, publish('stock', 22))]],
+    ['a service that is reached on two paths', [deep('left', 1), deep('right', 20)]],
+  ])('two messages of one request from %s are both processed', (_, children) => {
+    const rows = learn(traces(50, () => api(40, children))).simulate(200);
+    expectNear(perRequest(rows, 'mailer'), 2, 0.02);
+  });
+
   test('a consumer in another trace is found by its link', () => {
     const spans = traces(50, () => order([job('mailer')]));
     const linked = spans.map((one) => {
@@ -218,4 +252,16 @@ describe('load', () => {
     expect(components.api.cores).toBe(3);
     expect(warnings).toEqual([expect.stringContaining('apo')]);
   });
+});
+
+test.each([
+  [0, ['held', 'held']],
+  [3, ['held', 'held']],
+  [40, ['held', 'held']],
+  [100, []],
+])('the placeholder checks allow for %d %% of recorded errors', (percent, statuses) => {
+  const { text } = learn(traces(200, (n) => api(5, [], { isError: n % 100 < percent })));
+  const { design } = parseDesign(text, 'learned');
+  const { verdicts } = run(scenarioOf({ ...design, run: 200_000_000 }), { seed: '1' });
+  expect(verdicts.map(({ status }) => status)).toEqual(statuses);
 });

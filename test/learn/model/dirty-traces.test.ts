@@ -242,3 +242,9 @@ test('text from the recording appears only in unique names and comments', () => 
   expect(Object.keys(components)).toHaveLength(names.length + 2);
   expect(Object.keys(simulate(20))).toHaveLength(names.length + 2);
 });
+
+test.each(['Cart', 'cart.', ' cart', 'ｃａｒｔ'])('a service that is once spelled "%s" is reported', (service) => {
+  const at = clean.findIndex((one) => one.service === 'cart');
+  const { warnings } = learn(clean.with(at, { ...clean[at], service }));
+  expect(warnings).toContainEqual(expect.stringContaining(`"${service}" and "cart"`));
+});
