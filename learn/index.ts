@@ -14,6 +14,8 @@ export interface LearnOptions {
   readonly sampling?: number | undefined;
   /** The known concurrency per instance, by the name of a service or of its component. */
   readonly cores?: Readonly<Record<string, number>> | undefined;
+  /** The same for a pool that requests also hold while they wait for their calls. */
+  readonly threads?: Readonly<Record<string, number>> | undefined;
   /** Is called with a description of each step, before it begins. */
   readonly onStep?: ((step: string) => void) | undefined;
 }
@@ -27,14 +29,18 @@ export interface LearnResult {
 /** @throws ConfigError if there are no spans, or `sampling` is out of range. */
 export function learnDesign(
   spans: readonly Span[],
-  { source, sampling, cores = {}, onStep }: LearnOptions,
+  { source, sampling, cores = {}, threads = {}, onStep }: LearnOptions,
 ): LearnResult {
   if (spans.length === 0) throw new ConfigError('learnDesign.spans', spans, 'at least one span');
   if (sampling !== undefined && !(sampling > 0 && sampling <= 1))
     throw new ConfigError('learnDesign.sampling', sampling, 'a fraction above 0 and at most 1');
   onStep?.('assembling traces');
   const recording = recordingOf(spans, sampling);
-  const design = learnModel(recording, new Map(Object.entries(cores)), onStep);
+  const design = learnModel(
+    recording,
+    { cores: new Map(Object.entries(cores)), threads: new Map(Object.entries(threads)) },
+    onStep,
+  );
   const size = `${counted(spans.length, 'span')} in ${counted(recording.traces, 'trace')}`;
   const period = design.recordedLength > 0 ? ` over ${timeText(design.recordedLength)}` : '';
   return { text: designText(design, `${source}: ${size}${period}`), warnings: design.notes };

@@ -9,6 +9,7 @@ export interface LearnArguments extends OutputArguments {
   readonly output?: string | undefined;
   readonly sampling?: string | undefined;
   readonly cores?: readonly string[] | undefined;
+  readonly threads?: readonly string[] | undefined;
   readonly replay: boolean;
 }
 
@@ -48,7 +49,8 @@ export const learnOptions = <T>(command: Argv<T>) =>
         describe: 'Share of the traces that the recording has, such as 10%',
         defaultDescription: 'as the spans state, or 100%',
       })
-      .option('cores', repeatable('Known concurrency of one instance of a service: service=4. Repeatable'))
+      .option('cores', repeatable('Requests that one instance works on at a time: service=4. Repeatable'))
+      .option('threads', repeatable('Like --cores, for a pool that requests also hold during their calls. Repeatable'))
       .option('replay', {
         type: 'boolean',
         default: true,

@@ -16,7 +16,7 @@ import { Exit, ExitCode } from '../host/exit-codes.ts';
 import { readText, writeAtomically } from '../host/files.ts';
 import type { Terminal } from '../host/terminal.ts';
 import { pageStyle } from '../html/write-reports.ts';
-import { parseCores, parseSampling } from '../learn/arguments.ts';
+import { parseLimits, parseSampling } from '../learn/arguments.ts';
 import { readRecordings } from '../learn/recordings.ts';
 import { runPrediction } from '../learn/run-prediction.ts';
 import { quoted } from '../load/command-text.ts';
@@ -93,7 +93,7 @@ export async function learnFromRecordings(
 ): Promise<ExitCode> {
   const { recordings, into, output } = args;
   const sampling = args.sampling === undefined ? {} : { sampling: parseSampling(args.sampling) };
-  const cores = parseCores(args.cores ?? []);
+  const [cores, threads] = [parseLimits('--cores', args.cores ?? []), parseLimits('--threads', args.threads ?? [])];
   const name = designName(output ?? into ?? recordings.find((path) => path !== '-') ?? 'design');
   const outlets = outputTargetsOf(args, `${name}-learn`);
   checkOutputs(args, outlets);
@@ -106,7 +106,7 @@ export async function learnFromRecordings(
   const summary = recordingText(spans);
   terminal.err(`read ${summary}`);
   for (const warning of unread) terminal.err(`warning: ${warning}`);
-  const learned = learnWithProgress(spans, { source, cores, ...sampling }, terminal);
+  const learned = learnWithProgress(spans, { source, cores, threads, ...sampling }, terminal);
   const folder = dirname(output ?? into ?? '.');
   const filled =
     existing &&
@@ -127,6 +127,7 @@ export async function learnFromRecordings(
   const question = {
     seed: SEED,
     replications: REPLICATIONS,
+    isReplay: true,
     hasCurve: outlets.some(({ format }) => format === 'html'),
   };
   const replay = args.replay ? await runPrediction(design, folder, question, terminal) : undefined;

@@ -41,8 +41,8 @@ function parsePairs(
 export const parseSlower = (words: readonly string[]): Record<string, number> =>
   parsePairs('--slower', words, 'db=3x', (value, word) => parseFactor('--slower', value, word));
 
-export const parseCores = (words: readonly string[]): Record<string, number> =>
-  parsePairs('--cores', words, 'api=4', (value, word) => {
+export const parseLimits = (option: string, words: readonly string[]): Record<string, number> =>
+  parsePairs(option, words, 'api=4', (value, word) => {
     if (/^[1-9]\d{0,3}$/.test(value)) return Number(value);
-    throw new ConfigError('--cores', word, 'an integer from 1 to 9999 after the =, such as api=4');
+    throw new ConfigError(option, word, 'an integer from 1 to 9999 after the =, such as api=4');
   });

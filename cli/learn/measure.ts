@@ -105,7 +105,7 @@ function queueRow({ name, role, queue }: ComponentSummary, requests: number): re
 function measureCalls(
   links: readonly LinkLatency[],
   load: TimeSpan & { readonly every: number },
-): Pick<MeasuredRow, 'requests' | 'metrics'> {
+): Pick<MeasuredRow, 'requests' | 'metrics' | 'finalErrorRate'> {
   const buckets = new Map<number, number>();
   let [failed, inTime] = [0, 0];
   for (const link of links) {
@@ -125,7 +125,27 @@ function measureCalls(
   };
   const latency = ok === 0 ? {} : { p50Us: quantile(0.5), p95Us: quantile(0.95), p99Us: quantile(0.99) };
   const rates = { errorRate: failed / Math.max(1, ok + failed), throughputPerSecond: perSecond(inTime, load) };
-  return { requests: sum(links.flatMap(({ started }) => started)), metrics: { ...latency, ...rates } };
+  const requests = sum(links.flatMap(({ started }) => started));
+  return { requests, metrics: { ...latency, ...rates }, finalErrorRate: finalErrorRate(links, load) };
+}
+
+/** The end of a load is its last intervals that have this many calls and this share of its time. */
+const ENDING = { calls: 100, share: 0.02 };
+
+function finalErrorRate(
+  links: readonly LinkLatency[],
+  load: TimeSpan & { readonly every: number },
+): number | undefined {
+  const last = Math.floor(load.toUs / load.every);
+  const callsIn = (i: number, outcome: 'failed' | 'succeeded'): number =>
+    sum(links.flatMap((link) => link[outcome][i] ?? []).map(([, calls]) => calls));
+  let [failed, all] = [0, 0];
+  for (let i = last; i >= 0; i--) {
+    failed += callsIn(i, 'failed');
+    all += callsIn(i, 'failed') + callsIn(i, 'succeeded');
+    if (all >= ENDING.calls && last - i >= ENDING.share * last) return failed / all;
+  }
+  return undefined;
 }
 
 /** An instance that is this much busier than the mean, such as a hot shard or a primary, saturates first. */

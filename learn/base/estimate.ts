@@ -47,6 +47,8 @@ export interface Capacity {
   readonly threads?: Range;
   /** One sentence on the evidence for the concurrency, for a comment in the design. */
   readonly evidence: string;
+  /** The same for the threads. */
+  readonly threadsEvidence?: string;
   readonly endpoints: ReadonlyMap<string, EndpointWork>;
 }
 

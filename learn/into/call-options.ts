@@ -16,6 +16,8 @@ import type { Step } from './learned.ts';
 
 /** A recorded timeout is a little longer than the configured one, because timers fire late. */
 const TIMEOUT_TOLERANCE = 0.15;
+/** A smaller difference, as a share and in µs, is not worth a warning. */
+const TIMER_ERROR = { share: 0.03, us: 2_000 };
 
 export interface FilledCall {
   /** Names the call in warnings. */
@@ -35,16 +37,23 @@ export function fillPolicy(draft: Draft, call: FilledCall, { to, fields }: Step,
       );
     draft.set(call.options, field, value);
   };
+  const keep = (field: Field, kept: string | number, value: unknown): void =>
+    draft.warn(
+      `${call.label} keeps \`${field.name}: ${kept}\`, but the recording shows ${String(value)}. Check which is right.`,
+    );
   const [timeout, recorded] = [valueOf(call, CALL_TIMEOUT), duration.parse(fields['timeout'])];
   const hasTimedOut = recorded !== undefined && recorded !== learned.noTimeout;
   const isWrong = hasTimedOut
     ? Math.abs(recorded - timeout) > TIMEOUT_TOLERANCE * timeout
     : recorded !== undefined && (learned.design.recorded?.[to]?.p99 ?? 0) > timeout;
   if (isWrong) replace(CALL_TIMEOUT, timeText(timeout), fields['timeout']);
+  else if (hasTimedOut && Math.abs(recorded - timeout) > TIMER_ERROR.share * timeout + TIMER_ERROR.us)
+    keep(CALL_TIMEOUT, timeText(timeout), fields['timeout']);
   const retries = Number(fields['retries'] ?? 0);
   // A retry that succeeds shows only a lower limit, but a timeout without a retry shows that there are none.
   if (retries > valueOf(call, RETRIES) || (hasTimedOut && retries === 0 && valueOf(call, RETRIES) > 0))
     replace(RETRIES, valueOf(call, RETRIES), retries);
+  else if (retries > 0 && retries < valueOf(call, RETRIES)) keep(RETRIES, valueOf(call, RETRIES), `at most ${retries}`);
   if (retries > 0 && !isSet(call, BACKOFF)) draft.set(call.options, BACKOFF, fields['backoff']);
 }
 

@@ -108,12 +108,7 @@ function fillConcurrency(draft: Draft, map: YAMLMap, component: Component, part:
       continue;
     if (stated !== undefined)
       draft.warn(`"${component.name}" had \`${name}: ${stated}\`, which the recorded ${String(value)} replaces.`);
-    draft.set(
-      map,
-      field,
-      value,
-      name === (part.type === 'workers' ? 'concurrency' : 'cores') ? part.evidence : undefined,
-    );
+    draft.set(map, field, value, part.evidence.get(name));
   }
 }
 

@@ -28,8 +28,8 @@ export interface LearnedPart {
   readonly fields: Fields;
   /** At least one. */
   readonly works: readonly Work[];
-  /** The comment on its concurrency. */
-  readonly evidence: string | undefined;
+  /** The comment above each field that has one. */
+  readonly evidence: ReadonlyMap<unknown, string | undefined>;
 }
 
 export interface Learned {
@@ -63,8 +63,8 @@ export function readLearned(text: string, design: Design): Learned {
     const endpoints = Object.entries((type === 'server' && fields['endpoints']) || {});
     const works = endpoints.map(([endpoint, own]) => workOf(endpoint, own as Fields));
     const node = document.getIn(['components', name]);
-    const comments = isMap(node) ? node.items.map(({ key }) => (isScalar(key) ? key.commentBefore : undefined)) : [];
-    const evidence = comments.find(Boolean)?.trim();
+    const keys = isMap(node) ? node.items.flatMap(({ key }) => (isScalar(key) ? [key] : [])) : [];
+    const evidence = new Map(keys.map((key) => [key.value, key.commentBefore?.trim()]));
     return { name, type, fields, works: works.length > 0 ? works : [workOf(undefined, fields)], evidence };
   });
   const steps = parts.flatMap(({ works }) => works.flatMap(({ calls }) => calls));

@@ -10,12 +10,10 @@ import { routingOf } from './routing.ts';
 import { withinLimits } from './size.ts';
 import { capacityOf, learnComponent, type WorkContext } from './work.ts';
 
-/** `cores` has the concurrency that the user states, by the name of a component or of its service. */
-export function learnModel(
-  recording: Recording,
-  cores: ReadonlyMap<string, number>,
-  onStep?: (step: string) => void,
-): LearnedDesign {
+/** The limits that the user states, by the name of a component or of its service. */
+type Limits = Readonly<Record<'cores' | 'threads', ReadonlyMap<string, number>>>;
+
+export function learnModel(recording: Recording, limits: Limits, onStep?: (step: string) => void): LearnedDesign {
   onStep?.('finding endpoints and calls');
   const { entries, resolution } = recording;
   const topology = topologyOf(entries);
@@ -37,15 +35,19 @@ export function learnModel(
   };
   const components = named.toReversed().map((one, i): LearnedComponent => {
     onStep?.(`fitting ${i + 1} of ${named.length} · ${one.name}`);
-    const stated =
-      cores.get(one.name) ?? (names.has(one.component.service) ? undefined : cores.get(one.component.service));
-    const learned = learnComponent(one, capacityOf(one, { resolution, sampling, cores: stated }, queued), context);
+    const [cores, threads] = [limits.cores, limits.threads].map(
+      (stated) =>
+        stated.get(one.name) ?? (names.has(one.component.service) ? undefined : stated.get(one.component.service)),
+    );
+    const learned = learnComponent(one, capacityOf(one, { resolution, sampling, cores, threads }, queued), context);
     const calls = learned.endpoints.flatMap((endpoint) => endpoint.calls);
     repeats.set(one.address, Math.max(1, ...calls.map(({ to, times }) => times * (repeats.get(to) ?? 1))));
     return learned;
   });
   const known = new Set(named.flatMap(({ name, component }) => [name, component.service]));
-  const unknown = [...cores.keys()].filter((name) => !known.has(name));
+  const unknown = Object.entries(limits).flatMap(([limit, stated]) =>
+    [...stated.keys()].filter((name) => !known.has(name)).map((name) => `${limit} of "${name}"`),
+  );
   const percent = Number((100 * sampling).toPrecision(3));
   const waits = requests.flatMap(({ calls }) => calls.flatMap(({ attempts }) => attempts.map(durationOf)));
   const sizeNotes: string[] = [];
@@ -63,7 +65,7 @@ export function learnModel(
       ...topology.notes,
       ...layout.notes,
       ...sizeNotes,
-      ...unknown.map((name) => `The cores of "${name}" are ignored, because the recording has no such service.`),
+      ...unknown.map((limit) => `The ${limit} are ignored, because the recording has no such service.`),
     ],
   };
 }

@@ -14,7 +14,8 @@ function countUntil(times: Float64Array, time: Micros): number {
   return low;
 }
 
-function levelOf(intervals: readonly (readonly [Micros, Micros])[]): (time: Micros) => number {
+/** Returns a function that counts the intervals that contain a time. */
+export function levelOf(intervals: readonly (readonly [Micros, Micros])[]): (time: Micros) => number {
   const starts = Float64Array.from(intervals, ([from]) => from).sort();
   const ends = Float64Array.from(intervals, ([, to]) => to).sort();
   return (time) => countUntil(starts, time) - countUntil(ends, time);

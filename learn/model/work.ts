@@ -1,7 +1,6 @@
 /** Learns the capacity of a component, and the work, errors and calls of its endpoints. */
 import { scaledDistribution } from '../../design/index.ts';
-import type { Capacity, CapacityOptions, EndpointWork, FittedTime, Job } from '../base/estimate.ts';
-import { estimateCapacity } from '../fit/index.ts';
+import type { Capacity, EndpointWork, FittedTime, Job } from '../base/estimate.ts';
 import { countOf } from '../base/collections.ts';
 import { endOf, lastAttempt, startOf, type Attempt, type Request } from '../traces/request.ts';
 import { callsOf, delayOf, networkTimes, type CallContext } from './calls.ts';
@@ -9,6 +8,7 @@ import type { LearnedComponent, LearnedEndpoint } from './design.ts';
 import { unionOf, type Interval } from './intervals.ts';
 import { recordedOf, type NamedComponent, type NamedEndpoint } from './layout.ts';
 import { queuedJobs } from './queueing.ts';
+import { capacityWithThreads, type StatedOptions } from './threads.ts';
 
 export interface WorkContext extends CallContext {
   /** The spans of instrumented clients, by their request. */
@@ -24,12 +24,12 @@ function jobOf({ instance, start, end, delay, calls }: Request, endpoint: string
 /** Estimates the capacity, and adds to `queued` the requests that found it exhausted. */
 export function capacityOf(
   { endpoints, type }: NamedComponent,
-  options: Omit<CapacityOptions, 'isConsumer'>,
+  options: StatedOptions,
   queued: Set<Request>,
 ): Capacity {
   const requests = endpoints.flatMap((one) => recordedOf(one.requests));
   const jobs = endpoints.flatMap((one) => recordedOf(one.requests).map((request) => jobOf(request, one.name)));
-  const capacity = estimateCapacity(jobs, { ...options, isConsumer: type === 'workers' });
+  const capacity = capacityWithThreads(jobs, type, options);
   const late = type === 'workers' ? undefined : queuedJobs(jobs, capacity);
   for (const [i, job] of jobs.entries()) if (late?.has(job) === true) queued.add(requests[i] as Request);
   return capacity;

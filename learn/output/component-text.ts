@@ -70,14 +70,17 @@ function storeTime({ serviceTime, latency }: LearnedEndpoint): FittedTime {
 
 function capacityLines({
   type,
-  capacity: { instances, cores, threads, evidence },
+  capacity: { instances, cores, threads, evidence, threadsEvidence },
 }: LearnedComponent): readonly string[] {
   return [
     ...entry('instances', instances > 1 ? instances : undefined),
     comment(evidence),
     ...(type === 'workers'
       ? entries({ concurrency: rangeText(cores), cores: 'unlimited' })
-      : entries({ cores: rangeText(cores), threads: type === 'server' ? threads && rangeText(threads) : undefined })),
+      : entry('cores', rangeText(cores))),
+    ...(type === 'server' && threads !== undefined
+      ? [...(threadsEvidence === undefined ? [] : [comment(threadsEvidence)]), ...entry('threads', rangeText(threads))]
+      : []),
   ];
 }
 

@@ -1,8 +1,9 @@
-/** Measures the latency of the client groups at loads up to the first bottleneck. */
+/** Measures the latency and the errors of the client groups at loads up to the first bottleneck. */
 import type { Design } from '../../design/index.ts';
 import { mean } from '../base/statistics.ts';
+import { countCollapsed } from './collapse.ts';
 import type { Measurement } from './measurement.ts';
-import type { CurvePoint, Metric } from './prediction.ts';
+import type { CurvePoint, Metric, Range } from './prediction.ts';
 import { eachMetric } from './rows.ts';
 import type { Runner } from './runner.ts';
 import { clientGroups } from './what-if.ts';
@@ -18,6 +19,7 @@ export function latencyCurve(
   ends: readonly Design[],
   highest: number,
   runner: Runner,
+  light: Measurement | undefined,
 ): readonly CurvePoint[] {
   return SHARES.flatMap((share) => {
     const load = share * highest;
@@ -26,12 +28,13 @@ export function latencyCurve(
     return clientGroups(design).map(({ name: clients }) => {
       const valuesOf = (runs: readonly Measurement[], metric: Metric): readonly number[] =>
         runs.flatMap(({ rows }) => rows.find(({ name }) => name === clients)?.metrics[metric] ?? []);
-      const latency = eachMetric((metric) => {
+      const rangeOf = (metric: Metric): Range | undefined => {
         const [own, values] = [valuesOf(centre, metric), valuesOf(all, metric)];
-        if (!metric.endsWith('Us') || own.length === 0) return undefined;
+        if (own.length === 0) return undefined;
         return { value: mean(own), low: Math.min(...values), high: Math.max(...values) };
-      });
-      return { clients, load, latency };
+      };
+      const latency = eachMetric((metric) => (metric.endsWith('Us') ? rangeOf(metric) : undefined));
+      return { clients, load, latency, errorRate: rangeOf('errorRate'), collapsedRuns: countCollapsed(centre, light) };
     });
   });
 }

@@ -8,14 +8,15 @@ import { distribution } from '../../design/core/value-types.ts';
 import { isAsWritten, withParams } from '../../design/language/overrides.ts';
 import { paramsOf } from '../../design/parameters.ts';
 import { problemsWithParams } from '../../design/validation/validate.ts';
+import { collapseOf, lightRun } from './collapse.ts';
 import { latencyCurve } from './curve.ts';
 import type { Simulate } from './measurement.ts';
 import type { Prediction, UncertainValue } from './prediction.ts';
 import { predictedRows } from './rows.ts';
-import { Runner } from './runner.ts';
-import { saturationOf, type Sample } from './saturation.ts';
+import { Runner, type Sample } from './runner.ts';
+import { saturationOf } from './saturation.ts';
 import { warningsOf } from './warnings.ts';
-import { clientGroups, isDisturbed, shortened, withLoad, withSlower } from './what-if.ts';
+import { clientGroups, isDisturbed, shortened, undisturbed, withLoad, withSlower } from './what-if.ts';
 
 export interface Question {
   readonly seed: string;
@@ -27,6 +28,8 @@ export interface Question {
   readonly replications?: number | undefined;
   /** Whether to also measure latency against load. */
   readonly hasCurve?: boolean;
+  /** Whether to leave out the faults and actions, as the replay of a recording does. */
+  readonly isReplay?: boolean;
 }
 
 /** The events of the main runs together. They take a few seconds. */
@@ -71,8 +74,10 @@ export function predict(design: Design, question: Question, simulate: Simulate):
   const { seed, load = 1, slower = {} } = question;
   const params = canonicalParams(design, question.params ?? {});
   const uncertain = stillUncertain(design, Object.keys(params));
-  const changed = (more: Readonly<Record<string, string>>): Design =>
-    withSlower(withParams(design, { ...more, ...params }), slower);
+  const changed = (more: Readonly<Record<string, string>>): Design => {
+    const one = withSlower(withParams(design, { ...more, ...params }), slower);
+    return question.isReplay === true ? undisturbed(one) : one;
+  };
   const centre = changed({});
   const ends = (uncertain.length === 0 ? [] : (['optimistic', 'pessimistic'] as const)).map((end) =>
     changed(Object.fromEntries(uncertain.map((one) => [one.param, one[end]]))),
@@ -81,7 +86,8 @@ export function predict(design: Design, question: Question, simulate: Simulate):
 
   const runner = new Runner(simulate, seed, centre);
   const needsReplay =
-    design.recorded !== undefined && (load !== 1 || Object.keys(slower).length > 0 || !isAsWritten(design, params));
+    design.recorded !== undefined &&
+    (load !== 1 || Object.keys(slower).length > 0 || !isAsWritten(design, params) || isDisturbed(centre));
   const share = BUDGET / (1 + ends.length + (needsReplay ? 1 / load : 0));
   const isFixed = Object.hasOwn(params, 'duration') || isDisturbed(centre);
   const length = isFixed ? Infinity : runner.lengthFor(share / REPLICATIONS.min, load);
@@ -92,23 +98,34 @@ export function predict(design: Design, question: Question, simulate: Simulate):
     return { design: short, load, runs: runner.runs(short, load, replications) };
   };
   const [usual, others] = [sampleOf(centre), ends.map(sampleOf)];
-  const written = withParams(design, {});
-  const replay = needsReplay
-    ? runner.runs(isDisturbed(written) ? written : shortened(written, length), 1, replications)
-    : usual.runs;
+  // The recording has none of the faults and actions of the design.
+  const written = undisturbed(withParams(design, {}));
+  const replay = needsReplay ? runner.runs(shortened(written, length), 1, replications) : usual.runs;
 
-  const rows = predictedRows({ centre: usual.runs, ends: others.map(({ runs }) => runs) }, replay, design.recorded);
-  const saturation = saturationOf(usual, others, runner);
+  const light = lightRun(centre, load, runner);
+  const saturation = saturationOf(usual, others, runner, light);
   const limit = saturation[0]?.load.value ?? Infinity;
   const highest = limit === Infinity ? UNLIMITED_CURVE * load : Math.min(limit, MAX_CURVE * load);
+  const curve = question.hasCurve === true ? latencyCurve(centre, ends, highest, runner, light) : [];
+  const collapse = collapseOf({ centre: usual, ends: others, curve, light, limit }, runner);
+  const all = {
+    centre: usual.runs,
+    ends: others.map(({ runs }) => runs),
+    light,
+    collapsedRuns: collapse?.collapsedRuns ?? 0,
+  };
+  const findings = {
+    replications,
+    rows: predictedRows(all, replay, design.recorded),
+    saturation,
+    ...(collapse && { collapse }),
+  };
   return {
     load,
-    replications,
     durationUs: usual.design.run,
     uncertain: uncertain.map(withMeans),
-    rows,
-    saturation,
-    curve: question.hasCurve === true ? latencyCurve(centre, ends, highest, runner) : [],
-    warnings: warningsOf(centre, usual.design, rows, saturation),
+    ...findings,
+    curve,
+    warnings: warningsOf(centre, usual.design, findings),
   };
 }

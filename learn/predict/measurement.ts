@@ -5,6 +5,8 @@ import type { Metrics, Subject } from './prediction.ts';
 export interface MeasuredRow extends Subject {
   readonly requests: number;
   readonly metrics: Metrics;
+  /** The share of its calls that failed at the end of the load, if there were enough. */
+  readonly finalErrorRate?: number | undefined;
 }
 
 /** The use of a component's busiest resource. It is 0 for an unlimited one. */

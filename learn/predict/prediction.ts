@@ -39,15 +39,28 @@ export interface Saturation {
   readonly ratePerSecond: Range;
 }
 
-/** The latency of a client group at one load, with the lowest and highest result of its runs. */
+/** Retry storms below the saturation load. */
+export interface Collapse {
+  /** The lowest factor for the design's load at which a run with the estimates collapsed, or Infinity. */
+  readonly lowestLoad: number;
+  /** The number of runs with the estimates that collapsed at the predicted load. */
+  readonly collapsedRuns: number;
+  /** Whether a run at an end of the uncertain values collapsed at the predicted load. */
+  readonly isPossible: boolean;
+}
+
+/** The latency and the errors of a client group at one load, with the lowest and highest result of its runs. */
 export interface CurvePoint {
   readonly clients: string;
   readonly load: number;
   readonly latency: Metrics<Range>;
+  readonly errorRate: Range | undefined;
+  /** The number of runs with the estimates that ended in a retry storm. */
+  readonly collapsedRuns: number;
 }
 
 export interface PredictionWarning {
-  readonly code: 'saturated' | 'near-saturation' | 'peak' | 'replay-disagrees' | 'shortened' | 'faults';
+  readonly code: 'collapse' | 'saturated' | 'near-saturation' | 'peak' | 'replay-disagrees' | 'shortened' | 'faults';
   readonly message: string;
 }
 
@@ -67,6 +80,8 @@ export interface Prediction {
   readonly rows: readonly PredictedRow[];
   /** In the order in which the components saturate. */
   readonly saturation: readonly Saturation[];
+  /** Absent if no run collapsed. */
+  readonly collapse?: Collapse;
   /** Empty unless it was requested. */
   readonly curve: readonly CurvePoint[];
   readonly warnings: readonly PredictionWarning[];

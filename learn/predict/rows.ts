@@ -2,9 +2,11 @@
 import { maths } from '../../sim/index.ts';
 import type { Design, RecordedValues } from '../../design/index.ts';
 import { sumOf } from '../base/collections.ts';
-import { mean } from '../base/statistics.ts';
+import { ascending, mean, quantile } from '../base/statistics.ts';
+import { countCollapsed, isMinority } from './collapse.ts';
 import { METRICS, predictionInterval, spanning, withModelError } from './interval.ts';
 import type { MeasuredRow, Measurement } from './measurement.ts';
+import { mostThroughput } from './offered.ts';
 import type { Metric, Metrics, PredictedRow, Range, Subject } from './prediction.ts';
 
 interface RecordedRow {
@@ -16,6 +18,10 @@ interface RecordedRow {
 export interface Runs {
   readonly centre: readonly Measurement[];
   readonly ends: readonly (readonly Measurement[])[];
+  /** A run at a light load, if the design has retries. */
+  readonly light: Measurement | undefined;
+  /** The number of runs with the estimates that collapsed below saturation. */
+  readonly collapsedRuns: number;
 }
 
 /** A replay agrees with the recording if it is this close, even if chance does not explain the difference. */
@@ -35,6 +41,18 @@ function bySubject(runs: readonly Measurement[]): ReadonlyMap<string, readonly M
 function intervalOf(metric: Metric, rows: readonly MeasuredRow[] = [], shortness = 1): Range | undefined {
   const values = rows.flatMap(({ metrics }) => metrics[metric] ?? []);
   return values.length === 0 ? undefined : predictionInterval(metric, values, shortness);
+}
+
+function medianOf(metric: Metric, rows: readonly MeasuredRow[]): number {
+  return quantile(ascending(rows.flatMap(({ metrics }) => metrics[metric] ?? [])), 0.5);
+}
+
+/** Returns the factor by which the recording had more calls than its replay, or 1. */
+function extraCalls(recorded: Metrics = {}, replayed: Metrics): number {
+  const callsOf = ({ throughputPerSecond = 0, errorRate = 0 }: Metrics): number =>
+    throughputPerSecond / (1 - errorRate);
+  const factor = callsOf(recorded) / callsOf(replayed);
+  return factor > 1 && factor < Infinity ? factor : 1;
 }
 
 export const eachMetric = <T>(valueOf: (metric: Metric) => T | undefined): Metrics<T> =>
@@ -66,6 +84,9 @@ export function predictedRows(
   recording: Design['recorded'] = {},
 ): readonly PredictedRow[] {
   const [ends, replays] = [runs.ends.map(bySubject), bySubject(replay)];
+  const all = [runs.centre, ...runs.ends];
+  const light = countCollapsed(all.flat(), runs.light) > 0 ? runs.light : undefined;
+  const isTypical = isMinority(runs.collapsedRuns, runs.centre.length);
   return [...bySubject(runs.centre)].map(([key, rows]) => {
     const { name, kind } = rows[0] as MeasuredRow;
     const own = kind !== 'queue' && Object.hasOwn(recording, name) ? recordedRow(recording[name]) : undefined;
@@ -79,7 +100,13 @@ export function predictedRows(
         ends.flatMap((end) => intervalOf(metric, end.get(key)) ?? []),
       );
       const [real, model] = [own?.metrics[metric], replayed[metric]];
-      return real === undefined || model === undefined ? range : withModelError(metric, range, real, model);
+      const { low, high } =
+        real === undefined || model === undefined ? range : withModelError(metric, range, real, model);
+      const most =
+        metric === 'throughputPerSecond'
+          ? mostThroughput({ name, kind }, all, light) * extraCalls(own?.metrics, replayed)
+          : Infinity;
+      return { value: isTypical ? medianOf(metric, rows) : range.value, low, high: Math.min(high, most) };
     });
     const requests = Math.min(own?.requests ?? Infinity, sumOf(rows, (row) => row.requests) / runs.centre.length);
     const tooFewRequests = METRICS.filter((metric) => metric in predicted && requests < (MIN_REQUESTS[metric] ?? 0));

@@ -4,6 +4,13 @@ import type { Design } from '../../design/index.ts';
 import type { Measurement, Simulate } from './measurement.ts';
 import { loadedTime, shortened, undisturbed, withLoad } from './what-if.ts';
 
+/** Runs of one design at one load. */
+export interface Sample {
+  readonly design: Design;
+  readonly load: number;
+  readonly runs: readonly Measurement[];
+}
+
 const PILOT_LENGTH = s(3);
 /** A shorter load would mostly measure the start of an empty system. */
 const MIN_LENGTH = s(3);

@@ -2,23 +2,17 @@
  * Finds the load at which each component saturates.
  *
  * By the utilisation law (Denning and Buzen, 1978), utilisation is proportional to throughput. It is measured at a load
- * at which nothing is saturated, because a saturated component hides the demand on those behind it. The law ignores
- * retries that only start under load, and threads that are held longer when their callees slow down.
+ * at which nothing is saturated or collapsed, because a saturated component hides the demand on those behind it, and a
+ * retry storm inflates it. The law ignores retries that only start under load, and threads that are held longer when
+ * their callees slow down.
  */
-import type { Design } from '../../design/index.ts';
 import { mean } from '../base/statistics.ts';
+import { countCollapsed } from './collapse.ts';
 import { confidenceInterval, mapRange, spanning } from './interval.ts';
 import type { Measurement } from './measurement.ts';
 import type { Range, Saturation } from './prediction.ts';
-import type { Runner } from './runner.ts';
+import type { Runner, Sample } from './runner.ts';
 import { isDisturbed } from './what-if.ts';
-
-/** Runs of one design at one load. */
-export interface Sample {
-  readonly design: Design;
-  readonly load: number;
-  readonly runs: readonly Measurement[];
-}
 
 const MAX_UTILISATION = 0.9;
 const MAX_REDUCTIONS = 8;
@@ -26,17 +20,20 @@ const REDUCTION = 3;
 const RUNS = 4;
 const EVENTS_PER_RUN = 150_000;
 
-const isSaturated = (runs: readonly Measurement[]): boolean =>
+const isOverloaded = (runs: readonly Measurement[], light: Measurement | undefined): boolean =>
+  countCollapsed(runs, light) > 0 ||
   runs.some(({ usage }) => [...usage.values()].some(({ utilisation }) => utilisation > MAX_UTILISATION));
 
 /** Returns the sample itself if it shows the demand, and otherwise one without faults and at a lower load. */
-function unsaturated(sample: Sample, runner: Runner): Sample {
+function unsaturated(sample: Sample, runner: Runner, light: Measurement | undefined): Sample {
   const { design } = sample;
-  if (!isDisturbed(design) && !isSaturated(sample.runs)) return sample;
+  if (!isDisturbed(design) && !isOverloaded(sample.runs, light)) return sample;
   let load = isDisturbed(design) ? sample.load : sample.load / REDUCTION;
-  for (let i = 0; i < MAX_REDUCTIONS && isSaturated(runner.shortRuns(design, load, 1, EVENTS_PER_RUN)); i++)
+  for (let i = 0; i < MAX_REDUCTIONS && isOverloaded(runner.shortRuns(design, load, 1, EVENTS_PER_RUN), light); i++)
     load /= REDUCTION;
-  return { design, load, runs: runner.shortRuns(design, load, RUNS, EVENTS_PER_RUN) };
+  // The first of these runs is the one that was just tested.
+  const runs = runner.shortRuns(design, load, RUNS, EVENTS_PER_RUN);
+  return { design, load, runs: runs.filter((run, i) => i === 0 || countCollapsed([run], light) === 0) };
 }
 
 /** Returns the utilisation that one request per second causes. */
@@ -46,9 +43,14 @@ function demandOf({ runs }: Sample, component: string): Range {
 }
 
 /** `centre` has the estimates, and `ends` the ends of the uncertain values. All are at the predicted load. */
-export function saturationOf(centre: Sample, ends: readonly Sample[], runner: Runner): readonly Saturation[] {
-  const usual = unsaturated(centre, runner);
-  const others = ends.map((end) => unsaturated(end, runner));
+export function saturationOf(
+  centre: Sample,
+  ends: readonly Sample[],
+  runner: Runner,
+  light: Measurement | undefined,
+): readonly Saturation[] {
+  const usual = unsaturated(centre, runner, light);
+  const others = ends.map((end) => unsaturated(end, runner, light));
   const rate = mean(usual.runs.map(({ offered }) => offered)) / usual.load;
   // A resource that is unlimited by its estimate is named after the end at which it is not.
   const usages = [usual, ...others].flatMap(({ runs }) => runs.flatMap(({ usage }) => [...usage]));

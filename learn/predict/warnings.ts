@@ -1,12 +1,15 @@
 /** The caveats of a prediction. */
 import { durationText } from '../../sim/index.ts';
 import type { Design } from '../../design/index.ts';
-import type { PredictedRow, PredictionWarning, Saturation } from './prediction.ts';
+import { isMinority } from './collapse.ts';
+import type { PredictedRow, Prediction, PredictionWarning, Saturation } from './prediction.ts';
 import { isDisturbed, peakToMean } from './what-if.ts';
 
 /** Above this utilisation, 5 % more work makes a queue at least a third longer. */
 const NEAR_SATURATION = 0.8;
 const MAX_NAMES = 5;
+
+type Findings = Pick<Prediction, 'rows' | 'saturation' | 'collapse' | 'replications'>;
 
 const percent = (share: number): string => `${Math.round(share * 100)} %`;
 
@@ -41,15 +44,30 @@ function replayWarning(rows: readonly PredictedRow[]): readonly PredictionWarnin
   return [{ code: 'replay-disagrees', message }];
 }
 
+function collapseWarning({ collapse, replications }: Findings): readonly PredictionWarning[] {
+  if (collapse === undefined || (collapse.collapsedRuns === 0 && !collapse.isPossible)) return [];
+  const { collapsedRuns } = collapse;
+  const seen =
+    collapsedRuns > 0
+      ? `${collapsedRuns} of ${replications} runs collapsed into a retry storm, although the load is below saturation`
+      : 'runs collapsed into a retry storm at an end of the uncertain values, but not with the estimates';
+  const effect =
+    'The system is metastable: a burst starts a storm that sustains itself, so the mean error rate depends on the length of the run';
+  const typical = isMinority(collapsedRuns, replications)
+    ? '. The estimates are medians, and the ranges include the storms'
+    : '';
+  return [{ code: 'collapse', message: `${seen}. ${effect}${typical}` }];
+}
+
 /** `simulated` is `design` as it ran, which may be shorter. */
-export function warningsOf(
-  design: Design,
-  simulated: Design,
-  rows: readonly PredictedRow[],
-  saturation: readonly Saturation[],
-): readonly PredictionWarning[] {
+export function warningsOf(design: Design, simulated: Design, findings: Findings): readonly PredictionWarning[] {
+  const { rows, saturation } = findings;
   const peak = peakToMean(design);
-  const warnings = [...saturation.flatMap((one) => saturationWarning(one, peak)), ...replayWarning(rows)];
+  const warnings = [
+    ...collapseWarning(findings),
+    ...saturation.flatMap((one) => saturationWarning(one, peak)),
+    ...replayWarning(rows),
+  ];
   if (simulated.run < design.run) {
     const [short, full] = [durationText(simulated.run), durationText(design.run)];
     const message = `each run lasts ${short} instead of ${full} to save time, which widens the ranges. For the full length, use orrery predict --param duration=${full}`;

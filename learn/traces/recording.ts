@@ -3,6 +3,7 @@ import type { Micros } from '../../sim/index.ts';
 import type { Span } from '../base/span.ts';
 import { findLostCallees, impliedRequest } from './callees.ts';
 import { correctSkew, measureDelays, resolutionOf, type Hop } from './clocks.ts';
+import { exportMistakes } from './export-mistakes.ts';
 import { counted, groupBy } from '../base/collections.ts';
 import { allRequests, calleeOf, durationOf, endOf, lastAttempt, newRequest, startOf } from './request.ts';
 import type { Attempt, Call, Entry, Recording, Request } from './request.ts';
@@ -52,6 +53,7 @@ export function recordingOf(spans: readonly Span[], sampling: number | undefined
     resolution,
     traces: forest.traces,
     notes: [
+      ...exportMistakes(spans, forest.traces),
       ...notes.filter(([count]) => count > 0).map(([count, noun, text]) => `${counted(count, noun)} ${text}.`),
       ...spellingNotes(spans),
     ],

@@ -101,7 +101,7 @@ export const saturationCells = ({ saturation }: Prediction): Cells => ({
 });
 
 /** Names the component that saturates first, and those that could within their ranges. */
-export function bottleneckSentence({ saturation }: Prediction): string {
+function saturationSentence({ saturation }: Prediction): string {
   const [first, ...others] = saturation;
   if (first === undefined) return 'No component uses a limited resource, so none saturates.';
   if (first.load.value === Infinity) {
@@ -112,6 +112,19 @@ export function bottleneckSentence({ saturation }: Prediction): string {
   const doubt = rivals.length === 0 ? '' : ` Within their ranges, these could saturate earlier: ${rivals.join(', ')}.`;
   const at = `${saturationText(first)} the load, or ${limitText(first.ratePerSecond, '/s')}`;
   return `First bottleneck: ${first.component} (${resourceName(first.resource)}), at ${at}.${doubt}`;
+}
+
+/** Begins with the load at which the system collapses, because that is below the load at which it saturates. */
+export function bottleneckSentence(prediction: Prediction): string {
+  const { collapse, load } = prediction;
+  const limit = saturationSentence(prediction);
+  if (collapse === undefined) return limit;
+  const { lowestLoad, isPossible } = collapse;
+  const seen = `A retry storm can collapse the system before it saturates. With the estimates, the lowest load at which a run collapsed is ${times(lowestLoad)}.`;
+  const possible = `Within the ranges of the uncertain values, a retry storm can collapse the system at ${times(load)} the load.`;
+  return [...(lowestLoad < Infinity ? [seen] : []), ...(isPossible && load < lowestLoad ? [possible] : []), limit].join(
+    ' ',
+  );
 }
 
 /** Explains the table of metrics. */

@@ -11,6 +11,8 @@ const MARGIN = { left: 60, right: 40, top: 20, bottom: 24 };
 const DRAWN: readonly Metric[] = ['p50Us', 'p99Us'];
 /** Saturation is off the chart if it is this far beyond the last point. */
 const MAX_GAP = 1.5;
+/** A load is marked from this error rate. */
+const MARKED_ERRORS = 0.01;
 
 export function loadChart(row: PredictedRow, points: readonly CurvePoint[], { load, saturation }: Prediction): Markup {
   if (points.length < 2) return html``;
@@ -43,7 +45,18 @@ export function loadChart(row: PredictedRow, points: readonly CurvePoint[], { lo
       }
       ${recorded !== undefined && html`<path class="recorded" d="M${x(1)} ${y(recorded) - 6}l6 6-6 6-6-6z" />`}`;
   });
-  const label = `Latency of ${row.name} by load`;
+  const failing = points.flatMap(({ load: at, errorRate }) =>
+    errorRate !== undefined && errorRate.value >= MARKED_ERRORS ? [{ at, rate: errorRate.value }] : [],
+  );
+  // The labels are vertical, because the points near saturation are close together.
+  const marks = failing.map(
+    ({ at, rate }) =>
+      html`<path class="failing" d="M${x(at)} ${MARGIN.top}V${base}" />
+        <text class="name" transform="translate(${x(at) - 4} ${base - 4}) rotate(-90)"
+          >${metricText('errorRate', rate)} errors</text
+        >`,
+  );
+  const label = `Latency of the successful requests of ${row.name} by load`;
   return html`<figure>
     <svg class="forecast" viewBox="0 0 ${WIDTH} ${HEIGHT}" role="img" aria-label="${label}">
       ${ticks.map(
@@ -62,7 +75,7 @@ export function loadChart(row: PredictedRow, points: readonly CurvePoint[], { lo
             >${limit.component} saturates</text
           >`
       }
-      ${lines}
+      ${marks} ${lines}
     </svg>
     <figcaption class="quiet">${label}</figcaption>
   </figure>`;

@@ -77,21 +77,20 @@ function curveSection(prediction: Prediction): Markup {
   const pointsOf = (name: string) => curve.filter(({ clients }) => clients === name);
   const cells = groups
     .flatMap(({ name }) => pointsOf(name))
-    .map(({ clients, load, latency }) => [
+    .map(({ clients, load, latency, errorRate }) => [
       clients,
       times(load),
       ...PERCENTILES.map((one) => metricText(one, latency[one])),
+      metricText('errorRate', errorRate),
     ]);
-  const head = ['clients', 'load', ...PERCENTILES.map((one) => METRIC_NAMES[one])];
+  const head = ['clients', 'load', ...PERCENTILES.map((one) => METRIC_NAMES[one]), METRIC_NAMES.errorRate];
   const charts = groups.map((row) => loadChart(row, pointsOf(row.name), prediction));
   return section(
     'curve',
     'Latency by load',
-    'Each band spans a few short runs without faults, including the ends of the uncertain values. It is narrower than the range of a prediction.',
-    html`<div class="designs">
-      <div>${charts}</div>
-      ${tableOf({ head, rows: cells })}
-    </div>`,
+    'Percentiles count only successful requests, so a vertical line marks each load with 1 % errors or more. Each band spans a few short runs without faults, including the ends of the uncertain values. It is narrower than the range of a prediction.',
+    html`<div class="designs">${charts}</div>
+      ${tableOf({ head, rows: cells })}`,
   );
 }
 

@@ -30,7 +30,7 @@ export function predictionText(prediction: Prediction, view: View = 'predicted')
 const finite = (value: number | undefined): number | string => (Number.isFinite(value) ? (value as number) : '');
 
 /** Returns one line for each metric of each subject. An unlimited value is empty. */
-export function predictionCsv({ rows, saturation }: Prediction): string {
+export function predictionCsv({ rows, saturation, collapse }: Prediction): string {
   const metrics = rows.flatMap(({ name, kind, predicted, recorded, replayed }) =>
     Object.entries(predicted).map(([metric, { value, low, high }]) => [
       name,
@@ -44,6 +44,8 @@ export function predictionCsv({ rows, saturation }: Prediction): string {
       ([metric, { value, low, high }]) => [component, 'component', metric, ...[value, low, high].map(finite), '', ''],
     ),
   );
+  const storm =
+    collapse === undefined ? [] : [['', 'design', 'collapseLoad', finite(collapse.lowestLoad), '', '', '', '']];
   const head = ['name', 'kind', 'metric', 'value', 'low', 'high', 'recorded', 'replayed'];
-  return [head, ...metrics, ...limits].map(csvLine).join('');
+  return [head, ...metrics, ...limits, ...storm].map(csvLine).join('');
 }

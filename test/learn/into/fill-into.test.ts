@@ -191,7 +191,7 @@ describe('calls', () => {
       'timeout: 200ms, retries: 2, backoff: 1ms',
       'timeout: 204ms, retries: 1, backoff: 9ms',
       { timeout: '200ms', retries: 2, backoff: '1ms' },
-      0,
+      1,
     ],
     [
       'timeout: 200ms, retries: 1',
