@@ -1,7 +1,7 @@
 /**
  * `npm run bench:learn`: learns generated designs back from their traces, and exits with 1 if a comparison is outside
- * the tolerance. `--first` and `--designs` choose the seeds, `--requests` the size of each recording, and `--show`
- * prints both designs. `--growth` measures time and memory instead.
+ * the tolerance. `--first` and `--designs` choose the seeds, `--requests` and `--recording` the size and the
+ * seed of each recording, and `--show` prints both designs. `--growth` measures time and memory instead.
  */
 import { parseArgs } from 'node:util';
 import { growth, measureLearning } from './growth.ts';
@@ -12,6 +12,7 @@ const { values } = parseArgs({
     first: { type: 'string', default: '1' },
     designs: { type: 'string', default: '40' },
     requests: { type: 'string', default: '20000' },
+    recording: { type: 'string' },
     show: { type: 'boolean', default: false },
     growth: { type: 'boolean', default: false },
     measure: { type: 'string' },
@@ -31,7 +32,7 @@ function compareAll(): void {
   const covered: boolean[] = [];
   for (let n = 0; n < Number(values.designs); n++) {
     const seed = String(Number(values.first) + n);
-    const trip = roundTrip(seed, Number(values.requests));
+    const trip = roundTrip(seed, Number(values.requests), undefined, values.recording);
     if (values.show) console.log(`${trip.original}\n${trip.learned}`);
     covered.push(...trip.covered);
     for (const one of trip.comparisons) {

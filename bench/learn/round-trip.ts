@@ -54,8 +54,8 @@ function atLoad(text: string, load: number, requests: number): Design {
   return { ...design, parts, run: s(seconds + 5) };
 }
 
-export const recordRun = (text: string, requests: number): RunResult =>
-  runWithSpans(scenarioOf(atLoad(text, 1, requests)), { seed: 'recording' });
+export const recordRun = (text: string, requests: number, seed = 'recording'): RunResult =>
+  runWithSpans(scenarioOf(atLoad(text, 1, requests)), { seed });
 
 export function readSpans(parts: Iterable<string>): Span[] {
   const reader = new SpanReader('recording.json');
@@ -101,9 +101,9 @@ function rangeOf(learned: Design, { name }: Station): [low: number, high: number
   return range === undefined ? [value, value] : [Number(range.pessimistic), Number(range.optimistic) || Infinity];
 }
 
-export function roundTrip(seed: string, requests: number, loads = LOADS): RoundTrip {
+export function roundTrip(seed: string, requests: number, loads = LOADS, recordingSeed?: string): RoundTrip {
   const { text: original, stations } = generateDesign(seed);
-  const result = recordRun(original, requests);
+  const result = recordRun(original, requests, recordingSeed);
   const sent = requestsOf(parsed(original), result).map(({ invokedAt }) => invokedAt);
   // The recorded rate differs from the design's by chance, and loads are multiples of the recorded one.
   const recorded = (s(1) * (sent.length - 1)) / ((sent.at(-1) as number) - (sent[0] as number)) / RATE;

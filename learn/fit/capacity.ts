@@ -127,7 +127,7 @@ function fromQueue(visits: Visits, ready: Float64Array, likelihood: Likelihood, 
       return {
         cores: { ...exactly(fit.split.cores), high: fit.high },
         evidence: 'Requests were slower after bursts, as if they held a core for only a part of their time.',
-        endpoints: splitWork(visits, model, fit, ready),
+        endpoints: splitWork(visits, fit, ready),
       };
     }
   }

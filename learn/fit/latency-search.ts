@@ -1,10 +1,13 @@
 /** Searches for the cores and the split into service time and latency that explain the recorded waits best. */
+import { scoreOfReplay, SplitFit } from './latency-likelihood.ts';
 import type { ScoredSplit, Split, SplitModel } from './latency-split.ts';
 import { better, maximise } from './maximise.ts';
 import { sizesBetween } from './pool-size.ts';
+import { byEndpoint, timesFrom } from './visits.ts';
+import { binWidth } from './work-parts.ts';
 
 export interface LatencyFit {
-  readonly split: ScoredSplit;
+  readonly split: SplitFit;
   /** The largest number of cores that the recording allows. The split has the smallest. */
   readonly high: number;
   /** The fraction by which the service time per core may differ. */
@@ -16,6 +19,12 @@ const SIGNIFICANT = 12;
 const PER_ENDPOINT = 3;
 /** The loss in log-likelihood that rules a split out. */
 const RULED_OUT = 7;
+/** The gain with which a first guess is worth the time of a fit by maximum likelihood. */
+const PROMISING = 3;
+/** The bins of the histograms limit the precision. */
+const MIN_ERROR = 0.03;
+/** Numbers of cores that are fitted differ by at least this factor. */
+const MIN_STEP = 1.1;
 const SPREADS = [0, 0.05, 0.25, 0.5, 0.75, 0.95, 1];
 
 const scaled = (split: Split, factor: number): Split => ({
@@ -75,6 +84,44 @@ export interface LatencyOptions {
   readonly isSharp: boolean;
 }
 
+/**
+ * Fits fewer and more cores, each from its neighbour, until the score has clearly fallen. A fit can end in a local
+ * maximum, so the fewest cores that least squares allows are always reached. Returns ascending fits.
+ */
+function fitOtherSizes(
+  first: SplitFit,
+  sizes: readonly number[],
+  fewest: number,
+  fitFrom: (neighbour: SplitFit, cores: number) => SplitFit,
+): SplitFit[] {
+  const fits = [first];
+  const isOpen = (end: SplitFit): boolean => end.score > fits.reduce(better).score - RULED_OUT;
+  for (const cores of sizes.filter((one) => one < first.cores).reverse()) {
+    const end = fits[0] as SplitFit;
+    if ((isOpen(end) || cores >= fewest) && cores <= end.cores / MIN_STEP) fits.unshift(fitFrom(end, cores));
+  }
+  for (const cores of sizes.filter((one) => one > first.cores)) {
+    const end = fits.at(-1) as SplitFit;
+    if (isOpen(end) && (cores >= end.cores * MIN_STEP || cores === sizes.at(-1))) fits.push(fitFrom(end, cores));
+  }
+  return fits;
+}
+
+function summarise(fits: readonly SplitFit[], { excerpt }: SplitModel): LatencyFit {
+  const best = fits.reduce(better);
+  const possible = fits.filter(({ score }) => score > best.score - RULED_OUT);
+  // With the fewest cores as the estimate, no end of the range is slower than the recording allows.
+  const [split, last] = [possible[0] as SplitFit, possible.at(-1) as SplitFit];
+  const perCore = ({ serviceTimes, cores }: SplitFit): number =>
+    serviceTimes.reduce((sum, time, i) => sum + time * (excerpt.counts[i] as number), 1) / cores;
+  const apart = Math.max(...possible.map((one) => Math.abs(perCore(one) / perCore(split) - 1)));
+  return {
+    split,
+    high: (fits[fits.indexOf(last) + 1]?.cores ?? last.cores + 1) - 1,
+    error: Math.max(MIN_ERROR, apart + split.errorAt(RULED_OUT)),
+  };
+}
+
 /** Returns a split if it explains the waits clearly better than the plain fit. */
 export function fitLatency(
   model: SplitModel,
@@ -82,7 +129,7 @@ export function fitLatency(
 ): LatencyFit | undefined {
   const search = new Search(model);
   const plainScore = model.score(plain).score;
-  const needed = plainScore + (isSharp ? 2 : 1) * SIGNIFICANT + PER_ENDPOINT * model.mainEndpoints.length;
+  const needed = (isSharp ? 2 : 1) * SIGNIFICANT + PER_ENDPOINT * model.mainEndpoints.length;
   const sizes = sizesBetween(leastCores, plain.cores);
   const coarse = sizes.filter((_, i) => i < 2 || i === sizes.length - 1 || (i & (i + 1)) === 0);
   const starts = coarse.map((cores) => {
@@ -100,20 +147,19 @@ export function fitLatency(
     sizes.filter((cores) => cores > start.cores),
   );
   const best = search.refine(search.tried.reduce(better), 0.03);
-  if (best.score < needed) return undefined;
-  for (const change of [0.02, 0.05, 0.1, 0.2, 0.4])
-    for (const sign of [-1, 1]) search.score(scaled(best, 1 + sign * change));
-  const possible = search.tried.filter(({ score }) => score > best.score - RULED_OUT);
-  // With the fewest cores as the estimate, no end of the range is slower than the recording allows.
-  const split = possible.reduce((a, b) => (b.cores === a.cores ? better(a, b) : b.cores < a.cores ? b : a));
-  const perCore = ({ serviceTime, cores }: ScoredSplit): number => serviceTime / cores;
-  return {
-    split,
-    // The sampled releases are only approximate, which favours too few cores.
-    high: search.tried.reduce(
-      (most, one) => (one.score > best.score - 2 * RULED_OUT ? Math.max(most, one.cores) : most),
-      0,
-    ),
-    error: possible.reduce((most, one) => Math.max(most, Math.abs(perCore(one) / perCore(split) - 1)), 0),
-  };
+  if (best.score < plainScore + PROMISING) return undefined;
+  const widths = byEndpoint(model.excerpt, timesFrom(model.excerpt)).map((times) => binWidth(times, model.resolution));
+  const plainLikelihood = scoreOfReplay(model.excerpt, model.apply(plain), widths);
+  const first = new SplitFit(model.excerpt, best.cores, model.apply(best), widths);
+  const isShown = best.score >= plainScore + needed;
+  if (!isShown && first.score < plainLikelihood + needed / 2) return undefined;
+  const fewest = Math.min(
+    ...search.tried.filter(({ score }) => score > best.score - RULED_OUT).map((one) => one.cores),
+  );
+  const fits = fitOtherSizes(first, sizes, fewest, (neighbour, cores) => {
+    const { work, service } = neighbour.sample(model.excerpt);
+    const start = service.map((time, i) => Math.min(Math.max(0, work[i] as number), (time * cores) / neighbour.cores));
+    return new SplitFit(model.excerpt, cores, { work, service: start }, widths);
+  });
+  return isShown || fits.reduce(better).score >= plainLikelihood + needed ? summarise(fits, model) : undefined;
 }

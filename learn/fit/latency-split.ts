@@ -6,7 +6,7 @@
  * and the cores that predict best. Two independent replays are multiplied, which cancels their sampling noise.
  *
  * Service time is modelled as linear in the work, plus the noise that leaves it uncorrelated with the latency. This is
- * exact if either is constant, or both are exponential with the same mean.
+ * exact if either is constant, or both are exponential with the same mean. Otherwise it is only a fast first guess.
  */
 import { maths, RandomStream, type Micros } from '../../sim/index.ts';
 import { ascending, mean, quantile, variance } from '../base/statistics.ts';
@@ -28,7 +28,7 @@ export interface ScoredSplit extends Split {
   readonly serviceTime: Micros;
 }
 
-interface Replayed {
+export interface Replayed {
   readonly work: Float64Array;
   readonly service: Float64Array;
 }
@@ -58,8 +58,9 @@ function excerptOf(visits: Visits): Visits {
 
 export class SplitModel {
   private readonly visits: Visits;
-  private readonly excerpt: Visits;
-  private readonly resolution: Micros;
+  /** The visits that searches use. */
+  readonly excerpt: Visits;
+  readonly resolution: Micros;
   /** Uniform noise with variance 1. All candidates use the same, so that their scores differ smoothly. */
   private readonly noise: Float64Array;
   private readonly buffers: readonly [Replayed, Replayed];
@@ -124,11 +125,11 @@ export class SplitModel {
     return { ...split, score, serviceTime };
   }
 
-  /** Returns each visit's work and the part of it that is service time. */
+  /** Returns the work of each visit of the excerpt, and the part of it that is service time. */
   apply(split: Split): Replayed {
-    const { length } = this.visits.arrive;
+    const { length } = this.excerpt.arrive;
     const replayed = { work: new Float64Array(length), service: new Float64Array(length) };
-    this.replay(this.visits, split, 0, replayed);
+    this.replay(this.excerpt, split, 0, replayed);
     return replayed;
   }
 

@@ -4,7 +4,6 @@ import type { EndpointWork, FittedTime, Job } from '../base/estimate.ts';
 import { mean } from '../base/statistics.ts';
 import { deconvolve } from './deconvolve.ts';
 import type { LatencyFit } from './latency-search.ts';
-import type { SplitModel } from './latency-split.ts';
 import { relativeWait } from './replay.ts';
 import { fitTime } from './time.ts';
 import { arrivalRate, byEndpoint, ownTime, timesFrom, type Visits } from './visits.ts';
@@ -57,29 +56,13 @@ export function pooledWork(visits: Visits, begin: Float64Array, resolution: Micr
   return endpointsOf(visits, byEndpoint(visits, timesFrom(visits, begin)), byEndpoint(visits, rest));
 }
 
-/**
- * Applies a split. The sampled waits add noise to the work, so the shapes come from the visits that did not wait, and
- * only the means from all.
- */
-export function splitWork(
-  visits: Visits,
-  model: SplitModel,
-  { split, error }: LatencyFit,
-  ready: Float64Array,
-): Endpoints {
-  const { work, service } = model.apply(split);
-  const [rest, undelayed] = [remainders(visits), timesFrom(visits, ready)];
-  const shaped = (values: Float64Array): number[][] => {
-    const quiet = byEndpoint(visits, values, (i) => work[i] === undelayed[i]);
-    return byEndpoint(visits, values).map((all, number) => {
-      const shape = quiet[number] as number[];
-      const factor = mean(all) / mean(shape);
-      return shape.length < 50 ? all : shape.map((time) => (factor >= 0 && factor < Infinity ? time * factor : time));
-    });
-  };
+/** Applies a split. Own time outside the visits is latency too. */
+export function splitWork(visits: Visits, { split, error }: LatencyFit, ready: Float64Array): Endpoints {
+  const { work, service } = split.sample({ ...visits, arrive: ready });
+  const rest = remainders(visits);
   const latency = work.map((time, i) => time - (service[i] as number) + (rest[i] as number));
-  const latencies = shaped(latency);
-  const pairs = shaped(service).map((times, number) => deconvolve(times, latencies[number] as number[]));
+  const latencies = byEndpoint(visits, latency);
+  const pairs = byEndpoint(visits, service).map((times, number) => deconvolve(times, latencies[number] as number[]));
   return endpointsOf(
     visits,
     pairs.map(([one]) => one),

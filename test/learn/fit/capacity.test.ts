@@ -8,6 +8,7 @@ import { constant, exponential, lognormal, simulate, simulateEventLoop, uniform 
 
 const WORK = 10_000;
 const SHAPES = [exponential(WORK), constant(WORK), uniform(WORK / 2, 1.5 * WORK), lognormal(WORK, 1)];
+const twoModes = (random) => (random.chance(0.8) ? uniform(4000, 6000) : uniform(20_000, 40_000))(random);
 
 const estimate = (jobs, options = {}) =>
   estimateCapacity(jobs, { resolution: 1, sampling: 1, isConsumer: false, ...options });
@@ -103,8 +104,14 @@ describe('latency', () => {
     expectNear({ mean: work.serviceTime.mean + work.latency.mean }, WORK + meanLatency);
   });
 
+  test.each([2, 5])('two parts with two modes each are separated although few jobs wait (seed %i)', (seed) => {
+    const latency = (random) => 1.4 * twoModes(random);
+    const capacity = estimate(busy(4, 0.38, { service: twoModes, latency }, { seed, count: 8000 }));
+    expect(capacity.cores).toEqual(exactly(4));
+    expectNear(capacity.endpoints.get('get').serviceTime, WORK);
+  });
+
   test('the two parts, sampled independently, add up to the recorded work', () => {
-    const twoModes = (random) => (random.chance(0.8) ? uniform(4000, 6000) : uniform(20_000, 40_000))(random);
     const jobs = busy(2, 0.4, { service: twoModes, latency: twoModes }, { count: 8000 });
     const { serviceTime, latency } = estimate(jobs).endpoints.get('get');
     const [first, second] = [serviceTime, latency].map(({ text }) => compile(distribution.parse(text)));
