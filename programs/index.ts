@@ -31,6 +31,8 @@ export {
   type ProgramOptions,
 } from './machines.ts';
 export type { MachinesOptions } from './machines-options.ts';
+export type { MaelstromOptions } from './maelstrom/options.ts';
+export { maelstrom, maelstromIn } from './maelstrom/scenario.ts';
 export type { ProgramProtocol, ProgramState } from './machine/state.ts';
 export type { DnsChange, DnsNameOptions } from './network/options.ts';
 export type { Segment, SegmentKind } from './network/segment.ts';
