@@ -1,0 +1,113 @@
+/**
+ * JSON that keeps integers of any size. Go nodes use 64-bit ids and timestamps, which `JSON.parse` would round, so that
+ * distinct values would become equal.
+ */
+
+/** A JSON value. An integer is a bigint if, and only if, a number cannot represent it safely. */
+export type Json = null | boolean | number | bigint | string | readonly Json[] | JsonObject;
+
+export interface JsonObject {
+  readonly [field: string]: Json | undefined;
+}
+
+export const isObject = (value: Json | undefined): value is JsonObject =>
+  typeof value === 'object' && value !== null && !Array.isArray(value);
+
+export const isList = (value: Json | undefined): value is readonly Json[] => Array.isArray(value);
+
+export const isInteger = (value: Json | undefined): value is number | bigint =>
+  typeof value === 'bigint' || Number.isInteger(value);
+
+/** Returns an integer in its JSON representation. */
+export const integerOf = (n: bigint): number | bigint => (Number.isSafeInteger(Number(n)) ? Number(n) : n);
+
+/** Matches every text that has a number which may not be a safe integer or a fraction. */
+const HAS_LARGE_NUMBER = /\d{16}|\d[eE]\+?\d/;
+/** Matches the next token of valid JSON, except that it matches only the opening quote of a string. */
+const TOKEN = /[\s,:]*([^\s,:[\]{}"]+|.)/y;
+
+/**
+ * Parses JSON and keeps large integers exact.
+ * @throws SyntaxError if the text is not JSON.
+ */
+export function parseJson(text: string): Json {
+  const value = JSON.parse(text) as Json;
+  return HAS_LARGE_NUMBER.test(text) ? parseExactly(text) : value;
+}
+
+/** Parses text that is known to be valid JSON. */
+function parseExactly(text: string): Json {
+  /** The items of each open list, or the alternating names and values of each open object. */
+  const open: Json[][] = [[]];
+  for (let at = 0; ;) {
+    TOKEN.lastIndex = at;
+    const token = (TOKEN.exec(text) as RegExpExecArray)[1] as string;
+    at = TOKEN.lastIndex;
+    if (token === '[' || token === '{') {
+      open.push([]);
+      continue;
+    }
+    let value: Json;
+    if (token === ']') value = open.pop() as Json[];
+    else if (token === '}') value = objectOf(open.pop() as Json[]);
+    else if (token === '"') {
+      const start = at - 1;
+      while (text[at] !== '"') at += text[at] === '\\' ? 2 : 1;
+      value = JSON.parse(text.slice(start, ++at)) as string;
+    } else value = scalarOf(token);
+    if (open.length === 1) return value;
+    open.at(-1)?.push(value);
+  }
+}
+
+function objectOf(parts: readonly Json[]): JsonObject {
+  const entries: [string, Json][] = [];
+  for (let i = 0; i < parts.length; i += 2) entries.push([parts[i] as string, parts[i + 1] as Json]);
+  return Object.fromEntries(entries);
+}
+
+function scalarOf(token: string): Json {
+  if (/^-?\d{16,}$/.test(token)) return integerOf(BigInt(token));
+  const value = JSON.parse(token) as Json;
+  if (typeof value !== 'number' || Math.abs(value) <= Number.MAX_SAFE_INTEGER) return value;
+  // JSON has no infinity, so a number that overflows becomes the largest one.
+  return Number.isFinite(value) ? value : Math.sign(value) * Number.MAX_VALUE;
+}
+
+function write(value: Json, isSorted: boolean): string {
+  if (typeof value === 'bigint') return String(value);
+  // The exponent keeps a large floating-point number from being read back as an integer.
+  if (typeof value === 'number' && Math.abs(value) > Number.MAX_SAFE_INTEGER) return value.toExponential();
+  if (isList(value)) return `[${value.map((item) => write(item, isSorted)).join(',')}]`;
+  if (!isObject(value)) return JSON.stringify(value);
+  const names = Object.keys(value).filter((name) => value[name] !== undefined);
+  if (isSorted) names.sort();
+  return `{${names.map((name) => `${JSON.stringify(name)}:${write(value[name] as Json, isSorted)}`).join(',')}}`;
+}
+
+/** Serialises a value on one line, with large integers exact. */
+export const formatJson = (value: Json): string => write(value, false);
+
+/** Returns a string that is equal for two values if, and only if, they are structurally equal. */
+export const identityOf = (value: Json): string => write(value, true);
+
+/** Returns the start of a value's JSON, for messages. */
+export function excerptOf(value: Json | undefined): string {
+  const text = value === undefined ? 'nothing' : formatJson(value);
+  return text.length > 120 ? `${text.slice(0, 117)}...` : text;
+}
+
+/** Orrery's plain data may be nested 100 levels deep, including the structures that contain it. */
+const MAX_PLAIN_DEPTH = 64;
+
+/**
+ * Converts a value for histories, traces and reports, which `JSON.stringify` must be able to write. A large integer
+ * becomes a string such as `'9007199254740993n'`, and a very deeply nested part becomes its JSON text.
+ */
+export function toPlain(value: Json | undefined, depth = 0): unknown {
+  if (typeof value === 'bigint') return `${value}n`;
+  if (typeof value !== 'object' || value === null) return value;
+  if (depth >= MAX_PLAIN_DEPTH) return identityOf(value);
+  if (isList(value)) return value.map((item) => toPlain(item, depth + 1));
+  return Object.fromEntries(Object.entries(value).map(([name, item]) => [name, toPlain(item, depth + 1)]));
+}
