@@ -12,6 +12,8 @@ import { exportOptions } from '../args/export-options.ts';
 import { learnOptions, predictOptions } from '../args/learn-options.ts';
 import { MODEL_NAMES } from '../load/history-models.ts';
 import { journeyOptions } from '../args/journey-options.ts';
+import { maelstromOptions } from '../args/maelstrom-options.ts';
+import { NEMESES } from '../../programs/maelstrom/options.ts';
 import { openOptions } from '../args/open-options.ts';
 import { playgroundOptions } from '../args/playground-options.ts';
 import { replayOptions, REPORTERS, runOptions } from '../args/run-options.ts';
@@ -268,6 +270,17 @@ const CHECK_HISTORY = command(
   },
 );
 
+const MAELSTROM = command(
+  {
+    usage: 'maelstrom <action> [args..]',
+    describe: 'Test a Maelstrom (Gossip Glomers) node in virtual time, with Maelstrom’s flags',
+    takes: ['test'],
+    values: { reporter: REPORTERS, nemesis: NEMESES, availability: ['total'] },
+  },
+  maelstromOptions,
+  async (args, call) => (await import('./maelstrom.ts')).testMaelstromNode(args, call),
+);
+
 const INIT = command(
   {
     usage: 'init [folder]',
@@ -355,6 +368,7 @@ export const COMMANDS: readonly Command[] = [
   JOURNEY,
   ESTIMATE,
   CHECK_HISTORY,
+  MAELSTROM,
   COMPLETION,
 ];
 

@@ -19,7 +19,7 @@ import { nameOfSearch } from '../html/file-names.ts';
 import { sourceFor } from '../load/scenario-source.ts';
 import { checkSample, type DeterminismReport } from '../search/determinism-guard.ts';
 import { runToEnd } from '../search/interruptible.ts';
-import { deliverSearch, searchExitCode } from '../search/report-search.ts';
+import { deliverSearch, searchExitCode, type Outputs } from '../search/report-search.ts';
 import { withRepros, type SearchFile } from '../search/search-file.ts';
 import { SearchRun, shareOf, type Observer, type SearchPlan, type Shard } from '../search/search-run.ts';
 import { ResultFiles } from '../search/result-files.ts';
@@ -39,7 +39,11 @@ import {
 
 const DEFAULT_SCHEDULES = 1_000;
 
-export async function searchScenario(args: SearchArguments, terminal: Terminal): Promise<ExitCode> {
+/** `reporters` replaces the output that `json` selects. */
+export async function searchScenario(
+  args: SearchArguments & Pick<Outputs, 'reporters'>,
+  terminal: Terminal,
+): Promise<ExitCode> {
   if (args.order !== undefined && args.fleet)
     throw new Exit(ExitCode.usage, '--fleet cannot be combined with --order: an order search runs on one machine');
   if (args.order !== undefined) return searchEventOrders(args, args.order, terminal);
@@ -66,7 +70,11 @@ export async function searchScenario(args: SearchArguments, terminal: Terminal):
     const isOver = broken === undefined && !search.interrupted;
     const file = fileOf(search, plan, args.out, { determinism, isOver });
     if (broken === undefined || file.schedules > 0)
-      await deliverSearch(file, { files, one: plan.one, pages: args.pages, json: args.json }, terminal);
+      await deliverSearch(
+        file,
+        { files, one: plan.one, pages: args.pages, json: args.json, reporters: args.reporters },
+        terminal,
+      );
     if (broken !== undefined) throw broken.error;
     if (isOver) fleet?.forget();
     return search.interrupted ? ExitCode.interrupted : searchExitCode(file);

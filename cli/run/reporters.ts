@@ -75,13 +75,13 @@ export const folderOf = (reporters: readonly Reporter[], out: string): string | 
   return html === undefined ? undefined : (html.path ?? out);
 };
 
-function paintFor(colour = false): Paint {
+export function paintFor(colour = false): Paint {
   const { green, red, yellow, dim, bold } = new Chalk({ level: colour ? 1 : 0 });
   return { good: green, bad: red, warn: yellow, dim, strong: bold };
 }
 
 /** Returns whether stdout carries JSON or XML, in which case human-readable lines go to stderr. */
-const documentOnStdout = (reporters: readonly Reporter[]): boolean =>
+export const documentOnStdout = (reporters: readonly Reporter[]): boolean =>
   reporters.some(({ name, path }) => path === undefined && (name === 'json' || name === 'junit'));
 
 /** The number of warnings to print for a single run, and for each of several runs. */

@@ -1,12 +1,14 @@
 /** Writes and prints the findings of a search, and determines its exit code. */
-import { Chalk } from 'chalk';
 import { inOwnTurn } from '../../programs/realm/own-turn.ts';
 import { searchText, type SearchEntry } from '../../reports/index.ts';
+import { searchJunit } from '../../reports/search/search-junit.ts';
 import type { PageKind } from '../args/shared-options.ts';
 import { ExitCode } from '../host/exit-codes.ts';
+import { writeAtomically } from '../host/files.ts';
 import type { LoadedScenario } from '../load/load-scenario.ts';
 import { withPageEngine } from '../html/engine.ts';
 import type { Terminal } from '../host/terminal.ts';
+import { documentOnStdout, paintFor, type Reporter } from '../run/reporters.ts';
 import { publish, searchReportPath, unpublished } from './publish.ts';
 import type { SearchFile } from './search-file.ts';
 import type { ResultFiles } from './result-files.ts';
@@ -17,12 +19,17 @@ export interface Outputs {
   readonly one: LoadedScenario | undefined;
   readonly pages: PageKind;
   readonly json: boolean;
+  /**
+   * The formats in which the findings are printed or written. HTML reports are always written.
+   * @defaultValue JSON if `json` is set, and otherwise the list.
+   */
+  readonly reporters?: readonly Reporter[] | undefined;
 }
 
 /** Writes the files and prints the findings. The findings are printed even if writing fails. */
 export async function deliverSearch(
   file: SearchFile,
-  { files, one, pages, json }: Outputs,
+  { files, one, pages, json, reporters = [{ name: json ? 'json' : 'list' }] }: Outputs,
   terminal: Terminal,
 ): Promise<void> {
   let entry: SearchEntry;
@@ -33,19 +40,30 @@ export async function deliverSearch(
     const equipped = hasPages ? await withPageEngine(one) : one;
     entry = await inOwnTurn(() => publish(file, files, equipped, pages));
   } catch (error) {
-    printSearch(unpublished(file, one), file, json, terminal);
+    printSearch(unpublished(file, one), file, reporters, terminal);
     throw error;
   }
-  printSearch(entry, file, json, terminal);
+  printSearch(entry, file, reporters, terminal);
   terminal.err(`search report: ${searchReportPath(files.path)}`);
   terminal.err(`search file: ${files.path}`);
 }
 
-/** Prints the findings to stdout, or the search file itself if `json` is set. */
-function printSearch(entry: SearchEntry, file: SearchFile, json: boolean, terminal: Terminal): void {
-  if (json) return terminal.out(JSON.stringify(file, null, 2));
-  const { green, red, yellow, dim, bold } = new Chalk({ level: terminal.colour ? 1 : 0 });
-  terminal.out(searchText(entry, { paint: { good: green, bad: red, warn: yellow, dim, strong: bold } }));
+/** Prints or writes the findings for each reporter. The JSON is the search file itself. */
+function printSearch(entry: SearchEntry, file: SearchFile, reporters: readonly Reporter[], terminal: Terminal): void {
+  for (const { name, path } of reporters) {
+    if (name !== 'list' && name !== 'json' && name !== 'junit') continue;
+    const isAside = name === 'list' && documentOnStdout(reporters);
+    const paint = paintFor(path === undefined && (isAside ? terminal.errColour : terminal.colour));
+    const text =
+      name === 'list'
+        ? searchText(entry, { paint })
+        : name === 'json'
+          ? JSON.stringify(file, null, 2)
+          : searchJunit(entry);
+    if (path !== undefined) writeAtomically(path, `${text}\n`);
+    else if (isAside) terminal.err(text);
+    else terminal.out(text);
+  }
 }
 
 /**

@@ -15,28 +15,55 @@ const xml = (text: string): string => escapeMarkup(text).replace(/[\ufffe\uffff]
 
 const seconds = (ms: number | undefined): string => ((ms ?? 0) / 1000).toFixed(3);
 
+export interface JunitCase {
+  readonly name: string;
+  readonly elapsedMs?: number | undefined;
+  /** The reason why the case did not pass, if it did not. */
+  readonly problem?: JunitProblem | undefined;
+  readonly facts: readonly string[];
+}
+
+export interface JunitProblem {
+  readonly element: 'failure' | 'error';
+  readonly message: string;
+  readonly type: string;
+  readonly lines: readonly string[];
+}
+
 /** Returns a JUnit XML report with one test case for each run. */
-export function junitReport(entries: readonly ReportEntry[], suite = 'orrery'): string {
-  const failures = entries.filter((entry) => !isAsExpected(entry) && !isBroken(entry)).length;
-  const errors = entries.filter(isBroken).length;
-  const time = seconds(entries.reduce((sum, entry) => sum + (entry.elapsedMs ?? 0), 0));
-  const counts = `tests="${entries.length}" failures="${failures}" errors="${errors}" time="${time}"`;
+export const junitReport = (entries: readonly ReportEntry[], suite = 'orrery'): string =>
+  junitDocument(
+    entries.map((entry) => ({
+      name: nameOf(entry),
+      elapsedMs: entry.elapsedMs,
+      problem: isAsExpected(entry) ? undefined : problemOf(entry),
+      facts: factsOf(entry),
+    })),
+    suite,
+  );
+
+export function junitDocument(cases: readonly JunitCase[], suite: string): string {
+  const count = (element: string): number => cases.filter(({ problem }) => problem?.element === element).length;
+  const time = seconds(cases.reduce((sum, one) => sum + (one.elapsedMs ?? 0), 0));
+  const counts = `tests="${cases.length}" failures="${count('failure')}" errors="${count('error')}" time="${time}"`;
   return [
     '<?xml version="1.0" encoding="UTF-8"?>',
     `<testsuites name="${xml(suite)}" ${counts}>`,
     `  <testsuite name="${xml(suite)}" ${counts}>`,
-    ...entries.map((entry) => testCase(entry, suite)),
+    ...cases.map((one) => testCase(one, suite)),
     '  </testsuite>',
     '</testsuites>',
   ].join('\n');
 }
 
-function testCase(entry: ReportEntry, suite: string): string {
-  const lines = [
-    `    <testcase name="${xml(nameOf(entry))}" classname="${xml(suite)}" time="${seconds(entry.elapsedMs)}">`,
-  ];
-  if (!isAsExpected(entry)) lines.push(outcome(entry));
-  lines.push(`      <system-out>${factsOf(entry).map(xml).join('\n')}</system-out>`);
+function testCase({ name, elapsedMs, problem, facts }: JunitCase, suite: string): string {
+  const lines = [`    <testcase name="${xml(name)}" classname="${xml(suite)}" time="${seconds(elapsedMs)}">`];
+  if (problem !== undefined) {
+    const { element, message, type } = problem;
+    const body = problem.lines.map(xml).join('\n');
+    lines.push(`      <${element} message="${xml(message)}" type="${type}">${body}</${element}>`);
+  }
+  lines.push(`      <system-out>${facts.map(xml).join('\n')}</system-out>`);
   lines.push('    </testcase>');
   return lines.join('\n');
 }
@@ -55,10 +82,9 @@ function factsOf(entry: ReportEntry): readonly string[] {
   ];
 }
 
-function outcome(entry: ReportEntry): string {
-  if (isBroken(entry)) {
-    return `      <error message="${xml(entry.error)}" type="error">${xml(`replay: ${entry.replayCommand}`)}</error>`;
-  }
+function problemOf(entry: ReportEntry): JunitProblem {
+  if (isBroken(entry))
+    return { element: 'error', message: entry.error, type: 'error', lines: [`replay: ${entry.replayCommand}`] };
   const { result, replayCommand } = entry;
   const { sentence, verdict } = headline(result);
   const body = [
@@ -74,5 +100,5 @@ function outcome(entry: ReportEntry): string {
     `seed: ${result.seed}`,
     `replay: ${replayCommand}`,
   ];
-  return `      <failure message="${xml(sentence)}" type="${result.status}">${body.map(xml).join('\n')}</failure>`;
+  return { element: 'failure', message: sentence, type: result.status, lines: body };
 }

@@ -1,0 +1,73 @@
+/** `orrery maelstrom test`: writes Maelstrom's flags as a scenario file, and runs or searches that scenario. */
+import { ConfigError } from '../../sim/index.ts';
+import type { MaelstromArguments } from '../args/maelstrom-options.ts';
+import { requireInteger, seedFrom } from '../args/parse-values.ts';
+import { Exit, ExitCode } from '../host/exit-codes.ts';
+import { ensureNodeFlags } from '../host/node-flags.ts';
+import { checkNodeProgram } from '../maelstrom/node-program.ts';
+import { writeScenarioFile } from '../maelstrom/scenario-file.ts';
+import { testOptionsOf, withFlagName } from '../maelstrom/test-options.ts';
+import { chosenReporters, folderOf } from '../run/reporters.ts';
+import type { Call } from './registry.ts';
+
+export async function testMaelstromNode(args: MaelstromArguments, call: Call): Promise<ExitCode> {
+  if (args.action !== 'test') throw new ConfigError('maelstrom', args.action, 'the action test');
+  checkNodeProgram(args.bin);
+  const schedules = schedulesOf(args);
+  await ensureNodeFlags();
+  const afterDashes = call.argv.includes('--') ? call.argv.slice(call.argv.indexOf('--') + 1) : [];
+  const seed = seedFrom(args.seed);
+  try {
+    const path = writeScenarioFile(testOptionsOf(args, [...args.args, ...afterDashes]), args.out);
+    return await (schedules === undefined
+      ? runOnce(path, { ...args, seed }, call)
+      : search(path, { ...args, seed, schedules }, call));
+  } catch (error) {
+    throw withFlagName(error);
+  }
+}
+
+/** Returns the size of the search, or undefined for a single run. */
+function schedulesOf({ schedules, testCount = 1 }: MaelstromArguments): number | undefined {
+  if (requireInteger('--test-count', testCount) === 1) return schedules;
+  if (schedules !== undefined) throw new Exit(ExitCode.usage, 'pass either --test-count or --schedules, not both');
+  return testCount;
+}
+
+type Seeded = MaelstromArguments & { readonly seed: string };
+
+const wantsLog = (args: MaelstromArguments): boolean => args.logStderr || args.logNetSend || args.logNetRecv;
+
+async function runOnce(path: string, args: Seeded, call: Call): Promise<ExitCode> {
+  if (wantsLog(args)) await (await import('../maelstrom/print-log.ts')).printLog(path, args, call.terminal);
+  const { runScenarios } = await import('./run.ts');
+  const { seed, reporter, json, out, jobs, timeout } = args;
+  const usual = { pages: 'recorded', watch: false, bundled: false } as const;
+  return runScenarios({ ...usual, scenarios: [path], seed, reporter, json, out, jobs, timeout }, call);
+}
+
+/** The settings of `orrery search` that this command has no flags for. */
+const PLAIN_SEARCH = {
+  fleet: false,
+  shard: '1/1',
+  pages: 'recorded',
+  checkDeterminism: false,
+  futures: 0,
+  prune: true,
+  liveness: false,
+} as const;
+
+async function search(path: string, args: Seeded, { terminal }: Call): Promise<ExitCode> {
+  if (wantsLog(args)) terminal.err('warning: a search prints no log; the report of each failure contains it');
+  const { searchScenario } = await import('./search.ts');
+  const { seed, schedules, shrink, budget, json, jobs, timeout } = args;
+  const bail = args.bail || (args.testCount ?? 1) > 1;
+  const reporters = chosenReporters(args, false);
+  if (reporters.some(({ name }) => name === 'github'))
+    throw new ConfigError('--reporter', 'github', 'a reporter that supports searches: list, json, junit or html');
+  const out = folderOf(reporters, args.out) ?? args.out;
+  return searchScenario(
+    { ...PLAIN_SEARCH, scenario: path, seed, schedules, bail, shrink, budget, json, reporters, out, jobs, timeout },
+    terminal,
+  );
+}

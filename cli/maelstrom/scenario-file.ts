@@ -1,0 +1,28 @@
+/**
+ * Writes the options of a test as a scenario file. Worker threads, repros and every other command then treat the test
+ * like any scenario.
+ */
+import { realpathSync } from 'node:fs';
+import { join, relative, sep } from 'node:path';
+import { textDigest } from '../../sim/index.ts';
+import { checkWritable, writeAtomically } from '../host/files.ts';
+import type { TestOptions } from './test-options.ts';
+
+/** Returns the path. It contains a digest of the options, so that other options leave earlier repros valid. */
+export function writeScenarioFile(given: TestOptions, folder: string): string {
+  checkWritable(folder, '--out');
+  const bin = relative(realpathSync(folder), realpathSync(given.bin)).split(sep).join('/') || '.';
+  const options = { ...given, bin };
+  const text = [
+    '// Written by orrery maelstrom test. The repro files in this folder refer to it.',
+    "import { maelstrom } from 'orrery/programs';",
+    '',
+    'export default maelstrom({',
+    ...Object.entries(options).map(([name, value]) => `  ${name}: ${JSON.stringify(value)},`),
+    '});',
+    '',
+  ].join('\n');
+  const path = join(folder, `maelstrom-${given.workload}-${textDigest(text).slice(0, 6)}.mjs`);
+  writeAtomically(path, text);
+  return path;
+}

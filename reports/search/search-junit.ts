@@ -1,0 +1,33 @@
+/** Writes a search as JUnit XML: a test case for the search as a whole, and one for each distinct failure. */
+import { junitDocument, type JunitCase, type JunitProblem } from '../formats/junit.ts';
+import { countsText, headingText, noVerdictTexts, seedText, whenText, workTexts } from './finding-text.ts';
+import type { FindingEntry, SearchEntry } from './search-entry.ts';
+
+export function searchJunit(entry: SearchEntry, suite = 'orrery'): string {
+  const { scenario, seed } = entry.summary;
+  const whole: JunitCase = {
+    name: scenario,
+    problem: problemOf(entry),
+    facts: [`seed: ${seed}`, countsText(entry), ...workTexts(entry.summary)],
+  };
+  return junitDocument([whole, ...entry.findings.map((finding) => caseOf(scenario, finding))], suite);
+}
+
+/** The search passes only if it ran to its end, and every schedule that was evaluated held. */
+function problemOf(entry: SearchEntry): JunitProblem | undefined {
+  const { held, violated, broke, undecided, notReproduced, coverage } = entry.summary;
+  const isViolated = violated + broke + notReproduced.length > 0;
+  if (!isViolated && undecided === 0 && held > 0 && entry.extent?.interrupted !== true) return undefined;
+  const type = isViolated ? 'violated' : 'undecided';
+  return { element: 'failure', message: countsText(entry), type, lines: noVerdictTexts(coverage.reasons) };
+}
+
+function caseOf(scenario: string, { finding, replayCommand }: FindingEntry): JunitCase {
+  const faults = finding.necessity.map((fault) => `fault ${fault.id}: ${fault.text}, ${whenText(fault)}`);
+  const lines = [finding.message, ...faults, `replay: ${replayCommand}`];
+  return {
+    name: `${scenario}: ${headingText(finding)}`,
+    problem: { element: 'failure', message: finding.message, type: 'violated', lines },
+    facts: [`seed: ${seedText(finding)}`],
+  };
+}
