@@ -13,6 +13,7 @@ import { basename, dirname, join } from 'node:path';
 import { ConfigError } from '../../sim/index.ts';
 import { cachePath, hashOf, pruneCache, touch, withLock, writeAtomically } from './cache.ts';
 import { areUnchanged, inputsOf, type Input } from './inputs.ts';
+import { withMemoryMaps } from './memory-maps.ts';
 import { overlayFiles } from './overlay.ts';
 import { listPackages } from './packages.ts';
 import { GoError, runGo, toolchainFor, type Toolchain } from './toolchain.ts';
@@ -77,7 +78,7 @@ function targetOf(path: string, tags: string | undefined): Target {
 
 function findOrBuild(target: Target): Build {
   const toolchain = toolchainFor(target.folder);
-  const library = overlayFiles(toolchain);
+  const library = withMemoryMaps(overlayFiles(toolchain), toolchain);
   // GOGCCFLAGS contains a random path.
   const key = hashOf(JSON.stringify([target, { ...toolchain.settings, GOGCCFLAGS: '' }, library]));
   const record = cachePath(`${key}.json`);
