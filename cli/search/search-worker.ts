@@ -12,6 +12,7 @@ import {
   type SearchSpace,
   type Trial,
 } from '../../sim/index.ts';
+import { withExemption } from '../../programs/go/untimed.ts';
 import { inOwnTurn } from '../../programs/realm/own-turn.ts';
 import { reachingTheHost } from '../../programs/realm/host-resources.ts';
 import { MixedSearch } from '../../sim/search/mixed-search.ts';
@@ -92,7 +93,10 @@ function withHeartbeat(loaded: Scenario): Scenario {
     ...loaded,
     build(...args) {
       pulse?.beat();
-      return loaded.build(...args);
+      return withExemption(
+        (_name, slow) => (pulse === undefined ? slow() : pulse.paused(slow)),
+        () => loaded.build(...args),
+      );
     },
   };
 }

@@ -15,8 +15,8 @@ export interface TimeoutSource {
 const LOOK_MS = 250;
 
 /** The indices of the counters in a heartbeat's buffer. Two slots for faults follow them, each with its length here. */
-const Counter = { beats: 0, begun: 1, slot: 2, lengths: 3 } as const;
-const COUNTERS = 5;
+const Counter = { beats: 0, begun: 1, paused: 2, slot: 3, lengths: 4 } as const;
+const COUNTERS = 6;
 const SLOT_BYTES = 64 * 1_024;
 
 /** The progress of a task, in shared memory, so that it can be read after the worker has died or hung. */
@@ -51,6 +51,20 @@ export class Heartbeat {
 
   beat(): void {
     Atomics.add(this.#counters, Counter.beats, 1);
+  }
+
+  get isPaused(): boolean {
+    return Atomics.load(this.#counters, Counter.paused) === 1;
+  }
+
+  /** Runs work whose time the watchdog does not count, such as a Go build. */
+  paused<T>(work: () => T): T {
+    Atomics.store(this.#counters, Counter.paused, 1);
+    try {
+      return work();
+    } finally {
+      Atomics.store(this.#counters, Counter.paused, 0);
+    }
   }
 
   beginSchedule(): void {
@@ -98,7 +112,7 @@ export function watch(pulse: Heartbeat, patience: TimeoutSource, giveUp: () => v
   // Count ticks instead of reading the clock, so that time during system sleep does not count.
   const timer = setInterval(() => {
     const { beats } = pulse;
-    idle = beats === last ? idle + LOOK_MS : 0;
+    idle = beats === last && !pulse.isPaused ? idle + LOOK_MS : 0;
     last = beats;
     if (beats > 0 && idle >= patience()) giveUp();
   }, LOOK_MS);

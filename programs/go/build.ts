@@ -11,12 +11,16 @@ import {
 } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { ConfigError } from '../../sim/index.ts';
+import { ADDITIONS } from './additions.ts';
 import { cachePath, hashOf, pruneCache, touch, withLock, writeAtomically } from './cache.ts';
+import { dependencyOverlay, type Overlay } from './dependencies.ts';
+import { diagnose, notAProgram } from './diagnosis.ts';
 import { areUnchanged, inputsOf, type Input } from './inputs.ts';
 import { withMemoryMaps } from './memory-maps.ts';
 import { overlayFiles } from './overlay.ts';
 import { listPackages } from './packages.ts';
 import { GoError, runGo, toolchainFor, type Toolchain } from './toolchain.ts';
+import { untimed } from './untimed.ts';
 
 interface Target {
   /** The folder in which Go runs. */
@@ -53,12 +57,17 @@ export function goBinaryFor(path: string, where: string, tags?: string): string 
   const known = builds.get(name);
   if (known !== undefined && isCurrent(known)) return known.binary;
   try {
-    const build = findOrBuild(targetOf(path, tags));
+    const build = untimed(name, () => findOrBuild(targetOf(path, tags)));
     builds.set(name, build);
     return build.binary;
   } catch (error) {
     if (error instanceof GoError) throw new ConfigError(where, path, error.message);
-    throw error;
+    if (!(error instanceof Error && 'syscall' in error)) throw error;
+    throw new ConfigError(
+      where,
+      path,
+      `readable sources and a writable cache, which XDG_CACHE_HOME can move, but ${error.message}`,
+    );
   }
 }
 
@@ -70,6 +79,7 @@ const environment = (): string[] =>
 const isCurrent = ({ binary, inputs }: Build): boolean => areUnchanged(inputs) && touch(binary);
 
 function targetOf(path: string, tags: string | undefined): Target {
+  if (!isGoPackage(path)) throw new GoError('a .go file or a folder with .go files, such as ./cmd/server');
   const real = realpathSync(path);
   const isFile = !statSync(real).isDirectory();
   const flags = ['-trimpath', '-buildvcs=false', ...(tags === undefined ? [] : [`-tags=${tags}`])];
@@ -78,9 +88,9 @@ function targetOf(path: string, tags: string | undefined): Target {
 
 function findOrBuild(target: Target): Build {
   const toolchain = toolchainFor(target.folder);
-  const library = withMemoryMaps(overlayFiles(toolchain), toolchain);
+  const library = libraryOverlay(toolchain);
   // GOGCCFLAGS contains a random path.
-  const key = hashOf(JSON.stringify([target, { ...toolchain.settings, GOGCCFLAGS: '' }, library]));
+  const key = hashOf(JSON.stringify([target, { ...toolchain.settings, GOGCCFLAGS: '' }, library, ADDITIONS]));
   const record = cachePath(`${key}.json`);
   return (
     recordedIn(record) ??
@@ -93,6 +103,14 @@ function findOrBuild(target: Target): Build {
   );
 }
 
+function libraryOverlay(toolchain: Toolchain): Overlay {
+  try {
+    return withMemoryMaps(overlayFiles(toolchain), toolchain);
+  } catch (error) {
+    throw new GoError(`a version of Go whose internals Orrery knows. ${(error as Error).message}`);
+  }
+}
+
 function recordedIn(record: string): Build | undefined {
   try {
     const build = JSON.parse(readFileSync(record, 'utf8')) as Build;
@@ -102,22 +120,36 @@ function recordedIn(record: string): Build | undefined {
   }
 }
 
-function compile({ folder, args }: Target, toolchain: Toolchain, library: Record<string, string>): Build {
+function compile({ folder, args }: Target, toolchain: Toolchain, library: Overlay): Build {
+  const began = Date.now();
   const packages = listPackages(toolchain, folder, args);
-  const inputs = inputsOf(toolchain, folder, packages);
+  const problem = notAProgram(packages);
+  if (problem !== undefined) throw new GoError(problem);
+  const inputs = inputsOf(toolchain, folder, packages, began);
   const scratch = mkdtempSync(cachePath('build-'));
   try {
-    const Replace: Record<string, string> = {};
-    for (const [i, [path, text]] of Object.entries(library).entries())
-      writeFileSync((Replace[path] = join(scratch, String(i))), text);
-    const [overlay, output] = [join(scratch, 'overlay.json'), join(scratch, 'main.wasm')];
-    writeFileSync(overlay, JSON.stringify({ Replace }));
+    const overlay = writeOverlay({ ...library, ...dependencyOverlay(toolchain, packages) }, scratch);
+    const output = join(scratch, 'main.wasm');
     const { ok, stderr } = runGo(toolchain, folder, ['build', '-overlay', overlay, '-o', output, ...args]);
-    if (!ok) throw new GoError(`a Go package that compiles:\n${stderr.trim()}`);
+    if (!ok) throw new GoError(diagnose(stderr, packages, folder));
+    if (packages.length === 0) throw new GoError('a package that "go list" can load, so that changes are noticed');
     const binary = cachePath(`${hashOf(readFileSync(output))}.wasm`);
     renameSync(output, binary);
     return { binary, inputs };
   } finally {
     rmSync(scratch, { recursive: true, force: true });
   }
+}
+
+/** Returns the path of the file for `go build -overlay`. */
+function writeOverlay(overlay: Overlay, folder: string): string {
+  const write = (name: string, text: string): string => {
+    writeFileSync(join(folder, name), text);
+    return join(folder, name);
+  };
+  const replaced = Object.entries(overlay).map(([path, content], i) => [
+    path,
+    typeof content === 'string' ? write(String(i), content) : content.file,
+  ]);
+  return write('overlay.json', JSON.stringify({ Replace: Object.fromEntries(replaced) }));
 }

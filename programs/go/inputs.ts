@@ -33,8 +33,16 @@ function stampOf(kind: Kind, path: string): string {
 export const areUnchanged = (inputs: readonly Input[]): boolean =>
   inputs.every(([kind, path, stamp]) => stampOf(kind, path) === stamp);
 
-/** Returns the inputs of a build as they are now. The module cache is immutable, so go.mod and go.sum stand for it. */
-export function inputsOf(toolchain: Toolchain, folder: string, packages: readonly GoPackage[]): Input[] {
+/**
+ * Returns the inputs of a build as they are now. The module cache is immutable, so go.mod and go.sum stand for it. A file
+ * that has changed since `listedAt` may import other packages, so its stamp never matches.
+ */
+export function inputsOf(
+  toolchain: Toolchain,
+  folder: string,
+  packages: readonly GoPackage[],
+  listedAt: number,
+): Input[] {
   const { executable, goroot, settings } = toolchain;
   const paths: Record<Kind, string[]> = {
     file: [executable, join(goroot, 'VERSION'), settings.GOENV ?? '', settings.GOWORK ?? ''],
@@ -52,7 +60,12 @@ export function inputsOf(toolchain: Toolchain, folder: string, packages: readonl
     paths.file.push(Module?.GoMod ?? '', ...sources.map((name) => join(Dir, name)), ...embedded);
     paths.names.push(...embedded.flatMap((file) => foldersFrom(dirname(file)).filter((one) => one.startsWith(Dir))));
   }
+  const stamp = (kind: Kind, path: string): string => {
+    const now = stampOf(kind, path);
+    const changedAt = kind === 'file' ? Number.parseInt(now, 10) : 0;
+    return changedAt > listedAt && changedAt <= Date.now() ? 'changing' : now;
+  };
   return (['file', 'sources', 'names'] as const).flatMap((kind) =>
-    [...new Set(paths[kind])].filter((path) => path !== '').map((path): Input => [kind, path, stampOf(kind, path)]),
+    [...new Set(paths[kind])].filter((path) => path !== '').map((path): Input => [kind, path, stamp(kind, path)]),
   );
 }

@@ -7,7 +7,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { GoError, type Toolchain } from './toolchain.ts';
+import type { Toolchain } from './toolchain.ts';
 
 const WRAPPED = ['Write', 'Pwrite', 'Ftruncate', 'Close'];
 
@@ -206,9 +206,7 @@ export function withMemoryMaps(
   let text = overlay[file] ?? readFileSync(file, 'utf8');
   for (const name of WRAPPED) {
     if (!text.includes(`\nfunc ${name}(`))
-      throw new GoError(
-        `a version of Go whose internals Orrery knows, but ${file} of ${version} has no func ${name}. Use Go 1.24 to 1.26, or upgrade Orrery`,
-      );
+      throw new Error(`${file} of ${version} has no func ${name}. Use Go 1.24 to 1.26, or upgrade Orrery`);
     text = text.replace(`\nfunc ${name}(`, `\nfunc plain${name}(`);
   }
   return { ...overlay, [file]: text, [join(goroot, 'src', 'syscall', 'orrery_mmap_wasip1.go')]: SOURCE };
