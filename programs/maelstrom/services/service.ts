@@ -4,8 +4,11 @@ import type { Body } from '../protocol/message.ts';
 
 /** A service during one run. */
 export interface MaelstromService {
-  /** Handles a request from the node `src` at once, and returns the reply. The caller adds `in_reply_to`. */
-  handle(src: string, request: Body): Body;
+  /**
+   * Handles a request from the node `src` at once, and returns the reply, to which the caller adds `in_reply_to`. As in
+   * Maelstrom, a message of an unknown type gets no reply.
+   */
+  handle(src: string, request: Body): Body | undefined;
 }
 
 /** Creates a service with an empty state. A weakly consistent service takes its choices from `random`. */

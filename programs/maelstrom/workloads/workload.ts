@@ -48,8 +48,6 @@ export interface ClientOperation {
  * this object, but record its operations under a new client name, as Jepsen does.
  */
 export interface WorkloadClient {
-  /** Prepares the node, after `init` and before any operation. The test cannot start unless the outcome is `ok`. */
-  setup?(): Exchange<Completion>;
   /** Returns the next operation of the main phase. `now` is the time since the start of the run. */
   next(now: Micros): ClientOperation;
   /**
@@ -63,6 +61,11 @@ export interface WorkloadClient {
 export interface Workload {
   /** Whether the test ends with healing, 10 s without operations, and the clients' final operations. */
   readonly hasFinalPhase: boolean;
+  /**
+   * Prepares a node. Run it once for each node, whatever the number of clients, after `init` and before any operation.
+   * The test cannot start unless the outcome is `ok`.
+   */
+  setup?(): Exchange<Completion>;
   /** Creates the clients of one run, one for each slot. They may share state. */
   clients(random: RandomStream): readonly WorkloadClient[];
   /** Returns the checks of the history, including that replies are well-formed. Availability is not among them. */
