@@ -54,6 +54,7 @@ export const EXAMPLES: Readonly<Record<string, readonly Example[]>> = {
   journey: [['orrery journey v1.yaml v2.yaml v3.yaml', 'Compare three stages of one system']],
   estimate: [['orrery estimate --users 300M --writes 2 --size 140B', 'Estimate write rate and storage']],
   'check-history': [['orrery check-history history.edn -m register', 'Check a Jepsen history for linearizability']],
+  go: [['orrery go build ./cmd/server -o server.wasm', 'Build a service, to run it on machines without Go']],
   maelstrom: [
     ['orrery maelstrom test -w echo --bin echo.js', 'Test a JavaScript node once'],
     ['orrery maelstrom test -w broadcast --bin . --nemesis partition --schedules 50', 'Search a Go node for failures'],

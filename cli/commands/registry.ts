@@ -9,6 +9,7 @@ import { initOptions } from '../args/init-options.ts';
 import { capacityOptions, compareOptions, EXPERIMENT_REPORTERS, sweepOptions } from '../args/experiment-options.ts';
 import { estimateOptions } from '../args/estimate-options.ts';
 import { exportOptions } from '../args/export-options.ts';
+import { goOptions } from '../args/go-options.ts';
 import { learnOptions, predictOptions } from '../args/learn-options.ts';
 import { MODEL_NAMES } from '../load/history-models.ts';
 import { journeyOptions } from '../args/journey-options.ts';
@@ -281,6 +282,12 @@ const MAELSTROM = command(
   async (args, call) => (await import('./maelstrom.ts')).testMaelstromNode(args, call),
 );
 
+const GO = command(
+  { usage: 'go <action> [package]', describe: 'Build a Go package as a .wasm file for scenarios', takes: ['build'] },
+  goOptions,
+  async (args, { terminal }) => (await import('./go.ts')).buildGoPackage(args, terminal),
+);
+
 const INIT = command(
   {
     usage: 'init [folder]',
@@ -368,6 +375,7 @@ export const COMMANDS: readonly Command[] = [
   JOURNEY,
   ESTIMATE,
   CHECK_HISTORY,
+  GO,
   MAELSTROM,
   COMPLETION,
 ];
