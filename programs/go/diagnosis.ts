@@ -25,7 +25,7 @@ export function diagnose(stderr: string, packages: readonly GoPackage[], folder:
   if (MISSING_MODULE.test(stderr))
     return `a package whose modules are available. Run "go mod tidy" or "go mod download" in ${folder}, or "go mod vendor" if it has a vendor folder:\n${output}`;
   const culprit = culpritOf(stderr, packages);
-  if (culprit === undefined) return `a Go package that compiles:\n${output}`;
+  if (culprit === undefined) return `a package that "go build" accepts:\n${output}`;
   const symbols = [...new Set([...stderr.matchAll(/undefined: ([\w.]+)/g)].map(([, name]) => name as string))];
   const cgo = cgoPackageOf(culprit, symbols, packages);
   if (cgo !== undefined)
@@ -37,7 +37,7 @@ export function diagnose(stderr: string, packages: readonly GoPackage[], folder:
   const lack = symbols.length > 0 ? `lacks ${symbols.slice(0, 4).join(', ')} there` : 'does not';
   const remedy = isOwn
     ? `Provide that code in ${OTHER_FILE}, and exclude the original with "//go:build !wasip1"`
-    : `Upgrade the module, keep its import out of this build with "//go:build !wasip1", or point a replace directive at a copy with ${OTHER_FILE}`;
+    : `Upgrade the module, keep its import out of this build with "//go:build !wasip1", or point a replace directive at a copy that you adapt`;
   return `code that compiles for GOOS=wasip1, but ${describe(culprit, packages)} ${isExcluded ? 'has no files for it' : lack}. ${remedy}:\n${output}`;
 }
 

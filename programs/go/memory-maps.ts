@@ -9,12 +9,14 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Toolchain } from './toolchain.ts';
 
-const WRAPPED = ['Write', 'Pwrite', 'Ftruncate', 'Close'];
+/** The functions that are renamed so that SOURCE can wrap them, by file. */
+const WRAPPED = { 'fs_wasip1.go': ['Write', 'Pwrite', 'Ftruncate', 'Close'], 'syscall_wasip1.go': ['Syscall'] };
 
 const SOURCE = `package syscall
 
 const (
 	EWOULDBLOCK = EAGAIN
+	SYS_MADVISE = 28
 
 	LOCK_SH, LOCK_EX, LOCK_NB, LOCK_UN                       = 1, 2, 4, 8
 	PROT_NONE, PROT_READ, PROT_WRITE                         = 0, 1, 2
@@ -126,6 +128,13 @@ func Mlock(b []byte) error               { return nil }
 func Munlock(b []byte) error             { return nil }
 func Fdatasync(fd int) error             { return Fsync(fd) }
 
+func Syscall(trap, a1, a2, a3 uintptr) (r1, r2 uintptr, err Errno) {
+	if trap == SYS_MADVISE {
+		return 0, 0, 0
+	}
+	return plainSyscall(trap, a1, a2, a3)
+}
+
 // Flock fails with EDEADLK where it would wait, because only this process can hold the lock.
 func Flock(fd int, how int) error {
 	file, err := identify(fd)
@@ -202,12 +211,17 @@ export function withMemoryMaps(
   overlay: Record<string, string>,
   { goroot, version }: Toolchain,
 ): Record<string, string> {
-  const file = join(goroot, 'src', 'syscall', 'fs_wasip1.go');
-  let text = overlay[file] ?? readFileSync(file, 'utf8');
-  for (const name of WRAPPED) {
-    if (!text.includes(`\nfunc ${name}(`))
-      throw new Error(`${file} of ${version} has no func ${name}. Use Go 1.24 to 1.26, or upgrade Orrery`);
-    text = text.replace(`\nfunc ${name}(`, `\nfunc plain${name}(`);
+  const folder = join(goroot, 'src', 'syscall');
+  const files = { ...overlay, [join(folder, 'orrery_mmap_wasip1.go')]: SOURCE };
+  for (const [base, names] of Object.entries(WRAPPED)) {
+    const file = join(folder, base);
+    let text = overlay[file] ?? readFileSync(file, 'utf8');
+    for (const name of names) {
+      if (!text.includes(`\nfunc ${name}(`))
+        throw new Error(`${file} of ${version} has no func ${name}. Use Go 1.24 to 1.26, or upgrade Orrery.`);
+      text = text.replace(`\nfunc ${name}(`, `\nfunc plain${name}(`);
+    }
+    files[file] = text;
   }
-  return { ...overlay, [file]: text, [join(goroot, 'src', 'syscall', 'orrery_mmap_wasip1.go')]: SOURCE };
+  return files;
 }
