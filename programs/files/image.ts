@@ -46,7 +46,7 @@ const REPORTS = 'orrery-report';
  * A boot can look up thousands of paths, so lookups avoid `asHost`, which swaps all of the program's globals twice. They
  * must not use the machine's buffer pool either.
  */
-const onHost = (path: string): string | Buffer =>
+const hostPathOf = (path: string): string | Buffer =>
   /[\x80-\xff]/.test(path) ? asHost(() => Buffer.from(path, 'latin1')) : path;
 
 function typeOf(entry: Dirent | Stats): number | undefined {
@@ -59,6 +59,8 @@ export class Image {
   /** The folder of the program's package. */
   readonly home: string;
   readonly root: Directory;
+  /** The folder of the host that is mounted at `home`, if that has another path. */
+  private readonly mounted: string | undefined;
   private readonly folders: readonly string[];
   /** The paths that exist, with all directories above them, whatever the host has. */
   private readonly fixed: readonly string[];
@@ -68,6 +70,7 @@ export class Image {
 
   constructor(project: Project) {
     this.home = bytesOf(project.root);
+    this.mounted = project.wasi && bytesOf(project.wasi.folder);
     this.folders = asHost(() => foldersOf(project)).map(bytesOf);
     const files = { ...CONFIGURATION, ...project.files };
     this.given = new Map(Object.entries(files).map(([path, text]) => [bytesOf(path), text]));
@@ -91,6 +94,10 @@ export class Image {
     return this.inodes.get(path);
   }
 
+  private onHost(path: string): string | Buffer {
+    return hostPathOf(this.mounted === undefined ? path : this.mounted + path.slice(this.home.length));
+  }
+
   private isOfProject(path: string): boolean {
     return path !== '/dev' && !this.given.has(path) && this.folders.some((folder) => isWithin(path, folder));
   }
@@ -98,7 +105,7 @@ export class Image {
   private read(path: string): Inode | undefined {
     const [stats] =
       !SYSTEM.has(path) && this.isOfProject(path)
-        ? ifReadable(() => [lstatSync(onHost(path), { throwIfNoEntry: false })])
+        ? ifReadable(() => [lstatSync(this.onHost(path), { throwIfNoEntry: false })])
         : [];
     const mode = SYSTEM.get(path) ?? (stats === undefined ? this.fixedMode(path) : modeOf(stats));
     if (mode === undefined) return undefined;
@@ -108,8 +115,8 @@ export class Image {
     if (path === '/dev' || node.type === Type.device) node.uid = node.gid = 0;
     if (node instanceof Directory) node.list = () => this.list(path);
     else if (node.type === Type.device) node.target = posix.basename(path);
-    else if (node.type === Type.link) node.target = asHost(() => readlinkSync(onHost(path), 'latin1'));
-    else if (stats !== undefined) node.content = new Content(stats.size, () => contentOf(path));
+    else if (node.type === Type.link) node.target = asHost(() => readlinkSync(this.onHost(path), 'latin1'));
+    else if (stats !== undefined) node.content = new Content(stats.size, () => contentOf(this.onHost(path)));
     else node.content.write(Buffer.from(this.given.get(path) ?? ''), 0);
     return node;
   }
@@ -121,7 +128,7 @@ export class Image {
 
   private list(path: string): Map<string, Inode | Unread> {
     const entries = new Map<string, Inode | Unread>();
-    const read = (): Dirent[] => readdirSync(onHost(path), { withFileTypes: true, encoding: 'latin1' });
+    const read = (): Dirent[] => readdirSync(this.onHost(path), { withFileTypes: true, encoding: 'latin1' });
     for (const entry of this.isOfProject(path) ? ifReadable(read) : []) {
       const { name } = entry;
       const type = typeOf(entry);
@@ -146,5 +153,5 @@ function modeOf(stats: Stats): number | undefined {
   return type === undefined ? undefined : type | (type === Type.link ? 0o777 : 0o755);
 }
 
-const contentOf = (path: string): Uint8Array =>
-  asHost(() => ifReadable(() => [readFileSync(onHost(path))]))[0] ?? fail('EIO');
+const contentOf = (path: string | Buffer): Uint8Array =>
+  asHost(() => ifReadable(() => [readFileSync(path)]))[0] ?? fail('EIO');

@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import type { Program } from '../runtime/program.ts';
 import { isWithin } from './names.ts';
 
-export type Project = Pick<Program, 'root' | 'workspace' | 'cwd' | 'seenFrom' | 'files'>;
+export type Project = Pick<Program, 'root' | 'workspace' | 'cwd' | 'seenFrom' | 'files' | 'wasi'>;
 
 /** Like the sources of a program, its folders are looked up once for all runs. */
 const known = new Map<string, readonly string[]>();
@@ -13,7 +13,8 @@ const known = new Map<string, readonly string[]>();
  * Returns the program's package, its workspace, the `node_modules` folders above it, and the packages that these link
  * to. The working directory counts if it is in the scenario's folder, so that `cwd: '/var/lib'` exposes nothing.
  */
-export function foldersOf({ root, workspace, cwd, seenFrom }: Project): readonly string[] {
+export function foldersOf({ root, workspace, cwd, seenFrom, wasi }: Project): readonly string[] {
+  if (wasi !== undefined) return [root];
   const starts = isWithin(cwd, seenFrom) ? [root, workspace, cwd] : [root, workspace];
   const key = starts.join('\0');
   let folders = known.get(key);

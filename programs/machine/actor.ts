@@ -40,6 +40,7 @@ export function programActor(
     recover: fresh,
     start(state, ctx) {
       if (!begun.has(park.world)) beginRun(park);
+      if (park.running.size === 0) park.world.cleanUps.push(() => releaseProcesses(park));
       const life = new Incarnation(park, ctx);
       park.running.set(ctx.self.id, life);
       life.start(state);
@@ -63,6 +64,10 @@ export function programActor(
     [START_UP_FAILURE]: (node, now) => park.running.get(node)?.startUps.failure(now),
     [SIMULATION_GAP]: () => park.running.get(machine)?.gap,
   };
+}
+
+function releaseProcesses({ running }: ProgramWorld): void {
+  for (const { machine } of running.values()) machine.process?.release?.();
 }
 
 const begun = new WeakSet<object>();

@@ -9,9 +9,9 @@ const DETAIL = /^\s+(?!at )\S/;
 const LOGGED_ERROR = /error|fatal|"level":[56]0/i;
 const MAX_LENGTH = 600;
 /** A printed refusal explains an exit only for this long, in microseconds. */
-const RECENT = 1_000_000;
+export const RECENT = 1_000_000;
 
-const clipped = (text: string): string => (text.length > MAX_LENGTH ? `${text.slice(0, MAX_LENGTH)}…` : text);
+export const clipped = (text: string): string => (text.length > MAX_LENGTH ? `${text.slice(0, MAX_LENGTH)}…` : text);
 
 export class ExitCause {
   private readonly messages: Partial<Record<OutputStream, string>> = {};

@@ -24,6 +24,29 @@ export interface Host extends MachineServices {
   send(peer: string, segment: Segment): void;
   /** Prints one complete line. */
   print(line: string, stream: OutputStream): void;
+  /** Passes a line of the standard output to `receive` instead of printing it. */
+  pipe(line: string, receive: (line: string) => void): void;
   /** Reports that the process has ended. */
   exited(code: number): void;
+}
+
+/** A process as its machine sees it. It runs either Node or a WebAssembly program. */
+export interface MachineProcess {
+  readonly pid: number;
+  /** Absent while the process runs. */
+  readonly exitCode: number | undefined;
+  /** The message about the unsupported feature that made the process fail, if one did. */
+  readonly refusal: string | undefined;
+  /** Its `error` is the message that best explains a failure. */
+  readonly cause: { readonly error: string | undefined };
+  /** Whether the main module is still in a top-level `await`. */
+  readonly isEvaluating: boolean;
+  start(): void;
+  /** Called when no task of the machine is due. Returns whether it has to be called again. */
+  proceed(): boolean;
+  signal(name: string): void;
+  /** Adds text to the standard input. */
+  input(text: string): void;
+  /** Frees the host's memory, when the machine has crashed or the run has ended. */
+  release?(): void;
 }

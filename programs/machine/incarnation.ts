@@ -77,6 +77,7 @@ export class Incarnation implements Host {
     this.address = addresses[this.name] as string;
     this.startUps = park.running.get(this.name)?.startUps ?? new StartUpLog();
     this.gap = park.running.get(this.name)?.gap;
+    park.running.get(this.name)?.machine.process?.release?.();
     this.byAddress = Object.fromEntries(
       Object.entries(addresses).map(([name, at]) => [at, nodes[name] as NodeRef<ProgramProtocol>]),
     );
@@ -226,6 +227,12 @@ export class Incarnation implements Host {
       if (state.output.length > LINES) state.output.shift();
     });
   }
+  pipe(line: string, receive: (line: string) => void): void {
+    this.out(() => {
+      this.fold(line);
+      receive(line);
+    });
+  }
   onRunEnd(release: () => void): void {
     this.park.world.cleanUps.push(release);
   }
@@ -234,7 +241,7 @@ export class Incarnation implements Host {
   }
   exited(code: number): void {
     const { process } = this.machine;
-    const isInitialising = process?.main.isEvaluating === true && !this.hasListened && !this.sessions.hasCompleted;
+    const isInitialising = process?.isEvaluating === true && !this.hasListened && !this.sessions.hasCompleted;
     this.startUps.exited({
       at: this.now(),
       code,
@@ -244,7 +251,7 @@ export class Incarnation implements Host {
     });
     this.sessions.close();
     const signal = this.arriving;
-    const reason = process?.main.isEvaluating === true ? exitReason(code, this.sessions.hasWithheld) : '';
+    const reason = process?.isEvaluating === true ? exitReason(code, this.sessions.hasWithheld) : '';
     // A repro of 0.2.0 keeps its verdict.
     if (process?.refusal !== undefined && signal === undefined && !this.park.world.legacyPrograms)
       this.gap ??= { at: this.now(), reason: `the program died: ${process.refusal}` };

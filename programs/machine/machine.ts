@@ -10,9 +10,10 @@ import type { Segment } from '../network/segment.ts';
 import { NetworkStack, type NetworkCard } from '../network/stack.ts';
 import { EventLoop, TaskQueue } from '../realm/event-loop.ts';
 import type { Program } from '../runtime/program.ts';
-import type { Host } from './host.ts';
+import type { Host, MachineProcess } from './host.ts';
 import { ProgramProcess } from './process.ts';
 import type { Platform } from './thread.ts';
+import { WasiProcess } from './wasi-process.ts';
 
 const FIRST_PID = 1000;
 
@@ -22,7 +23,7 @@ export class Machine implements Platform {
   readonly network: NetworkStack;
   readonly files: Files;
   /** The latest process, which may have ended. */
-  process: ProgramProcess | undefined;
+  process: MachineProcess | undefined;
   private readonly program: Program;
   private readonly mayRun: () => boolean;
 
@@ -51,11 +52,10 @@ export class Machine implements Platform {
 
   /** Starts a new process. */
   start(): void {
-    this.process = new ProgramProcess(
-      this,
-      this.program,
-      this.process === undefined ? FIRST_PID : this.process.pid + 1,
-    );
+    const { program } = this;
+    const pid = this.process === undefined ? FIRST_PID : this.process.pid + 1;
+    this.process =
+      program.wasi === undefined ? new ProgramProcess(this, program, pid) : new WasiProcess(this, program, program.wasi, pid);
     this.process.start();
     this.wake();
   }
@@ -66,12 +66,19 @@ export class Machine implements Platform {
     this.wake();
   }
 
+  /** Adds text to the standard input of a program that `hasInput`. It is lost if no process is running. */
+  input(text: string): void {
+    this.process?.input(text);
+    this.wake();
+  }
+
   /** Runs the tasks that are due. */
   wake(): void {
     const { tasks, mayRun } = this;
+    let hasRun: boolean;
     do {
       tasks.run(mayRun);
-      if (mayRun()) this.process?.endIdleThreads();
-    } while (mayRun() && (tasks.due ?? Infinity) <= tasks.clock());
+      hasRun = mayRun() && this.process?.proceed() === true;
+    } while (mayRun() && (hasRun || (tasks.due ?? Infinity) <= tasks.clock()));
   }
 }

@@ -1,23 +1,17 @@
-/** A simulated process: its threads, its output and the signals that it receives. */
+/** A simulated Node process: its threads, its output and the signals that it receives. */
 import { constants } from 'node:os';
-import { dirname } from 'node:path';
 import { inspect } from 'node:util';
 import type { Program } from '../runtime/program.ts';
-import type { ProcessServices, Thread, ThreadStart } from '../runtime/thread.ts';
+import type { ProcessServices, StandardInput, Thread, ThreadStart } from '../runtime/thread.ts';
 import { ExitCause } from './exit-cause.ts';
-import type { OutputStream } from './host.ts';
+import type { MachineProcess } from './host.ts';
+import { Output } from './output.ts';
 import { ProgramThread, type Platform } from './thread.ts';
 
-/** Matches the stack frames of the simulator itself. */
-const OWN_FRAME = new RegExp(`^\\s+at .*${dirname(dirname(import.meta.url)).replace(/[.*+?^${}()|[\]\\]/g, '\\$&')}/`);
 /** The signals that do not end a process without a handler. Node ignores SIGPIPE and reserves SIGUSR1. */
 const IGNORED: ReadonlySet<string> = new Set(['SIGCHLD', 'SIGCONT', 'SIGURG', 'SIGWINCH', 'SIGPIPE', 'SIGUSR1']);
-/** Colours and cursor movements, which reports could only show as escapes. */
-// oxlint-disable-next-line no-control-regex
-const TERMINAL_CODES = /\u001b\[[\d;:?]*[A-Za-z]/g;
-const STREAMS = { 1: 'stdout', 2: 'stderr' } as const;
 
-export class ProgramProcess implements ProcessServices {
+export class ProgramProcess implements MachineProcess, ProcessServices {
   readonly program: Program;
   readonly pid: number;
   readonly main: ProgramThread;
@@ -26,22 +20,27 @@ export class ProgramProcess implements ProcessServices {
   /** The message about the unsupported feature that made the process fail, if one did. */
   refusal: string | undefined;
   readonly cause: ExitCause = new ExitCause();
+  readonly stdin: StandardInput = { unread: '' };
   private readonly platform: Platform;
   private readonly workers = new Set<ProgramThread>();
   private readonly releases: (() => void)[] = [];
-  /** The incomplete last line of each descriptor. */
-  private readonly partial = { 1: '', 2: '' };
+  private readonly output: Output;
 
   constructor(platform: Platform, program: Program, pid: number) {
     this.platform = platform;
     this.program = program;
     this.pid = pid;
+    this.output = new Output(platform.host, program, this.cause);
     const start: ThreadStart = {
       program,
       ended: (code, why) => this.end(code, why),
       uncaught: (error) => this.cause.uncaught(error instanceof Error ? String(error.message) : ''),
     };
     this.main = new ProgramThread(platform, this, start, true);
+  }
+
+  get isEvaluating(): boolean {
+    return this.main.isEvaluating;
   }
 
   start(): void {
@@ -62,9 +61,16 @@ export class ProgramProcess implements ProcessServices {
   }
 
   /** Ends the threads whose event loops are empty. */
-  endIdleThreads(): void {
+  proceed(): boolean {
     for (const worker of this.workers) worker.endIfIdle();
     if (this.platform.host.endsWhenIdle || this.main.process.exitCode) this.main.endIfIdle();
+    return false;
+  }
+
+  input(text: string): void {
+    if (this.exitCode !== undefined || this.program.hasInput !== true) return;
+    this.stdin.unread += text;
+    this.stdin.notify?.();
   }
 
   signal(name: string): void {
@@ -76,37 +82,19 @@ export class ProgramProcess implements ProcessServices {
   }
 
   write(fd: 1 | 2, text: string): void {
-    if (this.exitCode !== undefined) return;
-    const lines = text.split('\n');
-    lines[0] = this.partial[fd] + (lines[0] as string);
-    this.partial[fd] = lines.pop() as string;
-    for (const line of lines) this.print(line, STREAMS[fd]);
+    if (this.exitCode === undefined) this.output.write(fd, text);
   }
 
   onEnd(release: () => void): void {
     this.releases.push(release);
   }
 
-  private print(line: string, stream: OutputStream): void {
-    const { host } = this.platform;
-    if (OWN_FRAME.test(line)) return;
-    const text = this.plain(line);
-    this.cause.printed(text, stream, host.now());
-    host.print(text, stream);
-  }
-
-  /** Removes terminal codes, and makes paths relative so that output does not depend on the program's location. */
-  private plain(raw: string): string {
-    const text = raw.replaceAll(TERMINAL_CODES, '');
-    return text.includes('/') ? withRelativePaths(text, this.program.root, this.program.workspace) : text;
-  }
-
   private end(code: number, failure: { readonly error: unknown } | undefined): void {
-    for (const fd of [1, 2] as const) if (this.partial[fd] !== '') this.write(fd, '\n');
+    this.output.flush();
     const fatal = failure && textOf(failure.error);
     if (fatal !== undefined) this.write(2, `Uncaught ${fatal}\n`);
     const refusal = code === 0 ? undefined : this.cause.refusal(fatal, this.platform.host.now());
-    this.refusal = refusal && this.plain(refusal);
+    this.refusal = refusal && this.output.plain(refusal);
     this.exitCode = code;
     for (const worker of this.workers) worker.terminate(1);
     for (const release of this.releases.splice(0)) release();
@@ -114,19 +102,6 @@ export class ProgramProcess implements ProcessServices {
   }
 }
 
-/** Rewrites paths inside the program's folder, and inside the `node_modules` folders and workspace above it. */
-function withRelativePaths(line: string, root: string, workspace: string): string {
-  let text = line;
-  for (
-    let folder = root, up = './';
-    folder !== dirname(folder);
-    folder = dirname(folder), up = up === './' ? '../' : `${up}../`
-  ) {
-    const inside = folder === root || folder.startsWith(workspace) ? '' : 'node_modules/';
-    text = text.replaceAll(`file://${folder}/${inside}`, up + inside).replaceAll(`${folder}/${inside}`, up + inside);
-  }
-  return text;
-}
 
 /** Includes the errors that an error wraps, because a message such as "fetch failed" does not name the problem. */
 function textOf(error: unknown, seen = new Set<unknown>()): string {

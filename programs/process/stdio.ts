@@ -16,8 +16,43 @@ const SOCKET_METHODS = {
   },
 };
 
-/** The input is empty, as it is for a service that reads /dev/null. */
+/** A pipe that never ends. It keeps the event loop alive while the program reads from it. */
+function makeOpenInput(thread: Thread): Stream.Readable {
+  const { loop } = thread;
+  const { stdin } = thread.owner;
+  let [isReading, isReferenced, isScheduled] = [false, true, false];
+  const deliver = (): void => {
+    isScheduled = false;
+    if (!isReading) return;
+    const text = stdin.unread;
+    stdin.unread = '';
+    if (!input.push(text, 'utf8')) setReading(false);
+  };
+  const update = (): void => {
+    loop.hold(stdin, isReading && isReferenced);
+    if (!isReading || isScheduled || stdin.unread === '') return;
+    isScheduled = true;
+    loop.after(0, deliver);
+  };
+  const setReading = (value: boolean): void => {
+    isReading = value && !input.destroyed;
+    update();
+  };
+  const setReferenced = (value: boolean): Stream.Readable => {
+    isReferenced = value;
+    update();
+    return input;
+  };
+  const input: Stream.Readable = new (streamsOf(thread).Readable)({ read: () => setReading(true) });
+  input.on('pause', () => setReading(false)).on('close', () => setReading(false));
+  input.on('resume', () => setReading(!input.isPaused()));
+  stdin.notify = update;
+  return Object.assign(input, { fd: 0, ref: () => setReferenced(true), unref: () => setReferenced(false) });
+}
+
+/** Unless the program `hasInput`, the input is empty, as it is for a service that reads /dev/null. */
 export function makeInput(thread: Thread): Stream.Readable {
+  if (thread.isMain && thread.program.hasInput === true) return makeOpenInput(thread);
   const input: Stream.Readable = new (streamsOf(thread).Readable)({
     read: () => void thread.loop.after(1, () => input.push(null)),
   });

@@ -1,5 +1,5 @@
 /** Validates the options that say how to start a program, and locates its files. */
-import { dirname, isAbsolute, relative, resolve, sep } from 'node:path';
+import { dirname, isAbsolute, posix, relative, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseEnv } from 'node:util';
 import { ConfigError } from '../../sim/index.ts';
@@ -11,6 +11,7 @@ import { CommandError } from './launchers.ts';
 import { nodeArgumentsOf, NOT_A_PROGRAM, parseNodeOptions } from './node-options.ts';
 import { buildAdvice, isRelative } from './resolver.ts';
 import { sourceOfOutput } from './tsconfig.ts';
+import { isWasiProgram, wasiStartOf } from './wasi-program.ts';
 import { workspaceAbove } from './workspace.ts';
 
 export interface StartOptions {
@@ -61,7 +62,7 @@ export interface StartOptions {
 
 type Start = Pick<
   Program,
-  'main' | 'args' | 'execArgv' | 'env' | 'cwd' | 'root' | 'workspace' | 'files' | 'alias' | 'seenFrom'
+  'main' | 'args' | 'execArgv' | 'env' | 'cwd' | 'root' | 'workspace' | 'files' | 'alias' | 'seenFrom' | 'wasi'
 >;
 
 /**
@@ -73,6 +74,8 @@ export function startOf(given: StartOptions, where: string, folder: string): Sta
   // A test may create a project after an earlier run has looked for it.
   const view = currentHostFiles();
   const seenFrom = view.real(folder);
+  const path = given.main === undefined ? undefined : view.real(pathOf(given.main, seenFrom));
+  if (path !== undefined && isWasiProgram(path)) return startOfWasi(path, given, where, seenFrom, view);
   const invoked =
     given.command === undefined
       ? invocationOfMain(given, seenFrom, view)
@@ -92,6 +95,19 @@ export function startOf(given: StartOptions, where: string, folder: string): Sta
   const alias = aliasesOf(given, where, seenFrom, view);
   return { main: entry.main, args, execArgv, env, cwd, root, workspace: workspaceAbove(root), files, alias, seenFrom };
 }
+
+function startOfWasi(path: string, given: StartOptions, where: string, seenFrom: string, view: FileView): Start {
+  for (const name of ['execArgv', 'alias'] as const)
+    if (Object.keys(given[name] ?? {}).length > 0)
+      throw new ConfigError(`${where}.${name}`, given[name], 'no value, because the option is only for Node programs');
+  const start = wasiStartOf(path, given.cwd, `${where}.main`, { seenFrom, view });
+  const files = Object.entries(given.files ?? {}).map(([name, text]) => [posix.resolve(start.cwd, name), text] as const);
+  const { args = [], env = {} } = given;
+  return { ...start, args, env, files: Object.fromEntries(files), execArgv: [], alias: {}, seenFrom };
+}
+
+const pathOf = (main: string | URL, folder: string): string =>
+  main instanceof URL ? fileURLToPath(main) : resolve(folder, main);
 
 const BIN = /[/\\]node_modules[/\\]\.bin[/\\][^/\\]+$/;
 
@@ -135,7 +151,7 @@ function checkNodeOptions(words: readonly string[], where: string): void {
 }
 
 function invocationOfMain({ main = '', cwd, env = {} }: StartOptions, folder: string, view: FileView): Invocation {
-  const path = main instanceof URL ? fileURLToPath(main) : resolve(folder, main);
+  const path = pathOf(main, folder);
   const project = BIN.test(path) ? path.replace(BIN, '') : rootOf(view.real(path), view);
   return { main: path, args: [], execArgv: [], env, cwd: resolve(folder, cwd ?? project) };
 }

@@ -2,6 +2,25 @@
 import type { Recording } from '../history/recorder.ts';
 import type { Thread } from './thread.ts';
 
+/** A compiled WebAssembly module. */
+export interface Binary {
+  /** A hash of the file, of 16 hexadecimal digits. */
+  readonly digest: string;
+  /** The compiled module. It imports each function by its index, because Go imports some names twice. */
+  readonly module: object;
+  readonly imports: readonly { readonly module: string; readonly name: string }[];
+  /** How the program can stop in a call and continue later. */
+  readonly suspension: 'go' | 'asyncify' | 'none';
+}
+
+export interface WasiProgram {
+  readonly binary: Binary;
+  /** The absolute path of the file or Go package that the scenario names. */
+  readonly origin: string;
+  /** The folder of the host that the machine has at `root`. */
+  readonly folder: string;
+}
+
 export interface Program {
   /** The absolute path of the entry file. A worker's can also be a `data:` URL. */
   readonly main: string;
@@ -24,6 +43,12 @@ export interface Program {
   readonly seenFrom: string;
   /** The recorders that turn the program's calls into the history. */
   readonly records: readonly Recording[];
+  /** Present if `main` is a WebAssembly program for WASI. */
+  readonly wasi?: WasiProgram;
+  /** Whether the standard input stays open for `Machine.input`. Otherwise it is empty. */
+  readonly hasInput?: boolean;
+  /** Receives each line of the standard output, unchanged, instead of the log. */
+  readonly onStdout?: (line: string) => void;
   /** Code of the simulator, such as a load generator, that runs instead of `main`. */
   readonly builtIn?: (thread: Thread) => void;
   /** Called for each response of the program's HTTP and gRPC servers. */

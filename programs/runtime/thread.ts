@@ -42,10 +42,18 @@ export interface MachineServices {
   onRunEnd(release: () => void): void;
 }
 
+/** The standard input of a process whose program `hasInput`. */
+export interface StandardInput {
+  unread: string;
+  /** Called, outside any turn, when text has been added. */
+  notify?: () => void;
+}
+
 /** A simulated process. */
 export interface ProcessServices {
   readonly program: Program;
   readonly pid: number;
+  readonly stdin: StandardInput;
   /** Writes text to descriptor 1 or 2. */
   write(fd: 1 | 2, text: string): void;
   /** Sends a signal to the process. Its handlers run in a later turn. */

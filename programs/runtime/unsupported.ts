@@ -5,6 +5,9 @@ import { adviceFor, packageOf, packagesOnStack } from './culprit.ts';
 
 const CANNOT_RUN = 'cannot run in a simulated machine';
 
+/** Returns the message about a feature that a WebAssembly program cannot use. */
+export const refusalText = (what: string, instead: string): string => `${what} ${CANNOT_RUN}: ${instead}`;
+
 function refusalBy(packages: readonly string[], what: string, instead: string): Error {
   const [inner, outer] = [packages[0], packages.at(-1)];
   const user = inner === undefined ? '' : `, which the package ${inner} uses${inner === outer ? '' : ` for ${outer}`},`;

@@ -1,0 +1,46 @@
+/** Finds out from a WebAssembly program's output and unsupported calls why it has failed. */
+import { refusalText } from '../runtime/unsupported.ts';
+import { clipped, ExitCause, RECENT } from './exit-cause.ts';
+import type { OutputStream } from './host.ts';
+
+/** The first line of a panic in Go or Rust. A stack trace or a hint follows it. */
+const PANIC = /^(panic: |fatal error: |thread '.*' .*panicked at )/;
+/** The messages of Go's, Rust's and C's libraries for ENOSYS, and for features that their WASI ports lack. */
+const NOT_IMPLEMENTED =
+  /not implemented (on|for) wasip1|not supported on this platform|Function not implemented|failed to spawn thread/i;
+
+export class WasiExitCause {
+  private readonly output = new ExitCause();
+  private panic: { text: string; readonly at: number } | undefined;
+  private lastRefusal: { readonly text: string; readonly at: number } | undefined;
+  private lastPrintedAt = 0;
+
+  /** The panic that the output ends with, or else the last error message. */
+  get error(): string | undefined {
+    return this.panic?.text ?? this.output.error;
+  }
+
+  printed(line: string, stream: OutputStream, now: number): void {
+    if (this.panic !== undefined && now - this.panic.at > RECENT) this.panic = undefined;
+    this.lastPrintedAt = now;
+    this.output.printed(line, stream, now);
+    if (stream !== 'stderr') return;
+    // Rust prints the message on a line of its own.
+    if (this.panic?.text.endsWith(':') === true) this.panic.text = clipped(`${this.panic.text} ${line}`);
+    else if (PANIC.test(line)) this.panic = { text: clipped(line), at: now };
+  }
+
+  refused(text: string, now: number): void {
+    this.lastRefusal = { text, at: now };
+  }
+
+  /** Returns the refusal of an unsupported feature, if the program's last error or its silence points to one. */
+  refusal(now: number): string | undefined {
+    const { lastRefusal: last } = this;
+    const error = now - this.lastPrintedAt <= RECENT ? this.error : undefined;
+    const recent = last !== undefined && now - last.at <= RECENT ? last.text : undefined;
+    if (error === undefined) return recent;
+    if (!NOT_IMPLEMENTED.test(error)) return undefined;
+    return recent ?? refusalText(`a feature that WASI lacks (${error})`, 'avoid the code that uses it');
+  }
+}

@@ -1,0 +1,106 @@
+/** A simulated process that runs a WebAssembly program. */
+import { constants } from 'node:os';
+import { relative, sep } from 'node:path';
+import type { Files } from '../files/disk.ts';
+import type { NetworkStack } from '../network/stack.ts';
+import { EventLoop } from '../realm/event-loop.ts';
+import type { Program, WasiProgram } from '../runtime/program.ts';
+import { refusalText } from '../runtime/unsupported.ts';
+import { System, type Ending, type Owner } from '../wasi/system.ts';
+import type { Host, MachineProcess } from './host.ts';
+import { Output } from './output.ts';
+import type { Platform } from './thread.ts';
+import { WasiExitCause } from './wasi-exit-cause.ts';
+
+const codeOfSignal = (name: string): number => 128 + (constants.signals[name as NodeJS.Signals] ?? 0);
+
+export class WasiProcess implements MachineProcess, Owner {
+  readonly machine: Host;
+  readonly network: NetworkStack;
+  readonly files: Files;
+  readonly loop: EventLoop;
+  readonly program: Program;
+  readonly pid: number;
+  readonly cause: WasiExitCause = new WasiExitCause();
+  readonly isEvaluating = false;
+  exitCode: number | undefined;
+  refusal: string | undefined;
+  private readonly wasi: WasiProgram;
+  private readonly system: System;
+  private readonly output: Output;
+  private readonly releases: (() => void)[] = [];
+
+  constructor({ host, network, files, tasks }: Platform, program: Program, wasi: WasiProgram, pid: number) {
+    this.machine = host;
+    this.network = network;
+    this.files = files;
+    this.program = program;
+    this.wasi = wasi;
+    this.pid = pid;
+    this.loop = new EventLoop(tasks, (act) => {
+      act();
+      network.settle();
+    });
+    this.output = new Output(host, program, this.cause);
+    this.system = new System(this, wasi.binary);
+  }
+
+  start(): void {
+    const { origin, binary } = this.wasi;
+    this.machine.uses(relative(this.program.seenFrom, origin).split(sep).join('/') || '.', binary.digest);
+  }
+
+  proceed(): boolean {
+    if (!this.system.canRun) return false;
+    const ending = this.system.run();
+    if (ending !== undefined) this.end(ending);
+    this.network.settle();
+    return true;
+  }
+
+  input(text: string): void {
+    this.system.input(text);
+  }
+
+  signal(name: string): void {
+    if (this.exitCode !== undefined) return;
+    // The handler runs in a later event.
+    if (this.system.signals.deliver(name)) return void this.loop.after(0, () => {});
+    this.end({ kind: 'signal', name });
+    this.network.settle();
+  }
+
+  release(): void {
+    this.system.release();
+  }
+
+  write(fd: 1 | 2, text: string): void {
+    this.output.write(fd, text);
+  }
+
+  refused(what: string, instead: string): void {
+    this.cause.refused(refusalText(what, instead), this.machine.now());
+  }
+
+  onEnd(release: () => void): void {
+    this.releases.push(release);
+  }
+
+  private end(ending: Ending): void {
+    const { output, machine } = this;
+    output.flush();
+    const fatal = ending.kind === 'unsupported' ? refusalText(ending.what, ending.instead) : undefined;
+    if (fatal !== undefined) output.write(2, `${fatal}\n`);
+    if (ending.kind === 'trap') output.write(2, `WebAssembly trap: ${ending.message}\n`);
+    // A trap ends the process as `abort` does.
+    const code =
+      ending.kind === 'exit' ? ending.code & 0xff : codeOfSignal(ending.kind === 'signal' ? ending.name : 'SIGABRT');
+    this.refusal = fatal ?? (code === 0 ? undefined : this.cause.refusal(machine.now()));
+    this.exitCode = code;
+    this.loop.stop();
+    this.system.descriptors.closeAll();
+    for (const release of this.releases.splice(0)) release();
+    this.release();
+    machine.exited(code);
+  }
+}

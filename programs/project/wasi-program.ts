@@ -1,0 +1,44 @@
+/** Locates a WebAssembly program, and the folder of the host that its machine sees. */
+import { dirname, join, posix, relative, resolve, sep } from 'node:path';
+import { ConfigError } from '../../sim/index.ts';
+import type { Program } from '../runtime/program.ts';
+import { binaryAt } from '../wasi/binary/binary.ts';
+import { BinaryError } from '../wasi/binary/reader.ts';
+import { foldersFrom, type FileView } from './file-view.ts';
+
+/**
+ * The machine has the project at this path. The length of a path affects a program's allocations, and thereby its
+ * scheduling, so the host's path would make a run depend on the project's location.
+ */
+const MOUNT = '/app';
+const MANIFESTS = ['go.mod', 'Cargo.toml', 'package.json'];
+
+export const isWasiProgram = (path: string): boolean => path.endsWith('.wasm');
+
+const isInside = (path: string, folder: string): boolean => foldersFrom(path).includes(folder);
+
+/**
+ * `origin` is the path that `main` names, and `cwd` is the option of that name.
+ * @throws ConfigError if the program cannot run.
+ */
+export function wasiStartOf(
+  origin: string,
+  cwd: string | undefined,
+  where: string,
+  { seenFrom, view }: { readonly seenFrom: string; readonly view: FileView },
+): Pick<Program, 'main' | 'cwd' | 'root' | 'workspace' | 'wasi'> {
+  const shown = relative(seenFrom, origin);
+  const main = origin;
+  if (!view.isFile(main)) throw new ConfigError(where, shown, `an existing file; there is no ${main}`);
+  const own = view.isFile(origin) ? dirname(origin) : origin;
+  const project = foldersFrom(own).find((one) => MANIFESTS.some((name) => view.isFile(join(one, name)))) ?? own;
+  const start = cwd === undefined ? project : view.real(resolve(seenFrom, cwd));
+  const folder = !isInside(start, project) && isInside(start, seenFrom) ? start : project;
+  const inside = isInside(start, folder) ? posix.join(MOUNT, ...relative(folder, start).split(sep)) : start;
+  try {
+    return { main, cwd: inside, root: MOUNT, workspace: MOUNT, wasi: { binary: binaryAt(main), origin, folder } };
+  } catch (error) {
+    if (!(error instanceof BinaryError)) throw error;
+    throw new ConfigError(where, shown, `a WASI program, but the file ${error.message}`);
+  }
+}
