@@ -55,7 +55,9 @@ export class Machine implements Platform {
     const { program } = this;
     const pid = this.process === undefined ? FIRST_PID : this.process.pid + 1;
     this.process =
-      program.wasi === undefined ? new ProgramProcess(this, program, pid) : new WasiProcess(this, program, program.wasi, pid);
+      program.wasi === undefined
+        ? new ProgramProcess(this, program, pid)
+        : new WasiProcess(this, program, program.wasi, pid);
     this.process.start();
     this.wake();
   }

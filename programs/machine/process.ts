@@ -102,7 +102,6 @@ export class ProgramProcess implements MachineProcess, ProcessServices {
   }
 }
 
-
 /** Includes the errors that an error wraps, because a message such as "fetch failed" does not name the problem. */
 function textOf(error: unknown, seen = new Set<unknown>()): string {
   if (!(error instanceof Error)) return typeof error === 'string' ? error : inspect(error);

@@ -74,8 +74,9 @@ export function startOf(given: StartOptions, where: string, folder: string): Sta
   // A test may create a project after an earlier run has looked for it.
   const view = currentHostFiles();
   const seenFrom = view.real(folder);
-  const path = given.main === undefined ? undefined : view.real(pathOf(given.main, seenFrom));
-  if (path !== undefined && isWasiProgram(path)) return startOfWasi(path, given, where, seenFrom, view);
+  const path = given.main === undefined ? undefined : pathOf(given.main, seenFrom);
+  if (path !== undefined && isWasiProgram(path, view))
+    return startOfWasi(view.real(path), given, where, seenFrom, view);
   const invoked =
     given.command === undefined
       ? invocationOfMain(given, seenFrom, view)
@@ -101,7 +102,9 @@ function startOfWasi(path: string, given: StartOptions, where: string, seenFrom:
     if (Object.keys(given[name] ?? {}).length > 0)
       throw new ConfigError(`${where}.${name}`, given[name], 'no value, because the option is only for Node programs');
   const start = wasiStartOf(path, given.cwd, `${where}.main`, { seenFrom, view });
-  const files = Object.entries(given.files ?? {}).map(([name, text]) => [posix.resolve(start.cwd, name), text] as const);
+  const files = Object.entries(given.files ?? {}).map(
+    ([name, text]) => [posix.resolve(start.cwd, name), text] as const,
+  );
   const { args = [], env = {} } = given;
   return { ...start, args, env, files: Object.fromEntries(files), execArgv: [], alias: {}, seenFrom };
 }

@@ -1,6 +1,7 @@
 /** Locates a WebAssembly program, and the folder of the host that its machine sees. */
 import { dirname, join, posix, relative, resolve, sep } from 'node:path';
 import { ConfigError } from '../../sim/index.ts';
+import { goBinaryFor, isGoPackage } from '../go/build.ts';
 import type { Program } from '../runtime/program.ts';
 import { binaryAt } from '../wasi/binary/binary.ts';
 import { BinaryError } from '../wasi/binary/reader.ts';
@@ -13,7 +14,13 @@ import { foldersFrom, type FileView } from './file-view.ts';
 const MOUNT = '/app';
 const MANIFESTS = ['go.mod', 'Cargo.toml', 'package.json'];
 
-export const isWasiProgram = (path: string): boolean => path.endsWith('.wasm');
+/** A folder with both Go files and a Node entry point is a Node program. */
+export const isWasiProgram = (path: string, view: FileView): boolean =>
+  path.endsWith('.wasm') ||
+  (isGoPackage(path) &&
+    view.manifest(path)?.main === undefined &&
+    !view.isFile(join(path, 'index.js')) &&
+    !view.isFile(join(path, 'index.ts')));
 
 const isInside = (path: string, folder: string): boolean => foldersFrom(path).includes(folder);
 
@@ -28,7 +35,7 @@ export function wasiStartOf(
   { seenFrom, view }: { readonly seenFrom: string; readonly view: FileView },
 ): Pick<Program, 'main' | 'cwd' | 'root' | 'workspace' | 'wasi'> {
   const shown = relative(seenFrom, origin);
-  const main = origin;
+  const main = isGoPackage(origin) ? goBinaryFor(origin, where) : origin;
   if (!view.isFile(main)) throw new ConfigError(where, shown, `an existing file; there is no ${main}`);
   const own = view.isFile(origin) ? dirname(origin) : origin;
   const project = foldersFrom(own).find((one) => MANIFESTS.some((name) => view.isFile(join(one, name)))) ?? own;

@@ -36,7 +36,8 @@ export class Clock {
 
   /** Returns the time on the machine's monotonic clock at which a timeout in nanoseconds has expired. */
   dueOf(id: number, timeout: number, isAbsolute: boolean): number {
-    if (!isAbsolute) return timeout === 0 ? this.now : this.now + Math.ceil((this.nanos - this.phase + timeout) / 1_000);
+    if (!isAbsolute)
+      return timeout === 0 ? this.now : this.now + Math.ceil((this.nanos - this.phase + timeout) / 1_000);
     return this.now + Math.ceil(timeout / 1_000) - this.microsOf(id);
   }
 

@@ -68,7 +68,9 @@ export class OutputPipe extends Pipe {
     const endsInAscii = (source[at + length - 1] as number) < 128;
     const isWhole = this.isAtCharacter && endsInAscii;
     this.isAtCharacter = endsInAscii;
-    this.print(isWhole ? source.toString('utf8', at, at + length) : this.decoder.write(source.subarray(at, at + length)));
+    this.print(
+      isWhole ? source.toString('utf8', at, at + length) : this.decoder.write(source.subarray(at, at + length)),
+    );
     return length;
   }
 }

@@ -26,7 +26,9 @@ function checkProgram(module: Module): void {
   if (from(/^(wasi_unstable$|wasi:)/)) throw new BinaryError(`imports another version of WASI; build it for ${WASI}`);
   const other = imports.find(({ kind }) => kind !== Kind.function);
   if (other !== undefined)
-    throw new BinaryError(`imports ${other.module}.${other.name}, which is not a function; link it statically for WASI`);
+    throw new BinaryError(
+      `imports ${other.module}.${other.name}, which is not a function; link it statically for WASI`,
+    );
   if (!exported('_start', Kind.function) || !exported('memory', Kind.memory))
     throw new BinaryError('does not export _start and memory; build it as a WASI command, not as a library');
 }

@@ -96,8 +96,13 @@ export function encodeModule({ sections, imports, exports }: Module): Buffer {
       ),
     ),
     [SectionId.exports]: encodeList(
-      exports.map(({ name, kind, index }) => Buffer.concat([encodeName(name), Buffer.of(kind, ...encodeInteger(index))])),
+      exports.map(({ name, kind, index }) =>
+        Buffer.concat([encodeName(name), Buffer.of(kind, ...encodeInteger(index))]),
+      ),
     ),
   };
-  return Buffer.concat([HEADER, ...sections.flatMap(({ id, body }) => [Buffer.of(id), encodeSized(bodies[id] ?? body)])]);
+  return Buffer.concat([
+    HEADER,
+    ...sections.flatMap(({ id, body }) => [Buffer.of(id), encodeSized(bodies[id] ?? body)]),
+  ]);
 }

@@ -71,12 +71,16 @@ function dataCalls(fs: FileSystem): Calls {
     fd_datasync: sync,
     fd_pread(fd: number, vectors: number, count: number, offset: bigint, result: number) {
       const file = fs.file(fd, 'ESPIPE');
-      const done = scatter(memory, vectors, count, (bytes, at, length) => file.read(bytes, at, length, offsetOf(offset)));
+      const done = scatter(memory, vectors, count, (bytes, at, length) =>
+        file.read(bytes, at, length, offsetOf(offset)),
+      );
       return done < 0 ? -done : memory.setU32(result, done);
     },
     fd_pwrite(fd: number, vectors: number, count: number, offset: bigint, result: number) {
       const file = fs.file(fd, 'ESPIPE');
-      const done = gather(memory, vectors, count, (bytes, at, length) => file.write(bytes, at, length, offsetOf(offset)));
+      const done = gather(memory, vectors, count, (bytes, at, length) =>
+        file.write(bytes, at, length, offsetOf(offset)),
+      );
       return done < 0 ? -done : memory.setU32(result, done) || fs.written(file);
     },
     fd_seek(fd: number, offset: bigint, whence: number, result: number) {
