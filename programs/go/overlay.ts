@@ -5,6 +5,8 @@
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { DEFAULT_SERVER } from '../network/name-server.ts';
+import { testAuthority } from '../tls/authority.ts';
 import { NET, SIGNALS } from './overlay-library.ts';
 import { DATAGRAM_CALLS, LINUX_MESSAGES, SOCKET_CALLS, SOCKET_TYPES } from './overlay-syscall.ts';
 
@@ -39,6 +41,12 @@ const useLinuxMessages: Change = (text) =>
           `${start}"${LINUX_MESSAGES[code] ?? first.toLowerCase() + rest}",`,
       );
 
+const trustTestAuthority: Change = (text) =>
+  edit(
+    /roots := NewCertPool\(\)/,
+    `$&; roots.AppendCertsFromPEM([]byte(${JSON.stringify(testAuthority().cert)}))`,
+  )(text);
+
 const CHANGES: readonly (readonly [file: string, change: Change])[] = [
   ['syscall/net_fake.go', replace('type Sockaddr any', SOCKET_TYPES)],
   ['syscall/net_wasip1.go', replace('func Socket(', SOCKET_CALLS)],
@@ -60,9 +68,12 @@ const CHANGES: readonly (readonly [file: string, change: Change])[] = [
   ...['fd_posix', 'fd_unix', 'file_stub', 'sock_posix', 'sockopt_posix', 'tcpsockopt_posix', 'tcpsockopt_unix'].map(
     (name) => [`net/${name}.go`, include] as const,
   ),
-  // The machine's resolver has the address of systemd-resolved, which leaves 127.0.0.1:53 to programs.
-  ['net/dnsconfig.go', edit(/\[\]string\{"127\.0\.0\.1:53", "\[::1\]:53"\}/, '[]string{"127.0.0.53:53"}')],
+  [
+    'net/dnsconfig.go',
+    edit(/\[\]string\{"127\.0\.0\.1:53", "\[::1\]:53"\}/, `[]string{"${DEFAULT_SERVER.address}:53"}`),
+  ],
   ['net/http/transport_default_wasm.go', edit(/^\treturn nil$/m, '\treturn dialer.DialContext')],
+  ['crypto/x509/root_unix.go', trustTestAuthority],
 ];
 
 /** Returns the new text of each file by its absolute path. Throws if the standard library is not as expected. */

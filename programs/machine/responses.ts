@@ -1,14 +1,12 @@
 /** Reports each response that a program's HTTP and HTTP/2 servers send to its `onResponse`. */
 import type { EventEmitter } from 'node:events';
 import type { ServerHttp2Stream } from 'node:http2';
+import { isServerError } from '../network/status.ts';
 import type { Feature, Thread } from '../runtime/thread.ts';
-
-/** The gRPC statuses that correspond to HTTP's 5xx. */
-const GRPC_ERRORS: ReadonlySet<number> = new Set([2, 4, 12, 13, 14, 15]);
 
 function isError({ sentHeaders, sentTrailers }: ServerHttp2Stream): boolean {
   const grpcStatus = sentTrailers?.['grpc-status'] ?? sentHeaders['grpc-status'];
-  return Number(sentHeaders[':status']) >= 500 || GRPC_ERRORS.has(Number(grpcStatus));
+  return isServerError(Number(sentHeaders[':status']), Number(grpcStatus));
 }
 
 interface Response {

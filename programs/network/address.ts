@@ -43,6 +43,17 @@ export function parseAddress(text: string, family: Family): string | undefined {
   return address?.startsWith(MAPPED) && address.includes('.') ? address.slice(MAPPED.length) : address;
 }
 
+/** Returns the 4 or 16 bytes of an address in standard notation. */
+export function bytesOf(address: string): number[] {
+  if (familyOf(address) === 4) return address.split('.').map(Number);
+  const bytesOfGroup = (group: string): number[] =>
+    group.includes('.') ? bytesOf(group) : [Number.parseInt(group, 16) >> 8, Number.parseInt(group, 16) & 0xff];
+  const [left = [], right = []] = address
+    .split('::')
+    .map((half) => half.split(':').filter(Boolean).flatMap(bytesOfGroup));
+  return [...left, ...Array.from({ length: 16 - left.length - right.length }, () => 0), ...right];
+}
+
 /** Returns an address as a socket of this family reports it. */
 export const addressIn = (family: Family, address: string): string =>
   family === 6 && familyOf(address) === 4 ? MAPPED + address : address;

@@ -8,7 +8,7 @@
 import { uv } from '../node/uv.ts';
 import type { Task } from '../realm/event-loop.ts';
 import { ByteQueue } from './byte-queue.ts';
-import { KeepAlive, type Probed } from './keep-alive.ts';
+import { KeepAlive, type Probed, type Probing } from './keep-alive.ts';
 import type { ByteStream, Network, Tap } from './network.ts';
 import type { Draft, Segment, SegmentKind } from './segment.ts';
 
@@ -121,6 +121,14 @@ export class Connection implements Ends, ByteStream, Probed {
     return this.inbox.size > 0 || this.peerEnded || this.state === 'closed';
   }
 
+  get isWritable(): boolean {
+    return this.state === 'closed' || this.fin !== 'no' || (this.state === 'open' && this.sendSpace > 0);
+  }
+
+  private get sendSpace(): number {
+    return SEND_BUFFER - this.unsent.size - (this.nextSeq - this.ackedSeq);
+  }
+
   /** As on Linux, data that arrived before a reset can still be read. */
   read(limit: number): string | number {
     if (this.inbox.size === 0) return (this.peerEnded ? 0 : this.takeError()) || uv('EOF');
@@ -133,7 +141,7 @@ export class Connection implements Ends, ByteStream, Probed {
 
   write(bytes: string): number {
     if (this.state === 'closed' || this.fin !== 'no') return this.takeError() || uv('EPIPE');
-    const accepted = bytes.slice(0, SEND_BUFFER - this.unsent.size - (this.nextSeq - this.ackedSeq));
+    const accepted = bytes.slice(0, this.sendSpace);
     this.unsent.push(accepted);
     this.pump();
     this.network.flush();
@@ -173,10 +181,10 @@ export class Connection implements Ends, ByteStream, Probed {
     this.network.flush();
   }
 
-  setKeepAlive(isEnabled: boolean, seconds: number): void {
+  setKeepAlive(isEnabled: boolean, seconds: number, probing?: Probing): void {
     // A peer on the same machine cannot disappear without a reset.
     if (this.isLocal || this.state === 'closed') return;
-    if (isEnabled) (this.keepAlive ??= new KeepAlive(this.network.loop, this)).start(seconds);
+    if (isEnabled) (this.keepAlive ??= new KeepAlive(this.network.loop, this)).start(seconds, probing);
     else this.keepAlive?.stop();
   }
 

@@ -4,15 +4,13 @@
  */
 import { domainToASCII } from 'node:url';
 import { uv } from '../node/uv.ts';
-import { canonical, familyOf, LOOPBACK, parseAddress, type Endpoint, type Family } from './address.ts';
+import { canonical, familyOf, parseAddress, type Endpoint, type Family } from './address.ts';
 import { DnsQuery } from './dns-client.ts';
 import { encodeQuery, TYPES, type DnsRecord, type DnsResult, type RecordType } from './dns-message.ts';
 import type { Request } from './handle.ts';
-import { normalizeName, type Names } from './names.ts';
+import { DEFAULT_SERVER, isDefaultServer, recordsOf, reverseName } from './name-server.ts';
 import type { Sockets } from './socket-handle.ts';
 
-/** The address of Docker's embedded name server. */
-const DEFAULT_SERVER: Endpoint = { address: '127.0.0.11', port: 53 };
 /** The timeouts of c-ares, in milliseconds. */
 const TIMEOUT = { initial: 2_000, min: 250, max: 5_000 };
 /** The error number with which Node rejects new servers. */
@@ -22,40 +20,6 @@ const ANY_ORDER: readonly RecordType[] = [
   ...(['A', 'CNAME', 'AAAA', 'MX', 'NS', 'TXT'] as const),
   ...(['SRV', 'NAPTR', 'PTR', 'SOA', 'TLSA', 'CAA'] as const),
 ];
-
-/** Returns the name whose PTR record is the host name of an address. */
-function reverseName(address: string): string {
-  if (familyOf(address) === 4) return `${address.split('.').reverse().join('.')}.in-addr.arpa`;
-  const [left = [], right = []] = address.split('::').map((half) => half.split(':').filter(Boolean));
-  const groups = [...left, ...Array.from({ length: 8 - left.length - right.length }, () => '0'), ...right];
-  return `${[...groups.map((group) => group.padStart(4, '0')).join('')].reverse().join('.')}.ip6.arpa`;
-}
-
-/** Returns all records of a name on the default server. */
-function recordsOf(names: Names, text: string): DnsResult {
-  const name = normalizeName(text);
-  if (name === 'localhost')
-    return [
-      { type: 'A', ttl: 0, value: LOOPBACK[4] },
-      { type: 'AAAA', ttl: 0, value: LOOPBACK[6] },
-    ];
-  if (name.endsWith('.arpa')) {
-    const isLocal = name === reverseName(LOOPBACK[4]) || name === reverseName(LOOPBACK[6]);
-    const value = isLocal ? 'localhost' : names.machineAt(name.split('.').slice(0, -2).reverse().join('.'));
-    if (value !== undefined) return [{ type: 'PTR', ttl: 0, value }];
-  }
-  const host = names.resolve(name);
-  // A name with a port also provides the services below it, such as _http._tcp.api.
-  const found = host ?? names.resolve(name.replace(/^_[^.]+\._(tcp|udp)\./, ''));
-  if (found === undefined || (host === undefined && found.port === undefined)) return 'ENOTFOUND';
-  const { machines, ttl, port } = found;
-  return machines.flatMap(({ name: target, address }): DnsRecord[] => [
-    ...(host === undefined ? [] : [{ type: 'A', ttl, value: address } as const]),
-    ...(port === undefined
-      ? []
-      : [{ type: 'SRV', ttl, value: { name: target, port, priority: 0, weight: 1 } } as const]),
-  ]);
-}
 
 function withType({ type, ttl, value }: DnsRecord): object {
   if (type === 'A' || type === 'AAAA') return { address: value, ttl, type };
@@ -128,8 +92,8 @@ class Channel {
       thread.loop.after(1, () => request.complete(message === undefined ? 'EBADNAME' : 'ENOTFOUND'));
       return 0;
     }
-    const shortcut = ({ address, port }: Endpoint): DnsResult | undefined =>
-      address === DEFAULT_SERVER.address && port === DEFAULT_SERVER.port ? recordsOf(network.names, name) : undefined;
+    const shortcut = (server: Endpoint): DnsResult | undefined =>
+      isDefaultServer(server) ? recordsOf(network.names, name) : undefined;
     const settings = { servers: this.#servers, local: this.#local, tries: this.#tries, timeout: this.#timeout };
     const done = (result: DnsResult): void => this.#complete(request, completionOf(type, result));
     this.#pending.set(request, new DnsQuery(network, { ...settings, name, message, shortcut }, done));

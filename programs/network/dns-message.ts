@@ -1,5 +1,5 @@
-/** Encodes DNS queries and decodes responses (RFC 1035). Records have the shapes that Node's `dns` module returns. */
-import { canonical } from './address.ts';
+/** Encodes and decodes DNS messages (RFC 1035). Records have the shapes that Node's `dns` module returns. */
+import { bytesOf, canonical } from './address.ts';
 
 export const TYPES = {
   ...{ A: 1, NS: 2, CNAME: 5, SOA: 6, PTR: 12, MX: 15, TXT: 16, AAAA: 28 },
@@ -24,13 +24,17 @@ const ERRORS = ['EFORMERR', 'ESERVFAIL', 'ENOTFOUND', 'ENOTIMP', 'EREFUSED'];
 
 const word = (value: number): readonly number[] => [value >> 8, value & 0xff];
 
+const encodeLabels = (labels: readonly string[]): readonly number[] => [
+  ...labels.flatMap((label) => [label.length, ...Buffer.from(label, 'latin1')]),
+  0,
+];
+
 /** Returns undefined if the name is not valid. */
 export function encodeQuery(id: number, name: string, type: RecordType): Buffer | undefined {
   const labels = /^\.?$/.test(name) ? [] : name.replace(/\.$/, '').split('.');
   if (name.length > 255 || labels.some((label) => !/^[!-~]{1,63}$/.test(label))) return undefined;
-  const question = labels.flatMap((label) => [label.length, ...Buffer.from(label, 'latin1')]);
   const header = [id, 0x0100, 1, 0, 0, 0].flatMap(word);
-  return Buffer.from([...header, ...question, 0, ...word(TYPES[type]), ...word(1)]);
+  return Buffer.from([...header, ...encodeLabels(labels), ...word(TYPES[type]), ...word(1)]);
 }
 
 /** Its methods throw a RangeError if the message is malformed. */
@@ -144,4 +148,47 @@ function decodeRecords(from: Reader, count: number): readonly DnsRecord[] {
     from.bytes(end - from.at);
   }
   return records;
+}
+
+export interface DnsQuestion {
+  readonly id: number;
+  readonly name: string;
+  /** One of the numbers in `TYPES`, or any other. */
+  readonly type: number;
+}
+
+/** Returns undefined if the message does not have exactly one question. */
+export function decodeQuery(message: Buffer): DnsQuestion | undefined {
+  if (message.length < HEADER || message.readUInt16BE(4) !== 1) return undefined;
+  const from = new Reader(message, HEADER);
+  try {
+    return { id: message.readUInt16BE(0), name: from.name(), type: from.number(2) };
+  } catch {
+    return undefined;
+  }
+}
+
+/** The size that resolvers accept over UDP with EDNS. A response leaves out the records that do not fit. */
+const MAX_RESPONSE = 1_232;
+
+const encodeName = (name: string): readonly number[] => encodeLabels(name.split('.').filter(Boolean));
+
+function encodeValue({ type, value }: DnsRecord): readonly number[] {
+  if (typeof value === 'string') return type === 'PTR' ? encodeName(value) : bytesOf(value);
+  const { priority, weight, port, name } = value as { priority: number; weight: number; port: number; name: string };
+  return [...[priority, weight, port].flatMap(word), ...encodeName(name)];
+}
+
+/** Encodes A, AAAA, PTR and SRV records. Without `records`, the response says that the name does not exist. */
+export function encodeResponse({ id, name, type }: DnsQuestion, records: readonly DnsRecord[] | undefined): Buffer {
+  const question = [...encodeName(name), ...word(type), ...word(1)];
+  let room = MAX_RESPONSE - HEADER - question.length;
+  const all = (records ?? []).map((record) => {
+    const value = encodeValue(record);
+    const fields = [0xc000 + HEADER, TYPES[record.type], 1, record.ttl >>> 16, record.ttl & 0xffff, value.length];
+    return [...fields.flatMap(word), ...value];
+  });
+  const answers = all.filter(({ length }) => (room -= length) >= 0);
+  const header = [id, records === undefined ? 0x8583 : 0x8580, 1, answers.length, 0, 0].flatMap(word);
+  return Buffer.from([...header, ...question, ...answers.flat()]);
 }

@@ -3,9 +3,12 @@ import type { EventLoop, Task } from '../realm/event-loop.ts';
 
 const SECOND = 1_000_000;
 /** Linux's values apply until the program sets a delay. */
-const LINUX = { idle: 7_200 * SECOND, interval: 75 * SECOND, probes: 9 };
+export const LINUX_KEEP_ALIVE = { idle: 7_200 * SECOND, interval: 75 * SECOND, probes: 9 };
 /** libuv sets these together with the delay. */
 const LIBUV = { interval: SECOND, probes: 10 };
+
+/** The time between probes in microseconds, and the number of unanswered probes that ends the connection. */
+export type Probing = typeof LIBUV;
 
 export interface Probed {
   /** Whether all data is acknowledged. Otherwise retransmission detects a dead peer. */
@@ -17,7 +20,7 @@ export interface Probed {
 export class KeepAlive {
   private readonly loop: EventLoop;
   private readonly connection: Probed;
-  private values = LINUX;
+  private values = LINUX_KEEP_ALIVE;
   private lastHeard: number;
   private unanswered = 0;
   private timer: Task | undefined;
@@ -29,8 +32,8 @@ export class KeepAlive {
   }
 
   /** A delay of 0 keeps the previous values. */
-  start(seconds: number): void {
-    if (seconds > 0) this.values = { ...LIBUV, idle: seconds * SECOND };
+  start(seconds: number, probing: Probing = LIBUV): void {
+    if (seconds > 0) this.values = { ...probing, idle: seconds * SECOND };
     this.stop();
     this.wait(this.values.idle);
   }

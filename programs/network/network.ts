@@ -63,6 +63,8 @@ export interface ByteStream {
   readonly tap?: Tap | undefined;
   readonly isConnecting: boolean;
   readonly isReadable: boolean;
+  /** Whether `write` would accept bytes or fail. */
+  readonly isWritable: boolean;
   /** Returns data, or a libuv error number such as EOF. The stream must be readable. */
   read(limit: number): string | number;
   /** Returns the number of bytes that fit into the send buffer, or a libuv error number. */

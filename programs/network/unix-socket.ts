@@ -28,6 +28,10 @@ export class UnixSocket implements ByteStream {
     return this.inbox.size > 0 || this.peer.hasEnded;
   }
 
+  get isWritable(): boolean {
+    return this.hasEnded || this.peer.isClosed || this.peer.inbox.size < BUFFER;
+  }
+
   read(limit: number): string | number {
     if (this.inbox.size === 0) return this.takeError() || uv('EOF');
     const bytes = this.inbox.take(limit);

@@ -10,7 +10,8 @@ export interface Call {
 /** Receives the messages that a write has completed. */
 export interface Messages {
   request(name: string, detail?: string): Call;
-  response(call: Call, isError: boolean): void;
+  /** `isServerError` is given for HTTP: whether the status is 5xx, or a gRPC status that corresponds to it. */
+  response(call: Call, isError: boolean, isServerError?: boolean): void;
   /** Reports a message that gets no response. */
   message(name: string): void;
   /** Reports that the rest of the connection has another protocol. */

@@ -103,7 +103,7 @@ export function httpDecoder(messages: Messages, nameOf: (request: HttpRequest) =
   const respond = (status: number): void => {
     const one = pending.shift();
     // A server can reject a request before it has all of it.
-    if (one?.call !== undefined) messages.response(one.call, status >= 400);
+    if (one?.call !== undefined) messages.response(one.call, status >= 400, status >= 500);
   };
   const requests = new MessageReader(
     (head) => {

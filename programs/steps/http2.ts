@@ -1,6 +1,7 @@
 /** Names HTTP/2 requests by method and route, and gRPC calls by their full path. */
 import { FLAG, HEADER_SIZE, MAX_31_BITS, PREFACE, TYPE } from '../http2/protocol/frames.ts';
 import { Decoder as HeaderDecoder } from '../http2/protocol/hpack.ts';
+import { isServerError } from '../network/status.ts';
 import { integerAt, Unread, type Call, type Decoder, type Messages } from './decoder.ts';
 import { maskedRoute } from './masks.ts';
 
@@ -61,6 +62,7 @@ interface Stream {
   readonly isGrpc: boolean;
   call?: Call;
   isError?: boolean;
+  isServerError?: boolean;
   hasResponseData?: boolean;
 }
 
@@ -92,12 +94,14 @@ export function http2Decoder(messages: Messages): Decoder {
       for (const { id, isLast, headers, hasData } of responses.read(bytes)) {
         const stream = streams.get(id);
         if (stream === undefined) continue;
-        stream.isError ||= Number(headers?.get(':status')) >= 400 || Number(headers?.get('grpc-status')) > 0;
+        const [status, grpcStatus] = [Number(headers?.get(':status')), Number(headers?.get('grpc-status'))];
+        stream.isError ||= status >= 400 || grpcStatus > 0;
+        stream.isServerError ||= isServerError(status, grpcStatus);
         if (stream.isGrpc && hasData && stream.hasResponseData === true) messages.message(stream.name);
         stream.hasResponseData ||= hasData;
         if (!isLast) continue;
         streams.delete(id);
-        if (stream.call !== undefined) messages.response(stream.call, stream.isError);
+        if (stream.call !== undefined) messages.response(stream.call, stream.isError, stream.isServerError);
       }
     },
   };

@@ -28,6 +28,10 @@ const PADDING = '.';
 const uint16 = (value: number): string => String.fromCharCode(value >> 8, value & 0xff);
 const withLength = (text: string): string => uint16(text.length) + text;
 
+/** Whether the bytes start with a stand-in, which only a Node program can read. */
+export const isStandIn = (bytes: string): boolean =>
+  bytes.charCodeAt(0) === TYPE.handshake && /^\d{11}\.{21}/.test(bytes.slice(ID_START, ID_END + 21));
+
 export class RecordWriter {
   /** Whether the first handshake is complete. */
   isEstablished = false;
