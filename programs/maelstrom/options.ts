@@ -100,6 +100,12 @@ export interface MaelstromOptions {
    */
   readonly maxLatency?: number;
   /**
+   * The number of messages between servers after which the run stops as undecided. It replaces the detection of message
+   * storms, so a large value lets a chatty solution run to the end. Maelstrom has no such flag.
+   * @defaultValue A budget that grows with the numbers of nodes and operations.
+   */
+  readonly maxMessages?: number;
+  /**
    * The name of the scenario.
    * @defaultValue `maelstrom-` and the name of the workload.
    */

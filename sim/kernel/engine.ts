@@ -13,7 +13,7 @@ export interface EngineStatistics {
 }
 
 /**
- * Runs every event that is due at or before `until`, then advances the clock to `until`.
+ * Runs every event that is due at or before `until`, then advances the clock to `until`. Closing the queue stops it.
  * @throws SimulationError (`max-events`, `max-time` or `livelock`) if a limit is exceeded. The world is left as it was
  * at that event.
  */
@@ -28,7 +28,7 @@ export function runUntil(queue: EventQueue, until: Micros, limits: Limits, dispa
   let instant: Micros = -1;
   let atInstant = 0;
   let mostAtOneInstant = 0;
-  while (queue.popUntil(until)) {
+  while (!queue.isClosed && queue.popUntil(until)) {
     if (queue.now === instant) {
       if (++atInstant > limits.maxEventsAtOneInstant) {
         throw new SimulationError(
@@ -49,6 +49,6 @@ export function runUntil(queue: EventQueue, until: Micros, limits: Limits, dispa
     }
     dispatch();
   }
-  queue.advanceTo(until);
+  if (!queue.isClosed) queue.advanceTo(until);
   return { events, reached: queue.now, mostAtOneInstant: Math.max(mostAtOneInstant, atInstant) };
 }

@@ -79,6 +79,8 @@ const within = (field: string, value: number, most: number): number => {
 const compact = (value: number): number => (value < 0x8000_0000 ? value | 0 : value);
 
 export class EventQueue {
+  /** Setting it ends the run after the current event, so that the scenario's duration is only an upper bound. */
+  isClosed = false;
   /** The fields of the last popped event: its time in microseconds, and the values that were pushed with it. */
   at: Micros = 0;
   kind = 0;

@@ -234,7 +234,7 @@ function simulate(
   world.history.close();
   const requests = readers.totals();
   const faults = planned.map((fault) => faultOutcome(fault, injector, world, known?.timings.get(fault.id)));
-  const late = planned.filter(({ at, after }) => at >= end && after === undefined).map(({ id }) => id);
+  const late = planned.filter(({ at, after }) => at >= engine.reached && after === undefined).map(({ id }) => id);
   const finished = recovery.judged(
     board.finish(faults, () => faultless(scenario, options)),
     requests,

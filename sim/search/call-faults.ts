@@ -10,7 +10,7 @@ import {
 } from '../faults/constructors/index.ts';
 import type { Fault } from '../faults/core/fault.ts';
 import type { FaultFamily } from '../faults/nemesis/family.ts';
-import type { NemesisLimits, ResolvedLimits } from '../faults/nemesis/limits.ts';
+import { allowsKinds, type NemesisLimits, type ResolvedLimits } from '../faults/nemesis/limits.ts';
 import type { NemesisProfile } from '../faults/nemesis/profile.ts';
 import type { Node } from '../world/node.ts';
 import type { CallFailure } from './call-coverage.ts';
@@ -63,6 +63,13 @@ export class CallFaults {
   }
 
   choose(way: CallFailure, one: Occurrence): Choice {
+    const choice = this.faultFor(way, one);
+    if (typeof choice === 'string') return choice;
+    const excluded = [choice.preparation, choice.fault].find((fault) => fault && !allowsKinds(this.limits, [fault]));
+    return excluded === undefined ? choice : `the scenario allows no ${excluded.kind} faults`;
+  }
+
+  private faultFor(way: CallFailure, one: Occurrence): Choice {
     const { sentAt, receivedAt = Infinity, repliedAt, resumedAt = Infinity } = one;
     if (way === 'refused') return this.refuse(one);
     if (way === 'timed-out') return receivedAt > sentAt + 1 ? this.timeOut(one) : NO_LATENCY;

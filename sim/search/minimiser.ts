@@ -1,9 +1,10 @@
 /** The state of the shrinker: the smallest failing trial so far, and the test of candidates. */
 import type { Fault } from '../faults/core/fault.ts';
 import type { FaultSchedule } from '../faults/core/schedule.ts';
+import { allowsKinds, type NemesisLimits } from '../faults/nemesis/limits.ts';
 import type { NemesisTopology } from '../faults/nemesis/topology.ts';
 import type { Scenario } from '../run/scenario.ts';
-import { topologyOf } from '../run/topology-of.ts';
+import { nemesisOf, topologyOf } from '../run/topology-of.ts';
 import type { Form } from './anchors.ts';
 import type { Oracle } from './oracle.ts';
 import type { Reanchoring } from './reanchor.ts';
@@ -30,13 +31,16 @@ export class Minimiser {
   topology: NemesisTopology;
   /** The number of accepted steps for each axis. */
   readonly kept: Partial<Record<Axis, number>> = {};
+  private readonly limits: NemesisLimits;
   private readonly reanchoring: Reanchoring | undefined;
 
   constructor(oracle: Oracle, trial: Trial, reanchoring?: Reanchoring) {
     this.reanchoring = reanchoring;
     this.oracle = oracle;
     this.trial = trial;
-    this.topology = topologyOf(oracle.scenario, trial.params);
+    const { topology, limits } = nemesisOf(oracle.scenario, trial.params);
+    this.topology = topology;
+    this.limits = limits;
   }
 
   get scenario(): Scenario {
@@ -68,8 +72,9 @@ export class Minimiser {
     return this.accept(axis, { ...this.trial, faults });
   }
 
-  /** Tries to replace the fault that has the same id. */
+  /** Tries to replace the fault that has the same id. It can change only to a kind that the scenario allows. */
   acceptInstead(axis: Axis, fault: Fault): boolean {
+    if (fault.kind !== this.fault(fault.id)?.kind && !allowsKinds(this.limits, [fault])) return false;
     return this.acceptFaults(
       axis,
       this.trial.faults.map((old) => (old.id === fault.id ? fault : old)),

@@ -30,7 +30,7 @@ export function runDirected(
   const course = new Course(world, director, dispatch);
   const { engine, isCut } = course.run(until, limits);
   if (!isCut) {
-    world.queue.advanceTo(until);
+    if (!world.queue.isClosed) world.queue.advanceTo(until);
     return { engine: { ...engine, reached: world.now }, order: course.order };
   }
   course.catchUp();
@@ -91,7 +91,7 @@ class Course implements Position {
       refuse('max-time', `the run would last ${instantText(until)}, more than ${instantText(limits.maxTime)}`);
     this.pending.update(undefined);
     while (this.choices < this.rules.choices) {
-      const candidates = this.pending.candidates(until);
+      const candidates = world.queue.isClosed ? [] : this.pending.candidates(until);
       if (candidates.length === 0) return { engine: { events, reached: world.now, mostAtOneInstant }, isCut: false };
       this.perform(this.decide(candidates));
       atInstant = world.now === instant ? atInstant + 1 : 1;

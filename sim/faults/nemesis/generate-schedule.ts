@@ -16,13 +16,15 @@ import { Arena } from './arena.ts';
 import { generatorFor } from './generators.ts';
 import { UNRECOVERABLE, type FaultFamily } from './family.ts';
 import type { NemesisLimits } from './limits.ts';
-import { resolveLimits } from './limits.ts';
+import { allowsKinds, resolveLimits } from './limits.ts';
 import type { NemesisProfile } from './profile.ts';
 import type { NemesisTopology } from './topology.ts';
 import { knownTargets } from '../core/targets.ts';
 
 /** The number of attempts to generate an incident that the limits allow, before it is skipped. */
 const ATTEMPTS = 4;
+/** The same if the limits name kinds, which can rule out most incidents of a family. */
+const ATTEMPTS_WITH_KINDS = 24;
 
 /**
  * Returns the random stream for schedule number `k` of a seed and profile. It does not depend on any earlier schedule.
@@ -48,13 +50,14 @@ export function generateSchedule(
   const most = Math.min(profile.maxFaults, resolved.maxFaults ?? profile.maxFaults);
   if (families.length === 0 || most === 0) return [];
   const severities = share(profile.severity, stream('budget'), most);
+  const attempts = resolved.kinds === undefined ? ATTEMPTS : ATTEMPTS_WITH_KINDS;
   const drawn: Fault[] = [];
   for (const [i, severity] of severities.entries()) {
-    for (let attempt = 0; attempt < ATTEMPTS && drawn.length < most; attempt++) {
+    for (let attempt = 0; attempt < attempts && drawn.length < most; attempt++) {
       const own = stream(`${i}/${attempt}`);
       const draw = generatorFor(own.pick(families), profile);
       const accident = draw({ arena, random: own, severity, room: most - drawn.length });
-      if (accident.length === 0) continue;
+      if (accident.length === 0 || !allowsKinds(resolved, accident)) continue;
       drawn.push(...accident);
       break;
     }

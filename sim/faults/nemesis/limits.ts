@@ -2,6 +2,7 @@
 import { byName } from '../../base/by-name.ts';
 import { ConfigError } from '../../base/errors.ts';
 import { rejectUnknownFields } from '../../base/known-fields.ts';
+import { oneOf } from '../../base/one-of.ts';
 import { ms, parseDuration, type Duration, type Micros } from '../../base/time.ts';
 import { FAULT_KINDS, type Fault, type FaultKind } from '../core/fault.ts';
 import { FAULT_FAMILIES, type FaultFamily } from './family.ts';
@@ -31,6 +32,12 @@ export interface NemesisLimits {
    * @defaultValue All families of the profile.
    */
   readonly families?: readonly FaultFamily[];
+  /**
+   * The kinds of fault that may be generated, and to which a fault may be shrunk. Use it if the environment cannot produce
+   * every kind in a family, such as `isolate`, which also cuts off clients.
+   * @defaultValue All kinds of the families.
+   */
+  readonly kinds?: readonly FaultKind[];
   /**
    * The effects that a bad version of the `release` family may have, at least one.
    * @defaultValue `['errors', 'slow', 'dies']`
@@ -81,6 +88,7 @@ const LIMITS = [
   'roles',
   'spare',
   'families',
+  'kinds',
   'releaseEffects',
   'maxConcurrentDown',
   'mustHeal',
@@ -105,6 +113,7 @@ export interface ResolvedLimits {
   readonly roles: Readonly<Record<string, readonly FaultFamily[]>>;
   readonly spare: ReadonlySet<string>;
   readonly families: readonly FaultFamily[] | undefined;
+  readonly kinds: readonly FaultKind[] | undefined;
   readonly releaseEffects: readonly ReleaseEffect[];
   readonly maxConcurrentDown: number | 'minority';
   /** The earliest start time of a fault. */
@@ -115,6 +124,12 @@ export interface ResolvedLimits {
   readonly maxDuration: Micros;
   readonly maxFaults: number | undefined;
 }
+
+/** Returns whether the limits allow the kinds of all these faults. */
+export const allowsKinds = (
+  { kinds }: { readonly kinds?: readonly FaultKind[] | undefined },
+  faults: readonly Pick<Fault, 'kind'>[],
+): boolean => kinds === undefined || faults.every(({ kind }) => kinds.includes(kind));
 
 function checkFamilies(families: readonly FaultFamily[] | undefined, field: string): void {
   for (const [i, family] of (families ?? []).entries()) {
@@ -165,6 +180,7 @@ export function resolveLimits(
       throw new ConfigError(`limits.mustHeal[${i}]`, kind, `a kind of fault: ${FAULT_KINDS.join(', ')}`);
     }
   }
+  for (const [i, kind] of (limits.kinds ?? []).entries()) oneOf(kind, FAULT_KINDS, `limits.kinds[${i}]`);
   const { maxConcurrentDown = 'minority' } = limits;
   wholeOr(maxConcurrentDown, 0, 'limits.maxConcurrentDown', 'minority');
   wholeOr(limits.maxFaults, 0, 'limits.maxFaults');
@@ -184,6 +200,7 @@ export function resolveLimits(
     roles: byName({ ...DEFAULT_ROLES, ...limits.roles }),
     spare: new Set(limits.spare ?? []),
     families: limits.families,
+    kinds: limits.kinds,
     releaseEffects: releaseEffectsOf(limits),
     maxConcurrentDown,
     begin,

@@ -13,6 +13,7 @@ import type { LiveFaults } from '../inject/live-faults.ts';
 import { Aim, logUniform, mayEnd, type Setting, type Situation } from './aim.ts';
 import { Arena } from './arena.ts';
 import { backgroundFaults } from './background.ts';
+import { allowsKinds } from './limits.ts';
 import { movesOf, type Move } from './moves.ts';
 import { StepKinds, weightedIndex, type StepKind } from './step-kinds.ts';
 import { drawTactics, type Tactics } from './tactics.ts';
@@ -117,7 +118,7 @@ export class Reactor {
   private make(move: Move, kind: StepKind, step: NodeStep, live: LiveFaults): boolean {
     const aim = new Aim(this.setting, this.situation(kind, step, live.faults));
     const made = move.make(aim, this.setting.profile);
-    if (made.length === 0) return false;
+    if (made.length === 0 || !allowsKinds(this.setting.limits, made)) return false;
     if (aim.displaced !== undefined) live.shorten(aim.displaced, step.at + 1);
     else if (this.random.chance(this.tactics.relief)) this.relieve(step.at, live);
     this.add(made, step, live);
@@ -125,6 +126,7 @@ export class Reactor {
   }
 
   private add(faults: readonly Fault[], step: NodeStep, live: LiveFaults): void {
+    if (!allowsKinds(this.setting.limits, faults)) return;
     for (const fault of faults) {
       live.add({ ...fault, id: `F${live.faults.length + 1}` });
       this.victim = 'node' in fault ? fault.node : step.node.id;

@@ -1,0 +1,159 @@
+/** The checks that every Maelstrom test has, around those of its workload. */
+import { durationText, type Check, type Operation, type RunView, type Verdict } from '../../sim/index.ts';
+import { metricsOf, requestsIn, SERVER_MESSAGES, type Test } from './metrics.ts';
+import type { Abort } from './network.ts';
+
+type Outcome = Omit<Verdict, 'check' | 'kind'>;
+
+const check = (name: string, kind: Check['kind'], promise: string, judge: (view: RunView) => Outcome): Check => ({
+  name,
+  kind,
+  promise,
+  begin: (view) => ({ finish: () => ({ check: name, kind, ...judge(view) }) }),
+});
+
+const skipped = (why: string): Outcome => ({ status: 'undecided', unjudged: true, message: `not evaluated: ${why}` });
+
+function violated(sentence: string, at: number, operations: readonly Operation[], more = {}): Outcome {
+  const witness = { sentence, at, operations: operations.slice(0, 3).map(({ id }) => id), ...more };
+  return { status: 'violated', message: sentence, witness };
+}
+
+const stopped = ({ at }: Abort): Outcome => skipped(`the test stopped at ${durationText(at)}`);
+
+export function checksOf(test: Test): Check[] {
+  const own = [...test.plan.workload.checks(), operationsSucceed(test), ...availability(test), ...thresholds(test)];
+  return [followsProtocol(test), ...own.map((one) => ofCompleteRun(one, test))];
+}
+
+function followsProtocol({ network, plan }: Test): Check {
+  const promise = 'Each node answers init, keeps running, and prints only messages to known recipients.';
+  return check('nodes follow the protocol', 'always', promise, ({ firstFaultAt = Infinity }) => {
+    const { abort, counts } = network;
+    if (abort === undefined) {
+      const message = `${plan.nodes.length === 1 ? 'the node' : `all ${plan.nodes.length} nodes`} ran to the end`;
+      return { status: 'held', message: `${message}, with ${counts.clients + counts.servers} well-formed messages` };
+    }
+    const { kind, at, node, sentence } = abort;
+    if (kind === 'storm') return { status: 'undecided', message: sentence };
+    // Maelstrom injects no fault before the setup is complete.
+    if ((kind === 'init' || kind === 'setup') && firstFaultAt < at)
+      return { status: 'undecided', message: `a fault started before the nodes were ready, and ${sentence}` };
+    return violated(sentence, at, [], { nodes: [node], facts: { kind } });
+  });
+}
+
+/** Withholds a verdict if the run stopped early, and a violation if Orrery slowed the nodes down. */
+function ofCompleteRun(inner: Check, { network }: Test): Check {
+  const { name, kind } = inner;
+  return {
+    ...inner,
+    begin(view) {
+      const run = inner.begin(view);
+      return {
+        ...run,
+        finish(): Verdict {
+          if (network.abort !== undefined) return { check: name, kind, ...stopped(network.abort) };
+          const verdict = run.finish();
+          if (verdict.status !== 'violated' || !network.counts.hasSlowed) return verdict;
+          return { check: name, kind, status: 'undecided', message: `${verdict.message}. ${network.counts.slowdown}` };
+        },
+      };
+    },
+  };
+}
+
+/** The errors with which a correct node can reject every operation of one kind, if the workload is unlucky. */
+const LEGITIMATE = /key-does-not-exist|precondition-failed|txn-conflict/;
+
+/** Returns the operations of the first kind of which none succeeded. */
+function failedKind(operations: readonly Operation[]): readonly Operation[] {
+  const succeeded = new Set(operations.filter(({ outcome }) => outcome === 'ok').map(({ f }) => f));
+  const failed = operations.filter(({ f }) => !succeeded.has(f));
+  const first = failed.find(({ error = '' }) => !LEGITIMATE.test(error)) ?? failed[0];
+  return failed.filter(({ f }) => f === first?.f);
+}
+
+/** Maelstrom requires one success of each kind of operation. Faults and bad luck can prevent that in a correct system. */
+function operationsSucceed(test: Test): Check {
+  const name = 'each kind of operation succeeds';
+  const base = check(name, 'history', 'At least one operation of each kind succeeds.', (view) => {
+    const requests = requestsIn(test, view.operations);
+    if (requests.length === 0) return skipped('the clients sent no request');
+    const failed = failedKind(requests);
+    const [first] = failed;
+    const ok = requests.filter(({ outcome }) => outcome === 'ok').length;
+    if (first === undefined) return { status: 'held', message: `${ok} of ${requests.length} operations succeeded` };
+    const sentence = `none of ${failed.length} “${first.f}” operations succeeded; the first ended with: ${first.error ?? 'no reply'}`;
+    if (failed.some(({ error = '' }) => LEGITIMATE.test(error)))
+      return { status: 'undecided', message: `${sentence}. That can be bad luck: raise the rate or the time limit` };
+    return violated(sentence, view.now, failed, { facts: { kind: first.f } });
+  });
+  return {
+    ...base,
+    begin(view) {
+      const run = base.begin(view);
+      if (view.firstFaultAt === undefined) return run;
+      return {
+        ...run,
+        withoutFaults({ operations }): Verdict | undefined {
+          const { message, witness } = run.finish();
+          if (!operations.some(({ f, outcome }) => f === witness?.facts?.['kind'] && outcome === 'ok')) return undefined;
+          return { check: name, kind: 'history', ...skipped(`${message}. Some succeed without the faults`) };
+        },
+      };
+    },
+  };
+}
+
+const percent = (fraction: number): string => `${Number((100 * fraction).toFixed(2))}%`;
+
+function availability(test: Test): Check[] {
+  const wanted = test.plan.options.availability;
+  if (wanted === undefined) return [];
+  const threshold = wanted === 'total' ? 1 : wanted;
+  const name = threshold === 1 ? 'every operation succeeds' : `at least ${percent(threshold)} of operations succeed`;
+  return [
+    check(name, 'history', 'The required fraction of operations succeeds, also during faults.', (view) => {
+      const requests = requestsIn(test, view.operations);
+      if (requests.length === 0) return skipped('the clients sent no request');
+      const failed = requests.filter(({ outcome }) => outcome !== 'ok');
+      const ok = requests.length - failed.length;
+      const value = ok / requests.length;
+      const measured = { metric: 'availability', value, comparison: '>=', threshold, unit: 'ratio' } as const;
+      const message = `${ok} of ${requests.length} operations succeeded`;
+      const [first] = failed;
+      if (first === undefined || value >= threshold) return { status: 'held', message, measured };
+      const example = `“${first.f}” at ${durationText(first.invokedAt)} ended with: ${first.error ?? 'no reply'}`;
+      return { ...violated(`only ${message}; ${example}`, Math.min(view.now, first.completedAt), failed), measured };
+    }),
+  ];
+}
+
+/** For each option: its metric, and the metric's title and unit. */
+const THRESHOLDS = [
+  ['maxMsgsPerOp', SERVER_MESSAGES, 'server messages per operation', ''],
+  ['maxMedianLatency', 'stable latency p50 (ms)', 'median stable latency', ' ms'],
+  ['maxLatency', 'stable latency max (ms)', 'maximum stable latency', ' ms'],
+] as const;
+
+function thresholds(test: Test): Check[] {
+  return THRESHOLDS.flatMap(([option, figure, metric, unit]) => {
+    const limit = test.plan.options[option];
+    if (limit === undefined) return [];
+    return check(`${metric} at most ${limit}${unit}`, 'history', `The ${metric} stays within its limit.`, (view) => {
+      const value = metricsOf(test, view.operations)[figure];
+      if (value === undefined) return skipped(`the run has no ${metric}`);
+      const scale = unit === '' ? 1 : 1_000;
+      const measured = {
+        ...{ metric, value: value * scale, threshold: limit * scale },
+        ...({ comparison: '<=', unit: unit === '' ? 'count' : 'us' } as const),
+      };
+      const message = `${metric}: ${Number(value.toFixed(2))}${unit}`;
+      if (value > limit) return { ...violated(`${message}, above the limit of ${limit}${unit}`, view.now, []), measured };
+      const { counts } = test.network;
+      if (unit !== '' || !counts.hasSlowed) return { status: 'held', message, measured };
+      return { status: 'undecided', message: `${message}. ${counts.slowdown}` };
+    });
+  });
+}

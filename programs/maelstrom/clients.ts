@@ -1,0 +1,224 @@
+/**
+ * The clients of a test, and its phases: `init`, the workload's setup, the main phase, and for some workloads a recovery
+ * period and final operations. All clients share one simulated node. Each sends one request at a time, to one node.
+ */
+import {
+  CallError,
+  defineActor,
+  durationText,
+  s,
+  type Actor,
+  type Context,
+  type Flow,
+  type Micros,
+  type World,
+} from '../../sim/index.ts';
+import type { ProgramState } from '../machine/state.ts';
+import type { MaelstromNetwork, Protocol } from './network.ts';
+import { stderrText } from './node.ts';
+import { Packet } from './packet.ts';
+import { START, type Plan } from './plan.ts';
+import { excerptOf } from './protocol/json.ts';
+import type { Body } from './protocol/message.ts';
+import {
+  FINAL_PHASE_LIMIT,
+  type ClientOperation,
+  type Exchange,
+  type Rpc,
+  type WorkloadClient,
+} from './workloads/workload.ts';
+
+const INIT_TIMEOUT: Micros = s(10);
+const RECOVERY: Micros = s(10);
+/** The signal that an activity has ended. */
+const IDLE = 'idle';
+
+/** An upper bound for the time outside the main phase. A run ends as soon as its clients are done. */
+export const OTHER_PHASES: Micros = s(120);
+
+/** A client's identity on the network. */
+interface Connection {
+  readonly id: string;
+  readonly node: string;
+  lastMessage: number;
+}
+
+interface Slot {
+  readonly client: WorkloadClient;
+  connection: Connection;
+  isBusy: boolean;
+}
+
+interface State {
+  phase: 'init' | 'main' | 'recovery' | 'final';
+}
+
+export class Clients {
+  /** The ids of the operations that only simulate a crash of their client. */
+  readonly crashes = new Set<number>();
+  private readonly world: World;
+  private readonly plan: Plan;
+  private readonly network: MaelstromNetwork;
+  private readonly clients: readonly WorkloadClient[];
+  private slots: readonly Slot[] = [];
+  private ctx!: Context<State>;
+
+  constructor(world: World, plan: Plan, network: MaelstromNetwork) {
+    this.world = world;
+    this.plan = plan;
+    this.network = network;
+    this.clients = plan.workload.clients(world.random('workload'));
+  }
+
+  actor(): Actor<State, Protocol> {
+    return defineActor<State, Protocol>({
+      role: 'client',
+      init: () => ({ phase: 'init' }),
+      start: (_state, ctx) => {
+        this.ctx = ctx;
+        this.network.onRestart = (node) => ctx.spawn(this.initialise(node));
+        ctx.spawn(this.test());
+      },
+      forward: (_name, packet) => this.receive(packet),
+      phase: ({ phase }) => phase,
+    });
+  }
+
+  /** A reply that no client is waiting for is ignored. */
+  // oxlint-disable-next-line require-yield
+  private *receive(packet: unknown): Flow {
+    if (!(packet instanceof Packet)) return;
+    const { dest, body } = packet.message;
+    if (typeof body['in_reply_to'] === 'number') this.ctx.signal(`${dest} ${body['in_reply_to']}`, body);
+  }
+
+  private *test(): Flow {
+    const { ctx, network, clients } = this;
+    const { nodes, workload } = this.plan;
+    yield* ctx.all(nodes.map((node) => this.initialise(node)));
+    yield* ctx.all(nodes.map((node, i) => this.setUp(node, clients[i % clients.length] as WorkloadClient)));
+    this.slots = clients.map((client, i) => ({
+      client,
+      connection: this.connect(nodes[i % nodes.length] as string),
+      isBusy: false,
+    }));
+    yield* ctx.sleep(Math.max(0, START - network.now));
+    yield* this.mainPhase();
+    if (workload.hasFinalPhase) {
+      this.enter('recovery');
+      yield* ctx.sleep(RECOVERY);
+      this.enter('final');
+      for (const slot of this.slots) ctx.spawn(this.finalOperations(slot, network.now + FINAL_PHASE_LIMIT));
+      yield* ctx.sleep(1);
+      yield* this.untilIdle();
+    }
+    network.close();
+  }
+
+  private enter(phase: State['phase']): void {
+    this.ctx.update((state) => void (state.phase = phase));
+  }
+
+  private connect(node: string): Connection {
+    return { id: this.network.openClient(), node, lastMessage: 0 };
+  }
+
+  private *initialise(node: string): Flow {
+    const body = { type: 'init', node_id: node, node_ids: this.plan.nodes };
+    const reply = yield* this.call(this.connect(node), { body, timeout: INIT_TIMEOUT });
+    if (reply?.['type'] === 'init_ok') return;
+    if (reply !== undefined) return this.fail('init', node, `replied to init with ${excerptOf(reply)}; expected init_ok`);
+    // After a restart, further faults can keep the node from replying.
+    if (this.ctx.state.phase !== 'init') return;
+    const advice = "It must print a line with the type init_ok, and with the request's msg_id as in_reply_to";
+    this.fail('init', node, `did not reply to init within ${durationText(INIT_TIMEOUT)}. ${advice}`);
+  }
+
+  private *setUp(node: string, client: WorkloadClient): Flow {
+    const connection = this.connect(node);
+    if (client.setup === undefined) return;
+    const { outcome, output } = yield* this.exchange(connection, client.setup());
+    if (outcome !== 'ok') this.fail('setup', node, `failed the workload's setup: ${String(output)}`);
+  }
+
+  private fail(kind: 'init' | 'setup', node: string, problem: string): void {
+    const state = this.world.named(node).state as ProgramState;
+    this.network.stop(kind, node, `${node} ${problem}${stderrText(state)}`);
+  }
+
+  /** Starts operations at random intervals. If all clients are busy, the next operation waits, as in Jepsen. */
+  private *mainPhase(): Flow {
+    const { ctx, network } = this;
+    const { rate, timeLimit } = this.plan;
+    const end = network.now + timeLimit;
+    this.enter('main');
+    while (rate > 0 && network.now < end) {
+      const free = this.slots.filter(({ isBusy }) => !isBusy);
+      if (free.length === 0) {
+        yield* this.wait(IDLE, end - network.now);
+        continue;
+      }
+      const slot = ctx.random.pick(free);
+      ctx.spawn(this.perform(slot, slot.client.next(network.now)));
+      yield* ctx.sleep(Math.min(end - network.now, 1 + Math.floor((ctx.random.next() * s(2)) / rate)));
+    }
+    yield* ctx.sleep(Math.max(0, end - network.now));
+    yield* this.untilIdle();
+  }
+
+  private *finalOperations(slot: Slot, limit: Micros): Flow {
+    while (this.network.now <= limit) {
+      const operation = slot.client.final?.(this.network.now);
+      if (operation === undefined) return;
+      if (operation.delay !== undefined) yield* this.occupy(slot, this.ctx.sleep(operation.delay));
+      yield* this.perform(slot, operation);
+    }
+  }
+
+  /** If the shrinker withholds the operation, the flow ends in `invoked`, and the slot stays free. */
+  private *perform(slot: Slot, { invocation, exchange, isCrash }: ClientOperation): Flow {
+    const { ctx } = this;
+    const { connection } = slot;
+    const id = ctx.invoked(invocation, connection.id);
+    if (isCrash === true) this.crashes.add(id);
+    const { outcome, output } = yield* this.occupy(slot, this.exchange(connection, exchange));
+    ctx.completed(id, outcome, output, this.world.ref(connection.node));
+    // The operation may still take effect, so the next one belongs to a new client.
+    if (outcome === 'info') slot.connection = this.connect(connection.node);
+  }
+
+  private *occupy<T>(slot: Slot, activity: Iterable<unknown, T>): Flow<T> {
+    slot.isBusy = true;
+    const result = yield* activity as Flow<T>;
+    slot.isBusy = false;
+    this.ctx.signal(IDLE);
+    return result;
+  }
+
+  private *untilIdle(): Flow {
+    while (this.slots.some(({ isBusy }) => isBusy)) yield* this.wait(IDLE, OTHER_PHASES);
+  }
+
+  private *exchange<T>(connection: Connection, exchange: Exchange<T>): Flow<T> {
+    let step = exchange.next(undefined);
+    while (step.done !== true) step = exchange.next(yield* this.call(connection, step.value));
+    return step.value;
+  }
+
+  /** Sends a request. Returns the body of the reply, or undefined after the timeout. */
+  private *call(connection: Connection, { body, timeout }: Rpc): Flow<Body | undefined> {
+    const { id, node } = connection;
+    const number = ++connection.lastMessage;
+    this.network.send(this.ctx, { src: id, dest: node, body: { ...body, msg_id: number } }, { depth: 0, backlog: 0 });
+    return (yield* this.wait(`${id} ${number}`, timeout)) as Body | undefined;
+  }
+
+  private *wait(signal: string, timeout: Micros): Flow<unknown> {
+    try {
+      return yield* this.ctx.wait(signal, timeout);
+    } catch (error) {
+      if (error instanceof CallError) return undefined;
+      throw error;
+    }
+  }
+}

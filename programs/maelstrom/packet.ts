@@ -1,0 +1,41 @@
+/** A Maelstrom message as the payload of a simulated message. */
+import type { Opaque } from '../../sim/index.ts';
+import { toPlain } from './protocol/json.ts';
+import { formatMessage, type Message } from './protocol/message.ts';
+
+const LONGEST_NAME = 60;
+
+export class Packet implements Opaque {
+  readonly message: Message;
+  /** The number of messages before it in a chain, in which each one was sent in direct response to the previous one. */
+  readonly depth: number;
+  private readonly id: number;
+  /** The line that its sender printed, if that is a program. */
+  private readonly source: string | undefined;
+
+  constructor(message: Message, id: number, depth: number, source: string | undefined) {
+    this.message = message;
+    this.id = id;
+    this.depth = depth;
+    this.source = source;
+  }
+
+  /** The name of the message in traces. Names that start with a slash are reserved for the simulator's own messages. */
+  get name(): string {
+    const { type } = this.message.body;
+    if (typeof type !== 'string' || type === '') return 'message';
+    return (type.startsWith('/') ? `"${type}"` : type).slice(0, LONGEST_NAME);
+  }
+
+  /** The line for the recipient's standard input. It reuses the sender's text if that only lacks the id. */
+  get line(): string {
+    const { message, id, source } = this;
+    const isReusable = source?.startsWith('{') === true && message.body['type'] !== undefined && !source.includes('"id"');
+    return `${isReusable ? `{"id":${id},${source.slice(1)}` : formatMessage(message, id)}\n`;
+  }
+
+  /** Traces show the body. It is converted only in recorded runs. */
+  snapshot(): unknown {
+    return toPlain(this.message.body);
+  }
+}

@@ -1,0 +1,27 @@
+/** The actor of a service, such as `lin-kv`. */
+import { defineActor, type Actor, type RandomStream } from '../../sim/index.ts';
+import { Inbox } from './inbox.ts';
+import type { MaelstromNetwork, Protocol } from './network.ts';
+import { Packet } from './packet.ts';
+import type { ServiceFactory } from './services/service.ts';
+
+export function serviceActor(
+  network: MaelstromNetwork,
+  create: ServiceFactory,
+  random: RandomStream,
+): Actor<object, Protocol> {
+  const service = create(random);
+  const inbox = new Inbox();
+  return defineActor<object, Protocol>({
+    role: 'service',
+    init: () => ({}),
+    *forward(_name, packet, ctx) {
+      if (!(packet instanceof Packet)) return;
+      yield* ctx.sleep(inbox.admit(network.now, ctx.random, network.counts.delayOf(packet)));
+      const { src, dest, body } = packet.message;
+      const reply = { ...service.handle(src, body), in_reply_to: body['msg_id'] ?? null };
+      const origin = { depth: packet.depth + 1, backlog: inbox.backlog(network.now) };
+      network.send(ctx, { src: dest, dest: src, body: reply }, origin);
+    },
+  });
+}
