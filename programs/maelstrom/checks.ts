@@ -98,7 +98,8 @@ function operationsSucceed(test: Test): Check {
         ...run,
         withoutFaults({ operations }): Verdict | undefined {
           const { message, witness } = run.finish();
-          if (!operations.some(({ f, outcome }) => f === witness?.facts?.['kind'] && outcome === 'ok')) return undefined;
+          if (!operations.some(({ f, outcome }) => f === witness?.facts?.['kind'] && outcome === 'ok'))
+            return undefined;
           return { check: name, kind: 'history', ...skipped(`${message}. Some succeed without the faults`) };
         },
       };
@@ -150,7 +151,8 @@ function thresholds(test: Test): Check[] {
         ...({ comparison: '<=', unit: unit === '' ? 'count' : 'us' } as const),
       };
       const message = `${metric}: ${Number(value.toFixed(2))}${unit}`;
-      if (value > limit) return { ...violated(`${message}, above the limit of ${limit}${unit}`, view.now, []), measured };
+      if (value > limit)
+        return { ...violated(`${message}, above the limit of ${limit}${unit}`, view.now, []), measured };
       const { counts } = test.network;
       if (unit !== '' || !counts.hasSlowed) return { status: 'held', message, measured };
       return { status: 'undecided', message: `${message}. ${counts.slowdown}` };

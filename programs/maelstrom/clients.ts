@@ -127,7 +127,8 @@ export class Clients {
     const body = { type: 'init', node_id: node, node_ids: this.plan.nodes };
     const reply = yield* this.call(this.connect(node), { body, timeout: INIT_TIMEOUT });
     if (reply?.['type'] === 'init_ok') return;
-    if (reply !== undefined) return this.fail('init', node, `replied to init with ${excerptOf(reply)}; expected init_ok`);
+    if (reply !== undefined)
+      return this.fail('init', node, `replied to init with ${excerptOf(reply)}; expected init_ok`);
     // After a restart, further faults can keep the node from replying.
     if (this.ctx.state.phase !== 'init') return;
     const advice = "It must print a line with the type init_ok, and with the request's msg_id as in_reply_to";

@@ -35,7 +35,10 @@ export function stderrText({ output }: ProgramState): string {
   if (lines.length === 0) return '. It wrote nothing to stderr.';
   const failure = lines.findLastIndex((line) => FAILURE.test(line));
   const from = failure < 0 ? Math.max(0, lines.length - STDERR_LINES) : failure;
-  return `. Its stderr:\n${lines.slice(from, from + STDERR_LINES).map(clipped).join('\n')}`;
+  return `. Its stderr:\n${lines
+    .slice(from, from + STDERR_LINES)
+    .map(clipped)
+    .join('\n')}`;
 }
 
 export class TestedNode {

@@ -30,7 +30,8 @@ export class Packet implements Opaque {
   /** The line for the recipient's standard input. It reuses the sender's text if that only lacks the id. */
   get line(): string {
     const { message, id, source } = this;
-    const isReusable = source?.startsWith('{') === true && message.body['type'] !== undefined && !source.includes('"id"');
+    const isReusable =
+      source?.startsWith('{') === true && message.body['type'] !== undefined && !source.includes('"id"');
     return `${isReusable ? `{"id":${id},${source.slice(1)}` : formatMessage(message, id)}\n`;
   }
 

@@ -76,7 +76,9 @@ export function planOf(options: MaelstromOptions): Plan {
     concurrency: concurrencyOf(options.concurrency ?? '1n', nodes.length),
     rate: numberWithin(rate, 'maelstrom.rate', { min: 0, max: 100_000 }, 'a number of requests per second'),
     timeLimit: seconds(timeLimit, 'timeLimit', 0.1),
-    latency: Math.round(1e3 * numberWithin(latency, 'maelstrom.latency', { min: 0, max: 1e6 }, 'a number of milliseconds')),
+    latency: Math.round(
+      1e3 * numberWithin(latency, 'maelstrom.latency', { min: 0, max: 1e6 }, 'a number of milliseconds'),
+    ),
     nemesis: [...new Set(nemesis.map((kind) => oneOf(kind, NEMESES, 'maelstrom.nemesis')))],
     nemesisInterval: seconds(nemesisInterval, 'nemesisInterval', 0.01),
   };

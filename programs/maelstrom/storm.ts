@@ -71,7 +71,11 @@ export class MessageCounts {
    * Counts a message. `backlog` is the length of its sender's input, and `requests` the number of client requests so far.
    * Returns a diagnosis if the run must stop.
    */
-  count(packet: Packet, isOfClient: boolean, load: { now: Micros; backlog: number; requests: number }): string | undefined {
+  count(
+    packet: Packet,
+    isOfClient: boolean,
+    load: { now: Micros; backlog: number; requests: number },
+  ): string | undefined {
     const { src, dest } = packet.message;
     if (isOfClient) this.clients++;
     else this.servers++;

@@ -46,7 +46,6 @@ function addedObserver({ callObserver: earlier, actor }: Node, observer: CallObs
  * a finished run alive until a full collection.
  */
 class WorldView implements RunView {
-  readonly end: Micros;
   readonly healedAt: Micros | undefined;
   readonly recoveryFrom: Micros | undefined;
   readonly firstFaultAt: Micros | undefined;
@@ -54,16 +53,21 @@ class WorldView implements RunView {
   readonly follow: RunView['follow'];
   readonly cite: RunView['cite'];
   private readonly world: World;
+  private readonly latestEnd: Micros;
 
   constructor(world: World, span: RunSpan) {
     this.world = world;
-    this.end = span.end;
+    this.latestEnd = span.end;
     this.healedAt = span.healedAt;
     this.recoveryFrom = span.recoveryFrom;
     this.firstFaultAt = span.firstFaultAt;
     this.faults = span.faults;
     this.follow = followerOf(world.history);
     this.cite = citerOf(world.history);
+  }
+
+  get end(): Micros {
+    return this.world.queue.isClosed ? this.world.now : this.latestEnd;
   }
 
   get now(): Micros {
