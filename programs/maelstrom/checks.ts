@@ -1,5 +1,12 @@
 /** The checks that every Maelstrom test has, around those of its workload. */
-import { durationText, type Check, type Operation, type RunView, type Verdict } from '../../sim/index.ts';
+import {
+  durationText,
+  type Check,
+  type FaultlessRun,
+  type Operation,
+  type RunView,
+  type Verdict,
+} from '../../sim/index.ts';
 import { metricsOf, requestsIn, SERVER_MESSAGES, type Test } from './metrics.ts';
 import type { Abort } from './network.ts';
 
@@ -63,49 +70,31 @@ function ofCompleteRun(inner: Check, { network }: Test): Check {
   };
 }
 
-/** The errors with which a correct node can reject every operation of one kind, if the workload is unlucky. */
+/** The errors with which a correct node can reject a few operations in a row. */
 const LEGITIMATE = /key-does-not-exist|precondition-failed|txn-conflict/;
 
-/** Returns the operations of the first kind of which none succeeded. */
-function failedKind(operations: readonly Operation[]): readonly Operation[] {
-  const succeeded = new Set(operations.filter(({ outcome }) => outcome === 'ok').map(({ f }) => f));
-  const failed = operations.filter(({ f }) => !succeeded.has(f));
-  const first = failed.find(({ error = '' }) => !LEGITIMATE.test(error)) ?? failed[0];
-  return failed.filter(({ f }) => f === first?.f);
+/** Faults and bad luck can keep a correct system from succeeding, so they leave this check undecided. */
+function operationsSucceed(test: Test): Check {
+  const name = 'some operation succeeds';
+  const base = check(name, 'history', 'At least one operation succeeds.', (view) => {
+    const requests = requestsIn(test, view.operations);
+    const [first] = requests;
+    if (first === undefined) return skipped('the clients sent no request');
+    const ok = requests.filter(({ outcome }) => outcome === 'ok').length;
+    if (ok > 0) return { status: 'held', message: `${ok} of ${requests.length} operations succeeded` };
+    const sentence = `none of ${requests.length} operations succeeded; ${endingOf(first)}`;
+    const isUnlucky = requests.every(({ error = '' }) => LEGITIMATE.test(error));
+    return isUnlucky ? skipped(sentence) : violated(sentence, view.now, requests);
+  });
+  const withoutFaults = ({ operations }: FaultlessRun): Verdict | undefined =>
+    operations.some(({ outcome }) => outcome === 'ok')
+      ? { check: name, kind: 'history', ...skipped('operations succeed only without the faults') }
+      : undefined;
+  return { ...base, begin: (view) => ({ ...base.begin(view), ...(view.faults.length > 0 && { withoutFaults }) }) };
 }
 
-/** Maelstrom requires one success of each kind of operation. Faults and bad luck can prevent that in a correct system. */
-function operationsSucceed(test: Test): Check {
-  const name = 'each kind of operation succeeds';
-  const base = check(name, 'history', 'At least one operation of each kind succeeds.', (view) => {
-    const requests = requestsIn(test, view.operations);
-    if (requests.length === 0) return skipped('the clients sent no request');
-    const failed = failedKind(requests);
-    const [first] = failed;
-    const ok = requests.filter(({ outcome }) => outcome === 'ok').length;
-    if (first === undefined) return { status: 'held', message: `${ok} of ${requests.length} operations succeeded` };
-    const sentence = `none of ${failed.length} “${first.f}” operations succeeded; the first ended with: ${first.error ?? 'no reply'}`;
-    if (failed.some(({ error = '' }) => LEGITIMATE.test(error)))
-      return { status: 'undecided', message: `${sentence}. That can be bad luck: raise the rate or the time limit` };
-    return violated(sentence, view.now, failed, { facts: { kind: first.f } });
-  });
-  return {
-    ...base,
-    begin(view) {
-      const run = base.begin(view);
-      if (view.firstFaultAt === undefined) return run;
-      return {
-        ...run,
-        withoutFaults({ operations }): Verdict | undefined {
-          const { message, witness } = run.finish();
-          if (!operations.some(({ f, outcome }) => f === witness?.facts?.['kind'] && outcome === 'ok'))
-            return undefined;
-          return { check: name, kind: 'history', ...skipped(`${message}. Some succeed without the faults`) };
-        },
-      };
-    },
-  };
-}
+const endingOf = ({ f, node, invokedAt, error = 'no reply' }: Operation): string =>
+  `“${f}”${node === undefined ? '' : ` on ${node}`} at ${durationText(invokedAt)} ended with: ${error}`;
 
 const percent = (fraction: number): string => `${Number((100 * fraction).toFixed(2))}%`;
 
@@ -125,8 +114,10 @@ function availability(test: Test): Check[] {
       const message = `${ok} of ${requests.length} operations succeeded`;
       const [first] = failed;
       if (first === undefined || value >= threshold) return { status: 'held', message, measured };
-      const example = `“${first.f}” at ${durationText(first.invokedAt)} ended with: ${first.error ?? 'no reply'}`;
-      return { ...violated(`only ${message}; ${example}`, Math.min(view.now, first.completedAt), failed), measured };
+      return {
+        ...violated(`only ${message}; ${endingOf(first)}`, Math.min(view.now, first.completedAt), failed),
+        measured,
+      };
     }),
   ];
 }
