@@ -1,12 +1,5 @@
 /** The checks that every Maelstrom test has, around those of its workload. */
-import {
-  durationText,
-  type Check,
-  type FaultlessRun,
-  type Operation,
-  type RunView,
-  type Verdict,
-} from '../../sim/index.ts';
+import { durationText, type Check, type Operation, type RunView, type Verdict } from '../../sim/index.ts';
 import { metricsOf, requestsIn, SERVER_MESSAGES, type Test } from './metrics.ts';
 import type { Abort } from './network.ts';
 
@@ -86,7 +79,7 @@ function operationsSucceed(test: Test): Check {
     const isUnlucky = requests.every(({ error = '' }) => LEGITIMATE.test(error));
     return isUnlucky ? skipped(sentence) : violated(sentence, view.now, requests);
   });
-  const withoutFaults = ({ operations }: FaultlessRun): Verdict | undefined =>
+  const withoutFaults = ({ operations }: Pick<RunView, 'operations'>): Verdict | undefined =>
     operations.some(({ outcome }) => outcome === 'ok')
       ? { check: name, kind: 'history', ...skipped('operations succeed only without the faults') }
       : undefined;

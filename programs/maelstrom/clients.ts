@@ -11,6 +11,7 @@ import {
   type Context,
   type Flow,
   type Micros,
+  type Operation,
   type World,
 } from '../../sim/index.ts';
 import type { ProgramState } from '../machine/state.ts';
@@ -70,7 +71,7 @@ export class Clients {
     this.clients = plan.workload.clients(world.random('workload'));
   }
 
-  actor(): Actor<State, Protocol> {
+  actor(figures: (operations: readonly Operation[]) => Record<string, number | undefined>): Actor<State, Protocol> {
     return defineActor<State, Protocol>({
       role: 'client',
       init: () => ({ phase: 'init' }),
@@ -81,6 +82,7 @@ export class Clients {
       },
       forward: (_name, packet) => this.receive(packet),
       phase: ({ phase }) => phase,
+      figures: (_state, { operations }) => figures(operations),
     });
   }
 
@@ -96,7 +98,7 @@ export class Clients {
     const { ctx, network, clients } = this;
     const { nodes, workload } = this.plan;
     yield* ctx.all(nodes.map((node) => this.initialise(node)));
-    yield* ctx.all(nodes.map((node, i) => this.setUp(node, clients[i % clients.length] as WorkloadClient)));
+    yield* ctx.all(nodes.map((node) => this.setUp(node)));
     this.slots = clients.map((client, i) => ({
       client,
       connection: this.connect(nodes[i % nodes.length] as string),
@@ -135,10 +137,11 @@ export class Clients {
     this.fail('init', node, `did not reply to init within ${durationText(INIT_TIMEOUT)}. ${advice}`);
   }
 
-  private *setUp(node: string, client: WorkloadClient): Flow {
+  private *setUp(node: string): Flow {
     const connection = this.connect(node);
-    if (client.setup === undefined) return;
-    const { outcome, output } = yield* this.exchange(connection, client.setup());
+    const setup = this.plan.workload.setup?.();
+    if (setup === undefined) return;
+    const { outcome, output } = yield* this.exchange(connection, setup);
     if (outcome !== 'ok') this.fail('setup', node, `failed the workload's setup: ${String(output)}`);
   }
 

@@ -67,7 +67,7 @@ function place(world: World, plan: Plan, program: Program): Test {
   const network = new MaelstromNetwork(world, plan);
   const clients = new Clients(world, plan, network);
   const test: Test = { plan, network, clients };
-  world.node(CLIENTS, { actor: { ...clients.actor(), figures: (_, { operations }) => metricsOf(test, operations) } });
+  world.node(CLIENTS, { actor: clients.actor((operations) => metricsOf(test, operations)) });
   const byNode = <T>(valueOf: (id: string, i: number) => T): Record<string, T> =>
     Object.fromEntries(plan.nodes.map((id, i) => [id, valueOf(id, i)]));
   const park: ProgramWorld = {
@@ -81,7 +81,7 @@ function place(world: World, plan: Plan, program: Program): Test {
   };
   const nodes = byNode((id) => new TestedNode(id, park, network));
   for (const [id, node] of Object.entries(nodes)) {
-    world.node(id, { actor: node.actor(), bootTime: '1ms' });
+    world.node<ProgramState, ProgramProtocol>(id, { actor: node.actor(), bootTime: '1ms' });
     world.named(id).watched = true;
   }
   world.observers.push({

@@ -19,7 +19,9 @@ export function serviceActor(
       if (!(packet instanceof Packet)) return;
       yield* ctx.sleep(inbox.admit(network.now, ctx.random, network.counts.delayOf(packet)));
       const { src, dest, body } = packet.message;
-      const reply = { ...service.handle(src, body), in_reply_to: body['msg_id'] ?? null };
+      const answer = service.handle(src, body);
+      if (answer === undefined) return;
+      const reply = { ...answer, in_reply_to: body['msg_id'] ?? null };
       const origin = { depth: packet.depth + 1, backlog: inbox.backlog(network.now) };
       network.send(ctx, { src: dest, dest: src, body: reply }, origin);
     },
