@@ -35,14 +35,13 @@ export const ADDITIONS: readonly Addition[] = [
     missing: 'MaxMapSize',
     source: 'const MaxMapSize, MaxAllocSize = 1<<31 - 1, 1<<28 - 1',
   },
+  { path: /\/go-sockaddr$/, missing: 'routeInfo', source: 'type routeInfo struct{ cmds map[string][]string }' },
   {
     path: /\/go-sockaddr$/,
     missing: 'NewRouteInfo',
-    source: `type machineRoutes struct{}
+    source: `func NewRouteInfo() (routeInfo, error) { return routeInfo{}, nil }
 
-func (machineRoutes) GetDefaultInterfaceName() (string, error) { return "eth0", nil }
-
-func NewRouteInfo() (RouteInterface, error) { return machineRoutes{}, nil }`,
+func (routeInfo) GetDefaultInterfaceName() (string, error) { return "eth0", nil }`,
   },
 ];
 
@@ -53,7 +52,7 @@ const textsOf = ({ Dir = '' }: GoPackage, names: readonly string[] = []): string
 export function additionsTo(one: GoPackage): Record<string, string> {
   const files: Record<string, string> = {};
   for (const { missing, source } of ADDITIONS.filter(({ path }) => path.test(one.ImportPath))) {
-    const declaration = new RegExp(`^(const|var|func) ${missing}\\b`, 'm');
+    const declaration = new RegExp(`^(const|var|func|type) ${missing}\\b`, 'm');
     const elsewhere = textsOf(one, one.IgnoredGoFiles).find((text) => declaration.test(text));
     if (elsewhere === undefined || textsOf(one, one.GoFiles).some((text) => declaration.test(text))) continue;
     files[`orrery_${missing.toLowerCase()}.go`] = `${/^package \w+/m.exec(elsewhere)?.[0]}\n\n${source}\n`;
