@@ -8,7 +8,7 @@ const MAX_BYTES = 512 * 2 ** 20;
 const MINUTE = 60_000;
 const MAX_AGE = 30 * 24 * 60 * MINUTE;
 /** An entry that was used this recently may be about to be read, so it stays even if the cache is too large. */
-const MIN_AGE = 5 * MINUTE;
+const MIN_AGE = 10 * MINUTE;
 const LOCK_TIMEOUT = 5 * MINUTE;
 
 export const hashOf = (data: string | Uint8Array): string =>
@@ -28,11 +28,11 @@ export function cachePath(name: string): string {
   return join(folder, name);
 }
 
-/** Marks an entry as used, and returns whether it exists. */
+/** Marks an entry as used, and returns whether it exists. It does so rarely, because the host rereads a changed file. */
 export function touch(path: string): boolean {
   const now = new Date();
   try {
-    fs.lutimesSync(path, now, now);
+    if (now.getTime() - fs.lstatSync(path).mtimeMs > MIN_AGE / 2) fs.lutimesSync(path, now, now);
     return true;
   } catch {
     return fs.existsSync(path);
