@@ -11,10 +11,15 @@ import (
 )
 
 ${hostImport('host_address', 'result unsafe.Pointer', 'syscall.Errno')}
+${hostImport('sock_set_folder', 'fd int32, path unsafe.Pointer, length int32', 'syscall.Errno')}
 func sysSocket(family, sotype, proto int) (int, error) {
 	s, err := socketFunc(family, sotype, proto)
 	if err != nil {
 		return -1, os.NewSyscallError("socket", err)
+	}
+	if family == syscall.AF_UNIX {
+		folder, _ := syscall.Getwd()
+		sock_set_folder(int32(s), unsafe.Pointer(unsafe.StringData(folder)), int32(len(folder)))
 	}
 	return s, os.NewSyscallError("setnonblock", syscall.SetNonblock(s, true))
 }

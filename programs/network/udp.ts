@@ -190,7 +190,7 @@ export class UdpSocket {
     return datagram;
   }
 
-  private takeError(): number {
+  takeError(): number {
     const { error } = this;
     this.error = 0;
     return error;

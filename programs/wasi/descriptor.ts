@@ -1,6 +1,7 @@
 /** The descriptors of a WASI process, and what the functions that it imports can use. */
 import type { NetworkStack } from '../network/stack.ts';
 import type { EventLoop } from '../realm/event-loop.ts';
+import type { Program } from '../runtime/program.ts';
 import type { MachineServices } from '../runtime/thread.ts';
 import type { Memory } from './memory.ts';
 
@@ -74,6 +75,7 @@ export type Imports = Readonly<Record<string, Readonly<Record<string, Call>>>>;
 
 export interface WasiContext {
   readonly machine: MachineServices;
+  readonly program: Program;
   /** The host calls `settle` each time the program stops running. */
   readonly network: NetworkStack;
   /** The timers of the process, which stop when it ends. Their callbacks run outside the program. */

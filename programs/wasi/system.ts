@@ -20,6 +20,7 @@ import { Pacer } from './pacer.ts';
 import { InputPipe, OutputPipe } from './pipes.ts';
 import { pollCall } from './poll.ts';
 import { signalNameOf, Signals } from './signals.ts';
+import { socketImports } from './sockets/index.ts';
 import { streamCalls } from './streams.ts';
 
 /** What the host needs of its process. */
@@ -51,6 +52,7 @@ export class System implements WasiContext {
   readonly machine: MachineServices;
   readonly network: NetworkStack;
   readonly loop: EventLoop;
+  readonly program: Program;
   readonly memory: Memory = new Memory();
   readonly descriptors: DescriptorTable = new DescriptorTable();
   readonly signals: Signals;
@@ -71,7 +73,7 @@ export class System implements WasiContext {
 
   constructor(owner: Owner, binary: Binary) {
     this.owner = owner;
-    ({ machine: this.machine, network: this.network, loop: this.loop } = owner);
+    ({ machine: this.machine, network: this.network, loop: this.loop, program: this.program } = owner);
     this.binary = binary;
     this.clock = new Clock(owner.machine);
     this.signals = new Signals(binary.suspension === 'go');
@@ -175,7 +177,7 @@ export class System implements WasiContext {
         return this.signals.deliver(name) ? 0 : this.end({ kind: 'signal', name });
       },
     };
-    return [{ [WASI]: wasi, orrery: this.signals.calls(this) }];
+    return [{ [WASI]: wasi, orrery: this.signals.calls(this) }, socketImports(this, fs, () => pacer.transferred())];
   }
 
   /** Returns the function that the program imports for a call. */
