@@ -10,7 +10,7 @@ import { testAuthority } from '../tls/authority.ts';
 import { NET, SIGNALS } from './overlay-library.ts';
 import { DATAGRAM_CALLS, LINUX_MESSAGES, SOCKET_CALLS, SOCKET_TYPES } from './overlay-syscall.ts';
 
-const SUPPORTED = 'Go 1.23 to 1.26';
+const SUPPORTED = 'Go 1.24 to 1.26';
 
 /** Returns the new text of a file, or undefined if the file is not as expected. */
 type Change = (text: string) => string | undefined;

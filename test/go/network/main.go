@@ -1,0 +1,128 @@
+// The first argument selects the role of a machine in network.test.ts.
+package main
+
+import (
+	"bufio"
+	"context"
+	"crypto/tls"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"os"
+	"os/signal"
+	"strconv"
+	"syscall"
+	"time"
+)
+
+func must[T any](value T, err error) T {
+	if err != nil {
+		panic(err)
+	}
+	return value
+}
+
+var started = time.Now()
+
+func seconds() int { return int(time.Since(started).Seconds()) }
+
+func main() {
+	roles := map[string]func(){
+		"local": local, "serve": serve, "get": get, "dial": dial, "hold": hold, "names": names, "redis": redis,
+		"echo": echo, "ping": ping,
+	}
+	roles[os.Args[1]]()
+}
+
+// serve responds to /<status>/<delay>, and finishes its requests after SIGTERM.
+func serve() {
+	http.HandleFunc("/{status}/{delay}", func(w http.ResponseWriter, r *http.Request) {
+		time.Sleep(must(time.ParseDuration(r.PathValue("delay"))))
+		w.WriteHeader(must(strconv.Atoi(r.PathValue("status"))))
+		fmt.Fprint(w, r.Proto, " from ", must(os.Hostname()))
+	})
+	server := &http.Server{}
+	if cert := os.Getenv("CERT"); cert != "" {
+		pair := must(tls.X509KeyPair([]byte(cert), []byte(os.Getenv("KEY"))))
+		server.TLSConfig = &tls.Config{Certificates: []tls.Certificate{pair}}
+		go server.ListenAndServeTLS("", "")
+	} else {
+		go server.ListenAndServe()
+	}
+	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
+	<-ctx.Done()
+	stop()
+	fmt.Println("stopped", server.Shutdown(context.Background()), seconds())
+}
+
+func get() {
+	time.Sleep(100 * time.Millisecond)
+	for _, url := range os.Args[2:] {
+		if response, err := http.Get(url); err != nil {
+			show(err)
+		} else {
+			show(response.StatusCode, string(must(io.ReadAll(response.Body))))
+		}
+	}
+}
+
+// dial connects with a timeout, and waits for the end of the connection.
+func dial() {
+	time.Sleep(100 * time.Millisecond)
+	conn, err := net.DialTimeout("tcp", os.Args[2], must(time.ParseDuration(os.Args[3])))
+	if err == nil {
+		_, err = conn.Read(make([]byte, 1))
+	}
+	show(err, seconds())
+}
+
+func hold() {
+	conn := must(must(net.Listen("tcp", ":80")).Accept())
+	conn.Read(make([]byte, 1))
+}
+
+func names() {
+	show(must(net.InterfaceAddrs()))
+	for _, name := range os.Args[2:] {
+		if delay, err := time.ParseDuration(name); err == nil {
+			time.Sleep(delay)
+		} else if net.ParseIP(name) != nil {
+			show(net.LookupAddr(name))
+		} else if name[0] == '_' {
+			_, records, err := net.LookupSRV("", "", name)
+			show(*records[0], err)
+		} else {
+			show(net.LookupHost(name))
+		}
+	}
+}
+
+func redis() {
+	time.Sleep(time.Second)
+	conn := must(net.Dial("tcp", "cache:6379"))
+	io.WriteString(conn, "*2\r\n$4\r\nINCR\r\n$1\r\nn\r\n")
+	fmt.Printf("%q\n", must(bufio.NewReader(conn).ReadString('\n')))
+}
+
+func echo() {
+	group := &net.UDPAddr{IP: net.IPv4(224, 0, 0, 251), Port: 7}
+	socket := must(net.ListenMulticastUDP("udp", nil, group))
+	buffer := make([]byte, 100)
+	for {
+		n, from, _ := socket.ReadFrom(buffer)
+		socket.WriteTo(buffer[:n], from)
+	}
+}
+
+func ping() {
+	time.Sleep(100 * time.Millisecond)
+	socket := must(net.ListenPacket("udp", ":0"))
+	buffer := make([]byte, 100)
+	for _, address := range os.Args[2:] {
+		must(socket.WriteTo([]byte(address), must(net.ResolveUDPAddr("udp", address))))
+		socket.SetDeadline(time.Now().Add(time.Second))
+		n, from, err := socket.ReadFrom(buffer)
+		show(string(buffer[:n]), from, err)
+	}
+}
