@@ -8,6 +8,7 @@ import { group } from './workloads/group.ts';
 import { growths } from './workloads/growth.ts';
 import { heartbeats } from './workloads/heartbeats.ts';
 import { linearizability } from './workloads/linearizability.ts';
+import { maelstromNodes } from './workloads/maelstrom.ts';
 import { memory } from './workloads/memory.ts';
 import { mm1 } from './workloads/mm1.ts';
 import { postgres } from './workloads/postgres.ts';
@@ -46,6 +47,7 @@ export const ROWS: readonly Row[] = [
   startUp,
   programs,
   postgres,
+  ...maelstromNodes,
   ...tiers,
   ...peers,
 ];

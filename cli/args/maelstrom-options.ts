@@ -59,6 +59,7 @@ const ORRERY = {
   'max-msgs-per-op': number('Fail above this many messages between servers per operation', 'no limit'),
   'max-median-latency': number('Fail above this median stable latency, in milliseconds', 'no limit'),
   'max-latency': number('Fail above this maximum stable latency, in milliseconds', 'no limit'),
+  'max-messages': number('Messages between servers after which a run stops as a message storm', 'automatic'),
   seed: text('Random seed', 'random, and printed first'),
   schedules: number('Search this many seeds and fault schedules, and shrink each failure', 'one run'),
   bail: flag('Stop a search at the first failure'),

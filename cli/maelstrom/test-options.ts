@@ -39,6 +39,7 @@ export function testOptionsOf(args: MaelstromArguments, programArgs: readonly st
     maxMsgsPerOp,
     maxMedianLatency,
     maxLatency,
+    maxMessages: args.maxMessages,
   };
   return Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined)) as never;
 }

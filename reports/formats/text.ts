@@ -5,6 +5,7 @@
 import { printable } from '../base/markup.ts';
 import { type BrokenEntry, isAsExpected, isBroken, nameOf, type ReportEntry, type RunEntry } from './entry.ts';
 import { failureText, headline } from '../analysis/headline.ts';
+import { holdsMaelstromMetrics, maelstromMetrics } from '../analysis/maelstrom-metrics.ts';
 import { nodeMetricRows } from '../analysis/node-metrics-table.ts';
 import { outcomeDetail, outcomeOf } from '../analysis/outcome.ts';
 import { PLAIN, type Paint } from '../base/paint.ts';
@@ -89,10 +90,17 @@ const rowLine = ([label, text]: Row, paint: Paint): string => `    ${paint.dim(l
 
 /** Returns the final metrics of each node, which are shown for every outcome. */
 const figureRows = ({ result }: RunEntry): Row[] =>
-  nodeMetricRows(result).map(({ node, figures }) => [
-    printable(node),
-    figures.map(([name, value]) => `${printable(name)} ${value}`).join(' · '),
-  ]);
+  nodeMetricRows(result).flatMap(({ node, figures }): Row[] =>
+    holdsMaelstromMetrics(result, node)
+      ? maelstromRows(result)
+      : [[printable(node), figures.map(([name, value]) => `${printable(name)} ${value}`).join(' · ')]],
+  );
+
+function maelstromRows(result: RunEntry['result']): Row[] {
+  const metrics = maelstromMetrics(result);
+  const width = Math.max(...metrics.map(({ name }) => name.length));
+  return metrics.map(({ name, value }, i) => [i === 0 ? 'metrics' : '', `${name.padEnd(width)}  ${value}`]);
+}
 
 const brokenRows = (entry: BrokenEntry): Row[] => [
   ['error', printable(entry.error)],

@@ -13,6 +13,7 @@ import { chartsOf } from '../analysis/charts.ts';
 import { isOrderingFailure, isService } from '../analysis/report-focus.ts';
 import { componentsSection, dashboardSection } from './dashboard-sections.ts';
 import { documentOf } from './document.ts';
+import { maelstromSection } from './maelstrom-section.ts';
 import { isMapFirst, mapSection } from './map-section.ts';
 import { inevitabilitySection } from './inevitability-section.ts';
 import { bytesBlock, type Compress, jsonBlock, textBlock, utf8 } from './packed-block.ts';
@@ -198,7 +199,8 @@ function leadingSections(
         <div id="past"></div>
       </div>
     </div>
-    ${regressionSection(regression)} ${placeSection(parts, 'missing')} ${placeSection(parts, 'summary')}`;
+    ${regressionSection(regression)} ${maelstromSection(result)} ${placeSection(parts, 'missing')}
+    ${placeSection(parts, 'summary')}`;
   const map = mapSection(result, trace);
   const diagram = traceSections(result, stepsOf(result).length, trace || worker);
   const events = [requestsSection(result), diagram];
