@@ -31,8 +31,7 @@ const MAELSTROM = {
   bin: {
     type: 'string',
     requiresArg: true,
-    demandOption: true,
-    describe: 'The node: a .js, .ts or .wasm file, or a Go package folder or .go file',
+    describe: 'The node to test, which is required: a .js, .ts or .wasm file, or a Go package folder or .go file',
   },
   'node-count': number('Number of nodes', '5'),
   nodes: text('Comma-separated node names. Only their number is used', '5 nodes'),

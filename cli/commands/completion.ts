@@ -93,8 +93,11 @@ async function wordsAfter(
   });
   // `taken` includes the command name.
   if (taken.length > places.length && !places.at(-1)?.includes('..')) return optionWords(options, before);
+  if (command.name === 'maelstrom' && taken.length > 1) return optionWords(options, before);
   if (command.takes === 'scenarios') return [FILES, ...(await scenarioNames())];
-  return command.name === 'completion' ? (command.takes ?? []) : [FILES, ...(command.takes ?? [])];
+  return command.name === 'completion' || command.name === 'maelstrom'
+    ? (command.takes ?? [])
+    : [FILES, ...(command.takes ?? [])];
 }
 
 /** Returns the known values of an option. Falls back to file names. */

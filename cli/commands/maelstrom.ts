@@ -11,17 +11,28 @@ import { chosenReporters, folderOf } from '../run/reporters.ts';
 import type { Call } from './registry.ts';
 
 export async function testMaelstromNode(args: MaelstromArguments, call: Call): Promise<ExitCode> {
+  if (args.action === 'serve')
+    throw new Exit(ExitCode.usage, 'reports need no server: add -r html to a test, and open orrery-report/index.html');
   if (args.action !== 'test') throw new ConfigError('maelstrom', args.action, 'the action test');
-  checkNodeProgram(args.bin);
+  const { bin } = args;
+  if (bin === undefined) throw new Exit(ExitCode.usage, 'maelstrom test needs --bin (see orrery maelstrom --help)');
+  checkNodeProgram(bin);
   const schedules = schedulesOf(args);
   await ensureNodeFlags();
   const afterDashes = call.argv.includes('--') ? call.argv.slice(call.argv.indexOf('--') + 1) : [];
   const seed = seedFrom(args.seed);
   try {
-    const path = writeScenarioFile(testOptionsOf(args, [...args.args, ...afterDashes]), args.out);
-    return await (schedules === undefined
+    const path = writeScenarioFile(testOptionsOf({ ...args, bin }, [...args.args, ...afterDashes]), args.out);
+    const code = await (schedules === undefined
       ? runOnce(path, { ...args, seed }, call)
       : search(path, { ...args, seed, schedules }, call));
+    if (code !== ExitCode.violated) return code;
+    call.terminal.err(`scenario file: ${path}`);
+    if (schedules === undefined)
+      call.terminal.err(
+        'add -r html to the replay command for a report, or --schedules 20 to this one for a shrunk failure',
+      );
+    return code;
   } catch (error) {
     throw withFlagName(error);
   }

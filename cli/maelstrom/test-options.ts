@@ -49,6 +49,6 @@ export function withFlagName(error: unknown): unknown {
   if (!(error instanceof ConfigError)) return error;
   const [, option] = /^maelstrom\.(\w+)/.exec(error.field) ?? [];
   if (option === undefined) return error;
-  const flag = option === 'main' ? 'bin' : option.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
+  const flag = option.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
   return new ConfigError(`--${flag}`, error.value, error.expected);
 }

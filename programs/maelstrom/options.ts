@@ -1,4 +1,5 @@
 /** The options of `maelstrom()`. They are Maelstrom's flags, with the same units and defaults. */
+import type { Fault } from '../../sim/index.ts';
 
 export const NEMESES = ['partition', 'kill', 'pause'] as const;
 export const LATENCY_DISTRIBUTIONS = ['constant', 'uniform', 'exponential'] as const;
@@ -110,4 +111,14 @@ export interface MaelstromOptions {
    * @defaultValue `maelstrom-` and the name of the workload.
    */
   readonly name?: string;
+  /**
+   * The seed of a run that does not specify one.
+   * @defaultValue The name of the scenario.
+   */
+  readonly seed?: string;
+  /**
+   * Returns the faults to inject, such as those of a regression test that a search has printed.
+   * @defaultValue Random faults of the kinds in `nemesis`.
+   */
+  readonly faults?: () => readonly Fault[];
 }

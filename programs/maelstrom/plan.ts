@@ -51,6 +51,8 @@ const OPTIONS: OptionFields<MaelstromOptions> = {
   maxLatency: true,
   maxMessages: true,
   name: true,
+  seed: true,
+  faults: true,
 };
 
 const MAX_NODES = 200;

@@ -39,7 +39,8 @@ export const maelstromIn =
         program ??= programOf(options, folder);
         return { test: place(world as World, plan, program), random: world.random('nemesis') };
       },
-      faults: ({ random }) => faultsOf(plan, new RandomStream(random.seed, random.name)),
+      ...(options.seed === undefined ? {} : { seed: options.seed }),
+      faults: options.faults ?? (({ random }) => faultsOf(plan, new RandomStream(random.seed, random.name))),
       checks: ({ test }) => checksOf(test),
       expect: holds(),
       recovery: false,

@@ -155,14 +155,15 @@ function histogramOf(operations: readonly Operation[]): Histogram {
 
 function rateOf(operations: readonly Operation[], end: Micros): RateSeries {
   const bucketUs = niceWidth(end / 100);
-  const length = Math.max(1, Math.ceil(end / bucketUs));
+  // A very short last bucket would turn a single operation into a spike, so it joins the one before.
+  const length = Math.max(1, Math.ceil(end / bucketUs - 0.1));
   const per = (instants: readonly Micros[]): number[] => {
     const counts = Array.from({ length }, () => 0);
     for (const at of instants) {
       const bucket = Math.min(length - 1, Math.floor(at / bucketUs));
       counts[bucket] = (counts[bucket] as number) + 1;
     }
-    return counts.map((count, i) => (count * 1e6) / Math.min(bucketUs, end - i * bucketUs));
+    return counts.map((count, i) => (count * 1e6) / (i < length - 1 ? bucketUs : end - i * bucketUs));
   };
   const completed = operations.filter((op) => op.completedAt < NEVER);
   return {

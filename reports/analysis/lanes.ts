@@ -4,6 +4,7 @@ import type { FaultOutcome, RunResult } from '../../sim/run/result.ts';
 import type { ClockTurn } from '../../sim/world/node-clock.ts';
 import { witnessOperations, hostOf, isActiveAt, type Step } from './steps.ts';
 import { leadingVerdict } from './headline.ts';
+import { idleMaelstromServices } from './maelstrom-run.ts';
 
 export interface Lane {
   readonly node: string;
@@ -20,12 +21,15 @@ const MOST_LANES = 48;
 export function lanesOf(result: RunResult, steps: readonly Step[], at: Micros): readonly Lane[] {
   const clients = new Set(result.operations.map((op) => hostOf(op.client)));
   const side = sideOf(result, at);
-  const lanes = shown(result, steps).map(({ id, role, clock }): Lane => ({
-    node: id,
-    role,
-    client: clients.has(id),
-    ...(clock === undefined ? {} : { clock }),
-  }));
+  const idle = idleMaelstromServices(result);
+  const lanes = shown(result, steps)
+    .filter(({ id }) => !idle.includes(id))
+    .map(({ id, role, clock }): Lane => ({
+      node: id,
+      role,
+      client: clients.has(id),
+      ...(clock === undefined ? {} : { clock }),
+    }));
   // Sort by name within each group, so that a node has the same position in every run of a scenario.
   return lanes.toSorted(
     (a, b) => Number(a.client) - Number(b.client) || side(a.node) - side(b.node) || byName(a.node, b.node),

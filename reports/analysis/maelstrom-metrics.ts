@@ -44,10 +44,6 @@ const GROUPS: readonly Group[] = [
   },
 ];
 
-/** Returns whether a node's figures are those of a Maelstrom test. */
-export const holdsMaelstromMetrics = (result: Pick<RunResult, 'metrics'>, node: string): boolean =>
-  node === CLIENTS && figuresOf(result).has(SERVER_MESSAGES);
-
 const figuresOf = ({ metrics }: Pick<RunResult, 'metrics'>): Figures =>
   new Map((metrics.figures ?? []).flatMap(({ scope, name, value }) => (scope === CLIENTS ? [[name, value]] : [])));
 

@@ -1,6 +1,7 @@
 /** Formats the metrics that each node reports at the end of a run. */
 import type { RunResult } from '../../sim/run/result.ts';
 import { grouped } from '../base/quantity.ts';
+import { isMaelstromRun } from './maelstrom-run.ts';
 
 export interface NodeMetricRows {
   readonly node: string;
@@ -8,9 +9,11 @@ export interface NodeMetricRows {
   readonly figures: readonly (readonly [name: string, value: string])[];
 }
 
-export function nodeMetricRows({ metrics }: Pick<RunResult, 'metrics'>): readonly NodeMetricRows[] {
+/** The metrics of a Maelstrom test have their own table. */
+export function nodeMetricRows(result: Pick<RunResult, 'metrics' | 'nodes'>): readonly NodeMetricRows[] {
+  if (isMaelstromRun(result)) return [];
   const nodes = new Map<string, [string, string][]>();
-  for (const { scope, name, value } of metrics.figures ?? []) {
+  for (const { scope, name, value } of result.metrics.figures ?? []) {
     const figures = nodes.get(scope) ?? [];
     nodes.set(scope, figures);
     figures.push([name, value === null ? 'unknown' : figureText(value)]);

@@ -12,6 +12,7 @@ import { headline } from './headline.ts';
 import { lossesOf } from './data-loss.ts';
 import { formatResponse, formatRequest } from './operation-text.ts';
 import { valueText } from '../base/value-text.ts';
+import { isMaelstromRun } from './maelstrom-run.ts';
 import { counted, grouped, instant, length, withUnits } from '../base/quantity.ts';
 import { memoize } from '../base/memoize.ts';
 import { witnessOperations, hostOf } from './steps.ts';
@@ -200,9 +201,11 @@ function namedStory(
 
 /** Explains operations that were acknowledged but are missing at the end of the run. */
 function lossStory(result: RunResult, verdict: Verdict, witness: Witness, lost: Lost): OperationExplanation {
+  // In a Maelstrom test, the witness also has the reads that show the loss.
+  const isLost = ({ id }: Operation): boolean => id === lost.operation || !isMaelstromRun(result);
   const bars = witnessOperations(verdict, result.operations)
     .slice(0, MOST_BARS)
-    .map((op): ExplainedOperation => ({ op, standing: 'illegal', certain: true }));
+    .map((op): ExplainedOperation => ({ op, standing: isLost(op) ? 'illegal' : 'evidence', certain: true }));
   const loss = lossesOf(result).get(verdict);
   const lines = [
     [

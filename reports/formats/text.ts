@@ -5,7 +5,7 @@
 import { printable } from '../base/markup.ts';
 import { type BrokenEntry, isAsExpected, isBroken, nameOf, type ReportEntry, type RunEntry } from './entry.ts';
 import { failureText, headline } from '../analysis/headline.ts';
-import { holdsMaelstromMetrics, maelstromMetrics } from '../analysis/maelstrom-metrics.ts';
+import { maelstromMetrics } from '../analysis/maelstrom-metrics.ts';
 import { nodeMetricRows } from '../analysis/node-metrics-table.ts';
 import { outcomeDetail, outcomeOf } from '../analysis/outcome.ts';
 import { PLAIN, type Paint } from '../base/paint.ts';
@@ -55,7 +55,7 @@ export function entryText(entry: ReportEntry, options: TextOptions = {}): string
   const details = isAsExpected(entry)
     ? endedRows(entry)
     : [...(summary ? [] : checkRows(entry, paint)), ...runRows(entry, paint)];
-  const rest = linesOf([...figureRows(entry), ...details]);
+  const rest = linesOf([...figureRows(entry), ...maelstromRows(result), ...details]);
   if (!summary) return [line, ...rest].join('\n');
   const blocks = [...summaryBlocks(entry.summary ?? summariseRun(result), paint), checkLines(result, paint), rest];
   return `${[[line], ...blocks.filter((block) => block.length > 0)].map((block) => block.join('\n')).join('\n\n')}\n`;
@@ -90,11 +90,10 @@ const rowLine = ([label, text]: Row, paint: Paint): string => `    ${paint.dim(l
 
 /** Returns the final metrics of each node, which are shown for every outcome. */
 const figureRows = ({ result }: RunEntry): Row[] =>
-  nodeMetricRows(result).flatMap(({ node, figures }): Row[] =>
-    holdsMaelstromMetrics(result, node)
-      ? maelstromRows(result)
-      : [[printable(node), figures.map(([name, value]) => `${printable(name)} ${value}`).join(' · ')]],
-  );
+  nodeMetricRows(result).map(({ node, figures }) => [
+    printable(node),
+    figures.map(([name, value]) => `${printable(name)} ${value}`).join(' · '),
+  ]);
 
 function maelstromRows(result: RunEntry['result']): Row[] {
   const metrics = maelstromMetrics(result);

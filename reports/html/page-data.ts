@@ -7,6 +7,7 @@ import { type DashboardData, dashboardOf } from '../dashboard/dashboard-data.ts'
 import { faultRole } from '../analysis/fault-role.ts';
 import { headline, type Headline } from '../analysis/headline.ts';
 import { bandNodes, type Lane, lanesOf } from '../analysis/lanes.ts';
+import { idleMaelstromServices, isMaelstromRun } from '../analysis/maelstrom-run.ts';
 import { type MapData, mapOf } from '../map/map-data.ts';
 import { isRecorded, recordedWindowOf } from '../analysis/recording.ts';
 import { witnessOperations, type Step, stepsOf } from '../analysis/steps.ts';
@@ -103,7 +104,7 @@ export function unmeasuredData(result: RunResult): Omit<PageData, 'charts' | 'ma
   return {
     nodes: result.trace?.nodes ?? result.nodes.map((node) => node.id),
     lanes,
-    lanesOmitted: result.nodes.length - lanes.length,
+    lanesOmitted: result.nodes.length - lanes.length - idleMaelstromServices(result).length,
     end: result.engine.reached,
     ...(recorded === undefined ? {} : { recorded }),
     ...(at === undefined ? {} : { failedAt: at }),
@@ -121,12 +122,18 @@ export function unmeasuredData(result: RunResult): Omit<PageData, 'charts' | 'ma
  * plus a margin, so that individual messages are distinguishable. Otherwise it covers the faults or the whole run.
  */
 function openingWindow(result: RunResult, steps: readonly Step[]): readonly [Micros, Micros] {
-  const { at } = headline(result);
+  const { at, acknowledged } = headline(result);
   const { reached } = result.engine;
   if (at === undefined) return calmWindow(result);
   if (result.trace !== undefined && !isRecorded(result, at)) return recordedWindow(result, steps);
   const trace = result.trace;
   if (trace === undefined || trace.at.length === 0) return [0, reached];
+  if (acknowledged !== undefined && isMaelstromRun(result) && isRecorded(result, acknowledged.invokedAt)) {
+    // The final reads come 10 s after the last operation, so the messages that should have spread the value matter more.
+    const since = acknowledged.invokedAt;
+    const until = trace.at[readerOf(trace).firstAt(since) + OPENING_ROWS] ?? at;
+    return [Math.max(0, Math.floor(since - (until - since) * 0.12)), Math.max(since + 1_000, until)];
+  }
   const row = readerOf(trace).firstAt(at);
   const reach = Math.max(1_000, at - (trace.at[Math.max(0, row - 1 - OPENING_ROWS)] as number));
   const told = steps.filter((step) => step.at >= at - reach && step.at <= at).map((step) => step.at);

@@ -10,10 +10,11 @@ import type { Inevitability } from '../../sim/search/inevitability.ts';
 import type { NecessityRow } from '../../sim/search/necessity.ts';
 import type { TraceOptions } from '../../sim/trace/trace.ts';
 import { chartsOf } from '../analysis/charts.ts';
+import { isMaelstromRun } from '../analysis/maelstrom-run.ts';
 import { isOrderingFailure, isService } from '../analysis/report-focus.ts';
 import { componentsSection, dashboardSection } from './dashboard-sections.ts';
 import { documentOf } from './document.ts';
-import { maelstromSection } from './maelstrom-section.ts';
+import { maelstromSection, stderrSection } from './maelstrom-sections.ts';
 import { isMapFirst, mapSection } from './map-section.ts';
 import { inevitabilitySection } from './inevitability-section.ts';
 import { bytesBlock, type Compress, jsonBlock, textBlock, utf8 } from './packed-block.ts';
@@ -178,8 +179,9 @@ function bodyOf(result: RunResult, options: HtmlOptions, writing: Writing): Mark
   const { worker, trace, parts } = writing;
   return html`${verdictHeader(result, options)} ${rerunBar(worker, result.uses !== undefined)}
     <main>
-      ${leadingSections(result, options, writing)} ${trace || worker ? stateSection(worker) : ''}
-      ${programsSection(result)}
+      ${leadingSections(result, options, writing)}
+      ${(trace || worker) && !isMaelstromRun(result) ? stateSection(worker) : ''}
+      ${isMaelstromRun(result) ? '' : programsSection(result)}
       ${result.status === 'violated' ? inevitabilitySection(options.inevitability, worker) : ''}
       ${placeSection(parts, 'measures')} ${placeSection(parts, 'operations')} ${placeSection(parts, 'checks')}
       ${placeSection(parts, 'environment')}
@@ -204,6 +206,7 @@ function leadingSections(
   const map = mapSection(result, trace);
   const diagram = traceSections(result, stepsOf(result).length, trace || worker);
   const events = [requestsSection(result), diagram];
+  if (isMaelstromRun(result)) return [story, diagram, stderrSection(result), map];
   const services = hasServices(result) ? servicesSection(result, !isService(result)) : '';
   if (!isService(result))
     return isMapFirst(result) ? [story, map, ...events, services] : [story, ...events, services, map];

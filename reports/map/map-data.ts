@@ -9,6 +9,7 @@ import { latencyStart } from '../../sim/metrics/latency-start.ts';
 import type { RunResult } from '../../sim/run/result.ts';
 import { faultKind } from '../analysis/fault-window.ts';
 import { bandNodes } from '../analysis/lanes.ts';
+import { idleMaelstromServices } from '../analysis/maelstrom-run.ts';
 import { hostOf } from '../analysis/steps.ts';
 import { smoothedAt, type Bins, countsIn } from './bins.ts';
 import { linksOf, type MapLink, withRequests } from './links.ts';
@@ -73,7 +74,8 @@ export function mapOf(result: RunResult, components?: readonly ComponentNodes[])
   const width = traffic.every * Math.max(1, Math.ceil(end / traffic.every / MOST_BINS));
   const bins = { width, count: Math.ceil(end / width) };
   const unused = unusedNodes(result);
-  const grouped = (components ?? groupComponents(nodes)).map((part) => ({
+  const idle = idleMaelstromServices(result);
+  const grouped = (components ?? groupComponents(nodes.filter(({ id }) => !idle.includes(id)))).map((part) => ({
     ...part,
     ids: part.ids.filter((id) => !unused.has(id)),
   }));

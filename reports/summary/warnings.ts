@@ -1,6 +1,7 @@
 /** Warns about parts of a scenario that a run did not test: faults without an effect, and components without traffic. */
 import type { FaultOutcome, RunResult } from '../../sim/run/result.ts';
 import type { Traffic } from '../../sim/world/traffic.ts';
+import { idleMaelstromServices } from '../analysis/maelstrom-run.ts';
 import { MAX_COMPONENTS } from './components.ts';
 import { groupNodes, isController, isControlRole, type NodeGroup } from './node-groups.ts';
 import { operatingNodes } from './tallies.ts';
@@ -39,6 +40,7 @@ export function loadWarnings(result: RunResult): readonly RunWarning[] {
   const used = components.filter(({ role, nodes }) => !isControlRole(role) && nodes.some((id) => !idle.has(id)));
   const names = new Set(unused.map(({ name }) => ownerOf(name)));
   for (const { name } of used) names.delete(ownerOf(name));
+  for (const name of idleMaelstromServices(result)) names.delete(name);
   return [
     ...result.warnings.map((message): RunWarning => ({ code: 'run', message })),
     ...faultGroups(result, components).flatMap((faults) => {
