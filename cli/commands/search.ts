@@ -62,7 +62,8 @@ export async function searchScenario(
   };
   const search: SearchRun = new SearchRun(plan, observer);
   try {
-    if (!search.hasTargets)
+    // A Maelstrom test has random requests and timing, so its seeds are worth searching without any fault.
+    if (!search.hasTargets && plan.one.scenario.tags?.includes('maelstrom') !== true)
       throw new Exit(ExitCode.nothingMatched, `no fault in the profile ${namesOf(plan)} applies to ${args.scenario}`);
     const { determinism, broken } = await searchThrough(search, args, terminal);
     // Release the workers first, so that other searches can use them while the reports are written.

@@ -34,6 +34,7 @@ export const maelstromIn =
     return defineScenario({
       name: options.name ?? `maelstrom-${options.workload}`,
       question: `Does the node pass Maelstrom's ${options.workload} workload?`,
+      tags: ['maelstrom'],
       duration: START + plan.timeLimit + OTHER_PHASES,
       build({ world }) {
         program ??= programOf(options, folder);
