@@ -11,6 +11,10 @@ import type { Finding } from './history-check.ts';
 
 type Step = readonly [f: string, key: number, value: unknown];
 
+/** Replaces the general checker's advice, which names options that a Maelstrom test does not have. */
+const TOO_MANY_ORDERS =
+  'no anomaly found, but registers do not reveal the order of their writes, and there are too many orders to try: lower the rate or the time limit, or use txn-list-append';
+
 const stepsOf = ({ input, output }: Operation): readonly Step[] => (output ?? input) as readonly Step[];
 
 /**
@@ -76,6 +80,7 @@ export function isolationCheck(level: Level, hasRegisters: boolean): Check {
     const { operations } = view;
     if (!succeeded(operations, 'txn').some((op) => stepsOf(op).some(([f]) => f === 'r')))
       return notEvaluated('no transaction with a read succeeded');
-    return (isWeak ? checkWeakLevel(operations, level) : undefined) ?? check.begin(view).finish();
+    const finding = (isWeak ? checkWeakLevel(operations, level) : undefined) ?? check.begin(view).finish();
+    return hasRegisters && finding.status === 'undecided' ? { ...finding, message: TOO_MANY_ORDERS } : finding;
   });
 }

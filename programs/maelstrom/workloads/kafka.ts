@@ -32,6 +32,11 @@ function raise(offsets: Offsets, key: string, offset: Offset): void {
   if (offset >= (offsets.get(key) ?? offset)) offsets.set(key, offset);
 }
 
+// oxlint-disable-next-line require-yield
+function* crashed(): Exchange<Completion> {
+  return { outcome: 'info', output: 'the client restarted' };
+}
+
 /** The state that the clients of a run share. */
 interface Shared {
   readonly random: RandomStream;
@@ -89,18 +94,15 @@ class KafkaClient implements WorkloadClient {
   }
 
   private crash(): ClientOperation {
-    this.positions = new Map();
-    const completion: Completion = { outcome: 'info', output: 'the client restarted' };
-    const exchange = (function* () {
-      yield* [];
-      return completion;
-    })();
-    return { invocation: { f: 'crash' }, exchange, isCrash: true };
+    return this.restarting({ invocation: { f: 'crash' }, exchange: crashed(), isCrash: true });
   }
 
-  /** After an indefinite result, Jepsen replaces the client with a new one. */
-  private restarting({ invocation, exchange }: ClientOperation): ClientOperation {
-    return { invocation, exchange: this.resetIfIndefinite(exchange) };
+  /**
+   * After an indefinite result, Jepsen replaces the client with a new one. The state changes only when the exchange runs,
+   * because the shrinker may withhold an operation.
+   */
+  private restarting(original: ClientOperation): ClientOperation {
+    return { ...original, exchange: this.resetIfIndefinite(original.exchange) };
   }
 
   private *resetIfIndefinite(exchange: Exchange<Completion>): Exchange<Completion> {

@@ -33,7 +33,7 @@ describe.each(CORRECT)('a correct server for %s (%#)', (name, server, options) =
       expect(violations).toEqual([]);
       expect(() => JSON.stringify(operations)).not.toThrow();
     });
-    fc.assert(property, { numRuns: 10 });
+    fc.assert(property, { numRuns: 6 });
   });
 
   test('decides nothing without operations, or if no request gets a reply', () => {

@@ -18,7 +18,8 @@ export function verdictsOf(workload, operations, view = {}) {
 
 /**
  * `createServer(random)` returns `(body, { node, now, isFinal }) => reply`. With probability `trouble`, a request of
- * the main phase is lost, loses its reply, or gets a definite or an indefinite error.
+ * the main phase is lost, loses its reply, or gets a definite or an indefinite error, and an operation
+ * is withheld as the shrinker would.
  */
 export function drive(name, createServer, { seed = 0, count = 300, trouble = 0, ...options } = {}) {
   const workload = workloadOf(name, options);
@@ -28,6 +29,7 @@ export function drive(name, createServer, { seed = 0, count = 300, trouble = 0, 
   const requests = [];
   let now = 0;
   function* exchange(slot, operation, isFinal) {
+    if (!isFinal && random.chance(trouble)) return;
     const id = history.invoke(`c${slot.index}.${slot.life}`, now, operation.invocation);
     let step = operation.exchange.next();
     while (!step.done) {
