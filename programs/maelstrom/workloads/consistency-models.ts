@@ -3,7 +3,7 @@ import { ConfigError, LEVELS, oneOf, type Level } from '../../../sim/index.ts';
 
 const BY_NAME = new Map<string, Level>(LEVELS.map((level) => [level.replaceAll(' ', '-'), level]));
 
-export const CONSISTENCY_MODELS: readonly string[] = [...BY_NAME.keys()];
+const CONSISTENCY_MODELS: readonly string[] = [...BY_NAME.keys()];
 
 const ALIASES = new Map([
   ['PL-1', 'read-uncommitted'],

@@ -23,7 +23,7 @@ const NEIGHBOURS: Readonly<Record<string, Neighbours>> = {
   tree4: tree(4),
 };
 
-export const TOPOLOGIES: readonly string[] = Object.keys(NEIGHBOURS);
+const TOPOLOGIES: readonly string[] = Object.keys(NEIGHBOURS);
 
 /** @throws ConfigError if there is no topology with this name. */
 export function topologyOf(name: string, nodes: readonly string[]): Record<string, string[]> {
