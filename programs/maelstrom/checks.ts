@@ -1,7 +1,8 @@
 /** The checks that every Maelstrom test has, around those of its workload. */
-import { durationText, type Check, type Operation, type RunView, type Verdict } from '../../sim/index.ts';
+import { instantText, type Check, type Operation, type RunView, type Verdict } from '../../sim/index.ts';
 import { metricsOf, requestsIn, SERVER_MESSAGES, type Test } from './metrics.ts';
 import type { Abort } from './network.ts';
+import { START } from './plan.ts';
 
 type Outcome = Omit<Verdict, 'check' | 'kind'>;
 
@@ -19,7 +20,7 @@ function violated(sentence: string, at: number, operations: readonly Operation[]
   return { status: 'violated', message: sentence, witness };
 }
 
-const stopped = ({ at }: Abort): Outcome => skipped(`the test stopped at ${durationText(at)}`);
+const stopped = ({ at }: Abort): Outcome => skipped(`the test stopped at ${instantText(at)}`);
 
 export function checksOf(test: Test): Check[] {
   const own = [...test.plan.workload.checks(), operationsSucceed(test), ...availability(test), ...thresholds(test)];
@@ -43,8 +44,8 @@ function followsProtocol({ network, plan }: Test): Check {
   });
 }
 
-/** Withholds a verdict if the run stopped early, and a violation if Orrery slowed the nodes down. */
-function ofCompleteRun(inner: Check, { network }: Test): Check {
+/** Withholds a verdict if the run stopped early, and a violation that may be due to slowed loops. */
+function ofCompleteRun(inner: Check, { network, plan }: Test): Check {
   const { name, kind } = inner;
   return {
     ...inner,
@@ -56,12 +57,17 @@ function ofCompleteRun(inner: Check, { network }: Test): Check {
           if (network.abort !== undefined) return { check: name, kind, ...stopped(network.abort) };
           const verdict = run.finish();
           if (verdict.status !== 'violated' || !network.counts.hasSlowed) return verdict;
+          if (!mayBeDueToDelay(verdict, view, START + plan.timeLimit)) return verdict;
           return { check: name, kind, status: 'undecided', message: `${verdict.message}. ${network.counts.slowdown}` };
         },
       };
     },
   };
 }
+
+/** Slow nodes can miss timeouts, final reads and thresholds. They are no excuse for any other violation. */
+const mayBeDueToDelay = ({ witness }: Verdict, { operations }: RunView, mainEnd: number): boolean =>
+  (witness?.at ?? Infinity) >= mainEnd || operations.some(({ error }) => error?.startsWith('timeout') === true);
 
 /** The errors with which a correct node can reject a few operations in a row. */
 const LEGITIMATE = /key-does-not-exist|precondition-failed|txn-conflict/;
@@ -87,7 +93,7 @@ function operationsSucceed(test: Test): Check {
 }
 
 const endingOf = ({ f, node, invokedAt, error = 'no reply' }: Operation): string =>
-  `“${f}”${node === undefined ? '' : ` on ${node}`} at ${durationText(invokedAt)} ended with: ${error}`;
+  `“${f}”${node === undefined ? '' : ` on ${node}`} at ${instantText(invokedAt)} ended with: ${error}`;
 
 const percent = (fraction: number): string => `${Number((100 * fraction).toFixed(2))}%`;
 

@@ -183,7 +183,7 @@ export class Clients {
   private *perform(slot: Slot, { invocation, exchange, isCrash }: ClientOperation): Flow {
     const { ctx } = this;
     const { connection } = slot;
-    const id = ctx.invoked(invocation, connection.id);
+    const id = ctx.invoked({ ...invocation, essential: ctx.state.phase === 'final' }, connection.id);
     if (isCrash === true) this.crashes.add(id);
     const { outcome, output } = yield* this.occupy(slot, this.exchange(connection, exchange));
     ctx.completed(id, outcome, output, this.world.ref(connection.node));
@@ -213,7 +213,7 @@ export class Clients {
   private *call(connection: Connection, { body, timeout }: Rpc): Flow<Body | undefined> {
     const { id, node } = connection;
     const number = ++connection.lastMessage;
-    this.network.send(this.ctx, { src: id, dest: node, body: { ...body, msg_id: number } }, { depth: 0, backlog: 0 });
+    this.network.send(this.ctx, { src: id, dest: node, body: { ...body, msg_id: number } });
     return (yield* this.wait(`${id} ${number}`, timeout)) as Body | undefined;
   }
 

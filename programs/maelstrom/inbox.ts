@@ -27,9 +27,4 @@ export class Inbox {
     this.lastRead = Math.max(this.lastRead + SPACING, now + delay);
     return this.lastRead - now;
   }
-
-  /** Returns the approximate number of unread messages. */
-  backlog(now: Micros): number {
-    return Math.max(0, this.lastRead - now) / SPACING;
-  }
 }

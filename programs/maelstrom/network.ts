@@ -15,6 +15,7 @@ import {
   type Sampler,
   type World,
 } from '../../sim/index.ts';
+import { Cascade } from './cascade.ts';
 import { Packet } from './packet.ts';
 import type { Plan } from './plan.ts';
 import type { Message } from './protocol/message.ts';
@@ -37,14 +38,6 @@ export interface Abort {
   readonly sentence: string;
 }
 
-/** What a sender knows about a message besides its content. */
-export interface Origin {
-  readonly depth: number;
-  /** The number of messages that wait in the sender's input. */
-  readonly backlog: number;
-  readonly line?: string;
-}
-
 function latencyOf({ latency, options }: Plan): DistributionSpec {
   if (latency <= LEAST_LATENCY) return constant(LEAST_LATENCY);
   if (options.latencyDist === 'uniform') return uniform(0, 2 * latency);
@@ -64,7 +57,6 @@ export class MaelstromNetwork {
   private readonly servers: readonly string[];
   private nextClient = 0;
   private nextMessage = 0;
-  private requests = 0;
 
   constructor(world: World, plan: Plan) {
     this.world = world;
@@ -103,20 +95,25 @@ export class MaelstromNetwork {
     this.close();
   }
 
-  send(ctx: Context<unknown>, message: Message, { depth, backlog, line }: Origin): void {
+  /** `cascade` is that of the message to which this one responds, and `line` is the text that a program printed. */
+  send(ctx: Context<unknown>, message: Message, cascade = new Cascade(), line?: string): void {
     if (this.abort !== undefined) return;
     const { self } = ctx;
-    const from = this.refs.get(message.src);
     const to = this.refs.get(message.dest);
-    const packet = new Packet(message, this.nextMessage++, depth, line);
-    if (from === undefined || to === undefined)
+    const packet = new Packet(message, this.nextMessage++, cascade, line);
+    if (to === undefined || !this.refs.has(message.src))
       return this.stop('address', self.id, this.misaddressed(self.id, packet, to === undefined ? 'dest' : 'src'));
-    if (self === this.clients) this.requests++;
-    const isOfClient = from === this.clients || to === this.clients;
-    const storm = this.counts.count(packet, isOfClient, { now: this.now, backlog, requests: this.requests });
+    const storm = this.count(self, to, packet);
     if (storm !== undefined) this.stop('storm', self.id, storm);
     else if (to === self) ctx.spawn(this.loopBack(ctx, to, packet));
     else ctx.send(to, packet.name, packet);
+  }
+
+  /** Returns a diagnosis if there is a storm. */
+  private count(from: NodeRef, to: NodeRef, packet: Packet): string | undefined {
+    if (from === this.clients) return void this.counts.countRequest();
+    const role = to === this.clients ? 'client' : Object.hasOwn(SERVICES, to.id) ? 'service' : 'node';
+    return this.counts.count(packet, role, this.now);
   }
 
   /** In Maelstrom, a message to its own sender has the same latency as any other. */

@@ -1,6 +1,6 @@
 /** A node under test: an ordinary program machine whose standard input and output are connected to the network. */
 import {
-  durationText,
+  instantText,
   START_UP_FAILURE,
   type Actor,
   type Context,
@@ -11,6 +11,7 @@ import {
 import { programActor } from '../machine/actor.ts';
 import type { ProgramWorld } from '../machine/incarnation.ts';
 import type { ProgramProtocol, ProgramState } from '../machine/state.ts';
+import type { Cascade } from './cascade.ts';
 import { Inbox } from './inbox.ts';
 import type { MaelstromNetwork } from './network.ts';
 import { Packet } from './packet.ts';
@@ -52,8 +53,8 @@ export class TestedNode {
   private hasBooted = false;
   /** A new process gets nothing before its `init`, which Maelstrom sends before any other node could. */
   private awaitsInit = true;
-  /** The depth of the messages that it sends now. */
-  private depth = 0;
+  /** The cascade of the message that it is handling. */
+  private cascade: Cascade | undefined;
 
   constructor(id: string, park: ProgramWorld, network: MaelstromNetwork) {
     this.id = id;
@@ -66,10 +67,7 @@ export class TestedNode {
     const { network, id } = this;
     if (network.abort !== undefined) return;
     const message = parseMessage(line);
-    if (typeof message !== 'string') {
-      const origin = { depth: this.depth, backlog: this.inbox.backlog(network.now), line };
-      return network.send(this.ctx as Ctx, message, origin);
-    }
+    if (typeof message !== 'string') return network.send(this.ctx as Ctx, message, this.cascade, line);
     const advice = 'Standard output is only for messages, one per line. Log to stderr instead.';
     const sentence = `${id} printed a line that is not a message, because ${message}: “${clipped(line)}”. ${advice}`;
     network.stop('output', id, sentence);
@@ -119,7 +117,7 @@ export class TestedNode {
   /** Stops the test if the program has ended, unless a fault made it. */
   exited(state: ProgramState): void {
     const { id, network } = this;
-    const sentence = `${id} exited with code ${state.exitCode} at ${durationText(network.now)}, but must run until the test ends`;
+    const sentence = `${id} exited with code ${state.exitCode} at ${instantText(network.now)}, but must run until the test ends`;
     network.stop('exit', id, `${sentence}${stderrText(state)}`);
   }
 
@@ -136,9 +134,9 @@ export class TestedNode {
     this.awaitsInit = false;
     yield* ctx.sleep(this.inbox.admit(network.now, ctx.random, network.counts.delayOf(packet)));
     if (processes !== this.processes || !this.hasBooted) return;
-    this.depth = packet.depth + 1;
+    this.cascade = packet.cascade;
     ctx.update((state) => this.park.running.get(this.id)?.step(state, (machine) => machine.input(packet.line)));
-    this.depth = 0;
+    this.cascade = undefined;
   }
 
   private *whenBooted(ctx: Ctx, step: (state: ProgramState) => void): Flow {

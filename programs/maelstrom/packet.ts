@@ -1,5 +1,6 @@
 /** A Maelstrom message as the payload of a simulated message. */
 import type { Opaque } from '../../sim/index.ts';
+import type { Cascade } from './cascade.ts';
 import { toPlain } from './protocol/json.ts';
 import { formatMessage, type Message } from './protocol/message.ts';
 
@@ -7,16 +8,15 @@ const LONGEST_NAME = 60;
 
 export class Packet implements Opaque {
   readonly message: Message;
-  /** The number of messages before it in a chain, in which each one was sent in direct response to the previous one. */
-  readonly depth: number;
+  readonly cascade: Cascade;
   private readonly id: number;
   /** The line that its sender printed, if that is a program. */
   private readonly source: string | undefined;
 
-  constructor(message: Message, id: number, depth: number, source: string | undefined) {
+  constructor(message: Message, id: number, cascade: Cascade, source: string | undefined) {
     this.message = message;
     this.id = id;
-    this.depth = depth;
+    this.cascade = cascade;
     this.source = source;
   }
 

@@ -22,8 +22,7 @@ export function serviceActor(
       const answer = service.handle(src, body);
       if (answer === undefined) return;
       const reply = { ...answer, in_reply_to: body['msg_id'] ?? null };
-      const origin = { depth: packet.depth + 1, backlog: inbox.backlog(network.now) };
-      network.send(ctx, { src: dest, dest: src, body: reply }, origin);
+      network.send(ctx, { src: dest, dest: src, body: reply }, packet.cascade);
     },
   });
 }

@@ -26,6 +26,11 @@ export interface Invocation {
    * @defaultValue `false`
    */
   background?: boolean;
+  /**
+   * Marks an operation that the shrinker never removes, such as a final read without which a check sees nothing.
+   * @defaultValue `false`
+   */
+  essential?: boolean;
 }
 
 /** A history that may be dropped is kept whole up to this length. */

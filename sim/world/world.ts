@@ -443,7 +443,7 @@ export class World {
   // ── Clients ───────────────────────────────────────────────────────────────────────────────────────────────────────
 
   invoke(node: Node, invocation: Invocation, session: string | undefined): number {
-    this.withholding?.admit(node.id, this.now);
+    if (invocation.essential !== true) this.withholding?.admit(node.id, this.now);
     const client = session === undefined ? node.id : node.clientName(session);
     const { intended } = invocation;
     const late = intended === undefined ? 0 : Math.round(node.clock.monotonic - intended);

@@ -1,0 +1,207 @@
+/** The cluster around a Maelstrom node: protocol failures, clients, the network, storms, faults and search. */
+import { Worker } from 'node:worker_threads';
+import { afterAll, describe, expect, test } from '@jest/globals';
+import { maelstromIn, NODE_FLAGS } from '../../programs/index.ts';
+import { ConfigError, kill, ms, partition, pause, s, schedule } from '../../sim/index.ts';
+
+const urlOf = (path) => JSON.stringify(new URL(path, import.meta.url).href);
+let worker;
+afterAll(() => worker?.terminate());
+
+function ask(action, given, options = {}) {
+  worker ??= new Worker(
+    `require('node:module').register(${urlOf('../runner/hooks.mjs')}); import(${urlOf('cluster-worker.ts')});`,
+    { eval: true, execArgv: ['--conditions=orrery-source', ...NODE_FLAGS] },
+  );
+  return new Promise((resolve, reject) => {
+    worker.removeAllListeners('error').once('error', reject);
+    worker.once('message', ({ result, error }) => (error === undefined ? resolve(result) : reject(new Error(error))));
+    worker.postMessage({ action, test: { workload: 'echo', nodeCount: 3, timeLimit: 2, ...given }, options });
+  });
+}
+
+const simulate = (given, options) => ask('run', given, options);
+const verdict = ({ verdicts }, pattern) => verdicts.find(({ check }) => pattern.test(check));
+const figure = ({ metrics }, wanted) => metrics.figures.find(({ name }) => name === wanted).value;
+const stderr = ({ output }, pattern) => output.lines.flatMap(({ text }) => pattern.exec(text)?.[1] ?? []);
+const BROADCAST = { workload: 'broadcast', rate: 10, timeLimit: 3 };
+const CUT = schedule([partition({ at: '1500ms', for: '2s', groups: [['n0'], ['n1', 'n2']] })]);
+
+describe('a correct node', () => {
+  test('passes, and the run ends when the clients are done', async () => {
+    const result = await simulate({ rate: 100, concurrency: '2n', availability: 'total' });
+    expect(result.status).toBe('held');
+    expect(result.operations.length).toBeGreaterThan(170);
+    expect(result.operations.length).toBeLessThan(230);
+    expect(new Set(result.operations.map(({ client }) => client)).size).toBe(6);
+    expect(Math.round(result.engine.reached / s(1))).toBe(3);
+    expect(figure(result, 'msgs per op')).toBeCloseTo(2 + 6 / result.operations.length);
+    expect(figure(result, 'server msgs per op')).toBe(0);
+  });
+
+  test("gets Maelstrom's names, and boots at a time of its own", async () => {
+    const [counted, usual] = [await simulate({}), await simulate({ nodeCount: undefined })];
+    expect(stderr(counted, /^n0 of (\S+)/)).toEqual(['n0,n1,n2']);
+    expect(stderr(usual, /^n5 of (\S+)/)).toEqual(['n1,n2,n3,n4,n5']);
+    expect(new Set(stderr(usual, /booted at (\d+)/)).size).toBe(5);
+  });
+
+  test('gives the same digest for a seed, recorded or not, and a trace with decoded messages', async () => {
+    const given = { ...BROADCAST, nemesis: ['partition'], nemesisInterval: 1 };
+    const [plain, recorded] = [await simulate(given), await simulate(given, { record: true })];
+    expect(plain.status).toBe('held');
+    expect(recorded.digest).toBe(plain.digest);
+    expect((await simulate(given, { seed: '2' })).schedule).not.toEqual(plain.schedule);
+    expect(recorded.trace.strings).toEqual(expect.arrayContaining(['gossip', 'read_ok']));
+    expect(JSON.stringify(recorded.trace)).toContain(String.raw`\"type\":\"gossip\"`);
+    expect(JSON.stringify(recorded.trace)).toContain('stderr: n0 of');
+  });
+});
+
+describe('a broken node', () => {
+  test.each([
+    ['mute', 'init', 'n0 of n0,n1,n2'],
+    ['throw', 'exit', 'TypeError: the handler is broken'],
+    ['exit', 'exit', 'code 0'],
+    ['log', 'output', 'got a request'],
+    ['stranger', 'address', '"n9"'],
+    ['no-topology', 'setup', 'topology'],
+  ])('%s violates the protocol, and nothing else is evaluated', async (mode, kind, detail) => {
+    const { verdicts } = await simulate({ mode, workload: mode === 'no-topology' ? 'broadcast' : 'echo' });
+    const [protocol, ...others] = verdicts;
+    expect(protocol).toMatchObject({ status: 'violated', witness: { facts: { kind } } });
+    expect(protocol.message).toContain(detail);
+    expect(others.filter(({ unjudged }) => unjudged !== true)).toEqual([]);
+  });
+
+  test('fails if no operation succeeds, unless faults are the reason', async () => {
+    expect(verdict(await simulate({ mode: 'reject' }), /some operation/).status).toBe('violated');
+    const faults = [kill({ node: 'n0', at: '900ms', for: '3s' })];
+    const [correct, broken] = [{ nodeCount: 1 }, { nodeCount: 1, mode: 'reject' }];
+    expect(verdict(await simulate(correct, { faults }), /some operation/).status).toBe('undecided');
+    expect(verdict(await simulate(broken, { faults }), /some operation/).status).toBe('violated');
+  });
+
+  test('times out after 5 s, which replaces the client and lowers availability', async () => {
+    const given = { mode: 'half', nodeCount: 2, timeLimit: 12 };
+    const result = await simulate({ ...given, availability: 'total' });
+    const lost = result.operations.filter(({ node }) => node === 'n0');
+    expect(lost.map((op) => [op.outcome, op.completedAt - op.invokedAt])).toEqual(Array(3).fill(['info', s(5)]));
+    expect(new Set(lost.map(({ client }) => client)).size).toBe(3);
+    const { status, measured } = verdict(result, /every operation/);
+    expect([status, measured.value]).toEqual(['violated', 1 - 3 / result.operations.length]);
+    expect(verdict(await simulate({ ...given, availability: 0.8 }), /80%/).status).toBe('held');
+  });
+});
+
+describe('the network', () => {
+  test('delays messages between servers and to the sender itself, but not those of clients', async () => {
+    const result = await simulate({ ...BROADCAST, mode: 'self', rate: 100, latency: 100, topology: 'line' });
+    expect(Math.max(...result.operations.map((op) => op.completedAt - op.invokedAt))).toBeLessThan(ms(5));
+    for (const delay of stderr(result, /note after (\d+)/)) expect(Math.round(delay / 10)).toBe(10);
+    expect(Math.round(figure(result, 'stable latency max (ms)') / 100)).toBe(2);
+  });
+
+  test('reorders messages only if the latency is random', async () => {
+    const statusWith = async (more, options) => (await simulate({ mode: 'ordered', ...more }, options)).status;
+    expect(await statusWith({})).toBe('held');
+    expect(await statusWith({ latency: 20 }, { faults: [pause({ node: 'n0', at: '1s', for: '1s' })] })).toBe('held');
+    expect(await statusWith({ latency: 20, latencyDist: 'uniform' })).toBe('violated');
+    expect(await statusWith({ latency: 20, latencyDist: 'exponential' })).toBe('violated');
+  });
+
+  test('checks the thresholds of the challenges', async () => {
+    const given = { ...BROADCAST, rate: 50, latency: 100, topology: 'line', maxMedianLatency: 300 };
+    const result = await simulate({ ...given, maxMsgsPerOp: 1, maxLatency: 100 });
+    const statuses = [/median/, /maximum/, /per operation/].map((name) => verdict(result, name).status);
+    expect(statuses).toEqual(['held', 'violated', 'violated']);
+  });
+});
+
+describe('message storms', () => {
+  test.each([
+    [{ mode: 'ping-pong', timeLimit: 20 }, /“ping” \(n\d → n\d/],
+    [{ mode: 'burst' }, /“again”/],
+    [{ ...BROADCAST, mode: 'no-dedup', nodeCount: 4, topology: 'total' }, /“gossip”/],
+    [{ ...BROADCAST, maxMessages: 50 }, /after 51 messages/],
+  ])('%j is undecided, and names the messages', async (given, detail) => {
+    const result = await simulate(given);
+    expect(result.status).toBe('undecided');
+    expect(result.verdicts[0].message).toMatch(detail);
+    expect(result.network.sent).toBeLessThan(60_000);
+  });
+
+  test('busy polling passes, and does not hide a wrong result', async () => {
+    const result = await simulate({ mode: 'busy-poll', maxMsgsPerOp: 1e6 });
+    expect(result.verdicts.filter(({ status }) => status !== 'held')).toEqual([verdict(result, /per operation/)]);
+    expect((await simulate({ mode: 'busy-poll-wrong' })).status).toBe('violated');
+  });
+
+  test('a long chain of distinct messages is not slowed down', async () => {
+    const result = await simulate({ mode: 'backlog', maxMsgsPerOp: 1e6 });
+    expect(result.status).toBe('held');
+    expect(stderr(result, /(backlog sent)/).length).toBe(3);
+  });
+});
+
+describe('faults', () => {
+  test('a partition loses values without retries, while clients reach every node', async () => {
+    const result = await simulate({ ...BROADCAST, mode: 'no-retry', availability: 'total' }, { faults: CUT });
+    expect(result.verdicts.filter(({ status }) => status !== 'held')).toEqual([verdict(result, /lost/)]);
+    expect((await simulate(BROADCAST, { faults: CUT })).status).toBe('held');
+  });
+
+  test('a killed node gets a new init and has lost its memory', async () => {
+    const given = { workload: 'unique-ids', nodeCount: 1, rate: 20, timeLimit: 7 };
+    const result = await simulate(given, { faults: [kill({ node: 'n0', at: '1500ms', for: '100ms' })] });
+    expect(stderr(result, /^(n0) of/).length).toBe(2);
+    expect([result.verdicts[0].status, result.status]).toEqual(['held', 'violated']);
+  });
+
+  test("a run's own faults are of the named kinds, and end with the main phase", async () => {
+    const result = await simulate({ nodeCount: 5, nemesis: ['partition', 'kill', 'pause'], nemesisInterval: 0.1 });
+    const kinds = new Set(result.schedule.map(({ kind }) => kind));
+    expect(kinds).toEqual(new Set(['partition', 'partition-partial', 'kill', 'pause']));
+    expect(result.healedAt).toBeLessThanOrEqual(s(3));
+    expect(result.verdicts[0].status).toBe('held');
+  });
+
+  test.each([
+    [[], []],
+    [['partition'], ['flapping', 'partition', 'partition-partial']],
+    [
+      ['kill', 'pause'],
+      ['kill', 'pause'],
+    ],
+  ])('a search with the nemesis %j generates only %j', async (nemesis, kinds) => {
+    const count = nemesis.length === 1 ? 24 : 6;
+    const faults = (await ask('schedules', { ...BROADCAST, nemesis }, { count })).flat();
+    expect([...new Set(faults.map(({ kind }) => kind))].sort()).toEqual(kinds);
+    expect(faults.filter((fault) => !(fault.at >= s(1) && fault.at + fault.for <= s(4)))).toEqual([]);
+    expect(JSON.stringify(faults)).not.toMatch(/clients|-kv|tso|\*/);
+  });
+
+  test('shrinking keeps the kind of fault and the final reads', async () => {
+    const given = { ...BROADCAST, mode: 'no-retry', nemesis: ['partition'] };
+    const { trial, result } = await ask('shrink', given, { faults: CUT, property: 'no value is lost' });
+    expect(trial.faults.map(({ kind }) => kind)).toEqual(['partition']);
+    expect(trial.faults[0].for).toBeLessThan(ms(500));
+    expect(result.operations.length).toBeLessThan(25);
+  });
+});
+
+test.each([
+  [{ workload: 'ecoh' }, 'workload'],
+  [{ nodeCount: 0 }, 'nodeCount'],
+  [{ concurrency: '2x' }, 'concurrency'],
+  [{ nemesis: ['partitions'] }, 'nemesis'],
+  [{ nemesis: 'partition' }, 'nemesis'],
+  [{ availability: 90 }, 'availability'],
+  [{ timeLimit: '10s' }, 'timeLimit'],
+  [{ latencyDist: 'normal' }, 'latencyDist'],
+  [{ bin: undefined }, 'bin'],
+])('rejects %j', (given, field) => {
+  const create = () => maelstromIn('test/maelstrom')({ workload: 'echo', bin: 'cluster-node.js', ...given });
+  expect(create).toThrow(ConfigError);
+  expect(create).toThrow(`maelstrom.${field}:`);
+});
