@@ -73,14 +73,39 @@ function checkWeakLevel(operations: readonly Operation[], level: Level): Finding
   return status === 'held' ? held(`no anomaly in ${plural(transactions.length, 'transaction')}`) : undefined;
 }
 
+/** Written values count up from 1, so a smaller number stands for a missing key, as the zero value of a Go map does. */
+const isPlaceholder = ([f, , value]: Step): boolean => f === 'r' && typeof value === 'number' && value < 1;
+
+/** A placeholder breaks the protocol but no isolation level, so the levels are decided as if it were null. */
+function withoutPlaceholders(op: Operation): Operation {
+  if (op.outcome !== 'ok' || !stepsOf(op).some(isPlaceholder)) return op;
+  return { ...op, output: stepsOf(op).map((step) => (isPlaceholder(step) ? ['r', step[1], null] : step)) };
+}
+
+export const missingKeysCheck = (): Check =>
+  historyCheck('missing keys read as null', 'a read of a key that has no value returns null', ({ operations }) => {
+    let reads = 0;
+    for (const op of succeeded(operations, 'txn')) {
+      reads += stepsOf(op).filter(([f]) => f === 'r').length;
+      const [, key, value] = stepsOf(op).find(isPlaceholder) ?? [];
+      if (key === undefined) continue;
+      const sentence =
+        `${describe(op)} read ${show(value)} from key ${key}, but no client writes that value. A key that has no value must read ` +
+        "as null. Maelstrom's protocol requires this too, although Maelstrom may pass such a node";
+      return violated('placeholder', sentence, [op]);
+    }
+    return reads === 0 ? notEvaluated('no transaction with a read succeeded') : held(plural(reads, 'read'));
+  });
+
 export function isolationCheck(level: Level, hasRegisters: boolean): Check {
   const check = isolation(level);
   const isWeak = hasRegisters && (level === 'read uncommitted' || level === 'read committed');
   return historyCheck(check.name, check.promise, (view) => {
-    const { operations } = view;
+    const operations = hasRegisters ? view.operations.map(withoutPlaceholders) : view.operations;
     if (!succeeded(operations, 'txn').some((op) => stepsOf(op).some(([f]) => f === 'r')))
       return notEvaluated('no transaction with a read succeeded');
-    const finding = (isWeak ? checkWeakLevel(operations, level) : undefined) ?? check.begin(view).finish();
+    const finding =
+      (isWeak ? checkWeakLevel(operations, level) : undefined) ?? check.begin({ ...view, operations }).finish();
     return hasRegisters && finding.status === 'undecided' ? { ...finding, message: TOO_MANY_ORDERS } : finding;
   });
 }

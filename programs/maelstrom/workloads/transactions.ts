@@ -3,7 +3,7 @@ import { wholeNumber } from '../../../sim/index.ts';
 import { excerptOf, isList, toPlain, type Json } from '../protocol/json.ts';
 import { anyValue, listOf, mismatch, tupleOf, type Schema } from '../protocol/schema.ts';
 import { levelsOf } from './consistency-models.ts';
-import { isolationCheck } from './isolation-check.ts';
+import { isolationCheck, missingKeysCheck } from './isolation-check.ts';
 import { keyPools } from './micro-operations.ts';
 import { replyChecks } from './reply-checks.ts';
 import { operation, rpc } from './rpc.ts';
@@ -53,7 +53,11 @@ const transactions =
           transaction(Array.from({ length: random.between(1, maxTxnLength) }, step), read);
         return Array.from({ length: concurrency }, () => ({ next }));
       },
-      checks: () => [...levels.map((level) => isolationCheck(level, write === 'w')), ...replyChecks()],
+      checks: () => [
+        ...levels.map((level) => isolationCheck(level, write === 'w')),
+        ...(write === 'w' ? [missingKeysCheck()] : []),
+        ...replyChecks(),
+      ],
       metrics: () => ({}),
     };
   };

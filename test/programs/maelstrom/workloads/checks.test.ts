@@ -71,7 +71,7 @@ test.each([
   ['txn-list-append', 'G1a', txnServer('aborts but writes'), READ_COMMITTED],
   ['txn-list-append', expect.anything(), txnServer('isolated nodes'), {}],
   ['txn-rw-register', 'G1a', txnServer('aborts but writes'), READ_COMMITTED],
-  ['txn-rw-register', 'garbage read', txnServer('reads zero'), READ_COMMITTED],
+  ['txn-rw-register', 'placeholder', txnServer('reads zero'), READ_COMMITTED],
   ['txn-rw-register', expect.anything(), txnServer('isolated nodes'), {}],
 ])('%s finds %s (%#)', (name, kind, server, options) => {
   for (const seed of [1, 2, 3]) {
@@ -194,6 +194,12 @@ describe('weak isolation of registers', () => {
   test('is decided for a history that is too long to search', () => {
     const { verdicts } = drive('txn-rw-register', txnServer('isolated nodes'), { consistencyModels, count: 6000 });
     expect(verdicts.filter(({ status }) => status !== 'held')).toEqual([]);
+  });
+
+  test('takes a zero for a missing key as null, but no other unwritten value', () => {
+    expect(kindsOf([r(0, 0), w(0, 1)], [r(0, 1), r(1, -1)])).toEqual(['held', 'held']);
+    expect(kindsOf([w(0, 1), r(0, 0)])).toEqual(kindsOf([w(0, 1), r(0, null)]));
+    expect(kindsOf([w(0, 1)], [r(0, 7)])).toEqual(['garbage read', 'garbage read']);
   });
 
   test('forbids only what each level forbids', () => {
