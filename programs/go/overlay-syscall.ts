@@ -236,6 +236,9 @@ func RecvfromInet${version}(fd int, p []byte, flags int, from *syscall.SockaddrI
 }
 
 func SendmsgNInet${version}(fd int, p, oob []byte, to *syscall.SockaddrInet${version}, flags int) (int, error) {
+	if to == nil {
+		return syscall.SendmsgN(fd, p, oob, nil, flags)
+	}
 	return syscall.SendmsgN(fd, p, oob, to, flags)
 }
 

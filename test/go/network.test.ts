@@ -48,10 +48,10 @@ goTest('a Go program uses the Redis service', async () => {
   expect((await run('setup.ts#withRedis')).lines('app')).toEqual([String.raw`":1\r\n"`]);
 });
 
-goTest('the responses of a Go server under load are counted', async () => {
+goTest('the HTTP/1 and HTTP/2 responses of a Go server under load are counted', async () => {
   const { metrics } = await run('setup.ts#withLoad');
   const counts = metrics.counters.filter(({ scope }) => scope === 'api').map(({ name, value }) => [name, value]);
-  expect(Object.fromEntries(counts)).toEqual({ served: 6, failed: 3 });
+  expect(Object.fromEntries(counts)).toEqual({ served: 6 + 1, failed: 3 + 1 });
 });
 
 goTest('HTTPS works between Go programs, which trust only the test authority', async () => {

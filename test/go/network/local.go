@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"net/netip"
 	"os"
 	"os/signal"
 	"regexp"
@@ -75,7 +76,7 @@ func local() {
 
 	server := must(net.ListenUDP("udp", &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1)}))
 	client := must(net.Dial("udp", server.LocalAddr().String()))
-	io.WriteString(client, "more than eight bytes")
+	client.(*net.UDPConn).WriteMsgUDPAddrPort([]byte("more than eight bytes"), nil, netip.AddrPort{})
 	n, _, flags, from, err := server.ReadMsgUDPAddrPort(buffer, nil)
 	show(string(buffer[:n]), flags == syscall.MSG_TRUNC, from, err)
 	server.WriteToUDPAddrPort(nil, from)

@@ -30,7 +30,7 @@ func seconds() int { return int(time.Since(started).Seconds()) }
 func main() {
 	roles := map[string]func(){
 		"local": local, "serve": serve, "get": get, "dial": dial, "hold": hold, "names": names, "redis": redis,
-		"echo": echo, "ping": ping,
+		"echo": echo, "ping": ping, "get2": getHTTP2,
 	}
 	roles[os.Args[1]]()
 }
@@ -42,7 +42,10 @@ func serve() {
 		w.WriteHeader(must(strconv.Atoi(r.PathValue("status"))))
 		fmt.Fprint(w, r.Proto, " from ", must(os.Hostname()))
 	})
-	server := &http.Server{}
+	server := &http.Server{Protocols: new(http.Protocols)}
+	server.Protocols.SetHTTP1(true)
+	server.Protocols.SetHTTP2(true)
+	server.Protocols.SetUnencryptedHTTP2(true)
 	if cert := os.Getenv("CERT"); cert != "" {
 		pair := must(tls.X509KeyPair([]byte(cert), []byte(os.Getenv("KEY"))))
 		server.TLSConfig = &tls.Config{Certificates: []tls.Certificate{pair}}
@@ -54,6 +57,13 @@ func serve() {
 	<-ctx.Done()
 	stop()
 	fmt.Println("stopped", server.Shutdown(context.Background()), seconds())
+}
+
+func getHTTP2() {
+	transport := &http.Transport{Protocols: new(http.Protocols)}
+	transport.Protocols.SetUnencryptedHTTP2(true)
+	http.DefaultClient.Transport = transport
+	get()
 }
 
 func get() {
