@@ -26,7 +26,7 @@ export abstract class StreamSocket<S extends ByteStream> extends Socket {
   /** Creates the socket of an accepted connection. */
   protected abstract adopt(stream: S): StreamSocket<S>;
 
-  /** The host asks each descriptor whether it is ready, so the backlog notifies nobody. */
+  /** The host asks each descriptor whether it is ready, so the backlog needs no callback. */
   protected createBacklog(): Backlog<S> {
     return { waiting: [], onReady: () => {} };
   }

@@ -76,7 +76,11 @@ func local() {
 
 	server := must(net.ListenUDP("udp", &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1)}))
 	client := must(net.Dial("udp", server.LocalAddr().String()))
-	client.(*net.UDPConn).WriteMsgUDPAddrPort([]byte("more than eight bytes"), nil, netip.AddrPort{})
+	message := []byte("more than eight bytes")
+	// Go 1.24 rejects the empty address on every platform.
+	if _, _, err := client.(*net.UDPConn).WriteMsgUDPAddrPort(message, nil, netip.AddrPort{}); err != nil {
+		client.Write(message)
+	}
 	n, _, flags, from, err := server.ReadMsgUDPAddrPort(buffer, nil)
 	show(string(buffer[:n]), flags == syscall.MSG_TRUNC, from, err)
 	server.WriteToUDPAddrPort(nil, from)
