@@ -32,7 +32,7 @@ function followsProtocol({ network, plan }: Test): Check {
   return check('nodes follow the protocol', 'always', promise, ({ firstFaultAt = Infinity }) => {
     const { abort, counts } = network;
     if (abort === undefined) {
-      const message = `${plan.nodes.length === 1 ? 'the node' : `all ${plan.nodes.length} nodes`} ran to the end`;
+      const message = `${plan.nodes.length === 1 ? 'the node' : `${plan.nodes.length} nodes`} ran to the end`;
       return { status: 'held', message: `${message}, with ${counts.clients + counts.servers} well-formed messages` };
     }
     const { kind, at, node, sentence } = abort;

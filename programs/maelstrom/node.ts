@@ -24,22 +24,24 @@ const BOOT = 'boot';
 /** Nodes start at different times within this period, because programs derive seeds and ids from the clock. */
 const BOOT_SPREAD: Micros = 20_000;
 const LONGEST_LINE = 200;
-const STDERR_LINES = 8;
+const STDERR_LINES = 3;
 /** The first line of a Go panic or of an uncaught JavaScript error. */
 const FAILURE = /^(panic: |fatal error: |(Uncaught )?\w*Error\b)/;
+/** The lines of a stack trace that say nothing about the program. */
+const NOISE = /^(at .*\(node:|goroutine \d+ \[|\[signal )/;
+/** The arguments and the code offset in a frame of a Go stack trace. */
+const GO_ADDRESSES = /\([{]*0x[\da-fx{}?., ]*\)$| \+0x[\da-f]+$/;
 
 const clipped = (line: string): string => (line.length > LONGEST_LINE ? `${line.slice(0, LONGEST_LINE)}…` : line);
 
 /** Returns the end of a node's stderr as a suffix for a message, or the start of its last stack trace if it has one. */
 export function stderrText({ output }: ProgramState): string {
-  const lines = output.filter((line) => line.trim() !== '');
-  if (lines.length === 0) return '. It wrote nothing to stderr.';
+  const lines = output.map((line) => line.trim()).filter((line) => line !== '' && !NOISE.test(line));
+  if (lines.length === 0) return '. It wrote nothing to stderr';
   const failure = lines.findLastIndex((line) => FAILURE.test(line));
   const from = failure < 0 ? Math.max(0, lines.length - STDERR_LINES) : failure;
-  return `. Its stderr:\n${lines
-    .slice(from, from + STDERR_LINES)
-    .map(clipped)
-    .join('\n')}`;
+  const shown = lines.slice(from, from + STDERR_LINES).map((line) => clipped(line.replace(GO_ADDRESSES, '')));
+  return `. Its stderr: ${shown.join(' | ')}`;
 }
 
 export class TestedNode {
@@ -68,7 +70,7 @@ export class TestedNode {
     if (network.abort !== undefined) return;
     const message = parseMessage(line);
     if (typeof message !== 'string') return network.send(this.ctx as Ctx, message, this.cascade, line);
-    const advice = 'Standard output is only for messages, one per line. Log to stderr instead.';
+    const advice = 'Standard output is only for messages, one per line. Log to stderr instead';
     const sentence = `${id} printed a line that is not a message, because ${message}: “${clipped(line)}”. ${advice}`;
     network.stop('output', id, sentence);
   }

@@ -101,7 +101,7 @@ export interface MaelstromOptions {
    */
   readonly maxLatency?: number;
   /**
-   * The number of messages after which the run stops as undecided. It replaces the detection of message
+   * The number of messages between servers after which the run stops as undecided. It replaces the detection of message
    * storms, so a large value lets a chatty solution run to the end. Maelstrom has no such flag.
    * @defaultValue A budget that grows with the numbers of nodes and operations.
    */

@@ -98,7 +98,8 @@ export class MessageCounts {
     // Flooding takes n² messages for each request. This allows for acknowledgements and a retry.
     const budget = maxMessages ?? BASE_BUDGET + Math.max(200, 4 * nodeCount * nodeCount) * requests;
     const isEarly = maxMessages === undefined && (isBurst || looping > MAX_LOOPING);
-    if (!isEarly && this.clients + this.servers <= budget) return undefined;
+    const surplusReplies = Math.max(0, this.clients - 2 * requests);
+    if (!isEarly && this.servers + surplusReplies <= budget) return undefined;
     return isBurst ? 'burst' : looping > 0 ? 'loop' : 'volume';
   }
 

@@ -123,7 +123,7 @@ describe('message storms', () => {
     [{ mode: 'ping-pong', timeLimit: 20 }, /“ping” \(n\d → n\d/],
     [{ mode: 'burst' }, /“again”/],
     [{ ...BROADCAST, mode: 'no-dedup', nodeCount: 4, topology: 'total' }, /“gossip”/],
-    [{ ...BROADCAST, maxMessages: 50 }, /after 51 messages/],
+    [{ ...BROADCAST, maxMessages: 50 }, /“gossip”/],
   ])('%j is undecided, and names the messages', async (given, detail) => {
     const result = await simulate(given);
     expect(result.status).toBe('undecided');
@@ -156,6 +156,11 @@ describe('faults', () => {
     const result = await simulate(given, { faults: [kill({ node: 'n0', at: '1500ms', for: '100ms' })] });
     expect(stderr(result, /^(n0) of/).length).toBe(2);
     expect([result.verdicts[0].status, result.status]).toEqual(['held', 'violated']);
+  });
+
+  test('a fault after the end of the run leaves the checks undecided', async () => {
+    const result = await simulate({}, { faults: [pause({ node: 'n0', at: '20s', for: '1s' })] });
+    expect(new Set(result.verdicts.map(({ status }) => status))).toEqual(new Set(['undecided']));
   });
 
   test("a run's own faults are of the named kinds, and end with the main phase", async () => {
