@@ -75,6 +75,7 @@ const schema = v.looseObject({
       removedReleaseEffects: v.array(v.string()),
       sparedNodes: v.array(v.string()),
       keepsNodesUp: v.boolean(),
+      onlyKinds: v.optional(v.array(v.string())),
     }),
   ),
   gaps: v.object({

@@ -89,7 +89,7 @@ export class MaelstromNetwork {
     this.world.queue.isClosed = true;
   }
 
-  /** Ends the run because the test cannot go on. Only the first reason counts. */
+  /** Ends the run because the test cannot continue. Only the first reason counts. */
   stop(kind: Abort['kind'], node: string, sentence: string): void {
     this.abort ??= { kind, node, sentence, at: this.now };
     this.close();

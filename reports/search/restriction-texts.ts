@@ -13,6 +13,7 @@ export function restrictionTexts({ restrictions }: SearchSummary): string[] {
     removedReleaseEffects: effects,
     sparedNodes,
     keepsNodesUp,
+    onlyKinds,
   } = restrictions;
   return [
     ...(unclaimedProfiles.length === 0 ? [] : [`no claim to withstand ${named('profile', unclaimedProfiles)}`]),
@@ -23,6 +24,7 @@ export function restrictionTexts({ restrictions }: SearchSummary): string[] {
     ...(effects.length === 0 ? [] : [`no bad version with ${named('effect', effects)}`]),
     ...(sparedNodes.length === 0 ? [] : [`no faults on ${named('node', sparedNodes)}`]),
     ...(keepsNodesUp ? ['no fault that takes a node down (maxConcurrentDown is 0)'] : []),
+    ...(onlyKinds === undefined ? [] : [`only faults of ${named('kind', onlyKinds)}`]),
   ];
 }
 

@@ -3,6 +3,7 @@
  * them.
  */
 import { byName } from '../base/by-name.ts';
+import type { FaultKind } from '../faults/core/fault.ts';
 import { Arena } from '../faults/nemesis/arena.ts';
 import { FAULT_FAMILIES, type FaultFamily } from '../faults/nemesis/family.ts';
 import { RELEASE_EFFECTS, resolveLimits, type ReleaseEffect } from '../faults/nemesis/limits.ts';
@@ -27,6 +28,8 @@ export interface SearchRestrictions {
   readonly sparedNodes: readonly string[];
   /** Whether `maxConcurrentDown: 0` removes every fault that takes a node down from a searched profile. */
   readonly keepsNodesUp: boolean;
+  /** The only kinds of fault that are generated, if the limits name any. */
+  readonly onlyKinds?: readonly FaultKind[];
 }
 
 /**
@@ -72,5 +75,6 @@ export function restrictionsOf(nemesis: NemesisOf, searched: readonly NemesisPro
       : [],
     sparedNodes,
     keepsNodesUp: limits.maxConcurrentDown === 0 && searched.some(({ unrestricted }) => !unrestricted),
+    ...(limits.kinds !== undefined && limits.kinds.length > 0 && { onlyKinds: limits.kinds }),
   };
 }

@@ -66,6 +66,7 @@ describe('the restrictions of a search', () => {
     ],
     [{ maxFaults: 0 }, { removedFaults: { crashes: ['crash', 'pause', 'slow'], load: ['load', 'slow'] } }],
     [{ maxConcurrentDown: 0 }, { keepsNodesUp: true }],
+    [{ kinds: ['pause'] }, { onlyKinds: ['pause'] }],
   ])('follow from the limits %j', (limits, expected) => {
     expect(summaryOf({ limits }, 'crashes', 'load').restrictions).toEqual({ ...NONE, ...expected });
   });
