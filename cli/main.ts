@@ -6,6 +6,7 @@ import { COMPLETION_FLAG, completions } from './commands/completion.ts';
 import { withCurrentFlags } from './args/deprecated-flags.ts';
 import { Exit, ExitCode } from './host/exit-codes.ts';
 import { commonOptions, optionsOf, withoutHelpCache } from './args/known-options.ts';
+import { withPlainDashes } from './args/maelstrom-options.ts';
 import { rejectMisparsedOptions } from './args/misparsed-options.ts';
 import { findUp, CONFIGURATIONS } from './host/find-up.ts';
 import { rejectRepeatedOptions } from './args/repeated-options.ts';
@@ -54,7 +55,7 @@ async function execute(typed: readonly string[], terminal: Terminal): Promise<Ex
   let exitCode: ExitCode = ExitCode.asExpected;
   const named = commandIn(typed);
   const known = named === undefined ? [] : optionsOf(named).map(({ name }) => name);
-  const argv = withCurrentFlags(typed, known);
+  const argv = withCurrentFlags(named?.name === 'maelstrom' ? withPlainDashes(typed) : typed, known);
   const call = await callOf(argv, known, terminal);
   const parser = commonOptions(withoutHelpCache(yargs([...argv])))
     .scriptName('orrery')

@@ -81,6 +81,18 @@ const ORRERY = {
   },
 } as const satisfies Record<string, Options>;
 
+/**
+ * Repairs flags that a web page has typeset with an en dash, such as the `–-nemesis` of challenge 6c. Maelstrom passes
+ * such a flag to the node, and so silently tests less.
+ */
+export function withPlainDashes(argv: readonly string[]): readonly string[] {
+  const end = argv.includes('--') ? argv.indexOf('--') : argv.length;
+  return argv.map((word, i) => {
+    const [, name = ''] = /^[–—]-?([a-z-]+)$/.exec(word) ?? [];
+    return i < end && Object.hasOwn(MAELSTROM, name) ? `--${name}` : word;
+  });
+}
+
 export const maelstromOptions = <T>(command: Argv<T>) =>
   command
     .positional('action', { type: 'string', demandOption: true, describe: 'The only action is test' })

@@ -21,8 +21,9 @@ export async function testMaelstromNode(args: MaelstromArguments, call: Call): P
   await ensureNodeFlags();
   const afterDashes = call.argv.includes('--') ? call.argv.slice(call.argv.indexOf('--') + 1) : [];
   const seed = seedFrom(args.seed);
+  const options = testOptionsOf({ ...args, bin }, [...args.args, ...afterDashes]);
   try {
-    const path = writeScenarioFile(testOptionsOf({ ...args, bin }, [...args.args, ...afterDashes]), args.out);
+    const path = writeScenarioFile(options, args.out);
     const code = await (schedules === undefined
       ? runOnce(path, { ...args, seed }, call)
       : search(path, { ...args, seed, schedules }, call));
@@ -34,7 +35,7 @@ export async function testMaelstromNode(args: MaelstromArguments, call: Call): P
       );
     return code;
   } catch (error) {
-    throw withFlagName(error);
+    throw withFlagName(error, options);
   }
 }
 

@@ -62,8 +62,7 @@ export async function searchScenario(
   };
   const search: SearchRun = new SearchRun(plan, observer);
   try {
-    // A Maelstrom test has random requests and timing, so its seeds are worth searching without any fault.
-    if (!search.hasTargets && plan.one.scenario.tags?.includes('maelstrom') !== true)
+    if (!search.hasTargets && !isMaelstromTest(plan))
       throw new Exit(ExitCode.nothingMatched, `no fault in the profile ${namesOf(plan)} applies to ${args.scenario}`);
     const { determinism, broken } = await searchThrough(search, args, terminal);
     // Release the workers first, so that other searches can use them while the reports are written.
@@ -188,6 +187,12 @@ function shardOf(word: string): Shard {
   throw new ConfigError('--shard', word, 'i/n with 1 ≤ i ≤ n, such as 1/4');
 }
 
+/**
+ * The nemesis of a Maelstrom test selects its faults, so profiles and their restrictions would only confuse. Its requests
+ * and timing are random, so it is worth searching even without a fault.
+ */
+const isMaelstromTest = ({ one }: SearchPlan): boolean => one.scenario.tags?.includes('maelstrom') === true;
+
 const namesOf = ({ profiles }: SearchPlan): string => profiles.map(({ name }) => name).join(', ');
 
 function openingLine(plan: SearchPlan, isForFleet: boolean): string {
@@ -195,7 +200,7 @@ function openingLine(plan: SearchPlan, isForFleet: boolean): string {
   const parts = [
     `seed ${seed}`,
     one.scenario.name,
-    namesOf(plan),
+    ...(isMaelstromTest(plan) ? [] : [namesOf(plan)]),
     `strategy ${strategy}`,
     ...(schedules === Infinity ? [] : [`${schedules} ${schedules === 1 ? 'schedule' : 'schedules'}`]),
     ...(shard.of === 1 ? [] : [`shard ${shard.number}/${shard.of}`]),
@@ -226,8 +231,9 @@ function fileOf(
   const { one, shard, schedules, params } = plan;
   const source = sourceFor(one, folder);
   const { code: _, ...place } = source;
+  const { restrictions: _restrictions, ...unrestricted } = summary;
   const file: SearchFile = {
-    ...summary,
+    ...(isMaelstromTest(plan) ? unrestricted : summary),
     name: searchName(plan),
     changed: changedParams(one.scenario, params),
     parts: [

@@ -1,5 +1,5 @@
 /** Rejects a `--bin` that Maelstrom could start but Orrery cannot, and says what to pass instead. */
-import { closeSync, openSync, readSync, statSync } from 'node:fs';
+import { closeSync, existsSync, openSync, readdirSync, readSync, statSync } from 'node:fs';
 import { basename, extname } from 'node:path';
 import { ConfigError } from '../../sim/index.ts';
 import { unreadable } from '../host/files.ts';
@@ -28,9 +28,10 @@ export function checkNodeProgram(bin: string): void {
 
 function problemOf(bin: string): string | undefined {
   const extension = extname(bin);
-  const stats = statSync(bin, { throwIfNoEntry: false });
-  if (stats === undefined) return extension === '' ? `it does not exist. For Go, ${FOR_GO}` : 'it does not exist';
-  if (stats.isDirectory() || EXTENSIONS.includes(extension)) return undefined;
+  if (!existsSync(bin)) return extension === '' ? `it does not exist. For Go, ${FOR_GO}` : 'it does not exist';
+  const stats = statSync(bin);
+  if (stats.isDirectory()) return hasProgram(bin) ? undefined : `the folder has no .go file. For Go, ${FOR_GO}`;
+  if (EXTENSIONS.includes(extension)) return undefined;
   if (!stats.isFile()) return 'it is not a regular file';
   const head = headOf(bin);
   const [, shebang = ''] = /^#!(.*)/.exec(head.toString('latin1')) ?? [];
@@ -43,6 +44,15 @@ function problemOf(bin: string): string | undefined {
   if (/\b(ba|da|z)?sh\b/.test(shebang)) return 'it is a shell script: pass the program that it starts';
   // A Node script needs no extension.
   return undefined;
+}
+
+/** Node can start a folder too. */
+function hasProgram(folder: string): boolean {
+  try {
+    return readdirSync(folder).some((name) => /\.go$|^package\.json$|^index\.[jt]s$/.test(name));
+  } catch (error) {
+    throw unreadable(folder, '--bin', error);
+  }
 }
 
 function headOf(path: string): Buffer {

@@ -45,10 +45,10 @@ export function testOptionsOf(args: MaelstromArguments, programArgs: readonly st
 }
 
 /** Renames the option in an error of `maelstrom()` to the flag that the user typed. Returns other errors unchanged. */
-export function withFlagName(error: unknown): unknown {
+export function withFlagName(error: unknown, options: TestOptions): unknown {
   if (!(error instanceof ConfigError)) return error;
-  const [, option] = /^maelstrom\.(\w+)/.exec(error.field) ?? [];
-  if (option === undefined) return error;
+  const [, option] = /^(?:maelstrom\.)?(\w+)$/.exec(error.field) ?? [];
+  if (option === undefined || !Object.hasOwn(options, option)) return error;
   const flag = option.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
-  return new ConfigError(`--${flag}`, error.value, error.expected);
+  return new ConfigError(`--${flag}`, option === 'bin' ? options.bin : error.value, error.expected);
 }
