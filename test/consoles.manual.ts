@@ -3,7 +3,7 @@
  * `npm run docs` updates the pages.
  */
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
@@ -19,6 +19,7 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 beforeAll(() => {
   // This stands in for npm install.
   symlinkSync(resolve('node_modules'), join(folder, 'node_modules'));
+  cpSync('examples/broadcast', join(folder, 'examples/broadcast'), { recursive: true });
   for (const page of PAGES) {
     for (const [, name = '', code = ''] of readFileSync(page, 'utf8').matchAll(EXAMPLE)) {
       writeFileSync(join(folder, name), code);
