@@ -165,7 +165,7 @@ function placementsOf({ machines: entries }: Layout<object>, folder: string): re
 }
 
 /**
- * Adds one simulated machine per Node program: `machines(world, { db: { main: 'server.js' } })`. Paths are relative to
+ * Adds one simulated machine per program: `machines(world, { db: { main: 'server.js' } })`. Paths are relative to
  * the scenario file if the command line loaded it, and otherwise to the working directory.
  */
 export const machines: PlaceMachines = (world: WorldBuilder, programs: object, options?: MachinesOptions) =>

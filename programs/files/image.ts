@@ -95,7 +95,7 @@ export class Image {
   }
 
   private onHost(path: string): string | Buffer {
-    return hostPathOf(this.mounted === undefined ? path : this.mounted + path.slice(this.home.length));
+    return hostPathOf(this.mounted === undefined ? path : posix.join(this.mounted, path.slice(this.home.length)));
   }
 
   private isOfProject(path: string): boolean {

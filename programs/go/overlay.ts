@@ -1,7 +1,7 @@
 /**
  * The files that `go build -overlay` replaces in Go's standard library. For wasip1, Go has a fake network inside the
  * process and no signals. The overlay builds Go's own Unix implementation of `net` instead, on top of the host's socket
- * calls, so deadlines, cancellation, name resolution and errors are Go's own. The runtime is not changed.
+ * calls, so deadlines, cancellation, name resolution and errors are Go's own.
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -47,6 +47,15 @@ const trustTestAuthority: Change = (text) =>
     `$&; roots.AppendCertsFromPEM([]byte(${JSON.stringify(testAuthority().cert)}))`,
   )(text);
 
+/** Without a monitor thread, Go polls only when it is idle, so a loop around `runtime.Gosched` would block all I/O. */
+const POLL_WHILE_BUSY = `	if schedulerRounds++; schedulerRounds%251 == 0 && netpollinited() && netpollAnyWaiters() {
+		if list, delta := netpoll(0); !list.empty() {
+			injectglist(&list)
+			netpollAdjustWaiters(delta)
+		}
+	}
+`;
+
 const CHANGES: readonly (readonly [file: string, change: Change])[] = [
   ['syscall/net_fake.go', replace('type Sockaddr any', SOCKET_TYPES)],
   ['syscall/net_wasip1.go', replace('func Socket(', SOCKET_CALLS)],
@@ -74,6 +83,8 @@ const CHANGES: readonly (readonly [file: string, change: Change])[] = [
   ],
   ['net/http/transport_default_wasm.go', edit(/^\treturn nil$/m, '\treturn dialer.DialContext')],
   ['crypto/x509/root_unix.go', trustTestAuthority],
+  ['runtime/proc.go', edit(/^\t\/\/ Check the global runnable queue once in a while/m, `${POLL_WHILE_BUSY}$&`)],
+  ['runtime/lock_wasip1.go', edit(/^func checkTimeouts\(\)/m, 'var schedulerRounds uint32\n\n$&')],
 ];
 
 /** Returns the new text of each file by its absolute path. Throws if the standard library is not as expected. */

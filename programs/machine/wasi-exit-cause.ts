@@ -5,9 +5,18 @@ import type { OutputStream } from './host.ts';
 
 /** The first line of a panic in Go or Rust. A stack trace or a hint follows it. */
 const PANIC = /^(panic: |fatal error: |thread '.*' .*panicked at )/;
-/** The messages of Go's, Rust's and C's libraries for ENOSYS, and for features that their WASI ports lack. */
-const NOT_IMPLEMENTED =
-  /not implemented (on|for) wasip1|not supported on this platform|Function not implemented|failed to spawn thread/i;
+/** The errors of Go's, Rust's and C's libraries for features that their WASI ports lack, with a name and a remedy. */
+const MISSING: readonly (readonly [error: RegExp, what: string, instead: string])[] = [
+  [/failed to spawn thread|can't spawn worker thread/, 'a thread', 'use a single-threaded runtime'],
+  [/executable file not found in|fork\/exec /, 'a child process', 'run the other program on a machine of its own'],
+  [/requires cgo/, 'code that needs cgo', 'use a pure Go version'],
+  [/unknown time zone [A-Z]\w+\//, "the system's time zone database", 'import time/tzdata'],
+  [
+    /not implemented (on|for) wasip1|not supported on this platform|function not implemented/i,
+    'a feature that WASI lacks',
+    'avoid the code that uses it',
+  ],
+];
 
 export class WasiExitCause {
   private readonly output = new ExitCause();
@@ -40,7 +49,7 @@ export class WasiExitCause {
     const error = now - this.lastPrintedAt <= RECENT ? this.error : undefined;
     const recent = last !== undefined && now - last.at <= RECENT ? last.text : undefined;
     if (error === undefined) return recent;
-    if (!NOT_IMPLEMENTED.test(error)) return undefined;
-    return recent ?? refusalText(`a feature that WASI lacks (${error})`, 'avoid the code that uses it');
+    const missing = MISSING.find(([pattern]) => pattern.test(error));
+    return missing && (recent ?? `${refusalText(missing[1], missing[2])} (${error})`);
   }
 }

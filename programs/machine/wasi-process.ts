@@ -29,6 +29,7 @@ export class WasiProcess implements MachineProcess, Owner {
   private readonly system: System;
   private readonly output: Output;
   private readonly releases: (() => void)[] = [];
+  private isRunning = false;
 
   constructor({ host, network, files, tasks }: Platform, program: Program, wasi: WasiProgram, pid: number) {
     this.machine = host;
@@ -48,11 +49,15 @@ export class WasiProcess implements MachineProcess, Owner {
   start(): void {
     const { origin, binary } = this.wasi;
     this.machine.uses(relative(this.program.seenFrom, origin).split(sep).join('/') || '.', binary.digest);
+    if (binary.warning !== undefined) this.network.warn(binary.warning);
   }
 
   proceed(): boolean {
-    if (!this.system.canRun) return false;
+    // One of the program's own calls can wake the machine.
+    if (this.isRunning || !this.system.canRun) return false;
+    this.isRunning = true;
     const ending = this.system.run();
+    this.isRunning = false;
     if (ending !== undefined) this.end(ending);
     this.network.settle();
     return true;

@@ -20,34 +20,32 @@ const SOCKET_METHODS = {
 function makeOpenInput(thread: Thread): Stream.Readable {
   const { loop } = thread;
   const { stdin } = thread.owner;
-  let [isReading, isReferenced, isScheduled] = [false, true, false];
+  const state = { wantsData: false, isPaused: false, isReferenced: true, isScheduled: false };
   const deliver = (): void => {
-    isScheduled = false;
-    if (!isReading) return;
     const text = stdin.unread;
     stdin.unread = '';
-    if (!input.push(text, 'utf8')) setReading(false);
+    set({ isScheduled: false, wantsData: false });
+    input.push(text, 'utf8');
   };
-  const update = (): void => {
-    loop.hold(stdin, isReading && isReferenced);
-    if (!isReading || isScheduled || stdin.unread === '') return;
-    isScheduled = true;
-    loop.after(0, deliver);
-  };
-  const setReading = (value: boolean): void => {
-    isReading = value && !input.destroyed;
-    update();
-  };
-  const setReferenced = (value: boolean): Stream.Readable => {
-    isReferenced = value;
-    update();
+  const set = (change: Partial<typeof state>): Stream.Readable => {
+    const { wantsData, isPaused, isReferenced, isScheduled } = Object.assign(state, change);
+    const isReading = wantsData && !input.destroyed;
+    loop.hold(stdin, isReading && isReferenced && !isPaused);
+    if (isReading && !isScheduled && stdin.unread !== '') {
+      state.isScheduled = true;
+      loop.after(0, deliver);
+    }
     return input;
   };
-  const input: Stream.Readable = new (streamsOf(thread).Readable)({ read: () => setReading(true) });
-  input.on('pause', () => setReading(false)).on('close', () => setReading(false));
-  input.on('resume', () => setReading(!input.isPaused()));
-  stdin.notify = update;
-  return Object.assign(input, { fd: 0, ref: () => setReferenced(true), unref: () => setReferenced(false) });
+  const input: Stream.Readable = new (streamsOf(thread).Readable)({ read: () => void set({ wantsData: true }) });
+  input.on('pause', () => set({ isPaused: true })).on('resume', () => set({ isPaused: input.isPaused() }));
+  input.on('close', () => set({})).on('newListener', (name) => name === 'readable' && set({ isPaused: false }));
+  stdin.notify = () => void set({});
+  return Object.assign(input, {
+    fd: 0,
+    ref: () => set({ isReferenced: true }),
+    unref: () => set({ isReferenced: false }),
+  });
 }
 
 /** Unless the program `hasInput`, the input is empty, as it is for a service that reads /dev/null. */

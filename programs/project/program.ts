@@ -17,7 +17,7 @@ import { workspaceAbove } from './workspace.ts';
 export interface StartOptions {
   /**
    * The program's entry file, in JavaScript or TypeScript: a path relative to the scenario file, or a URL. It can be an
-   * executable in `node_modules/.bin`. Specify either `main` or `command`.
+   * executable in `node_modules/.bin`. It can also be a Go package, or a `.wasm` file for WASI preview 1. Specify either `main` or `command`.
    */
   readonly main?: string | URL;
   /**
@@ -43,7 +43,8 @@ export interface StartOptions {
   readonly env?: Readonly<Record<string, string>>;
   /**
    * The working directory, relative to the scenario file.
-   * @defaultValue The folder of the nearest package.json above `main`, or with `command` above the scenario file.
+   * @defaultValue The folder of the nearest package.json above `main`, or with `command` above the scenario file. For
+   * Go and WebAssembly, go.mod and Cargo.toml count too.
    */
   readonly cwd?: string;
   /**
@@ -101,7 +102,7 @@ function startOfWasi(path: string, given: StartOptions, where: string, seenFrom:
   for (const name of ['execArgv', 'alias'] as const)
     if (Object.keys(given[name] ?? {}).length > 0)
       throw new ConfigError(`${where}.${name}`, given[name], 'no value, because the option is only for Node programs');
-  const start = wasiStartOf(path, given.cwd, `${where}.main`, { seenFrom, view });
+  const start = wasiStartOf(path, given.cwd, where, { seenFrom, view });
   const files = Object.entries(given.files ?? {}).map(
     ([name, text]) => [posix.resolve(start.cwd, name), text] as const,
   );
@@ -196,7 +197,7 @@ function entryOf(path: string, given: StartOptions, where: string, view: FileVie
   throw new ConfigError(
     place,
     value,
-    `a Node program, but ${file} is a shell script or a binary; give the file that it starts`,
+    `a Node program, but ${file} is a shell script or a binary; give the file that it starts, or instead of a native executable its Go package or a .wasm file`,
   );
 }
 

@@ -2,13 +2,13 @@
 import { dirname, join, posix, relative, resolve, sep } from 'node:path';
 import { ConfigError } from '../../sim/index.ts';
 import { goBinaryFor, isGoPackage } from '../go/build.ts';
-import type { Program } from '../runtime/program.ts';
+import type { Binary, Program } from '../runtime/program.ts';
 import { binaryAt } from '../wasi/binary/binary.ts';
 import { BinaryError } from '../wasi/binary/reader.ts';
 import { foldersFrom, type FileView } from './file-view.ts';
 
 /**
- * The machine has the project at this path. The length of a path affects a program's allocations, and thereby its
+ * A Go program has its project at this path. The length of a path affects a program's allocations, and thereby its
  * scheduling, so the host's path would make a run depend on the project's location.
  */
 const MOUNT = '/app';
@@ -25,7 +25,7 @@ export const isWasiProgram = (path: string, view: FileView): boolean =>
 const isInside = (path: string, folder: string): boolean => foldersFrom(path).includes(folder);
 
 /**
- * `origin` is the path that `main` names, and `cwd` is the option of that name.
+ * `where` is the place of the program's options, `origin` is the path that `main` names, and `cwd` is the option of that name.
  * @throws ConfigError if the program cannot run.
  */
 export function wasiStartOf(
@@ -35,15 +35,26 @@ export function wasiStartOf(
   { seenFrom, view }: { readonly seenFrom: string; readonly view: FileView },
 ): Pick<Program, 'main' | 'cwd' | 'root' | 'workspace' | 'wasi'> {
   const shown = relative(seenFrom, origin);
-  const main = isGoPackage(origin) ? goBinaryFor(origin, where) : origin;
-  if (!view.isFile(main)) throw new ConfigError(where, shown, `an existing file; there is no ${main}`);
+  const main = isGoPackage(origin) ? goBinaryFor(origin, `${where}.main`) : origin;
+  if (!view.isFile(main)) throw new ConfigError(`${where}.main`, shown, `an existing file; there is no ${main}`);
   const own = view.isFile(origin) ? dirname(origin) : origin;
   const project = foldersFrom(own).find((one) => MANIFESTS.some((name) => view.isFile(join(one, name)))) ?? own;
   const start = cwd === undefined ? project : view.real(resolve(seenFrom, cwd));
-  const folder = !isInside(start, project) && isInside(start, seenFrom) ? start : project;
-  const inside = isInside(start, folder) ? posix.join(MOUNT, ...relative(folder, start).split(sep)) : start;
+  const binary = checkedBinaryAt(main, `${where}.main`, shown);
+  const isVisible = isInside(start, project) || isInside(start, seenFrom);
+  if (binary.suspension !== 'go') {
+    // The C library always starts in the root directory.
+    if (isVisible) return { main, cwd: '/', root: '/', workspace: '/', wasi: { binary, origin, folder: start } };
+    throw new ConfigError(`${where}.cwd`, cwd, "a folder of the project, which becomes the program's root directory");
+  }
+  const folder = isVisible && !isInside(start, project) ? start : project;
+  const inside = isVisible ? posix.join(MOUNT, ...relative(folder, start).split(sep)) : start;
+  return { main, cwd: inside, root: MOUNT, workspace: MOUNT, wasi: { binary, origin, folder } };
+}
+
+function checkedBinaryAt(file: string, where: string, shown: string): Binary {
   try {
-    return { main, cwd: inside, root: MOUNT, workspace: MOUNT, wasi: { binary: binaryAt(main), origin, folder } };
+    return binaryAt(file);
   } catch (error) {
     if (!(error instanceof BinaryError)) throw error;
     throw new ConfigError(where, shown, `a WASI program, but the file ${error.message}`);

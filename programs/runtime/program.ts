@@ -11,6 +11,8 @@ export interface Binary {
   readonly imports: readonly { readonly module: string; readonly name: string }[];
   /** How the program can stop in a call and continue later. */
   readonly suspension: 'go' | 'asyncify' | 'none';
+  /** Says which part of the program will not work. */
+  readonly warning: string | undefined;
 }
 
 export interface WasiProgram {

@@ -10,6 +10,9 @@ const LAST_CLOCK = 3;
 /** The monotonic clock starts at this many microseconds, because Go rejects a reading of 0. */
 const ORIGIN = 1_000_000;
 
+/** The shortest sleep on Linux, in microseconds: Go's poller waits for whole milliseconds, and timers have some slack. */
+const SHORTEST_SLEEP = { go: 1_000, other: 50 } as const;
+
 export class Clock {
   /** The machine's monotonic clock in microseconds. It does not advance while the program runs. */
   now = 0;
@@ -18,9 +21,11 @@ export class Clock {
   private nanos: number;
   /** Machines that boot at the same instant read different times. */
   private readonly phase: number;
+  private readonly shortestSleep: number;
   private readonly machine: MachineServices;
 
-  constructor(machine: MachineServices) {
+  constructor(machine: MachineServices, isGo: boolean) {
+    this.shortestSleep = SHORTEST_SLEEP[isGo ? 'go' : 'other'];
     this.machine = machine;
     const [high = 0, low = 0] = machine.address.split('.').slice(2).map(Number);
     this.nanos = this.phase = ((high * 256 + low) * 193) % 500;
@@ -36,9 +41,11 @@ export class Clock {
 
   /** Returns the time on the machine's monotonic clock at which a timeout in nanoseconds has expired. */
   dueOf(id: number, timeout: number, isAbsolute: boolean): number {
-    if (!isAbsolute)
-      return timeout === 0 ? this.now : this.now + Math.ceil((this.nanos - this.phase + timeout) / 1_000);
-    return this.now + Math.ceil(timeout / 1_000) - this.microsOf(id);
+    if (timeout === 0) return this.now;
+    const delay = isAbsolute
+      ? Math.ceil(timeout / 1_000) - this.microsOf(id)
+      : Math.ceil((this.nanos - this.phase + timeout) / 1_000);
+    return delay <= 0 ? this.now : this.now + Math.max(delay, this.shortestSleep);
   }
 
   calls(memory: Memory): Readonly<Record<string, Call>> {

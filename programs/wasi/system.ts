@@ -75,7 +75,7 @@ export class System implements WasiContext {
     this.owner = owner;
     ({ machine: this.machine, network: this.network, loop: this.loop, program: this.program } = owner);
     this.binary = binary;
-    this.clock = new Clock(owner.machine);
+    this.clock = new Clock(owner.machine, binary.suspension === 'go');
     this.signals = new Signals(binary.suspension === 'go');
     this.stdin = new InputPipe(owner.program.hasInput === true);
     this.descriptors.add(this.stdin);
@@ -119,7 +119,8 @@ export class System implements WasiContext {
   }
 
   wait(isReady: () => boolean, resume: () => number, due = Infinity): number {
-    if (this.binary.suspension === 'none')
+    // A module's start function runs before there is a guest.
+    if (this.binary.suspension === 'none' || this.guest === undefined)
       this.end({ kind: 'unsupported', what: 'a WebAssembly program that waits', instead: ASYNCIFY });
     this.isReady = isReady;
     this.resume = resume;
@@ -150,7 +151,10 @@ export class System implements WasiContext {
     const provided = this.imports();
     const calls = this.binary.imports.map(({ module, name }, index) => {
       const call = provided.map((imports) => imports[module]).find((all) => Object.hasOwn(all ?? {}, name))?.[name];
-      const missing = (): number => this.unsupported(`the import ${module}.${name}`, 'avoid the code that calls it');
+      const [what, instead] = [`the import ${module}.${name}`, 'avoid the code that calls it'];
+      // Only WASI's functions are known to return an error number.
+      const missing = (): number =>
+        module === WASI ? this.unsupported(what, instead) : this.end({ kind: 'unsupported', what, instead });
       return this.link((call ?? missing) as (...args: unknown[]) => number, index);
     });
     this.guest = new Guest(this.binary, calls);

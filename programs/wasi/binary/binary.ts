@@ -2,11 +2,22 @@
 import { createHash } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
 import type { Binary } from '../../runtime/program.ts';
+import { MEMORY } from '../../runtime/system.ts';
 import { WASI } from '../abi.ts';
-import { engine } from './engine.ts';
-import { goExportsOf, isGo } from './go.ts';
-import { encodeModule, Kind, listIn, parseModule, readLimits, SectionId, SHARED, type Module } from './module.ts';
-import { BinaryError, malformed } from './reader.ts';
+import { engine, PAGE } from './engine.ts';
+import { goExportsOf, goWarningOf, isGo } from './go.ts';
+import {
+  encodeModule,
+  Kind,
+  listIn,
+  parseModule,
+  readLimits,
+  SectionId,
+  SHARED,
+  withMemoryLimit,
+  type Module,
+} from './module.ts';
+import { BinaryError } from './reader.ts';
 
 /** The module from which a compiled program imports everything. */
 export const HOST = 'host';
@@ -41,16 +52,17 @@ export function compileBinary(bytes: Buffer): Omit<Binary, 'digest'> {
   const isAsyncified = exports.some(({ name }) => name === 'asyncify_start_unwind');
   const suspension = isAsyncified ? 'asyncify' : isGo(parsed) ? 'go' : 'none';
   const changed = encodeModule({
-    sections,
+    sections: withMemoryLimit(sections, Math.floor(MEMORY.total / PAGE)),
     imports: imports.map((one, i) => ({ ...one, module: HOST, name: String(i) })),
     exports: suspension === 'go' ? [...exports, ...goExportsOf(parsed)] : exports,
   });
+  const warning = suspension === 'go' ? goWarningOf(parsed) : undefined;
   try {
     const names = imports.map(({ module, name }) => ({ module, name }));
-    return { module: new engine.Module(changed), imports: names, suspension };
+    return { module: new engine.Module(changed), imports: names, suspension, warning };
   } catch (error) {
     if (!(error instanceof engine.CompileError)) throw error;
-    throw malformed(`or uses a feature that this version of Node lacks: ${error.message}`);
+    throw new BinaryError(`is damaged, or needs a newer version of Node (${error.message}); build it again`);
   }
 }
 

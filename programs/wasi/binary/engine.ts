@@ -1,5 +1,8 @@
 /** The parts of the global `WebAssembly` that the host uses. Node's types do not declare them. */
 
+/** Memory grows by pages of this size. */
+export const PAGE = 65_536;
+
 export interface LinearMemory {
   readonly buffer: ArrayBuffer;
   grow(pages: number): number;

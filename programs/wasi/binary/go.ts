@@ -21,9 +21,21 @@ export const isGo = ({ sections }: Module): boolean =>
     return name === 'go:buildid' || (name === 'producers' && body.includes('Go cmd/compile'));
   });
 
+/** Returns a warning if the program has the stock versions of `net` or `os/signal`, which cannot reach the host. */
+export function goWarningOf({ sections, imports }: Module): string | undefined {
+  if (imports.some(({ module }) => module === 'orrery')) return undefined;
+  const data = sections.find(({ id }) => id === SectionId.data)?.body;
+  // The table of function names is data, so a stripped binary has it too.
+  const broken = Object.entries({ net: 'net.newFakeNetFD', 'os/signal': 'os/signal.signal_recv' })
+    .filter(([, name]) => data?.includes(`\0${name}\0`))
+    .map(([name]) => name);
+  if (broken.length === 0) return undefined;
+  return `this program has Go's stock ${broken.join(' and ')} for wasip1, which cannot reach the machine; build it with orrery go build`;
+}
+
 const unknownVersion = (missing: string): BinaryError =>
   new BinaryError(
-    `is a Go program in which Orrery cannot find ${missing}; build it with Go 1.24 to 1.26, and do not optimise it afterwards`,
+    `is a Go program in which Orrery cannot find ${missing}; build it with Go 1.23 to 1.26, and do not optimise it afterwards`,
   );
 
 /** Returns the exports of the dispatch loop and of the stub of each import. All imports must be functions. */

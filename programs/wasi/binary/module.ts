@@ -1,7 +1,7 @@
 /** Parses the parts of a WebAssembly module that the host needs, and writes a changed module. */
 import { BinaryError, encodeInteger, encodeList, encodeName, encodeSized, malformed, Reader } from './reader.ts';
 
-export const SectionId = { custom: 0, imports: 2, memories: 5, exports: 7, start: 8, code: 10 } as const;
+export const SectionId = { custom: 0, imports: 2, memories: 5, exports: 7, code: 10, data: 11 } as const;
 export const Kind = { function: 0, table: 1, memory: 2, global: 3, tag: 4 } as const;
 
 export interface Section {
@@ -37,10 +37,8 @@ const HAS_MAXIMUM = 1;
 /** A memory with this flag is shared between threads. */
 export const SHARED = 2;
 
-export const isNativeExecutable = (start: Buffer): boolean => NATIVE.test(start.toString('hex', 0, 4));
-
 function checkHeader(bytes: Buffer): void {
-  if (isNativeExecutable(bytes)) throw new BinaryError(`is a native executable; ${REBUILD}`);
+  if (NATIVE.test(bytes.toString('hex', 0, 4))) throw new BinaryError(`is a native executable; ${REBUILD}`);
   const start = bytes.subarray(0, 4);
   if (!start.equals(HEADER.subarray(0, start.length))) throw new BinaryError(`is not WebAssembly; ${REBUILD}`);
   if (bytes.length < HEADER.length) throw malformed(`it has only ${bytes.length} bytes`);
@@ -75,6 +73,15 @@ export function listIn<T>(sections: readonly Section[], id: number, element: (re
 export function readLimits(reader: Reader): { flags: number; minimum: number; maximum: number | undefined } {
   const flags = reader.byte();
   return { flags, minimum: reader.integer(), maximum: (flags & HAS_MAXIMUM) === 0 ? undefined : reader.integer() };
+}
+
+/** Returns the sections with a maximum size for each memory, in pages. */
+export function withMemoryLimit(sections: readonly Section[], limit: number): readonly Section[] {
+  const memories = listIn(sections, SectionId.memories, readLimits).map(({ flags, minimum, maximum = limit }) => {
+    const pages = Math.max(minimum, Math.min(maximum, limit));
+    return Buffer.of(flags | HAS_MAXIMUM, ...encodeInteger(minimum), ...encodeInteger(pages));
+  });
+  return sections.map((one) => (one.id === SectionId.memories ? { ...one, body: encodeList(memories) } : one));
 }
 
 function readImport(reader: Reader, body: Buffer): Import {

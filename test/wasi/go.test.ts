@@ -1,0 +1,90 @@
+/** The host's calls, as a Go program uses them. All machines run probe/main.go. */
+import { execFileSync } from 'node:child_process';
+import { cpSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect } from '@jest/globals';
+import { withGo } from '../go/project.ts';
+import { temporaryProjects } from '../programs/project.ts';
+import { simulate } from '../programs/simulate.ts';
+
+const FOLDER = 'test/wasi/probe';
+const project = temporaryProjects();
+const goTest = (title, body) => withGo(title, body, 300_000);
+const go = (...args) => ({ main: '.', args });
+const run = (programs, options) => simulate(FOLDER, programs, options);
+const CRASH = { kind: 'crash', node: 'a', at: '1s', for: '100ms' };
+
+goTest('a program has its arguments, environment and files, wherever the project is', async () => {
+  const a = { ...go('environment', 'ü x'), env: { A: 'é' }, files: { 'given.txt': 'given\n' } };
+  const { lines, states, digest, uses } = await run({ a });
+  expect([lines(), states.a.exitCode]).toEqual([['[probe environment ü x] é a /app', 'shipped', 'given'], 0]);
+  const moved = join(project({}), 'probe');
+  cpSync(FOLDER, moved, { recursive: true });
+  expect(await simulate(moved, { a })).toMatchObject({ digest, uses });
+});
+
+goTest('a stock, stripped binary can wait', async () => {
+  const folder = project({});
+  const env = { ...process.env, GOOS: 'wasip1', GOARCH: 'wasm', GOFLAGS: '' };
+  execFileSync('go', ['build', '-trimpath', '-ldflags=-s -w', '-o', join(folder, 'a.wasm')], { cwd: FOLDER, env });
+  const { lines } = await simulate(folder, { a: { main: 'a.wasm', args: ['sleep'] } });
+  expect(lines()).toEqual(['00:00:00 2000']);
+});
+
+goTest('random bytes follow the seed, and machines never read the same time', async () => {
+  const programs = { a: go('random'), b: go('random') };
+  const { lines } = await run(programs);
+  expect(new Set(lines()).size).toBe(4);
+  expect((await run(programs)).lines()).toEqual(lines());
+  expect((await run(programs, { seed: '2' })).lines('a')[0]).not.toBe(lines('a')[0]);
+});
+
+goTest("the clocks have the node's skew and drift", async () => {
+  const { output } = await run({ a: { ...go('sleep'), node: { clock: { offset: 90e6, driftPpm: 250_000 } } } });
+  expect(output.lines.map(({ at, text }) => [Math.round(at / 1e3), text])).toEqual([[1_600, '00:01:30 2000']]);
+});
+
+goTest('busy-waiting and yielding take virtual time', async () => {
+  const { output } = await run({ a: go('busy-wait'), b: go('yield') });
+  expect(output.lines.map(({ at, text }) => [Math.floor(at / 1e5), text])).toEqual([
+    [20, 'done'],
+    [20, 'done'],
+  ]);
+});
+
+goTest('files, links and directories work', async () => {
+  const { lines } = await run({ a: go('files') });
+  expect(lines()).toEqual(['1ab45 6', 'a/zwölf 01ab45!', '[d a/ L link] true', '1001 <nil> [L link]']);
+});
+
+goTest('only synced data is certain to survive a crash, and a sync takes time', async () => {
+  const save = async (how, crashKeeps, seed = '1') => {
+    const a = { ...go('save', how), node: { disk: { crashKeeps, fsync: '20ms' } } };
+    return (await run({ a }, { faults: [CRASH], seed })).lines();
+  };
+  expect(await save('never', 'nothing')).toEqual(['<nil> 0', 'found 0']);
+  for (const how of ['fsync', 'O_SYNC'])
+    expect(await save(how, 'nothing')).toEqual([expect.stringMatching(/^<nil> (19|20)$/), 'found 20000']);
+  const sizes = new Set();
+  for (const seed of '123456') sizes.add((await save('never', 'torn', seed))[1]);
+  expect(sizes.size).toBeGreaterThan(2);
+});
+
+goTest('disk faults reach the program as errors', async () => {
+  const during = async (kind) =>
+    (await run({ a: go('save', 'fsync') }, { faults: [{ kind, node: 'a', at: '100ms', for: '100ms' }] })).lines();
+  expect(await during('disk-full')).toEqual([expect.stringMatching(/^write state: no space left/)]);
+  expect(await during('fsync-fail')).toEqual([expect.stringMatching(/^sync state: input\/output error/)]);
+});
+
+goTest('a panic explains a failed start, and a missing feature is a gap', async () => {
+  const endOf = async (mode) => {
+    const { verdicts, states } = await run({ a: go(mode) });
+    return [states.a.exitCode, verdicts.some(({ gap }) => gap !== undefined), verdicts.at(-1).message];
+  };
+  expect(await endOf('panic')).toEqual([2, false, expect.stringMatching(/panic: broken$/)]);
+  expect(await endOf('deadlock')).toEqual([2, false, expect.stringContaining('all goroutines are asleep')]);
+  expect(await endOf('exec, then panic')).toEqual([2, false, expect.stringMatching(/panic: broken$/)]);
+  expect(await endOf('exec')).toEqual([1, true, expect.stringContaining('child process')]);
+  expect(await endOf('recurse')).toEqual([134, true, expect.stringContaining('recursion')]);
+});
