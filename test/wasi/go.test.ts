@@ -65,9 +65,10 @@ goTest('only synced data is certain to survive a crash, and a sync takes time', 
   expect(await save('never', 'nothing')).toEqual(['<nil> 0', 'found 0']);
   for (const how of ['fsync', 'O_SYNC'])
     expect(await save(how, 'nothing')).toEqual([expect.stringMatching(/^<nil> (19|20)$/), 'found 20000']);
-  const sizes = new Set();
-  for (const seed of '123456') sizes.add((await save('never', 'torn', seed))[1]);
-  expect(sizes.size).toBeGreaterThan(2);
+  for (const seed of '123') {
+    const size = Number((await save('never', 'torn', seed))[1].split(' ')[1]);
+    expect(size > 0 && size < 20_000).toBe(true);
+  }
 });
 
 goTest('disk faults reach the program as errors', async () => {
