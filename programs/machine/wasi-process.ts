@@ -6,7 +6,7 @@ import type { NetworkStack } from '../network/stack.ts';
 import { EventLoop } from '../realm/event-loop.ts';
 import type { Program, WasiProgram } from '../runtime/program.ts';
 import { refusalText } from '../runtime/unsupported.ts';
-import { System, type Ending, type Owner } from '../wasi/system.ts';
+import { System, type Ending, type Owner } from '../wasi/host/system.ts';
 import type { Host, MachineProcess } from './host.ts';
 import { Output } from './output.ts';
 import type { Platform } from './thread.ts';

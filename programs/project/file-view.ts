@@ -38,10 +38,6 @@ export const withoutBom = (text: string): string => (text.charCodeAt(0) === 0xfe
 
 export const isInPackages = (path: string): boolean => path.includes(`${sep}node_modules${sep}`);
 
-/** Returns a folder and all folders above it, nearest first. */
-export const foldersFrom = (folder: string): string[] =>
-  folder === dirname(folder) ? [folder] : [folder, ...foldersFrom(dirname(folder))];
-
 /** A view caches every result, so it shows each file as it was when it was first read. */
 export class FileView {
   private readonly fs: ReadingFs;

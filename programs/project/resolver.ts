@@ -7,7 +7,8 @@ import { isBuiltin } from 'node:module';
 import { basename, dirname, isAbsolute, join, resolve, sep } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { resolveExports, resolveImports, type PathConditionsMap } from 'resolve-pkg-maps';
-import { foldersFrom, isInPackages, nodeError, type FileView, type Manifest } from './file-view.ts';
+import { foldersFrom } from '../runtime/folders.ts';
+import { isInPackages, nodeError, type FileView, type Manifest } from './file-view.ts';
 import { isTypeScript, sourceOfOutput, tsconfigFor } from './tsconfig.ts';
 
 export interface ResolverSettings {

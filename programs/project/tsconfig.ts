@@ -2,7 +2,8 @@
 import { dirname, join, relative, resolve, sep } from 'node:path';
 import { createFilesMatcher, createPathsMatcher, parseTsconfig, type TsConfigJsonResolved } from 'get-tsconfig';
 import { asHost } from '../realm/turn.ts';
-import { cached, foldersFrom, hostFiles, isInPackages } from './file-view.ts';
+import { foldersFrom } from '../runtime/folders.ts';
+import { cached, hostFiles, isInPackages } from './file-view.ts';
 
 export interface Tsconfig {
   readonly path: string;

@@ -5,7 +5,8 @@ import { goBinaryFor, isGoPackage } from '../go/build.ts';
 import type { Binary, Program } from '../runtime/program.ts';
 import { binaryAt } from '../wasi/binary/binary.ts';
 import { BinaryError } from '../wasi/binary/reader.ts';
-import { foldersFrom, type FileView } from './file-view.ts';
+import { foldersFrom } from '../runtime/folders.ts';
+import type { FileView } from './file-view.ts';
 
 /**
  * A Go program has its project at this path. The length of a path affects a program's allocations, and thereby its

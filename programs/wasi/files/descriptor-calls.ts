@@ -113,7 +113,7 @@ function listingOf(directory: Directory): Listed[] {
   return [{ name: '.', node: directory }, { name: '..', node: directory.parent }, ...entries];
 }
 
-/** The last entry is cut off if it does not fit, which tells the program that there are more. */
+/** The last entry is truncated if it does not fit, which shows the program that there are more. */
 function readDirectory(fs: FileSystem, fd: number, at: number, length: number, cookie: bigint, result: number): number {
   const { memory } = fs.context;
   const descriptor = fs.file(fd, 'ENOTDIR');

@@ -1,9 +1,9 @@
 /** An instance of a program, which can stop in an imported function and continue later. */
-import type { Binary } from '../runtime/program.ts';
-import { HOST } from './binary/binary.ts';
-import { engine, PAGE, type Exports, type LinearMemory } from './binary/engine.ts';
-import { GO_LOOP, goStubOf } from './binary/go.ts';
-import type { Call } from './descriptor.ts';
+import type { Binary } from '../../runtime/program.ts';
+import { HOST } from '../binary/binary.ts';
+import { engine, PAGE, type Exports, type LinearMemory } from '../binary/engine.ts';
+import { GO_LOOP, goStubOf } from '../binary/go.ts';
+import type { Call } from '../descriptor.ts';
 
 /** The space for the call stack of an asyncified program. */
 const STACK_PAGES = 16;

@@ -1,27 +1,27 @@
 /** The WASI preview 1 host of one process. It links the program's imports, and runs it whenever it can continue. */
-import type { Files } from '../files/disk.ts';
-import { Errno } from '../files/errno.ts';
-import { bytesOf } from '../files/names.ts';
-import type { NetworkStack } from '../network/stack.ts';
-import type { EventLoop, Task } from '../realm/event-loop.ts';
-import type { Binary, Program } from '../runtime/program.ts';
-import type { MachineServices } from '../runtime/thread.ts';
-import { ERRNO, WASI } from './abi.ts';
-import { engine } from './binary/engine.ts';
-import { Clock } from './clock.ts';
-import { DescriptorTable, type Call, type Imports, type WasiContext } from './descriptor.ts';
-import { environmentCalls } from './environment.ts';
-import { descriptorCalls } from './files/descriptor-calls.ts';
-import { FileSystem, Preopen } from './files/file-system.ts';
-import { pathCalls } from './files/path-calls.ts';
+import type { Files } from '../../files/disk.ts';
+import { Errno } from '../../files/errno.ts';
+import { bytesOf } from '../../files/names.ts';
+import type { NetworkStack } from '../../network/stack.ts';
+import type { EventLoop, Task } from '../../realm/event-loop.ts';
+import type { Binary, Program } from '../../runtime/program.ts';
+import type { MachineServices } from '../../runtime/thread.ts';
+import { ERRNO, WASI } from '../abi.ts';
+import { engine } from '../binary/engine.ts';
+import { Clock } from '../clock.ts';
+import { DescriptorTable, type Call, type Imports, type WasiContext } from '../descriptor.ts';
+import { environmentCalls } from '../environment.ts';
+import { descriptorCalls } from '../files/descriptor-calls.ts';
+import { FileSystem, Preopen } from '../files/file-system.ts';
+import { pathCalls } from '../files/path-calls.ts';
 import { Guest } from './guest.ts';
-import { BAD_ADDRESS, Memory } from './memory.ts';
-import { Pacer } from './pacer.ts';
-import { InputPipe, OutputPipe } from './pipes.ts';
-import { pollCall } from './poll.ts';
-import { signalNameOf, Signals } from './signals.ts';
-import { socketImports } from './sockets/index.ts';
-import { streamCalls } from './streams.ts';
+import { BAD_ADDRESS, Memory } from '../memory.ts';
+import { Pacer } from '../pacer.ts';
+import { InputPipe, OutputPipe } from '../pipes.ts';
+import { pollCall } from '../poll.ts';
+import { signalNameOf, Signals } from '../signals.ts';
+import { socketImports } from '../sockets/index.ts';
+import { streamCalls } from '../streams.ts';
 
 /** What the host needs of its process. */
 export interface Owner extends Pick<WasiContext, 'machine' | 'network' | 'loop' | 'onEnd'> {
@@ -32,7 +32,7 @@ export interface Owner extends Pick<WasiContext, 'machine' | 'network' | 'loop' 
   refused(what: string, instead: string): void;
 }
 
-/** Why a program has stopped for good. It is thrown through the program's code. */
+/** Why a program has ended. It is thrown through the program's code. */
 export type Ending =
   | { readonly kind: 'exit'; readonly code: number }
   | { readonly kind: 'signal'; readonly name: string }
