@@ -15,6 +15,8 @@ const MAX_SERVICE_REPEATS = 500;
 export class Cascade {
   isLoop = false;
   private size = 0;
+  /** The number of errors since the last request that was new. Errors are all alike, also those of different requests. */
+  private errors = 0;
   /** The number of times that each request was sent, by link and content. */
   private repeats: Map<string, number> | undefined;
 
@@ -22,19 +24,26 @@ export class Cascade {
   add({ src, dest, body }: Message, isToService: boolean): number {
     if (this.isLoop) return 1;
     if (++this.size <= SMALL) return 0;
+    if (body['type'] === 'error') return this.judge(++this.errors, MAX_SERVICE_REPEATS);
     // Acknowledgements are all alike.
-    if (body['in_reply_to'] !== undefined && body['type'] !== 'error') return 0;
+    if (body['in_reply_to'] !== undefined) return 0;
     const key = `${src} ${dest} ${formatJson({ ...body, msg_id: undefined, in_reply_to: undefined })}`;
     const count = ((this.repeats ??= new Map()).get(key) ?? 0) + 1;
     this.repeats.set(key, count);
-    this.isLoop = count > (isToService || body['type'] === 'error' ? MAX_SERVICE_REPEATS : MAX_REPEATS);
-    return this.isLoop ? this.size : 0;
+    if (count === 1) this.errors = 0;
+    return this.judge(count, isToService ? MAX_SERVICE_REPEATS : MAX_REPEATS);
   }
 
   /** Records that it has made progress. */
   answeredClient(): void {
     this.isLoop = false;
     this.size = 0;
+    this.errors = 0;
     this.repeats = undefined;
+  }
+
+  private judge(count: number, limit: number): number {
+    this.isLoop = count > limit;
+    return this.isLoop ? this.size : 0;
   }
 }

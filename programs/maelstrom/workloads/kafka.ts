@@ -82,13 +82,16 @@ class KafkaClient implements WorkloadClient {
 
   /** Restarts the client, and polls every key from its beginning up to its highest known offset. */
   private *readEverything(): Generator<ClientOperation & { delay?: Micros }, undefined> {
-    const targets = [...this.shared.highest];
+    let targets = [...this.shared.highest];
     if (targets.length === 0) return;
     yield this.crash();
     for (let delay = 0; ; delay = this.shared.random.int(2 * FINAL_POLL_INTERVAL)) {
       // An indefinite poll restarts the client, which then has no keys.
       if (this.positions.size === 0) yield this.assign({ keys: targets.map(([key]) => key), rewinds: true });
       yield { ...this.poll(), delay };
+      // A poll of every key can be too much for one timeout, so the next asks only for those with unread messages.
+      if (this.positions.size === 0)
+        targets = targets.filter(([key, offset]) => this.shared.polled.get(key) !== offset);
       if (targets.every(([key, offset]) => (this.positions.get(key) ?? offset) > offset)) return;
     }
   }

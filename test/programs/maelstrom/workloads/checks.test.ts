@@ -151,6 +151,21 @@ describe('a set', () => {
 });
 
 describe('a log', () => {
+  test('is read to its end even if a poll of all keys times out', () => {
+    const slowOnAll = (random) => {
+      const server = kafkaServer()(random);
+      const keys = new Set();
+      return (body, at) => {
+        if (body.type === 'send') keys.add(body.key);
+        const isOfAll = at.isFinal && body.type === 'poll' && Object.keys(body.offsets).length === keys.size;
+        return isOfAll ? undefined : server(body, at);
+      };
+    };
+    const { verdicts, operations } = drive('kafka', slowOnAll, { count: 3000, maxWritesPerKey: 4 });
+    expect(operations.some(({ f, outcome }) => f === 'poll' && outcome === 'info')).toBe(true);
+    expect(verdicts.filter(({ status }) => status !== 'held')).toEqual([]);
+  });
+
   function verdicts(...rows) {
     const history = new History();
     for (const [f, input, output] of rows)
