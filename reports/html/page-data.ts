@@ -122,12 +122,14 @@ export function unmeasuredData(result: RunResult): Omit<PageData, 'charts' | 'ma
  * plus a margin, so that individual messages are distinguishable. Otherwise it covers the faults or the whole run.
  */
 function openingWindow(result: RunResult, steps: readonly Step[]): readonly [Micros, Micros] {
-  const { at, acknowledged } = headline(result);
+  const { at, acknowledged, verdict } = headline(result);
   const { reached } = result.engine;
   if (at === undefined) return calmWindow(result);
   if (result.trace !== undefined && !isRecorded(result, at)) return recordedWindow(result, steps);
   const trace = result.trace;
   if (trace === undefined || trace.at.length === 0) return [0, reached];
+  // A limit on a metric of a Maelstrom test is about the whole run.
+  if (isMaelstromRun(result) && verdict?.measured !== undefined) return [0, reached];
   if (acknowledged !== undefined && isMaelstromRun(result) && isRecorded(result, acknowledged.invokedAt)) {
     // The final reads come 10 s after the last operation, so the messages that should have spread the value matter more.
     const since = acknowledged.invokedAt;
