@@ -128,7 +128,7 @@ function compile({ folder, args }: Target, toolchain: Toolchain, library: Overla
   const inputs = inputsOf(toolchain, folder, packages, began);
   const scratch = mkdtempSync(cachePath('build-'));
   try {
-    const overlay = writeOverlay({ ...library, ...dependencyOverlay(toolchain, packages) }, scratch);
+    const overlay = writeOverlay({ ...library, ...dependencyOverlay(toolchain, folder, packages) }, scratch);
     const output = join(scratch, 'main.wasm');
     const { ok, stderr } = runGo(toolchain, folder, ['build', '-overlay', overlay, '-o', output, ...args]);
     if (!ok) throw new GoError(diagnose(stderr, packages, folder));

@@ -13,7 +13,7 @@ export type Overlay = Record<string, string | { readonly file: string }>;
 
 export const MOVED_MODULES = '.orrery-modules';
 
-export function dependencyOverlay(toolchain: Toolchain, packages: readonly GoPackage[]): Overlay {
+export function dependencyOverlay(toolchain: Toolchain, cwd: string, packages: readonly GoPackage[]): Overlay {
   const { GOWORK = '', GOMOD = '', GOFLAGS = '' } = toolchain.settings;
   const isWorkspace = GOWORK !== '' && GOWORK !== 'off';
   const manifest = isWorkspace ? GOWORK : GOMOD;
@@ -34,7 +34,7 @@ export function dependencyOverlay(toolchain: Toolchain, packages: readonly GoPac
   }
   if (edits.size === 0) return overlay;
   const modfile = /-modfile=(\S+)/.exec(GOFLAGS)?.[1] ?? manifest;
-  const edited = runGo(toolchain, dirname(manifest), [isWorkspace ? 'work' : 'mod', 'edit', '-print', ...edits]);
+  const edited = runGo(toolchain, cwd, [isWorkspace ? 'work' : 'mod', 'edit', '-print', ...edits]);
   if (!edited.ok) throw new GoError(`a valid ${modfile}:\n${edited.stderr.trim()}`);
   return { ...overlay, [modfile]: edited.stdout };
 }
