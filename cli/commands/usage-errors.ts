@@ -45,7 +45,9 @@ function unknownText(name: string, { argv, command }: Typed): string {
   if (isWord && command !== undefined)
     return `unexpected argument ${JSON.stringify(name)}. Usage: orrery ${command.usage}`;
   if (isWord) {
-    const meant = nearest(name, ['help', ...COMMANDS.map((one) => one.name)]);
+    // Almost any short word is two edits away from a name of two letters.
+    const commands = COMMANDS.map((one) => one.name).filter((one) => one.length > 2 || name.startsWith(one));
+    const meant = nearest(name, ['help', ...commands]);
     return `unknown command ${JSON.stringify(name)}${meant === undefined ? '' : `. Did you mean ${meant}?`}`;
   }
   const names = optionsOf(command).flatMap((option) => [option.name, ...option.aliases, `no-${option.name}`]);

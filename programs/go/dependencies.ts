@@ -8,7 +8,7 @@ import { additionsTo } from './additions.ts';
 import type { GoModule, GoPackage } from './packages.ts';
 import { GoError, isInModuleCache, runGo, type Toolchain } from './toolchain.ts';
 
-/** The content of files by absolute path: a text, or the file that has it. */
+/** The content of files by absolute path: a string, or the file that has it. */
 export type Overlay = Record<string, string | { readonly file: string }>;
 
 export const MOVED_MODULES = '.orrery-modules';

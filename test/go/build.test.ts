@@ -9,7 +9,7 @@ import { cachePath, pruneCache, withLock } from '../../programs/go/cache.ts';
 import { untimed } from '../../programs/go/untimed.ts';
 import { ConfigError } from '../../sim/index.ts';
 import { attempt } from '../support/attempt-command.ts';
-import { goEnv, temporaryProjects, withEnv, withGo } from './project.ts';
+import { goEnv, temporaryProjects, withEnv, withGo } from '../support/go.ts';
 
 const project = temporaryProjects();
 const SLOW = 300_000;

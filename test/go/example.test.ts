@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { resolve } from 'node:path';
 import { expect } from '@jest/globals';
 import { inExample } from '../programs/run-example.ts';
-import { withGo } from './project.ts';
+import { withGo } from '../support/go.ts';
 
 const SEARCH = ['search', 'store.scenario.ts', '--seed=1', '--profile=partitions', '--strategy=random', '--jobs=1'];
 

@@ -1,6 +1,6 @@
 import { expect } from '@jest/globals';
 import { simulate } from '../programs/simulate.ts';
-import { withGo } from './project.ts';
+import { withGo } from '../support/go.ts';
 
 withGo(
   'a shared mapping shows later writes, locks conflict, and a writable one is rejected',

@@ -4,7 +4,7 @@ import { expect } from '@jest/globals';
 import { testAuthority } from '../../programs/tls/authority.ts';
 import { crash, isolate, kill, terminate } from '../../sim/index.ts';
 import { simulate } from '../programs/simulate.ts';
-import { withGo } from './project.ts';
+import { withGo } from '../support/go.ts';
 
 const FOLDER = 'test/go/network';
 const goTest = (title, body) => withGo(title, body, 300_000);

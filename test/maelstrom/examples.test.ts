@@ -1,7 +1,7 @@
 /** Each node of examples/broadcast has a bug that search finds and shrinks, and a fixed version that holds. */
 import { resolve } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
-import { withGo } from '../go/project.ts';
+import { withGo } from '../support/go.ts';
 import { temporaryCommandLine } from './orrery-command.ts';
 
 const { orrery } = temporaryCommandLine();

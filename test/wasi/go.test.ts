@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from '@jest/globals';
-import { withGo } from '../go/project.ts';
+import { withGo } from '../support/go.ts';
 import { temporaryProjects } from '../programs/project.ts';
 import { simulate } from '../programs/simulate.ts';
 

@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { expect, test } from '@jest/globals';
 import { NODE_FLAGS } from '../../programs/realm/internals.ts';
-import { withGo } from '../go/project.ts';
+import { withGo } from '../support/go.ts';
 
 const SOURCES = ['--conditions=orrery-source', '--import=./test/runner/typescript.mjs'];
 const run = (...args) =>
