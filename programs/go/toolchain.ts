@@ -50,7 +50,7 @@ export function toolchainFor(folder: string): Toolchain {
     );
   if (!isInModuleCache(goroot, settings)) return { ...found, goroot, version, settings };
   // Go rejects overlays of files in its module cache, where it keeps downloaded toolchains, but it compares only paths.
-  const link = linkTo(goroot);
+  const link = linkTo(realpathSync(goroot));
   const env = { ...found.env, GOROOT: link, GOTOOLCHAIN: 'local' };
   return { executable: join(link, 'bin', GO), goroot: link, version, settings, env };
 }
@@ -59,7 +59,7 @@ export const isInModuleCache = (path: string, { GOMODCACHE }: Toolchain['setting
   Boolean(GOMODCACHE) && path.startsWith(join(GOMODCACHE as string, sep));
 
 function linkTo(goroot: string): string {
-  const link = cachePath(`goroot-${hashOf(realpathSync(goroot))}`);
+  const link = cachePath(`goroot-${hashOf(goroot)}`);
   try {
     symlinkSync(goroot, link, 'junction');
   } catch (error) {
