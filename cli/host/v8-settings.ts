@@ -24,6 +24,8 @@ const LATER: Readonly<Record<string, string>> = {
 export function optimiseLater(): void {
   const flag = LATER[MAJOR];
   if (flag !== undefined) setFlagsFromString(flag);
+  // The default of later versions. It saves about a tenth of the first run of a Go program.
+  if (MAJOR === '11') setFlagsFromString('--wasm-tiering-budget=13000000');
 }
 
 /**
