@@ -6,6 +6,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { DEFAULT_SERVER } from '../network/name-server.ts';
+import { GO_MOUNT, USER } from '../runtime/system.ts';
 import { testAuthority } from '../tls/authority.ts';
 import { NET, SIGNALS } from './overlay-library.ts';
 import { DATAGRAM_CALLS, LINUX_MESSAGES, SOCKET_CALLS, SOCKET_TYPES } from './overlay-syscall.ts';
@@ -56,6 +57,17 @@ const POLL_WHILE_BUSY = `	if schedulerRounds++; schedulerRounds%251 == 0 && netp
 	}
 `;
 
+const EXECUTABLE = `package os
+
+func executable() (string, error) { return "${GO_MOUNT}/" + runtime_args()[0], nil }
+`;
+
+/** A machine has no /etc/passwd, and does not set $USER. */
+const DEFAULT_USER = `	if u.Username == "" {
+		u.Username = "${USER.username}"
+	}
+`;
+
 const CHANGES: readonly (readonly [file: string, change: Change])[] = [
   ['syscall/net_fake.go', replace('type Sockaddr any', SOCKET_TYPES)],
   ['syscall/net_wasip1.go', replace('func Socket(', SOCKET_CALLS)],
@@ -67,6 +79,8 @@ const CHANGES: readonly (readonly [file: string, change: Change])[] = [
   ],
   ['internal/syscall/unix/net_wasip1.go', replace('func RecvfromInet4(', DATAGRAM_CALLS)],
   ['internal/poll/sockopt.go', include],
+  ['os/executable_wasm.go', replace('func executable(', EXECUTABLE)],
+  ['os/user/lookup_stubs.go', edit(/^\t\/\/ On Android, return a dummy user/m, `${DEFAULT_USER}$&`)],
   ['os/signal/signal_unix.go', replace('func enableSignal(', SIGNALS)],
   // This call waits for the runtime's signal queue, which is not used.
   ['os/signal/signal.go', edit(/^\tsignalWaitUntilIdle\(\)$/m, '')],

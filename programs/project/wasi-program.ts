@@ -6,13 +6,9 @@ import type { Binary, Program } from '../runtime/program.ts';
 import { binaryAt } from '../wasi/binary/binary.ts';
 import { BinaryError } from '../wasi/binary/reader.ts';
 import { foldersFrom } from '../runtime/folders.ts';
+import { GO_MOUNT } from '../runtime/system.ts';
 import type { FileView } from './file-view.ts';
 
-/**
- * A Go program has its project at this path. The length of a path affects a program's allocations, and thereby its
- * scheduling, so the host's path would make a run depend on the project's location.
- */
-const MOUNT = '/app';
 const MANIFESTS = ['go.mod', 'Cargo.toml', 'package.json'];
 
 /** A folder with both Go files and a Node entry point is a Node program. */
@@ -49,8 +45,8 @@ export function wasiStartOf(
     throw new ConfigError(`${where}.cwd`, cwd, "a folder of the project, which becomes the program's root directory");
   }
   const folder = isVisible && !isInside(start, project) ? start : project;
-  const inside = isVisible ? posix.join(MOUNT, ...relative(folder, start).split(sep)) : start;
-  return { main, cwd: inside, root: MOUNT, workspace: MOUNT, wasi: { binary, origin, folder } };
+  const inside = isVisible ? posix.join(GO_MOUNT, ...relative(folder, start).split(sep)) : start;
+  return { main, cwd: inside, root: GO_MOUNT, workspace: GO_MOUNT, wasi: { binary, origin, folder } };
 }
 
 function checkedBinaryAt(file: string, where: string, shown: string): Binary {

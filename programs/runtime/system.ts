@@ -4,6 +4,12 @@ export const USER = { uid: 1000, gid: 1000, username: 'node', homedir: '/home/no
 
 export const EXEC_PATH = '/usr/local/bin/node';
 
+/**
+ * A Go program has its project at this path. The length of a path affects a program's allocations, and thereby its
+ * scheduling, so the host's path would make a run depend on the project's location.
+ */
+export const GO_MOUNT = '/app';
+
 /** Returns the variables that every container has. Programs use them without checking that they exist. */
 export const defaultEnvOf = (hostname: string): Readonly<Record<string, string>> => ({
   PATH: '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin',
