@@ -48,7 +48,11 @@ export class WasiProcess implements MachineProcess, Owner {
 
   start(): void {
     const { origin, binary } = this.wasi;
-    this.machine.uses(relative(this.program.seenFrom, origin).split(sep).join('/') || '.', binary.digest);
+    const name = relative(this.program.seenFrom, origin).split(sep).join('/') || '.';
+    this.machine.uses(name, binary.digest);
+    // A file can come from another toolchain than the packages of the same run.
+    if (binary.goVersion !== undefined)
+      this.machine.uses(name.endsWith('.wasm') ? `Go (${name})` : 'Go', binary.goVersion);
     if (binary.warning !== undefined) this.network.warn(binary.warning);
   }
 

@@ -11,6 +11,8 @@ export interface Binary {
   readonly imports: readonly { readonly module: string; readonly name: string }[];
   /** How the program can stop in a call and continue later. */
   readonly suspension: 'go' | 'asyncify' | 'none';
+  /** The version of Go that built the program, such as `1.26.3`. */
+  readonly goVersion: string | undefined;
   /** Says which part of the program will not work. */
   readonly warning: string | undefined;
 }

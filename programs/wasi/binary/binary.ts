@@ -5,7 +5,7 @@ import type { Binary } from '../../runtime/program.ts';
 import { MEMORY } from '../../runtime/system.ts';
 import { WASI } from '../abi.ts';
 import { engine, PAGE } from './engine.ts';
-import { goExportsOf, goWarningOf, isGo } from './go.ts';
+import { goExportsOf, goVersionOf, goWarningOf, isGo } from './go.ts';
 import {
   encodeModule,
   Kind,
@@ -59,7 +59,7 @@ export function compileBinary(bytes: Buffer): Omit<Binary, 'digest'> {
   const warning = suspension === 'go' ? goWarningOf(parsed) : undefined;
   try {
     const names = imports.map(({ module, name }) => ({ module, name }));
-    return { module: new engine.Module(changed), imports: names, suspension, warning };
+    return { module: new engine.Module(changed), imports: names, suspension, goVersion: goVersionOf(parsed), warning };
   } catch (error) {
     if (!(error instanceof engine.CompileError)) throw error;
     throw new BinaryError(`is damaged, or needs a newer version of Node (${error.message}); build it again`);

@@ -12,14 +12,22 @@ export const goStubOf = (index: number): string => `orrery:stub:${index}`;
 const [CALL, DROP] = [0x10, 0x1a];
 /** A stub only loads its arguments, calls the import and stores the result. */
 const MAX_STUB = 256;
+const COMPILER = 'Go cmd/compile';
 
 /** Go's linker writes these custom sections, and TinyGo's does not. */
 export const isGo = ({ sections }: Module): boolean =>
   sections.some(({ id, body }) => {
     if (id !== SectionId.custom) return false;
     const name = new Reader(body).name();
-    return name === 'go:buildid' || (name === 'producers' && body.includes('Go cmd/compile'));
+    return name === 'go:buildid' || (name === 'producers' && body.includes(COMPILER));
   });
+
+/** Returns the version with which the section `producers` lists Go's compiler, without the prefix `go`. */
+export function goVersionOf({ sections }: Module): string | undefined {
+  const body = sections.find((one) => one.id === SectionId.custom && new Reader(one.body).name() === 'producers')?.body;
+  const at = body?.indexOf(COMPILER) ?? -1;
+  return body === undefined || at < 0 ? undefined : new Reader(body, at + COMPILER.length).name().replace(/^go/, '');
+}
 
 /** Returns a warning if the program has the stock versions of `net` or `os/signal`, which cannot reach the host. */
 export function goWarningOf({ sections, imports }: Module): string | undefined {
