@@ -56,6 +56,7 @@ export function programActor(
       ports: ports.map(String),
       connections: [...connections],
       files: Object.entries(files).map(([name, size]) => `${name} (${size} bytes)`),
+      ...park.running.get(machine)?.exits.inventory,
     }),
     phase: ({ exitCode, signal }) => (exitCode === null && signal === undefined ? 'program' : 'ended'),
   });

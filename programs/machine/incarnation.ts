@@ -10,6 +10,7 @@ import { sizeOf, type Segment } from '../network/segment.ts';
 import type { Program } from '../runtime/program.ts';
 import type { Settings } from '../runtime/settings.ts';
 import { extendDigest } from './digest.ts';
+import { ExitLog } from './exit-log.ts';
 import type { Addresses, Host, OutputStream } from './host.ts';
 import { Machine } from './machine.ts';
 import { exitReason, Sessions } from './sessions.ts';
@@ -47,6 +48,8 @@ export class Incarnation implements Host {
   readonly machine: Machine;
   /** Shared by all incarnations of this node. */
   readonly startUps: StartUpLog;
+  /** Shared by all incarnations of this node. */
+  readonly exits: ExitLog;
   /** The first death of a program on this node that was due to a feature that Orrery does not simulate. */
   gap: SimulationGap | undefined;
   private readonly park: ProgramWorld;
@@ -55,6 +58,7 @@ export class Incarnation implements Host {
   private readonly byAddress: Readonly<Record<string, NodeRef<ProgramProtocol>>>;
   private isBooting = false;
   private hasListened = false;
+  private wasSignalled = false;
   /** The signal that a fault is delivering. */
   private arriving: Signal | undefined;
   /** While the process is blocked in a synchronous call, this holds its outgoing actions and incoming events. */
@@ -76,6 +80,7 @@ export class Incarnation implements Host {
     this.addresses = addresses;
     this.address = addresses[this.name] as string;
     this.startUps = park.running.get(this.name)?.startUps ?? new StartUpLog();
+    this.exits = park.running.get(this.name)?.exits ?? new ExitLog();
     this.gap = park.running.get(this.name)?.gap;
     park.running.get(this.name)?.machine.process?.release?.();
     this.byAddress = Object.fromEntries(
@@ -106,6 +111,7 @@ export class Incarnation implements Host {
     delete state.signal;
     state.facts = {};
     this.hasListened = false;
+    this.wasSignalled = false;
     this.sessions.open();
     this.isBooting = true;
     this.step(state, (machine) => machine.start());
@@ -125,6 +131,7 @@ export class Incarnation implements Host {
   signal(state: ProgramState, name: Signal): void {
     this.step(state, (machine) => {
       this.arriving = name;
+      this.wasSignalled = true;
       machine.process?.signal(name);
       this.arriving = undefined;
     });
@@ -255,7 +262,10 @@ export class Incarnation implements Host {
     // A repro of 0.2.0 keeps its verdict.
     if (process?.refusal !== undefined && signal === undefined && !this.park.world.legacyPrograms)
       this.gap ??= { at: this.now(), reason: `the program died: ${process.refusal}` };
+    // A server is expected to run until a signal stops it.
+    const isUnexpected = signal === undefined && (code !== 0 || (this.hasListened && !this.wasSignalled));
     this.out(() => {
+      if (isUnexpected) this.exits.add(this.now(), code, process?.cause.error);
       const state = this.state as ProgramState;
       if (signal === undefined) state.exitCode = code;
       else state.signal = signal;

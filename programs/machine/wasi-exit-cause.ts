@@ -5,6 +5,10 @@ import type { OutputStream } from './host.ts';
 
 /** The first line of a panic in Go or Rust. A stack trace or a hint follows it. */
 const PANIC = /^(panic: |fatal error: |thread '.*' .*panicked at )/;
+/** The second line of a frame in a Go stack trace. The first names the function. */
+const GO_LOCATION = /^\t(\S.*\.(?:go|s):\d+)(?: |$)/;
+/** The functions that raise a panic on behalf of their caller. */
+const GO_RAISER = /^(panic\(|runtime[./]|internal\/|sync\.|log\.)/;
 /** The errors of Go's, Rust's and C's libraries for features that their WASI ports lack, with a name and a remedy. */
 const MISSING: readonly (readonly [error: RegExp, what: string, instead: string])[] = [
   [/failed to spawn thread|can't spawn worker thread/, 'a thread', 'use a single-threaded runtime'],
@@ -18,15 +22,24 @@ const MISSING: readonly (readonly [error: RegExp, what: string, instead: string]
   ],
 ];
 
+function frameOf(call: string, next: string): string | undefined {
+  const location = GO_LOCATION.exec(next)?.[1];
+  if (location === undefined || GO_RAISER.test(call)) return undefined;
+  return clipped(`in ${call.replace(/\([^()]*\)$/, '')} at ${location}`);
+}
+
 export class WasiExitCause {
   private readonly output = new ExitCause();
-  private panic: { text: string; readonly at: number } | undefined;
+  private panic: { text: string; frame?: string | undefined; readonly at: number } | undefined;
+  private previous = '';
   private lastRefusal: { readonly text: string; readonly at: number } | undefined;
   private lastPrintedAt = 0;
 
-  /** The panic that the output ends with, or else the last error message. */
+  /** The panic that the output ends with and its place, or else the last error message. */
   get error(): string | undefined {
-    return this.panic?.text ?? this.output.error;
+    const { panic } = this;
+    if (panic === undefined) return this.output.error;
+    return panic.frame === undefined ? panic.text : `${panic.text} (${panic.frame})`;
   }
 
   printed(line: string, stream: OutputStream, now: number): void {
@@ -37,6 +50,8 @@ export class WasiExitCause {
     // Rust prints the message on a line of its own.
     if (this.panic?.text.endsWith(':') === true) this.panic.text = clipped(`${this.panic.text} ${line}`);
     else if (PANIC.test(line)) this.panic = { text: clipped(line), at: now };
+    else if (this.panic !== undefined) this.panic.frame ??= frameOf(this.previous, line);
+    this.previous = line;
   }
 
   refused(text: string, now: number): void {

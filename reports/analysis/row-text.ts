@@ -1,5 +1,5 @@
 /** Formats a trace row as one line. The event list and the text reports share this format. */
-import { printable } from '../base/markup.ts';
+import { printable, untabbed } from '../base/markup.ts';
 import type { TraceRow } from './trace-reader.ts';
 
 export function rowText({ kind, node, peer, label, detail }: Omit<TraceRow, 'row' | 'cause' | 'sending'>): string {
@@ -40,7 +40,7 @@ function describe(
     case 'complete':
       return `${node} completes ${label}${more}`;
     case 'note':
-      return `${node}: ${label}`;
+      return `${node}: ${untabbed(label)}`;
     case 'wake':
       return `${node} resumes`;
     case 'timer':

@@ -12,7 +12,9 @@ import { hasOnlyServiceWork, headline } from './headline.ts';
 import { faultLine, type Loss } from './data-loss.ts';
 import { formatResponse, formatRequest, hasResponse, isRead, isUnanswered } from './operation-text.ts';
 import { isActivity, phaseRank } from '../../sim/base/phases.ts';
+import { untabbed } from '../base/markup.ts';
 import { counted, grouped } from '../base/quantity.ts';
+import { exitsOf } from './program-exits.ts';
 import { queueGrowth } from './queue-growth.ts';
 import { isRecorded } from './recording.ts';
 import { memoize } from '../base/memoize.ts';
@@ -89,6 +91,7 @@ export const stepsOf = memoize((result: RunResult): readonly Step[] => {
     ...faults,
     ...healSteps(told),
     ...phaseSteps(told, since).filter((step) => step.row !== loss?.row),
+    ...exitSteps(told),
     ...witnessSteps(told),
     ...noteSteps(told, since),
     ...unansweredStep(told, since),
@@ -364,18 +367,35 @@ function violationStep({ reader, until }: StepContext, verdict: Verdict, last: O
 // ── Supporting steps
 // ──────────────────────────────────────────────────────────────────────────────────────────────────
 
+/** Returns the last unexpected exit before the failure, for each of the two programs that exited most recently. */
+function exitSteps({ result, reader, until }: StepContext): Candidate[] {
+  const exits = exitsOf(result).filter(({ at }) => at <= until);
+  const latest = exits.filter((exit) => exit === exits.findLast(({ node }) => node === exit.node));
+  return latest.slice(-2).map(({ at, node, code, text }) => ({
+    at,
+    kind: 'note',
+    text: `${node} exits with ${text}`,
+    node,
+    row: rowOn(reader, at, [node]),
+    weight: code === 0 ? 68 : 89,
+  }));
+}
+
 /** Returns the last notes that actors logged before the failure on the nodes in the witness. */
 function noteSteps({ reader, until, verdict, result }: StepContext, since: Micros): Candidate[] {
   if (reader === undefined || verdict === undefined || verdict.gap !== undefined) return [];
   const operations = witnessOperations(verdict, result.operations);
   const concerned = new Set([...(verdict.witness?.nodes ?? []), ...operations.map((op) => op.node ?? '')]);
+  const exits = exitsOf(result);
+  // An exit has its own step, and the last notes before it are the end of a stack trace.
+  const isOfExit = (note: TraceRow): boolean => exits.some(({ at, node }) => at === note.at && node === note.node);
   const notes = [...reader.of('note')].filter(
-    (note) => note.at >= since && note.at <= until && concerned.has(note.node),
+    (note) => note.at >= since && note.at <= until && concerned.has(note.node) && !isOfExit(note),
   );
   return notes.slice(-2).map(({ at, node, label, row }) => ({
     at,
     kind: 'note',
-    text: `${node}: ${label}`,
+    text: `${node}: ${untabbed(label)}`,
     node,
     row,
     weight: 52,

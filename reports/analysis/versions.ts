@@ -11,3 +11,6 @@ export const versionsText = (result: Pick<RunResult, 'uses'>): string =>
   versionsOf(result)
     .map((entry) => entry.join(' '))
     .join(', ');
+
+export const usesGo = (result: Pick<RunResult, 'uses'>): boolean =>
+  versionsOf(result).some(([name]) => /^Go( |$)/.test(name));

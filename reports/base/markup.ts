@@ -19,6 +19,9 @@ export function printable(text: string): string {
   });
 }
 
+/** Replaces the tabs in a program's output, which are layout and need no escape. */
+export const untabbed = (text: string): string => text.replaceAll('\t', '  ');
+
 const ENTITIES: Readonly<Record<string, string>> = {
   '&': '&amp;',
   '<': '&lt;',

@@ -2,7 +2,7 @@
  * The `list` reporter: one line for each run, details for unexpected outcomes, and a final summary. The caller supplies
  * the colours through `paint`.
  */
-import { printable } from '../base/markup.ts';
+import { printable, untabbed } from '../base/markup.ts';
 import { type BrokenEntry, isAsExpected, isBroken, nameOf, type ReportEntry, type RunEntry } from './entry.ts';
 import { failureText, headline } from '../analysis/headline.ts';
 import { maelstromMetrics } from '../analysis/maelstrom-metrics.ts';
@@ -11,8 +11,10 @@ import { outcomeDetail, outcomeOf } from '../analysis/outcome.ts';
 import { PLAIN, type Paint } from '../base/paint.ts';
 import { faultWindow, withTiming } from '../analysis/fault-window.ts';
 import { counted, grouped, instant, length } from '../base/quantity.ts';
+import { exitsOf, type ProgramExit } from '../analysis/program-exits.ts';
+import { complaintsIn, stderrExcerpt } from '../analysis/stderr-excerpt.ts';
 import { stepsOf } from '../analysis/steps.ts';
-import { versionsText } from '../analysis/versions.ts';
+import { usesGo, versionsText } from '../analysis/versions.ts';
 import { evidenceLines } from '../services/evidence.ts';
 import { summariseRun } from '../summary/run-summary.ts';
 import { checkFacts } from '../summary/tables.ts';
@@ -135,38 +137,50 @@ function runRows(entry: RunEntry, paint: Paint): Row[] {
       `${printable(fault.id)}  ${printable(withTiming(fault))}  ${paint.dim(faultWindow(fault, result))}  ${effect}`,
     ]);
   }
-  rows.push(...complaintRows(result));
-  if (result.nodes.some(({ service }) => service !== undefined))
+  rows.push(...otherExitRows(result), ...complaintRows(result, paint));
+  if (result.nodes.some(({ service }) => service !== undefined) || usesGo(result))
     rows.push(['versions', printable(versionsText(result))]);
   rows.push(['seed', printable(result.seed)], ['replay', printable(entry.replayCommand)]);
   if (entry.page !== undefined) rows.push(['report', printable(entry.page)]);
   return rows;
 }
 
-const MOST_COMPLAINTS = 5;
-
-/** Returns the lines that programs wrote to stderr, without stack traces. */
-const complaintsIn = ({ output }: RunEntry['result']) =>
-  (output?.lines ?? []).filter(({ stream, text }) => stream === 'stderr' && !/^\s*(at .*)?$/.test(text));
+const endedRow = ({ node, at, text }: ProgramExit): Row => [
+  'ended',
+  `${printable(node)}  at ${instant(at)} with ${printable(text)}`,
+];
 
 /**
  * Returns the last error of each program that exited early, because a check may have held only because the program did
  * nothing.
  */
-function endedRows(entry: RunEntry): Row[] {
-  const complaints = complaintsIn(entry.result);
-  const ended = entry.result.nodes.filter(({ phase }) => phase === 'ended');
+function endedRows({ result }: RunEntry): Row[] {
+  const [complaints, exits] = [complaintsIn(result), exitsOf(result)];
+  const ended = result.nodes.filter(({ phase }) => phase === 'ended');
   return ended.flatMap(({ id }): Row[] => {
+    const exit = exits.findLast(({ node, code }) => node === id && code !== 0);
+    if (exit !== undefined) return [endedRow(exit)];
     const last = complaints.findLast(({ node }) => node === id);
-    return last === undefined ? [] : [['ended', `${printable(id)}  ${printable(last.text)}`]];
+    return last === undefined ? [] : [['ended', `${printable(id)}  ${printable(untabbed(last.text))}`]];
   });
 }
 
-/** Returns the last few stderr lines. */
-const complaintRows = (result: RunEntry['result']): Row[] =>
-  complaintsIn(result)
-    .slice(-MOST_COMPLAINTS)
-    .map(({ node, text }) => ['stderr', `${printable(node)}  ${printable(text)}`]);
+/** Returns the first failure of each program whose exit is not among the steps. */
+function otherExitRows(result: RunEntry['result']): Row[] {
+  const failures = exitsOf(result).filter(({ code }) => code !== 0);
+  const isTold = ({ node, at }: ProgramExit): boolean =>
+    stepsOf(result).some((step) => step.kind === 'note' && step.node === node && step.at === at);
+  return result.nodes.flatMap(({ id }) => {
+    const own = failures.filter(({ node }) => node === id);
+    return own.some(isTold) ? [] : own.slice(0, 1).map(endedRow);
+  });
+}
+
+const complaintRows = (result: RunEntry['result'], paint: Paint): Row[] =>
+  stderrExcerpt(result).map(({ at, node, text }) => [
+    'stderr',
+    `${paint.dim(instant(at).padStart(12))}  ${printable(node)}  ${printable(untabbed(text))}`,
+  ]);
 
 /** Formats the totals of a suite: `4 runs: 3 as expected, 1 failed  12,345 events  40 s virtual`. */
 export function summaryText(entries: readonly ReportEntry[], { paint = PLAIN }: TextOptions = {}): string {

@@ -2,7 +2,7 @@
 import type { RunResult } from '../../sim/run/result.ts';
 import type { PrintedLine } from '../../sim/world/output.ts';
 import { maelstromMetrics } from '../analysis/maelstrom-metrics.ts';
-import { clipped, html, type Markup } from '../base/markup.ts';
+import { clipped, html, untabbed, type Markup } from '../base/markup.ts';
 import { counted, instant } from '../base/quantity.ts';
 import { table } from './table.ts';
 
@@ -39,7 +39,7 @@ export function stderrSection({ output, nodes }: RunResult): Markup {
 }
 
 function nodeLog(node: string, lines: readonly PrintedLine[], isOpen: boolean): Markup {
-  const rows = lines.map(({ at, text }) => [instant(at), html`<code>${clipped(text, LONGEST_LINE)}</code>`]);
+  const rows = lines.map(({ at, text }) => [instant(at), html`<code>${clipped(untabbed(text), LONGEST_LINE)}</code>`]);
   return html`<details ${isOpen && html`open`}>
     <summary>${node}: ${counted(lines.length, 'line')}</summary>
     ${table(['at', 'line'], rows, 'compact')}

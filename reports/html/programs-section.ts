@@ -2,7 +2,8 @@
  * The report section with the output of the nodes' programs and the resources that each holds at the end of the run.
  */
 import type { RunResult } from '../../sim/run/result.ts';
-import { html, type Markup } from '../base/markup.ts';
+import { exitsOf } from '../analysis/program-exits.ts';
+import { html, untabbed, type Markup } from '../base/markup.ts';
 import { counted, instant } from '../base/quantity.ts';
 
 /** The maximum number of lines shown. report.json contains all lines that the result kept. */
@@ -40,23 +41,28 @@ const linesTable = (lines: NonNullable<RunResult['output']>['lines']): Markup =>
               <td class="number">${instant(at)}</td>
               <td>${node}</td>
               <td>${stream}</td>
-              <td><code>${text}</code></td>
+              <td><code>${untabbed(text)}</code></td>
             </tr>`,
         )}
       </tbody>
     </table>
   </div>`;
 
+function inventoryOf(node: RunResult['nodes'][number]): Readonly<Record<string, readonly string[]>> {
+  const exits = exitsOf({ nodes: [node] }).map(({ at, text }) => `at ${instant(at)} with ${text}`);
+  return { ...node.inventory, ...(exits.length === 0 ? {} : { exits }) };
+}
+
 const inventories = (nodes: RunResult['nodes']): Markup =>
   html`<h3>At the end of the run</h3>
     <div class="table-frame">
       <table class="compact">
         <tbody>
-          ${nodes.flatMap(({ id, inventory = {} }) =>
-            Object.entries(inventory).map(
+          ${nodes.flatMap((node) =>
+            Object.entries(inventoryOf(node)).map(
               ([what, things]) =>
                 html`<tr>
-                  <th scope="row">${id}</th>
+                  <th scope="row">${node.id}</th>
                   <td>${what}</td>
                   <td><code>${things.length === 0 ? 'none' : things.join(', ')}</code></td>
                 </tr>`,

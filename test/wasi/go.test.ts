@@ -3,7 +3,8 @@ import { execFileSync } from 'node:child_process';
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from '@jest/globals';
-import { withGo } from '../support/go.ts';
+import { textReport } from '../../reports/formats/text.ts';
+import { goEnv, withGo } from '../support/go.ts';
 import { temporaryProjects } from '../programs/project.ts';
 import { simulate } from '../programs/simulate.ts';
 
@@ -12,6 +13,7 @@ const project = temporaryProjects();
 const goTest = (title, body) => withGo(title, body, 300_000);
 const go = (...args) => ({ main: '.', args });
 const run = (programs, options) => simulate(FOLDER, programs, options);
+const PANIC = /panic: broken \(in main\.main at \S+main\.go:\d+\)$/;
 const CRASH = { kind: 'crash', node: 'a', at: '1s', for: '100ms' };
 
 goTest('a program has its arguments, environment and files, wherever the project is', async () => {
@@ -27,7 +29,8 @@ goTest('a stock, stripped binary can wait', async () => {
   const folder = project({});
   const env = { ...process.env, GOOS: 'wasip1', GOARCH: 'wasm', GOFLAGS: '' };
   execFileSync('go', ['build', '-trimpath', '-ldflags=-s -w', '-o', join(folder, 'a.wasm')], { cwd: FOLDER, env });
-  const { lines } = await simulate(folder, { a: { main: 'a.wasm', args: ['sleep'] } });
+  const { lines, uses } = await simulate(folder, { a: { main: 'a.wasm', args: ['sleep'] } });
+  expect(`go${uses['Go (a.wasm)']}`).toBe(goEnv('GOVERSION'));
   expect(lines()).toEqual(['00:00:00 2000']);
 });
 
@@ -83,9 +86,28 @@ goTest('a panic explains a failed start, and a missing feature is a gap', async 
     const { verdicts, states } = await run({ a: go(mode) });
     return [states.a.exitCode, verdicts.some(({ gap }) => gap !== undefined), verdicts.at(-1).message];
   };
-  expect(await endOf('panic')).toEqual([2, false, expect.stringMatching(/panic: broken$/)]);
+  expect(await endOf('panic')).toEqual([2, false, expect.stringMatching(PANIC)]);
   expect(await endOf('deadlock')).toEqual([2, false, expect.stringContaining('all goroutines are asleep')]);
-  expect(await endOf('exec, then panic')).toEqual([2, false, expect.stringMatching(/panic: broken$/)]);
+  expect(await endOf('exec, then panic')).toEqual([2, false, expect.stringMatching(PANIC)]);
   expect(await endOf('exec')).toEqual([1, true, expect.stringContaining('child process')]);
   expect(await endOf('recurse')).toEqual([134, true, expect.stringContaining('recursion')]);
+});
+
+goTest('a report has the panic, its frame and the exit code, although the dump has displaced the output', async () => {
+  const result = await run({ a: { ...go('late panic'), env: { GOTRACEBACK: 'all' } } });
+  expect(result.lines().some((line) => line.startsWith('panic:'))).toBe(false);
+  for (const met of [true, false]) {
+    const text = textReport([
+      { result: { ...result, expectation: { ...result.expectation, met } }, replayCommand: '' },
+    ]);
+    expect(text).toMatch(/code 2: panic: .*nil pointer dereference \(in main\.main at \S+main\.go:\d+\)/);
+    expect(text).not.toMatch(/goroutine|\\t|time\.Sleep/);
+    expect(text.includes(`Go ${result.uses.Go}`)).toBe(!met);
+  }
+  expect(`go${result.uses.Go}`).toBe(goEnv('GOVERSION'));
+});
+
+goTest('a program knows its user and its own path', async () => {
+  const { lines } = await run({ a: go('identity'), b: { ...go('identity'), env: { USER: 'db' } } });
+  expect([...lines('a'), ...lines('b')]).toEqual(['node /home/node /app/probe', 'db /home/node /app/probe']);
 });

@@ -9,6 +9,7 @@ import (
 	"log"
 	"os"
 	"os/exec"
+	"os/user"
 	"runtime"
 	"sync/atomic"
 	"time"
@@ -114,6 +115,16 @@ func main() {
 		save(os.Args[2])
 	case "panic":
 		panic("broken")
+	case "late panic":
+		for range 1000 {
+			go time.Sleep(time.Hour)
+		}
+		time.Sleep(1500 * time.Millisecond)
+		var missing *os.ProcAttr
+		fmt.Println(missing.Dir)
+	case "identity":
+		me := must(user.Current())
+		fmt.Println(me.Username, me.HomeDir, must(os.Executable()))
 	case "deadlock":
 		select {}
 	case "exec":

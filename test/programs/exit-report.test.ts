@@ -1,0 +1,43 @@
+/** How the terminal report shows the exits and the stderr of programs. */
+import { expect, test } from '@jest/globals';
+import { exitsOf } from '../../reports/analysis/program-exits.ts';
+import { stderrExcerpt } from '../../reports/analysis/stderr-excerpt.ts';
+import { stepsOf } from '../../reports/analysis/steps.ts';
+import { textReport } from '../../reports/formats/text.ts';
+import { temporaryProjects } from './project.ts';
+import { simulate } from './simulate.ts';
+
+const project = temporaryProjects();
+const run = (source, options) => simulate(project({ 'a.cjs': source }), { a: { main: 'a.cjs' } }, options);
+const SERVER = `const server = require('net').createServer().listen(80);`;
+
+function failedAt(result, at) {
+  const witness = { at, sentence: 'wrong', operations: [] };
+  const verdicts = [{ check: 'c', kind: 'always', status: 'violated', message: 'wrong', witness }];
+  return { ...result, status: 'violated', verdicts, expectation: { ...result.expectation, met: false } };
+}
+
+test('an exit is a step if it precedes the failure, and is listed otherwise', async () => {
+  const result = await run(`setTimeout(() => { throw new Error('a\\tb'); }, 1500);`);
+  const exit = /code 1: Uncaught Error: a {2}b/;
+  expect(stepsOf(failedAt(result, 2e6))[0]).toMatchObject({ node: 'a', text: expect.stringMatching(exit) });
+  const early = failedAt(result, 1e6);
+  expect(stepsOf(early).filter(({ text }) => exit.test(text))).toEqual([]);
+  const text = textReport([{ result: early, replayCommand: '' }]);
+  expect(text).toMatch(exit);
+  expect(text).not.toContain('\\t');
+});
+
+test('exit code 0 is unexpected only for a server that got no signal', async () => {
+  const faults = [{ kind: 'terminate', node: 'a', at: '1s', grace: '1s' }];
+  expect(exitsOf(await run(`${SERVER} setTimeout(() => server.close(), 1500);`))).toMatchObject([{ code: 0 }]);
+  expect(exitsOf(await run(`${SERVER} process.on('SIGTERM', () => server.close());`, { faults }))).toEqual([]);
+  expect(exitsOf(await run(`setTimeout(() => {}, 1500);`))).toEqual([]);
+});
+
+test('the stderr excerpt surrounds the failure', async () => {
+  const result = await run(`let n = 0; setInterval(() => console.error(String(++n)), 100);`);
+  const around = (at) => stderrExcerpt(failedAt(result, at)).map(({ text }) => Number(text));
+  expect(around(1_050_000)).toEqual([7, 8, 9, 10, 11]);
+  expect(around(0)).toEqual([1, 2, 3, 4, 5]);
+});
