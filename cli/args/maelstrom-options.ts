@@ -1,6 +1,7 @@
 /** The options of `orrery maelstrom test`: Maelstrom's flags, and those of Orrery's runs and searches. */
 import type { ArgumentsCamelCase, Argv, InferredOptionTypes, Options } from 'yargs';
-import { LATENCY_DISTRIBUTIONS, NEMESES, TOPOLOGIES } from '../../programs/maelstrom/options.ts';
+import { LATENCY_DISTRIBUTIONS, NEMESES } from '../../programs/maelstrom/options.ts';
+import { TOPOLOGIES } from '../../programs/maelstrom/workloads/topology-names.ts';
 import { REPORTERS } from './run-options.ts';
 import { repeatable, timeoutOption } from './shared-options.ts';
 

@@ -2,7 +2,7 @@
 import { dirname, join, relative, resolve } from 'node:path';
 import { replay, type Repro } from '../../sim/index.ts';
 import { inOwnTurn } from '../../programs/realm/own-turn.ts';
-import type { ReportEntry } from '../../reports/index.ts';
+import type { RunEntry } from '../../reports/formats/entry.ts';
 import { isDigest } from '../../reports/analysis/versions.ts';
 import { printable } from '../../reports/base/markup.ts';
 import { replayCommandFor } from '../load/command-text.ts';
@@ -48,7 +48,7 @@ export async function replayFile(args: ReplayArguments, terminal: Terminal): Pro
   );
   const pages = folderOf(reporters, args.out);
   const equipped = pages === undefined ? one : await withPageEngine(one);
-  const entry = await inOwnTurn((): ReportEntry => {
+  const entry = await inOwnTurn((): RunEntry => {
     const recorded = pages === undefined ? undefined : repeatForPage(equipped, result, args.pages);
     const bare = { result: withServiceRequests(result, one.scenario, recorded), replayCommand: replayCommandFor(path) };
     if (pages === undefined || recorded === undefined) return bare;
@@ -60,6 +60,8 @@ export async function replayFile(args: ReplayArguments, terminal: Terminal): Pro
     reporters.filter(({ name }) => name !== 'list'),
     terminal,
   );
+  if (pages !== undefined && entry.page !== undefined)
+    terminal.err(printable(`HTML report: ${join(pages, entry.page)}`));
   if (repro.code !== undefined && one.code !== undefined && repro.code !== one.code) {
     terminal.err('the scenario’s code has changed since the repro was written');
   }

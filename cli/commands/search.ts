@@ -188,8 +188,8 @@ function shardOf(word: string): Shard {
 }
 
 /**
- * The nemesis of a Maelstrom test selects its faults, so profiles and their restrictions would only confuse. Its requests
- * and timing are random, so it is worth searching even without a fault.
+ * The nemesis of a Maelstrom test selects its faults, so profiles, their restrictions and coverage by role would only
+ * confuse. Its requests and timing are random, so it is worth searching even without a fault.
  */
 const isMaelstromTest = ({ one }: SearchPlan): boolean => one.scenario.tags?.includes('maelstrom') === true;
 
@@ -233,7 +233,7 @@ function fileOf(
   const { code: _, ...place } = source;
   const { restrictions: _restrictions, ...unrestricted } = summary;
   const file: SearchFile = {
-    ...(isMaelstromTest(plan) ? unrestricted : summary),
+    ...(isMaelstromTest(plan) ? { ...unrestricted, gaps: { ...summary.gaps, cells: [] } } : summary),
     name: searchName(plan),
     changed: changedParams(one.scenario, params),
     parts: [

@@ -45,6 +45,7 @@ export class Incarnation implements Host {
   readonly recorder: Recorder;
   readonly api: object;
   readonly endsWhenIdle: boolean;
+  readonly keepsCompiledLines: boolean;
   readonly machine: Machine;
   /** Shared by all incarnations of this node. */
   readonly startUps: StartUpLog;
@@ -76,6 +77,7 @@ export class Incarnation implements Host {
     this.run = park.world;
     this.settings = park.settings;
     this.endsWhenIdle = !park.world.legacyPrograms;
+    this.keepsCompiledLines = park.world.legacyPrograms;
     const { addresses, nodes, programs } = park;
     this.addresses = addresses;
     this.address = addresses[this.name] as string;

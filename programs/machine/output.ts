@@ -1,6 +1,7 @@
 /** Splits what a process writes to its standard output and error into lines. */
 import { dirname } from 'node:path';
 import type { Program } from '../runtime/program.ts';
+import type { SourceLines } from '../runtime/source-lines.ts';
 import type { ExitCause } from './exit-cause.ts';
 import type { Host, OutputStream } from './host.ts';
 
@@ -15,13 +16,15 @@ export class Output {
   private readonly host: Host;
   private readonly program: Program;
   private readonly cause: Pick<ExitCause, 'printed'>;
+  private readonly sourceLines: SourceLines | undefined;
   /** The incomplete last line of each descriptor. */
   private readonly partial = { 1: '', 2: '' };
 
-  constructor(host: Host, program: Program, cause: Pick<ExitCause, 'printed'>) {
+  constructor(host: Host, program: Program, cause: Pick<ExitCause, 'printed'>, sourceLines?: SourceLines) {
     this.host = host;
     this.program = program;
     this.cause = cause;
+    this.sourceLines = sourceLines;
   }
 
   write(fd: 1 | 2, text: string): void {
@@ -51,7 +54,7 @@ export class Output {
     const { onStdout } = this.program;
     if (stream === 'stdout' && onStdout !== undefined) return host.pipe(line, onStdout);
     if (OWN_FRAME.test(line)) return;
-    const text = this.plain(line);
+    const text = this.plain(this.sourceLines?.restore(line) ?? line);
     this.cause.printed(text, stream, host.now());
     host.print(text, stream);
   }

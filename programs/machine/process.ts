@@ -2,14 +2,18 @@
 import { constants } from 'node:os';
 import { inspect } from 'node:util';
 import type { Program } from '../runtime/program.ts';
+import { SourceLines } from '../runtime/source-lines.ts';
 import type { ProcessServices, StandardInput, Thread, ThreadStart } from '../runtime/thread.ts';
 import { ExitCause } from './exit-cause.ts';
 import type { MachineProcess } from './host.ts';
 import { Output } from './output.ts';
-import { ProgramThread, type Platform } from './thread.ts';
+import { INTERRUPT, ProgramThread, type Platform } from './thread.ts';
 
 /** The signals that do not end a process without a handler. Node ignores SIGPIPE and reserves SIGUSR1. */
 const IGNORED: ReadonlySet<string> = new Set(['SIGCHLD', 'SIGCONT', 'SIGURG', 'SIGWINCH', 'SIGPIPE', 'SIGUSR1']);
+
+/** The number of writes to stdout after which an abandoned program is considered to be in an endless loop. */
+const MAX_LATE_WRITES = 1_000;
 
 export class ProgramProcess implements MachineProcess, ProcessServices {
   readonly program: Program;
@@ -21,6 +25,8 @@ export class ProgramProcess implements MachineProcess, ProcessServices {
   refusal: string | undefined;
   readonly cause: ExitCause = new ExitCause();
   readonly stdin: StandardInput = { unread: '' };
+  readonly sourceLines: SourceLines = new SourceLines();
+  private lateWrites = 0;
   private readonly platform: Platform;
   private readonly workers = new Set<ProgramThread>();
   private readonly releases: (() => void)[] = [];
@@ -30,7 +36,12 @@ export class ProgramProcess implements MachineProcess, ProcessServices {
     this.platform = platform;
     this.program = program;
     this.pid = pid;
-    this.output = new Output(platform.host, program, this.cause);
+    this.output = new Output(
+      platform.host,
+      program,
+      this.cause,
+      platform.host.keepsCompiledLines === true ? undefined : this.sourceLines,
+    );
     const start: ThreadStart = {
       program,
       ended: (code, why) => this.end(code, why),
@@ -82,7 +93,8 @@ export class ProgramProcess implements MachineProcess, ProcessServices {
   }
 
   write(fd: 1 | 2, text: string): void {
-    if (this.exitCode === undefined) this.output.write(fd, text);
+    if (fd === 1 && this.program.isAbandoned?.() === true && ++this.lateWrites > MAX_LATE_WRITES) throw INTERRUPT;
+    if (this.exitCode === undefined && this.lateWrites <= MAX_LATE_WRITES) this.output.write(fd, text);
   }
 
   onEnd(release: () => void): void {

@@ -19,6 +19,8 @@ export interface Platform extends Kernel {
 
 /** `process.exit` throws this to stop the code that follows it. */
 const EXIT = Symbol('the program has ended');
+/** Interrupts a loop that prints endlessly. `console.log` swallows every error of its stream except a stack overflow. */
+export const INTERRUPT: object = Object.freeze({ name: 'RangeError', message: 'Maximum call stack size exceeded' });
 /** A program that reads the clock this often in one callback is considered to be busy-waiting. */
 const MAX_CLOCK_READS = 1_000_000;
 /** Node's exit codes. */
@@ -119,7 +121,7 @@ export class ProgramThread implements Thread {
 
   uncaught(error: unknown, origin = 'uncaughtException'): void {
     // These errors belong to the simulation: an operation that shrinking has removed, or a mistake in the scenario.
-    if (error === EXIT || this.hasEnded || isWithheld(error)) return;
+    if (error === EXIT || error === INTERRUPT || this.hasEnded || isWithheld(error)) return;
     if (error instanceof SimulationError) {
       this.broken ??= error;
       return;
@@ -137,7 +139,7 @@ export class ProgramThread implements Thread {
   }
 
   rejected(reason: unknown, promise: Promise<unknown>): void {
-    if (this.hasEnded || reason === EXIT || isWithheld(reason)) return;
+    if (this.hasEnded || reason === EXIT || reason === INTERRUPT || isWithheld(reason)) return;
     this.start.uncaught?.(reason);
     if (!this.process.emit('unhandledRejection', reason, promise)) this.uncaught(reason, 'unhandledRejection');
   }

@@ -1,6 +1,6 @@
 /** The checks that every Maelstrom test has, around those of its workload. */
 import { instantText, type Check, type Operation, type RunView, type Verdict } from '../../sim/index.ts';
-import { metricsOf, requestsIn, SERVER_MESSAGES, type Test } from './metrics.ts';
+import { metricsOf, SERVER_MESSAGES, type Test } from './metrics.ts';
 import type { Abort } from './network.ts';
 import { START } from './plan.ts';
 
@@ -23,17 +23,22 @@ function violated(sentence: string, at: number, operations: readonly Operation[]
 const stopped = ({ at }: Abort): Outcome => skipped(`the test stopped at ${instantText(at)}`);
 
 export function checksOf(test: Test): Check[] {
-  const own = [...test.plan.workload.checks(), operationsSucceed(test), ...availability(test), ...thresholds(test)];
+  const own = [...test.plan.workload.checks(), operationsSucceed(), ...availability(test), ...thresholds(test)];
   return [followsProtocol(test), ...own.map((one) => ofCompleteRun(one, test))];
 }
 
-function followsProtocol({ network, plan }: Test): Check {
+function followsProtocol({ network, plan, clients }: Test): Check {
   const promise = 'Each node answers init, keeps running, and prints only messages to known recipients.';
   return check('nodes follow the protocol', 'always', promise, ({ firstFaultAt = Infinity }) => {
     const { abort, counts } = network;
     if (abort === undefined) {
       const message = `${plan.nodes.length === 1 ? 'the node' : `${plan.nodes.length} nodes`} ran to the end`;
-      return { status: 'held', message: `${message}, with ${counts.clients + counts.servers} well-formed messages` };
+      const sentences = [
+        `${message}, with ${counts.clients + counts.servers} well-formed messages`,
+        ...(counts.hasSlowed ? [counts.slowdownNotice] : []),
+        ...(clients.firstMismatch === undefined ? [] : [`A request timed out, and ${clients.firstMismatch}`]),
+      ];
+      return { status: 'held', message: sentences.join('. ') };
     }
     const { kind, at, node, sentence } = abort;
     if (kind === 'storm') return { status: 'undecided', message: sentence };
@@ -73,10 +78,10 @@ const mayBeDueToDelay = ({ witness }: Verdict, { operations }: RunView, mainEnd:
 const LEGITIMATE = /key-does-not-exist|precondition-failed|txn-conflict/;
 
 /** Faults and bad luck can keep a correct system from succeeding, so they leave this check undecided. */
-function operationsSucceed(test: Test): Check {
+function operationsSucceed(): Check {
   const name = 'some operation succeeds';
   const base = check(name, 'history', 'At least one operation succeeds.', (view) => {
-    const requests = requestsIn(test, view.operations);
+    const requests = view.operations;
     const [first] = requests;
     if (first === undefined) return skipped('the clients sent no request');
     const ok = requests.filter(({ outcome }) => outcome === 'ok').length;
@@ -104,7 +109,7 @@ function availability(test: Test): Check[] {
   const name = threshold === 1 ? 'every operation succeeds' : `at least ${percent(threshold)} of operations succeed`;
   return [
     check(name, 'history', 'The required fraction of operations succeeds, also during faults.', (view) => {
-      const requests = requestsIn(test, view.operations);
+      const requests = view.operations;
       if (requests.length === 0) return skipped('the clients sent no request');
       const failed = requests.filter(({ outcome }) => outcome !== 'ok');
       const ok = requests.length - failed.length;

@@ -24,6 +24,7 @@ import type { Body } from './protocol/message.ts';
 import {
   FINAL_PHASE_LIMIT,
   type ClientOperation,
+  type Completion,
   type Exchange,
   type Rpc,
   type WorkloadClient,
@@ -42,7 +43,13 @@ interface Connection {
   readonly id: string;
   readonly node: string;
   lastMessage: number;
+  /** The ids of the requests that timed out, whose replies may still arrive. */
+  readonly abandoned: Set<unknown>;
+  /** Describes a message that has arrived since the last request, but does not refer to it. */
+  mismatch?: string | undefined;
 }
+
+const mismatchText = ({ mismatch }: Connection): string => (mismatch === undefined ? '' : `; ${mismatch}`);
 
 interface Slot {
   readonly client: WorkloadClient;
@@ -55,8 +62,11 @@ interface State {
 }
 
 export class Clients {
-  /** The ids of the operations that only simulate a crash of their client. */
-  readonly crashes = new Set<number>();
+  /** The number of simulated crashes of clients. */
+  crashes = 0;
+  /** The first `mismatch` of a request that timed out. */
+  firstMismatch: string | undefined;
+  private readonly connections = new Map<string, Connection>();
   private readonly world: World;
   private readonly plan: Plan;
   private readonly network: MaelstromNetwork;
@@ -91,7 +101,19 @@ export class Clients {
   private *receive(packet: unknown): Flow {
     if (!(packet instanceof Packet)) return;
     const { dest, body } = packet.message;
-    if (typeof body['in_reply_to'] === 'number') this.ctx.signal(`${dest} ${body['in_reply_to']}`, body);
+    const connection = this.connections.get(dest) as Connection;
+    const { lastMessage, abandoned } = connection;
+    const number = body['in_reply_to'];
+    if (number === lastMessage) return void this.ctx.signal(`${dest} ${number}`, body);
+    if (abandoned.has(number)) return;
+    // The text has no ids, because summaries group the errors by their text.
+    const problem =
+      number === undefined
+        ? 'is missing'
+        : typeof number === 'number'
+          ? "is not the request's msg_id"
+          : 'is not a number';
+    connection.mismatch = `the client ignored “${packet.name}”, because its in_reply_to ${problem}`;
   }
 
   private *test(): Flow {
@@ -122,19 +144,26 @@ export class Clients {
   }
 
   private connect(node: string): Connection {
-    return { id: this.network.openClient(), node, lastMessage: 0 };
+    const connection = { id: this.network.openClient(), node, lastMessage: 0, abandoned: new Set() };
+    this.connections.set(connection.id, connection);
+    return connection;
   }
 
   private *initialise(node: string): Flow {
     const body = { type: 'init', node_id: node, node_ids: this.plan.nodes };
-    const reply = yield* this.call(this.connect(node), { body, timeout: INIT_TIMEOUT });
+    const connection = this.connect(node);
+    const reply = yield* this.call(connection, { body, timeout: INIT_TIMEOUT });
     if (reply?.['type'] === 'init_ok') return;
     if (reply !== undefined)
       return this.fail('init', node, `replied to init with ${excerptOf(reply)}; expected init_ok`);
     // After a restart, further faults can keep the node from replying.
     if (this.ctx.state.phase !== 'init') return;
     const advice = "It must print a line with the type init_ok, and with the request's msg_id as in_reply_to";
-    this.fail('init', node, `did not reply to init within ${durationText(INIT_TIMEOUT)}. ${advice}`);
+    this.fail(
+      'init',
+      node,
+      `did not reply to init within ${durationText(INIT_TIMEOUT)}${mismatchText(connection)}. ${advice}`,
+    );
   }
 
   private *setUp(node: string): Flow {
@@ -183,10 +212,13 @@ export class Clients {
   private *perform(slot: Slot, { invocation, exchange, isCrash }: ClientOperation): Flow {
     const { ctx } = this;
     const { connection } = slot;
-    const id = ctx.invoked({ ...invocation, essential: ctx.state.phase === 'final' }, connection.id);
-    if (isCrash === true) this.crashes.add(id);
+    const essential = ctx.state.phase === 'final';
+    const id = isCrash === true ? undefined : ctx.invoked({ ...invocation, essential }, connection.id);
     const { outcome, output } = yield* this.occupy(slot, this.exchange(connection, exchange));
-    ctx.completed(id, outcome, output, this.world.ref(connection.node));
+    if (id === undefined) {
+      this.crashes++;
+      ctx.note(`${connection.id} restarts as a new client`);
+    } else ctx.completed(id, outcome, output, this.world.ref(connection.node));
     // The operation may still take effect, so the next one belongs to a new client.
     if (outcome === 'info') slot.connection = this.connect(connection.node);
   }
@@ -203,10 +235,12 @@ export class Clients {
     while (this.slots.some(({ isBusy }) => isBusy)) yield* this.wait(IDLE, OTHER_PHASES);
   }
 
-  private *exchange<T>(connection: Connection, exchange: Exchange<T>): Flow<T> {
+  private *exchange(connection: Connection, exchange: Exchange<Completion>): Flow<Completion> {
+    connection.mismatch = undefined;
     let step = exchange.next(undefined);
     while (step.done !== true) step = exchange.next(yield* this.call(connection, step.value));
-    return step.value;
+    const { outcome, output } = step.value;
+    return outcome === 'ok' ? step.value : { outcome, output: `${String(output)}${mismatchText(connection)}` };
   }
 
   /** Sends a request. Returns the body of the reply, or undefined after the timeout. */
@@ -214,7 +248,11 @@ export class Clients {
     const { id, node } = connection;
     const number = ++connection.lastMessage;
     this.network.send(this.ctx, { src: id, dest: node, body: { ...body, msg_id: number } });
-    return (yield* this.wait(`${id} ${number}`, timeout)) as Body | undefined;
+    const reply = (yield* this.wait(`${id} ${number}`, timeout)) as Body | undefined;
+    if (reply === undefined) connection.abandoned.add(number);
+    else connection.mismatch = undefined;
+    this.firstMismatch ??= connection.mismatch;
+    return reply;
   }
 
   private *wait(signal: string, timeout: Micros): Flow<unknown> {

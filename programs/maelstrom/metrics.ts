@@ -13,23 +13,20 @@ export interface Test {
 
 export const SERVER_MESSAGES = 'server msgs per op';
 
-/** Returns the operations that sent a request. */
-export const requestsIn = ({ clients }: Test, operations: readonly Operation[]): readonly Operation[] =>
-  operations.filter(({ id }) => !clients.crashes.has(id));
-
 /** Latencies are in milliseconds, as in Maelstrom. A run that stopped early has no metrics. */
 export function metricsOf(test: Test, operations: readonly Operation[]): Record<string, number | undefined> {
   const { counts, abort } = test.network;
-  const requests = requestsIn(test, operations);
-  if (abort !== undefined || requests.length === 0) return {};
+  if (abort !== undefined || operations.length === 0) return {};
+  // Maelstrom counts the crash of a client as an operation.
+  const count = operations.length + test.clients.crashes;
   const own = Object.entries(test.plan.workload.metrics(operations)).map(([name, value]) =>
     name.includes('latency') ? [`${name} (ms)`, value === undefined ? value : value / 1_000] : [name, value],
   );
   return {
-    availability: requests.filter(({ outcome }) => outcome === 'ok').length / requests.length,
-    'msgs per op': (counts.clients + counts.servers) / operations.length,
-    'client msgs per op': counts.clients / operations.length,
-    [SERVER_MESSAGES]: counts.servers / operations.length,
+    availability: operations.filter(({ outcome }) => outcome === 'ok').length / operations.length,
+    'msgs per op': (counts.clients + counts.servers) / count,
+    'client msgs per op': counts.clients / count,
+    [SERVER_MESSAGES]: counts.servers / count,
     ...Object.fromEntries(own),
   };
 }

@@ -1,9 +1,9 @@
 /** The options of `maelstrom()`. They are Maelstrom's flags, with the same units and defaults. */
 import type { Fault } from '../../sim/index.ts';
+import type { TOPOLOGIES } from './workloads/topology-names.ts';
 
 export const NEMESES = ['partition', 'kill', 'pause'] as const;
 export const LATENCY_DISTRIBUTIONS = ['constant', 'uniform', 'exponential'] as const;
-export const TOPOLOGIES = ['grid', 'line', 'total', 'tree', 'tree2', 'tree3', 'tree4'] as const;
 
 export interface MaelstromOptions {
   /** The name of the workload, such as `echo`, `broadcast` or `lin-kv`. */

@@ -9,8 +9,9 @@ import {
   type Micros,
   type OptionFields,
 } from '../../sim/index.ts';
-import { LATENCY_DISTRIBUTIONS, NEMESES, TOPOLOGIES, type MaelstromOptions } from './options.ts';
+import { LATENCY_DISTRIBUTIONS, NEMESES, type MaelstromOptions } from './options.ts';
 import { WORKLOADS } from './workloads/index.ts';
+import { TOPOLOGIES } from './workloads/topology-names.ts';
 import type { Workload, WorkloadFactory } from './workloads/workload.ts';
 
 /** The time at which operations and faults begin. Operations begin later if the nodes are not ready by then. */

@@ -72,9 +72,10 @@ function place(world: World, plan: Plan, program: Program): Test {
   world.node(CLIENTS, { actor: clients.actor((operations) => metricsOf(test, operations)) });
   const byNode = <T>(valueOf: (id: string, i: number) => T): Record<string, T> =>
     Object.fromEntries(plan.nodes.map((id, i) => [id, valueOf(id, i)]));
+  const isAbandoned = (): boolean => network.abort !== undefined;
   const park: ProgramWorld = {
     world,
-    programs: byNode((id): Program => ({ ...program, onStdout: (line) => nodes[id]?.printed(line) })),
+    programs: byNode((id): Program => ({ ...program, onStdout: (line) => nodes[id]?.printed(line), isAbandoned })),
     addresses: byNode((_, i) => `10.0.0.${i + 1}`),
     nodes: byNode((id): NodeRef<ProgramProtocol> => world.ref(id)),
     settings: { epoch: EPOCH, names: new Map(), idleTimeouts: new Map() },

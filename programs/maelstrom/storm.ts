@@ -4,7 +4,7 @@
  * Maelstrom runs in real time, so a loop of messages only makes a test slow. In virtual time it makes the run endless. A
  * storm does not prove a bug, because Maelstrom passes some solutions that have one, so it leaves the run undecided.
  */
-import { instantText, ms, type Micros } from '../../sim/index.ts';
+import { durationText, instantText, ms, type Micros } from '../../sim/index.ts';
 import type { Packet } from './packet.ts';
 
 /** Each message of a loop takes this long, so that a few loops, such as busy polling, are cheap enough to run to the end. */
@@ -58,6 +58,12 @@ export class MessageCounts {
   /** Explains why a result of a run with slowed loops may be wrong. */
   get slowdown(): string {
     return `That may be because Orrery slowed down a loop of messages: ${this.busiest}. ${ADVICE}`;
+  }
+
+  /** Says that loops have been slowed down, in a run that reached its end. */
+  get slowdownNotice(): string {
+    const what = `Orrery slowed an endless exchange of messages by ${durationText(LOOP_DELAY)} a hop`;
+    return `${what}, so a real run would send far more: ${this.busiest}. ${CAUSES.loop}`;
   }
 
   /** Returns the time by which a message is slowed down. */

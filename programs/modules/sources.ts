@@ -2,13 +2,14 @@
  * Resolves, reads and compiles the modules of one thread. Files that the machine has not changed come from caches that
  * all machines share; the others come from the machine's disk.
  */
+import type { SourceMap } from 'node:module';
 import { dirname, extname, isAbsolute, join, relative, resolve, sep } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { cached, FileView, hostFiles, isInPackages, type ReadingFs } from '../project/file-view.ts';
 import { typeScriptRunnerOf, type NodeOptions } from '../project/node-options.ts';
 import { conditionsFor, Resolver, type ResolverSettings } from '../project/resolver.ts';
 import { isTypeScript, tsconfigFor } from '../project/tsconfig.ts';
-import { compileTypeScript, isTypeScriptModule, type TypeScriptSettings } from '../project/typescript.ts';
+import { compileTypeScript, isTypeScriptModule, sourceMapOf, type TypeScriptSettings } from '../project/typescript.ts';
 import { bindingOf } from '../realm/internals.ts';
 import type { Program } from '../runtime/program.ts';
 import type { Thread } from '../runtime/thread.ts';
@@ -23,6 +24,7 @@ interface Shared {
   readonly resolved: Map<string, string | undefined>;
   readonly formats: Map<string, Format | undefined>;
   readonly compiled: Map<string, string>;
+  readonly sourceMaps: Map<string, SourceMap>;
 }
 
 const sharedBySettings = new Map<string, Shared>();
@@ -73,7 +75,7 @@ export class Sources {
     this.settings = settings;
     this.shared = cached(sharedBySettings, JSON.stringify(settings), () => ({
       resolver: new Resolver(hostFiles, settings),
-      ...{ resolved: new Map(), formats: new Map(), compiled: new Map() },
+      ...{ resolved: new Map(), formats: new Map(), compiled: new Map(), sourceMaps: new Map() },
     }));
   }
 
@@ -157,8 +159,14 @@ export class Sources {
   text(file: string): string {
     const text = this.viewOf(file).read(file);
     if (!isTypeScript(file)) return text;
-    const compile = (): string => this.compile(text, file, this.format(file) === 'module');
-    return this.isOfHost(file) ? cached(this.shared.compiled, file, compile) : compile();
+    const source = { text, file, isModule: this.format(file) === 'module' };
+    const isShared = this.isOfHost(file);
+    const once = <T>(cache: Map<string, T>, make: () => T): T => (isShared ? cached(cache, file, make) : make());
+    const code = once(this.shared.compiled, () => compileTypeScript(source, this.settings));
+    this.thread.owner.sourceLines.add(file, () =>
+      once(this.shared.sourceMaps, () => sourceMapOf(source, this.settings)),
+    );
+    return code;
   }
 
   compile(text: string, file: string, isModule: boolean): string {

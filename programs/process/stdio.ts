@@ -63,10 +63,13 @@ export function makeOutput(thread: Thread, fd: 1 | 2): Stream.Writable {
     decodeStrings: false,
     write(chunk: string | Buffer, encoding, done) {
       const isText = typeof chunk === 'string' && encoding === 'utf8';
-      // Promise jobs still run after `process.exit`.
-      if (!thread.hasEnded)
-        thread.owner.write(fd, isText ? chunk : decoder.write(Buffer.from(chunk as string, encoding)));
-      done();
+      try {
+        // Promise jobs still run after `process.exit`.
+        if (!thread.hasEnded)
+          thread.owner.write(fd, isText ? chunk : decoder.write(Buffer.from(chunk as string, encoding)));
+      } finally {
+        done();
+      }
     },
     // The descriptor stays open, as in Node.
     destroy(error, done) {

@@ -37,7 +37,10 @@ export interface TypeScript {
   ): { options: Options; fileNames: string[] };
   createCompilerHost(options: Options): CompilerHost;
   createProgram(roots: readonly string[], options: Options, host: CompilerHost): TypedProgram;
-  transpileModule(text: string, options: object): { outputText: string; diagnostics?: readonly Diagnostic[] };
+  transpileModule(
+    text: string,
+    options: object,
+  ): { outputText: string; sourceMapText?: string; diagnostics?: readonly Diagnostic[] };
   flattenDiagnosticMessageText(text: unknown, newLine: string): string;
 }
 
@@ -68,7 +71,7 @@ const ONLY_JAVASCRIPT: Options = {
 /** Compiles the files of one tsconfig.json to one module format. */
 export class ProjectCompiler {
   private readonly ts: TypeScript;
-  private readonly options: Options;
+  private readonly options: Record<string, unknown>;
   private readonly files: readonly string[];
   private readonly host: CompilerHost;
   private readonly roots = new Set<string>();
@@ -95,16 +98,28 @@ export class ProjectCompiler {
     if (source === undefined) return this.alone(text, file);
     this.assertParsed(program.getSyntacticDiagnostics(source), text, file);
     let output: string | undefined;
-    program.emit(source, (_name, emitted) => (output = emitted));
+    program.emit(source, (name, emitted) => {
+      if (name.endsWith('.map') === this.options['sourceMap']) output = emitted;
+    });
     return output ?? this.alone(text, file);
   }
 
   /** Compiles a file without looking at any other. */
   alone(text: string, file: string): string {
     const options = { fileName: file, compilerOptions: this.options, reportDiagnostics: true };
-    const { outputText, diagnostics = [] } = this.ts.transpileModule(text, options);
+    const { outputText, sourceMapText, diagnostics = [] } = this.ts.transpileModule(text, options);
     this.assertParsed(diagnostics, text, file);
-    return outputText;
+    return sourceMapText ?? outputText;
+  }
+
+  /** Makes `compile` return the source map instead of the code. The program reads the option again for each output. */
+  mapOf(compile: () => string): string {
+    this.options['sourceMap'] = true;
+    try {
+      return compile();
+    } finally {
+      this.options['sourceMap'] = false;
+    }
   }
 
   /** The entry file usually imports all others. If it does not, all of the project's files are added at once. */

@@ -1,4 +1,5 @@
 /** Compiles a TypeScript file as the project's own tools would. Types are not checked. */
+import { SourceMap, type SourceMapPayload } from 'node:module';
 import { dirname } from 'node:path';
 import { nodeRequire } from '../realm/internals.ts';
 import { asHost } from '../realm/turn.ts';
@@ -34,6 +35,8 @@ interface Compilation {
   readonly text: string;
   readonly file: string;
   readonly isModule: boolean;
+  /** Set to get the source map instead of the code. */
+  readonly wantsMap?: true;
 }
 
 /** Returns the JavaScript for a TypeScript file. */
@@ -41,6 +44,10 @@ export function compileTypeScript(source: Compilation, settings: TypeScriptSetti
   const config = tsconfigFor(source.file, settings.tsconfig);
   return asHost(() => (config && withProjectCompiler(source, config, settings)) ?? withEsbuild(source, config));
 }
+
+/** Compiles a file again, and returns the source map of its JavaScript. */
+export const sourceMapOf = (source: Compilation, settings: TypeScriptSettings): SourceMap =>
+  new SourceMap(JSON.parse(compileTypeScript({ ...source, wantsMap: true }, settings)) as SourceMapPayload);
 
 const compilers = new Map<string, ProjectCompiler>();
 
@@ -64,20 +71,21 @@ function withProjectCompiler(
   }
   const compiler = cached(compilers, `${isModule} ${config.path}`, () => new ProjectCompiler(ts, config, isModule));
   const isOnHost = hostFiles.isFile(file) && hostFiles.read(file) === text;
-  return needsTypes && isOnHost ? compiler.withTypes(text, file) : compiler.alone(text, file);
+  const compile = (): string => (needsTypes && isOnHost ? compiler.withTypes(text, file) : compiler.alone(text, file));
+  return source.wantsMap === true ? compiler.mapOf(compile) : compile();
 }
 
 interface Esbuild {
-  transformSync(text: string, options: object): { readonly code: string };
+  transformSync(text: string, options: object): { readonly code: string; readonly map: string };
 }
 
 interface EsbuildFailure {
   readonly errors?: readonly { readonly text: string; readonly location: { readonly line: number } | null }[];
 }
 
-function withEsbuild({ text, file, isModule }: Compilation, config: Tsconfig | undefined): string {
+function withEsbuild({ text, file, isModule, wantsMap }: Compilation, config: Tsconfig | undefined): string {
   try {
-    return (nodeRequire('esbuild') as Esbuild).transformSync(text, {
+    const { code, map } = (nodeRequire('esbuild') as Esbuild).transformSync(text, {
       loader: file.endsWith('x') ? 'tsx' : 'ts',
       format: isModule ? 'esm' : 'cjs',
       // This platform annotates CommonJS output with its export names, so that ES modules can import them.
@@ -85,8 +93,10 @@ function withEsbuild({ text, file, isModule }: Compilation, config: Tsconfig | u
       target: 'node20',
       keepNames: config?.options.experimentalDecorators === true,
       sourcefile: file,
+      sourcemap: wantsMap === true,
       tsconfigRaw: { compilerOptions: config?.options ?? {} },
-    }).code;
+    });
+    return wantsMap === true ? map : code;
   } catch (error) {
     const [first] = (error as EsbuildFailure).errors ?? [];
     throw first === undefined ? error : new SyntaxError(`${file}:${first.location?.line ?? 1}: ${first.text}`);

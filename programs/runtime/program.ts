@@ -53,6 +53,8 @@ export interface Program {
   readonly hasInput?: boolean;
   /** Receives each line of the standard output, unchanged, instead of the log. */
   readonly onStdout?: (line: string) => void;
+  /** Returns true once the run is about to end. A Node program that keeps printing after that is interrupted. */
+  readonly isAbandoned?: () => boolean;
   /** Code of the simulator, such as a load generator, that runs instead of `main`. */
   readonly builtIn?: (thread: Thread) => void;
   /** Called for each response of the program's HTTP and gRPC servers. */

@@ -7,6 +7,7 @@ import type { Recorder } from '../history/recorder.ts';
 import type { EventLoop } from '../realm/event-loop.ts';
 import type { RealmMachine } from '../realm/turn.ts';
 import type { Program } from './program.ts';
+import type { SourceLines } from './source-lines.ts';
 import type { Settings } from './settings.ts';
 
 export type Exports = Readonly<Record<string, unknown>>;
@@ -54,6 +55,7 @@ export interface ProcessServices {
   readonly program: Program;
   readonly pid: number;
   readonly stdin: StandardInput;
+  readonly sourceLines: SourceLines;
   /** Writes text to descriptor 1 or 2. */
   write(fd: 1 | 2, text: string): void;
   /** Sends a signal to the process. Its handlers run in a later turn. */

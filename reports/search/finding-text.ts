@@ -141,7 +141,7 @@ export const noVerdictTexts = (reasons: readonly UndecidedReason[] | undefined, 
 
 /** Names a role in a phase: `server while leader`. The phase of a running program or service equals its role. */
 export const targetText = ({ role, phase }: { readonly role: string; readonly phase: string }): string =>
-  phase === '' || phase === role ? role : `${role} while ${phase}`;
+  phase === '' || phase === role || phase === 'program' ? role : `${role} while ${phase}`;
 
 /** Lists the coverage gaps by target: `crash/pause on client while idle`. It omits nodes that are not running. */
 export function gapTexts({ gaps, strategy }: SearchSummary): string[] {

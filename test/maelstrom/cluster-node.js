@@ -1,4 +1,5 @@
 // A node for the echo, unique-ids and broadcast workloads. Its argument selects a bug.
+import { writeSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 
 const mode = process.argv[2];
@@ -32,12 +33,17 @@ const poll = () => call('lin-kv', { type: 'read', key: 'k' }, poll);
 const sendBacklog = (left) =>
   left === 0 ? console.error('backlog sent') : call(peers[0], { type: 'item', left }, () => sendBacklog(left - 1));
 
+async function sendForever(peer) {
+  for (;;) await send(peer, { type: 'again' });
+}
+
 const handlers = {
   init({ node_id, node_ids }) {
     id = node_id;
     peers = node_ids.filter((one) => one !== id);
     console.error(`${id} of ${node_ids} booted at ${bootedAt}`);
     if (mode === 'mute') return undefined;
+    if (mode === 'text-reply-id') return { in_reply_to: '1' };
     if (mode === 'busy-poll' || mode === 'busy-poll-wrong') poll();
     if (mode === 'ping-pong') for (const peer of [...peers, ...peers, ...peers, ...peers]) send(peer, { type: 'ping' });
     if (mode === 'ordered') setInterval(() => [1, 2, 3].map(() => send(peers[0], { type: 'data', n: ++nextId })), 20);
@@ -51,6 +57,11 @@ const handlers = {
     if (mode === 'log') console.log('got a request');
     if (mode === 'stranger') send('n9', { type: 'hello' });
     if (mode === 'burst') for (let i = 0; i < 20_000; i++) send(peers[0], { type: 'again' });
+    if (mode === 'endless') for (;;) send(peers[0], { type: 'again' });
+    if (mode === 'endless-jobs') for (const peer of peers) sendForever(peer).catch(console.error);
+    if (mode === 'endless-writes') for (;;) writeSync(1, `{"src":"${id}","dest":"n1","body":{"type":"again"}}\n`);
+    if (mode === 'no-reply-id' || (mode === 'some-reply-ids' && id === 'n0')) return { echo, in_reply_to: undefined };
+    if (mode === 'wrong-reply-id') return { echo, in_reply_to: 77 };
     if (mode === 'reject') return { type: 'error', code: 10 };
     if (mode === 'half' && id === 'n0') return undefined;
     return { echo: mode === 'busy-poll-wrong' ? 'other' : echo };

@@ -82,6 +82,18 @@ describe('a broken node', () => {
     expect(verdict(await simulate(broken, { faults }), /some operation/).status).toBe('violated');
   });
 
+  test.each([
+    ['no-reply-id', /some operation/, 'violated', /“echo_ok”.*in_reply_to is missing/],
+    ['wrong-reply-id', /some operation/, 'violated', /in_reply_to.*msg_id/],
+    ['text-reply-id', /protocol/, 'violated', /in_reply_to is not a number/],
+    ['some-reply-ids', /protocol/, 'held', /in_reply_to is missing/],
+  ])('%s is named as the cause of the timeouts', async (mode, check, status, cause) => {
+    expect(verdict(await simulate({ mode, rate: 50 }), check)).toMatchObject({
+      status,
+      message: expect.stringMatching(cause),
+    });
+  });
+
   test('times out after 5 s, which replaces the client and lowers availability', async () => {
     const given = { mode: 'half', nodeCount: 2, timeLimit: 12 };
     const result = await simulate({ ...given, availability: 'total' });
@@ -122,6 +134,9 @@ describe('message storms', () => {
   test.each([
     [{ mode: 'ping-pong', timeLimit: 20 }, /“ping” \(n\d → n\d/],
     [{ mode: 'burst' }, /“again”/],
+    [{ mode: 'endless' }, /“again”/],
+    [{ mode: 'endless-jobs' }, /“again”/],
+    [{ mode: 'endless-writes' }, /“again”/],
     [{ ...BROADCAST, mode: 'no-dedup', nodeCount: 4, topology: 'total' }, /“gossip”/],
     [{ ...BROADCAST, maxMessages: 50 }, /“gossip”/],
   ])('%j is undecided, and names the messages', async (given, detail) => {
@@ -129,17 +144,20 @@ describe('message storms', () => {
     expect(result.status).toBe('undecided');
     expect(result.verdicts[0].message).toMatch(detail);
     expect(result.network.sent).toBeLessThan(60_000);
+    expect(stderr(result, /(RangeError)/)).toEqual([]);
   });
 
   test('busy polling passes, and does not hide a wrong result', async () => {
     const result = await simulate({ mode: 'busy-poll', maxMsgsPerOp: 1e6 });
     expect(result.verdicts.filter(({ status }) => status !== 'held')).toEqual([verdict(result, /per operation/)]);
+    expect(result.verdicts[0].message).toMatch(/slowed.*“read”/);
     expect((await simulate({ mode: 'busy-poll-wrong' })).status).toBe('violated');
   });
 
   test('a long chain of distinct messages is not slowed down', async () => {
     const result = await simulate({ mode: 'backlog', maxMsgsPerOp: 1e6 });
     expect(result.status).toBe('held');
+    expect(result.verdicts[0].message).not.toContain('slowed');
     expect(stderr(result, /(backlog sent)/).length).toBe(3);
   });
 });

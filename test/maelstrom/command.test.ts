@@ -1,5 +1,5 @@
 /** `orrery maelstrom test`: its flags, its messages, its reports, and the commands that it prints. */
-import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import yargs from 'yargs';
@@ -119,7 +119,10 @@ test('a failure replays from another folder, and its regression test can be past
   expect(found.code).toBe(1);
   const [, repro] = /orrery replay (\S+)/.exec(found.out);
   mkdirSync(join(folder, 'elsewhere'));
-  expect(orrery(['replay', `../${repro}`], join(folder, 'elsewhere'))).toMatchObject({ code: 0 });
+  expect(found.out).not.toMatch(/never exercised|scenario limits/);
+  const replayed = orrery(['replay', `../${repro}`, '-r', 'html'], join(folder, 'elsewhere'));
+  expect(replayed.code).toBe(0);
+  expect(existsSync(join(folder, 'elsewhere', /report: (\S+)/.exec(replayed.err)[1]))).toBe(true);
 
   const [, regression] = /regression test:\n([^]*?\],)\n +replay/.exec(found.out);
   const file = join(

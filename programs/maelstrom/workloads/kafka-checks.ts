@@ -67,7 +67,10 @@ function checkOffsets({ operations, byKey, entries }: Logs): Finding {
   return (
     inClientOrder(operations, sent, (previous, next) =>
       next.offset > previous.offset ? undefined : conflict('nonmonotonic-send', previous, next),
-    ) ?? (all.length === 0 ? notEvaluated('no operation returned an offset') : held(plural(all.length, 'offset')))
+    ) ??
+    (all.length === 0
+      ? notEvaluated('no operation returned an offset')
+      : held(`${plural(all.length, 'offset')}; committed offsets are not checked`))
   );
 }
 
@@ -154,7 +157,7 @@ const logCheck = (name: string, promise: string, decide: (logs: Logs) => Finding
 
 export const kafkaChecks = (): Check[] => [
   logCheck(
-    'offsets are consistent',
+    'sends and polls agree on offsets',
     "each offset has one message, each message has one offset, and a client's sends get increasing offsets",
     checkOffsets,
   ),

@@ -4,9 +4,10 @@
  * As in Jepsen, clients form groups of two for each node. A group works on one key, and its first half only reads.
  * Maelstrom rejects a concurrency that leaves a group incomplete, but here the last group may be smaller.
  */
-import { linearizable, register, s, type Micros, type RandomStream } from '../../../sim/index.ts';
+import { s, type Micros, type RandomStream } from '../../../sim/index.ts';
 import { toPlain } from '../protocol/json.ts';
 import { anyValue } from '../protocol/schema.ts';
+import { registerCheck } from './register-check.ts';
 import { replyChecks } from './reply-checks.ts';
 import { operation, rpc } from './rpc.ts';
 import type { ClientOperation, Exchange, Completion, WorkloadClient, WorkloadFactory } from './workload.ts';
@@ -63,6 +64,6 @@ export const linKv: WorkloadFactory = ({ nodes, concurrency, latency }) => ({
     return clients;
   },
   // An error says only that the operation had no effect: a node may pass on the error of a service that it called.
-  checks: () => [linearizable(register(), { name: 'linearizable' }), ...replyChecks()],
+  checks: () => [registerCheck(), ...replyChecks()],
   metrics: () => ({}),
 });

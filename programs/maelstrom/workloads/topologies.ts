@@ -1,5 +1,8 @@
 /** The neighbours that the broadcast workload suggests to each node. */
 import { oneOf } from '../../../sim/index.ts';
+import { TOPOLOGIES } from './topology-names.ts';
+
+type Topology = (typeof TOPOLOGIES)[number];
 
 /** Returns the indexes of the neighbours of node `i` of `n`. Indexes out of range are ignored. */
 type Neighbours = (i: number, n: number) => number[];
@@ -13,7 +16,7 @@ const tree =
   (branches: number): Neighbours =>
   (i) => [Math.floor((i - 1) / branches), ...Array.from({ length: branches }, (_, k) => i * branches + k + 1)];
 
-const NEIGHBOURS: Readonly<Record<string, Neighbours>> = {
+const NEIGHBOURS: Readonly<Record<Topology, Neighbours>> = {
   grid,
   line: (i) => [i - 1, i + 1],
   total: (i, n) => Array.from({ length: n }, (_, k) => k).filter((k) => k !== i),
@@ -23,10 +26,8 @@ const NEIGHBOURS: Readonly<Record<string, Neighbours>> = {
   tree4: tree(4),
 };
 
-const TOPOLOGIES: readonly string[] = Object.keys(NEIGHBOURS);
-
 /** @throws ConfigError if there is no topology with this name. */
 export function topologyOf(name: string, nodes: readonly string[]): Record<string, string[]> {
-  const neighbours = NEIGHBOURS[oneOf(name, TOPOLOGIES, 'topology')] as Neighbours;
+  const neighbours = NEIGHBOURS[oneOf(name, TOPOLOGIES, 'topology') as Topology];
   return Object.fromEntries(nodes.map((node, i) => [node, neighbours(i, nodes.length).flatMap((k) => nodes[k] ?? [])]));
 }

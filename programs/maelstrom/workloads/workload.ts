@@ -39,7 +39,7 @@ export interface Completion {
 export interface ClientOperation {
   readonly invocation: { readonly f: string; readonly key?: string; readonly input?: unknown };
   readonly exchange: Exchange<Completion>;
-  /** Set if the operation sends no request and only simulates a crash of the client. Availability does not count it. */
+  /** Set if the operation sends no request and only simulates a crash of the client. The history omits it. */
   readonly isCrash?: true;
 }
 

@@ -11,7 +11,7 @@ const CASES = [
   ['g-counter', 'final reads return the sum'],
   ['pn-counter', 'final reads return the sum'],
   ['lin-kv', 'linearizable'],
-  ['kafka', 'offsets are consistent'],
+  ['kafka', 'sends and polls agree on offsets'],
   ['txn-rw-register', 'strict serializable'],
   ['txn-list-append', 'strict serializable'],
 ];
