@@ -374,3 +374,9 @@ test('brute force agrees on 2,000 histories: every level, lists, registers, blin
   ] as const)
     expect(refuted.get(level)).toBeGreaterThan(30);
 });
+
+test('the explanation of an aborted read does not call the outcome of the failed transaction unknown', () => {
+  const report = JSON.stringify(checkTransactions(atOnce('!a x 1', 'r x 1'), 'read committed'));
+  expect(report).toMatch(/c0 \([^)]*failed\)/);
+  expect(report).not.toContain('unknown)');
+});

@@ -29,7 +29,8 @@ export class AnomalyFormatter {
   /** Describes a transaction: its client, its interval and its micro-operations. */
   introduction(index: number): string {
     const { op, micros } = this.of(index);
-    const end = op.outcome === 'ok' ? `–${instantText(op.completedAt)}` : ', outcome unknown';
+    const otherwise = op.outcome === 'fail' ? ', failed' : ', outcome unknown';
+    const end = op.outcome === 'ok' ? `–${instantText(op.completedAt)}` : otherwise;
     return `${this.name(index)} = ${op.client} (${instantText(op.invokedAt)}${end}) [${micros.map(microText).join(', ')}]`;
   }
 
