@@ -15,9 +15,9 @@ import { run } from '../../sim/run/run.ts';
  */
 const PROGRAM = `
   import { queryObjects } from 'node:v8';
-  import { memoryInUse } from './bench/memory.ts';
+  import { memoryInUse } from './bench/base/memory.ts';
   import { groupScenario } from './bench/workloads/group.ts';
-  import { run } from './sim/run.ts';
+  import { run } from './sim/run/run.ts';
   const digestOf = (seconds, seed) => run({ ...groupScenario, duration: () => seconds * 1_000_000 }, { seed }).digest;
   const digests = [digestOf(0.05, 'short'), digestOf(2, 'long')];
   const seen = new Set();

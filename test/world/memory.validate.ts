@@ -10,7 +10,7 @@ import { build } from 'esbuild';
  * MiB.
  */
 const PROGRAM = `
-  import { peakMemory } from './bench/memory.ts';
+  import { peakMemory } from './bench/base/memory.ts';
   import { World, defineActor, runUntil, DEFAULT_LIMITS, exponential, ms } from './sim/index.ts';
   const world = new World({ seed: 'memory' });
   world.links({ latency: exponential({ mean: ms(1) }) });

@@ -10,7 +10,7 @@ import { buildSync } from 'esbuild';
 const OPERATIONS = Number(process.env['ORRERY_OPERATIONS'] ?? 50_000);
 /** Makes each process print its CPU time in µs and its peak memory in MiB when it exits. */
 const METER = `
-  import { peakMemory } from './bench/memory.ts';
+  import { peakMemory } from './bench/base/memory.ts';
   process.on('exit', () => {
     const { user, system } = process.cpuUsage();
     console.error('taken', user + system, peakMemory());
