@@ -6,6 +6,7 @@ import { cycles } from './cycles.ts';
 import { deadExports } from './dead-exports.ts';
 import { directions } from './directions.ts';
 import { docComments } from './doc-comments.ts';
+import { embeddedImports } from './embedded-imports.ts';
 import { findingText, type Rule } from './finding.ts';
 import { folderCycles } from './folder-cycles.ts';
 import { notesToSelf, outsidePaths, switchedOffTests } from './left-overs.ts';
@@ -24,6 +25,13 @@ const placesOf = (rule: Rule, files: Files): string[] =>
   findingsOf(rule, files).map((text) => text.split(':').slice(0, 2).join(':'));
 
 const linesOfCode = (count: number): string => 'x();\n'.repeat(count);
+
+test('a program that a validation test embeds may import only files that exist', () => {
+  const text = "const contents = `\n  import { a } from './sim/a.ts';\n`;\nbuild({ resolveDir: process.cwd() });";
+  const files = { 'test/a.validate.ts': text };
+  expect(placesOf(embeddedImports, files)).toEqual(['test/a.validate.ts:2']);
+  expect(placesOf(embeddedImports, { ...files, 'sim/a.ts': '' })).toEqual([]);
+});
 
 describe('directions', () => {
   test.each([
@@ -390,6 +398,7 @@ describe('the tree', () => {
       names,
       deadExports,
       docComments,
+      embeddedImports,
     }),
   )('it keeps the rule: %s', (_name, rule) => {
     expect(rule(tree).map(findingText)).toEqual([]);
