@@ -1,5 +1,7 @@
 /** Interprets attributes by the current and former semantic conventions of OpenTelemetry, OpenTracing and Zipkin. */
+import type { SpanKind } from '../base/span.ts';
 import { isSql, maskName, maskPath, maskSql } from './operation.ts';
+import { kindOf } from './values.ts';
 
 export type Attributes = Map<string, string>;
 
@@ -12,6 +14,13 @@ function first(attributes: Attributes, ...keys: string[]): string | undefined {
     if (value !== undefined) return value;
   }
   return undefined;
+}
+
+/** Reads the kind of a Jaeger or Zipkin span. In these formats, OpenTelemetry omits the kind of internal spans. */
+export function exportedKindOf(value: unknown, attributes: Attributes): SpanKind {
+  const kind = kindOf(value);
+  const isOpenTelemetry = first(attributes, 'otel.scope.name', 'otel.library.name', 'telemetry.sdk.name') !== undefined;
+  return kind === 'unknown' && isOpenTelemetry ? 'internal' : kind;
 }
 
 /** Identifies a process by its id, its pod, or its host and pid. */

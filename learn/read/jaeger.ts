@@ -1,8 +1,8 @@
 /** Reads the spans and processes that Jaeger's UI and HTTP API export. */
 import type { SpanFields } from './collector.ts';
-import type { Attributes } from './conventions.ts';
+import { type Attributes, exportedKindOf } from './conventions.ts';
 import { attributesOf } from './otlp.ts';
-import { type JsonObject, kindOf, microsOf, objectOf, objectsOf, optionalId, requiredId, textOf } from './values.ts';
+import { type JsonObject, microsOf, objectOf, objectsOf, optionalId, requiredId, textOf } from './values.ts';
 
 export function jaegerProcess(value: unknown): Attributes {
   const { tags, serviceName } = objectOf(value, 'process');
@@ -34,7 +34,7 @@ export function jaegerSpan(span: JsonObject): SpanFields {
     follows: above?.follows ?? false,
     link: link && { trace: link.trace, id: link.id },
     name: textOf(span.operationName) ?? '',
-    kind: kindOf(attributes.get('span.kind')),
+    kind: exportedKindOf(attributes.get('span.kind'), attributes),
     start,
     end: start === undefined || duration === undefined ? undefined : start + duration,
     attributes,

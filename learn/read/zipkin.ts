@@ -1,8 +1,8 @@
 /** Reads Zipkin's spans: version 2, and version 1, in which annotations mark the client and the server. */
 import type { SpanFields } from './collector.ts';
-import type { Attributes } from './conventions.ts';
+import { type Attributes, exportedKindOf } from './conventions.ts';
 import { attributesOf } from './otlp.ts';
-import { type JsonObject, kindOf, microsOf, objectOf, objectsOf, optionalId, requiredId, textOf } from './values.ts';
+import { type JsonObject, microsOf, objectOf, objectsOf, optionalId, requiredId, textOf } from './values.ts';
 
 /** The kinds of version 1, each with the annotations of its start and end. */
 const SIDES = [
@@ -41,7 +41,7 @@ function version2(span: JsonObject): SpanFields {
   setDefault(attributes, 'peer.service', remote.serviceName);
   setDefault(attributes, 'network.peer.address', remote.ipv4 ?? remote.ipv6);
   setDefault(attributes, 'network.peer.port', remote.port || undefined);
-  const kind = kindOf(span.kind);
+  const kind = exportedKindOf(span.kind, attributes);
   const start = microsOf(span.timestamp, 'timestamp') || undefined;
   // Sending or receiving a message is often recorded as an instant.
   const duration = microsOf(span.duration, 'duration') ?? (kind === 'producer' || kind === 'consumer' ? 0 : undefined);

@@ -75,6 +75,7 @@ export function* otlpParts(result: RunResult, options: OtlpOptions): Generator<s
       'service.name': conventions.services.get(node) ?? node,
       'service.instance.id': node,
       'service.namespace': result.scenario,
+      'telemetry.sdk.name': 'orrery',
     });
     yield `${separator}{"resource":{"attributes":${resource}},"scopeSpans":[{"scope":${scope},"spans":[`;
     for (let i = 0; i < list.length; i += SPANS_PER_PART) {

@@ -72,6 +72,19 @@ describe('attributes', () => {
   });
 });
 
+describe('a Jaeger or Zipkin span without a kind', () => {
+  test.each([
+    [{ 'otel.scope.name': 'express' }, 'internal'],
+    [{ 'otel.library.name': 'express' }, 'internal'],
+    [{ 'telemetry.sdk.name': 'opentelemetry' }, 'internal'],
+    [{ component: 'express' }, 'unknown'],
+  ])('with the tags %j is %s', (tags, kind) => {
+    const list = Object.entries(tags).map(([key, value]) => ({ key, type: 'string', value }));
+    expect(readJson(jaeger([span(1, { extra: { tags: list } })])).spans[0].kind).toBe(kind);
+    expect(readJson(zipkin([span(1, { extra: { kind: undefined, tags } })])).spans[0].kind).toBe(kind);
+  });
+});
+
 describe('ids', () => {
   test("Jaeger's FOLLOWS_FROM is a parent in the same trace, and a link to another", () => {
     const follows = (id, traceID) =>
