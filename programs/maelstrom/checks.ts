@@ -6,6 +6,9 @@ import { START } from './plan.ts';
 
 type Outcome = Omit<Verdict, 'check' | 'kind'>;
 
+/** The kind of the checks that delays alone can violate. An order search skips them unless it checks liveness. */
+const LIVENESS = 'eventually';
+
 const check = (name: string, kind: Check['kind'], promise: string, judge: (view: RunView) => Outcome): Check => ({
   name,
   kind,
@@ -49,8 +52,8 @@ function followsProtocol({ network, plan, clients }: Test): Check {
   });
 }
 
-/** Withholds a verdict if the run stopped early, and a violation that may be due to slowed loops. */
-function ofCompleteRun(inner: Check, { network, plan }: Test): Check {
+/** Withholds a verdict if the run stopped early, and a violation that may be due to slowed loops or to the explored order. */
+function ofCompleteRun(inner: Check, { network, plan, clients }: Test): Check {
   const { name, kind } = inner;
   return {
     ...inner,
@@ -61,6 +64,8 @@ function ofCompleteRun(inner: Check, { network, plan }: Test): Check {
         finish(): Verdict {
           if (network.abort !== undefined) return { check: name, kind, ...stopped(network.abort) };
           const verdict = run.finish();
+          if (clients.isDirected && kind !== LIVENESS && showsOnlyTimeouts(verdict, view))
+            return { check: name, kind, ...skipped('the explored order may have caused a timeout') };
           if (verdict.status !== 'violated' || !network.counts.hasSlowed) return verdict;
           if (!mayBeDueToDelay(verdict, view, START + plan.timeLimit)) return verdict;
           return { check: name, kind, status: 'undecided', message: `${verdict.message}. ${network.counts.slowdown}` };
@@ -70,9 +75,16 @@ function ofCompleteRun(inner: Check, { network, plan }: Test): Check {
   };
 }
 
+const hasTimedOut = (operation?: Operation): boolean => operation?.error?.startsWith('timeout') === true;
+
+function showsOnlyTimeouts({ status, witness }: Verdict, { operations }: RunView): boolean {
+  const ids = witness?.operations ?? [];
+  return status === 'violated' && ids.length > 0 && ids.every((id) => hasTimedOut(operations[id]));
+}
+
 /** Slow nodes can miss timeouts, final reads and thresholds. They are no excuse for any other violation. */
 const mayBeDueToDelay = ({ witness }: Verdict, { operations }: RunView, mainEnd: number): boolean =>
-  (witness?.at ?? Infinity) >= mainEnd || operations.some(({ error }) => error?.startsWith('timeout') === true);
+  (witness?.at ?? Infinity) >= mainEnd || operations.some(hasTimedOut);
 
 /** The errors with which a correct node can reject a few operations in a row. */
 const LEGITIMATE = /key-does-not-exist|precondition-failed|txn-conflict/;
@@ -80,7 +92,7 @@ const LEGITIMATE = /key-does-not-exist|precondition-failed|txn-conflict/;
 /** Faults and bad luck can keep a correct system from succeeding, so they leave this check undecided. */
 function operationsSucceed(): Check {
   const name = 'some operation succeeds';
-  const base = check(name, 'history', 'At least one operation succeeds.', (view) => {
+  const base = check(name, LIVENESS, 'At least one operation succeeds.', (view) => {
     const requests = view.operations;
     const [first] = requests;
     if (first === undefined) return skipped('the clients sent no request');
@@ -92,7 +104,7 @@ function operationsSucceed(): Check {
   });
   const withoutFaults = ({ operations }: Pick<RunView, 'operations'>): Verdict | undefined =>
     operations.some(({ outcome }) => outcome === 'ok')
-      ? { check: name, kind: 'history', ...skipped('operations succeed only without the faults') }
+      ? { check: name, kind: LIVENESS, ...skipped('operations succeed only without the faults') }
       : undefined;
   return { ...base, begin: (view) => ({ ...base.begin(view), ...(view.faults.length > 0 && { withoutFaults }) }) };
 }
@@ -108,7 +120,7 @@ function availability(test: Test): Check[] {
   const threshold = wanted === 'total' ? 1 : wanted;
   const name = threshold === 1 ? 'every operation succeeds' : `at least ${percent(threshold)} of operations succeed`;
   return [
-    check(name, 'history', 'The required fraction of operations succeeds, also during faults.', (view) => {
+    check(name, LIVENESS, 'The required fraction of operations succeeds, also during faults.', (view) => {
       const requests = view.operations;
       if (requests.length === 0) return skipped('the clients sent no request');
       const failed = requests.filter(({ outcome }) => outcome !== 'ok');
@@ -137,7 +149,7 @@ function thresholds(test: Test): Check[] {
   return THRESHOLDS.flatMap(([option, figure, metric, unit]) => {
     const limit = test.plan.options[option];
     if (limit === undefined) return [];
-    return check(`${metric} at most ${limit}${unit}`, 'history', `The ${metric} stays within its limit.`, (view) => {
+    return check(`${metric} at most ${limit}${unit}`, LIVENESS, `The ${metric} stays within its limit.`, (view) => {
       const value = metricsOf(test, view.operations)[figure];
       if (value === undefined) return skipped(`the run has no ${metric}`);
       const scale = unit === '' ? 1 : 1_000;

@@ -15,7 +15,7 @@ import {
   type World,
 } from '../../sim/index.ts';
 import type { ProgramState } from '../machine/state.ts';
-import type { MaelstromNetwork, Protocol } from './network.ts';
+import { CLIENTS, type MaelstromNetwork, type Protocol } from './network.ts';
 import { stderrText } from './node.ts';
 import { Packet } from './packet.ts';
 import { START, type Plan } from './plan.ts';
@@ -66,6 +66,8 @@ export class Clients {
   crashes = 0;
   /** The first `mismatch` of a request that timed out. */
   firstMismatch: string | undefined;
+  /** True if an order search chooses the order of this run's events. */
+  isDirected = false;
   private readonly connections = new Map<string, Connection>();
   private readonly world: World;
   private readonly plan: Plan;
@@ -73,12 +75,20 @@ export class Clients {
   private readonly clients: readonly WorkloadClient[];
   private slots: readonly Slot[] = [];
   private ctx!: Context<State>;
+  /** The time at which the main phase stops starting operations, or 0 before it has begun. */
+  private loadEnd: Micros = 0;
 
   constructor(world: World, plan: Plan, network: MaelstromNetwork) {
     this.world = world;
     this.plan = plan;
     this.network = network;
     this.clients = plan.workload.clients(world.random('workload'));
+    // Like a nemesis, an order search disturbs only the main phase, and never the clients' own messages.
+    const own = world.ref(CLIENTS).index;
+    world.topology.mayDelay = (from, to) => {
+      this.isDirected = true;
+      return world.now < this.loadEnd && from !== own && to !== own;
+    };
   }
 
   actor(figures: (operations: readonly Operation[]) => Record<string, number | undefined>): Actor<State, Protocol> {
@@ -183,7 +193,7 @@ export class Clients {
   private *mainPhase(): Flow {
     const { ctx, network } = this;
     const { rate, timeLimit } = this.plan;
-    const end = network.now + timeLimit;
+    const end = (this.loadEnd = network.now + timeLimit);
     this.enter('main');
     while (rate > 0 && network.now < end) {
       const free = this.slots.filter(({ isBusy }) => !isBusy);

@@ -15,6 +15,7 @@
  *   message arrives as early as its position in the order allows. The timers that it sets are due correspondingly
  *   early, so `'clock'` misses some races between timers of different nodes.
  * - *Drops and duplicates.* A limited number of datagrams per run may be lost on arrival, or leave a copy in flight.
+ * - *Exemptions.* A scenario can exempt links, nodes and periods with `Topology.mayDelay`, such as the setup of a test.
  *
  * After `choices` decisions, the run continues undirected with its sampled latencies.
  */

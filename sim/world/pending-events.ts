@@ -89,7 +89,8 @@ export class PendingEvents {
     const { world } = this;
     const { handle, sequence, due, kind, node, a, from, index, payload } = event;
     // A message that is due immediately, or was held at its destination, is no longer in flight.
-    const travels = kind <= EventKind.response && from !== node && index >= 0 && due > world.now;
+    const isInFlight = kind <= EventKind.response && from !== node && index >= 0 && due > world.now;
+    const travels = isInFlight && this.mayDelay(event);
     const timers = this.timersOf(node, by);
     const place = travels ? `${world.nodes[from]?.id}→${world.nodes[node]?.id}` : timers;
     const link = travels ? world.network.link(world.nodes[from] as Node, world.nodes[node] as Node) : undefined;
@@ -112,6 +113,10 @@ export class PendingEvents {
     let chain = this.timerChains.get(line);
     if (chain === undefined) this.timerChains.set(line, (chain = this.chains++));
     return chain;
+  }
+
+  private mayDelay({ kind, from, node }: Found): boolean {
+    return this.world.topology.mayDelay(kind <= EventKind.response ? from : node, node);
   }
 
   /** Returns true for a timer that may overtake the other timers of its node. */
@@ -153,10 +158,13 @@ export class PendingEvents {
     for (const event of this.inOrder()) {
       if (event.travels) latest = Math.min(latest, Math.max(now, event.since + atMost));
       else if (this.rules.timers === 'clock') latest = Math.min(latest, event.due);
+      if (!this.mayDelay(event)) latest = Math.min(latest, Math.max(now, event.due, this.soonest(event)));
       if (event.line !== '' && heads.get(event.line) !== event) continue;
       candidates.push({ event, at: Math.max(now, this.soonest(event)) });
     }
-    return candidates.filter(({ at }) => at <= latest);
+    const possible = candidates.filter(({ at }) => at <= latest);
+    // A tie among events that the director may not delay is not a decision.
+    return possible.some(({ event }) => this.mayDelay(event)) ? possible : possible.slice(0, 1);
   }
 
   /** Returns the first event of each FIFO group. */

@@ -148,6 +148,11 @@ const lawOf = (options: LinkOptions): LinkSettings => {
 };
 
 export class Topology {
+  /**
+   * Tells whether a director may currently delay a message between two nodes, or a node's timer if both are the same.
+   * The arguments are node indices, or −1 for the engine. Other events happen at their sampled times.
+   */
+  mayDelay: (from: number, to: number) => boolean = () => true;
   private options: NetworkOptions = {};
   private readonly laws = new Map<string, LinkSettings>();
   private pairs = new Map<string, LinkOptions>();

@@ -51,7 +51,7 @@ const handlers = {
     if (mode === 'self') send(id, { type: 'note', at: Date.now() });
     return {};
   },
-  echo({ echo }) {
+  echo({ echo, msg_id }, src) {
     if (mode === 'throw') throw new TypeError('the handler is broken');
     if (mode === 'exit') process.exit(0);
     if (mode === 'log') console.log('got a request');
@@ -62,6 +62,10 @@ const handlers = {
     if (mode === 'endless-writes') for (;;) writeSync(1, `{"src":"${id}","dest":"n1","body":{"type":"again"}}\n`);
     if (mode === 'no-reply-id' || (mode === 'some-reply-ids' && id === 'n0')) return { echo, in_reply_to: undefined };
     if (mode === 'wrong-reply-id') return { echo, in_reply_to: 77 };
+    if (mode === 'via-service') {
+      call('lin-tso', { type: 'ts' }, () => send(src, { type: 'echo_ok', in_reply_to: msg_id, echo }));
+      return undefined;
+    }
     if (mode === 'reject') return { type: 'error', code: 10 };
     if (mode === 'half' && id === 'n0') return undefined;
     return { echo: mode === 'busy-poll-wrong' ? 'other' : echo };

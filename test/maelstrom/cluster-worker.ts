@@ -1,7 +1,7 @@
 /** Runs Maelstrom tests in a worker thread that has Node's internals. */
 import { parentPort } from 'node:worker_threads';
 import { inOwnTurn, maelstromIn } from '../../programs/index.ts';
-import { minimise, profileNamed, run, SearchSpace } from '../../sim/index.ts';
+import { exploreOrders, minimise, pct, profileNamed, run, SearchSpace } from '../../sim/index.ts';
 
 const scenarioOf = ({ mode, ...options }) =>
   maelstromIn('test/maelstrom')({ bin: 'cluster-node.js', args: mode === undefined ? [] : [mode], ...options });
@@ -14,6 +14,8 @@ const ACTIONS = {
       const space = new SearchSpace(scenario, { seed: '1', profile: profileNamed(name) });
       return Array.from({ length: count }, (_, index) => space.trial(index).faults);
     }),
+  orders: (scenario, { runs, ...options }) =>
+    exploreOrders(scenario, pct({ runs }), { seed: '1', minimiseRuns: 0, ...options }),
   shrink: (scenario, { faults, property }) => minimise(scenario, { seed: '1', params: {}, faults }, { property }),
 };
 

@@ -213,6 +213,36 @@ describe('faults', () => {
   });
 });
 
+describe('an order search', () => {
+  const SMALL = { ...BROADCAST, timeLimit: 1 };
+
+  test.each([{}, { timers: 'node' }, { drops: 2, duplicates: 2 }])(
+    'reaches a verdict in every order of a correct node, with the rules %j',
+    async (rules) => {
+      const summary = await ask('orders', SMALL, { runs: 6, rules });
+      expect(summary).toMatchObject({ held: 6, findings: [] });
+      expect(summary.mostChoices).toBeGreaterThan(10);
+    },
+  );
+
+  test('does not blame a node for operations that time out while it waits for a service', async () => {
+    const given = { mode: 'via-service', nodeCount: 1, timeLimit: 6, availability: 'total' };
+    expect(await ask('orders', given, { runs: 6 })).toMatchObject({ violated: 0 });
+    const { findings } = await ask('orders', given, { runs: 6, safetyOnly: false });
+    expect(findings.map(({ property }) => property)).toContain('every operation succeeds');
+  });
+
+  test.each(['mute', 'no-topology'])('reports a node in mode %s in every order', async (mode) => {
+    const { violated, findings } = await ask('orders', { ...SMALL, mode }, { runs: 2 });
+    expect([violated, findings.map(({ property }) => property)]).toEqual([2, ['nodes follow the protocol']]);
+  });
+
+  test('finds a node that relies on the order of messages', async () => {
+    const { findings } = await ask('orders', { mode: 'ordered', timeLimit: 0.2 }, { runs: 6, bail: true });
+    expect(JSON.stringify(findings)).toContain('is out of order');
+  });
+});
+
 test.each([
   [{ workload: 'ecoh' }, 'workload'],
   [{ nodeCount: 0 }, 'nodeCount'],
