@@ -1,14 +1,28 @@
 /** Text alternatives for the map: a summary line, and a table with the same data as the drawing. */
 import type { Micros } from '../../sim/base/time.ts';
 import { html, isolated, type Markup } from '../base/markup.ts';
-import { faultsAt, linkAt, nodeAt, partAt } from './snapshot.ts';
+import { downNodesAt, faultsAt, linkAt, nodeAt, partAt } from './snapshot.ts';
 import type { MapData, MapPart } from './map-data.ts';
 
-/** Describes the active faults and the clients' success rate at time `at`. */
+/** Nodes beyond this number are counted but not named. */
+const MOST_NAMED = 5;
+
+function nodeList(label: string, ids: readonly string[]): readonly Markup[] {
+  if (ids.length === 0) return [];
+  const more = ids.length > MOST_NAMED ? ` and ${ids.length - MOST_NAMED} more` : '';
+  return [html`<span class="bad">${label}: ${isolated(ids.slice(0, MOST_NAMED).join(', '))}${more}</span> `];
+}
+
+/** Describes the active faults, the nodes that are down or starting, and the clients' success rate at time `at`. */
 export function describeMap(map: MapData, at: Micros): Markup {
   const faults = faultsAt(map, at);
   const clients = map.parts.filter(({ asked }) => asked !== undefined);
-  const struck = faults.map(({ id, text }) => html`<span class="bad">${id} ${isolated(text)}</span> `);
+  const { down, starting } = downNodesAt(map, at);
+  const struck = [
+    ...faults.map(({ id, text }) => html`<span class="bad">${id} ${isolated(text)}</span> `),
+    ...nodeList('Down', down),
+    ...nodeList('Starting', starting),
+  ];
   const fare = clients.map((part) => html`<span>${isolated(part.name)}: ${partAt(map, part, at).text}</span> `);
   return html`${struck.length === 0 ? html`<span class="quiet">No active faults.</span> ` : struck}${fare}`;
 }

@@ -63,9 +63,21 @@ export function isRunning({ bins }: MapData, { running, phases }: MapNode, at: M
 export const instancesAt = (map: MapData, { count, nodes }: MapPart, at: Micros): number =>
   count - nodes.filter((node) => !isRunning(map, node, at)).length;
 
+const phaseAt = ({ phases }: MapNode, at: Micros): string => phases?.findLast(([since]) => since <= at)?.[1] ?? '';
+
+/** Returns the ids of the nodes that are not up. A node can be down after its fault has ended, or without any fault. */
+export function downNodesAt(map: MapData, at: Micros): Readonly<Record<'down' | 'starting', readonly string[]>> {
+  const nodes = map.parts
+    .flatMap((part) => part.nodes)
+    .filter((node) => phaseRank(phaseAt(node, at)) === 'down' && isRunning(map, node, at));
+  const ids = (isStarting: boolean): readonly string[] =>
+    nodes.filter((node) => (phaseAt(node, at) === 'restarting') === isStarting).map(({ id }) => id);
+  return { down: ids(false), starting: ids(true) };
+}
+
 export function nodeAt(map: MapData, node: MapNode, at: Micros): NodeSnapshot {
   if (!isRunning(map, node, at)) return { text: '', tone: 'calm' };
-  const phase = node.phases?.findLast(([since]) => since <= at)?.[1] ?? '';
+  const phase = phaseAt(node, at);
   const rank = phaseRank(phase);
   const busy = node.busy === undefined ? undefined : Math.min(1, smoothedAt(map.bins, node.busy, at));
   const level = busy === undefined ? {} : { busy };

@@ -7,9 +7,19 @@ import { layoutOf } from '../../reports/map/layout.ts';
 import { type MapData, mapOf } from '../../reports/map/map-data.ts';
 import type { MapNode } from '../../reports/map/map-nodes.ts';
 import { groupComponents } from '../../reports/map/component-names.ts';
-import { mapTable } from '../../reports/map/description.ts';
+import { describeMap, mapTable } from '../../reports/map/description.ts';
 import { scenarios } from '../../scenarios/index.ts';
-import { ms, run, s, type RunResult, type Scenario } from '../../sim/index.ts';
+import {
+  crash,
+  defineActor,
+  defineScenario,
+  holds,
+  ms,
+  run,
+  s,
+  type RunResult,
+  type Scenario,
+} from '../../sim/index.ts';
 
 const resultOf = (name: string): RunResult => {
   const scenario = scenarios.find((one) => one.name === name) as Scenario;
@@ -141,6 +151,37 @@ describe('the map of a run', () => {
     // It has restarted, but no health check has reached it yet.
     expect(nodeAt(map, dead, until - ms(20))).toMatchObject({ text: 'ejected', tone: 'warn' });
     expect(nodeAt(map, dead, until + ms(20)).text).not.toBe('ejected');
+  });
+
+  test('names the nodes that are down or starting, also after their fault has ended', () => {
+    const ids = ['<a>', 'n1', 'n2', 'n3', 'n4', 'n5', 'n6'];
+    const actor = defineActor({
+      role: 'server',
+      init: () => ({}),
+      start: (_state, ctx) => ctx.setTimer('tick', ms(10)),
+      timers: { tick: (_state, ctx) => ctx.setTimer('tick', ms(10)) },
+    });
+    const scenario = defineScenario({
+      name: 'reboot',
+      question: 'Which nodes are up?',
+      duration: '10s',
+      build({ world }) {
+        for (const id of [...ids, 'witness']) world.node(id, { actor, bootTime: '2s' });
+        return {};
+      },
+      faults: () => [
+        crash({ node: '<a>', at: '1s', for: '1s' }),
+        ...ids.map((node) => crash({ node, at: '5s', for: '1s' })),
+      ],
+      checks: () => [],
+      expect: holds(),
+    });
+    const map = mapOf(run(scenario, { seed: '1', traffic: true })) as MapData;
+    const wordsAt = (at) => describeMap(map, ms(at)).text.replace(/<[^>]*>|[\u2066-\u2069]/g, '');
+    expect(wordsAt(1_500)).toContain('Down: &lt;a&gt;');
+    expect(wordsAt(3_000).trim()).toBe('Starting: &lt;a&gt;');
+    expect(wordsAt(4_500).trim()).toBe('No active faults.');
+    expect(wordsAt(7_000).trim()).toBe('Starting: &lt;a&gt;, n1, n2, n3, n4 and 2 more');
   });
 
   test('opens at the time when the most requests fail', () => {
