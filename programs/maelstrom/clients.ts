@@ -222,8 +222,8 @@ export class Clients {
   private *perform(slot: Slot, { invocation, exchange, isCrash }: ClientOperation): Flow {
     const { ctx } = this;
     const { connection } = slot;
-    const essential = ctx.state.phase === 'final';
-    const id = isCrash === true ? undefined : ctx.invoked({ ...invocation, essential }, connection.id);
+    const marks = ctx.state.phase === 'final' ? { essential: true, afterLoad: true } : {};
+    const id = isCrash === true ? undefined : ctx.invoked({ ...invocation, ...marks }, connection.id);
     const { outcome, output } = yield* this.occupy(slot, this.exchange(connection, exchange));
     if (id === undefined) {
       this.crashes++;

@@ -45,7 +45,7 @@ export function summariseClients(
       requests,
       neverBegun: sum(unsent.map(({ every, count }) => (every > 0 ? count : 0))),
       load,
-      offeredPerSecond: perSecond(requests.total, load),
+      offeredPerSecond: perSecond(requests.total - sum(own.map(({ afterLoad = 0 }) => afterLoad)), load),
       throughputPerSecond: perSecond(served, load),
       errorRate: requests.errors / requests.total,
       ...(percentiles === undefined ? {} : { latency: percentiles }),
@@ -74,7 +74,8 @@ const byFrequency = (causes: readonly (readonly [string, number])[]): OutcomeCou
 function fromHistory(tallies: readonly OperationTally[], unsent: readonly UnsentRequests[], end: number): Measured {
   const latency = new Histogram();
   for (const tally of tallies) latency.merge(Histogram.fromJSON(tally.latency));
-  const load = loadedIntervalOf(tallies, unsent, end);
+  const spans = tallies.map((tally) => ({ ...tally, count: tally.count - (tally.afterLoad ?? 0) }));
+  const load = loadedIntervalOf(spans, unsent, end);
   // Requests that complete while a backlog drains would make an overloaded system look as fast as its clients.
   const until = load.toUs + latency.min;
   const served = sum(tallies.map((tally) => successesIn(tally, 0, until)));

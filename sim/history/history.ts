@@ -31,6 +31,12 @@ export interface Invocation {
    * @defaultValue `false`
    */
   essential?: boolean;
+  /**
+   * Marks an operation that inspects the system after the load has ended, such as a final read. It does not extend the
+   * interval over which throughput is measured.
+   * @defaultValue `false`
+   */
+  afterLoad?: boolean;
 }
 
 /** A history that may be dropped is kept whole up to this length. */
@@ -124,6 +130,7 @@ export class History {
     };
     if (late > 0) operation.intendedAt = Math.max(0, at - late);
     if (invocation.background === true) operation.background = true;
+    if (invocation.afterLoad === true) operation.afterLoad = true;
     this.stored.push(operation);
     return id;
   }

@@ -46,4 +46,6 @@ export interface Operation {
   readonly error?: string;
   /** Set for a background job, such as a worker processing a message. No user waits for it. */
   readonly background?: true;
+  /** Set for an operation after the end of the load, such as a final read. Throughput does not include it. */
+  readonly afterLoad?: true;
 }

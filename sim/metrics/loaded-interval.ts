@@ -2,7 +2,7 @@
 import type { Micros } from '../base/time.ts';
 import { latencyStart } from './latency-start.ts';
 
-type Request = Parameters<typeof latencyStart>[0] & { readonly completedAt: Micros };
+type Request = Parameters<typeof latencyStart>[0] & { readonly completedAt: Micros; readonly afterLoad?: true };
 
 /** Evenly spaced requests that were due but never sent. */
 interface Unsent {
@@ -26,8 +26,11 @@ interface Interval {
 
 /**
  * Returns the interval from the first intended start to one mean gap after the last, so that n requests have n gaps.
+ * Requests after the load count only if there are no others.
  */
-export function loadedInterval(operations: readonly Request[], unsent: readonly Unsent[], end: Micros): Interval {
+export function loadedInterval(requests: readonly Request[], unsent: readonly Unsent[], end: Micros): Interval {
+  const load = requests.filter(({ afterLoad }) => afterLoad !== true);
+  const operations = load.length > 0 ? load : requests;
   const span = {
     count: operations.length,
     firstStart: operations.reduce((first, one) => Math.min(first, latencyStart(one)), end),

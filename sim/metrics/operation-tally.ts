@@ -10,12 +10,15 @@ type Request = Parameters<typeof latencyStart>[0] & {
   readonly completedAt: Micros;
   readonly error?: string;
   readonly background?: true;
+  readonly afterLoad?: true;
 };
 
 /** The user requests, or the background jobs, of one node. */
 export interface OperationTally extends RequestSpan {
   readonly node: string;
   readonly background: boolean;
+  /** The number of operations after the load, which are in `count` but not in the times of the span. Absent if it is 0. */
+  readonly afterLoad?: number;
   /** The number of failures by cause, in order of first occurrence. */
   readonly errors: readonly (readonly [cause: string, count: number])[];
   /** The latencies of the successful operations. */
@@ -49,6 +52,7 @@ class Span {
 
 class Tally {
   private readonly span = new Span();
+  private readonly afterLoad = new Span();
   private readonly errors = new Map<string, number>();
   private readonly latency = new Histogram();
   private readonly keys = new Set<string>();
@@ -64,7 +68,7 @@ class Tally {
   add(request: Request): void {
     const { outcome, completedAt } = request;
     const start = latencyStart(request);
-    this.span.add(start, completedAt);
+    (request.afterLoad === true ? this.afterLoad : this.span).add(start, completedAt);
     if (this.users !== undefined && this.keys.size < MAX_KEYS) this.keys.add(request.key);
     if (outcome === 'ok') {
       this.latency.record(Math.max(0, completedAt - start));
@@ -83,11 +87,14 @@ class Tally {
 
   toJSON(node: string): OperationTally {
     this.filter();
-    const { count, firstStart, lastStart, lastEnd } = this.span;
+    // Without any other operations, those after the load are all that can be measured.
+    const hasLoad = this.span.count > 0;
+    const { firstStart, lastStart, lastEnd } = hasLoad ? this.span : this.afterLoad;
     return {
       node,
       background: this.users !== undefined,
-      count,
+      ...(hasLoad && this.afterLoad.count > 0 ? { afterLoad: this.afterLoad.count } : {}),
+      count: this.span.count + this.afterLoad.count,
       firstStart,
       lastStart,
       lastEnd,
@@ -108,7 +115,7 @@ export class OperationTallies {
   add(node: string, request: Request): void {
     const isJob = request.background === true;
     const tallies = isJob ? this.jobs : this.requests;
-    if (!isJob) this.users.add(latencyStart(request), request.completedAt);
+    if (!isJob && request.afterLoad !== true) this.users.add(latencyStart(request), request.completedAt);
     let tally = tallies.get(node);
     if (tally === undefined) tallies.set(node, (tally = new Tally(isJob ? this.users : undefined)));
     tally.add(request);

@@ -2,6 +2,8 @@
 import { Worker } from 'node:worker_threads';
 import { afterAll, describe, expect, test } from '@jest/globals';
 import { maelstromIn, NODE_FLAGS } from '../../programs/index.ts';
+import { summariseRun } from '../../reports/index.ts';
+import { requestMetrics } from '../../sim/experiment/request-metrics.ts';
 import { ConfigError, kill, ms, partition, pause, s, schedule } from '../../sim/index.ts';
 
 const urlOf = (path) => JSON.stringify(new URL(path, import.meta.url).href);
@@ -37,6 +39,23 @@ describe('a correct node', () => {
     expect(Math.round(result.engine.reached / s(1))).toBe(3);
     expect(figure(result, 'msgs per op')).toBeCloseTo(2 + 6 / result.operations.length);
     expect(figure(result, 'server msgs per op')).toBe(0);
+  });
+
+  test.each(['broadcast', 'echo'])('has the throughput of the main phase in the workload %s', async (workload) => {
+    const result = await simulate({ workload, rate: 20, timeLimit: 3 });
+    const { load, clients } = summariseRun(result);
+    const [{ requests, throughputPerSecond, offeredPerSecond }] = clients;
+    const measured = requestMetrics(result, { warmUp: 0, forObjectives: false }).get('throughput');
+    const rate = result.operations.filter(({ invokedAt }) => invokedAt <= s(4)).length / 3;
+    expect(load.toUs / s(1)).toBeCloseTo(4, 0);
+    expect(requests).toMatchObject({ total: result.operations.length, open: 0 });
+    for (const value of [throughputPerSecond, offeredPerSecond, measured]) expect(value / rate).toBeCloseTo(1, 1);
+  });
+
+  test('has a summary if the final reads are the only operations', async () => {
+    const { load, clients } = summariseRun(await simulate({ ...BROADCAST, rate: 0 }));
+    expect(load.fromUs).toBe(s(14));
+    expect(clients[0].requests).toMatchObject({ total: 3, ok: 3 });
   });
 
   test("gets Maelstrom's names, and boots at a time of its own", async () => {
