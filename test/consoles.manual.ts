@@ -1,25 +1,33 @@
 /**
  * Writes the manual's examples to an empty folder, runs its commands there, and compares their output with the pages.
- * `npm run docs` updates the pages.
+ * `<!-- console in examples/name -->` runs a block in a copy of that example. `npm run docs` updates the pages.
  */
 import { spawnSync } from 'node:child_process';
-import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { withGo } from './support/go.ts';
 import { PAGES } from './support/manual-pages.ts';
 
 const EXAMPLE = /<!-- example: (\S+) -->\n```(?:ts|js|json|yaml)\n([\s\S]*?)```/g;
-const CONSOLE = /<!-- console -->\n```console\n([\s\S]*?)```/g;
+const CONSOLE = /(<!-- console(?: in (\S+))? -->)\n```console\n([\s\S]*?)```/g;
+const COMMAND = /^\$ (npx )?orrery /;
 /** Matches a search's progress line, which contains the elapsed time. */
 const PROGRESS = /^ +[\d,]+ schedules? .* \d+:\d\d$/;
+
+/** Returns the example folder of each of a page's console blocks, or '' for a block that has none. */
+const foldersOf = (page: string): string[] =>
+  [...readFileSync(page, 'utf8').matchAll(CONSOLE)].map(([, , example = '']) => example);
 
 const folder = mkdtempSync(join(tmpdir(), 'orrery-manual-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 beforeAll(() => {
   // This stands in for npm install.
   symlinkSync(resolve('node_modules'), join(folder, 'node_modules'));
-  cpSync('examples/broadcast', join(folder, 'examples/broadcast'), { recursive: true });
+  const filter = (path: string): boolean => !/node_modules|orrery-report/.test(path);
+  for (const example of new Set(['examples/broadcast', ...PAGES.flatMap(foldersOf)]))
+    if (example !== '') cpSync(example, join(folder, example), { recursive: true, filter });
   for (const page of PAGES) {
     for (const [, name = '', code = ''] of readFileSync(page, 'utf8').matchAll(EXAMPLE)) {
       writeFileSync(join(folder, name), code);
@@ -28,11 +36,11 @@ beforeAll(() => {
 });
 
 /** Returns stdout and stderr, interleaved as in a terminal. */
-function shownBy(command: string): string {
+function shownBy(command: string, cwd: string): string {
   const { GITHUB_ACTIONS: _, ...env } = process.env;
   const orrery = `"${process.execPath}" "${resolve('dist/cli/orrery.js')}"`;
-  const line = command.replace(/^\$ orrery /, `${orrery} `);
-  const { stdout } = spawnSync('sh', ['-c', `${line} 2>&1`], { cwd: folder, encoding: 'utf8', env });
+  const line = command.replace(COMMAND, `${orrery} `);
+  const { stdout } = spawnSync('sh', ['-c', `${line} 2>&1`], { cwd, encoding: 'utf8', env });
   return stdout
     .trimEnd()
     .split('\n')
@@ -40,17 +48,20 @@ function shownBy(command: string): string {
     .join('\n');
 }
 
-const withConsoles = PAGES.filter((page) => readFileSync(page, 'utf8').includes('<!-- console -->'));
-
-test.each(withConsoles)('%s shows what its commands print', (page) => {
+function checkConsoles(page: string): void {
   const text = readFileSync(page, 'utf8');
-  const executed = text.replace(CONSOLE, (_block, shown: string) => {
-    const commands = shown.split('\n').filter((line) => line.startsWith('$ orrery '));
-    const lines = commands.flatMap((command) => [command, shownBy(command)]);
-    return `<!-- console -->\n\`\`\`console\n${lines.join('\n')}\n\`\`\``;
+  const executed = text.replace(CONSOLE, (_block, marker: string, example: string | undefined, shown: string) => {
+    const commands = shown.split('\n').filter((line) => COMMAND.test(line));
+    expect(commands).not.toEqual([]);
+    const lines = commands.flatMap((command) => [command, shownBy(command, join(folder, example ?? ''))]);
+    return `${marker}\n\`\`\`console\n${lines.join('\n')}\n\`\`\``;
   });
   if (process.env['ORRERY_UPDATE'] === '1') writeFileSync(page, executed);
   else expect(text).toBe(executed);
-  expect(executed).toContain('$ orrery ');
   expect(executed).not.toContain('warning:');
-});
+}
+
+for (const page of PAGES.filter((one) => foldersOf(one).length > 0)) {
+  const needsGo = foldersOf(page).some((example) => existsSync(join(example, 'go.mod')));
+  (needsGo ? withGo : test)(`${page} shows what its commands print`, () => checkConsoles(page));
+}
