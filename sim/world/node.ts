@@ -163,6 +163,8 @@ export class Node {
   readonly supervisor: Supervisor | undefined;
   /** True if the process has exited while the machine is still running. */
   hasExited = false;
+  /** True if the process has exited and will be replaced, as soon as no fault prevents that. */
+  awaitsRestart = false;
   /** Whether the process has been sent a signal that stops it. */
   isStopping = false;
   /** Whether a fault keeps the process from starting. */
@@ -400,6 +402,7 @@ export class Node {
   processStarted(): void {
     this.processes++;
     this.hasExited = false;
+    this.awaitsRestart = false;
     this.isStopping = false;
     this.supervisor?.started(this.world.now);
   }
@@ -408,5 +411,11 @@ export class Node {
   get phase(): string {
     if (this.status !== 'up' && this.status !== 'paused') return this.status;
     return this.actor.spec.phase?.(this.state) ?? this.actor.spec.role;
+  }
+
+  /** Like `phase`, but a running machine counts as down or restarting while it waits for a new process. */
+  get servicePhase(): string {
+    if (!this.awaitsRestart || (this.status !== 'up' && this.status !== 'paused')) return this.phase;
+    return this.isHeld ? 'down' : 'restarting';
   }
 }

@@ -79,6 +79,7 @@ export function exit(world: World, node: Node, why: string): void {
   node.hasExited = true;
   const wait = isStopping ? 0 : node.supervisor?.exited(world.now);
   if (wait === undefined) return;
+  node.awaitsRestart = true;
   world.after(wait, {
     fire: () => node.hasExited && node.processes === processes && !node.isHeld && restartProcess(world, node),
   });

@@ -149,7 +149,7 @@ const lawOf = (options: LinkOptions): LinkSettings => {
 
 export class Topology {
   /**
-   * Tells whether a director may currently delay a message between two nodes, or a node's timer if both are the same.
+   * Returns true if a director may currently delay a message between two nodes, or a node's timer if both are the same.
    * The arguments are node indices, or −1 for the engine. Other events happen at their sampled times.
    */
   mayDelay: (from: number, to: number) => boolean = () => true;

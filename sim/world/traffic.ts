@@ -166,7 +166,7 @@ export class TrafficCounts {
     this.findInterval();
     this.coarsen();
     if (this.nodes.length > MOST_NODES) return;
-    for (const { index, phase } of this.nodes) {
+    for (const { index, servicePhase: phase } of this.nodes) {
       const changes = (this.phases[index] ??= []);
       if (changes.at(-1)?.[1] !== phase) changes.push([this.clock.now, phase]);
     }

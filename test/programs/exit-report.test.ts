@@ -4,6 +4,8 @@ import { exitsOf } from '../../reports/analysis/program-exits.ts';
 import { stderrExcerpt } from '../../reports/analysis/stderr-excerpt.ts';
 import { stepsOf } from '../../reports/analysis/steps.ts';
 import { textReport } from '../../reports/formats/text.ts';
+import { mapOf } from '../../reports/map/map-data.ts';
+import { downNodesAt } from '../../reports/map/snapshot.ts';
 import { temporaryProjects } from './project.ts';
 import { simulate } from './simulate.ts';
 
@@ -33,6 +35,19 @@ test('exit code 0 is unexpected only for a server that got no signal', async () 
   expect(exitsOf(await run(`${SERVER} setTimeout(() => server.close(), 1500);`))).toMatchObject([{ code: 0 }]);
   expect(exitsOf(await run(`${SERVER} process.on('SIGTERM', () => server.close());`, { faults }))).toEqual([]);
   expect(exitsOf(await run(`setTimeout(() => {}, 1500);`))).toEqual([]);
+});
+
+test('the map shows a killed program as down, then as starting, but not a program that has finished', async () => {
+  const folder = project({ 'a.cjs': `setInterval(() => {}, 10);`, 'job.cjs': '' });
+  const programs = { a: { main: 'a.cjs', node: { bootTime: '1s' } }, b: { main: 'a.cjs' }, job: { main: 'job.cjs' } };
+  const faults = [{ kind: 'kill', node: 'a', at: '1s', for: '1s' }];
+  const map = mapOf(await simulate(folder, programs, { faults, traffic: true, duration: '4s' }));
+  expect([0.5e6, 1.5e6, 2.5e6, 3.5e6].map((at) => downNodesAt(map, at))).toEqual([
+    { down: [], starting: [] },
+    { down: ['a'], starting: [] },
+    { down: [], starting: ['a'] },
+    { down: [], starting: [] },
+  ]);
 });
 
 test('the stderr excerpt surrounds the failure', async () => {
