@@ -160,10 +160,16 @@ function faultSteps(told: StepContext): Candidate[] {
   ];
 }
 
-const faultStep = ({ reader }: StepContext, fault: FaultOutcome, weight: number): Candidate => ({
+/** Lost writes can explain a wrong result, but not a missed SLO. */
+function lostWritesText({ lostWritesOn: nodes = [] }: FaultOutcome, verdict: Verdict | undefined): string {
+  if (nodes.length === 0 || verdict === undefined || verdict.kind === 'slo') return '';
+  return `, which discards unsynced writes on ${nodes.length > 3 ? counted(nodes.length, 'node') : nodes.join(', ')}`;
+}
+
+const faultStep = ({ reader, verdict }: StepContext, fault: FaultOutcome, weight: number): Candidate => ({
   at: fault.at,
   kind: 'fault',
-  text: faultLine(fault),
+  text: faultLine(fault) + lostWritesText(fault, verdict),
   ...(fault.nodes[0] === undefined ? {} : { node: fault.nodes[0] }),
   row: reader === undefined ? 0 : faultRow(reader, fault),
   fault: fault.id,

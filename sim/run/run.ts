@@ -458,7 +458,7 @@ function nodeOutcome(node: Node): RunResult['nodes'][number] {
 }
 
 function faultOutcome(fault: Fault, injector: Injector, world: World, timing: string | undefined): FaultOutcome {
-  const effects = injector.effects.find((effect) => effect.id === fault.id)?.count ?? 0;
+  const { count: effects = 0, lostWritesOn } = injector.effects.find((effect) => effect.id === fault.id) ?? {};
   const [text, whole] = [faultText(fault), wholeFaultText(fault)];
   return {
     id: fault.id,
@@ -469,6 +469,7 @@ function faultOutcome(fault: Fault, injector: Injector, world: World, timing: st
     ...(fault.for === undefined || fault.after !== undefined ? {} : { until: fault.at + fault.for }),
     nodes: targetsOf(fault, world.nodes),
     effects,
+    ...(lostWritesOn === undefined ? {} : { lostWritesOn: [...lostWritesOn] }),
     struck: injector.sightings.of(fault.id),
   };
 }

@@ -3,6 +3,8 @@ export interface Effect {
   /** The fault's id. */
   readonly id?: string;
   count: number;
+  /** The nodes on which the fault discarded writes that a program had not synced. */
+  lostWritesOn?: Set<string>;
 }
 
 /** Increments the count of every effect in the list. */

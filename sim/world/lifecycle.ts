@@ -1,6 +1,6 @@
 /** The node lifecycle: boot, crash, restart, pause, resume, disk wipe and permanent loss. */
 import { guarded } from '../base/guarded.ts';
-import { instantText } from '../base/time.ts';
+import { instantText, NEVER } from '../base/time.ts';
 import { giveUpStreamsOf, hangUp } from './broken-connection.ts';
 import { EventKind } from './event-kind.ts';
 import { CallOp } from './call.ts';
@@ -55,13 +55,13 @@ export function crash(world: World, node: Node, by?: Effect): boolean {
   if (node.status === 'gone') return false;
   if (node.status !== 'crashed') {
     node.hasExited = false;
-    tellLoss(world, node, endProcess(world, node, 'machine'), by);
+    tellPowerLoss(world, node, endProcess(world, node, 'machine'), by);
     return true;
   }
   if (!node.hasExited) return false;
   // The process had already exited, and now the machine is down too. The supervisor must not restart the process.
   node.hasExited = false;
-  tellLoss(world, node, node.used.disk?.crash() ?? ALL_LOST, by);
+  tellPowerLoss(world, node, node.used.disk?.crash() ?? ALL_LOST, by);
   return true;
 }
 
@@ -107,6 +107,14 @@ const ALL_LOST: DiskLoss = { lostSince: 0, diskFaults: [] };
 function tellLoss(world: World, node: Node, loss: DiskLoss, by: Effect | undefined): void {
   const crashFaults = by?.id === undefined ? [] : [by.id];
   for (const observer of world.observers) observer.crashed?.(node, { ...loss, crashFaults });
+}
+
+/** Like `tellLoss`, and also records on the fault that a program lost writes only because it had not synced them. */
+function tellPowerLoss(world: World, node: Node, loss: DiskLoss, by: Effect | undefined): void {
+  const hasFiles = node.actor.spec.process !== undefined && node.used.disk !== undefined;
+  if (by !== undefined && hasFiles && loss.lostSince < NEVER && loss.diskFaults.length === 0)
+    (by.lostWritesOn ??= new Set()).add(node.id);
+  tellLoss(world, node, loss, by);
 }
 
 /** Completes the open operations of a crashed client as `info`, because it never learns their outcome. */

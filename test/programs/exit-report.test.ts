@@ -50,6 +50,20 @@ test('the map shows a killed program as down, then as starting, but not a progra
   ]);
 });
 
+test.each([
+  ['crash', false, ['a']],
+  ['crash', true, undefined],
+  ['kill', false, undefined],
+])('a %s of a program that syncs (%s) discards writes on %j', async (kind, flush, nodes) => {
+  const source = `setInterval(() => require('fs').appendFileSync('/tmp/log', 'x', { flush: ${flush} }), 30);`;
+  const programs = { a: { main: 'a.cjs', node: { disk: { crashKeeps: 'nothing' } } } };
+  const faults = [{ kind, node: 'a', at: '1s', for: '1s' }];
+  const result = await simulate(project({ 'a.cjs': source }), programs, { faults });
+  expect(result.faults[0].lostWritesOn).toEqual(nodes);
+  const { text } = stepsOf(failedAt(result, 3e6)).find((step) => step.kind === 'fault');
+  expect(text.includes('unsynced')).toBe(nodes !== undefined);
+});
+
 test('the stderr excerpt surrounds the failure', async () => {
   const result = await run(`let n = 0; setInterval(() => console.error(String(++n)), 100);`);
   const around = (at) => stderrExcerpt(failedAt(result, at)).map(({ text }) => Number(text));

@@ -77,7 +77,7 @@ export class Injector {
   }
 
   /** The number of effects that each fault has had so far, in schedule order. */
-  get effects(): readonly { readonly id: string; readonly count: number }[] {
+  get effects(): readonly Readonly<Effect & { id: string }>[] {
     return this.counts;
   }
 
