@@ -13,6 +13,8 @@ export interface Job {
    * before the span starts, as in Node's event loop or a message queue. It is undefined without a span of the caller.
    */
   readonly delay: Micros | undefined;
+  /** The time since its caller's previous step, which limits how long it can have waited before its span. */
+  readonly gap?: Micros | undefined;
   /** The intervals in which it waited for at least one call, in order and without overlaps. */
   readonly waits: readonly (readonly [from: Micros, to: Micros])[];
 }

@@ -93,10 +93,11 @@ function showsQueue(timelines: readonly Timeline[], limit: number, blur: Micros)
     const share = full / ((times.at(-1) as number) - (times[0] as number));
     const window = 2 * blur + full / periods.length / 10;
     const afterwards = periods.map(([, to]): Interval => [to - 1, to + window]);
-    for (const { start, delay } of jobs) {
+    for (const { start, delay, gap = Infinity } of jobs) {
       // Sequential callers also start right after a release, but they keep the slots taken nearly all the time.
       if (delay === undefined && share > 0.85) continue;
-      if (delay === undefined) waited += Number(isInside(afterwards, start));
+      // The calls of a loop start right after a release too, but without a gap in which they could have waited.
+      if (delay === undefined) waited += Number(gap > window && isInside(afterwards, start));
       else waited += Number(delay > window && isInside(periods, start - delay));
       byQueue += share;
       byChance += delay === undefined ? (share * periods.length * window) / full : delay > window ? share * share : 0;

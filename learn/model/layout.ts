@@ -7,7 +7,7 @@ import type { Component, Operation, Topology } from './components.ts';
 import type { ComponentType } from './design.ts';
 import { endpointsOf, type Endpoint } from './endpoints.ts';
 import { uniqueNames } from './names.ts';
-import { learnPolicies, type Policy } from './policies.ts';
+import { learnPolicies, retryNotes, type Policy } from './policies.ts';
 import { MAX_STEPS, stepsOf, type Step } from './steps.ts';
 import { accessOf, isCache, isSql, isUniform, sharedQueues, type Access } from './stores.ts';
 
@@ -94,9 +94,13 @@ export function layoutOf(topology: Topology, resolution: Micros): Layout {
     access,
     caches,
     sharedQueues: sharedQueues(topology),
-    notes: crowded.map(
-      ({ name }) => `"${name}" has an endpoint with too many callees. The rarest count as its own time.`,
-    ),
+    notes: [
+      ...crowded.map(
+        ({ name }) => `"${name}" has an endpoint with too many callees. The rarest count as its own time.`,
+      ),
+      ...retryNotes('clients', clientPolicies),
+      ...components.flatMap((one) => retryNotes(`"${one.name}"`, one.policies)),
+    ],
     newName,
   };
 }

@@ -1,6 +1,6 @@
 /** Infers the timeouts and retries of calls from their failed attempts. */
 import type { Micros } from '../../sim/index.ts';
-import { countOf, groupBy, largestGroups, medianOf, quantilesOf } from '../base/collections.ts';
+import { counted, countOf, groupBy, largestGroups, medianOf, quantilesOf, sumOf } from '../base/collections.ts';
 import { durationOf, lastAttempt, type Attempt, type Call } from '../traces/request.ts';
 import type { Operation, Topology } from './components.ts';
 
@@ -9,11 +9,16 @@ export interface Policy {
   readonly timeout: Micros | undefined;
   readonly retries: number;
   readonly backoff: Micros;
+  /** The most retries that a recorded call made, if `retries` is higher. */
+  readonly recordedRetries?: number;
 }
 
 /** The fraction by which a timer may fire late. */
 const LATENESS = 0.15;
 const MIN_TIMEOUT = 1_000;
+const MAX_RETRIES = 100;
+/** If this many calls should have used up their retries, chance does not explain that none did. */
+const IMPLAUSIBLE = 5;
 
 const hasFailure = ({ attempts }: Call): boolean => attempts[0].isError;
 const isRecorded = ({ callee }: Attempt): boolean => callee.role !== 'external' && !callee.isLost;
@@ -49,9 +54,23 @@ function policyOf(calls: readonly Call[], resolution: Micros): Policy {
   const attempts = calls.flatMap((call) => call.attempts);
   return {
     timeout: timeoutOf(attempts, resolution),
-    retries: Math.min(100, (isLimit ? usual : longest) - 1),
+    retries: Math.min(MAX_RETRIES, (isLimit ? usual : longest) - 1),
     backoff: Math.max(0, medianOf(pauses)),
   };
+}
+
+/**
+ * If every call succeeded in the end, the recording shows only a lower bound of the retries. Simulated attempts fail
+ * independently, so they may need more retries than recorded ones for calls to fail as rarely.
+ */
+function withEnoughRetries(policy: Policy, calls: readonly Call[]): Policy {
+  if (calls.some((call) => lastAttempt(call).isError)) return policy;
+  const failureRate = 1 - calls.length / sumOf(calls, ({ attempts }) => attempts.length);
+  const expectedFailures = (retries: number): number => calls.length * failureRate ** (retries + 1);
+  let { retries } = policy;
+  if (expectedFailures(retries) < IMPLAUSIBLE) return policy;
+  while (retries < MAX_RETRIES && expectedFailures(retries) > 1) retries++;
+  return { ...policy, retries, recordedRetries: policy.retries };
 }
 
 /**
@@ -69,10 +88,12 @@ export function learnPolicies(
     for (const [operation, group] of groupBy(toComponent, targetOf)) {
       const own = group.some(hasFailure) ? policyOf(group, resolution) : common;
       const attempts = group.flatMap((call) => call.attempts);
-      const limit = (common.timeout ?? 0) * (1 + LATENESS) + resolution;
-      const fits = countOf(attempts, (one) => durationOf(one) > limit) <= attempts.length / 100;
+      // An operation that never failed must not time out in the design, not even within a timer's lateness.
+      const [lateness, exceptions] = own === common ? [0, 0] : [LATENESS, attempts.length / 100];
+      const limit = (common.timeout ?? 0) * (1 + lateness) + resolution;
+      const fits = countOf(attempts, (one) => durationOf(one) > limit) <= exceptions;
       const timeout = own !== common && own.timeout !== undefined ? own.timeout : fits ? common.timeout : undefined;
-      policies.set(operation, { ...own, timeout });
+      policies.set(operation, withEnoughRetries({ ...own, timeout }, group));
       for (const attempt of attempts) if (attempt.isError) markFailure(attempt, timeout);
     }
   }
@@ -85,4 +106,13 @@ function markFailure(attempt: Attempt, timeout: Micros | undefined): void {
   callee.isError = !(isAbandoned(attempt) && durationOf(attempt) >= (timeout ?? Infinity) * (1 - LATENESS));
   // The span of a caller that gave up shows only that the callee needed longer.
   if (!callee.isError && !isRecorded(attempt)) callee.end = callee.start + Math.round(1.5 * durationOf(attempt));
+}
+
+/** Reports the calls of one caller that have more retries in the design than in the recording. */
+export function retryNotes(caller: string, policies: ReadonlyMap<Operation, Policy>): readonly string[] {
+  return [...policies].flatMap(([{ component, name }, { retries, recordedRetries }]) =>
+    recordedRetries === undefined
+      ? []
+      : `Calls from ${caller} to "${component.service}" (${name}) always succeeded within ${counted(recordedRetries + 1, 'attempt')}. Simulated attempts fail independently, so the design has ${retries} retries. Set the real limit before you predict overload.`,
+  );
 }

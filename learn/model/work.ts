@@ -15,10 +15,10 @@ export interface WorkContext extends CallContext {
   readonly clientSpans: ReadonlyMap<Request, Attempt>;
 }
 
-function jobOf({ instance, start, end, delay, calls }: Request, endpoint: string): Job {
+function jobOf({ instance, start, end, delay, gap, calls }: Request, endpoint: string): Job {
   const awaited = calls.filter(({ isAsync }) => !isAsync);
   const waits = unionOf(awaited.map((call): Interval => [Math.max(start, startOf(call)), Math.min(end, endOf(call))]));
-  return { instance, endpoint, start, end, delay, waits };
+  return { instance, endpoint, start, end, delay, gap, waits };
 }
 
 /** Estimates the capacity, and adds to `queued` the requests that found it exhausted. */

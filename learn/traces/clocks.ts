@@ -2,7 +2,7 @@
 import type { Micros } from '../../sim/index.ts';
 import type { Span } from '../base/span.ts';
 import { countOf, groupBy, quantilesOf } from '../base/collections.ts';
-import { durationOf, type Attempt } from './request.ts';
+import { durationOf, type Attempt, type Request } from './request.ts';
 
 /** An attempt whose callee has a span, and the caller's span that it belongs to. */
 export interface Hop {
@@ -27,6 +27,20 @@ export function measureDelays(hops: readonly Hop[]): void {
   for (const group of byInstances(hops.filter(({ attempt }) => attempt.hasSpan))) {
     const fastest = quantilesOf(group.map(transit))(0.1);
     for (const hop of group) hop.attempt.callee.delay = Math.max(0, transit(hop) - fastest);
+  }
+}
+
+/** Sets the `gap` of each callee of a request, whose calls must be in order. A message can wait in its queue regardless. */
+export function measureGaps({ start: begin, calls }: Request, resolution: Micros): void {
+  let previous: Attempt | undefined;
+  for (const { attempts } of calls) {
+    for (const attempt of attempts) {
+      const { start, hasSpan, callee } = attempt;
+      const ended = previous !== undefined && previous.end <= start + resolution ? previous.end : undefined;
+      const ready = ended ?? (hasSpan ? begin : undefined);
+      if (ready !== undefined && callee.role !== 'consumer') callee.gap = start - ready;
+      previous = attempt;
+    }
   }
 }
 

@@ -2,7 +2,8 @@
 import type { Micros } from '../../sim/index.ts';
 import type { Span } from '../base/span.ts';
 import { findLostCallees, impliedRequest } from './callees.ts';
-import { correctSkew, measureDelays, resolutionOf, type Hop } from './clocks.ts';
+import { withCallersServices } from './client-names.ts';
+import { correctSkew, measureDelays, measureGaps, resolutionOf, type Hop } from './clocks.ts';
 import { exportMistakes } from './export-mistakes.ts';
 import { counted, groupBy } from '../base/collections.ts';
 import { allRequests, calleeOf, durationOf, endOf, lastAttempt, newRequest, startOf } from './request.ts';
@@ -12,7 +13,7 @@ import { spanForest } from './span-tree.ts';
 
 /** `sampling` is the fraction of the traces that were kept. It overrides what the spans state. */
 export function recordingOf(spans: readonly Span[], sampling: number | undefined): Recording {
-  const forest = spanForest(spans);
+  const forest = spanForest(withCallersServices(spans));
   const resolution = resolutionOf(spans);
   const builder = new RequestBuilder();
   const servers = new Set(spans.filter(({ kind }) => kind === 'server').map(({ service }) => service));
@@ -33,7 +34,10 @@ export function recordingOf(spans: readonly Span[], sampling: number | undefined
     ),
   );
   const entries = withoutStrays(idle.size < all.length ? all.filter(({ request }) => !idle.has(request)) : all);
-  for (const request of allRequests(entries)) request.calls = withRetries(request.calls, resolution);
+  for (const request of allRequests(entries)) {
+    request.calls = withRetries(request.calls, resolution);
+    measureGaps(request, resolution);
+  }
   const orphans = forest.roots.filter(({ span }) => span.parent !== undefined).length;
   const notes = [
     [forest.rebuilt, 'lost span', 'with recorded children: rebuilt from similar traces'],

@@ -22,6 +22,8 @@ export interface Request {
   isLost: boolean;
   /** The time by which it reached its span later than the fastest requests of the same caller. */
   delay: Micros | undefined;
+  /** The time from the start of the calling request, or from the end of its previous call, to this call. */
+  gap: Micros | undefined;
   /** In order of their start. */
   calls: Call[];
   /** The number of its service and then of its operation, which the model assigns. A map of all requests would be slow. */
@@ -86,6 +88,7 @@ export function newRequest(
     isError,
     isLost: false,
     delay: undefined,
+    gap: undefined,
     calls: [],
     group: 0,
   };

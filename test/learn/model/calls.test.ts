@@ -1,7 +1,7 @@
 /** The calls, endpoints and load of a learned design reproduce the recording. */
 import { describe, expect, test } from '@jest/globals';
 import { parseDesign, scenarioOf } from '../../../design/index.ts';
-import { run } from '../../../sim/index.ts';
+import { RandomStream, run } from '../../../sim/index.ts';
 import { call, callsOf, expectNear, learn, query, server, span, traces } from './recordings.ts';
 
 const api = (end, children, fields = {}) => server('api', 'GET /', 0, end, children, fields);
@@ -67,6 +67,33 @@ describe('order', () => {
     ).simulate(200);
     expectNear(perRequest(rows, 'item'), 6, 0.01);
     expectNear(rows.users.p50Us, 1_000 * end);
+  });
+});
+
+describe('concurrency', () => {
+  const queries = (from, count) =>
+    Array.from({ length: count }, (_, i) => query('api', 'postgresql', 'q', from + 10.05 * i, from + 10.05 * i + 10));
+
+  test('a loop of queries in requests that never overlap shows no limit of the database', () => {
+    const { components } = learn(
+      traces(
+        200,
+        () => api(102, queries(0.5, 10)),
+        (n) => 400 * n,
+      ),
+    );
+    expect(components.postgresql.cores).toMatch(/to unlimited/);
+  });
+
+  test('queries that start late because they wait for one connection show that limit', () => {
+    const random = new RandomStream('pool', 'test');
+    const [starts, waits] = [[0], [0]];
+    for (let n = 1; n < 1_000; n++) {
+      starts.push(starts[n - 1] - 25 * Math.log(1 - random.next()));
+      waits.push(Math.max(0, starts[n - 1] + waits[n - 1] + 10.05 - starts[n]));
+    }
+    const root = (n) => api(waits[n] + 11, queries(waits[n] + 0.5, 1));
+    expect(learn(traces(1_000, root, (n) => starts[n])).components.postgresql.cores).toBe(1);
   });
 });
 
@@ -148,6 +175,33 @@ describe('failures', () => {
       { to: 'a', timeout: '60s', retries: 2, backoff: '20ms', 'network delay': '1ms' },
     ]);
     expect(components.api['service time']).toBe('2ms');
+  });
+
+  test('calls that always succeeded after a retry hardly ever fail in the design, with a warning', () => {
+    const root = (n) => (n % 3 === 0 ? api(23, [to('a', 1, 11, FAILED), to('a', 12, 22)]) : api(12, [to('a', 1, 11)]));
+    const { simulate, warnings } = learn(traces(600, root));
+    const rows = simulate(2_000);
+    expect(rows.users.errorRate).toBeLessThan(0.005);
+    expectNear(perRequest(rows, 'a'), 4 / 3);
+    expect(warnings).toHaveLength(1);
+  });
+
+  test('a few retries that chance explains are kept as recorded', () => {
+    const root = (n) => (n % 50 === 0 ? api(23, [to('a', 1, 11, FAILED), to('a', 12, 22)]) : api(12, [to('a', 1, 11)]));
+    const { components, warnings } = learn(traces(600, root));
+    expect([callsOf(components.api)[0].retries, warnings]).toEqual([1, []]);
+  });
+
+  test('an operation that succeeded after the timeout of another one does not get that timeout', () => {
+    const attempt = (operation, from, end, fields) =>
+      span('api', 'client', operation, from, end, { peer: 'a', ...fields });
+    const root = (n) => {
+      const scan = attempt('scan', 1, n % 20 === 0 ? 56 : 21);
+      return n % 10 === 1
+        ? api(111, [scan, attempt('get', 60, 110, { ...FAILED, hasResponse: false })], FAILED)
+        : api(71, [scan, attempt('get', 60, 70)]);
+    };
+    expect(callsOf(learn(traces(200, root)).components.api).map(({ timeout }) => timeout)).toEqual(['60s', '50ms']);
   });
 
   test.each([

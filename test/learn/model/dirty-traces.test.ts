@@ -31,6 +31,10 @@ describe('the same design', () => {
   test.each([
     ['clock skew', shifted(shifted(clean, 'cart', 5_000_000), 'prices', -70_000)],
     ['no kinds', clean.map((one) => ({ ...one, kind: 'unknown', peer: undefined }))],
+    [
+      'client spans with the service name of their library',
+      clean.map((one) => (one.kind === 'client' ? { ...one, service: 'http-client' } : one)),
+    ],
     ['duplicated spans', [...clean, ...clean]],
     ['spans in another order', clean.toReversed()],
     [
@@ -45,6 +49,17 @@ describe('the same design', () => {
       ),
     ],
   ])('%s', (_, spans) => expect(body(learn(spans))).toEqual(expected));
+
+  test('a client span with the service name of its callee is one call to that callee', () => {
+    const recording = (service, fields) =>
+      traces(100, () => server('front', 'GET /', 0, 40, [span(service, 'client', 'get', 2, 13, fields)]));
+    expect(body(learn(recording('stock', {})))).toEqual(body(learn(recording('front', { peer: 'stock' }))));
+  });
+
+  test('a proxy that has only client spans stays a component', () => {
+    const proxied = span('front', 'client', 'get', 2, 20, {}, [call('egress', 'cart', 'get', 4, 18)]);
+    expect(learn(traces(100, () => server('front', 'GET /', 0, 40, [proxied]))).components).toHaveProperty('egress');
+  });
 
   test('lost spans of a callee do not add a component', () => {
     const { components, warnings } = learn(clean.filter((one) => one.service !== 'cart' || one.trace > 't3'));
