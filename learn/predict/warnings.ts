@@ -7,6 +7,8 @@ import { isDisturbed, peakToMean } from './what-if.ts';
 
 /** Above this utilisation, 5 % more work makes a queue at least a third longer. */
 const NEAR_SATURATION = 0.8;
+/** A run of this fraction of the length widens a range by 5 %. */
+const MUCH_SHORTER = 0.9;
 const MAX_NAMES = 5;
 
 type Findings = Pick<Prediction, 'rows' | 'saturation' | 'collapse' | 'replications'>;
@@ -68,7 +70,7 @@ export function warningsOf(design: Design, simulated: Design, findings: Findings
     ...saturation.flatMap((one) => saturationWarning(one, peak)),
     ...replayWarning(rows),
   ];
-  if (simulated.run < design.run) {
+  if (simulated.run < MUCH_SHORTER * design.run) {
     const [short, full] = [durationText(simulated.run), durationText(design.run)];
     const message = `each run lasts ${short} instead of ${full} to save time, which widens the ranges. For the full length, use orrery predict --param duration=${full}`;
     warnings.push({ code: 'shortened', message });
