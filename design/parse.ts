@@ -26,7 +26,7 @@ import { ownerOf, Reader } from './parser/reader.ts';
 import { readRecorded } from './parser/recorded.ts';
 import { readActions, readFaults } from './parser/timeline.ts';
 import { readUses } from './parser/uses.ts';
-import { problemsAsWritten, problemsOfVariants } from './validation/validate.ts';
+import { problemsAsWritten, problemsOfVariants, warningsWithParams } from './validation/validate.ts';
 
 /** The result of `parseDesign`. */
 export interface ParsedDesign {
@@ -34,6 +34,8 @@ export interface ParsedDesign {
   readonly design: Design;
   /** The errors, in the order of the file. */
   readonly problems: readonly Problem[];
+  /** The entries that have no effect, in the order of the file. Empty if there are problems. */
+  readonly warnings: readonly Problem[];
 }
 
 /**
@@ -57,9 +59,12 @@ export function parseDesign(source: string, name: string): ParsedDesign {
   if (reader.problems.length === 0) {
     for (const { path, message } of problemsOfVariants(design)) reader.report(path, message);
   }
-  // Errors show the path as the file spells it.
-  const problems = reader.problems.map((one) => ({ ...one, path: displayPath(design, one.path, reader.spellings) }));
-  return { design, problems: problems.sort((a, b) => a.line - b.line || a.column - b.column) };
+  const isValid = reader.problems.length === 0;
+  if (isValid) for (const { path, message } of warningsWithParams(design, {})) reader.report(path, message);
+  // Messages show the path as the file spells it.
+  const found = reader.problems.map((one) => ({ ...one, path: displayPath(design, one.path, reader.spellings) }));
+  found.sort((a, b) => a.line - b.line || a.column - b.column);
+  return { design, problems: isValid ? [] : found, warnings: isValid ? found : [] };
 }
 
 /** Undoes what editors and chat tools do to pasted text. Each character is replaced by one character, so locations stay valid. */

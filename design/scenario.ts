@@ -2,11 +2,13 @@
 import { ConfigError, defineScenario, holds, violates, type Scenario } from '../sim/index.ts';
 import { buildChecks, expectedViolations } from './build/checks.ts';
 import { buildFaults, faultLimits } from './build/faults.ts';
+import { formatLocation } from './build/located-error.ts';
 import { buildNodes, networkOf } from './build/nodes.ts';
 import type { Design } from './core/design.ts';
 import type { CustomComponent } from './framework/custom-component.ts';
 import { withParams } from './language/overrides.ts';
 import { paramsOf } from './parameters.ts';
+import { warningsWithParams } from './validation/validate.ts';
 
 /**
  * Creates the scenario that a YAML design describes. Every field of the design is a parameter of the scenario.
@@ -36,6 +38,8 @@ export function scenarioOf(design: Design, custom: Readonly<Record<string, Custo
     nemesis: { limits: ({ effective }) => faultLimits(effective) },
     faults: ({ effective, site }) => buildFaults(effective, site),
     checks: ({ effective, site }) => buildChecks(effective, site),
+    warnings: (given) =>
+      warningsWithParams(design, given).map(({ path, message }) => `${formatLocation(design, path)}: ${message}`),
     expect(given) {
       const { checks, also } = expectedViolations(design, given);
       return checks.length + also.length === 0 ? holds() : violates(checks, { also });

@@ -6,11 +6,13 @@ import { term, type Term } from '../core/terms.ts';
 import type { Component, ComponentType } from './component-type.ts';
 import { calleeOf } from './site.ts';
 
-/** An error that involves more than the value of one field. */
+/** An error or a warning that involves more than the value of one field. */
 export interface Inconsistency {
   /** The path of stored keys, such as `parts.api.copies`. */
   readonly path: string;
   readonly message: string;
+  /** The design can run, but the entry has no effect. */
+  readonly isWarning?: true;
 }
 
 /** The entries that failed to parse. Rules stay silent about them, so that one mistake causes one error. */
@@ -56,6 +58,12 @@ export const pathTo = ({ name }: ComponentDesign, key?: Term): string =>
 
 export const problemIf = (isWrong: boolean, path: string, message: string): readonly Inconsistency[] =>
   isWrong ? [{ path, message }] : [];
+
+/** Warns that the entry at `path` has no effect. `reason` completes "has no effect, because", and ends with a suggestion. */
+export const noEffectIf = (isIgnored: boolean, path: string, reason: string): readonly Inconsistency[] =>
+  isIgnored ? [{ path, message: `has no effect, because ${reason}`, isWarning: true }] : [];
+
+export const isError = ({ isWarning }: Inconsistency): boolean => isWarning !== true;
 
 export class Validation {
   /** The components as the file lists them, without shards and companions. */

@@ -7,7 +7,7 @@ import { INSTANCES, REGION, SHARDS, ZONES } from '../framework/standard-fields.t
 import type { Component } from '../framework/component-type.ts';
 import { REPLICAS } from '../framework/replication.ts';
 import { resolvedCalls } from '../framework/resolved-calls.ts';
-import { problemIf, Validation, type Inconsistency, type Unparsed } from '../framework/validation.ts';
+import { isError, problemIf, Validation, type Inconsistency, type Unparsed } from '../framework/validation.ts';
 import { STEP_TARGETS } from '../language/fault-step.ts';
 import type { FaultTarget } from '../language/fault-target.ts';
 import { faultTypeOf } from '../language/fault-types.ts';
@@ -27,8 +27,9 @@ export function inconsistencies(design: Design, unparsed: Unparsed): readonly In
     ...componentProblems(one, validation),
   ]);
   return [
+    ...found,
     // An invalid call often closes a cycle too, which would report the same mistake twice.
-    ...(found.length > 0 ? found : cycleProblems(validation)),
+    ...(found.some(isError) ? [] : cycleProblems(validation)),
     ...design.faults.flatMap((fault, i) => faultProblems(fault, `faults.${i}`, design.run, validation)),
     ...design.faults.flatMap((_, i) =>
       stepProblems(design.faults, i, unparsed, (name, path) => nodeProblems(name, 'nodes', path, validation)),

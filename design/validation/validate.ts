@@ -2,7 +2,7 @@
 import type { Design, FaultDesign, Values, Variant } from '../core/design.ts';
 import { formatLimit, LIMITS } from '../core/limits.ts';
 import { isDisabled } from '../core/special-values.ts';
-import type { Inconsistency, Unparsed } from '../framework/validation.ts';
+import { isError, type Inconsistency, type Unparsed } from '../framework/validation.ts';
 import { pathOf } from '../language/field-address.ts';
 import { withParams } from '../language/overrides.ts';
 import { nodesOf } from '../language/topology.ts';
@@ -14,7 +14,10 @@ const ALL_PARSED: Unparsed = { components: [], has: () => false };
 /** The `variants` count as part of the design: for example, a fault may name an instance that only one of them has. */
 function problemsOf(effective: Design, variants: readonly Variant[], unparsed: Unparsed): readonly Inconsistency[] {
   const tooLarge = sizeProblems(effective);
-  if (tooLarge.length > 0) return tooLarge;
+  return tooLarge.length > 0 ? tooLarge : findingsOf(effective, variants, unparsed).filter(isError);
+}
+
+function findingsOf(effective: Design, variants: readonly Variant[], unparsed: Unparsed): readonly Inconsistency[] {
   return inconsistencies(
     {
       ...effective,
@@ -80,4 +83,22 @@ export function problemsWithParams(design: Design, params: Values): readonly Inc
   const baseline = withParams(design, Object.fromEntries(accepted.map((one) => [one.param, valueOf(one)])));
   const before = new Set(problemsIn(baseline).map(({ path }) => path));
   return problems.filter(({ path }) => !before.has(path));
+}
+
+/**
+ * Returns the entries of a valid design that have no effect with these parameters. An entry that serves another variant
+ * is not reported, such as the `backoff` beside `retries: 0 | 3`.
+ */
+export function warningsWithParams(design: Design, params: Values): readonly Inconsistency[] {
+  const warningsWith = (values: Values): readonly Inconsistency[] =>
+    findingsOf(withParams(design, values), [], ALL_PARSED).filter((one) => !isError(one));
+  let warnings = warningsWith(params);
+  for (const variant of design.variants) {
+    for (const text of variant.texts) {
+      if (warnings.length === 0) return [];
+      const remaining = new Set(warningsWith({ ...params, [variant.param]: text }).map(({ path }) => path));
+      warnings = warnings.filter(({ path }) => remaining.has(path) || path === pathOf(variant));
+    }
+  }
+  return warnings;
 }

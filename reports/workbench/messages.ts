@@ -81,6 +81,7 @@ export type WorkerMessage =
       readonly kind: 'read';
       readonly design: Design;
       readonly problems: readonly Problem[];
+      readonly warnings: readonly Problem[];
       readonly variants: number;
       /** The map without traffic. Undefined if there are problems. */
       readonly sketch: MapData | undefined;

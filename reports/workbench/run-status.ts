@@ -17,25 +17,27 @@ export class RunStatus {
     });
   }
 
-  say(text: string): void {
-    setHtml(this.#said, html`<p>${text}</p>`.text);
+  say(text: string, warnings: readonly Problem[] = []): void {
+    setHtml(this.#said, html`<p>${text}</p>`.text + this.#list(warnings, 'warning'));
   }
 
   listProblems(problems: readonly Problem[]): void {
+    setHtml(this.#said, this.#list(problems, ''));
+  }
+
+  #list(problems: readonly Problem[], rowClass: string): string {
     this.#problems = problems;
+    if (problems.length === 0) return '';
     const rows = problems.map(
       ({ line, path, message }, i) =>
-        html`<li>
+        html`<li class="${rowClass}">
           <button type="button" class="link" data-problem="${i}">line ${line}</button>
           ${isolated(`${path === '' ? '' : `${path}: `}${message}`)}
         </li>`,
     );
-    setHtml(
-      this.#said,
-      html`<ol class="problems">
-        ${rows}
-      </ol>`.text,
-    );
+    return html`<ol class="problems">
+      ${rows}
+    </ol>`.text;
   }
 
   /** `fraction` is the progress of the variant that is running, which is counted from 0. */

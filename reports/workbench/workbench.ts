@@ -1,6 +1,6 @@
 /** The workbench. The YAML text is the single source of truth, and all other panes show the result of running it. */
 import type { Micros } from '../../sim/base/time.ts';
-import type { Design } from '../../design/index.ts';
+import type { Design, Problem } from '../../design/index.ts';
 import type { MapData } from '../map/map-data.ts';
 import { Editor, type Lines } from './editor/editor.ts';
 import { setHtml, setText, byId } from './elements.ts';
@@ -149,10 +149,12 @@ export class Workbench {
     const began = performance.now();
     const document = this.#document;
     let next: Shown | undefined;
+    let warnings: readonly Problem[] = [];
     this.#status.say('Running …');
     const hear = (message: WorkerMessage): void => {
       if (message.kind === 'read') {
         next = { text: document.text, design: message.design, variants: message.variants, outcomes: [] };
+        warnings = message.warnings;
         this.#parsed(message);
       }
       if (message.kind === 'progress') this.#status.setProgress(message.fraction, message.variant, next?.variants ?? 1);
@@ -163,7 +165,7 @@ export class Workbench {
         this.#show(next);
         const took = ((performance.now() - began) / 1_000).toFixed(1);
         const [{ seed, digest, map }] = next.outcomes as [Outcome];
-        this.#status.say(`${clock(map.end, map.end)} simulated in ${took} s. Seed ${seed}, digest ${digest}`);
+        this.#status.say(`${clock(map.end, map.end)} simulated in ${took} s. Seed ${seed}, digest ${digest}`, warnings);
       }
       if (message.kind !== 'done') return;
       this.#cancel();
@@ -173,8 +175,8 @@ export class Workbench {
   }
 
   /** Shows the errors of the design, or its map if the result does not follow soon. */
-  #parsed({ design, problems, sketch, variants }: Extract<WorkerMessage, { readonly kind: 'read' }>): void {
-    this.#editor.showProblems(problems);
+  #parsed({ design, problems, warnings, sketch, variants }: Extract<WorkerMessage, { readonly kind: 'read' }>): void {
+    this.#editor.showProblems(problems, warnings);
     if (sketch === undefined) {
       this.#fail('');
       this.#status.listProblems(problems);

@@ -382,7 +382,10 @@ function conclude(
     phases: injector.sightings.all,
     ...run.readers.fields,
     ...printedBy(world),
-    warnings: warningsOf(world, recovery, verdicts, planned, engine.reached),
+    warnings: [
+      ...guarded('warnings', () => scenario.warnings?.(params) ?? []),
+      ...warningsOf(world, recovery, verdicts, planned, engine.reached),
+    ],
     metrics: measured,
     network: {
       sent: network.sent,

@@ -82,6 +82,11 @@ export interface ScenarioSpec<D extends ParamSpecs, T> {
   faults?(built: T & { readonly params: ParamsOf<D>; readonly duration: Micros }): readonly Fault[];
   /** Returns the checks to evaluate. */
   checks(built: T & { readonly params: ParamsOf<D>; readonly duration: Micros }): readonly Check[];
+  /**
+   * Returns warnings about the scenario itself, such as an option without effect. They are added to the result.
+   * @defaultValue No warnings.
+   */
+  warnings?(params: ParamsOf<D>): readonly string[];
   /** The expected outcome: `holds()`, `violates(check)`, or a function of the parameters that returns one. */
   readonly expect: Expectation | ((params: ParamsOf<D>) => Expectation);
   /**
@@ -130,6 +135,7 @@ export interface Scenario {
   build(context: { world: WorldBuilder; params: Readonly<Record<string, unknown>>; duration: Micros }): unknown;
   faults(built: unknown): readonly Fault[];
   checks(built: unknown): readonly Check[];
+  warnings?(params: Readonly<Record<string, unknown>>): readonly string[];
   expect(params: Readonly<Record<string, unknown>>): Expectation;
   /** The faults that a search may generate for this scenario. */
   readonly nemesis: {
@@ -181,6 +187,7 @@ const SCENARIO_FIELDS = [
   'build',
   'faults',
   'checks',
+  'warnings',
   'expect',
   'recovery',
   'limits',
@@ -232,6 +239,7 @@ export function defineScenario<D extends ParamSpecs, T>(spec: ScenarioSpec<D, T>
     build: (context) => spec.build(context as Parameters<typeof spec.build>[0]),
     faults: (built) => typed.faults?.(built as never) ?? [],
     checks: (built) => typed.checks(built as never),
+    warnings: (params) => spec.warnings?.(params as ParamsOf<D>) ?? [],
     expect: (params) =>
       expectationFrom(typeof expect === 'function' ? expect(params as ParamsOf<D>) : expect, `${where}: expect`),
     nemesis: nemesisFrom(typed, where),

@@ -127,13 +127,13 @@ export class Editor {
       scrollDOM.scrollTop = top - margin;
   }
 
-  /** Underlines the errors of the current text. */
-  showProblems(problems: readonly Problem[]): void {
+  /** Underlines the errors and warnings of the current text. */
+  showProblems(problems: readonly Problem[], warnings: readonly Problem[]): void {
     const { state } = this.#view;
-    const diagnostics = problems.map((problem): Diagnostic => {
+    const diagnostics = [...problems, ...warnings].map((problem, i): Diagnostic => {
       const from = offsetOf(state.doc, problem);
       const to = Math.min(state.doc.lineAt(from).to, from + Math.max(1, problem.length));
-      return { from, to, severity: 'error', message: problem.message };
+      return { from, to, severity: i < problems.length ? 'error' : 'warning', message: problem.message };
     });
     this.#view.dispatch(setDiagnostics(state, diagnostics));
   }

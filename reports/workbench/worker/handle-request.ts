@@ -17,12 +17,12 @@ export function handleRequest(request: WorkerRequest, respond: Respond): void {
   try {
     if (request.kind === 'schema') return respond({ kind: 'schema', schema: designSchema() });
     const { text, name } = request.document;
-    const { design, problems } = parseDesign(text, name);
+    const { design, problems, warnings } = parseDesign(text, name);
     const choices = choicesOf(design, headerOf(text).fix);
     const own = Object.keys(design.uses);
     if (request.kind === 'run') {
       const sketch = problems.length > 0 ? undefined : sketchOf(design);
-      respond({ kind: 'read', design, problems, variants: choices.length, sketch });
+      respond({ kind: 'read', design, problems, warnings, variants: choices.length, sketch });
     }
     if (problems.length > 0) return;
     if (own.length > 0) throw new Error(`custom components run only on the command line: ${own.join(', ')}`);
