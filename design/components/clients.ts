@@ -79,7 +79,11 @@ export const CLIENTS: ComponentType = {
   fields: [RATE, USERS, THINK_TIME, UNTIL, ...REQUEST_FIELDS],
   calls: { count: 'exactly one', options: CLIENT_CALL_OPTIONS },
   notCallable: 'clients only send requests',
-  clients: { readShare: (component) => valueOf(component, READS), endpoints: requestedEndpoints },
+  clients: {
+    readShare: (component) => valueOf(component, READS),
+    specifiesReads: (component) => (givenValue(component, READS) ?? 0) > 0,
+    endpoints: requestedEndpoints,
+  },
   disturbances: (component) =>
     stepsOf(valueOf(component, RATE) ?? [])
       .filter(isSpike)

@@ -145,7 +145,7 @@ export const SHARE = field('share', percent, 'The percentage of requests that ma
 export const TIMES = field(
   'times',
   count,
-  'The number of times that each request makes this call, as in an N+1 query or a fan-out.',
+  'The number of times that each request makes this call, as in an N+1 query or a fan-out. Each repeat has its own key.',
   {
     default: '1',
     synonyms: ['fan out', 'fanout'],

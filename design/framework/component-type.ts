@@ -51,6 +51,8 @@ export interface ComponentType extends Term {
   /** Present if the component is a client group, which generates user requests. */
   readonly clients?: {
     readShare(component: Component): number;
+    /** Returns whether the design asks for reads explicitly, so that they are sent even if no store serves them. */
+    specifiesReads(component: Component): boolean;
     /** Returns the endpoints that its requests name. `''` stands for requests that name none. */
     endpoints(component: Component): readonly string[];
   };

@@ -12,10 +12,15 @@ import { sendsCommands } from './routes.ts';
 import { defined, type Topology } from './site.ts';
 import { ENDPOINTS, pathTo, problemIf, type Inconsistency, type Validation } from './validation.ts';
 
-export const READS = field('reads', percent, 'The percentage of requests that are reads. The others are writes.', {
-  default: '100%',
-  synonyms: ['read ratio'],
-});
+export const READS = field(
+  'reads',
+  percent,
+  'The percentage of requests that are reads. The others are writes. If it is not set, clients that wait for a queue or another side effect, and for no store, send only writes.',
+  {
+    default: '100%',
+    synonyms: ['read ratio'],
+  },
+);
 const KEYS = field('keys', count, 'The number of distinct keys. `skew` sets how unevenly they are requested.', {
   default: '100',
   keywords: unlimited(LIMITS.freeCount),

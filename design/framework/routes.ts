@@ -59,6 +59,7 @@ function waitsFor(
 
 /** Returns whether the requests of a client group are commands, which have an id, instead of reads and writes of keys. */
 export const sendsCommands = (clients: Component, all: Components): boolean =>
+  clients.type.clients?.specifiesReads(clients) !== true &&
   waitsFor(clients, (type) => type.hasEffects === true || type.buffers === true, all) &&
   !waitsFor(clients, (type) => type.storesValues === true, all);
 

@@ -118,7 +118,8 @@ export interface DownstreamCall {
    */
   readonly routing?: Routing;
   /**
-   * The number of times that each request makes this call, at least 1. Each has its own idempotency key.
+   * The number of times that each request makes this call, at least 1. Each repeat derives its own key and
+   * idempotency key from those of the request. The call's response is the one for the request's own key.
    * @defaultValue `1`
    */
   readonly times?: number;

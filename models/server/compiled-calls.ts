@@ -43,6 +43,10 @@ export interface Call extends DownstreamCall {
   readonly nth: number;
   /** It repeats the call before it, and is made if and only if that one is. */
   readonly isRepeat: boolean;
+  /** The suffix that a repeat adds to the key and the idempotency key. It is empty for the first of the `times`. */
+  readonly suffix: string;
+  /** For a repeated call to a shard, returns whether the shard holds the key of this repeat. */
+  readonly ownsKey: ((request: ServiceRequest) => boolean) | undefined;
   /** The number of its stage: a call and the `parallel` calls that follow it. */
   readonly stage: number;
   readonly delay: Sampler | undefined;
@@ -76,14 +80,32 @@ export function compileCalls(given: readonly DownstreamCall[], firstPlace: numbe
   for (const [i, call] of checked.entries()) compiler.poolOf(call, `${where}[${i}]`);
   const calls: Call[] = [];
   let stage = 0;
+  let callee = '';
   for (const [i, options] of checked.entries()) {
     const call = compiler.compile(options, `${where}[${i}]`);
     const times = wholeNumber(call.times ?? 1, `${where}[${i}].times`, { max: MAX_TIMES });
     const earlier = calls.filter((other) => isSameTarget(other, call) && mayBothBeMade(other, call)).length;
     if (startsStage(options, checked[i - 1])) stage++;
-    for (let n = 0; n < times; n++) calls.push({ ...call, stage, nth: earlier + n, isRepeat: n > 0 });
+    const isFurtherShard = times > 1 && isNextShard(options, checked[i - 1]);
+    // The suffix names the callee, so that repeats at two levels of a chain never derive the same key.
+    if (!isFurtherShard) callee = (call.targets[0] as NodeRef).id;
+    const first = { ...call, ...(times > 1 && filtersOfRepeats(call, where)), stage, nth: earlier };
+    for (let n = 0; n < times; n++)
+      calls.push({ ...first, isRepeat: n > 0 || isFurtherShard, suffix: n === 0 ? '' : `/${callee}:${n}` });
   }
   return { calls, stateful: compiler.stateful, pools: [...compiler.pools.values()] };
+}
+
+const isNextShard = ({ only, times, share }: DownstreamCall, previous: DownstreamCall | undefined): boolean =>
+  previous?.only?.shard !== undefined &&
+  only?.shard?.nth === previous.only.shard.nth + 1 &&
+  times === previous.times &&
+  share === previous.share;
+
+/** The request decides whether the repeats are made, and the key of each repeat decides on its shard. */
+function filtersOfRepeats({ only = {} }: Call, where: string): Partial<Call> {
+  const { shard, ...others } = only;
+  return shard === undefined ? {} : { wants: callFilter(others, where), ownsKey: callFilter({ shard }, where) };
 }
 
 /** The calls to the shards of one component count as one call. */
@@ -148,6 +170,8 @@ class Compiler {
       label: owner?.label ?? `${labelOf(targets)}${namesakes === 0 ? '' : ` #${namesakes + 1}`}`,
       nth: 0,
       isRepeat: false,
+      suffix: '',
+      ownsKey: undefined,
       stage: 0,
       delay: networkDelay === undefined ? undefined : compile(networkDelay, `${where}.networkDelay`),
       connections: this.poolOf(options, where),

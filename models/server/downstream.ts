@@ -83,7 +83,7 @@ export class Downstream<S extends Guarded> {
       const call = calls[i] as Call;
       if (call.wants?.(served.payload) === false) continue;
       if (!call.isRepeat) isMade = ctx.random.chance(call.chance);
-      if (!isMade) continue;
+      if (!isMade || call.ownsKey?.(repeated(call, served).payload) === false) continue;
       // An `in-order` call has nothing to wait for if no call precedes it.
       if (call.async === true || (call.async === 'in-order' && (only === undefined || this.parallel)))
         ctx.spawn(this.alone(call, served, ctx));
@@ -147,22 +147,27 @@ export class Downstream<S extends Guarded> {
     return call.chain === undefined &&
       call.aside === undefined &&
       call.optional !== true &&
+      call.suffix === '' &&
       call.substitute === undefined
       ? this.plain(call, served, ctx)
       : this.flow(call, served, ctx);
   }
 
-  /** Makes a call and returns its response, or undefined if the call is optional. */
-  private *flow(call: Call, served: Served, ctx: Context<S>): Flow<unknown> {
-    const { aside, held, optional, substitute } = call;
+  /** Makes a call and returns its response, or undefined if the call is optional or is for a derived key. */
+  private *flow(call: Call, request: Served, ctx: Context<S>): Flow<unknown> {
+    const { aside, held, optional, substitute, suffix } = call;
+    const served = repeated(call, request);
     const ask = (): Waitable<unknown> =>
       held === undefined ? this.attempts(call, served, ctx) : this.holding(held, call, served, ctx);
     try {
       const answer: unknown = yield* aside === undefined ? ask() : this.cached(call, aside, ask, served, ctx);
-      return optional === true ? undefined : answer;
+      return optional === true || suffix !== '' ? undefined : answer;
     } catch (error) {
       if (!(error instanceof CallError)) throw error;
-      if (substitute !== undefined) return yield* this.fallBack(substitute, error, served, ctx);
+      if (substitute !== undefined) {
+        const answer = yield* this.fallBack(substitute, error, served, ctx);
+        return suffix === '' ? answer : undefined;
+      }
       if (optional === true) return undefined;
       throw error;
     }
@@ -286,6 +291,15 @@ const withConnection = <S extends Guarded>(
 ): Flow<unknown> => chain.run(call, scope, ctx, (state) => guardOf(state).pools?.[index] as PolicyStates, label);
 
 const messageOf = ({ message }: Call, { asked }: Served): string => message ?? (asked ? 'ask' : 'request');
+
+/** Returns the request with the key and the idempotency key of one repeat of a call. */
+function repeated({ suffix }: Call, served: Served): Served {
+  if (suffix === '') return served;
+  const payload: { key?: string; operation?: string } = { ...served.payload };
+  if (payload.key !== undefined) payload.key += suffix;
+  if (payload.operation !== undefined) payload.operation += suffix;
+  return { ...served, payload };
+}
 
 /** Builds the downstream payload. Each further call to the same target gets a derived idempotency key. */
 function passedOn({ payload: given, nth }: Call, { asked }: Served, own: object): unknown {
