@@ -3,6 +3,7 @@ import {
   checkOptions,
   ConfigError,
   REPLICA_GROUP,
+  type NodeComponent,
   type NodeOptions,
   type NodeRef,
   type OptionFields,
@@ -10,7 +11,7 @@ import {
   type WorldBuilder,
 } from '../sim/index.ts';
 import type { Recording } from './history/recorder.ts';
-import { layoutOf, type Layout } from './layout.ts';
+import { layoutOf, type Entry, type Layout } from './layout.ts';
 import type { LoadGenerator } from './load/options.ts';
 import { isLoadGenerator, placeGenerator, placeServer, type Placement } from './load/placement.ts';
 import { programActor } from './machine/actor.ts';
@@ -117,7 +118,7 @@ export const machinesIn =
     const groupOf = groupsIn(layout);
     for (const { name, node, adapt } of placed) {
       const own = inStartOrder(adapt(programActor(park, name)), name, layout, world as World);
-      world.node(refOf(name), { ...node, actor: { ...own, ...groupOf(name) } });
+      world.node(refOf(name), { component: componentOf(name, layout), ...node, actor: { ...own, ...groupOf(name) } });
       (world as World).named(name).nameOfFile = (log, isExact) => {
         const path = park.running.get(name)?.storage.paths?.get(log);
         return isExact === true && path !== undefined ? path : maskedPath(path ?? log);
@@ -125,6 +126,13 @@ export const machinesIn =
     }
     return layout.results(refOf) as never;
   };
+
+/** The instances of a program form one component. Further machines of a service, such as its replicas, are parts of it. */
+function componentOf(machine: string, { machines: entries }: Layout<object>): NodeComponent {
+  const entry = entries.get(machine) as Entry<object>;
+  const part = 'server' in entry ? entry.server.part : undefined;
+  return part === undefined ? { name: entry.key } : { name: `${entry.key}-${part}`, owner: entry.key };
+}
 
 const successorsIn =
   ({ machines: entries }: Layout<object>) =>

@@ -138,6 +138,8 @@ export {
 } from './run/scenario.ts';
 export { run, type RunOptions } from './run/run.ts';
 export { nemesisOf, topologyOf, type NemesisOf } from './run/topology-of.ts';
+export type { RunComponent } from './run/components.ts';
+export type { NodeComponent } from './world/node-component.ts';
 export { RESULT_SCHEMA_VERSION, type FaultOutcome, type NetworkTotals, type RunResult } from './run/result.ts';
 export {
   parseRepro,

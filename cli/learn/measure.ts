@@ -4,8 +4,8 @@ import type { Design } from '../../design/index.ts';
 import { withType } from '../../design/language/component-types.ts';
 import type { MeasuredRow, Measurement, Usage } from '../../learn/predict/measurement.ts';
 import type { Metrics } from '../../learn/predict/prediction.ts';
+import { componentsOf, controlNodes, isControlRole } from '../../reports/base/components.ts';
 import { isRequest } from '../../reports/dashboard/incoming-calls.ts';
-import { isController, isControlRole } from '../../reports/summary/node-groups.ts';
 import { greatest, latencySummary, perSecond, sum } from '../../reports/summary/node-metrics.ts';
 import { summariseLoad } from '../../reports/summary/run-summary.ts';
 import type { ComponentSummary, LatencySummary, OutcomeCounts, TimeSpan } from '../../reports/summary/summary-data.ts';
@@ -16,15 +16,16 @@ import { bucketWidth, type LinkLatency } from '../../sim/world/traffic-latency.t
 
 /** `concurrency` has the design's value for the workers that ran with fewer slots. */
 export function measure(design: Design, result: RunResult, concurrency: ReadonlyMap<string, number>): Measurement {
-  const { clients, components: groups, load } = summariseLoad(result, Infinity);
-  const components = componentsOf(design, groups);
-  const control = new Set(result.nodes.flatMap(({ id, role }) => (isControlRole(role) || isController(id) ? id : [])));
+  const { clients, components: groups, load } = summariseLoad(result);
+  const components = groups.filter(({ role }) => !isControlRole(role));
+  const control = controlNodes(result);
+  const endpoints = new Map(componentsOf(result).map((one) => [one.name, one.endpoints]));
   const links = (result.traffic?.latency?.links ?? []).filter(({ from }) => !control.has(from));
   const interval = { ...load, every: result.traffic?.latency?.every ?? 1 };
   const entries = entryPoints(design);
   const jobs = talliesByNode(talliesOf(result), 'jobs');
-  const endpointRows = (name: string, endpoints: readonly string[], calls: readonly LinkLatency[]): MeasuredRow[] =>
-    endpoints
+  const endpointRows = (name: string, calls: readonly LinkLatency[]): MeasuredRow[] =>
+    (endpoints.get(name) ?? [])
       .filter((one) => entries.has(name) || Object.hasOwn(design.recorded ?? {}, `${name}.${one}`))
       .map((endpoint) => {
         const own = calls.filter(({ group }) => group === endpoint);
@@ -34,7 +35,7 @@ export function measure(design: Design, result: RunResult, concurrency: Readonly
     const metrics = { ...percentiles(latency), errorRate, throughputPerSecond };
     const calls = links.filter(({ from }) => nodes.includes(from));
     const row: MeasuredRow = { name, kind: 'clients', requests: requests.total, metrics };
-    return [row, ...endpointRows(name, endpointsOf(design, name), calls)];
+    return [row, ...endpointRows(name, calls)];
   });
   const componentRows = components.flatMap((component): readonly MeasuredRow[] => {
     if (component.jobs !== undefined) return [jobsRow(component, component.jobs, jobs)];
@@ -44,7 +45,7 @@ export function measure(design: Design, result: RunResult, concurrency: Readonly
       ({ from, to, message }) => nodes.has(to) && !nodes.has(from) && isRequest(message, role),
     );
     const row: MeasuredRow = { name, kind: 'component', ...measureCalls(calls, interval) };
-    return [row, ...endpointRows(name, endpointsOf(design, name), calls), ...queueRow(component, row.requests)];
+    return [row, ...endpointRows(name, calls), ...queueRow(component, row.requests)];
   });
   return {
     events: result.engine.events,
@@ -54,19 +55,6 @@ export function measure(design: Design, result: RunResult, concurrency: Readonly
       components.flatMap((one) => usageOf(one, concurrency.get(one.name)).map((usage) => [one.name, usage] as const)),
     ),
   };
-}
-
-/** The summary names a component with a single instance after its node, such as `api.1`. */
-function componentsOf({ parts }: Design, groups: readonly ComponentSummary[]): readonly ComponentSummary[] {
-  const names = new Set(parts.map(({ name }) => name));
-  return groups
-    .filter(({ role }) => !isControlRole(role))
-    .map((one) => (names.has(one.name) ? one : { ...one, name: one.name.replace(/\.\d+$/, '') }));
-}
-
-function endpointsOf({ parts }: Design, name: string): readonly string[] {
-  const [component] = parts.filter((part) => part.name === name).map(withType);
-  return component?.type.endpoints?.(component) ?? component?.type.clients?.endpoints(component) ?? [];
 }
 
 /** Returns the components that clients call, directly or through components that cannot have endpoints. */

@@ -8,6 +8,7 @@ import { CONCURRENCY, INBOX, SOURCE_QUEUE } from '../../design/components/worker
 import { isSet, valueOf } from '../../design/core/field.ts';
 import { scenarioOf, type ComponentDesign, type CustomComponent, type Design } from '../../design/index.ts';
 import type { Simulate } from '../../learn/predict/measurement.ts';
+import { componentsByNode } from '../../reports/base/components.ts';
 import { run } from '../../sim/index.ts';
 import { measure } from './measure.ts';
 
@@ -34,7 +35,7 @@ export function simulator(custom: Readonly<Record<string, CustomComponent>> = {}
       const workers = design.parts.filter(isReduced);
       const busy = result.metrics.gauges.filter(({ name }) => name === 'concurrency.busy');
       const short = workers.filter((part) =>
-        busy.some(({ scope, max }) => scope.replace(/\.\d+$/, '') === part.name && max >= slotsOf(part)),
+        busy.some(({ scope, max }) => componentsByNode(result).get(scope)?.name === part.name && max >= slotsOf(part)),
       );
       if (short.length === 0)
         return measure(design, result, new Map(workers.map((part) => [part.name, valueOf(part, CONCURRENCY)])));

@@ -24,5 +24,8 @@ function actionsOf(component: Component, site: Site): readonly OperatorAction[] 
 export function buildOperator(site: Site, world: WorldBuilder): void {
   const actions = [...site.components.values()].flatMap((component) => actionsOf(component, site));
   if (actions.length > 0)
-    world.node(OPERATOR, { actor: site.use({ scheduledOperator }).scheduledOperator({ actions }) });
+    world.node(OPERATOR, {
+      actor: site.use({ scheduledOperator }).scheduledOperator({ actions }),
+      component: { name: OPERATOR },
+    });
 }

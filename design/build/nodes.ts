@@ -1,5 +1,5 @@
 /** Adds the network and the nodes of a design to a world. */
-import { ConfigError, type Micros, type NodeRef, type WorldBuilder } from '../../sim/index.ts';
+import { ConfigError, type Micros, type NodeComponent, type NodeRef, type WorldBuilder } from '../../sim/index.ts';
 import type { Design } from '../core/design.ts';
 import { isSet, valueOf, type Field } from '../core/field.ts';
 import { CONNECTIONS, downstreamCalls } from '../framework/calls.ts';
@@ -7,7 +7,7 @@ import type { Component } from '../framework/component-type.ts';
 import type { CustomComponent } from '../framework/custom-component.ts';
 import { locationOf, upperBoundOf } from '../framework/placement.ts';
 import { operatorName, operatorNode, REPLICAS } from '../framework/replication.ts';
-import { asNode, defined, refOf, refsOf, type Site, type UseModels } from '../framework/site.ts';
+import { asNode, componentName, defined, refOf, refsOf, type Site, type UseModels } from '../framework/site.ts';
 import { pathTo } from '../framework/validation.ts';
 import { BETWEEN_REGIONS, BETWEEN_ZONES, LATENCY, WITH } from '../language/top-level.ts';
 import { expandComponents, nodeIdsOf } from '../language/topology.ts';
@@ -67,6 +67,7 @@ export function buildNodes(design: Design, options: BuildOptions): Site {
 function buildComponent(component: Component, shared: Site, { world, custom }: BuildOptions): void {
   const nodes = refsOf<unknown>(shared, component.name);
   const buildCustom = Object.hasOwn(custom, component.is) ? custom[component.is] : undefined;
+  const declared = declarationOf(component);
   for (const [i, self] of nodes.entries()) {
     const location = locationOf(component, i);
     const site: Site = { ...shared, location };
@@ -83,11 +84,29 @@ function buildComponent(component: Component, shared: Site, { world, custom }: B
           );
     world.node(self as NodeRef<never>, {
       ...options,
+      component: declared,
       ...networkLocation(component, location, site),
       ...multiplexedOf(component, site),
     });
   }
-  if (isSet(component, REPLICAS)) world.node(refOf(shared, operatorName(component)), operatorNode(component, shared));
+  if (!isSet(component, REPLICAS)) return;
+  const owner = declared.name;
+  world.node(refOf(shared, operatorName(component)), {
+    ...operatorNode(component, shared),
+    component: { name: operatorName({ ...component, name: owner }), type: 'failover operator', owner },
+  });
+}
+
+/** Describes a component for the result. Only the name of a companion, such as `orders.brokers`, contains a dot. */
+function declarationOf(component: Component): NodeComponent {
+  const { type } = component;
+  const name = componentName(component);
+  const [owner = name, companion] = name.split('.');
+  if (companion !== undefined) return { name, type: companion, owner };
+  const endpoints = (type.endpoints?.(component) ?? type.clients?.endpoints(component) ?? []).filter(
+    (one) => one !== '',
+  );
+  return { name, type: type.name, ...(endpoints.length === 0 ? {} : { endpoints }) };
 }
 
 /** Returns the node option that lists the nodes to which a component has one multiplexed connection. */

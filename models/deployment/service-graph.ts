@@ -111,7 +111,7 @@ export function serviceGraph<const G extends ServiceGraph>(
   for (const [name, { replicas: _, calls = [], ...options }] of Object.entries(graph)) {
     const made = calls.flatMap((call) => downstream(typeof call === 'string' ? { to: call } : call, nodes));
     const node = serverNode({ role: name, ...options, calls: made });
-    for (const ref of nodes[name] ?? []) world.node(ref, node);
+    for (const ref of nodes[name] ?? []) world.node(ref, { ...node, component: { name } });
   }
   return nodes as ServiceNodes<G>;
 }

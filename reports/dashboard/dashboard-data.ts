@@ -5,8 +5,8 @@
 import { clientGroups, clientNodeOf, userRequests } from '../../sim/history/client-groups.ts';
 import type { Operation } from '../../sim/history/operation.ts';
 import type { RunResult } from '../../sim/run/result.ts';
-import { groupComponents, type ComponentNodes } from '../map/component-names.ts';
-import { isController, isControlRole } from '../summary/node-groups.ts';
+import { componentsOf, controllersOf, isControlRole } from '../base/components.ts';
+import { boxesOf, type ComponentNodes } from '../map/boxes.ts';
 import { NodeMetrics } from '../summary/node-metrics.ts';
 import type { Unit } from './axes.ts';
 import { incomingCalls } from './incoming-calls.ts';
@@ -75,7 +75,7 @@ interface Run {
  * `traffic: true`, and also latencies with `traffic: { latency: true }`.
  */
 export function dashboardOf(result: RunResult, options: DashboardOptions = {}): DashboardData | undefined {
-  const { components = groupComponents(result.nodes) } = options;
+  const { components = boxesOf(componentsOf(result)) } = options;
   const metrics = new NodeMetrics(result.metrics);
   const operations = userRequests(result.operations);
   const requests = clientGroups(operations);
@@ -178,7 +178,7 @@ function componentSubjects(components: readonly ComponentNodes[], run: Run): rea
   const jobsByNode = clientGroups(result.operations.filter(({ background }) => background === true));
   const callsTo = incomingCalls(result, bins);
   return components
-    .filter(({ role, ids }) => !isControlRole(role) && !ids.every(isController))
+    .filter(({ role }) => !isControlRole(role))
     .map((component) => {
       const { name, ids } = component;
       const jobs = ids.map((id) => jobsByNode.get(id) ?? []);
@@ -189,7 +189,7 @@ function componentSubjects(components: readonly ComponentNodes[], run: Run): rea
         nodes: ids.slice(0, MAX_NODES),
         ...(requests === undefined ? {} : { requests }),
         ...(isWorker ? { isWorker } : {}),
-        ...resourceSeries(name, { bins, metrics, nodes: ids }),
+        ...resourceSeries(controllersOf(result, name), { bins, metrics, nodes: ids }),
         slos: mergeSlos(scopedSlos(component, run)),
       };
     });

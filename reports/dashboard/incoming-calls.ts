@@ -1,8 +1,8 @@
 /** Measures the calls that a component receives, as its callers see them. Each retry counts as a call. */
 import type { RunResult } from '../../sim/run/result.ts';
 import type { LinkTraffic } from '../../sim/world/traffic.ts';
-import type { ComponentNodes } from '../map/component-names.ts';
-import { isController, isControlRole } from '../summary/node-groups.ts';
+import { controlNodes } from '../base/components.ts';
+import type { ComponentNodes } from '../map/boxes.ts';
 import { countedRequests, timedCalls, type RequestSeries } from './request-series.ts';
 import type { Bucketed, TimeBins } from './time-bins.ts';
 
@@ -25,11 +25,12 @@ export const isRequest = (message: string, role: string): boolean =>
  * instances and calls from monitors and controllers are not load.
  */
 export function incomingCalls(
-  { nodes, traffic }: RunResult,
+  result: RunResult,
   bins: TimeBins,
 ): (component: ComponentNodes) => RequestSeries | undefined {
+  const { traffic } = result;
   if (traffic === undefined) return () => undefined;
-  const control = new Set(nodes.filter(({ id, role }) => isControlRole(role) || isController(id)).map(({ id }) => id));
+  const control = controlNodes(result);
   const into = <T extends Link>({ ids }: ComponentNodes, links: readonly T[]): readonly T[] => {
     const own = new Set(ids);
     return links.filter(({ from, to }) => own.has(to) && !own.has(from) && !control.has(from));

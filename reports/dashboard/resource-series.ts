@@ -1,5 +1,4 @@
 /** The utilisation, queues, cache hit rate and instance count of a component over time. */
-import { controllerOf } from '../summary/node-groups.ts';
 import type { NamedGauge, NodeMetrics } from '../summary/node-metrics.ts';
 import { queuesOf, resourceOf } from '../summary/resources.ts';
 import { compact, meansPerBin, peakOf, ratios, totalsPerBin } from './time-bins.ts';
@@ -29,11 +28,11 @@ interface Source {
 /** The maximum number of resources or queues in one chart. */
 const MAX_LINES = 3;
 
-export function resourceSeries(name: string, source: Source): ResourceSeries {
+export function resourceSeries(controllers: readonly string[], source: Source): ResourceSeries {
   const { bins, metrics, nodes } = source;
   const utilisation = utilisationOf(source);
   const queues = queueLengths(source);
-  const instances = instanceCounts(name, source);
+  const instances = instanceCounts(controllers, source);
   const lookups = (...names: readonly string[]): readonly number[] =>
     totalsPerBin(bins, counterSeries(metrics, nodes, names));
   const isCache = metrics.total(nodes, 'hits', 'misses') > 0;
@@ -123,10 +122,9 @@ function queueLengths({ bins, metrics, nodes }: Source): readonly NamedSeries[] 
 }
 
 /** Reads the gauges of the component's controller, or those of a pool that scales inside one node. */
-function instanceCounts(name: string, { bins, metrics, nodes }: Source): readonly NamedSeries[] {
+function instanceCounts(controllers: readonly string[], { bins, metrics, nodes }: Source): readonly NamedSeries[] {
   const gauges = (scopes: readonly string[], gauge: string): readonly NamedGauge[] =>
     scopes.flatMap((scope) => metrics.gauge(scope, gauge) ?? []);
-  const controllers = [...new Set([name, ...nodes].map(controllerOf))];
   const total = [gauges(controllers, 'instances'), gauges(nodes, 'replicas'), gauges(nodes, 'running')].find(
     (found) => found.length > 0,
   );

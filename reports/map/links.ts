@@ -1,7 +1,7 @@
 /** Aggregates the traffic between components over time. */
 import type { LinkTraffic, Traffic } from '../../sim/world/traffic.ts';
 import { type Bins, sumsIn } from './bins.ts';
-import type { ComponentNodes } from './component-names.ts';
+import type { ComponentNodes } from './boxes.ts';
 
 export interface MapLink {
   /** The indices of the two components. They are equal for traffic between instances of one component. */

@@ -1,7 +1,6 @@
 /**
  * The data for the system map: components, the traffic between them, and faults, over time. It is plain data, built
- * from a run whose traffic was counted. Nodes with the same role whose names differ only by a number form one
- * component.
+ * from a run whose traffic was counted.
  */
 import { isTransient } from '../../sim/base/instantaneous-faults.ts';
 import type { Micros } from '../../sim/base/time.ts';
@@ -11,13 +10,15 @@ import { faultKind } from '../analysis/fault-window.ts';
 import { bandNodes } from '../analysis/lanes.ts';
 import { idleMaelstromServices } from '../analysis/maelstrom-run.ts';
 import { hostOf } from '../analysis/steps.ts';
+import { componentsWith } from '../base/components.ts';
 import { smoothedAt, type Bins, countsIn } from './bins.ts';
 import { linksOf, type MapLink, withRequests } from './links.ts';
 import { type MapNode, nodesOf, unusedNodes } from './map-nodes.ts';
-import { groupComponents, type ComponentNodes } from './component-names.ts';
+import { boxesOf, type ComponentNodes } from './boxes.ts';
 
 export interface MapPart {
   readonly name: string;
+  /** The type of the component. */
   readonly role: string;
   /** The number of nodes in the component. */
   readonly count: number;
@@ -65,17 +66,17 @@ export const hasMap = (result: RunResult): result is RunResult & Required<Pick<R
 
 /**
  * Builds the data for the system map. Returns undefined if traffic was not counted or there is only one node. It shows
- * only the nodes of `components`, which by default are derived from the names and roles of the nodes.
+ * only the nodes of `components`, which by default are those of the result.
  */
 export function mapOf(result: RunResult, components?: readonly ComponentNodes[]): MapData | undefined {
   if (!hasMap(result)) return undefined;
-  const { traffic, nodes, engine } = result;
+  const { traffic, engine } = result;
   const end = Math.max(1, engine.reached);
   const width = traffic.every * Math.max(1, Math.ceil(end / traffic.every / MOST_BINS));
   const bins = { width, count: Math.ceil(end / width) };
   const unused = unusedNodes(result);
   const idle = idleMaelstromServices(result);
-  const grouped = (components ?? groupComponents(nodes.filter(({ id }) => !idle.includes(id)))).map((part) => ({
+  const grouped = (components ?? boxesOf(componentsWith(result, ({ id }) => !idle.includes(id)))).map((part) => ({
     ...part,
     ids: part.ids.filter((id) => !unused.has(id)),
   }));
@@ -147,12 +148,17 @@ function seriesOf(
   };
 }
 
-function partOf({ name, role, ids }: ComponentNodes, asked: Asked | undefined, result: RunResult, bins: Bins): MapPart {
+function partOf(
+  { name, role, type = role, ids }: ComponentNodes,
+  asked: Asked | undefined,
+  result: RunResult,
+  bins: Bins,
+): MapPart {
   const clients = asked === undefined ? {} : seriesOf(asked, result.engine.reached, bins);
   const own = new Set(ids);
   const regions = [...new Set(result.nodes.filter(({ id }) => own.has(id)).map(({ region }) => region))];
   const placed = result.nodes.some(({ region }) => region !== result.nodes[0]?.region) ? { regions } : {};
-  return { name, role, count: ids.length, nodes: nodesOf(ids, result, bins), ...clients, ...placed };
+  return { name, role: type, count: ids.length, nodes: nodesOf(ids, result, bins), ...clients, ...placed };
 }
 
 const WORDS: Readonly<Record<string, string>> = {

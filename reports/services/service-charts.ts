@@ -9,14 +9,15 @@ import { Collector, countedRequests, type LatencySeries } from '../dashboard/req
 import { counterSeries } from '../dashboard/resource-series.ts';
 import { binAt, binEnd, binLength, chooseBins, compact, totalsPerBin, zeros } from '../dashboard/time-bins.ts';
 import type { Series, TimeBins } from '../dashboard/time-bins.ts';
-import { groupComponents, type ComponentNodes } from '../map/component-names.ts';
+import { componentsWith } from '../base/components.ts';
+import { boxesOf, type ComponentNodes } from '../map/boxes.ts';
 import { NodeMetrics } from '../summary/node-metrics.ts';
 
 const MAX_MARKERS = 24;
 
 /** Returns the dashboard with the charts of the services. A run without clients gets one that has only these. */
 export function withServiceCharts(dashboard: DashboardData | undefined, result: RunResult): DashboardData | undefined {
-  const services = groupComponents(result.nodes.filter(({ service }) => service !== undefined));
+  const services = boxesOf(componentsWith(result, ({ service }) => service !== undefined));
   if (services.length === 0) return dashboard;
   const metrics = new NodeMetrics(result.metrics);
   const machines = services.flatMap(({ ids }) => ids);

@@ -5,7 +5,7 @@ import { Histogram } from '../../sim/metrics/histogram.ts';
 import { loadedIntervalOf } from '../../sim/metrics/loaded-interval.ts';
 import type { OperationTally } from '../../sim/metrics/operation-tally.ts';
 import type { RunResult } from '../../sim/run/result.ts';
-import { groupNodes } from './node-groups.ts';
+import { componentsWith, splitInferred } from '../base/components.ts';
 import { greatest, latencySummary, perSecond, sum, type NodeMetrics } from './node-metrics.ts';
 import type { ClientSummary, OutcomeCounts, RecoverySummary, TimeSpan } from './summary-data.ts';
 import { successesIn, successesOf, talliesByNode } from './tallies.ts';
@@ -25,12 +25,11 @@ export function summariseClients(
   result: RunResult,
   metrics: NodeMetrics,
   tallies: readonly OperationTally[],
-  maxGroups = MAX_GROUPS,
 ): readonly ClientSummary[] {
   // Background jobs are shown with their component, even in a run that has no other operations.
   const byNode = talliesByNode(tallies, 'requests');
-  const clients = result.nodes.filter(({ id }) => byNode.has(id) || metrics.total([id], 'offered') > 0);
-  return groupNodes(clients, maxGroups).map(({ name, nodes }) => {
+  const clients = componentsWith(result, ({ id }) => byNode.has(id) || metrics.total([id], 'offered') > 0);
+  return splitInferred(clients, MAX_GROUPS).map(({ name, instances: nodes }) => {
     const members = new Set(nodes);
     const own = nodes.flatMap((node) => byNode.get(node) ?? []);
     const unsent = (result.neverBegun ?? []).filter((entry) => members.has(clientNodeOf(entry)));

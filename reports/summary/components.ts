@@ -2,9 +2,9 @@
 import type { OperationTally } from '../../sim/metrics/operation-tally.ts';
 import type { RunResult } from '../../sim/run/result.ts';
 import type { LinkTraffic } from '../../sim/world/traffic.ts';
+import { componentsWith, controllersOf, controlNodes, isController, splitInferred } from '../base/components.ts';
 import { countOutcomes } from './clients.ts';
 import { lifecycleOf, rolloutOf } from './lifecycle.ts';
-import { groupNodes, isController, isControlRole } from './node-groups.ts';
 import { amountDuring, perSecond, sum } from './node-metrics.ts';
 import { rejectionsOf } from './rejections.ts';
 import {
@@ -44,17 +44,16 @@ export function summariseComponents(
   clients: ReadonlySet<string>,
   run: LoadedRun,
   tallies: readonly OperationTally[],
-  maxGroups = MAX_COMPONENTS,
 ): readonly ComponentSummary[] {
   const { metrics } = run;
   const jobsByNode = talliesByNode(tallies, 'jobs');
   const throughputOf = throughputMeter(result, run, jobsByNode);
   // A client that also has a CPU, such as a peer, is a component too.
-  const servers = result.nodes.filter(
-    ({ id, service }) =>
-      service === undefined && !isController(id) && (!clients.has(id) || metrics.gauge(id, 'cpu.busy') !== undefined),
-  );
-  return groupNodes(servers, maxGroups).map(({ name, role, nodes: all }) => {
+  const servers = componentsWith(
+    result,
+    ({ id, service }) => service === undefined && (!clients.has(id) || metrics.gauge(id, 'cpu.busy') !== undefined),
+  ).filter((one) => !isController(one));
+  return splitInferred(servers, MAX_COMPONENTS).map(({ name, role, instances: all }) => {
     const nodes = withoutSpares(all, metrics);
     const throughputs = throughputOf(nodes);
     const instances = nodes.map((node, i): InstanceSummary => {
@@ -71,7 +70,7 @@ export function summariseComponents(
     const attemptsPerCall = metrics.attemptsPerCall(nodes);
     const jobs = nodes.flatMap((node) => jobsByNode.get(node) ?? []);
     const rejected = rejectionsOf(nodes, role, metrics);
-    const rollout = role === 'rollout' ? rolloutOf(name, result) : undefined;
+    const rollout = role === 'rollout' ? rolloutOf(all[0] as string, result) : undefined;
     const consumes = jobs
       .flatMap(({ keys }) => keys)
       .find((key) => metrics.counter(key, 'queue.enqueued') !== undefined);
@@ -87,7 +86,7 @@ export function summariseComponents(
       ...(rejected === undefined ? {} : { rejected }),
       ...(jobs.length === 0 ? {} : { jobs: countOutcomes(jobs) }),
       ...(consumes === undefined ? {} : { consumes }),
-      ...lifecycleOf(nodes, run),
+      ...lifecycleOf(nodes, controllersOf(result, name), run),
       ...(rollout === undefined ? {} : { rollout }),
     };
   });
@@ -95,11 +94,12 @@ export function summariseComponents(
 
 /** Returns a function that gives the throughput of each instance of a component, or undefined if it is not known. */
 function throughputMeter(
-  { nodes: all, traffic }: RunResult,
+  result: RunResult,
   { metrics, load, end }: LoadedRun,
   jobsByNode: ReadonlyMap<string, OperationTally>,
 ): (nodes: readonly string[]) => readonly number[] | undefined {
-  const control = new Set(all.filter(({ id, role }) => isControlRole(role) || isController(id)).map(({ id }) => id));
+  const { traffic } = result;
+  const control = controlNodes(result);
   const incoming = new Map<string, LinkTraffic[]>();
   for (const link of traffic?.links ?? []) {
     if (!incoming.has(link.to)) incoming.set(link.to, []);

@@ -1,15 +1,14 @@
 /** Summarises what happened to the instances of a component: kills, scaling and rollouts. */
 import type { RunResult } from '../../sim/run/result.ts';
-import { controllerOf } from './node-groups.ts';
 import { sum, type NamedGauge, type NodeMetrics } from './node-metrics.ts';
 import type { LoadedRun } from './resources.ts';
 import type { ComponentSummary, InstanceCount, KillSummary, RolloutSummary } from './summary-data.ts';
 
 export function lifecycleOf(
   nodes: readonly string[],
+  controllers: readonly string[],
   run: LoadedRun,
 ): Pick<ComponentSummary, 'kills' | 'readinessFailures' | 'scaling'> {
-  const controllers = [...new Set(nodes.map(controllerOf))];
   const kills = killsOf(nodes, controllers, run.metrics);
   const readinessFailures = run.metrics.total(controllers, 'withdrawn');
   const scaling = turningPoints(instanceCounts(nodes, controllers, run));

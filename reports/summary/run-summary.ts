@@ -23,20 +23,17 @@ export function summariseRun(result: RunResult): RunSummary {
   return services.length === 0 ? summary : { ...summary, services };
 }
 
-/**
- * Returns the summary without the services. The simulator that reports embed needs only this part. With more than
- * `maxGroups` client groups or components, those whose names differ only in a number are merged.
- */
-export function summariseLoad(result: RunResult, maxGroups?: number): RunSummary {
+/** Returns the summary without the services. The simulator that reports embed needs only this part. */
+export function summariseLoad(result: RunResult): RunSummary {
   const metrics = new NodeMetrics(result.metrics);
   const end = result.engine.reached;
   const tallies = talliesOf(result);
-  const clients = summariseClients(result, metrics, tallies, maxGroups);
+  const clients = summariseClients(result, metrics, tallies);
   const fromUs = clients.reduce((first, { load }) => Math.min(first, load.fromUs), end);
   const toUs = Math.min(end, greatest(clients.map(({ load }) => load.toUs)));
   const load = toUs > fromUs ? { fromUs, toUs } : { fromUs: 0, toUs: end };
   const clientNodes = new Set(clients.flatMap(({ nodes }) => nodes));
-  const components = summariseComponents(result, clientNodes, { metrics, load, end }, tallies, maxGroups);
+  const components = summariseComponents(result, clientNodes, { metrics, load, end }, tallies);
   const bottleneck = findFatalKills(components, clients, metrics) ?? findBottleneck(components, load);
   return { load, clients, components, ...(bottleneck === undefined ? {} : { bottleneck }) };
 }

@@ -1,18 +1,18 @@
 /** Summarises the services of a run, such as `redis()`: throughput, error responses, latency and lock waits. */
 import type { RunResult } from '../../sim/run/result.ts';
-import { groupComponents } from '../map/component-names.ts';
+import { componentsWith } from '../base/components.ts';
 import { amountDuring, latencySummary, NodeMetrics, perSecond, sum } from './node-metrics.ts';
 import type { ServiceSummary, TimeSpan } from './summary-data.ts';
 
 export function summariseServices(result: RunResult, load: TimeSpan): readonly ServiceSummary[] {
-  const machines = result.nodes.filter(({ service }) => service !== undefined);
-  if (machines.length === 0) return [];
+  const services = componentsWith(result, ({ service }) => service !== undefined);
+  if (services.length === 0) return [];
   const metrics = new NodeMetrics(result.metrics);
   const servedBy = (node: string): number => {
     const { values = [], bucketUs = 1 } = metrics.counter(node, 'served')?.series ?? {};
     return amountDuring(values, bucketUs, load, result.engine.reached);
   };
-  return groupComponents(machines).map(({ name, role, ids }) => {
+  return services.map(({ name, role, instances: ids }) => {
     const requests = metrics.total(ids, 'service.requests');
     const latency = latencySummary(metrics.histogram(ids, 'service.latency'));
     const count = metrics.total(ids, 'lock.waits');

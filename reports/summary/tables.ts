@@ -2,7 +2,7 @@
 import type { Measurement, Verdict } from '../../sim/check/core/verdict.ts';
 import { counted, grouped, length, withUnits } from '../base/quantity.ts';
 import { MAX_COMPONENTS } from './components.ts';
-import { isControlRole } from './node-groups.ts';
+import { isControlRole } from '../base/components.ts';
 import { QUEUE_LIMIT } from './rejections.ts';
 import type {
   Bottleneck,

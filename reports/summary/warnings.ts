@@ -1,9 +1,10 @@
 /** Warns about parts of a scenario that a run did not test: faults without an effect, and components without traffic. */
+import type { RunComponent } from '../../sim/run/components.ts';
 import type { FaultOutcome, RunResult } from '../../sim/run/result.ts';
 import type { Traffic } from '../../sim/world/traffic.ts';
 import { idleMaelstromServices } from '../analysis/maelstrom-run.ts';
+import { componentsWith, controlNodes, isController, isControlRole, splitInferred } from '../base/components.ts';
 import { MAX_COMPONENTS } from './components.ts';
-import { groupNodes, isController, isControlRole, type NodeGroup } from './node-groups.ts';
 import { operatingNodes } from './tallies.ts';
 import { NodeMetrics } from './node-metrics.ts';
 
@@ -27,19 +28,17 @@ export const runWarnings = (result: RunResult): readonly RunWarning[] => [
 /** Returns the warnings that are not about services. The simulator that reports embed needs only these. */
 export function loadWarnings(result: RunResult): readonly RunWarning[] {
   const idle = idleNodes(result);
-  const components = groupNodes(
-    result.nodes.filter(({ id, service }) => !isController(id) && service === undefined),
+  const components = splitInferred(
+    componentsWith(result, ({ service }) => service === undefined).filter((one) => !isController(one)),
     MAX_COMPONENTS,
   );
-  const unused = components.filter(
-    ({ name, role, nodes }) =>
-      !isControlRole(role) && !STANDBY.test(`${name} ${role}`) && nodes.every((id) => idle.has(id)),
+  const serving = components.filter(({ role }) => !isControlRole(role));
+  // A component is used if any of its parts is, such as `orders.brokers` of `orders`.
+  const names = new Set(
+    serving.filter(({ name, role }) => !STANDBY.test(`${name} ${role}`)).map(({ name, owner = name }) => owner),
   );
-  // A helper such as `orders.transactions` belongs to the component `orders`.
-  const ownerOf = (name: string): string => name.replace(/\.[a-z].*$/, '');
-  const used = components.filter(({ role, nodes }) => !isControlRole(role) && nodes.some((id) => !idle.has(id)));
-  const names = new Set(unused.map(({ name }) => ownerOf(name)));
-  for (const { name } of used) names.delete(ownerOf(name));
+  for (const { name, owner = name, instances } of serving)
+    if (instances.some((id) => !idle.has(id))) names.delete(owner);
   for (const name of idleMaelstromServices(result)) names.delete(name);
   return [
     ...result.warnings.map((message): RunWarning => ({ code: 'run', message })),
@@ -69,15 +68,15 @@ const BUSY_PRIMARY = 0.8;
 const IDLE_REPLICA = 0.05;
 
 /** Warns about a store whose replicas could take reads off its overloaded primary, but are sent none. */
-function idleReplicas(result: RunResult, components: readonly NodeGroup[]): readonly RunWarning[] {
-  const stores = components.filter(({ role, nodes }) => role === 'replica' && nodes.length > 1);
+function idleReplicas(result: RunResult, components: readonly RunComponent[]): readonly RunWarning[] {
+  const stores = components.filter(({ role, instances }) => role === 'replica' && instances.length > 1);
   if (stores.length === 0) return [];
   const metrics = new NodeMetrics(result.metrics);
   const cpuOf = (node: string): number => {
     const { mean = 0, capacity = Infinity } = metrics.gauge(node, 'cpu.busy') ?? {};
     return mean / capacity;
   };
-  return stores.flatMap(({ name, nodes }): readonly RunWarning[] => {
+  return stores.flatMap(({ name, instances: nodes }): readonly RunWarning[] => {
     const [primary = '', next = ''] = nodes.toSorted((a, b) => cpuOf(b) - cpuOf(a));
     const isLopsided = cpuOf(primary) >= BUSY_PRIMARY && cpuOf(next) < IDLE_REPLICA;
     if (!isLopsided || metrics.total(nodes, 'replica-reads') > 0) return [];
@@ -87,8 +86,10 @@ function idleReplicas(result: RunResult, components: readonly NodeGroup[]): read
 }
 
 /** A fault on a component is one fault per instance. It has had an effect if any of them has, even if a standby was idle. */
-function faultGroups({ faults }: RunResult, components: readonly NodeGroup[]): readonly (readonly FaultOutcome[])[] {
-  const componentOf = new Map(components.flatMap(({ name, nodes }) => nodes.map((node) => [node, name] as const)));
+function faultGroups({ faults }: RunResult, components: readonly RunComponent[]): readonly (readonly FaultOutcome[])[] {
+  const componentOf = new Map(
+    components.flatMap(({ name, instances }) => instances.map((node) => [node, name] as const)),
+  );
   const groups = new Map<string, FaultOutcome[]>();
   for (const fault of faults) {
     const words = fault.text.split(' ').map((word) => componentOf.get(word) ?? word);
@@ -133,7 +134,7 @@ function isSilentAfter({ links, every }: Traffic, node: string, at: number): boo
  */
 function idleNodes(result: RunResult): ReadonlySet<string> {
   const { traffic, nodes, metrics, output } = result;
-  const control = new Set(nodes.filter(({ id, role }) => isControlRole(role) || isController(id)).map(({ id }) => id));
+  const control = controlNodes(result);
   const sources = new Set([
     ...operatingNodes(result),
     ...metrics.counters.filter(({ name, value }) => name === 'offered' && value > 0).map(({ scope }) => scope),

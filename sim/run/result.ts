@@ -15,6 +15,7 @@ import type { ClockTurn } from '../world/node-clock.ts';
 import type { PrintedLines } from '../world/output.ts';
 import type { Traffic } from '../world/traffic.ts';
 import type { OperationLimits } from '../world/operation-limits.ts';
+import type { RunComponent } from './components.ts';
 
 /** The version of the result's schema. It is incremented when a field changes its meaning. */
 export const RESULT_SCHEMA_VERSION = 1;
@@ -109,6 +110,8 @@ export interface RunResult {
     /** The changes of the node's clock, if the run was recorded and the clock ever differed from true time. */
     readonly clock?: readonly ClockTurn[];
   }[];
+  /** The components and client groups, each with its type, instances and endpoints. Absent in results stored before 0.4.0. */
+  readonly components?: readonly RunComponent[];
   /** The distinct roles and phases that nodes had when any fault started or ended, and at the end of the run. */
   readonly phases?: readonly ObservedPhase[];
   /** The history. It is empty if a run with `history: 'auto'` has dropped it. */

@@ -15,6 +15,7 @@ import type { FaultlessRun } from '../check/core/check.ts';
 import { undecidedIfFaultsMissed } from '../check/core/not-evaluated.ts';
 import type { Verdict } from '../check/core/verdict.ts';
 import { validateChecks } from '../check/core/validation.ts';
+import { listComponents } from './components.ts';
 import { compareExpectation } from './expectation-outcome.ts';
 import type { Fault } from '../faults/core/fault.ts';
 import { Injector } from '../faults/inject/injector.ts';
@@ -379,6 +380,7 @@ function conclude(
     ...(healed === undefined ? {} : { healedAt: healed }),
     ...answerOf(scenario, run),
     nodes: world.nodes.map(nodeOutcome),
+    components: listComponents(world.nodes),
     phases: injector.sightings.all,
     ...run.readers.fields,
     ...printedBy(world),

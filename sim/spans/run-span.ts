@@ -46,11 +46,9 @@ export interface RunSpan {
   isCancelled?: boolean;
 }
 
-/** The result of `runWithSpans`. The additional fields are not public. */
+/** The result of `runWithSpans`. The additional field is not public. */
 export interface ResultWithSpans extends RunResult {
   readonly spans: readonly RunSpan[];
-  /** The component of each node, if the scenario is a design. */
-  readonly components: readonly (readonly [node: string, component: string])[];
 }
 
 /** The spans of a run in progress. */

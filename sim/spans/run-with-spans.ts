@@ -5,7 +5,6 @@ import type { RunResult } from '../run/result.ts';
 import type { Scenario } from '../run/scenario.ts';
 import type { World } from '../world/world.ts';
 import type { ResultWithSpans } from './run-span.ts';
-import { declaredComponents } from './declared-components.ts';
 import { SpanTracer } from './span-tracer.ts';
 
 /**
@@ -18,7 +17,6 @@ export function runWithSpans(scenario: Scenario, options: Omit<RunOptions, 'reco
   const { record = false } = (options ?? {}) as RunOptions;
   if (record !== false) throw new ConfigError('runWithSpans.record', record, 'no trace; use run() to record one');
   const tracers = new Map<World, SpanTracer>();
-  let components: ResultWithSpans['components'] = [];
   const build: Scenario['build'] = (context) => {
     const world = context.world as World;
     // A pilot run watches steps to find the times of faults.
@@ -28,14 +26,12 @@ export function runWithSpans(scenario: Scenario, options: Omit<RunOptions, 'reco
       world.steps = tracer.programs;
       tracers.set(world, tracer);
     }
-    const built = scenario.build(context);
-    components = declaredComponents(built);
-    return built;
+    return scenario.build(context);
   };
   const result = run({ ...scenario, build }, options);
   // A check can compare the run with another one that has no faults.
   const [, tracer] = [...tracers].find(([world]) => world.running) as [World, SpanTracer];
   tracer.programs.finish();
-  const withSpans: ResultWithSpans = { ...result, spans: tracer.spans.all, components };
+  const withSpans: ResultWithSpans = { ...result, spans: tracer.spans.all };
   return withSpans;
 }

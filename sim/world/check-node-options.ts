@@ -5,11 +5,13 @@ import type { NodeRef } from './actor.ts';
 import type { CpuOptions } from './cpu.ts';
 import type { DiskOptions } from './disk.ts';
 import type { ClockOptions } from './node-clock.ts';
+import { checkNodeComponent } from './node-component.ts';
 import type { NodeOptions } from './node.ts';
 import type { NtpOptions } from './ntp.ts';
 
 const NODE: OptionFields<NodeOptions<never, never>> = {
   actor: 'an actor, such as kvStore()',
+  component: true,
   zone: true,
   region: true,
   cpu: true,
@@ -32,13 +34,14 @@ const NTP: OptionFields<NtpOptions> = { every: true, uncertainty: true, slewPpm:
 export function checkNodeOptions(options: NodeOptions<never, never>, id: string): void {
   const where = `node ${id}`;
   checkOptions(options, NODE, where);
-  const { cpu, disk, clock, ntp, pools = {}, multiplexed = [], throttles = false } = options;
+  const { component, cpu, disk, clock, ntp, pools = {}, multiplexed = [], throttles = false } = options;
   if (typeof throttles !== 'boolean') throw new ConfigError(`${where}.throttles`, throttles, 'true or false');
   if (
     !Array.isArray(multiplexed) ||
     multiplexed.some((callee: NodeRef | undefined) => typeof callee?.index !== 'number')
   )
     throw new ConfigError(`${where}.multiplexed`, multiplexed, 'a list of nodes');
+  if (component !== undefined) checkNodeComponent(component, `${where}.component`);
   if (cpu !== undefined) checkOptions(cpu, CPU, `${where}.cpu`);
   if (disk !== undefined) checkOptions(disk, DISK, `${where}.disk`);
   if (clock !== undefined) checkOptions(clock, CLOCK, `${where}.clock`);

@@ -32,6 +32,7 @@ import { NtpClient, type NtpOptions } from './ntp.ts';
 import { Supervisor, type SupervisorOptions } from './supervisor.ts';
 import { Release } from './release.ts';
 import type { Unsent } from './unsent-messages.ts';
+import type { NodeComponent } from './node-component.ts';
 import { OpenOperations } from './open-operations.ts';
 import { Pool } from './pool.ts';
 import type { World } from './world.ts';
@@ -43,6 +44,11 @@ export type Lifecycle = 'up' | 'paused' | 'crashed' | 'restarting' | 'gone';
 export interface NodeOptions<S, P> {
   /** The actor that the node runs. */
   readonly actor: Actor<S, P>;
+  /**
+   * The component of which the node is an instance, for summaries, maps and spans: `{ name: 'api' }`.
+   * @defaultValue Nodes of one role whose names differ only in a final number form a component.
+   */
+  readonly component?: NodeComponent;
   /**
    * The availability zone, a failure domain within the region.
    * @defaultValue `'zone-a'`
@@ -318,6 +324,10 @@ export class Node {
   /** The outgoing links, by destination index. */
   get links(): Map<number, Link> {
     return (this.linkTable ??= new Map());
+  }
+
+  get component(): NodeComponent | undefined {
+    return this.options.component;
   }
 
   get throttles(): boolean {

@@ -6,7 +6,8 @@ import { frameOf } from '../../reports/map/frame.ts';
 import { layoutOf } from '../../reports/map/layout.ts';
 import { type MapData, mapOf } from '../../reports/map/map-data.ts';
 import type { MapNode } from '../../reports/map/map-nodes.ts';
-import { groupComponents } from '../../reports/map/component-names.ts';
+import { boxesOf } from '../../reports/map/boxes.ts';
+import { listComponents } from '../../sim/run/components.ts';
 import { describeMap, mapTable } from '../../reports/map/description.ts';
 import { scenarios } from '../../scenarios/index.ts';
 import {
@@ -82,6 +83,8 @@ describe('the layout of a map', () => {
 });
 
 describe('the map of a run', () => {
+  const groupComponents = (nodes: { id: string; role: string }[]) => boxesOf(listComponents(nodes));
+
   test('groups instances into a component, and separates components of one role by name', () => {
     const nodes = ['api.1', 'api.2', 'web.1', 'web.2', 'db'].map((id) => ({ id, role: 'server' }));
     expect(groupComponents(nodes).map(({ name, ids }) => [name, ids.length])).toEqual([
@@ -96,7 +99,10 @@ describe('the map of a run', () => {
   test('keeps 40 services apart under unique names, and leaves out controllers', () => {
     const names = Array.from({ length: 40 }, (_, i) => `svc${i}`);
     const ids = names.flatMap((name, i) => (i % 2 === 0 ? [name] : [`${name}.1`, `${name}.2`, `${name}.controller`]));
-    const parts = groupComponents([...ids, 'operator.actions'].map((id) => ({ id, role: 'server' })));
+    const parts = groupComponents([
+      ...ids.map((id) => ({ id, role: id.endsWith('controller') ? 'controller' : 'server' })),
+      { id: 'operator.actions', role: 'runbook' },
+    ]);
     expect(parts.map(({ name }) => name)).toEqual(names);
     expect(parts.flatMap((part) => part.ids)).toHaveLength(60);
     const twins = groupComponents(['a1', 'a2', 'b1', 'b2'].map((id) => ({ id, role: 'store' })));
@@ -118,7 +124,7 @@ describe('the map of a run', () => {
     const ids = Array.from({ length: 500 }, (_, i) => `web${i + 1}`);
     const nodes = ids.map((id) => ({ id, role: 'web', zone: 'a', region: 'r', phase: 'web', status: 'up' }));
     const fault = { id: 'F1', text: 'crash web400', at: 0, until: s(5), nodes: ['web400'], effects: 1 };
-    const map = mapOf({ ...result, nodes, faults: [fault] }) as MapData;
+    const map = mapOf({ ...result, components: listComponents(nodes), nodes, faults: [fault] }) as MapData;
     expect(map.parts).toMatchObject([{ name: 'web', count: 500 }]);
     expect(map.parts[0]?.nodes.map(({ id }) => id)).toContain('web400');
     expect(JSON.stringify(map).length).toBeLessThan(20_000);

@@ -2,7 +2,8 @@ import { describe, expect, test } from '@jest/globals';
 import { client, openLoop, serverNode, type ServiceProtocol } from '../../models/index.ts';
 import { summariseRun, type ClientSummary, type ComponentSummary, type RunSummary } from '../../reports/index.ts';
 import { amountDuring } from '../../reports/summary/node-metrics.ts';
-import { groupNodes } from '../../reports/summary/node-groups.ts';
+import { splitInferred } from '../../reports/base/components.ts';
+import { listComponents } from '../../sim/run/components.ts';
 import { defineActor, defineScenario, holds, ms, run, s, type NodeRef, type WorldBuilder } from '../../sim/index.ts';
 import { runDesign } from '../support/run-design.ts';
 
@@ -276,9 +277,15 @@ components:
 });
 
 test('numbered nodes are separate components unless there are too many', () => {
-  const nodes = ['s1', 's2', 'web-1', 'web-2', 'api.1', 'api.2'].map((id) => ({ id, role: 'server' }));
-  expect(groupNodes(nodes, 5).map(({ name }) => name)).toEqual(['s1', 's2', 'web-1', 'web-2', 'api']);
-  expect(groupNodes(nodes, 4).map(({ name }) => name)).toEqual(['s*', 'web-*', 'api']);
+  const nodes = ['s1', 's2', 'web-1', 'web-2', 'api.1', 'api.2'].map((id) => ({ id, role: 'cache' }));
+  expect(splitInferred(listComponents(nodes), 5).map(({ name }) => name)).toEqual([
+    's1',
+    's2',
+    'web-1',
+    'web-2',
+    'api',
+  ]);
+  expect(splitInferred(listComponents(nodes), 4).map(({ name }) => name)).toEqual(['cache', 'web', 'api']);
 });
 
 test('a bucket on the edge of an interval is split according to its outer neighbour', () => {

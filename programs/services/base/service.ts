@@ -39,6 +39,8 @@ export interface Deployment<H extends object> {
 export interface ServiceMachine {
   /** Starts the server, at the first boot and again after each crash or kill. It must listen before it returns. */
   readonly start: (host: ServiceHost) => void;
+  /** The part of the service that the machine belongs to, such as `sentinel`. Reports show each part as a component. */
+  readonly part?: string | undefined;
   /** Returns the machine whose address DNS gives in place of this one's, such as the primary after a failover. */
   readonly successor?: (() => string) | undefined;
   readonly node?: ServiceNodeOptions | undefined;

@@ -49,7 +49,8 @@ function deploy(plan: Plan, { name, isRunning }: ServicePlace, node: KafkaOption
     ]),
   );
   const names = controller ? { [name]: Object.keys(machines), [`${name}-1`]: name } : {};
-  if (controller) machines[controller.host] = { node, start: (host) => startController(host, cluster, peerPort) };
+  if (controller)
+    machines[controller.host] = { node, part: 'controller', start: (host) => startController(host, cluster, peerPort) };
   const replica: ReadReplica = (id, key) => {
     const { broker, disk } = slots[id - 1] as Slot;
     const log = isRunning(machineOf(id)) && !broker?.scheduler.isStopped ? broker?.partitions.get(key)?.log : undefined;

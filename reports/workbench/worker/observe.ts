@@ -3,13 +3,14 @@ import { latencyStart, run, type Fault, type Operation, type RunResult, type Sce
 import type { Design } from '../../../design/index.ts';
 import { dashboardOf } from '../../dashboard/dashboard-data.ts';
 import type { Bins } from '../../map/bins.ts';
+import { componentsOf } from '../../base/components.ts';
+import { boxesOf } from '../../map/boxes.ts';
 import { mapOf, type MapData, type MapPart } from '../../map/map-data.ts';
 import { withUnits } from '../../base/quantity.ts';
 import { hostOf } from '../../analysis/steps.ts';
 import type { CheckResult, Latency, Outcome } from '../messages.ts';
 import { isUser } from '../component-names.ts';
 import { Ejections } from './balancers.ts';
-import { componentsOf } from './components.ts';
 import { PROGRESS, progressCheck } from './progress.ts';
 import type { Choice } from './variants.ts';
 
@@ -25,7 +26,7 @@ export function outcomeOf(
   const observers = [ejections.check, progressCheck(report)];
   const watched: Scenario = { ...scenario, checks: (built) => [...scenario.checks(built), ...observers] };
   const result = run(watched, { seed: scenario.seed, params, traffic: { latency: true } });
-  const components = componentsOf(design, result.nodes);
+  const components = boxesOf(componentsOf(result).filter(({ owner }) => owner === undefined));
   const map = mapOf(result, components);
   if (map === undefined)
     throw new Error('the design has only one component; add a second one for it to communicate with');

@@ -61,9 +61,11 @@ export class RedisDeployment implements Deployment<RedisHandle> {
     this.sentinels = numbered('sentinel', sentinel.instances);
     for (const machine of this.servers) {
       const successor = machine === name ? (): string => this.primary : undefined;
-      this.machines[machine] = { node, successor, start: (host) => this.startServer(host) };
+      const part = machine === name ? undefined : 'replica';
+      this.machines[machine] = { node, part, successor, start: (host) => this.startServer(host) };
     }
-    for (const machine of this.sentinels) this.machines[machine] = { node, start: (host) => this.startSentinel(host) };
+    for (const machine of this.sentinels)
+      this.machines[machine] = { node, part: 'sentinel', start: (host) => this.startSentinel(host) };
     if (this.sentinels.length > 0) this.names[`${name}-sentinel`] = this.sentinels;
     const db = (index: number): RedisReader => readerOf(name, (words) => this.read(index, words));
     this.handle = { ...db(0), db, primary: () => this.primary };

@@ -1,0 +1,37 @@
+/** The node option that states which component a node is an instance of. */
+import { ConfigError } from '../base/errors.ts';
+import { checkOptions, type OptionFields } from '../base/options.ts';
+
+/** The component of a node. Nodes that give the same name are its instances, and the first one describes it. */
+export interface NodeComponent {
+  /** The name that reports show. */
+  readonly name: string;
+  /**
+   * The kind of component, such as `load balancer`.
+   * @defaultValue The role of the node.
+   */
+  readonly type?: string;
+  /**
+   * The names of the endpoints that it serves or, for a client group, requests.
+   * @defaultValue `[]`
+   */
+  readonly endpoints?: readonly string[];
+  /**
+   * The component that this one is a part of, such as the database of a failover operator.
+   * @defaultValue None.
+   */
+  readonly owner?: string;
+}
+
+const FIELDS: OptionFields<NodeComponent> = { name: 'a name', type: true, endpoints: true, owner: true };
+
+const isName = (value: unknown): boolean => typeof value === 'string' && value !== '';
+
+/** @throws ConfigError if a field is invalid. */
+export function checkNodeComponent(component: NodeComponent, where: string): void {
+  const { endpoints = [], ...names } = checkOptions(component, FIELDS, where);
+  for (const [field, value] of Object.entries(names))
+    if (value !== undefined && !isName(value)) throw new ConfigError(`${where}.${field}`, value, 'a non-empty string');
+  if (!Array.isArray(endpoints) || !endpoints.every(isName))
+    throw new ConfigError(`${where}.endpoints`, endpoints, 'a list of names');
+}
