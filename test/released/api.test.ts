@@ -1,42 +1,46 @@
-/** Exports, command-line flags and JSON output of release 0.2.0. Names may be added, but none may be removed. */
+/** Exports, command-line flags and JSON output of the releases since 0.2.0. Names may be added, but none may be removed. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { spawnSync } from 'node:child_process';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from '@jest/globals';
 import { attempt } from '../support/attempt-command.ts';
-import { exportedNames, fieldPaths, missing, released } from './surface.ts';
+import { exportedNames, fieldPaths, missing, releasedEntries } from './surface.ts';
 
 const words = (text: string): string[] => text.split(' ').filter((word) => word !== '');
 
-const subpaths = released<Record<string, { values: string; types: string }>>('exports.json');
+const subpaths = releasedEntries<{ values: string; types: string }>('exports.json');
 
-test.each(Object.entries(subpaths))('%s exports every released value and type', async (subpath, { values, types }) => {
+test.each(subpaths)('%s exports every released value and type', async (subpath, { values, types }) => {
   const module = (await import(subpath)) as Record<string, unknown>;
   expect(words(values).filter((name) => module[name] === undefined)).toEqual([]);
   expect(missing(words(types), exportedNames(new URL(import.meta.resolve(subpath))))).toEqual([]);
 });
 
 /** Placeholders for required arguments. The command is rejected before it reads them. */
-const ARGUMENTS: Readonly<Record<string, readonly string[]>> = { init: [], list: [], compare: ['a', 'b'] };
+const ARGUMENTS: Readonly<Record<string, readonly string[]>> = {
+  init: [],
+  list: [],
+  compare: ['a', 'b'],
+  go: ['build', 'a'],
+  maelstrom: ['test'],
+  export: ['a', '--format=otlp'],
+};
 
 /** These print their output and exit before other options are validated. */
 const INFORMATIONAL = ['-h', '--help', '--version'];
 
-test.each(Object.entries(released<Record<string, string>>('flags.json')))(
-  'orrery %s accepts every released flag',
-  async (command, names) => {
-    const flags = words(names)
-      .filter((flag) => !INFORMATIONAL.includes(flag))
-      .map((flag) => (flag.startsWith('--no-') ? flag : `${flag}=1`));
-    const start = [command, ...(ARGUMENTS[command] ?? ['a'])];
-    // The error names the first unknown option, so it names the last one only if all the others are known.
-    const known = await attempt([...start, ...flags, '--zz-last']);
-    expect(known).toMatchObject({ code: 2, err: expect.stringContaining('--zz-last') });
-    const unknown = await attempt([...start, '--zz-first=1', ...flags, '--zz-last']);
-    expect(unknown.err).not.toContain('--zz-last');
-  },
-);
+test.each(releasedEntries<string>('flags.json'))('orrery %s accepts every released flag', async (command, names) => {
+  const flags = words(names)
+    .filter((flag) => !INFORMATIONAL.includes(flag))
+    .map((flag) => (flag.startsWith('--no-') ? flag : `${flag}=1`));
+  const start = [command, ...(ARGUMENTS[command] ?? ['a'])];
+  // The error names the first unknown option, so it names the last one only if all the others are known.
+  const known = await attempt([...start, ...flags, '--zz-last']);
+  expect(known).toMatchObject({ code: 2, err: expect.stringContaining('--zz-last') });
+  const unknown = await attempt([...start, '--zz-first=1', ...flags, '--zz-last']);
+  expect(unknown.err).not.toContain('--zz-last');
+});
 
 const folder = mkdtempSync(join(tmpdir(), 'orrery-released-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -49,7 +53,7 @@ test.each(INFORMATIONAL)('orrery run %s succeeds', (flag) => {
 });
 
 // The fields of a run's result are compared in test/scenarios/scenarios.test.ts, which runs every bundled scenario.
-test.each(Object.entries(released<Record<string, string[]>>('json-output.json')))(
+test.each(releasedEntries<string[]>('json-output.json'))(
   'orrery %s --json prints every released field',
   (command, fields) => {
     const { stdout } = orrery([...words(command).map((word) => (word === 'OUT' ? folder : word)), '--json']);

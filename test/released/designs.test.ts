@@ -1,9 +1,10 @@
-/** YAML keys, enum values, check names and metric names of release 0.2.0. */
+/** YAML keys, enum values, check names and metric names of the releases since 0.2.0. */
 import { describe, expect, test } from '@jest/globals';
 import { readDocument, scenarioOf } from 'orrery/models/documents';
 import { figuresOf, run, type RunResult, type Scenario } from 'orrery';
+import { designSchema } from 'orrery/design';
 import { stringify } from 'yaml';
-import { checkNames, metricNames, missing, released } from './surface.ts';
+import { checkNames, metricNames, missing, released, schemaNames } from './surface.ts';
 
 interface Design {
   readonly parts: Readonly<Record<string, object>>;
@@ -23,6 +24,15 @@ function load(design: object): Scenario {
 }
 
 describe('YAML keys', () => {
+  test('the schema has every key and enum value of release 0.3.0', () => {
+    const current = schemaNames(designSchema());
+    const lost = Object.entries(released<Record<string, string[]>>('yaml-names.json', '0.3.0')).flatMap(
+      ([all, paths]) =>
+        paths.flatMap((path) => missing(all.split('|'), current.get(path) ?? []).map((name) => `${path}: ${name}`)),
+    );
+    expect(lost).toEqual([]);
+  });
+
   test.each(components)('%s: %s accepts %j', (name, component, fields) => {
     const design = designs[name] as Design;
     load({ ...design, parts: { ...design.parts, [component]: { ...design.parts[component], ...fields } } });

@@ -1,9 +1,9 @@
-/** Names and parameters of the bundled scenarios of release 0.2.0. test/scenarios/scenarios.test.ts compares their results. */
+/** Names and parameters of the bundled scenarios since release 0.2.0. test/scenarios/scenarios.test.ts compares their results. */
 import { expect, test } from '@jest/globals';
 import { scenarios } from 'orrery/scenarios';
-import { released } from './surface.ts';
+import { releasedEntries } from './surface.ts';
 
-const table = Object.entries(released<Record<string, { params: string[] }>>('scenarios.json'));
+const table = releasedEntries<{ params: string[] }>('scenarios.json');
 
 test.each(table)('%s accepts its released parameters: every choice, and every default', (name, { params }) => {
   const scenario = scenarios.find((one) => one.name === name);

@@ -4,11 +4,18 @@ import { parse } from 'yaml';
 import type { RunResult } from '../../sim/index.ts';
 import { parseModule } from '../tidy/module.ts';
 
-/** Reads a list of release 0.2.0. JSON is valid YAML, but the JSON parser is much faster. */
-export function released<T>(file: string): T {
-  const text = readFileSync(new URL(`0.2.0/${file}`, import.meta.url), 'utf8');
+/** Reads a list of a release. JSON is valid YAML, but the JSON parser is much faster. */
+export function released<T>(file: string, release = '0.2.0'): T {
+  const text = readFileSync(new URL(`${release}/${file}`, import.meta.url), 'utf8');
   return (file.endsWith('.json') ? JSON.parse(text) : parse(text)) as T;
 }
+
+/** The folder of each release lists only what it added. */
+export const RELEASES = ['0.2.0', '0.3.0'];
+
+/** Returns the entries of a list in all releases. */
+export const releasedEntries = <T>(file: string): [string, T][] =>
+  RELEASES.flatMap((release) => Object.entries(released<Record<string, T>>(file, release)));
 
 /** The released names that are not among the current ones. */
 export function missing(releasedNames: readonly string[], currentNames: Iterable<string | undefined>): string[] {
@@ -50,5 +57,27 @@ export function fieldPaths(value: unknown, path = '', found = new Set<string>())
       if (!FREE_FORM.has(key)) fieldPaths(item, inner, found);
     }
   }
+  return found;
+}
+
+interface SchemaNode {
+  readonly properties?: Record<string, SchemaNode>;
+  readonly definitions?: Record<string, SchemaNode>;
+  readonly enum?: readonly unknown[];
+}
+
+/** The keys and the enum values of a JSON Schema, by the path of the map or the field that accepts them. */
+export function schemaNames(
+  node: unknown,
+  path = '',
+  found = new Map<string, Set<string>>(),
+): Map<string, Set<string>> {
+  if (typeof node !== 'object' || node === null) return found;
+  const { properties, definitions, enum: values = [], ...rest } = node as SchemaNode;
+  for (const name of [...Object.keys(properties ?? {}), ...values.map(String)])
+    found.set(path, (found.get(path) ?? new Set<string>()).add(name));
+  for (const [key, inner] of Object.entries({ ...properties, ...definitions }))
+    schemaNames(inner, `${path}/${key}`, found);
+  for (const inner of Object.values(rest)) schemaNames(inner, path, found);
   return found;
 }

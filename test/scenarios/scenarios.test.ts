@@ -9,7 +9,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
 import { run, type RunResult, type Scenario } from '../../sim/index.ts';
 import { questions, scenarios } from '../../scenarios/index.ts';
-import { checkNames, fieldPaths, metricNames, missing, released } from '../released/surface.ts';
+import { checkNames, fieldPaths, metricNames, missing, released, RELEASES } from '../released/surface.ts';
 
 const FILE = new URL('golden-digests.json', import.meta.url);
 const golden = JSON.parse(readFileSync(FILE, 'utf8')) as Record<string, string>;
@@ -103,9 +103,9 @@ test('the checks catch the self-test store that drops writes', () => {
   ]);
 });
 
-describe('release 0.2.0', () => {
-  const checks = released<Record<string, { checks: string[] }>>('scenarios.json');
-  const { metrics, fields } = released<{ metrics: string[]; fields: string[] }>('scenario-results.json');
+describe.each(RELEASES)('release %s', (release) => {
+  const checks = released<Record<string, { checks: string[] }>>('scenarios.json', release);
+  const { metrics, fields } = released<{ metrics: string[]; fields: string[] }>('scenario-results.json', release);
 
   test.each(table.filter(({ name }) => name in checks))('$name keeps its check names', ({ name, scenario }) => {
     expect(missing(checks[name]?.checks ?? [], checkNames(atItsSeed(scenario)))).toEqual([]);
