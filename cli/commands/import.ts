@@ -1,12 +1,12 @@
 /** `orrery import` converts Compose files or Kubernetes manifests to a YAML design. */
-import { readdirSync, statSync, type Stats } from 'node:fs';
-import { join } from 'node:path';
+import { readdirSync, readFileSync, statSync, type Stats } from 'node:fs';
+import { basename, join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { importDesign, type Entry, type Files } from '../../design/import/index.ts';
 import { ConfigError } from '../../sim/index.ts';
-import { decoded } from '../host/decode.ts';
+import { decoded, decodedLeniently } from '../host/decode.ts';
 import { ExitCode } from '../host/exit-codes.ts';
-import { readText } from '../host/files.ts';
+import { readText, unreadable } from '../host/files.ts';
 import type { Terminal } from '../host/terminal.ts';
 
 interface ImportArguments {
@@ -118,10 +118,15 @@ const listed = (folder: string, depth: number): readonly string[] =>
 export const PROJECT_FILES: Files = {
   read(path) {
     const stats = statOf(path);
-    if (stats?.isFile() !== true || stats.size > MAX_BYTES) return undefined;
+    if (stats?.isFile() !== true) return undefined;
     try {
-      return readText(path, 'input');
-    } catch {
+      if (stats.size > MAX_BYTES) throw new Error(`it is larger than ${MAX_BYTES / 1e6} MB`);
+      const text = decodedLeniently(readFileSync(path));
+      if (text === undefined) throw new Error('it is not text; save it as UTF-8');
+      return text;
+    } catch (error) {
+      // An absent `.env` is normal, so an unreadable one would silently give every variable its default.
+      if (basename(path) === '.env') throw unreadable(path, 'env file', error);
       return undefined;
     }
   },

@@ -67,3 +67,16 @@ function linesBeforeBadByte(bytes: Uint8Array): number {
  */
 export const decoded = (bytes: Uint8Array, path: string, what: string): string =>
   new TextDecoding(path, what).text(bytes, true);
+
+/**
+ * Decodes a file of another tool, such as `.env` or `nginx.conf`. Those tools accept any bytes, so text that is not
+ * Unicode is read as Windows-1252, which keeps ASCII and gives each other byte its own character. Returns undefined for
+ * binary data.
+ */
+export function decodedLeniently(bytes: Uint8Array): string | undefined {
+  try {
+    return decoded(bytes, '', '');
+  } catch {
+    return bytes.includes(0) ? undefined : new TextDecoder('windows-1252').decode(bytes).replace(/^ï»¿/, '');
+  }
+}

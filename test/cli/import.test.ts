@@ -93,3 +93,11 @@ test('--source reads the code of each service, follows no links, and must be a f
   expect((await components(folder, '--source', join(folder, 'src'))).shop.calls).toEqual({ cart: {} });
   expect(await attempt(['import', folder, '--source', join(folder, 'missing')])).toMatchObject({ code: 2, out: [] });
 });
+
+test('a .env in Windows-1252 is read, and one that is not text is rejected', async () => {
+  const folder = project({ 'compose.yaml': compose({ web: { scale: '${ORRERY_TEST_SCALE:-1}' } }) });
+  writeFileSync(join(folder, '.env'), Buffer.from('# café\r\nORRERY_TEST_SCALE=5\r\n', 'latin1'));
+  expect((await components(folder)).web.instances).toBe(5);
+  writeFileSync(join(folder, '.env'), Buffer.from([0, 0, 0, 0xe9, 0]));
+  expect(await attempt(['import', folder])).toMatchObject({ code: 2, err: expect.stringContaining('.env') });
+});

@@ -25,10 +25,14 @@ export const isNotCalled = (label: string): boolean => NOT_CALLED.test(dashed(la
 
 const HOST = /^[a-z0-9_][\w.-]{0,252}$/i;
 const MAX_TOKEN = 2_000;
+/** The prefix that selects DNS service discovery in Thanos, Loki and Mimir, or gRPC's resolver. */
+const DISCOVERY = /^dns(?:srv(?:noa)?)?\+|^dns:(?=[a-z_])/i;
+/** The labels for the port and the protocol, which precede the host in the name of an SRV record. */
+const SRV_LABELS = /^_[\w-]+\._(?:tcp|udp|sctp)\./i;
 
 function hostsIn(authority: string, source: string, scheme?: string): Address[] {
   return authority.split(',').flatMap((part) => {
-    const [host = '', port] = part.split(':');
+    const [host = '', port] = part.replace(DISCOVERY, '').replace(SRV_LABELS, '').split(':');
     if (!HOST.test(host) || /^\d+$/.test(host)) return [];
     return [{ host: host.toLowerCase().replace(/\.$/, ''), port: Number(port) || undefined, scheme, source }];
   });
@@ -54,7 +58,8 @@ export function addressesIn(text: string, source: string, isHost = false): reado
     const bare = (/@tcp\(([^)]*)\)/.exec(value)?.[1] ?? value).replace(/^tcp:/, '');
     const isNamed = (isHost && key === undefined) || HOST_KEY.test(label) || /^(?:-h|-to|source)$/.test(label);
     const isEvident = /^[\w.-]+(?::\d{2,5}(?:[,/]|$)|\.svc(?:\.|$))/.test(bare);
-    return isNamed || isEvident ? hostsIn(bare.split('/')[0] ?? '', source) : [];
+    const isDiscovered = DISCOVERY.test(bare) || SRV_LABELS.test(bare);
+    return isNamed || isEvident || isDiscovered ? hostsIn(bare.split('/')[0] ?? '', source) : [];
   });
 }
 

@@ -3,7 +3,7 @@ import { isBacking, type Role } from '../base/products.ts';
 import type { Probe } from '../base/system.ts';
 import { calleesOf, isStore, type Service } from '../infer/graph.ts';
 import { comment, entry, flowMap, formatMillis, formatPercent, formatSeconds, indented } from './lines.ts';
-import { concurrencyOf, routesRequests, type Size, type Sizing } from './sizing.ts';
+import { concurrencyOf, type Size, type Sizing } from './sizing.ts';
 
 const TYPES: Partial<Record<Role, string>> = {
   sql: 'sql database',
@@ -41,7 +41,7 @@ export function componentLines(service: Service, sizing: Sizing, isBalanced: boo
   return [
     ...service.guesses.slice(0, 6).map((guess) => comment(`guess: ${guess}`, 140)),
     `${name}:${name === workload.name ? '' : ` ${comment(`renamed from ${workload.name}`, 100)}`}`,
-    ...indented([...entry('type', type), ...fields, ...callLines(service, sizing)]),
+    ...indented([...entry('type', type), ...fields, ...callLines(service, sizing), ...endpointLines(size)]),
   ];
 }
 
@@ -159,6 +159,8 @@ function callLines(service: Service, sizing: Sizing): readonly string[] {
   const rank = (callee: Service): number =>
     isStore(callee) || callee.role === 'pooler' ? 2 : isBacking(callee.role) ? 0 : 1;
   const calls = [...service.calls].toSorted(([a], [b]) => rank(a) - rank(b));
+  const { routes, shares } = sizing.of(service);
+  const [endpoint] = service.role === 'worker' ? sizing.routing.endpointsFrom(service) : [];
   const lines = calls.flatMap(([callee, { evidence, reason, cache, only, replicaSource }]) => {
     const source =
       evidence === 'guess'
@@ -167,10 +169,11 @@ function callLines(service: Service, sizing: Sizing): readonly string[] {
           ? `guess from ${reason}`
           : `from ${reason}`;
     if (service.balances !== undefined) return [`- ${callee.name} ${comment(source, 100)}`];
-    const share = sizing.of(service).shares.get(callee) ?? 1;
+    const share = routes.has(callee) ? 1 : (shares.get(callee) ?? 1);
     const timeout = timeoutFor([sizing.of(callee)]);
     const options = {
       for: FOR_WRITES.includes(callee.role) && service.role !== 'worker' ? 'writes' : only,
+      endpoint: endpoint !== undefined && sizing.routing.leadsToRouter(callee) ? endpoint : undefined,
       cache: cache?.name,
       share: share < 1 ? formatPercent(share) : undefined,
       timeout: timeout && formatMillis(timeout),
@@ -185,10 +188,13 @@ function callLines(service: Service, sizing: Sizing): readonly string[] {
     const stated = { 'read from': replicaSource && 'replicas', pool: service.pool?.value };
     return entry(callee.name, flowMap({ ...options, ...stated }), notes.join('; '));
   });
-  if (lines.length === 0) return [];
-  const isRouter = routesRequests(service) && service.balances === undefined && lines.length > 1;
-  return [
-    `calls:${isRouter ? ` ${comment('guess: its routes get equal shares of the requests')}` : ''}`,
-    ...indented(lines),
-  ];
+  return lines.length === 0 ? [] : ['calls:', ...indented(lines)];
+}
+
+function endpointLines({ routes }: Size): readonly string[] {
+  if (routes.size === 0) return [];
+  const lines = [...routes].flatMap(([{ name }, endpoints]) =>
+    [...endpoints].flatMap((endpoint) => entry(endpoint, flowMap({ calls: name }))),
+  );
+  return [`endpoints: ${comment('a request takes one of these routes, with the options above')}`, ...indented(lines)];
 }

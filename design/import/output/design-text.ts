@@ -25,7 +25,9 @@ export function designText(graph: Graph, format: string, warnings: ReadonlySet<s
     comment(
       `Imported from ${format}. Values that the files do not give are marked as guesses: replace them with measurements.`,
     ),
-    comment('guess: each request makes all the calls of a service in order, unless they have `share` or `for`.'),
+    comment(
+      'guess: each request makes all the calls of a service in order, unless they have `share` or `for`, or are routes.',
+    ),
     ...omitted.map(([reason, all]) =>
       comment(
         `left out (${reason}): ${formatList(
@@ -59,12 +61,14 @@ function clientLines(graph: Graph, target: Service, reason: string, sizing: Sizi
   const usual = graph.services.some((one) => one.name === 'users') ? 'clients' : 'users';
   const name = graph.uniqueName(graph.entries.size === 1 ? usual : `${target.name}-users`);
   const timeout = formatMillis(timeoutFor([sizing.of(target)]) ?? 1_000);
+  const endpoints = sizing.routing.endpointsFrom(target).join(', ');
   return [
     `${name}:`,
     ...indented([
       ...entry('type', 'clients'),
       ...entry('rate', `${sizing.rate}/s`, 'guess'),
       ...entry('reads', '80%', 'guess'),
+      ...entry('endpoints', endpoints === '' ? undefined : `[${endpoints}]`, 'guess: equal shares'),
       'calls:',
       ...indented(entry(target.name, flowMap({ timeout, retries: 1 }), `${reason}; guess: \`timeout\`, \`retries\``)),
     ]),

@@ -4,6 +4,7 @@
  */
 import { formatList } from '../base/data.ts';
 import { calleesOf, isStore, servesRequests, type Graph, type Service } from '../infer/graph.ts';
+import { Routing } from './routing.ts';
 
 const MAX_UTILISATION = 0.3;
 /** The mean number of calls that one request to a service may cause. Calls along all paths of a graph can be exponentially many. */
@@ -34,6 +35,8 @@ export interface Size {
   serviceTime: number;
   /** The share of requests for which it calls each callee. */
   readonly shares: Map<Service, number>;
+  /** The callees of which each request reaches one, with the endpoints that select them. */
+  readonly routes: ReadonlyMap<Service, ReadonlySet<string>>;
   /** The requests per second that it receives. */
   rate: number;
   /** A time in milliseconds within which it responds to nearly all requests. */
@@ -45,21 +48,21 @@ export interface Size {
 export interface Sizing {
   /** The requests per second of each client group. */
   readonly rate: number;
+  readonly routing: Routing;
   of(service: Service): Size;
 }
 
 export function sizeGraph(graph: Graph): Sizing {
   const cap = instanceCap(graph);
-  const sizes = new Map(graph.services.map((one) => [one, initialSize(one, cap)]));
+  const routing = new Routing(graph);
+  const sizes = new Map(graph.services.map((one) => [one, initialSize(one, cap, routing)]));
   const of = (service: Service): Size => sizes.get(service) as Size;
   limitConcurrency(graph, of);
   const successorsOf = graph.successors();
   const order = calleesFirst(graph.services, successorsOf);
   const fanOut = new Map<Service, number>();
   for (const service of order) fanOut.set(service, assignShares(service, successorsOf(service), of(service), fanOut));
-  for (const entry of graph.entries.keys()) of(entry).rate += 1;
-  for (const service of order.toReversed())
-    for (const [next, share] of of(service).shares) of(next).rate += of(service).rate * share;
+  assignRates(graph, order.toReversed(), routing, of);
   const longest = (size: Size, rate: number): number =>
     (1_000 * Math.min(MAX_UTILISATION, (size.cpuTarget ?? 1) / 2) * size.instances * size.cores) / (size.rate * rate);
   const calls = order.reduce((sum, one) => sum + of(one).rate, 0);
@@ -81,7 +84,7 @@ export function sizeGraph(graph: Graph): Sizing {
     for (const size of sizes.values()) size.serviceTime = Math.max(0.001, size.serviceTime / 2);
     boundLatencies(order, of);
   }
-  return { rate, of };
+  return { rate, routing, of };
 }
 
 /** Reduces the concurrency that the files state to what a design allows. */
@@ -137,7 +140,7 @@ function instanceCap(graph: Graph): number {
 const clamp = (value: number, min: number, max: number): number => Math.min(max, Math.max(min, value));
 
 /** A core cannot be divided, so an instance with half a core gets one core and twice the service time. */
-function initialSize(service: Service, cap: number): Size {
+function initialSize(service: Service, cap: number, routing: Routing): Size {
   const { cpuLimit, cpuRequest, autoscaler } = service.workload.runtime;
   const scaler = service.role === 'app' ? autoscaler : undefined;
   const given = cpuLimit ?? (scaler === undefined ? undefined : cpuRequest);
@@ -157,33 +160,52 @@ function initialSize(service: Service, cap: number): Size {
     slots: (service.concurrency ?? service.pool)?.value,
     serviceTime: (work * cores) / (cpu ?? cores),
     shares: new Map(),
+    routes: routing.routesOf(service),
     rate: 0,
     slowest: 0,
     mean: 0,
   };
 }
 
-/** A gateway passes each request to one service, whereas an application uses all its dependencies. */
-export const routesRequests = (service: Service): boolean =>
-  service.role === 'proxy' || (service.role === 'app' && /gateway/i.test(service.name));
-
 /** Sets the share of each call, and returns the mean number of calls that one request causes. */
 function assignShares(
   service: Service,
   next: readonly Service[],
-  { shares }: Size,
+  { shares, routes }: Size,
   fanOut: ReadonlyMap<Service, number>,
 ): number {
   const isChoice = (one: Service): boolean =>
-    service.role === 'broker' || service.role === 'proxy' || (routesRequests(service) && servesRequests(one));
+    service.balances !== undefined || service.role === 'broker' || routes.has(one);
   const choices = next.filter(isChoice).length;
   const natural = (one: Service): number => (isChoice(one) ? 1 / choices : 1);
   const total = (shareOf: (one: Service) => number): number =>
     next.reduce((sum, one) => sum + shareOf(one) * (fanOut.get(one) ?? 1), 1);
-  const isFixed = service.balances !== undefined || service.role === 'broker';
-  const scale = isFixed || total(natural) <= MAX_FAN_OUT ? 1 : MAX_FAN_OUT / 2 / total(natural);
-  for (const one of next) shares.set(one, Math.max(0.0001, Number((natural(one) * scale).toPrecision(2))));
+  const scale = service.role === 'proxy' || total(natural) <= MAX_FAN_OUT ? 1 : MAX_FAN_OUT / 2 / total(natural);
+  for (const one of next)
+    shares.set(one, isChoice(one) ? natural(one) : Math.max(0.0001, Number(scale.toPrecision(2))));
   return total((one) => shares.get(one) ?? 1);
+}
+
+/** Sets the rate of each service for one request per second from each client group. `order` has callers first. */
+function assignRates(graph: Graph, order: readonly Service[], routing: Routing, of: (service: Service) => Size): void {
+  const byEndpoint = new Map(order.map((one) => [one, new Map<string, number>()]));
+  const add = (to: Service, endpoint: string, rate: number): void => {
+    const rates = byEndpoint.get(to) as Map<string, number>;
+    const named = to.role === 'worker' ? (routing.endpointsFrom(to)[0] ?? '') : endpoint;
+    rates.set(named, (rates.get(named) ?? 0) + rate);
+    of(to).rate += rate;
+  };
+  for (const entry of graph.entries.keys()) {
+    const endpoints = routing.endpointsFrom(entry);
+    if (endpoints.length === 0) add(entry, '', 1);
+    for (const endpoint of endpoints) add(entry, endpoint, 1 / endpoints.length);
+  }
+  for (const [service, rates] of byEndpoint)
+    for (const [next, share] of of(service).shares) {
+      const selecting = of(service).routes.get(next);
+      for (const endpoint of selecting ?? rates.keys())
+        add(next, endpoint, (rates.get(endpoint) ?? 0) * (selecting === undefined ? share : 1));
+    }
 }
 
 /** Calculates the mean and variance of each response time, and allows ten standard deviations. */

@@ -72,7 +72,7 @@ test('a proxy balances over copies of one application, and routes to different o
   });
   expect(front({ shop: { build: 'a' }, blog: { build: 'b' } })).toMatchObject({
     type: 'server',
-    calls: { shop: { share: '50%' }, blog: { share: '50%' } },
+    endpoints: { shop: { calls: 'shop' }, blog: { calls: 'blog' } },
   });
 });
 

@@ -146,3 +146,20 @@ test.each([
     expect.objectContaining({ name: 'ConfigError', field: expect.stringContaining(place) }),
   );
 });
+
+test.each([
+  'dnssrv+_grpc._tcp.store.metrics',
+  'dnssrvnoa+_http-api._tcp.store.metrics.svc.cluster.local',
+  '_grpc._tcp.store',
+  'dns+store.metrics:10901',
+  'dns:store:10901',
+  'dnssrv+http://_web._tcp.store.metrics.svc',
+])('the discovery address %s names a Service', (address) => {
+  const namespace = 'metrics';
+  const source = manifests(
+    deployment('query', { args: [`--peer=${address}`] }, { namespace }),
+    deployment('store', {}, { namespace }),
+    service('store', { namespace }),
+  );
+  expect(imported(source).edges).toContain('query > store');
+});
