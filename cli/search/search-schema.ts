@@ -78,7 +78,7 @@ export const finding = v.looseObject({
   recovery: v.optional(
     v.variant('status', [
       v.object({ status: v.literal('recovered'), timeUs: count }),
-      v.object({ status: v.literal('not recovered'), observedUs: count }),
+      v.object({ status: v.literal('not recovered'), observedUs: count, idle: v.optional(v.literal(true)) }),
       v.object({ status: v.literal('undecided'), reason: v.string() }),
     ]),
   ),

@@ -36,10 +36,10 @@ export const formatConfiguration = (place: SweepPoint): string =>
 export function comparisonCells({ first, figures }: Comparison, names: readonly [string, string]): Cells {
   return {
     head: ['metric', ...names, 'difference', `${names[1]} is`],
-    rows: figures.map(({ name, first: a, second: b, difference, secondIs }) => [
+    rows: figures.map(({ name, first: a, second: b, difference, secondIs, tooFewRuns }) => [
       name,
       ...[a, b, difference].map((one) => estimateText(one, first.durations.includes(name))),
-      secondIs,
+      tooFewRuns ? 'unknown: too few runs, use -n 3 or more' : secondIs,
     ]),
   };
 }

@@ -22,6 +22,8 @@ export function headingText({ property, recovery, singlePointOfFailure }: Findin
 export function recoveryText({ recovery, schedule }: Finding): string | undefined {
   if (recovery === undefined) return undefined;
   if (recovery.status === 'undecided') return `undecided: ${recovery.reason}`;
+  if (recovery.status === 'not recovered' && recovery.idle)
+    return `not in this run: goodput is still low ${length(recovery.observedUs)} after the last fault. Nothing is overloaded, so the system is stuck or waiting for a timer`;
   if (recovery.status === 'not recovered')
     return `never (metastable): goodput is still low ${length(recovery.observedUs)} after the last fault, and is not improving`;
   const since = schedule.some(({ stays }) => stays === true) ? 'although a fault remains' : 'after the last fault';

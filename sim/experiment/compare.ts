@@ -32,6 +32,8 @@ export interface ComparedMetric {
   readonly difference: Estimate;
   /** The conclusion: `higher` or `lower` if the confidence interval of the difference excludes zero. */
   readonly secondIs: 'higher' | 'lower' | 'the same' | 'not shown to differ';
+  /** Set if fewer than three pairs have data. Two values can agree by chance, so they show no difference. */
+  readonly tooFewRuns?: true;
 }
 
 /** The result of `compareDesigns`. */
@@ -62,17 +64,20 @@ export function compareDesigns(first: Design, second: Design, given: Replication
   return { first: a, second: b, figures };
 }
 
+const MIN_PAIRS = 3;
+const PERCENTILE = /\.p\d+$/;
+/** The relative error of a percentile from a histogram. Runs that differ by less report the same value. */
+const PERCENTILE_ERROR = 1 / 128;
+
 function compareMetric(name: string, a: Replicated, b: Replicated): ComparedMetric {
   const pairs = (a.runs[name] ?? []).map((figure, k) => (b.runs[name]?.[k] ?? NaN) - figure);
-  const difference = estimate(pairs.filter((x) => !Number.isNaN(x)));
-  const { mean, halfWidth, min, max } = difference;
-  const secondIs =
-    min === 0 && max === 0
-      ? 'the same'
-      : mean - halfWidth > 0
-        ? 'higher'
-        : mean + halfWidth < 0
-          ? 'lower'
-          : 'not shown to differ';
-  return { name, first: a.figures[name] as Estimate, second: b.figures[name] as Estimate, difference, secondIs };
+  const [first, second] = [a.figures[name], b.figures[name]] as [Estimate, Estimate];
+  const paired = estimate(pairs.filter((x) => !Number.isNaN(x)));
+  const { n, mean, min, max } = paired;
+  if (min === 0 && max === 0) return { name, first, second, difference: paired, secondIs: 'the same' };
+  const resolution = PERCENTILE.test(name) ? PERCENTILE_ERROR * (first.mean + second.mean) : 0;
+  const halfWidth = Math.max(paired.halfWidth, resolution);
+  const compared = { name, first, second, difference: { ...paired, halfWidth } };
+  if (n < MIN_PAIRS) return { ...compared, secondIs: 'not shown to differ', ...(n > 0 ? { tooFewRuns: true } : {}) };
+  return { ...compared, secondIs: mean > halfWidth ? 'higher' : mean < -halfWidth ? 'lower' : 'not shown to differ' };
 }

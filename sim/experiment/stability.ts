@@ -25,7 +25,7 @@ import { SWEEP_OPTIONS, sweepPoints, type SweepOptions, type SweepPoint } from '
  *
  * - `stable`: the system recovers, and no swept fault keeps it down at this load.
  * - `vulnerable`: the system recovers, but another swept fault or another seed keeps it down at this load.
- * - `metastable`: the system stays down after the fault has ended.
+ * - `metastable`: overload keeps the system down after the fault has ended.
  * - `overloaded`: the system does not sustain this load even without a fault.
  * - `undecided`: the run is too short to tell.
  */
@@ -80,7 +80,7 @@ export function* stabilitySweep(
         const { seed } = result;
         const key = `${seed} ${systemOf(at)}`;
         if (!overloaded.has(key)) overloaded.set(key, isOverloaded(run(scenario, { seed, params, faults: [] })));
-        outcomes.push(overloaded.get(key) === true ? { status: 'overloaded' } : aftermathOf(result));
+        outcomes.push(overloaded.get(key) === true ? { status: 'overloaded' } : outcomeOf(aftermathOf(result)));
       },
     });
     cells.push(cellOf(at, outcomes));
@@ -96,6 +96,12 @@ export function* stabilitySweep(
     cells: cells.map((cell) => (isVulnerable(cell) ? { ...cell, stability: 'vulnerable' } : cell)),
   };
 }
+
+const WAITING =
+  'goodput is still low at the end, but nothing is overloaded, so a timer such as that of a circuit breaker may still end the outage; make the run longer';
+
+const outcomeOf = (aftermath: Aftermath): Outcome =>
+  aftermath.status === 'not recovered' && aftermath.idle ? { status: 'undecided', reason: WAITING } : aftermath;
 
 /** Classifies a cell by its own runs. Only the other cells show whether a `stable` one is vulnerable. */
 function cellOf(at: Params, outcomes: readonly Outcome[]): StabilityCell {

@@ -4,6 +4,7 @@
  * A metastable failure persists after its trigger has gone (Bronson et al., HotOS 2021; Huang et al., OSDI 2022). Low
  * goodput at the end of a run is not enough to show one, because a long backlog also keeps goodput low while it drains.
  * A system therefore counts as not recovered only if the run continues long enough and shows no sign of improvement.
+ * Even then it may only be waiting for a timer, such as a breaker's or a DNS record's, unless overload sustains the failure.
  */
 import { durationText, ms, s, type Micros } from '../base/time.ts';
 import type { Fault } from '../faults/core/fault.ts';
@@ -16,8 +17,11 @@ import type { RunResult } from './result.ts';
 export type Aftermath =
   /** `timeUs` is counted from the end of the last fault, or from the start of a fault that never heals. */
   | { readonly status: 'recovered'; readonly timeUs: Micros }
-  /** All faults had healed, and goodput stayed low without improving for the remaining `observedUs` of the load. */
-  | { readonly status: 'not recovered'; readonly observedUs: Micros }
+  /**
+   * All faults had healed, and goodput stayed low without improving for the remaining `observedUs` of the load. `idle` is
+   * set if nothing was overloaded: the system is then stuck or waiting for a timer, and not shown to be metastable.
+   */
+  | { readonly status: 'not recovered'; readonly observedUs: Micros; readonly idle?: true }
   | { readonly status: 'undecided'; readonly reason: string };
 
 /** The time after the faults must be at least this fraction of the run to show that a failure persists. */
@@ -28,6 +32,10 @@ const DRAINING = 0.02;
 const LEAST_BACKLOG = 10;
 /** The names of the gauges that count waiting work, such as `cpu.queue` and `queue.undelivered`. */
 const BACKLOG_GAUGE = /(^|[. ])(queue|waiting|undelivered)$/;
+/** The gauges of requests that wait for a server's capacity. Messages also pile up while their consumers are idle. */
+const SERVER_QUEUE = /^(cpu\.|disk\.|threads\.)?queue$/;
+/** The counters of requests and processes that overload ends before a queue can form. */
+const OVERLOAD_COUNTER = /^(shed|killed|out-of-memory)$/;
 
 const undecided = (reason: string): Aftermath => ({ status: 'undecided', reason });
 
@@ -67,7 +75,17 @@ function persistence(result: RunResult, requests: readonly Operation[], from: Mi
   const [earlier, later] = [successesIn(requests, middle, late), successesIn(requests, late, until)];
   if (later - earlier > 3 * Math.sqrt(earlier + later))
     return undecided(`${stillLow}, but it is rising; make the run longer`);
-  return { status: 'not recovered', observedUs };
+  return { status: 'not recovered', observedUs, ...(showsOverload(result, middle, until) ? {} : { idle: true }) };
+}
+
+/** Returns true if, between two instants, servers have longer queues than before the faults, shed load or are killed. */
+function showsOverload(result: RunResult, from: Micros, to: Micros): boolean {
+  const firstFault = result.faults.reduce((first, { at }) => Math.min(first, at), from);
+  if (backlogIn(result, from, to, SERVER_QUEUE) >= 1 + backlogIn(result, 0, firstFault, SERVER_QUEUE)) return true;
+  return result.metrics.counters.some(
+    ({ name, series }) =>
+      OVERLOAD_COUNTER.test(name) && series?.values.slice(Math.ceil(from / series.bucketUs)).some((n) => n > 0),
+  );
 }
 
 const lastStart = (requests: readonly Operation[]): Micros =>
@@ -85,10 +103,10 @@ function timeToFail(requests: readonly Operation[], from: Micros): Micros {
 }
 
 /** Returns the mean amount of waiting work on all nodes between two instants. */
-function backlogIn({ metrics }: RunResult, from: Micros, to: Micros): number {
+function backlogIn({ metrics }: RunResult, from: Micros, to: Micros, gauges = BACKLOG_GAUGE): number {
   let backlog = 0;
   for (const { name, series } of metrics.gauges) {
-    if (series === undefined || !BACKLOG_GAUGE.test(name)) continue;
+    if (series === undefined || !gauges.test(name)) continue;
     const first = Math.floor(from / series.bucketUs);
     const levels = series.values.slice(first, Math.max(first + 1, Math.floor(to / series.bucketUs)));
     backlog += levels.reduce((sum, level) => sum + level, 0) / Math.max(1, levels.length);

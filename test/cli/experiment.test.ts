@@ -91,7 +91,7 @@ describe('orrery compare', () => {
     expect(code).toBe(0);
     const lines = out.split('\n');
     expect(lines[0]).toMatch(/lease-drift +lease-drift-fenced +difference +lease-drift-fenced is$/);
-    expect(lines[1]).toMatch(/^ok .* (higher|lower|the same|not shown to differ)$/);
+    expect(lines[1]).toMatch(/^ok .* (higher|lower|the same|not shown to differ|too few runs.*)$/);
     expect(lines[2]).toMatch(/^verdicts +2 violated +2 held/);
   });
 

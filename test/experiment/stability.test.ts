@@ -80,3 +80,27 @@ test('there is no map unless a parameter changes only the faults', () => {
   const crashed = retrying('crash: db, at: 4s, for: 1s');
   expect(mapped({ 'db.instances': [1, 2] }, short, crashed).map).toBeUndefined();
 });
+
+describe('a system that is down at the end of the run', () => {
+  const classOf = (parts, fault, seconds = 20) => {
+    const scenario = scenarioOf(designOf({ seconds, parts, faults: [`${fault}, at: 3s, for: 1s`] }));
+    return mapped({ 'faults.0.for': ['1ms', '3s'] }, {}, scenario).classes[1];
+  };
+  const users = 'users: { type: clients, rate: 20/s, calls: web }';
+
+  test.each([
+    ['an open breaker', '{ timeout: 100ms, circuit breaker: { window: 10 } }', ''],
+    ['a slow start', '{}', ', startup time: 50s'],
+  ])('is not metastable while it waits for %s', (_what, call, fields) => {
+    const parts = [users, `web: { type: server, calls: { stock: ${call} } }`, `stock: { type: server${fields} }`];
+    expect([classOf(parts, 'crash: stock'), classOf(parts, 'crash: stock', 90)]).toEqual(['undecided', 'stable']);
+  });
+
+  test('is metastable if retries keep a short bounded queue full', () => {
+    const parts = [
+      'users: { type: clients, rate: 10/s, calls: { web: { timeout: 160ms, retries: 8, backoff: 1ms } } }',
+      'web: { type: server, service time: 40ms, max queue: 9 }',
+    ];
+    expect(classOf(parts, 'slow: web, by: 10x')).toBe('metastable');
+  });
+});
