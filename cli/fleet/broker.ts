@@ -5,6 +5,7 @@ import { Exit, ExitCode } from '../host/exit-codes.ts';
 import type { FleetAddress, RedisAddress } from './address.ts';
 import { BrokerWarnings, type ErrorEmitter } from './broker-warnings.ts';
 import { isSelectError } from './broker-errors.ts';
+import { checkVersions } from './packages.ts';
 
 /** The payload of a job: a signed message (signature.ts). */
 export interface JobPayload {
@@ -36,10 +37,11 @@ const RETRY_MS = 2_000;
 
 /**
  * Loads the optional peer dependencies that a fleet needs.
- * @throws Exit if they are not installed.
+ * @throws Exit if they are not installed, or their versions are not supported.
  */
 async function packagesFor(kind: 'redis' | 'postgres'): Promise<typeof Bullmq> {
   const driver = kind === 'redis' ? 'ioredis' : 'pg';
+  checkVersions(['bullmq', driver]);
   try {
     await import(driver);
     return await import('bullmq');

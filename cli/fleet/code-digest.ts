@@ -4,10 +4,10 @@
  */
 import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { inPackage } from '../host/package-paths.ts';
 import type { LoadedScenario } from '../load/load-scenario.ts';
+import { installedVersion } from './packages.ts';
 
 export interface Code {
   /** The digest of the user's file and its imports, or '' for a bundled scenario. */
@@ -55,7 +55,6 @@ export function engineDigest(): string {
 }
 
 interface Manifest {
-  readonly version: string;
   readonly dependencies?: Readonly<Record<string, string>>;
 }
 
@@ -67,15 +66,9 @@ function packagesDigest(): string {
   if (existsSync(lock)) return digestOf([JSON.stringify(JSON.parse(readFileSync(lock, 'utf8')))]);
   const own = inPackage('package.json');
   const { dependencies = {} } = manifestAt(own);
-  const places = createRequire(own);
   return digestOf(
     Object.keys(dependencies)
       .sort()
-      .map((name) => `${name} ${versionOf(name, places.resolve.paths(name) ?? [])}`),
+      .map((name) => `${name} ${installedVersion(name) ?? 'none'}`),
   );
-}
-
-function versionOf(name: string, folders: readonly string[]): string {
-  const found = folders.map((folder) => join(folder, name, 'package.json')).find((path) => existsSync(path));
-  return found === undefined ? 'none' : manifestAt(found).version;
 }

@@ -88,7 +88,7 @@ export function amountDuring(amounts: readonly number[], bucketUs: number, span:
   const width = (i: number): number => Math.min(bucketUs, end - i * bucketUs);
   const rate = (i: number): number => (width(i) > 0 ? (amounts[i] ?? 0) / width(i) : 0);
   let total = 0;
-  for (let i = Math.floor(span.fromUs / bucketUs); i * bucketUs < span.toUs; i++) {
+  for (let i = Math.floor(span.fromUs / bucketUs); i < amounts.length && i * bucketUs < span.toUs; i++) {
     const before = Math.max(0, span.fromUs - i * bucketUs);
     const after = Math.max(0, i * bucketUs + width(i) - span.toUs);
     const outside = before * rate(Math.max(0, i - 1)) + after * rate(width(i + 1) > 0 ? i + 1 : i);

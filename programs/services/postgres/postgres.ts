@@ -63,7 +63,7 @@ function tryOut(order: EngineOrder, { settings }: PostgresOptions): void {
 }
 
 const INSTALL_SERVER = `Install PostgreSQL ${OLDEST_VERSION} or later (apt install postgresql, brew install postgresql)`;
-const INSTALL_PGLITE = 'npm install --save-dev @electric-sql/pglite';
+const INSTALL_PGLITE = 'npm install --save-dev @electric-sql/pglite@0.6';
 
 function chooseEngine(
   { binaries, engine }: PostgresOptions,

@@ -77,7 +77,8 @@ export class LuaEngine implements Embedder {
   private start(): Interpreter | RedisError {
     const binary = findBinary(this.options.folder);
     const install = `npm install --save-dev --save-exact ${LUA_PACKAGE}@${LUA_PACKAGE_VERSION}`;
-    if (binary === undefined) return this.gap(`Lua scripts need an optional package. Install it with: ${install}`);
+    if (binary === undefined)
+      return this.gap(`Lua scripts need an optional package, in exactly this version. Install it with: ${install}`);
     this.options.uses?.(LUA_PACKAGE, LUA_PACKAGE_VERSION);
     return new Interpreter(binary, this.server.version, this);
   }
