@@ -23,6 +23,7 @@ import { count, distribution, period } from '../core/value-types.ts';
 import { CALL_CACHE, CLIENT_CALL_OPTIONS, clientCallOptions, onlyCall, routingTo } from '../framework/calls.ts';
 import type { Component, ComponentType, Usage } from '../framework/component-type.ts';
 import { rateOption, requestCounter } from '../framework/load-profile.ts';
+import { priorityWarnings } from '../framework/priorities.ts';
 import {
   endpointProblems,
   READS,
@@ -82,8 +83,13 @@ export const CLIENTS: ComponentType = {
   clients: {
     readShare: (component) => valueOf(component, READS),
     specifiesReads: (component) => (givenValue(component, READS) ?? 0) > 0,
+    stopsAt,
     endpoints: requestedEndpoints,
   },
+  schedule: (component) =>
+    stepsOf(valueOf(component, RATE) ?? [])
+      .filter(([at]) => at > 0)
+      .map(([at, , change]) => ({ field: RATE, at, label: `the ${change?.kind ?? 'step'}` })),
   disturbances: (component) =>
     stepsOf(valueOf(component, RATE) ?? [])
       .filter(isSpike)
@@ -96,6 +102,7 @@ export const CLIENTS: ComponentType = {
   validate: (component, design) => [
     ...loadProblems(component, design),
     ...endpointProblems(component, design),
+    ...priorityWarnings(component, design),
     ...problemIf(
       design.valuesOf(component, UNTIL).some((until) => until <= WARM_UP),
       pathTo(component, UNTIL),
@@ -118,6 +125,10 @@ export const CLIENTS: ComponentType = {
   },
 };
 
+function stopsAt(component: Component, end: Micros): Micros {
+  return valueOf(component, UNTIL) ?? Math.max(WARM_UP + 1, end - s(1));
+}
+
 function thinkTimeOf(component: Component): Distribution {
   const think = valueOf(component, THINK_TIME);
   return compile(think).mean < MIN_THINK_TIME ? { kind: 'constant', value: MIN_THINK_TIME } : think;
@@ -126,7 +137,7 @@ function thinkTimeOf(component: Component): Distribution {
 function workloadOf(component: Component, site: Site): Workload {
   const use = site.use({ closedLoop, openLoop });
   const users = valueOf(component, USERS);
-  const until = valueOf(component, UNTIL) ?? Math.max(WARM_UP + 1, site.duration - s(1));
+  const until = stopsAt(component, site.duration);
   if (users !== undefined)
     return use.closedLoop({ from: WARM_UP, users, think: thinkTimeOf(component), stagger: true, until });
   return use.openLoop({ from: WARM_UP, rate: rateOption(stepsOf(valueOf(component, RATE) ?? []), site.use), until });

@@ -13,7 +13,7 @@ import type { Values } from '../core/design.ts';
 import { field, givenValue, isSet, valueOf, type Field } from '../core/field.ts';
 import { MAX_DURATION } from '../core/limits.ts';
 import { either, mapped, record, yesForDefaults } from '../core/record-types.ts';
-import { ABSENT, never, unlimited } from '../core/special-values.ts';
+import { ABSENT, never, none, unlimited } from '../core/special-values.ts';
 import { term } from '../core/terms.ts';
 import { count, countFromZero, every, oneOf, percent, period } from '../core/value-types.ts';
 import { CALL_TIMEOUT, RETRIES } from '../framework/calls.ts';
@@ -75,8 +75,8 @@ const HEALTHY = field(
 const PANIC = field(
   'panic threshold',
   percent,
-  'If fewer backends than this are healthy, all are used. Envoy uses 50%. With no healthy backend, all are always used.',
-  { default: '0%' },
+  'If fewer backends than this are healthy, all are used. Envoy uses 50%. With 0%, requests fail while no backend is healthy.',
+  { absent: 'all are used if none is healthy', keywords: none(0) },
 );
 const SLOW_START = field(
   'slow start',
@@ -209,7 +209,8 @@ export const LOAD_BALANCER: ComponentType = {
         ...passiveOptions(component, backends.length),
         ...defined({
           discovery: callees.some(isControlled) || undefined,
-          panic: givenValue(component, PANIC),
+          panic: valueOf(component, PANIC),
+          failOpen: valueOf(component, PANIC) === 0 ? false : undefined,
           slowStart: window === undefined ? undefined : { window },
         }),
       }),

@@ -132,6 +132,7 @@ export const QUEUE: ComponentType = {
     CORES,
   ],
   buffers: true,
+  priorityUse: (queue) => (valueOf(queue, PRIORITIES) ? 'orders' : undefined),
   forward,
   validate,
   checks: { messages, 'queue delay': delay },

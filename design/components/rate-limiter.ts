@@ -43,6 +43,8 @@ export const RATE_LIMITER: ComponentType = {
   calls: { count: 'exactly one' },
   probes: { needs: () => true, failsOver: false },
   actions: [setLimit],
+  schedule: (component) =>
+    (valueOf(component, RATE)?.later ?? []).map(([at]) => ({ field: RATE, at, label: 'the step' })),
   impliedActions: (component) =>
     (valueOf(component, RATE).later ?? []).map(([at, limit]) => ({
       kind: SET_LIMIT.key,

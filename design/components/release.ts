@@ -25,7 +25,7 @@ const TARGET = field('target', anyText, 'The server that gets the new version.',
   key: 'of',
   refersTo: 'server',
 });
-const AT = field('at', duration, 'The time at which the rollout starts.', {
+const AT = field('at', duration, 'The time at which the rollout starts. It must be before the end of the run.', {
   isRequired: true,
   keywords: never(FOREVER),
 });
@@ -115,6 +115,10 @@ export const RELEASE: ComponentType = {
   ],
   notCallable: 'call the server that it deploys to',
   actions: [rollback],
+  schedule(component) {
+    const at = valueOf(component, AT);
+    return at < FOREVER ? [{ field: AT, at, label: 'the release', isRequired: true }] : [];
+  },
   validate: (component) => [
     ...problemIf(
       valueOf(component, STRATEGY) === 'all at once' && hasSurgeLimits(component),

@@ -35,6 +35,7 @@ import {
   MEMORY_PER_REQUEST,
   memoryProblems,
   OVERLOAD_FIELDS,
+  priorityUseOf,
   PROCESSING_FIELDS,
   serverOptions,
 } from '../framework/server-fields.ts';
@@ -81,6 +82,7 @@ export const SERVER: ComponentType = {
   calls: { routesToShards: true },
   probes: {},
   endpoints: endpointNames,
+  priorityUse: priorityUseOf,
   derive,
   actions: [scale],
   companions: { controller: { isControlPlane: true, isPresent: isControlled, build: buildController } },

@@ -64,7 +64,7 @@ const JOB_TIME = serviceTimeField('The CPU time of one job.');
 const LATENCY = field(
   'latency',
   distribution,
-  'The time for which each job waits without using a core, as for an external API.',
+  'The time for which each job waits without using a core, as for an external API. A `slow` fault multiplies it.',
   {
     absent: 'none',
   },

@@ -53,11 +53,17 @@ export interface ComponentType extends Term {
     readShare(component: Component): number;
     /** Returns whether the design asks for reads explicitly, so that they are sent even if no store serves them. */
     specifiesReads(component: Component): boolean;
+    /** Returns the time at which it stops sending requests in a run that ends at `end`. */
+    stopsAt(component: Component, end: Micros): Micros;
     /** Returns the endpoints that its requests name. `''` stands for requests that name none. */
     endpoints(component: Component): readonly string[];
   };
   /** Returns the periods in which it disturbs the system by design, such as traffic spikes. The `recovery` check treats them like faults. */
   disturbances?(component: Component): readonly { readonly at: Micros; readonly until: Micros }[];
+  /** Returns the events that its fields schedule, so that late ones can be reported. */
+  schedule?(component: Component): readonly ScheduledEvent[];
+  /** Returns how it uses the priority of requests, if it does. */
+  priorityUse?(component: Component): PriorityUse | undefined;
   /** It runs jobs from the component that it `consumes`, or creates its own jobs if that field is not set. */
   readonly runsJobs?: true;
   /** The field that names the queue, log or stream that it consumes. */
@@ -99,6 +105,18 @@ export interface ComponentType extends Term {
   cacheTtl?(component: Component): Micros;
   /** Returns the time within which the failures that it detects are repaired. Undefined if it triggers no repairs. */
   repairTime?(component: Component): Micros | undefined;
+}
+
+/** A component either orders requests by their priority, or has a limit for each priority. */
+export type PriorityUse = 'orders' | 'limits';
+
+export interface ScheduledEvent {
+  readonly field: Field;
+  readonly at: Micros;
+  /** The subject of messages, such as `the release`. */
+  readonly label: string;
+  /** The checks would pass without testing the design if the run ended first, so that is an error. */
+  readonly isRequired?: true;
 }
 
 export interface CallRules {

@@ -36,7 +36,7 @@ const SKEW = field(
 );
 
 const LEVELS = ['critical', 'high', 'normal', 'low'] as const;
-const PRIORITY = field(
+export const PRIORITY = field(
   'priority',
   either(
     countFromZero,

@@ -9,6 +9,7 @@ import { byPriority } from '../../models/server/by-priority.ts';
 import { controlledDelay } from '../../models/server/controlled-delay.ts';
 import type { QueueDiscipline } from '../../models/server/discipline.ts';
 import { lastComeFirstServed } from '../../models/server/last-come-first-served.ts';
+import { perPriority } from '../../models/server/per-priority.ts';
 import type { EndpointOptions, ServerOptions } from '../../models/server/server-options.ts';
 import type { Values } from '../core/design.ts';
 import { field, isSet, valueOf, type Field } from '../core/field.ts';
@@ -27,7 +28,8 @@ import {
 } from '../core/value-types.ts';
 import { CANCELLATION, DEADLINE_PROPAGATION, HEDGE, OFF } from './call-fields.ts';
 import { downstreamCalls } from './calls.ts';
-import type { Component } from './component-type.ts';
+import type { Component, PriorityUse } from './component-type.ts';
+import { prioritiesAt } from './priorities.ts';
 import { defined, type Site } from './site.ts';
 import { CORES, optionalServiceTimeField, SERVICE_TIME } from './standard-fields.ts';
 import { ENDPOINTS, pathTo, problemIf, type Inconsistency, type Validation } from './validation.ts';
@@ -100,7 +102,7 @@ const LOAD_SHEDDING = field(
     count,
     mapped(yesForDefaults, () => 'codel' as const),
   ),
-  'A limit on the requests in progress, of which priorities 0 to 3 may use 100%, 90%, 75% and 50%. `yes` sheds by queue delay instead, as `codel` does.',
+  'A limit on the requests in progress, of which priorities 0 to 3 may use 100%, 90%, 75% and 50%. `yes` sheds by queue delay instead, as `codel` does, and serves more important requests first.',
   { absent: 'none', keywords: OFF },
 );
 
@@ -153,7 +155,7 @@ export const endpointNames = (component: Component): readonly string[] =>
   Object.keys(valueOf(component, SERVER_ENDPOINTS) ?? {});
 
 function disciplineOf(component: Component, site: Site): Pick<ServerOptions, 'discipline' | 'maxQueueTime'> {
-  const use = site.use({ adaptiveLifo, byPriority, controlledDelay, lastComeFirstServed });
+  const use = site.use({ adaptiveLifo, byPriority, controlledDelay, lastComeFirstServed, perPriority });
   const name = valueOf(component, DISCIPLINE);
   const orders = { lifo: use.lastComeFirstServed, 'adaptive lifo': use.adaptiveLifo, priority: use.byPriority };
   const order = name === 'fifo' || name === 'codel' ? undefined : (orders[name]() as QueueDiscipline);
@@ -161,13 +163,15 @@ function disciplineOf(component: Component, site: Site): Pick<ServerOptions, 'di
   if (name !== 'codel' && valueOf(component, LOAD_SHEDDING) !== 'codel')
     return defined({ discipline: order, maxQueueTime: timeout });
   const interval: Micros = Math.max(20, timeout ?? ms(100));
-  return {
-    discipline: use.controlledDelay({
-      interval,
-      target: Math.round(interval / 20),
-      ...defined({ order }),
-    }) as QueueDiscipline,
-  };
+  const codel = use.controlledDelay({ interval, target: Math.round(interval / 20), ...defined({ order }) });
+  const hasClasses = priorityUseOf(component) !== undefined && prioritiesAt(component, site.components).size > 1;
+  return { discipline: (hasClasses ? use.perPriority(codel) : codel) as QueueDiscipline };
+}
+
+export function priorityUseOf(component: Component): PriorityUse | undefined {
+  const shedding = valueOf(component, LOAD_SHEDDING);
+  if (typeof shedding === 'number') return 'limits';
+  return shedding === 'codel' || valueOf(component, DISCIPLINE) === 'priority' ? 'orders' : undefined;
 }
 
 function admissionOf(component: Component, site: Site): readonly Policy[] {

@@ -24,6 +24,8 @@ export const customType = (name: string): ComponentType => ({
   fields: registry.SERVER.fields.filter(({ name }) => CUSTOM_FIELDS.includes(name)),
   calls: { options: CALL_OPTIONS },
   probes: {},
+  // Its code may use the priority in any way.
+  priorityUse: () => 'limits',
   build() {
     throw new ConfigError(`uses.${name}`, undefined, 'a module whose default export is made with defineComponent');
   },

@@ -74,7 +74,11 @@ export const FAULT_TYPES: readonly FaultType[] = [
     ['slow', 'latency'],
     'nodes',
     'The node responds more slowly.',
-    required('by', slowdown, 'A factor for its CPU time, or a delay for the messages that it receives.'),
+    required(
+      'by',
+      slowdown,
+      'A factor for its `service time` and `latency`, or a delay for the messages that it receives.',
+    ),
   ),
   instant(fault(['destroy'], 'nodes', 'The node and its disk are lost permanently.')),
   fault(['partition', 'network partition'], 'sides', 'All messages between the sides are lost.'),

@@ -16,6 +16,7 @@ import { nodeIdsOf, typedComponents, withCompanions } from '../language/topology
 import { actionProblems } from './action-problems.ts';
 import { checkProblems } from './check-problems.ts';
 import { componentProblems } from './component-problems.ts';
+import { scheduleWarnings } from './schedule-problems.ts';
 import { stepProblems } from './step-problems.ts';
 
 export function inconsistencies(design: Design, unparsed: Unparsed): readonly Inconsistency[] {
@@ -35,6 +36,7 @@ export function inconsistencies(design: Design, unparsed: Unparsed): readonly In
       stepProblems(design.faults, i, unparsed, (name, path) => nodeProblems(name, 'nodes', path, validation)),
     ),
     ...actionProblems(design, validation),
+    ...scheduleWarnings(components, design.run),
     ...checkProblems(design, validation),
   ];
 }

@@ -5,8 +5,10 @@ import { isDisabled } from '../core/special-values.ts';
 import { isError, type Inconsistency, type Unparsed } from '../framework/validation.ts';
 import { pathOf } from '../language/field-address.ts';
 import { withParams } from '../language/overrides.ts';
+import { DURATION } from '../language/top-level.ts';
 import { nodesOf } from '../language/topology.ts';
 import { inconsistencies } from './consistency.ts';
+import { scheduleErrors } from './schedule-problems.ts';
 import { NODE_COUNT_FIELDS, sizeProblems } from './size-limits.ts';
 
 const ALL_PARSED: Unparsed = { components: [], has: () => false };
@@ -34,7 +36,9 @@ export function problemsAsWritten(design: Design, unparsed: Unparsed): readonly 
     const message = `expected at most ${formatLimit(LIMITS.variants)} values written with | in one design`;
     return [{ path: pathOf(design.variants.at(-1) as Variant), message }];
   }
-  return problemsOf(withParams(design, {}), design.variants, unparsed);
+  const effective = withParams(design, {});
+  const late = unparsed.has('', DURATION.key) ? [] : scheduleErrors(effective, design);
+  return [...problemsOf(effective, design.variants, unparsed), ...late];
 }
 
 /** Checks each alternative with the first values of all other fields. Combinations are checked when they are chosen. */
@@ -66,6 +70,8 @@ export function problemsWithParams(design: Design, params: Values): readonly Inc
   const effective = withParams(design, params);
   const tooLarge = sizeProblems(effective);
   if (tooLarge.length > 0) return tooLarge;
+  const late = scheduleErrors(effective, design);
+  if (late.length > 0) return late;
   const valueOf = ({ param, texts }: Variant): string => String(params[param] ?? texts[0]);
   const declared = design.variants.filter((variant) => variant.texts.includes(valueOf(variant)));
   // `problemsAsWritten` has accepted the alternatives of components and calls in any combination, unless one removes the field.

@@ -90,6 +90,12 @@ export interface LoadBalancerOptions<P, S> {
    */
   readonly panic?: number;
   /**
+   * Whether unhealthy backends are used outside panic mode if no healthy one is left. If not, the request is rejected
+   * with `no-healthy-backend`, as in Envoy.
+   * @defaultValue `true`
+   */
+  readonly failOpen?: boolean;
+  /**
    * The CPU cost of TLS termination.
    * @defaultValue No cost.
    */
@@ -130,6 +136,7 @@ export const LOAD_BALANCER_OPTIONS: OptionFields<LoadBalancerOptions<never, neve
   discovery: true,
   slowStart: true,
   panic: true,
+  failOpen: true,
   tls: true,
   cached: true,
   vrrp: true,

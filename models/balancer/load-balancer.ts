@@ -220,6 +220,7 @@ class BalancerDesk<P, S> {
         if (!(error instanceof CallError)) throw error;
         this.ended(ctx, request.pool, chosen, sent, error);
         request.tried.push(chosen);
+        request.error = error;
         if (!this.mayRetry(request, message, error, ctx)) throw error;
       }
     }
@@ -235,6 +236,7 @@ class BalancerDesk<P, S> {
       session: this.affinity?.sessionOf?.(message, payload) ?? '',
       cookie: this.affinity?.cookie?.(message, payload),
       tried: [],
+      error: undefined,
     };
   }
 
@@ -295,12 +297,12 @@ class BalancerDesk<P, S> {
   }
 
   /**
-   * Returns the untried healthy backends of the pool. In panic mode, or if there are none, returns all untried
-   * backends.
+   * Returns the untried healthy backends of the pool. In panic mode, or if there are none and it fails open, returns
+   * all untried backends.
    */
   private candidates(
     { backends, down, outUntil }: LoadBalancerState<S>,
-    { pool, tried }: Placed,
+    { pool, tried, error }: Placed,
     now: Micros,
     ctx: Context<LoadBalancerState<S>>,
   ): readonly BackendView[] {
@@ -320,6 +322,8 @@ class BalancerDesk<P, S> {
     const untried = tried.length === 0 ? whole : whole.filter(({ index }) => !tried.includes(index));
     if (untried.length === 0) throw reject('no-backend', 'every backend has been tried');
     const usable = panics || healthy === whole.length ? untried : untried.filter((one) => isUsable(one, now));
+    if (usable.length === 0 && this.options.failOpen === false)
+      throw error ?? reject('no-healthy-backend', `${ctx.self.id} has no healthy backend`);
     if (panics || usable.length === 0) ctx.count('panic');
     return this.starting(usable.length === 0 ? untried : usable, now);
   }
@@ -419,6 +423,8 @@ interface Placed {
   readonly cookie: string | undefined;
   /** The backends on which this request has already failed. */
   readonly tried: number[];
+  /** The failure of the last attempt. */
+  error: CallError | undefined;
 }
 
 const indexAmong = (candidates: readonly BackendView[], wanted: number): number | undefined =>

@@ -26,6 +26,7 @@ import {
   isSafe,
   isServerError,
   lowerCased,
+  requestClassOf,
   type HttpHeaders,
   type HttpRequest,
   type HttpResponse,
@@ -263,7 +264,7 @@ class CdnDesk<S> {
     let url = `/${ask.key ?? ''}`;
     if (ask.op !== 'read') return yield* this.changed([url], this.upstreams.ask(ask, ctx), () => [url], ctx);
     for (let redirects = 0; ; redirects++) {
-      const { status, headers, body } = yield* this.request({ method: 'GET', url }, ctx);
+      const { status, headers, body } = yield* this.request({ method: 'GET', url, ...requestClassOf(ask) }, ctx);
       if (status === 200) return { by: ctx.self.id, value: body };
       if (status === 404) return { by: ctx.self.id, value: null };
       if (status !== 302 || redirects === MOST_REDIRECTS) throw reject(`http-${status}`, `${url} returned ${status}`);

@@ -14,7 +14,19 @@ export interface HttpRequest {
   readonly body?: unknown;
   /** In a request between caches, the position in the purge log that the response must reflect. */
   readonly purged?: FeedPosition;
+  /** The endpoint of the `ask` request that caused this one. */
+  readonly endpoint?: string;
+  /** The priority of the `ask` request that caused this one. */
+  readonly priority?: number;
 }
+
+type RequestClass = Pick<HttpRequest, 'endpoint' | 'priority'>;
+
+/** Returns the fields that a read keeps on its way through a cache. */
+export const requestClassOf = ({ endpoint, priority }: RequestClass): RequestClass => ({
+  ...(endpoint === undefined ? {} : { endpoint }),
+  ...(priority === undefined ? {} : { priority }),
+});
 
 export interface HttpResponse {
   readonly status: number;

@@ -2,7 +2,14 @@
 import { CallError, ConfigError, parsePeriod, renamedTo, wholeNumber } from '../../sim/index.ts';
 import type { Context, Duration, Flow, Micros, NodeRef, OptionFields } from '../../sim/index.ts';
 import type { ComponentResponse, ComponentRequest, ComponentProtocol } from '../base/component-request.ts';
-import { isSafe, isServerError, type HttpProtocol, type HttpRequest, type HttpResponse } from './http-message.ts';
+import {
+  isSafe,
+  isServerError,
+  requestClassOf,
+  type HttpProtocol,
+  type HttpRequest,
+  type HttpResponse,
+} from './http-message.ts';
 
 /** The protocol of caches and origins. */
 export type UpstreamProtocol = HttpProtocol & ComponentProtocol;
@@ -113,9 +120,10 @@ export class Upstreams {
 }
 
 /** Converts an HTTP request to an `ask` request. The URL `/k1` maps to the key `k1`. */
-function askOf({ method, url, body, headers = {} }: HttpRequest): ComponentRequest {
+function askOf(request: HttpRequest): ComponentRequest {
+  const { method, url, body, headers = {} } = request;
   const key = url.slice(1);
-  if (isSafe(method)) return { op: 'read', key };
+  if (isSafe(method)) return { op: 'read', key, ...requestClassOf(request) };
   const operation = headers['idempotency-key'];
   const named = operation === undefined ? {} : { operation };
   return {

@@ -6,7 +6,7 @@ import { murmur3 } from '../hashing/murmur3.ts';
 /** The options that all workers share. */
 export interface JobOptions {
   /**
-   * The time for which each job waits after its CPU time, without using a core.
+   * The time for which each job waits after its CPU time, without using a core. A `slow` fault multiplies both.
    * @defaultValue No wait.
    */
   readonly latency?: Distribution;
@@ -41,9 +41,9 @@ export class JobWork {
   }
 
   /** Rejects with `poison-message` or `job-failed` after the job's time has been spent. */
-  *run(id: string, ctx: Pick<Context, 'work' | 'sleep' | 'random'>): Flow {
+  *run(id: string, ctx: Pick<Context, 'work' | 'sleep' | 'random' | 'slowdown'>): Flow {
     yield* ctx.work(this.serviceTime.sample(ctx.random));
-    if (this.latency !== undefined) yield* ctx.sleep(this.latency.sample(ctx.random));
+    if (this.latency !== undefined) yield* ctx.sleep(Math.round(this.latency.sample(ctx.random) * ctx.slowdown));
     if (this.poison > 0 && murmur3(id) / 2 ** 32 < this.poison)
       throw reject('poison-message', `${id} cannot be processed`);
     if (this.errorRate > 0 && ctx.random.chance(this.errorRate)) throw reject('job-failed', `the job for ${id} failed`);

@@ -42,7 +42,12 @@ export interface QueueDiscipline<S = unknown> {
    * Returns the queue timeout for a request that is about to enter.
    * @defaultValue No limit.
    */
-  patience?(queue: S, now: Micros): Micros;
+  patience?(queue: S, now: Micros, priority?: number): Micros;
+  /**
+   * Removes a request from a full queue in favour of an arriving one, and returns the removed requests.
+   * @defaultValue The arriving request is rejected.
+   */
+  displace?(queue: S, arriving: QueuedRequest, now: Micros): readonly QueuedRequest[];
   /** Returns whether an arriving request takes the worker of a running one, which resumes later. */
   preempts?(arriving: QueuedRequest, running: QueuedRequest): boolean;
   /** Set for processor sharing, in which all requests share the workers and none waits. */

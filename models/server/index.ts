@@ -21,6 +21,7 @@ export { earliestDeadlineFirst } from './earliest-deadline-first.ts';
 export { firstComeFirstServed } from './first-come-first-served.ts';
 export type { FlowWeights } from './flow-weights.ts';
 export { lastComeFirstServed } from './last-come-first-served.ts';
+export { perPriority, type PriorityClass } from './per-priority.ts';
 export { processorSharing } from './processor-sharing.ts';
 export { startTimeFair, type StartTimeFairOptions, type StartTimeFairState } from './start-time-fair.ts';
 export { relativeCapacity, type Scalability } from './scalability.ts';

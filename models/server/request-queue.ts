@@ -83,7 +83,7 @@ export class RequestQueue {
     yield* this.work(item, isAbortable(job, this.settings), rest, ctx);
   }
 
-  private maxWait({ expires, cost }: Job, ctx: ServerContext): Micros {
+  private maxWait({ expires, cost, payload }: Job, ctx: ServerContext): Micros {
     const { maxQueueTime, patience } = this.settings;
     const now = ctx.clock.monotonic;
     const needed = this.settings.dropsLateRequests ? Math.round(cost.service.mean + (cost.latency?.mean ?? 0)) : 0;
@@ -92,7 +92,7 @@ export class RequestQueue {
     if (this.discipline.patience !== undefined) {
       wait = Math.min(
         wait,
-        ctx.update((state) => this.discipline.patience?.(state.queue, now) ?? WITHOUT_END),
+        ctx.update((state) => this.discipline.patience?.(state.queue, now, payload.priority) ?? WITHOUT_END),
       );
     }
     return Math.max(0, wait);
@@ -156,7 +156,7 @@ export class RequestQueue {
       return SERVED;
     }
     const length = this.discipline.length(state.queue);
-    if (length >= places && !isBack) {
+    if (length >= places && !isBack && !this.displaceFor(state, item, ctx)) {
       ctx.count('shed');
       throw new CallError('overloaded', 'queue-full', `${ctx.self.id} has ${length} requests queued`, true);
     }
@@ -165,6 +165,13 @@ export class RequestQueue {
     if (id !== undefined) state.names?.tickets.set(id, ticket);
     this.measure(state, ctx);
     return ticket;
+  }
+
+  /** Returns whether the discipline has dropped a request to make room for this one. */
+  private displaceFor(state: ServerState, item: QueuedRequest, ctx: ServerContext): boolean {
+    const displaced = this.discipline.displace?.(state.queue, item, ctx.clock.monotonic) ?? [];
+    for (const { ticket } of displaced) ctx.signal(`turn ${ticket}`, 'dropped');
+    return displaced.length > 0;
   }
 
   private runs(state: ServerState, item: QueuedRequest): void {

@@ -9,7 +9,7 @@ import { runDesign } from './run-design.ts';
 /** Designs in which `x` is the bottleneck. `$` stands for its cores and service time. */
 const DESIGNS: readonly (readonly [type: string, parts: readonly string[]])[] = [
   ['server', ['in: { is: balancer, calls: x }', 'x: { is: server, $ }']],
-  ['server', ['in: { is: balancer, calls: x }', 'x: { is: server, $ }', 'next: { is: release, of: x, at: 1h }']],
+  ['server', ['in: { is: balancer, calls: x }', 'x: { is: server, $ }', 'next: { is: release, of: x, at: never }']],
   ['store', ['in: { is: server, calls: x }', 'x: { is: store, $ }']],
   ['store', ['in: { is: server, calls: x }', 'x: { is: store, engine: lsm, $ }']],
   ['store', ['in: { is: server, calls: x }', "x: { is: store, replicas: '1, sync', $ }"]],

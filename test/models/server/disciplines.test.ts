@@ -7,6 +7,7 @@ import { World } from '../../../sim/world/world.ts';
 import {
   adaptiveLifo,
   byPriority,
+  perPriority,
   client,
   codel,
   controlledDelay,
@@ -34,6 +35,7 @@ const DISCIPLINES: readonly (() => QueueDiscipline)[] = [
   adaptiveLifo,
   byPriority,
   () => byPriority({ preemptive: true }),
+  () => perPriority(controlledDelay()),
   earliestDeadlineFirst,
   deficitRoundRobin,
   () => deficitRoundRobin({ quantum: '2ms', weights: { a: 3, b: 0.5 } }),
