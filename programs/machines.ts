@@ -118,7 +118,7 @@ export const machinesIn =
     const groupOf = groupsIn(layout);
     for (const { name, node, adapt } of placed) {
       const own = inStartOrder(adapt(programActor(park, name)), name, layout, world as World);
-      world.node(refOf(name), { component: componentOf(name, layout), ...node, actor: { ...own, ...groupOf(name) } });
+      world.node(refOf(name), { ...componentOf(name, layout), ...node, actor: { ...own, ...groupOf(name) } });
       (world as World).named(name).nameOfFile = (log, isExact) => {
         const path = park.running.get(name)?.storage.paths?.get(log);
         return isExact === true && path !== undefined ? path : maskedPath(path ?? log);
@@ -127,11 +127,22 @@ export const machinesIn =
     return layout.results(refOf) as never;
   };
 
-/** The instances of a program form one component. Further machines of a service, such as its replicas, are parts of it. */
-function componentOf(machine: string, { machines: entries }: Layout<object>): NodeComponent {
+/**
+ * The instances of a program form one component, and further machines of a service, such as its replicas, are parts of it.
+ * Separate entries that run the same program, such as the peers `n1` and `n2`, declare none and are grouped like actors.
+ */
+function componentOf(machine: string, { machines: entries }: Layout<object>): { readonly component?: NodeComponent } {
   const entry = entries.get(machine) as Entry<object>;
-  const part = 'server' in entry ? entry.server.part : undefined;
-  return part === undefined ? { name: entry.key } : { name: `${entry.key}-${part}`, owner: entry.key };
+  const { key } = entry;
+  if ('server' in entry) {
+    const { part } = entry.server;
+    return { component: part === undefined ? { name: key } : { name: `${key}-${part}`, owner: key } };
+  }
+  const codeOf = ({ main, command, cwd }: ProgramOptions): string => JSON.stringify([main, command, cwd]);
+  const isPeer = (other: Entry<object>): boolean =>
+    other.key !== key && 'program' in other && codeOf(other.program) === codeOf(entry.program);
+  const hasPeers = key === machine && !isLoadGenerator(entry.program) && [...entries.values()].some(isPeer);
+  return hasPeers ? {} : { component: { name: key } };
 }
 
 const successorsIn =

@@ -43,7 +43,7 @@ export function nemesisOf(scenario: Scenario, given?: Readonly<Record<string, un
   const world = new World({ seed: scenario.seed });
   const built = guarded('build', () => scenario.build({ world, params, duration: end }));
   const topology: NemesisTopology = {
-    nodes: world.nodes.map(({ id, role, zone, region, actor, throttles }) => {
+    nodes: world.nodes.map(({ id, role, zone, region, actor, component, throttles }) => {
       const { versions, process } = actor.spec;
       const group = (actor.spec as { readonly [REPLICA_GROUP]?: string })[REPLICA_GROUP];
       return {
@@ -51,6 +51,7 @@ export function nemesisOf(scenario: Scenario, given?: Readonly<Record<string, un
         role,
         zone,
         region,
+        ...(component && { component: component.name }),
         ...(versions === undefined ? {} : { versions }),
         ...(process && { hasProcess: true as const }),
         ...(group === undefined ? {} : { group }),

@@ -43,11 +43,12 @@ const serviceOf = ({ actor }: Node): string | undefined =>
   (actor.spec as { readonly [SERVICE_NAME]?: string })[SERVICE_NAME];
 
 /** Returns the name that a node shares with those that run the same code. */
-function sharedName({ id, role, group }: NemesisNode, nodes: readonly NemesisNode[]): string {
+function sharedName(self: NemesisNode, nodes: readonly NemesisNode[]): string {
+  const { id, role, group = self.component } = self;
   if (group !== undefined) return group;
-  const component = componentOf(id);
+  const component = componentOf(self);
   const peers = nodes.filter((node) => node.role === role);
-  const instances = peers.filter((node) => componentOf(node.id) === component);
+  const instances = peers.filter((node) => componentOf(node) === component);
   if (id.startsWith(`${component}.`)) return component;
   return instances.length === 1 ? id : instances.length === peers.length ? role : component;
 }

@@ -28,8 +28,8 @@ export function causesOf(faults: FaultSchedule, nodes: readonly NemesisNode[]): 
   );
 }
 
-/** Returns the name that the instances of a component share: `web` for `web.2` and `web2`. */
-export const componentOf = (node: string): string => node.replace(/(?<=.)\.?\d+$/, '');
+/** Returns a node's component. Stored signatures name one that is not declared by its stem: `web` for `web2`. */
+export const componentOf = ({ id, component }: NemesisNode): string => component ?? id.replace(/(?<=.)\.?\d+$/, '');
 
 /** Returns the nodes that a fault affects, including those at a `*` end of a link. */
 export function affectedNodes(fault: Fault, nodes: readonly NemesisNode[]): readonly NemesisNode[] {
@@ -45,7 +45,7 @@ export function affectedNodes(fault: Fault, nodes: readonly NemesisNode[]): read
 export const componentCauses = (faults: FaultSchedule, nodes: readonly NemesisNode[], kind?: FaultKind): string[] =>
   sorted(
     faults.flatMap((fault) =>
-      affectedNodes(fault, nodes).map(({ id }) => `${kind ?? fault.kind} on ${componentOf(id)}`),
+      affectedNodes(fault, nodes).map((node) => `${kind ?? fault.kind} on ${componentOf(node)}`),
     ),
   );
 

@@ -44,13 +44,13 @@ export function singlePointOf(question: SinglePointQuestion): string | undefined
  * A node is a single point of failure if a long crash of it takes a client group down. So is the only instance of a
  * component, such as a worker behind a queue, if its crash violates the SLO.
  */
-function isSinglePoint({ id }: NemesisNode, { property, topology, runWith }: SinglePointQuestion): boolean {
+function isSinglePoint(node: NemesisNode, { property, topology, runWith }: SinglePointQuestion): boolean {
   const window = defaultWindow(topology.end);
-  const [baseline, crashed] = [runWith([]), runWith(schedule([crash({ node: id, ...window })]))];
+  const [baseline, crashed] = [runWith([]), runWith(schedule([crash({ node: node.id, ...window })]))];
   if (baseline.result === undefined || crashed.result === undefined) return false;
   const [usual, left] = [successesOf(baseline.result, window), successesOf(crashed.result, window)];
   if ([...usual].some(([group, count]) => (left.get(group) ?? 0) < OUTAGE_THRESHOLD * count)) return true;
-  const isOnly = topology.nodes.every((other) => other.id === id || componentOf(other.id) !== componentOf(id));
+  const isOnly = topology.nodes.every((other) => other.id === node.id || componentOf(other) !== componentOf(node));
   return isOnly && failuresOf(crashed, false).includes(property);
 }
 

@@ -98,7 +98,7 @@ export function describeSloFailure(failure: SloFailure, runs: FullLoadRuns, prob
 function componentsOf(faults: FaultSchedule, { nodes }: NemesisTopology): readonly string[] {
   const hit = faults.flatMap((fault) => affectedNodes(fault, nodes));
   const servers = hit.filter(({ role }) => role !== 'client');
-  return [...new Set((servers.length > 0 ? servers : hit).map(({ id }) => componentOf(id)))].sort();
+  return [...new Set((servers.length > 0 ? servers : hit).map(componentOf))].sort();
 }
 
 function triggerOf({ trial: { seed, faults }, verdict, drawn, topology }: SloFailure): Trigger {

@@ -57,7 +57,7 @@ const oneOf = (names: readonly string[]): string =>
 
 /** Returns a suffix for an error message if `name` is that of several instances, such as `api-1` and `api-2`. */
 function instancesHint(name: string, nodes: readonly string[]): string | undefined {
-  const instances = nodes.filter((id) => id.startsWith(name) && /^-\d+$/.test(id.slice(name.length)));
+  const instances = nodes.filter((id) => id.startsWith(name) && /^(?:[-.]\d+)+$/.test(id.slice(name.length)));
   return instances.length < 2
     ? undefined
     : `; "${name}" has ${instances.length} instances, so name each one that the fault affects, such as "${instances[0]}"`;

@@ -7,6 +7,8 @@ export interface NemesisNode {
   readonly role: string;
   readonly zone: string;
   readonly region: string;
+  /** The name of the node's component, if it declares one. */
+  readonly component?: string;
   /** The versions that the node can run, starting with its initial one. */
   readonly versions?: readonly string[];
   /** Set if the node's process can end while its machine keeps running, as a program's can. */
