@@ -272,11 +272,13 @@ const measurementsOf = ({ measured, scopes }: Pick<Verdict, 'measured' | 'scopes
     ? [measured ?? []].flat().map(formatMeasurement)
     : scopes.flatMap((one) => measurementsOf(one).map((text) => `${one.scope}: ${text}`));
 
-/** Returns the measured value of a check, or of each of its scopes, and its pending work. */
+/** Returns the measured value of a check, or of each of its scopes, its pending work and its components. */
 export const checkFacts = ({
   pending = 0,
+  components = [],
   ...verdict
-}: Pick<Verdict, 'measured' | 'pending' | 'scopes'>): readonly string[] => [
+}: Pick<Verdict, 'measured' | 'pending' | 'scopes' | 'components'>): readonly string[] => [
   ...measurementsOf(verdict),
   ...(pending > 0 ? [`${grouped(pending)} still pending at the end`] : []),
+  ...(components.length > 0 ? [`evaluated: ${components.join(', ')}`] : []),
 ];

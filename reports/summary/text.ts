@@ -82,8 +82,8 @@ export function checkLines({ verdicts, notApplicable = [] }: RunResult, paint: P
   const margin = ' '.repeat(INDENT.length + nameWidth + 4);
   const marks = { held: paint.good('✓'), violated: paint.bad('✗'), undecided: paint.warn('?') };
   const skipped = notApplicable.map(
-    ({ check }) =>
-      `${INDENT}– ${shorten(printable(check), 2 * MAX_CHECK_WIDTH).padEnd(nameWidth)}  does not apply without faults`,
+    ({ check, idle }) =>
+      `${INDENT}– ${shorten(printable(check), 2 * MAX_CHECK_WIDTH).padEnd(nameWidth)}  ${idle === true ? 'skipped: it received no such requests' : 'does not apply without faults'}`,
   );
   const evaluated = verdicts.flatMap((verdict) => {
     const { check, status, message, witness, measured, scopes } = verdict;

@@ -141,8 +141,10 @@ function combine(scopes: readonly ScopeVerdict[]): Verdict {
   const deciding = relevant.filter((scope) => scope.status === (status ?? 'held'));
   const { scope, ...worst } = deciding.toSorted((a, b) => marginOf(a) - marginOf(b))[0] as ScopeVerdict;
   const { witness } = worst;
+  const components = scopes.flatMap((one) => one.components ?? []);
   return {
     ...worst,
+    ...(components.length === 0 ? {} : { components }),
     message: deciding.map((one) => `${one.scope}: ${one.message}`).join('; '),
     ...(witness === undefined ? {} : { witness: { ...witness, sentence: `${scope}: ${witness.sentence}` } }),
     scopes: scopes.map(({ witness: _witness, ...rest }) => rest),

@@ -286,10 +286,11 @@ export function replay(scenario: Scenario, repro: Repro, options: Pick<RunOption
 }
 
 function hasSameVerdict({ verdicts, status, notApplicable = [] }: RunResult, repro: Repro): boolean {
-  const recorded = repro.violated.filter((name) => !notApplicable.some((one) => isCheckNamed(one, name)));
+  const skipped = notApplicable.filter(({ idle }) => idle !== true);
+  const recorded = repro.violated.filter((name) => !skipped.some((one) => isCheckNamed(one, name)));
   const violated = verdicts.filter((one) => one.status === 'violated');
   if (violated.length !== recorded.length) return false;
   if (!recorded.every((name) => violated.some((one) => isCheckNamed(one, name)))) return false;
   // The recorded status may be that of a check that does not apply to this run.
-  return status === repro.status || notApplicable.length > 0;
+  return status === repro.status || skipped.length > 0;
 }

@@ -10,7 +10,12 @@ import type { Micros } from '../base/time.ts';
 import { undecidedAfterGaps } from '../check/core/gaps.ts';
 import { startUpVerdicts } from '../check/core/start-up.ts';
 import { CheckRunner, type RunSpan } from '../check/core/check-runner.ts';
-import { applicableChecks, withoutUnmetCoverage, withoutVacuousPasses } from '../check/core/applicability.ts';
+import {
+  applicableChecks,
+  withoutIdleComponents,
+  withoutUnmetCoverage,
+  withoutVacuousPasses,
+} from '../check/core/applicability.ts';
 import type { FaultlessRun } from '../check/core/check.ts';
 import { undecidedIfFaultsMissed } from '../check/core/not-evaluated.ts';
 import type { Verdict } from '../check/core/verdict.ts';
@@ -237,7 +242,10 @@ function simulate(
   const faults = planned.map((fault) => faultOutcome(fault, injector, world, known?.timings.get(fault.id)));
   const late = planned.filter(({ at, after }) => at >= engine.reached && after === undefined).map(({ id }) => id);
   const finished = recovery.judged(
-    board.finish(faults, () => faultless(scenario, options)),
+    withoutIdleComponents(
+      board.finish(faults, () => faultless(scenario, options)),
+      checks,
+    ),
     requests,
   );
   const verdicts = withoutVacuousPasses(
@@ -247,7 +255,7 @@ function simulate(
     planned[0]?.at,
   );
   const notApplicable = declared
-    .map(({ name, id = name }) => ({ check: name, id }))
+    .map(({ name, id = name, group }) => ({ check: name, id, ...(group !== undefined && { idle: true }) }))
     .filter(({ id }) => !verdicts.some((verdict) => verdict.id === id));
   return conclude(scenario, world, options, {
     params,

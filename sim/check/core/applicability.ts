@@ -16,6 +16,15 @@ export const applicableChecks = (checks: readonly Check[], hasFaults: boolean): 
 export const withoutUnmetCoverage = (verdicts: readonly Verdict[]): readonly Verdict[] =>
   verdicts.filter(({ kind, status }) => kind !== 'sometimes' || status !== 'violated');
 
+/** Removes the verdicts about components that took no traffic, unless that is true of the check's whole group. `verdicts` belong to `checks`, in order. */
+export function withoutIdleComponents(verdicts: readonly Verdict[], checks: readonly Check[]): readonly Verdict[] {
+  const relevant = verdicts.filter(({ irrelevant }) => irrelevant !== true);
+  return verdicts.filter(({ irrelevant }, i) => {
+    const group = checks[i]?.group;
+    return irrelevant !== true || group === undefined || !relevant.some(({ check }) => check.startsWith(`${group} (`));
+  });
+}
+
 /** The number of user requests in a run, and of those that succeeded. */
 interface RequestCounts {
   readonly count: number;

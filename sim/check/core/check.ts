@@ -101,6 +101,12 @@ export interface Check {
    */
   readonly id?: string;
   /**
+   * The part of the title that the check shares with its versions for other components: `writes` for `writes (orders)`. If its verdict is
+   * `irrelevant` and that of another version is not, it is skipped.
+   * @defaultValue None.
+   */
+  readonly group?: string;
+  /**
    * Whether the check is about faults, and is therefore skipped in a run that has none.
    * @defaultValue `false`
    */

@@ -14,6 +14,8 @@ export interface Loss {
   /** The number of lost operations. `acknowledged` is the total number of acknowledged operations. */
   readonly count: number;
   readonly acknowledged: number;
+  /** The node that acknowledged the first lost operation and the time, if the client did not call that node itself. */
+  readonly stored?: { readonly node: string; readonly at: Micros };
   /** The cause of the first loss, if known. */
   readonly by?: LossCause;
 }
@@ -63,14 +65,16 @@ export function withCauses(
   return verdicts.map((verdict) => {
     const { witness } = verdict;
     const lost = operations[witness?.lost?.operation ?? -1];
-    const by = lost === undefined ? undefined : causeOf(lost, setbacks, faults);
+    const stored = witness?.lost?.stored;
+    const by =
+      lost && causeOf(stored === undefined ? lost : { node: stored.node, completedAt: stored.at }, setbacks, faults);
     if (witness?.lost === undefined || by === undefined) return verdict;
     return { ...verdict, witness: { ...witness, lost: { ...witness.lost, by } } };
   });
 }
 
 function causeOf(
-  { node, completedAt }: Operation,
+  { node, completedAt }: Pick<Operation, 'node' | 'completedAt'>,
   setbacks: readonly Disruption[],
   faults: readonly Disturbance[],
 ): LossCause | undefined {

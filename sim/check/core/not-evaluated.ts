@@ -27,7 +27,7 @@ export function undecidedIfFaultsMissed(verdicts: readonly Verdict[], late: read
 /** Changes `held` to `undecided`, with this message. Other verdicts are unchanged. */
 export function undecidedIfHeld(verdict: Verdict, message: string): Verdict {
   if (verdict.status !== 'held') return verdict;
-  const { scopes: _scopes, measured: _measured, ...rest } = verdict;
+  const { scopes: _scopes, measured: _measured, components: _components, ...rest } = verdict;
   return { ...rest, status: 'undecided', unjudged: true, message };
 }
 

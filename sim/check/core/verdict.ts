@@ -74,7 +74,7 @@ export interface Verdict {
   readonly message: string;
   /** Set if the check is undecided because the run contained nothing for it to evaluate. */
   readonly unjudged?: true;
-  /** Undecided only because these clients sent nothing that the check is about. Such a scope does not keep other scopes from deciding the check. */
+  /** Undecided only because these clients sent, or this component received, nothing that the check is about. Such a scope does not keep other scopes from deciding the check. */
   readonly irrelevant?: true;
   /** What Orrery could not simulate, if the verdict reports a gap in the simulation. */
   readonly gap?: string;
@@ -83,6 +83,8 @@ export interface Verdict {
   readonly measured?: Measurement;
   /** The number of accepted requests or messages that were still waiting to be processed when the run ended. They are not lost. */
   readonly pending?: number;
+  /** The components of a YAML design that the check evaluated. */
+  readonly components?: readonly string[];
   /** The separate result for each client group or component, if the check covers several. */
   readonly scopes?: readonly (Verdict & { readonly scope: string })[];
   /** The number of steps that the checker's search took, if it searched. */
