@@ -34,7 +34,7 @@ const listOf = (given: unknown): readonly string[] | undefined => {
 
 function parseTarget(given: unknown, target: FaultTarget): FaultDesign['on'] | undefined {
   if (target === 'link') {
-    const ends = isText(given) ? given.split(/\s*(?:->|→|\bto\b)\s*/) : Array.isArray(given) ? given : [];
+    const ends = isText(given) ? given.split(/\s*(?:->|→)\s*|\s+to\s+/) : Array.isArray(given) ? given : [];
     return ends.length === 2 && ends.every(isText) ? ends : undefined;
   }
   if (target !== 'sides' && target !== 'pairs') return listOf(given);

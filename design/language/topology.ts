@@ -6,7 +6,7 @@ import { withCacheAside } from '../framework/listed-caches.ts';
 import { resolvedCalls } from '../framework/resolved-calls.ts';
 import { COST, INSTANCES, MTBF, PLACEMENT, REGION, SHARDS, ZONES } from '../framework/standard-fields.ts';
 import type { Component } from '../framework/component-type.ts';
-import { groupSize, spansRegions } from '../framework/replication.ts';
+import { groupSize, operatorName, REPLICAS, spansRegions } from '../framework/replication.ts';
 import { withType } from './component-types.ts';
 
 export type { Design } from '../core/design.ts';
@@ -31,7 +31,7 @@ function shardsOf(component: Component): readonly Component[] {
 }
 
 /** Returns a component and its companions, which share its placement: the log `orders` has `orders.brokers`. */
-export function withCompanions(owner: Component): readonly Component[] {
+function withCompanions(owner: Component): readonly Component[] {
   const placement = Object.fromEntries(PLACEMENT.map(({ key }) => [key, owner.values[key]]));
   const present = Object.entries(owner.type.companions ?? {}).filter(([, one]) => one.isPresent?.(owner) ?? true);
   const companions = present.map(([suffix, companion]): Component => {
@@ -81,6 +81,26 @@ export function expandComponents(design: Design): ReadonlyMap<string, Component>
   return new Map(all.map((one) => [one.name, one]));
 }
 
+/** Returns the nodes of a shard or companion, and of its failover operator, each with the names that stand for all of them. */
+function groupsOf(
+  component: Component,
+): readonly { readonly names: readonly string[]; readonly nodes: readonly string[] }[] {
+  const names = [component.of ?? component.name, component.name];
+  const own = { names, nodes: nodeIdsOf(component) };
+  if (!isSet(component, REPLICAS)) return [own];
+  return [own, { names: names.map((name) => operatorName({ ...component, name })), nodes: [operatorName(component)] }];
+}
+
+/** Returns all names under which a fault can target a component or a part of it. */
+export const targetNamesOf = (component: Component): readonly string[] => [
+  ...new Set(
+    shardsOf(component)
+      .flatMap(withCompanions)
+      .flatMap(groupsOf)
+      .flatMap(({ names, nodes }) => [...names, ...nodes]),
+  ),
+];
+
 /**
  * Returns the nodes that a fault's target names: all nodes of a component, or one instance. If the chosen variant has a single instance,
  * `api.1` names it. An instance that the variant lacks matches nothing.
@@ -88,10 +108,10 @@ export function expandComponents(design: Design): ReadonlyMap<string, Component>
 export const nodesAt = (target: string, components: ReadonlyMap<string, Component>): readonly string[] =>
   target === '*'
     ? ['*']
-    : [...components.values()].flatMap((component) => {
-        const nodes = nodeIdsOf(component);
-        const isWhole = component.name === target || component.of === target;
-        return isWhole || (nodes.length === 1 && `${component.name}.1` === target)
-          ? nodes
-          : nodes.filter((id) => id === target);
-      });
+    : [...components.values()]
+        .flatMap(groupsOf)
+        .flatMap(({ names, nodes }) =>
+          names.includes(target) || (nodes.length === 1 && `${nodes[0]}.1` === target)
+            ? nodes
+            : nodes.filter((id) => id === target),
+        );

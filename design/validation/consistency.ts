@@ -12,7 +12,7 @@ import { STEP_TARGETS } from '../language/fault-step.ts';
 import type { FaultTarget } from '../language/fault-target.ts';
 import { faultTypeOf } from '../language/fault-types.ts';
 import { DURATION } from '../language/top-level.ts';
-import { nodeIdsOf, typedComponents, withCompanions } from '../language/topology.ts';
+import { targetNamesOf, typedComponents } from '../language/topology.ts';
 import { actionProblems } from './action-problems.ts';
 import { checkProblems } from './check-problems.ts';
 import { componentProblems } from './component-problems.ts';
@@ -145,19 +145,19 @@ function unknownNode(name: string, path: string, validation: Validation): readon
   return [
     {
       path,
-      message: `unknown instance "${name}"; expected one of ${withCompanions(component).flatMap(nodeIdsOf).join(', ')}`,
+      message: `unknown instance "${name}"; expected one of ${targetNamesOf(component).join(', ')}`,
     },
   ];
 }
 
-/** Returns whether a name stands for a component or for one of its nodes, in any variant. */
+/** Returns whether a name stands for a component or for one of its parts or nodes, in any variant. */
 function isTarget(name: string, { components, variants }: Validation): boolean {
-  return [...components.values()].flatMap(withCompanions).some((component) => {
+  return [...components.values()].some((component) => {
     const alternatives = variants
       .filter(({ part, to, within }) => part === component.name && to === undefined && within === undefined)
       .flatMap(({ field: key, values }) =>
         values.map((value) => ({ ...component, values: { ...component.values, [key]: value } })),
       );
-    return component.name === name || [component, ...alternatives].some((one) => nodeIdsOf(one).includes(name));
+    return [component, ...alternatives].some((one) => targetNamesOf(one).includes(name));
   });
 }
