@@ -13,7 +13,7 @@ interface Backend {
 }
 
 /** Returns the backends in a load balancer's state, or undefined for any other state. */
-function backendsOf(state: unknown): readonly Backend[] | undefined {
+export function backendsOf(state: unknown): readonly Backend[] | undefined {
   const { backends } = (state ?? {}) as { readonly backends?: unknown };
   if (!Array.isArray(backends)) return undefined;
   const isOne = (one: Partial<Backend> | null): boolean =>
@@ -21,10 +21,30 @@ function backendsOf(state: unknown): readonly Backend[] | undefined {
   return backends.every(isOne) ? (backends as Backend[]) : undefined;
 }
 
+/** The periods for which backends were ejected. Each load balancer decides for itself, so they can overlap. */
+export class EjectionLog {
+  readonly byBackend = new Map<string, Stretch[]>();
+  /** The latest period of each load balancer and backend. */
+  readonly #latest = new Map<string, [Micros, Micros]>();
+
+  /** Starts a period that lasts until `until`, or extends or ends the current one. */
+  note(balancer: string, backend: string, now: Micros, until: Micros): void {
+    const key = `${balancer}\n${backend}`;
+    const last = this.#latest.get(key);
+    if (last !== undefined && last[1] > now) last[1] = Math.max(now, until);
+    else if (until > now) {
+      const period: [Micros, Micros] = [now, until];
+      this.#latest.set(key, period);
+      if (!this.byBackend.has(backend)) this.byBackend.set(backend, []);
+      this.byBackend.get(backend)?.push(period);
+    }
+  }
+}
+
 /** Returns the ejection periods of each backend. The map is empty if the run was not recorded. */
 export const ejectionsOf = memoize(({ trace }: RunResult): ReadonlyMap<string, readonly Stretch[]> => {
-  const found = new Map<string, [Micros, Micros][]>();
-  if (trace === undefined) return found;
+  const found = new EjectionLog();
+  if (trace === undefined) return found.byBackend;
   const known = trace.nodes.map((name) => backendsOf(trace.initial[name]));
   for (const [key, patches] of Object.entries(trace.patches)) {
     const row = Number(key) - 1;
@@ -35,14 +55,14 @@ export const ejectionsOf = memoize(({ trace }: RunResult): ReadonlyMap<string, r
       else if (known[node] !== undefined) note(found, known[node], patch, trace, row);
     }
   }
-  return found;
+  return found.byBackend;
 });
 
 function note(
-  found: Map<string, [Micros, Micros][]>,
+  found: EjectionLog,
   backends: readonly Backend[],
   { path: [list, index, field], value }: StatePatch,
-  { at, to }: TraceData,
+  { at, to, node, nodes }: TraceData,
   row: number,
 ): void {
   if (list !== 'backends' || (field !== 'ejectedUntil' && field !== 'up')) return;
@@ -50,10 +70,5 @@ function note(
   if (id === undefined) return;
   const now = at[row] as Micros;
   const until = field === 'up' ? (value === true ? now : to) : Number(value);
-  const stretches = found.get(id) ?? [];
-  found.set(id, stretches);
-  const last = stretches.at(-1);
-  // If the backend is already ejected, this extends or ends the current period.
-  if (last !== undefined && last[1] > now) last[1] = until;
-  else if (until > now) stretches.push([now, until]);
+  found.note(nodes[node[row] as number] as string, id, now, until);
 }

@@ -6,6 +6,7 @@ import { isTransient } from '../../sim/base/instantaneous-faults.ts';
 import type { Micros } from '../../sim/base/time.ts';
 import { latencyStart } from '../../sim/metrics/latency-start.ts';
 import type { RunResult } from '../../sim/run/result.ts';
+import type { Traffic } from '../../sim/world/traffic.ts';
 import { faultKind } from '../analysis/fault-window.ts';
 import { bandNodes } from '../analysis/lanes.ts';
 import { idleMaelstromServices } from '../analysis/maelstrom-run.ts';
@@ -69,8 +70,12 @@ export const hasMap = (result: RunResult): result is RunResult & Required<Pick<R
  * only the nodes of `components`, which by default are those of the result.
  */
 export function mapOf(result: RunResult, components?: readonly ComponentNodes[]): MapData | undefined {
-  if (!hasMap(result)) return undefined;
-  const { traffic, engine } = result;
+  return hasMap(result) ? buildMap(result, result.traffic, components) : undefined;
+}
+
+/** Builds the map of any number of nodes. */
+export function buildMap(result: RunResult, traffic: Traffic, components?: readonly ComponentNodes[]): MapData {
+  const { engine } = result;
   const end = Math.max(1, engine.reached);
   const width = traffic.every * Math.max(1, Math.ceil(end / traffic.every / MOST_BINS));
   const bins = { width, count: Math.ceil(end / width) };

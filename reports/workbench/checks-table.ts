@@ -77,8 +77,8 @@ export function variantsMarkup(
   const cards = outcomes.map((outcome, i) => {
     const broken = outcome.promises.filter(({ status }) => status === 'violated').map(({ check }) => check);
     const isUndecided = broken.length === 0 && outcome.promises.some(({ status }) => status === 'undecided');
-    const verdict =
-      broken.length > 0 ? `✗ violated: ${listed(broken)}` : isUndecided ? '? undecided' : '✓ all checks held';
+    const passed = outcome.promises.length === 0 ? 'no checks' : '✓ all checks held';
+    const verdict = broken.length > 0 ? `✗ violated: ${listed(broken)}` : isUndecided ? '? undecided' : passed;
     return html`<button type="button" class="variant" data-variant="${i}" aria-pressed="${String(i === chosen)}">
       <strong>${isolated(outcome.title)}</strong>
       <span class="${broken.length > 0 ? 'bad' : isUndecided ? 'quiet' : 'good'}">${verdict}</span>

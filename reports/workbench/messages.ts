@@ -45,9 +45,14 @@ export interface CheckResult {
   readonly from?: Micros;
 }
 
-/** The p50 latency in each bin of the map, in µs. A bin without successful requests is null. */
-export interface Latency {
+/** The values of one component that the narration needs, for each bin of the map. */
+export interface Measurements {
+  /** The p50 latency of its operations, in µs. A bin without successful ones is null. */
   readonly p50: readonly (number | null)[];
+  /** The number of retries that it sent. */
+  readonly retries: readonly number[];
+  /** The number of requests that its rate limit rejected. */
+  readonly limited: readonly number[];
 }
 
 /** The result of running one variant. */
@@ -59,9 +64,10 @@ export interface Outcome {
   readonly map: MapData;
   /** Undefined if no client made a request. */
   readonly dashboard: DashboardData | undefined;
-  /** The indices of the components whose requests count towards throughput and latency. */
+  /** The indices of the components whose requests count towards throughput. */
   readonly users: readonly number[];
-  readonly latency: Latency;
+  /** One entry for each component of the map. */
+  readonly measurements: readonly Measurements[];
   readonly promises: readonly CheckResult[];
   readonly isExpected: boolean;
 }

@@ -8,9 +8,9 @@ import { faultsAt, isRunning, linkAt, nodeAt, IDLE_RATE } from '../map/snapshot.
 import { smoothedAt } from '../map/bins.ts';
 import type { MapLink } from '../map/links.ts';
 import type { MapData, MapFault, MapPart } from '../map/map-data.ts';
+import type { MapNode } from '../map/map-nodes.ts';
 import { length } from '../base/quantity.ts';
-import type { Latency, Outcome } from './messages.ts';
-import { isUser, namesOf, componentOf } from './component-names.ts';
+import type { Measurements, Outcome } from './messages.ts';
 import { amount, clock, listed } from './format.ts';
 
 export interface Narration {
@@ -23,25 +23,46 @@ export interface Narration {
   readonly why: string;
 }
 
-export function narrationAt({ map, latency, promises }: Outcome, design: Design, at: Micros): Narration {
+export function narrationAt(outcome: Outcome, design: Design, at: Micros): Narration {
+  const { map, promises } = outcome;
   const askers = map.parts.filter((part) => part.asked !== undefined);
-  const fares = askers.map((part) => fareOf(map, part, { isUser: isUser(design, part), latency, at }));
+  const fares = askers.map((part) => ({ part, ...fareOf(outcome, part, at) }));
   const worst = fares.toSorted((a, b) => b.rank - a.rank)[0] ?? { text: 'There are no requests.', rank: 0 };
   const isBad = worst.rank > 0;
   const broken = promises.filter(({ from, check }) => from !== undefined && from <= at && wordOf(check) !== undefined);
   const [first] = broken;
-  const why = [...broken.map(({ measured }) => `${measured}.`), ...(isBad ? causes(map, design, at) : asides(map, at))];
+  const why = [...broken.map(({ measured }) => `${measured}.`), ...(isBad ? causes(outcome, at) : asides(map, at))];
   const isCrowded = askers.some((part) => crowdOf(map, part, at) >= CROWD);
   const isOver = !isCrowded && faultsAt(map, at).length === 0 && map.faults.some(({ until }) => until <= at);
+  const isWorse = 'part' in worst && worst.rank > rankBeforeFaults(outcome, worst.part);
   const fare =
-    isBad && isOver ? `Not recovered: ${worst.text.charAt(0).toLowerCase()}${worst.text.slice(1)}` : worst.text;
+    isWorse && isOver ? `Not recovered: ${worst.text.charAt(0).toLowerCase()}${worst.text.slice(1)}` : worst.text;
   return {
-    struck: struckText(map, at),
+    struck: struckText(map, design, at),
     // A violated check takes priority over the news that all requests succeed.
     fare: first === undefined || isBad ? fare : `${wordOf(first.check)} since ${clock(first.from as Micros, map.end)}.`,
     isBad: isBad || broken.length > 0,
     why: why.join(' '),
   };
+}
+
+/** Workers also run operations, but no user waits for those. */
+const isUser = ({ role }: MapPart): boolean => role === 'clients';
+
+const rateAt = ({ bins }: MapData, counts: readonly number[] | undefined, at: Micros): number =>
+  (smoothedAt(bins, counts ?? [], at) * 1e6) / bins.width;
+
+/** Returns display names for nodes. If all running instances of a component are included, its name replaces theirs. */
+function namesOf(map: MapData, nodes: readonly string[], at: Micros): readonly string[] {
+  const left = new Set(nodes);
+  const whole = map.parts.filter(
+    (part) =>
+      part.count === part.nodes.length &&
+      part.nodes.some(({ id }) => left.has(id)) &&
+      part.nodes.every((node) => left.has(node.id) || !isRunning(map, node, at)),
+  );
+  for (const { id } of whole.flatMap((part) => part.nodes)) left.delete(id);
+  return [...whole.map(({ name }) => name), ...left];
 }
 
 /** Describes what each violated check means for users. Latency and recovery are covered by the impact sentence. */
@@ -83,7 +104,9 @@ const sayOf = (map: MapData, faults: readonly MapFault[], at: Micros, verb: (wor
   return `${listed(said)}.`;
 };
 
-function struckText(map: MapData, at: Micros): string {
+function struckText(map: MapData, design: Design, at: Micros): string {
+  if (map.faults.length === 0)
+    return design.faults.length === 0 ? 'No faults are injected.' : 'No fault had an effect.';
   const now = faultsAt(map, at);
   if (now.length > 0)
     return sayOf(
@@ -93,7 +116,7 @@ function struckText(map: MapData, at: Micros): string {
       (word) => STATES[word] ?? (ADJECTIVE.test(word) ? `is ${word}` : `is affected by the ${word}`),
     );
   const last = Math.max(...map.faults.filter(({ until }) => until <= at).map(({ until }) => until));
-  if (last === -Infinity) return map.faults.length === 0 ? 'No faults are injected.' : 'No fault has started yet.';
+  if (last === -Infinity) return 'No fault has started yet.';
   const past = map.faults.filter(({ until }) => until === last).flatMap(({ nodes }) => nodes);
   const ago = Math.round((at - last) / 1e6) * 1e6;
   return `The fault on ${listed(namesOf(map, [...new Set(past)], last))} ended ${ago === 0 ? 'just now' : `${length(ago)} ago`}.`;
@@ -114,14 +137,18 @@ const ENOUGH = 0.85;
 const SLOWER = 4;
 const NOTICED = 200_000;
 
-interface Asked {
-  readonly isUser: boolean;
-  readonly latency: Latency;
-  readonly at: Micros;
+/** Returns the severity of the error rate before the first fault. Errors that a design always has are no failure to recover. */
+function rankBeforeFaults({ map: { bins, faults } }: Outcome, { asked = [], good = [] }: MapPart): number {
+  const count = Math.floor((faults[0]?.at ?? 0) / bins.width);
+  const total = (counts: readonly number[]): number => counts.slice(0, count).reduce((sum, n) => sum + n, 0);
+  return total(good) < total(asked) * NEXT_TO_NONE ? 3 : total(good) < total(asked) * ENOUGH ? 2 : 0;
 }
 
-function fareOf({ bins, parts }: MapData, part: MapPart, { isUser: asks, latency, at }: Asked): Fare {
-  const perSecond = (counts: readonly number[] = []): number => (smoothedAt(bins, counts, at) * 1e6) / bins.width;
+function fareOf({ map, measurements }: Outcome, part: MapPart, at: Micros): Fare {
+  const { bins, parts } = map;
+  const { p50 } = measurements[parts.indexOf(part)] as Measurements;
+  const asks = isUser(part);
+  const perSecond = (counts?: readonly number[]): number => rateAt(map, counts, at);
   const inFlight = perSecond(part.open);
   const [due, done] = [perSecond(part.asked) - inFlight, perSecond(part.good)];
   const who = parts.filter(({ asked }) => asked !== undefined).length > 1 ? ` from ${part.name}` : '';
@@ -129,14 +156,17 @@ function fareOf({ bins, parts }: MapData, part: MapPart, { isUser: asks, latency
 
   if (due < IDLE_RATE && inFlight >= IDLE_RATE) return { text: 'The last requests are still in flight.', rank: 0 };
   if (due < IDLE_RATE) return { text: 'There are no requests.', rank: 0 };
-  if (done < due * NEXT_TO_NONE) return { text: `None of ${what} succeed.`, rank: 3 };
+  if (done < due * NEXT_TO_NONE) return { text: `${done === 0 ? 'None' : 'Almost none'} of ${what} succeed.`, rank: 3 };
   if (done < due * ENOUGH) return { text: `Only ${amount(done)} of ${what} succeed.`, rank: 2 };
-  const now = latency.p50[Math.floor(at / bins.width)] ?? 0;
-  const known = latency.p50.filter((value) => value !== null).toSorted((a, b) => a - b);
+  const now = p50[Math.floor(at / bins.width)] ?? 0;
+  const known = p50.filter((value) => value !== null).toSorted((a, b) => a - b);
   const usual = known[Math.floor(known.length / 4)] ?? 0;
+  // The margin absorbs the rounding errors of smoothing.
+  const percent = Math.floor((100 * done) / due + 1e-6);
+  const succeed = `${percent < 100 ? `${percent} % of` : 'All'} ${what} succeed`;
   if (asks && now > usual * SLOWER && now > NOTICED)
-    return { text: `All ${what} succeed, but slowly: p50 is ${length(now)}.`, rank: 1 };
-  return { text: `All ${what} succeed.`, rank: 0 };
+    return { text: `${succeed}, but slowly: p50 is ${length(now)}.`, rank: 1 };
+  return { text: `${succeed}.`, rank: 0 };
 }
 
 // --- Causes ---
@@ -150,26 +180,31 @@ const FEW = 5;
 /** The minimum error rate that is reported. */
 const FAILING = 0.15;
 
-function causes(map: MapData, design: Design, at: Micros): readonly string[] {
+function causes({ map, measurements }: Outcome, at: Micros): readonly string[] {
   const name = (index: number): string => (map.parts[index] as MapPart).name;
   const said: string[] = [];
   const { link, passed } = worstWay(map, at);
   if (link !== undefined) {
-    const { share } = linkAt(map, link, at);
-    const percent = Math.round(share * 100);
-    const way = passed.length > 1 ? `, which also fails the callers of ${name(link.from)}` : '';
-    const target = map.parts[link.to] as MapPart;
-    if (componentOf(design, target)?.is === 'limiter') said.push(`${name(link.to)} rejects ${percent} % of the calls.`);
-    else said.push(`${percent} % of the calls from ${name(link.from)} to ${name(link.to)} fail${way}.`);
+    const percentOf = (one: MapLink): number => Math.round(linkAt(map, one, at).share * 100);
+    const incoming = map.links
+      .filter(({ to }) => to === link.to)
+      .reduce((sum, one) => sum + linkAt(map, one, at).rate, 0);
+    const limited = Math.min(1, rateAt(map, measurements[link.to]?.limited, at) / incoming);
+    const before = passed.at(-2);
+    const way =
+      before === undefined
+        ? ''
+        : `, and ${percentOf(before)} % of those from ${name(before.from)} to ${name(before.to)}`;
+    const [what, verb] = link.word === 'lost' ? ['messages', 'are lost'] : ['calls', 'fail'];
+    if (limited >= FAILING) said.push(`${name(link.to)} rejects ${Math.round(limited * 100)} % of the calls.`);
+    else said.push(`${percentOf(link)} % of the ${what} from ${name(link.from)} to ${name(link.to)} ${verb}${way}.`);
     const state = stateOf(map, map.parts[link.to] as MapPart, at);
     if (state !== '') said.push(state);
   }
   for (const [index, part] of map.parts.entries()) {
-    if (part.asked === undefined || !isUser(design, part)) continue;
-    const due = (smoothedAt(map.bins, part.asked, at) * 1e6) / map.bins.width;
-    const sent = map.links
-      .filter(({ from }) => from === index)
-      .reduce((sum, one) => sum + linkAt(map, one, at).rate, 0);
+    if (part.asked === undefined || !isUser(part)) continue;
+    const due = rateAt(map, part.asked, at);
+    const sent = due + rateAt(map, measurements[index]?.retries, at);
     const crowd = crowdOf(map, part, at);
     if (crowd >= CROWD)
       said.unshift(`Traffic from ${name(index)} is ${amount(Math.round(crowd))} times the usual rate.`);
@@ -221,9 +256,10 @@ function stateOf(map: MapData, part: MapPart, at: Micros): string {
 /** Describes notable events that do not affect users. */
 function asides(map: MapData, at: Micros): readonly string[] {
   const nodes = map.parts.flatMap((part) => part.nodes).filter((node) => isRunning(map, node, at));
+  const leadsAt = (node: MapNode, time: Micros): boolean => nodeAt(map, node, time).tone === 'lead';
   const leads = nodes.filter((node) => {
-    const turn = node.phases?.findLast(([since]) => since <= at);
-    return turn !== undefined && turn[0] > (map.faults[0]?.at ?? Infinity) && nodeAt(map, node, at).tone === 'lead';
+    const first = map.faults[0]?.at ?? Infinity;
+    return at > first && leadsAt(node, at) && !leadsAt(node, first - 1);
   });
   const waiting = nodes
     .map((node) => ({ id: node.id, count: smoothedAt(map.bins, node.queue ?? [], at) }))
@@ -232,6 +268,6 @@ function asides(map: MapData, at: Micros): readonly string[] {
   return [
     ...leads.map(({ id }) => `${id} has taken over.`),
     ...waiting.map(({ id, count }) => `${id} has a backlog of ${amount(count)}.`),
-    ...(ejected.length === 0 ? [] : [`The load balancer has ejected ${listed(ejected.map(({ id }) => id))}.`]),
+    ...(ejected.length === 0 ? [] : [`A load balancer has ejected ${listed(ejected.map(({ id }) => id))}.`]),
   ];
 }

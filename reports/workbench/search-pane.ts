@@ -2,13 +2,13 @@
  * The "Find what breaks it" pane. It runs a cancellable fault search in its own worker, and offers to add the faults
  * that it finds to the design.
  */
+import { durationText } from '../../sim/base/time.ts';
 import { html, isolated } from '../base/markup.ts';
 import { counted } from '../base/quantity.ts';
 import { setHtml, setText, byId } from './elements.ts';
 import type { FoundFault, NamedDocument, WorkerMessage } from './messages.ts';
 import { Simulator } from './simulator.ts';
 import { listed } from './format.ts';
-import { timeText } from './write-fault.ts';
 
 /** The maximum number of runs. */
 const RUNS = 150;
@@ -21,7 +21,7 @@ const VERBS: Readonly<Record<string, string>> = {
 };
 
 const told = ({ kind, on, at, for: lasts, by }: FoundFault): string =>
-  `${on} ${VERBS[kind] ?? kind}${by === undefined ? '' : ` (${by})`} at ${timeText(at)} for ${timeText(lasts)}`;
+  `${on} ${VERBS[kind] ?? kind}${by === undefined ? '' : ` (${by})`} at ${durationText(at)} for ${durationText(lasts)}`;
 
 export class SearchPane {
   readonly #simulator = new Simulator();

@@ -1,4 +1,5 @@
 /** Inserts faults into the text of a YAML design and leaves the rest of the text unchanged. */
+import { durationText } from '../../sim/base/time.ts';
 import type { Design } from '../../design/index.ts';
 import type { FoundFault } from './messages.ts';
 
@@ -9,12 +10,8 @@ export interface Edit {
   readonly text: string;
 }
 
-/** Formats a duration for YAML: `14.5s`, `2m`. */
-export const timeText = (us: number): string =>
-  us >= 60e6 && us % 60e6 === 0 ? `${us / 60e6}m` : `${Number((us / 1e6).toFixed(1))}s`;
-
 const faultText = ({ kind, on, at, for: lasts, by }: FoundFault): string =>
-  `{ ${kind}: ${on}, ${by === undefined ? '' : `by: ${by}, `}at: ${timeText(at)}, for: ${timeText(lasts)} }`;
+  `{ ${kind}: ${on}, ${by === undefined ? '' : `by: ${by}, `}at: ${durationText(at)}, for: ${durationText(lasts)} }`;
 
 /** Returns the offset of each line, followed by the length of the text. */
 function linesOf(text: string): readonly number[] {

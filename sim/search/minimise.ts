@@ -70,6 +70,19 @@ const ROUNDS = 4;
  */
 export function minimise(scenario: Scenario, trial: Trial, options: MinimiseOptions): Minimised | undefined {
   checkOptions(options, MINIMISE_OPTIONS, 'minimise');
+  return shrink(scenario, trial, options, []);
+}
+
+/** Like `minimise`, but keeps the seed, the operations, the nodes and the jitter, so that the faults alone reproduce the failure. */
+export const minimiseFaultsOnly = (scenario: Scenario, trial: Trial, options: MinimiseOptions): Minimised | undefined =>
+  shrink(scenario, trial, options, ['seed', 'operations', 'nodes', 'noise']);
+
+function shrink(
+  scenario: Scenario,
+  trial: Trial,
+  options: MinimiseOptions,
+  fixed: readonly Axis[],
+): Minimised | undefined {
   const { property, safetyOnly = false, budget = DEFAULT_BUDGET } = options;
   const shown = attempt(scenario, trial);
   if (answerOf(shown, property, safetyOnly, options.way) !== 'same') return undefined;
@@ -79,7 +92,7 @@ export function minimise(scenario: Scenario, trial: Trial, options: MinimiseOpti
   const way = options.way ?? (isSlo && kind === '' ? undefined : kind);
   const oracle = new Oracle(scenario, { ...options, way, budget });
   const isAimed = !isSlo && trial.faults.some(({ at }) => mayBeAimed(at));
-  const m = new Minimiser(oracle, trial, isAimed ? new Reanchoring(oracle, trial) : undefined);
+  const m = new Minimiser(oracle, trial, isAimed ? new Reanchoring(oracle, trial) : undefined, fixed);
   for (let round = 0; round < ROUNDS && oracle.ended === undefined; round++) {
     const before = m.trial;
     if (isSlo) softenFaults(m, round === 0);

@@ -33,8 +33,11 @@ export class Minimiser {
   readonly kept: Partial<Record<Axis, number>> = {};
   private readonly limits: NemesisLimits;
   private readonly reanchoring: Reanchoring | undefined;
+  /** The aspects that must not change. */
+  private readonly fixed: readonly Axis[];
 
-  constructor(oracle: Oracle, trial: Trial, reanchoring?: Reanchoring) {
+  constructor(oracle: Oracle, trial: Trial, reanchoring?: Reanchoring, fixed: readonly Axis[] = []) {
+    this.fixed = fixed;
     this.reanchoring = reanchoring;
     this.oracle = oracle;
     this.trial = trial;
@@ -59,6 +62,7 @@ export class Minimiser {
   /** Keeps `next` if it violates the same check. A candidate equal to the current trial is accepted without a run. */
   accept(axis: Axis, next: Trial): boolean {
     if (keyOf(next) === keyOf(this.trial)) return true;
+    if (this.fixed.includes(axis)) return false;
     if (this.reanchoring?.bounds.admit(next.faults, this.trial.faults) === false) return false;
     const kept = this.oracle.ask(next) === 'same' ? next : this.reanchoring?.retry(this.trial, next, RETRIES[axis]);
     if (kept === undefined) return false;

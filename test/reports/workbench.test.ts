@@ -248,3 +248,72 @@ test('the search finds faults that violate a check, and the design with those fa
   const [outcome] = outcomesIn(request(broken, 'small'));
   expect(outcome?.promises).toMatchObject([{ check: 'latency', status: 'violated' }]);
 });
+
+test('the faults that the search finds for a safety check violate it with the design’s own seed and load', () => {
+  const text = `question: Are writes kept?
+duration: 8s
+components:
+  app: { type: clients, rate: 30/s, reads: 0%, calls: db }
+  db: { type: store, replicas: 1, lag: 300ms, failover: 500ms }
+checks: { writes: never lost }
+`;
+  const { found } = request(text, 'a', { kind: 'hunt', runs: 150 }).find((one) => one.kind === 'hunted');
+  expect(found.faults).toMatchObject([{ on: 'db.1' }]);
+  const [outcome] = outcomesIn(request(edited(text, withFaults(text, designOf(text), found.faults)), 'a'));
+  expect(outcome.promises).toMatchObject([{ status: 'violated', measured: found.measured }]);
+});
+
+function opened(components: string, faults = '') {
+  const text = `question: What happens?\nduration: 10s\ncomponents: { ${components} }\nfaults: [${faults}]\n`;
+  const heard = request(text, 'a');
+  expect([...heard[0].problems, ...heard.filter(({ kind }) => kind === 'failed')]).toEqual([]);
+  const [outcome] = outcomesIn(heard);
+  const during = (from: number, to: number): string =>
+    JSON.stringify(
+      Array.from({ length: 50 }, (_, i) => narrationAt(outcome, designOf(text), s(from) + (s(to - from) * i) / 50)),
+    );
+  return { outcome, during };
+}
+
+const APP = 'app: { type: clients, rate: 60/s, calls: front }';
+
+test('a backend counts as ejected while any instance of a load balancer has ejected it', () => {
+  const { during } = opened(
+    `${APP}, front: { type: load balancer, instances: 3, timeout: 100ms, calls: shop }, shop: { type: server, instances: 2 }`,
+    '{ partition partial: [[front.2, shop.1]], at: 2s }',
+  );
+  expect(during(0, 2)).not.toContain('ejected');
+  expect(during(4, 9).match(/ejected shop\.1/g).length).toBeGreaterThan(25);
+});
+
+test('a design with a single node runs', () => {
+  expect(opened('batch: { type: workers, service time: 100ms }').outcome.map.parts).toHaveLength(1);
+});
+
+test.each([0, 3])('the narration reports retries only if clients made them: %i retries through DNS', (retries) => {
+  const { during } = opened(
+    `app: { type: clients, rate: 30/s, calls: { name: { retries: ${retries} } } }, name: { type: dns, ttl: 1s, calls: shop }, shop: { type: server }`,
+    '{ crash: shop, at: 3s, for: 5s }',
+  );
+  expect(during(0, 10).includes('Retries')).toBe(retries > 0);
+});
+
+test('the narration does not blame a rate limiter that is down for rejecting', () => {
+  const { during } = opened(
+    `${APP}, front: { type: limiter, lets in: 900/s, calls: shop }, shop: { type: server }`,
+    '{ crash: front, at: 3s, for: 5s }',
+  );
+  expect(during(4, 7)).toContain('to front fail');
+  expect(during(4, 7)).not.toContain('rejects');
+});
+
+test('the narration neither hides a steady error rate nor calls it a failure to recover', () => {
+  const failing = (rate: string) =>
+    opened(
+      `${APP.replace('60', '400')}, front: { type: server, cores: 8, error rate: ${rate} }`,
+      '{ pause: front, at: 3s, for: 100ms }',
+    ).during(5, 8);
+  expect(failing('10%')).not.toContain('All ');
+  expect(failing('50%')).not.toContain('Not recovered');
+  expect(failing('0%')).not.toContain('% of');
+});

@@ -6,7 +6,7 @@ import { designSchema, parseDesign, scenarioOf, type Design } from '../../../des
 import { ConfigError } from '../../../sim/index.ts';
 import { headerOf } from '../design-header.ts';
 import type { WorkerRequest, WorkerMessage } from '../messages.ts';
-import { sketchOf } from './components.ts';
+import { sketchOf } from './sketch.ts';
 import { searchFaults } from './search.ts';
 import { outcomeOf } from './observe.ts';
 import { choicesOf, type Choice } from './variants.ts';
@@ -26,7 +26,7 @@ export function handleRequest(request: WorkerRequest, respond: Respond): void {
     }
     if (problems.length > 0) return;
     if (own.length > 0) throw new Error(`custom components run only on the command line: ${own.join(', ')}`);
-    if (request.kind === 'hunt') searchFaults(scenarioOf(design), design, request.runs, respond);
+    if (request.kind === 'hunt') searchFaults(scenarioOf(design), request.runs, respond);
     else runChoices(design, choices, respond);
   } catch (error) {
     respond({ kind: 'failed', message: error instanceof Error ? error.message : String(error) });
@@ -40,7 +40,7 @@ function runChoices(design: Design, choices: readonly Choice[], respond: Respond
   for (const [variant, choice] of choices.entries()) {
     const report = (fraction: number): void => respond({ kind: 'progress', variant, fraction });
     try {
-      respond({ kind: 'outcome', outcome: outcomeOf(scenario, design, choice, report) });
+      respond({ kind: 'outcome', outcome: outcomeOf(scenario, choice, report) });
     } catch (error) {
       // The parser does not check the comment with the fix, which an edit may have made invalid.
       if (choice.isFix !== true || !(error instanceof ConfigError)) throw error;

@@ -1,48 +1,38 @@
 /** Runs a design and converts the result to the data that the workbench shows. */
-import { latencyStart, run, type Fault, type Operation, type RunResult, type Scenario } from '../../../sim/index.ts';
-import type { Design } from '../../../design/index.ts';
+import { latencyStart, run, type Operation, type RunResult, type Scenario } from '../../../sim/index.ts';
+import { clientGroups } from '../../../sim/history/client-groups.ts';
+import type { Traffic } from '../../../sim/world/traffic.ts';
 import { dashboardOf } from '../../dashboard/dashboard-data.ts';
+import { counterSeries } from '../../dashboard/resource-series.ts';
+import { totalsPerBin } from '../../dashboard/time-bins.ts';
+import { NodeMetrics } from '../../summary/node-metrics.ts';
+import { EjectionLog } from '../../map/ejections.ts';
 import type { Bins } from '../../map/bins.ts';
 import { componentsOf } from '../../base/components.ts';
-import { boxesOf } from '../../map/boxes.ts';
-import { mapOf, type MapData, type MapPart } from '../../map/map-data.ts';
+import { boxesOf, type ComponentNodes } from '../../map/boxes.ts';
+import { buildMap, type MapData } from '../../map/map-data.ts';
 import { withUnits } from '../../base/quantity.ts';
-import { hostOf } from '../../analysis/steps.ts';
-import type { CheckResult, Latency, Outcome } from '../messages.ts';
-import { isUser } from '../component-names.ts';
-import { Ejections } from './balancers.ts';
+import type { CheckResult, Measurements, Outcome } from '../messages.ts';
+import { EJECTIONS, ejectionsCheck } from './balancers.ts';
 import { PROGRESS, progressCheck } from './progress.ts';
 import type { Choice } from './variants.ts';
 
 /** Runs one variant. Errors from `run` propagate. */
-export function outcomeOf(
-  scenario: Scenario,
-  design: Design,
-  { title, params }: Choice,
-  report: (fraction: number) => void,
-): Outcome {
-  const balancers = design.parts.filter(({ is }) => is === 'balancer').map(({ name }) => name);
-  const ejections = new Ejections(balancers);
-  const observers = [ejections.check, progressCheck(report)];
+export function outcomeOf(scenario: Scenario, { title, params }: Choice, report: (fraction: number) => void): Outcome {
+  const ejections = new EjectionLog();
+  const observers = [ejectionsCheck(ejections), progressCheck(report)];
   const watched: Scenario = { ...scenario, checks: (built) => [...scenario.checks(built), ...observers] };
   const result = run(watched, { seed: scenario.seed, params, traffic: { latency: true } });
   const components = boxesOf(componentsOf(result).filter(({ owner }) => owner === undefined));
-  const map = mapOf(result, components);
-  if (map === undefined)
-    throw new Error('the design has only one component; add a second one for it to communicate with');
-  const users = usersIn(map, design);
-  const theirs = new Set(users.flatMap((i) => components[i]?.ids ?? []));
+  const map = buildMap(result, result.traffic as Traffic, components);
   return {
     title,
     seed: result.seed,
     digest: result.digest,
     map: withEjections(map, ejections),
     dashboard: dashboardOf(result, { components }),
-    users,
-    latency: latencyOf(
-      result.operations.filter(({ client }) => theirs.has(hostOf(client))),
-      map.bins,
-    ),
+    users: usersIn(map),
+    measurements: measurementsOf(result, components, map),
     promises: promisesOf(result),
     isExpected: result.expectation.met,
   };
@@ -50,7 +40,7 @@ export function outcomeOf(
 
 const promisesOf = ({ verdicts, expectation }: RunResult): readonly CheckResult[] =>
   verdicts
-    .filter((verdict) => !Ejections.isOwn(verdict) && verdict.check !== PROGRESS)
+    .filter(({ check }) => check !== EJECTIONS && check !== PROGRESS)
     .map(({ check, status, message, witness }) => ({
       check,
       status,
@@ -59,37 +49,52 @@ const promisesOf = ({ verdicts, expectation }: RunResult): readonly CheckResult[
       ...(status === 'violated' && witness?.at !== undefined ? { from: witness.at } : {}),
     }));
 
-const withEjections = (map: MapData, ejections: Ejections): MapData => ({
+const withEjections = (map: MapData, ejections: EjectionLog): MapData => ({
   ...map,
   parts: map.parts.map((part) => ({
     ...part,
     nodes: part.nodes.map((node) => {
-      const ejected = ejections.of(node.id);
+      const ejected = ejections.byBackend.get(node.id);
       return ejected === undefined ? node : { ...node, ejected };
     }),
   })),
 });
 
 /** Returns the indices of the client components. If there are none, returns those that run operations of their own. */
-function usersIn({ parts }: MapData, design: Design): readonly number[] {
+function usersIn({ parts }: MapData): readonly number[] {
   const asking = parts.flatMap((part, i) => (part.asked === undefined ? [] : [i]));
-  const users = asking.filter((i) => isUser(design, parts[i] as MapPart));
+  const users = asking.filter((i) => parts[i]?.role === 'clients');
   return users.length === 0 ? asking : users;
 }
 
+function measurementsOf(
+  result: RunResult,
+  components: readonly ComponentNodes[],
+  { bins, end }: MapData,
+): readonly Measurements[] {
+  const metrics = new NodeMetrics(result.metrics);
+  const operations = clientGroups(result.operations);
+  return components.map(({ ids }) => {
+    const counted = (...names: readonly string[]): readonly number[] =>
+      totalsPerBin({ ...bins, end }, counterSeries(metrics, ids, names));
+    return {
+      p50: mediansOf(
+        ids.flatMap((id) => operations.get(id) ?? []),
+        bins,
+      ),
+      retries: counted('retries', 'retry.retries'),
+      limited: counted('limited'),
+    };
+  });
+}
+
 /** Computes the p50 latency of the successful operations in each bin. */
-function latencyOf(operations: readonly Operation[], { width, count }: Bins): Latency {
+function mediansOf(operations: readonly Operation[], { width, count }: Bins): Measurements['p50'] {
   const took = Array.from({ length: count }, (): number[] => []);
   for (const operation of operations) {
     const { outcome, completedAt } = operation;
     if (outcome === 'ok') took[Math.floor(completedAt / width)]?.push(completedAt - latencyStart(operation));
   }
   for (const all of took) all.sort((a, b) => a - b);
-  return { p50: took.map((all) => all[Math.floor(all.length / 2)] ?? null) };
-}
-
-/** Returns the checks that are violated in a run with only these faults. */
-export function violatedChecks(scenario: Scenario, faults: readonly Fault[]): readonly CheckResult[] {
-  const result = run(scenario, { seed: scenario.seed, faults });
-  return promisesOf(result).filter(({ status }) => status === 'violated');
+  return took.map((all) => all[Math.floor(all.length / 2)] ?? null);
 }

@@ -1,14 +1,24 @@
 /**
- * Searches for a small set of faults that violates a check. It replaces the design's faults with random ones, keeps the
- * design's seed, and shrinks the first failing schedule. It generates only faults that can be written in YAML.
+ * Runs the library's fault search and shrinker on a design. A finding must fail again when its faults are written into
+ * the design, so every run keeps the design's seed, load and nodes, and has only faults that YAML can state.
  */
-import { nemesisOf, parseFault, type Fault, type NemesisProfile, type Scenario } from '../../../sim/index.ts';
-import { initialInstances, isControlled } from '../../../design/framework/controller.ts';
-import { nodeIdsOf, typedComponents, type Design } from '../../../design/language/topology.ts';
-import type { FoundFault, CheckResult, WorkerMessage } from '../messages.ts';
-import { violatedChecks } from './observe.ts';
+import {
+  parseFault,
+  run,
+  schedule,
+  type Fault,
+  type NemesisProfile,
+  type RunResult,
+  type Scenario,
+} from '../../../sim/index.ts';
+import { minimiseFaultsOnly } from '../../../sim/search/minimise.ts';
+import { SearchSpace } from '../../../sim/search/search.ts';
+import { failuresOf, optionsOf } from '../../../sim/search/trial.ts';
+import { componentsOf, controlNodes } from '../../base/components.ts';
+import { withUnits } from '../../base/quantity.ts';
+import { unusedNodes } from '../../map/map-nodes.ts';
+import type { FoundFault, WorkerMessage } from '../messages.ts';
 
-/** Common operational faults that can be written in YAML. */
 const ACCIDENTS: NemesisProfile = {
   name: 'accidents',
   doc: 'nodes crash, pause, slow down and are isolated',
@@ -18,89 +28,67 @@ const ACCIDENTS: NemesisProfile = {
   severity: 3,
   unrestricted: false,
 };
-const KINDS: readonly string[] = ['crash', 'pause', 'slow', 'isolate'];
-/** The maximum number of runs for shrinking. */
-const SHRINKING = 40;
-const SHORTEST = 100_000;
+const KINDS = ['crash', 'pause', 'slow', 'isolate'] as const;
+const SHRINKING_RUNS = 60;
 
-/** Keeps the generated faults that target a node named in the design, and converts them to their YAML form. */
-function written(faults: readonly Fault[], names: ReadonlySet<string>): readonly FoundFault[] {
-  return faults.flatMap((fault) => {
-    const {
-      kind,
-      node,
-      at,
-      for: lasts,
-      factor,
-    } = fault as Fault & { readonly node?: unknown; readonly factor?: number };
-    if (!KINDS.includes(kind) || typeof node !== 'string' || !names.has(node) || lasts === undefined) return [];
-    if (kind === 'slow' && factor === undefined) return [];
-    const times = { at: rounded(at), for: Math.max(SHORTEST, rounded(lasts)) };
-    return [{ kind, on: node, ...times, ...(kind === 'slow' ? { by: `${factor}x` } : {}) }];
-  });
+class DesignSearch extends SearchSpace {
+  override seedAt(): string {
+    return this.options.seed;
+  }
 }
 
-const rounded = (us: number, to = 100_000): number => Math.round(us / to) * to;
+/** Converts a fault to its YAML form. There, `slow` has either a factor or a delay. */
+function written(fault: Fault): readonly FoundFault[] {
+  if (!('node' in fault) || fault.for === undefined) return [];
+  const common = { kind: fault.kind, on: fault.node, at: fault.at, for: fault.for };
+  if (fault.kind !== 'slow') return [common];
+  return fault.factor === undefined ? [] : [{ ...common, by: `${fault.factor}x` }];
+}
 
 const faultOf = ({ kind, on, at, for: lasts, by }: FoundFault): Fault =>
   parseFault({ kind, node: on, at, for: lasts, ...(by === undefined ? {} : { factor: Number.parseFloat(by) }) }, '');
 
-/** Returns the nodes of all components except clients and spares. A failed client does not reveal a flaw in the design. */
-const targetsIn = (design: Design): ReadonlySet<string> =>
-  new Set(
-    typedComponents(design)
-      .filter(({ is }) => is !== 'clients')
-      .flatMap((one) => nodeIdsOf(one).slice(0, isControlled(one) ? initialInstances(one) : undefined)),
+/** Spares clients, whose failure reveals no flaw in the design, the control plane, and instances that never start. */
+function withLimits(scenario: Scenario, baseline: RunResult): Scenario {
+  const control = controlNodes(baseline);
+  const exempt = componentsOf(baseline).flatMap(({ type, owner, instances }) =>
+    instances.filter((id) => type === 'clients' || (owner !== undefined && control.has(id))),
   );
-
-export function searchFaults(
-  scenario: Scenario,
-  design: Design,
-  most: number,
-  tell: (told: WorkerMessage) => void,
-): void {
-  const anyway = violatedChecks(scenario, []).map(({ check }) => check);
-  const targets = targetsIn(design);
-  const nemesis = nemesisOf(scenario);
-  const breaks = (faults: readonly FoundFault[], promise?: string): CheckResult | undefined =>
-    violatedChecks(scenario, faults.map(faultOf)).find(({ check }) =>
-      promise === undefined ? !anyway.includes(check) : check === promise,
-    );
-  let runs = 1;
-  const isHopeless = design.promises.every(({ name }) => anyway.includes(name));
-  for (let k = 0; !isHopeless && runs < most; k++) {
-    const drawn = written(nemesis.draw(ACCIDENTS, scenario.seed, k), targets);
-    if (drawn.length === 0) continue;
-    tell({ kind: 'hunting', runs: ++runs, of: most });
-    const broken = breaks(drawn);
-    if (broken === undefined) continue;
-    const smallest = shrunk(drawn, (fewer) => {
-      tell({ kind: 'hunting', runs: ++runs, of: most, breaks: broken.check });
-      return breaks(fewer, broken.check) !== undefined;
-    });
-    const { check, measured } = breaks(smallest, broken.check) ?? broken;
-    tell({ kind: 'hunted', runs, brokenAnyway: anyway, found: { faults: smallest, promise: check, measured } });
-    return;
-  }
-  tell({ kind: 'hunted', runs, brokenAnyway: anyway });
+  const own = { kinds: KINDS, spare: [...exempt, ...unusedNodes(baseline)] };
+  const { nemesis } = scenario;
+  return { ...scenario, nemesis: { ...nemesis, limits: (built) => ({ ...nemesis.limits(built), ...own }) } };
 }
 
-/** Removes faults one at a time and then halves their durations, for as long as the run still fails. */
-function shrunk(all: readonly FoundFault[], fails: (faults: readonly FoundFault[]) => boolean): readonly FoundFault[] {
-  let faults = all;
-  let left = SHRINKING;
-  const keep = (fewer: readonly FoundFault[]): boolean => {
-    if (fewer.length === 0 || left-- <= 0 || !fails(fewer)) return false;
-    faults = fewer;
-    return true;
-  };
-  for (const fault of all) keep(faults.filter((other) => other !== fault));
-  for (let i = 0; i < faults.length; i++) {
-    const shorter = (): readonly FoundFault[] =>
-      faults.map((fault, k) => (k === i ? { ...fault, for: Math.max(SHORTEST, rounded(fault.for / 2)) } : fault));
-    while ((faults[i] as FoundFault).for > SHORTEST && keep(shorter()));
+/** Tries up to `most` schedules, and shrinks the first that violates a check which is not violated without faults. */
+export function searchFaults(design: Scenario, most: number, report: (message: WorkerMessage) => void): void {
+  const { seed } = design;
+  const baseline = run(design, { seed, faults: [] });
+  const brokenAnyway = failuresOf({ result: baseline }, false);
+  const canFail = baseline.verdicts.length + (baseline.notApplicable?.length ?? 0) > brokenAnyway.length;
+  const scenario = withLimits(design, baseline);
+  const search = new DesignSearch(scenario, { seed, profile: ACCIDENTS, freeze: false });
+  let runs = 1;
+  for (let index = 0; canFail && index < most - 1; index++) {
+    const generated = search.trial(index);
+    const trial = { ...generated, faults: schedule(generated.faults.flatMap(written).map(faultOf)) };
+    if (trial.faults.length === 0) continue;
+    report({ kind: 'hunting', runs: ++runs, of: most });
+    const failed = run(scenario, optionsOf(trial));
+    const property = failuresOf({ result: failed }, false).find((check) => !brokenAnyway.includes(check));
+    if (property === undefined) continue;
+    const stop = (): boolean => {
+      report({ kind: 'hunting', runs: ++runs, of: most, breaks: property });
+      return false;
+    };
+    const smallest = minimiseFaultsOnly(scenario, trial, { property, budget: SHRINKING_RUNS, stop });
+    const { message = '' } = (smallest?.result ?? failed).verdicts.find(({ check }) => check === property) ?? {};
+    const faults = (smallest?.trial ?? trial).faults.flatMap(written);
+    return report({
+      kind: 'hunted',
+      runs,
+      brokenAnyway,
+      found: { faults, promise: property, measured: withUnits(message) },
+    });
   }
-  const even = faults.map((fault) => ({ ...fault, at: rounded(fault.at, 1_000_000) }));
-  keep(even);
-  return faults;
+  report({ kind: 'hunted', runs, brokenAnyway });
 }
