@@ -29,7 +29,7 @@ interface RecordedCall {
 
 /** The options whose numbers are printed as durations, in any model. */
 const DURATIONS = new Set(
-  'at for since deadline service timeout serviceTime maxWait until within openFor base cap term ttl silence lag visibilityTimeout every down up stagger window per interval probeEvery extra delay busy quiet from period peakAt think over reportTtl minTtl staleFor maxLag mtbf mttr startUp bake idleAfter lateness networkDelay'.split(
+  'at for since deadline service timeout serviceTime maxWait until within openFor base cap term ttl silence lag visibilityTimeout every stagger window per interval probeEvery extra delay busy quiet from period peakAt think over reportTtl minTtl staleFor maxLag mtbf mttr startUp bake idleAfter lateness networkDelay'.split(
     ' ',
   ),
 );
@@ -228,6 +228,8 @@ class Writer {
     // A payload reaches its receiver as it is, so its durations must stay numbers.
     const keyOf = (name: string): string => {
       if (key === 'payload') return key;
+      // These are the periods of a fault, but the thresholds of a health check.
+      if ((name === 'up' || name === 'down') && 'at' in value) return 'delay';
       if (kind === 'empirical' && name === 'points') return 'quantiles';
       return kind !== undefined && DISTRIBUTION_PARAMETERS.has(name) ? 'delay' : name;
     };

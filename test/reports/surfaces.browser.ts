@@ -1,0 +1,115 @@
+/**
+ * The library, the command line, the output of `explain` and the workbench must run a generated design identically.
+ * `ORRERY_DESIGNS=2000 npm run test:browser -- surfaces` runs the full proof.
+ */
+import { spawnSync } from 'node:child_process';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { isDeepStrictEqual } from 'node:util';
+import { expect, test } from '@jest/globals';
+import fc from 'fast-check';
+import type { Page } from 'playwright-core';
+import { parseDesign, scenarioOf } from '../../design/index.ts';
+import { run, type RunResult } from '../../sim/index.ts';
+import { attempt } from '../support/attempt-command.ts';
+import { describeInBrowser } from '../support/browser.ts';
+import { faultyDesigns } from './faulty-designs.ts';
+import { visit } from './recorded-page.ts';
+
+const DESIGNS = Number(process.env['ORRERY_DESIGNS'] ?? 25);
+/** The designs of a batch share one process of the command line and one page. */
+const BATCH = 250;
+const ORRERY = resolve('dist/cli/orrery.js');
+
+const answerOf = ({ digest, verdicts, components }: RunResult) => ({
+  digest,
+  statuses: verdicts.map(({ status }) => status),
+  components,
+});
+
+function inLibrary(name: string, text: string) {
+  try {
+    const { design, problems } = parseDesign(text, name);
+    if (problems.length > 0) return { error: JSON.stringify(problems) };
+    const scenario = scenarioOf(design);
+    return answerOf(run(scenario, { seed: scenario.seed }));
+  } catch (error) {
+    return { error: String(error) };
+  }
+}
+
+function onCommandLine(files: readonly string[]) {
+  const path = `${files[0]}.json`;
+  const args = [ORRERY, 'run', ...files, '--jobs', '1', '--reporter', `json=${path}`, '--out', `${path}.out`];
+  const { stderr } = spawnSync(process.execPath, args, { encoding: 'utf8' });
+  if (!existsSync(path)) throw new Error(stderr);
+  const { runs } = JSON.parse(readFileSync(path, 'utf8'));
+  return new Map(
+    runs.map(({ result, scenario, error }) => (result ? [result.scenario, answerOf(result)] : [scenario, { error }])),
+  );
+}
+
+/** Opens a listed design, and reads the result from the page. */
+const inWorkbench = (page: Page, name: string) =>
+  page.evaluate(async (anchor) => {
+    const root = document.documentElement;
+    if (document.querySelector('#said')?.textContent?.includes(`Seed ${anchor},`) !== true) {
+      delete root.dataset['ready'];
+      location.hash = anchor;
+      while (root.dataset['ready'] !== 'true') await new Promise((done) => setTimeout(done, 10));
+    }
+    const said = document.querySelector('#said')?.textContent ?? '';
+    return {
+      digest: /digest ([\da-f]{16})/.exec(said)?.[1] ?? said,
+      statuses: [...document.querySelectorAll('#promises li')].map(({ className }) => className),
+    };
+  }, name);
+
+describeInBrowser('all surfaces agree', (browser) => {
+  async function disagreementsIn(folder: string, first: number, count: number): Promise<readonly string[]> {
+    const seed = (fc.readConfigureGlobal().seed ?? Date.now()) + first;
+    const all = fc.sample(faultyDesigns, { numRuns: count, seed }).map((text, i) => {
+      const name = `design-${first + i}`;
+      return { name, text, path: join(folder, `${name}.yaml`), library: inLibrary(name, text) };
+    });
+    const found = all.flatMap(({ name, text, library: { error } }) => (error ? `${name}: ${error}\n${text}` : []));
+    const designs = all.filter(({ library }) => library.error === undefined);
+    for (const { path, text } of designs) {
+      writeFileSync(path, text);
+      writeFileSync(`${path}.ts`, (await attempt(['explain', path])).out.join('\n'));
+    }
+    const paths = designs.map(({ path }) => path);
+    const [direct, explained] = [onCommandLine(paths), onCommandLine(paths.map((path) => `${path}.ts`))];
+    await attempt(['open', ...paths, '--out', folder]);
+    const file = readdirSync(folder).find((one) => one.endsWith('.html')) as string;
+    const { page, complaints, close } = await visit(browser(), pathToFileURL(join(folder, file)).href);
+    for (const { name, text, library } of designs) {
+      const answers = {
+        'the command line': direct.get(name),
+        explain: explained.get(name),
+        'the workbench': { components: library.components, ...(await inWorkbench(page, name)) },
+      };
+      for (const [surface, answer] of Object.entries(answers))
+        if (!isDeepStrictEqual(answer, library))
+          found.push(`${name}: ${surface} gives\n${JSON.stringify(answer)}, not\n${JSON.stringify(library)}\n${text}`);
+      found.push(...complaints.splice(0).map((complaint) => `${name}: ${complaint}\n${text}`));
+    }
+    await close();
+    return found;
+  }
+
+  test.each(Array.from({ length: Math.ceil(DESIGNS / BATCH) }, (_, i) => i * BATCH))(
+    'on the digest and verdicts of the batch from design %i',
+    async (first) => {
+      const folder = mkdtempSync(join(tmpdir(), 'orrery-surfaces-'));
+      try {
+        expect(await disagreementsIn(folder, first, Math.min(BATCH, DESIGNS - first))).toEqual([]);
+      } finally {
+        rmSync(folder, { recursive: true });
+      }
+    },
+    1_800_000,
+  );
+});
