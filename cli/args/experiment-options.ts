@@ -126,7 +126,9 @@ export const capacityOptions = <T>(command: Argv<T>) =>
         'Parameter that sets the load: a number, or a rate, count or duration in a YAML design, such as users.rate',
     })
     .option('slo', {
-      ...repeatable('Service level objective, such as "latency.p99 <= 50ms" or "ok >= 0.999". Repeatable'),
+      ...repeatable(
+        'SLO as in a YAML design, such as "p99 <= 50ms", or a limit on a metric, such as "goodput >= 100". Repeatable',
+      ),
       demandOption: true,
     })
     .option('from', {

@@ -1,10 +1,11 @@
 /**
  * `orrery capacity`: finds the highest load that meets the SLOs. Exits with code 1 if even the lowest load misses them.
  */
-import { capacity, parseObjective, type Capacity, type Probe } from '../../sim/index.ts';
+import { capacity, type Capacity, type Probe } from '../../sim/index.ts';
 import { inOwnTurn } from '../../programs/realm/own-turn.ts';
 import { capacityPage, capacityText, experimentCsv } from '../../reports/index.ts';
 import { ExitCode } from '../host/exit-codes.ts';
+import { withSlos } from '../experiment/objectives.ts';
 import { deliver, experimentJson, outputTargetsOf } from '../experiment/output.ts';
 import { commandText, replicationOptions } from '../experiment/plan.ts';
 import { pageStyle } from '../html/write-reports.ts';
@@ -24,7 +25,8 @@ export async function findCapacity(
   argv: readonly string[],
   terminal: Terminal,
 ): Promise<ExitCode> {
-  const { scenario } = await oneScenario(args.scenario);
+  const loaded = await oneScenario(args.scenario);
+  const { scenario, objectives, params } = withSlos(loaded.scenario, parseParamArguments(args.param ?? []), args.slo);
   const outlets = outputTargetsOf(args, `${scenario.name}-capacity`);
   const { load, from, to, precision } = args;
   const isAdaptive = args.replications === undefined;
@@ -33,8 +35,8 @@ export async function findCapacity(
     load,
     precision,
     ...(isAdaptive ? { maxReplications: MAX_REPLICATIONS } : {}),
-    objectives: args.slo.map((word) => parseObjective(word, '--slo')),
-    params: parseParamArguments(args.param ?? []),
+    objectives,
+    params,
     ...(from === undefined ? {} : { from }),
     ...(to === undefined ? {} : { to }),
   };

@@ -1,5 +1,5 @@
 /** The value of a check that is limited to some client groups, components or endpoints. */
-import type { Combinable } from './slo-targets.ts';
+import { WINDOW, type Combinable } from './slo-targets.ts';
 import type { ValueType } from './value-types.ts';
 
 /** The target of a check for each scope that it names: a client group, a component, or an endpoint such as `api.search`. */
@@ -38,7 +38,10 @@ export function mergeTargets(target: ValueType, values: readonly unknown[]): unk
 }
 
 /** Separates a target from the names of its scopes. */
-export const SCOPE_SEPARATOR = /\s(?:for|in)\s/i;
+export const SCOPE_SEPARATOR = /\s(?:for|in)\s(?!(?:every|any|each)\s+(?:\d|window))/i;
+
+/** A window may also follow the scopes. */
+const FINAL_WINDOW = new RegExp(`${WINDOW}$`, 'i');
 
 /** Accepts `<target>`, `<target> for <name> and <name>`, a map from names to targets, or a list of those. */
 export function scoped<T>(target: ValueType<T>): ValueType<T | ScopedTargets<T>> {
@@ -53,7 +56,13 @@ export function scoped<T>(target: ValueType<T>): ValueType<T | ScopedTargets<T>>
     const split = typeof given === 'string' ? SCOPE_SEPARATOR.exec(given) : null;
     if (split === null) return target.parse(given);
     const [value, scopes] = [split.input.slice(0, split.index), split.input.slice(split.index + split[0].length)];
-    return parseAll(scopes.split(/,|\sand\s/).map((name) => [name, value]));
+    const [window = ''] = FINAL_WINDOW.exec(scopes) ?? [];
+    return parseAll(
+      scopes
+        .replace(FINAL_WINDOW, '')
+        .split(/,|\sand\s/)
+        .map((name) => [name, value + window]),
+    );
   };
   const one = {
     anyOf: [

@@ -214,6 +214,8 @@ export const replicaSet = phrase<ReplicaSet>(
 export interface LatencyTarget {
   readonly share: number;
   readonly within: number;
+  /** The length of the windows, if the target applies to each. */
+  readonly window?: number;
 }
 
 export interface BreakerRule {

@@ -1,10 +1,11 @@
 /** Parses the `checks` and `expect` sections. */
 import { isMap, isScalar, isSeq, Pair, Scalar, YAMLMap, type Node } from 'yaml';
 import type { CheckDesign } from '../core/design.ts';
-import { mergeTargets, SCOPE_SEPARATOR } from '../core/scoped-target.ts';
+import { mergeTargets } from '../core/scoped-target.ts';
 import { isPercentile } from '../core/slo-targets.ts';
-import { aliasesOf, findTerm, plainName } from '../core/terms.ts';
+import { findTerm, plainName } from '../core/terms.ts';
 import { keyOf, plainValue } from '../core/yaml-tree.ts';
+import { splitCheckSentence } from '../language/check-sentence.ts';
 import { CHECK_TYPES, checkTypeOf } from '../language/check-types.ts';
 import { VARIANT_SEPARATOR } from '../language/field-value.ts';
 import { CHECKS, EXPECT, VIOLATED } from '../language/top-level.ts';
@@ -46,30 +47,18 @@ function mapAt(pairs: readonly Pair[], { range = null }: Node): YAMLMap {
   return Object.assign(new YAMLMap(), { items: pairs, range });
 }
 
-/** Matches the name of a check inside a sentence. A percentile is part of the target. */
-const CHECK_NAME = new RegExp(
-  `\\b(?:${CHECK_TYPES.flatMap((type) => [type.name, ...aliasesOf(type)])
-    .filter((name) => !isPercentile(name.split(' ')[0] as string))
-    .map((name) => name.replaceAll(' ', '[ _-]+'))
-    .join('|')})\\b`,
-  'i',
-);
-
 /** Converts an item of the list to a map: `p99 queue delay < 5s` becomes `queue delay: p99 < 5s`. */
 function mapOf(reader: Reader, item: Node): readonly Node[] {
   if (isMap(item)) return [item];
   const given = plainValue(item);
   const texts = (typeof given === 'string' ? given.trim() : '').split(VARIANT_SEPARATOR);
-  const nameIn = (text: string): string | undefined => CHECK_NAME.exec(text.split(SCOPE_SEPARATOR)[0] as string)?.[0];
-  const [first = ''] = texts;
-  const name = nameIn(first) ?? (/^(?:p?\d|median\b|max\b)/i.test(first) ? 'latency' : undefined);
-  if (name === undefined) {
+  const sentence = splitCheckSentence(texts);
+  if (sentence === undefined) {
     const examples = '`p99 < 200ms`, `error rate < 1%` or `availability >= 99.9% for users`';
     reader.reportAt(item, [CHECKS.key], `expected a map from checks to targets, or checks such as ${examples}`);
     return [];
   }
-  const isSameCheck = (other = ''): boolean => findTerm(CHECK_TYPES, other) === findTerm(CHECK_TYPES, name);
-  const targets = texts.map((text) => (isSameCheck(nameIn(text)) ? text.replace(CHECK_NAME, '') : text).trim());
+  const { name, targets } = sentence;
   return [mapAt([new Pair(scalarAt(name, item), scalarAt(targets.join(' | '), item))], item)];
 }
 

@@ -1,6 +1,6 @@
 /**
- * Checks request-based availability and its complement, the error rate, over the whole run (Beyer et al., Site Reliability Engineering,
- * chapter 3: successful requests divided by all requests).
+ * Checks request-based availability and its complement, the error rate, over the whole run or in every window (Beyer et al.,
+ * Site Reliability Engineering, chapter 3: successful requests divided by all requests).
  *
  * Rejections, timeouts and connection failures are errors. A request without an outcome is ignored, unless it has waited for longer than
  * one second and twice the slowest success: otherwise a service that hangs would be fully available. The requests that a blocked client
@@ -15,10 +15,11 @@ import type { Check, RunView } from './core/check.ts';
 import { notEvaluated } from './core/not-evaluated.ts';
 import { percentText, reaches, WITNESS_SIZE } from './core/ratio.ts';
 import { foldRequests, type Folded } from './core/request-fold.ts';
+import { SloWindows, windowOf, windowProblem, windowText, type WindowOption } from './core/slo-windows.ts';
 import type { Measurement, Verdict } from './core/verdict.ts';
 
 /** The options of `availabilitySlo`. */
-export interface AvailabilitySloOptions {
+export interface AvailabilitySloOptions extends WindowOption {
   /** The fraction of requests that must succeed, above 0 and at most 1. */
   readonly atLeast: number;
   /**
@@ -34,7 +35,7 @@ export interface AvailabilitySloOptions {
 }
 
 /** The options of `errorRateSlo`. */
-export interface ErrorRateSloOptions {
+export interface ErrorRateSloOptions extends WindowOption {
   /** The fraction of requests that may fail, at least 0 and below 1. */
   readonly atMost: number;
   /**
@@ -51,11 +52,13 @@ export interface ErrorRateSloOptions {
 
 const AVAILABILITY_OPTIONS: OptionFields<AvailabilitySloOptions> = {
   atLeast: 'a fraction such as 0.999',
+  window: true,
   exclusive: true,
   name: true,
 };
 const ERROR_RATE_OPTIONS: OptionFields<ErrorRateSloOptions> = {
   atMost: 'a fraction such as 0.01',
+  window: true,
   exclusive: true,
   name: true,
 };
@@ -75,7 +78,15 @@ export function availabilitySlo(options: AvailabilitySloOptions): Check {
     'a share',
   );
   const goal = `${exclusive ? 'more than' : 'at least'} ${percentText(atLeast)}`;
-  return outcomeCheck({ name, metric: 'availability', comparison: '>=', threshold: atLeast, exclusive, goal });
+  return outcomeCheck({
+    name,
+    metric: 'availability',
+    comparison: '>=',
+    threshold: atLeast,
+    exclusive,
+    goal,
+    window: windowOf(options, 'availabilitySlo'),
+  });
 }
 
 /**
@@ -88,7 +99,15 @@ export function errorRateSlo(options: ErrorRateSloOptions): Check {
   const { atMost, exclusive = false, name = 'error rate' } = options;
   numberWithin(atMost, 'errorRateSlo.atMost', exclusive ? { above: 0, below: 1 } : { min: 0, below: 1 }, 'a share');
   const goal = `${exclusive ? 'less than' : 'at most'} ${percentText(atMost)}`;
-  return outcomeCheck({ name, metric: 'error rate', comparison: '<=', threshold: atMost, exclusive, goal });
+  return outcomeCheck({
+    name,
+    metric: 'error rate',
+    comparison: '<=',
+    threshold: atMost,
+    exclusive,
+    goal,
+    window: windowOf(options, 'errorRateSlo'),
+  });
 }
 
 interface Objective extends Pick<Measurement, 'metric' | 'comparison' | 'threshold'> {
@@ -96,15 +115,16 @@ interface Objective extends Pick<Measurement, 'metric' | 'comparison' | 'thresho
   readonly exclusive: boolean;
   /** The threshold in words. */
   readonly goal: string;
+  readonly window: Micros | undefined;
 }
 
 const outcomeCheck = (objective: Objective): Check => ({
   name: objective.name,
   kind: 'slo',
   needsHistory: false,
-  promise: `${objective.goal} of requests ${objective.comparison === '>=' ? 'succeed' : 'fail'}`,
+  promise: `${objective.goal} of requests ${objective.comparison === '>=' ? 'succeed' : 'fail'}${windowText(objective.window)}`,
   begin(view) {
-    const fold = foldRequests(view, () => new Outcomes(view.end));
+    const fold = foldRequests(view, () => new Outcomes(view.end, objective.window));
     return { finish: () => evaluate(objective, fold(), view) };
   },
 });
@@ -118,47 +138,67 @@ class Outcomes {
   slowest: Micros = 0;
   readonly firstFailed: Operation[] = [];
   /** How long each request without an outcome has waited, if that exceeds `MIN_HANG`. */
-  readonly waits: Micros[] = [];
+  readonly waits: { readonly from: Micros; readonly waited: Micros }[] = [];
+  readonly windows: SloWindows | undefined;
   private readonly end: Micros;
 
-  constructor(end: Micros) {
+  constructor(end: Micros, window: Micros | undefined) {
+    this.windows = window === undefined ? undefined : new SloWindows(window);
     this.end = end;
   }
 
   add(request: Operation): void {
-    const waited = Math.min(request.completedAt, this.end) - latencyStart(request);
+    const from = latencyStart(request);
+    const waited = Math.min(request.completedAt, this.end) - from;
+    if (request.outcome !== 'pending') this.windows?.add(from, request.outcome !== 'ok', request);
     if (request.outcome === 'ok') {
       this.ok++;
       if (waited > this.slowest) this.slowest = waited;
     } else if (request.outcome !== 'pending') {
       if (this.failed++ < WITNESS_SIZE) this.firstFailed.push(request);
-    } else if (waited > MIN_HANG) this.waits.push(waited);
+    } else if (waited > MIN_HANG) this.waits.push({ from, waited });
   }
 }
 
 function evaluate(objective: Objective, { sink, requests = [] }: Folded<Outcomes>, view: RunView): Verdict {
-  const { name, metric, comparison, threshold, exclusive, goal } = objective;
+  const { name, metric, comparison, threshold, exclusive, goal, window } = objective;
+  const problem = windowProblem(window, view.end);
+  if (problem !== undefined) return notEvaluated({ name, kind: 'slo' }, problem);
   const limit = Math.max(MIN_HANG, 2 * sink.slowest);
-  let unanswered = sink.waits.filter((waited) => waited > limit).length;
+  let unanswered = 0;
+  const addWait = (from: Micros, waited: Micros): void => {
+    if (waited <= limit) return;
+    unanswered++;
+    sink.windows?.add(from, true);
+  };
+  for (const { from, waited } of sink.waits) addWait(from, waited);
   for (const { first, every, count, until } of view.neverBegun(limit, requests))
-    for (let i = 0; i < count; i++) if (until - (first + i * every) > limit) unanswered++;
-  const errors = sink.failed + unanswered;
-  const total = sink.ok + errors;
+    for (let i = 0; i < count; i++) addWait(first + i * every, until - (first + i * every));
+  const worst = sink.windows?.worst();
+  const { bad: errors = sink.failed + unanswered, total = sink.ok + errors, examples = sink.firstFailed } = worst ?? {};
   if (total === 0) return { ...notEvaluated({ name, kind: 'slo' }, 'no request had an outcome'), irrelevant: true };
   const isAvailability = comparison === '>=';
-  const value = (isAvailability ? sink.ok : errors) / total;
-  const measured = { metric, value, comparison, ...(exclusive && { exclusive }), threshold, unit: 'ratio' } as const;
+  const value = (isAvailability ? total - errors : errors) / total;
+  const measured = {
+    metric,
+    value,
+    comparison,
+    ...(exclusive && { exclusive }),
+    threshold,
+    unit: 'ratio',
+    ...(window === undefined ? {} : { window }),
+  } as const;
   const hung = unanswered === 0 ? '' : ` (${unanswered} got no response or were never sent)`;
-  const message = `${percentText(value)} of ${total} ${view.measures ?? 'requests'} ${isAvailability ? 'succeeded' : 'failed'}${hung}`;
+  const message = `${percentText(value)} of ${total} ${view.measures ?? 'requests'} ${isAvailability ? 'succeeded' : 'failed'}${worst?.text ?? hung}`;
   const base = { check: name, kind: 'slo', measured } as const;
   if (isAvailability ? reaches(value, threshold, exclusive) : reaches(threshold, value, exclusive))
     return { ...base, status: 'held', message };
-  const sentence = `${message}; the SLO is ${goal}`;
-  view.cite?.(sink.firstFailed);
+  const sentence = `${message}; the SLO is ${goal}${windowText(window)}`;
+  view.cite?.(examples);
   const witness = {
     sentence,
-    at: sink.firstFailed[0]?.invokedAt ?? view.end,
-    operations: sink.firstFailed.map(({ id }) => id),
+    at: examples[0]?.invokedAt ?? worst?.from ?? view.end,
+    operations: examples.map(({ id }) => id),
     facts: { errors, requests: total },
   };
   return { ...base, status: 'violated', message: sentence, witness };

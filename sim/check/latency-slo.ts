@@ -1,5 +1,5 @@
 /**
- * Checks a latency service level objective (SLO), such as "99 % within 100 ms", over the whole run.
+ * Checks a latency service level objective (SLO), such as "99 % within 100 ms", over the whole run or in every window.
  *
  * A request that fails or gets no response counts as late. Otherwise rejecting everything would meet the objective. So
  * does a request that was due but never sent because its client was still waiting (coordinated omission). Otherwise a
@@ -16,12 +16,13 @@ import type { Check, RunView } from './core/check.ts';
 import { notEvaluated } from './core/not-evaluated.ts';
 import { percentText, reaches, WITNESS_SIZE } from './core/ratio.ts';
 import { foldRequests, type Folded } from './core/request-fold.ts';
+import { SloWindows, windowOf, windowProblem, windowText, type WindowOption } from './core/slo-windows.ts';
 import type { Verdict } from './core/verdict.ts';
 
 /** The default title of the latency check. Pass it to `violates` to expect a violation. */
 export const LATENCY_SLO = 'latency SLO';
 
-export interface LatencySloOptions {
+export interface LatencySloOptions extends WindowOption {
   /** The latency threshold, measured from the time at which the client intended to send the request. */
   readonly within: Duration;
   /**
@@ -46,6 +47,7 @@ const LATENCY_SLO_OPTIONS: OptionFields<LatencySloOptions> = {
   within: 'a duration such as "250ms"',
   share: true,
   excuse: true,
+  window: true,
   name: true,
 };
 
@@ -60,24 +62,33 @@ export function latencySlo(options: LatencySloOptions): Check {
   if (excuse !== undefined) oneOf(excuse, ['faults'], 'latencySlo.excuse');
   const within = parseDuration(options.within, 'latencySlo.within');
   numberWithin(share, 'latencySlo.share', { above: 0, max: 1 }, 'a share');
-  const target = { name, within, share };
+  const window = windowOf(options, 'latencySlo');
+  const target = { name, within, share, window };
   return {
     ...titleAndId(name),
     kind: 'slo',
     needsHistory: false,
-    promise: `${percentText(share)} of requests succeed within ${durationText(within)}`,
+    promise: `${percentText(share)} of requests succeed within ${durationText(within)}${windowText(window)}`,
     begin(view) {
       const { end, faults } = view;
       const isDue = (from: Micros): boolean =>
         from + within <= end &&
         (excuse === undefined || !faults.some(({ at, until }) => from <= until && at <= from + within));
-      const fold = foldRequests(view, () => new LateRequests(within, isDue));
+      const fold = foldRequests(view, () => new LateRequests(target, isDue));
       return { finish: () => evaluate(target, fold(), view) };
     },
   };
 }
 
+interface Target {
+  readonly name: string;
+  readonly within: Micros;
+  readonly share: number;
+  readonly window: Micros | undefined;
+}
+
 class LateRequests {
+  readonly windows: SloWindows | undefined;
   due = 0;
   late = 0;
   /** The late requests that ended with an error. */
@@ -87,7 +98,8 @@ class LateRequests {
   readonly isDue: (from: Micros) => boolean;
   private readonly within: Micros;
 
-  constructor(within: Micros, isDue: (from: Micros) => boolean) {
+  constructor({ within, window }: Target, isDue: (from: Micros) => boolean) {
+    this.windows = window === undefined ? undefined : new SloWindows(window);
     this.within = within;
     this.isDue = isDue;
   }
@@ -98,6 +110,7 @@ class LateRequests {
     // A call that its caller cancelled early, such as the loser of a hedge, might still have been in time.
     if (!this.isDue(from) || (isInTime && request.outcome === 'pending')) return;
     this.due++;
+    this.windows?.add(from, !isInTime || request.outcome !== 'ok', request);
     if (isInTime && request.outcome === 'ok') return;
     if (request.outcome !== 'ok' && request.outcome !== 'pending') this.failed++;
     if (this.late++ < WITNESS_SIZE) this.firstLate.push(request);
@@ -105,31 +118,51 @@ class LateRequests {
 }
 
 function evaluate(
-  { name, within, share }: { readonly name: string; readonly within: Micros; readonly share: number },
+  { name, within, share, window }: Target,
   { sink, requests: kept = [] }: Folded<LateRequests>,
   view: RunView,
 ): Verdict {
   const base = { check: name, kind: 'slo' } as const;
+  const problem = windowProblem(window, view.end);
+  if (problem !== undefined) return notEvaluated({ name, kind: 'slo' }, problem);
   let missing = 0;
   for (const { first, every, count } of view.neverBegun(within, kept))
-    for (let i = 0; i < count; i++) if (sink.isDue(first + i * every)) missing++;
-  const requests = sink.due + missing;
+    for (let i = 0; i < count; i++) {
+      if (!sink.isDue(first + i * every)) continue;
+      missing++;
+      sink.windows?.add(first + i * every, true);
+    }
+  const worst = sink.windows?.worst();
+  const {
+    total: requests = sink.due + missing,
+    bad: late = sink.late + missing,
+    examples = sink.firstLate,
+  } = worst ?? {};
   if (requests === 0)
     return { ...notEvaluated({ name, kind: 'slo' }, 'no request was due before the end'), irrelevant: true };
-  const late = sink.late + missing;
   const reached = (requests - late) / requests;
   const unbegun = missing === 0 ? '' : ` (${missing} of them were due but never sent)`;
-  const message = `${percentText(reached)} of ${requests} ${view.measures ?? 'requests'} succeeded within ${durationText(within)}${unbegun}`;
+  const message = `${percentText(reached)} of ${requests} ${view.measures ?? 'requests'} succeeded within ${durationText(within)}${worst?.text ?? unbegun}`;
   const metric = `requests within ${durationText(within)}`;
-  const measured = { metric, value: reached, comparison: '>=', threshold: share, unit: 'ratio' } as const;
+  const measured = {
+    metric,
+    value: reached,
+    comparison: '>=',
+    threshold: share,
+    unit: 'ratio',
+    ...(window === undefined ? {} : { window }),
+  } as const;
   if (reaches(reached, share)) return { ...base, status: 'held', message, measured };
-  const causes = view.measures === undefined ? '' : ` (${sink.failed} failed, ${sink.late - sink.failed} too slow)`;
-  const sentence = `${message}${causes}; the SLO is ${percentText(share)}`;
-  view.cite?.(sink.firstLate);
+  const causes =
+    view.measures === undefined || worst !== undefined
+      ? ''
+      : ` (${sink.failed} failed, ${sink.late - sink.failed} too slow)`;
+  const sentence = `${message}${causes}; the SLO is ${percentText(share)}${windowText(window)}`;
+  view.cite?.(examples);
   const witness = {
     sentence,
-    at: sink.firstLate[0]?.invokedAt ?? view.end,
-    operations: sink.firstLate.map(({ id }) => id),
+    at: examples[0]?.invokedAt ?? worst?.from ?? view.end,
+    operations: examples.map(({ id }) => id),
     facts: { late, requests, share: reached },
   };
   return { ...base, status: 'violated', message: sentence, measured, witness };

@@ -11,7 +11,7 @@ import type { Scenario } from '../run/scenario.ts';
 import type { Estimate } from './estimate.ts';
 import { KnownMetrics } from './known-metrics.ts';
 import { loadAxis, type LoadAxis } from './load-axis.ts';
-import { isMet, type Objective } from './objective.ts';
+import { CHECK_METRIC, isMet, type Objective } from './objective.ts';
 import { replicate, type ConfigurationOptions, type Replicated, type ReplicationOptions } from './replications.ts';
 
 /** The options of `capacity`. */
@@ -173,5 +173,5 @@ function probeAt(
 }
 
 /** Twice the half-width, because intervals of a few runs are too narrow near saturation and one wrong step misleads the bisection. */
-const isClose = ({ limit }: Objective, { mean, halfWidth }: Estimate): boolean =>
-  Math.abs(mean - limit) < 2 * halfWidth;
+const isClose = ({ figure, limit }: Objective, { mean, halfWidth }: Estimate): boolean =>
+  !figure.startsWith(CHECK_METRIC) && Math.abs(mean - limit) < 2 * halfWidth;

@@ -1,6 +1,7 @@
 /** Service level objectives (SLOs), such as `latency.p99 <= 50ms` and `ok >= 0.999`. */
 import { ConfigError } from '../base/errors.ts';
 import { durationText, parseDuration } from '../base/time.ts';
+import type { RunResult } from '../run/result.ts';
 import type { Estimate } from './estimate.ts';
 import { isDuration } from './run-metrics.ts';
 
@@ -11,6 +12,19 @@ export interface Objective {
   /** The limit, in the metric's unit. Durations are in µs. */
   readonly limit: number;
 }
+
+/** The prefix of a metric that is 1 in a run in which a check held, and otherwise 0: `checks.recovery`. */
+export const CHECK_METRIC = 'checks.';
+
+/** Returns those of the metrics `names` that refer to a check of the run. One covers all its scopes, such as `latency (api)`. */
+export const checkMetrics = (
+  { verdicts }: RunResult,
+  names: readonly string[],
+): readonly (readonly [string, number])[] =>
+  names.flatMap((name) => {
+    const own = verdicts.filter(({ check }) => `${CHECK_METRIC}${check} (`.startsWith(`${name} (`));
+    return own.length === 0 ? [] : [[name, Number(own.every(({ status }) => status === 'held'))] as const];
+  });
 
 /**
  * Parses an objective of the form `metric <= limit` or `metric >= limit`. The limit of a latency is a duration such as

@@ -15,6 +15,7 @@ import { type RunTimeSeries, TimeSeriesCollector } from './time-series.ts';
 import type { Estimate } from './estimate.ts';
 import { runMetrics, isDuration, type RunMetrics } from './run-metrics.ts';
 import { isTotal, KnownMetrics } from './known-metrics.ts';
+import { checkMetrics } from './objective.ts';
 import { LatencyIntervals } from './latency-interval.ts';
 
 /** The options that all experiments share. */
@@ -150,7 +151,7 @@ export function replicate(
         options.warmUp,
         `less than the run's duration of ${durationText(last.engine.reached)}`,
       );
-    all.push(runMetrics(last, { warmUp, forObjectives }));
+    all.push(new Map([...runMetrics(last, { warmUp, forObjectives }), ...checkMetrics(last, names)]));
   }
   const value = (one: RunMetrics, name: string): number => one.get(name) ?? (isTotal(name) ? 0 : NaN);
   const runs = Object.fromEntries(names.map((name) => [name, all.map((one) => value(one, name))]));

@@ -48,14 +48,19 @@ export const ENTRY_POINTS: readonly string[] = [
 export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   sim: [],
   models: ['sim/index.ts'],
-  design: ['sim/index.ts', 'models/'],
+  design: ['sim/index.ts', 'sim/check/core/slo-windows.ts', 'models/'],
   learn: ['sim/index.ts', 'sim/experiment/estimate.ts', 'design/'],
   compat: ['models/', 'design/'],
   scenarios: ['sim/index.ts', 'models/', 'design/index.ts', 'compat/check-ids.ts'],
-  reports: ['sim/base/', 'sim/metrics/', 'sim/history/client-groups.ts'],
+  reports: ['sim/base/', 'sim/metrics/', 'sim/history/client-groups.ts', 'sim/history/request-classes.ts'],
   'reports/page': ['reports/', 'sim/base/', 'sim/metrics/', 'sim/index.ts'],
   'reports/workbench': ['reports/', 'sim/base/', 'sim/metrics/', 'sim/index.ts', 'design/'],
-  programs: ['sim/index.ts', 'models/client/workload.ts'],
+  programs: [
+    'sim/index.ts',
+    'sim/check/service-level.ts',
+    'sim/history/request-classes.ts',
+    'models/client/workload.ts',
+  ],
   cli: ['sim/', 'models/', 'design/', 'learn/', 'scenarios/', 'reports/', 'programs/', 'package.json'],
   bench: [
     'sim/',

@@ -61,6 +61,8 @@ export interface Measurement {
   readonly threshold: number;
   /** The unit of `value` and `threshold`: microseconds, a fraction from 0 to 1, or a count. */
   readonly unit: 'us' | 'ratio' | 'count';
+  /** The length of the windows, in µs, if the SLO applies to each. `value` is then that of the worst window. */
+  readonly window?: Micros;
 }
 
 /** The result of one check for one run. */
