@@ -16,6 +16,7 @@ import {
   type WeakPointsOptions,
 } from '../../sim/index.ts';
 import { isSinglePointOfFailure, weakPointsCsv, weakPointsPage, weakPointsText } from '../../reports/index.ts';
+import { isUndecided } from '../../reports/experiment/weak-points-text.ts';
 import { ExitCode } from '../host/exit-codes.ts';
 import { deliver, experimentJson, outputTargetsOf } from '../experiment/output.ts';
 import { commandText } from '../experiment/plan.ts';
@@ -94,7 +95,8 @@ export async function findWeakPoints(
     },
     terminal,
   );
-  return damages.some(isSinglePointOfFailure) ? ExitCode.violated : ExitCode.asExpected;
+  if (damages.some(isSinglePointOfFailure)) return ExitCode.violated;
+  return damages.some(isUndecided) ? ExitCode.undecided : ExitCode.asExpected;
 }
 
 /** Parses `--shared` arguments such as `certificate=lb1,lb2`. */

@@ -395,6 +395,8 @@ class OperationRunner<P> {
     // Assignments are several times faster than conditional spreads.
     const invocation: Invocation = key === undefined ? { f } : { f, key };
     if (input !== undefined) invocation.input = input;
+    const endpoint = (request.payload as { readonly endpoint?: unknown } | undefined)?.endpoint;
+    if (typeof endpoint === 'string') invocation.endpoint = endpoint;
     if (intended !== undefined) invocation.intended = intended;
     return ctx.invoked(invocation, session === 0 ? undefined : String(session));
   }

@@ -130,7 +130,7 @@ export function grpcLoad(options: GrpcLoadOptions): LoadGenerator {
         const route = routeTo(thread, target.hostname, random);
         const channel = (channels[`${n % targets.length} ${route?.address}`] ??= new Channel(thread, target, secure));
         return {
-          invocation: operation(call),
+          invocation: { endpoint: method.path.replace(/^\/(?:[^/]*\.)?/, ''), ...operation(call) },
           send: (done) =>
             channel.call(headers, body, route, {
               failed: (reason, isUnsent) => done(isUnsent ? 'fail' : 'info', reason),

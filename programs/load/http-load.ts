@@ -10,6 +10,7 @@ import { guarded } from './generator.ts';
 import { routeTo, type Route } from './instances.ts';
 import { checkFunctions, checkTls, generatorFrom, headersOf, LOAD_OPTIONS, mixOf, targetsOf } from './options.ts';
 import type { Call, LoadGenerator, LoadOptions, LoadRequests, LoadTlsOptions } from './options.ts';
+import { RouteNames } from './route-names.ts';
 
 /** A request of `httpLoad`. */
 export interface HttpLoadRequest {
@@ -53,7 +54,7 @@ export interface HttpLoadOptions extends LoadOptions, HttpLoadRequest {
   /** The settings for `https:` URLs. */
   readonly tls?: LoadTlsOptions;
   /**
-   * Maps a request to its operation in the history.
+   * Maps a request to its operation in the history. Its `endpoint` replaces the inferred route, such as `GET /items/:id`.
    * @defaultValue By method and path, as in `httpCalls`.
    */
   readonly operation?: (call: HttpCall) => Invocation;
@@ -100,6 +101,7 @@ export function httpLoad(options: HttpLoadOptions): LoadGenerator {
   );
   return generatorFrom(options, 'httpLoad', () => (thread) => {
     const agents: Record<string, Http.Agent> = {};
+    const routes = new RouteNames();
     return (n, random) => {
       const request = select(n, random);
       const url = new URL(request.path, targets[n % targets.length]);
@@ -110,7 +112,7 @@ export function httpLoad(options: HttpLoadOptions): LoadGenerator {
       const open = (): Http.ClientRequest =>
         client.request(url, { ...route?.options, agent, method: call.method, headers: request.headers });
       return {
-        invocation: operation(call),
+        invocation: { endpoint: routes.of(call.method, url), ...operation(call) },
         send: sender(thread, open, request.body, (answer) => ending(answer, call)),
       };
     };

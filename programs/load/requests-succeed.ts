@@ -14,6 +14,8 @@ import {
   type RunView,
   type Verdict,
 } from '../../sim/index.ts';
+import { failsMoreOften, type Sample } from '../../sim/check/service-level.ts';
+import { ByRequestClass, className } from '../../sim/history/request-classes.ts';
 import type { ProgramState } from '../machine/state.ts';
 
 export interface RequestsSucceedOptions {
@@ -35,6 +37,7 @@ type Outcome = Omit<Verdict, 'check' | 'kind'>;
 
 /**
  * Checks liveness: after the last fault has healed, the requests of the machine `load` never keep failing for `within`.
+ * Neither do those of any one route, unless its random failures explain that.
  * It is undecided if a fault never heals, if no request was sent after the faults, or if the last one failed.
  * @example requestsSucceed('users', { servers: ['api'] })
  * @throws ConfigError if an option is invalid.
@@ -74,6 +77,40 @@ const violated = (sentence: string, at: Micros, operations: readonly number[] = 
   witness: { sentence, at, operations },
 });
 
+/** Consecutive failed requests. */
+interface Streak extends Sample {
+  readonly first: Operation;
+  /** The first of them that started at least the limit after `first`. */
+  overdue?: Operation;
+}
+
+class Streaks {
+  readonly overdue: Streak[] = [];
+  /** The streak that no success has ended. */
+  open: Streak | undefined = undefined;
+  /** The requests from the first success on, outside those streaks. */
+  readonly usual: Sample = { ok: 0, failed: 0 };
+  private readonly limit: Micros;
+
+  constructor(limit: Micros) {
+    this.limit = limit;
+  }
+
+  add(request: Operation): void {
+    const { usual, open } = this;
+    if (request.outcome === 'ok') {
+      if (usual.ok++ > 0 && open?.overdue === undefined) usual.failed += open?.failed ?? 0;
+      this.open = undefined;
+      return;
+    }
+    const streak = (this.open ??= { first: request, ok: 0, failed: 0 });
+    streak.failed++;
+    if (streak.overdue !== undefined || request.invokedAt - streak.first.invokedAt < this.limit) return;
+    streak.overdue = request;
+    this.overdue.push(streak);
+  }
+}
+
 function evaluate(view: RunView, load: string, servers: readonly string[], limit: Micros): Outcome {
   const { healedAt, end } = view;
   if (healedAt === undefined)
@@ -82,12 +119,16 @@ function evaluate(view: RunView, load: string, servers: readonly string[], limit
   const requests = view.operations.filter(
     (one) => clientNodeOf(one) === load && one.invokedAt >= healedAt && one.outcome !== 'pending',
   );
-  let firstFailure: Operation | undefined;
-  for (const request of requests) {
-    firstFailure = request.outcome === 'ok' ? undefined : (firstFailure ?? request);
-    if (firstFailure === undefined || request.invokedAt - firstFailure.invokedAt < limit) continue;
-    const span = `from ${instantText(firstFailure.invokedAt)} to ${instantText(request.invokedAt)}`;
-    return violated(`every request ${span} failed${after}`, request.invokedAt, [firstFailure.id, request.id]);
+  const classes = new ByRequestClass(() => new Streaks(limit));
+  for (const request of requests) classes.add(request);
+  const { whole } = classes;
+  const routes = classes.parts().map(([of, streaks]) => [` (${className(of)})`, streaks] as const);
+  for (const [route, streaks] of [['', whole] as const, ...routes]) {
+    const { first, overdue } =
+      streaks.overdue.find((one) => streaks === whole || failsMoreOften(one, streaks.usual)) ?? {};
+    if (first === undefined || overdue === undefined) continue;
+    const span = `from ${instantText(first.invokedAt)} to ${instantText(overdue.invokedAt)}`;
+    return violated(`every request${route} ${span} failed${after}`, overdue.invokedAt, [first.id, overdue.id]);
   }
   const listens = (id: string): boolean => (view.state<ProgramState>(id)?.ports.length ?? 0) > 0;
   const dead = servers.find((server) => !view.nodes.some(({ id }) => isInstanceOf(server, id) && listens(id)));
@@ -96,7 +137,15 @@ function evaluate(view: RunView, load: string, servers: readonly string[], limit
     return end - healedAt < limit ? notEvaluated(`${sentence}, and may be restarting`) : violated(sentence, end);
   }
   if (requests.length === 0) return notEvaluated(`no request of ${load} was sent and completed${after}`);
-  if (firstFailure !== undefined)
+  // Where requests fail at random, the last one of some route probably does.
+  const isFlaky = routes.some(([, { usual }]) => usual.failed > 0);
+  const [failing] =
+    routes.find(([, { open, usual }]) => open && (!isFlaky || open.overdue || failsMoreOften(open, usual))) ?? [];
+  if (failing !== undefined)
+    return notEvaluated(
+      `the last requests of ${load}${failing} failed, but too few to show an outage of ${durationText(limit)}`,
+    );
+  if (whole.open !== undefined)
     return notEvaluated(`the last requests of ${load} failed, but for less than ${durationText(limit)}`);
   const succeeded = requests.filter(({ outcome }) => outcome === 'ok').length;
   return { status: 'held', message: `${succeeded} of ${requests.length} succeeded${after}` };

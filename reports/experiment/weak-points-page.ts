@@ -10,7 +10,9 @@ import {
   recoveryText,
   isHarmful,
   isSinglePointOfFailure,
+  isUndecided,
   lostText,
+  outageText,
   componentText,
   serviceText,
   weakPointsConclusion,
@@ -22,7 +24,9 @@ export function weakPointsPage(
   damages: readonly FaultImpact[],
   { style }: Pick<PageAssets, 'style'>,
 ): string {
-  const body = html`<header class="verdict ${damages.some(isSinglePointOfFailure) ? 'is-violated' : 'is-held'}">
+  const body = html`<header
+      class="verdict ${damages.some(isSinglePointOfFailure) ? 'is-violated' : damages.some(isUndecided) ? 'is-undecided' : 'is-held'}"
+    >
       <h1><span class="scenario">${isolated(title)}</span></h1>
       <p class="sentence">${isolated(weakPointsConclusion(damages))}</p>
       <p class="quiet">${isolated(question)}</p>
@@ -64,8 +68,8 @@ function cell(damage: FaultImpact | undefined): Markup {
   if (damage === undefined) return html`<span class="quiet">not tested</span>`;
   if (!isHarmful(damage)) return html`<span class="good">up</span>, ${lostText(damage)} lost`;
   const service = damage.takesDown
-    ? html`<strong class="bad">${serviceText(damage).replace('DOWN', 'down')}</strong>`
-    : html`<span class="warn">degraded</span>`;
-  return html`${service}, ${lostText(damage)} lost, recovery: ${recoveryText(damage)}
-  ${damage.broke.map((check) => html`<div class="quiet">✗ ${isolated(check)}</div>`)}`;
+    ? html`<strong class="bad">${isolated(serviceText(damage).replace('DOWN', 'down'))}</strong>`
+    : html`<span class="warn">${isolated(serviceText(damage))}</span>`;
+  return html`${service}, ${lostText(damage)} lost, longest outage: ${outageText(damage)}, recovery:
+  ${recoveryText(damage)} ${damage.broke.map((check) => html`<div class="quiet">✗ ${isolated(check)}</div>`)}`;
 }

@@ -1,5 +1,7 @@
 /** Formats the results of a scan for single points of failure, for the terminal and as table cells. */
 import type { FaultImpact } from '../../sim/experiment/weak-points.ts';
+import { className, covers, isWhole } from '../../sim/history/request-classes.ts';
+import type { ClassService } from '../../sim/run/outage.ts';
 import { csvLine } from '../base/csv.ts';
 import { counted, length } from '../base/quantity.ts';
 import type { Cells } from './rows.ts';
@@ -31,21 +33,61 @@ export const recoveryText = ({ backAfter }: FaultImpact): string =>
 const shareText = (share: number): string =>
   share === 0 ? '0 %' : share < 0.001 ? '< 0.1 %' : `${(share * 100).toFixed(1)} %`;
 
-/** Returns true if the fault took the service down, violated a check or lost more than 1 % of the responses. */
-export const isHarmful = ({ lost, of, takesDown, broke }: FaultImpact): boolean =>
-  takesDown || broke.length > 0 || lost > of / 100;
+export const outageText = ({ longestOutage }: FaultImpact): string =>
+  longestOutage === undefined ? 'unknown' : longestOutage === 0 ? 'none' : length(longestOutage);
 
-export const serviceText = ({ takesDown, downFor }: FaultImpact): string =>
-  takesDown ? `DOWN${downFor === undefined ? '' : ` for ${downFor.join(', ')}`}` : 'up';
+const isSuspect = ({ level, failed }: ClassService): boolean => level === 'undecided' && failed > 0;
+
+/** Returns true if the fault may be a single point of failure for requests that are too rare to tell. */
+export const isUndecided = (damage: FaultImpact): boolean =>
+  isAvoidable(damage) && !isPair(damage) && damage.service?.some(isSuspect) === true;
+
+/** Returns true if the fault lowered the service level, violated a check or lost more than 1 % of the responses. */
+export const isHarmful = ({ lost, of, takesDown, broke, service = [] }: FaultImpact): boolean =>
+  takesDown || broke.length > 0 || lost > of / 100 || service.some((one) => one.level === 'degraded' || isSuspect(one));
+
+const MAX_NAMED = 3;
+
+const contains = (outer: ClassService, inner: ClassService): boolean =>
+  outer !== inner && outer.client === inner.client && covers(outer, inner);
+
+/** Lists the widest of `some` classes. It returns '' if they are all the requests of `all`. */
+function classesText(some: readonly ClassService[], all: readonly ClassService[]): string {
+  const groups = all.filter(isWhole);
+  if (groups.every((group) => some.includes(group))) return '';
+  const names = some
+    .filter((one) => !some.some((other) => contains(other, one)))
+    .map((one) => (groups.length === 1 ? className(one) : `${one.client} ${className(one)}`.trim()));
+  const more = names.length > MAX_NAMED ? ` and ${names.length - MAX_NAMED} more` : '';
+  return ` for ${names.slice(0, MAX_NAMED).join(', ')}${more}`;
+}
+
+/** Returns a text such as `up`, `DOWN` or `DOWN for writes; degraded for reads`. */
+export function serviceText({ takesDown, downFor, service }: FaultImpact): string {
+  if (service === undefined)
+    return takesDown ? `DOWN${downFor === undefined ? '' : ` for ${downFor.join(', ')}`}` : 'up';
+  const down = service.filter(({ level }) => level === 'down');
+  const others = service.filter((one) => !down.some((other) => contains(other, one) || contains(one, other)));
+  // A class is not named for the failures of a part, if another part is healthy.
+  const isMixed = (one: ClassService): boolean =>
+    service.some((part) => contains(one, part) && part.level === 'degraded') &&
+    service.some((part) => contains(one, part) && part.level === 'up' && part.failed === 0);
+  const degraded = others.filter((one) => one.level === 'degraded' && !isMixed(one));
+  const texts = Object.entries({ DOWN: down, degraded, undecided: takesDown ? [] : service.filter(isSuspect) })
+    .filter(([, some]) => some.length > 0)
+    .map(([level, some]) => level + classesText(some, service));
+  return texts.join('; ') || 'up';
+}
 
 const weakCells = (damages: readonly FaultImpact[]): Cells => ({
-  head: ['component', 'fault', 'service', 'violated', 'responses lost', 'recovery'],
+  head: ['component', 'fault', 'service', 'violated', 'responses lost', 'longest outage', 'recovery'],
   rows: damages.map((damage) => [
     componentText(damage),
     damage.kind,
     serviceText(damage),
     damage.broke.join(', '),
     lostText(damage),
+    outageText(damage),
     recoveryText(damage),
   ]),
 });
@@ -57,10 +99,20 @@ export function weakPointsConclusion(damages: readonly FaultImpact[]): string {
   const alone = named(down.filter(isSinglePointOfFailure));
   if (alone.length > 0)
     return `${alone.length === 1 ? 'single point of failure' : 'single points of failure'}: ${alone.join(', ')}`;
+  const undecided = named(damages.filter(isUndecided));
+  if (undecided.length > 0)
+    return `undecided: rare requests fail without ${undecided.join(', ')}, but too few to show an outage; raise their rate or lengthen the run`;
+  const isAbsent = ({ level }: ClassService): boolean => level === 'undecided';
+  const { service = [] } =
+    damages.find((one) => !one.takesDown && !isPair(one) && isAvoidable(one) && one.service?.some(isAbsent)) ?? {};
+  const untested =
+    service.length === 0
+      ? ''
+      : `; no request was sent during the faults${classesText(service.filter(isAbsent), service)}`;
   const isTried = damages.some(isPair);
   const none = isTried ? 'no pair of failures takes the service down either' : 'pairs were not tested';
   const pairs = down.length === 0 ? none : `these pairs take the service down: ${named(down).join(', ')}`;
-  return `no single point of failure; ${pairs}`;
+  return `no single point of failure; ${pairs}${untested}`;
 }
 
 /** Formats a scan for single points of failure for the terminal: the harmful faults and the conclusion. */

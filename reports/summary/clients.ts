@@ -1,13 +1,16 @@
 /** Summarises the user requests of each client group. */
+import type { ClientRecovery } from '../../sim/check/client-recovery.ts';
 import type { UnsentRequests } from '../../sim/check/core/unsent-requests.ts';
 import { clientNodeOf } from '../../sim/history/client-groups.ts';
+import { classKey } from '../../sim/history/request-classes.ts';
 import { Histogram } from '../../sim/metrics/histogram.ts';
 import { loadedIntervalOf } from '../../sim/metrics/loaded-interval.ts';
 import type { OperationTally } from '../../sim/metrics/operation-tally.ts';
+import { worstRecovery } from '../../sim/metrics/recovery-outcome.ts';
 import type { RunResult } from '../../sim/run/result.ts';
 import { componentsWith, splitInferred } from '../base/components.ts';
 import { greatest, latencySummary, perSecond, sum, type NodeMetrics } from './node-metrics.ts';
-import type { ClientSummary, OutcomeCounts, RecoverySummary, TimeSpan } from './summary-data.ts';
+import type { ClientSummary, EndpointSummary, OutcomeCounts, RecoverySummary, TimeSpan } from './summary-data.ts';
 import { successesIn, successesOf, talliesByNode } from './tallies.ts';
 
 /** With more client nodes than this, numbered nodes such as `c1` and `c2` form one group. */
@@ -37,7 +40,9 @@ export function summariseClients(
       own.length > 0 ? fromHistory(own, unsent, result.engine.reached) : fromCounters(nodes, metrics);
     const percentiles = latencySummary(latency);
     const attemptsPerCall = metrics.attemptsPerCall(nodes);
-    const recovery = slowestRecovery(result, members);
+    const recoveries = (result.recovery ?? []).filter(({ client }) => members.has(client));
+    const recovery = groupRecovery(recoveries);
+    const endpoints = summariseEndpoints(own, recoveries, { load, latency });
     return {
       name,
       nodes,
@@ -50,6 +55,7 @@ export function summariseClients(
       ...(percentiles === undefined ? {} : { latency: percentiles }),
       ...(attemptsPerCall === undefined ? {} : { attemptsPerCall }),
       ...(recovery === undefined ? {} : { recovery }),
+      ...(endpoints.length === 0 ? {} : { endpoints }),
     };
   });
 }
@@ -71,8 +77,7 @@ const byFrequency = (causes: readonly (readonly [string, number])[]): OutcomeCou
     .toSorted((a, b) => b.count - a.count);
 
 function fromHistory(tallies: readonly OperationTally[], unsent: readonly UnsentRequests[], end: number): Measured {
-  const latency = new Histogram();
-  for (const tally of tallies) latency.merge(Histogram.fromJSON(tally.latency));
+  const latency = latencyOf(tallies);
   const spans = tallies.map((tally) => ({ ...tally, count: tally.count - (tally.afterLoad ?? 0) }));
   const load = loadedIntervalOf(spans, unsent, end);
   // Requests that complete while a backlog drains would make an overloaded system look as fast as its clients.
@@ -105,12 +110,54 @@ function fromCounters(nodes: readonly string[], metrics: NodeMetrics): Measured 
   };
 }
 
+function latencyOf(tallies: readonly OperationTally[]): Histogram {
+  const latency = new Histogram();
+  for (const tally of tallies) latency.merge(Histogram.fromJSON(tally.latency));
+  return latency;
+}
+
+function byKey<T>(entries: readonly (readonly [string, T])[]): ReadonlyMap<string, readonly T[]> {
+  const groups = new Map<string, T[]>();
+  for (const [key, value] of entries) if (groups.get(key)?.push(value) === undefined) groups.set(key, [value]);
+  return groups;
+}
+
 /** A group has recovered when its slowest measured node has. */
-function slowestRecovery({ recovery = [] }: RunResult, members: ReadonlySet<string>): RecoverySummary | undefined {
-  const rank = ({ status, timeUs }: RecoverySummary): number =>
-    status === 'not recovered' ? Number.MAX_VALUE : (timeUs ?? -1);
-  const [slowest] = recovery.filter(({ client }) => members.has(client)).toSorted((a, b) => rank(b) - rank(a));
-  if (slowest === undefined) return undefined;
-  const { status, timeUs, reason } = slowest;
-  return { status, timeUs, ...(reason === undefined ? {} : { reason }) };
+function groupRecovery(nodes: readonly ClientRecovery[]): RecoverySummary | undefined {
+  if (nodes.length === 0) return undefined;
+  const alike = byKey(nodes.flatMap(({ classes = [] }) => classes.map((one) => [classKey(one), one] as const)));
+  const classes = [...alike.values()].map((same) => {
+    const { endpoint, kind } = same[0] ?? {};
+    return { ...(endpoint === undefined ? {} : { endpoint }), ...(kind && { kind }), ...worstRecovery(same) };
+  });
+  return { ...worstRecovery(nodes), ...(classes.length === 0 ? {} : { classes }) };
+}
+
+function summariseEndpoints(
+  tallies: readonly OperationTally[],
+  recoveries: readonly ClientRecovery[],
+  group: Pick<Measured, 'load' | 'latency'>,
+): readonly EndpointSummary[] {
+  const recoveryOf = new Map(recoveries.map((one) => [one.client, one]));
+  const summaries = [...byKey(tallies.flatMap(({ endpoints = [] }) => endpoints))].map(([name, own]) => {
+    const requests = countOutcomes(own);
+    const latency = latencySummary(latencyOf(own));
+    const served = sum(own.map((tally) => successesIn(tally, 0, group.load.toUs + group.latency.min)));
+    const ofNodes = own
+      .flatMap(({ node }) => recoveryOf.get(node) ?? [])
+      .map((node) => {
+        const [whole, ...kinds] = node.classes?.filter(({ endpoint }) => endpoint === name) ?? [];
+        // The only endpoint of a node has no class of its own.
+        return worstRecovery([whole ?? node], kinds);
+      });
+    return {
+      name,
+      requests,
+      throughputPerSecond: perSecond(served, group.load),
+      errorRate: requests.errors / requests.total,
+      ...(latency === undefined ? {} : { latency }),
+      ...(ofNodes.length === 0 ? {} : { recovery: worstRecovery(ofNodes) }),
+    };
+  });
+  return summaries.sort((a, b) => b.requests.total - a.requests.total);
 }

@@ -1,5 +1,6 @@
 /** The summary of a run as plain data. Durations are in µs, and rates that have no unit in their name are fractions from 0 to 1. */
 import type { Micros } from '../../sim/base/time.ts';
+import type { ClientRecovery } from '../../sim/check/client-recovery.ts';
 
 /** A span of virtual time. */
 export interface TimeSpan {
@@ -30,7 +31,7 @@ export interface OutcomeCounts {
   readonly errorsByCause: readonly { readonly cause: string; readonly count: number }[];
 }
 
-export interface RecoverySummary {
+export interface RecoverySummary extends Pick<ClientRecovery, 'service' | 'longestOutageUs' | 'classes'> {
   readonly status: 'recovered' | 'not recovered' | 'not measured';
   /** The recovery time, or null unless the status is `recovered`. */
   readonly timeUs: Micros | null;
@@ -57,7 +58,15 @@ export interface ClientSummary {
   readonly attemptsPerCall?: number;
   /** The recovery after the faults. Absent in a run without faults. */
   readonly recovery?: RecoverySummary;
+  /** The requests to each endpoint or route, most frequent first. Absent if the requests name none. */
+  readonly endpoints?: readonly EndpointSummary[];
 }
+
+/** The requests of one client group to one endpoint. */
+export type EndpointSummary = Pick<
+  ClientSummary,
+  'name' | 'requests' | 'throughputPerSecond' | 'errorRate' | 'latency' | 'recovery'
+>;
 
 /** The use of a limited resource during the loaded interval. */
 export interface ResourceUsage {

@@ -1,5 +1,6 @@
 /** Formats a summary as table cells and sentences. The terminal and the HTML report show the same text. */
 import type { Measurement, Verdict } from '../../sim/check/core/verdict.ts';
+import { className } from '../../sim/history/request-classes.ts';
 import { counted, grouped, length, withUnits } from '../base/quantity.ts';
 import { MAX_COMPONENTS } from './components.ts';
 import { isControlRole } from '../base/components.ts';
@@ -8,6 +9,7 @@ import type {
   Bottleneck,
   ClientSummary,
   ComponentSummary,
+  EndpointSummary,
   KillSummary,
   OutcomeCounts,
   RolloutSummary,
@@ -58,22 +60,36 @@ function table(header: readonly string[], rows: SummaryTable['rows'], notes: rea
   return { header: used(header), rows: rows.map(used), notes };
 }
 
+const MAX_ENDPOINTS = 20;
+
+/** Returns the endpoints that get a row. If there are too many, those with the most errors do. */
+function shownEndpoints({ endpoints = [], requests }: ClientSummary): readonly EndpointSummary[] {
+  if (endpoints[0]?.requests.total === requests.total) return [];
+  const worst = new Set(endpoints.toSorted((a, b) => b.errorRate - a.errorRate).slice(0, MAX_ENDPOINTS));
+  return endpoints.filter((one) => worst.has(one));
+}
+
+function requestCells(
+  { requests, latency, recovery, ...rates }: EndpointSummary,
+  attempts?: number,
+): readonly string[] {
+  const time = (us: number): string => (us === 0 ? '0 s' : duration(us));
+  return [
+    grouped(requests.total),
+    rate(rates.throughputPerSecond),
+    percent(rates.errorRate),
+    ...(['meanUs', 'p50Us', 'p95Us', 'p99Us', 'maxUs'] as const).map((field) => cell(latency?.[field], duration)),
+    cell(attempts, times),
+    cell(recovery?.longestOutageUs, time),
+    recovery === undefined ? NONE : recovery.timeUs === null ? recovery.status : time(recovery.timeUs),
+  ];
+}
+
 export function clientTable({ clients }: RunSummary): SummaryTable {
   const shown = clients.slice(0, MAX_COMPONENTS);
-  const rows = shown.map(({ name, nodes, requests, latency, recovery, ...client }) => [
-    nameOf(name, nodes.length),
-    grouped(requests.total),
-    rate(client.throughputPerSecond),
-    percent(client.errorRate),
-    ...(['meanUs', 'p50Us', 'p95Us', 'p99Us', 'maxUs'] as const).map((field) => cell(latency?.[field], duration)),
-    cell(client.attemptsPerCall, times),
-    recovery === undefined
-      ? NONE
-      : recovery.timeUs === null
-        ? recovery.status
-        : recovery.timeUs === 0
-          ? '0 s'
-          : duration(recovery.timeUs),
+  const rows = shown.flatMap((client) => [
+    [nameOf(client.name, client.nodes.length), ...requestCells(client, client.attemptsPerCall)],
+    ...shownEndpoints(client).map((endpoint) => [`↳ ${endpoint.name}`, ...requestCells(endpoint)]),
   ]);
   const header = [
     'client',
@@ -86,6 +102,7 @@ export function clientTable({ clients }: RunSummary): SummaryTable {
     'p99',
     'max',
     'attempts',
+    'outage',
     'recovery',
   ];
   return table(header, rows, [...shown.flatMap(clientNotes), ...omitted(clients.length - shown.length)]);
@@ -94,7 +111,28 @@ export function clientTable({ clients }: RunSummary): SummaryTable {
 const omitted = (count: number): readonly string[] =>
   count > 0 ? [`${grouped(count)} more are listed by --json`] : [];
 
-function clientNotes({ name, requests, neverBegun, recovery }: ClientSummary): readonly string[] {
+/** Gives the state of the classes that have not recovered, and the outages of reads and writes if they differ. */
+function classNotes({
+  classes = [],
+  service,
+}: Partial<NonNullable<ClientSummary['recovery']>> = {}): readonly string[] {
+  const states = (service === 'degraded' ? ['down', 'degraded'] : []).flatMap((level) => {
+    const names = classes.filter((one) => one.service === level).map(className);
+    const more = names.length > MAX_CAUSES ? ` and ${names.length - MAX_CAUSES} more` : '';
+    return names.length === 0 ? [] : `still ${level}: ${names.slice(0, MAX_CAUSES).join(', ')}${more}`;
+  });
+  const kinds = classes.filter(
+    ({ endpoint, longestOutageUs }) => endpoint === undefined && longestOutageUs !== undefined,
+  );
+  const outages = kinds.map(({ longestOutageUs = 0 }) => longestOutageUs);
+  const texts = kinds.map(({ kind, longestOutageUs: us = 0 }) => `${us === 0 ? 'none' : duration(us)} for ${kind}`);
+  return [
+    ...states,
+    ...(Math.max(...outages) > 2 * Math.min(...outages) ? [`longest outage: ${texts.join(', ')}`] : []),
+  ];
+}
+
+function clientNotes({ name, requests, neverBegun, recovery, endpoints = [] }: ClientSummary): readonly string[] {
   return [
     ...(requests.ok < requests.total ? [outcomeText(requests)] : []),
     ...(neverBegun > 0
@@ -103,6 +141,8 @@ function clientNotes({ name, requests, neverBegun, recovery }: ClientSummary): r
     ...(recovery?.reason === undefined
       ? []
       : [`${recovery.status === 'not measured' ? 'recovery ' : ''}${recovery.status}: ${recovery.reason}`]),
+    ...classNotes(recovery),
+    ...(endpoints.length > MAX_ENDPOINTS ? [`--json lists all ${grouped(endpoints.length)} endpoints`] : []),
   ].map((note) => `${name}: ${note}`);
 }
 
@@ -256,7 +296,15 @@ export function formatBottleneck(bottleneck: Bottleneck): string {
 }
 
 /** Returns `recovery time: 25 s (limit ≤ 2 s)`. */
-export function formatMeasurement({ metric, value, comparison, exclusive, threshold, unit }: Measurement): string {
+export function formatMeasurement({
+  metric,
+  value,
+  comparison,
+  exclusive,
+  threshold,
+  unit,
+  window,
+}: Measurement): string {
   const rough = (amount: number): string =>
     unit === 'us' ? length(Math.round(amount)) : unit === 'ratio' ? percent(amount, 2) : number(amount);
   const exact = (amount: number): string =>
@@ -264,7 +312,8 @@ export function formatMeasurement({ metric, value, comparison, exclusive, thresh
   // Rounding must not make a value that misses its threshold look equal to it.
   const format = value !== null && value !== threshold && rough(value) === rough(threshold) ? exact : rough;
   const sign = exclusive === true ? comparison[0] : comparison === '<=' ? '≤' : '≥';
-  return `${withUnits(metric)}: ${value === null ? (unit === 'us' ? 'not reached' : 'no value') : format(value)} (required ${sign} ${format(threshold)})`;
+  const worst = window === undefined ? '' : ` in the worst ${length(window)}`;
+  return `${withUnits(metric)}${worst}: ${value === null ? (unit === 'us' ? 'not reached' : 'no value') : format(value)} (required ${sign} ${format(threshold)})`;
 }
 
 const measurementsOf = ({ measured, scopes }: Pick<Verdict, 'measured' | 'scopes'>): readonly string[] =>

@@ -1,22 +1,32 @@
-/** The recovery time of one client group, as reported in the result of a run. */
+/** The recovery time and the longest outage of each client group, as reported in the result of a run. */
 import type { Micros } from '../base/time.ts';
-import { clientGroups, clientNodeOf } from '../history/client-groups.ts';
+import { cachedClientNodeOf } from '../history/client-groups.ts';
 import type { Operation } from '../history/operation.ts';
+import { ByRequestClass, type RequestClass } from '../history/request-classes.ts';
+import { worstRecovery, type RecoveryOutcome } from '../metrics/recovery-outcome.ts';
+import { ClassRecovery, isAnswerable, isExcessLoad, outageLevel } from './class-recovery.ts';
 import type { RunView } from './core/check.ts';
 import { foldRequests } from './core/request-fold.ts';
-import { answerableRequests, isAnswerable } from './goodput.ts';
-import { measureRecovery, RECOVERY_SHARE, RecoveryMeter, type Recovery } from './recovery-time.ts';
+import { OutageMeter } from './longest-outage.ts';
+import { RECOVERY_SHARE, type Recovery } from './recovery-time.ts';
 
-export interface ClientRecovery {
+/** The recovery of a client node. It has recovered when each of its endpoints, its reads and its writes have. */
+export interface ClientRecovery extends RecoveryOutcome {
   /** The client node. */
   readonly client: string;
   /** The instant from which recovery time is counted: the end of the last fault, or the start of a fault that never heals. */
   readonly from: Micros;
-  /** The time until goodput was back at 90 % of its baseline and stayed there, or null unless the status is `recovered`. */
-  readonly timeUs: Micros | null;
-  readonly status: Recovery['status'];
-  /** Why recovery could not be measured. */
-  readonly reason?: string;
+  /** The separate results for each endpoint, and for reads and writes. Absent if all requests are alike. */
+  readonly classes?: readonly (RequestClass & RecoveryOutcome)[];
+}
+
+class Meters extends ClassRecovery {
+  readonly outages = new OutageMeter(this.span);
+
+  override add(request: Operation): void {
+    super.add(request);
+    this.outages.add(request);
+  }
 }
 
 /** Call it before the run starts. The returned function gives one entry for each client group, or none if the run has no fault. */
@@ -25,33 +35,42 @@ export function followRecoveries(view: RunView): () => readonly ClientRecovery[]
   if (firstFaultAt === undefined) return () => [];
   const from = view.healedAt ?? view.recoveryFrom;
   const span = { firstFaultAt, from: from ?? end, end, share: RECOVERY_SHARE.measured };
-  const meters = new Map<string, RecoveryMeter>();
-  const measure = (request: Operation): void => {
-    if (!isAnswerable(request, view)) return;
-    const client = clientNodeOf(request);
-    if (!meters.has(client)) meters.set(client, new RecoveryMeter(span));
-    meters.get(client)?.add(request);
-  };
-  const fold = foldRequests(view, (isStreamed) => ({ add: isStreamed ? measure : () => {} }));
-  const unsentOf = (client: string, longest: Micros, requests: readonly Operation[]) =>
-    view.neverBegun(longest, requests).filter((one) => clientNodeOf(one) === client);
-  const entryOf = (client: string, recoveryOf: () => Recovery): ClientRecovery => {
-    const recovery: Recovery =
-      from === undefined ? { status: 'not measured', reason: 'the run ends before the last fault does' } : recoveryOf();
-    const base = { client, from: span.from };
-    if (recovery.status === 'not measured') return { ...base, timeUs: null, ...recovery };
-    return { ...base, timeUs: recovery.status === 'recovered' ? recovery.time : null, status: recovery.status };
-  };
-  return () => {
-    if (fold().requests === undefined) {
-      const streamed = [...meters].map(([client, meter]) => [client, meter.finish(unsentOf(client, 0, []))] as const);
-      if (streamed.every(([, recovery]) => recovery !== undefined))
-        return streamed.map(([client, recovery]) => entryOf(client, () => recovery as Recovery));
-    }
-    return [...clientGroups(answerableRequests(view))].map(([client, requests]) =>
-      entryOf(client, () =>
-        measureRecovery({ ...span, requests, unsent: (longest) => unsentOf(client, longest, requests) }),
-      ),
-    );
-  };
+  const nodeOf = cachedClientNodeOf();
+  const fold = foldRequests(view, (isStreamed) => {
+    const clients = new Map<string, ByRequestClass<Meters>>();
+    const add = (request: Operation): void => {
+      if (!isAnswerable(request, view)) return;
+      const client = nodeOf(request);
+      if (!clients.has(client)) clients.set(client, new ByRequestClass((of) => new Meters(span, of, isStreamed)));
+      clients.get(client)?.add(request);
+    };
+    return { clients, add };
+  });
+  return () =>
+    [...fold().sink.clients].map(([client, meters]) => {
+      const recoveryOf = (one: Meters): Recovery =>
+        from === undefined ? notMeasured('the run ends before the last fault does') : one.finish(view, client);
+      const whole = recoveryOf(meters.whole);
+      const classes = meters.parts().map(([of, one]) => ({ ...of, ...outcomeOf(ofPart(recoveryOf(one), whole), one) }));
+      const overall = worstRecovery([outcomeOf(whole, meters.whole)], classes);
+      return { client, from: span.from, ...overall, ...(classes.length === 0 ? {} : { classes }) };
+    });
+}
+
+const notMeasured = (reason: string): Recovery => ({ status: 'not measured', reason });
+
+function ofPart(part: Recovery, whole: Recovery): Recovery {
+  if (isExcessLoad(part, whole)) return whole;
+  if (part.status === 'not measured' || !part.isUncertain) return part;
+  const isCovered = whole.status === part.status && part.time <= whole.time;
+  return isCovered ? part : notMeasured('too few requests to distinguish an outage from random failures');
+}
+
+function outcomeOf(recovery: Recovery, { outages }: Meters): RecoveryOutcome {
+  const longestOutageUs = outages.finish();
+  const outage = longestOutageUs === undefined ? {} : { longestOutageUs };
+  if (recovery.status === 'not measured') return { timeUs: null, ...recovery, ...outage };
+  return recovery.status === 'recovered'
+    ? { timeUs: recovery.time, status: 'recovered', service: 'up', ...outage }
+    : { timeUs: null, status: 'not recovered', service: outageLevel(recovery), ...outage };
 }

@@ -2,9 +2,11 @@
 import { s, type Micros } from '../base/time.ts';
 import type { Operation } from '../history/operation.ts';
 import { latencyStart } from '../metrics/latency-start.ts';
+import type { Sample } from './service-level.ts';
 
 export interface Baseline {
   readonly requests: number;
+  readonly outcomes: Sample;
   readonly successRate: number;
   /** Requests per microsecond. */
   readonly rate: number;
@@ -60,6 +62,7 @@ export class BaselineMeter {
     if (ok === 0) return undefined;
     return {
       requests,
+      outcomes: { ok, failed: complete - ok },
       successRate: ok / complete,
       rate: requests / (this.firstFaultAt - (isWarm ? this.middle : this.start)),
       longestLatency: longest,

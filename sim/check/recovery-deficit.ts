@@ -1,5 +1,6 @@
 /** Follows the goodput deficit step by step, and finds its last significant rise in bounded memory (CUSUM: Page, Biometrika 1954). */
 import type { Micros } from '../base/time.ts';
+import { failsMoreOften, plus, successRate, type Sample } from './service-level.ts';
 
 /** A time that becomes known later. All steps that wait for the same event share one. */
 interface Upcoming {
@@ -7,7 +8,7 @@ interface Upcoming {
 }
 
 /** A step at which the deficit was higher than at all earlier steps of its rise. */
-interface High {
+interface High extends Position {
   readonly at: Micros;
   readonly deficit: number;
   readonly nextSuccess: Upcoming;
@@ -28,6 +29,10 @@ export interface LastOutage {
   readonly nextResponse: Micros;
   /** Whether the successes after the peak are too many to be a lucky streak within the outage. */
   readonly isOver: boolean;
+  /** The success rate during the outage, or undefined if there was none. */
+  readonly successRate: number | undefined;
+  /** Set if the first requests failed, but they are too few to show an outage. */
+  readonly isUncertain?: true;
 }
 
 /**
@@ -59,9 +64,16 @@ export class Deficit {
   /** The highs since the last significant rise began, and those since the last trough, where the next one would begin. */
   private rise: High[] = [];
   private sinceTrough: High[] = [];
+  private readonly baseline: Sample | undefined;
+  /** The last significant outage before the current rise. */
+  private earlier: LastOutage | undefined = undefined;
 
-  /** `noise` is the movement that random failures cause. A later rise must exceed `relapse`. */
-  constructor(from: Micros, noise: number, relapse: number) {
+  /**
+   * `noise` is the movement that random failures cause. A later rise must exceed `relapse`. A small baseline can
+   * underestimate both, so with `baseline`, an outage must also differ significantly from the requests around it.
+   */
+  constructor(from: Micros, noise: number, relapse: number, baseline?: Sample) {
+    this.baseline = baseline;
     this.noise = noise;
     this.relapse = relapse;
     this.noiseAtPeak = noise;
@@ -73,7 +85,8 @@ export class Deficit {
   }
 
   private highAt(at: Micros): High {
-    return { at, deficit: this.deficit, nextSuccess: this.nextSuccess, nextResponse: this.nextResponse };
+    const { deficit, now, nextSuccess, nextResponse } = this;
+    return { at, deficit, steps: now.steps, successes: now.successes, nextSuccess, nextResponse };
   }
 
   /** Notes a successful response. It must follow all steps at the same time. */
@@ -98,6 +111,8 @@ export class Deficit {
     else if (deficit > (this.sinceTrough.at(-1)?.deficit ?? -Infinity)) this.sinceTrough.push(this.highAt(at));
     if (deficit <= this.peak) {
       if (deficit - this.trough < this.relapse + bursts - ROUNDING) return;
+      const ended = this.baseline && this.significantOutage(plus(this.baseline, between(this.atPeak, this.atTrough)));
+      if (ended !== undefined) this.earlier = { ...ended, isOver: true };
       this.rise = [...this.sinceTrough];
       Object.assign(this.beforeRise, this.atTrough);
     }
@@ -119,17 +134,55 @@ export class Deficit {
   }
 
   lastOutage(): LastOutage {
+    const { baseline, atPeak, now } = this;
+    const apparent = this.apparentOutage();
+    if (baseline === undefined) return apparent;
+    const usual = plus(baseline, between(atPeak, now));
+    const significant = this.significantOutage(usual) ?? this.earlier;
+    if (significant !== undefined) return significant;
+    if (now.successes === 0 || (atPeak.steps > 0 && atPeak.successes === 0 && usual.failed === 0))
+      return { ...apparent, isUncertain: true };
+    return { lastFailure: this.start.at, nextSuccess: 0, nextResponse: 0, isOver: true, successRate: undefined };
+  }
+
+  /** Returns the current rise without the failures at its end that chance explains, or undefined if it explains all. */
+  private significantOutage(usual: Sample): LastOutage | undefined {
+    const { rise, beforeRise, atPeak, now } = this;
+    const apparent = this.apparentOutage();
+    if (apparent.successRate === undefined) return undefined;
+    const evidence = rise.findLast(({ steps, successes }) =>
+      failsMoreOften(between({ steps: steps - 1, successes }, atPeak), usual),
+    );
+    if (evidence === undefined) return undefined;
+    const last = rise.findLast(({ successes }) => successes === evidence.successes) as High;
+    const [outage, after] = [between(beforeRise, last), between(last, now)];
+    const isOver = apparent.isOver || (outage.ok === 0 && after.ok > after.failed) || failsMoreOften(outage, after);
+    if (!isOver || last.at >= apparent.lastFailure) return { ...apparent, isOver };
+    return { ...endingAt(last), isOver, successRate: successRate(outage) };
+  }
+
+  private apparentOutage(): LastOutage {
     const { beforeRise, atPeak, now, peak, noiseAtPeak } = this;
     const hasRisen = beforeRise.steps > 0 || peak > noiseAtPeak;
     const last = hasRisen ? (this.rise.find(({ deficit }) => deficit >= peak - noiseAtPeak) as High) : this.start;
     const outage = { steps: atPeak.steps - beforeRise.steps, successes: atPeak.successes - beforeRise.successes };
     return {
-      lastFailure: last.at,
-      nextSuccess: last.nextSuccess.at,
-      nextResponse: last.nextResponse.at,
+      ...endingAt(last),
+      successRate: hasRisen || now.successes === 0 ? successRate(between(beforeRise, atPeak)) : undefined,
       isOver: hasRisen ? isConfirmed(outage, now.successes - atPeak.successes) : now.successes > 0,
     };
   }
+}
+
+const endingAt = ({ at, nextSuccess, nextResponse }: High): Omit<LastOutage, 'isOver' | 'successRate'> => ({
+  lastFailure: at,
+  nextSuccess: nextSuccess.at,
+  nextResponse: nextResponse.at,
+});
+
+function between(from: Position, to: Position): Sample {
+  const ok = to.successes - from.successes;
+  return { ok, failed: to.steps - from.steps - ok };
 }
 
 function isConfirmed(outage: Position, successes: number): boolean {

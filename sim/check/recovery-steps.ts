@@ -11,6 +11,8 @@ export interface RecoverySpan {
   readonly from: Micros;
   readonly end: Micros;
   readonly share: number;
+  /** Set for a part of the requests, such as one endpoint. Its outages count only if they are statistically significant. */
+  readonly isPart?: boolean;
 }
 
 /** A request that was due. `slow` is 1 if it will succeed, but later than the allowance. */
@@ -44,6 +46,7 @@ export class DeficitSteps {
   /** The neighbours of `demand[charged]`, which is the next step. */
   private readonly demand: Demand[] = [];
   private charged = 0;
+  private readonly fractions = { sum: 0, count: 0 };
   /** Sorted by `orderOf`. The entries before `delivered` have been used. */
   private readonly later: Later[] = [];
   private delivered = 0;
@@ -57,7 +60,13 @@ export class DeficitSteps {
     // Random failures at the baseline's own rate can move the deficit by up to this much.
     const noise = (4 * (1 - baseline.successRate)) / Math.max(0.05, 1 - share);
     const tolerated = Math.max(RELAPSE_REQUESTS, (1 - share) * baseline.rate * s(1));
-    this.deficit = new Deficit(from, noise, Math.max(2 * noise, share * baseline.successRate * tolerated));
+    const relapse = Math.max(2 * noise, share * baseline.successRate * tolerated);
+    this.deficit = new Deficit(from, noise, relapse, span.isPart === true ? baseline.outcomes : undefined);
+  }
+
+  /** The mean ratio of the baseline load to the load. */
+  get requiredShare(): number {
+    return this.fractions.sum / Math.max(1, this.fractions.count);
   }
 
   /** For a request this close to the end of the run, it is unknown whether it would succeed in time. */
@@ -123,6 +132,8 @@ export class DeficitSteps {
       this.baselineFraction(Math.max(0, i - RATE_NEIGHBOURS), i),
       this.baselineFraction(i, Math.min(this.demand.length - 1, i + RATE_NEIGHBOURS)),
     );
+    this.fractions.sum += fraction;
+    this.fractions.count++;
     const change = this.span.share * this.baseline.successRate * fraction;
     this.deficit.step(at, isSuccess ? change - 1 : change, isSuccess, slow);
   }

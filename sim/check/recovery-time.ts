@@ -44,6 +44,12 @@ export type Recovery =
       readonly observedUntil: Micros;
       /** Successful requests per second before the first fault. */
       readonly baselineGoodput: number;
+      /** The success rate during the last outage, as a fraction of the baseline's. It is 1 without an outage. */
+      readonly outageShare: number;
+      /** The fraction of the load after the faults that equals the baseline load. It is below 1 if the load has grown. */
+      readonly requiredShare: number;
+      /** Whether the failures are too few to distinguish an outage from chance. */
+      readonly isUncertain: boolean;
     };
 
 export function measureRecovery(input: RecoveryInput): Recovery {
@@ -123,8 +129,14 @@ export class RecoveryMeter {
     const deficit = steps.finish();
     if (deficit.isEmpty) return notMeasured('the clients sent no request after the last fault');
     const { successRate, rate, longestLatency } = steps.baseline;
-    const common = { observedUntil: this.observedUntil, baselineGoodput: successRate * rate * s(1) };
-    const { lastFailure, nextSuccess, nextResponse, isOver } = deficit.lastOutage();
+    const { lastFailure, nextSuccess, nextResponse, isOver, ...outage } = deficit.lastOutage();
+    const common = {
+      observedUntil: this.observedUntil,
+      baselineGoodput: successRate * rate * s(1),
+      outageShare: (outage.successRate ?? successRate) / successRate,
+      requiredShare: steps.requiredShare,
+      isUncertain: outage.isUncertain === true,
+    };
     if (!isOver) return { status: 'not recovered', time: lastFailure - from, ...common };
     // Goodput is back when responses arrive again, which is later than `lastFailure` if the next ones were held up.
     const heldUp = Math.max(0, nextResponse - nextSuccess - longestLatency);

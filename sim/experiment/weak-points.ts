@@ -3,16 +3,17 @@
  * resource, then each pair of components. The impact is measured at the clients.
  *
  * Every run has the same seed and one long fault in the middle, and is compared with the baseline run without it. A
- * component is a single point of failure if almost no request of some client group succeeds during the second half of
- * the fault, when a failover has had time to complete. Background jobs are not user requests. Clients and operators
- * are never faulted.
+ * component is a single point of failure if a client group, one of its endpoints, its reads or its writes are down
+ * during the second half of the fault, when a failover has had time to complete. Background jobs are not user requests.
+ * Clients and operators are never faulted.
  */
 import { ConfigError } from '../base/errors.ts';
 import { oneOf } from '../base/one-of.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import { durationText, parsePeriod, type Duration, type Micros } from '../base/time.ts';
 import { clientGroups, userRequests } from '../history/client-groups.ts';
-import { afterFailover, defaultWindow, OUTAGE_THRESHOLD } from '../run/outage.ts';
+import { afterFailover, baselineService, defaultWindow, isDown, serviceDuring } from '../run/outage.ts';
+import type { BaselineService, ClassService } from '../run/outage.ts';
 import type { RunResult } from '../run/result.ts';
 import { run } from '../run/run.ts';
 import type { Scenario } from '../run/scenario.ts';
@@ -73,6 +74,8 @@ export interface BaselineRun extends FaultScan {
   readonly answers: readonly Micros[];
   /** The same times for each client group that counts. */
   readonly groups: Readonly<Record<string, readonly Micros[]>>;
+  /** The outcomes of each client group that counts, of its endpoints, and of its reads and writes. */
+  readonly service: readonly BaselineService[];
   readonly shared: NonNullable<WeakPointsOptions['shared']>;
   /** The client nodes, which are never faulted. */
   readonly clients: readonly string[];
@@ -86,7 +89,12 @@ export interface FaultImpact extends InjectedFault {
   readonly lost: number;
   /** The number of successful requests of the baseline in that period. */
   readonly of: number;
+  /** Whether a client group, one of its endpoints, its reads or its writes are down. */
   readonly takesDown: boolean;
+  /** The service level of each client group, of its endpoints, and of its reads and writes. */
+  readonly service?: readonly ClassService[];
+  /** The longest period in which some of these were degraded or down, in µs. */
+  readonly longestOutage?: Micros;
   /** The client groups that lose service, if others are still served. */
   readonly downFor?: readonly string[];
   /** The recovery time of the slowest client group. `never`: it does not recover in this run. `unknown`: it cannot be measured. */
@@ -133,7 +141,20 @@ export function baselineRun(scenario: Scenario, options: WeakPointsOptions = {})
     );
   const byRole = nodes.filter(({ role }) => role === 'client').map(({ id }) => id);
   const clients = byRole.some((id) => asking.includes(id)) ? byRole : asking;
-  return { seed, params, at, for: length, end, answers, groups, shared, clients, violated: violatedIn(result) };
+  const service = baselineService(result, { at, for: length }).filter(({ client }) => Object.hasOwn(groups, client));
+  return {
+    seed,
+    params,
+    at,
+    for: length,
+    end,
+    answers,
+    groups,
+    service,
+    shared,
+    clients,
+    violated: violatedIn(result),
+  };
 }
 
 /** Returns the sorted times at which the requests of each of these client groups succeeded. */
@@ -176,17 +197,23 @@ export function faultImpact(scenario: Scenario, injected: InjectedFault, baselin
   const { at, end, violated } = baseline;
   const result = runWithFault(scenario, baseline, injected);
   const names = Object.keys(baseline.groups);
-  const groups = answersIn(result, names);
-  const answers = merged(groups);
+  const answers = merged(answersIn(result, names));
   const [of, left] = [baseline.answers, answers].map((all) => between(all, at, end)) as [number, number];
-  const late = (instants: readonly Micros[] = []): number => between(instants, ...afterFailover(baseline));
-  const downFor = names.filter((name) => late(groups[name]) < OUTAGE_THRESHOLD * late(baseline.groups[name]));
+  const service = serviceDuring(result, baseline, baseline.service, (seed) =>
+    runWithFault(scenario, { ...baseline, seed }, injected),
+  );
+  const downFor = names.filter((name) => isDown(service.filter(({ client }) => client === name)));
+  const outages = (result.recovery ?? []).flatMap((one) =>
+    names.includes(one.client) ? (one.longestOutageUs ?? []) : [],
+  );
   return {
     ...injected,
     lost: Math.max(0, of - left),
     of,
     takesDown: downFor.length > 0,
     ...(downFor.length > 0 && downFor.length < names.length ? { downFor } : {}),
+    service,
+    longestOutage: Math.max(0, ...outages),
     backAfter: slowestRecovery(result, names),
     broke: violatedIn(result).filter((check) => !violated.includes(check)),
   };

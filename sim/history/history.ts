@@ -16,6 +16,11 @@ export interface Invocation {
   key?: string;
   input?: unknown;
   /**
+   * The endpoint or route of the request. The summary, recovery checks and weak-point scans evaluate each separately.
+   * @defaultValue No endpoint.
+   */
+  endpoint?: string;
+  /**
    * The time at which the operation was meant to start, in µs on the client's monotonic clock. It must not be in the
    * future.
    * @defaultValue The current time.
@@ -128,6 +133,7 @@ export class History {
       invokedAt: at,
       completedAt: NEVER,
     };
+    if (invocation.endpoint !== undefined && invocation.endpoint !== '') operation.endpoint = invocation.endpoint;
     if (late > 0) operation.intendedAt = Math.max(0, at - late);
     if (invocation.background === true) operation.background = true;
     if (invocation.afterLoad === true) operation.afterLoad = true;

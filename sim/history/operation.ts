@@ -19,6 +19,8 @@ export interface Operation {
   readonly f: string;
   /** The key of the object, or '' if there is only one. */
   readonly key: string;
+  /** The endpoint or route that the request names, such as `checkout` or `GET /items/:id`. */
+  readonly endpoint?: string;
   /** The argument: the value for a write, `[from, to]` for a compare-and-set, and undefined for a read. */
   readonly input: unknown;
   /**

@@ -6,6 +6,7 @@ import type { RequestSpan } from './loaded-interval.ts';
 
 type Request = Parameters<typeof latencyStart>[0] & {
   readonly key: string;
+  readonly endpoint?: string;
   readonly outcome: string;
   readonly completedAt: Micros;
   readonly error?: string;
@@ -30,6 +31,8 @@ export interface OperationTally extends RequestSpan {
    * started, and for jobs, those before the first or after the last request of any user.
    */
   readonly outsideLoad: readonly Micros[];
+  /** The same totals for each endpoint that the requests name. Absent if they name none. */
+  readonly endpoints?: readonly (readonly [endpoint: string, tally: OperationTally])[];
 }
 
 const MAX_KEYS = 8;
@@ -59,6 +62,7 @@ class Tally {
   /** For jobs, the span of all user requests. */
   private readonly users: Span | undefined;
   private outsideLoad: Micros[] = [];
+  private readonly endpoints = new Map<string, Tally>();
   private filterAt = FIRST_FILTER;
 
   constructor(users: Span | undefined) {
@@ -66,6 +70,15 @@ class Tally {
   }
 
   add(request: Request): void {
+    const { endpoint } = request;
+    this.count(request);
+    if (endpoint === undefined) return;
+    let tally = this.endpoints.get(endpoint);
+    if (tally === undefined) this.endpoints.set(endpoint, (tally = new Tally(this.users)));
+    tally.count(request);
+  }
+
+  private count(request: Request): void {
     const { outcome, completedAt } = request;
     const start = latencyStart(request);
     (request.afterLoad === true ? this.afterLoad : this.span).add(start, completedAt);
@@ -102,6 +115,9 @@ class Tally {
       latency: this.latency.toJSON(),
       keys: [...this.keys],
       outsideLoad: this.outsideLoad,
+      ...(this.endpoints.size === 0
+        ? {}
+        : { endpoints: [...this.endpoints].map(([name, one]) => [name, one.toJSON(node)] as const) }),
     };
   }
 }

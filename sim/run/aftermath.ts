@@ -10,6 +10,7 @@ import { durationText, ms, s, type Micros } from '../base/time.ts';
 import type { Fault } from '../faults/core/fault.ts';
 import { clientGroups, userRequests } from '../history/client-groups.ts';
 import type { Operation } from '../history/operation.ts';
+import { isInClass } from '../history/request-classes.ts';
 import { latencyStart } from '../metrics/latency-start.ts';
 import type { RunResult } from './result.ts';
 
@@ -53,7 +54,12 @@ export function aftermathOf(result: RunResult): Aftermath {
   if (result.healedAt === undefined || result.schedule.some((fault) => (fault as Pick<Fault, 'stays'>).stays === true))
     return undecided('goodput is low while a fault is still active');
   const groups = clientGroups(userRequests(result.operations));
-  const states = down.map(({ client, from }) => persistence(result, groups.get(client) ?? [], from));
+  const states = down.flatMap(({ client, from, classes = [] }) => {
+    const requests = groups.get(client) ?? [];
+    const failing = classes.filter(({ status }) => status === 'not recovered');
+    const affected = requests.filter((one) => failing.length === 0 || failing.some((of) => isInClass(one, of)));
+    return persistence(result, affected, from);
+  });
   return states.find(({ status }) => status === 'not recovered') ?? (states[0] as Aftermath);
 }
 

@@ -3,9 +3,7 @@ import { crash } from '../faults/constructors/index.ts';
 import { schedule } from '../faults/core/schedule.ts';
 import { targetsOf } from '../faults/core/targets.ts';
 import type { NemesisNode, NemesisTopology } from '../faults/nemesis/topology.ts';
-import { clientGroups, userRequests } from '../history/client-groups.ts';
-import { afterFailover, defaultWindow, OUTAGE_THRESHOLD, type FaultWindow } from '../run/outage.ts';
-import type { RunResult } from '../run/result.ts';
+import { baselineService, defaultWindow, isDown, serviceDuring } from '../run/outage.ts';
 import { componentOf } from './signature.ts';
 import { failuresOf, type Attempt, type Trial } from './trial.ts';
 
@@ -18,8 +16,8 @@ export interface SinglePointQuestion {
   /** The title of the violated SLO. */
   readonly property: string;
   readonly topology: NemesisTopology;
-  /** Runs the trial with other faults. */
-  readonly runWith: (faults: Trial['faults']) => Attempt;
+  /** Runs the trial with other faults, and optionally another seed. */
+  readonly runWith: (faults: Trial['faults'], seed?: string) => Attempt;
 }
 
 /**
@@ -41,24 +39,16 @@ export function singlePointOf(question: SinglePointQuestion): string | undefined
 }
 
 /**
- * A node is a single point of failure if a long crash of it takes a client group down. So is the only instance of a
+ * A node is a single point of failure if a long crash of it takes a class of requests down. So is the only instance of a
  * component, such as a worker behind a queue, if its crash violates the SLO.
  */
 function isSinglePoint(node: NemesisNode, { property, topology, runWith }: SinglePointQuestion): boolean {
   const window = defaultWindow(topology.end);
-  const [baseline, crashed] = [runWith([]), runWith(schedule([crash({ node: node.id, ...window })]))];
+  const faults = schedule([crash({ node: node.id, ...window })]);
+  const [baseline, crashed] = [runWith([]), runWith(faults)];
   if (baseline.result === undefined || crashed.result === undefined) return false;
-  const [usual, left] = [successesOf(baseline.result, window), successesOf(crashed.result, window)];
-  if ([...usual].some(([group, count]) => (left.get(group) ?? 0) < OUTAGE_THRESHOLD * count)) return true;
+  const usual = baselineService(baseline.result, window);
+  if (isDown(serviceDuring(crashed.result, window, usual, (seed) => runWith(faults, seed).result))) return true;
   const isOnly = topology.nodes.every((other) => other.id === node.id || componentOf(other) !== componentOf(node));
   return isOnly && failuresOf(crashed, false).includes(property);
-}
-
-/** Counts the successful requests of each client group in the second half of a fault window. */
-function successesOf({ operations }: RunResult, window: FaultWindow): ReadonlyMap<string, number> {
-  const [from, to] = afterFailover(window);
-  const succeeded = userRequests(operations).filter(
-    ({ outcome, completedAt }) => outcome === 'ok' && completedAt >= from && completedAt < to,
-  );
-  return new Map([...clientGroups(succeeded)].map(([group, { length }]) => [group, length]));
 }

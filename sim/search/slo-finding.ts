@@ -87,7 +87,7 @@ export function describeSloFailure(failure: SloFailure, runs: FullLoadRuns, prob
     return { ...common, recovery, signature: `${NOT_RECOVERED} · ${componentsOf(faults, topology).join('+')}` };
   // Redundancy is not the remedy for a slow recovery from a fault that has ended.
   const isSlowRecovery = verdict.measured?.metric === 'recovery time' && faults.every(({ stays }) => stays !== true);
-  const runWith = (others: FaultSchedule): Attempt => runs.of(trial, others);
+  const runWith = (others: FaultSchedule, seed = trial.seed): Attempt => runs.of({ ...trial, seed }, others);
   const node = probes && !isSlowRecovery ? singlePointOf({ trial, property, topology, runWith }) : undefined;
   return node === undefined
     ? { ...common, recovery, signature: `${property} · ${componentCauses(faults, topology.nodes).join(', ')}` }

@@ -25,7 +25,7 @@ describe('a YAML design', () => {
     );
     expect(results.map(statuses)).toEqual([{ recovery: 'violated' }, { recovery: 'violated' }]);
     expect(timeOf(results[1])).toBe(timeOf(results[0]));
-    expect(results[0].recovery).toEqual([
+    expect(results[0].recovery).toMatchObject([
       { client: 'users', from: s(24), timeUs: timeOf(results[0]), status: 'recovered' },
     ]);
     // The last timeout shows independently when the backlog was gone.
