@@ -4,14 +4,21 @@ import type { Design, Values } from '../core/design.ts';
 import { DEFAULT_SCOPE, splitScope, targetsOf } from '../core/scoped-target.ts';
 import { percentileName } from '../core/slo-targets.ts';
 import type { LatencyTarget } from '../core/value-types.ts';
-import type { CheckContext, ComponentCheck, Subject } from '../framework/component-checks.ts';
+import {
+  attributed,
+  listedComponents,
+  type CheckContext,
+  type ComponentCheck,
+  type Subject,
+} from '../framework/component-checks.ts';
 import type { Component } from '../framework/component-type.ts';
 import { Routes } from '../framework/routes.ts';
-import { componentName, refsOf, type Topology } from '../framework/site.ts';
+import { componentName, defined, refsOf, type Topology } from '../framework/site.ts';
 import {
   checkTitlesOf,
   checkTypeOf,
   findTitle,
+  hasOneTitle,
   implementationOf,
   isCheckedBy,
   measuresCalls,
@@ -24,10 +31,8 @@ interface Context extends CheckContext {
 }
 
 /** Returns the components that a check is about, with one entry for a sharded component. */
-function componentsFor(check: string, { components }: Topology): readonly Component[] {
-  const matching = [...components.values()].filter((one) => isCheckedBy(one, check));
-  return [...new Map(matching.toReversed().map((one) => [componentName(one), one])).values()].toReversed();
-}
+const componentsFor = (check: string, topology: Topology): readonly Component[] =>
+  listedComponents(topology, (one) => isCheckedBy(one, check));
 
 const implementation = (check: string, { component }: Subject): ComponentCheck =>
   implementationOf(component.type, check) as ComponentCheck;
@@ -39,23 +44,24 @@ function forEachPercentile(target: unknown, { use }: Topology, buildOne: (target
   return use({ forEachScope }).forEachScope(Object.fromEntries(checks));
 }
 
-function build(check: string, subject: Subject): Check {
+function build(check: string, subject: Subject, group?: string): Check {
   const { buildForWriters } = checkTypeOf(check);
-  return forEachPercentile(subject.target, subject, (target) =>
+  const built = forEachPercentile(subject.target, subject, (target) =>
     subject.clients !== undefined && buildForWriters !== undefined
       ? buildForWriters({ ...subject, target })
       : implementation(check, subject).build({ ...subject, target }),
   );
+  return attributed(subject, { ...implementation(check, subject).traffic?.(subject), ...defined({ group }) }, built);
 }
 
-/** Keeps the components that receive the requests in question. If there are none, all are kept, so that the check is undecided instead of absent. */
-function applicable(check: string, subjects: readonly Subject[]): readonly Subject[] {
-  const reached = subjects.filter((subject) => implementation(check, subject).applies(subject));
-  return reached.length > 0 ? reached : subjects;
-}
+/** Leaves out the components that a check covers only if it names them. */
+const applicable = (check: string, subjects: readonly Subject[]): readonly Subject[] =>
+  subjects.filter((subject) => implementation(check, subject).isOptIn?.(subject) !== true);
 
 /** Returns one check that evaluates each of `subjects` separately. */
 function combined(check: string, subjects: readonly Subject[], { use }: Topology): Check {
+  const { buildForAll } = checkTypeOf(check);
+  if (buildForAll !== undefined && subjects.length > 0) return buildForAll(subjects[0] as Subject);
   const checks = subjects.map((subject) => [componentName(subject.component), build(check, subject)] as const);
   return checks.length === 1
     ? (checks[0]?.[1] as Check)
@@ -64,7 +70,7 @@ function combined(check: string, subjects: readonly Subject[], { use }: Topology
 
 /** `named` are the scopes that have their own targets. */
 function unscopedChecks(name: string, target: unknown, named: readonly string[], context: Context): readonly Check[] {
-  const { buildForClients, hasOneVerdict } = checkTypeOf(name);
+  const { buildForClients } = checkTypeOf(name);
   const components = componentsFor(name, context);
   if (buildForClients !== undefined) {
     const clients = components.flatMap((one) => refsOf(context, one.name));
@@ -74,12 +80,12 @@ function unscopedChecks(name: string, target: unknown, named: readonly string[],
     return [context.use({ forEachClient }).forEachClient(clients, check)];
   }
   // Repros store these titles, so they must not change.
-  const isSingle = hasOneVerdict === true || components.length === 1;
+  const isSingle = hasOneTitle(name, components);
   const titleOf = (component: Component): string => (isSingle ? name : `${name} (${componentName(component)})`);
   const all = components.map((component) => ({ ...context, name: titleOf(component), component, target }));
   const subjects = applicable(name, all);
   if (isSingle) return [combined(name, subjects, context)];
-  return subjects.filter((one) => !named.includes(componentName(one.component))).map((one) => build(name, one));
+  return subjects.filter((one) => !named.includes(componentName(one.component))).map((one) => build(name, one, name));
 }
 
 function scopedCheck(check: string, scope: string, target: unknown, context: Context): Check {

@@ -6,8 +6,8 @@ import { requestIdOf } from './request-scope.ts';
 const journalOf = (queue: NodeRef, view: RunView): readonly JournalRecord[] =>
   view.node(queue).disk?.log<JournalRecord>(JOURNAL) ?? [];
 
-const deadLettersIn = (journal: readonly JournalRecord[]): readonly string[] =>
-  journal.flatMap((record) => (record.event === 'dead' ? [record.id] : []));
+export const deadLettersOf = (queue: NodeRef, view: RunView): readonly string[] =>
+  journalOf(queue, view).flatMap((record) => (record.event === 'dead' ? [record.id] : []));
 
 /** Returns a check for which a request that one of `queues` has dead-lettered may or may not take effect. */
 export const exceptDeadLetters = (queues: readonly NodeRef[], check: Check): Check => ({
@@ -15,7 +15,7 @@ export const exceptDeadLetters = (queues: readonly NodeRef[], check: Check): Che
   begin: (view) =>
     check.begin(
       withOperations(view, (all) => {
-        const dead = new Set(queues.flatMap((queue) => deadLettersIn(journalOf(queue, view))).map(requestIdOf));
+        const dead = new Set(queues.flatMap((queue) => deadLettersOf(queue, view)).map(requestIdOf));
         return all.map((op) =>
           op.background !== true && op.outcome === 'ok' && dead.has(String(op.input)) ? { ...op, outcome: 'info' } : op,
         );
@@ -52,7 +52,7 @@ function missingFrom(target: NodeRef, source: NodeRef, view: RunView): readonly 
   const journal = journalOf(source, view);
   const forwarded = journal.findLast((record) => record.event === 'forwarded')?.count ?? 0;
   const kept = new Set(journalOf(target, view).flatMap((one) => (one.event === 'published' ? [one.message.id] : [])));
-  return deadLettersIn(journal)
+  return deadLettersOf(source, view)
     .slice(0, forwarded)
     .filter((id) => !kept.has(id));
 }

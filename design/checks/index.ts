@@ -1,5 +1,6 @@
 /** The checks and state readers that YAML designs use. Code that `designToTypeScript` generates imports them from `orrery/design`. */
 export type { BacklogSource } from './backlog.ts';
+export { forComponent, type ComponentScope } from './component-verdicts.ts';
 export { withoutClients, withPrecondition, withWritesAsDo } from './composed-checks.ts';
 export { exceptDeadLetters, withDeadLettersKept } from './dead-letter-checks.ts';
 export {
@@ -9,6 +10,11 @@ export {
   type NoMessageLostOptions,
 } from './delivery-checks.ts';
 export type { DelayOptions } from './delay-objective.ts';
+export { durableWrites, type DurableWritesOptions } from './durable-writes.ts';
+export { freshReads, type FreshReadsOptions, type ReadSource } from './fresh-reads.ts';
+export type { Handover } from './handovers.ts';
+export type { DeliveryOptions } from './owed-requests.ts';
+export type { RequestRoute } from './read-histories.ts';
 export { queueDelay, requestQueueDelay, type QueueDelayOptions, type RequestQueueDelayOptions } from './queue-delay.ts';
 export { replicationLag, type ReplicationLagOptions } from './replication-lag.ts';
 export { withinScope, type RequestScope } from './request-scope.ts';

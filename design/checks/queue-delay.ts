@@ -11,7 +11,8 @@ import {
 } from '../../sim/index.ts';
 import type { QueuedMessage, QueueState } from '../../models/queue/queue-state.ts';
 import { DELAY_OPTIONS, DelayObjective, Delays, type DelayOptions } from './delay-objective.ts';
-import { requestIdOf } from './request-scope.ts';
+import { idempotencyKeyOf } from './received-calls.ts';
+import { clientOfRequest } from './request-scope.ts';
 
 /** The options of `queueDelay`. */
 export interface QueueDelayOptions extends DelayOptions {
@@ -26,8 +27,7 @@ export interface QueueDelayOptions extends DelayOptions {
 
 const OPTIONS: OptionFields<QueueDelayOptions> = { ...DELAY_OPTIONS, queue: 'the node of a workQueue', clients: true };
 
-/** Returns the client of a message. Requests are named `users-7`, or `users.3-7` if the client represents several users. */
-const clientOf = ({ id }: QueuedMessage): string => requestIdOf(id).replace(/(?:\.\d+)?-\d+$/, '');
+const keyOf = (payload: QueuedMessage): string => idempotencyKeyOf({ message: 'publish', payload }) as string;
 
 /** Follows the state of a queue and records how long each message waits. */
 class DelayWatch {
@@ -35,6 +35,10 @@ class DelayWatch {
   private readonly counts: (message: QueuedMessage) => boolean;
   /** The enqueue times of the undelivered messages, by their sequence number. */
   private readonly waiting = new Map<number, Micros>();
+  /** The sequence numbers of the undelivered messages that the queue has not acknowledged yet, by idempotency key. */
+  private readonly unconfirmed = new Map<string, number>();
+  /** The highest sequence number that the queue has acknowledged. */
+  private confirmed = 0;
   private arrivals = 0;
   private receipts = 0;
 
@@ -43,9 +47,19 @@ class DelayWatch {
     this.counts = counts;
   }
 
-  observe({ arrivals, receipts, inFlight, ready }: QueueState, now: Micros): void {
-    // A crash can lose the latest messages, whose numbers are then used again.
-    for (; this.arrivals > arrivals; this.arrivals--) this.waiting.delete(this.arrivals);
+  acknowledged(key: string): void {
+    this.confirmed = Math.max(this.confirmed, this.unconfirmed.get(key) ?? 0);
+    this.unconfirmed.delete(key);
+  }
+
+  observe({ arrivals, receipts, inFlight, ready }: QueueState, now: Micros, end: Micros): void {
+    // A crash can lose the latest messages, whose numbers are then used again. An acknowledged one waits forever.
+    for (; this.arrivals > arrivals; this.arrivals--) {
+      const enqueuedAt = this.waiting.get(this.arrivals);
+      if (enqueuedAt !== undefined && this.arrivals <= this.confirmed) this.delays.record(enqueuedAt, end, true);
+      this.waiting.delete(this.arrivals);
+    }
+    this.confirmed = Math.min(this.confirmed, arrivals);
     if (this.arrivals === arrivals && this.receipts === receipts) return;
     const delivered = this.receipts === receipts ? [] : Object.values(inFlight).map(({ message }) => message);
     this.receipts = receipts;
@@ -53,12 +67,16 @@ class DelayWatch {
       const sequence = ++this.arrivals;
       const isIt = (message: QueuedMessage): boolean => message.sequence === sequence;
       const message = delivered.findLast(isIt) ?? ready.findLast(isIt);
-      if (message !== undefined && this.counts(message)) this.waiting.set(sequence, now);
+      if (message === undefined || !this.counts(message)) continue;
+      this.waiting.set(sequence, now);
+      this.unconfirmed.set(keyOf(message), sequence);
     }
-    for (const { sequence } of delivered) {
+    for (const message of delivered) {
+      const { sequence } = message;
       const enqueuedAt = this.waiting.get(sequence);
       if (enqueuedAt === undefined) continue;
       this.waiting.delete(sequence);
+      this.unconfirmed.delete(keyOf(message));
       this.delays.record(enqueuedAt, now);
     }
   }
@@ -71,7 +89,7 @@ class DelayWatch {
 
 /**
  * Checks an SLO on queueing delay: the time from when a message is enqueued to its first delivery.
- * A message that is overdue when the run ends counts as late. One that could still be delivered in time is ignored.
+ * A message that is lost, or overdue when the run ends, counts as late. One that could still be delivered in time is ignored.
  */
 export function queueDelay(options: QueueDelayOptions): Check {
   const { queue, clients } = checkOptions(options, OPTIONS, 'queueDelay');
@@ -87,11 +105,15 @@ export function queueDelay(options: QueueDelayOptions): Check {
     ...objective.description,
     watches: () => [queue.id],
     begin(view) {
-      const watch = new DelayWatch(new Delays(objective.within), (one) => ids?.includes(clientOf(one)) ?? true);
+      const watch = new DelayWatch(
+        new Delays(objective.within),
+        (one) => ids?.includes(clientOfRequest(one.id)) ?? true,
+      );
+      view.observe?.(queue, (event, call) => event === 'replied' && watch.acknowledged(idempotencyKeyOf(call) ?? ''));
       return {
         handled() {
           const state = view.state<QueueState>(queue);
-          if (state !== undefined) watch.observe(state, view.now);
+          if (state !== undefined) watch.observe(state, view.now, view.end);
         },
         finish: () => objective.verdict(watch.finish(view.end)),
       };

@@ -25,6 +25,9 @@ export interface RequestScope {
 /** Returns the id of the client request behind an id. Event handlers and repeated calls derive their ids from it: `users-7/billing/0`. */
 export const requestIdOf = (id: string): string => id.split('/')[0] as string;
 
+/** Returns the client behind an id. Requests are named `users-7`, or `users.3-7` if the client represents several users. */
+export const clientOfRequest = (id: string): string => requestIdOf(id).replace(/(?:\.\d+)?-\d+$/, '');
+
 const idsOf = (nodes: readonly NodeRef[] = []): ReadonlySet<string> => new Set(nodes.map(({ id }) => id));
 
 /** Returns the operation with an unknown outcome: it may take effect at any later time, or never. */
@@ -71,7 +74,7 @@ export function scopedOperations(
 }
 
 /** If a check is undecided because its scope is empty, explains what the design lacks. */
-export function explainEmptyScope(verdict: Verdict, { writers, possibleWriters, readers }: RequestScope): Verdict {
+function explainEmptyScope(verdict: Verdict, { writers, possibleWriters, readers }: RequestScope): Verdict {
   if (verdict.unjudged !== true || (readers ?? writers ?? possibleWriters) !== undefined) return verdict;
   const why = 'no client sends these requests to the component; clients only read unless `reads` is below 100%';
   return { ...verdict, message: `not evaluated: ${why}` };

@@ -4,9 +4,10 @@ import type { CourierState } from '../../models/applications/courier.ts';
 import type { PaymentsState } from '../../models/applications/payments.ts';
 import { valuesIn, type EngineStoreState } from '../../models/engines/engine-store.ts';
 import type { EngineState, StorageEngine } from '../../models/engines/engine.ts';
+import type { EventStoreState } from '../../models/event-sourcing/event-store.ts';
 import { rowsAfter } from '../../models/isolation/replicated-database.ts';
 import type { TransactionalStoreState } from '../../models/isolation/transactional-store.ts';
-import { messagesIn } from '../../models/log/log-inspection.ts';
+import { leadingReplica, messagesIn } from '../../models/log/log-inspection.ts';
 import type { QueueState } from '../../models/queue/queue-state.ts';
 import type { ReplicaState } from '../../models/replication/replica-state.ts';
 import type { KvStoreState } from '../../models/storage/kv-store.ts';
@@ -21,7 +22,7 @@ import { requestIdOf } from './request-scope.ts';
 export const replicatedWrites =
   (...groups: readonly (readonly NodeRef[])[]) =>
   (view: RunView): readonly unknown[] | undefined => {
-    const values = groups.map((nodes) => logged(nodes, view));
+    const values = groups.map((nodes) => replicatedLog(nodes)(view)?.map(([, value]) => value));
     if (values.includes(undefined)) return undefined;
     // The log also holds the writes of workers, which are left out.
     const written = new Set(view.operations.filter(({ f }) => f === 'write').map(({ input }) => input));
@@ -33,11 +34,30 @@ function primaryAmong(nodes: readonly NodeRef[], view: RunView): ReplicaState | 
   return states.filter(({ role }) => role === 'primary').sort((a, b) => b.term - a.term)[0];
 }
 
-function logged(nodes: readonly NodeRef[], view: RunView): readonly unknown[] | undefined {
-  return primaryAmong(nodes, view)?.log.flatMap(({ command, rows = [] }) =>
-    command !== undefined && 'value' in command ? [command.value] : rows.map(([, value]) => value),
-  );
-}
+/** Reads every key and value, including overwritten ones, in the log of the primary with the highest term. */
+export const replicatedLog =
+  (nodes: readonly NodeRef[]) =>
+  (view: RunView): readonly (readonly [string, unknown])[] | undefined =>
+    primaryAmong(nodes, view)?.log.flatMap(({ command, rows = [] }) =>
+      command !== undefined && 'value' in command ? [[command.key, command.value] as const] : rows,
+    );
+
+/** Reads the stream and the data of each event in an `eventStore`. */
+export const storedEvents =
+  (node: NodeRef) =>
+  (view: RunView): readonly (readonly [string, unknown])[] | undefined => {
+    const events = view.state<EventStoreState>(node)?.events;
+    return events && [...events.values()].map(({ stream, data }) => [stream, data]);
+  };
+
+/** Reads the key and the body of each message in the partitions of a log. */
+export const loggedMessages =
+  (brokers: readonly NodeRef[], partitions: readonly string[]) =>
+  (view: RunView): readonly (readonly [string, unknown])[] | undefined => {
+    const logs = partitions.map((partition) => leadingReplica(view, brokers, partition)?.log);
+    if (logs.includes(undefined)) return undefined;
+    return logs.flatMap((log = []) => log.map(({ message }) => [message.key, message.body] as const));
+  };
 
 /** Reads the value of each key in a `kvStore`, or in several that are shards of one store. */
 export const storedValues =
@@ -86,13 +106,13 @@ export const storedRows =
 /** Reads the request id of each effect that an `inboxWorker` has recorded in its database under the name `effect`. */
 export const inboxEffects =
   (database: NodeRef | readonly NodeRef[], effect: string) =>
-  (view: RunView): readonly string[] | undefined => {
+  (view: RunView, idOf = requestIdOf): readonly string[] | undefined => {
     const rows = storedRows(database)(view);
     const begins = `${effect}/`;
     return (
       rows &&
       [...rows].flatMap(([key, times]) =>
-        key.startsWith(begins) ? Array<string>(Number(times)).fill(requestIdOf(key.slice(begins.length))) : [],
+        key.startsWith(begins) ? Array<string>(Number(times)).fill(idOf(key.slice(begins.length))) : [],
       )
     );
   };
@@ -100,35 +120,35 @@ export const inboxEffects =
 /** Reads the request id of each effect at a `webhookReceiver`. */
 export const receivedWebhooks =
   (node: NodeRef) =>
-  (view: RunView): readonly string[] | undefined =>
-    view.state<WebhookReceiverState>(node)?.effects.map(requestIdOf);
+  (view: RunView, idOf = requestIdOf): readonly string[] | undefined =>
+    view.state<WebhookReceiverState>(node)?.effects.map(idOf);
 
 /** Reads the request id of each output message of a `logProcessor`. */
 export const processorOutputs =
   (brokers: readonly NodeRef[], partitions: readonly string[]) =>
-  (view: RunView): readonly string[] | undefined =>
-    messagesIn(view, brokers, partitions)?.map(({ body }) => requestIdOf(String(body)));
+  (view: RunView, idOf = requestIdOf): readonly string[] | undefined =>
+    messagesIn(view, brokers, partitions)?.map(({ body }) => idOf(String(body)));
 
 /** Reads the distinct request ids of the events in an `eventSource`. */
 export const streamedEvents =
   (node: NodeRef) =>
-  (view: RunView): readonly string[] | undefined => {
+  (view: RunView, idOf = requestIdOf): readonly string[] | undefined => {
     const known = view.state<EventSourceState>(node)?.known;
-    return known && [...new Set([...known].map(requestIdOf))];
+    return known && [...new Set([...known].map(idOf))];
   };
 
 /** Reads the distinct request ids for which a `courier` has sent something. A parcel and a letter for one request count once. */
 export const courierDeliveries =
   (node: NodeRef) =>
-  (view: RunView): readonly string[] | undefined => {
+  (view: RunView, idOf = requestIdOf): readonly string[] | undefined => {
     const sent = view.state<CourierState>(node)?.sent;
-    return sent && [...new Set([...sent.keys()].map(requestIdOf))];
+    return sent && [...new Set([...sent.keys()].map(idOf))];
   };
 
 /** Reads the request id of each charge at a `payments` service. An id appears once per charge. */
 export const charges =
   (node: NodeRef) =>
-  (view: RunView): readonly string[] | undefined => {
+  (view: RunView, idOf = requestIdOf): readonly string[] | undefined => {
     const charged = view.state<PaymentsState>(node)?.charged;
-    return charged && [...charged].flatMap(([order, times]) => Array<string>(times).fill(requestIdOf(order)));
+    return charged && [...charged].flatMap(([order, times]) => Array<string>(times).fill(idOf(order)));
   };

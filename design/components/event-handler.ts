@@ -6,8 +6,8 @@ import { term } from '../core/terms.ts';
 import { anyText, oneOf } from '../core/value-types.ts';
 import { CALL_OPTIONS, downstreamCalls } from '../framework/calls.ts';
 import { concurrencyField, CORES, cpuOf, serviceTimeField, sourceField } from '../framework/standard-fields.ts';
-import type { Component, ComponentType } from '../framework/component-type.ts';
-import { viaAll, type Routes } from '../framework/routes.ts';
+import type { ComponentType } from '../framework/component-type.ts';
+import type { Hop, Routes } from '../framework/routes.ts';
 import { asNode, defined, refOf } from '../framework/site.ts';
 
 /** The type of the event that an event store records for a request. */
@@ -38,8 +38,11 @@ const CONCURRENCY = concurrencyField('The number of events that are handled at t
 const EVENT_TIME = serviceTimeField('The CPU time of one event.');
 
 /** Returns the consumers of an event store that receive events of the given type. Projections receive the events of requests. */
-export const subscribersOf = (routes: Routes, store: string, type: string | undefined): readonly Component[] =>
-  routes.consumersOf(store).filter((consumer) => valueOf(consumer, EVENT_TYPE) === type);
+export const subscribersOf = (routes: Routes, store: string, type: string | undefined): readonly Hop[] =>
+  routes
+    .consumersOf(store)
+    .filter((consumer) => valueOf(consumer, EVENT_TYPE) === type)
+    .map((consumer) => [consumer, '']);
 
 export const EVENT_HANDLER: ComponentType = {
   ...term('event handler', { key: 'reactor' }),
@@ -48,8 +51,17 @@ export const EVENT_HANDLER: ComponentType = {
   calls: { options: CALL_OPTIONS },
   notCallable: 'call the event store that it subscribes to',
   consumes: SOURCE,
-  forward: (component, { routes, calls, from }) =>
-    viaAll([...calls, ...subscribersOf(routes, valueOf(component, SOURCE), valueOf(component, EMITS)).map(from)]),
+  dropsEndpoint: true,
+  forward: (component, routes, usual) => [
+    ...usual,
+    ...subscribersOf(routes, valueOf(component, SOURCE), valueOf(component, EMITS)),
+  ],
+  handover: (component, context) => ({
+    by: 'events',
+    from: [refOf(context, valueOf(component, SOURCE))],
+    handler: refOf(context, component.name),
+    type: valueOf(component, EVENT_TYPE),
+  }),
   backlog: (component, context) => ({
     kind: 'reactor',
     node: refOf(context, component.name),

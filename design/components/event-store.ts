@@ -1,12 +1,12 @@
 /** The `event store` component. */
 import { eventStore } from '../../models/event-sourcing/event-store.ts';
+import { storedEvents } from '../checks/state-readers.ts';
 import { field, valueOf } from '../core/field.ts';
 import { term } from '../core/terms.ts';
 import { oneOf } from '../core/value-types.ts';
-import { linearizabilityCheck } from '../framework/component-checks.ts';
+import { durabilityCheck, linearizabilityCheck } from '../framework/component-checks.ts';
 import type { ComponentType } from '../framework/component-type.ts';
-import { viaAll } from '../framework/routes.ts';
-import { asNode } from '../framework/site.ts';
+import { asNode, refOf } from '../framework/site.ts';
 import { REQUEST_EVENT, subscribersOf } from './event-handler.ts';
 
 const SEQUENCE_NUMBERS = field(
@@ -16,13 +16,18 @@ const SEQUENCE_NUMBERS = field(
   { default: 'at insert', key: 'numbered' },
 );
 
+const writes = durabilityCheck(
+  (subject) => subject.use({ storedEvents }).storedEvents(refOf(subject, subject.component.name)),
+  { isLog: true },
+);
+
 export const EVENT_STORE: ComponentType = {
   ...term('event store'),
   description: 'An append-only store for event sourcing. It records each request as an event of the type `asked`.',
   fields: [SEQUENCE_NUMBERS],
   buffers: true,
-  forward: ({ name }, { routes, from }) => viaAll(subscribersOf(routes, name, REQUEST_EVENT).map(from)),
-  checks: { reads: linearizabilityCheck() },
+  forward: ({ name }, routes) => subscribersOf(routes, name, REQUEST_EVENT),
+  checks: { writes: { ...writes, sharesTitle: true }, reads: linearizabilityCheck() },
   build: (component, site) =>
     asNode({
       actor: site

@@ -19,16 +19,15 @@ import { CORES, cpuOf, optionalServiceTimeField, SHARDS } from '../framework/sta
 import {
   durabilityCheck,
   linearizabilityCheck,
-  shardsOfSubject,
+  ownWrites,
+  nodesOfSubject,
   type ComponentCheck,
-  type Subject,
 } from '../framework/component-checks.ts';
 import type { Component, ComponentType } from '../framework/component-type.ts';
 import { REPLICAS, REPLICATION, replicationOptions, replicationProblems } from '../framework/replication.ts';
-import { asNode, componentName, defined, refOf, type Site, type Topology } from '../framework/site.ts';
+import { asNode, defined, type Site, type Topology } from '../framework/site.ts';
 import { deadlineOptions } from '../framework/store-deadlines.ts';
 import { pathTo, problemIf } from '../framework/validation.ts';
-import { takesLock } from './workers.ts';
 
 const OPERATION_TIME = optionalServiceTimeField('The CPU time of one read or write.');
 const MAX_CONNECTIONS = field(
@@ -59,22 +58,16 @@ function engineOf(component: Component, topology: Topology): StorageEngine<Engin
   return name && (topology.use({ btree, lsm })[name]() as unknown as StorageEngine<EngineState>);
 }
 
-const shardNodes = (subject: Subject): readonly NodeRef[] =>
-  shardsOfSubject(subject).map(({ name }) => refOf(subject, name));
-
-const writes = durabilityCheck((subject) => {
+const writes = durabilityCheck((subject, nodes) => {
   const use = subject.use({ engineValues, storedValues });
   const engine = engineOf(subject.component, subject);
-  return engine === undefined
-    ? use.storedValues(...shardNodes(subject))
-    : use.engineValues(engine, ...shardNodes(subject));
+  return engine === undefined ? use.storedValues(...nodes) : use.engineValues(engine, ...nodes);
 });
 
 const locks: ComponentCheck = {
-  applies: ({ components, component, routes }) =>
-    [...components.values()].some((one) => takesLock(one) && routes.reach(one, componentName(component)) !== 'never'),
+  traffic: (subject) => ({ ...ownWrites(subject), locked: true }),
   build(subject) {
-    const shards = shardNodes(subject);
+    const shards = nodesOfSubject(subject);
     const store = shards.length === 1 ? (shards[0] as NodeRef) : shards;
     return subject.use({ noStaleLockWrites }).noStaleLockWrites({ name: subject.name, store });
   },

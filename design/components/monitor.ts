@@ -34,8 +34,6 @@ export const MONITOR: ComponentType = {
   fields: [PROBE_INTERVAL, REPAIR_TIME],
   calls: { count: 'at least one', options: [], routesToShards: true },
   notCallable: 'a monitor only sends probes',
-  // Probes are reads.
-  forward: () => 'never',
   repairTime(component) {
     const repair = valueOf(component, REPAIR_TIME);
     return repair === undefined ? undefined : Math.max(repair, valueOf(component, PROBE_INTERVAL));

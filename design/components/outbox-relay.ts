@@ -7,16 +7,7 @@ import { oneOf, period } from '../core/value-types.ts';
 import { timeoutField } from '../framework/standard-fields.ts';
 import type { Component, ComponentType } from '../framework/component-type.ts';
 import { replicationModes } from '../framework/replication.ts';
-import {
-  asNode,
-  calleeName,
-  calleeOf,
-  componentsOfType,
-  refOf,
-  refOrRefs,
-  refsOf,
-  type Site,
-} from '../framework/site.ts';
+import { asNode, calleeName, componentsOfType, refOf, refOrRefs, refsOf, type Site } from '../framework/site.ts';
 import { pathTo, problemIf, type Inconsistency, type Validation } from '../framework/validation.ts';
 
 const MODE = field(
@@ -40,10 +31,7 @@ export const OUTBOX_RELAY: ComponentType = {
   fields: [MODE, POLL_INTERVAL, TIMEOUT],
   calls: { only: ['sql database', 'queue'], options: [] },
   notCallable: 'call the outbox service that writes to its database',
-  forward(component, { routes, from }) {
-    const queue = calleeOf(routes, component, 'queue');
-    return queue === undefined ? 'never' : from(queue);
-  },
+  forward: (_component, _routes, usual) => usual.filter(([{ type }]) => type.buffers === true),
   backlog: (component, context) => ({
     kind: 'outbox',
     database: refsOf(context, calleeName(context, component, 'sql database')),

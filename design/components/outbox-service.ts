@@ -6,8 +6,16 @@ import { oneOf } from '../core/value-types.ts';
 import { CORES, cpuOf, INSTANCES, SERVICE_TIME, timeoutField } from '../framework/standard-fields.ts';
 import { linearizabilityCheck } from '../framework/component-checks.ts';
 import type { Component, ComponentType } from '../framework/component-type.ts';
-import { sendsCommands, viaOne } from '../framework/routes.ts';
-import { asNode, calleeName, calleeOf, componentsOfType, refOf, refOrRefs, type Topology } from '../framework/site.ts';
+import {
+  asNode,
+  calleeName,
+  calleeOf,
+  componentsOfType,
+  refOf,
+  refOrRefs,
+  refsOf,
+  type Topology,
+} from '../framework/site.ts';
 import { CALLS, pathTo, problemIf, type Inconsistency, type Validation } from '../framework/validation.ts';
 
 const PUBLISH = field(
@@ -36,13 +44,16 @@ const sharingDatabase = (
   componentsOfType(topology, type).filter((one) => databaseOf(one, topology) === databaseOf(service, topology));
 
 // Services with the same database share their rows. A command, or a write that arrives as a job, gets a new row instead of the row of its key.
-const reads = linearizabilityCheck((source, subject) =>
-  sendsCommands(source, subject.components)
-    ? []
-    : sharingDatabase(subject.component, OUTBOX_SERVICE.name, subject).map(({ name }) =>
-        subject.routes.reach(source, name, { waited: true }),
-      ),
-);
+const reads = linearizabilityCheck((subject) => ({
+  writtenAt: sharingDatabase(subject.component, OUTBOX_SERVICE.name, subject).flatMap(({ name }) =>
+    refsOf(subject, name),
+  ),
+  ignoresCommands: true,
+}));
+
+/** Returns the components that send the events of a service to a queue: its relays, or the service itself. */
+const publishersOf = (service: Component, topology: Pick<Topology, 'components'>): readonly Component[] =>
+  valueOf(service, PUBLISH) === 'by outbox' ? sharingDatabase(service, 'outbox relay', topology) : [service];
 
 export const OUTBOX_SERVICE: ComponentType = {
   ...term('outbox service'),
@@ -52,13 +63,16 @@ export const OUTBOX_SERVICE: ComponentType = {
   buffers: true,
   rekeys: true,
   probes: { needs: (callee) => callee.type.name === 'sql database' },
-  forward(component, { routes, from }) {
-    const next =
-      valueOf(component, PUBLISH) === 'by outbox'
-        ? sharingDatabase(component, 'outbox relay', routes)
-        : [calleeOf(routes, component, 'queue') ?? []].flat();
-    return viaOne(next.map(from));
-  },
+  forward: (component, routes) =>
+    publishersOf(component, routes).map((one) => [
+      one === component ? (calleeOf(routes, one, 'queue') as Component) : one,
+      '',
+    ]),
+  handover: (component, context) => ({
+    by: 'calls',
+    from: refsOf(context, component.name),
+    to: publishersOf(component, context).map((one) => refsOf(context, calleeName(context, one, 'queue'))),
+  }),
   checks: { reads },
   validate(component, design) {
     const callsQueue = design.valuesOf(component, PUBLISH).some((mode) => mode !== 'by outbox');

@@ -6,9 +6,9 @@ import { LIMITS, upTo } from '../core/limits.ts';
 import { unlimited } from '../core/special-values.ts';
 import { term } from '../core/terms.ts';
 import { anyText, count, oneOf } from '../core/value-types.ts';
-import { writersTo, type ComponentCheck } from '../framework/component-checks.ts';
+import type { ComponentCheck } from '../framework/component-checks.ts';
 import type { ComponentType } from '../framework/component-type.ts';
-import { asNode, refOf, refOrRefs } from '../framework/site.ts';
+import { asNode, refOf, refOrRefs, refsOf } from '../framework/site.ts';
 import { pathTo, problemIf } from '../framework/validation.ts';
 import { ISOLATION } from './sql-database.ts';
 
@@ -34,7 +34,7 @@ const PAGE_SIZE = field('page size', count, 'The number of rows per page.', {
 const KEY_PREFIX = 'k';
 
 const pages: ComponentCheck = {
-  applies: (subject) => writersTo(subject, valueOf(subject.component, SOURCE)).length > 0,
+  traffic: (subject) => ({ writesTo: refsOf(subject, valueOf(subject.component, SOURCE)) }),
   build: (subject) =>
     subject
       .use({ rowsShownOnce })

@@ -5,12 +5,14 @@ import { logBroker } from '../../models/log/log-broker.ts';
 import { logController } from '../../models/log/log-controller.ts';
 import { logPublisher } from '../../models/log/log-publisher.ts';
 import { transactionCoordinator } from '../../models/log/transaction-coordinator.ts';
+import { loggedMessages } from '../checks/state-readers.ts';
 import { field, valueOf } from '../core/field.ts';
 import { upTo } from '../core/limits.ts';
 import { term } from '../core/terms.ts';
 import { count } from '../core/value-types.ts';
+import { durabilityCheck } from '../framework/component-checks.ts';
 import type { Component, ComponentType } from '../framework/component-type.ts';
-import { consumedBy, viaAll } from '../framework/routes.ts';
+import { consumedBy } from '../framework/routes.ts';
 import { asNode, refOf, refsOf, type Site } from '../framework/site.ts';
 
 const PARTITIONS = field('partitions', count, 'The number of partitions. Each is replicated on three brokers.', {
@@ -27,13 +29,21 @@ function clusterOf(log: Component, site: Site) {
   return { brokers: refsOf(site, `${log.name}.brokers`), partitions: [log, ...processors].flatMap(topicOf) };
 }
 
+const messages = durabilityCheck(
+  (subject) =>
+    subject
+      .use({ loggedMessages })
+      .loggedMessages(refsOf(subject, `${subject.component.name}.brokers`), topicOf(subject.component)),
+  { isLog: true },
+);
+
 export const PARTITIONED_LOG: ComponentType = {
   ...term('partitioned log', { key: 'log', synonyms: ['kafka'] }),
   description:
     'A replicated log, modelled on Kafka. The node with the name of the component is a producer that appends each request as a message. It ignores reads.',
   fields: [PARTITIONS],
   buffers: true,
-  forward: ({ name }, { routes, from }) => viaAll(routes.consumersOf(name).map(from)),
+  checks: { messages: { ...messages, sharesTitle: true } },
   // As in Kafka, a producer pipelines its batches over one connection to each broker, which keeps them in order.
   multiplexes: ({ name }) => [`${name}.brokers`],
   build: (log, site) =>

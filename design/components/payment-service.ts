@@ -26,7 +26,9 @@ export const PAYMENT_SERVICE: ComponentType = {
   fields: [CHARGE_TIME, IDEMPOTENCY_KEYS],
   hasEffects: true,
   checks: {
-    payments: exactlyOnceCheck((subject) => subject.use({ charges }).charges(refOf(subject, subject.component.name))),
+    payments: exactlyOnceCheck((subject) => subject.use({ charges }).charges(refOf(subject, subject.component.name)), {
+      perRequest: true,
+    }),
   },
   build: (component, site) =>
     asNode({

@@ -24,7 +24,7 @@ export const PROJECTION: ComponentType = {
   consumes: SOURCE,
   storesValues: true,
   checks: {
-    reads: linearizabilityCheck((source, { routes, component }) => [routes.reach(source, valueOf(component, SOURCE))]),
+    reads: linearizabilityCheck((subject) => ({ writtenAt: [refOf(subject, valueOf(subject.component, SOURCE))] })),
   },
   build: (component, site) =>
     asNode({

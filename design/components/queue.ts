@@ -10,10 +10,10 @@ import { FOREVER, noLimit } from '../core/special-values.ts';
 import { term } from '../core/terms.ts';
 import { after, count, deliveryCount, yesOrNo, type LatencyTarget } from '../core/value-types.ts';
 import { CORES, cpuOf, optionalServiceTimeField } from '../framework/standard-fields.ts';
-import { backlogIn, deliveryScope, receivesWrites, type ComponentCheck } from '../framework/component-checks.ts';
+import { deliveryOptions, ownWrites, type ComponentCheck, type Subject } from '../framework/component-checks.ts';
 import type { Component, ComponentType } from '../framework/component-type.ts';
 import { DEAD_LETTER_QUEUE, deadLetterQueueOf } from '../framework/dead-letters.ts';
-import { consumedBy, viaAll, viaOne, type NextHops, type Reach } from '../framework/routes.ts';
+import { consumedBy } from '../framework/routes.ts';
 import { asNode, defined, refOf } from '../framework/site.ts';
 import { pathTo, pathToCall, type Inconsistency, type Validation } from '../framework/validation.ts';
 
@@ -70,12 +70,6 @@ function deadLetterChain(queue: Component, components: ReadonlyMap<string, Compo
   return chain;
 }
 
-function forward(queue: Component, { routes, from }: NextHops): Reach {
-  const deadLetters = routes.components.get(deadLetterQueueOf(queue) ?? '');
-  const isReached = deadLetters !== undefined && from(deadLetters) !== 'never';
-  return viaAll([viaOne(routes.consumersOf(queue.name).map(from)), isReached ? 'sometimes' : 'never']);
-}
-
 /** A queue ignores an id that it has seen, so a dead letter that returned to it would vanish. */
 function validate(queue: Component, design: Validation): readonly Inconsistency[] {
   const path = pathTo(queue, DEAD_LETTER_QUEUE);
@@ -95,21 +89,28 @@ function validate(queue: Component, design: Validation): readonly Inconsistency[
   });
 }
 
+function holdsOnlyDeadLetters({ components, component: { name } }: Subject): boolean {
+  const all = [...components.values()];
+  return (
+    all.some((one) => deadLetterQueueOf(one) === name) && !all.some(({ calls }) => calls.some(({ to }) => to === name))
+  );
+}
+
 const messages: ComponentCheck = {
-  applies: receivesWrites,
   build(subject) {
-    const { name, component, routes } = subject;
-    const upstream = routes.upstreamOf(component.name).filter((one) => one !== component);
+    const { component } = subject;
     const queue = refOf(subject, component.name);
     const use = subject.use({ noMessageLost, withDeadLettersKept });
-    const check = use.noMessageLost({ name, scope: deliveryScope(subject), queue, ...backlogIn(upstream, subject) });
+    const check = use.noMessageLost({ ...deliveryOptions(subject, (one) => one !== component), queue });
     const chain = deadLetterChain(component, subject.components).map((one) => refOf(subject, one));
     return chain.length === 1 ? check : use.withDeadLettersKept(chain, check);
   },
 };
 
 const delay: ComponentCheck = {
-  applies: receivesWrites,
+  // Dead letters are expected to wait.
+  isOptIn: holdsOnlyDeadLetters,
+  traffic: ownWrites,
   build: (subject) =>
     subject.use({ queueDelay }).queueDelay({
       ...(subject.target as LatencyTarget),
@@ -133,7 +134,11 @@ export const QUEUE: ComponentType = {
   ],
   buffers: true,
   priorityUse: (queue) => (valueOf(queue, PRIORITIES) ? 'orders' : undefined),
-  forward,
+  handover: (component, context) => ({
+    by: 'jobs',
+    from: [refOf(context, component.name)],
+    ...(deadLetterQueueOf(component) === undefined ? {} : { forwardsDeadLetters: true }),
+  }),
   validate,
   checks: { messages, 'queue delay': delay },
   backlog: ({ name }, context) => ({ kind: 'queue', node: refOf(context, name) }),

@@ -12,7 +12,7 @@ import { durabilityCheck, linearizabilityCheck } from '../framework/component-ch
 import { failOver } from '../framework/action-handlers.ts';
 import type { ComponentType } from '../framework/component-type.ts';
 import { REPLICAS, REPLICATION, replicationOptions, replicationProblems } from '../framework/replication.ts';
-import { asNode, defined, refsOf } from '../framework/site.ts';
+import { asNode, defined } from '../framework/site.ts';
 import { deadlineOptions } from '../framework/store-deadlines.ts';
 import { ENDPOINTS } from '../framework/validation.ts';
 import { needsChangeFeed } from './outbox-relay.ts';
@@ -60,9 +60,7 @@ export const SQL_DATABASE: ComponentType = {
   endpoints: (component) => Object.keys(valueOf(component, QUERIES) ?? {}),
   actions: [failOver],
   checks: {
-    writes: durabilityCheck((subject) =>
-      subject.use({ storedRows }).storedRows(refsOf(subject, subject.component.name)),
-    ),
+    writes: durabilityCheck((subject, nodes) => subject.use({ storedRows }).storedRows(nodes)),
     reads: linearizabilityCheck(),
   },
   validate: replicationProblems,

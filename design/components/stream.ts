@@ -5,7 +5,6 @@ import { field, valueOf } from '../core/field.ts';
 import { term } from '../core/terms.ts';
 import { after, every } from '../core/value-types.ts';
 import type { ComponentType } from '../framework/component-type.ts';
-import { viaAll } from '../framework/routes.ts';
 import { asNode, refsOf } from '../framework/site.ts';
 
 const CHECKPOINT_INTERVAL = field(
@@ -30,7 +29,6 @@ export const STREAM: ComponentType = {
     'The source of a stream processing job. Each request becomes an event, with its arrival time as the event time. It ignores reads.',
   fields: [CHECKPOINT_INTERVAL, IDLE_TIMEOUT],
   buffers: true,
-  forward: ({ name }, { routes, from }) => viaAll(routes.consumersOf(name).map(from)),
   build: (component, site) =>
     asNode({ actor: site.use({ eventSource }).eventSource({ idleAfter: valueOf(component, IDLE_TIMEOUT) }) }),
   companions: {

@@ -5,6 +5,7 @@ import { term } from '../core/terms.ts';
 import { yesOrNo, type BreakerRule } from '../core/value-types.ts';
 import { CIRCUIT_BREAKER } from '../framework/call-fields.ts';
 import { BACKOFF, backoffOf, CALL_TIMEOUT, onlyCall, RETRIES } from '../framework/calls.ts';
+import { handoverByCalls } from '../framework/component-checks.ts';
 import type { ComponentType } from '../framework/component-type.ts';
 import { asNode, defined, refOf, refOrRefs } from '../framework/site.ts';
 import { pathToCall, problemIf } from '../framework/validation.ts';
@@ -23,6 +24,8 @@ export const WEBHOOK_SENDER: ComponentType = {
   fields: [ORDERED],
   calls: { count: 'exactly one', options: [CALL_TIMEOUT, RETRIES, BACKOFF, CIRCUIT_BREAKER] },
   buffers: true,
+  dropsEndpoint: true,
+  handover: handoverByCalls,
   backlog: ({ name }, context) => ({ kind: 'webhooks', node: refOf(context, name) }),
   validate: (component, design) =>
     component.calls.flatMap((call) =>

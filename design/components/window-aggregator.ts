@@ -4,7 +4,6 @@ import { windowWorker } from '../../models/streaming/window-worker.ts';
 import { sessionWindows, slidingWindows, tumblingWindows, type Windowing } from '../../models/streaming/windowing.ts';
 import { windowsAddUp } from '../../models/streaming/windows-add-up.ts';
 import { withPrecondition } from '../checks/composed-checks.ts';
-import { exactlyOnceEffects } from '../checks/delivery-checks.ts';
 import { streamedEvents } from '../checks/state-readers.ts';
 import { field, givenValue, isSet, valueOf } from '../core/field.ts';
 import { LIMITS } from '../core/limits.ts';
@@ -12,7 +11,7 @@ import { FOREVER, none, unlimited } from '../core/special-values.ts';
 import { term } from '../core/terms.ts';
 import { duration, every, oneOf, period, yesOrNo } from '../core/value-types.ts';
 import { instancesField, sourceField } from '../framework/standard-fields.ts';
-import { backlogIn, deliveryScope, receivesWrites, type ComponentCheck } from '../framework/component-checks.ts';
+import { exactlyOnceCheck, type ComponentCheck } from '../framework/component-checks.ts';
 import type { Component, ComponentType } from '../framework/component-type.ts';
 import { asNode, refOf, refsOf, type Topology } from '../framework/site.ts';
 import { pathTo, problemIf } from '../framework/validation.ts';
@@ -63,14 +62,13 @@ function windowingOf(component: Component, topology: Topology): Windowing {
 
 /** Checks that each request is in the stream exactly once, and then that the results count each event of the stream exactly once. */
 const windows: ComponentCheck = {
-  applies: receivesWrites,
   build(subject) {
-    const { name, component, routes } = subject;
-    const use = subject.use({ exactlyOnceEffects, streamedEvents, windowsAddUp, withPrecondition });
+    const { name, component } = subject;
+    const use = subject.use({ streamedEvents, windowsAddUp, withPrecondition });
     const stream = valueOf(component, SOURCE);
-    const recorded = { scope: deliveryScope(subject, stream), effects: use.streamedEvents(refOf(subject, stream)) };
+    const recorded = exactlyOnceCheck(() => use.streamedEvents(refOf(subject, stream)));
     return use.withPrecondition(
-      use.exactlyOnceEffects({ name, ...recorded, ...backlogIn(routes.upstreamOf(stream), subject) }),
+      recorded.build(subject),
       use.windowsAddUp({
         name,
         sources: refsOf(subject, stream),

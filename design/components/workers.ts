@@ -18,7 +18,6 @@ import { concurrencyField, CORES, cpuOf, INSTANCES, serviceTimeField } from '../
 import { exactlyOnceCheck } from '../framework/component-checks.ts';
 import type { Component, ComponentType } from '../framework/component-type.ts';
 import { initialInstances, withController } from '../framework/controller.ts';
-import { viaAll } from '../framework/routes.ts';
 import {
   asNode,
   calleeName,
@@ -89,7 +88,7 @@ const jobOptions = (component: Component): JobOptions =>
     poison: valueOf(component, POISON),
   });
 
-export const takesLock = (component: Component): boolean => isSet(component, LOCK);
+const takesLock = (component: Component): boolean => isSet(component, LOCK);
 
 const effects = exactlyOnceCheck((subject) => {
   const database = refsOf(subject, calleeName(subject, subject.component, 'sql database'));
@@ -105,7 +104,7 @@ export const WORKERS: ComponentType = {
   runsJobs: true,
   consumes: SOURCE_QUEUE,
   // Workers with an inbox store their effects under their own keys, so the original write goes no further.
-  forward: (component, { calls }) => (isSet(component, INBOX) ? 'never' : viaAll(calls)),
+  forward: (component, _routes, usual) => (isSet(component, INBOX) ? [] : usual),
   checks: { effects: { ...effects, requires: INBOX } },
   isScopeOf: ['latency', 'recovery'],
   usage: (component) => [

@@ -1,26 +1,18 @@
-/** Building blocks for the checks that are about one component. They select the client requests that reach it. */
-import {
-  lastWritesKept,
-  linearizable,
-  noAcknowledgedWriteLost,
-  register,
-  type Check,
-  type NodeRef,
-  type RunView,
-} from '../../sim/index.ts';
-import type { BacklogSource } from '../checks/backlog.ts';
-import { exceptDeadLetters } from '../checks/dead-letter-checks.ts';
+/** Building blocks for the checks that are about one component. They evaluate the requests that it receives in a run. */
+import type { Check, NodeRef } from '../../sim/index.ts';
+import { forComponent, type ComponentScope } from '../checks/component-verdicts.ts';
 import { exactlyOnceEffects, type ExactlyOnceEffectsOptions } from '../checks/delivery-checks.ts';
-import { withinScope, type RequestScope } from '../checks/request-scope.ts';
-import { replicatedWrites } from '../checks/state-readers.ts';
-import { withoutUnknownReads } from '../checks/unknown-reads.ts';
+import { durableWrites, type DurableWritesOptions } from '../checks/durable-writes.ts';
+import { freshReads, type ReadSource } from '../checks/fresh-reads.ts';
+import type { Handover } from '../checks/handovers.ts';
+import type { DeliveryOptions } from '../checks/owed-requests.ts';
+import type { RequestRoute } from '../checks/read-histories.ts';
+import { replicatedLog } from '../checks/state-readers.ts';
 import { isSet, type Field } from '../core/field.ts';
-import { HIT_RATE } from './cache-calls.ts';
 import type { Component } from './component-type.ts';
-import { DEAD_LETTER_QUEUE, regularRoutes } from './dead-letters.ts';
 import { REPLICAS } from './replication.ts';
-import { consumedBy, type Reach, type Routes } from './routes.ts';
-import { componentName, refsOf, type Topology } from './site.ts';
+import { consumedBy, type Hop, type Routes } from './routes.ts';
+import { componentName, defined, refOf, refsOf, type Topology } from './site.ts';
 
 export interface CheckContext extends Topology {
   readonly routes: Routes;
@@ -42,164 +34,152 @@ export interface Subject extends CheckContext {
 export interface ComponentCheck {
   /** The check exists only for components that set this field. */
   readonly requires?: Field;
-  /** Returns whether the component receives any of the requests that the check is about. */
-  applies(subject: Subject): boolean;
+  /** The component does not count when the title is chosen: a design with one other checked component has one verdict for both. */
+  readonly sharesTitle?: true;
+  /** Returns whether the check covers the component only if the design names it. */
+  isOptIn?(subject: Subject): boolean;
+  /** Returns the writes without which the component is skipped, unless the check observes them itself. */
+  traffic?(subject: Subject): Omit<ComponentScope, 'name' | 'group'>;
+  /** For `reads`, returns where the values of the component are written. */
+  source?(subject: Subject): Partial<ReadSource>;
   build(subject: Subject): Check;
 }
-
-const nodesOfAll = (subject: Subject, components: readonly Component[]): readonly NodeRef[] =>
-  components.flatMap(({ name }) => refsOf(subject, name));
 
 /** Returns the shards of the subject, or the subject itself if it is not sharded. */
 export const shardsOfSubject = ({ components, component }: Subject): readonly Component[] =>
   [...components.values()].filter((one) => componentName(one) === componentName(component));
 
+export const nodesOfSubject = (subject: Subject): readonly NodeRef[] =>
+  shardsOfSubject(subject).flatMap(({ name }) => refsOf(subject, name));
+
+/** Returns the components that `fits`, with one entry for a sharded component. */
+export function listedComponents({ components }: Topology, fits: (one: Component) => boolean): readonly Component[] {
+  const matching = [...components.values()].filter(fits);
+  return [...new Map(matching.toReversed().map((one) => [componentName(one), one])).values()].toReversed();
+}
+
 /** Omits empty lists, which keeps the output of `orrery explain` short. */
-const compact = (scope: Readonly<Record<string, readonly NodeRef[]>>): RequestScope =>
-  Object.fromEntries(Object.entries(scope).filter(([, nodes]) => nodes.length > 0));
+const nonEmpty = <T extends Record<string, readonly unknown[]>>(lists: T): Partial<T> =>
+  Object.fromEntries(Object.entries(lists).filter(([, list]) => list.length > 0)) as Partial<T>;
 
-const isChecked = ({ clients }: Subject, source: Component): boolean => clients === undefined || clients === source;
+const clientsOf = (subject: Subject): { readonly clients?: readonly NodeRef[] } =>
+  defined({ clients: subject.clients && refsOf(subject, subject.clients.name) });
 
-/** Returns the clients and workers whose writes reach `target`. */
-export const writersTo = ({ routes, component }: Subject, target = componentName(component)): readonly Component[] =>
-  routes.writers.filter((source) => routes.reach(source, target) !== 'never');
+/** The `traffic` of a check that is about the writes to its own component. */
+export const ownWrites: NonNullable<ComponentCheck['traffic']> = (subject) => ({
+  writesTo: nodesOfSubject(subject),
+  ...clientsOf(subject),
+});
 
-/** Splits `sources` into those whose writes are certain to arrive and the others. */
-function splitWriters(
-  subject: Subject,
-  sources: readonly Component[],
-  isCertain: (source: Component) => boolean,
-): { readonly writers: readonly NodeRef[]; readonly possibleWriters: readonly NodeRef[] } {
-  const uncertain = sources.filter((source) => !isCertain(source));
-  return { writers: nodesOfAll(subject, sources.filter(isCertain)), possibleWriters: nodesOfAll(subject, uncertain) };
+/** Returns `check` with a verdict that names the subject. */
+export const attributed = (subject: Subject, scope: Omit<ComponentScope, 'name'>, check: Check): Check =>
+  subject.use({ forComponent }).forComponent({ name: componentName(subject.component), ...scope }, check);
+
+/** Returns the components that `fits` and that can hold a request on its way to the subject, as the options of a check. */
+export function deliveryOptions(subject: Subject, fits: (one: Component) => boolean = () => true): DeliveryOptions {
+  const { routes, components } = subject;
+  const [target, all] = [componentName(subject.component), routes.endpoints];
+  const upstream = [...components.values()]
+    .filter((one) => (one.type.handover ?? one.type.backlog) !== undefined && fits(one))
+    .map((one) => ({ one, endpoints: all.filter((endpoint) => routes.destinationsOf([one, endpoint]).has(target)) }))
+    .filter(({ endpoints }) => endpoints.length > 0);
+  const handovers = upstream.flatMap(({ one, endpoints }): Handover | [] => {
+    const handover = one.type.handover?.(one, subject, target);
+    if (handover === undefined) return [];
+    const isRegular = endpoints.some((endpoint) => routes.destinationsOf([one, endpoint], 'no fallbacks').has(target));
+    return { ...handover, ...(endpoints.includes('') ? {} : { endpoints }), ...(isRegular ? {} : { standby: true }) };
+  });
+  const backlog = upstream.flatMap(({ one }) => one.type.backlog?.(one, subject) ?? []);
+  return { name: subject.name, ...nonEmpty({ handovers, backlog }), ...clientsOf(subject) };
 }
 
-/** Returns the scope of a check that requests arrive at `target`. */
-export function deliveryScope(subject: Subject, target = componentName(subject.component)): RequestScope {
-  const isCertain = (source: Component): boolean =>
-    isChecked(subject, source) && subject.routes.reach(source, target) === 'always';
-  return compact(splitWriters(subject, writersTo(subject, target), isCertain));
+/** The `handover` of a component that has passed a request on when the callee that leads to `target` has acknowledged it. */
+export function handoverByCalls(component: Component, context: CheckContext, target: string): Handover | undefined {
+  const { routes, components } = context;
+  const to = routes
+    .requiredCallsOf(component)
+    .filter((call) => routes.destinationsOf([components.get(call.to) as Component, '']).has(target))
+    .map((call) => refsOf(context, call.to));
+  return to.length === 0 ? undefined : { by: 'calls', from: refsOf(context, component.name), to };
 }
 
-/** A component that gets only dead letters gets nothing in a healthy run, so a check covers it only if the design names it. */
-const withoutDeadLetters = (subject: Subject): Subject => ({ ...subject, routes: regularRoutes(subject.routes) });
-
-export const receivesWrites = (subject: Subject): boolean =>
-  writersTo(withoutDeadLetters(subject)).some((source) => isChecked(subject, source));
-
-/** Returns the `backlog` option of a check: the places in `upstream` where a request can wait. */
-export function backlogIn(
-  upstream: readonly Component[],
-  subject: Subject,
-): { readonly backlog?: readonly BacklogSource[] } {
-  const backlog = upstream.flatMap((one) => one.type.backlog?.(one, subject) ?? []);
-  return backlog.length === 0 ? {} : { backlog };
-}
-
-/** Creates an exactly-once check. `effects` returns the function that reads the component's effects at the end of a run. */
+/**
+ * Creates an exactly-once check. `effects` returns the function that reads the component's effects at the end of a run. With
+ * `perRequest`, a request may have one effect in all of its calls, including those to another component of the type as a fallback.
+ */
 export const exactlyOnceCheck = (
   effects: (subject: Subject) => ExactlyOnceEffectsOptions['effects'],
+  { perRequest = false } = {},
 ): ComponentCheck => ({
-  applies: receivesWrites,
   build(subject) {
-    const use = subject.use({ exactlyOnceEffects, exceptDeadLetters });
-    const upstream = subject.routes.upstreamOf(subject.component.name);
-    const check = use.exactlyOnceEffects({
-      name: subject.name,
-      scope: deliveryScope(subject),
+    const { component, routes } = subject;
+    const others = perRequest ? routes.alternativesTo(component.name) : new Set();
+    const alternatives = listedComponents(subject, ({ type, name }) => type === component.type && others.has(name));
+    return subject.use({ exactlyOnceEffects }).exactlyOnceEffects({
+      ...deliveryOptions(subject),
+      nodes: refsOf(subject, consumedBy(component) ?? component.name),
       effects: effects(subject),
-      ...backlogIn(upstream, subject),
+      ...(perRequest ? { perRequest } : {}),
+      ...nonEmpty({
+        workers: component.type.runsJobs === true ? nodesOfSubject(subject) : [],
+        alternatives: alternatives.map((other) => effects({ ...subject, component: other })),
+      }),
     });
-    const queues = nodesOfAll(
-      subject,
-      upstream.filter((one) => isSet(one, DEAD_LETTER_QUEUE)),
-    );
-    return queues.length === 0 ? check : use.exceptDeadLetters(queues, check);
   },
 });
 
-/** Workers without a queue are left out, because the history does not record the keys that they write. */
-const writingClients = (subject: Subject): readonly Component[] =>
-  writersTo(subject).filter((source) => source.type.clients !== undefined);
+/** Creates a check that no acknowledged write is lost. `rows` returns the function that reads one shard without replicas. */
+export const durabilityCheck = (
+  rows: (subject: Subject, nodes: readonly NodeRef[]) => DurableWritesOptions['shards'][number]['rows'],
+  { isLog = false } = {},
+): ComponentCheck => ({
+  build(subject) {
+    const use = subject.use({ durableWrites, replicatedLog });
+    const isReplicated = isSet(subject.component, REPLICAS);
+    const shards = shardsOfSubject(subject).map(({ name }) => refsOf(subject, name));
+    return use.durableWrites({
+      // The acknowledgement of a queue or a similar component does not mean that the write is stored.
+      ...deliveryOptions(subject, ({ type }) => type.buffers !== true && type.backlog === undefined),
+      shards: shards.map((nodes) => ({ nodes, rows: isReplicated ? use.replicatedLog(nodes) : rows(subject, nodes) })),
+      ...(isReplicated || isLog ? { log: true } : {}),
+    });
+  },
+});
 
-const waitsForStore = ({ routes, component }: Subject, source: Component): boolean =>
-  routes.reach(source, componentName(component), { waited: true }) === 'always';
-
-/** Returns the queue workers that complete a job only after the store has acknowledged its write. */
-const writingWorkers = (subject: Subject): readonly Component[] =>
-  [...subject.components.values()].filter(
-    (one) => one.type.runsJobs === true && consumedBy(one) !== undefined && waitsForStore(subject, one),
-  );
-
-function durabilityScope(subject: Subject): RequestScope {
-  const store = componentName(subject.component);
-  const clients = writingClients(subject);
-  const rekeyed = clients.filter((source) => subject.routes.reach(source, store, { keyed: true }) === 'never');
-  return compact({
-    ...splitWriters(subject, clients, (source) => isChecked(subject, source) && waitsForStore(subject, source)),
-    workers: nodesOfAll(subject, writingWorkers(subject)),
-    keyedById: nodesOfAll(subject, rekeyed),
-  });
+function routeOf(subject: Subject, hop: Hop, stores: readonly ReadSource[]): RequestRoute {
+  const { routes } = subject;
+  const [clients, endpoint] = hop;
+  const [bound, unshared] = [routes.destinationsOf(hop, 'no choices'), routes.destinationsOf(hop, 'no shares')];
+  const reached = stores.map(({ name }) => name).filter((name) => routes.destinationsOf(hop).has(name));
+  return {
+    clients: refOf(subject, clients.name),
+    ...(endpoint === '' ? {} : { endpoint }),
+    ...nonEmpty({
+      reads: routes.readSourcesOf(hop),
+      writes: reached.filter((name) => bound.has(name)),
+      choices: reached.filter((name) => unshared.has(name) && !bound.has(name)),
+      shares: reached.filter((name) => !unshared.has(name)),
+    }),
+  };
 }
 
-type StoredValues = (view: RunView) => ReadonlyMap<string, unknown> | undefined;
-
-/** Creates a check that no acknowledged write is lost. `values` returns the function that reads a component without replicas. */
-export const durabilityCheck = (values: (subject: Subject) => StoredValues): ComponentCheck => ({
-  applies(given) {
-    const subject = withoutDeadLetters(given);
-    return writingClients(subject).some(
-      (source) =>
-        isChecked(subject, source) &&
-        (waitsForStore(subject, source) ||
-          writingWorkers(subject).some(({ name }) => subject.routes.reach(source, name) !== 'never')),
-    );
-  },
-  build(subject) {
-    const { name, component } = subject;
-    const use = subject.use({ lastWritesKept, noAcknowledgedWriteLost, replicatedWrites, withinScope });
-    const groups = shardsOfSubject(subject).map((shard) => refsOf(subject, shard.name));
-    const check = isSet(component, REPLICAS)
-      ? use.noAcknowledgedWriteLost({ name, survivors: use.replicatedWrites(...groups) })
-      : use.lastWritesKept({ name, values: values(subject) });
-    return use.withinScope(durabilityScope(subject), check);
-  },
-});
-
-/** Returns the client groups whose reads return the values of the subject. */
-const readersOf = ({ routes, component }: Subject): readonly Component[] =>
-  routes.readers.filter((source) => {
-    const store = routes.readSource(source);
-    return store !== undefined && componentName(store) === componentName(component);
-  });
-
-/** Returns, for each component through which the subject's values can be written, whether the writes of `source` reach it. */
-type WriteRoutes = (source: Component, subject: Subject) => readonly Reach[];
-
-const directWrites: WriteRoutes = (source, { routes, component }) => [routes.reach(source, componentName(component))];
+/** Builds the check that reads are linearizable, for the store `only` or for all. */
+export function freshReadsOf(subject: Subject, only?: string): Check {
+  const stores = listedComponents(subject, ({ type }) => type.checks?.['reads'] !== undefined).map((component) => ({
+    name: componentName(component),
+    nodes: nodesOfSubject({ ...subject, component }),
+    ...component.type.checks?.['reads']?.source?.({ ...subject, component }),
+  }));
+  const routes = [...subject.components.values()].flatMap(
+    (one) => one.type.clients?.endpoints(one).map((endpoint) => routeOf(subject, [one, endpoint], stores)) ?? [],
+  );
+  return subject
+    .use({ freshReads })
+    .freshReads({ name: subject.name, stores, routes, ...defined({ only }), ...clientsOf(subject) });
+}
 
 /** Creates a check that reads are linearizable. By default, values are written to the component itself. */
-export const linearizabilityCheck = (writeRoutes = directWrites): ComponentCheck => ({
-  applies: (subject) => readersOf(subject).some((source) => isChecked(subject, source)),
-  build(subject) {
-    const use = subject.use({ linearizable, register, withinScope, withoutUnknownReads });
-    const readers = readersOf(subject);
-    const sources = subject.routes.writers.filter(
-      (source) =>
-        source.type.clients !== undefined &&
-        (readers.includes(source) || writeRoutes(source, subject).some((reach) => reach !== 'never')),
-    );
-    // A client expects to read its own acknowledged writes, wherever the design sends them.
-    const isCertain = (source: Component): boolean =>
-      readers.includes(source) || writeRoutes(source, subject).includes('always');
-    const checkedReaders = readers.filter((source) => isChecked(subject, source));
-    const scope = compact({
-      ...splitWriters(subject, sources, isCertain),
-      readers: nodesOfAll(subject, checkedReaders),
-    });
-    const check = use.withinScope(scope, use.linearizable(use.register(), { name: subject.name }));
-    return [...subject.components.values()].some((one) => isSet(one, HIT_RATE))
-      ? use.withoutUnknownReads(check)
-      : check;
-  },
+export const linearizabilityCheck = (source: ComponentCheck['source'] = () => ({})): ComponentCheck => ({
+  source,
+  build: (subject) => freshReadsOf(subject, componentName(subject.component)),
 });

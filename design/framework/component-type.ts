@@ -2,12 +2,13 @@
 import type { Micros } from '../../sim/index.ts';
 import type { TargetLocator } from '../../models/client/target-locator.ts';
 import type { BacklogSource } from '../checks/backlog.ts';
+import type { Handover } from '../checks/handovers.ts';
 import type { ActionDesign, ComponentDesign, Design, Values } from '../core/design.ts';
 import type { Field } from '../core/field.ts';
 import type { Term } from '../core/terms.ts';
 import type { ActionHandler } from './actions.ts';
 import type { CheckContext, ComponentCheck } from './component-checks.ts';
-import type { NextHops, Reach } from './routes.ts';
+import type { Hop, Routes } from './routes.ts';
 import type { AnyNodeOptions, Site } from './site.ts';
 import type { Inconsistency, Validation } from './validation.ts';
 
@@ -78,8 +79,12 @@ export interface ComponentType extends Term {
   readonly rekeys?: true;
   /** It sends each request to only one of its callees. */
   readonly picksOneCallee?: true;
-  /** Returns whether a write that arrives here reaches a target. By default, a write follows all calls. */
-  forward?(component: Component, next: NextHops): Reach;
+  /** The requests that it passes on name no endpoint. */
+  readonly dropsEndpoint?: true | 'of reads';
+  /** Returns where a write goes next, if not to `usual`, which are its callees and consumers. */
+  forward?(component: Component, routes: Routes, usual: readonly Hop[]): readonly Hop[];
+  /** Present if a request can be acknowledged before this component has passed it on. `target` is the component that is checked. */
+  handover?(component: Component, context: CheckContext, target: string): Handover | undefined;
 
   /** The checks that can be evaluated for it, by name. */
   readonly checks?: Readonly<Record<string, ComponentCheck>>;

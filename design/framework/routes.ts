@@ -1,4 +1,7 @@
-/** Traces requests through a design: which components a client's writes reach, and which store serves its reads. */
+/**
+ * The links along which requests can travel. Checks observe the routes that requests took. They need the links only for what a run cannot
+ * show: where a dropped request was bound, and whose value a response carries.
+ */
 import type { CallDesign } from '../core/design.ts';
 import { valueOf } from '../core/field.ts';
 import { CALL_ENDPOINT, SHARE } from './call-fields.ts';
@@ -7,33 +10,8 @@ import type { Component, ComponentType } from './component-type.ts';
 import { fallbackCallee, isStandby } from './resolved-calls.ts';
 import { componentName } from './site.ts';
 
-/** Whether a successful request has reached, or will reach, a component. */
-export type Reach = 'never' | 'sometimes' | 'always';
-
-const RANK: readonly Reach[] = ['never', 'sometimes', 'always'];
-
-/** Combines routes of which a request takes all. */
-export const viaAll = (routes: readonly Reach[]): Reach => RANK.findLast((reach) => routes.includes(reach)) ?? 'never';
-
-/** Combines routes of which a request takes one. */
-export const viaOne = (routes: readonly Reach[]): Reach =>
-  routes.every((reach) => reach === routes[0]) ? (routes[0] ?? 'never') : 'sometimes';
-
-/** The routes that a write can take from one component. */
-export interface NextHops {
-  readonly routes: Routes;
-  /** Whether the write reaches the target along each call of the component. */
-  readonly calls: readonly Reach[];
-  /** Returns whether a write that arrives at `next` reaches the target. */
-  readonly from: (next: Component) => Reach;
-}
-
-interface RouteFilter {
-  /** Counts only routes on which the source waits for the target. */
-  readonly waited?: boolean;
-  /** Counts only routes on which a write keeps its key. */
-  readonly keyed?: boolean;
-}
+/** A component that a request arrives at, and the endpoint that it names there, or `''`. */
+export type Hop = readonly [component: Component, endpoint: string];
 
 type Components = ReadonlyMap<string, Component>;
 
@@ -63,157 +41,121 @@ export const sendsCommands = (clients: Component, all: Components): boolean =>
   waitsFor(clients, (type) => type.hasEffects === true || type.buffers === true, all) &&
   !waitsFor(clients, (type) => type.storesValues === true, all);
 
-/** Returns the calls that a request for an endpoint makes, as if the whole component made them. */
-const callsFor = ({ calls }: Component, requested: string): readonly CallDesign[] =>
-  calls.flatMap(({ endpoint = requested, ...call }) => (endpoint === requested ? [call] : []));
+const isShare = (call: CallDesign): boolean => valueOf(call, SHARE) < 1;
 
-/** Returns the component that all entries name, or undefined if they differ. */
-const soleComponent = (all: readonly (Component | undefined)[]): Component | undefined =>
-  new Set(all.map((one) => one && componentName(one))).size === 1 ? all[0] : undefined;
+/** The calls that a search follows. */
+const FILTERS = {
+  all: () => true,
+  'no fallbacks': (call) => !isStandby(call),
+  'no shares': (call) => !isShare(call),
+  'no choices': (call, { type, calls }) =>
+    !isStandby(call) && !isShare(call) && (type.picksOneCallee !== true || calls.length === 1),
+} satisfies Record<string, (call: CallDesign, caller: Component) => boolean>;
 
 export class Routes {
   readonly components: Components;
-  private readonly all: readonly Component[];
-  private readonly consumers = new Map<string, readonly Component[]>();
-  private readonly tables = new Map<string, ReadonlyMap<Component, Reach>>();
+  private readonly destinations = new Map<string, ReadonlySet<string>>();
 
   constructor(components: Components) {
     this.components = components;
-    this.all = [...components.values()];
-    for (const component of this.all) {
-      const source = consumedBy(component);
-      if (source !== undefined) this.consumers.set(source, [...this.consumersOf(source), component]);
-    }
-  }
-
-  /** The components that create writes or jobs: clients that do not only read, and workers that have no queue. */
-  get writers(): readonly Component[] {
-    return this.all.filter((one) =>
-      one.type.clients === undefined
-        ? one.type.runsJobs === true && consumedBy(one) === undefined
-        : this.readShare(one) < 1,
-    );
-  }
-
-  /** The client groups that send reads. */
-  get readers(): readonly Component[] {
-    return this.all.filter((one) => one.type.clients !== undefined && this.readShare(one) > 0);
-  }
-
-  /** Returns whether the writes of `source` reach the component `target`. */
-  reach(source: Component, target: string, { waited = false, keyed = false }: RouteFilter = {}): Reach {
-    const endsAt = ({ buffers, rekeys }: ComponentType): boolean => (waited ? buffers : keyed && rekeys) === true;
-    const key = `${waited} ${keyed} ${target}`;
-    let table = this.tables.get(key);
-    if (table === undefined) this.tables.set(key, (table = this.reachTable(target, endsAt)));
-    const reach = table.get(source) ?? 'never';
-    const endpoints = source.type.clients?.endpoints(source);
-    if (reach !== 'sometimes' || endpoints === undefined) return reach;
-    const along = this.reachByEndpoint(table, target);
-    return viaOne(endpoints.map((endpoint) => along(source, endpoint)));
-  }
-
-  /** Refines a table for requests whose endpoint is known, which it is until they are buffered. Such calls form no cycle. */
-  private reachByEndpoint(
-    table: ReadonlyMap<Component, Reach>,
-    target: string,
-  ): (from: Component, endpoint: string) => Reach {
-    const known = new Map<string, Reach>();
-    const along = (component: Component, endpoint: string): Reach => {
-      const reach = table.get(component) ?? 'never';
-      if (
-        reach !== 'sometimes' ||
-        componentName(component) === target ||
-        component.type.forward !== undefined ||
-        component.type.buffers === true
-      )
-        return reach;
-      const key = `${component.name} ${endpoint}`;
-      if (!known.has(key)) {
-        const calls = callsFor(component, endpoint).map((call) =>
-          this.alongCall(call, (next) => along(next, valueOf(call, CALL_ENDPOINT) ?? endpoint)),
-        );
-        known.set(key, component.type.picksOneCallee === true ? viaOne(calls) : viaAll(calls));
-      }
-      return known.get(key) as Reach;
-    };
-    return along;
-  }
-
-  /** Returns the components that a write passes on its way to `target`, including `target`. */
-  upstreamOf(target: string): readonly Component[] {
-    return this.all.filter((one) => this.reach(one, target) !== 'never');
-  }
-
-  /** Returns the component that serves the reads of `clients`. Undefined if they read no stored value, or those of several components. */
-  readSource(clients: Component): Component | undefined {
-    const known = new Map<string, Component | undefined>();
-    const from = (component: Component | undefined, endpoint: string): Component | undefined => {
-      if (component === undefined || component.type.checks?.['reads'] !== undefined) return component;
-      if (component.type.buffers === true) return undefined;
-      const key = `${component.name} ${endpoint}`;
-      if (known.has(key)) return known.get(key);
-      const calls = callsFor(component, endpoint).filter(
-        (call) => valueOf(call, CALL_FOR) !== 'writes' && !isDispensable(call),
-      );
-      // A load balancer sends a read to any backend. A server returns the response to its last call.
-      const answering = component.type.picksOneCallee === true ? calls : calls.slice(-1);
-      const sourceOf = (call: CallDesign): Component | undefined =>
-        this.isConditional(call)
-          ? undefined
-          : from(this.components.get(call.to), valueOf(call, CALL_ENDPOINT) ?? endpoint);
-      known.set(key, soleComponent(answering.map(sourceOf)));
-      return known.get(key);
-    };
-    return soleComponent((clients.type.clients?.endpoints(clients) ?? ['']).map((endpoint) => from(clients, endpoint)));
   }
 
   consumersOf(name: string): readonly Component[] {
-    return this.consumers.get(name) ?? [];
+    return [...this.components.values()].filter((one) => consumedBy(one) === name);
   }
 
-  private readShare(clients: Component): number {
-    return sendsCommands(clients, this.components) ? 0 : (clients.type.clients?.readShare(clients) ?? 0);
-  }
-
-  /** Iterates to a fixed point, because routes can form a cycle: a worker can feed its own queue. */
-  private reachTable(target: string, endsAt: (type: ComponentType) => boolean): ReadonlyMap<Component, Reach> {
-    const table = new Map<Component, Reach>();
-    const from = (component: Component): Reach => table.get(component) ?? 'never';
-    for (let hasChanged = true; hasChanged;) {
-      hasChanged = false;
-      for (const one of this.all.toReversed()) {
-        const reach = componentName(one) === target ? 'always' : endsAt(one.type) ? 'never' : this.onward(one, from);
-        hasChanged ||= reach !== from(one);
-        table.set(one, reach);
-      }
+  /** Returns the names of the components that a write can reach from a hop, including its own. `no choices` also stops where a write loses its key. */
+  destinationsOf(start: Hop, filter: keyof typeof FILTERS = 'all'): ReadonlySet<string> {
+    const nameOf = ([{ name }, endpoint]: Hop): string => `${filter}\n${name}\n${endpoint}`;
+    const known = this.destinations.get(nameOf(start));
+    if (known !== undefined) return known;
+    const hops = new Map([[nameOf(start), start]]);
+    for (const [component, requested] of hops.values()) {
+      const { type } = component;
+      if (filter === 'no choices' && type.rekeys === true) continue;
+      const endpoint = type.dropsEndpoint === true ? '' : requested;
+      const calls = this.callsOf([component, endpoint], 'writes').filter((call) => FILTERS[filter](call, component));
+      const callees = calls.flatMap((call) => this.hopsAlong(call, endpoint));
+      const consumers = type.buffers === true ? this.consumersOf(component.name) : [];
+      const usual = [...callees, ...consumers.map((one): Hop => [one, endpoint])];
+      for (const hop of type.forward?.(component, this, usual) ?? usual) hops.set(nameOf(hop), hop);
     }
-    return table;
+    const names = new Set([...hops.values()].map(([one]) => componentName(one)));
+    this.destinations.set(nameOf(start), names);
+    return names;
   }
 
-  private onward(component: Component, from: NextHops['from']): Reach {
-    const { type } = component;
-    const calls = component.calls.map((call) => this.alongCall(call, from));
-    return (
-      type.forward?.(component, { routes: this, calls, from }) ??
-      (type.picksOneCallee === true ? viaOne(calls) : viaAll(calls))
+  /** Returns the names of the stores whose value a read can return. If it calls several, the one whose value it returns comes first. */
+  readSourcesOf([component, requested]: Hop, seen = new Set<string>()): readonly string[] {
+    const { type, name } = component;
+    if (type.checks?.['reads'] !== undefined) return [componentName(component)];
+    const endpoint = type.dropsEndpoint === 'of reads' ? '' : requested;
+    if (type.buffers === true || seen.has(`${name}\n${endpoint}`)) return [];
+    seen.add(`${name}\n${endpoint}`);
+    const calls = this.callsOf([component, endpoint], 'reads').filter(
+      (call) => !isStandby(call) && !isDispensable(call),
+    );
+    // A load balancer sends a read to any backend. A server returns the response to the last call that it makes.
+    const first = type.picksOneCallee === true ? 0 : calls.findLastIndex((call) => !isShare(call));
+    const answering = new Set(calls.slice(Math.max(0, first)));
+    for (const call of answering) for (const fallback of this.fallbacksOf(call, component)) answering.add(fallback);
+    const hops = [...answering].toReversed().flatMap((call) => this.hopsAlong(call, endpoint));
+    return [...new Set(hops.flatMap((hop) => this.readSourcesOf(hop, seen)))];
+  }
+
+  /** Returns the names of the components that a fallback or a load balancer can send a write to instead of `target`. */
+  alternativesTo(target: string): ReadonlySet<string> {
+    const choices = [...this.components.values()].flatMap((one) =>
+      one.type.picksOneCallee === true ? [one.calls] : one.calls.map((call) => [call, ...this.fallbacksOf(call, one)]),
+    );
+    const reachedBy = (call: CallDesign): readonly string[] =>
+      this.endpoints
+        .flatMap((endpoint) => this.hopsAlong(call, endpoint))
+        .flatMap((hop) => [...this.destinationsOf(hop)]);
+    return new Set(
+      choices
+        .filter((calls) => calls.length > 1)
+        .flatMap((calls) => {
+          const branches = calls.map(reachedBy);
+          const together = new Set(branches.filter((names) => names.includes(target)).flat());
+          return together.size === 0 ? [] : branches.flat().filter((name) => !together.has(name));
+        }),
     );
   }
 
-  private alongCall(call: CallDesign, from: NextHops['from']): Reach {
+  /** `''`, and the endpoints that have their own calls. */
+  get endpoints(): readonly string[] {
+    return [
+      ...new Set([
+        '',
+        ...[...this.components.values()].flatMap(({ calls }) => calls.flatMap(({ endpoint }) => endpoint ?? [])),
+      ]),
+    ];
+  }
+
+  /** Returns the calls that every write makes and waits for. */
+  requiredCallsOf(component: Component): readonly CallDesign[] {
+    return this.callsOf([component, ''], 'writes').filter(
+      (call) =>
+        FILTERS['no choices'](call, component) &&
+        !isDispensable(call) &&
+        this.fallbacksOf(call, component).length === 0,
+    );
+  }
+
+  private callsOf([{ calls }, endpoint]: Hop, requests: 'reads' | 'writes'): readonly CallDesign[] {
+    return calls.filter(
+      (call) => (call.endpoint ?? endpoint) === endpoint && (valueOf(call, CALL_FOR) ?? requests) === requests,
+    );
+  }
+
+  private fallbacksOf(call: CallDesign, { calls }: Component): readonly CallDesign[] {
+    const name = fallbackCallee(call, this.components);
+    return name === undefined ? [] : calls.filter((other) => isStandby(other) && other.to === name);
+  }
+
+  private hopsAlong(call: CallDesign, endpoint: string): readonly Hop[] {
     const callee = this.components.get(call.to);
-    if (callee === undefined || valueOf(call, CALL_FOR) === 'reads') return 'never';
-    const reach = from(callee);
-    return reach === 'always' && (isDispensable(call) || this.isConditional(call)) ? 'sometimes' : reach;
-  }
-
-  /** Returns whether a successful request may have skipped a call, or used another callee instead. */
-  private isConditional(call: CallDesign): boolean {
-    return (
-      call.endpoint !== undefined ||
-      valueOf(call, SHARE) < 1 ||
-      isStandby(call) ||
-      fallbackCallee(call, this.components) !== undefined
-    );
+    return callee === undefined ? [] : [[callee, valueOf(call, CALL_ENDPOINT) ?? endpoint]];
   }
 }

@@ -24,7 +24,7 @@ import {
 import { ABSENT, none, unlimited } from '../core/special-values.ts';
 import { plainName, term } from '../core/terms.ts';
 import { oneOf, within, type LatencyTarget, type ValueType } from '../core/value-types.ts';
-import type { ComponentCheck, Subject } from '../framework/component-checks.ts';
+import { freshReadsOf, type ComponentCheck, type Subject } from '../framework/component-checks.ts';
 import type { Component, ComponentType } from '../framework/component-type.ts';
 import type { UseModels } from '../framework/site.ts';
 import { COMPONENT_TYPES, withType } from './component-types.ts';
@@ -52,6 +52,8 @@ interface Traits {
   readonly callees?: { includes(type: ComponentType): boolean; build(callee: Callee): Check };
   /** Builds the check for one component and the client group that it names, if the component's own check cannot. */
   readonly buildForWriters?: (subject: Subject) => Check;
+  /** Builds one check for all components, given any of them. */
+  readonly buildForAll?: (subject: Subject) => Check;
   /** Returns the implementation for a type that does not list one under `checks`. */
   readonly implementationFor?: (type: ComponentType) => ComponentCheck | undefined;
   /** It can name every type that lists this other check under `isScopeOf`. */
@@ -167,20 +169,21 @@ export const CHECK_TYPES: readonly CheckType[] = [
   guarantee(
     'writes',
     oneOf(term('never lost', { synonyms: ['durable'] })),
-    'Every acknowledged write is kept (durability). With replicas, all writes are checked; without, the last write of each key.',
+    'Every write that a store acknowledged to any caller is kept (durability). Without replicas, a later write of the key may have replaced it.',
   ),
   guarantee(
     'reads',
     oneOf(term('never stale', { synonyms: ['linearizable'] })),
-    'Every read returns the last acknowledged write (linearizability).',
+    'Every read returns the last acknowledged write (linearizability), for clients and for the direct callers of each store.',
     {
+      buildForAll: freshReadsOf,
       hasOneVerdict: true,
     },
   ),
   guarantee(
     'messages',
     oneOf('never lost'),
-    'The message of every successful request is processed, dead-lettered or still pending.',
+    'Every acknowledged message is processed, dead-lettered or still pending.',
   ),
   guarantee(
     'payments',
@@ -190,7 +193,7 @@ export const CHECK_TYPES: readonly CheckType[] = [
   guarantee(
     'effects',
     oneOf(term('exactly once', { key: 'once each' })),
-    'Every successful request has one effect or is still pending, and no request has two (exactly-once processing).',
+    'Every acknowledged call or message has one effect or is still pending, and none has two (exactly-once processing).',
   ),
   guarantee(
     'windows',
@@ -254,10 +257,15 @@ export const checkTitlesOf = ({ promises, parts }: Design): readonly string[] =>
     return [name, ...new Set(scopes.map((scope) => `${name} (${scope})`))];
   });
 
+/** Returns whether a check without a scope has one verdict for these components, instead of one for each. */
+export const hasOneTitle = (check: string, components: readonly Component[]): boolean =>
+  checkTypeOf(check).hasOneVerdict === true ||
+  (components.length > 0 &&
+    components.filter(({ type }) => implementationOf(type, check)?.sharesTitle !== true).length < 2);
+
 function defaultScopes(name: string, parts: readonly ComponentDesign[]): readonly string[] {
-  if (checkTypeOf(name).hasOneVerdict === true) return [];
-  const components = parts.filter((part) => isCheckedBy(withType(part), name));
-  return components.length < 2 ? [] : components.map((part) => part.name);
+  const components = parts.map(withType).filter((part) => isCheckedBy(part, name));
+  return hasOneTitle(name, components) ? [] : components.map((part) => part.name);
 }
 
 /**

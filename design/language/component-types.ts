@@ -5,6 +5,7 @@ import type { ComponentDesign } from '../core/design.ts';
 import type { Field } from '../core/field.ts';
 import { term } from '../core/terms.ts';
 import { CALL_OPTIONS } from '../framework/calls.ts';
+import { handoverByCalls } from '../framework/component-checks.ts';
 import { PLACEMENT } from '../framework/standard-fields.ts';
 import type { Component, ComponentType } from '../framework/component-type.ts';
 
@@ -24,6 +25,7 @@ export const customType = (name: string): ComponentType => ({
   fields: registry.SERVER.fields.filter(({ name }) => CUSTOM_FIELDS.includes(name)),
   calls: { options: CALL_OPTIONS },
   probes: {},
+  handover: handoverByCalls,
   // Its code may use the priority in any way.
   priorityUse: () => 'limits',
   build() {

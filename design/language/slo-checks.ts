@@ -3,7 +3,7 @@ import type { CallScope, Check, NodeRef } from '../../sim/index.ts';
 import { queueDelay, requestQueueDelay } from '../checks/queue-delay.ts';
 import { replicationLag } from '../checks/replication-lag.ts';
 import type { LatencyTarget } from '../core/value-types.ts';
-import { receivesWrites, shardsOfSubject, type ComponentCheck, type Subject } from '../framework/component-checks.ts';
+import { ownWrites, shardsOfSubject, type ComponentCheck, type Subject } from '../framework/component-checks.ts';
 import type { Component, ComponentType } from '../framework/component-type.ts';
 import { isReplicaGroup, REPLICAS } from '../framework/replication.ts';
 import { consumedBy } from '../framework/routes.ts';
@@ -53,7 +53,7 @@ export const clientQueueDelayOf = (subject: Subject): Check =>
 
 const REPLICATION_LAG: ComponentCheck = {
   requires: REPLICAS,
-  applies: receivesWrites,
+  traffic: ownWrites,
   build: (subject) =>
     subject.use({ replicationLag }).replicationLag({
       ...delayOptions(subject),

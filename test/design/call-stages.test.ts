@@ -99,8 +99,8 @@ describe('an asynchronous call', () => {
     const stores = ['db: { type: kv store }', 'audit: { type: kv store }'];
     const components = expandComponents(designOf(lines('calls: [db, { audit: { async: yes } }]', stores)));
     const [routes, users] = [new Routes(components), components.get('users')];
-    expect([routes.reach(users, 'db'), routes.reach(users, 'audit')]).toEqual(['always', 'sometimes']);
-    expect(routes.readSource(users).name).toBe('db');
+    expect(routes.requiredCallsOf(components.get('api')).map(({ to }) => to)).toEqual(['db']);
+    expect(routes.readSourcesOf([users, ''])).toEqual(['db']);
   });
 });
 

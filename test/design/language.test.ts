@@ -162,7 +162,7 @@ expect: { broken: [latency] }
     expect(problemsIn(source)).toEqual([
       '9:7 faults.0.slow: unknown instance "database.9"; expected one of database',
       '9:34 faults.0.at: the fault starts after the end of the run; use an earlier time or a longer `duration`',
-      '12:3 promises.writes: there is nothing to check; add a component of type kv store or sql database',
+      '12:3 promises.writes: there is nothing to check; add a component of type event store or kv store or sql database',
     ]);
   });
 

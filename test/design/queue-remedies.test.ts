@@ -98,7 +98,8 @@ describe('a dead-letter queue', () => {
   test('that loses its disk has lost messages', () => {
     const parts = partsWith('poison messages: 30%', '', '');
     const result = runDesign({ parts, faults: ['wipe: dead, at: 3s'], promises: ['messages: never lost'] });
-    expect(statusesOf(result)).toEqual(['violated']);
+    // The dead-letter queue took traffic and is down at the end, so its own verdict is undecided.
+    expect(statusesOf(result)).toEqual(['violated', 'undecided']);
   });
 
   test.each([

@@ -1,0 +1,141 @@
+/** Data checks evaluate what each component acknowledged in the run, by any route, and list the components that they evaluated. */
+import { describe, expect, test } from '@jest/globals';
+import * as checks from '../../../design/index.ts';
+import { checkFacts } from '../../../reports/summary/tables.ts';
+import { defineActor, linearizable, register, run } from '../../../sim/index.ts';
+import { runDesign, scenarioFrom, statuses, verdictOf } from './run-design.ts';
+
+const design = (components, check, faults = '', clients = 'reads: 0%') => `question: Does it hold?
+duration: 5s
+components:
+  buyers: { type: clients, rate: 30/s, until: 3s, calls: shop, ${clients} }
+  ${components.join('\n  ')}
+faults: [${faults}]
+checks: { ${check} }`;
+
+const shop = (fields) => `shop: { type: server, ${fields} }`;
+const ORDERS = 'orders: { type: postgres, replicas: "1, async", replication lag: 400ms }';
+const OTHER = 'other: { type: kv store }';
+const [DURABLE, FRESH, DESTROY] = ['writes: never lost', 'reads: never stale', '{ destroy: orders.1, at: 2s }'];
+
+describe('writes', () => {
+  test.each([
+    ['calls: other, endpoints: { buy: { calls: orders }, look: {} }', ', endpoints: [buy, look]'],
+    ['calls: { orders: { fallback: other } }', ''],
+    ['calls: [other, { orders: { share: 50% } }]', ''],
+    ['calls: [other, { orders: { optional: yes } }]', ''],
+    ['calls: [other, { orders: { async: yes } }]', ''],
+  ])('are lost in a failover, and only then, with %s', (calls, endpoints) => {
+    const [healthy, broken] = ['', DESTROY].map((fault) =>
+      runDesign(design([shop(calls), ORDERS, OTHER], DURABLE, fault, `reads: 0%${endpoints}`)),
+    );
+    expect(healthy.status).toBe('held');
+    expect(statuses(broken)).toEqual({ 'writes (orders)': 'violated', 'writes (other)': 'held' });
+    expect(verdictOf(broken, 'writes (orders)')).toMatchObject({
+      components: ['orders'],
+      witness: { lost: { by: { node: 'orders.1' } } },
+    });
+  });
+
+  test('of workers without a queue are checked', () => {
+    const parts = [shop('calls: other'), OTHER, ORDERS, 'cron: { type: workers, calls: orders }'];
+    expect(statuses(runDesign(design(parts, DURABLE, DESTROY)))['writes (orders)']).toBe('violated');
+  });
+
+  test('a store without traffic is skipped, unless the check names it', () => {
+    const parts = [shop('calls: { orders: { fallback: other } }'), ORDERS, OTHER];
+    expect(runDesign(design(parts, DURABLE)).notApplicable).toMatchObject([{ id: 'writes (other)', idle: true }]);
+    expect(runDesign(design(parts, `${DURABLE} for orders and other`)).status).toBe('undecided');
+  });
+
+  test.each(['at: 2s', 'at: 0s, for: 4500ms'])('a store that took traffic and crashes %s is undecided', (when) => {
+    const result = runDesign(
+      design([shop('calls: [orders, { other: { async: yes } }]'), ORDERS, OTHER], DURABLE, `{ crash: other, ${when} }`),
+    );
+    expect(statuses(result)).toEqual({ 'writes (orders)': 'held', 'writes (other)': 'undecided' });
+    expect(verdictOf(result, 'writes (other)').components).toBeUndefined();
+  });
+
+  test('an event store shares the verdict of the only other store', () => {
+    const parts = [shop('calls: [events, other]'), 'events: { type: event store }', OTHER];
+    const verdict = verdictOf(runDesign(design(parts, DURABLE, '{ wipe: events, at: 2s, for: 10ms }')), 'writes');
+    expect(verdict).toMatchObject({ status: 'violated', components: ['events', 'other'] });
+    expect(checkFacts(verdict)).toEqual([expect.stringContaining('events, other')]);
+  });
+
+  test('a custom component that acknowledges a write and drops it has lost it', () => {
+    const actor = defineActor({ role: 'server', init: () => ({}), on: { ask: () => ({ by: 'shop' }) } });
+    const text = `uses: { sink: ./sink.ts }\n${design(['shop: { type: sink, calls: other }', OTHER], DURABLE)}`;
+    const scenario = checks.scenarioOf(checks.parseDesign(text, 'design').design, { sink: () => ({ actor }) });
+    expect(run(scenario, { seed: '1' }).status).toBe('violated');
+  });
+});
+
+describe('reads', () => {
+  const MIX = 'reads: 60%, keys: 10';
+  const STORES = ['orders: { type: kv store }', OTHER];
+
+  test('of a spare store are stale once it is used', () => {
+    const parts = [shop('calls: { orders: { fallback: other } }'), ...STORES];
+    expect(runDesign(design(parts, FRESH, '', MIX)).verdicts).toMatchObject([
+      { status: 'held', components: ['orders'] },
+    ]);
+    expect(statuses(runDesign(design(parts, FRESH, '{ crash: orders, at: 2s }', MIX))).reads).toBe('violated');
+  });
+
+  test.each([
+    ['shop: { type: load balancer, calls: [orders, other] }', '', 'violated'],
+    [shop('calls: { orders: { for: writes }, other: { for: reads } }'), '', 'violated'],
+    [shop('endpoints: { a: { calls: orders }, b: { calls: other } }'), ', endpoints: [a, b]', 'held'],
+    [shop('calls: [orders, { other: { share: 50% } }]'), '', 'held'],
+  ])('of two stores behind %s%s are %s', (front, endpoints, status) => {
+    expect(runDesign(design([front, ...STORES], FRESH, '', MIX + endpoints)).status).toBe(status);
+  });
+});
+
+describe('a queue that loses messages', () => {
+  const parts = [
+    shop('endpoints: { buy: { calls: jobs }, mail: { calls: post } }'),
+    'jobs: { type: queue }',
+    'worker: { type: workers, queue: jobs, service time: 150ms, calls: back }',
+    'back: { type: server, endpoints: { buy: { calls: cards }, mail: { calls: post } } }',
+    'cards: { type: payment service }',
+    'post: { type: courier }',
+  ];
+
+  test('violates the checks of the components that they were bound for, and its delay', () => {
+    const all = 'messages: never lost, payments: charged once, effects: exactly once, queue delay: < 2s';
+    const result = runDesign(design(parts, all, '{ wipe: jobs, at: 2500ms, for: 10ms }', 'endpoints: [buy, mail]'));
+    expect(statuses(result)).toEqual({
+      messages: 'violated',
+      payments: 'violated',
+      effects: 'held',
+      'queue delay': 'violated',
+    });
+  });
+});
+
+test.each([
+  ['', 'held'],
+  ['{ wipe: [jobs, post, other], at: 2s, for: 10ms }', 'violated'],
+])('checks with an explicit scope, with the faults [%s], are %s', (faults, status) => {
+  const parts = [shop('calls: [jobs, post, other]'), 'jobs: { type: queue }', 'post: { type: courier }', OTHER];
+  const [buyers, jobs, post] = ['buyers', 'jobs', 'post'].map((id) => ({ id }));
+  const scope = { writers: [buyers] };
+  const own = [
+    checks.noMessageLost({ name: 'messages', scope, queue: jobs }),
+    checks.exceptDeadLetters(
+      [jobs],
+      checks.exactlyOnceEffects({ name: 'effects', scope, effects: checks.courierDeliveries(post) }),
+    ),
+    checks.withoutUnknownReads(
+      checks.withinScope({ ...scope, readers: [buyers] }, linearizable(register(), { name: 'reads' })),
+    ),
+  ];
+  const scenario = scenarioFrom(design(parts, DURABLE, faults, 'reads: 50%, keys: 10'));
+  expect(statuses(run({ ...scenario, checks: () => own }, { seed: '1' }))).toMatchObject({
+    messages: status,
+    effects: status,
+    reads: status,
+  });
+});
