@@ -68,6 +68,13 @@ const DEFAULT_USER = `	if u.Username == "" {
 	}
 `;
 
+/** Go rejects a child process without a system call, so the host would not know that the program wanted one. */
+const REPORT_CHILD_IMPORT = `
+//go:wasmimport orrery child_rejected
+//go:noescape
+func reportChild(path string) uint32
+`;
+
 const CHANGES: readonly (readonly [file: string, change: Change])[] = [
   ['syscall/net_fake.go', replace('type Sockaddr any', SOCKET_TYPES)],
   ['syscall/net_wasip1.go', replace('func Socket(', SOCKET_CALLS)],
@@ -80,6 +87,8 @@ const CHANGES: readonly (readonly [file: string, change: Change])[] = [
   ['internal/syscall/unix/net_wasip1.go', replace('func RecvfromInet4(', DATAGRAM_CALLS)],
   ['internal/poll/sockopt.go', include],
   ['os/executable_wasm.go', replace('func executable(', EXECUTABLE)],
+  ['os/exec/exec.go', edit(/^func \(c \*Cmd\) (Start|Std\w+Pipe)\(\) .*\{$/gm, '$& reportChild(c.Path)')],
+  ['os/exec/exec.go', (text) => text + REPORT_CHILD_IMPORT],
   ['os/user/lookup_stubs.go', edit(/^\t\/\/ On Android, return a dummy user/m, `${DEFAULT_USER}$&`)],
   ['os/signal/signal_unix.go', replace('func enableSignal(', SIGNALS)],
   // This call waits for the runtime's signal queue, which is not used.

@@ -8,6 +8,7 @@ import {
   type ReportsGaps,
   type ReportsStartUp,
 } from '../../sim/index.ts';
+import { SET_UP_PROBLEMS, type ReportsSetUp } from '../../sim/check/core/set-up-problems.ts';
 import { SEGMENT_KINDS, type Segment } from '../network/segment.ts';
 import { restoreGlobals, shareGlobals } from '../realm/globals.ts';
 import { assertDrainable } from '../realm/turn.ts';
@@ -29,10 +30,13 @@ const fresh = (): ProgramState => ({
 export function programActor(
   park: ProgramWorld,
   machine: string,
-): Actor<ProgramState, ProgramProtocol> & ReportsStartUp & ReportsGaps {
+): Actor<ProgramState, ProgramProtocol> & ReportsStartUp & ReportsGaps & ReportsSetUp {
   const hosted = (ctx: Ctx): Incarnation => park.running.get(ctx.self.id) as Incarnation;
-  const take = (state: ProgramState, segment: Segment, ctx: Ctx): void =>
-    hosted(ctx).step(state, (own) => own.receive(segment));
+  const take = (state: ProgramState, segment: Segment, ctx: Ctx): void => {
+    const life = hosted(ctx);
+    if (segment.data !== undefined) life.refusals.worked();
+    life.step(state, (own) => own.receive(segment));
+  };
   const actor = defineActor<ProgramState, ProgramProtocol>({
     role: 'program',
     init: fresh,
@@ -64,6 +68,7 @@ export function programActor(
     ...actor,
     [START_UP_FAILURE]: (node, now) => park.running.get(node)?.startUps.failure(now),
     [SIMULATION_GAP]: () => park.running.get(machine)?.gap,
+    [SET_UP_PROBLEMS]: () => park.running.get(machine)?.setUpProblems,
   };
 }
 

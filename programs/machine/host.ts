@@ -28,6 +28,8 @@ export interface Host extends MachineServices {
   print(line: string, stream: OutputStream): void;
   /** Passes a line of the standard output to `receive` instead of printing it. */
   pipe(line: string, receive: (line: string) => void): void;
+  /** Reports a lookup of a host name that no machine has. */
+  lookupFailed(name: string): void;
   /** Reports that the process has ended. */
   exited(code: number): void;
 }
@@ -39,6 +41,8 @@ export interface MachineProcess {
   readonly exitCode: number | undefined;
   /** The message about the unsupported feature that made the process fail, if one did. */
   readonly refusal: string | undefined;
+  /** Whether an uncaught error, a panic or a trap has ended it. */
+  readonly hasCrashed: boolean;
   /** Its `error` is the message that best explains a failure. */
   readonly cause: { readonly error: string | undefined };
   /** Whether the main module is still in a top-level `await`. */

@@ -3,12 +3,14 @@
  * one named timer, and files are records on the node's disk, so all faults, checks and searches apply.
  */
 import type { Context, Invocation, NodeRef, Op, Signal, SimulationGap, World } from '../../sim/index.ts';
+import type { SetUpProblems } from '../../sim/check/core/set-up-problems.ts';
 import type { Storage } from '../files/storage.ts';
 import { recorded, type Recorder } from '../history/recorder.ts';
 import type { TrafficWatcher } from '../network/network.ts';
 import { sizeOf, type Segment } from '../network/segment.ts';
 import type { Program } from '../runtime/program.ts';
 import type { Settings } from '../runtime/settings.ts';
+import { CaughtRefusals } from './caught-refusals.ts';
 import { extendDigest } from './digest.ts';
 import { ExitLog } from './exit-log.ts';
 import type { Addresses, Host, OutputStream } from './host.ts';
@@ -16,6 +18,7 @@ import { Machine } from './machine.ts';
 import { exitReason, Sessions } from './sessions.ts';
 import { StartUpLog } from './start-up-log.ts';
 import type { ProgramProtocol, ProgramState } from './state.ts';
+import { UnknownHosts } from './unknown-hosts.ts';
 
 /** All programs of one `machines()` call. */
 export interface ProgramWorld {
@@ -51,6 +54,10 @@ export class Incarnation implements Host {
   readonly startUps: StartUpLog;
   /** Shared by all incarnations of this node. */
   readonly exits: ExitLog;
+  /** Shared by all incarnations of this node. */
+  readonly refusals: CaughtRefusals;
+  /** Shared by all incarnations of this node. */
+  readonly unknownHosts: UnknownHosts;
   /** The first death of a program on this node that was due to a feature that Orrery does not simulate. */
   gap: SimulationGap | undefined;
   private readonly park: ProgramWorld;
@@ -81,10 +88,13 @@ export class Incarnation implements Host {
     const { addresses, nodes, programs } = park;
     this.addresses = addresses;
     this.address = addresses[this.name] as string;
-    this.startUps = park.running.get(this.name)?.startUps ?? new StartUpLog();
-    this.exits = park.running.get(this.name)?.exits ?? new ExitLog();
-    this.gap = park.running.get(this.name)?.gap;
-    park.running.get(this.name)?.machine.process?.release?.();
+    const previous = park.running.get(this.name);
+    this.startUps = previous?.startUps ?? new StartUpLog();
+    this.exits = previous?.exits ?? new ExitLog();
+    this.refusals = previous?.refusals ?? new CaughtRefusals();
+    this.unknownHosts = previous?.unknownHosts ?? new UnknownHosts();
+    this.gap = previous?.gap;
+    previous?.machine.process?.release?.();
     this.byAddress = Object.fromEntries(
       Object.entries(addresses).map(([name, at]) => [at, nodes[name] as NodeRef<ProgramProtocol>]),
     );
@@ -99,9 +109,20 @@ export class Incarnation implements Host {
     };
     this.api = {
       publish: (facts: Readonly<Record<string, unknown>>) => this.publish(facts),
-      operation: <T>(invocation: Invocation, work: () => Promise<T> | T) => recorded(this.recorder, invocation, work),
+      operation: <T>(invocation: Invocation, work: () => Promise<T> | T) => {
+        this.refusals.worked();
+        return recorded(this.recorder, invocation, work);
+      },
     };
     this.machine = new Machine(this, programs[this.name] as Program, (text, detail) => this.fold(text, detail));
+  }
+
+  get setUpProblems(): SetUpProblems {
+    const { warnings = [], onlyErrors } = this.unknownHosts.problemsOf(this.name);
+    const { suspect } = this.refusals;
+    const caught =
+      suspect === undefined ? [] : [`before the program on ${this.name} failed, it caught this error: ${suspect}`];
+    return { warnings: [...warnings, ...caught], onlyErrors };
   }
 
   // Event handling.
@@ -109,6 +130,7 @@ export class Incarnation implements Host {
   /** Starts a process. */
   start(state: ProgramState): void {
     this.startUps.booted(this.now());
+    this.refusals.started();
     state.exitCode = null;
     delete state.signal;
     state.facts = {};
@@ -181,7 +203,9 @@ export class Incarnation implements Host {
     state.digest = this.digest;
     if (network.tcp.hasChanged) {
       network.tcp.hasChanged = false;
-      state.ports = [...network.tcp.ports];
+      const ports = [...network.tcp.ports];
+      if (ports.length > state.ports.length) this.refusals.worked();
+      state.ports = ports;
       this.hasListened ||= state.ports.length > 0;
       state.connections = [...network.tcp.connections].map(
         ({ port, peer, peerPort }) => `${port} → ${network.nameOf(peer) ?? peer}:${peerPort}`,
@@ -195,6 +219,7 @@ export class Incarnation implements Host {
 
   private publish(facts: Readonly<Record<string, unknown>>): void {
     if (this.machine.process?.exitCode !== undefined) return;
+    this.refusals.worked();
     this.out(() => {
       const { state } = this;
       if (state !== undefined) state.facts = { ...state.facts, ...facts };
@@ -224,6 +249,7 @@ export class Incarnation implements Host {
   }
   send(peer: string, segment: Segment): void {
     const to = this.byAddress[peer] as NodeRef<ProgramProtocol>;
+    if (segment.kind === 'connect' || segment.kind === 'datagram') this.refusals.worked();
     this.out(() => this.ctx.send(to, segment.kind, segment, { sizeBytes: sizeOf(segment) }));
   }
   print(line: string, stream: OutputStream): void {
@@ -237,6 +263,7 @@ export class Incarnation implements Host {
     });
   }
   pipe(line: string, receive: (line: string) => void): void {
+    this.refusals.worked();
     this.out(() => {
       this.fold(line);
       receive(line);
@@ -247,6 +274,15 @@ export class Incarnation implements Host {
   }
   uses(name: string, version: string): void {
     this.ctx.uses(name, version);
+  }
+  refused(message: string): void {
+    this.refusals.refused(message, this.now());
+  }
+  responded(isSuccess: boolean): void {
+    this.unknownHosts.responded(isSuccess, this.now());
+  }
+  lookupFailed(name: string): void {
+    this.unknownHosts.lookedUp(name);
   }
   exited(code: number): void {
     const { process } = this.machine;
@@ -262,8 +298,7 @@ export class Incarnation implements Host {
     const signal = this.arriving;
     const reason = process?.isEvaluating === true ? exitReason(code, this.sessions.hasWithheld) : '';
     // A repro of 0.2.0 keeps its verdict.
-    if (process?.refusal !== undefined && signal === undefined && !this.park.world.legacyPrograms)
-      this.gap ??= { at: this.now(), reason: `the program died: ${process.refusal}` };
+    if (signal === undefined && !this.park.world.legacyPrograms) this.gap ??= this.gapOfExit(code);
     // A server is expected to run until a signal stops it.
     const isUnexpected = signal === undefined && (code !== 0 || (this.hasListened && !this.wasSignalled));
     this.out(() => {
@@ -274,6 +309,15 @@ export class Incarnation implements Host {
       this.ctx.note(`the program has ended with ${signal ?? `exit code ${code}${reason}`}`);
       this.ctx.exit(`exit code ${code}`);
     });
+  }
+
+  private gapOfExit(code: number): SimulationGap | undefined {
+    const { process } = this.machine;
+    const at = this.now();
+    if (process?.refusal !== undefined) return { at, reason: `the program died: ${process.refusal}` };
+    const caught = this.wasSignalled ? undefined : this.refusals.ended(code, process?.hasCrashed === true, at);
+    if (caught === undefined) return undefined;
+    return { at, reason: `the program ended with exit code ${code} after it caught this error: ${caught}` };
   }
 
   // Waiting for the disk.

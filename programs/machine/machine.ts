@@ -41,6 +41,7 @@ export class Machine implements Platform {
       ...{ address, addresses, loop, fold, program, settings: host.settings, watcher: host.watcher },
       now: () => host.now(),
       send: (peer, segment) => host.send(peer, segment),
+      lookupFailed: (name) => host.lookupFailed(name),
       print: (line) => host.print(line, 'stderr'),
     });
     this.files = new Files({ storage: host.storage, project: program, wall: () => host.wall() });

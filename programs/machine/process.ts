@@ -23,6 +23,7 @@ export class ProgramProcess implements MachineProcess, ProcessServices {
   exitCode: number | undefined;
   /** The message about the unsupported feature that made the process fail, if one did. */
   refusal: string | undefined;
+  hasCrashed = false;
   readonly cause: ExitCause = new ExitCause();
   readonly stdin: StandardInput = { unread: '' };
   readonly sourceLines: SourceLines = new SourceLines();
@@ -107,6 +108,7 @@ export class ProgramProcess implements MachineProcess, ProcessServices {
     if (fatal !== undefined) this.write(2, `Uncaught ${fatal}\n`);
     const refusal = code === 0 ? undefined : this.cause.refusal(fatal, this.platform.host.now());
     this.refusal = refusal && this.output.plain(refusal);
+    this.hasCrashed = fatal !== undefined;
     this.exitCode = code;
     for (const worker of this.workers) worker.terminate(1);
     for (const release of this.releases.splice(0)) release();

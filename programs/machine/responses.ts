@@ -4,26 +4,31 @@ import type { ServerHttp2Stream } from 'node:http2';
 import { isServerError } from '../network/status.ts';
 import type { Feature, Thread } from '../runtime/thread.ts';
 
-function isError({ sentHeaders, sentTrailers }: ServerHttp2Stream): boolean {
-  const grpcStatus = sentTrailers?.['grpc-status'] ?? sentHeaders['grpc-status'];
-  return isServerError(Number(sentHeaders[':status']), Number(grpcStatus));
-}
+const statusesOf = ({ sentHeaders, sentTrailers }: ServerHttp2Stream): [status: number, grpcStatus: number] => [
+  Number(sentHeaders[':status']),
+  Number(sentTrailers?.['grpc-status'] ?? sentHeaders['grpc-status'] ?? 0),
+];
 
 interface Response {
   readonly statusCode: number;
   _finish(): void;
 }
 
-export const responsesFeature = ({ program: { onResponse } }: Thread): Feature =>
-  onResponse === undefined ? {} : reportingTo(onResponse);
+export function responsesFeature({ program: { onResponse }, machine }: Thread): Feature {
+  if (onResponse === undefined) return {};
+  return reportingTo((status, grpcStatus) => {
+    onResponse(isServerError(status, grpcStatus));
+    machine.responded(status < 400 && grpcStatus === 0);
+  });
+}
 
-const reportingTo = (onResponse: (isError: boolean) => void): Feature => ({
+const reportingTo = (onResponse: (status: number, grpcStatus: number) => void): Feature => ({
   loaded: {
     _http_server({ ServerResponse }) {
       const { prototype } = ServerResponse as { readonly prototype: Response };
       const { _finish: finish } = prototype;
       prototype._finish = function () {
-        onResponse(this.statusCode >= 500);
+        onResponse(this.statusCode, 0);
         finish.call(this);
       };
     },
@@ -32,7 +37,7 @@ const reportingTo = (onResponse: (isError: boolean) => void): Feature => ({
       const inherited = Object.getPrototypeOf(prototype) as EventEmitter;
       prototype.emit = function (event, ...args: unknown[]) {
         const stream = args[0] as ServerHttp2Stream;
-        if (event === 'stream') stream.once('close', () => stream.sentHeaders && onResponse(isError(stream)));
+        if (event === 'stream') stream.once('close', () => stream.sentHeaders && onResponse(...statusesOf(stream)));
         return inherited.emit.call(this, event, ...args);
       };
     },

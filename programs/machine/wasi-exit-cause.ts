@@ -42,6 +42,10 @@ export class WasiExitCause {
     return panic.frame === undefined ? panic.text : `${panic.text} (${panic.frame})`;
   }
 
+  get hasPanicked(): boolean {
+    return this.panic !== undefined;
+  }
+
   printed(line: string, stream: OutputStream, now: number): void {
     if (this.panic !== undefined && now - this.panic.at > RECENT) this.panic = undefined;
     this.lastPrintedAt = now;

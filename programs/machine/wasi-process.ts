@@ -25,6 +25,7 @@ export class WasiProcess implements MachineProcess, Owner {
   readonly isEvaluating = false;
   exitCode: number | undefined;
   refusal: string | undefined;
+  hasCrashed = false;
   private readonly wasi: WasiProgram;
   private readonly system: System;
   private readonly output: Output;
@@ -105,6 +106,7 @@ export class WasiProcess implements MachineProcess, Owner {
     const code =
       ending.kind === 'exit' ? ending.code & 0xff : codeOfSignal(ending.kind === 'signal' ? ending.name : 'SIGABRT');
     this.refusal = fatal ?? (code === 0 ? undefined : this.cause.refusal(machine.now()));
+    this.hasCrashed = ending.kind === 'trap' || this.cause.hasPanicked;
     this.exitCode = code;
     this.loop.stop();
     this.system.descriptors.closeAll();

@@ -27,7 +27,12 @@ function matches(pattern: readonly string[], labels: readonly string[]): boolean
 
 const specificity = (pattern: readonly string[]): number => pattern.filter((label) => label !== '*').length;
 
+/** The names of services and of reverse lookups, which are not host names. */
+const NO_HOST = /^_|^$|\.arpa$/;
+
 export class Names {
+  /** Called when `resolve` gets a host name that the scenario does not define. */
+  onUnknown: ((name: string) => void) | undefined;
   private readonly addresses: Readonly<Record<string, string>>;
   private readonly configured: ReadonlyMap<string, DnsName>;
   private readonly now: () => number;
@@ -67,8 +72,10 @@ export class Names {
   /** Returns undefined if the name does not exist. A configured name takes precedence over a machine's, and both over wildcards. */
   resolve(text: string): Resolution | undefined {
     const found = this.inFixedOrder(text);
-    if (found?.rotates !== true) return found;
     const key = normalizeName(text);
+    // A configured name has been fetched even if it has no machines at this time.
+    if (found === undefined && !this.fetched.has(key) && !NO_HOST.test(key)) this.onUnknown?.(key);
+    if (found?.rotates !== true) return found;
     const count = this.lookups.get(key) ?? 0;
     this.lookups.set(key, count + 1);
     const first = (this.rotation + count) % found.machines.length;

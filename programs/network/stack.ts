@@ -30,6 +30,8 @@ export interface NetworkCard {
   fold(text: string, detail: number): void;
   /** Adds a line to the machine's output. */
   print(line: string): void;
+  /** Reports a lookup of a host name that no machine has. */
+  lookupFailed(name: string): void;
 }
 
 export class NetworkStack implements Network {
@@ -56,6 +58,7 @@ export class NetworkStack implements Network {
     this.udp = new Udp(this);
     const position = Object.values(card.addresses).indexOf(card.address);
     this.names = new Names(card.addresses, card.settings.names, () => card.now(), position, card.settings.successorOf);
+    this.names.onUnknown = (name) => card.lookupFailed(name);
     this.poller = new Poller(card.loop);
   }
 

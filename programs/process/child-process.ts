@@ -6,7 +6,7 @@ import type { EventEmitter } from 'node:events';
 import type * as Stream from 'node:stream';
 import { sharedModule } from '../realm/turn.ts';
 import type { Feature, Thread } from '../runtime/thread.ts';
-import { refusal } from '../runtime/unsupported.ts';
+import { recordedRefusal } from '../runtime/unsupported.ts';
 import { errno } from './node-errors.ts';
 
 interface SpawnOptions {
@@ -17,7 +17,7 @@ interface SpawnOptions {
 
 function spawnError({ file, args }: SpawnOptions): Error {
   const instead = 'run that program on a machine of its own, or turn off the feature that starts it';
-  return Object.assign(refusal(`the child process \`${args.join(' ')}\``, instead), {
+  return Object.assign(recordedRefusal(`the child process \`${args.join(' ')}\``, instead), {
     path: file,
     spawnargs: args.slice(1),
   });
@@ -89,7 +89,7 @@ function makeCluster(thread: Thread): object {
     fork(): never {
       const instead =
         "turn off the program's cluster mode or make the worker's file `main`, with one machine per worker";
-      throw refusal('cluster.fork', instead);
+      throw recordedRefusal('cluster.fork', instead);
     },
   });
   return cluster;

@@ -3,7 +3,7 @@ import { EventEmitter } from 'node:events';
 import { bindingOf } from '../realm/internals.ts';
 import { asHost, sharedModule } from '../realm/turn.ts';
 import type { ProcessObject, Thread } from '../runtime/thread.ts';
-import { refusal } from '../runtime/unsupported.ts';
+import { recordedRefusal, refusal } from '../runtime/unsupported.ts';
 import { activeResources, makeReport } from './diagnostics.ts';
 import { makeEnv } from './env.ts';
 import { kill, PARENT_PID, stateOf } from './methods-binding.ts';
@@ -143,7 +143,7 @@ function otherMethods(thread: Thread): object {
     },
     binding: legacyBinding,
     dlopen(): never {
-      throw refusal('a native addon', 'use a JavaScript or WebAssembly version');
+      throw recordedRefusal('a native addon', 'use a JavaScript or WebAssembly version');
     },
   };
 }

@@ -8,6 +8,12 @@ const MAX_FRAMES = 100;
 const INTERMEDIARIES =
   /^(?:bindings|node-gyp-build(?:-optional-packages)?|(?:@mapbox\/)?node-pre-gyp|(?:require|import)-in-the-middle|pirates|graceful-fs|cross-spawn|@opentelemetry\/instrumentation.*)$/;
 
+/** These addons only speed up or extend the packages that try to load them. */
+const OPTIONAL_ADDONS =
+  /^(?:@?(?:msgpackr|cbor)-extract(?:\/.*)?|bufferutil|utf-8-validate|cpu-features|ssh2|fsevents|dtrace-provider)$/;
+
+export const isOptionalAddon = (name: string): boolean => OPTIONAL_ADDONS.test(name);
+
 const STUB = 'replace it with a stub';
 
 /** Advice by package. A string that starts with `=` names a package with the same API. */

@@ -1,7 +1,8 @@
 /** Reports features that a simulated machine does not have. */
 import { basename } from 'node:path';
-import { sharedModule } from '../realm/turn.ts';
-import { adviceFor, packageOf, packagesOnStack } from './culprit.ts';
+import { currentMachine, sharedModule } from '../realm/turn.ts';
+import { adviceFor, isOptionalAddon, packageOf, packagesOnStack } from './culprit.ts';
+import type { Thread } from './thread.ts';
 
 const CANNOT_RUN = 'cannot run in a simulated machine';
 
@@ -17,6 +18,13 @@ function refusalBy(packages: readonly string[], what: string, instead: string): 
 
 /** Creates the error for an unsupported feature, which names the package that used it and says what to do instead. */
 export const refusal = (what: string, instead: string): Error => refusalBy(packagesOnStack(), what, instead);
+
+/** Like `refusal`, and records the error, because programs tend to catch those about addons and child processes. */
+export function recordedRefusal(what: string, instead: string, packages: readonly string[] = packagesOnStack()): Error {
+  const error = refusalBy(packages, what, instead);
+  if (!packages.some(isOptionalAddon)) (currentMachine() as Thread | undefined)?.machine.refused(error.message);
+  return error;
+}
 
 /**
  * Returns the line of a text that reports an unsupported feature. The text is searched, because libraries copy the
@@ -38,7 +46,7 @@ function packagesOfAddon(file: string): string[] {
 
 /** Creates the error for a native addon. A package can catch it and fall back to JavaScript. */
 export const addonRefusal = (file: string): Error =>
-  refusalBy(packagesOfAddon(file), `the native addon ${basename(file)}`, NO_ADDON);
+  recordedRefusal(`the native addon ${basename(file)}`, NO_ADDON, packagesOfAddon(file));
 
 /** Returns advice to append to the message about an addon that has not been built. */
 export const addonAdvice = (file: string): string =>

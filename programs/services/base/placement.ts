@@ -1,11 +1,16 @@
 /** Runs the server of a service as the program of a machine. */
 import { SIMULATION_GAP, type Context, type ReportsGaps, type SimulationGap } from '../../../sim/index.ts';
+import { SET_UP_PROBLEMS, type ReportsSetUp } from '../../../sim/check/core/set-up-problems.ts';
 import { builtInProgram, withContext, type Placement } from '../../load/placement.ts';
 import type { ProgramState } from '../../machine/state.ts';
 import type { Thread } from '../../runtime/thread.ts';
+import { ErrorWatch } from './error-watch.ts';
 import type { ServiceHost } from './host.ts';
-import { reportRequest, serviceIdentity } from './requests.ts';
+import { reportRequest, serviceIdentity, watchedRequest } from './requests.ts';
 import type { ServiceMachine, ServicePlace } from './service.ts';
+
+/** The machines of a service share one place in each run. */
+const watches = new WeakMap<ServicePlace, ErrorWatch>();
 
 /** `nameOf` returns the name of the machine that has an address. */
 export function placeService(
@@ -17,7 +22,12 @@ export function placeService(
   let ctx: Context<ProgramState>;
   let first: SimulationGap | undefined;
   const gap = (reason: string): void => void (first ??= { at: place.now(), reason });
-  const gaps: ReportsGaps = { [SIMULATION_GAP]: () => first };
+  const watch = watches.get(place) ?? new ErrorWatch(product, place);
+  watches.set(place, watch);
+  const reports: ReportsGaps & ReportsSetUp = {
+    [SIMULATION_GAP]: () => first,
+    [SET_UP_PROBLEMS]: () => watch.problems,
+  };
   return {
     program: builtInProgram(place.folder, place.name, (thread) => {
       // An error in Orrery's own server must not look like a crash of the real one.
@@ -25,12 +35,12 @@ export function placeService(
         gap(`the server failed with ${error instanceof Error ? error.stack : String(error)}`),
       );
       thread.loop.hold(place, true);
-      start(hostOf(thread, ctx, gap, nameOf));
+      start(hostOf(thread, ctx, gap, watch, nameOf));
     }),
     adapt: (actor) => ({
       ...withContext(actor, (own) => (ctx = own)),
       ...serviceIdentity(product, place.name),
-      ...gaps,
+      ...reports,
     }),
   };
 }
@@ -39,6 +49,7 @@ const hostOf = (
   thread: Thread,
   ctx: Context<ProgramState>,
   gap: ServiceHost['gap'],
+  watch: ErrorWatch,
   nameOf: (address: string) => string | undefined,
 ): ServiceHost => ({
   thread,
@@ -57,6 +68,6 @@ const hostOf = (
     const address = remoteAddress.replace(/^::ffff:/, '');
     return `${nameOf(address) ?? address}:${remotePort}`;
   },
-  request: (session, text) => reportRequest(ctx, session, text),
+  request: (session, text) => watchedRequest(reportRequest(ctx, session, text), text, watch),
   log: (line) => thread.owner.write(1, `${line}\n`),
 });

@@ -1,6 +1,6 @@
 /**
  * Reports the requests that a service handles. Every run counts them and measures their latency. Only a recorded run
- * decodes them. Nothing here reaches the digest.
+ * decodes them all. Nothing here reaches the digest.
  */
 import {
   SERVICE_NAME,
@@ -10,6 +10,7 @@ import {
   type RequestWait,
 } from '../../../sim/index.ts';
 import type { ProgramState } from '../../machine/state.ts';
+import type { ErrorWatch } from './error-watch.ts';
 import type { ServiceRequest } from './host.ts';
 
 type Ctx = Context<ProgramState>;
@@ -35,6 +36,19 @@ export const serviceIdentity = (product: string, service: string) => ({
 export function reportRequest(ctx: Ctx, session: string, text: () => string): ServiceRequest {
   const { recording } = ctx;
   return new MeasuredRequest(ctx, recording && new LoggedRequest(ctx, recording, session, text));
+}
+
+/** Passes a request's response to `watch` as well. */
+export function watchedRequest(request: ServiceRequest, text: () => string, watch: ErrorWatch): ServiceRequest {
+  if (watch.hasSucceeded) return request;
+  return {
+    waits: (reason, holders) => request.waits(reason, holders),
+    resumes: () => request.resumes(),
+    ends(result, isError = false) {
+      watch.answered(decoded(text, MAX_TEXT), decoded(result, MAX_RESULT), isError);
+      request.ends(result, isError);
+    },
+  };
 }
 
 class MeasuredRequest implements ServiceRequest {

@@ -6,6 +6,7 @@ import type { NetworkStack } from '../../network/stack.ts';
 import type { EventLoop, Task } from '../../realm/event-loop.ts';
 import type { Binary, Program } from '../../runtime/program.ts';
 import type { MachineServices } from '../../runtime/thread.ts';
+import { refusalText } from '../../runtime/unsupported.ts';
 import { ERRNO, WASI } from '../abi.ts';
 import { engine } from '../binary/engine.ts';
 import { Clock } from '../clock.ts';
@@ -181,7 +182,15 @@ export class System implements WasiContext {
         return this.signals.deliver(name) ? 0 : this.end({ kind: 'signal', name });
       },
     };
-    return [{ [WASI]: wasi, orrery: this.signals.calls(this) }, socketImports(this, fs, () => pacer.transferred())];
+    const orrery = {
+      ...this.signals.calls(this),
+      child_rejected: (path: number, length: number) => {
+        const what = `the child process \`${this.memory.range(path, length).toString()}\``;
+        owner.machine.refused(refusalText(what, 'run that program on a machine of its own'));
+        return 0;
+      },
+    };
+    return [{ [WASI]: wasi, orrery }, socketImports(this, fs, () => pacer.transferred())];
   }
 
   /** Returns the function that the program imports for a call. */

@@ -1,6 +1,7 @@
 /** Finds the responses of a server in its cleartext HTTP/1 and HTTP/2 connections. */
 import { PREFACE } from '../../http2/protocol/frames.ts';
 import type { Tap } from '../../network/network.ts';
+import type { MachineServices } from '../../runtime/thread.ts';
 import type { Decoder, Messages } from '../../steps/decoder.ts';
 import { httpDecoder } from '../../steps/http.ts';
 import { http2Decoder } from '../../steps/http2.ts';
@@ -9,13 +10,16 @@ import { http2Decoder } from '../../steps/http2.ts';
 const START = 4;
 
 /** Returns a tap for an accepted connection. It ignores other protocols. */
-export function responseTap(onResponse: (isError: boolean) => void): Tap {
+export function responseTap(onResponse: (isError: boolean) => void, machine: MachineServices): Tap {
   let decoder: Decoder | undefined;
   /** What each side has sent before the protocol is known. An HTTP/2 server can be the first to write. */
   let early: { read: string; written: string } | undefined = { read: '', written: '' };
   const messages: Messages = {
     request: (name) => ({ name }),
-    response: (_call, _isError, isServerError) => onResponse(isServerError === true),
+    response: (_call, isError, isServerError) => {
+      onResponse(isServerError === true);
+      machine.responded(!isError);
+    },
     message: () => {},
     upgraded: () => (decoder = undefined),
   };

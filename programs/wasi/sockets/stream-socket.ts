@@ -38,7 +38,7 @@ export abstract class StreamSocket<S extends ByteStream> extends Socket {
     const socket = this.adopt(stream);
     const { onResponse } = this.context.program;
     socket.stream = stream;
-    socket.responses = onResponse && responseTap(onResponse);
+    socket.responses = onResponse && responseTap(onResponse, this.context.machine);
     return socket;
   }
 

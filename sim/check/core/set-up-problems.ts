@@ -1,0 +1,50 @@
+/** Reports mistakes in a scenario's set-up, such as a missing table, that leave a part of the system untested. */
+import type { Micros } from '../../base/time.ts';
+import type { World } from '../../world/world.ts';
+import type { Verdict } from './verdict.ts';
+
+/** A component that has answered requests, but only with errors. */
+interface OnlyErrors {
+  readonly component: string;
+  /** The time of the first error. */
+  readonly since: Micros;
+  readonly message: string;
+}
+
+export interface SetUpProblems {
+  readonly warnings?: readonly string[];
+  readonly onlyErrors?: OnlyErrors | undefined;
+}
+
+/** The key under which the actors of programs and services report such mistakes. */
+export const SET_UP_PROBLEMS: unique symbol = Symbol.for('orrery.setUpProblems');
+
+export interface ReportsSetUp {
+  /** Called when the run ends. */
+  [SET_UP_PROBLEMS](): SetUpProblems | undefined;
+}
+
+/** A client needs some time to react to an error, for example by creating the missing table. */
+const REACTION: Micros = 1_000_000;
+
+const problemsIn = ({ nodes }: World): readonly SetUpProblems[] =>
+  nodes.flatMap(({ actor }) => (actor.spec as Partial<ReportsSetUp>)[SET_UP_PROBLEMS]?.() ?? []);
+
+export const setUpWarnings = (world: World): readonly string[] => [
+  ...new Set(problemsIn(world).flatMap(({ warnings = [] }) => warnings)),
+];
+
+/**
+ * Returns an undecided verdict for each component that answered only with errors. If a fault may be the cause, the
+ * verdict counts as not evaluated, so that one such schedule does not make a whole search undecided.
+ */
+export function setUpVerdicts(world: World, firstFaultAt: Micros = Infinity): readonly Verdict[] {
+  const all = problemsIn(world).flatMap(({ onlyErrors }) => onlyErrors ?? []);
+  return all
+    .filter(({ component }, i) => all.findIndex((one) => one.component === component) === i)
+    .map(({ component, since, message }): Verdict => {
+      const check = `${component} serves requests`;
+      const mayBeFault = firstFaultAt < since + REACTION;
+      return { check, id: check, kind: 'always', status: 'undecided', ...(mayBeFault && { unjudged: true }), message };
+    });
+}
