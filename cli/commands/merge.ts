@@ -1,5 +1,6 @@
 /** `orrery merge`: combines the shards of a search. */
 import { dirname, join } from 'node:path';
+import { printable } from '../../reports/base/markup.ts';
 import { ConfigError } from '../../sim/index.ts';
 import { Exit, type ExitCode } from '../host/exit-codes.ts';
 import { readJson } from '../host/files.ts';
@@ -17,6 +18,8 @@ import {
   type SearchFile,
 } from '../search/search-file.ts';
 import { ResultFiles } from '../search/result-files.ts';
+import { compareShards, compareWithLocal } from '../search/shard-code.ts';
+import { isNewNotice } from '../host/node-flags.ts';
 import type { Terminal } from '../host/terminal.ts';
 import type { PageKind } from '../args/shared-options.ts';
 
@@ -39,7 +42,11 @@ export async function mergeSearches(args: MergeArguments, terminal: Terminal): P
   const joined = read
     .map(({ path, file }) => movedSearchFile(file, dirname(path), dirname(target)))
     .reduce(mergeSearchFiles);
-  const one = await sourceOf(joined, target, args.scenario, terminal);
+  compareShards(read, (line) => isNewNotice(line) && terminal.err(line));
+  const found = await sourceOf(joined, target, args.scenario, terminal);
+  const obstacle = found && (await compareWithLocal(joined, found));
+  if (obstacle !== undefined) terminal.err(printable(`no HTML reports: ${obstacle}`));
+  const one = obstacle === undefined ? found : undefined;
   const merged = await asOneSearch(joined, one, dirname(target), terminal);
   const of = merged.parts[0]?.of ?? 1;
   if (merged.parts.length < of)
@@ -65,7 +72,7 @@ async function asOneSearch(
   const { record, ...file } = joined;
   if (record === undefined) return joined;
   const investigator =
-    one === undefined ? undefined : new Investigator({ one, search: file, budget: record, limit: LIMIT_MS });
+    one === undefined ? undefined : new Investigator({ one, search: joined, budget: record, limit: LIMIT_MS });
   const found = await mergeFindings(record, {
     wasEnded: file.unexamined > 0 || file.parts.some(({ interrupted = false }) => interrupted),
     lookInto: investigator && ((wanted) => investigator.lookInto(wanted)),

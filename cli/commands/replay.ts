@@ -1,9 +1,9 @@
 /** `orrery replay`: reruns a repro and reports whether the run is identical. */
 import { dirname, join, relative, resolve } from 'node:path';
-import { replay, type Repro } from '../../sim/index.ts';
+import { replay } from '../../sim/index.ts';
 import { inOwnTurn } from '../../programs/realm/own-turn.ts';
 import type { RunEntry } from '../../reports/formats/entry.ts';
-import { isDigest } from '../../reports/analysis/versions.ts';
+import { changedUses } from '../load/uses.ts';
 import { printable } from '../../reports/base/markup.ts';
 import { replayCommandFor } from '../load/command-text.ts';
 import { ExitCode } from '../host/exit-codes.ts';
@@ -15,7 +15,7 @@ import { chosenReporters, folderOf, reportAll, reportEntry, type ReporterArgumen
 import { withServiceRequests } from '../run/service-requests.ts';
 import { scenarioFrom } from '../load/scenario-source.ts';
 import type { Terminal } from '../host/terminal.ts';
-import { runWithTimeout } from '../host/timeout.ts';
+import { runScenarioWithTimeout } from '../host/timeout.ts';
 import { parseWallTime } from '../args/parse-values.ts';
 import type { PageKind } from '../args/shared-options.ts';
 
@@ -44,7 +44,9 @@ export async function replayFile(args: ReplayArguments, terminal: Terminal): Pro
     `seed ${repro.seed} · ${repro.scenario} · ${repro.schedule.length} ${repro.schedule.length === 1 ? 'fault' : 'faults'}`,
   );
   const { outcome, result } = await inOwnTurn(() =>
-    withHostGuard(() => runWithTimeout(limit, () => replay(one.scenario, repro), one.scenario.name)),
+    withHostGuard(() =>
+      runScenarioWithTimeout(limit, one.scenario, (scenario) => replay(scenario, repro), one.scenario.name),
+    ),
   );
   const pages = folderOf(reporters, args.out);
   const equipped = pages === undefined ? one : await withPageEngine(one);
@@ -65,7 +67,7 @@ export async function replayFile(args: ReplayArguments, terminal: Terminal): Pro
   if (repro.code !== undefined && one.code !== undefined && repro.code !== one.code) {
     terminal.err('the scenario’s code has changed since the repro was written');
   }
-  const changed = changedSince(repro.uses, result.uses);
+  const changed = changedUses(repro.uses, result.uses);
   if (changed.length > 0) terminal.err(printable(`changed since the repro was written: ${changed.join(', ')}`));
   const hasGap = result.status === 'undecided' && result.verdicts.some(({ gap }) => gap !== undefined);
   const line = `replay: ${hasGap ? 'no verdict, because the simulation has a gap' : outcome} (digest ${result.digest}, recorded ${repro.digest})`;
@@ -73,17 +75,4 @@ export async function replayFile(args: ReplayArguments, terminal: Terminal): Pro
   else terminal.out(line);
   if (hasGap) return ExitCode.undecided;
   return outcome === 'identical' ? ExitCode.asExpected : ExitCode.diverged;
-}
-
-type Uses = Repro['uses'];
-
-/** Returns the names of the run's dependencies that have changed. Shows versions, but not digests. */
-function changedSince(before: Uses = {}, now: Uses = {}): readonly string[] {
-  const names = [...new Set([...Object.keys(before), ...Object.keys(now)])].sort();
-  return names
-    .filter((name) => before[name] !== now[name])
-    .map((name) => {
-      const [was = 'absent', is = 'absent'] = [before[name], now[name]];
-      return isDigest(was) && isDigest(is) ? name : `${name} (${was} → ${is})`;
-    });
 }

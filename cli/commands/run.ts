@@ -156,7 +156,11 @@ const seedText = (given: string | undefined, loaded: readonly LoadedScenario[]):
 function exitCodeOf(entries: readonly ReportEntry[]): ExitCode {
   let code: ExitCode = ExitCode.asExpected;
   for (const entry of entries) {
-    if (isBroken(entry)) return ExitCode.usage;
+    if (isBroken(entry)) {
+      if (entry.isSlow !== true) return ExitCode.usage;
+      if (code === ExitCode.asExpected) code = ExitCode.undecided;
+      continue;
+    }
     const { expectation, status }: RunResult = entry.result;
     if (expectation.met) continue;
     if (status === 'undecided') code = code === ExitCode.asExpected ? ExitCode.undecided : code;

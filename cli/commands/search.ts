@@ -9,6 +9,7 @@ import {
   type NemesisProfile,
   type Scenario,
 } from '../../sim/index.ts';
+import { printable } from '../../reports/base/markup.ts';
 import { changedParams } from '../load/command-text.ts';
 import { Exit, ExitCode } from '../host/exit-codes.ts';
 import { checkWritable } from '../host/files.ts';
@@ -21,7 +22,11 @@ import { checkSample, type DeterminismReport } from '../search/determinism-guard
 import { runToEnd } from '../search/interruptible.ts';
 import { deliverSearch, searchExitCode, type Outputs } from '../search/report-search.ts';
 import { withRepros, type SearchFile } from '../search/search-file.ts';
-import { SearchRun, shareOf, type Observer, type SearchPlan, type Shard } from '../search/search-run.ts';
+import type { Code } from '../search/code-digest.ts';
+import { identifyCode } from '../search/identify-code.ts';
+import { MAX_WARNINGS } from '../search/run-observer.ts';
+import { shareOf, type SearchPlan, type Shard } from '../search/search-plan.ts';
+import { SearchRun, type Observer } from '../search/search-run.ts';
 import { ResultFiles } from '../search/result-files.ts';
 import type { Terminal } from '../host/terminal.ts';
 import { runWithTimeout } from '../host/timeout.ts';
@@ -52,13 +57,16 @@ export async function searchScenario(
   checkWritable(args.out, '--out');
   terminal.err(openingLine(local, args.fleet));
   const path = join(args.out, fileName(local));
-  const fleet = args.fleet ? await fleetFor(local, `${path}.fleet`, args.jobs, terminal) : undefined;
-  const plan = { ...local, workersFor: fleet?.workersFor };
+  const code = args.fleet || local.shard.of > 1 ? await identifyCode(local.one, local, local.limit) : undefined;
+  const fleet =
+    args.fleet && code ? await fleetFor({ ...local, code }, `${path}.fleet`, args.jobs, terminal) : undefined;
+  const plan = { ...local, code, workersFor: fleet?.workersFor };
   const files = new ResultFiles(`${path}.search.json`, plan.one);
   const { name } = plan.one.scenario;
   const observer: Observer = {
     keep: () => keep(search, plan, files, terminal),
     lose: ({ index, seed, message }) => terminal.err(`${name}, schedule ${index} (seed ${seed}): ${message}`),
+    warn: warningPrinter(terminal),
   };
   const search: SearchRun = new SearchRun(plan, observer);
   try {
@@ -83,10 +91,25 @@ export async function searchScenario(
   }
 }
 
+/** Returns a function that prints the first few distinct warnings. */
+function warningPrinter({ err }: Terminal): (message: string) => void {
+  const printed = new Set<string>();
+  return (message) => {
+    if (printed.has(message) || printed.size >= MAX_WARNINGS) return;
+    printed.add(message);
+    err(printable(`warning: ${message}`));
+  };
+}
+
 /** Opens the fleet. Its code is loaded on demand. */
-async function fleetFor({ one }: SearchPlan, journalPath: string, most = Infinity, { err }: Terminal): Promise<Fleet> {
+async function fleetFor(
+  { one, code, limit }: SearchPlan & { readonly code: Code },
+  journalPath: string,
+  most = Infinity,
+  { err }: Terminal,
+): Promise<Fleet> {
   const { openFleet } = await import('../fleet/open-fleet.ts');
-  return openFleet({ one, journalPath, most, tell: err });
+  return openFleet({ one, code, limit, journalPath, most, tell: err });
 }
 
 /** Saves the findings so far. A failed write is only a warning here; the final write reports it as an error. */

@@ -1,9 +1,10 @@
 /** A fleet worker. It polls for searches and joins those for which it has the same code. */
 import { dirname, join } from 'node:path';
 import type { LoadedScenario } from '../load/load-scenario.ts';
+import { codeOf, differences, differencesText, engineDigest } from '../search/code-digest.ts';
+import { identifyCode } from '../search/identify-code.ts';
 import type { Broker, JobPayload } from './broker.ts';
-import { codeOf, differences, engineDigest, type Code } from './code-digest.ts';
-import { signatureContext, queueOf, readAnnouncement } from './messages.ts';
+import { signatureContext, queueOf, readAnnouncement, type Announcement } from './messages.ts';
 import { Participation } from './participation.ts';
 import type { Signer } from './signature.ts';
 
@@ -99,9 +100,9 @@ export class FleetMember {
       );
       return undefined;
     }
-    const { code, setting, way } = announcement;
+    const { setting, way } = announcement;
     const one = await find(setting.scenario);
-    const why = one === undefined ? 'this worker has no such scenario' : this.objection(code, codeOf(one));
+    const why = one === undefined ? 'this worker has no such scenario' : await this.objection(announcement, one);
     if (one === undefined || why !== undefined) {
       tell(`skipping the search of ${setting.scenario}: ${why}`);
       return undefined;
@@ -113,14 +114,21 @@ export class FleetMember {
         ? {}
         : { source: { bundle: one.bundle, file: one.file }, base: join(dirname(one.file), way) };
     const whole = { ...setting, ...source, stop: new SharedArrayBuffer(4) };
-    return new Participation({ broker, seal, search, worker: name, setting: whole, threads });
+    return new Participation({ broker, seal, search, worker: name, setting: whole, threads, tell });
   }
 
   /** Returns the reason not to join, or undefined if the code is identical. */
-  private objection(wanted: Code, own: Code): string | undefined {
+  private async objection({ code, setting, limit }: Announcement, one: LoadedScenario): Promise<string | undefined> {
+    let own = codeOf(one);
     if (own.engine !== this.engine) return 'orrery was rebuilt after this worker started; restart the worker';
-    const other = differences(wanted, own);
-    return other.length === 0 ? undefined : `different ${other.join(', different ')}`;
+    try {
+      if (differences(code, own).length === 0) own = await identifyCode(one, setting, limit);
+    } catch (error) {
+      return (error as Error).message;
+    }
+    const other = differences(code, own);
+    if (other.length > 0) return differencesText(other);
+    return own.baseline === undefined ? 'its run without faults did not end on this worker' : undefined;
   }
 
   /** Leaves a search that is over or whose coordinator has died. */

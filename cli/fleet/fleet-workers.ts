@@ -3,18 +3,22 @@
  * remaining work runs locally, so that shutdown never waits for the fleet or an unavailable broker.
  */
 import { Exit, ExitCode } from '../host/exit-codes.ts';
+import type { Uses } from '../load/uses.ts';
+import { differencesText } from '../search/code-digest.ts';
 import type { Repeated } from '../search/double-run.ts';
 import { SearchPool } from '../search/search-pool.ts';
 import {
   Stop,
   type InvestigationRequest,
   type Investigation,
+  type Observed,
   type Schedules,
   type SearchSetting,
 } from '../search/search-task.ts';
 import { LostWorker, type TimeoutSource } from '../search/watchdog.ts';
 import type { Workers } from '../search/workers.ts';
 import type { Announcer } from './announcer.ts';
+import { CodeVerifier } from './code-verifier.ts';
 import { Members } from './members.ts';
 import type { FleetTask } from './messages.ts';
 import type { ResultCache } from './result-cache.ts';
@@ -22,6 +26,8 @@ import { PoisonTask, type TaskQueue } from './task-queue.ts';
 
 export interface FleetWorkersOptions {
   readonly setting: SearchSetting;
+  /** The files and versions that the coordinator's run without faults uses. */
+  readonly baseline: Uses;
   readonly tasks: TaskQueue;
   readonly announcer: Announcer;
   readonly recollection: ResultCache;
@@ -36,6 +42,11 @@ const LONELY_MS = 5_000;
 /** The timeout for disconnecting from the broker, in milliseconds. */
 const LEAVE_MS = 2_000;
 
+const observedIn = (batches: readonly Observed[]): Observed => ({
+  uses: Object.fromEntries(batches.flatMap(({ uses = {} }) => Object.entries(uses))),
+  warnings: batches.flatMap(({ warnings = [] }) => warnings),
+});
+
 export class FleetWorkers implements Workers {
   /** Batches are large because each task costs the coordinator a few milliseconds regardless of its size. */
   readonly portion = { time: 1_000, schedules: 512 };
@@ -45,14 +56,22 @@ export class FleetWorkers implements Workers {
   /** Listeners that are called whenever the stop flag changes. */
   private readonly waiting = new Set<() => void>();
   private readonly lonely: NodeJS.Timeout;
-  /** A local thread, started only after the search is interrupted. */
+  private readonly verifier: CodeVerifier;
+  /** The difference in the code of each rejected worker. */
+  private readonly rejected: Record<string, string> = {};
+  private hasStaleResults = false;
+  /** A local thread, started only to verify code or after the search is interrupted. */
   private own: SearchPool | undefined;
 
   constructor(options: FleetWorkersOptions) {
     this.options = options;
     this.stopFlag = new Int32Array(options.setting.stop);
+    this.verifier = new CodeVerifier(options.baseline, (task) => this.runHere(task));
     this.lonely = setTimeout(
-      () => options.tell('no worker has responded yet; run orrery worker on any machine with the same code'),
+      () =>
+        options.tell(
+          'no worker has responded yet; run orrery worker on any machine with the same code (a worker with other code prints what differs)',
+        ),
       LONELY_MS,
     );
   }
@@ -64,12 +83,22 @@ export class FleetWorkers implements Workers {
   async schedules(indices: readonly number[], again: boolean, patience: TimeoutSource): Promise<Schedules> {
     const { recollection } = this.options;
     const known = recollection.outcomesOf(indices);
-    const { outcomes, took } = await this.runOthers(indices, known, again, patience);
-    for (const outcome of outcomes) known.set(outcome.index, { outcome, took: took / outcomes.length });
+    for (const earlier of new Set([...known.values()].map(({ batch }) => batch))) {
+      const its = earlier.outcomes.map(({ index }) => index);
+      if (await this.isCurrent({ kind: 'schedules', indices: its, patience: patience() }, earlier)) continue;
+      for (const index of its) known.delete(index);
+    }
+    const batch = await this.runOthers(indices, known, again, patience);
+    const { outcomes, took } = batch;
+    for (const outcome of outcomes) known.set(outcome.index, { outcome, took: took / outcomes.length, batch });
     const found = indices.map((index) => known.get(index));
     const gap = found.indexOf(undefined);
     const whole = found.slice(0, gap < 0 ? found.length : gap).filter((one) => one !== undefined);
-    return { outcomes: whole.map(({ outcome }) => outcome), took: whole.reduce((sum, one) => sum + one.took, 0) };
+    return {
+      outcomes: whole.map(({ outcome }) => outcome),
+      took: whole.reduce((sum, one) => sum + one.took, 0),
+      ...observedIn([...new Set(whole.map((one) => one.batch))]),
+    };
   }
 
   async investigate(inquiry: InvestigationRequest, patience: TimeoutSource): Promise<Investigation> {
@@ -114,7 +143,7 @@ export class FleetWorkers implements Workers {
       return await this.run(others, again, patience);
     } catch (error) {
       if (!(error instanceof LostWorker)) throw error;
-      throw new LostWorker(error.message, indices.indexOf(others[error.begun - 1] as number) + 1, error.schedule);
+      throw error.at(indices.indexOf(others[error.begun - 1] as number) + 1);
     }
   }
 
@@ -139,10 +168,36 @@ export class FleetWorkers implements Workers {
       try {
         done.push(await this.run([index], true, patience));
       } catch (error) {
-        throw error instanceof LostWorker ? new LostWorker(error.message, i + 1, error.schedule) : error;
+        throw error instanceof LostWorker ? error.at(i + 1) : error;
       }
     }
-    return { outcomes: done.flatMap(({ outcomes }) => outcomes), took: done.reduce((sum, { took }) => sum + took, 0) };
+    return {
+      outcomes: done.flatMap(({ outcomes }) => outcomes),
+      took: done.reduce((sum, { took }) => sum + took, 0),
+      ...observedIn(done),
+    };
+  }
+
+  private async runHere(task: FleetTask): Promise<Observed> {
+    if (task.kind === 'repeat') return {};
+    const patience = (): number => task.patience;
+    return task.kind === 'schedules'
+      ? this.here().schedules(task.indices, true, patience)
+      : this.here().investigate(task.inquiry, patience);
+  }
+
+  /** Returns whether a result in the journal comes from today's code. */
+  private async isCurrent(task: FleetTask, result: Observed): Promise<boolean> {
+    try {
+      const names = await this.verifier.differences(task, result);
+      if (names.length === 0) return true;
+      if (!this.hasStaleResults)
+        this.options.tell(`repeating the earlier runs of other code: ${differencesText(names)}`);
+      this.hasStaleResults = true;
+    } catch (error) {
+      if (!(error instanceof LostWorker)) throw error;
+    }
+    return false;
   }
 
   private here(): SearchPool {
@@ -156,7 +211,7 @@ export class FleetWorkers implements Workers {
    */
   private async ask<T>(task: FleetTask, instead: (stop: number) => T | Promise<T> | undefined): Promise<T> {
     const known = this.options.recollection.doneOf(task);
-    if (known !== undefined) return known as T;
+    if (known !== undefined && (await this.isCurrent(task, known as Observed))) return known as T;
     const dropped = new AbortController();
     let heed: () => void = () => undefined;
     const stopped = new Promise<T>((resolve) => {
@@ -181,20 +236,27 @@ export class FleetWorkers implements Workers {
 
   private async answerTo(task: FleetTask, dropped: AbortSignal): Promise<unknown> {
     const { tasks, recollection, tell } = this.options;
-    const { answer, entry } = await tasks.ask(task, dropped);
+    const { answer, entry } = await tasks.ask({ ...task, rejected: this.rejected }, dropped);
     const { worker, threads, result } = answer;
     clearTimeout(this.lonely);
     if (this.members.hear(worker, threads)) tell(`fleet: ${this.members.text}`);
     switch (result.kind) {
       case 'lost':
-        throw new LostWorker(result.why, result.begun, result.schedule);
+        throw new LostWorker(result.why, result.begun, result.schedule, result.isSlow);
       case 'refused':
         throw new Exit(ExitCode.usage, result.why);
       case 'failed':
         throw new Error(`a fleet worker failed: ${result.why}`);
-      default:
-        recollection.keep(task, entry);
-        return result.done;
     }
+    const names = result.kind === 'repeat' ? [] : await this.verifier.differences(task, result.done);
+    // The caller has stopped waiting, and the local run may have been cut short.
+    if (dropped.aborted) return new Promise(() => undefined);
+    if (names.length === 0) {
+      recollection.keep(task, entry);
+      return result.done;
+    }
+    if (!Object.hasOwn(this.rejected, worker)) tell(`rejected worker ${worker}: ${differencesText(names)}`);
+    this.rejected[worker] = differencesText(names);
+    return this.answerTo(task, dropped);
   }
 }

@@ -23,6 +23,8 @@ const END_OF_LINE = 10;
 const TAB = '\t';
 
 export class Journal {
+  /** The title of the journal that was discarded, if there was one. */
+  readonly discarded: string | undefined;
   private readonly path: string;
   private readonly file: number;
   /** The byte range of each result's line, by key. */
@@ -34,7 +36,10 @@ export class Journal {
     this.path = path;
     this.file = openSync(path, 'a+');
     for (const { begin, end, bytes } of this.lines()) {
-      if (begin === 0 && bytes.toString() !== title) break;
+      if (begin === 0 && bytes.toString() !== title) {
+        this.discarded = bytes.toString();
+        break;
+      }
       const keys = bytes.subarray(0, Math.max(0, bytes.indexOf(TAB))).toString();
       if (begin > 0) for (const key of JSON.parse(keys) as string[]) this.places.set(key, [begin, end]);
       this.end = end;

@@ -4,7 +4,7 @@ import { parseRepro, parseSchedule } from '../../sim/index.ts';
 import { recordOf } from '../../sim/base/record-schema.ts';
 import { runSeedOf, SEARCH_STRATEGIES } from '../../sim/search/strategy.ts';
 import type { Repeated } from '../search/double-run.ts';
-import { count, coverage, divergence, finding, schedule } from '../search/search-schema.ts';
+import { code, count, coverage, divergence, finding, schedule, uses } from '../search/search-schema.ts';
 import type {
   InvestigationRequest,
   Investigation,
@@ -12,7 +12,7 @@ import type {
   Schedules,
   SearchSetting,
 } from '../search/search-task.ts';
-import type { Code } from './code-digest.ts';
+import type { Code } from '../search/code-digest.ts';
 
 /** Returns the name of a search's task queue. */
 export const queueOf = (search: string): string => `orrery-search-${search}`;
@@ -33,12 +33,18 @@ export interface Announcement {
    * that directory.
    */
   readonly way: string;
+  /** The timeout of one run, in milliseconds. Earlier versions announce none. */
+  readonly limit?: number;
 }
 
-export type FleetTask =
+export type FleetTask = {
+  /** The workers that have run other code and must leave the search, each with the difference. */
+  readonly rejected?: Readonly<Record<string, string>>;
+} & (
   | { readonly kind: 'schedules'; readonly indices: readonly number[]; readonly patience: number }
   | { readonly kind: 'investigate'; readonly inquiry: InvestigationRequest; readonly patience: number }
-  | { readonly kind: 'repeat'; readonly index: number };
+  | { readonly kind: 'repeat'; readonly index: number }
+);
 
 /** The result of a task. */
 export type Result =
@@ -51,6 +57,7 @@ export type Result =
       readonly why: string;
       readonly begun: number;
       readonly schedule?: ScheduleJson | undefined;
+      readonly isSlow?: boolean;
     }
   /** The scenario or the search settings are invalid. */
   | { readonly kind: 'refused'; readonly why: string }
@@ -65,7 +72,6 @@ export interface TaskResponse {
 }
 
 const texts = v.array(v.string());
-const code = v.strictObject({ scenario: v.string(), engine: v.string(), packages: v.string(), v8: v.string() });
 
 const announcement = v.strictObject({
   code,
@@ -78,6 +84,7 @@ const announcement = v.strictObject({
     strategy: v.optional(v.picklist(SEARCH_STRATEGIES)),
   }),
   way: v.string(),
+  limit: v.optional(v.number()),
 });
 
 const milliseconds = v.pipe(v.number(), v.minValue(1));
@@ -88,14 +95,16 @@ const inquiry = v.strictObject({
   minimiseRuns: count,
   futures: count,
 });
+const rejected = v.optional(recordOf(v.string()));
 const task = v.variant('kind', [
   v.strictObject({
     kind: v.literal('schedules'),
     indices: v.pipe(v.array(count), v.minLength(1)),
     patience: milliseconds,
+    rejected,
   }),
-  v.strictObject({ kind: v.literal('investigate'), inquiry, patience: milliseconds }),
-  v.strictObject({ kind: v.literal('repeat'), index: count }),
+  v.strictObject({ kind: v.literal('investigate'), inquiry, patience: milliseconds, rejected }),
+  v.strictObject({ kind: v.literal('repeat'), index: count, rejected }),
 ]);
 
 const outcome = v.strictObject({
@@ -110,6 +119,7 @@ const outcome = v.strictObject({
   coverage,
 });
 
+const observed = { uses, warnings: v.optional(texts) };
 const why = v.string();
 const answer = v.strictObject({
   worker: v.string(),
@@ -117,11 +127,11 @@ const answer = v.strictObject({
   result: v.variant('kind', [
     v.strictObject({
       kind: v.literal('schedules'),
-      done: v.strictObject({ outcomes: v.array(outcome), took: v.pipe(v.number(), v.minValue(0)) }),
+      done: v.strictObject({ outcomes: v.array(outcome), took: v.pipe(v.number(), v.minValue(0)), ...observed }),
     }),
     v.strictObject({
       kind: v.literal('investigate'),
-      done: v.strictObject({ begun: v.boolean(), finding: v.optional(finding), runs: count }),
+      done: v.strictObject({ begun: v.boolean(), finding: v.optional(finding), runs: count, ...observed }),
     }),
     v.strictObject({
       kind: v.literal('repeat'),
@@ -136,6 +146,7 @@ const answer = v.strictObject({
       why,
       begun: v.pipe(count, v.minValue(1)),
       schedule: v.optional(schedule),
+      isSlow: v.optional(v.boolean()),
     }),
     v.strictObject({ kind: v.picklist(['refused', 'failed']), why }),
   ]),

@@ -1,14 +1,14 @@
 /** The coordinator's side of a fleet, which `orrery search --fleet` uses instead of local threads. */
 import { randomBytes } from 'node:crypto';
-import { existsSync } from 'node:fs';
 import { dirname, relative, sep } from 'node:path';
+import { Exit, ExitCode } from '../host/exit-codes.ts';
 import type { LoadedScenario } from '../load/load-scenario.ts';
+import { differences, differencesText, type Code } from '../search/code-digest.ts';
 import type { SearchSetting } from '../search/search-task.ts';
 import type { Workers } from '../search/workers.ts';
 import { fleetAddress } from './address.ts';
 import { Announcer, searchIdFrom } from './announcer.ts';
 import { openBroker } from './broker.ts';
-import { codeOf } from './code-digest.ts';
 import { FleetWorkers } from './fleet-workers.ts';
 import { Journal } from './journal.ts';
 import { ResultCache } from './result-cache.ts';
@@ -17,6 +17,9 @@ import { TaskQueue } from './task-queue.ts';
 
 export interface FleetPlan {
   readonly one: LoadedScenario;
+  readonly code: Code;
+  /** The timeout of one run, in milliseconds. */
+  readonly limit: number;
   /** The file that stores results until the search is over. */
   readonly journalPath: string;
   /** The approximate maximum number of fleet threads that the search may use. */
@@ -32,14 +35,31 @@ export interface Fleet {
 
 const posix = (path: string): string => path.split(sep).join('/');
 
+/** Describes how the search in a journal's title differs from this one. */
+function changeSince(title: string, code: Code): string {
+  try {
+    const before = (JSON.parse(title) as { readonly code: Code }).code;
+    const names = differences(before, code);
+    if (names.length > 0) return `other code (${differencesText(names)})`;
+  } catch {
+    // The title is corrupt.
+  }
+  return 'different code or another strategy';
+}
+
 /**
  * Connects to the broker.
  * @throws Exit if the broker is not configured or cannot be used.
  */
-export async function openFleet({ one, journalPath, most, tell }: FleetPlan): Promise<Fleet> {
+export async function openFleet({ one, code, limit, journalPath, most, tell }: FleetPlan): Promise<Fleet> {
   const address = fleetAddress(process.env);
   const seal = new Signer(address.secret);
-  const code = codeOf(one);
+  const { baseline } = code;
+  if (baseline === undefined)
+    throw new Exit(
+      ExitCode.undecided,
+      'the run without faults, which identifies the code for the workers, did not end; use --timeout to allow more time, or search without --fleet',
+    );
   const broker = await openBroker(address, tell);
   const way = one.file === undefined ? '' : posix(relative(dirname(one.file), '.'));
   let journal: Journal | undefined;
@@ -47,15 +67,15 @@ export async function openFleet({ one, journalPath, most, tell }: FleetPlan): Pr
     workersFor(whole) {
       const { source: _, stop: __, ...setting } = whole;
       const search = searchIdFrom(randomBytes(6));
-      const isAgain = existsSync(journalPath);
       journal = new Journal(journalPath, JSON.stringify({ code, setting }));
-      if (isAgain && journal.size > 0) tell(`resuming from ${journalPath}`);
-      if (isAgain && journal.size === 0)
-        tell(`${journalPath} was written for different code or another strategy; starting from the beginning`);
+      if (journal.size > 0) tell(`resuming from ${journalPath}`);
+      if (journal.discarded !== undefined)
+        tell(`${journalPath} was written for ${changeSince(journal.discarded, code)}; starting from the beginning`);
       return new FleetWorkers({
         setting: whole,
+        baseline,
         tasks: new TaskQueue({ broker, seal, search, seed: setting.seed, strategy: setting.strategy, tell }),
-        announcer: new Announcer(broker, seal, search, { code, setting, way }),
+        announcer: new Announcer(broker, seal, search, { code, setting, way, limit }),
         recollection: new ResultCache(journal, seal, tell),
         most,
         tell,

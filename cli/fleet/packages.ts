@@ -2,11 +2,8 @@
  * Checks the optional packages that a fleet needs. package.json gives no ranges for them, because npm would then fail in
  * every project that uses another version, even one without a fleet.
  */
-import { existsSync, readFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
-import { join } from 'node:path';
 import { Exit, ExitCode } from '../host/exit-codes.ts';
-import { inPackage } from '../host/package-paths.ts';
+import { installedVersion } from '../host/installed-version.ts';
 
 /** The oldest supported version of each package, and its newest supported major version. */
 const SUPPORTED = {
@@ -14,13 +11,6 @@ const SUPPORTED = {
   ioredis: { major: 5, minor: 0, newest: 6 },
   pg: { major: 8, minor: 0, newest: 8 },
 } as const;
-
-/** Returns the version of a package that Orrery would import, or undefined if it is not installed. */
-export function installedVersion(name: string): string | undefined {
-  const folders = createRequire(inPackage('package.json')).resolve.paths(name) ?? [];
-  const found = folders.map((folder) => join(folder, name, 'package.json')).find((path) => existsSync(path));
-  return found && (JSON.parse(readFileSync(found, 'utf8')) as { readonly version: string }).version;
-}
 
 /** @throws Exit if one of the packages is installed in a version that a fleet cannot use. */
 export function checkVersions(names: readonly (keyof typeof SUPPORTED)[], versionOf = installedVersion): void {

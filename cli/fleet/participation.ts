@@ -24,6 +24,7 @@ export interface ParticipationOptions {
   readonly worker: string;
   readonly setting: SearchSetting;
   readonly threads: number;
+  readonly tell: (line: string) => void;
 }
 
 /** A task is reassigned if its worker does not renew the lock for this many milliseconds. */
@@ -62,7 +63,7 @@ export class Participation {
 
   /** Changes the number of threads. Tasks in progress finish on the old threads. */
   resize(threads: number): void {
-    if (this.threads.pool.size === threads) return;
+    if (this.isLeaving || this.threads.pool.size === threads) return;
     const old = this.threads;
     this.threads = this.begin(threads);
     this.worker.concurrency = threads;
@@ -71,6 +72,7 @@ export class Participation {
 
   /** Stops working on the search and returns unfinished tasks to the queue. */
   async leave(): Promise<void> {
+    if (this.isLeaving) return;
     this.isLeaving = true;
     // Stop taking tasks first, or this worker could receive the tasks that it returns.
     const closed = this.worker.close();
@@ -87,10 +89,16 @@ export class Participation {
   }
 
   private async answer(id: string, { sealed }: JobPayload): Promise<string> {
-    const { seal, search, worker } = this.options;
+    const { seal, search, worker, setting, tell } = this.options;
     const task = readTask(seal.open(signatureContext(search, id, 'task'), sealed));
     // The coordinator rejects an empty response and sends the task again.
     if (task === undefined) return '';
+    const difference = task.rejected?.[worker];
+    if (difference !== undefined) {
+      if (!this.isLeaving) tell(`leaving the search of ${setting.scenario}: ${difference}`);
+      void this.leave().catch(() => undefined);
+      throw new Error(HANDED_BACK);
+    }
     const { threads } = this;
     threads.busy++;
     try {
@@ -113,7 +121,7 @@ export class Participation {
       // The broker reassigns the task to another worker.
       if (this.isLeaving) throw new Error(HANDED_BACK, { cause: error });
       if (error instanceof LostWorker)
-        return { kind: 'lost', why: error.message, begun: error.begun, schedule: error.schedule };
+        return { kind: 'lost', why: error.message, begun: error.begun, schedule: error.schedule, isSlow: error.isSlow };
       return { kind: error instanceof Exit ? 'refused' : 'failed', why: (error as Error).message };
     }
   }

@@ -1,5 +1,6 @@
 /** Caches results in the journal, so that a restarted coordinator does not repeat finished tasks. */
 import type { SearchOutcome } from '../../sim/index.ts';
+import type { Schedules } from '../search/search-task.ts';
 import type { Entry, Journal } from './journal.ts';
 import type { TaskResponse, FleetTask, Result } from './messages.ts';
 import type { Signer } from './signature.ts';
@@ -8,6 +9,8 @@ export interface CachedOutcome {
   readonly outcome: SearchOutcome;
   /** The approximate wall-clock time of the run, in milliseconds. */
   readonly took: number;
+  /** The result that contains it. */
+  readonly batch: Schedules;
 }
 
 /** Returns the cache keys of a task. Each schedule has its own key, because batches may differ after a restart. */
@@ -38,7 +41,7 @@ export class ResultCache {
       if (result?.kind !== 'schedules') continue;
       const { outcomes, took } = result.done;
       const outcome = outcomes.find((one) => one.index === index);
-      if (outcome !== undefined) known.set(index, { outcome, took: took / outcomes.length });
+      if (outcome !== undefined) known.set(index, { outcome, took: took / outcomes.length, batch: result.done });
     }
     return known;
   }

@@ -1,7 +1,18 @@
 /** A wall-clock timeout for synchronous code. It interrupts even an infinite loop. */
 import { Script } from 'node:vm';
 import { withExemption, type Exemption } from '../../programs/go/untimed.ts';
-import { durationText, SimulationError } from '../../sim/index.ts';
+import type { Activity } from '../../programs/realm/activity.ts';
+import { durationText, SimulationError, type Scenario, type World } from '../../sim/index.ts';
+import { Exit, ExitCode } from './exit-codes.ts';
+import { followActivity, NEVER_YIELDS_MS } from './run-activity.ts';
+
+class TimedOut extends SimulationError {}
+
+/** Thrown for a run that was still making progress at its timeout. It is undecided. */
+export class SlowRun extends Exit {}
+
+/** The clock is read less often as a run goes on, but at least once in this many activities. */
+const MAX_STRIDE = 1_024;
 
 /** Node can only time out a `vm` script, so a script calls the function. */
 const WORK = Symbol.for('orrery.work');
@@ -31,6 +42,42 @@ export function runWithTimeout<T>(limit: number, work: () => T, name?: string): 
   }
 }
 
+/**
+ * Like `runWithTimeout`, for work that runs a scenario.
+ * @throws SlowRun at the timeout, unless a single handler or callback has taken most of the time.
+ */
+export function runScenarioWithTimeout<T>(
+  limit: number,
+  scenario: Scenario,
+  work: (followed: Scenario) => T,
+  name?: string,
+): T {
+  let cleanUps: World['cleanUps'][] = [];
+  const last = { activity: 'simulator' as Activity, at: 0, count: 0, nextRead: 0 };
+  const begins = (activity: Activity): void => {
+    last.activity = activity;
+    if (++last.count < last.nextRead) return;
+    last.at = performance.now();
+    last.nextRead = last.count + Math.min(MAX_STRIDE, last.count / MAX_STRIDE);
+  };
+  const build: Scenario['build'] = (context) => {
+    const world = context.world as World;
+    cleanUps = [...cleanUps.filter(({ length }) => length > 0), world.cleanUps];
+    followActivity(world, begins);
+    begins('handler');
+    return scenario.build(context);
+  };
+  try {
+    return runWithTimeout(limit, () => work({ ...scenario, build }), name);
+  } catch (error) {
+    if (!(error instanceof TimedOut)) throw error;
+    for (const cleanUp of cleanUps.flat().reverse()) cleanUp();
+    const allowed = Math.max(limit / 2, last.activity === 'start-up' ? NEVER_YIELDS_MS : 0);
+    if (last.activity !== 'simulator' && performance.now() - last.at > allowed) throw error;
+    throw new SlowRun(ExitCode.undecided, error.message);
+  }
+}
+
 /** Runs `work`, and returns a function that returns its result or throws its error. */
 function settle<T>(work: () => T): () => T {
   try {
@@ -51,7 +98,7 @@ function runTimed<T>(limit: number, work: () => T, name: string | undefined): T 
     if ((error as NodeJS.ErrnoException | undefined)?.code !== 'ERR_SCRIPT_EXECUTION_TIMEOUT') throw error;
     const time = durationText(Math.ceil(limit) * 1_000);
     const who = name === undefined ? '' : `${name}: `;
-    throw new SimulationError('limit', `${who}the run did not end within ${time}; use --timeout to allow more time`);
+    throw new TimedOut('limit', `${who}the run did not end within ${time}; use --timeout to allow more time`);
   } finally {
     Reflect.deleteProperty(itsGlobal, WORK);
   }

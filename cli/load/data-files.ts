@@ -78,6 +78,8 @@ export function withBuiltinAdvice(message: string): string {
 const registry = ((globalThis as Record<symbol, unknown>)[Symbol.for(REGISTRY)] ??= new Map()) as Map<string, object>;
 let readers = 0;
 
+export const readsFiles = (bundle: string): boolean => bundle.includes(READER);
+
 /** The data files of one loaded bundle. */
 export class DataFiles {
   private readonly folder: string;
@@ -118,7 +120,7 @@ export class DataFiles {
 
   /** Returns the scenario with a `build` that records the files in each run's `uses`, including those that it reads. */
   recordedIn(scenario: Scenario, bundle: string): Scenario {
-    if (!bundle.includes(READER)) return scenario;
+    if (!readsFiles(bundle)) return scenario;
     const build: Scenario['build'] = (context) => {
       const atLoad = this.digests;
       this.digests = new Map(atLoad);

@@ -8,7 +8,7 @@ import type { MaelstromArguments } from '../args/maelstrom-options.ts';
 import { oneScenario, parseWallTime } from '../args/parse-values.ts';
 import { withHostGuard } from '../host/host-guard.ts';
 import type { Terminal } from '../host/terminal.ts';
-import { runWithTimeout } from '../host/timeout.ts';
+import { runScenarioWithTimeout } from '../host/timeout.ts';
 
 type Wanted = Pick<MaelstromArguments, 'logStderr' | 'logNetSend' | 'logNetRecv'>;
 
@@ -25,7 +25,7 @@ export async function printLog(
   const { scenario } = await oneScenario(path);
   const options = { seed: args.seed, record: { maxRows: MOST_ROWS } };
   const { trace } = await inOwnTurn(() =>
-    withHostGuard(() => runWithTimeout(limit, () => run(scenario, options), scenario.name)),
+    withHostGuard(() => runScenarioWithTimeout(limit, scenario, (followed) => run(followed, options), scenario.name)),
   );
   if (trace === undefined) return;
   const reader = new TraceReader(trace);

@@ -24,7 +24,7 @@ import type { PageKind } from '../args/shared-options.ts';
 import { messageOf } from '../host/error-location.ts';
 import type { writeAtomically } from '../host/files.ts';
 import { withHostGuard, catchUnhandledRejections } from '../host/host-guard.ts';
-import { runWithTimeout } from '../host/timeout.ts';
+import { runScenarioWithTimeout, SlowRun } from '../host/timeout.ts';
 import type { LoadedScenario } from '../load/load-scenario.ts';
 import type * as Pages from '../html/write-reports.ts';
 import { nameOfRun } from '../html/file-names.ts';
@@ -118,7 +118,11 @@ export async function runForEntry(one: LoadedScenario, plan: RunPlan, write: Wri
   const { result, stray } = await inOwnTurn(() =>
     catchUnhandledRejections(() =>
       catchScenarioErrors(one, plan, () =>
-        withHostGuard(() => runWithTimeout(plan.limit, () => runOne(one, plan, write, pages))),
+        withHostGuard(() =>
+          runScenarioWithTimeout(plan.limit, one.scenario, (scenario) =>
+            runOne({ ...one, scenario }, plan, write, pages),
+          ),
+        ),
       ),
     ),
   );
@@ -134,8 +138,15 @@ export function catchScenarioErrors(one: LoadedScenario, plan: RunPlan, work: ()
   try {
     return work();
   } catch (error) {
-    if (plan.lone || !(error instanceof ConfigError || error instanceof SimulationError)) throw error;
+    const isSlow = error instanceof SlowRun;
+    if (plan.lone || !(isSlow || error instanceof ConfigError || error instanceof SimulationError)) throw error;
     const replayCommand = commandOf(one, plan);
-    return { scenario: one.scenario.name, seed: seedOf(one, plan), error: messageOf(error), replayCommand };
+    return {
+      scenario: one.scenario.name,
+      seed: seedOf(one, plan),
+      error: messageOf(error),
+      replayCommand,
+      ...(isSlow && { isSlow }),
+    };
   }
 }

@@ -8,12 +8,13 @@ import type { LoadedScenario } from '../load/load-scenario.ts';
 import { notMinimised, unshrunkFinding } from './lost-schedule.ts';
 import type { SearchFile } from './search-file.ts';
 import { SearchPool } from './search-pool.ts';
+import { compareRun } from './shard-code.ts';
 import type { ShardRecord } from './shard-record.ts';
 import { LostWorker } from './watchdog.ts';
 
 export interface InvestigatorOptions {
   readonly one: LoadedScenario;
-  readonly search: Pick<SearchFile, 'seed' | 'params' | 'profile' | 'strategy'>;
+  readonly search: SearchFile;
   readonly budget: Pick<ShardRecord, 'minimiseRuns' | 'futures'>;
   /** The wall-clock timeout of one run, in milliseconds. */
   readonly limit: number;
@@ -36,7 +37,12 @@ export class Investigator {
     this.pool ??= this.begin();
     if (!isLast) this.count++;
     try {
-      const answer = await this.pool.investigate({ ...wanted, minimiseRuns, futures }, () => limit);
+      const {
+        uses,
+        warnings: _,
+        ...answer
+      } = await this.pool.investigate({ ...wanted, minimiseRuns, futures }, () => limit);
+      compareRun(this.options.search, uses);
       return { ...wanted, ...(isLast && budget.minimiseRuns > 0 ? notMinimised(answer) : answer) };
     } catch (error) {
       if (!(error instanceof LostWorker)) throw error;

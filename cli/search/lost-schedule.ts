@@ -40,6 +40,14 @@ export function lostSchedule(space: SearchSpace, index: number, { message: why, 
   };
 }
 
+/** Returns the outcome of a schedule that was too slow. That depends on the host, so it is no finding. */
+export function slowSchedule(space: SearchSpace, index: number, { message, schedule }: Loss): SearchOutcome {
+  const outcome = outcomeFrom(index, trialOf(space, index, schedule), {}, space.safetyOnly);
+  const reasons = [{ text: `the run ${message}; use --timeout to allow more time`, runs: 1 }];
+  const coverage = { ...outcome.coverage, reasons };
+  return { ...outcome, status: 'undecided', violated: [], ways: [], undecided: [ENDS_WITHOUT_ERROR], coverage };
+}
+
 /** Returns the finding for a violation whose unshrunk rerun killed or hung the worker. */
 export const unshrunkFinding = (space: SearchSpace, wanted: Wanted, { message, schedule }: Loss): Finding =>
   asDrawn(space, trialOf(space, wanted.index, schedule), wanted, `violated, but the rerun for its report ${message}`);

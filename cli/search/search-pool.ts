@@ -1,7 +1,6 @@
 /** A pool of local threads that implements `Workers`. */
 import { pathToFileURL } from 'node:url';
 import { Tinypool } from 'tinypool';
-import { durationText } from '../../sim/index.ts';
 import { Exit, ExitCode } from '../host/exit-codes.ts';
 import { inPackage } from '../host/package-paths.ts';
 import { disableHelperThreads } from '../host/worker-threads.ts';
@@ -9,6 +8,7 @@ import { compareRecordings, type Repeated } from './double-run.ts';
 import type {
   InvestigationRequest,
   Investigation,
+  Observed,
   OrderResult,
   OrderRequest,
   Recording,
@@ -37,8 +37,6 @@ function deathOf(error: unknown): string | undefined {
   const isFull = (error as NodeJS.ErrnoException | undefined)?.code === 'ERR_WORKER_OUT_OF_MEMORY';
   return isFull ? 'used up the memory of its worker' : undefined;
 }
-
-const secondsText = (ms: number): string => durationText(Math.round(ms) * 1_000);
 
 export class SearchPool implements Workers {
   readonly size: number;
@@ -80,6 +78,14 @@ export class SearchPool implements Workers {
     return this.askWatched((pulse) => ({ kind: 'investigate', pulse, ...inquiry }), patience);
   }
 
+  /**
+   * Runs the scenario without faults, to learn what it uses.
+   * @throws LostWorker if the worker dies or hangs.
+   */
+  baseline(patience: TimeoutSource): Promise<Observed> {
+    return this.askWatched((pulse) => ({ kind: 'baseline', pulse }), patience);
+  }
+
   async repeat(index: number): Promise<Repeated> {
     this.fresh ??= new SearchPool(this.setting, 1, { fresh: true });
     const worn = await this.record(index);
@@ -116,13 +122,16 @@ export class SearchPool implements Workers {
     const done = watch(pulse, patience, () => watchdog.abort());
     try {
       const answer = await this.ask<T>(taskFor(pulse.buffer), watchdog.signal);
+      const timeout = done();
+      if (timeout !== undefined) throw timeout;
       this.spare.push(pulse);
       return answer;
     } catch (error) {
-      const why = watchdog.signal.aborted ? `did not end within ${secondsText(patience())}` : deathOf(error);
-      throw why === undefined || pulse.beats === 0 ? error : new LostWorker(why, pulse.begun, pulse.schedule);
-    } finally {
-      done();
+      const timeout = done();
+      const why = deathOf(error);
+      throw why === undefined || pulse.beats === 0
+        ? (timeout ?? error)
+        : new LostWorker(why, pulse.begun, pulse.schedule);
     }
   }
 

@@ -5,21 +5,14 @@
  * concurrently (sim/search/findings.ts). The result depends only on how many schedules ran, not on the number or the
  * speed of the workers. If the search stops early, batches that come after a gap are discarded.
  */
-import {
-  topologyOf,
-  type Finding,
-  type NemesisProfile,
-  type SearchOutcome,
-  type SearchStrategy,
-  type SearchSummary,
-} from '../../sim/index.ts';
+import { topologyOf, type Finding, type SearchOutcome, type SearchSummary } from '../../sim/index.ts';
 import { Findings, type Wanted } from '../../sim/search/findings.ts';
 import { MixedSearch } from '../../sim/search/mixed-search.ts';
 import { emptySummary, Tally } from '../../sim/search/tally.ts';
-import type { LoadedScenario } from '../load/load-scenario.ts';
 import type { SearchProgressInfo } from '../../reports/index.ts';
 import type { Interruptible } from './interruptible.ts';
-import { lostSchedule, notMinimised, unshrunkFinding } from './lost-schedule.ts';
+import { lostSchedule, notMinimised, slowSchedule, unshrunkFinding } from './lost-schedule.ts';
+import { shareOf, type SearchPlan } from './search-plan.ts';
 import { SearchPool } from './search-pool.ts';
 import { FailureLog, type ShardRecord } from './shard-record.ts';
 import { withoutSparedRoles } from './spared-roles.ts';
@@ -27,49 +20,13 @@ import { Stop, type ScheduleJson, type SearchSetting } from './search-task.ts';
 import { LostWorker } from './watchdog.ts';
 import type { Workers } from './workers.ts';
 
-export interface Shard {
-  readonly number: number;
-  readonly of: number;
-}
-
-/** Returns the number of a search's schedules that belong to the shard. */
-export const shareOf = ({ number, of }: Shard, schedules: number): number =>
-  Math.max(0, Math.ceil((schedules - (number - 1)) / of));
-
-export interface SearchPlan {
-  readonly one: LoadedScenario;
-  readonly seed: string;
-  /** The parameters, as `readParams` returns them. */
-  readonly params: Readonly<Record<string, unknown>>;
-  readonly profiles: readonly NemesisProfile[];
-  readonly strategy: SearchStrategy;
-  /** The number of schedules across all shards, or Infinity. */
-  readonly schedules: number;
-  /** The shard to run: schedule `number` − 1, and then every `of`th. */
-  readonly shard: Shard;
-  /** The wall-clock time after which no new schedule starts, in milliseconds. */
-  readonly time?: number | undefined;
-  readonly jobs: number;
-  /** Whether to stop at the first failure. */
-  readonly bail: boolean;
-  /** The maximum number of runs for shrinking one failure. 0 disables shrinking. */
-  readonly minimiseRuns: number;
-  /** The number of re-randomised runs at each point of a finding's inevitability curve. 0 disables the curve. */
-  readonly futures: number;
-  /** The wall-clock timeout of one run, in milliseconds. */
-  readonly limit: number;
-  /**
-   * Creates the workers.
-   * @defaultValue `jobs` local threads.
-   */
-  readonly workersFor?: ((setting: SearchSetting) => Workers) | undefined;
-}
-
 export interface Observer {
   /** Saves the results. It is called periodically, and for each new finding before that is reported. */
   keep(): void;
   /** Called when a schedule has killed or hung its worker. */
   lose(finding: Finding): void;
+  /** Called for each warning of a batch of runs about the scenario's set-up. */
+  warn?(message: string): void;
 }
 
 /** A run counts as hung once it takes this many times as long as the others, but never before LEAST_LIMIT_MS. */
@@ -92,6 +49,8 @@ export class SearchRun implements Interruptible {
   readonly digests: string[] = [];
   /** The indices of the schedules that killed or hung their worker. */
   readonly lostIndices = new Set<number>();
+  /** The files and versions that the runs have used. */
+  private readonly uses: Record<string, string> = {};
   interrupted = false;
   /** Whether a systematic search has reached the end of its schedules. */
   isExhausted = false;
@@ -116,6 +75,8 @@ export class SearchRun implements Interruptible {
   private broken: { readonly error: unknown } | undefined;
   /** Whether investigations have stopped, which happens after a second error. */
   private helpless = false;
+  /** Whether a run that still made progress has exceeded the shortened timeout. */
+  private needsFullTimeout = false;
   private batches = 0;
   /** The next position to dispatch. */
   private next = 0;
@@ -176,9 +137,16 @@ export class SearchRun implements Interruptible {
 
   /** The data that `orrery merge` needs, or undefined for an unsharded search. */
   get record(): ShardRecord | undefined {
-    const { shard, minimiseRuns, futures } = this.plan;
+    const { shard, minimiseRuns, futures, code } = this.plan;
     if (shard.of === 1) return undefined;
-    return { minimiseRuns, futures, failures: this.failures.failures, examined: this.findings.examined };
+    return {
+      minimiseRuns,
+      futures,
+      failures: this.failures.failures,
+      examined: this.findings.examined,
+      code,
+      uses: this.uses,
+    };
   }
 
   indexOf(position: number): number {
@@ -293,10 +261,18 @@ export class SearchRun implements Interruptible {
    */
   private async outcomesOf(indices: readonly number[], again = false): Promise<readonly SearchOutcome[]> {
     if (indices.length === 0) return [];
+    const hasFullTimeout = this.needsFullTimeout;
     try {
-      const { outcomes, took } = await this.pool.schedules(indices, again, () =>
+      const {
+        outcomes,
+        took,
+        uses,
+        warnings = [],
+      } = await this.pool.schedules(indices, again, () =>
         this.isAborted ? Math.min(GRACE_MS, this.timeout) : this.timeout,
       );
+      Object.assign(this.uses, uses);
+      for (const message of warnings) this.observer.warn?.(message);
       if (outcomes.length > 0) this.msPerSchedule = Math.max(0.1, took / outcomes.length);
       this.measured.ms += took;
       this.measured.schedules += outcomes.length;
@@ -304,12 +280,12 @@ export class SearchRun implements Interruptible {
     } catch (error) {
       if (!(error instanceof LostWorker)) throw error;
       if (this.isAborted || this.complete) return [];
+      if (error.isSlow && !hasFullTimeout && (this.needsFullTimeout || this.timeout < this.plan.limit)) {
+        this.needsFullTimeout = true;
+        return this.outcomesOf(indices, again);
+      }
       const at = error.begun - 1;
-      const index = indices[at] as number;
-      const { outcome, finding } = lostSchedule(this.mixed.spaceAt(index), index, error);
-      this.lost.set(index, finding);
-      this.lostIndices.add(index);
-      this.observer.lose(finding);
+      const outcome = this.lostOutcome(indices[at] as number, error);
       // Every systematic schedule needs the run without faults. If that one is lost, the search cannot continue.
       if (this.plan.strategy === 'systematic' && outcome.schedule.length === 0) this.stop(Stop.schedules);
       const before = await this.outcomesOf(indices.slice(0, at), true);
@@ -317,10 +293,19 @@ export class SearchRun implements Interruptible {
     }
   }
 
+  private lostOutcome(index: number, error: LostWorker): SearchOutcome {
+    this.lostIndices.add(index);
+    if (error.isSlow) return slowSchedule(this.mixed.spaceAt(index), index, error);
+    const { outcome, finding } = lostSchedule(this.mixed.spaceAt(index), index, error);
+    this.lost.set(index, finding);
+    this.observer.lose(finding);
+    return outcome;
+  }
+
   /** The time after which a run counts as hung, in milliseconds. */
   private get timeout(): number {
     const { ms, schedules } = this.measured;
-    const stuck = schedules === 0 ? Infinity : (STUCK * ms) / schedules;
+    const stuck = schedules === 0 || this.needsFullTimeout ? Infinity : (STUCK * ms) / schedules;
     return Math.min(this.plan.limit, Math.max(LEAST_LIMIT_MS, stuck));
   }
 

@@ -90,3 +90,10 @@ export const finding = v.looseObject({
 });
 
 export const divergence = v.looseObject({ kind: v.picklist(['event', 'outcome']) });
+
+export const uses = v.optional(recordOf(v.string()));
+
+export const code = v.strictObject({
+  ...{ scenario: v.string(), engine: v.string(), packages: v.string(), v8: v.string() },
+  ...{ sources: uses, baseline: uses },
+});

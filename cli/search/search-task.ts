@@ -9,6 +9,7 @@ import type {
   SearchStrategy,
 } from '../../sim/index.ts';
 import type { StrategyChoice } from '../args/order-options.ts';
+import type { Uses } from '../load/uses.ts';
 
 /** A fault schedule, in the format that `parseSchedule` reads. */
 export type ScheduleJson = SearchOutcome['schedule'];
@@ -47,6 +48,8 @@ export type SearchTask =
   | ({ readonly kind: 'investigate'; readonly pulse: SharedArrayBuffer } & InvestigationRequest)
   /** Runs this schedule with tracing. Its faults are generated unless they are given. */
   | { readonly kind: 'record'; readonly index: number; readonly schedule?: ScheduleJson | undefined }
+  /** Runs the scenario without faults. */
+  | { readonly kind: 'baseline'; readonly pulse: SharedArrayBuffer }
   | ({ readonly kind: 'orders' } & OrderRequest);
 
 export interface Batch {
@@ -71,13 +74,20 @@ export interface InvestigationRequest {
   readonly futures: number;
 }
 
-export interface Schedules {
+/** What the runs of a task have shown besides their verdicts. Empty fields are absent. */
+export interface Observed {
+  readonly uses?: Uses;
+  /** The warnings about the scenario's set-up, such as unknown host names. */
+  readonly warnings?: readonly string[];
+}
+
+export interface Schedules extends Observed {
   readonly outcomes: readonly SearchOutcome[];
   /** The wall-clock time, in milliseconds. */
   readonly took: number;
 }
 
-export interface Investigation {
+export interface Investigation extends Observed {
   /** False if the search stopped before the investigation started. */
   readonly begun: boolean;
   /** The finding. It is absent if the violation did not reproduce. */

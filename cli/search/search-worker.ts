@@ -11,8 +11,10 @@ import {
   type Scenario,
   type SearchSpace,
   type Trial,
+  type World,
 } from '../../sim/index.ts';
 import { withExemption } from '../../programs/go/untimed.ts';
+import type { ActivityListener } from '../../programs/realm/activity.ts';
 import { inOwnTurn } from '../../programs/realm/own-turn.ts';
 import { reachingTheHost } from '../../programs/realm/host-resources.ts';
 import { MixedSearch } from '../../sim/search/mixed-search.ts';
@@ -22,13 +24,16 @@ import { attempt, optionsOf } from '../../sim/search/trial.ts';
 import { messageOf } from '../host/error-location.ts';
 import { Exit } from '../host/exit-codes.ts';
 import { withHostGuard } from '../host/host-guard.ts';
+import { followActivity } from '../host/run-activity.ts';
 import { loadWorkerScenario } from '../load/worker-scenario.ts';
 import { runOrderSearch } from './order-worker.ts';
+import { RunObserver } from './run-observer.ts';
 import {
   Stop,
   type Batch,
   type InvestigationRequest,
   type Investigation,
+  type Observed,
   type OrderResult,
   type Recording,
   type WorkerError,
@@ -53,6 +58,7 @@ scenario.catch(() => undefined);
 
 /** The heartbeat of the current task. */
 let pulse: Heartbeat | undefined;
+let observer = new RunObserver();
 /** The fault search, created by its first task. */
 let search: MixedSearch | undefined;
 
@@ -68,15 +74,19 @@ export default async function work(task: SearchTask): Promise<Answer | WorkerErr
   }
 }
 
-type Answer = Schedules | Investigation | Recording | OrderResult;
+type Answer = Schedules | Investigation | Recording | OrderResult | Observed;
 
 function answer(loaded: Scenario, task: SearchTask): Answer {
   pulse = 'pulse' in task ? new Heartbeat(task.pulse) : undefined;
+  observer = new RunObserver();
   switch (task.kind) {
+    case 'baseline':
+      attempt(loaded, { seed: setting.seed, params: setting.params, faults: [] });
+      return observer.observed;
     case 'schedules':
-      return runSchedules(loaded, task);
+      return { ...runSchedules(loaded, task), ...observer.observed };
     case 'investigate':
-      return lookInto(loaded, task);
+      return { ...lookInto(loaded, task), ...observer.observed };
     case 'record':
       return record(loaded, task.index, task.schedule);
     case 'orders':
@@ -91,15 +101,20 @@ function answer(loaded: Scenario, task: SearchTask): Answer {
 function withHeartbeat(loaded: Scenario): Scenario {
   return {
     ...loaded,
-    build(...args) {
+    build(context) {
       pulse?.beat();
+      begins('simulator');
+      followActivity(context.world as World, begins);
+      observer.follow(context.world as World);
       return withExemption(
         (_name, slow) => (pulse === undefined ? slow() : pulse.paused(slow)),
-        () => loaded.build(...args),
+        () => loaded.build(context),
       );
     },
   };
 }
+
+const begins: ActivityListener = (activity) => pulse?.begins(activity);
 
 function searchOf(loaded: Scenario): MixedSearch {
   const { seed, params, profiles, strategy } = setting;

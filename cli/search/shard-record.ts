@@ -5,7 +5,9 @@
 import * as v from 'valibot';
 import { canonicalJson } from '../../sim/index.ts';
 import type { Examined, FailedSchedule } from '../../sim/search/findings.ts';
-import { count, finding } from './search-schema.ts';
+import type { Uses } from '../load/uses.ts';
+import type { Code } from './code-digest.ts';
+import { code, count, finding, uses } from './search-schema.ts';
 
 export interface ShardRecord {
   /** The search's configured number of runs for shrinking one failure. */
@@ -13,6 +15,9 @@ export interface ShardRecord {
   readonly futures: number;
   readonly failures: readonly FailureGroup[];
   readonly examined: readonly Examined[];
+  /** The shard's code, and the files and versions that its runs used. Files from before version 0.4.0 have neither. */
+  readonly code?: Code | undefined;
+  readonly uses?: Uses | undefined;
 }
 
 /** A group of schedules that failed in the same way. */
@@ -26,6 +31,8 @@ const texts = v.array(v.string());
 export const shardRecord = v.object({
   minimiseRuns: count,
   futures: count,
+  code: v.optional(code),
+  uses,
   failures: v.array(
     v.object({
       violated: v.pipe(texts, v.minLength(1, 'at least one property')),
@@ -66,4 +73,6 @@ export const joinedRecords = (a: ShardRecord, b: ShardRecord): ShardRecord => ({
   ...a,
   failures: [...a.failures, ...b.failures],
   examined: [...a.examined, ...b.examined],
+  code: a.code?.baseline === undefined ? (b.code ?? a.code) : a.code,
+  uses: { ...a.uses, ...b.uses },
 });

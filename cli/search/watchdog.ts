@@ -2,6 +2,9 @@
  * The watchdog for worker tasks. A worker sends a heartbeat before each run. If none arrives for too long, or the
  * worker dies, the task fails and reports which schedule was in progress, and with which faults.
  */
+import type { Activity } from '../../programs/realm/activity.ts';
+import { durationText } from '../../sim/index.ts';
+import { NEVER_YIELDS_MS } from '../host/run-activity.ts';
 import type { ScheduleJson } from './search-task.ts';
 
 /**
@@ -13,16 +16,19 @@ export interface TimeoutSource {
 }
 
 const LOOK_MS = 250;
+/** A handler of a model takes microseconds, so one that takes this long, and half of the timeout, never returns. */
+const NEVER_RETURNS_MS = 2_000;
 
 /** The indices of the counters in a heartbeat's buffer. Two slots for faults follow them, each with its length here. */
-const Counter = { beats: 0, begun: 1, paused: 2, slot: 3, lengths: 4 } as const;
-const COUNTERS = 6;
+const Counter = { beats: 0, begun: 1, paused: 2, slot: 3, activity: 4, lengths: 5 } as const;
+const COUNTERS = 7;
 const SLOT_BYTES = 64 * 1_024;
 
 /** The progress of a task, in shared memory, so that it can be read after the worker has died or hung. */
 export class Heartbeat {
   readonly buffer: SharedArrayBuffer;
   readonly #counters: Int32Array;
+  #activities = 0;
 
   constructor(buffer = new SharedArrayBuffer(4 * COUNTERS + 2 * SLOT_BYTES)) {
     this.buffer = buffer;
@@ -51,6 +57,17 @@ export class Heartbeat {
 
   beat(): void {
     Atomics.add(this.#counters, Counter.beats, 1);
+  }
+
+  /** Identifies the current activity: positive for a handler, negative for a program, and 0 for the simulator. */
+  get activity(): number {
+    return Atomics.load(this.#counters, Counter.activity);
+  }
+
+  /** This is called for every event, so it avoids the cost of an atomic write. */
+  begins(activity: Activity): void {
+    const id = (this.#activities = (this.#activities & 0xfff_ffff) + 1);
+    this.#counters[Counter.activity] = activity === 'simulator' ? 0 : activity === 'handler' ? id : -id;
   }
 
   get isPaused(): boolean {
@@ -93,28 +110,55 @@ export class LostWorker extends Error {
   readonly begun: number;
   /** The faults of the last one, if they are known. */
   readonly schedule: ScheduleJson | undefined;
+  /** Whether the run exceeded its timeout although its code still yielded. */
+  readonly isSlow: boolean;
 
-  constructor(why: string, begun: number, schedule?: ScheduleJson) {
+  constructor(why: string, begun: number, schedule?: ScheduleJson, isSlow = false) {
     super(why);
     this.name = 'LostWorker';
     this.begun = begun;
     this.schedule = schedule;
+    this.isSlow = isSlow;
+  }
+
+  /** Returns the same loss for a task in which the schedule has another position. */
+  at(begun: number): LostWorker {
+    return new LostWorker(this.message, begun, this.schedule, this.isSlow);
   }
 }
 
 /**
- * Calls `giveUp` if no run starts within `patience`. A task that is still queued never times out. Returns a function
- * that stops the watchdog.
+ * Watches for a run that exceeds `patience`, and then calls `giveUp` as soon as it is clear whether the run is slow or
+ * its code never yields. A task that is still queued never times out. Returns a function that stops the watchdog and
+ * returns the timeout, if there was one.
  */
-export function watch(pulse: Heartbeat, patience: TimeoutSource, giveUp: () => void): () => void {
-  let last = 0;
+export function watch(pulse: Heartbeat, patience: TimeoutSource, giveUp: () => void): () => LostWorker | undefined {
+  let last = { beats: 0, activity: 0 };
   let idle = 0;
+  let blocked = 0;
+  let lost: LostWorker | undefined;
   // Count ticks instead of reading the clock, so that time during system sleep does not count.
   const timer = setInterval(() => {
-    const { beats } = pulse;
-    idle = beats === last && !pulse.isPaused ? idle + LOOK_MS : 0;
-    last = beats;
-    if (beats > 0 && idle >= patience()) giveUp();
+    const { beats, activity } = pulse;
+    const limit = patience();
+    idle = beats === last.beats && !pulse.isPaused ? idle + LOOK_MS : 0;
+    blocked = idle > 0 && activity !== 0 && activity === last.activity ? blocked + LOOK_MS : 0;
+    last = { beats, activity };
+    if (beats > 0 && idle >= limit)
+      lost ??= new LostWorker(
+        `did not end within ${durationText(Math.round(limit) * 1_000)}`,
+        pulse.begun,
+        pulse.schedule,
+        true,
+      );
+    if (lost === undefined) return;
+    if (blocked >= Math.max(limit / 2, activity < 0 ? NEVER_YIELDS_MS : NEVER_RETURNS_MS))
+      lost = new LostWorker(lost.message, lost.begun, lost.schedule);
+    else if (blocked > 0) return;
+    giveUp();
   }, LOOK_MS);
-  return () => clearInterval(timer);
+  return () => {
+    clearInterval(timer);
+    return lost;
+  };
 }

@@ -11,7 +11,7 @@ import {
 import { SET_UP_PROBLEMS, type ReportsSetUp } from '../../sim/check/core/set-up-problems.ts';
 import { SEGMENT_KINDS, type Segment } from '../network/segment.ts';
 import { restoreGlobals, shareGlobals } from '../realm/globals.ts';
-import { assertDrainable } from '../realm/turn.ts';
+import { assertDrainable, turnRecovery } from '../realm/turn.ts';
 import { Incarnation, WAKE, type ProgramWorld } from './incarnation.ts';
 import type { ProgramProtocol, ProgramState } from './state.ts';
 
@@ -89,5 +89,5 @@ function beginRun(park: ProgramWorld): void {
   begun.add(world);
   assertDrainable();
   shareGlobals();
-  world.cleanUps.push(restoreGlobals, () => void (lastRun[0] = park));
+  world.cleanUps.push(restoreGlobals, () => void (lastRun[0] = park), turnRecovery());
 }

@@ -8,6 +8,7 @@ import type { Storage } from '../files/storage.ts';
 import { recorded, type Recorder } from '../history/recorder.ts';
 import type { TrafficWatcher } from '../network/network.ts';
 import { sizeOf, type Segment } from '../network/segment.ts';
+import { activityListeners } from '../realm/activity.ts';
 import type { Program } from '../runtime/program.ts';
 import type { Settings } from '../runtime/settings.ts';
 import { CaughtRefusals } from './caught-refusals.ts';
@@ -184,6 +185,8 @@ export class Incarnation implements Host {
     const { machine, ctx } = this;
     const before = this.state;
     this.state = state;
+    const isBuiltIn = this.park.programs[this.name]?.builtIn !== undefined;
+    activityListeners.get(this.run)?.(isBuiltIn ? 'simulator' : this.isBooting ? 'start-up' : 'callback');
     try {
       act(machine);
     } finally {

@@ -55,6 +55,8 @@ export interface BrokenEntry extends ScenarioLabels {
   readonly seed: string;
   /** The error message, in one line. */
   readonly error: string;
+  /** Set if the run was still making progress at its wall-clock timeout. */
+  readonly isSlow?: true;
   readonly replayCommand: string;
   readonly elapsedMs?: number;
 }

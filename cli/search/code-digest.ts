@@ -1,13 +1,14 @@
 /**
- * Digests of the code that determines a run. Code is never sent over the network, so fleet members compare digests to
- * ensure identical runs.
+ * Digests of the code that determines a run. Code is never sent over the network, so shards and fleet members
+ * compare digests to ensure identical runs.
  */
 import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join, relative, sep } from 'node:path';
+import { installedVersion } from '../host/installed-version.ts';
 import { inPackage } from '../host/package-paths.ts';
 import type { LoadedScenario } from '../load/load-scenario.ts';
-import { installedVersion } from './packages.ts';
+import { changedUses, type Uses } from '../load/uses.ts';
 
 export interface Code {
   /** The digest of the user's file and its imports, or '' for a bundled scenario. */
@@ -17,25 +18,51 @@ export interface Code {
   readonly packages: string;
   /** The major version of V8. The wording of JavaScript errors differs between major versions. */
   readonly v8: string;
+  /** The digests of the files that `scenario` covers. They only serve to name a difference. */
+  readonly sources?: Uses | undefined;
+  /** The files and versions that the run without faults uses. Absent if that run did not end. */
+  readonly baseline?: Uses | undefined;
 }
 
-const PARTS: Readonly<Record<keyof Code, string>> = {
-  scenario: 'scenario file',
+const PARTS = {
   engine: 'build of orrery',
   packages: 'packages (package-lock.json)',
   v8: 'major version of V8 (node --version)',
-};
+} as const;
 
-export const codeOf = ({ code = '' }: LoadedScenario): Code => ({
+const MAX_NAMED = 10;
+
+export const codeOf = ({ code = '', file = '', inputs = [] }: LoadedScenario): Code => ({
   scenario: code,
   engine: engineDigest(),
   packages: packagesDigest(),
   v8: process.versions.v8.replace(/\..*/, ''),
+  sources: Object.fromEntries(
+    inputs
+      .filter((path) => existsSync(path))
+      .map((path) => [relative(dirname(file), path).split(sep).join('/'), digestOf([readFileSync(path, 'latin1')])]),
+  ),
 });
 
-/** Returns a description of each digest that differs. */
-export const differences = (one: Code, other: Code): readonly string[] =>
-  (Object.keys(PARTS) as (keyof Code)[]).filter((part) => one[part] !== other[part]).map((part) => PARTS[part]);
+/** Names what differs in the user's code, and in the given parts of Orrery's. */
+export function differences(
+  one: Code,
+  other: Code,
+  parts: readonly (keyof typeof PARTS)[] = ['engine', 'packages', 'v8'],
+): readonly string[] {
+  const sources = changedUses(one.sources, other.sources).slice(0, MAX_NAMED).join(', ');
+  return [
+    ...(one.scenario === other.scenario ? [] : [`scenario file${sources && ` (${sources})`}`]),
+    ...parts.filter((part) => one[part] !== other[part]).map((part) => PARTS[part]),
+    ...(one.baseline && other.baseline ? changedUses(one.baseline, other.baseline) : []),
+  ];
+}
+
+/** Returns `different a.js, different b.js`. */
+export function differencesText(names: readonly string[]): string {
+  const more = names.length > MAX_NAMED ? `, and ${names.length - MAX_NAMED} more` : '';
+  return `different ${names.slice(0, MAX_NAMED).join(', different ')}${more}`;
+}
 
 const digestOf = (parts: readonly string[]): string =>
   createHash('sha256').update(parts.join('\n')).digest('hex').slice(0, 16);

@@ -1,0 +1,25 @@
+/** Compares the files and versions that runs have used. */
+import { isDigest } from '../../reports/analysis/versions.ts';
+
+/** The digest of each file and the version of each server or runtime, by name. */
+export type Uses = Readonly<Record<string, string>>;
+
+/** Returns the names that differ or that only one side has. Shows versions, but not digests. */
+export function changedUses(before: Uses = {}, now: Uses = {}): readonly string[] {
+  const names = [...new Set([...Object.keys(before), ...Object.keys(now)])].sort();
+  const shown = (value: string): string => (isDigest(value) ? 'present' : value);
+  return names
+    .filter((name) => before[name] !== now[name])
+    .map((name) => {
+      const [was = 'absent', is = 'absent'] = [before[name], now[name]];
+      return isDigest(was) && isDigest(is) ? name : `${name} (${shown(was)} → ${shown(is)})`;
+    });
+}
+
+/** Returns the entries of `uses` whose names `other` has too. */
+export const sharedWith = (uses: Uses, other: Uses): Uses =>
+  Object.fromEntries(Object.entries(uses).filter(([name]) => Object.hasOwn(other, name)));
+
+/** Compares only the names that both sides have, because different runs of the same code can load different files. */
+export const conflictingUses = (a: Uses = {}, b: Uses = {}): readonly string[] =>
+  changedUses(sharedWith(a, b), sharedWith(b, a));

@@ -1,0 +1,46 @@
+/** The settings of one fault search. */
+import type { NemesisProfile, SearchStrategy } from '../../sim/index.ts';
+import type { LoadedScenario } from '../load/load-scenario.ts';
+import type { Code } from './code-digest.ts';
+import type { SearchSetting } from './search-task.ts';
+import type { Workers } from './workers.ts';
+
+export interface Shard {
+  readonly number: number;
+  readonly of: number;
+}
+
+/** Returns the number of a search's schedules that belong to the shard. */
+export const shareOf = ({ number, of }: Shard, schedules: number): number =>
+  Math.max(0, Math.ceil((schedules - (number - 1)) / of));
+
+export interface SearchPlan {
+  readonly one: LoadedScenario;
+  readonly seed: string;
+  /** The parameters, as `readParams` returns them. */
+  readonly params: Readonly<Record<string, unknown>>;
+  readonly profiles: readonly NemesisProfile[];
+  readonly strategy: SearchStrategy;
+  /** The number of schedules across all shards, or Infinity. */
+  readonly schedules: number;
+  /** The shard to run: schedule `number` − 1, and then every `of`th. */
+  readonly shard: Shard;
+  /** The wall-clock time after which no new schedule starts, in milliseconds. */
+  readonly time?: number | undefined;
+  readonly jobs: number;
+  /** Whether to stop at the first failure. */
+  readonly bail: boolean;
+  /** The maximum number of runs for shrinking one failure. 0 disables shrinking. */
+  readonly minimiseRuns: number;
+  /** The number of re-randomised runs at each point of a finding's inevitability curve. 0 disables the curve. */
+  readonly futures: number;
+  /** The wall-clock timeout of one run, in milliseconds. */
+  readonly limit: number;
+  /** Identifies the code, if the search is a shard or uses a fleet. */
+  readonly code?: Code | undefined;
+  /**
+   * Creates the workers.
+   * @defaultValue `jobs` local threads.
+   */
+  readonly workersFor?: ((setting: SearchSetting) => Workers) | undefined;
+}
