@@ -8,6 +8,7 @@ import { guarded, isConfigOrInternalError } from '../base/guarded.ts';
 import { oneOf } from '../base/one-of.ts';
 import type { Micros } from '../base/time.ts';
 import { undecidedAfterGaps } from '../check/core/gaps.ts';
+import { setUpVerdicts, setUpWarnings } from '../check/core/set-up-problems.ts';
 import { startUpVerdicts } from '../check/core/start-up.ts';
 import { CheckRunner, type RunSpan } from '../check/core/check-runner.ts';
 import {
@@ -268,7 +269,11 @@ function simulate(
     isBaseline,
     notApplicable,
     verdicts: undecidedAfterGaps(
-      [...undecidedIfStepsMissed(verdicts, known?.missed), ...startUpVerdicts(world, planned[0]?.at)],
+      [
+        ...undecidedIfStepsMissed(verdicts, known?.missed),
+        ...startUpVerdicts(world, planned[0]?.at),
+        ...setUpVerdicts(world, planned[0]?.at),
+      ],
       world,
     ),
     engine,
@@ -338,7 +343,7 @@ function warningsOf(
   if (recovery.unjudged !== undefined) warnings.push(`recovery was not evaluated: ${recovery.unjudged}`);
   for (const { id, at, after } of planned)
     if (at >= end && after === undefined) warnings.push(`${id} begins after the end of the run`);
-  return warnings;
+  return [...warnings, ...setUpWarnings(world)];
 }
 
 interface Finished {
