@@ -2,7 +2,8 @@
 import { ConfigError, type Micros, type NodeComponent, type NodeRef, type WorldBuilder } from '../../sim/index.ts';
 import type { Design } from '../core/design.ts';
 import { isSet, valueOf, type Field } from '../core/field.ts';
-import { CONNECTIONS, downstreamCalls } from '../framework/calls.ts';
+import { ASYNC } from '../framework/call-fields.ts';
+import { CALL_CACHE, CONNECTIONS, downstreamCalls } from '../framework/calls.ts';
 import type { Component } from '../framework/component-type.ts';
 import type { CustomComponent } from '../framework/custom-component.ts';
 import { locationOf, upperBoundOf } from '../framework/placement.ts';
@@ -67,7 +68,7 @@ export function buildNodes(design: Design, options: BuildOptions): Site {
 function buildComponent(component: Component, shared: Site, { world, custom }: BuildOptions): void {
   const nodes = refsOf<unknown>(shared, component.name);
   const buildCustom = Object.hasOwn(custom, component.is) ? custom[component.is] : undefined;
-  const declared = declarationOf(component);
+  const declared = declarationOf(component, shared);
   for (const [i, self] of nodes.entries()) {
     const location = locationOf(component, i);
     const site: Site = { ...shared, location };
@@ -98,7 +99,7 @@ function buildComponent(component: Component, shared: Site, { world, custom }: B
 }
 
 /** Describes a component for the result. Only the name of a companion, such as `orders.brokers`, contains a dot. */
-function declarationOf(component: Component): NodeComponent {
+function declarationOf(component: Component, { components }: Site): NodeComponent {
   const { type } = component;
   const name = componentName(component);
   const [owner = name, companion] = name.split('.');
@@ -106,7 +107,12 @@ function declarationOf(component: Component): NodeComponent {
   const endpoints = (type.endpoints?.(component) ?? type.clients?.endpoints(component) ?? []).filter(
     (one) => one !== '',
   );
-  return { name, type: type.name, ...(endpoints.length === 0 ? {} : { endpoints }) };
+  const awaited = component.calls
+    .filter((call) => !valueOf(call, ASYNC))
+    .flatMap((call) => [call.to, valueOf(call, CALL_CACHE) ?? call.to])
+    .flatMap((callee) => components.get(callee) ?? []);
+  const waitsFor = [...new Set(awaited.map(componentName))];
+  return { name, type: type.name, waitsFor, ...(endpoints.length === 0 ? {} : { endpoints }) };
 }
 
 /** Returns the node option that lists the nodes to which a component has one multiplexed connection. */

@@ -199,7 +199,13 @@ export function clientCallOptions(
   const limit = valueOf(call, POOL);
   const pool =
     limit &&
-    site.use({ bulkhead }).bulkhead({ name: 'pool', limit, queue: Infinity, maxWait: valueOf(call, POOL_TIMEOUT) });
+    site.use({ bulkhead }).bulkhead({
+      name: 'pool',
+      limit,
+      queue: Infinity,
+      maxWait: valueOf(call, POOL_TIMEOUT),
+      connectsTo: refsOf(site, call.to),
+    });
   const policies = [...attemptPolicies(call, site), ...(pool ? [pool as Policy] : [])];
   return {
     timeout: valueOf(call, CALL_TIMEOUT),

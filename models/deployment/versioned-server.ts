@@ -268,6 +268,7 @@ class VersionDesk {
 
   announce(version: string, ctx: ServerContext): void {
     ctx.runs(version);
+    ctx.connections.closePools(version !== NONE);
     if (this.handler !== undefined) ctx.gauge('running', Number(version !== NONE));
   }
 

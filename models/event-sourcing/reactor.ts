@@ -154,6 +154,18 @@ class EventHandler {
     const found = yield* nextEvents({ store, followedOf, most, gapTimeout: GAP_TIMEOUT, timeout }, ctx);
     const events = found.filter(({ position }) => !hasFollowed(ctx.state.followed, position));
     if (events.length === 0) return;
+    // An event keeps its slot until its whole batch is done.
+    const slots = ctx.resource('concurrency', most);
+    for (const { at } of events) slots.recordWait(Math.max(0, ctx.clock.wall - at));
+    slots.setBusy(events.length);
+    try {
+      yield* this.handle(events, ctx);
+    } finally {
+      slots.setBusy(0);
+    }
+  }
+
+  private *handle(events: readonly StoredEvent[], ctx: ReactorContext): Flow {
     if (this.isFirst) {
       ctx.update((state) => void (state.unfinished = events.map(({ id }) => id)));
       yield* this.remember(events, ctx);

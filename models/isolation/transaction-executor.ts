@@ -51,7 +51,8 @@ export interface TransactionOptions extends DeadlineOptions {
   readonly endpoints?: Readonly<Record<string, { readonly serviceTime?: Distribution }>>;
   /**
    * The maximum number of connections. At least 1. A transaction holds a connection from its first statement to its
-   * end. When all are in use, the next one is rejected with `too-many-connections`, as in PostgreSQL.
+   * end, and a pool keeps its idle ones. When all are taken, the next one is rejected with `too-many-connections`,
+   * as in PostgreSQL.
    * @defaultValue No limit.
    */
   readonly maxConnections?: number;
@@ -133,7 +134,7 @@ export class TransactionExecutor {
   abort(state: TransactionalStoreState, transaction: string, ctx: StoreContext): Record<never, never> {
     const id = numberOf(state, transaction);
     // A query that is running keeps its connection until it ends.
-    if (id !== undefined && state.connections?.get(id) === false) state.connections.delete(id);
+    if (id !== undefined && state.connections?.get(id) === false) this.release(state, id, ctx);
     if (id === undefined || !state.sessions.has(id) || !state.table.transactions.has(id)) return {};
     const { outcome, settled } = this.table.abort(state.table, id);
     const others = settled.filter(({ transaction: other }) => other !== id);
@@ -148,7 +149,7 @@ export class TransactionExecutor {
       if (outcome === undefined || at > since) continue;
       if (state.table.transactions.has(id)) this.abort(state, `${state.life}/${id}`, ctx);
       state.sessions.delete(id);
-      if (state.connections?.get(id) === false) state.connections.delete(id);
+      if (state.connections?.get(id) === false) this.release(state, id, ctx);
     }
     if (state.sessions.size > 0) ctx.setTimer('idle', this.idleTimeout);
   }
@@ -171,7 +172,7 @@ export class TransactionExecutor {
       if (isWaiting(ctx.state, own)) yield* this.wait(own, ctx);
       return responseOf(ctx.state, own, asked);
     } catch (error) {
-      if (error instanceof CallError && error.code !== 'out-of-turn') disconnect(id, ctx);
+      if (error instanceof CallError && error.code !== 'out-of-turn') this.disconnect(id, ctx);
       throw error;
     }
   }
@@ -197,14 +198,21 @@ export class TransactionExecutor {
   ): Flow {
     const { maxConnections } = this;
     const { connections } = ctx.state;
-    if (maxConnections !== undefined && connections?.has(id) !== true && (connections?.size ?? 0) >= maxConnections) {
+    if (
+      maxConnections !== undefined &&
+      connections?.has(id) !== true &&
+      (connections?.size ?? 0) + ctx.connections.idle >= maxConnections
+    ) {
       ctx.update((state) => this.abort(state, transaction, ctx));
       ctx.count('too-many-connections');
       throw reject('too-many-connections', `all ${maxConnections} connections of ${ctx.self.id} are in use`);
     }
     const mark = (isRunning: boolean): void => {
       if (maxConnections !== undefined)
-        ctx.update((state) => void (state.connections ??= new Map()).set(id, isRunning));
+        ctx.connections.setActive(
+          ctx.update((state) => (state.connections ??= new Map()).set(id, isRunning).size),
+          maxConnections,
+        );
     };
     mark(true);
     try {
@@ -216,6 +224,16 @@ export class TransactionExecutor {
     } finally {
       mark(false);
     }
+  }
+
+  private disconnect(id: number | undefined, ctx: StoreContext): void {
+    if (id !== undefined && ctx.state.connections?.has(id) === true)
+      ctx.update((state) => this.release(state, id, ctx));
+  }
+
+  private release({ connections }: TransactionalStoreState, id: number, ctx: StoreContext): void {
+    connections?.delete(id);
+    ctx.connections.setActive(connections?.size ?? 0, this.maxConnections ?? Infinity);
   }
 
   /**
@@ -237,7 +255,7 @@ export class TransactionExecutor {
       ctx.count('committed');
       return answer;
     } finally {
-      disconnect(own, ctx);
+      this.disconnect(own, ctx);
     }
   }
 
@@ -366,11 +384,6 @@ function responseOf({ sessions }: TransactionalStoreState, id: number, { transac
   if (outcome?.kind === 'done') return { rows: copyOf(outcome.rows) };
   const why = outcome?.kind === 'aborted' ? outcome.why : 'given up';
   throw reject('aborted', `${transaction}: ${why}`, { why });
-}
-
-function disconnect(id: number | undefined, ctx: StoreContext): void {
-  if (id !== undefined && ctx.state.connections?.has(id) === true)
-    ctx.update((state) => void state.connections?.delete(id));
 }
 
 /** Fields of an actor's definition. The order of the handlers determines message numbers, and so digests. */

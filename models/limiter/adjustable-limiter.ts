@@ -76,11 +76,16 @@ export function adjustableLimiter<P>(
     ...limit,
     bucket: policyOf(limit).init(ctx.clock.monotonic),
   });
+  const measure = ({ rate, per }: Limit, ctx: Context<AdjustableLimiterState>): void => {
+    const perSecond = (rate * s(1)) / per;
+    ctx.gauge('limit', perSecond);
+    if (options.costOf === undefined) ctx.resource('rate limit', perSecond).resize(perSecond);
+  };
   const actor = defineActor<AdjustableLimiterState, AdjustableLimiterProtocol>({
     role: options.role ?? 'limiter',
     init: (ctx) => boot(first, ctx),
     recover: (_disk, ctx) => boot(readDurable<Limit>(ctx, FILE) ?? first, ctx),
-    start: ({ rate, per }, ctx) => ctx.gauge('limit', (rate * s(1)) / per),
+    start: measure,
     flows: {
       *setLimit(order, ctx) {
         const limit = checked(order);
@@ -91,7 +96,7 @@ export function adjustableLimiter<P>(
           const tokens = Math.min(limit.rate, remaining + Number(admitted));
           Object.assign(state, limit, { bucket: { level: tokens * limit.per, at: now } });
         });
-        ctx.gauge('limit', (limit.rate * s(1)) / limit.per);
+        measure(limit, ctx);
       },
     },
     forward: (message, payload, ctx) => gate.forward(message, payload, ctx),

@@ -30,6 +30,7 @@ export function fixedWindow(options: WindowOptions): LimiterPolicy<FixedWindowSt
   return {
     name: 'fixed-window',
     limit,
+    ratePerSecond: (limit * 1e6) / window,
     memory: window,
     init: (now) => ({ window: numberAt(now), count: 0 }),
     admit(state, now, cost) {

@@ -65,6 +65,7 @@ export function leakingBucket(options: LeakingBucketOptions): LimiterPolicy<Leak
     name: 'leaking-bucket',
     limit: queue + 1,
     memory: untilEmpty,
+    ratePerSecond: (rate * 1e6) / request,
     init: (now) => ({ level: 0, at: now }),
     admit(state, now, cost) {
       const level = levelAt(state, now);

@@ -131,7 +131,17 @@ export function limiter<P, S>(given: LimiterOptions<P, S>): Actor<LimiterState<S
     'a policy, such as tokenBucket({ rate: 10 })',
   );
   const claimsOf = ({ key }: Arrival): readonly Claim[] => [{ count: key, policy: 0, shadow: false }];
-  return new LocalCounts(options, { policies: [policy], claimsOf }).actor();
+  const actor = new LocalCounts(options, { policies: [policy], claimsOf }).actor();
+  // Limits for each key, or on costs, are no bound on the number of requests.
+  const rate = (options.keyOf ?? options.costOf) === undefined ? policy.ratePerSecond : undefined;
+  if (rate === undefined) return actor;
+  return {
+    ...actor,
+    init(ctx) {
+      ctx.resource('rate limit', rate).resize(rate);
+      return actor.init(ctx);
+    },
+  };
 }
 
 /**

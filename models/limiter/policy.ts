@@ -28,6 +28,8 @@ export interface LimiterPolicy<S> {
    * after this time.
    */
   readonly memory: Micros;
+  /** The sustained rate that it admits, from which the summary calculates the utilisation. */
+  readonly ratePerSecond?: number;
   init(now: Micros): S;
   /** Decides on a request. `cost` is an integer of at least 1, and `now` never decreases between calls. */
   admit(state: S, now: Micros, cost: number): Admission;

@@ -84,6 +84,7 @@ export function slidingWindowCounter(options: SlidingWindowCounterOptions): Limi
   return {
     name: 'sliding-window-counter',
     limit,
+    ratePerSecond: (limit * 1e6) / window,
     memory: 2 * window,
     init: (now) => ({ window: Math.floor(now / window), previous: 0, current: 0 }),
     admit(state, now, cost) {

@@ -39,6 +39,7 @@ export function slidingWindowLog(options: WindowOptions): LimiterPolicy<SlidingW
   return {
     name: 'sliding-window-log',
     limit,
+    ratePerSecond: (limit * 1e6) / window,
     memory: window,
     init: () => ({ log: [] }),
     admit(state, now, cost) {

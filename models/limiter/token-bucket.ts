@@ -65,6 +65,7 @@ export function tokenBucket(options: TokenBucketOptions): LimiterPolicy<TokenBuc
     name: 'token-bucket',
     limit: burst,
     memory: untilFull,
+    ratePerSecond: (rate * 1e6) / token,
     init: (now) => ({ level: full, at: now }),
     admit(state, now, cost) {
       const level = levelAt(state, now);

@@ -198,12 +198,16 @@ class Inbox {
     const operation = record
       ? ctx.invoked({ f: 'process', key: queue.id, input: id, background: true }, String(lane))
       : undefined;
+    const slots = ctx.resource('concurrency', this.options.concurrency ?? 1);
+    slots.addBusy(1);
     try {
       yield* this.process(idOf(message), ctx);
     } catch (error) {
       if (operation !== undefined && error instanceof CallError)
         ctx.completed(operation, error.definite ? 'fail' : 'info', error.code);
       throw error;
+    } finally {
+      slots.addBusy(-1);
     }
     if (operation !== undefined) ctx.completed(operation, 'ok');
     return 'done';

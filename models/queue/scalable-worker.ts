@@ -69,6 +69,7 @@ export function scalableWorker<S extends object>(
     flows: {
       *setRunning(order, ctx) {
         yield* writeDurable(ctx, FILE, order.running);
+        if (isStopped(ctx) === order.running) ctx.connections.closePools(order.running);
         ctx.update((state) => void (state.isStopped = !order.running));
         ctx.gauge('running', Number(order.running));
         ctx.signal(STARTED);

@@ -73,6 +73,7 @@ export function workQueue(given: WorkQueueOptions = {}): Actor<QueueState, Queue
       const state = recoveredQueue(disk, settings.dedupeWindow, ctx);
       settings.delay.recovered(state.known, ctx);
       ctx.gauge('waiting', state.ready.length);
+      measureLength(state, settings.capacity, ctx);
       return state;
     },
     start(_state, ctx) {
@@ -185,7 +186,7 @@ function accept(
   if (group !== '' && priority !== 0)
     throw reject('group-priority', `${id} is in the FIFO group ${group}, so it cannot have a priority`);
   if (state.known.has(id) || state.finished.has(id)) return true;
-  if (state.ready.length + Object.keys(state.inFlight).length >= capacity) return false;
+  if (lengthOf(state) >= capacity) return false;
   const message: QueuedMessage = {
     id,
     body,
@@ -199,8 +200,15 @@ function accept(
   state.arrivals++;
   enqueue(state.ready, message);
   ctx.gauge('waiting', state.ready.length);
+  measureLength(state, capacity, ctx);
   delay.enqueued(id, ctx);
   return true;
+}
+
+const lengthOf = ({ ready, inFlight }: QueueState): number => ready.length + Object.keys(inFlight).length;
+
+function measureLength(state: QueueState, capacity: number, ctx: QueueContext): void {
+  if (capacity < Infinity) ctx.resource('queue limit', capacity).setBusy(lengthOf(state));
 }
 
 /** Waits for a signal until the deadline. Returns false if the deadline has already passed. */
@@ -245,6 +253,7 @@ function answerNow(
     if (last.answer !== 'waits') return copyOf(last.answer) as Delivered | 'none';
   }
   const delivered = deliver(state, request, settings, ctx);
+  measureLength(state, settings.capacity, ctx);
   return delivered === undefined ? undefined : noted(state, request, delivered);
 }
 
@@ -306,7 +315,13 @@ function deliver(
   return { id: message.id, body: copyOf(message.body), receipt, attempt: message.attempts };
 }
 
-function finish(state: QueueState, id: string, receipt: number, { dedupeWindow }: Settings, ctx: QueueContext): void {
+function finish(
+  state: QueueState,
+  id: string,
+  receipt: number,
+  { dedupeWindow, capacity }: Settings,
+  ctx: QueueContext,
+): void {
   if (state.broken) throw reject('disk-failed');
   if (state.finished.has(id)) return;
   const delivery = state.inFlight[id];
@@ -321,6 +336,7 @@ function finish(state: QueueState, id: string, receipt: number, { dedupeWindow }
   delete state.inFlight[id];
   delete state.lapsed[id];
   finishedWith(state, id, dedupeWindow);
+  measureLength(state, capacity, ctx);
   ctx.signal(ROOM);
   // The next message of the group can now be delivered.
   if (group !== '' && state.ready.length > 0) ctx.signal(ARRIVED);

@@ -3,11 +3,19 @@
  * that many of the caller's threads, and the rest remain free for other work (Nygard, "Release It!"; resilience4j's
  * Bulkhead and ThreadPoolBulkhead; Hystrix). With an adaptive limit, it is Netflix's concurrency limiter.
  */
-import { CallError, checkOptions, parsePeriod, wholeNumber, checkMethods, type OptionFields } from '../../sim/index.ts';
-import type { Duration, Flow, Micros } from '../../sim/index.ts';
+import {
+  CallError,
+  ConfigError,
+  checkOptions,
+  parsePeriod,
+  wholeNumber,
+  checkMethods,
+  type OptionFields,
+} from '../../sim/index.ts';
+import type { Context, Duration, Flow, Micros, NodeRef } from '../../sim/index.ts';
 import { until } from './chain.ts';
 import { fixedLimit, type ConcurrencyLimit } from './concurrency-limit.ts';
-import { refused, type Policy, type PolicyHost } from './policy.ts';
+import { nodeContext, refused, type Policy, type PolicyHost } from './policy.ts';
 
 export interface BulkheadOptions<S> {
   /**
@@ -30,9 +38,20 @@ export interface BulkheadOptions<S> {
    * @defaultValue `'bulkhead'`
    */
   readonly name?: string;
+  /**
+   * Makes it a connection pool for these nodes. Its idle connections count towards their `maxConnections`.
+   * @defaultValue It keeps no connections.
+   */
+  readonly connectsTo?: readonly NodeRef[];
 }
 
-const BULKHEAD_OPTIONS: OptionFields<BulkheadOptions<never>> = { limit: true, queue: true, maxWait: true, name: true };
+const BULKHEAD_OPTIONS: OptionFields<BulkheadOptions<never>> = {
+  limit: true,
+  queue: true,
+  maxWait: true,
+  name: true,
+  connectsTo: true,
+};
 
 export interface BulkheadState<S> {
   inFlight: number;
@@ -50,7 +69,9 @@ export interface BulkheadState<S> {
  */
 export function bulkhead<S = null>(options: BulkheadOptions<S> = {}): Policy<BulkheadState<S>> {
   checkOptions(options, BULKHEAD_OPTIONS, 'bulkhead');
-  const { name = 'bulkhead', queue = 0 } = options;
+  const { name = 'bulkhead', queue = 0, connectsTo = [] } = options;
+  if (!Array.isArray(connectsTo) || connectsTo.some((node: NodeRef | undefined) => typeof node?.index !== 'number'))
+    throw new ConfigError(`${name}.connectsTo`, connectsTo, 'a list of nodes');
   const given = options.limit ?? 25;
   const limit = typeof given === 'number' ? (fixedLimit(given) as unknown as ConcurrencyLimit<S>) : given;
   checkMethods(limit, ['init', 'current'], `${name}.limit`, 'an integer of at least 1, or a limit such as aimdLimit()');
@@ -64,6 +85,7 @@ export function bulkhead<S = null>(options: BulkheadOptions<S> = {}): Policy<Bul
       const { ctx } = host;
       const ticket = host.update((state) => rooms.enter(state, host));
       if (ticket >= 0) yield* rooms.wait(ticket, scope.expires, host);
+      if (connectsTo.length > 0) nodeContext(ctx).connections.poolTo(connectsTo, limit.current(host.read().limit));
       const began = ctx.clock.monotonic;
       // Stays undefined if the call is cancelled, which says nothing about the callee.
       let ok: boolean | undefined;
@@ -104,24 +126,28 @@ class Rooms<S> {
     if (state.queue.length === 0 && state.inFlight < this.limit.current(state.limit)) {
       state.inFlight++;
       this.show(state, host);
+      this.meter(state, host).recordWait(0);
       return ENTERED;
     }
-    if (state.queue.length >= this.places) throw this.full(host);
+    if (state.queue.length >= this.places) throw this.full(state, host);
     const ticket = state.next++;
     state.queue.push(ticket);
+    this.meter(state, host).setQueue(state.queue.length);
     return ticket;
   }
 
   *wait(ticket: number, expires: number, host: PolicyHost<BulkheadState<S>>): Flow {
     const { ctx } = host;
+    const arrived = ctx.clock.monotonic;
     let entered = false;
     try {
       yield* ctx.wait(host.named(`turn ${ticket}`), Math.min(this.maxWait, until(expires, ctx.clock.monotonic)));
       entered = true;
     } catch (error) {
-      if (error instanceof CallError) throw this.full(host);
+      if (error instanceof CallError) throw this.full(host.read(), host);
       throw error;
     } finally {
+      this.meter(host.read(), host).recordWait(ctx.clock.monotonic - arrived);
       if (!entered) host.update((state) => this.giveUp(state, ticket, host));
     }
   }
@@ -133,6 +159,7 @@ class Rooms<S> {
     const at = state.queue.indexOf(ticket);
     if (at >= 0) state.queue.splice(at, 1);
     else this.leave(state, host);
+    this.meter(state, host).setQueue(state.queue.length);
   }
 
   leave(state: BulkheadState<S>, host: PolicyHost<unknown>): void {
@@ -145,12 +172,25 @@ class Rooms<S> {
     this.show(state, host);
   }
 
-  private show(state: BulkheadState<S>, { ctx, named }: PolicyHost<unknown>): void {
-    ctx.gauge(named(''), state.inFlight);
-    if (this.limit.name !== 'fixed') ctx.gauge(named('limit'), this.limit.current(state.limit));
+  private meter(state: BulkheadState<S>, { ctx, named }: PolicyHost<unknown>): ReturnType<Context['resource']> {
+    return nodeContext(ctx).resource(named(''), this.limit.current(state.limit));
   }
 
-  private full(host: PolicyHost<unknown>): CallError {
+  private show(state: BulkheadState<S>, host: PolicyHost<unknown>): void {
+    const { ctx, named } = host;
+    const meter = this.meter(state, host);
+    ctx.gauge(named(''), state.inFlight);
+    if (this.limit.name !== 'fixed') {
+      const limit = this.limit.current(state.limit);
+      ctx.gauge(named('limit'), limit);
+      meter.resize(limit);
+    }
+    meter.setBusy(state.inFlight);
+    meter.setQueue(state.queue.length);
+  }
+
+  private full(state: BulkheadState<S>, host: PolicyHost<unknown>): CallError {
+    this.meter(state, host).countRejection();
     host.ctx.count(host.named('refused'));
     return refused('bulkhead-full', `the ${host.named('')} of ${host.ctx.self.id} is full`);
   }

@@ -6,7 +6,7 @@
  * shedding. A rejection costs no work.
  */
 import { ConfigError, checkOptions, wholeNumber, type OptionFields } from '../../sim/index.ts';
-import { refused, type Policy } from './policy.ts';
+import { nodeContext, refused, type Policy } from './policy.ts';
 
 export interface LoadShedderOptions {
   /** The maximum number of concurrent calls, at least 1. */
@@ -47,7 +47,9 @@ export function loadShedder(options: LoadShedderOptions): Policy<{ inFlight: num
     init: () => ({ inFlight: 0 }),
     *around(call, scope, { ctx, read, update, named }) {
       const level = levels[Math.min(scope.priority, levels.length - 1)] as number;
+      const meter = nodeContext(ctx).resource(named(''), limit);
       if (read().inFlight >= level) {
+        meter.countRejection();
         ctx.count(named('refused'));
         ctx.count(named(`refused ${scope.priority}`));
         throw refused(
@@ -59,9 +61,11 @@ export function loadShedder(options: LoadShedderOptions): Policy<{ inFlight: num
         named(''),
         update((state) => ++state.inFlight),
       );
+      meter.addBusy(1);
       try {
         return yield* call(scope);
       } finally {
+        meter.addBusy(-1);
         ctx.gauge(
           named(''),
           update((state) => --state.inFlight),

@@ -85,6 +85,9 @@ export interface Ending {
   readonly now: Micros;
 }
 
+/** Returns the node's context with the operations that only built-in policies use. */
+export const nodeContext = (ctx: PolicyContext): Context => ctx as Context;
+
 /** Creates the definite error for a call that a policy rejected without making it. */
 export const refused = (code: string, message: string): CallError => new CallError('overloaded', code, message, true);
 

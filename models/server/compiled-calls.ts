@@ -25,6 +25,8 @@ export interface Pool {
   readonly chain: PolicyChain;
   /** The index of its state among the node's pools. */
   readonly index: number;
+  readonly targets: readonly NodeRef[];
+  readonly size: number;
   readonly label: string;
 }
 
@@ -139,8 +141,10 @@ class Compiler {
     if (call.pool === undefined) return undefined;
     if (!this.pools.has(id))
       this.pools.set(id, {
-        chain: poolChain(call.pool, `${where}.pool`),
+        chain: poolChain(call.pool, targets, `${where}.pool`),
         index: this.pools.size,
+        targets,
+        size: call.pool.size,
         label: labelOf(targets),
       });
     return this.pools.get(id);
@@ -189,10 +193,10 @@ const stateShape = ({ chain, aside }: Call): string =>
   JSON.stringify([chain?.policies.map(({ name }) => name) ?? [], aside !== undefined]);
 
 /** A pool is a bulkhead with an unbounded queue. */
-function poolChain(options: PoolOptions, where: string): PolicyChain {
+function poolChain(options: PoolOptions, connectsTo: readonly NodeRef[], where: string): PolicyChain {
   const { size, maxWait = '30s' } = checkOptions(options, POOL_OPTIONS, where);
   const limit = wholeNumber(size, `${where}.size`);
-  return new PolicyChain([bulkhead({ name: 'pool', limit, queue: Infinity, maxWait }) as Policy], where);
+  return new PolicyChain([bulkhead({ name: 'pool', limit, queue: Infinity, maxWait, connectsTo }) as Policy], where);
 }
 
 /**

@@ -189,7 +189,7 @@ export class Downstream<S extends Guarded> {
 
   private holding(pool: Pool, call: Call, served: Served, ctx: Context<S>): Flow<unknown> {
     const attempts = (): Flow<unknown> => this.guarded(call, call.chain as PolicyChain, served, ctx);
-    return withConnection(pool, attempts, scopeOf(served), ctx);
+    return withConnection(pool, () => whileHolding(pool, call, attempts(), ctx), scopeOf(served), ctx);
   }
 
   private plain(call: Call, served: Served, ctx: Context<S>): Op<unknown> {
@@ -249,6 +249,23 @@ export class Downstream<S extends Guarded> {
     if (op === 'write') return yield* aside.writes.write(cachePrefix + key, ask, () => value, inner);
     const read = yield* aside.reads.get(cachePrefix + key, () => foundIn(ask()), inner);
     return { value: read.found ? read.value : null };
+  }
+}
+
+/** Makes a call while its request holds a connection to another callee, which no other request can use. */
+function* whileHolding<S>(
+  { targets, size, label }: Pool,
+  call: Call,
+  attempts: Flow<unknown>,
+  ctx: Context<S>,
+): Flow<unknown> {
+  const pool = ctx.connections.poolTo(targets, size);
+  ctx.resource(`${label} pool`, size).countHolding((call.targets[0] as NodeRef).id);
+  pool.held++;
+  try {
+    return yield* attempts;
+  } finally {
+    pool.held--;
   }
 }
 

@@ -39,6 +39,8 @@ function answered(by: string, answer: unknown): ComponentResponse {
   return value === undefined ? { by } : { by, value };
 }
 
+const CONCURRENCY_LIMIT = 'concurrency limit';
+
 const begun = (state: ServerState): number => state.inFlight++;
 const ended = (state: ServerState): number => state.inFlight--;
 
@@ -52,10 +54,12 @@ export class RequestHandler {
   /** True if the server uses the CPU's FIFO queue and has no admission policies. */
   private readonly isPlain: boolean;
   private readonly countsKeys: boolean;
+  private readonly hasLimits: boolean;
 
   constructor(options: ServerOptions) {
     this.settings = settingsOf(options);
     this.maxInFlight = this.settings.maxInFlight;
+    this.hasLimits = Math.min(this.maxInFlight, this.settings.maxInMemory, this.settings.places) < Infinity;
     this.queue = new RequestQueue(this.settings);
     this.downstream = new Downstream(options.calls ?? [], options.parallel ?? false, 1);
     this.admission = options.admission && new PolicyChain(options.admission, 'server.admission');
@@ -112,6 +116,7 @@ export class RequestHandler {
       throw error;
     } finally {
       ctx.update(ended);
+      if (this.hasLimits) this.measure(ctx);
     }
   }
 
@@ -135,15 +140,25 @@ export class RequestHandler {
       throw error;
     } finally {
       ctx.update(ended);
+      if (this.hasLimits) this.measure(ctx);
     }
   }
 
   /** Counts a request as in progress, or throws if there are too many. */
   private accept(ctx: ServerContext): void {
     const { inFlight } = ctx.state;
-    if (inFlight >= this.maxInFlight) throw shed(ctx);
+    if (inFlight >= this.maxInFlight) throw shed(this.maxInFlight, ctx);
     if (inFlight >= this.settings.maxInMemory) throw outOfMemory(ctx);
     ctx.update(begun);
+    if (this.hasLimits) this.measure(ctx);
+  }
+
+  private measure(ctx: ServerContext): void {
+    const { maxInFlight, maxInMemory, places } = this.settings;
+    const { inFlight } = ctx.state;
+    if (maxInFlight < Infinity) ctx.resource(CONCURRENCY_LIMIT, maxInFlight).setBusy(inFlight);
+    if (maxInMemory < Infinity) ctx.resource('memory', maxInMemory).setBusy(inFlight);
+    if (places < Infinity) ctx.gauge('queue limit.size', places);
   }
 
   private respond(payload: ServiceRequest, asked: boolean, answer: unknown, ctx: ServerContext): ComponentResponse {
@@ -255,7 +270,8 @@ function* abortAt(expires: number, ctx: ServerContext): Flow {
   throw deadlineExceeded(false, ctx);
 }
 
-function shed(ctx: ServerContext): CallError {
+function shed(limit: number, ctx: ServerContext): CallError {
+  ctx.resource(CONCURRENCY_LIMIT, limit).countRejection();
   ctx.count('shed');
   return reject('overloaded', `${ctx.self.id} has ${ctx.state.inFlight} requests in progress`);
 }

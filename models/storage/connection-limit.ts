@@ -1,4 +1,4 @@
-/** A limit on the requests that a store has in progress, like Redis's `maxclients` or PostgreSQL's `max_connections`. */
+/** A limit on the connections of a store, like Redis's `maxclients` or PostgreSQL's `max_connections`. */
 import { checkOptions, ConfigError, reject, wholeNumber } from '../../sim/index.ts';
 import type { Actor, Context, Flow, OptionFields } from '../../sim/index.ts';
 import type { ComponentProtocol } from '../base/component-request.ts';
@@ -6,7 +6,7 @@ import type { ComponentProtocol } from '../base/component-request.ts';
 export interface ConnectionLimitOptions<S, P> {
   /** The store, which must handle `ask` in an optional flow. */
   readonly store: Actor<S, P>;
-  /** The maximum number of `ask` requests in progress, at least 1. */
+  /** The maximum number of `ask` requests in progress and idle connections of pools, at least 1. */
   readonly maxConnections: number;
 }
 
@@ -24,8 +24,11 @@ interface Connected {
 export function* onConnection<S, T>(max: number, serve: () => Flow<T>, own: Context<S>): Flow<T> {
   const ctx = own as unknown as Context<Connected>;
   const change = (by: number): void =>
-    ctx.update((state) => void (state.openConnections = (state.openConnections ?? 0) + by));
-  if ((ctx.state.openConnections ?? 0) >= max) {
+    ctx.connections.setActive(
+      ctx.update((state) => (state.openConnections = (state.openConnections ?? 0) + by)),
+      max,
+    );
+  if ((ctx.state.openConnections ?? 0) + ctx.connections.idle >= max) {
     ctx.count('too-many-connections');
     throw reject('too-many-connections', `all ${max} connections of ${ctx.self.id} are in use`);
   }

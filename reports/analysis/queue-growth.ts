@@ -10,7 +10,8 @@ export interface QueueGrowth {
 }
 
 /** Returns true if the gauge's name suggests a queue length. */
-export const isQueue = (name: string): boolean => /queue|backlog|pending|depth|inflight|in-flight|waiting/i.test(name);
+export const isQueue = (name: string): boolean =>
+  /queue|backlog|pending|depth|inflight|in-flight|waiting/i.test(name) && !/\.(?:busy|idle|size)$/.test(name);
 
 /** Formats a queue's name: `cpu.queue` of `database` becomes `database's CPU queue`. */
 const queueName = (scope: string, name: string): string => {

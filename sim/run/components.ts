@@ -18,6 +18,8 @@ export interface RunComponent {
   readonly endpoints: readonly string[];
   /** The component that this one is a part of: `db` for `db.operator`. */
   readonly owner?: string;
+  /** The components whose responses it waits for. Absent if its nodes do not declare them. */
+  readonly waitsFor?: readonly string[];
   /** Set if its nodes declare no component, and are grouped only because they have one role and names such as `n1` and `n2`. */
   readonly inferred?: true;
 }
@@ -62,8 +64,16 @@ const SHORTEST_NAME = 3;
 function describe({ first, stated, instances }: Group): RunComponent {
   const role = roleOf(first);
   if (stated !== undefined) {
-    const { name, type = role, endpoints = [], owner } = stated;
-    return { name, type, role, instances, endpoints, ...(owner === undefined ? {} : { owner }) };
+    const { name, type = role, endpoints = [], owner, waitsFor } = stated;
+    return {
+      name,
+      type,
+      role,
+      instances,
+      endpoints,
+      ...(owner === undefined ? {} : { owner }),
+      ...(waitsFor && { waitsFor }),
+    };
   }
   const common = { type: role, role, instances, endpoints: [] };
   if (instances.length === 1) return { name: first.id, ...common };

@@ -116,6 +116,7 @@ function handle(world: World, index: number, kind: number, message: number, payl
   }
   if (call !== undefined) world.logs?.got(call);
   call?.to.callObserver?.('arrived', call, world.now);
+  call?.to.connections?.reuse(call);
   const body = call === undefined ? payload : call.payload;
   const { steps, flows, spec } = columns.actors[index] as CompiledActor;
   const step = steps[message];

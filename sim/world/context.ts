@@ -10,6 +10,7 @@ import { CallOp, DEFAULT_TIMEOUT, DEFAULT_SIZE_BYTES, SignalOp, SleepOp } from '
 import { AllOp, AnyOp, QuorumOp, RaceOp, type Waitable } from './combine.ts';
 import { reject } from './call-error.ts';
 import type { CompiledActor } from './compiled-actor.ts';
+import { Connections } from './connections.ts';
 import { InterruptibleWorkOp, WorkOp } from './cpu.ts';
 import type { Disk } from './disk.ts';
 import { Endpoints, refusedCall } from './endpoints.ts';
@@ -23,6 +24,7 @@ import type { Node } from './node.ts';
 import type { NodeClock } from './node-clock.ts';
 import type { Op } from './op.ts';
 import { AcquireOp, type Permit } from './pool.ts';
+import type { ResourceMeter } from './resource-meter.ts';
 import { retrying, type RetryPolicy } from './retry.ts';
 import { armTimer } from './timers.ts';
 import type { World } from './world.ts';
@@ -339,6 +341,22 @@ export class Context<S = unknown> {
   /** Adds a value, such as a latency in µs, to a histogram of this node. */
   observe(name: string, value: number): void {
     this.#node.meters.observe(name, value);
+  }
+
+  /**
+   * Returns the meter of a limited resource, from which the summary gets its utilisation and wait.
+   * @internal
+   */
+  resource(name: string, capacity: number): ResourceMeter {
+    return this.#node.meters.resource(name, capacity);
+  }
+
+  /**
+   * The connections that pools keep from and to this node.
+   * @internal
+   */
+  get connections(): Connections {
+    return (this.#node.connections ??= new Connections(this.#node));
   }
 
   /**

@@ -10,6 +10,7 @@ import type { Gauge } from '../metrics/gauge.ts';
 import { Histogram } from '../metrics/histogram.ts';
 import { labelledName, type LabelledName, type MeasureLabels } from './labelled-name.ts';
 import type { Node } from './node.ts';
+import { ResourceMeter } from './resource-meter.ts';
 
 /** The upper bounds of the buckets of scraped histograms. */
 const BUCKETS: readonly number[] = [
@@ -32,6 +33,7 @@ const NOT_SCRAPED: ReadonlySet<string> = new Set([
   'threads.size',
   'threads.wait',
   'concurrency.size',
+  'queue limit.size',
   'retry.calls',
   'retry.retries',
 ]);
@@ -81,6 +83,7 @@ export class Meters {
   readonly #counters = new Map<string, Kept<Counter, number>>();
   readonly #gauges = new Map<string, LabelledName & { readonly gauge: Gauge }>();
   readonly #histograms = new Map<string, Kept<Histogram, Sums>>();
+  #resources: Map<string, ResourceMeter> | undefined = undefined;
   #cpuBefore = 0;
   /** The counter that was used last, and its name. Most nodes increment the same one for each request. */
   #recent: Kept<Counter, number> | undefined = undefined;
@@ -135,9 +138,18 @@ export class Meters {
     return histogram;
   }
 
+  resource(name: string, capacity: number): ResourceMeter {
+    const resources = (this.#resources ??= new Map<string, ResourceMeter>());
+    let meter = resources.get(name);
+    if (meter === undefined)
+      resources.set(name, (meter = new ResourceMeter(this.#node.world.metrics, this.#node.id, name, capacity)));
+    return meter;
+  }
+
   /** Resets the in-memory metrics of a process that has ended. */
   forget(): void {
     for (const name of VOLATILE) this.#gauges.get(name)?.gauge.set(0);
+    for (const meter of this.#resources?.values() ?? []) meter.reset();
     this.#counters.clear();
     this.#recent = undefined;
     this.#gauges.clear();

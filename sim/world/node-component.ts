@@ -21,17 +21,29 @@ export interface NodeComponent {
    * @defaultValue None.
    */
   readonly owner?: string;
+  /**
+   * The components whose responses it waits for. The summary follows them to the cause of a full pool.
+   * @defaultValue Those that it calls, if the run counts traffic.
+   */
+  readonly waitsFor?: readonly string[];
 }
 
-const FIELDS: OptionFields<NodeComponent> = { name: 'a name', type: true, endpoints: true, owner: true };
+const FIELDS: OptionFields<NodeComponent> = {
+  name: 'a name',
+  type: true,
+  endpoints: true,
+  owner: true,
+  waitsFor: true,
+};
 
 const isName = (value: unknown): boolean => typeof value === 'string' && value !== '';
 
 /** @throws ConfigError if a field is invalid. */
 export function checkNodeComponent(component: NodeComponent, where: string): void {
-  const { endpoints = [], ...names } = checkOptions(component, FIELDS, where);
+  const { endpoints = [], waitsFor = [], ...names } = checkOptions(component, FIELDS, where);
   for (const [field, value] of Object.entries(names))
     if (value !== undefined && !isName(value)) throw new ConfigError(`${where}.${field}`, value, 'a non-empty string');
-  if (!Array.isArray(endpoints) || !endpoints.every(isName))
-    throw new ConfigError(`${where}.endpoints`, endpoints, 'a list of names');
+  for (const [field, list] of Object.entries({ endpoints, waitsFor }))
+    if (!Array.isArray(list) || !list.every(isName))
+      throw new ConfigError(`${where}.${field}`, list, 'a list of names');
 }

@@ -18,6 +18,7 @@ import type { Actor, NodeRef } from './actor.ts';
 import type { CompiledActor } from './compiled-actor.ts';
 import type { SignalOp } from './call.ts';
 import type { CallObserver } from './call-observer.ts';
+import type { Connections } from './connections.ts';
 import { Context } from './context.ts';
 import { Cpu, type CpuOptions } from './cpu.ts';
 import { Disk, type DiskOptions } from './disk.ts';
@@ -151,6 +152,8 @@ export class Node {
   readonly ctx: Context<unknown>;
   /** Present if a check follows the calls to this node. */
   callObserver: CallObserver | undefined = undefined;
+  /** Set once the node uses a connection pool or a connection limit. */
+  connections: Connections | undefined = undefined;
   /** Present on a program's machine, which reports its own steps. Returns a disk log's path, masked unless `isExact`. */
   nameOfFile: ((log: string, isExact?: boolean) => string) | undefined = undefined;
   private lifecycle: Lifecycle = 'up';
@@ -381,6 +384,7 @@ export class Node {
   /** Releases all permits after a crash. */
   resetPools(): void {
     for (const pool of this.poolsUsed?.values() ?? []) pool.reset();
+    this.connections?.reset();
   }
 
   /** The CPU and the disk, each undefined until it is first used. */

@@ -49,6 +49,7 @@ export function restartProcess(world: World, node: Node): void {
 export function resetSockets(world: World, applies: (from: Node, to: Node) => boolean): number {
   let count = 0;
   for (const node of world.nodes) {
+    node.connections?.closeIdle((caller) => applies(node, caller) || applies(caller, node));
     const { process } = node.actor.spec;
     if (process?.resetConnections === undefined || (node.status !== 'up' && node.status !== 'paused')) continue;
     const isAffected = (name: string): boolean => {

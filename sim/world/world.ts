@@ -396,6 +396,7 @@ export class World {
   respond(call: CallOp, succeeded: boolean, value: unknown): void {
     const caller = call.callerNode as Node;
     this.logs?.replied(call, succeeded, value);
+    if (succeeded) call.to.connections?.keep(call);
     call.to.callObserver?.(succeeded ? 'replied' : 'rejected', call, this.now, value);
     if (this.recorder !== undefined && succeeded) this.recorder.seal(value, call.to.id, `the reply to ${call.message}`);
     const response = call.spoilt && succeeded ? badVersionResponse(call) : new Response(call, succeeded, value);
