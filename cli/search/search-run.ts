@@ -346,7 +346,11 @@ export class SearchRun implements Interruptible {
     const inHaste = isLast || this.isAborted;
     const { minimiseRuns, futures } = inHaste ? { minimiseRuns: 0, futures: 0 } : this.plan;
     try {
-      const answer = await this.pool.investigate({ ...wanted, schedule, minimiseRuns, futures }, () =>
+      const {
+        uses: _,
+        warnings: __,
+        ...answer
+      } = await this.pool.investigate({ ...wanted, schedule, minimiseRuns, futures }, () =>
         minimiseRuns === 0 ? this.plan.limit : this.timeout,
       );
       if (answer.begun)

@@ -52,3 +52,27 @@ export default defineScenario({
   ],
 });
 `;
+
+/** A project whose program loads `recover.cjs` only after a restart. */
+export const RESTARTS = {
+  'package-lock.json': '{}',
+  'app.cjs': "if (Date.now() % 60_000 > 50) require('./recover.cjs'); setInterval(() => {}, 1000);",
+  'recover.cjs': '',
+  'length.ts': "export default '4s';",
+  'restarts.ts': `
+import { always, defineScenario, holds } from 'orrery';
+import { machines } from 'orrery/programs';
+import duration from './length.ts';
+
+export default defineScenario({
+  name: 'restarts',
+  question: 'Does the program restart?',
+  duration,
+  recovery: false,
+  nemesis: { profiles: ['crashes'], limits: { families: ['crash'] } },
+  expect: holds(),
+  build: ({ world }) => machines(world, { app: { main: 'app.cjs' } }),
+  checks: () => [always('no failure', ({ nodes }) => nodes.every(({ state }) => state?.exitCode !== 1))],
+});
+`,
+};

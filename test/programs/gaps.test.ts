@@ -43,7 +43,9 @@ test('a death from an unsupported feature is a gap, however its error ends the p
 
 test('a program that survives an unsupported feature and dies of something else violates the check', async () => {
   const after = (code, delay) =>
-    later(`try { ${SPAWN} } catch (error) { console.error(error); } ${later(code, delay)}`);
+    later(
+      `try { ${SPAWN} } catch (error) { console.error(error); } orrery.publish({ works: true }); ${later(code, delay)}`,
+    );
   const verdicts = await verdictsOf({
     throws: after("throw new Error('bug')", 10),
     logs: after("console.error('bug'); process.exit(1)", 10),
@@ -59,4 +61,30 @@ test("a service's gap and a program's are both reported, and an earlier violatio
     'cache: redis()',
   );
   expect([verdicts[0].status, gapsIn(verdicts)]).toEqual(['violated', ['cache', 'app']]);
+});
+
+const caught = (name) => `try { ${SPAWN.replace('x.js', name)} } catch {}`;
+
+test('a program that catches the rejection of an addon or a child process and then ends is a gap', async () => {
+  const ending = {
+    silent: caught('a'),
+    addon: `require('fs').writeFileSync('/tmp/b.node', ''); try { require('/tmp/b.node'); } catch { throw new Error('no engine'); }`,
+    cluster: "try { require('cluster').fork(); } catch {}",
+    event: "require('child_process').spawn('d').on('error', () => {});",
+    server: `require('net').createServer().listen(80); ${later(`${caught('e')} process.exit(1);`)}`,
+    late: caught('f') + later("console.error('giving up'); process.exit(1)", 3000),
+  };
+  const verdicts = await verdictsOf(ending);
+  expect([verdicts[0].status, gapsIn(verdicts)]).toEqual(['undecided', Object.keys(ending)]);
+});
+
+test('a probe for an optional tool hides neither a pass nor a later bug', async () => {
+  const working = {
+    server: `${caught('a')} require('net').createServer((socket) => socket.end('hi')).listen(80);`,
+    client: `${caught('b')} require('net').connect(80, 'server').resume();`,
+    idle: `${caught('c')} setInterval(() => {}, 1000);`,
+  };
+  expect(await verdictsOf(working)).toMatchObject([{ status: 'held' }]);
+  const failing = { server: working.server + later('process.exit(1)'), job: caught('d') + later('null.bug') };
+  expect(await verdictsOf(failing)).toMatchObject([{ status: 'violated' }]);
 });

@@ -84,11 +84,12 @@ goTest('disk faults reach the program as errors', async () => {
 goTest('a panic explains a failed start, and a missing feature is a gap', async () => {
   const endOf = async (mode) => {
     const { verdicts, states } = await run({ a: go(mode) });
-    return [states.a.exitCode, verdicts.some(({ gap }) => gap !== undefined), verdicts.at(-1).message];
+    return [states.a.exitCode, verdicts.some(({ gap }) => gap !== undefined), verdicts.at(-1)?.message];
   };
   expect(await endOf('panic')).toEqual([2, false, expect.stringMatching(PANIC)]);
   expect(await endOf('deadlock')).toEqual([2, false, expect.stringContaining('all goroutines are asleep')]);
-  expect(await endOf('exec, then panic')).toEqual([2, false, expect.stringMatching(PANIC)]);
+  expect(await endOf('exec, then panic')).toEqual([2, false, undefined]);
+  expect(await endOf('exec, then return')).toEqual([0, true, expect.stringContaining('`ls`')]);
   expect(await endOf('exec')).toEqual([1, true, expect.stringContaining('child process')]);
   expect(await endOf('recurse')).toEqual([134, true, expect.stringContaining('recursion')]);
 });

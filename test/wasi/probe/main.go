@@ -131,7 +131,10 @@ func main() {
 		log.Fatal(exec.Command("ls").Run())
 	case "exec, then panic":
 		log.Print(exec.Command("ls").Run())
+		time.Sleep(2 * time.Second)
 		panic("broken")
+	case "exec, then return":
+		_ = exec.Command("ls").Run()
 	case "recurse":
 		fmt.Println(depth(5_000_000))
 	}
