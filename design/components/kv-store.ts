@@ -107,7 +107,7 @@ function storeOf(component: Component, site: Site): object {
     return use.primaryReplica({
       ...replicationOptions(component, site, serviceTime),
       failover: 'operator',
-      ...defined({ serviceTime }),
+      ...defined({ serviceTime, fencing: valueOf(component, FENCING) || undefined }),
       ...deadlineOptions(site),
     });
   const options = { ...defined({ serviceTime }), ...deadlineOptions(site), fencing: valueOf(component, FENCING) };

@@ -4,7 +4,7 @@ import { adjustableLimiter } from '../../models/limiter/adjustable-limiter.ts';
 import { limiter } from '../../models/limiter/limiter.ts';
 import type { LimiterPolicy } from '../../models/limiter/policy.ts';
 import { tokenBucket } from '../../models/limiter/token-bucket.ts';
-import { field, isSet, valueOf } from '../core/field.ts';
+import { field, givenValue, isSet, valueOf } from '../core/field.ts';
 import { LIMITS, upTo } from '../core/limits.ts';
 import { highestLimit, limitKeywords, limitText, steppedLimit } from '../core/rate-limits.ts';
 import { term } from '../core/terms.ts';
@@ -12,7 +12,7 @@ import { ACTION_AT, actionsOn, NEW_LIMIT, SET_LIMIT, type ActionHandler } from '
 import { CALL_TIMEOUT, onlyCall } from '../framework/calls.ts';
 import type { Component, ComponentType } from '../framework/component-type.ts';
 import { REPLICAS } from '../framework/replication.ts';
-import { asNode, refsOf } from '../framework/site.ts';
+import { asNode, defined, refsOf } from '../framework/site.ts';
 
 const RATE = field(
   'rate',
@@ -58,10 +58,12 @@ export const RATE_LIMITER: ComponentType = {
     const { later, ...limit } = valueOf(component, RATE);
     // The limiter needs its own timeout to detect a silent primary.
     const isReplicated = isSet(site.components.get(call.to) as Component, REPLICAS);
-    const failover = isReplicated ? ({ routing: 'failover', timeout: valueOf(call, CALL_TIMEOUT) } as const) : {};
+    const forwarding = isReplicated
+      ? ({ routing: 'failover', timeout: valueOf(call, CALL_TIMEOUT) } as const)
+      : defined({ timeout: givenValue(call, CALL_TIMEOUT) });
     if (later !== undefined || actionsOn(component, SET_LIMIT).length > 0)
-      return asNode({ actor: use.adjustableLimiter<ComponentProtocol>({ target, limit, ...failover }) });
+      return asNode({ actor: use.adjustableLimiter<ComponentProtocol>({ target, limit, ...forwarding }) });
     const policy = use.tokenBucket(limit) as LimiterPolicy<unknown>;
-    return asNode({ actor: use.limiter<ComponentProtocol, unknown>({ target, policy, ...failover }) });
+    return asNode({ actor: use.limiter<ComponentProtocol, unknown>({ target, policy, ...forwarding }) });
   },
 };

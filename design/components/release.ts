@@ -171,7 +171,11 @@ export const releasesWatchedBy = ({ name }: Component, site: Site): readonly Com
 /** Returns how the released version differs from the first. */
 export const releasedVersion = (release: Component): ServerVersion => ({
   errorRate: valueOf(release, ERROR_RATE),
-  ...defined({ serviceTime: valueOf(release, NEW_SERVICE_TIME), slowdown: valueOf(release, SLOWDOWN) }),
+  ...defined({
+    serviceTime: valueOf(release, NEW_SERVICE_TIME),
+    slowdown: valueOf(release, SLOWDOWN),
+    startUp: valueOf(release, STARTUP_TIME),
+  }),
 });
 
 export const releaseStartupTime = (release: Component): Micros | undefined => valueOf(release, STARTUP_TIME);

@@ -149,7 +149,7 @@ function buildInstance(component: Component, site: Site, index: number, admissio
       server: serverOptions(component, site, admission),
       versions: { [FIRST_VERSION]: {}, ...(release && { [release.name]: releasedVersion(release) }) },
       version: FIRST_VERSION,
-      startUp: (release && releaseStartupTime(release)) ?? valueOf(component, STARTUP_TIME) ?? DEFAULT_STARTUP_TIME,
+      startUp: valueOf(component, STARTUP_TIME) ?? (release && releaseStartupTime(release)) ?? DEFAULT_STARTUP_TIME,
       ...defined({
         spare: index >= initialInstances(component) || undefined,
         drain: valueOf(component, DRAIN),

@@ -35,6 +35,11 @@ export interface ServerVersion {
    */
   readonly slowdown?: number;
   /**
+   * The time that this version takes to start.
+   * @defaultValue The `startUp` of the server.
+   */
+  readonly startUp?: Duration;
+  /**
    * Whether the version ever becomes ready after it starts.
    * @defaultValue `true`
    */
@@ -64,6 +69,7 @@ const VERSION: OptionFields<ServerVersion> = {
   serviceTime: true,
   service: renamedTo('serviceTime'),
   slowdown: true,
+  startUp: true,
   getsReady: true,
   reads: true,
   writes: true,
@@ -241,6 +247,7 @@ export function versionsOf(options: VersionedServerOptions) {
           name,
           ...behaviourOf(version, where),
           slowdown: numberWithin(version.slowdown ?? 1, `${where}.slowdown`, { above: 0 }),
+          startUp: version.startUp === undefined ? undefined : parseDuration(version.startUp, `${where}.startUp`),
           hasServiceTime: version.serviceTime !== undefined,
           getsReady,
           reads,

@@ -285,8 +285,12 @@ class VersionDesk {
     else this.startVersion(state, ctx);
   }
 
+  private startUpOf({ version }: VersionedServerState): Micros {
+    return this.versions.get(version)?.startUp ?? this.startUp;
+  }
+
   startVersion(state: VersionedServerState, ctx: ServerContext): void {
-    ctx.setTimer('ready', this.startUp);
+    ctx.setTimer('ready', this.startUpOf(state));
     if (this.warmUp !== undefined || this.handler !== undefined) state.startedAt = ctx.clock.monotonic;
   }
 
@@ -305,9 +309,10 @@ class VersionDesk {
   }
 
   /** Returns the current slowdown factor of the warm-up. */
-  private slowness({ state: { startedAt }, clock }: Pick<ServerContext, 'state' | 'clock'>): number {
+  private slowness({ state, clock }: Pick<ServerContext, 'state' | 'clock'>): number {
+    const { startedAt } = state;
     if (this.warmUp === undefined || startedAt === undefined) return 1;
-    const from = this.warmUp.afterStartUp ? Math.min(startedAt + this.startUp, clock.monotonic) : startedAt;
+    const from = this.warmUp.afterStartUp ? Math.min(startedAt + this.startUpOf(state), clock.monotonic) : startedAt;
     const left = Math.max(0, 1 - (clock.monotonic - from) / this.warmUp.for);
     return 1 + left * (this.warmUp.factor - 1);
   }

@@ -66,14 +66,17 @@ const TASK_OPTIONS: OptionFields<ReactionTask> = {
 export class ReactionTasks {
   private readonly downstreams: Downstream<ReactorState>[] = [];
   private places = 0;
+  private pools = 0;
 
   /** @throws ConfigError if the task is invalid. */
   reaction(given: ReactionTask, where: string): Reaction {
     const task = checkOptions(given, TASK_OPTIONS, where);
     const { calls = [], appends } = task;
     const serviceTime = compile(task.serviceTime ?? '1ms', `${where}.serviceTime`);
-    const downstream = new Downstream<ReactorState>(calls, false, this.places, `${where}.calls`);
-    this.places += calls.length;
+    const downstream = new Downstream<ReactorState>(calls, false, this.places, `${where}.calls`, this.pools);
+    const { states, pools = [] } = downstream.init();
+    this.places += states.length;
+    this.pools += pools.length;
     this.downstreams.push(downstream);
     return function* ({ id, stream, data }, ctx) {
       yield* ctx.work(serviceTime.sample(ctx.random));
@@ -90,9 +93,16 @@ export class ReactionTasks {
     if (!this.downstreams.some(({ isGuarded }) => isGuarded)) return {};
     const guards = this.downstreams.map((downstream) => downstream.init());
     const states = guards.flatMap((guard) => guard.states);
+    const pools = guards.flatMap((guard) => guard.pools ?? []);
     const sticks = guards.some(({ preferred }) => preferred !== undefined);
     return {
-      guard: { booted: clock.monotonic, nextCall: 0, states, ...(sticks ? { preferred: states.map(() => 0) } : {}) },
+      guard: {
+        booted: clock.monotonic,
+        nextCall: 0,
+        states,
+        ...(sticks ? { preferred: states.map(() => 0) } : {}),
+        ...(pools.length === 0 ? {} : { pools }),
+      },
     };
   }
 }

@@ -12,6 +12,8 @@ export type Command = Change & {
   readonly seq: number;
   /** An idempotency key. If it is set, it identifies the update instead of `session` and `seq`. */
   readonly operation?: string;
+  /** A fencing token. The update is not applied if the key has had one with a higher token. It requires `operation`. */
+  readonly token?: number;
 };
 
 /** An update that a client can request. */

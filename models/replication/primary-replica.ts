@@ -155,6 +155,8 @@ function* update(
     yield* untilReplicated(ctx.state.term, ctx.state.commit, settings, ctx);
   }
   return ctx.update((state) => {
+    if (command.token !== undefined && !isApplied(state, command))
+      throw reject('stale-token', `token ${command.token} is below ${state.store.tokens?.get(command.key)}`);
     state.acknowledged++;
     const last = state.store.sessions[command.session];
     if (last !== undefined && last.seq > command.seq) throw overtaken(command, last.seq);
@@ -189,9 +191,10 @@ function* serve(service: Sampler, deadline: Micros, settings: ReplicaSettings, c
 
 function ask(asked: ComponentRequest, settings: ReplicaSettings, ctx: ReplicaContext): Flow<ComponentResponse> {
   const deadline = deadlineOf(asked, settings.dropExpired, ctx);
+  const token = settings.fencing ? asked.token : undefined;
   const own: StoreOperations = {
     read: (request) => read(request, settings, ctx, deadline),
-    update: (command) => update(command, settings, ctx, deadline),
+    update: (command) => update(token === undefined ? command : { ...command, token }, settings, ctx, deadline),
   };
   return serveComponentRequest(asked, own, ctx);
 }

@@ -224,6 +224,11 @@ export interface PrimaryReplicaOptions extends DeadlineOptions {
    * @defaultValue No CPU time.
    */
   readonly applyTime?: Distribution;
+  /**
+   * Whether to reject `ask` writes that carry the fencing token of an earlier lock holder. Tokens are replicated with the log.
+   * @defaultValue `false`
+   */
+  readonly fencing?: boolean;
 }
 
 export const PRIMARY_REPLICA_OPTIONS: OptionFields<PrimaryReplicaOptions> = {
@@ -244,6 +249,7 @@ export const PRIMARY_REPLICA_OPTIONS: OptionFields<PrimaryReplicaOptions> = {
   readFrom: true,
   applyTime: true,
   dropExpired: true,
+  fencing: true,
 };
 
 /** The options after validation, with defaults applied. */
@@ -263,6 +269,7 @@ export interface ReplicaSettings {
   readonly readFrom: ReadPreference | undefined;
   readonly applyTime: Sampler | undefined;
   readonly dropExpired: boolean;
+  readonly fencing: boolean;
   /** Whether the write quorum is taken from the in-sync members (in-sync-members.ts). */
   readonly tracksMembers: boolean;
   /** The number of nodes in a majority. */
@@ -303,6 +310,7 @@ export function replicaSettings(options: PrimaryReplicaOptions): ReplicaSettings
     throw new ConfigError('primaryReplica.applyTime', applyTime, 'no value, or readFrom');
   return {
     readFrom,
+    fencing: options.fencing ?? false,
     dropExpired: options.dropExpired ?? false,
     applyTime: applyTime === undefined ? undefined : compile(applyTime, 'primaryReplica.applyTime'),
     onReplicaLoss,

@@ -48,6 +48,8 @@ export interface Store {
   sessions: Record<string, { seq: number; applied: boolean }>;
   /** The applied idempotency keys. It is absent until an operation has one. */
   operations?: IdempotencyKeys;
+  /** The highest fencing token of each key. It is absent until an update has one. */
+  tokens?: Map<string, number>;
 }
 
 /** A primary's view of the in-sync members (in-sync-members.ts). */

@@ -108,7 +108,12 @@ export function commitTo(state: ReplicaState, index: number): void {
 
 /** Applies one update, unless it is a retry or a duplicate of one that was already applied. */
 export function applyCommand(store: Store, command: Command): void {
-  const { operation } = command;
+  const { operation, key, token } = command;
+  if (token !== undefined) {
+    // The idempotency key of a fenced update stays unused, so that the next lock holder can redo the job.
+    if (token < (store.tokens?.get(key) ?? 0)) return;
+    (store.tokens ??= new Map()).set(key, token);
+  }
   if (operation !== undefined) {
     doOnce((store.operations ??= new Map()), operation, () => change(store, command));
     return;

@@ -69,15 +69,20 @@ interface CompiledCalls {
 const MAX_TIMES = 10_000;
 
 /**
- * `firstPlace` is the index of the first call's policy states in the node's state.
+ * `firstPlace` is the index of the first call's policy states in the node's state, and `firstPool` that of the first pool.
  * @throws ConfigError if a call is invalid.
  */
-export function compileCalls(given: readonly DownstreamCall[], firstPlace: number, where: string): CompiledCalls {
+export function compileCalls(
+  given: readonly DownstreamCall[],
+  firstPlace: number,
+  where: string,
+  firstPool: number,
+): CompiledCalls {
   if (!Array.isArray(given)) throw new ConfigError(where, given, 'a list of calls');
   const checked = (given as readonly DownstreamCall[]).map((call, i) =>
     checkOptions(call, CALL_OPTIONS, `${where}[${i}]`),
   );
-  const compiler = new Compiler(firstPlace, where);
+  const compiler = new Compiler(firstPlace, firstPool, where);
   // Pools come first, because a call can hold a connection of a later one.
   for (const [i, call] of checked.entries()) compiler.poolOf(call, `${where}[${i}]`);
   const calls: Call[] = [];
@@ -127,9 +132,11 @@ class Compiler {
   /** The pools, by the id of their first target. */
   readonly pools = new Map<string, Pool>();
   private readonly firstPlace: number;
+  private readonly firstPool: number;
   private readonly where: string;
 
-  constructor(firstPlace: number, where: string) {
+  constructor(firstPlace: number, firstPool: number, where: string) {
+    this.firstPool = firstPool;
     this.firstPlace = firstPlace;
     this.where = where;
   }
@@ -142,7 +149,7 @@ class Compiler {
     if (!this.pools.has(id))
       this.pools.set(id, {
         chain: poolChain(call.pool, targets, `${where}.pool`),
-        index: this.pools.size,
+        index: this.firstPool + this.pools.size,
         targets,
         size: call.pool.size,
         label: labelOf(targets),

@@ -40,12 +40,22 @@ export class Downstream<S extends Guarded> {
   private readonly hasStages: boolean;
 
   /**
-   * `firstPlace` is the index of the first call's policy states in the server's state.
+   * `firstPlace` is the index of the first call's policy states in the server's state, and `firstPool` that of the first pool.
    * @throws ConfigError if a call is invalid.
    */
-  constructor(given: readonly DownstreamCall[], parallel: boolean, firstPlace: number, where = 'server.calls') {
+  constructor(
+    given: readonly DownstreamCall[],
+    parallel: boolean,
+    firstPlace: number,
+    where = 'server.calls',
+    firstPool = 0,
+  ) {
     this.parallel = parallel;
-    ({ calls: this.calls, stateful: this.stateful, pools: this.pools } = compileCalls(given, firstPlace, where));
+    ({
+      calls: this.calls,
+      stateful: this.stateful,
+      pools: this.pools,
+    } = compileCalls(given, firstPlace, where, firstPool));
     this.isGuarded = this.calls.some(needsState);
     this.hasStages = !parallel && this.calls.some((call) => call.parallel === true || call.async === 'in-order');
   }
@@ -234,7 +244,7 @@ export class Downstream<S extends Guarded> {
     return yield* chain.run(pooled ?? attempt, scopeOf(served), ctx, placeOf, call.label);
   }
 
-  /** Makes a call through the cache. Requests without a key and `do` requests bypass it. */
+  /** Makes a call through the cache. Requests without a key bypass it. Stores treat a `do` as a write, and so does the cache. */
   private *cached(
     { place, chain, cachePrefix = '' }: Call,
     aside: Aside,
@@ -242,11 +252,11 @@ export class Downstream<S extends Guarded> {
     { payload }: Served,
     ctx: Context<S>,
   ): Flow<unknown> {
-    const { key, op = 'read', value } = payload as Partial<ComponentRequest>;
-    if (key === undefined || op === 'do') return yield* ask();
+    const { key, op = 'read', operation, value = operation } = payload as Partial<ComponentRequest>;
+    if (key === undefined) return yield* ask();
     const at = chain?.policies.length ?? 0;
     const inner = innerContext(ctx, (state: S) => (guardOf(state).states[place] as PolicyStates)[at] as AsideState);
-    if (op === 'write') return yield* aside.writes.write(cachePrefix + key, ask, () => value, inner);
+    if (op !== 'read') return yield* aside.writes.write(cachePrefix + key, ask, () => value, inner);
     const read = yield* aside.reads.get(cachePrefix + key, () => foundIn(ask()), inner);
     return { value: read.found ? read.value : null };
   }
