@@ -4,19 +4,11 @@ import type { CallDesign } from '../core/design.ts';
 import { isSet, valueOf, type Field } from '../core/field.ts';
 import { suggestName } from '../core/suggestions.ts';
 import { CALL_ENDPOINT, FALLBACK, HOLDING, POOL, POOL_TIMEOUT, ROUTING } from '../framework/call-fields.ts';
-import { BACKOFF, RETRIES } from '../framework/calls.ts';
 import type { Component } from '../framework/component-type.ts';
 import { isReplicaGroup } from '../framework/replication.ts';
 import { FALLBACK_WORDS } from '../framework/resolved-calls.ts';
 import { SHARDS } from '../framework/standard-fields.ts';
-import {
-  ENDPOINTS,
-  noEffectIf,
-  pathToCall,
-  problemIf,
-  type Inconsistency,
-  type Validation,
-} from '../framework/validation.ts';
+import { ENDPOINTS, pathToCall, problemIf, type Inconsistency, type Validation } from '../framework/validation.ts';
 
 /** Returns an error message for one value of an option, or undefined if it is valid. */
 type Rule = (name: string, caller: Component, call: CallDesign, design: Validation) => string | undefined;
@@ -100,13 +92,6 @@ export function callOptionProblems(caller: Component, call: CallDesign, design: 
         const message = rule(name, caller, call, design);
         return message === undefined ? [] : [{ path: `${path}.${option.key}`, message }];
       }),
-    ),
-    ...noEffectIf(
-      isSet(call, BACKOFF) &&
-        caller.type.calls?.routesToShards === true &&
-        sameCallee.every((other) => valueOf(other, RETRIES) === 0),
-      `${path}.${BACKOFF.key}`,
-      'the call is never retried; set `retries`',
     ),
     ...problemIf(
       isSet(call, POOL_TIMEOUT) && !hasPool,

@@ -23,6 +23,11 @@ export function stepProblems(
     const id = typeof step.since === 'string' ? step.since.replace(/ .*/, '') : undefined;
     const known = ids.filter((one): one is string => typeof one === 'string');
     return [
+      ...problemIf(
+        'reaches' in step,
+        `${path}.${key}.reaches`,
+        'this step never occurs, because a design has no `sometimes` checks; use another verb, such as `becomes`',
+      ).map((one): Inconsistency => ({ ...one, isWarning: true })),
       ...engineProblems(step, `${path}.${key}`),
       ...(['node', 'peer'] as const).flatMap((part) =>
         [step[part] ?? []].flat().flatMap((name) => nodeProblems(name, `${path}.${key}.${part}`)),

@@ -6,8 +6,10 @@ import { isError, type Inconsistency, type Unparsed } from '../framework/validat
 import { pathOf } from '../language/field-address.ts';
 import { withParams } from '../language/overrides.ts';
 import { DURATION } from '../language/top-level.ts';
-import { nodesOf } from '../language/topology.ts';
+import { nodesOf, typedComponents } from '../language/topology.ts';
 import { inconsistencies } from './consistency.ts';
+import { ineffectiveCalls } from './ineffective-calls.ts';
+import { ineffectiveFields } from './ineffective-fields.ts';
 import { scheduleErrors } from './schedule-problems.ts';
 import { NODE_COUNT_FIELDS, sizeProblems } from './size-limits.ts';
 
@@ -91,13 +93,21 @@ export function problemsWithParams(design: Design, params: Values): readonly Inc
   return problems.filter(({ path }) => !before.has(path));
 }
 
+function warningsOf(effective: Design): readonly Inconsistency[] {
+  const components = new Map(typedComponents(effective).map((one) => [one.name, one]));
+  return [
+    ...ineffectiveFields(effective, components),
+    ...[...components.values()].flatMap((one) => ineffectiveCalls(one, components)),
+    ...findingsOf(effective, [], ALL_PARSED).filter((one) => !isError(one)),
+  ];
+}
+
 /**
  * Returns the entries of a valid design that have no effect with these parameters. An entry that serves another variant
  * is not reported, such as the `backoff` beside `retries: 0 | 3`.
  */
 export function warningsWithParams(design: Design, params: Values): readonly Inconsistency[] {
-  const warningsWith = (values: Values): readonly Inconsistency[] =>
-    findingsOf(withParams(design, values), [], ALL_PARSED).filter((one) => !isError(one));
+  const warningsWith = (values: Values): readonly Inconsistency[] => warningsOf(withParams(design, values));
   let warnings = warningsWith(params);
   for (const variant of design.variants) {
     for (const text of variant.texts) {

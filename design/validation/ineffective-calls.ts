@@ -1,0 +1,274 @@
+/** Warns about calls that are never made, and about call options that the caller or the callee does not use. */
+import * as types from '../components/index.ts';
+import { INBOX, SOURCE_QUEUE } from '../components/workers.ts';
+import type { CallDesign } from '../core/design.ts';
+import { givenValue, isSet, valueOf, type Field } from '../core/field.ts';
+import {
+  ASYNC,
+  CALL_ENDPOINT,
+  CALL_PARALLEL,
+  CANCELLATION,
+  CIRCUIT_BREAKER,
+  DEADLINE_PROPAGATION,
+  FALLBACK,
+  POOL_TIMEOUT,
+  RETRY_BUDGET,
+  ROUTING,
+  SHARE,
+  TIMES,
+} from '../framework/call-fields.ts';
+import {
+  BACKOFF,
+  CALL_CACHE,
+  CALL_FOR,
+  CALL_OPTIONS,
+  CALL_TIMEOUT,
+  CONNECTIONS,
+  OPTIONAL,
+  RETRIES,
+} from '../framework/calls.ts';
+import type { Component } from '../framework/component-type.ts';
+import { CALL_READ_FROM } from '../framework/replication.ts';
+import { fallbackCallee, isStandby, resolvedCalls } from '../framework/resolved-calls.ts';
+import { INSTANCES } from '../framework/standard-fields.ts';
+import { noEffectIf, pathToCall, type Inconsistency } from '../framework/validation.ts';
+import { isBuiltIn } from '../language/component-types.ts';
+import { hasOneBackend, ONE_BACKEND, settingOf, takesLock } from './ineffective-fields.ts';
+
+type Components = ReadonlyMap<string, Component>;
+
+/** A call that a component makes, with the defaults that it inherits. */
+interface Use {
+  readonly call: CallDesign;
+  readonly caller: Component;
+  readonly callee: Component;
+  /** All calls that the caller makes. */
+  readonly calls: readonly CallDesign[];
+  readonly all: Components;
+}
+
+interface Rule {
+  readonly options: readonly Field[];
+  readonly when: (use: Use, option: Field) => boolean;
+  /** The reason and a suggestion. */
+  readonly because: string;
+}
+
+const isBalancer = ({ caller }: Use): boolean => caller.type === types.LOAD_BALANCER;
+const isLimiter = ({ caller }: Use): boolean => caller.type === types.RATE_LIMITER;
+const isWorkers = ({ caller }: Use): boolean => caller.type === types.WORKERS;
+const onlyWrites = (caller: Component): boolean =>
+  caller.type === types.EVENT_HANDLER || (caller.type === types.WORKERS && !takesLock(caller));
+const sendsNoReads = ({ call, caller }: Use): boolean =>
+  onlyWrites(caller) || (valueOf(call, CALL_FOR) === 'writes' && caller.type !== types.CLIENTS && !isStandby(call));
+
+/** Returns whether a request to the callee reaches a component that `fits`, along components that `pass` it on. */
+function reaches({ callee, all }: Use, fits: (one: Component) => boolean, pass: (one: Component) => boolean): boolean {
+  const reached = new Set([callee]);
+  for (const one of reached)
+    if (pass(one)) for (const { to } of resolvedCalls(one, all)) reached.add(all.get(to) ?? one);
+  return [...reached].some((one) => !isBuiltIn(one.is) || fits(one));
+}
+
+const meetsDeadlines = (use: Use): boolean =>
+  reaches(
+    use,
+    ({ type }) => [types.SERVER, types.KV_STORE, types.SQL_DATABASE].includes(type),
+    ({ type }) => [types.LOAD_BALANCER, types.RATE_LIMITER, types.DNS, types.CDN].includes(type),
+  );
+
+const ALL_BUT_TIMEOUT = CALL_OPTIONS.filter((one) => one !== CALL_TIMEOUT && one !== CONNECTIONS);
+
+/** Options that another setting replaces, whatever their value. */
+const OVERRIDDEN: readonly Rule[] = [
+  {
+    options: [CALL_TIMEOUT, RETRIES],
+    when: (use, { name }) => isBalancer(use) && settingOf(use.caller, name) !== undefined,
+    because: 'the load balancer sets this field itself; remove one of the two',
+  },
+  {
+    options: [CALL_TIMEOUT, RETRIES],
+    when: (use, { key }) =>
+      isBalancer(use) && use.calls.some(({ values }) => Number(values[key]) > Number(use.call.values[key])),
+    because: 'a load balancer uses the largest value of its calls for all backends; set it on the load balancer',
+  },
+  {
+    options: [POOL_TIMEOUT],
+    when: ({ call, calls }) =>
+      valueOf(call, POOL_TIMEOUT) !==
+      valueOf(calls.find((one) => one.to === call.to && isSet(one, POOL_TIMEOUT)) ?? call, POOL_TIMEOUT),
+    because: 'all calls to one callee share a pool, whose timeout an earlier call sets; set it only once',
+  },
+  {
+    options: [CALL_PARALLEL],
+    when: ({ call, caller }) => !valueOf(call, CALL_PARALLEL) && settingOf(caller, 'parallel') === true,
+    because: 'the server makes all its calls at once; move its `parallel` to the calls that overlap',
+  },
+  {
+    options: [DEADLINE_PROPAGATION],
+    when: ({ call }) => !valueOf(call, DEADLINE_PROPAGATION) && valueOf(call, CANCELLATION),
+    because: '`cancellation` sends the deadline; remove one of the two',
+  },
+  {
+    options: [OPTIONAL],
+    when: ({ call }) => !valueOf(call, OPTIONAL) && valueOf(call, ASYNC) && !isStandby(call),
+    because: 'a request does not wait for an `async` call; remove one of the two',
+  },
+];
+
+/** Options that are not used. With its default value, such an option describes what happens anyway. */
+const UNUSED: readonly Rule[] = [
+  {
+    options: [OPTIONAL, CALL_FOR],
+    when: ({ caller }) => caller.type === types.CLIENTS,
+    because: 'this call is the request itself; set it on a call of a server, or use `reads` to choose the requests',
+  },
+  {
+    options: [CIRCUIT_BREAKER],
+    when: isBalancer,
+    because: 'a load balancer has no circuit breaker; use its `outlier detection`',
+  },
+  { options: [RETRIES], when: (use) => isBalancer(use) && hasOneBackend(use.caller, use.all), because: ONE_BACKEND },
+  {
+    options: [BACKOFF],
+    when: isBalancer,
+    because: 'a load balancer tries the next backend immediately; set it on the call to the load balancer',
+  },
+  {
+    options: [OPTIONAL, CALL_FOR, CALL_CACHE],
+    when: (use) => isBalancer(use) || isLimiter(use),
+    because: 'this component only forwards requests; set it on a call of a server',
+  },
+  {
+    options: [RETRIES, BACKOFF, CIRCUIT_BREAKER],
+    when: isLimiter,
+    because: 'a rate limiter forwards each request once; set it on the call to the rate limiter',
+  },
+  {
+    options: ALL_BUT_TIMEOUT,
+    when: (use) => isWorkers(use) && isSet(use.caller, INBOX),
+    because:
+      "each job with an inbox is one transaction, which uses only `timeout` and `connections`; use `concurrency` and the queue's `max attempts`",
+  },
+  {
+    options: ALL_BUT_TIMEOUT,
+    when: (use) => isWorkers(use) && use.callee.type === types.LOCK_SERVICE,
+    because: 'taking a lock uses only `timeout` and `connections`; remove it',
+  },
+  {
+    options: [CALL_FOR, SHARE, TIMES, CALL_PARALLEL, ASYNC],
+    when: ({ call }) => isStandby(call),
+    because: 'a fallback is called once for each failed call; set it on the call that has the `fallback`',
+  },
+  {
+    options: [BACKOFF, RETRY_BUDGET],
+    // A webhook sender retries by default.
+    when: ({ call, caller }) => (caller.type === types.WEBHOOK_SENDER ? givenValue : valueOf)(call, RETRIES) === 0,
+    because: 'the call is never retried; set `retries` to at least 1',
+  },
+  {
+    options: [CALL_PARALLEL],
+    when: ({ call, calls }) =>
+      valueOf(call, TIMES) === 1 && calls.find((one) => one.endpoint === call.endpoint && !isStandby(one)) === call,
+    because: 'no call precedes this one in its list; set it on the calls that start together with it',
+  },
+  { options: [CALL_READ_FROM], when: sendsNoReads, because: 'this call sends no reads; remove it' },
+  {
+    options: [FALLBACK],
+    when: (use) =>
+      valueOf(use.call, FALLBACK) === 'stale' && fallbackCallee(use.call, use.all) === undefined && sendsNoReads(use),
+    because: '`stale` answers only reads, and this call sends none; use `empty` or name a component',
+  },
+  {
+    options: [CALL_CACHE],
+    when: (use) => isWorkers(use) && !isSet(use.caller, SOURCE_QUEUE) && !takesLock(use.caller),
+    because: 'jobs that the workers create themselves have no key; set `queue`',
+  },
+  {
+    options: [ROUTING],
+    when: ({ callee }) => !callee.type.fields.some(({ key }) => key === INSTANCES.key),
+    because: 'the callee has only one node; remove it',
+  },
+  {
+    options: [DEADLINE_PROPAGATION, CANCELLATION],
+    when: (use) => !meetsDeadlines(use),
+    because:
+      'the callee neither respects deadlines nor passes them to a server or a store; set it on the calls to those',
+  },
+  {
+    options: [CALL_ENDPOINT],
+    when: (use) =>
+      !reaches(
+        use,
+        (one) =>
+          one.type === types.QUEUE ||
+          one.type.endpoints?.(one).includes(valueOf(use.call, CALL_ENDPOINT) ?? '') === true,
+        ({ type }) => type.buffers !== true,
+      ),
+    because: 'the component that has this endpoint gets a new request, which names none; remove it',
+  },
+];
+
+function reasonToIgnore(use: Use, option: Field): string | undefined {
+  const rules = valueOf(use.call, option) === option.fallback ? OVERRIDDEN : [...OVERRIDDEN, ...UNUSED];
+  return rules.find(({ options, when }) => options.includes(option) && when(use, option))?.because;
+}
+
+function reasonToSkip(caller: Component, call: CallDesign, all: Components): string | undefined {
+  const type = all.get(call.to)?.type;
+  const isLock = caller.type === types.WORKERS && type === types.LOCK_SERVICE;
+  if (isLock && !takesLock(caller)) return 'the workers take no lock; set `lock`';
+  if (
+    caller.type === types.OUTBOX_SERVICE &&
+    type === types.QUEUE &&
+    (settingOf(caller, 'publish') ?? 'by outbox') === 'by outbox'
+  )
+    return 'the outbox relay publishes the events; remove the call, or set `publish`';
+  const isSecond =
+    (isLock || caller.type.calls?.only !== undefined) &&
+    caller.calls.find(({ to }) => all.get(to)?.type === type) !== call;
+  return isSecond ? `"${caller.name}" uses only its first ${type?.name}; remove one of the calls` : undefined;
+}
+
+const originKey = (key: string): string => `origin of ${key}`;
+
+/** Adds the index of the call to each of its options, so that an inherited option can be traced back. */
+const withOrigins = (call: CallDesign, index: number): CallDesign => ({
+  ...call,
+  values: { ...call.values, ...Object.fromEntries(Object.keys(call.values).map((key) => [originKey(key), index])) },
+});
+
+/** An option that several endpoints inherit is reported only if none of them uses it. */
+export function ineffectiveCalls(caller: Component, all: Components): readonly Inconsistency[] {
+  const calls = resolvedCalls({ ...caller, calls: caller.calls.map(withOrigins) }, all);
+  return caller.calls.flatMap((written, index) => {
+    const [path, callee, skipped] = [
+      pathToCall(caller, written),
+      all.get(written.to),
+      reasonToSkip(caller, written, all),
+    ];
+    if (callee === undefined) return [];
+    if (skipped !== undefined) return noEffectIf(true, path, skipped);
+    if (onlyWrites(caller) && callee.type === types.PROJECTION)
+      return [
+        {
+          path,
+          message: 'always fails, because jobs and events are writes, which a projection rejects; call its event store',
+          isWarning: true,
+        },
+      ];
+    return CALL_OPTIONS.filter((option) => isSet(written, option)).flatMap((option) => {
+      const uses = calls.filter(({ values }) => values[originKey(option.key)] === index);
+      const reasons = uses.map((call) => reasonToIgnore({ call, caller, callee, calls, all }, option));
+      if (reasons.includes(undefined)) return [];
+      const [at, reason] = [
+        `${path}.${option.key}`,
+        reasons[0] ?? `the other entries for "${written.to}" replace it; set it there`,
+      ];
+      // A read preference still makes the replicas spend their `apply time`.
+      return option === CALL_READ_FROM
+        ? [{ path: at, message: `selects no node, because ${reason}`, isWarning: true }]
+        : noEffectIf(true, at, reason);
+    });
+  });
+}

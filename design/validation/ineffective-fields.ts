@@ -1,0 +1,206 @@
+/** Warns about the fields of components and of the network that have no effect without some other part of the design. */
+import * as types from '../components/index.ts';
+import { releaseOf } from '../components/release.ts';
+import { hasLocalSessions } from '../components/server.ts';
+import type { Design } from '../core/design.ts';
+import { isSet, valueOf, type Field } from '../core/field.ts';
+import { findTerm } from '../core/terms.ts';
+import { actionsOn, SCALE } from '../framework/actions.ts';
+import { CALL_ENDPOINT, TIMES } from '../framework/call-fields.ts';
+import type { Component, ComponentType } from '../framework/component-type.ts';
+import { isControlled } from '../framework/controller.ts';
+import { prioritiesAt } from '../framework/priorities.ts';
+import { MTBF, REGION, ZONES } from '../framework/standard-fields.ts';
+import { ENDPOINTS, noEffectIf, pathTo, type Inconsistency } from '../framework/validation.ts';
+import { fieldsOfType, isBuiltIn } from '../language/component-types.ts';
+import { BETWEEN_REGIONS, BETWEEN_ZONES, NETWORK } from '../language/top-level.ts';
+import { nodeIdsOf } from '../language/topology.ts';
+
+type Components = ReadonlyMap<string, Component>;
+
+interface Rule {
+  /** By default, the rule applies to every type. */
+  readonly types?: readonly ComponentType[];
+  readonly fields: readonly string[];
+  readonly when: (component: Component, all: Components) => boolean;
+  /** The reason and a suggestion. */
+  readonly because: string;
+}
+
+const fieldOf = ({ type }: Component, name: string): Field | undefined => findTerm(fieldsOfType(type), name);
+
+/** Returns the value that the design gives the field with this name. */
+export const settingOf = (component: Component, name: string): unknown =>
+  component.values[fieldOf(component, name)?.key ?? name];
+
+const lacks =
+  (...names: readonly string[]) =>
+  (component: Component): boolean =>
+    names.every((name) => settingOf(component, name) === undefined);
+
+export const takesLock = (component: Component): boolean => settingOf(component, 'lock') !== undefined;
+const isCustom = ({ is }: Component): boolean => !isBuiltIn(is);
+const noneOf = (all: Components, test: (one: Component) => boolean): boolean => ![...all.values()].some(test);
+const calls = (component: Component, all: Components, test: (callee: Component) => boolean): boolean =>
+  component.calls.flatMap(({ to }) => all.get(to) ?? []).some(test);
+const hasOnePriority = (one: Component, all: Components): boolean =>
+  noneOf(all, isCustom) && prioritiesAt(one, all).size <= 1;
+const ONE_PRIORITY = 'all requests that arrive here have the same priority; give some clients another `priority`';
+
+export const hasOneBackend = (balancer: Component, all: Components): boolean =>
+  balancer.calls.flatMap(({ to }) => all.get(to) ?? []).flatMap(nodeIdsOf).length === 1;
+export const ONE_BACKEND =
+  'a load balancer retries only on another backend, and has just one; add an instance, or retry in its caller';
+
+/** The first rule that matches a field explains it. */
+const RULES: readonly Rule[] = [
+  {
+    types: [types.CLIENTS],
+    fields: ['mtbf', 'mttr', 'cost'],
+    when: () => true,
+    because: 'clients are not machines of the system; set it on another component',
+  },
+  {
+    types: [types.CLIENTS],
+    fields: ['zones'],
+    when: (one, all) => isSet(one, REGION) && calls(one, all, ({ type }) => type.locator !== undefined),
+    because: 'the clients of a DNS name are near their region, and in none of its zones; remove it',
+  },
+  {
+    types: [types.CLIENTS],
+    fields: ['skew'],
+    when: (one) => settingOf(one, 'keys') === 1,
+    because: 'there is only one key; raise `keys`',
+  },
+  { fields: ['mttr'], when: lacks('mtbf'), because: 'the nodes never fail; set `mtbf`' },
+  {
+    fields: ['cores', 'threads', 'service time'],
+    when: isCustom,
+    because: 'a custom component sets its own CPU and service time; pass the value to its module under `with`',
+  },
+  {
+    types: [types.CACHE, types.KV_STORE, types.QUEUE],
+    fields: ['cores'],
+    when: lacks('service time', 'apply time', 'engine'),
+    because: 'operations take no CPU time; set `service time`',
+  },
+  {
+    types: [types.KV_STORE, types.SQL_DATABASE],
+    fields: ['failover'],
+    when: lacks('replicas'),
+    because: 'there is no replica to promote; set `replicas`',
+  },
+  {
+    types: [types.KV_STORE],
+    fields: ['fencing'],
+    when: (_store, all) => noneOf(all, (one) => takesLock(one) || isCustom(one)),
+    because: 'only the writes of lock holders carry a fencing token; set `lock` on the workers that write here',
+  },
+  {
+    types: [types.LOAD_BALANCER],
+    fields: ['policy', 'slow start'],
+    when: (one, all) => calls(one, all, hasLocalSessions),
+    because: 'a backend keeps its sessions in memory, so each user stays on one instance; use `sessions: shared`',
+  },
+  { types: [types.LOAD_BALANCER], fields: ['retries'], when: hasOneBackend, because: ONE_BACKEND },
+  {
+    types: [types.MONITOR],
+    fields: ['repair time'],
+    when: (_monitor, all) => noneOf(all, (one) => isSet(one, MTBF)),
+    because: 'it applies to the random failures of `orrery journey`, and not to faults; set `mtbf` on a component',
+  },
+  { types: [types.QUEUE], fields: ['priorities'], when: hasOnePriority, because: ONE_PRIORITY },
+  {
+    types: [types.SERVER],
+    fields: ['queue discipline'],
+    when: (one, all) => settingOf(one, 'queue discipline') === 'priority' && hasOnePriority(one, all),
+    because: ONE_PRIORITY,
+  },
+  {
+    types: [types.SERVER],
+    fields: ['parallel'],
+    when: (one) => one.calls.reduce((sum, call) => sum + valueOf(call, TIMES), 0) < 2,
+    because: 'a request makes at most one call; use `cores` to process several requests at once',
+  },
+  {
+    types: [types.SERVER],
+    fields: ['memory'],
+    when: lacks('memory per request'),
+    because: 'requests use no memory; set `memory per request`',
+  },
+  {
+    types: [types.SERVER],
+    fields: ['restart backoff'],
+    when: lacks('liveness probe', 'memory per request'),
+    because:
+      'it follows only a kill by a `liveness probe` or for lack of `memory`; use `for` to set the downtime of a crash',
+  },
+  {
+    types: [types.SERVER],
+    fields: ['endpoint delay'],
+    when: (one) => !isControlled(one),
+    because: 'the server has no controller; add a `readiness probe` or `autoscale`',
+  },
+  {
+    types: [types.SERVER],
+    fields: ['drain', 'grace period'],
+    when: (one, all) =>
+      lacks('autoscale')(one) && actionsOn(one, SCALE).length === 0 && releaseOf(one, all.values()) === undefined,
+    because: 'no instance is stopped gracefully; add a release, `autoscale` or a `scale` action',
+  },
+];
+
+function componentWarnings(component: Component, all: Components): readonly Inconsistency[] {
+  const rules = RULES.filter((rule) => rule.types?.includes(component.type) ?? true);
+  // A feature that is switched off does what the design says.
+  const given = fieldsOfType(component.type).filter(({ key }) => Boolean(component.values[key]));
+  return given.flatMap((one): readonly Inconsistency[] => {
+    const reason = rules.find(({ fields, when }) => fields.includes(one.name) && when(component, all))?.because;
+    if (reason === undefined) return [];
+    const path = pathTo(component, one);
+    // Cores still set the default cost of a machine.
+    return one.name === 'cores'
+      ? [{ path, message: `has no effect on the run, because ${reason}`, isWarning: true }]
+      : noEffectIf(true, path, reason);
+  });
+}
+
+function unusedEndpoints(components: readonly Component[]): readonly Inconsistency[] {
+  if (components.some(isCustom)) return [];
+  const named = new Set(
+    components.flatMap((one) => [
+      ...(one.type.clients?.endpoints(one) ?? []),
+      ...one.calls.map((call) => valueOf(call, CALL_ENDPOINT)),
+    ]),
+  );
+  return components.flatMap((one) =>
+    (one.type.endpoints?.(one) ?? [])
+      .filter((name) => !named.has(name))
+      .map((name) => ({
+        path: `${pathTo(one, ENDPOINTS)}.${name}`,
+        message: 'no request names this endpoint; set `endpoint` on a client group or on a call',
+        isWarning: true,
+      })),
+  );
+}
+
+export function ineffectiveFields({ network }: Design, all: Components): readonly Inconsistency[] {
+  const components = [...all.values()];
+  const unusedLatency = (latency: Field, place: Field, isUsed = false): readonly Inconsistency[] =>
+    noEffectIf(
+      isSet({ values: network }, latency) && !isUsed && noneOf(all, (one) => isSet(one, place) || isCustom(one)),
+      `${NETWORK.key}.${latency.key}`,
+      `all nodes are in one place; set \`${place.name}\` on the components`,
+    );
+  return [
+    ...components.flatMap((one) => componentWarnings(one, all)),
+    ...unusedEndpoints(components),
+    // The clients of a DNS name are as far from their region as its zones are from each other.
+    ...unusedLatency(
+      BETWEEN_ZONES,
+      ZONES,
+      components.some(({ type }) => type.locator !== undefined),
+    ),
+    ...unusedLatency(BETWEEN_REGIONS, REGION),
+  ];
+}

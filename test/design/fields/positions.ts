@@ -1,0 +1,144 @@
+/** Lists every field in every position, from the tables that the parser and the JSON Schema are made from. */
+import { parse } from 'yaml';
+import type { Field } from '../../../design/core/field.ts';
+import { isNamedRecords, isRecord } from '../../../design/core/record-types.ts';
+import { ACTION_AT, ACTION_TYPES } from '../../../design/framework/actions.ts';
+import { CALL_OPTIONS, CONNECTIONS, supportedOptions } from '../../../design/framework/calls.ts';
+import type { ComponentType } from '../../../design/framework/component-type.ts';
+import { CHECK_TYPES } from '../../../design/language/check-types.ts';
+import { COMPONENT_TYPES, customType, fieldsOfType } from '../../../design/language/component-types.ts';
+import { FAULT_TYPES, TIMING_FIELDS } from '../../../design/language/fault-types.ts';
+import { NETWORK_FIELDS, TOP_LEVEL_FIELDS } from '../../../design/language/top-level.ts';
+import { draft, merged, valueAt, withValue, type Draft, type Path } from './drafts.ts';
+import { hostOf, SPECIAL_CALLERS, type Caller } from './hosts.ts';
+import {
+  CALL_WITNESSES,
+  COMPONENT_WITNESSES,
+  SECTION_WITNESSES,
+  SYSTEM,
+  type Witness,
+  type Witnesses,
+} from './witnesses.ts';
+
+export interface Position {
+  /** The component type, the pair of caller and callee, or the section. */
+  readonly owner: string;
+  readonly field: string;
+  readonly path: Path;
+  readonly witness: Witness | undefined;
+  /** Returns the host design with these entries merged in. */
+  host(given: readonly string[]): Draft;
+}
+
+export const valuesOf = ({ witness }: Position): readonly [unknown, unknown] => parse(`[${witness![0]}]`);
+
+/** These only give something a name. */
+const LABELS = new Set(['question', 'id']);
+
+const TYPES = [...COMPONENT_TYPES, customType('custom')];
+
+const namesOf = (fields: readonly Field[]): readonly string[] =>
+  fields.flatMap(({ name, type }) => [
+    ...(LABELS.has(name) ? [] : [name]),
+    ...(isRecord(type) ? namesOf(type.fields).map((inner) => `${name}.${inner}`) : []),
+    ...(isNamedRecords(type) ? namesOf(type.entry.fields).map((inner) => `${name}.home.${inner}`) : []),
+  ]);
+
+const positions = (
+  owner: string,
+  fields: readonly string[],
+  parent: Path,
+  witnesses: Witnesses,
+  host: Position['host'],
+): readonly Position[] =>
+  fields.map((field) => ({
+    owner,
+    field,
+    path: [...parent, ...field.split('.')],
+    witness: witnesses[`${owner}: ${field}`] ?? witnesses[field],
+    host,
+  }));
+
+export const COMPONENT_POSITIONS = TYPES.flatMap((type) =>
+  positions(
+    type.name,
+    [...namesOf(fieldsOfType(type)), ...(type.name === 'custom' ? ['with'] : [])],
+    ['components', 'it'],
+    COMPONENT_WITNESSES,
+    (given) => merged(hostOf(type.name, 'it'), ...given.map(draft)),
+  ),
+);
+
+const section = (owner: string, fields: readonly Field[], ...parent: Path) =>
+  positions(owner, namesOf(fields), parent, SECTION_WITNESSES, (given) => merged(...[SYSTEM, ...given].map(draft)));
+
+export const SECTION_POSITIONS = [
+  ...section('design', TOP_LEVEL_FIELDS),
+  ...section('network', NETWORK_FIELDS, 'network'),
+  ...section('checks', CHECK_TYPES, 'checks'),
+  ...section('fault', TIMING_FIELDS, 'faults', '0'),
+  ...FAULT_TYPES.flatMap(({ name, fields }) => section(name, fields, 'faults', '0')),
+  ...ACTION_TYPES.flatMap(({ name, fields }) => section(name, [ACTION_AT, ...fields], 'actions', '0')),
+];
+
+/** Returns a callee with several instances and with endpoints, as far as it or its backend can have them. */
+function calleeHost({ name, fields, endpoints, isCache }: ComponentType): Draft {
+  const host = merged(
+    hostOf(name, 'to'),
+    draft(name === 'card provider' ? 'users: null, to-source: null' : 'users: null'),
+  );
+  const backend = valueAt(host, ['components', 'to-next', 'type']) === 'server' ? 'to-next' : undefined;
+  const routed = endpoints === undefined ? backend : 'to';
+  return merged(
+    host,
+    draft(isCache !== true && fields.some((one) => one.name === 'instances') ? 'to: { instances: 3 }' : ''),
+    draft(routed === undefined ? '' : `${routed}: { endpoints: { a: {}, b: { service time: 30ms } } }`),
+  );
+}
+
+function callHost(caller: Caller, callee: ComponentType, calls: Path, given: readonly string[]): Draft {
+  // The callee takes the place of the host's own callee of that kind.
+  const replaced = ({ 'sql database': 'it-db', queue: 'it-queue' } as Record<string, string>)[callee.name];
+  const own = [caller.type.startsWith('outbox') ? replaced : 'it-next'].map(
+    (name) => `it: { calls: { ${name}: null } }, ${name}: null`,
+  );
+  if (caller.type === 'outbox relay' && replaced === 'it-db') own.push('it-source: { calls: to }');
+  // Clients call the addresses of a name, so faults must affect those.
+  const worker = valueAt(calleeHost(callee), ['components', 'to-next']) === undefined ? 'to' : 'to-next';
+  const aimed = given
+    .map((one) => one.replace('$last', worker))
+    .map((one) => (callee.locator === undefined ? one : one.replace(': to,', ': to-next,')));
+  const all = merged(
+    hostOf(caller.type, 'it'),
+    calleeHost(callee),
+    ...[...own, caller.given ?? '', ...aimed].map(draft),
+  );
+  const { call = {}, before, ...components } = all['components'] as Draft;
+  const design = { ...all, components };
+  const preceded =
+    before === undefined
+      ? design
+      : withValue(merged(design, draft('side: { type: server }')), [...calls, 'side'], before);
+  return withValue(preceded, [...calls, 'to'], call);
+}
+
+const CALLERS: readonly Caller[] = [
+  ...TYPES.filter(({ calls }) => calls !== undefined).map(({ name }) => ({ name, type: name })),
+  ...SPECIAL_CALLERS,
+];
+
+export const CALL_POSITIONS = CALLERS.flatMap((caller) => {
+  const type = TYPES.find(({ name }) => name === caller.type)!;
+  const options = namesOf(CALL_OPTIONS.filter((one) => one === CONNECTIONS || supportedOptions(type).includes(one)));
+  const calls = ['components', 'it', ...(caller.within ?? []), 'calls'];
+  return TYPES.filter(
+    ({ name, notCallable }) =>
+      notCallable === undefined && ((caller.callees ?? type.calls?.only)?.includes(name) ?? true),
+  ).flatMap((callee) =>
+    positions(`${caller.name} -> ${callee.name}`, options, [...calls, 'to'], CALL_WITNESSES, (given) =>
+      callHost(caller, callee, calls, given),
+    ),
+  );
+});
+
+export const POSITIONS = [...COMPONENT_POSITIONS, ...SECTION_POSITIONS, ...CALL_POSITIONS];

@@ -1,0 +1,439 @@
+/**
+ * For each field, two values and the circumstances in which they must lead to different measurements. A key is the name
+ * of a field, or `owner: field` if an owner needs its own entry. The component is named `it`, and `null` omits a field.
+ */
+import { STEP_VERBS } from '../../../sim/faults/core/fault-step.ts';
+import { usersOf } from './hosts.ts';
+
+/** The two values in YAML, then entries that are merged into the host design. */
+export type Witness = readonly [values: string, ...given: string[]];
+export type Witnesses = Readonly<Record<string, Witness>>;
+
+const fault = (what: string, lasts = '400ms') => `faults: [{ ${what}, at: 1200ms, for: ${lasts} }]`;
+const under = (parent: string, given: readonly string[], fields: Witnesses): Witnesses =>
+  Object.fromEntries(
+    Object.entries(fields).map(([name, [values, ...own]]) => [`${parent}${name}`, [values, ...given, ...own]]),
+  );
+
+const TIMES = '10ms, 300ms';
+const SWITCH = 'no, yes';
+const LONG = 'duration: 6s';
+const BUSY = 'it: { service time: 60ms }';
+const CRASH = fault('crash: it');
+const RESTARTS = fault('crash loop: it, every: 200ms, down: 10ms', '1s');
+const REPLICATED = 'it: { replicas: 1 }';
+const CACHED = `users: { calls: api }, api: { type: server, calls: [it, db] }, db: { type: kv store, service time: 30ms }`;
+const SCALED_IN = 'it: { instances: 2, latency: 200ms }, actions: [{ scale: it, to: 1, at: 1200ms }]';
+const OUT_OF_MEMORY = 'it: { service time: 60ms, memory: 3Mi, memory per request: 1Mi }';
+const SIDE_CALL = 'it: { calls: { side: {} } }, side: { type: server }';
+const ENDPOINTS = 'it-next: { endpoints: { a: {}, b: { service time: 30ms } } }';
+const RETRIED = 'users: { calls: { it: { timeout: 20ms, retries: 2 } } }';
+const FAILING_JOBS = 'it: { visibility timeout: 100ms }, it-workers: { error rate: 50% }';
+const TWO_SITES = 'it: { calls: { other: {} } }, other: { type: server }';
+const DNS_CHECKS = [LONG, 'it: { health check: { every: 100ms } }', fault('pause: it-next.1', '1500ms')];
+const BALANCER_CHECKS = ['it: { health check: 50ms, outlier detection: no }', fault('pause: it-next.1')];
+const CONCURRENT_EVENTS = 'rate: 400/s, reads: 10%, keys: 20';
+const LOCKING = 'calls: { locks: {}, files: {} } }, locks: { type: lock service }, files: { type: kv store';
+export const PAUSED_HOLDER = `users: null, duration: 4s, faults: [{ pause: crew.1, at: 1500ms, for: 1s }, { pause: crew.2, at: 500ms, for: 1s }],
+  crew: { type: workers, instances: 2, lock: page, service time: 600ms, calls: [locks, it] }, locks: { type: lock service, lease: 700ms }`;
+
+const source = (type: string): Witness => ['it-source, other', `other: { type: ${type} }`];
+const probe = (name: string): Witnesses =>
+  under(
+    name,
+    [LONG, `it: { instances: 2, ${name}: { every: 100ms, timeout: 50ms } }`, fault('slow: it.1, by: 20x', '1s')],
+    {
+      '': ['null, { every: 100ms }'],
+      '.every': ['100ms, 1s'],
+      '.timeout': ['50ms, 5s'],
+      '.failure threshold': ['1, 100'],
+      '.initial delay': ['0s, 4s', fault('crash: it.1')],
+      '.through': ['null, side', SIDE_CALL],
+      '.queued': [SWITCH],
+    },
+  );
+
+export const COMPONENT_WITNESSES: Witnesses = {
+  zones: ['a, b', 'other: { type: server, zones: b }', fault('zone outage: b', '1s')],
+  region: ['a, b', 'other: { type: server, region: b }', fault('region outage: b', '1s')],
+  mtbf: ['1h, 100h'],
+  mttr: ['1m, 2h', 'it: { mtbf: 10h }'],
+  cost: ['2, 7'],
+  instances: ['1, 3', 'it: { cost: 0 }'],
+  cores: ['1, 3', 'it: { service time: 60ms, cost: 0 }'],
+  'service time': [TIMES],
+  latency: [TIMES],
+  'error rate': ['10%, 60%'],
+  timeout: ['300us, 2s'],
+  concurrency: ['1, 8', 'it: { service time: 60ms, cores: 8 }'],
+  with: ['{ errorRate: 0 }, { errorRate: 0.5 }'],
+
+  ...under('cache: ', [CACHED], {
+    capacity: ['1, 100'],
+    ttl: [TIMES],
+    'hit rate': ['10%, 90%'],
+    'working set': ['1, 1000', 'it: { hit rate: 90% }', LONG, CRASH],
+    'single flight': [SWITCH],
+  }),
+  'settlement interval': ['300ms, 1s'],
+  'cdn: capacity': ['1, 100'],
+  'cdn: ttl': [TIMES],
+
+  rate: ['5/s, 30/s'],
+  ...under('rate.', ['it: { rate: { min: 5/s, max: 50/s, period: 2s } }'], {
+    min: ['1/s, 40/s'],
+    max: ['10/s, 60/s'],
+    period: ['1s, 3s'],
+    'peak at': ['1s, 2s'],
+    from: ['0s, 1500ms'],
+  }),
+  users: ['2, 9', 'it: { rate: null }'],
+  'think time': [TIMES, 'it: { rate: null, users: 2 }'],
+  until: ['1500ms, 2s'],
+  reads: ['10%, 90%'],
+  keys: ['1, 50'],
+  skew: ['0, 3'],
+  priority: ['critical, low', 'it-next: { service time: 100ms, load shedding: 4 }'],
+  endpoint: ['a, b', ENDPOINTS],
+  'clients: endpoints': ['{ a: 10%, b: 90% }, { a: 90%, b: 10% }', ENDPOINTS],
+
+  ...under('dns: ', [], {
+    policy: ['failover, weighted', TWO_SITES],
+    weights: ['{ other: 90%, it-next: 10% }, { other: 10%, it-next: 90% }', TWO_SITES, 'it: { policy: weighted }'],
+    ttl: [TIMES],
+    resolvers: ['1, 20'],
+    'serve stale': ['0s, 10s', CRASH],
+    'ignore ttl': ['null, 100%'],
+    'ignore ttl.share': ['10%, 100%'],
+    'ignore ttl.for': ['300ms, 1h', 'it: { ignore ttl: { share: 100% } }'],
+  }),
+  ...under('dns: health check', DNS_CHECKS, {
+    '': ['null, 100ms'],
+    '.every': ['100ms, 1s'],
+    '.timeout': ['50ms, 2s'],
+    '.failure threshold': ['1, 30'],
+    '.success threshold': ['1, 30'],
+    '.deep': [SWITCH],
+  }),
+  ...under('fail back', DNS_CHECKS, {
+    '': ['null, 2s'],
+    '.after': ['0s, 2s'],
+    '.over': ['0s, 10s'],
+    '.max lag': [
+      '1ms, 10s',
+      'it-next: { region: [b, a], calls: db }, db: { type: kv store, region: [a, b], replicas: 1, replication lag: 1s }',
+    ],
+  }),
+
+  source: source('event store'),
+  'event type': ['asked, other'],
+  emits: ['null, done'],
+  checkpoint: ['after, before', BUSY, CRASH],
+  'sequence numbers': [
+    'at insert, at commit',
+    `users: { ${CONCURRENT_EVENTS} }, view: { type: projection, source: it, gaps: skipped }`,
+  ],
+  gaps: ['tracked, skipped', `writers: { ${CONCURRENT_EVENTS} }`],
+
+  shards: ['1, 3', 'it: { cost: 0 }, users: { calls: api }, api: { type: server, calls: it }'],
+  replicas: ['"1, async", "1, sync"'],
+  'read from': ['primary, replicas', REPLICATED],
+  failover: ['300ms, 2s', REPLICATED, fault('crash: it.1', '1s')],
+  strict: [SWITCH, 'it: { replicas: "1, sync" }', fault('crash: it.2', '1500ms')],
+  'replication lag': [TIMES, REPLICATED, 'it: { read from: replicas }'],
+  'apply time': [TIMES, REPLICATED],
+  'max connections': ['1, 50', BUSY],
+  engine: ['lsm, btree'],
+  fencing: [SWITCH, PAUSED_HOLDER],
+  isolation: [
+    'read committed, serializable',
+    'it: { service time: 10ms }, users: { keys: 1, calls: shop }, jobs: { type: queue }',
+    'shop: { type: outbox service, publish: after commit, calls: [it, jobs] }',
+  ],
+
+  prefer: ['null, same region', 'it: { region: a }, it-next: { region: [a, b] }'],
+  policy: ['round robin, random'],
+  retries: ['0, 2', 'it-next: { service time: 100ms, max queue: 0 }'],
+  'health check': ['50ms, 500ms'],
+  ...under('', BALANCER_CHECKS, {
+    'health check timeout': ['20ms, 1s'],
+    'unhealthy threshold': ['1, 20'],
+    'healthy threshold': ['1, 20'],
+    'panic threshold': ['10%, 90%'],
+    'slow start': ['10ms, 10s'],
+  }),
+  ...under(
+    'outlier detection',
+    ['it: { outlier detection: { consecutive errors: 1 } }', fault('crash: [it-next.1, it-next.2]')],
+    {
+      '': ['no, { consecutive errors: 1 }'],
+      '.consecutive errors': ['1, 50'],
+      '.ejection time': ['50ms, 10s'],
+      '.max ejected': ['40%, 100%'],
+    },
+  ),
+
+  lease: [
+    '100ms, 2s',
+    'crew: { type: workers, lock: page, service time: 50ms, calls: [it, files] }, files: { type: kv store }',
+  ],
+  'log processor: source': source('partitioned log'),
+  commit: ['before, after'],
+  partitions: ['1, 3'],
+  'probe interval': ['100ms, 1s'],
+  'repair time': ['1m, 10m', 'it-next: { mtbf: 10h }'],
+  mode: ['polling, cdc'],
+  'poll interval': ['50ms, 500ms'],
+  publish: ['after commit, before commit'],
+  'paginator: source': source('sql database'),
+  pagination: ['cursor, offset', 'users: { keys: 1000, rate: 100/s }'],
+  'page size': ['1, 10'],
+  'idempotency keys': ['durable, ignored', BUSY, RETRIED],
+
+  'visibility timeout': [TIMES, FAILING_JOBS],
+  'max attempts': ['1, 4', FAILING_JOBS],
+  'dead letter queue': ['null, other', FAILING_JOBS, 'it: { max attempts: 1 }, other: { type: queue }'],
+  priorities: [
+    SWITCH,
+    'it-workers: { service time: 60ms }, batch: { type: clients, rate: 20/s, priority: low, calls: it }',
+  ],
+  deduplication: [SWITCH, RETRIED, fault('pause: it')],
+  'max length': ['1, 100', 'it-workers: { service time: 60ms }'],
+
+  target: ['it-next, other', 'other: { type: server }'],
+  at: ['1s, 1500ms'],
+  strategy: ['rolling, all at once'],
+  'rollback on': [
+    'null, watch',
+    'it: { error rate: 100%, strategy: all at once }, watch: { type: monitor, probe interval: 100ms, calls: it-next }',
+  ],
+  slowdown: ['2x, 9x'],
+  'release: startup time': [TIMES],
+  'max surge': ['1, 3', LONG],
+  'max unavailable': ['0, 2', LONG],
+
+  threads: ['1, 9', 'it: { service time: 60ms, cores: 4 }'],
+  parallel: [SWITCH, 'it: { calls: { side: { times: 2 } } }, side: { type: server }'],
+  ...under('endpoints', ['users: { endpoint: home }'], {
+    '': ['{ home: {} }, { home: { service time: 50ms } }'],
+    '.home.service time': [TIMES],
+    '.home.latency': [TIMES],
+    '.home.error rate': ['10%, 60%'],
+  }),
+  sessions: [
+    'shared, in memory',
+    'it: { instances: 2 }, users: { calls: front }, front: { type: load balancer, calls: it }',
+  ],
+  'max queue': ['1, 50', BUSY],
+  'queue discipline': ['fifo, lifo', BUSY],
+  'queue timeout': [TIMES, BUSY],
+  'max concurrency': ['2, 50', BUSY],
+  'load shedding': ['2, 50', BUSY],
+  memory: ['2Mi, 1Gi', OUT_OF_MEMORY],
+  'memory per request': ['1Ki, 1Mi', OUT_OF_MEMORY],
+  'restart backoff': [TIMES, LONG, OUT_OF_MEMORY],
+  'startup time': [TIMES, CRASH],
+  'warm up': ['2x for 1s, 9x for 1s', 'it: { startup time: 10ms }', CRASH],
+  drain: [TIMES, SCALED_IN],
+  'grace period': [TIMES, SCALED_IN],
+  'endpoint delay': [TIMES, SCALED_IN],
+  ...under('autoscale', [LONG, BUSY, 'it: { cost: 0, autoscale: { max: 6, every: 500ms } }'], {
+    '': ['null, { max: 4, every: 500ms }'],
+    '.min': ['1, 3'],
+    '.max': ['1, 4'],
+    '.cpu': ['20%, 95%'],
+    '.concurrency': ['1, 100'],
+    '.every': ['500ms, 2s'],
+    '.stabilisation window': ['0s, 1m', 'it: { instances: 4, service time: 1ms }'],
+  }),
+  'autoscale.queue depth': ['1, 1000', LONG, BUSY, 'it: { autoscale: { max: 6, every: 500ms } }'],
+  ...probe('readiness probe'),
+  ...probe('liveness probe'),
+
+  'checkpoint interval': ['100ms, 1s'],
+  'idle timeout': ['50ms, 2s'],
+  stock: ['2, 100'],
+  ack: ['after storing, immediately'],
+  'webhook receiver: inbox': [SWITCH, RETRIED, fault('pause: it')],
+  ordered: [SWITCH, 'it-next: { latency: 200ms }'],
+  ...under('window aggregator: ', ['it: { emit: immediately }'], {
+    source: source('stream'),
+    size: ['100ms, 500ms'],
+    slide: ['50ms, 100ms'],
+    sessions: [SWITCH],
+    'allowed lateness': ['0s, 2s', fault('clock step: it-source, by: -1s')],
+    emit: ['on checkpoint, immediately'],
+  }),
+  'workers: startup time': [TIMES, BUSY, 'actions: [{ scale: it, to: 3, at: 1200ms }]'],
+  queue: source('queue'),
+  inbox: [SWITCH, 'it: { calls: { db: {} } }, db: { type: sql database }', RESTARTS],
+  lock: ['null, page', `it: { ${LOCKING} }`],
+  'poison messages': ['10%, 60%'],
+};
+
+const SLOW = fault('slow: to, by: 150ms', '1s');
+/** `$last` is the callee, or its backend if it has one. */
+const LATE = ['call: { timeout: 30ms }', fault('slow: $last, by: 200x', '1s')];
+const DOWN = fault('crash: to');
+
+/** The callee is named `to`. `call` stands for the call itself, and `before` for a call to `side` that precedes it. */
+export const CALL_WITNESSES: Witnesses = {
+  timeout: ['50ms, 2s', SLOW],
+  retries: ['0, 2', fault('brown out: to, probability: 50%')],
+  backoff: [TIMES, 'call: { retries: 2 }', DOWN],
+  'circuit breaker': ['opens after 1 failures for 5s, opens after 99 failures for 5s', DOWN],
+  ...under('circuit breaker.', ['call: { circuit breaker: { window: 4 } }', DOWN], {
+    'failure rate': ['10%, 100%'],
+    window: ['2, 99'],
+    'open for': [TIMES],
+  }),
+  optional: [SWITCH, DOWN],
+  for: ['reads, writes'],
+  cache: ['null, hot', 'hot: { type: cache }'],
+  connections: ['pooled, multiplexed', 'faults: [{ loss: [it, to], probability: 30%, at: 1s, for: 1s }]'],
+  'read from': ['primary, replicas', 'to: { replicas: 1 }'],
+  prefer: ['null, same region', 'it: { region: a }, to: { region: [a, b] }'],
+  routing: ['round robin, random'],
+  'retry budget': ['1%, 100%', 'call: { retries: 9, backoff: 1ms }', DOWN],
+  hedge: ['20ms, 2s', SLOW],
+  pool: ['1, 20', SLOW],
+  'pool timeout': [TIMES, 'call: { pool: 1 }', SLOW],
+  bulkhead: ['1, 20', SLOW],
+  'deadline propagation': [SWITCH, ...LATE],
+  cancellation: [SWITCH, ...LATE],
+  holding: ['null, side', 'before: { pool: 1 }', SLOW],
+  fallback: ['null, empty', DOWN],
+  share: ['20%, 80%'],
+  times: ['2, 3'],
+  endpoint: ['a, b'],
+  parallel: [SWITCH, 'before: {}'],
+  async: [SWITCH],
+  'network delay': [TIMES],
+};
+
+/** The system in which top-level fields, faults, actions and checks are tried. */
+export const SYSTEM = `${usersOf('api')}, api: { type: server, instances: 2, calls: { db: {} } }, db: { type: kv store }`;
+
+const faultFields = (type: string, fields: string, witnesses: Witnesses) =>
+  under(`${type}: `, [fault(`${type}: ${fields}`, '1s')], witnesses);
+const actionFields = (type: string, fields: string, given: string, witnesses: Witnesses = {}) =>
+  under(`${type}: `, [given, `actions: [{ ${type}: ${fields}, at: 1200ms }]`], {
+    at: ['1200ms, 1700ms'],
+    ...witnesses,
+  });
+const PROBABILITY: Witnesses = { probability: ['5%, 90%'] };
+const FACTOR: Witnesses = { by: ['2x, 9x'] };
+const PERIODS: Witness = ['100ms, 300ms'];
+const BANDWIDTH: Witnesses = { 'bytes per second': ['1 kB/s, 1 MB/s'] };
+const WINDOWS = 'db: { type: stream }, counts: { type: window aggregator, source: db, size: 200ms }';
+const NAMED =
+  'users: { calls: name }, name: { type: dns, policy: weighted, ttl: 50ms, calls: [api, other] }, other: { type: server }';
+const ALL_STEPS =
+  'db: { replicas: 1 }, api: { error rate: 20%, calls: { db: { timeout: 50ms, circuit breaker: opens after 2 failures for 100ms } } }, watch: { type: monitor, probe interval: 100ms, calls: db }';
+const step = (name: string, start: string): Witnesses =>
+  under(`fault: ${name}`, [`faults: [{ pause: api.1, ${start}, ${name}: { receives: ask, nth: 5 } }]`], {
+    '': ['{ receives: ask }, { receives: ask, nth: 30 }'],
+    ...Object.fromEntries(
+      STEP_VERBS.map((verb) => [
+        `.${verb}`,
+        [
+          'unknown, "*"',
+          ALL_STEPS,
+          `faults: [{ pause: api.1, ${start}, ${name}: {} }, { crash: db.1, at: 1200ms, for: 900ms }]`,
+        ] as const,
+      ]),
+    ),
+    '.node': ['api.2, db'],
+    '.role': ['server, store'],
+    '.peer': ['users, api'],
+    '.nth': ['1, 30'],
+    '.since': ['1s, 1500ms'],
+    '.delay': PERIODS,
+  });
+
+export const SECTION_WITNESSES: Witnesses = {
+  duration: ['3s, 4s'],
+  seed: ['a, b'],
+  'network: latency': [TIMES],
+  'between zones': [TIMES, 'api: { zones: [a, b] }, db: { zones: a }'],
+  'between regions': [TIMES, 'api: { region: [a, b] }, db: { region: a }'],
+
+  ...under('fault: ', [fault('crash: db')], {
+    at: ['1s, 1500ms'],
+    for: PERIODS,
+    permanent: [SWITCH, LONG, 'faults: [{ crash: db, at: 3s }], checks: { recovery: within 1s }'],
+  }),
+  ...step('after', 'for: 300ms'),
+  ...step('until', 'at: 1s'),
+  ...faultFields('crash loop', 'db, every: 400ms, down: 50ms', { every: PERIODS, down: PERIODS }),
+  ...faultFields('slow', 'api', FACTOR),
+  ...faultFields('flapping', '[[api], [db]], up: 100ms, down: 100ms', { up: PERIODS, down: PERIODS }),
+  ...faultFields('link delay', 'api -> db', FACTOR),
+  ...faultFields('jitter', 'api -> db', { extra: PERIODS }),
+  ...faultFields('loss', 'api -> db', PROBABILITY),
+  ...faultFields('duplicate', 'api -> db', PROBABILITY),
+  ...faultFields('reorder', 'api -> db, probability: 50%', { ...PROBABILITY, window: PERIODS }),
+  ...faultFields('bandwidth', 'api -> db', BANDWIDTH),
+  ...faultFields('node bandwidth', 'db', BANDWIDTH),
+  ...faultFields('clock offset', 'db', { by: ['-1s, 1s', WINDOWS] }),
+  ...faultFields('clock step', 'db', { by: ['-1s, 1s', WINDOWS] }),
+  ...faultFields('clock drift', 'db', { ppm: ['10, 400000', WINDOWS] }),
+  ...faultFields('clock freeze', 'db', { clock: ['wall, monotonic', WINDOWS] }),
+  ...faultFields('disk slow', 'db', FACTOR),
+  ...under(
+    'bit rot: ',
+    ['faults: [{ bit rot: db, at: 1500ms }, { restart: db, at: 1510ms }], users: { keys: 50 }', LONG],
+    { probability: ['0.01%, 100%'] },
+  ),
+  ...faultFields('correlated', 'api', { mode: ['crash, pause'], stagger: PERIODS }),
+  ...faultFields('noisy neighbour', 'api, by: 5x, quiet: 100ms', { ...FACTOR, busy: PERIODS, quiet: PERIODS }),
+  ...faultFields('breakdowns', 'api, mtbf: 200ms, mttr: 100ms', { mtbf: PERIODS, mttr: PERIODS, together: [SWITCH] }),
+  ...faultFields('traffic spike', 'users', FACTOR),
+  ...faultFields('hot key', 'users, share: 50%', { key: ['k2, k3'], share: ['10%, 90%'] }),
+  ...faultFields('bad version', 'api, error rate: 10%, crash after: 200ms', {
+    ...FACTOR,
+    'error rate': ['10%, 90%'],
+    'crash after': PERIODS,
+    down: PERIODS,
+    stagger: PERIODS,
+  }),
+  ...faultFields('brown out', 'api', PROBABILITY),
+
+  ...actionFields('set limit', 'api, to: 1/s', 'api: { type: rate limiter, instances: null, rate: 50/s }', {
+    to: ['1/s, 20/s'],
+  }),
+  ...actionFields('scale', 'api, to: 1', '', { to: ['0, 1'] }),
+  ...actionFields(
+    'rollback',
+    'next',
+    'next: { type: release, target: api, at: 1s, startup time: 10ms, error rate: 50% }',
+  ),
+  ...actionFields('flush', 'hot', 'hot: { type: cache }, api: { calls: [hot, db] }, users: { reads: 100% }'),
+  ...actionFields('failover', 'db', 'db: { replicas: 2 }', { to: ['db.2, db.3'] }),
+  ...actionFields('drain', 'name, from: api', NAMED, { from: ['api, other'], for: PERIODS }),
+  ...actionFields('shift traffic', 'name, to: api', NAMED, { to: ['api, other'], for: PERIODS }),
+
+  ...under('checks: ', [], {
+    latency: ['50% within 1us, 50% within 1s'],
+    ...Object.fromEntries(['p50', 'p90', 'p95', 'p99', 'p999'].map((name) => [name, ['1us, 1s'] as const])),
+    availability: ['10%, 99%', fault('crash: db')],
+    'error rate': ['1%, 90%', fault('crash: db')],
+    recovery: [
+      'within 1s, within 6s',
+      'duration: 12s, api: { startup time: 3s }, faults: [{ crash: api, at: 4s, for: 100ms }]',
+    ],
+    'queue delay': [
+      '50% within 1us, 50% within 1s',
+      'db: { type: queue }, crew: { type: workers, queue: db, service time: 60ms }',
+    ],
+    'replication lag': ['50% within 1us, 50% within 1s', 'db: { replicas: 1 }'],
+    writes: ['null, never lost'],
+    reads: ['null, never stale'],
+    messages: ['null, never lost', 'db: { type: queue }'],
+    payments: ['null, charged once', 'db: { type: payment service }'],
+    effects: ['null, exactly once', 'db: { type: courier }'],
+    windows: ['null, exactly once', WINDOWS],
+    pages: ['null, each row once', 'db: { type: sql database }, pages: { type: paginator, source: db }'],
+    locks: ['null, mutual exclusion', `crew: { type: workers, lock: page, ${LOCKING} }`],
+  }),
+};
