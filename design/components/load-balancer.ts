@@ -16,12 +16,14 @@ import { either, mapped, record, yesForDefaults } from '../core/record-types.ts'
 import { ABSENT, never, none, unlimited } from '../core/special-values.ts';
 import { term } from '../core/terms.ts';
 import { count, countFromZero, every, oneOf, percent, period } from '../core/value-types.ts';
+import { PREFER } from '../framework/call-fields.ts';
 import { CALL_TIMEOUT, RETRIES } from '../framework/calls.ts';
 import { isControlled } from '../framework/controller.ts';
+import { distancesTo, localityWarnings, missingLocation } from '../framework/locality.ts';
 import { INSTANCES, timeoutField } from '../framework/standard-fields.ts';
 import type { Component, ComponentType } from '../framework/component-type.ts';
 import { asNode, defined, refsOf } from '../framework/site.ts';
-import { pathTo, problemIf } from '../framework/validation.ts';
+import { pathTo, problemIf, type Inconsistency, type Validation } from '../framework/validation.ts';
 import { hasLocalSessions } from './server.ts';
 
 const POLICY = field(
@@ -120,7 +122,8 @@ const OUTLIER_DETECTION = field(
 
 function passiveOptions(component: Component, backends: number): Pick<LoadBalancerOptions<never, never>, 'passive'> {
   const values = valueOf(component, OUTLIER_DETECTION);
-  if (values === undefined) return {};
+  // The preferred backends may be the majority, and traffic leaves them only if they can all be ejected.
+  if (values === undefined) return isSet(component, PREFER) ? { passive: { maxEjected: 1 } } : {};
   if (values['isOff'] === true && Object.keys(values).length === 1) return { passive: false };
   const ejectFor = valueOf({ values }, EJECTION_TIME);
   return {
@@ -149,12 +152,30 @@ function settingOf<T extends number | undefined>(component: Component, own: Fiel
   return isSet(component, own) || onCalls.length === 0 ? valueOf(component, own) : (Math.max(...onCalls) as T);
 }
 
+function localityProblems(component: Component, design: Validation): readonly Inconsistency[] {
+  const path = pathTo(component, PREFER);
+  const callees = component.calls.flatMap(({ to }) => design.components.get(to) ?? []);
+  const errors = design
+    .valuesOf(component, PREFER)
+    .flatMap((one) => missingLocation(one, [component, ...callees], design) ?? []);
+  return [
+    ...errors.map((message) => ({ path, message })),
+    ...problemIf(
+      design.valuesOf(component, PREFER).length > 0 && callees.some(hasLocalSessions),
+      path,
+      'a backend keeps sessions in memory, so each user must stay on one instance; remove `prefer`',
+    ),
+    ...localityWarnings(valueOf(component, PREFER), component, callees, path),
+  ];
+}
+
 export const LOAD_BALANCER: ComponentType = {
   ...term('load balancer', { key: 'balancer', synonyms: ['lb'] }),
   description: 'Distributes requests over the instances of the components that it calls.',
   fields: [
     INSTANCES,
     POLICY,
+    PREFER,
     TIMEOUT,
     BACKEND_RETRIES,
     HEALTH_CHECK,
@@ -168,8 +189,9 @@ export const LOAD_BALANCER: ComponentType = {
   calls: { count: 'at least one' },
   picksOneCallee: true,
   probes: { needs: () => true, failsOver: true },
-  validate: (component, design) =>
-    [CHECK_TIMEOUT, UNHEALTHY, HEALTHY].flatMap((one) =>
+  validate: (component, design) => [
+    ...localityProblems(component, design),
+    ...[CHECK_TIMEOUT, UNHEALTHY, HEALTHY].flatMap((one) =>
       problemIf(
         isSet(component, one) &&
           design.valuesOf(component, HEALTH_CHECK).length === 0 &&
@@ -178,6 +200,7 @@ export const LOAD_BALANCER: ComponentType = {
         'the load balancer makes no health checks; set `health check: every 5s`',
       ),
     ),
+  ],
   build(component, site) {
     const use = site.use({
       consistentHash,
@@ -197,6 +220,7 @@ export const LOAD_BALANCER: ComponentType = {
     const retries = settingOf(component, BACKEND_RETRIES, RETRIES);
     const callees = component.calls.map(({ to }) => site.components.get(to) as Component);
     const backends = callees.flatMap(({ name }) => refsOf<ComponentProtocol>(site, name));
+    const preference = valueOf(component, PREFER);
     const isSticky = callees.some(hasLocalSessions);
     return asNode({
       actor: use.loadBalancer<ComponentProtocol, unknown>({
@@ -209,6 +233,7 @@ export const LOAD_BALANCER: ComponentType = {
         ...passiveOptions(component, backends.length),
         ...defined({
           discovery: callees.some(isControlled) || undefined,
+          priorities: preference && { levels: distancesTo(callees, preference, site.location) },
           panic: valueOf(component, PANIC),
           failOpen: valueOf(component, PANIC) === 0 ? false : undefined,
           slowStart: window === undefined ? undefined : { window },

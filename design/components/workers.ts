@@ -4,20 +4,17 @@ import type { LockProtocol } from '../../models/lease/lock-server.ts';
 import { inboxWorker } from '../../models/outbox/inbox-worker.ts';
 import type { JobOptions } from '../../models/queue/job-work.ts';
 import { queueWorker } from '../../models/queue/queue-worker.ts';
-import { scalableWorker } from '../../models/queue/scalable-worker.ts';
 import { inboxEffects } from '../checks/state-readers.ts';
 import { field, givenValue, isSet, valueOf, type Field } from '../core/field.ts';
 import { LIMITS } from '../core/limits.ts';
 import { ABSENT } from '../core/special-values.ts';
 import { term } from '../core/terms.ts';
 import { anyText, distribution, percent, yesOrNo } from '../core/value-types.ts';
-import { scaleWorkers } from '../framework/action-handlers.ts';
-import { actionsOn, largestScale, SCALE } from '../framework/actions.ts';
 import { CALL_TIMEOUT, downstreamCalls, onlyCall } from '../framework/calls.ts';
 import { concurrencyField, CORES, cpuOf, INSTANCES, serviceTimeField } from '../framework/standard-fields.ts';
 import { exactlyOnceCheck } from '../framework/component-checks.ts';
 import type { Component, ComponentType } from '../framework/component-type.ts';
-import { initialInstances, withController } from '../framework/controller.ts';
+import { firstScalingDecision } from '../framework/lifecycle-fields.ts';
 import {
   asNode,
   calleeName,
@@ -30,6 +27,15 @@ import {
   type Site,
 } from '../framework/site.ts';
 import { pathTo, problemIf, type Inconsistency, type Validation } from '../framework/validation.ts';
+import {
+  scaleWorkers,
+  SCALING_FIELDS,
+  scalingProblems,
+  scalingUsage,
+  withScaling,
+  withSpareWorkers,
+  workerController,
+} from '../framework/worker-scaling.ts';
 
 export const CONCURRENCY = concurrencyField('The number of jobs that each instance processes at the same time.', 1);
 export const SOURCE_QUEUE = field(
@@ -98,7 +104,19 @@ const effects = exactlyOnceCheck((subject) => {
 export const WORKERS: ComponentType = {
   ...term('workers', { synonyms: ['worker'] }),
   description: 'Background workers that take jobs from a queue and make their calls for each job.',
-  fields: [INSTANCES, CONCURRENCY, SOURCE_QUEUE, INBOX, LOCK, JOB_TIME, LATENCY, ERROR_RATE, POISON, CORES],
+  fields: [
+    INSTANCES,
+    CONCURRENCY,
+    SOURCE_QUEUE,
+    INBOX,
+    LOCK,
+    JOB_TIME,
+    LATENCY,
+    ERROR_RATE,
+    POISON,
+    CORES,
+    ...SCALING_FIELDS,
+  ],
   calls: { routesToShards: true },
   notCallable: 'call the queue that the workers consume',
   runsJobs: true,
@@ -107,7 +125,8 @@ export const WORKERS: ComponentType = {
   forward: (component, _routes, usual) => (isSet(component, INBOX) ? [] : usual),
   checks: { effects: { ...effects, requires: INBOX } },
   isScopeOf: ['latency', 'recovery'],
-  usage: (component) => [
+  usage: (component, design) => [
+    ...scalingUsage(component, design),
     {
       quantity: 'concurrent jobs (instances × concurrency)',
       limit: LIMITS.jobs,
@@ -115,20 +134,14 @@ export const WORKERS: ComponentType = {
       amount: valueOf(component, INSTANCES) * valueOf(component, CONCURRENCY),
     },
   ],
-  validate,
+  validate: (component, design) => [...validate(component, design), ...scalingProblems(component, design)],
   actions: [scaleWorkers],
-  derive(component) {
-    const [initial, largest] = [initialInstances(component), largestScale(component)];
-    return largest > initial ? withController(component, initial, largest) : component.values;
-  },
+  derive: withSpareWorkers,
+  companions: { controller: workerController },
+  schedule: firstScalingDecision,
   build(component, site, index) {
     const node = isSet(component, INBOX) ? buildWithInbox(component, site) : buildPlain(component, site);
-    if (actionsOn(component, SCALE).length === 0) return node;
-    const running = index < initialInstances(component);
-    return {
-      ...node,
-      actor: site.use({ scalableWorker }).scalableWorker({ worker: node.actor as never, running }) as never,
-    };
+    return withScaling(node, component, site, index);
   },
 };
 

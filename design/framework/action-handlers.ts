@@ -1,9 +1,9 @@
-/** The action handlers of caches, replicated stores and workers. */
+/** The action handlers of caches and replicated stores. */
 import { s } from '../../sim/index.ts';
 import type { ActionDesign } from '../core/design.ts';
 import { valueOf } from '../core/field.ts';
 import { suggestName } from '../core/suggestions.ts';
-import { actionsOn, FAILOVER_ACTION, FLUSH, NEW_PRIMARY, NEW_SCALE, SCALE, type ActionHandler } from './actions.ts';
+import { actionsOn, FAILOVER_ACTION, FLUSH, NEW_PRIMARY, type ActionHandler } from './actions.ts';
 import type { Component } from './component-type.ts';
 import { locationOf } from './placement.ts';
 import { groupSize, operatorName, REPLICAS } from './replication.ts';
@@ -15,19 +15,6 @@ export const flushCache: ActionHandler = {
     const isNamed = (index: number): boolean => on.includes(name) || on.includes(`${name}.${index + 1}`);
     const nodes = refsOf(site, name).filter((_, i) => isNamed(i));
     return [{ label: `flush ${on.join(', ')}`, orders: nodes.map((target) => ({ target, message: 'flush' })) }];
-  },
-};
-
-export const scaleWorkers: ActionHandler = {
-  type: SCALE,
-  steps(action, { name }, site) {
-    const instances = valueOf(action, NEW_SCALE);
-    const orders = refsOf(site, name).map((target, i) => ({
-      target,
-      message: 'setRunning',
-      payload: { running: i < instances },
-    }));
-    return [{ label: `scale ${name} to ${instances}`, orders }];
   },
 };
 

@@ -4,6 +4,7 @@ import { field, type Field } from '../core/field.ts';
 import { LIMITS, upTo } from '../core/limits.ts';
 import { either, mapped, record, yesForDefaults } from '../core/record-types.ts';
 import { ABSENT, FOREVER, never, noLimit, none, unlimited } from '../core/special-values.ts';
+import { term } from '../core/terms.ts';
 import {
   after,
   anyText,
@@ -101,6 +102,16 @@ export const ROUTING = field(
   { default: 'round robin' },
 );
 
+export const PREFER = field(
+  'prefer',
+  oneOf(
+    term('same region', { synonyms: ['own region', 'local region', 'region'] }),
+    term('same zone', { synonyms: ['own zone', 'local zone', 'zone'] }),
+  ),
+  "Keeps requests in the caller's region or zone while enough instances there are healthy, and otherwise fails over (locality-aware routing). `same zone` tries the rest of the region next.",
+  { absent: 'none', synonyms: ['locality'], keywords: none(ABSENT) },
+);
+
 export const POOL = field(
   'pool',
   count,
@@ -191,6 +202,7 @@ export const CANCELLATION = field(
 /** The options that wrap each attempt, which every caller with retries supports. */
 export const ATTEMPT_OPTIONS: readonly Field[] = [
   ROUTING,
+  PREFER,
   RETRY_BUDGET,
   HEDGE,
   POOL,

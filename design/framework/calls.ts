@@ -38,6 +38,7 @@ import {
   OPEN_FOR,
   POOL,
   POOL_TIMEOUT,
+  PREFER,
   RETRY_BUDGET,
   ROUTING,
   SHARE,
@@ -47,6 +48,7 @@ import { fallbackCallee, isStandby } from './resolved-calls.ts';
 import { timeoutField } from './standard-fields.ts';
 import type { Component, ComponentType } from './component-type.ts';
 import { hasRoutingPolicy, routingPolicyOf } from './data-routing.ts';
+import { localityPolicies } from './locality.ts';
 import { CALL_READ_FROM, isReplicaGroup } from './replication.ts';
 import { componentName, defined, refOf, refOrRefs, refsOf, type Site } from './site.ts';
 
@@ -169,7 +171,7 @@ function attemptPolicies(call: CallDesign, site: Site): readonly Policy[] {
       ? [routingPolicyOf(call, site)]
       : isGroup && addresses > 1
         ? [use.nextAddress({ addresses })]
-        : []),
+        : localityPolicies(call, site)),
   ] as readonly Policy[];
 }
 
@@ -278,6 +280,7 @@ const STATEFUL_OPTIONS: readonly Field[] = [
   CALL_CACHE,
   CALL_READ_FROM,
   ROUTING,
+  PREFER,
   RETRY_BUDGET,
   HEDGE,
   BULKHEAD,

@@ -11,7 +11,7 @@ import { ABSENT, FOREVER, noLimit, none } from '../core/special-values.ts';
 import { suggestName } from '../core/suggestions.ts';
 import { count, duration, every, nameList, NUMBER, period, phrase, span, SPAN, yesOrNo } from '../core/value-types.ts';
 import { OFF, positivePercent } from './call-fields.ts';
-import type { Component } from './component-type.ts';
+import type { Component, ScheduledEvent } from './component-type.ts';
 import { componentName, defined, refOf, type Site } from './site.ts';
 import { CALLS, pathTo, problemIf, type Inconsistency, type Validation } from './validation.ts';
 
@@ -77,7 +77,7 @@ const SCALE_MIN = field('min', count, 'The minimum number of instances.', {
   synonyms: ['min replicas'],
   limit: MAX_INSTANCES,
 });
-const SCALE_MAX = field('max', count, 'The maximum number of instances.', {
+export const SCALE_MAX = field('max', count, 'The maximum number of instances.', {
   isRequired: true,
   synonyms: ['max replicas'],
   limit: MAX_INSTANCES,
@@ -89,12 +89,12 @@ const SCALE_CPU = field('cpu', positivePercent, 'The target CPU utilisation.', {
 const SCALE_CONCURRENCY = field('concurrency', count, 'The target number of requests in progress per instance.', {
   absent: 'none',
 });
-const SCALE_EVERY = field('every', every, 'The interval between scaling decisions.', {
+export const SCALE_EVERY = field('every', every, 'The interval between scaling decisions.', {
   default: '15s',
   synonyms: ['interval'],
   keywords: {},
 });
-const STABILISATION = field(
+export const STABILISATION = field(
   'stabilisation window',
   duration,
   'Scaling in keeps the highest count that was recommended within this time.',
@@ -230,11 +230,20 @@ function probeProblems(component: Component, probe: typeof READINESS, design: Va
   );
 }
 
-export function lifecycleProblems(component: Component, design: Validation): readonly Inconsistency[] {
+export const lifecycleProblems = (component: Component, design: Validation): readonly Inconsistency[] => [
+  ...[READINESS, LIVENESS].flatMap((probe) => probeProblems(component, probe, design)),
+  ...autoscaleProblems(component, design),
+];
+
+export function firstScalingDecision(component: Component): readonly ScheduledEvent[] {
+  const at = autoscaleOptions(component)?.every as Micros | undefined;
+  return at === undefined ? [] : [{ field: AUTOSCALE, at, label: 'the first scaling decision (`every`)' }];
+}
+
+export function autoscaleProblems(component: Component, design: Validation): readonly Inconsistency[] {
   const path = pathTo(component, AUTOSCALE);
   const scaling = design.isUnparsed(component, AUTOSCALE) ? undefined : autoscaleOptions(component);
   return [
-    ...[READINESS, LIVENESS].flatMap((probe) => probeProblems(component, probe, design)),
     ...problemIf(
       scaling !== undefined && scaling.max === undefined,
       path,

@@ -16,6 +16,7 @@ export { consistentHash, type ConsistentHashOptions, type ConsistentHashState } 
 export { contentRouting, type ContentRequest, type ContentRoute } from './content-routing.ts';
 export type { ActiveHealth, BackendState, PassiveHealth, SuccessRate } from './health.ts';
 export { leastConnections } from './least-connections.ts';
+export { localityRouting, type LocalityRoutingOptions, type LocalityRoutingState } from './locality-routing.ts';
 export { loadBalancer, type LoadBalancerOptions, type LoadBalancerState } from './load-balancer.ts';
 export { peakEwma, type PeakEwmaOptions, type PeakEwmaState } from './peak-ewma.ts';
 export type { BackendIdentity, BackendView, BalancerPolicy, AttemptOutcome, PickContext } from './policy.ts';

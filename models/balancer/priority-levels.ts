@@ -53,8 +53,11 @@ export interface PriorityLevels {
  * Validates the priority options.
  * @throws ConfigError if an option is invalid.
  */
-export function priorityLevels(options: PriorityOptions, backends: number): PriorityLevels {
-  const field = 'balancer.priorities';
+export function priorityLevels(
+  options: PriorityOptions,
+  backends: number,
+  field = 'balancer.priorities',
+): PriorityLevels {
   checkOptions(options, PRIORITY_OPTIONS, field);
   const { levels, overProvisioning = 1.4 } = options;
   if (!Array.isArray(levels) || levels.length !== backends)

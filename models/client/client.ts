@@ -330,7 +330,7 @@ class OperationRunner<P> {
       this.overall === Infinity ? this.timeout : Math.min(this.timeout, Math.max(0, at + this.overall - now));
     return this.chain === undefined
       ? ctx.call(target, request.message, request.payload, { timeout })
-      : this.guarded(this.chain, ctx, request, targets, target, `${n}/${attempt}`, timeout, at);
+      : this.guarded(this.chain, ctx, operation, targets, target, timeout);
   }
 
   /** Prepares a retry and returns the pause before it, or completes the operation and returns −1. */
@@ -352,12 +352,10 @@ class OperationRunner<P> {
   private guarded(
     chain: PolicyChain,
     ctx: ClientContext,
-    request: RequestOf<P>,
+    { n, at, request, attempt }: OpenOperation<P>,
     targets: readonly NodeRef<P>[],
     target: NodeRef<P>,
-    id: string,
     timeout: Micros,
-    at: Micros,
   ): Flow<unknown> {
     const { overall } = this;
     const own = targets.indexOf(target);
@@ -369,7 +367,7 @@ class OperationRunner<P> {
       payload: request.payload,
       timeout,
       propagates,
-      ...(cancels ? { id: `${ctx.self.id}/${id}` } : {}),
+      ...(cancels ? { id: `${ctx.self.id}/${n}/${attempt}` } : {}),
     };
     const { priority = 0, op } = (request.payload ?? {}) as { readonly priority?: number; readonly op?: string };
     const scope: CallScope = {
@@ -378,6 +376,7 @@ class OperationRunner<P> {
       priority,
       key: request.key ?? '',
       ...(op === 'read' ? { readOnly: true } : {}),
+      ...(attempt > 1 ? { isRetry: true } : {}),
     };
     return chain.run(
       (now) =>

@@ -69,15 +69,18 @@ export class HorizontalAutoscaler {
   private readonly concurrency: number | undefined;
   private readonly stabilise: Micros;
 
-  /** @throws ConfigError if an option is invalid. */
-  constructor(options: AutoscaleOptions, where: string) {
+  /**
+   * `lowest` is the smallest valid `min`. It can be 0 only if the load is measured outside the instances.
+   * @throws ConfigError if an option is invalid.
+   */
+  constructor(options: AutoscaleOptions, where: string, lowest = 1) {
     const {
       min = 1,
       max,
       concurrency,
       cpu = concurrency === undefined ? 0.8 : undefined,
     } = checkOptions(options, OPTIONS, where);
-    this.min = wholeNumber(min, `${where}.min`);
+    this.min = wholeNumber(min, `${where}.min`, { min: lowest });
     this.max = wholeNumber(max, `${where}.max`);
     if (max < min) throw new ConfigError(`${where}.max`, max, `at least the minimum of ${min}`);
     this.cpu = cpu === undefined ? undefined : numberWithin(cpu, `${where}.cpu`, { above: 0, max: 1 });
@@ -92,7 +95,8 @@ export class HorizontalAutoscaler {
     const working = Math.max(1, current - load.down);
     const needed = (total: number, target: number | undefined): number =>
       target === undefined ? 0 : desiredReplicas(working, total / working, target);
-    const byLoad = load.down + Math.max(1, needed(load.cpu, this.cpu), needed(load.inFlight, this.concurrency));
+    const byLoad =
+      load.down + Math.max(Math.min(1, this.min), needed(load.cpu, this.cpu), needed(load.inFlight, this.concurrency));
     const limit = Math.min(this.max, Math.max(2 * current, current + SCALE_UP_STEP));
     const instances = Math.max(this.min, floor, Math.min(limit, byLoad));
     while ((recent.at(-1)?.instances ?? Infinity) <= instances) recent.pop();

@@ -12,6 +12,7 @@
  */
 export { effectStore, type Effect, type EffectStoreProtocol, type EffectStoreState } from './effect-store.ts';
 export type { JobOptions } from './job-work.ts';
+export { queueAutoscaler, type QueueAutoscalerOptions, type QueueAutoscalerState } from './queue-autoscaler.ts';
 export { queueConsumer, type ConsumerOptions, type ConsumerState } from './queue-consumer.ts';
 export { queueProducer, type ProducerOptions, type ProducerState } from './queue-producer.ts';
 export { queueWorker, type QueueWorkerOptions, type WorkerState } from './queue-worker.ts';

@@ -20,6 +20,12 @@ export interface QueueProtocol extends ComponentProtocol {
   extend(request: { readonly id: string; readonly receipt: number }): void;
 }
 
+/** The message by which an autoscaler observes a work queue. */
+export interface QueueDepthProtocol {
+  /** Returns the number of messages that are waiting or in progress. */
+  depth(request: object): number;
+}
+
 /** The fields of an `ask` request that are passed on to workers. `operation` is absent if it is the message id. */
 export type MessageBody = Pick<ComponentRequest, 'op' | 'operation' | 'key' | 'value' | 'endpoint' | 'priority'>;
 

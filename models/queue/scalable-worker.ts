@@ -2,14 +2,14 @@
  * Lets an operator take a worker out of service and put it back, which is how a pool of workers scales. A worker that is
  * stopped finishes its jobs, as after SIGTERM, and a receive request that is already waiting can still bring it one more.
  */
-import { checkOptions, defineActor, hours } from '../../sim/index.ts';
-import type { Actor, Context, Flow, OptionFields } from '../../sim/index.ts';
+import { checkOptions, defineActor, hours, parseDuration } from '../../sim/index.ts';
+import type { Actor, Context, Duration, Flow, Micros, OptionFields } from '../../sim/index.ts';
 import { signalWithin } from '../base/wait-for-signal.ts';
 import { readDurable, writeDurable } from '../deployment/durable-value.ts';
 
 export interface ScalableWorkerProtocol {
-  /** Starts or stops the worker. The order survives a restart. */
-  setRunning(order: { readonly running: boolean }): void;
+  /** Starts or stops the worker. The order survives a restart. With `ifChanged`, a repeated order costs no disk write. */
+  setRunning(order: { readonly running: boolean; readonly ifChanged?: boolean }): void;
 }
 
 export interface ScalableWorkerOptions<S> {
@@ -20,15 +20,23 @@ export interface ScalableWorkerOptions<S> {
    * @defaultValue `true`
    */
   readonly running?: boolean;
+  /**
+   * The time from an order to start until the worker takes a job.
+   * @defaultValue `0`
+   */
+  readonly startUp?: Duration;
 }
 
 const OPTIONS: OptionFields<ScalableWorkerOptions<never>> = {
   worker: 'an actor, such as queueWorker(…)',
   running: true,
+  startUp: true,
 };
 
 interface Switched {
   isStopped?: boolean;
+  /** The time at which a starting worker becomes ready. */
+  readyAt?: Micros;
 }
 
 const FILE = 'running';
@@ -40,6 +48,21 @@ export const isStopped = (ctx: Pick<Context, 'state'>): boolean =>
 /** Waits until the worker may take a job. */
 export function* untilStarted(ctx: Pick<Context, 'state' | 'wait'>): Flow {
   while (isStopped(ctx)) yield* signalWithin(STARTED, hours(1_000), ctx);
+}
+
+function switchTo<S extends Switched>(running: boolean, ctx: Context<S>): void {
+  ctx.update((state) => {
+    state.isStopped = !running;
+    delete state.readyAt;
+  });
+  ctx.gauge('running', Number(running));
+  ctx.signal(STARTED);
+}
+
+function* startAfter<S extends Switched>(startUp: Micros, ctx: Context<S>): Flow {
+  const readyAt = ctx.update((state) => (state.readyAt = ctx.clock.monotonic + startUp));
+  yield* ctx.sleep(startUp);
+  if (ctx.state.readyAt === readyAt) switchTo(true, ctx);
 }
 
 /**
@@ -54,6 +77,7 @@ export function scalableWorker<S extends object>(
     OPTIONS as OptionFields<ScalableWorkerOptions<S>>,
     'scalableWorker',
   );
+  const startUp = parseDuration(given.startUp ?? 0, 'scalableWorker.startUp');
   const inner = worker as unknown as Actor<S & Switched, Record<never, never>>;
   return defineActor<S & Switched, ScalableWorkerProtocol>({
     ...(inner as Actor<S & Switched, ScalableWorkerProtocol>),
@@ -68,11 +92,11 @@ export function scalableWorker<S extends object>(
     },
     flows: {
       *setRunning(order, ctx) {
+        const isOn = (): boolean => !isStopped(ctx) || ctx.state.readyAt !== undefined;
+        if (order.ifChanged === true && order.running === isOn()) return;
         yield* writeDurable(ctx, FILE, order.running);
-        if (isStopped(ctx) === order.running) ctx.connections.closePools(order.running);
-        ctx.update((state) => void (state.isStopped = !order.running));
-        ctx.gauge('running', Number(order.running));
-        ctx.signal(STARTED);
+        if (!order.running || startUp === 0) switchTo(order.running, ctx);
+        else if (!isOn()) ctx.spawn(startAfter(startUp, ctx));
       },
     },
     controlMessages: ['health', 'setRunning'],

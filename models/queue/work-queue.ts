@@ -32,7 +32,13 @@ import { newIdempotencyKey } from '../replication/component-requests.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
 import { deadLetter, forwardDeadLetters } from './dead-letters.ts';
 import { settingsOf, type Settings, type WorkQueueOptions } from './queue-options.ts';
-import type { MessageBody, PublishRequest, QueueProtocol, ReceiveRequest } from './queue-protocol.ts';
+import type {
+  MessageBody,
+  PublishRequest,
+  QueueDepthProtocol,
+  QueueProtocol,
+  ReceiveRequest,
+} from './queue-protocol.ts';
 import {
   emptyQueue,
   enqueue,
@@ -66,7 +72,7 @@ const ROOM = 'room';
  */
 export function workQueue(given: WorkQueueOptions = {}): Actor<QueueState, QueueProtocol> {
   const settings = settingsOf(given);
-  return defineActor<QueueState, QueueProtocol>({
+  return defineActor<QueueState, QueueProtocol & QueueDepthProtocol>({
     role: 'broker',
     init: emptyQueue,
     recover(disk, ctx) {
@@ -90,7 +96,8 @@ export function workQueue(given: WorkQueueOptions = {}): Actor<QueueState, Queue
         yield* durable(settings, ctx);
       },
     },
-    optionalFlows: { ask: (asked, ctx) => ask(asked, settings, ctx) },
+    optionalFlows: { ask: (asked, ctx) => ask(asked, settings, ctx), depth: (_request, ctx) => depth(settings, ctx) },
+    controlMessages: ['health', 'depth'],
     on: {
       extend: (state, request, ctx) => extend(state, request, settings, ctx),
     },
@@ -135,6 +142,11 @@ function* flush(ctx: QueueContext): Flow {
 /** Spends the broker's CPU time for one message. */
 function* handled({ serviceTime }: Settings, ctx: QueueContext): Flow {
   if (serviceTime !== undefined) yield* ctx.work(serviceTime.sample(ctx.random));
+}
+
+function* depth(settings: Settings, ctx: QueueContext): Flow<number> {
+  yield* handled(settings, ctx);
+  return ctx.state.ready.length + Object.keys(ctx.state.inFlight).length;
 }
 
 function* publish(request: PublishRequest, settings: Settings, ctx: QueueContext): Flow {

@@ -24,6 +24,8 @@ export interface CallScope {
   readonly expires: Micros;
   /** The attempt number, starting at 0. Retries and hedges increment it. */
   readonly attempt: number;
+  /** Set for a retry by a caller that retries outside its policies, so that `attempt` does not count it. */
+  readonly isRetry?: true;
   /** The priority, where 0 is the most important. Less important calls are shed first. */
   readonly priority: number;
   /** The key of the request, which a cached fallback uses. */

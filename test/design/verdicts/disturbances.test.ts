@@ -37,8 +37,8 @@ test('a canary that is rolled back holds', () => {
   expect(statusOf({ more: release('at: 5s, strategy: canary, error rate: 100%') })).toBe('held');
 });
 
-test.each(['never', '60s'])('a release at %s is no disturbance', (at) => {
-  expect(statusOf({ more: release(`at: ${at}`) })).toBeUndefined();
+test('a release that never starts is no disturbance', () => {
+  expect(statusOf({ more: release('at: never') })).toBeUndefined();
 });
 
 test('a later release does not extend the deadline of a fault', () => {

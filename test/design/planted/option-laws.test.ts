@@ -1,0 +1,3 @@
+import { testOptionLaws } from './option-laws.ts';
+
+testOptionLaws(54);
