@@ -9,9 +9,16 @@ import {
   type OptionFields,
   type Verdict,
 } from '../../sim/index.ts';
+import {
+  SloWindows,
+  windowOf,
+  windowProblem,
+  windowText,
+  type WindowOption,
+} from '../../sim/check/core/slo-windows.ts';
 
 /** The options that every SLO on a waiting time has. */
-export interface DelayOptions {
+export interface DelayOptions extends WindowOption {
   /** The name of the check. */
   readonly name: string;
   /** The longest acceptable delay. */
@@ -27,6 +34,7 @@ export const DELAY_OPTIONS: OptionFields<DelayOptions> = {
   name: 'the name of the check',
   within: 'a duration such as "5s"',
   share: true,
+  window: true,
 };
 
 /** The words in which a check reports its delays. */
@@ -55,9 +63,14 @@ export class Delays {
   pending = 0;
   /** The time at which the first late item passed the limit. */
   firstLateAt: Micros = Infinity;
+  readonly windows: SloWindows | undefined;
+  /** Why the run cannot be evaluated. */
+  readonly problem: string | undefined;
   private readonly within: Micros;
 
-  constructor(within: Micros) {
+  constructor({ within, window }: DelayObjective, end: Micros) {
+    this.windows = window === undefined ? undefined : new SloWindows(window);
+    this.problem = windowProblem(window, end);
     this.within = within;
   }
 
@@ -65,7 +78,9 @@ export class Delays {
   record(from: Micros, to: Micros, isLost = false): void {
     this.count++;
     this.longest = Math.max(this.longest, to - from);
-    if (to - from <= this.within && !isLost) return;
+    const isLate = to - from > this.within || isLost;
+    this.windows?.add(from, isLate);
+    if (!isLate) return;
     this.late++;
     this.firstLateAt = Math.min(this.firstLateAt, to, from + this.within);
   }
@@ -79,6 +94,7 @@ export class Delays {
 
 export class DelayObjective {
   readonly within: Micros;
+  readonly window: Micros | undefined;
   private readonly name: string;
   private readonly share: number;
   private readonly words: DelayWords;
@@ -88,27 +104,39 @@ export class DelayObjective {
     this.name = options.name;
     this.within = parseDuration(options.within, `${where}.within`);
     this.share = checkFraction(options.share ?? 0.99, `${where}.share`);
+    this.window = windowOf(options, where);
     this.words = words;
   }
 
   /** The fields that describe the check. */
   get description(): Omit<Check, 'begin'> {
     const { items, place, done } = this.words;
-    const promise = `${percentText(this.share)} of the ${items} ${place} are ${done} within ${durationText(this.within)}`;
+    const promise = `${percentText(this.share)} of the ${items} ${place} are ${done} within ${durationText(this.within)}${windowText(this.window)}`;
     return { name: this.name, kind: 'slo', needsHistory: false, promise };
   }
 
-  verdict({ count, late, longest, pending, firstLateAt }: Delays): Verdict {
+  verdict(delays: Delays): Verdict {
+    const { longest, pending, firstLateAt, problem } = delays;
+    const { window } = this;
+    const { total: count = delays.count, bad: late = delays.late, from = 0, text = '' } = delays.windows?.worst() ?? {};
     const { items, place, done, nothing, nodes } = this.words;
     const base = { check: this.name, kind: 'slo', ...(pending === 0 ? {} : { pending }) } as const;
-    if (count === 0) return { ...base, status: 'undecided', unjudged: true, message: `not evaluated: ${nothing}` };
+    if (count === 0 || problem !== undefined)
+      return { ...base, status: 'undecided', unjudged: true, message: `not evaluated: ${problem ?? nothing}` };
     const value = (count - late) / count;
     const limit = durationText(this.within);
     const metric = `${items} ${done} within ${limit}`;
-    const measured = { metric, value, comparison: '>=', threshold: this.share, unit: 'ratio' } as const;
-    const message = `${percentText(value)} of ${count} ${items} waited at most ${limit} ${place}; the longest wait was ${durationText(longest)}`;
+    const measured = {
+      metric,
+      value,
+      comparison: '>=',
+      threshold: this.share,
+      unit: 'ratio',
+      ...(window === undefined ? {} : { window }),
+    } as const;
+    const message = `${percentText(value)} of ${count} ${items} waited at most ${limit} ${place}${text}; the longest wait was ${durationText(longest)}`;
     if (value >= this.share - ROUNDING) return { ...base, status: 'held', message, measured };
-    const witness = { sentence: message, at: firstLateAt, operations: [], nodes };
+    const witness = { sentence: message, at: Math.max(from, firstLateAt), operations: [], nodes };
     return { ...base, status: 'violated', message, measured, witness };
   }
 }

@@ -137,7 +137,7 @@ export const CHECK_TYPES: readonly CheckType[] = [
   objective(
     'recovery',
     within,
-    'Goodput returns to 90% of its baseline within this time after the last fault, release, rate spike or disruptive action.',
+    'The goodput of each endpoint, and of reads and writes, returns to 90% of its baseline within this time after the last fault, release, rate spike or disruptive action.',
     {
       hasOneVerdict: true,
       buildForClients: (name, target, use, disturbances = []) =>

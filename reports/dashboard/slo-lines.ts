@@ -31,8 +31,8 @@ function lineOf({ metric, threshold }: Measurement): Omit<SloLine, 'isViolated'>
   return undefined;
 }
 
-/** The scopes of a check with several percentiles have names such as `p99`. */
-const PERCENTILE = /^p[\d.]+$/;
+/** The scopes of a check with several targets have names such as `p99` or `whole run`. */
+const PERCENTILE = /^(?:p[\d.]+|whole run)$/;
 
 /**
  * Returns the lines of all verdicts. A verdict's scope is in its `scopes` or at the end of its title: `latency (admins)`.

@@ -25,6 +25,8 @@ interface Episode extends Sample {
   readonly from: Micros;
   until: Micros;
   peak: number;
+  /** Whether it starts with the first request after the first fault. */
+  readonly isFirst: boolean;
 }
 
 /** Outages that are closer together are one outage. It is also the shortest stall. */
@@ -84,7 +86,14 @@ export class OutageMeter {
     const { sinceStart } = this;
     count(this.usual, isOk);
     if (isOk && this.episode === undefined) return;
-    const episode = (this.episode ??= { from: at, until: at, peak: 0, ok: 0, failed: 0 });
+    const episode = (this.episode ??= {
+      from: at,
+      until: at,
+      isFirst: this.lastSuccess === 0,
+      peak: 0,
+      ok: 0,
+      failed: 0,
+    });
     count(sinceStart, isOk);
     this.streak = isOk ? this.streak + 1 : 0;
     const deficit = DEGRADED_BELOW * successRate(this.baseline) * sizeOf(sinceStart) - sinceStart.ok;
@@ -110,8 +119,9 @@ export class OutageMeter {
 
   private confirm(episode: Episode): boolean {
     const others = minus(this.usual, episode);
-    // The first random failures can be consecutive, so a short series is compared with the whole run.
-    if (episode === this.episode && episode.failed < 2 * MIN_FAILURES && this.doubtful === undefined) return false;
+    const isShort = episode.failed < 2 * MIN_FAILURES;
+    // Random failures can be consecutive too. A short series is compared with the whole run, and must begin with the faults if its class is small.
+    if (isShort && (episode !== this.doubtful || (this.span.isPart === true && !episode.isFirst))) return false;
     if (!failsMoreOften(episode, episode === this.doubtful ? others : this.withoutDoubtful(others))) return false;
     this.usual = others;
     this.longest = Math.max(this.longest, episode.until - episode.from);

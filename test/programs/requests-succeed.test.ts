@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { initFromCompose } from '../../cli/commands/init-from.ts';
 import { requestsSucceed, runFile } from '../../programs/index.ts';
+import { RouteNames } from '../../programs/load/route-names.ts';
 import { ConfigError, crash } from '../../sim/index.ts';
 import { temporaryProjects } from './project.ts';
 
@@ -15,7 +16,7 @@ async function verdictsOf(code, { load = '', faults = [], edit = (text) => text 
     'compose.yaml': "services: { api: { build: ., ports: ['80:80'] } }",
     Dockerfile: 'FROM node:22\nCOPY . .\nCMD node server.js',
     'server.js': `let status = 200;
-      require('http').createServer((_, response) => response.writeHead(status).end()).listen(80); ${code}`,
+      require('http').createServer(({ url }, response) => response.writeHead(url === '/up' ? 200 : status).end()).listen(80); ${code}`,
   });
   initFromCompose({ folder, from: [folder] }, { out() {} });
   const file = join(folder, 'compose.orrery.ts');
@@ -36,6 +37,22 @@ test.each([
   ['violated', 'the server ends after the load', 'setTimeout(process.exit, 6000)', { load: "until: '4s'" }],
 ])('the liveness check is %s if %s', async (status, _, code, options) => {
   expect((await verdictsOf(code, options)).map((verdict) => verdict.status)).toEqual(['held', status]);
+});
+
+test.each([
+  ['held', ''],
+  ['violated', 'setTimeout(() => (status = 500), 5000)'],
+  ['undecided', 'setTimeout(() => (status = 500), 16_000)'],
+])('a healthy route does not hide another: %s', async (status, code) => {
+  const [, verdict] = await verdictsOf(code, { load: "requests: (n) => ({ path: n % 2 ? '/orders/' + n : '/up' })" });
+  expect([verdict.status, verdict.message.includes('GET /orders/:id')]).toEqual([status, status !== 'held']);
+});
+
+test('routes keep words and versions, and their number is bounded', () => {
+  const routes = new RouteNames();
+  const nameOf = (path) => routes.of('GET', new URL(path, 'http://api'));
+  expect(['/', '/v2/items/17?page=1', '/keys/k3'].map(nameOf)).toEqual(['GET /', 'GET /v2/items/:id', 'GET /keys/:id']);
+  expect(new Set(Array.from({ length: 100 }, (_, i) => nameOf(`/users/${'a'.repeat(i + 1)}`))).size).toBe(17);
 });
 
 test('the exit check gives the cause in one line, without colours', async () => {

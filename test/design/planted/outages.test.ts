@@ -1,0 +1,3 @@
+import { testPlantedOutages } from './outage-properties.ts';
+
+testPlantedOutages(30);
