@@ -30,6 +30,7 @@ export const CARD_PROVIDER: ComponentType = {
     ledgerOf(provider, design) === caller
       ? undefined
       : 'a card provider can be called only by one card ledger; call that ledger',
+  ignoresClocks: ['wall'],
   build(component, site) {
     const ledger = ledgerOf(component, site);
     return asNode({

@@ -27,6 +27,7 @@ export const CDN: ComponentType = {
   dropsEndpoint: 'of reads',
   probes: { failsOver: true },
   cacheTtl: (component) => valueOf(component, TTL),
+  ignoresClocks: ['wall'],
   build(component, site, index) {
     const use = site.use({ cdnCache, lru });
     const call = onlyCall(component);

@@ -18,6 +18,7 @@ export const COURIER: ComponentType = {
       subject.use({ courierDeliveries }).courierDeliveries(refOf(subject, subject.component.name)),
     ),
   },
+  ignoresClocks: ['monotonic'],
   build: (component, site) =>
     asNode({
       ...cpuOf(component),

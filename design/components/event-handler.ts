@@ -68,6 +68,7 @@ export const EVENT_HANDLER: ComponentType = {
     store: refOf(context, valueOf(component, SOURCE)),
     type: valueOf(component, EVENT_TYPE),
   }),
+  ignoresClocks: ['wall'],
   build(component, site) {
     const reaction = {
       serviceTime: valueOf(component, EVENT_TIME),

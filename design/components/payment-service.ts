@@ -30,6 +30,7 @@ export const PAYMENT_SERVICE: ComponentType = {
       perRequest: true,
     }),
   },
+  ignoresClocks: ['wall', 'monotonic'],
   build: (component, site) =>
     asNode({
       cpu: { servers: PARALLEL_CHARGES },

@@ -29,6 +29,7 @@ const RATE = field(
 
 const setLimit: ActionHandler = {
   type: SET_LIMIT,
+  initialValue: (gate) => (valueOf(gate, RATE)?.later === undefined ? valueOf(gate, RATE) : undefined),
   steps(action, { name }, site) {
     const payload = valueOf(action, NEW_LIMIT);
     const orders = refsOf(site, name).map((target) => ({ target, message: 'setLimit', payload }));

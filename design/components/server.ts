@@ -19,6 +19,7 @@ import {
   controllerInterval,
   DRAIN,
   ENDPOINT_DELAY,
+  firstScalingDecision,
   GRACE_PERIOD,
   LIFECYCLE_FIELDS,
   lifecycleProblems,
@@ -67,6 +68,7 @@ const MAX_BACKOFF = s(300);
 
 const scale: ActionHandler = {
   type: SCALE,
+  initialValue: (server) => (isSet(server, AUTOSCALE) ? undefined : initialInstances(server)),
   steps(action, component, site) {
     const instances = valueOf(action, NEW_SCALE);
     const order = { target: refOf(site, controllerOf(component)), message: 'scale', payload: { instances } };
@@ -83,6 +85,7 @@ export const SERVER: ComponentType = {
   probes: {},
   endpoints: endpointNames,
   priorityUse: priorityUseOf,
+  schedule: firstScalingDecision,
   derive,
   actions: [scale],
   companions: { controller: { isControlPlane: true, isPresent: isControlled, build: buildController } },

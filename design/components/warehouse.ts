@@ -20,6 +20,7 @@ export const WAREHOUSE: ComponentType = {
     'An inventory service. A read returns the remaining stock, and every other request buys one item until none is left.',
   fields: [STOCK],
   hasEffects: true,
+  ignoresClocks: ['monotonic'],
   build: (component, site) =>
     asNode({ actor: site.use({ warehouse }).warehouse({ stock: valueOf(component, STOCK) }) }),
 };

@@ -37,6 +37,7 @@ export const WEBHOOK_RECEIVER: ComponentType = {
     ),
   },
   backlog: ({ name }, context) => ({ kind: 'endpoint', node: refOf(context, name) }),
+  ignoresClocks: ['monotonic'],
   build: (component, site) =>
     asNode({
       ...cpuOf(component),

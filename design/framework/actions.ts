@@ -41,6 +41,8 @@ export interface ActionHandler {
   readonly type: ActionType;
   /** Fields of the action may be missing, because invalid ones have no value. */
   validate?(action: ActionDesign, component: Component, design: Validation): readonly ActionProblem[];
+  /** Returns the value of `to` that applies before any action, unless something else changes it. Setting a value again causes a warning. */
+  initialValue?(component: Component): unknown;
   /** For a sharded component, it is called for each shard. */
   steps(action: ActionDesign, component: Component, site: Site): readonly ActionStep[];
 }

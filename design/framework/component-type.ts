@@ -63,6 +63,8 @@ export interface ComponentType extends Term {
   disturbances?(component: Component): readonly { readonly at: Micros; readonly until: Micros }[];
   /** Returns the events that its fields schedule, so that late ones can be reported. */
   schedule?(component: Component): readonly ScheduledEvent[];
+  /** The clocks that its model reads although they decide nothing within hours. A fault on them causes a warning. */
+  readonly ignoresClocks?: readonly ('wall' | 'monotonic')[];
   /** Returns how it uses the priority of requests, if it does. */
   priorityUse?(component: Component): PriorityUse | undefined;
   /** It runs jobs from the component that it `consumes`, or creates its own jobs if that field is not set. */

@@ -101,6 +101,7 @@ export const workerController: Companion = {
 
 export const scaleWorkers: ActionHandler = {
   type: SCALE,
+  initialValue: (workers) => (isAutoscaled(workers) ? undefined : initialInstances(workers)),
   steps(action, workers, site) {
     const instances = valueOf(action, NEW_SCALE);
     const orders = isAutoscaled(workers)

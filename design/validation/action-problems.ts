@@ -3,8 +3,8 @@ import type { ActionDesign, Design } from '../core/design.ts';
 import { valueOf } from '../core/field.ts';
 import { isDisabled } from '../core/special-values.ts';
 import { namesOf } from '../core/terms.ts';
-import { ACTION_AT, actionTypeOf, type ActionType } from '../framework/actions.ts';
-import type { ComponentType } from '../framework/component-type.ts';
+import { ACTION_AT, actionsOn, actionTypeOf, type ActionHandler, type ActionType } from '../framework/actions.ts';
+import type { Component, ComponentType } from '../framework/component-type.ts';
 import { problemIf, type Inconsistency, type Validation } from '../framework/validation.ts';
 import { COMPONENT_TYPES } from '../language/component-types.ts';
 import { ownerOfTarget } from '../language/targeted-actions.ts';
@@ -45,8 +45,21 @@ function targetProblems(action: ActionDesign, path: string, design: Validation):
     if (!nodes.includes(target) && target !== `${name}.1`)
       return [{ path: at, message: `unknown instance "${target}"; expected one of ${nodes.join(', ')}` }];
   }
-  return (handler.validate?.(action, component, design) ?? []).map(({ field = type, message }) => ({
+  const errors = (handler.validate?.(action, component, design) ?? []).map(({ field = type, message }) => ({
     path: `${path}.${field.key}`,
     message,
   }));
+  const message = `"${name}" already has this value at that time; set another one`;
+  return isRedundant(action, component, handler)
+    ? [...errors, { path: `${path}.to`, message, isWarning: true }]
+    : errors;
+}
+
+function isRedundant(action: ActionDesign, component: Component, handler: ActionHandler): boolean {
+  const initial = handler.initialValue?.(component);
+  if (initial === undefined) return false;
+  const previous = actionsOn(component, handler.type).findLast(
+    (one) => valueOf(one, ACTION_AT) < valueOf(action, ACTION_AT),
+  );
+  return JSON.stringify(previous?.values['to'] ?? initial) === JSON.stringify(action.values['to']);
 }

@@ -3,9 +3,10 @@ import { hasLocalSessions } from '../components/server.ts';
 import type { CallDesign } from '../core/design.ts';
 import { isSet, valueOf, type Field } from '../core/field.ts';
 import { suggestName } from '../core/suggestions.ts';
-import { CALL_ENDPOINT, FALLBACK, HOLDING, POOL, POOL_TIMEOUT, ROUTING } from '../framework/call-fields.ts';
+import { CALL_ENDPOINT, FALLBACK, HOLDING, POOL, POOL_TIMEOUT, PREFER, ROUTING } from '../framework/call-fields.ts';
 import type { Component } from '../framework/component-type.ts';
-import { isReplicaGroup } from '../framework/replication.ts';
+import { localityWarnings, missingLocation } from '../framework/locality.ts';
+import { isReplicaGroup, REPLICAS } from '../framework/replication.ts';
 import { FALLBACK_WORDS } from '../framework/resolved-calls.ts';
 import { SHARDS } from '../framework/standard-fields.ts';
 import { ENDPOINTS, pathToCall, problemIf, type Inconsistency, type Validation } from '../framework/validation.ts';
@@ -73,11 +74,19 @@ const routingError: Rule = (_name, _caller, { to }, { components }) => {
   return reason && `"${to}" ${reason}; remove \`routing\``;
 };
 
+const preferError: Rule = (name, caller, { to }, design) => {
+  const callee = design.components.get(to) as Component;
+  const reason = fixedRoutingOf(callee);
+  if (reason === undefined) return missingLocation(name, [caller, callee], design);
+  return `"${to}" ${reason}; ${isSet(callee, REPLICAS) ? 'use `read from: nearest`' : 'remove `prefer`'}`;
+};
+
 const RULES: readonly (readonly [Field<string | undefined>, Rule])[] = [
   [FALLBACK, fallbackError],
   [HOLDING, holdingError],
   [CALL_ENDPOINT, endpointError],
   [ROUTING, routingError],
+  [PREFER, preferError],
 ];
 
 export function callOptionProblems(caller: Component, call: CallDesign, design: Validation): readonly Inconsistency[] {
@@ -92,6 +101,12 @@ export function callOptionProblems(caller: Component, call: CallDesign, design: 
         const message = rule(name, caller, call, design);
         return message === undefined ? [] : [{ path: `${path}.${option.key}`, message }];
       }),
+    ),
+    ...localityWarnings(
+      valueOf(call, PREFER),
+      caller,
+      [design.components.get(call.to) as Component],
+      `${path}.${PREFER.key}`,
     ),
     ...problemIf(
       isSet(call, POOL_TIMEOUT) && !hasPool,

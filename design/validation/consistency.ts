@@ -16,6 +16,7 @@ import { targetNamesOf, typedComponents } from '../language/topology.ts';
 import { actionProblems } from './action-problems.ts';
 import { checkProblems } from './check-problems.ts';
 import { componentProblems } from './component-problems.ts';
+import { faultWarnings } from './fault-warnings.ts';
 import { scheduleWarnings } from './schedule-problems.ts';
 import { stepProblems } from './step-problems.ts';
 
@@ -35,6 +36,7 @@ export function inconsistencies(design: Design, unparsed: Unparsed): readonly In
     ...design.faults.flatMap((_, i) =>
       stepProblems(design.faults, i, unparsed, (name, path) => nodeProblems(name, 'nodes', path, validation)),
     ),
+    ...faultWarnings(design.faults, validation),
     ...actionProblems(design, validation),
     ...scheduleWarnings(components, design.run),
     ...checkProblems(design, validation),
