@@ -20,6 +20,7 @@ export type {
   OutcomeCounts,
   QueueSummary,
   RecoverySummary,
+  ResourceSummary,
   ResourceUsage,
   RolloutSummary,
   RunSummary,

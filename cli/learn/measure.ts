@@ -6,7 +6,10 @@ import type { MeasuredRow, Measurement, Usage } from '../../learn/predict/measur
 import type { Metrics } from '../../learn/predict/prediction.ts';
 import { componentsOf, controlNodes, isControlRole } from '../../reports/base/components.ts';
 import { isRequest } from '../../reports/dashboard/incoming-calls.ts';
+import { qualifiedName } from '../../reports/summary/limited-resources.ts';
 import { greatest, latencySummary, perSecond, sum } from '../../reports/summary/node-metrics.ts';
+import { RATE_LIMIT } from '../../reports/summary/rejections.ts';
+import { workShare } from '../../reports/summary/resources.ts';
 import { summariseLoad } from '../../reports/summary/run-summary.ts';
 import type { ComponentSummary, LatencySummary, OutcomeCounts, TimeSpan } from '../../reports/summary/summary-data.ts';
 import { talliesByNode, talliesOf } from '../../reports/summary/tallies.ts';
@@ -146,9 +149,9 @@ function usageOf({ instances, jobs, consumes }: ComponentSummary, concurrency: n
     .flatMap(({ resources }) => resources)
     .map((one) => {
       const capacity = one.resource === 'concurrency' ? (concurrency ?? one.capacity) : one.capacity;
-      return { resource: one.resource, capacity, utilisation: (one.utilisation * one.capacity) / capacity };
+      return { resource: qualifiedName(one), capacity, utilisation: (workShare(one) * one.capacity) / capacity };
     })
-    .filter(({ capacity }) => capacity < LIMITS.concurrency);
+    .filter(({ resource, capacity }) => capacity < (resource === RATE_LIMIT ? LIMITS.rateLimit : LIMITS.concurrency));
   const usages = [...new Set(all.map(({ resource }) => resource))].map((resource): Usage => {
     const each = all.filter((one) => one.resource === resource).map(({ utilisation }) => utilisation);
     const [mean, most] = [sum(each) / each.length, greatest(each)];

@@ -5,7 +5,7 @@
 import { clientGroups, clientNodeOf, userRequests } from '../../sim/history/client-groups.ts';
 import type { Operation } from '../../sim/history/operation.ts';
 import type { RunResult } from '../../sim/run/result.ts';
-import { componentsOf, controllersOf, isControlRole } from '../base/components.ts';
+import { componentsByNode, componentsOf, controllersOf, isControlRole } from '../base/components.ts';
 import { boxesOf, type ComponentNodes } from '../map/boxes.ts';
 import { NodeMetrics } from '../summary/node-metrics.ts';
 import type { Unit } from './axes.ts';
@@ -189,7 +189,12 @@ function componentSubjects(components: readonly ComponentNodes[], run: Run): rea
         nodes: ids.slice(0, MAX_NODES),
         ...(requests === undefined ? {} : { requests }),
         ...(isWorker ? { isWorker } : {}),
-        ...resourceSeries(controllersOf(result, name), { bins, metrics, nodes: ids }),
+        ...resourceSeries(controllersOf(result, name), {
+          bins,
+          metrics,
+          nodes: ids,
+          componentOf: (node) => componentsByNode(result).get(node)?.name,
+        }),
         slos: mergeSlos(scopedSlos(component, run)),
       };
     });

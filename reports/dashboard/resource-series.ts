@@ -1,6 +1,7 @@
 /** The utilisation, queues, cache hit rate and instance count of a component over time. */
 import type { NamedGauge, NodeMetrics } from '../summary/node-metrics.ts';
-import { queuesOf, resourceOf } from '../summary/resources.ts';
+import { identify, limitedResources, qualifiedName } from '../summary/limited-resources.ts';
+import { queuesOf } from '../summary/resources.ts';
 import { compact, meansPerBin, peakOf, ratios, totalsPerBin } from './time-bins.ts';
 import type { Bucketed, Series, TimeBins } from './time-bins.ts';
 
@@ -23,6 +24,7 @@ interface Source {
   readonly bins: TimeBins;
   readonly metrics: NodeMetrics;
   readonly nodes: readonly string[];
+  readonly componentOf: (node: string) => string | undefined;
 }
 
 /** The maximum number of resources or queues in one chart. */
@@ -59,7 +61,8 @@ const levels = (bins: TimeBins, gauges: readonly (NamedGauge | undefined)[]): re
 const highest = (lines: readonly NamedSeries[]): readonly NamedSeries[] =>
   lines.toSorted((a, b) => peakOf(b.values) - peakOf(a.values)).slice(0, MAX_LINES);
 
-const labelOf = (resource: string): string => resource.replace(/^cpu$/, 'CPU');
+const labelOf = (name: string, componentOf: Source['componentOf']): string =>
+  qualifiedName(identify(name, componentOf)).replace(/^cpu$/, 'CPU');
 
 function groupedBy<T>(items: readonly T[], keyOf: (item: T) => string): readonly (readonly [string, readonly T[]])[] {
   const groups = new Map<string, T[]>();
@@ -82,13 +85,11 @@ function usagesOf({ bins, metrics, nodes }: Source): readonly Usage[] {
   const scales = nodes.some((node) => metrics.gauge(node, 'running') !== undefined);
   return nodes.flatMap((node) => {
     const running = scales ? levels(bins, [metrics.gauge(node, 'running')]) : [];
-    return metrics.gauges(node).flatMap((gauge) => {
-      const limited = resourceOf(gauge, metrics);
-      if (limited === undefined || gauge.series === undefined) return [];
-      const { resource, capacity } = limited;
+    return limitedResources(node, metrics).flatMap(({ name: resource, capacity, busy: gauge, size }) => {
+      if (gauge.series === undefined) return [];
       const busy = levels(bins, [gauge]);
       // An operator can resize a pool during the run.
-      const sizes = levels(bins, [metrics.gauge(node, `${resource}.size`)]);
+      const sizes = levels(bins, [size]);
       const available = busy.map((used, bin) => Math.max(used, (sizes[bin] || capacity) * (running[bin] ?? 1)));
       return [{ resource, busy, available }];
     });
@@ -96,7 +97,7 @@ function usagesOf({ bins, metrics, nodes }: Source): readonly Usage[] {
 }
 
 function utilisationOf(source: Source): readonly NamedSeries[] {
-  const resources = groupedBy(usagesOf(source), ({ resource }) => labelOf(resource));
+  const resources = groupedBy(usagesOf(source), ({ resource }) => labelOf(resource, source.componentOf));
   const lines = highest(resources.map(([name, usages]) => ({ name, values: meanUtilisation(usages) })));
   const [name, usages = []] = resources.find(([label]) => label === lines[0]?.name) ?? [];
   if (usages.length < 2) return lines;
@@ -114,10 +115,10 @@ function meanUtilisation(usages: readonly Usage[]): Series {
   return ratios(total('busy'), total('available'));
 }
 
-function queueLengths({ bins, metrics, nodes }: Source): readonly NamedSeries[] {
+function queueLengths({ bins, metrics, nodes, componentOf }: Source): readonly NamedSeries[] {
   const gauges = nodes.flatMap((node) => queuesOf(node, metrics));
   const nameOf = ({ name }: NamedGauge): string =>
-    name.endsWith('.queue') ? `waiting for ${labelOf(name.slice(0, -'.queue'.length))}` : 'waiting';
+    name.endsWith('.queue') ? `waiting for ${labelOf(name.slice(0, -'.queue'.length), componentOf)}` : 'waiting';
   return highest(groupedBy(gauges, nameOf).map(([name, same]) => ({ name, values: levels(bins, same).map(compact) })));
 }
 

@@ -2,7 +2,14 @@
 import type { RunResult } from '../../sim/run/result.ts';
 import { html, isolated, type Markup } from '../base/markup.ts';
 import { summariseLoad } from '../summary/run-summary.ts';
-import { clientTable, componentTable, formatBottleneck, formatSpan, type SummaryTable } from '../summary/tables.ts';
+import {
+  clientTable,
+  componentTable,
+  formatBottleneck,
+  formatSpan,
+  resourceTable,
+  type SummaryTable,
+} from '../summary/tables.ts';
 import { loadWarnings } from '../summary/warnings.ts';
 
 export function summarySection(result: RunResult): Markup {
@@ -16,6 +23,7 @@ export function summarySection(result: RunResult): Markup {
       Clients offered load ${formatSpan(load)}. Latencies are those of successful requests, from their intended start.
     </p>
     ${summaryTable(clientTable(summary))} ${summaryTable(componentTable(summary))}
+    ${summaryTable(resourceTable(summary))}
     ${bottleneck !== undefined && html`<p><strong>Bottleneck:</strong> ${isolated(formatBottleneck(bottleneck))}</p>`}
     ${warnings.map(({ message }) => html`<p class="warning">${isolated(message)}</p>`)}
   </section>`;

@@ -1,46 +1,173 @@
-/** Finds the resource that limits a system. */
-import { CPU_PREFERENCE } from './components.ts';
-import { perSecond, sum, type NodeMetrics } from './node-metrics.ts';
-import { durationOf, MIN_BACKLOG } from './resources.ts';
-import type { Bottleneck, ClientSummary, ComponentSummary, ResourceUsage, TimeSpan } from './summary-data.ts';
-
-/** A resource with this mean utilisation is saturated. */
-const SATURATED = 0.9;
+/**
+ * Finds the resource that limits a system.
+ *
+ * A resource that is saturated or rejects requests is a symptom. Its cause is the innermost resource that its requests
+ * waited for and that was full at the same time, or else the symptom itself. The cause that harmed the most requests is
+ * the bottleneck.
+ */
+import type { RunResult } from '../../sim/run/result.ts';
+import { greatest, sum, type NodeMetrics } from './node-metrics.ts';
+import type { ResourceGroup, ResourceOwner } from './resource-groups.ts';
+import { CONSUMERS, delaysRequests, nestingOf, type Nesting } from './resource-nesting.ts';
+import { timelineOf, windowsOf, type ResourceTimeline } from './resource-timeline.ts';
+import { durationOf, MIN_BACKLOG, rankOf, SATURATED, workShare, type LoadedRun } from './resources.ts';
+import type { Bottleneck, ClientSummary, ComponentSummary, TimeSpan } from './summary-data.ts';
 
 /** Consumers have fallen behind if `MIN_BACKLOG` messages were queued and a message waited this long. */
 const MIN_BACKLOG_DELAY_US = 1_000_000;
 
-/** A limit is a bottleneck if it rejects at least this many requests per request that the component serves. */
+/** A limit is a bottleneck if it rejects at least this many requests per request that it serves. */
 const MIN_REJECTED = 0.01;
 
 /** The error codes of calls to an instance that is down or still starting, or to a component that has no instance left. */
 const OUTAGE_CODES: ReadonlySet<string> = new Set(['reset', 'not-ready', 'no-endpoints']);
 
-interface Candidate extends ResourceUsage {
-  readonly component: string;
-  readonly node: string;
+/** A resource that is not a symptom itself must be full for this long to be a cause. A higher limit absorbs a shorter burst. */
+const MIN_CAUSE_US = 2_000_000;
+
+/** A worker's slot is not counted as busy while it fetches and acknowledges a message, so short jobs never fill it. */
+const FULL_SLOTS = 0.5;
+
+/** With this many attempts per call, a limit that rejects them keeps the caller waiting for its retries. */
+const MANY_ATTEMPTS = 1.5;
+
+/** Returns the cause that harmed the most requests or, if nothing is saturated, the busiest resource. */
+export function findBottleneck(
+  result: RunResult,
+  owners: readonly ResourceOwner[],
+  groups: readonly ResourceGroup[],
+  run: LoadedRun,
+): Bottleneck | undefined {
+  const ranked = groups.toSorted((a, b) => rankOf(b.summary) - rankOf(a.summary));
+  const backlogs = owners.filter(hasBacklog).map((queue) => backlogOf(queue, run.load));
+  const analysis = new CauseAnalysis(ranked, nestingOf(result, groups, run), run);
+  const harm = new Map<ResourceGroup, number>();
+  for (const symptom of [...ranked.filter((group) => analysis.isSymptom(group)), ...backlogs]) {
+    const cause = analysis.causeOf(symptom);
+    harm.set(cause, (harm.get(cause) ?? 0) + sum(analysis.timeline(symptom).harm));
+  }
+  const [worst] = [...harm].toSorted((a, b) => b[1] - a[1])[0] ?? [];
+  if (worst === undefined) {
+    const busiest = ranked.find(({ summary }) => workShare(summary) > 0);
+    return busiest && { ...busiest.summary, saturated: false };
+  }
+  if (backlogs.includes(worst)) {
+    const { name, nodes } = owners.find((owner) => consumes(owner, worst.owner)) ?? worst.owner;
+    return { ...worst.summary, component: name, node: nodes[0] ?? name, queue: worst.owner.name, saturated: true };
+  }
+  const backlog = backlogs.find(({ owner }) => consumes(worst.owner, owner));
+  return {
+    ...worst.summary,
+    saturated: true,
+    ...analysis.spellOf(worst),
+    ...(backlog && { queue: backlog.owner.name }),
+  };
 }
 
-/**
- * Returns a saturated CPU if there is one, because a saturated CPU also fills the thread pools of its callers. Otherwise returns
- * another saturated resource, a message queue with a backlog, a limit that rejects requests, or the resource with the
- * highest utilisation, in that order.
- */
-export function findBottleneck(components: readonly ComponentSummary[], load: TimeSpan): Bottleneck | undefined {
-  const rank = ({ resource, utilisation }: Candidate): number =>
-    utilisation + (resource === 'cpu' ? CPU_PREFERENCE : 0);
-  const candidates = components
-    .flatMap(({ name, instances }) =>
-      instances.flatMap(({ node, resources }) => resources.map((usage) => ({ component: name, node, ...usage }))),
+const consumes = ({ consumes: source = '' }: ResourceOwner, queue: ResourceOwner): boolean =>
+  queue.nodes.includes(source);
+
+const hasBacklog = ({ role, queue }: ResourceOwner): boolean =>
+  role === 'broker' &&
+  (queue?.maxLength ?? 0) >= MIN_BACKLOG &&
+  Math.max(queue?.delay?.maxUs ?? 0, queue?.oldestAgeUs ?? 0) >= MIN_BACKLOG_DELAY_US;
+
+function backlogOf(owner: ResourceOwner, load: TimeSpan): ResourceGroup {
+  const { name, queue, throughputPerSecond = 0 } = owner;
+  const summary = {
+    component: name,
+    node: name,
+    resource: CONSUMERS,
+    rejected: 0,
+    ...(queue?.delay && { wait: queue.delay }),
+  };
+  return { owner, summary, members: [], rejections: [], requests: (throughputPerSecond * durationOf(load)) / 1e6 };
+}
+
+const rejectsMany = ({ summary, requests }: ResourceGroup): boolean => summary.rejected > MIN_REJECTED * requests;
+
+class CauseAnalysis {
+  readonly #groups: readonly ResourceGroup[];
+  readonly #encloses: Nesting;
+  readonly #run: LoadedRun;
+  readonly #windows: readonly TimeSpan[];
+  readonly #timelines = new Map<ResourceGroup, ResourceTimeline>();
+
+  /** `groups` has the busiest resource first. */
+  constructor(groups: readonly ResourceGroup[], encloses: Nesting, run: LoadedRun) {
+    this.#groups = groups;
+    this.#encloses = encloses;
+    this.#run = run;
+    this.#windows = windowsOf(run.load);
+  }
+
+  timeline(group: ResourceGroup): ResourceTimeline {
+    const timeline = this.#timelines.get(group) ?? timelineOf(group, this.#windows, this.#run);
+    this.#timelines.set(group, timeline);
+    return timeline;
+  }
+
+  isSymptom(group: ResourceGroup): boolean {
+    const { owner, summary, members } = group;
+    if (
+      rejectsMany(group) ||
+      members.some(({ usage }) => workShare(usage) >= SATURATED || usage.saturated !== undefined)
     )
-    .filter(({ utilisation, saturated }) => utilisation > 0 || saturated !== undefined)
-    .toSorted((a, b) => rank(b) - rank(a));
-  const saturatedUs = ({ utilisation, saturated }: Candidate): number =>
-    utilisation >= SATURATED ? Number.MAX_VALUE : saturated === undefined ? 0 : durationOf(saturated);
-  const full = candidates.filter((one) => saturatedUs(one) > 0).toSorted((a, b) => saturatedUs(b) - saturatedUs(a));
-  const worst = full.find(({ resource }) => resource === 'cpu') ?? full[0];
-  if (worst !== undefined) return describe(worst, true);
-  return backlogOf(components) ?? limitOf(components, load) ?? (candidates[0] && describe(candidates[0], false));
+      return true;
+    // An event handler has no message queue that would show its backlog.
+    const isBehind =
+      summary.resource === 'concurrency' &&
+      owner.consumes === undefined &&
+      (summary.wait?.maxUs ?? 0) >= MIN_BACKLOG_DELAY_US;
+    return isBehind && greatest(this.timeline(group).levels.flat()) >= FULL_SLOTS;
+  }
+
+  causeOf(symptom: ResourceGroup): ResourceGroup {
+    const causes = this.#groups.filter((inner) => this.#encloses(symptom, inner) && this.#explains(inner, symptom));
+    return causes.find((outer) => !causes.some((inner) => this.#encloses(outer, inner))) ?? causes[0] ?? symptom;
+  }
+
+  /** Returns whether an instance of `cause` was full while `symptom` did most of its harm. */
+  #explains(cause: ResourceGroup, symptom: ResourceGroup): boolean {
+    const { harm } = this.timeline(symptom);
+    const weights = sum(harm) > 0 ? harm : this.#windows.map(durationOf);
+    const coincides = (isFull: readonly boolean[]): boolean =>
+      sum(weights.filter((_, i) => isFull[i])) >= sum(weights) / 2;
+    if (!delaysRequests(cause)) {
+      const isRetried = (symptom.owner.attemptsPerCall ?? 1) >= MANY_ATTEMPTS && rejectsMany(cause);
+      return isRetried && coincides(this.timeline(cause).rejected.map((count) => count > 0));
+    }
+    const full =
+      cause.summary.resource === 'concurrency' && symptom.summary.resource === CONSUMERS ? FULL_SLOTS : SATURATED;
+    const leastUs = this.isSymptom(cause) ? 0 : MIN_CAUSE_US;
+    return this.timeline(cause).levels.some((levels) => {
+      const isFull = levels.map((level) => level >= full);
+      return coincides(isFull) && sum(this.#windows.filter((_, i) => isFull[i]).map(durationOf)) >= leastUs;
+    });
+  }
+
+  /** Returns the longest period in which an instance was full, unless one was saturated on average. */
+  spellOf(group: ResourceGroup): Partial<Bottleneck> {
+    if ((group.summary.utilisation ?? 1) >= SATURATED || !delaysRequests(group)) return {};
+    const { levels } = this.timeline(group);
+    const spells = group.members.flatMap(({ node, usage: { utilisation, saturated } }, i) =>
+      (saturated === undefined ? this.#fullSpans(levels[i] ?? []) : [saturated]).map((during) => ({
+        node,
+        utilisation,
+        during,
+      })),
+    );
+    return spells.toSorted((a, b) => durationOf(b.during) - durationOf(a.during))[0] ?? {};
+  }
+
+  #fullSpans(levels: readonly number[]): readonly TimeSpan[] {
+    const spans: TimeSpan[] = [];
+    for (const window of this.#windows.filter((_, i) => (levels[i] ?? 0) >= SATURATED)) {
+      const first = spans.at(-1)?.toUs === window.fromUs ? spans.pop() : undefined;
+      spans.push({ fromUs: (first ?? window).fromUs, toUs: window.toUs });
+    }
+    return spans;
+  }
 }
 
 /**
@@ -68,33 +195,4 @@ export function findFatalKills(
   const { name, instances, kills } = worst;
   const resource = kills.outOfMemory >= kills.liveness ? 'memory' : 'liveness probe';
   return { component: name, node: instances[0]?.node ?? name, resource, saturated: true, kills };
-}
-
-function describe({ component, node, resource, utilisation, saturated }: Candidate, isFull: boolean): Bottleneck {
-  const during = saturated !== undefined && utilisation < SATURATED ? { during: saturated } : {};
-  return { component, node, resource, utilisation, saturated: isFull, ...during };
-}
-
-function limitOf(components: readonly ComponentSummary[], load: TimeSpan): Bottleneck | undefined {
-  const rejections = ({ rejected }: ComponentSummary): number => perSecond(rejected?.count ?? 0, load);
-  const [worst] = components
-    .filter((one) => rejections(one) > MIN_REJECTED * (one.throughputPerSecond ?? 0))
-    .toSorted((a, b) => rejections(b) - rejections(a));
-  if (worst?.rejected === undefined) return undefined;
-  const { name, instances, rejected } = worst;
-  return { component: name, node: instances[0]?.node ?? name, resource: rejected.limit, saturated: true };
-}
-
-function backlogOf(components: readonly ComponentSummary[]): Bottleneck | undefined {
-  const longestWait = ({ queue }: ComponentSummary): number =>
-    Math.max(queue?.delay?.maxUs ?? 0, queue?.oldestAgeUs ?? 0);
-  const [worst] = components
-    .filter(({ role, queue }) => role === 'broker' && (queue?.maxLength ?? 0) >= MIN_BACKLOG)
-    .filter((component) => longestWait(component) >= MIN_BACKLOG_DELAY_US)
-    .toSorted((a, b) => longestWait(b) - longestWait(a));
-  if (worst === undefined) return undefined;
-  const queue = worst.name;
-  const { name, instances } =
-    components.find(({ consumes }) => worst.instances.some(({ node }) => node === consumes)) ?? worst;
-  return { component: name, node: instances[0]?.node ?? name, resource: 'consumers', queue, saturated: true };
 }

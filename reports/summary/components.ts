@@ -1,21 +1,16 @@
 /** Summarises each component: throughput, utilisation, queues, cache hit rate, retry amplification and background jobs. */
 import type { OperationTally } from '../../sim/metrics/operation-tally.ts';
+import type { RunComponent } from '../../sim/run/components.ts';
 import type { RunResult } from '../../sim/run/result.ts';
 import type { LinkTraffic } from '../../sim/world/traffic.ts';
 import { componentsWith, controllersOf, controlNodes, isController, splitInferred } from '../base/components.ts';
 import { countOutcomes } from './clients.ts';
 import { lifecycleOf, rolloutOf } from './lifecycle.ts';
-import { amountDuring, perSecond, sum } from './node-metrics.ts';
-import { rejectionsOf } from './rejections.ts';
-import {
-  meanQueueLength,
-  resourcesOf,
-  runningShare,
-  summariseQueues,
-  whileActive,
-  withoutSpares,
-} from './resources.ts';
-import type { LoadedRun } from './resources.ts';
+import { qualifiedName } from './limited-resources.ts';
+import { amountDuring, greatest, perSecond, sum, type NodeMetrics } from './node-metrics.ts';
+import { QUEUE_LIMIT, rejectionsOf } from './rejections.ts';
+import { meanQueueLength, rankOf, runningShare, summariseQueues, withoutSpares, workShare } from './resources.ts';
+import type { LoadedRun, MeasuredResource } from './resources.ts';
 import type { ComponentSummary, InstanceSummary } from './summary-data.ts';
 import { successesIn, talliesByNode } from './tallies.ts';
 
@@ -39,21 +34,30 @@ const FALLBACK_COUNTERS: readonly (readonly string[])[] = [
   ['cpu.jobs'],
 ];
 
-export function summariseComponents(
+/** Returns the components that have a row. A client that also has a CPU, such as a peer, is one too. */
+export function componentRows(
   result: RunResult,
   clients: ReadonlySet<string>,
+  metrics: NodeMetrics,
+): readonly RunComponent[] {
+  const servers = componentsWith(
+    result,
+    ({ id, service }) => service === undefined && (!clients.has(id) || metrics.gauge(id, 'cpu.busy') !== undefined),
+  ).filter((one) => !isController(one));
+  return splitInferred(servers, MAX_COMPONENTS);
+}
+
+export function summariseComponents(
+  result: RunResult,
+  rows: readonly RunComponent[],
+  measured: ReadonlyMap<string, readonly MeasuredResource[]>,
   run: LoadedRun,
   tallies: readonly OperationTally[],
 ): readonly ComponentSummary[] {
   const { metrics } = run;
   const jobsByNode = talliesByNode(tallies, 'jobs');
   const throughputOf = throughputMeter(result, run, jobsByNode);
-  // A client that also has a CPU, such as a peer, is a component too.
-  const servers = componentsWith(
-    result,
-    ({ id, service }) => service === undefined && (!clients.has(id) || metrics.gauge(id, 'cpu.busy') !== undefined),
-  ).filter((one) => !isController(one));
-  return splitInferred(servers, MAX_COMPONENTS).map(({ name, role, instances: all }) => {
+  return rows.map(({ name, role, instances: all }) => {
     const nodes = withoutSpares(all, metrics);
     const throughputs = throughputOf(nodes);
     const instances = nodes.map((node, i): InstanceSummary => {
@@ -61,7 +65,7 @@ export function summariseComponents(
       return {
         node,
         ...throughput,
-        resources: resourcesOf(node, nodes.length > 1 ? whileActive(node, run) : run),
+        resources: (measured.get(node) ?? []).map(({ usage }) => usage),
         meanQueueLength: meanQueueLength(node, run),
       };
     });
@@ -136,32 +140,33 @@ function throughputMeter(
   return (nodes) => counted(nodes, REQUEST_COUNTERS) ?? answered(nodes);
 }
 
-/** A thread or a worker that only computes is as busy as its core. The CPU is then the resource to name. */
-export const CPU_PREFERENCE = 0.02;
-
 /** The mean utilisation weights each instance by the time for which it ran. */
 function busiestResource(
   instances: readonly InstanceSummary[],
   run: LoadedRun,
 ): Pick<ComponentSummary, 'utilisation' | 'resource' | 'busiest'> {
-  const names = new Set(instances.flatMap(({ resources }) => resources.map(({ resource }) => resource)));
+  const all = instances.flatMap(({ resources }) => resources).filter(({ resource }) => resource !== QUEUE_LIMIT);
   const weights = instances.map(({ node }) => runningShare(node, run));
-  const usages = [...names].map((resource) => {
+  const mean = (values: readonly number[]): number =>
+    sum(values.map((value, i) => value * (weights[i] ?? 1))) / (sum(weights) || 1);
+  const usages = [...new Set(all.map(qualifiedName))].map((resource) => {
+    // A caller has a pool for each shard.
     const each = instances.map(({ node, resources }) => ({
       node,
-      utilisation: resources.find((usage) => usage.resource === resource)?.utilisation ?? 0,
+      utilisation: greatest(resources.filter((usage) => qualifiedName(usage) === resource).map(workShare)),
     }));
     const busiest = each.reduce((a, b) => (b.utilisation > a.utilisation ? b : a));
-    const utilisation = sum(each.map((instance, i) => instance.utilisation * (weights[i] ?? 1))) / (sum(weights) || 1);
-    return { resource, utilisation, ...(each.length > 1 ? { busiest } : {}) };
+    return {
+      resource,
+      utilisation: mean(each.map(({ utilisation }) => utilisation)),
+      ...(each.length > 1 ? { busiest } : {}),
+    };
   });
-  const rank = ({ resource, utilisation }: (typeof usages)[number]): number =>
-    utilisation + (resource === 'cpu' ? CPU_PREFERENCE : 0);
-  return usages.toSorted((a, b) => rank(b) - rank(a))[0] ?? {};
+  return usages.toSorted((a, b) => rankOf(b) - rankOf(a))[0] ?? {};
 }
 
 /** An idle standby would halve the utilisation of its primary. */
 function withoutStandbys(instances: readonly InstanceSummary[]): readonly InstanceSummary[] {
-  const working = instances.filter(({ resources }) => resources.some(({ utilisation }) => utilisation > 0));
+  const working = instances.filter(({ resources }) => resources.some((usage) => workShare(usage) > 0));
   return working.length === 0 ? instances : working;
 }

@@ -1,17 +1,39 @@
 /** Counts the requests that the limits of a component have rejected. */
-import { sum, type NodeMetrics } from './node-metrics.ts';
+import type { NodeMetrics } from './node-metrics.ts';
 import type { ComponentSummary } from './summary-data.ts';
 
 export const QUEUE_LIMIT = 'queue limit';
+export const RATE_LIMIT = 'rate limit';
 
-/** The name of each limit, and the counters of the requests that it has rejected. */
-const REJECTION_COUNTERS = [
-  ['connection limit', 'too-many-connections'],
-  ['rate limit', 'limited'],
-  ['load shedding', 'shed', 'shedder refused'],
-  ['concurrency limit', 'concurrency limit refused'],
-  [QUEUE_LIMIT, 'queue.rejected'],
-] as const;
+/** The requests that one limit of a node has rejected. */
+export interface Rejections {
+  readonly node: string;
+  readonly limit: string;
+  readonly count: number;
+  /** The counters that show when it happened. */
+  readonly counters: readonly string[];
+}
+
+export function rejectionsAt(node: string, role: string, metrics: NodeMetrics): readonly Rejections[] {
+  const of = (limit: string, counters: readonly string[], others = 0): Rejections => ({
+    node,
+    limit,
+    counters,
+    count: metrics.total([node], ...counters) - others,
+  });
+  const adaptive = of('concurrency limit', ['concurrency limit refused']);
+  // A server also counts the rejections of its fixed concurrency limit as `shed`.
+  const fixed = of('concurrency limit', ['concurrency limit.rejected'], adaptive.count);
+  return [
+    of('connection limit', ['too-many-connections']),
+    of(RATE_LIMIT, ['limited']),
+    of('load shedding', ['shed', 'shedder refused'], Math.max(0, fixed.count)),
+    adaptive,
+    fixed,
+    of(QUEUE_LIMIT, ['queue.rejected']),
+    { ...of(QUEUE_LIMIT, ['failed']), count: role === 'server' ? rejectedByCpu(node, metrics) : 0 },
+  ].filter(({ count }) => count > 0);
+}
 
 /** Returns the limit that has rejected the most requests. */
 export function rejectionsOf(
@@ -19,13 +41,10 @@ export function rejectionsOf(
   role: string,
   metrics: NodeMetrics,
 ): ComponentSummary['rejected'] {
-  const byCpu = role === 'server' ? sum(nodes.map((node) => rejectedByCpu(node, metrics))) : 0;
-  return REJECTION_COUNTERS.map(([limit, ...counters]) => ({
-    limit,
-    count: metrics.total(nodes, ...counters) + (limit === QUEUE_LIMIT ? byCpu : 0),
-  }))
-    .filter(({ count }) => count > 0)
-    .toSorted((a, b) => b.count - a.count)[0];
+  const counts = new Map<string, number>();
+  for (const { limit, count } of nodes.flatMap((node) => rejectionsAt(node, role, metrics)))
+    counts.set(limit, (counts.get(limit) ?? 0) + count);
+  return [...counts].map(([limit, count]) => ({ limit, count })).toSorted((a, b) => b.count - a.count)[0];
 }
 
 /**

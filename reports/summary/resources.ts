@@ -1,29 +1,23 @@
-/** Measures the limited resources of nodes (CPU, thread pool, worker concurrency, pools) and the queues in front of them. */
+/** Measures the limited resources of nodes (CPU, thread pool, worker concurrency, pools, limits) and the queues in front of them. */
+import type { Histogram } from '../../sim/metrics/histogram.ts';
+import { identify, limitedResources, shareOf } from './limited-resources.ts';
 import { greatest, latencySummary, meanDuring, sum, type NamedGauge, type NodeMetrics } from './node-metrics.ts';
-import type { QueueSummary, ResourceUsage, TimeSpan } from './summary-data.ts';
+import { QUEUE_LIMIT } from './rejections.ts';
+import type { QueueSummary, ResourceSummary, ResourceUsage, TimeSpan } from './summary-data.ts';
 
 /** The metrics of a run, its loaded interval and its end. */
 export interface LoadedRun {
   readonly metrics: NodeMetrics;
   readonly load: TimeSpan;
   readonly end: number;
+  /** Returns the name of the row to which a node belongs. */
+  readonly componentOf: (node: string) => string | undefined;
 }
 
 /** A resource counts as saturated for a period if it is this busy for at least `MIN_SATURATION_US` and `MIN_BACKLOG` requests queue. */
 const FULLY_BUSY = 0.98;
 const MIN_SATURATION_US = 1_000_000;
 export const MIN_BACKLOG = 10;
-
-/** Returns the resource and capacity if the gauge counts the units in use: `cpu.busy`, `threads.busy`, `<pool>.taken`. */
-export function resourceOf(
-  gauge: NamedGauge,
-  metrics: NodeMetrics,
-): Pick<ResourceUsage, 'resource' | 'capacity'> | undefined {
-  const resource = /^(.+)\.(?:busy|taken)$/.exec(gauge.name)?.[1];
-  if (resource === undefined) return undefined;
-  const capacity = gauge.capacity ?? metrics.gauge(gauge.scope, `${resource}.size`)?.max;
-  return capacity !== undefined && capacity > 0 && Number.isFinite(capacity) ? { resource, capacity } : undefined;
-}
 
 /** Returns the share of the loaded interval in which an instance ran. Only the instances of a component that scales report it. */
 export function runningShare(node: string, { metrics, load, end }: LoadedRun): number {
@@ -37,18 +31,74 @@ export function withoutSpares(nodes: readonly string[], metrics: NodeMetrics): r
   return started.length === 0 ? nodes : started;
 }
 
-/** Returns the utilisation of each resource of an instance while it ran. */
-export function resourcesOf(node: string, run: LoadedRun): readonly ResourceUsage[] {
-  const { metrics, load, end } = run;
-  const share = runningShare(node, run);
-  return metrics.gauges(node).flatMap((gauge) => {
-    const limited = resourceOf(gauge, metrics);
-    if (limited === undefined) return [];
-    const utilisation = share === 0 ? 0 : Math.min(1, meanDuring(gauge, load, end) / (limited.capacity * share));
-    const queues = [`${limited.resource}.queue`, 'threads.queue'].flatMap((name) => metrics.gauge(node, name) ?? []);
-    const saturated = longestSaturation(gauge, limited.capacity, queues, end);
-    return [{ ...limited, utilisation, ...(saturated === undefined ? {} : { saturated }) }];
+/** One resource of one instance. */
+export interface MeasuredResource {
+  readonly node: string;
+  /** The prefix of its metrics. */
+  readonly name: string;
+  readonly usage: ResourceUsage;
+  /** The utilisation over time. */
+  readonly share: NamedGauge;
+  readonly queue: NamedGauge | undefined;
+}
+
+/** Measures each resource of an instance while it ran. */
+export function resourcesOf(node: string, run: LoadedRun): readonly MeasuredResource[] {
+  const { metrics, load, end, componentOf } = run;
+  const running = runningShare(node, run);
+  const fraction = (gauge: NamedGauge, full = 1): number =>
+    running === 0 ? 0 : Math.min(1, meanDuring(gauge, load, end) / (full * running));
+  return limitedResources(node, metrics).map((limited) => {
+    const { name, capacity } = limited;
+    const share = shareOf(limited);
+    const queue = metrics.gauge(node, `${queueOwner(node, name, metrics)}.queue`);
+    const saturated = queue && longestSaturation(share, [queue, metrics.gauge(node, 'threads.queue') ?? queue], end);
+    const idle = metrics.gauge(node, `${name}.idle`);
+    const usage: ResourceUsage = {
+      ...identify(name, componentOf),
+      capacity,
+      utilisation: fraction(share),
+      ...(idle === undefined ? {} : { idle: fraction(idle, capacity) }),
+      ...(saturated === undefined ? {} : { saturated }),
+    };
+    return { node, name, usage, share, queue };
   });
+}
+
+/** In a server that has its own queue but no thread pool, the `threads` metrics describe the wait for a core. */
+const queueOwner = (node: string, name: string, metrics: NodeMetrics): string =>
+  name === 'cpu' &&
+  metrics.gauge(node, 'threads.queue') !== undefined &&
+  metrics.gauge(node, 'threads.busy') === undefined
+    ? 'threads'
+    : name;
+
+/** Returns the waits for a resource, including those of zero. */
+export function waitsOf(nodes: readonly string[], resource: string, metrics: NodeMetrics): Histogram {
+  const name = queueOwner(nodes[0] ?? '', resource, metrics);
+  const waits = metrics.histogram(nodes, `${name}.wait`);
+  if (name === 'cpu') waits.record(0, metrics.total(nodes, 'cpu.jobs') - waits.count);
+  return waits;
+}
+
+/** Returns the utilisation by work in progress, which grows with the load. Idle connections and queued requests do no work. */
+export const workShare = ({
+  resource,
+  utilisation = 0,
+  idle = 0,
+}: Pick<ResourceSummary, 'resource' | 'utilisation' | 'idle'>): number =>
+  resource === QUEUE_LIMIT ? 0 : Math.max(0, utilisation - idle);
+
+/** A resource with this mean utilisation is saturated. */
+export const SATURATED = 0.9;
+
+/** A thread or a worker that only computes is as busy as its core. The CPU is then the resource to name. */
+const CPU_PREFERENCE = 0.02;
+
+/** Orders resources by how close they are to saturation. A saturated CPU is first, because it fills the others. */
+export function rankOf(usage: Pick<ResourceSummary, 'resource' | 'utilisation' | 'idle'>): number {
+  const share = workShare(usage);
+  return usage.resource === 'cpu' ? share + (share >= SATURATED ? 1 : CPU_PREFERENCE) : share;
 }
 
 /** An instance has joined or left if it was idle for this share of the load at its start or end, and active for as much. */
@@ -67,17 +117,12 @@ export function whileActive(node: string, run: LoadedRun): LoadedRun {
   return toUs - fromUs >= least ? { ...run, load: { fromUs, toUs } } : run;
 }
 
-function longestSaturation(
-  { series }: NamedGauge,
-  capacity: number,
-  queues: readonly NamedGauge[],
-  end: number,
-): TimeSpan | undefined {
+function longestSaturation({ series }: NamedGauge, queues: readonly NamedGauge[], end: number): TimeSpan | undefined {
   if (series === undefined) return undefined;
   const { bucketUs, values } = series;
   const spans: TimeSpan[] = [];
   for (let first = 0, i = 0; i <= values.length; i++) {
-    if ((values[i] ?? 0) >= FULLY_BUSY * capacity) continue;
+    if ((values[i] ?? 0) >= FULLY_BUSY) continue;
     spans.push({ fromUs: first * bucketUs, toUs: Math.min(end, i * bucketUs) });
     first = i + 1;
   }
@@ -139,12 +184,8 @@ function delayOf(
   metrics: NodeMetrics,
 ): QueueSummary['delay'] {
   if (queue === 'waiting') return latencySummary(metrics.histogram(nodes, 'queue.delay'));
-  if (queue === 'threads.queue') return latencySummary(metrics.histogram(nodes, 'threads.wait'));
-  if (queue === 'cpu.queue') {
-    const waits = metrics.histogram(nodes, 'cpu.wait');
-    waits.record(0, metrics.total(nodes, 'cpu.jobs') - waits.count);
-    return latencySummary(waits);
-  }
+  const measured = latencySummary(waitsOf(nodes, queue.replace(/\.queue$/, ''), metrics));
+  if (measured !== undefined) return measured;
   // Other queues have no histogram. Little's law gives their mean delay per request.
   const requests = metrics.total(nodes, 'served', 'failed') || metrics.total(nodes, 'cpu.jobs');
   return requests === 0 ? undefined : { meanUs: totalUs / requests };

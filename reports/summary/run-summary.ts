@@ -2,8 +2,10 @@
 import type { RunResult } from '../../sim/run/result.ts';
 import { findBottleneck, findFatalKills } from './bottleneck.ts';
 import { summariseClients } from './clients.ts';
-import { summariseComponents } from './components.ts';
+import { componentRows, summariseComponents } from './components.ts';
 import { greatest, NodeMetrics } from './node-metrics.ts';
+import { resourceGroups, type ResourceOwner } from './resource-groups.ts';
+import { resourcesOf, whileActive, withoutSpares, type LoadedRun } from './resources.ts';
 import { summariseServices } from './services.ts';
 import type { RunSummary } from './summary-data.ts';
 import { talliesOf } from './tallies.ts';
@@ -33,7 +35,28 @@ export function summariseLoad(result: RunResult): RunSummary {
   const toUs = Math.min(end, greatest(clients.map(({ load }) => load.toUs)));
   const load = toUs > fromUs ? { fromUs, toUs } : { fromUs: 0, toUs: end };
   const clientNodes = new Set(clients.flatMap(({ nodes }) => nodes));
-  const components = summariseComponents(result, clientNodes, { metrics, load, end }, tallies);
-  const bottleneck = findFatalKills(components, clients, metrics) ?? findBottleneck(components, load);
-  return { load, clients, components, ...(bottleneck === undefined ? {} : { bottleneck }) };
+  const rows = componentRows(result, clientNodes, metrics);
+  const names = new Map(rows.flatMap(({ name, instances }) => instances.map((node) => [node, name] as const)));
+  const callers = clients.map((group) => ({
+    ...group,
+    role: 'client',
+    nodes: group.nodes.filter((node) => !names.has(node)),
+  }));
+  for (const { name, nodes } of callers) for (const node of nodes) names.set(node, name);
+  const run: LoadedRun = { metrics, load, end, componentOf: (node) => names.get(node) };
+  const measured = new Map(
+    [...rows.map(({ instances }) => withoutSpares(instances, metrics)), ...callers.map(({ nodes }) => nodes)].flatMap(
+      (nodes) =>
+        nodes.map((node) => [node, resourcesOf(node, nodes.length > 1 ? whileActive(node, run) : run)] as const),
+    ),
+  );
+  const components = summariseComponents(result, rows, measured, run, tallies);
+  const owners = [
+    ...callers,
+    ...components.map((one) => ({ ...one, nodes: one.instances.map(({ node }) => node) })),
+  ].map((one): ResourceOwner => ({ ...one, resources: one.nodes.flatMap((node) => measured.get(node) ?? []) }));
+  const groups = owners.flatMap((owner) => resourceGroups(owner, run));
+  const bottleneck = findFatalKills(components, clients, metrics) ?? findBottleneck(result, owners, groups, run);
+  const resources = groups.map(({ summary }) => summary);
+  return { load, clients, components, resources, ...(bottleneck === undefined ? {} : { bottleneck }) };
 }

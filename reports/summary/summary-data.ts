@@ -70,13 +70,32 @@ export type EndpointSummary = Pick<
 
 /** The use of a limited resource during the loaded interval. */
 export interface ResourceUsage {
-  /** The name of the resource: `cpu`, `threads`, `concurrency` (of a worker), or the name of a pool. */
+  /**
+   * The name of the resource: `cpu`, `threads`, `concurrency` (of a worker), `pool`, `bulkhead`, `connection limit`, `rate
+   * limit`, `concurrency limit`, `load shedding`, `queue limit`, `memory`, or the name of a custom pool.
+   */
   readonly resource: string;
-  /** The number of cores, threads or permits of one instance. */
+  /** The component to which the calls of a `pool` or a `bulkhead` go. Absent for a client group, which has only one. */
+  readonly callee?: string;
+  /** The number of cores, connections or requests of one instance, or a rate per second. If it changed, it is the highest. */
   readonly capacity: number;
   readonly utilisation: number;
+  /** The part of `utilisation` that is idle connections of pools. */
+  readonly idle?: number;
   /** The longest period of at least one second in which the resource was fully used and work queued for it. */
   readonly saturated?: TimeSpan;
+}
+
+/** A limited resource of a component or client group. A limit without a capacity, such as a queue timeout, has no utilisation. */
+export interface ResourceSummary extends Partial<Omit<ResourceUsage, 'saturated'>> {
+  readonly component: string;
+  /** The busiest instance, which `capacity` and `utilisation` describe. */
+  readonly node: string;
+  readonly resource: string;
+  /** The wait of the requests at all instances. Absent for a limit that rejects them at once. */
+  readonly wait?: NonNullable<QueueSummary['delay']>;
+  /** The requests that it rejected at all instances, at once or after they had waited too long. */
+  readonly rejected: number;
 }
 
 export interface QueueSummary {
@@ -84,7 +103,7 @@ export interface QueueSummary {
   readonly meanLength: number;
   /** The greatest length at one instance. */
   readonly maxLength: number;
-  /** The time from arrival to the start of service. A connection pool has only a mean. Absent if no work was started. */
+  /** The time from arrival to the start of service. A custom pool has only a mean. Absent if no work was started. */
   readonly delay?: Pick<LatencySummary, 'meanUs'> & Partial<LatencySummary>;
   /** The requests or messages that were still queued when the run ended. */
   readonly waitingAtEnd: number;
@@ -133,7 +152,7 @@ export interface ComponentSummary {
   readonly throughputPerSecond?: number;
   /** The utilisation of `resource`, averaged over the instances. */
   readonly utilisation?: number;
-  /** The resource with the highest utilisation. */
+  /** The resource with the highest utilisation, such as `cpu` or `pool to db`, or a saturated CPU. Idle connections do not count. */
   readonly resource?: string;
   /** The instance with the highest utilisation of `resource`, if there are several instances. */
   readonly busiest?: { readonly node: string; readonly utilisation: number };
@@ -159,8 +178,8 @@ export interface ComponentSummary {
   readonly rollout?: RolloutSummary;
 }
 
-/** The resource that is saturated, or else the one that is closest to saturation. */
-export interface Bottleneck {
+/** The resource that causes saturation, or else the one that is closest to saturation. */
+export interface Bottleneck extends Partial<ResourceSummary> {
   readonly component: string;
   readonly node: string;
   /**
@@ -170,7 +189,7 @@ export interface Bottleneck {
   readonly resource: string;
   /** The message queue with a backlog. It is also the `component` if none of its consumers started a job. */
   readonly queue?: string;
-  /** Absent for a limit, for `consumers` and for `kills`. */
+  /** Absent for a limit without a capacity, for `consumers` and for `kills`. */
   readonly utilisation?: number;
   /** False if the system had spare capacity throughout the run. */
   readonly saturated: boolean;
@@ -210,6 +229,8 @@ export interface RunSummary {
   readonly load: TimeSpan;
   readonly clients: readonly ClientSummary[];
   readonly components: readonly ComponentSummary[];
+  /** The limited resources of all client groups and components. Summaries of releases before 0.4.0 lack them. */
+  readonly resources?: readonly ResourceSummary[];
   /** Absent in a run without services. They are not among the components. */
   readonly services?: readonly ServiceSummary[];
   /** Absent if no component used a limited resource. */

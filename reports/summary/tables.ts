@@ -4,7 +4,8 @@ import { className } from '../../sim/history/request-classes.ts';
 import { counted, grouped, length, withUnits } from '../base/quantity.ts';
 import { MAX_COMPONENTS } from './components.ts';
 import { isControlRole } from '../base/components.ts';
-import { QUEUE_LIMIT } from './rejections.ts';
+import { qualifiedName } from './limited-resources.ts';
+import { QUEUE_LIMIT, RATE_LIMIT } from './rejections.ts';
 import type {
   Bottleneck,
   ClientSummary,
@@ -281,17 +282,59 @@ function rolloutText({ status, startedAtUs, rollbackAtUs, endedAtUs }: RolloutSu
 
 /** Below this utilisation the busiest resource is not worth calling a bottleneck. */
 const NOTABLE = 0.25;
+const NOTABLE_WAIT_US = 100_000;
+
+/** Lists the resources other than CPUs that were notably busy or rejected requests. If there are too many, it keeps the busiest. */
+export function resourceTable({ resources = [] }: RunSummary): SummaryTable {
+  const notable = resources
+    .filter(
+      ({ resource, utilisation = 0, wait, rejected }) =>
+        resource !== 'cpu' && (utilisation >= NOTABLE || rejected > 0 || (wait?.p99Us ?? 0) >= NOTABLE_WAIT_US),
+    )
+    .toSorted((a, b) => (b.utilisation ?? 1) - (a.utilisation ?? 1));
+  const rows = notable
+    .slice(0, MAX_COMPONENTS)
+    .map((one) => [
+      `${one.component}: ${qualifiedName(one)}`,
+      cell(one.capacity, one.resource === RATE_LIMIT ? rate : number),
+      cell(one.utilisation, busy),
+      cell(one.idle, busy),
+      ...(['meanUs', 'p99Us', 'maxUs'] as const).map((field) => cell(one.wait?.[field], duration)),
+      cell(one.rejected || undefined, grouped),
+    ]);
+  const header = ['resource', 'capacity', 'utilisation', 'idle', 'wait mean', 'p99', 'max', 'rejected'];
+  return table(header, rows, omitted(notable.length - rows.length));
+}
 
 export function formatBottleneck(bottleneck: Bottleneck): string {
-  const { component, node, resource, queue, utilisation, saturated, during, kills } = bottleneck;
+  const {
+    component,
+    node,
+    resource,
+    queue,
+    utilisation,
+    idle = 0,
+    wait,
+    rejected = 0,
+    saturated,
+    during,
+    kills,
+  } = bottleneck;
   if (kills !== undefined) return `${component}, whose instances were killed (${killText(kills)})`;
+  const waited = wait === undefined || wait.meanUs === 0 ? '' : `, mean wait ${duration(wait.meanUs)}`;
   if (queue === component) return `the consumers of ${queue}, which fell behind`;
-  if (queue !== undefined) return `${component}, which fell behind the queue ${queue}`;
-  if (utilisation === undefined) return `${component}, whose ${resource} rejected requests`;
-  const usage = `${resourceName(resource)}${node === component ? '' : ` of ${node}`} ${busy(utilisation)} busy`;
-  if (during !== undefined) return `${component}, saturated ${formatSpan(during)} (${usage} on average)`;
-  if (saturated) return `${component}, saturated (${usage})`;
-  if (utilisation >= NOTABLE) return `${component}, not saturated (${usage})`;
+  if (utilisation === undefined)
+    return queue === undefined
+      ? `${component}, whose ${resource} rejected requests`
+      : `${component}, which fell behind the queue ${queue}${waited}`;
+  const instance = node === component ? '' : ` ${bottleneck.callee === undefined ? 'of' : 'at'} ${node}`;
+  const level =
+    idle > 0 ? `${busy(utilisation)} taken, ${busy(idle)} by idle connections of pools` : `${busy(utilisation)} busy`;
+  const usage = `${resourceName(qualifiedName(bottleneck))}${instance} ${level}`;
+  const effects = `${waited}${rejected > 0 ? `, ${grouped(rejected)} rejected` : ''}${queue === undefined ? '' : `, backlog in ${queue}`}`;
+  if (during !== undefined) return `${component}, saturated ${formatSpan(during)} (${usage} on average${effects})`;
+  if (saturated) return `${component}, saturated (${usage}${effects})`;
+  if (utilisation >= NOTABLE) return `${component}, not saturated (${usage}${effects})`;
   return `none at this load; the busiest component is ${component} (${usage})`;
 }
 

@@ -9,6 +9,7 @@ import {
   clientTable,
   componentTable,
   formatBottleneck,
+  resourceTable,
   serviceTable,
   type SummaryTable,
 } from './tables.ts';
@@ -19,7 +20,7 @@ const MIN_NAME_WIDTH = 12;
 /** A longer name of a check gets a line of its own. */
 const MAX_CHECK_WIDTH = 32;
 
-/** Returns the blocks of lines for clients, components, services and the bottleneck. */
+/** Returns the blocks of lines for clients, components, resources, services and the bottleneck. */
 export function summaryBlocks(summary: RunSummary, paint: Paint): readonly (readonly string[])[] {
   const { bottleneck } = summary;
   const colour = bottleneck?.saturated === true ? paint.warn : (text: string): string => text;
@@ -30,6 +31,7 @@ export function summaryBlocks(summary: RunSummary, paint: Paint): readonly (read
   return [
     tableLines(clientTable(summary), paint),
     tableLines(componentTable(summary), paint),
+    tableLines(resourceTable(summary), paint),
     tableLines(serviceTable(summary), paint),
     last.map((line) => INDENT + colour(line)),
   ];
