@@ -60,9 +60,10 @@ export function* otlpParts(result: RunResult, options: OtlpOptions): Generator<s
   const origin = typeof start?.getTime === 'function' ? start.getTime() : NaN;
   if (!(origin >= 0 && origin < LATEST_START))
     throw new ConfigError('otlpSpans.start', start, 'a Date from 1970 to 2099');
-  const { spans: all = recordedSpans(result, recordedTrace(result)), components = [] } =
-    result as Partial<ResultWithSpans>;
-  const { background = components.length === 0 } = options;
+  const { spans: all = recordedSpans(result, recordedTrace(result)) } = result as Partial<ResultWithSpans>;
+  const isDesign =
+    'spans' in result && result.components?.some(({ type }) => type === 'clients' || type === 'workers') === true;
+  const { background = !isDesign } = options;
   const conventions = new Conventions(result, all);
   const spans = background ? all : all.filter(({ index }) => !conventions.isBackground(index));
   const salt = bytesToHex(sha256(utf8ToBytes(`${result.digest}/${origin}`))).slice(0, 16);

@@ -35,6 +35,24 @@ test('lookups of a program with instances rotate, also under another name, and t
   expect(lines('app-2')[0]).toBe('231');
 });
 
+test('instances and peers form one component, and different programs with numbered names do not', async () => {
+  const other = { main: 'other.mjs', files: { 'other.mjs': '' } };
+  const programs = {
+    api,
+    auth1: { ...other, cwd: '.' },
+    auth2: { main: 'grpc-echo.mjs' },
+    peer1: script(''),
+    peer2: script(''),
+  };
+  const { components } = await simulate(FOLDER, programs, { duration: '10ms' });
+  expect(components.map(({ name, instances }) => `${name} ${instances.length}`)).toEqual([
+    'api 3',
+    'auth1 1',
+    'auth2 1',
+    'peer 2',
+  ]);
+});
+
 test("an instance's idle timeout takes precedence over its program's", () => {
   const known = new Map([
     ['api-1', ['api-1']],

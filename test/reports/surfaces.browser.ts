@@ -85,6 +85,8 @@ describeInBrowser('all surfaces agree', (browser) => {
     await attempt(['open', ...paths, '--out', folder]);
     const file = readdirSync(folder).find((one) => one.endsWith('.html')) as string;
     const { page, complaints, close } = await visit(browser(), pathToFileURL(join(folder, file)).href);
+    // Painting would take longer than the runs.
+    await page.evaluate(() => void (document.body.style.visibility = 'hidden'));
     for (const { name, text, library } of designs) {
       const answers = {
         'the command line': direct.get(name),

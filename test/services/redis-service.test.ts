@@ -72,6 +72,14 @@ test('a primary that restarts empty before the Sentinels notice wipes its replic
   expect(lines('cache-replica-1').at(-1)).toContain('the 0 keys');
 });
 
+test('replicas and Sentinels are components that belong to the service', async () => {
+  const { components } = await run('replicated', [], '100ms');
+  expect(components.filter(({ owner }) => owner === 'cache')).toMatchObject([
+    { name: 'cache-replica', instances: ['cache-replica-1'] },
+    { name: 'cache-sentinel', instances: { length: 3 } },
+  ]);
+});
+
 test('there is no failover without a majority of the Sentinels', async () => {
   const faults = ['cache', 'cache-sentinel-1', 'cache-sentinel-2'].map((node) => ({ kind: 'crash', node, at: '1s' }));
   expect((await run('replicated', faults, '10s')).read).toContain('no running primary');
