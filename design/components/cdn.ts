@@ -24,7 +24,6 @@ export const CDN: ComponentType = {
     'A content delivery network that caches the responses of one origin. Each edge sends writes to one fixed node, so put a server between a CDN and a replicated component.',
   fields: [EDGES, CAPACITY, TTL],
   calls: { count: 'exactly one', options: [CALL_TIMEOUT] },
-  dropsEndpoint: 'of reads',
   probes: { failsOver: true },
   cacheTtl: (component) => valueOf(component, TTL),
   ignoresClocks: ['wall'],

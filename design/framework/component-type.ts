@@ -82,7 +82,7 @@ export interface ComponentType extends Term {
   /** It sends each request to only one of its callees. */
   readonly picksOneCallee?: true;
   /** The requests that it passes on name no endpoint. */
-  readonly dropsEndpoint?: true | 'of reads';
+  readonly dropsEndpoint?: true;
   /** Returns where a write goes next, if not to `usual`, which are its callees and consumers. */
   forward?(component: Component, routes: Routes, usual: readonly Hop[]): readonly Hop[];
   /** Present if a request can be acknowledged before this component has passed it on. `target` is the component that is checked. */

@@ -86,10 +86,9 @@ export class Routes {
   }
 
   /** Returns the names of the stores whose value a read can return. If it calls several, the one whose value it returns comes first. */
-  readSourcesOf([component, requested]: Hop, seen = new Set<string>()): readonly string[] {
+  readSourcesOf([component, endpoint]: Hop, seen = new Set<string>()): readonly string[] {
     const { type, name } = component;
     if (type.checks?.['reads'] !== undefined) return [componentName(component)];
-    const endpoint = type.dropsEndpoint === 'of reads' ? '' : requested;
     if (type.buffers === true || seen.has(`${name}\n${endpoint}`)) return [];
     seen.add(`${name}\n${endpoint}`);
     const calls = this.callsOf([component, endpoint], 'reads').filter(

@@ -53,6 +53,7 @@ export function testPlantedDefects(designs) {
     const trials = fc.sample(CHOICES, { numRuns, seed }).map((choices) => trial(check, choices));
     expect(trials.flatMap(({ failure }) => failure).join('\n')).toBe('');
     // A sample that is large enough must test both directions.
-    if (numRuns >= 30) expect(new Set(trials.map(({ expected }) => expected))).toEqual(new Set(['held', 'violated']));
+    if (numRuns >= 30)
+      expect(trials.map(({ expected }) => expected)).toEqual(expect.arrayContaining(['held', 'violated']));
   });
 }

@@ -303,7 +303,7 @@ const BACKENDS: readonly ((b: Builder) => Callee)[] = [
     const calls = [databaseOf(b), queue.name];
     const tells = b.pick('by outbox', 'after commit');
     if (tells === 'by outbox') b.add('relay', { calls, reads: b.pick('table', 'log') });
-    return { ...queue, name: b.add('outbox service', { calls, tells, copies: b.pick(1, 2) }) };
+    return { ...queue, stores: true, name: b.add('outbox service', { calls, tells, copies: b.pick(1, 2) }) };
   },
   (b) => {
     const target = b.later();
@@ -319,7 +319,7 @@ const BACKENDS: readonly ((b: Builder) => Callee)[] = [
       b.add('clients', { rate: '8/s', calls: b.add('projection', { follows: name }) });
       b.isLinearizable = false;
     }
-    return { name, checks: ['effects', ...ASYNC_CHECKS(target)], stores: target.stores === true };
+    return { name, checks: ['effects', ...ASYNC_CHECKS(target)], stores: true };
   },
   (b) => {
     const name = b.add('stream');
@@ -354,7 +354,7 @@ const FRONTS: readonly ((b: Builder) => unknown)[] = [
   },
   (b) => {
     const backend = b.callee(({ isServer }) => isServer === true);
-    if (backend.isRegister === true) b.isLinearizable = false;
+    if (backend.stores === true) b.isLinearizable = false;
     b.offer({ ...backend, name: b.add('cdn', { calls: backend.name }) });
   },
 ];

@@ -75,6 +75,24 @@ describe('reads', () => {
   const MIX = 'reads: 60%, keys: 10';
   const STORES = ['orders: { type: kv store }', OTHER];
 
+  test('through a CDN are checked against the store of their endpoint', () => {
+    const origin = 'origin: { type: server, endpoints: { a: { calls: orders } } }';
+    const parts = ['shop: { type: cdn, instances: 2, calls: origin }', origin, ...STORES];
+    expect(runDesign(design(parts, FRESH, '', `${MIX}, endpoint: a`)).status).toBe('violated');
+  });
+
+  test('of an outbox service need not return a write that reached it as a job', () => {
+    const parts = [
+      'shop: { type: outbox service, publish: after commit, calls: [orders, events] }',
+      'staff: { type: clients, rate: 20/s, reads: 10%, keys: 10, calls: jobs }',
+      'worker: { type: workers, queue: jobs, calls: shop }',
+      'jobs: { type: queue }',
+      'events: { type: queue }',
+      ORDERS,
+    ];
+    expect(runDesign(design(parts, FRESH, '', MIX)).status).toBe('held');
+  });
+
   test('of a spare store are stale once it is used', () => {
     const parts = [shop('calls: { orders: { fallback: other } }'), ...STORES];
     expect(runDesign(design(parts, FRESH, '', MIX)).verdicts).toMatchObject([
