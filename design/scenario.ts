@@ -4,7 +4,7 @@ import { buildChecks, expectedViolations } from './build/checks.ts';
 import { buildFaults, faultLimits } from './build/faults.ts';
 import { formatLocation } from './build/located-error.ts';
 import { buildNodes, networkOf } from './build/nodes.ts';
-import type { Design } from './core/design.ts';
+import type { Design, Values } from './core/design.ts';
 import type { CustomComponent } from './framework/custom-component.ts';
 import { withParams } from './language/overrides.ts';
 import { paramsOf } from './parameters.ts';
@@ -38,11 +38,23 @@ export function scenarioOf(design: Design, custom: Readonly<Record<string, Custo
     nemesis: { limits: ({ effective }) => faultLimits(effective) },
     faults: ({ effective, site }) => buildFaults(effective, site),
     checks: ({ effective, site }) => buildChecks(effective, site),
-    warnings: (given) =>
-      warningsWithParams(design, given).map(({ path, message }) => `${formatLocation(design, path)}: ${message}`),
+    warnings: warningsOf(design),
     expect(given) {
       const { checks, also } = expectedViolations(design, given);
       return checks.length + also.length === 0 ? holds() : violates(checks, { also });
     },
   });
+}
+
+/** The warnings depend only on the parameters, which the many runs of a search share, so the latest are kept. */
+function warningsOf(design: Design): (params: Values) => readonly string[] {
+  let latest: { readonly key: string; readonly lines: readonly string[] } | undefined;
+  return (params) => {
+    const key = JSON.stringify(params);
+    if (latest?.key !== key) {
+      const found = warningsWithParams(design, params);
+      latest = { key, lines: found.map(({ path, message }) => `${formatLocation(design, path)}: ${message}`) };
+    }
+    return latest.lines;
+  };
 }

@@ -13,6 +13,7 @@ import { parseParamArguments } from '../args/parse-params.ts';
 import type { Terminal } from '../host/terminal.ts';
 import type { CapacityArguments } from '../args/experiment-options.ts';
 import { oneScenario } from '../args/parse-values.ts';
+import { printScenarioWarnings } from '../experiment/scenario-warnings.ts';
 
 /**
  * The maximum number of runs for a load whose result is close to an SLO's limit. It applies unless `--replications` is
@@ -43,6 +44,7 @@ export async function findCapacity(
   const { seed, replications = 0 } = options;
   const more = isAdaptive ? `, up to ${MAX_REPLICATIONS} near the limit` : '';
   terminal.err(`seed ${seed} · ${scenario.name} · ${replications} runs per load${more}`);
+  printScenarioWarnings(scenario, [params], terminal);
   const probes: Probe[] = [];
   const search = capacity(scenario, options);
   const answer: Capacity = await inOwnTurn(() => {

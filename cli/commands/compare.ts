@@ -10,6 +10,7 @@ import { parseParamArguments } from '../args/parse-params.ts';
 import type { Terminal } from '../host/terminal.ts';
 import type { CompareArguments } from '../args/experiment-options.ts';
 import { oneScenario } from '../args/parse-values.ts';
+import { printScenarioWarnings } from '../experiment/scenario-warnings.ts';
 
 export async function compareScenarios(
   args: CompareArguments,
@@ -25,6 +26,8 @@ export async function compareScenarios(
   const options = { ...replicationOptions(args), ...(args.metric === undefined ? {} : { figures: args.metric }) };
   const { seed, replications = 0 } = options;
   terminal.err(`seed ${seed} · ${names.join(' | ')} · ${replications} pairs`);
+  if (args.first !== args.second) printScenarioWarnings(a, [params], terminal);
+  printScenarioWarnings(b, [{ ...params, ...own }], terminal);
   const comparison = await inOwnTurn(() =>
     compareDesigns({ scenario: a, params }, { scenario: b, params: { ...params, ...own } }, options),
   );

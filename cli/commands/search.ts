@@ -41,6 +41,7 @@ import {
   timeFrom,
   requireInteger,
 } from '../args/parse-values.ts';
+import { printScenarioWarnings } from '../experiment/scenario-warnings.ts';
 
 const DEFAULT_SCHEDULES = 1_000;
 
@@ -56,6 +57,7 @@ export async function searchScenario(
   const local = planOf(args, await oneScenario(args.scenario));
   checkWritable(args.out, '--out');
   terminal.err(openingLine(local, args.fleet));
+  printScenarioWarnings(local.one.scenario, [local.params], terminal);
   const path = join(args.out, fileName(local));
   const code = args.fleet || local.shard.of > 1 ? await identifyCode(local.one, local, local.limit) : undefined;
   const fleet =

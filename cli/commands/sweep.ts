@@ -11,6 +11,7 @@ import { parseParamArguments } from '../args/parse-params.ts';
 import type { Terminal } from '../host/terminal.ts';
 import type { SweepArguments } from '../args/experiment-options.ts';
 import { oneScenario } from '../args/parse-values.ts';
+import { printScenarioWarnings } from '../experiment/scenario-warnings.ts';
 
 export async function sweepScenario(
   args: SweepArguments,
@@ -26,9 +27,15 @@ export async function sweepScenario(
     ...(args.metric === undefined ? {} : { figures: args.metric }),
   };
   const { seed, replications = 0 } = options;
-  const count = sweepPoints(scenario, options).length;
+  const grid = sweepPoints(scenario, options);
+  const count = grid.length;
   terminal.err(
     `seed ${seed} · ${scenario.name} · ${count} ${count === 1 ? 'configuration' : 'configurations'} × ${replications}`,
+  );
+  printScenarioWarnings(
+    scenario,
+    grid.map((point) => ({ ...options.params, ...point })),
+    terminal,
   );
   const places: SweepPoint[] = [];
   const stability = await inOwnTurn(() => {

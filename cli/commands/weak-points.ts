@@ -26,6 +26,7 @@ import type { Terminal } from '../host/terminal.ts';
 import { WeakPointsPool } from '../experiment/weak-points-pool.ts';
 import { oneScenario, requireInteger } from '../args/parse-values.ts';
 import type { WeakPointsArguments } from '../args/weak-points-options.ts';
+import { printScenarioWarnings } from '../experiment/scenario-warnings.ts';
 
 export async function findWeakPoints(
   args: WeakPointsArguments,
@@ -45,6 +46,7 @@ export async function findWeakPoints(
     ...(args.for === undefined ? {} : { for: args.for }),
   };
   const without = await inOwnTurn(() => baselineRun(scenario, options));
+  printScenarioWarnings(scenario, [options.params ?? {}], terminal);
   const { seed } = without;
   const [at, length] = [without.at, without.for].map((time) => durationText(time));
   terminal.err(`seed ${seed} · ${scenario.name} · each fault starts at ${at} and lasts ${length}`);

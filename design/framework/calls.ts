@@ -119,6 +119,16 @@ export const CLIENT_CALL_OPTIONS: readonly Field[] = [
 export const supportedOptions = ({ calls }: ComponentType): readonly Field[] =>
   calls?.options ?? (calls?.routesToShards === true ? CALL_OPTIONS : BASIC_OPTIONS);
 
+/** Removes the options that would decide when a call is made, if its caller ignores them. Checks must not follow them either. */
+export function withoutIgnoredOptions(call: CallDesign, caller: ComponentType): CallDesign {
+  const ignored = [
+    ...(supportedOptions(caller).includes(SHARE) ? [] : [OPTIONAL, CALL_FOR, CALL_CACHE]),
+    ...(isStandby(call) ? [CALL_FOR, SHARE, TIMES, CALL_PARALLEL, ASYNC] : []),
+  ];
+  const kept = Object.entries(call.values).filter(([name]) => !ignored.some(({ key }) => key === name));
+  return { ...call, values: Object.fromEntries(kept) };
+}
+
 /** Returns whether a request can succeed although this call fails. */
 export const isDispensable = (call: CallDesign): boolean => valueOf(call, OPTIONAL) || valueOf(call, ASYNC);
 

@@ -2,6 +2,7 @@
 import type { CallDesign, ComponentDesign, Design } from '../core/design.ts';
 import { isSet, valueOf } from '../core/field.ts';
 import { term } from '../core/terms.ts';
+import { withoutIgnoredOptions } from '../framework/calls.ts';
 import { withCacheAside } from '../framework/listed-caches.ts';
 import { resolvedCalls } from '../framework/resolved-calls.ts';
 import { COST, INSTANCES, MTBF, PLACEMENT, REGION, SHARDS, ZONES } from '../framework/standard-fields.ts';
@@ -73,11 +74,11 @@ export function expandComponents(design: Design): ReadonlyMap<string, Component>
       values: { ...call.values, shard: { nth, of: among.length } },
     }));
   };
+  const callsOf = (one: Component): readonly CallDesign[] =>
+    resolvedCalls(one, shards).map((call) => withoutIgnoredOptions(call, one.type));
   const all = [...shards.values()]
     .flat()
-    .flatMap((one) =>
-      withCompanions({ ...one, calls: withCacheAside(one, resolvedCalls(one, shards), listed).flatMap(callsTo) }),
-    );
+    .flatMap((one) => withCompanions({ ...one, calls: withCacheAside(one, callsOf(one), listed).flatMap(callsTo) }));
   return new Map(all.map((one) => [one.name, one]));
 }
 

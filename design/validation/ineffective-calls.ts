@@ -114,6 +114,12 @@ const OVERRIDDEN: readonly Rule[] = [
     when: ({ call }) => !valueOf(call, OPTIONAL) && valueOf(call, ASYNC) && !isStandby(call),
     because: 'a request does not wait for an `async` call; remove one of the two',
   },
+  {
+    options: [OPTIONAL],
+    when: ({ call, all }) =>
+      fallbackCallee(call, all) === undefined && (valueOf(call, FALLBACK) ?? 'stale') !== 'stale',
+    because: '`fallback: empty` makes the call optional; remove one of the two',
+  },
 ];
 
 /** Options that are not used. With its default value, such an option describes what happens anyway. */

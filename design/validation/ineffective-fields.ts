@@ -148,6 +148,14 @@ const RULES: readonly Rule[] = [
       lacks('autoscale')(one) && actionsOn(one, SCALE).length === 0 && releaseOf(one, all.values()) === undefined,
     because: 'no instance is stopped gracefully; add a release, `autoscale` or a `scale` action',
   },
+  {
+    fields: ['sessions'],
+    when: (one, all) =>
+      isCustom(one) &&
+      hasLocalSessions(one) &&
+      noneOf(all, (other) => other.type === types.LOAD_BALANCER && other.calls.some(({ to }) => to === one.name)),
+    because: 'for a custom component it only makes a load balancer sticky; put one in front of it',
+  },
 ];
 
 function componentWarnings(component: Component, all: Components): readonly Inconsistency[] {

@@ -72,10 +72,23 @@ function combination(seed: string) {
       seed,
     };
     if (parsed(design).problems.length > 0) continue;
-    for (const one of chosen) {
-      const next = withValue(design, one.path, valuesOf(one)[1]);
+    const attempt = (path: Path, value: unknown) => {
+      const next = withValue(design, path, value);
       if (parsed(next).problems.length === 0) design = next;
+    };
+    // Fields of the caller and the callee, checks and a second call can all interact with the chosen fields.
+    for (const name of all === CALL_POSITIONS ? ['it', 'to'] : []) {
+      const one = pick(
+        COMPONENT_POSITIONS.filter((other) => other.owner === valueAt(design, ['components', name, 'type'])),
+      );
+      attempt(one.path.with(1, name), valuesOf(one)[1]);
     }
+    if (owner.startsWith('endpoint') && random() < 0.5) {
+      attempt(['components', 'it', 'endpoints', 'away'], { calls: 'to' });
+      attempt(['components', 'guests'], { type: 'clients', rate: '20/s', endpoint: 'away', calls: 'it' });
+    }
+    attempt(['checks'], pick([{ reads: 'never stale' }, { writes: 'never lost' }, { messages: 'never lost' }]));
+    for (const one of chosen) attempt(one.path, valuesOf(one)[1]);
     return { design, chosen: chosen.filter((one) => valueAt(design, one.path) === valuesOf(one)[1]) };
   }
 }
@@ -104,7 +117,11 @@ export function examineCombination(seed: string): Finding {
     }
     const dropped = chosen.find((one) => {
       const other = withValue(design, one.path, valuesOf(one)[0]);
-      return modelsOf(other) === models && about([...warnings, ...parsed(other).warnings], one.path) === undefined;
+      return (
+        modelsOf(other) === models &&
+        parsed(other).warnings.length === warnings.length &&
+        about(warnings, one.path) === undefined
+      );
     });
     if (dropped !== undefined) return failed(`${seed}: ${dropped.owner}: ${dropped.field} reaches no model`, design);
     return { outcome: ignored.length > 0 ? 'warned' : 'effective', detail: seed };

@@ -1,0 +1,19 @@
+/** Prints the warnings of a scenario once, for the commands that run it many times. */
+import { printable } from '../../reports/base/markup.ts';
+import { readParams, type Scenario } from '../../sim/index.ts';
+import type { Terminal } from '../host/terminal.ts';
+
+/** Prints the warnings that all `configurations` have. An option that matters in one of them is not reported. */
+export function printScenarioWarnings(
+  scenario: Scenario,
+  configurations: readonly Readonly<Record<string, unknown>>[],
+  terminal: Terminal,
+): void {
+  let common: readonly string[] | undefined;
+  for (const params of configurations) {
+    const own = scenario.warnings?.(readParams(scenario.params, params)) ?? [];
+    common = common?.filter((one) => own.includes(one)) ?? own;
+    if (common.length === 0) return;
+  }
+  for (const warning of common ?? []) terminal.err(printable(`warning: ${warning}`));
+}
