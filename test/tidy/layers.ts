@@ -52,9 +52,15 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   learn: ['sim/index.ts', 'sim/experiment/estimate.ts', 'design/'],
   compat: ['models/', 'design/'],
   scenarios: ['sim/index.ts', 'models/', 'design/index.ts', 'compat/check-ids.ts'],
-  reports: ['sim/base/', 'sim/metrics/', 'sim/history/client-groups.ts', 'sim/history/request-classes.ts'],
+  reports: [
+    'sim/base/',
+    'sim/metrics/',
+    'sim/history/client-groups.ts',
+    'sim/history/request-classes.ts',
+    'sim/run/components.ts',
+  ],
   'reports/page': ['reports/', 'sim/base/', 'sim/metrics/', 'sim/index.ts'],
-  'reports/workbench': ['reports/', 'sim/base/', 'sim/metrics/', 'sim/index.ts', 'design/'],
+  'reports/workbench': ['reports/', 'sim/base/', 'sim/metrics/', 'sim/index.ts', 'sim/search/', 'design/'],
   programs: [
     'sim/index.ts',
     'sim/check/service-level.ts',

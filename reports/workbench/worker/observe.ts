@@ -1,6 +1,5 @@
 /** Runs a design and converts the result to the data that the workbench shows. */
-import { latencyStart, run, type Operation, type RunResult, type Scenario } from '../../../sim/index.ts';
-import { clientGroups } from '../../../sim/history/client-groups.ts';
+import { clientGroups, latencyStart, run, type Operation, type RunResult, type Scenario } from '../../../sim/index.ts';
 import type { Traffic } from '../../../sim/world/traffic.ts';
 import { dashboardOf } from '../../dashboard/dashboard-data.ts';
 import { counterSeries } from '../../dashboard/resource-series.ts';
