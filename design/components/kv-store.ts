@@ -33,7 +33,7 @@ const OPERATION_TIME = optionalServiceTimeField('The CPU time of one read or wri
 const MAX_CONNECTIONS = field(
   'max connections',
   count,
-  "The maximum number of requests in progress on each node, like Redis's `maxclients`. Further ones are rejected with `too-many-connections`.",
+  "The maximum number of requests in progress and idle connections of pools on each node, like Redis's `maxclients`. Further ones are rejected with `too-many-connections`.",
   { absent: 'no limit', synonyms: ['connections'] },
 );
 const ENGINE = field(

@@ -47,7 +47,7 @@ const QUERIES = field(
 const MAX_CONNECTIONS = field(
   'max connections',
   connectionLimit,
-  'The maximum number of plain calls and open transactions in progress on each node. Further ones are rejected with `too-many-connections`.',
+  'The maximum number of plain calls in progress, open transactions and idle connections of pools on each node. Further ones are rejected with `too-many-connections`.',
   { default: '100', key: 'connections' },
 );
 

@@ -115,7 +115,7 @@ export const PREFER = field(
 export const POOL = field(
   'pool',
   count,
-  'The size of the connection pool of each caller instance. Each attempt holds a connection, and waits if none is free.',
+  'The size of the connection pool of each caller instance. Each attempt holds a connection, and waits if none is free. Idle connections stay open, and count towards `max connections`.',
   { absent: 'no limit', synonyms: ['pool size', 'connection pool'], isCapacity: true },
 );
 export const POOL_TIMEOUT = field(

@@ -158,6 +158,7 @@ export class RequestQueue {
     const length = this.discipline.length(state.queue);
     if (length >= places && !isBack && !this.displaceFor(state, item, ctx)) {
       ctx.count('shed');
+      ctx.resource('queue limit', places).countRejection();
       throw new CallError('overloaded', 'queue-full', `${ctx.self.id} has ${length} requests queued`, true);
     }
     const ticket = item.ticket === UNTICKETED ? state.nextTicket++ : item.ticket;
@@ -295,6 +296,7 @@ export class RequestQueue {
       const present = processor.present(state);
       if (present >= this.settings.places + this.settings.servers) {
         ctx.count('shed');
+        ctx.resource('queue limit', this.settings.places).countRejection();
         throw new CallError('overloaded', 'queue-full', `${ctx.self.id} has ${present} requests in service`, true);
       }
       return processor.join(state, job.amount, ctx);

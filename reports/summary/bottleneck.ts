@@ -137,8 +137,9 @@ class CauseAnalysis {
       const isRetried = (symptom.owner.attemptsPerCall ?? 1) >= MANY_ATTEMPTS && rejectsMany(cause);
       return isRetried && coincides(this.timeline(cause).rejected.map((count) => count > 0));
     }
-    const full =
-      cause.summary.resource === 'concurrency' && symptom.summary.resource === CONSUMERS ? FULL_SLOTS : SATURATED;
+    const { role, queue } = symptom.owner;
+    const messagesWait = symptom.summary.resource === CONSUMERS || (role === 'broker' && (queue?.meanLength ?? 0) >= 1);
+    const full = cause.summary.resource === 'concurrency' && messagesWait ? FULL_SLOTS : SATURATED;
     const leastUs = this.isSymptom(cause) ? 0 : MIN_CAUSE_US;
     return this.timeline(cause).levels.some((levels) => {
       const isFull = levels.map((level) => level >= full);

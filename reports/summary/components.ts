@@ -151,18 +151,17 @@ function busiestResource(
     sum(values.map((value, i) => value * (weights[i] ?? 1))) / (sum(weights) || 1);
   const usages = [...new Set(all.map(qualifiedName))].map((resource) => {
     // A caller has a pool for each shard.
-    const each = instances.map(({ node, resources }) => ({
+    const own = instances.map(({ resources }) => resources.filter((usage) => qualifiedName(usage) === resource));
+    const each = instances.map(({ node }, i) => ({
       node,
-      utilisation: greatest(resources.filter((usage) => qualifiedName(usage) === resource).map(workShare)),
+      utilisation: greatest((own[i] ?? []).map((one) => one.utilisation)),
     }));
     const busiest = each.reduce((a, b) => (b.utilisation > a.utilisation ? b : a));
-    return {
-      resource,
-      utilisation: mean(each.map(({ utilisation }) => utilisation)),
-      ...(each.length > 1 ? { busiest } : {}),
-    };
+    const utilisation = mean(each.map((one) => one.utilisation));
+    const rank = rankOf({ resource, utilisation: mean(own.map((some) => greatest(some.map(workShare)))) });
+    return { rank, usage: { resource, utilisation, ...(each.length > 1 ? { busiest } : {}) } };
   });
-  return usages.toSorted((a, b) => rankOf(b) - rankOf(a))[0] ?? {};
+  return usages.toSorted((a, b) => b.rank - a.rank)[0]?.usage ?? {};
 }
 
 /** An idle standby would halve the utilisation of its primary. */

@@ -22,14 +22,16 @@ export function rejectionsAt(node: string, role: string, metrics: NodeMetrics): 
     count: metrics.total([node], ...counters) - others,
   });
   const adaptive = of('concurrency limit', ['concurrency limit refused']);
-  // A server also counts the rejections of its fixed concurrency limit as `shed`.
+  // A server also counts the rejections of its fixed concurrency limit and of its own queue as `shed`.
   const fixed = of('concurrency limit', ['concurrency limit.rejected'], adaptive.count);
+  const queued = of(QUEUE_LIMIT, ['queue limit.rejected']);
   return [
     of('connection limit', ['too-many-connections']),
     of(RATE_LIMIT, ['limited']),
-    of('load shedding', ['shed', 'shedder refused'], Math.max(0, fixed.count)),
+    of('load shedding', ['shed', 'shedder refused'], Math.max(0, fixed.count) + queued.count),
     adaptive,
     fixed,
+    queued,
     of(QUEUE_LIMIT, ['queue.rejected']),
     { ...of(QUEUE_LIMIT, ['failed']), count: role === 'server' ? rejectedByCpu(node, metrics) : 0 },
   ].filter(({ count }) => count > 0);
@@ -52,7 +54,7 @@ export function rejectionsOf(
  * for no other counted reason. The result is too low by the jobs of probes and of requests that never ended.
  */
 function rejectedByCpu(node: string, metrics: NodeMetrics): number {
-  // A server with the gauge `queue` has its own queue, and counts its rejections as `shed`.
+  // A server with the gauge `queue` has its own queue, and counts its rejections.
   if (metrics.gauge(node, 'cpu.queue') === undefined || metrics.gauge(node, 'queue') !== undefined) return 0;
   const refusals = metrics.counterNames(node).filter((name) => name.endsWith(' refused'));
   const explained = metrics.total([node], 'cpu.jobs', 'expired', 'limited', ...refusals);

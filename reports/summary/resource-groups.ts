@@ -67,10 +67,12 @@ export function resourceGroups(owner: ResourceOwner, run: LoadedRun): readonly R
 function sharedWait(
   resource: string,
   members: readonly MeasuredResource[],
-  { consumes, queue }: ResourceOwner,
+  { role, nodes, consumes, queue }: ResourceOwner,
   { metrics }: LoadedRun,
 ): ResourceSummary['wait'] {
   if (resource === 'concurrency' && consumes !== undefined)
     return latencySummary(metrics.histogram([consumes], 'queue.delay'));
+  if (resource === QUEUE_LIMIT && role !== 'broker')
+    return latencySummary(waitsOf(nodes, 'threads', metrics)) ?? latencySummary(waitsOf(nodes, 'cpu', metrics));
   return resource === QUEUE_LIMIT || members.some(({ queue: own }) => (own?.max ?? 0) > 0) ? queue?.delay : undefined;
 }

@@ -19,10 +19,12 @@ export interface ResourceTimeline {
 
 export function windowsOf(load: TimeSpan): readonly TimeSpan[] {
   const width = SECOND * Math.max(1, Math.ceil(durationOf(load) / (MAX_WINDOWS * SECOND)));
-  const first = Math.floor(load.fromUs / width);
-  return Array.from({ length: Math.ceil(load.toUs / width) - first }, (_, i) => ({
-    fromUs: Math.max(load.fromUs, (first + i) * width),
-    toUs: Math.min(load.toUs, (first + i + 1) * width),
+  // The edges are rounded, because a very short first or last window could not be measured.
+  const first = Math.round(load.fromUs / width);
+  const length = Math.max(1, Math.round(load.toUs / width) - first);
+  return Array.from({ length }, (_, i) => ({
+    fromUs: i === 0 ? load.fromUs : (first + i) * width,
+    toUs: i === length - 1 ? load.toUs : (first + i + 1) * width,
   }));
 }
 

@@ -152,7 +152,7 @@ export interface ComponentSummary {
   readonly throughputPerSecond?: number;
   /** The utilisation of `resource`, averaged over the instances. */
   readonly utilisation?: number;
-  /** The resource with the highest utilisation, such as `cpu` or `pool to db`, or a saturated CPU. Idle connections do not count. */
+  /** A saturated CPU, or else the resource that is busiest with work, such as `threads` or `pool to db`. */
   readonly resource?: string;
   /** The instance with the highest utilisation of `resource`, if there are several instances. */
   readonly busiest?: { readonly node: string; readonly utilisation: number };

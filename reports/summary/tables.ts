@@ -5,6 +5,7 @@ import { counted, grouped, length, withUnits } from '../base/quantity.ts';
 import { MAX_COMPONENTS } from './components.ts';
 import { isControlRole } from '../base/components.ts';
 import { qualifiedName } from './limited-resources.ts';
+import { greatest, sum } from './node-metrics.ts';
 import { QUEUE_LIMIT, RATE_LIMIT } from './rejections.ts';
 import type {
   Bottleneck,
@@ -13,6 +14,7 @@ import type {
   EndpointSummary,
   KillSummary,
   OutcomeCounts,
+  ResourceUsage,
   RolloutSummary,
   RunSummary,
   TimeSpan,
@@ -213,6 +215,7 @@ export function componentTable({ components }: RunSummary): SummaryTable {
   ];
   return table(header, rows, [
     ...shown.flatMap(componentNotes),
+    ...shown.flatMap((store) => poolNotes(store, components)),
     ...components.flatMap(lifecycleNotes),
     ...omitted(measured.length - shown.length),
   ]);
@@ -243,6 +246,25 @@ function componentNotes({
     notes.push(`${grouped(queue.waitingAtEnd)} still waiting at the end${oldest}`);
   }
   return notes.map((note) => `${name}: ${note}`);
+}
+
+/** Pools grow on demand, so a calm run does not show that they can exceed a connection limit. */
+function poolNotes({ name, instances }: ComponentSummary, callers: readonly ComponentSummary[]): readonly string[] {
+  const usages = (some: ComponentSummary['instances']): readonly ResourceUsage[] =>
+    some.flatMap(({ resources }) => resources);
+  const limit = usages(instances).find(({ resource }) => resource === 'connection limit')?.capacity;
+  if (limit === undefined) return [];
+  const total = sum(
+    callers.map((caller) => {
+      const pool = usages(caller.instances).find(({ resource, callee }) => resource === 'pool' && callee === name);
+      return (
+        (pool?.capacity ?? 0) * greatest(caller.scaling?.map((step) => step.instances) ?? [caller.instances.length])
+      );
+    }),
+  );
+  return total > limit
+    ? [`${name}: its callers' pools can grow to ${grouped(total)} connections, but it accepts only ${grouped(limit)}`]
+    : [];
 }
 
 /** These times come from sampled series, so more digits would be misleading. */

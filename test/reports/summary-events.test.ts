@@ -152,7 +152,7 @@ components:
   test.each([
     ['queue limit', 'service time: 20ms, max queue: 3'],
     ['queue limit', 'service time: 20ms, max queue: 0'],
-    ['load shedding', 'service time: 20ms, max queue: 3, queue discipline: lifo'],
+    ['queue limit', 'service time: 20ms, max queue: 3, queue discipline: lifo'],
     ['concurrency limit', 'service time: 20ms, max concurrency: 3'],
     ['load shedding', 'service time: 20ms, load shedding: 3'],
     ['concurrency limit', 'latency: 400ms, max concurrency: adaptive'],

@@ -1,0 +1,3 @@
+import { testPlantedBottlenecks } from './bottleneck-property.ts';
+
+testPlantedBottlenecks(32);
