@@ -19,6 +19,7 @@ import type { ProgramWorld } from './machine/incarnation.ts';
 import type { ProgramProtocol, ProgramState } from './machine/state.ts';
 import { epochFrom, settingsFrom, type MachinesOptions } from './machines-options.ts';
 import { startOf, type StartOptions } from './project/program.ts';
+import { activityListeners } from './realm/activity.ts';
 import type { Program } from './runtime/program.ts';
 import { placeService } from './services/base/placement.ts';
 import type { Service } from './services/base/service.ts';
@@ -99,6 +100,8 @@ export const machinesIn =
   (folder: string): PlaceMachines =>
   (world: WorldBuilder, programs: Readonly<Record<string, object>>, options: MachinesOptions = {}) => {
     checkPrograms(programs);
+    // Preparing a service, such as running its migrations, can be slow.
+    activityListeners.get(world)?.('simulator');
     const epoch = epochFrom(options);
     const layout = layoutOf<object>(programs, world as World, { folder, epoch });
     const names = [...layout.machines.keys()];

@@ -29,7 +29,7 @@ import { shareOf, type SearchPlan, type Shard } from '../search/search-plan.ts';
 import { SearchRun, type Observer } from '../search/search-run.ts';
 import { ResultFiles } from '../search/result-files.ts';
 import type { Terminal } from '../host/terminal.ts';
-import { runWithTimeout } from '../host/timeout.ts';
+import { runScenarioWithTimeout } from '../host/timeout.ts';
 import { rejectOrderOptions } from '../args/parse-order.ts';
 import type { SearchArguments } from '../args/search-options.ts';
 import { searchEventOrders } from './search-orders.ts';
@@ -160,7 +160,12 @@ function planOf(args: SearchArguments, one: LoadedScenario): SearchPlan {
   const limit = parseWallTime('--timeout', args.timeout);
   // This is the first call that builds the scenario's world, so it needs the timeout. If it terminates once, it always
   // does.
-  const claimed = runWithTimeout(limit, () => nemesisOf(one.scenario, params).profiles, one.scenario.name);
+  const claimed = runScenarioWithTimeout(
+    limit,
+    one.scenario,
+    (scenario) => nemesisOf(scenario, params).profiles,
+    one.scenario.name,
+  );
   return {
     one,
     seed: seedFrom(seed),

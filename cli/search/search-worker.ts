@@ -103,7 +103,7 @@ function withHeartbeat(loaded: Scenario): Scenario {
     ...loaded,
     build(context) {
       pulse?.beat();
-      begins('simulator');
+      begins('handler');
       followActivity(context.world as World, begins);
       observer.follow(context.world as World);
       return withExemption(
