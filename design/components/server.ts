@@ -39,6 +39,7 @@ import {
   priorityUseOf,
   PROCESSING_FIELDS,
   serverOptions,
+  sheddingWarnings,
 } from '../framework/server-fields.ts';
 import { asNode, defined, refOf, refsOf, type AnyNodeOptions, type Site } from '../framework/site.ts';
 import { CORES, INSTANCES } from '../framework/standard-fields.ts';
@@ -93,6 +94,7 @@ export const SERVER: ComponentType = {
   validate: (component, design) => [
     ...releaseProblems(component, [SESSIONS], design),
     ...memoryProblems(component, design),
+    ...sheddingWarnings(component, design),
     ...lifecycleProblems(component, design),
     ...problemIf(
       hasLocalSessions(component) &&

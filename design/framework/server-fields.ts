@@ -164,8 +164,16 @@ function disciplineOf(component: Component, site: Site): Pick<ServerOptions, 'di
     return defined({ discipline: order, maxQueueTime: timeout });
   const interval: Micros = Math.max(20, timeout ?? ms(100));
   const codel = use.controlledDelay({ interval, target: Math.round(interval / 20), ...defined({ order }) });
-  const hasClasses = priorityUseOf(component) !== undefined && prioritiesAt(component, site.components).size > 1;
+  const hasClasses = priorityUseOf(component) === 'orders' && prioritiesAt(component, site.components).size > 1;
   return { discipline: (hasClasses ? use.perPriority(codel) : codel) as QueueDiscipline };
+}
+
+export function sheddingWarnings(component: Component, { components }: Validation): readonly Inconsistency[] {
+  const isMixed = priorityUseOf(component) === 'limits' && valueOf(component, DISCIPLINE) === 'codel';
+  if (!isMixed || prioritiesAt(component, components).size < 2) return [];
+  const message =
+    '`codel` drops requests of all priorities alike; use `load shedding: yes` to protect the important ones';
+  return [{ path: pathTo(component, LOAD_SHEDDING), message, isWarning: true }];
 }
 
 export function priorityUseOf(component: Component): PriorityUse | undefined {

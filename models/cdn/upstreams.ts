@@ -97,7 +97,9 @@ export class Upstreams {
   ): Flow<HttpResponse> {
     if (!this.asks) return yield* this.send<S, HttpResponse>(node, 'request', request, ctx, isRepeatable);
     const { value } = yield* this.send<S, ComponentResponse>(node, 'ask', askOf(request), ctx, isRepeatable);
-    return { status: 200, headers: {}, ...(value === undefined ? {} : { body: value }) };
+    // Each endpoint has its own response for a key, and a write of the key invalidates them all.
+    const headers = request.endpoint === undefined ? {} : { vary: 'endpoint' };
+    return { status: 200, headers, ...(value === undefined ? {} : { body: value }) };
   }
 
   private *send<S, R>(

@@ -38,6 +38,11 @@ describe('priorities', () => {
     expect(counterOf(result, 'api', 'shed')).toBeGreaterThan(150);
   });
 
+  test('`codel` beside a numeric limit causes a warning', () => {
+    const { warnings } = runDesign(shop('load shedding: 40, queue discipline: codel'));
+    expect(warnings).toContainEqual(expect.stringContaining('api.load shedding'));
+  });
+
   test.each([
     ['no component uses it', shop('max queue: 3'), 2],
     ['it equals the default of the other clients', shop('load shedding: yes', 'api', ''), 1],
@@ -45,6 +50,18 @@ describe('priorities', () => {
   ])('the warnings about a priority if %s', (_, design, count) => {
     expect(runDesign(design).warnings.filter((text) => text.includes('.priority'))).toHaveLength(count);
   });
+});
+
+test('a CDN passes on the endpoint of a read, and caches each endpoint separately', () => {
+  const parts = [
+    'users: { type: clients, users: 1, think time: 50ms, keys: 1, endpoints: { a: 50%, b: 50% }, calls: edge }',
+    'edge: { type: cdn, calls: api }',
+    'api: { type: server, endpoints: { a: { calls: left }, b: { calls: right } } }',
+    'left: { type: server }',
+    'right: { type: server }',
+  ];
+  const result = runDesign({ parts });
+  expect(['left', 'right'].map((name) => counterOf(result, name, 'cpu.jobs'))).toEqual([1, 1]);
 });
 
 test.each([

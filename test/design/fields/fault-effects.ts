@@ -105,6 +105,8 @@ function hostOf({ type, name: fault }: EffectCase, round: number) {
     faults: undefined,
   };
   Object.assign(design.parts[part.name], SENSITIVE[type]);
+  // The CDN would answer the repeated reads that the cache is meant to get.
+  if (type === 'cache') design.parts.users.calls = 'api';
   if (fault === 'zone outage') design.parts[part.name].zones = ['here'];
   if (fault === 'region outage') design.parts[part.name].region = 'here';
   const names = (one: typeof part) => [...one.calls.map(({ to }) => to), ...Object.values(one.values)];
@@ -180,7 +182,7 @@ function effectFailure(one: EffectCase, round: number): string | undefined {
     [{ ...design, faults: [{ clog: `${target} -> *`, at: `${at - 200}ms`, for: '1500ms' }] }, harsher],
     [{ ...design, faults: [{ pause: others, at: `${at - 200}ms`, for: '1500ms' }] }, harsher],
     [{ ...design, run: '15s', faults: [{ clog: `${target} -> *`, at: '2s', for: '7s' }] }, endless],
-    [{ ...design, run: '15s', faults: [{ crash: [others].flat()[0], at: '9s', for: '2s' }] }, endless],
+    [{ ...design, run: '15s', faults: [{ crash: [others].flat()[0], at: '4s', for: '2s' }] }, endless],
   ];
   const fail = (why: string, text: string) => `${one.type}, ${one.name}, seed ${round}: ${why}\n${text}`;
   for (const [host, tested] of one.section === 'faults' ? attempts : attempts.slice(0, 1)) {
