@@ -119,10 +119,12 @@ export const CLIENT_CALL_OPTIONS: readonly Field[] = [
 export const supportedOptions = ({ calls }: ComponentType): readonly Field[] =>
   calls?.options ?? (calls?.routesToShards === true ? CALL_OPTIONS : BASIC_OPTIONS);
 
-/** Removes the options that would decide when a call is made, if its caller ignores them. Checks must not follow them either. */
+/** Removes options that the caller ignores, so that they do not mislead the checks or affect other calls. */
 export function withoutIgnoredOptions(call: CallDesign, caller: ComponentType): CallDesign {
   const ignored = [
     ...(supportedOptions(caller).includes(SHARE) ? [] : [OPTIONAL, CALL_FOR, CALL_CACHE]),
+    // These would give an endpoint its own circuit breaker and bulkhead.
+    ...(call.endpoint !== undefined && valueOf(call, RETRIES) === 0 ? [BACKOFF, RETRY_BUDGET] : []),
     ...(isStandby(call) ? [CALL_FOR, SHARE, TIMES, CALL_PARALLEL, ASYNC] : []),
   ];
   const kept = Object.entries(call.values).filter(([name]) => !ignored.some(({ key }) => key === name));

@@ -58,11 +58,16 @@ function clockWarning(fault: FaultDesign, design: Validation): string | undefine
   return `can go unnoticed, because "${targets[0]?.name}" ${reason}; choose another fault or target`;
 }
 
+const duplicateWarning = ({ kind }: FaultDesign): string | undefined =>
+  kind === 'duplicate'
+    ? 'has no effect, because components use TCP, which discards duplicate packets; use `retries` with a short `timeout` to repeat requests'
+    : undefined;
+
 /** A disabled fault has no values. */
 export function faultWarnings(faults: readonly FaultDesign[], design: Validation): readonly Inconsistency[] {
   const enabled = faults.filter(({ values }) => Object.keys(values).length > 0);
   return enabled.flatMap((fault) => {
-    const message = diskWarning(fault, enabled, design) ?? clockWarning(fault, design);
+    const message = diskWarning(fault, enabled, design) ?? clockWarning(fault, design) ?? duplicateWarning(fault);
     const path = `faults.${faults.indexOf(fault)}.${faultTypeOf(fault).key}`;
     return message === undefined ? [] : [{ path, message, isWarning: true }];
   });

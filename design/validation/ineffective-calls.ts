@@ -27,7 +27,7 @@ import {
   OPTIONAL,
   RETRIES,
 } from '../framework/calls.ts';
-import type { Component } from '../framework/component-type.ts';
+import type { Component, ComponentType } from '../framework/component-type.ts';
 import { CALL_READ_FROM } from '../framework/replication.ts';
 import { fallbackCallee, isStandby, resolvedCalls } from '../framework/resolved-calls.ts';
 import { INSTANCES } from '../framework/standard-fields.ts';
@@ -70,10 +70,10 @@ function reaches({ callee, all }: Use, fits: (one: Component) => boolean, pass: 
   return [...reached].some((one) => !isBuiltIn(one.is) || fits(one));
 }
 
-const meetsDeadlines = (use: Use): boolean =>
+const deadlineReaches = (use: Use, ...targets: readonly ComponentType[]): boolean =>
   reaches(
     use,
-    ({ type }) => [types.SERVER, types.KV_STORE, types.SQL_DATABASE].includes(type),
+    ({ type }) => targets.includes(type),
     ({ type }) => [types.LOAD_BALANCER, types.RATE_LIMITER, types.DNS, types.CDN].includes(type),
   );
 
@@ -197,9 +197,15 @@ const UNUSED: readonly Rule[] = [
   },
   {
     options: [DEADLINE_PROPAGATION, CANCELLATION],
-    when: (use) => !meetsDeadlines(use),
+    when: (use) => !deadlineReaches(use, types.SERVER, types.KV_STORE, types.SQL_DATABASE),
     because:
       'the callee neither respects deadlines nor passes them to a server or a store; set it on the calls to those',
+  },
+  {
+    options: [CANCELLATION],
+    when: (use) => valueOf(use.call, DEADLINE_PROPAGATION) && !deadlineReaches(use, types.SERVER),
+    because:
+      'a store finishes the work that it has started, and `deadline propagation` already drops the rest; remove it',
   },
   {
     options: [CALL_ENDPOINT],
