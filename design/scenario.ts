@@ -48,11 +48,12 @@ export function scenarioOf(design: Design, custom: Readonly<Record<string, Custo
 
 /** The warnings depend only on the parameters, which the many runs of a search share, so the latest are kept. */
 function warningsOf(design: Design): (params: Values) => readonly string[] {
+  const lineOf = (path: string): number => design.places[path]?.line ?? 0;
   let latest: { readonly key: string; readonly lines: readonly string[] } | undefined;
   return (params) => {
     const key = JSON.stringify(params);
     if (latest?.key !== key) {
-      const found = warningsWithParams(design, params);
+      const found = warningsWithParams(design, params).toSorted((a, b) => lineOf(a.path) - lineOf(b.path));
       latest = { key, lines: found.map(({ path, message }) => `${formatLocation(design, path)}: ${message}`) };
     }
     return latest.lines;

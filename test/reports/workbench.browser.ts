@@ -76,6 +76,19 @@ describeInBrowser('the workbench', (browser) => {
     await close();
   });
 
+  test('an option without effect is underlined and listed, and the design runs', async () => {
+    const text = `question: x
+duration: 3s
+components:
+  users: { type: clients, rate: 10/s, calls: db }
+  db: { type: kv store, failover: 2s }`;
+    const { page, complaints, close } = await visit(browser(), urlOf('unused', text));
+    await said(page, /digest[^]*components\.db\.failover/);
+    expect((await page.locator('.cm-lintRange-warning').allTextContents()).join('')).toBe('failover: 2s');
+    expect(complaints).toEqual([]);
+    await close();
+  });
+
   test('the map of 40 services fits beside the editor, zooms, pans, groups and selects in the dashboard', async () => {
     const { page, complaints, close } = await visit(browser(), urlOf('large', largeDesign(40)));
     const box = (selector: string) => page.locator(selector).boundingBox();

@@ -24,6 +24,8 @@ const contradictions = ({ message }: Problem, changed: readonly string[]) =>
     ? changed.filter((name) => name !== 'machines' || !message.startsWith('has no effect on the run'))
     : [];
 
+const pathsOf = (found: readonly Problem[]) => found.map(({ path }) => path).join();
+
 function guarded(name: string, design: Draft, examine: () => Finding): Finding {
   try {
     return examine();
@@ -119,7 +121,7 @@ export function examineCombination(seed: string): Finding {
       const other = withValue(design, one.path, valuesOf(one)[0]);
       return (
         modelsOf(other) === models &&
-        parsed(other).warnings.length === warnings.length &&
+        pathsOf(parsed(other).warnings) === pathsOf(warnings) &&
         about(warnings, one.path) === undefined
       );
     });
