@@ -21,6 +21,7 @@ export function summarySection(result: RunResult): Markup {
     <h2 id="run-summary-title">Summary</h2>
     <p class="quiet remark">
       Clients offered load ${formatSpan(load)}. Latencies are those of successful requests, from their intended start.
+      ${clients.some(({ recovery }) => recovery?.longestOutageUs !== undefined) && html`The outage is the longest one.`}
     </p>
     ${summaryTable(clientTable(summary))} ${summaryTable(componentTable(summary))}
     ${summaryTable(resourceTable(summary))}

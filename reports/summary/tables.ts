@@ -63,6 +63,8 @@ function table(header: readonly string[], rows: SummaryTable['rows'], notes: rea
   return { header: used(header), rows: rows.map(used), notes };
 }
 
+/** The start of an endpoint's name in the row below its client group. */
+export const ENDPOINT_MARK = '↳ ';
 const MAX_ENDPOINTS = 20;
 
 /** Returns the endpoints that get a row. If there are too many, those with the most errors do. */
@@ -92,7 +94,7 @@ export function clientTable({ clients }: RunSummary): SummaryTable {
   const shown = clients.slice(0, MAX_COMPONENTS);
   const rows = shown.flatMap((client) => [
     [nameOf(client.name, client.nodes.length), ...requestCells(client, client.attemptsPerCall)],
-    ...shownEndpoints(client).map((endpoint) => [`↳ ${endpoint.name}`, ...requestCells(endpoint)]),
+    ...shownEndpoints(client).map((endpoint) => [ENDPOINT_MARK + endpoint.name, ...requestCells(endpoint)]),
   ]);
   const header = [
     'client',

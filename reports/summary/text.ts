@@ -8,6 +8,7 @@ import {
   checkFacts,
   clientTable,
   componentTable,
+  ENDPOINT_MARK,
   formatBottleneck,
   resourceTable,
   serviceTable,
@@ -43,11 +44,13 @@ function tableLines({ header, rows, notes }: SummaryTable, paint: Paint): readon
   const [longestName = 0, ...widths] = header.map((_, i) => Math.max(...cells.map((row) => row[i]?.length ?? 0)));
   const room = widths.reduce((left, width) => left - width - 2, WIDTH - INDENT.length);
   const nameWidth = Math.min(longestName, Math.max(MIN_NAME_WIDTH, room));
-  const [head = '', ...body] = cells.map(([name = '', ...values]) =>
-    [shorten(name, nameWidth).padEnd(nameWidth), ...values.map((value, i) => value.padStart(widths[i] ?? 0))].join(
-      '  ',
-    ),
-  );
+  const [head = '', ...body] = cells.flatMap(([name = '', ...values]) => {
+    const line = (first: string): string =>
+      [first.padEnd(nameWidth), ...values.map((value, i) => value.padStart(widths[i] ?? 0))].join('  ');
+    // Routes often differ only in the middle, so a long one gets a line of its own.
+    const isLongRoute = name.startsWith(ENDPOINT_MARK) && name.length > nameWidth;
+    return isLongRoute ? [shorten(name, WIDTH - INDENT.length), line('')] : line(shorten(name, nameWidth));
+  });
   const noteLines = notes.flatMap((note) =>
     wrap(printable(note), WIDTH - INDENT.length - 4).map((line, i) => (i === 0 ? `  ${line}` : `    ${line}`)),
   );

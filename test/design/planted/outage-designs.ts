@@ -59,5 +59,6 @@ export function outageDesign(seed) {
       latency: `p${slo.percent} <= 50ms in every ${slo.window}s`,
     },
   });
-  return { text, fault, slo, hasEndpoints, scanned: pick('kill', 'pause', 'cut off') };
+  const kinds = components.users.reads === '100%' ? ['read'] : ['read', 'write'];
+  return { text, fault, slo, kinds, hasEndpoints, scanned: pick('kill', 'pause', 'cut off') };
 }

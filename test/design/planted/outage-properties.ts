@@ -12,9 +12,9 @@ const startOf = ({ intendedAt, invokedAt }) => intendedAt ?? invokedAt;
 const between = (requests, from, to = Infinity) => requests.filter((one) => startOf(one) >= from && startOf(one) < to);
 
 /** Returns all requests that can reach the target, their reads and their writes. Nothing else makes them fail. */
-function exposed({ operations }, { hasEndpoints }) {
+function exposed({ operations }, { hasEndpoints, kinds }) {
   const all = operations.filter(({ endpoint }) => !hasEndpoints || endpoint === 'planted');
-  return [all, ...['read', 'write'].map((kind) => all.filter(({ f }) => f === kind))];
+  return [all, ...kinds.map((kind) => all.filter(({ f }) => f === kind))];
 }
 
 /** Returns the series of at least six consecutive failures. */
@@ -103,11 +103,7 @@ function weakPoint({ seed }, design, scenario) {
   const classes = exposed(run(scenario, { seed, faults: [fault] }), design).map((all) => between(all, s(3), s(14.5)));
   const { takesDown, service } = impact;
   const isAffected = service.some(({ level }) => level === 'down' || level === 'degraded');
-  if (
-    failures(classes[0]).length === 0 &&
-    classes.every(({ length }) => length >= 10 || length === 0) &&
-    classes[2].length > 0
-  )
+  if (failures(classes[0]).length === 0 && classes.every(({ length }) => length >= 10))
     return ['healthy', !isAffected, service];
   if (classes.some((all) => all.length >= 16 && failures(all).length === all.length))
     return ['harmed', takesDown, service];
