@@ -13,6 +13,7 @@ import { startUpVerdicts } from '../check/core/start-up.ts';
 import { CheckRunner, type RunSpan } from '../check/core/check-runner.ts';
 import {
   applicableChecks,
+  skippedChecks,
   withoutIdleComponents,
   withoutUnmetCoverage,
   withoutVacuousPasses,
@@ -242,22 +243,14 @@ function simulate(
   const requests = readers.totals();
   const faults = planned.map((fault) => faultOutcome(fault, injector, world, known?.timings.get(fault.id)));
   const late = planned.filter(({ at, after }) => at >= engine.reached && after === undefined).map(({ id }) => id);
-  const finished = recovery.judged(
-    withoutIdleComponents(
-      board.finish(faults, () => faultless(scenario, options)),
-      checks,
-    ),
-    requests,
-  );
+  const evaluated = board.finish(faults, () => faultless(scenario, options));
+  const finished = recovery.judged(withoutIdleComponents(evaluated, checks), requests);
   const verdicts = withoutVacuousPasses(
     undecidedIfFaultsMissed(isBaseline ? withoutUnmetCoverage(finished) : finished, late),
     world,
     requests,
     planned[0]?.at,
   );
-  const notApplicable = declared
-    .map(({ name, id = name, group }) => ({ check: name, id, ...(group !== undefined && { idle: true }) }))
-    .filter(({ id }) => !verdicts.some((verdict) => verdict.id === id));
   return conclude(scenario, world, options, {
     params,
     planned,
@@ -267,7 +260,7 @@ function simulate(
     recovery,
     readers,
     isBaseline,
-    notApplicable,
+    notApplicable: skippedChecks(declared, verdicts),
     verdicts: undecidedAfterGaps(
       [
         ...undecidedIfStepsMissed(verdicts, known?.missed),

@@ -25,6 +25,15 @@ export function withoutIdleComponents(verdicts: readonly Verdict[], checks: read
   });
 }
 
+/** Returns the checks that have no verdict. One that belongs to a group was skipped because its component was idle. */
+export const skippedChecks = (
+  declared: readonly Check[],
+  verdicts: readonly Verdict[],
+): readonly { check: string; id: string; idle?: boolean }[] =>
+  declared
+    .map(({ name, id = name, group }) => ({ check: name, id, ...(group !== undefined && { idle: true }) }))
+    .filter(({ id }) => !verdicts.some((verdict) => verdict.id === id));
+
 /** The number of user requests in a run, and of those that succeeded. */
 interface RequestCounts {
   readonly count: number;
