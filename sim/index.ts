@@ -157,6 +157,7 @@ export type { OperationLimits } from './world/operation-limits.ts';
 export { DEFAULT_LIMITS, type Limits } from './kernel/limits.ts';
 export { runUntil, type EngineStatistics } from './kernel/engine.ts';
 export { SIMULATION_GAP, type ReportsGaps, type SimulationGap } from './check/core/gaps.ts';
+export { SET_UP_PROBLEMS, type ReportsSetUp, type SetUpProblems } from './check/core/set-up-problems.ts';
 export { START_UP_FAILURE, type ReportsStartUp, type StartUpFailure } from './check/core/start-up.ts';
 export { VERSION } from './run/version.ts';
 export { defineConfig, type ProjectConfig } from './run/project-config.ts';

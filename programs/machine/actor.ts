@@ -7,8 +7,9 @@ import {
   type Context,
   type ReportsGaps,
   type ReportsStartUp,
+  SET_UP_PROBLEMS,
+  type ReportsSetUp,
 } from '../../sim/index.ts';
-import { SET_UP_PROBLEMS, type ReportsSetUp } from '../../sim/check/core/set-up-problems.ts';
 import { SEGMENT_KINDS, type Segment } from '../network/segment.ts';
 import { restoreGlobals, shareGlobals } from '../realm/globals.ts';
 import { assertDrainable, turnRecovery } from '../realm/turn.ts';

@@ -2,8 +2,7 @@
  * Connects a machine to its node, from one boot to the next crash. Segments are ordinary messages, the event loop is
  * one named timer, and files are records on the node's disk, so all faults, checks and searches apply.
  */
-import type { Context, Invocation, NodeRef, Op, Signal, SimulationGap, World } from '../../sim/index.ts';
-import type { SetUpProblems } from '../../sim/check/core/set-up-problems.ts';
+import type { Context, Invocation, NodeRef, Op, Signal, SimulationGap, World, SetUpProblems } from '../../sim/index.ts';
 import type { Storage } from '../files/storage.ts';
 import { recorded, type Recorder } from '../history/recorder.ts';
 import type { TrafficWatcher } from '../network/network.ts';

@@ -2,8 +2,7 @@
  * Records the host names that a program looked up and no machine has. Many are optional, such as those for telemetry, so
  * they are only a warning unless the program also answered every request with an error.
  */
-import type { SetUpProblems } from '../../sim/check/core/set-up-problems.ts';
-import type { Micros } from '../../sim/index.ts';
+import type { Micros, SetUpProblems } from '../../sim/index.ts';
 
 const MAX_NAMES = 8;
 

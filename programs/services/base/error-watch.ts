@@ -2,7 +2,7 @@
  * Finds out whether a service answers only with errors. Client libraries set up their sessions successfully even if
  * every request of the application fails, so such requests do not count. Nothing is decoded after the first success.
  */
-import type { SetUpProblems } from '../../../sim/check/core/set-up-problems.ts';
+import type { SetUpProblems } from '../../../sim/index.ts';
 import type { ServicePlace } from './service.ts';
 
 /** Patterns for `<request> → <response>`, as reports show them. */

@@ -1,6 +1,12 @@
 /** Runs the server of a service as the program of a machine. */
-import { SIMULATION_GAP, type Context, type ReportsGaps, type SimulationGap } from '../../../sim/index.ts';
-import { SET_UP_PROBLEMS, type ReportsSetUp } from '../../../sim/check/core/set-up-problems.ts';
+import {
+  SIMULATION_GAP,
+  type Context,
+  type ReportsGaps,
+  type SimulationGap,
+  SET_UP_PROBLEMS,
+  type ReportsSetUp,
+} from '../../../sim/index.ts';
 import { builtInProgram, withContext, type Placement } from '../../load/placement.ts';
 import type { ProgramState } from '../../machine/state.ts';
 import type { Thread } from '../../runtime/thread.ts';

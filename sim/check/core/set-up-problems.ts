@@ -11,6 +11,7 @@ interface OnlyErrors {
   readonly message: string;
 }
 
+/** The mistakes in a scenario's set-up that one node has noticed. */
 export interface SetUpProblems {
   readonly warnings?: readonly string[];
   readonly onlyErrors?: OnlyErrors | undefined;
@@ -19,6 +20,7 @@ export interface SetUpProblems {
 /** The key under which the actors of programs and services report such mistakes. */
 export const SET_UP_PROBLEMS: unique symbol = Symbol.for('orrery.setUpProblems');
 
+/** An actor that reports mistakes in a scenario's set-up. */
 export interface ReportsSetUp {
   /** Called when the run ends. */
   [SET_UP_PROBLEMS](): SetUpProblems | undefined;
