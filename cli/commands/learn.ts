@@ -17,6 +17,7 @@ import { readText, writeAtomically } from '../host/files.ts';
 import type { Terminal } from '../host/terminal.ts';
 import { pageStyle } from '../html/write-reports.ts';
 import { parseLimits, parseSampling } from '../learn/arguments.ts';
+import { withProgress } from '../learn/progress.ts';
 import { readRecordings } from '../learn/recordings.ts';
 import { runPrediction } from '../learn/run-prediction.ts';
 import { quoted } from '../load/command-text.ts';
@@ -89,8 +90,9 @@ function learnWithProgress(spans: readonly Span[], options: LearnOptions, { live
 export async function learnFromRecordings(
   args: LearnArguments,
   argv: readonly string[],
-  terminal: Terminal,
+  plain: Terminal,
 ): Promise<ExitCode> {
+  const terminal = withProgress(plain);
   const { recordings, into, output } = args;
   const sampling = args.sampling === undefined ? {} : { sampling: parseSampling(args.sampling) };
   const [cores, threads] = [parseLimits('--cores', args.cores ?? []), parseLimits('--threads', args.threads ?? [])];

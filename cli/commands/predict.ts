@@ -12,6 +12,7 @@ import { ExitCode } from '../host/exit-codes.ts';
 import type { Terminal } from '../host/terminal.ts';
 import { pageStyle } from '../html/write-reports.ts';
 import { parseFactor, parseSlower } from '../learn/arguments.ts';
+import { withProgress } from '../learn/progress.ts';
 import { runPrediction } from '../learn/run-prediction.ts';
 import { isYamlFile, readDesign } from '../load/yaml-designs.ts';
 
@@ -26,8 +27,9 @@ function checkedReplications(count: number): number {
 export async function predictDesign(
   args: PredictArguments,
   argv: readonly string[],
-  terminal: Terminal,
+  plain: Terminal,
 ): Promise<ExitCode> {
+  const terminal = withProgress(plain);
   const load = parseFactor('--load', args.load);
   const slower = parseSlower(args.slower ?? []);
   const params = parseParamArguments(args.param ?? []);

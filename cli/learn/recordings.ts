@@ -58,7 +58,9 @@ export async function readRecordings(paths: readonly string[], live?: Terminal['
   const hidden = warnings.splice(MAX_FILE_WARNINGS).length;
   if (hidden > 0) warnings.push(`Left out ${counted(hidden, 'more warning')}. Pass fewer files to see them.`);
   if (skipped.length > 0)
-    warnings.push(`Skipped ${counted(skipped.length, 'file')} without spans, such as ${skipped[0]}.`);
+    warnings.push(
+      `Skipped ${counted(skipped.length, 'file')} without spans, such as ${skipped[0]}. Pass it alone to see why.`,
+    );
   if (count === 0) {
     const expected = [
       'at least one complete span, in a folder in .json, .jsonl, .ndjson, .csv or .tsv files.',

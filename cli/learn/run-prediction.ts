@@ -22,7 +22,7 @@ export async function runPrediction(
   let runs = 0;
   try {
     return predict(design, question, (one, seed) => {
-      terminal.live?.(`  run ${++runs}`);
+      terminal.live?.(`  simulating run ${++runs}`);
       return simulate(one, seed);
     });
   } finally {

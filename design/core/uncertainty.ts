@@ -4,7 +4,7 @@ import type { Design, UncertainField } from './design.ts';
 import type { Field } from './field.ts';
 import { distribution, MARGIN, normalise } from './value-types.ts';
 
-export const COUNT_RANGE = String.raw`^(\d+) ?\( ?(\d+) to (\d+|unlimited) ?\)$`;
+export const COUNT_RANGE = String.raw`^(\d+|unlimited) ?\( ?(\d+) to (\d+|unlimited) ?\)$`;
 
 type Bounds = Omit<UncertainField, 'param'>;
 

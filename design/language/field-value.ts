@@ -49,7 +49,10 @@ function parseCountRange(context: FieldContext, given: unknown): FieldValue {
   const parsed = texts.map((text) => parseFieldValue(context, text));
   const [least = NaN, value = NaN, most = NaN] = parsed.map((one) => Number(one.value ?? Infinity));
   const expected = 'a count with a range that includes it, such as `4 (3 to 6)` or `2 (2 to unlimited)`';
-  return parsed.find((one) => one.value === undefined) ?? (least <= value && value <= most ? { value } : { expected });
+  return (
+    parsed.find((one) => one.value === undefined) ??
+    (least <= value && value <= most ? (parsed[1] as FieldValue) : { expected })
+  );
 }
 
 const KEYWORDS = ['none', 'off', 'never', 'unlimited', 'no limit', 'forever'];

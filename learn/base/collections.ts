@@ -37,3 +37,9 @@ export function quantilesOf(values: readonly number[]): (fraction: number) => nu
 export const medianOf = (values: readonly number[]): number => quantilesOf(values)(0.5);
 
 export const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;
+
+const MAX_NAMES = 5;
+
+/** Lists the first few names, and counts the rest. */
+export const listed = (names: readonly string[]): string =>
+  `${names.slice(0, MAX_NAMES).join(', ')}${names.length > MAX_NAMES ? ` and ${names.length - MAX_NAMES} more` : ''}`;

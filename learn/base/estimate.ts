@@ -17,6 +17,8 @@ export interface Job {
   readonly gap?: Micros | undefined;
   /** The intervals in which it waited for at least one call, in order and without overlaps. */
   readonly waits: readonly (readonly [from: Micros, to: Micros])[];
+  /** The calls that make up those waits, in order of their start. */
+  readonly calls?: readonly { readonly callee: string; readonly during: readonly [from: Micros, to: Micros] }[];
 }
 
 /** An estimate, and the lowest and highest values that the recording allows. `high` can be Infinity. */
@@ -45,12 +47,14 @@ export interface Capacity {
   readonly instances: number;
   /** The number of requests that one instance works on at a time. */
   readonly cores: Range;
-  /** The number of requests in progress per instance, including those that wait for calls, if the recording shows a limit. */
+  /** The number of requests in progress per instance, including those that wait for calls. */
   readonly threads?: Range;
   /** One sentence on the evidence for the concurrency, for a comment in the design. */
   readonly evidence: string;
   /** The same for the threads. */
   readonly threadsEvidence?: string;
+  /** The precision of the start times, if it is too coarse to show which jobs overlapped. */
+  readonly rounding?: Micros;
   readonly endpoints: ReadonlyMap<string, EndpointWork>;
 }
 
@@ -61,6 +65,8 @@ export interface CapacityOptions {
   readonly sampling: number;
   /** Whether the jobs are messages, which hold their worker while they wait for calls. */
   readonly isConsumer: boolean;
+  /** Whether the jobs are spans of the callers, so that any wait before a span was in the caller. */
+  readonly isExternal?: boolean;
   /** The concurrency, if the user has stated it. */
   readonly cores?: number | undefined;
 }

@@ -1,8 +1,10 @@
 /** Searches for the cores and the split into service time and latency that explain the recorded waits best. */
+import { testReplay } from './confirm.ts';
 import { scoreOfReplay, SplitFit } from './latency-likelihood.ts';
 import type { ScoredSplit, Split, SplitModel } from './latency-split.ts';
 import { better, maximise } from './maximise.ts';
 import { sizesBetween } from './pool-size.ts';
+import { isCorrelated } from './spells.ts';
 import { byEndpoint, timesFrom } from './visits.ts';
 import { binWidth } from './work-parts.ts';
 
@@ -23,6 +25,8 @@ const RULED_OUT = 7;
 const PROMISING = 3;
 /** The bins of the histograms limit the precision. */
 const MIN_ERROR = 0.03;
+/** A split bounds no capacity if its error is this large. */
+const MAX_ERROR = 0.5;
 /** Numbers of cores that are fitted differ by at least this factor. */
 const MIN_STEP = 1.1;
 const SPREADS = [0, 0.05, 0.25, 0.5, 0.75, 0.95, 1];
@@ -115,11 +119,18 @@ function summarise(fits: readonly SplitFit[], { excerpt }: SplitModel): LatencyF
   const perCore = ({ serviceTimes, cores }: SplitFit): number =>
     serviceTimes.reduce((sum, time, i) => sum + time * (excerpt.counts[i] as number), 1) / cores;
   const apart = Math.max(...possible.map((one) => Math.abs(perCore(one) / perCore(split) - 1)));
+  const error = Math.max(MIN_ERROR, apart + split.errorAt(RULED_OUT));
+  const { isRejected } = testReplay(excerpt, split.cores, split.sample(excerpt).service);
   return {
     split,
-    high: (fits[fits.indexOf(last) + 1]?.cores ?? last.cores + 1) - 1,
-    error: Math.max(MIN_ERROR, apart + split.errorAt(RULED_OUT)),
+    high: isRejected || error >= MAX_ERROR ? Infinity : (fits[fits.indexOf(last) + 1]?.cores ?? last.cores + 1) - 1,
+    error,
   };
+}
+
+/** Returns whether bursts of arrivals explain the slow periods of a recording, if it has any. */
+function isQueueing({ excerpt }: SplitModel, cores: number, service: Float64Array): boolean {
+  return !isCorrelated(excerpt, timesFrom(excerpt)) || testReplay(excerpt, cores, service).isShown;
 }
 
 /** Returns a split if it explains the waits clearly better than the plain fit. */
@@ -148,10 +159,14 @@ export function fitLatency(
   );
   const best = search.refine(search.tried.reduce(better), 0.03);
   if (best.score < plainScore + PROMISING) return undefined;
+  const guess = model.apply(best);
+  if (!isQueueing(model, best.cores, guess.service)) return undefined;
+  // Least squares credits a split with the spells that it absorbs, so with spells only the likelihood counts.
+  const hasSpells = isCorrelated(model.excerpt, guess.work);
   const widths = byEndpoint(model.excerpt, timesFrom(model.excerpt)).map((times) => binWidth(times, model.resolution));
   const plainLikelihood = scoreOfReplay(model.excerpt, model.apply(plain), widths);
-  const first = new SplitFit(model.excerpt, best.cores, model.apply(best), widths);
-  const isShown = best.score >= plainScore + needed;
+  const first = new SplitFit(model.excerpt, best.cores, guess, widths);
+  const isShown = !hasSpells && best.score >= plainScore + needed;
   if (!isShown && first.score < plainLikelihood + needed / 2) return undefined;
   const fewest = Math.min(
     ...search.tried.filter(({ score }) => score > best.score - RULED_OUT).map((one) => one.cores),

@@ -81,7 +81,12 @@ export function sizesBetween(least: number, most: number): number[] {
 }
 
 /** Estimates the size of a pool whose slots the visits keep until `release`. */
-export function fitPoolSize(visits: Visits, likelihood: Likelihood, release = visits.leave): PoolSize {
+export function fitPoolSize(
+  visits: Visits,
+  likelihood: Likelihood,
+  release = visits.leave,
+  ruledOut = RULED_OUT,
+): PoolSize {
   const unlimited = occupancy(visits, release).reduce((most, one) => Math.max(most, one + 1), 1);
   const scores = new Map<number, number>();
   const scoreOf = (size: number): number => {
@@ -95,7 +100,7 @@ export function fitPoolSize(visits: Visits, likelihood: Likelihood, release = vi
     best = [best - step, best + step].filter((size) => size >= 1 && size <= unlimited).reduce(better, best);
   const score = scoreOf(best);
   const tried = [...scores.keys()].sort((a, b) => a - b);
-  const isPossible = (size: number): boolean => scoreOf(size) > score - RULED_OUT;
+  const isPossible = (size: number): boolean => scoreOf(size) > score - ruledOut;
   const low = (tried[tried.findIndex(isPossible) - 1] ?? 0) + 1;
   const high = (tried[tried.findLastIndex(isPossible) + 1] ?? Infinity) - 1;
   return { best, low, high, score, gain: score - scoreOf(unlimited) };

@@ -30,6 +30,8 @@ const COMPARED = [
 /** A quantile may be off by this fraction of itself or of the mean, beyond its sampling error. */
 const TOLERANCE = 0.02;
 const STANDARD_ERRORS = 2.5;
+/** The quantiles of a few samples reject hardly any shape, so an exponential also needs this coefficient of variation. */
+const MIN_EXPONENTIAL_SPREAD = 0.7;
 /** The percentiles that a list can have, and the largest number of them. */
 const PERCENTILES = [0, 1, 2, ...Array.from({ length: 18 }, (_, i) => 5 + 5 * i), 93, 95, 97, 98, 99, 99.5, 99.9, 100];
 const MAX_POINTS = 12;
@@ -43,7 +45,8 @@ function timeText(time: Micros): string {
 function candidates(sorted: Samples, centre: Micros): Candidate[] {
   const found: Candidate[] = [{ text: timeText(centre), at: () => centre }];
   if (centre < 1) return found;
-  found.push({ text: `exponential ${timeText(centre)}`, at: (fraction) => -centre * maths.ln(1 - fraction) });
+  if (Math.sqrt(variance(sorted)) >= MIN_EXPONENTIAL_SPREAD * centre)
+    found.push({ text: `exponential ${timeText(centre)}`, at: (fraction) => -centre * maths.ln(1 - fraction) });
   const half = Math.min(centre, Math.sqrt(3 * variance(sorted)));
   found.push({
     text: `between ${timeText(centre - half)} and ${timeText(centre + half)}`,

@@ -5,6 +5,7 @@ import { mean } from '../base/statistics.ts';
 import { deconvolve } from './deconvolve.ts';
 import type { LatencyFit } from './latency-search.ts';
 import { relativeWait } from './replay.ts';
+import { spellError } from './spells.ts';
 import { fitTime } from './time.ts';
 import { arrivalRate, byEndpoint, ownTime, timesFrom, type Visits } from './visits.ts';
 
@@ -46,14 +47,15 @@ function endpointsOf(
 export function wholeWork(visits: Visits, begin = visits.arrive): Endpoints {
   const [work, rest] = [timesFrom(visits, begin), remainders(visits)];
   const times = work.map((time, i) => Math.max(0, time) + (rest[i] as number));
-  return endpointsOf(visits, byEndpoint(visits, times));
+  return endpointsOf(visits, byEndpoint(visits, times), undefined, spellError(visits, times));
 }
 
 /** Counts the visits from `begin` as service time. They alone explain the queue, so other own time is latency. */
 export function pooledWork(visits: Visits, begin: Float64Array, resolution: Micros): Endpoints {
   const rest = remainders(visits);
   if (mean(rest) < resolution / 2) return wholeWork(visits, begin);
-  return endpointsOf(visits, byEndpoint(visits, timesFrom(visits, begin)), byEndpoint(visits, rest));
+  const work = timesFrom(visits, begin);
+  return endpointsOf(visits, byEndpoint(visits, work), byEndpoint(visits, rest), spellError(visits, work));
 }
 
 /** Applies a split. Own time outside the visits is latency too. */
@@ -67,7 +69,7 @@ export function splitWork(visits: Visits, { split, error }: LatencyFit, ready: F
     visits,
     pairs.map(([one]) => one),
     pairs.map(([, one]) => one),
-    error,
+    error + spellError(visits, work),
   );
 }
 

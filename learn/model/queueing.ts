@@ -2,17 +2,7 @@
 import type { Micros } from '../../sim/index.ts';
 import type { Capacity, Job } from '../base/estimate.ts';
 import { groupBy } from '../base/collections.ts';
-
-/** Returns the number of ascending times that are at most `time`. */
-function countUntil(times: Float64Array, time: Micros): number {
-  let [low, high] = [0, times.length];
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if ((times[middle] as number) <= time) low = middle + 1;
-    else high = middle;
-  }
-  return low;
-}
+import { countUntil } from '../base/statistics.ts';
 
 /** Returns a function that counts the intervals that contain a time. */
 export function levelOf(intervals: readonly (readonly [Micros, Micros])[]): (time: Micros) => number {
@@ -24,7 +14,7 @@ export function levelOf(intervals: readonly (readonly [Micros, Micros])[]): (tim
 /** Returns the jobs that arrived while all cores or threads of their instance were taken, if the recording shows a limit. */
 export function queuedJobs(jobs: readonly Job[], { cores, threads }: Capacity): ReadonlySet<Job> {
   const queued = new Set<Job>();
-  if (cores.high === Infinity && threads === undefined) return queued;
+  if (cores.high === Infinity && (threads?.value ?? Infinity) === Infinity) return queued;
   for (const own of groupBy(jobs, ({ instance }) => instance).values()) {
     const inProgress = levelOf(own.map(({ start, end }) => [start, end]));
     const waiting = levelOf(own.flatMap(({ waits }) => waits));

@@ -2,7 +2,8 @@
 import { scaledDistribution } from '../../design/index.ts';
 import type { Capacity, EndpointWork, FittedTime, Job } from '../base/estimate.ts';
 import { countOf } from '../base/collections.ts';
-import { endOf, lastAttempt, startOf, type Attempt, type Request } from '../traces/request.ts';
+import { roundingOf } from '../traces/clocks.ts';
+import { calleeOf, endOf, lastAttempt, startOf, type Attempt, type Request } from '../traces/request.ts';
 import { callsOf, delayOf, networkTimes, type CallContext } from './calls.ts';
 import type { LearnedComponent, LearnedEndpoint } from './design.ts';
 import { unionOf, type Interval } from './intervals.ts';
@@ -16,20 +17,30 @@ export interface WorkContext extends CallContext {
 }
 
 function jobOf({ instance, start, end, delay, gap, calls }: Request, endpoint: string): Job {
-  const awaited = calls.filter(({ isAsync }) => !isAsync);
-  const waits = unionOf(awaited.map((call): Interval => [Math.max(start, startOf(call)), Math.min(end, endOf(call))]));
-  return { instance, endpoint, start, end, delay, gap, waits };
+  const awaited = calls
+    .filter(({ isAsync }) => !isAsync)
+    .map((call) => {
+      const during: Interval = [Math.max(start, startOf(call)), Math.min(end, endOf(call))];
+      return { callee: calleeOf(call).service, during };
+    });
+  const waits = unionOf(awaited.map(({ during }) => during));
+  return { instance, endpoint, start, end, delay, gap, waits, calls: awaited };
 }
 
 /** Estimates the capacity, and adds to `queued` the requests that found it exhausted. */
 export function capacityOf(
-  { endpoints, type }: NamedComponent,
+  { endpoints, type, component }: NamedComponent,
   options: StatedOptions,
   queued: Set<Request>,
 ): Capacity {
   const requests = endpoints.flatMap((one) => recordedOf(one.requests));
   const jobs = endpoints.flatMap((one) => recordedOf(one.requests).map((request) => jobOf(request, one.name)));
-  const capacity = capacityWithThreads(jobs, type, options);
+  const resolution = Math.max(options.resolution, roundingOf(jobs));
+  const capacity = capacityWithThreads(jobs, type, {
+    ...options,
+    resolution,
+    isExternal: component.role === 'external',
+  });
   const late = type === 'workers' ? undefined : queuedJobs(jobs, capacity);
   for (const [i, job] of jobs.entries()) if (late?.has(job) === true) queued.add(requests[i] as Request);
   return capacity;

@@ -14,7 +14,7 @@ import type { Simulate } from './measurement.ts';
 import type { Prediction, UncertainValue } from './prediction.ts';
 import { predictedRows } from './rows.ts';
 import { Runner, type Sample } from './runner.ts';
-import { saturationOf } from './saturation.ts';
+import { saturationOf, withoutRejectedBounds } from './saturation.ts';
 import { warningsOf } from './warnings.ts';
 import { clientGroups, isDisturbed, shortened, undisturbed, withLoad, withSlower } from './what-if.ts';
 
@@ -114,16 +114,17 @@ export function predict(design: Design, question: Question, simulate: Simulate):
     light,
     collapsedRuns: collapse?.collapsedRuns ?? 0,
   };
+  const rows = predictedRows(all, replay, design.recorded);
   const findings = {
+    uncertain: uncertain.map(withMeans),
     replications,
-    rows: predictedRows(all, replay, design.recorded),
-    saturation,
+    rows,
+    saturation: withoutRejectedBounds(saturation, rows),
     ...(collapse && { collapse }),
   };
   return {
     load,
     durationUs: usual.design.run,
-    uncertain: uncertain.map(withMeans),
     ...findings,
     curve,
     warnings: warningsOf(centre, usual.design, findings),

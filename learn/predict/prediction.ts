@@ -60,7 +60,15 @@ export interface CurvePoint {
 }
 
 export interface PredictionWarning {
-  readonly code: 'collapse' | 'saturated' | 'near-saturation' | 'peak' | 'replay-disagrees' | 'shortened' | 'faults';
+  readonly code:
+    | 'undetermined'
+    | 'collapse'
+    | 'saturated'
+    | 'near-saturation'
+    | 'peak'
+    | 'replay-disagrees'
+    | 'shortened'
+    | 'faults';
   readonly message: string;
 }
 

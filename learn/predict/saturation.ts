@@ -10,7 +10,7 @@ import { mean } from '../base/statistics.ts';
 import { countCollapsed } from './collapse.ts';
 import { confidenceInterval, mapRange, spanning } from './interval.ts';
 import type { Measurement } from './measurement.ts';
-import type { Range, Saturation } from './prediction.ts';
+import type { PredictedRow, Range, Saturation } from './prediction.ts';
 import type { Runner, Sample } from './runner.ts';
 import { isDisturbed } from './what-if.ts';
 
@@ -68,4 +68,28 @@ export function saturationOf(
       return { component, resource, utilisation, load: mapRange(ratePerSecond, (one) => one / rate), ratePerSecond };
     })
     .toSorted((a, b) => b.utilisation.value - a.utilisation.value || b.utilisation.high - a.utilisation.high);
+}
+
+/** Returns whether the replay of a component is slower than its recording, both typically and in the tail. */
+export const queuesTooMuch = ({ kind, recorded, replayed, disagrees }: PredictedRow): boolean =>
+  kind === 'component' &&
+  disagrees.includes('p95Us') &&
+  (['p50Us', 'p95Us', 'p99Us'] as const).every((metric) => (replayed?.[metric] ?? 0) > (recorded?.[metric] ?? 0));
+
+/** A limit that causes queues that the recording does not have is no upper bound of the capacity. */
+export function withoutRejectedBounds(
+  saturation: readonly Saturation[],
+  rows: readonly PredictedRow[],
+): readonly Saturation[] {
+  const rejected = new Set(rows.filter(queuesTooMuch).map(({ name }) => name));
+  return saturation.map((one) =>
+    rejected.has(one.component)
+      ? {
+          ...one,
+          utilisation: { ...one.utilisation, low: 0 },
+          load: { ...one.load, high: Infinity },
+          ratePerSecond: { ...one.ratePerSecond, high: Infinity },
+        }
+      : one,
+  );
 }

@@ -5,6 +5,7 @@ import { jaegerProcess, jaegerSpan } from './jaeger.ts';
 import { JsonStream, type JsonVisitor } from './json-stream.ts';
 import { otlpResource, otlpSpan } from './otlp.ts';
 import { type JsonObject, isObject, located, objectOf, textOf } from './values.ts';
+import { GENERAL_ADVICE, conversionAdvice } from './vendors.ts';
 import { zipkinSpans } from './zipkin.ts';
 
 /** The keys on the way from a document to its spans. */
@@ -35,6 +36,8 @@ export class JsonReader implements JsonVisitor {
   private isRecognised = false;
   /** Describes the first object, for the error if the file has no spans. */
   private found: string | undefined;
+  /** How to convert the file, if it is a vendor's export. */
+  private advice: string | undefined;
 
   constructor(collector: SpanCollector) {
     this.collector = collector;
@@ -56,8 +59,9 @@ export class JsonReader implements JsonVisitor {
       collector.spans.length = (this.frames[0] as Frame).first;
       collector.warn(`Skipped line ${open.first}, the last one, because it is incomplete.`);
     }
-    if (!this.isRecognised && this.found !== undefined)
-      throw unknownFormat(collector.name, this.found, 'This JSON contains no span in these formats');
+    const isForeign = !this.isRecognised || (this.advice !== undefined && collector.spans.length === 0);
+    if (isForeign && this.found !== undefined)
+      throw unknownFormat(collector.name, this.found, this.advice ?? GENERAL_ADVICE);
   }
 
   enter(key: string | undefined, isArray: boolean, line: number): boolean {
@@ -82,6 +86,7 @@ export class JsonReader implements JsonVisitor {
     const parent = this.frames.at(-1);
     if (parent === undefined) this.documents++;
     if (frame.isArray) return;
+    if (this.collector.spans.length === 0) this.advice ??= conversionAdvice(fields);
     if (parent === undefined || this.found === undefined)
       this.found = `an object with the keys ${Object.keys(fields).slice(0, 8).join(', ') || '(none)'}`;
     located(this.collector.name, line, () => {
@@ -105,6 +110,9 @@ export class JsonReader implements JsonVisitor {
   private addSpan(value: unknown, line: number): void {
     if (!isObject(value)) throw new ConfigError('span', value, 'an object');
     const { collector } = this;
+    const advice = collector.spans.length === 0 ? conversionAdvice(value) : undefined;
+    this.advice ??= advice;
+    if (advice !== undefined) return;
     this.isRecognised = true;
     try {
       if (isJaeger(value)) this.addJaegerSpan(value, line);

@@ -6,6 +6,7 @@ import { ConfigError } from '../../sim/index.ts';
 import { MAX_VALUE_LENGTH, formatCount } from './limits.ts';
 
 const MAX_DEPTH = 100;
+const NESTING = `at most ${MAX_DEPTH} levels of nesting`;
 
 export interface JsonVisitor {
   /** Returns whether to enter an object or array. `key` is its name, if its parent is an object. */
@@ -100,7 +101,7 @@ export class JsonStream {
       return false;
     }
     if (closers.length === 0) this.documentLine = this.line;
-    if (closers.length === MAX_DEPTH) throw this.error(character, `at most ${MAX_DEPTH} levels of nesting`);
+    if (closers.length === MAX_DEPTH) throw this.error(character, NESTING);
     if (!this.visitor.enter(this.key, isArray, this.line)) return false;
     closers.push(isArray ? ']' : '}');
     this.expected = isArray ? 'first value' : 'first key';
@@ -145,8 +146,9 @@ export class JsonStream {
       } else {
         this.lastLine = this.line;
         if (code === QUOTE) isInString = true;
-        else if (code === OPEN_OBJECT || code === OPEN_ARRAY) depth++;
-        else if (code === CLOSE_OBJECT || code === CLOSE_ARRAY) {
+        else if (code === OPEN_OBJECT || code === OPEN_ARRAY) {
+          if (this.closers.length + ++depth > MAX_DEPTH) throw this.error(text.charAt(at), NESTING);
+        } else if (code === CLOSE_OBJECT || code === CLOSE_ARRAY) {
           if (depth === 0) end = at;
           else if (--depth === 0) end = at + 1;
         }

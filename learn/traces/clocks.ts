@@ -1,7 +1,7 @@
 /** Compares the clocks of callers and callees. A constant difference between two instances has no effect on the results. */
 import type { Micros } from '../../sim/index.ts';
 import type { Span } from '../base/span.ts';
-import { countOf, groupBy, quantilesOf } from '../base/collections.ts';
+import { countOf, groupBy, quantilesOf, sumOf } from '../base/collections.ts';
 import { durationOf, type Attempt, type Request } from './request.ts';
 
 /** An attempt whose callee has a span, and the caller's span that it belongs to. */
@@ -12,9 +12,45 @@ export interface Hop {
 
 const MILLISECOND = 1_000;
 
+/** Logs and spreadsheets round times to one of these steps. */
+const COARSE_STEPS = [60_000_000, 10_000_000, 1_000_000, 100_000, 10_000];
+/** The calls of a request that is longer than this many steps are placed well enough. */
+const BLURRED_STEPS = 20;
+
+/** Returns the step above a millisecond to which many start times are rounded, or 1. Times without ties may be a timer's. */
+export function roundingOf(spans: readonly { readonly start: Micros }[]): Micros {
+  const isRounded = (step: Micros): boolean => {
+    const starts = spans.filter(({ start }) => start % step === 0).map(({ start }) => start);
+    const distinct = new Set(starts).size;
+    return starts.length > 0.4 * spans.length && distinct > 2 && distinct < starts.length;
+  };
+  return COARSE_STEPS.find(isRounded) ?? 1;
+}
+
 /** OpenTelemetry for JavaScript records start times in milliseconds. */
 export const resolutionOf = (spans: readonly Span[]): Micros =>
   countOf(spans, ({ start }) => start % MILLISECOND === 0) > spans.length / 10 ? MILLISECOND : 1;
+
+/**
+ * Rounded start times put the calls of a request on top of each other, or outside it. This moves them to the end of the
+ * request: one after another if they fit, and otherwise side by side.
+ */
+export function placeRoundedCalls(requests: readonly Request[]): void {
+  for (const own of groupBy(requests, ({ service }) => service).values()) {
+    const step = roundingOf(own);
+    for (const request of step > 1 ? own : []) {
+      const attempts = request.calls.flatMap((call) => (call.isAsync ? [] : call.attempts));
+      const areSequential = sumOf(attempts, durationOf) <= durationOf(request);
+      if (attempts.some(({ start }) => start % step !== 0) || durationOf(request) > BLURRED_STEPS * step) continue;
+      let { end } = request;
+      for (const attempt of attempts.toSorted((a, b) => a.start - b.start).reverse()) {
+        const start = Math.max(request.start, end - durationOf(attempt));
+        [attempt.start, attempt.end] = [start, start + durationOf(attempt)];
+        if (areSequential) end = start;
+      }
+    }
+  }
+}
 
 const byInstances = (hops: readonly Hop[]): Iterable<readonly Hop[]> =>
   groupBy(hops, ({ from, attempt: { callee } }) =>

@@ -3,7 +3,7 @@ import type { Micros } from '../../sim/index.ts';
 import type { Span } from '../base/span.ts';
 import { findLostCallees, impliedRequest } from './callees.ts';
 import { withCallersServices } from './client-names.ts';
-import { correctSkew, measureDelays, measureGaps, resolutionOf, type Hop } from './clocks.ts';
+import { correctSkew, measureDelays, measureGaps, placeRoundedCalls, resolutionOf, type Hop } from './clocks.ts';
 import { exportMistakes } from './export-mistakes.ts';
 import { counted, groupBy } from '../base/collections.ts';
 import { allRequests, calleeOf, durationOf, endOf, lastAttempt, newRequest, startOf } from './request.ts';
@@ -19,8 +19,9 @@ export function recordingOf(spans: readonly Span[], sampling: number | undefined
   const servers = new Set(spans.filter(({ kind }) => kind === 'server').map(({ service }) => service));
   const roots = forest.roots.map((root) => ({ root, request: builder.build(root) }));
   const lost = findLostCallees(builder.unanswered, builder.answered);
-  correctSkew(builder.answered);
   measureDelays(builder.answered);
+  placeRoundedCalls([...roots.map(({ request }) => request), ...builder.answered.map(({ attempt }) => attempt.callee)]);
+  correctSkew(builder.answered);
   const all = roots.flatMap(({ root: { span }, request }): Entry[] => {
     const weight = 1 / (sampling ?? forest.sampling.get(span.trace) ?? 1);
     request.calls = withRetries(request.calls, resolution);

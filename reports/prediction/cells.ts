@@ -104,7 +104,7 @@ export const saturationCells = ({ saturation }: Prediction): Cells => ({
 function saturationSentence({ saturation }: Prediction): string {
   const [first, ...others] = saturation;
   if (first === undefined) return 'No component uses a limited resource, so none saturates.';
-  if (first.load.value === Infinity) {
+  if (saturation.every(({ load }) => load.high === Infinity)) {
     const earliest = saturation.reduce((a, b) => (b.load.low < a.load.low ? b : a));
     return `No limit is known, but ${earliest.component} may saturate from ${times(earliest.load.low)} the load.`;
   }
@@ -146,7 +146,7 @@ export function legendOf({ replications, durationUs, uncertain, rows }: Predicti
 }
 
 /** Returns whether an uncertain value is a count. The others are distributions, whose texts can be long. */
-export const isCount = ({ value }: Prediction['uncertain'][number]): boolean => /^\d+$/.test(value);
+export const isCount = ({ value }: Prediction['uncertain'][number]): boolean => /^(?:\d+|unlimited)$/.test(value);
 
 /** A margin of a few percent only shows with three digits. */
 const meanText = (us: number): string =>

@@ -90,6 +90,15 @@ describe('cores for which requests queue in their spans', () => {
   });
 });
 
+test.each([
+  ['pauses', (at, work) => work + Math.max(0, 200_000 - (at % 2_000_000))],
+  ['a drifting speed', (at, work) => work * Math.exp(0.7 * Math.sin(at / 300_000))],
+])('an unlimited service with %s shows no limit', (_, timeAt) => {
+  const jobs = busy(100, 0.005, { service: lognormal(WORK, 0.1) }, { count: 1500 });
+  const slowed = jobs.map((job) => ({ ...job, end: job.start + timeAt(job.start, job.end - job.start) }));
+  expect(estimate(slowed).cores.high).toBe(Infinity);
+});
+
 describe('latency', () => {
   test.each([
     ['a short constant one', exponential(WORK), constant(1000), 1000],

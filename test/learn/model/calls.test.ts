@@ -85,7 +85,7 @@ describe('concurrency', () => {
     expect(components.postgresql.cores).toMatch(/to unlimited/);
   });
 
-  test('queries that start late because they wait for one connection show that limit', () => {
+  test('queries that start late because they wait for one connection show a limit of their caller', () => {
     const random = new RandomStream('pool', 'test');
     const [starts, waits] = [[0], [0]];
     for (let n = 1; n < 1_000; n++) {
@@ -93,7 +93,10 @@ describe('concurrency', () => {
       waits.push(Math.max(0, starts[n - 1] + waits[n - 1] + 10.05 - starts[n]));
     }
     const root = (n) => api(waits[n] + 11, queries(waits[n] + 0.5, 1));
-    expect(learn(traces(1_000, root, (n) => starts[n])).components.postgresql.cores).toBe(1);
+    expect(learn(traces(1_000, root, (n) => starts[n])).components).toMatchObject({
+      api: { threads: '1 (1 to 2)' },
+      postgresql: { cores: '1 (1 to unlimited)' },
+    });
   });
 });
 

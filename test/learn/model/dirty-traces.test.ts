@@ -222,7 +222,7 @@ test('more instances than a design can link are merged', () => {
 
 test('a single slow trace gets a rate at which nothing queues', () => {
   const { warnings, simulate } = learn(traces(1, () => server('api', 'report', 0, 3_000)));
-  expect(warnings).toHaveLength(1);
+  expect(warnings).toEqual([expect.stringContaining('20 requests'), expect.stringContaining('`rate`')]);
   expectNear(simulate(100).users.p50Us, 3_000_000);
 });
 

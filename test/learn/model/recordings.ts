@@ -4,6 +4,7 @@ import { parse } from 'yaml';
 import { simulator } from '../../../cli/learn/simulator.ts';
 import { parseDesign } from '../../../design/index.ts';
 import { learnDesign } from '../../../learn/index.ts';
+import { SpanReader } from '../../../learn/read/index.ts';
 
 const EPOCH = 1_700_000_000_000_123;
 
@@ -67,4 +68,10 @@ export const callsOf = ({ calls = [] }) =>
 export function expectNear(actual, expected, tolerance = 0.05) {
   expect(actual).toBeGreaterThanOrEqual(expected * (1 - tolerance));
   expect(actual).toBeLessThanOrEqual(expected * (1 + tolerance));
+}
+
+export function spansOf(text) {
+  const reader = new SpanReader('test');
+  reader.add(text);
+  return reader.end().spans;
 }

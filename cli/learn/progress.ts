@@ -1,0 +1,15 @@
+/** The progress of learning and predicting on stderr: a status line on a terminal, and otherwise a line every few seconds. */
+import type { Terminal } from '../host/terminal.ts';
+
+const QUIET_MS = 3_000;
+
+/** Returns a terminal that always has `live`. */
+export function withProgress(terminal: Terminal): Terminal {
+  let last = performance.now();
+  const live = (text: string): void => {
+    if (text === '' || performance.now() - last < QUIET_MS) return;
+    last = performance.now();
+    terminal.err(text);
+  };
+  return { live, ...terminal };
+}

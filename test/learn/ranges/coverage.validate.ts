@@ -1,0 +1,9 @@
+/** `ORRERY_SYSTEMS=100 npm run validate -- test/learn/ranges` runs a larger sample. */
+import { testCoverage } from './coverage.ts';
+
+testCoverage({
+  first: Number(process.env['ORRERY_FIRST_SYSTEM'] ?? 1001),
+  count: Number(process.env['ORRERY_SYSTEMS'] ?? 20),
+  requests: 2000,
+  report: (text) => process.stderr.write(`${text}\n`),
+});
