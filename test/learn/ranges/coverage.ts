@@ -26,7 +26,7 @@ const summaryOf = ({ seed, truth, low, high }) =>
   `seed ${seed}: ${truth.toFixed(1)}/s, range ${low.toFixed(1)} to ${high.toFixed(1)}`;
 
 /** `requests` limits the length of each simulated run. */
-export function testCoverage({ first, count, requests = Infinity, report = (_) => {} }) {
+export function testCoverage({ first, count, requests, report = undefined }) {
   test(
     `the range has the true saturation rate in nine of ten of ${count} systems, and is bounded if requests queued`,
     () => {
@@ -35,7 +35,7 @@ export function testCoverage({ first, count, requests = Infinity, report = (_) =
       const queueing = all.filter(({ showsQueue }) => showsQueue);
       const open = queueing.filter(({ high }) => high === Infinity);
       const width = queueing.map(({ low, high }) => high / low).sort((a, b) => a - b)[queueing.length >> 1];
-      report(
+      report?.(
         [
           `covered: ${count - missed.length} of ${count}`,
           ...missed.map(summaryOf),
