@@ -37,14 +37,7 @@ export async function findWeakPoints(
   const { scenario } = one;
   const outlets = outputTargetsOf(args, `${scenario.name}-weak-points`);
   const jobs = requireInteger('--jobs', args.jobs ?? availableParallelism());
-  const options: WeakPointsOptions = {
-    params: parseParamArguments(args.param ?? []),
-    shared: sharedIn(args.shared ?? []),
-    ...(args.clients === undefined ? {} : { clients: args.clients }),
-    ...(args.seed === undefined ? {} : { seed: args.seed }),
-    ...(args.at === undefined ? {} : { at: args.at }),
-    ...(args.for === undefined ? {} : { for: args.for }),
-  };
+  const options = optionsOf(args);
   const without = await inOwnTurn(() => baselineRun(scenario, options));
   printScenarioWarnings(scenario, [options.params ?? {}], terminal);
   const { seed } = without;
@@ -100,6 +93,15 @@ export async function findWeakPoints(
   if (damages.some(isSinglePointOfFailure)) return ExitCode.violated;
   return damages.some(isUndecided) ? ExitCode.undecided : ExitCode.asExpected;
 }
+
+const optionsOf = (args: WeakPointsArguments): WeakPointsOptions => ({
+  params: parseParamArguments(args.param ?? []),
+  shared: sharedIn(args.shared ?? []),
+  ...(args.clients === undefined ? {} : { clients: args.clients }),
+  ...(args.seed === undefined ? {} : { seed: args.seed }),
+  ...(args.at === undefined ? {} : { at: args.at }),
+  ...(args.for === undefined ? {} : { for: args.for }),
+});
 
 /** Parses `--shared` arguments such as `certificate=lb1,lb2`. */
 function sharedIn(words: readonly string[]): Readonly<Record<string, readonly string[]>> {

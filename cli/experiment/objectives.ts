@@ -23,7 +23,7 @@ interface Slos {
 
 const FLAG = '--slo';
 const EXPECTED =
-  'an SLO such as "p99 <= 200ms" or "availability >= 99.9% in every 10s", or a limit on a metric, such as "goodput >= 100"';
+  'an SLO such as "p99 <= 200ms" or "availability >= 99.9% in every 10s", or a limit on a metric, such as "latency.p99 <= 50ms" or "goodput >= 100"';
 /** A limit on a metric, in the metric's own name. */
 const METRIC_LIMIT = /^\s*\S+?\s*[<>]=\s*[^\s%]+\s*$/;
 const METRIC_NAME = /^\s*(?:ok\b|[^\s<>]*(?:\/|latency\.))/;

@@ -120,8 +120,10 @@ export class OutageMeter {
   private confirm(episode: Episode): boolean {
     const others = minus(this.usual, episode);
     const isShort = episode.failed < 2 * MIN_FAILURES;
-    // Random failures can be consecutive too. A short series is compared with the whole run, and must begin with the faults if its class is small.
-    if (isShort && (episode !== this.doubtful || (this.span.isPart === true && !episode.isFirst))) return false;
+    // Random failures cluster too. A short series must be unbroken, is compared with the whole run, and must begin with
+    // the faults if its class is small.
+    const isClear = episode.ok === 0 && episode === this.doubtful && (this.span.isPart !== true || episode.isFirst);
+    if (isShort && !isClear) return false;
     if (!failsMoreOften(episode, episode === this.doubtful ? others : this.withoutDoubtful(others))) return false;
     this.usual = others;
     this.longest = Math.max(this.longest, episode.until - episode.from);
