@@ -1,6 +1,6 @@
 /** Formats a summary as table cells and sentences. The terminal and the HTML report show the same text. */
 import type { Measurement, Verdict } from '../../sim/check/core/verdict.ts';
-import { className } from '../../sim/history/request-classes.ts';
+import { className, covers } from '../../sim/history/request-classes.ts';
 import { counted, grouped, length, withUnits } from '../base/quantity.ts';
 import { MAX_COMPONENTS } from './components.ts';
 import { isControlRole } from '../base/components.ts';
@@ -122,7 +122,8 @@ function classNotes({
   service,
 }: Partial<NonNullable<ClientSummary['recovery']>> = {}): readonly string[] {
   const states = (service === 'degraded' ? ['down', 'degraded'] : []).flatMap((level) => {
-    const names = classes.filter((one) => one.service === level).map(className);
+    const alike = classes.filter((one) => one.service === level);
+    const names = alike.filter((one) => !alike.some((other) => other !== one && covers(other, one))).map(className);
     const more = names.length > MAX_CAUSES ? ` and ${names.length - MAX_CAUSES} more` : '';
     return names.length === 0 ? [] : `still ${level}: ${names.slice(0, MAX_CAUSES).join(', ')}${more}`;
   });

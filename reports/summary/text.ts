@@ -18,6 +18,8 @@ import {
 const WIDTH = 120;
 const INDENT = '    ';
 const MIN_NAME_WIDTH = 12;
+/** The column that is left out if a table would be too wide. */
+const OPTIONAL_COLUMN = 'p95';
 /** A longer name of a check gets a line of its own. */
 const MAX_CHECK_WIDTH = 32;
 
@@ -43,6 +45,10 @@ function tableLines({ header, rows, notes }: SummaryTable, paint: Paint): readon
   const cells = [header, ...rows].map((row) => row.map(printable));
   const [longestName = 0, ...widths] = header.map((_, i) => Math.max(...cells.map((row) => row[i]?.length ?? 0)));
   const room = widths.reduce((left, width) => left - width - 2, WIDTH - INDENT.length);
+  if (room < Math.min(longestName, MIN_NAME_WIDTH) && header.includes(OPTIONAL_COLUMN)) {
+    const narrow = (row: readonly string[]): readonly string[] => row.filter((_, i) => header[i] !== OPTIONAL_COLUMN);
+    return tableLines({ header: narrow(header), rows: rows.map(narrow), notes }, paint);
+  }
   const nameWidth = Math.min(longestName, Math.max(MIN_NAME_WIDTH, room));
   const [head = '', ...body] = cells.flatMap(([name = '', ...values]) => {
     const line = (first: string): string =>

@@ -4,6 +4,7 @@ import { withSlos } from '../../../cli/experiment/objectives.ts';
 import { weakPointsText } from '../../../reports/index.ts';
 import { summariseLoad } from '../../../reports/summary/run-summary.ts';
 import { clientTable } from '../../../reports/summary/tables.ts';
+import { summaryBlocks } from '../../../reports/summary/text.ts';
 import {
   baselineRun,
   capacity,
@@ -49,6 +50,8 @@ describe('recovery', () => {
       ],
     });
     expect(clientTable(summary).rows).toHaveLength(3);
+    const [lines] = summaryBlocks(summary, { dim: String });
+    expect(lines.filter(({ length }) => length > 120)).toEqual([]);
   });
 
   test('is the same if the run drops its history', () => {
