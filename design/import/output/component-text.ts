@@ -78,7 +78,7 @@ function otherFields(service: Service, size: Size): readonly string[] {
     const scaling =
       workload.runtime.autoscaler === undefined
         ? []
-        : [comment('guess: a fixed size, because workers do not autoscale')];
+        : [comment('guess: a fixed size, in spite of its autoscaler; see `autoscale`')];
     return [
       ...instanceLines(size),
       ...scaling,

@@ -75,9 +75,9 @@ function clientLines(graph: Graph, target: Service, reason: string, sizing: Sizi
   ];
 }
 
-/** A check of durability is undecided unless some writes are certain to reach a store. */
-function receivesWrites(graph: Graph, sizing: Sizing): boolean {
-  const always = (service: Service): readonly Service[] =>
-    calleesOf(service).filter((callee) => sizing.of(service).shares.get(callee) === 1);
-  return [...reachable(graph.entries.keys(), always)].some(isStore);
-}
+/** The requests per second at which a store is almost certain to get a write. */
+const MIN_STORE_RATE = 5;
+
+/** A check of durability is undecided unless some writes reach a store. */
+const receivesWrites = (graph: Graph, sizing: Sizing): boolean =>
+  graph.services.some((one) => isStore(one) && sizing.of(one).rate >= MIN_STORE_RATE);
