@@ -101,7 +101,7 @@ export const machinesIn =
   (world: WorldBuilder, programs: Readonly<Record<string, object>>, options: MachinesOptions = {}) => {
     checkPrograms(programs);
     // Preparing a service, such as running its migrations, can be slow.
-    activityListeners.get(world)?.('simulator');
+    activityListeners.get(world)?.begins('simulator');
     const epoch = epochFrom(options);
     const layout = layoutOf<object>(programs, world as World, { folder, epoch });
     const names = [...layout.machines.keys()];

@@ -1,22 +1,30 @@
 /** Follows the progress of a run for its wall-clock timeout. */
 import { activityListeners, type ActivityListener } from '../../programs/realm/activity.ts';
-import type { World } from '../../sim/index.ts';
+import { World } from '../../sim/index.ts';
 
 /** A program that stays in one callback for this many milliseconds never yields. Loading modules can take many seconds. */
 export const NEVER_YIELDS_MS = 30_000;
 
-/** Calls `begins` before and after the boot and each event of a world, and whenever one of its machines runs. */
-export function followActivity(world: World, begins: ActivityListener): void {
-  activityListeners.set(world, begins);
-  const { start, dispatch } = world;
-  world.start = () => {
-    begins('handler');
-    start.call(world);
-    begins('simulator');
-  };
-  world.dispatch = () => {
-    begins('handler');
-    dispatch.call(world);
-    begins('simulator');
-  };
+const { start, dispatch } = World.prototype;
+
+type FollowedWorld = World & { readonly listener: ActivityListener };
+
+/** All worlds share these functions, so that V8 can inline them in the engine's loop. */
+const FOLLOWED = {
+  start(this: FollowedWorld): void {
+    this.listener.begins('handler');
+    start.call(this);
+    this.listener.begins('simulator');
+  },
+  dispatch(this: FollowedWorld): void {
+    this.listener.begins('handler');
+    dispatch.call(this);
+    this.listener.begins('simulator');
+  },
+};
+
+/** Notifies `listener` before and after the boot and each event of a world, and whenever one of its machines runs. */
+export function followActivity(world: World, listener: ActivityListener): void {
+  activityListeners.set(world, listener);
+  Object.assign(world, FOLLOWED, { listener });
 }

@@ -1,7 +1,7 @@
 /** A wall-clock timeout for synchronous code. It interrupts even an infinite loop. */
 import { Script } from 'node:vm';
 import { withExemption, type Exemption } from '../../programs/go/untimed.ts';
-import type { Activity } from '../../programs/realm/activity.ts';
+import type { Activity, ActivityListener } from '../../programs/realm/activity.ts';
 import { durationText, SimulationError, type Scenario, type World } from '../../sim/index.ts';
 import { Exit, ExitCode } from './exit-codes.ts';
 import { followActivity, NEVER_YIELDS_MS } from './run-activity.ts';
@@ -13,6 +13,21 @@ export class SlowRun extends Exit {}
 
 /** The clock is read less often as a run goes on, but at least once in this many activities. */
 const MAX_STRIDE = 1_024;
+
+/** The current activity of a run, and about when it began. */
+class LastActivity implements ActivityListener {
+  activity: Activity = 'simulator';
+  at = 0;
+  private reads = 0;
+  private untilRead = 0;
+
+  begins(activity: Activity): void {
+    this.activity = activity;
+    if (--this.untilRead > 0) return;
+    this.at = performance.now();
+    this.untilRead = Math.min(MAX_STRIDE, ++this.reads >> 6);
+  }
+}
 
 /** Node can only time out a `vm` script, so a script calls the function. */
 const WORK = Symbol.for('orrery.work');
@@ -53,18 +68,12 @@ export function runScenarioWithTimeout<T>(
   name?: string,
 ): T {
   let cleanUps: World['cleanUps'][] = [];
-  const last = { activity: 'simulator' as Activity, at: 0, count: 0, nextRead: 0 };
-  const begins = (activity: Activity): void => {
-    last.activity = activity;
-    if (++last.count < last.nextRead) return;
-    last.at = performance.now();
-    last.nextRead = last.count + Math.min(MAX_STRIDE, last.count / MAX_STRIDE);
-  };
+  const last = new LastActivity();
   const build: Scenario['build'] = (context) => {
     const world = context.world as World;
     cleanUps = [...cleanUps.filter(({ length }) => length > 0), world.cleanUps];
-    followActivity(world, begins);
-    begins('handler');
+    followActivity(world, last);
+    last.begins('handler');
     return scenario.build(context);
   };
   try {

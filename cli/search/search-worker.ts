@@ -14,7 +14,6 @@ import {
   type World,
 } from '../../sim/index.ts';
 import { withExemption } from '../../programs/go/untimed.ts';
-import type { ActivityListener } from '../../programs/realm/activity.ts';
 import { inOwnTurn } from '../../programs/realm/own-turn.ts';
 import { reachingTheHost } from '../../programs/realm/host-resources.ts';
 import { MixedSearch } from '../../sim/search/mixed-search.ts';
@@ -103,8 +102,8 @@ function withHeartbeat(loaded: Scenario): Scenario {
     ...loaded,
     build(context) {
       pulse?.beat();
-      begins('handler');
-      followActivity(context.world as World, begins);
+      pulse?.begins('handler');
+      if (pulse !== undefined) followActivity(context.world as World, pulse);
       observer.follow(context.world as World);
       return withExemption(
         (_name, slow) => (pulse === undefined ? slow() : pulse.paused(slow)),
@@ -113,8 +112,6 @@ function withHeartbeat(loaded: Scenario): Scenario {
     },
   };
 }
-
-const begins: ActivityListener = (activity) => pulse?.begins(activity);
 
 function searchOf(loaded: Scenario): MixedSearch {
   const { seed, params, profiles, strategy } = setting;

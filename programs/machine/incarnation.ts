@@ -185,7 +185,7 @@ export class Incarnation implements Host {
     const before = this.state;
     this.state = state;
     const isBuiltIn = this.park.programs[this.name]?.builtIn !== undefined;
-    activityListeners.get(this.run)?.(isBuiltIn ? 'simulator' : this.isBooting ? 'start-up' : 'callback');
+    activityListeners.get(this.run)?.begins(isBuiltIn ? 'simulator' : this.isBooting ? 'start-up' : 'callback');
     try {
       act(machine);
     } finally {

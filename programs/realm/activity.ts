@@ -3,7 +3,9 @@
 /** `handler` is the scenario's own code. `start-up` and `callback` are a program's. `simulator` includes services. */
 export type Activity = 'simulator' | 'handler' | 'start-up' | 'callback';
 
-export type ActivityListener = (activity: Activity) => void;
+export interface ActivityListener {
+  begins(activity: Activity): void;
+}
 
-/** The listener of each run, by its world. It is called whenever an activity begins. */
+/** The listener of each run, by its world. */
 export const activityListeners: WeakMap<object, ActivityListener> = new WeakMap();
