@@ -51,6 +51,7 @@ export function* untilStarted(ctx: Pick<Context, 'state' | 'wait'>): Flow {
 }
 
 function switchTo<S extends Switched>(running: boolean, ctx: Context<S>): void {
+  if (isStopped(ctx) === running) ctx.connections.closePools(running);
   ctx.update((state) => {
     state.isStopped = !running;
     delete state.readyAt;

@@ -52,3 +52,13 @@ components:
 test('a recorded run has the same digest', () => {
   expect(runDesign(design('postgres'), { record: true }).digest).toBe(runDesign(design('postgres')).digest);
 });
+
+test.each([
+  [2, 'too-many-connections'],
+  [1, 'ok'],
+])('two workers that are scaled to %i leave another caller with: %s', (to, outcome) => {
+  const source = design('postgres', `  jobs: { type: queue }\nactions: [{ scale: api, to: ${to}, at: 3s }]`)
+    .replace('rate: 10/s, until: 2s, calls: api', 'rate: 30/s, until: 2s, reads: 0%, calls: jobs')
+    .replace('type: server', 'type: workers, queue: jobs, latency: 40ms');
+  expect(lateOutcomes(source)).toEqual([outcome]);
+});
