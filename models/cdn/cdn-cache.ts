@@ -265,10 +265,8 @@ class CdnDesk<S> {
     if (ask.op !== 'read') return yield* this.changed([url], this.upstreams.ask(ask, ctx), () => [url], ctx);
     const variant = ask.endpoint === undefined ? {} : { headers: { endpoint: ask.endpoint } };
     for (let redirects = 0; ; redirects++) {
-      const { status, headers, body } = yield* this.request(
-        { method: 'GET', url, ...requestClassOf(ask), ...variant },
-        ctx,
-      );
+      const request = { method: 'GET', url, ...requestClassOf(ask), ...variant };
+      const { status, headers, body } = yield* this.request(request, ctx);
       if (status === 200) return { by: ctx.self.id, value: body };
       if (status === 404) return { by: ctx.self.id, value: null };
       if (status !== 302 || redirects === MOST_REDIRECTS) throw reject(`http-${status}`, `${url} returned ${status}`);

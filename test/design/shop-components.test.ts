@@ -28,7 +28,9 @@ test('a projection serves the values that were written to its event store', () =
 });
 
 test('a warehouse sells its stock and no more', () => {
-  expect(ran(['a: { is: warehouse, stock: 7 }']).operations.filter(({ outcome }) => outcome === 'ok')).toHaveLength(7);
+  expect(
+    ran(['a: { is: warehouse, stock: 7 }']).operations.filter(({ f, outcome }) => f === 'write' && outcome === 'ok'),
+  ).toHaveLength(7);
 });
 
 test('a card provider sends its ledger a settlement file for each of the two seconds with payments', () => {
@@ -73,5 +75,7 @@ test('an order that reaches a card ledger twice at once is charged once, and bot
   expect(new Set(finished.map(({ outcome }) => outcome))).toEqual(new Set(['ok']));
   const { answered } = traffic.links.find(({ from, to }) => from === 'books' && to === 'cards');
   // One authorisation and one capture per order.
-  expect(answered.reduce((sum, n) => sum + n, 0)).toBeLessThanOrEqual(2 * operations.length);
+  expect(answered.reduce((sum, n) => sum + n, 0)).toBeLessThanOrEqual(
+    2 * operations.filter(({ f }) => f === 'write').length,
+  );
 });

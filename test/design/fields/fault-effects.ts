@@ -106,7 +106,7 @@ function hostOf({ type, name: fault }: EffectCase, round: number) {
   };
   Object.assign(design.parts[part.name], SENSITIVE[type]);
   // The CDN would answer the repeated reads that the cache is meant to get.
-  if (type === 'cache') design.parts.users.calls = 'api';
+  if (type === 'cache') Object.assign(design.parts.users, { calls: 'api', reads: '90%', rate: '30/s' });
   if (fault === 'zone outage') design.parts[part.name].zones = ['here'];
   if (fault === 'region outage') design.parts[part.name].region = 'here';
   const names = (one: typeof part) => [...one.calls.map(({ to }) => to), ...Object.values(one.values)];

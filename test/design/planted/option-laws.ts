@@ -113,8 +113,8 @@ const LAWS: Record<string, (draft: Draft) => void> = {
   'load shedding spares the most important requests'(d) {
     const shedding = d.pick<Fields>(
       {},
-      {},
-      { 'max queue': 5 },
+      { 'max queue': 2 },
+      { 'max queue': 3 },
       { 'queue discipline': d.pick('lifo', 'priority', 'codel') },
       { 'load shedding': 10 },
     );

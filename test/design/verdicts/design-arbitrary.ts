@@ -7,7 +7,7 @@
  */
 import fc from 'fast-check';
 import { stringify } from 'yaml';
-import { CALL_SETTINGS, COMPONENT_SETTINGS, type Fields, type Groups } from './harmless-settings.ts';
+import { CALL_SETTINGS, COMPONENT_SETTINGS, CONSUMER_SETTINGS, type Fields, type Groups } from './harmless-settings.ts';
 
 /** Maps the generated name of a component to the name that the design uses. */
 export type Rename = (name: string) => string;
@@ -123,6 +123,15 @@ class Builder {
         },
       }),
       () => {
+        const [region, prefer] = ['east', 'same region'];
+        const spread = this.addExactly('server', { copies: 2, region: [region, 'west'] });
+        const near = this.pick(
+          () => this.add('balancer', { region, prefer, calls: spread }),
+          () => plain({ region, calls: { [spread]: { prefer } } }),
+        );
+        return { [near()]: { async: 'yes' } };
+      },
+      () => {
         const pooled = plain();
         return { [pooled]: { pool: 5 }, [plain()]: { holding: pooled } };
       },
@@ -236,7 +245,7 @@ function queueOf(b: Builder): Callee {
   const kind = b.pick('plain', 'calls', 'inbox', 'competing');
   const target = kind === 'calls' || kind === 'competing' ? b.later() : undefined;
   const name = b.add('queue', b.work());
-  const workers = { 'takes from': name, copies: b.pick(1, 2), 'at once': 4, ...b.work() };
+  const workers = { 'takes from': name, copies: b.pick(1, 2), 'at once': 4, ...b.work(), ...b.mix(CONSUMER_SETTINGS) };
   if (kind === 'inbox') b.add('workers', { ...workers, inbox: 'yes', calls: databaseOf(b) });
   else b.add('workers', { ...workers, ...(target === undefined ? {} : { calls: target.name }) });
   if (kind === 'competing') b.add('workers', { ...workers, calls: target?.name });

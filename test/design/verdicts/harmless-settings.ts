@@ -78,6 +78,16 @@ export const COMPONENT_SETTINGS: Readonly<Record<string, Groups>> = {
   ],
 };
 
+/** The fields of workers that have a queue. */
+export const CONSUMER_SETTINGS: Groups = [
+  [
+    {
+      autoscale: { min: 2, max: 3, 'queue depth': 1, every: '1s', 'stabilisation window': '1s' },
+      'startup time': '200ms',
+    },
+  ],
+];
+
 /** The options that clients and servers can both set on a call. */
 export const CALL_SETTINGS: Groups = [
   [{ retries: 2, 'retry budget': '10%' }],
