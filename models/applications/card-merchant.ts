@@ -197,6 +197,7 @@ class CardTill {
   }
 
   *sell(asked: ComponentRequest, ctx: MerchantContext): Flow<ComponentResponse> {
+    if (asked.op === 'read') return { by: ctx.self.id };
     const { operation = newIdempotencyKey(ctx) } = asked;
     const { open, over } = ctx.state;
     if (open.has(operation)) {
