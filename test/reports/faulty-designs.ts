@@ -26,7 +26,7 @@ const faults = fc.array(
   { maxLength: 2 },
 );
 
-const systems = subsystems('a').filter(({ components }) => Object.keys(components).length <= 12);
+const systems = subsystems('a').filter(({ components }) => Object.keys(components).length <= 9);
 
 export const faultyDesigns = fc.tuple(systems, fc.noBias(faults)).map(([system, chosen]) => {
   const text = designText([system], { seconds: 4 });

@@ -21,6 +21,8 @@ import { visit } from './recorded-page.ts';
 const DESIGNS = Number(process.env['ORRERY_DESIGNS'] ?? 25);
 /** The designs of a batch share one process of the command line and one page. */
 const BATCH = 250;
+/** Layout takes longer than a run, so the page is hidden after this many designs. */
+const DRAWN = 25;
 const ORRERY = resolve('dist/cli/orrery.js');
 
 const answerOf = ({ digest, verdicts, components }: RunResult) => ({
@@ -85,9 +87,8 @@ describeInBrowser('all surfaces agree', (browser) => {
     await attempt(['open', ...paths, '--out', folder]);
     const file = readdirSync(folder).find((one) => one.endsWith('.html')) as string;
     const { page, complaints, close } = await visit(browser(), pathToFileURL(join(folder, file)).href);
-    // Painting would take longer than the runs.
-    await page.evaluate(() => void (document.body.style.visibility = 'hidden'));
-    for (const { name, text, library } of designs) {
+    for (const [i, { name, text, library }] of designs.entries()) {
+      if (i === DRAWN) await page.evaluate(() => void (document.body.style.display = 'none'));
       const answers = {
         'the command line': direct.get(name),
         explain: explained.get(name),
