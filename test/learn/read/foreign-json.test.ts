@@ -1,6 +1,7 @@
 /** JSON that is rejected with a way forward. */
 import { spawnSync } from 'node:child_process';
 import { describe, expect, test } from '@jest/globals';
+import { withJq } from '../../support/jq.ts';
 import { spansOf } from '../model/recordings.ts';
 
 function errorOf(text) {
@@ -32,7 +33,6 @@ const times = { start_time: SECONDS, end_time: SECONDS + 0.25 };
 const segment = { trace_id: '7', id: '9', name: 'cart', ...times, subsegments: [{ id: '8', name: 'db', ...times }] };
 const ids = { trace_id: 7, span_id: 8, parent_id: 9, service: 'cart' };
 const agentSpan = { ...ids, resource: 'GET /', start: SECONDS * 1e9, duration: 250e6 };
-const testWithJq = spawnSync('jq', ['--version']).status === 0 ? test : test.skip;
 
 describe.each([
   ['Honeycomb', [{ ...event, Timestamp: START }]],
@@ -47,7 +47,7 @@ describe.each([
 
   test('is named', () => expect(errorOf(input)).toContain(vendor));
 
-  testWithJq('is read after the suggested conversion', () => {
+  withJq('is read after the suggested conversion', () => {
     const [, flags, filter] = /jq (\S+) '(.*)'/.exec(errorOf(input));
     const { stdout } = spawnSync('jq', [flags, filter], { input, encoding: 'utf8' });
     const [start, end] = [SECONDS * 1e6, SECONDS * 1e6 + 250_000];
