@@ -2,6 +2,7 @@
 import type { Micros } from '../../sim/base/time.ts';
 import type { LossCause } from '../../sim/check/core/loss.ts';
 import type { Verdict } from '../../sim/check/core/verdict.ts';
+import type { Fault } from '../../sim/faults/core/fault.ts';
 import type { Operation } from '../../sim/history/operation.ts';
 import type { FaultOutcome, RunResult } from '../../sim/run/result.ts';
 import { formatRequest } from './operation-text.ts';
@@ -42,7 +43,11 @@ function lossOf(result: RunResult, lost: Operation, cause: LossCause): Loss {
   const [crash, ...others] = cause.faults.flatMap((id) => result.faults.find((fault) => fault.id === id) ?? []);
   const named = crash === undefined ? `${node} crashes` : faultLine(crash);
   const why = others.length === 0 ? '' : ` because of ${others.map(faultLine).join(' and ')}`;
-  const text = `${named}: ${node} loses the data that it had not ${why === '' ? 'synced' : `persisted${why}`}, ${among}`;
+  const isDestroyed = (result.schedule as readonly Fault[]).some(
+    ({ id, kind }) => id === crash?.id && kind === 'destroy',
+  );
+  const kept = isDestroyed ? 'replicated' : why === '' ? 'synced' : `persisted${why}`;
+  const text = `${named}: ${node} loses the data that it had not ${kept}, ${among}`;
   return { at, node, text, row: rowOf(result, 'crash', cause), ...(crash === undefined ? {} : { fault: crash.id }) };
 }
 

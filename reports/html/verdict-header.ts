@@ -17,8 +17,8 @@ export function verdictHeader(result: RunResult, { replayCommand, index }: HtmlO
   const instants = failureInstants(told);
   const property = verdict === undefined ? '' : html` <span class="property">${isolated(verdict.check)}</span>`;
   const { expectation } = result;
-  // An unexpected outcome is more important than the status.
-  const mark = expectation.met ? statusMark(status) : outcomeMark(result);
+  // An unexpected outcome is more important than the status, and nothing has held in a run without checks.
+  const mark = expectation.met && result.verdicts.length > 0 ? statusMark(status) : outcomeMark(result);
   const said = expectation.met ? outcomeMark(result) : '';
   const expected = expectation.text === 'holds' ? 'every check holds' : `the run ${expectation.text}`;
   const back = index === undefined ? '' : html`<a class="back" href="${index}">all runs</a>`;
