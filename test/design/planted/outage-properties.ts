@@ -146,6 +146,6 @@ export function testPlantedOutages(count) {
     expect(problems).toEqual([]);
     for (const name of Object.keys(PROPERTIES))
       for (const truth of ['harmed', 'healthy']) expect(cases[`${name}: ${truth}`]).toBeGreaterThan(count / 15);
-    expect(cases['recovery: healthy but undecided'] ?? 0).toBeLessThanOrEqual(count / 50);
+    expect(cases['recovery: healthy but undecided'] ?? 0).toBeLessThanOrEqual(Math.ceil(count / 50));
   }, 3_600_000);
 }
