@@ -2,15 +2,15 @@
 import * as types from '../components/index.ts';
 import { releaseOf } from '../components/release.ts';
 import { hasLocalSessions } from '../components/server.ts';
-import type { Design } from '../core/design.ts';
-import { isSet, valueOf, type Field } from '../core/field.ts';
+import type { ComponentDesign, Design } from '../core/design.ts';
+import { givenValue, isSet, valueOf, type Field } from '../core/field.ts';
 import { findTerm } from '../core/terms.ts';
 import { actionsOn, SCALE } from '../framework/actions.ts';
 import { CALL_ENDPOINT, TIMES } from '../framework/call-fields.ts';
 import type { Component, ComponentType } from '../framework/component-type.ts';
-import { isControlled } from '../framework/controller.ts';
+import { initialInstances, isControlled } from '../framework/controller.ts';
 import { prioritiesAt } from '../framework/priorities.ts';
-import { MTBF, REGION, ZONES } from '../framework/standard-fields.ts';
+import { INSTANCES, MTBF, REGION, ZONES } from '../framework/standard-fields.ts';
 import { ENDPOINTS, noEffectIf, pathTo, type Inconsistency } from '../framework/validation.ts';
 import { fieldsOfType, isBuiltIn } from '../language/component-types.ts';
 import { BETWEEN_REGIONS, BETWEEN_ZONES, NETWORK } from '../language/top-level.ts';
@@ -192,7 +192,14 @@ function unusedEndpoints(components: readonly Component[]): readonly Inconsisten
   );
 }
 
-export function ineffectiveFields({ network }: Design, all: Components): readonly Inconsistency[] {
+function clampedInstances(written: ComponentDesign, all: Components): readonly Inconsistency[] {
+  const initial = initialInstances(all.get(written.name) as Component);
+  if ((givenValue(written, INSTANCES) ?? initial) === initial) return [];
+  const message = `is outside the range of \`autoscale\`, so the run starts with ${initial}; change it, or \`min\` and \`max\``;
+  return [{ path: pathTo(written, INSTANCES), message, isWarning: true }];
+}
+
+export function ineffectiveFields({ network, parts }: Design, all: Components): readonly Inconsistency[] {
   const components = [...all.values()];
   const unusedLatency = (latency: Field, place: Field, isUsed = false): readonly Inconsistency[] =>
     noEffectIf(
@@ -202,6 +209,7 @@ export function ineffectiveFields({ network }: Design, all: Components): readonl
     );
   return [
     ...components.flatMap((one) => componentWarnings(one, all)),
+    ...parts.flatMap((one) => clampedInstances(one, all)),
     ...unusedEndpoints(components),
     // The clients of a DNS name are as far from their region as its zones are from each other.
     ...unusedLatency(

@@ -90,10 +90,14 @@ export const COMPONENT_WITNESSES: Witnesses = {
   users: ['2, 9', 'it: { rate: null }'],
   'think time': [TIMES, 'it: { rate: null, users: 2 }'],
   until: ['1500ms, 2s'],
-  reads: ['10%, 90%'],
+  reads: ['10%, 90%', 'it: { calls: jobs }, jobs: { type: queue }'],
   keys: ['1, 50'],
   skew: ['0, 3'],
-  priority: ['critical, low', 'it-next: { service time: 100ms, load shedding: 4 }'],
+  priority: [
+    'critical, low',
+    'it-next: { service time: 100ms, load shedding: yes }',
+    'others: { type: clients, rate: 40/s, priority: normal, calls: it-next }',
+  ],
   endpoint: ['a, b', ENDPOINTS],
   'clients: endpoints': ['{ a: 10%, b: 90% }, { a: 90%, b: 10% }', ENDPOINTS],
 
@@ -159,7 +163,7 @@ export const COMPONENT_WITNESSES: Witnesses = {
     'health check timeout': ['20ms, 1s'],
     'unhealthy threshold': ['1, 20'],
     'healthy threshold': ['1, 20'],
-    'panic threshold': ['10%, 90%'],
+    'panic threshold': ['0%, 10%', fault('pause: it-next')],
     'slow start': ['10ms, 10s'],
   }),
   ...under(
@@ -273,7 +277,7 @@ export const COMPONENT_WITNESSES: Witnesses = {
 
 const SLOW = fault('slow: to, by: 150ms', '1s');
 /** `$last` is the callee, or its backend if it has one. */
-const LATE = ['call: { timeout: 30ms }', fault('slow: $last, by: 200x', '1s')];
+const LATE = ['call: { timeout: 30ms }', fault('slow: $last, by: 1000x', '1s')];
 const DOWN = fault('crash: to');
 
 /** The callee is named `to`. `call` stands for the call itself, and `before` for a call to `side` that precedes it. */
