@@ -4,10 +4,7 @@ import { VERSION } from '../sim/run/version.ts';
 import { useCompileCache, optimiseLater } from './host/v8-settings.ts';
 import { restartWhenNeeded } from './host/node-flags.ts';
 import { staleBuildWarning } from './host/stale-build.ts';
-import { isStandaloneRun, standaloneFile } from './host/standalone-run.ts';
-import { cacheForNextTime, loadScript } from './host/cached-script.ts';
 import { keepThread, startDesignThread } from './host/run-thread.ts';
-import type * as Standalone from './standalone.ts';
 
 // A closed pipe, as with `head`, or a closed terminal must not change the exit code or the files written.
 for (const stream of [process.stdout, process.stderr])
@@ -22,27 +19,13 @@ async function end(code: number): Promise<never> {
   process.exit(code);
 }
 
-function warnIfStale(): void {
-  const warning = staleBuildWarning();
-  if (warning !== undefined) process.stderr.write(`${warning}\n`);
-}
-
-async function runStandalone(argv: readonly string[]): Promise<number> {
-  const thread = startDesignThread('standalone-worker');
-  const { runCommand } = loadScript(standaloneFile()) as typeof Standalone;
-  const running = runCommand(argv, thread);
-  // The command first waits when the worker has its task, so the check does not delay the run.
-  await new Promise((resolve) => setImmediate(resolve));
-  warnIfStale();
-  return running.finally(() => cacheForNextTime(standaloneFile()));
-}
-
-async function runFromModules(argv: readonly string[]): Promise<number> {
+async function runCommand(argv: readonly string[]): Promise<number> {
   const [first, ...others] = argv;
   const runsOneDesign = first === 'run' && others.filter((word) => /\.ya?ml(#.*)?$/i.test(word)).length === 1;
-  if (runsOneDesign) keepThread(startDesignThread('run/run-worker'));
+  if (runsOneDesign) keepThread(startDesignThread());
   // Completion scripts would treat the warning as a candidate.
-  if (first !== '--get-yargs-completions') warnIfStale();
+  const warning = first === '--get-yargs-completions' ? undefined : staleBuildWarning();
+  if (warning !== undefined) process.stderr.write(`${warning}\n`);
   restartWhenNeeded();
   const { main } = await import('./main.ts');
   // This comes after the import, because changing a V8 flag invalidates the precompiled code of Node's own modules.
@@ -55,5 +38,5 @@ if (argv[0] === '--version' || argv[0] === '-V') {
   process.stdout.write(`${VERSION}\n`);
 } else {
   useCompileCache();
-  await end(await (isStandaloneRun(argv) ? runStandalone(argv) : runFromModules(argv)));
+  await end(await runCommand(argv));
 }

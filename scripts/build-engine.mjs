@@ -8,7 +8,6 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { build } from 'esbuild';
-import { buildStandalone } from './build-standalone.mjs';
 import { native } from './native-stdlib.mjs';
 import { ROOT, SHORT } from './sources.mjs';
 
@@ -22,7 +21,6 @@ const PRODUCT = [
   'programs/services/postgres/bridge/thread.ts',
   'cli/orrery.ts',
   'cli/run/run-worker.ts',
-  'cli/standalone-worker.ts',
   'cli/run/file-worker.ts',
   'cli/load/scenario-list.ts',
   'cli/search/search-worker.ts',
@@ -158,7 +156,6 @@ export async function buildEngine(folder) {
     }),
     build({ ...shared, entryPoints: BENCH, chunkNames: join('bench', 'chunks', '[name]-[hash]'), plugins: [native] }),
     writeSubpaths(folder),
-    buildStandalone(folder, { ...shared, plugins: [native] }),
   ]);
   return Object.keys(product.metafile.inputs);
 }

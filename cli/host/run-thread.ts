@@ -20,8 +20,8 @@ const start = (entry: string, options: WorkerOptions = {}): Worker =>
   new Worker(pathToFileURL(inPackage(`dist/cli/${entry}.js`)), options);
 
 /** Starts the thread for a YAML design. */
-export const startDesignThread = (entry: 'run/run-worker' | 'standalone-worker'): Worker =>
-  start(entry, { workerData: FOR_DESIGN, resourceLimits: { maxYoungGenerationSizeMb: YOUNG_GENERATION } });
+export const startDesignThread = (): Worker =>
+  start('run/run-worker', { workerData: FOR_DESIGN, resourceLimits: { maxYoungGenerationSizeMb: YOUNG_GENERATION } });
 
 let early: Worker | undefined;
 
