@@ -24,11 +24,16 @@ export const REPLICAS = field(
     limit: upTo<ReplicaSet>(100, ' replicas', (replicas) => replicas.count),
   },
 );
-const FAILOVER = field('failover', after, 'A replica is promoted when no primary has responded for this time.', {
-  default: '500ms',
-  synonyms: ['failover timeout'],
-  ticks: 'per node',
-});
+const FAILOVER = field(
+  'failover',
+  after,
+  'A replica is promoted when no primary has responded for this time. A primary that restarts sooner resumes, after an outage of at least 500ms.',
+  {
+    default: '500ms',
+    synonyms: ['failover timeout'],
+    ticks: 'per node',
+  },
+);
 const STRICT = field(
   'strict',
   yesOrNo,

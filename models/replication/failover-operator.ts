@@ -16,7 +16,8 @@
  *
  * With `replication`, the operator manages a group with `onReplicaLoss`, whose primary can serve alone. It then starts
  * a failover only if enough nodes respond to finish it. For a synchronous group it stores the in-sync members on its
- * disk and promotes only one of them (in-sync-members.ts).
+ * disk and promotes only one of them (in-sync-members.ts). A primary that restarts before a failover is due resumes in
+ * a new term, as under Patroni, unless a replica has entries that it lost in the crash.
  *
  * This log layout is frozen: stored repros from release 0.1.0 depend on its digests. New models should use `Journal`
  * (storage/journal.ts) or `LogFile` (storage/log-file.ts).
@@ -279,9 +280,31 @@ function* watch(settings: Settings, ctx: OperatorContext): Flow {
     const primary = heard.find(({ id }) => id === ctx.state.primary);
     if (primary !== undefined) yield* recordMembers(primary, settings, ctx);
     const target = yield* advanceSwitchover(eligibleAmong(heard, ctx.state), settings, ctx);
-    if ((due || target !== undefined) && canFailOver(heard, settings, ctx.state))
-      yield* failOver(settings, ctx, target);
+    if (!canFailOver(heard, settings, ctx.state)) continue;
+    if (due || target !== undefined) yield* failOver(settings, ctx, target);
+    else if (settings.replication !== undefined && now - ctx.state.servedAt >= RESUME_AFTER) {
+      const restarted = restartedPrimary(heard, settings, ctx.state);
+      if (restarted !== undefined) yield* failOver(settings, ctx, restarted, true);
+    }
   }
+}
+
+/** The shortest outage after which a primary resumes. It leaves time for a promotion in progress to finish. */
+const RESUME_AFTER = ms(500);
+
+/** Returns the last primary if it responds, has kept its log, and no longer leads. */
+function restartedPrimary(
+  heard: readonly ReplicaStatus[],
+  { nodes }: Settings,
+  state: FailoverOperatorState,
+): string | undefined {
+  const { term, lastPrimary } = state;
+  if (term === 0 || heard.some((one) => one.leads && one.term === term)) return undefined;
+  const eligible = eligibleAmong(heard, state);
+  // An operator that has restarted too must infer the primary. Term 1 belongs to the first node.
+  const inferred = term === 1 ? nodes[0] : heard.length === nodes.length ? freshestOf(eligible) : undefined;
+  const own = eligible.find(({ id }) => id === (lastPrimary || inferred?.id));
+  return own !== undefined && heard.every(({ last }) => last.term <= own.last.term) ? own.id : undefined;
 }
 
 /** An operator that reaches no node knows nothing about the primary, so that time does not count as an outage. */
@@ -354,8 +377,8 @@ function* orNothing<T>(asked: Waitable<T>): Flow<T | undefined> {
   }
 }
 
-/** `target` is the node that a planned switchover prefers. */
-function* failOver(settings: Settings, ctx: OperatorContext, target?: string): Flow {
+/** `target` is the node that wins a tie. If it `isRequired`, no node is promoted without its response. */
+function* failOver(settings: Settings, ctx: OperatorContext, target?: string, isRequired = false): Flow {
   const { timeout, nodes } = settings;
   // The first node may start term 1 by itself without the operator noticing.
   const least = settings.replication === undefined ? 1 : 2;
@@ -367,7 +390,7 @@ function* failOver(settings: Settings, ctx: OperatorContext, target?: string): F
   );
   const fenced = eligibleAmong(answered, ctx.state);
   const needed = answersNeeded(settings, ctx.state);
-  if (fenced.length < needed) {
+  if (fenced.length < needed || (isRequired && !fenced.some(({ id }) => id === target))) {
     ctx.note(`only ${fenced.length} of ${nodes.length} nodes responded: no promotion`);
     return;
   }
