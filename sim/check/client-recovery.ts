@@ -67,7 +67,7 @@ function ofPart(part: Recovery, whole: Recovery): Recovery {
 }
 
 function outcomeOf(recovery: Recovery, { outages }: Meters): RecoveryOutcome {
-  const longestOutageUs = outages.finish();
+  const longestOutageUs = outages.finish(recovery.status === 'recovered' ? recovery.time : 0);
   const outage = longestOutageUs === undefined ? {} : { longestOutageUs };
   if (recovery.status === 'not measured') return { timeUs: null, ...recovery, ...outage };
   return recovery.status === 'recovered'

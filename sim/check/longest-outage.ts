@@ -33,6 +33,8 @@ interface Episode extends Sample {
 const MIN_GAP: Micros = s(1);
 /** A series of successes ends an outage if the logarithm of its probability within the outage is below this. */
 const UNLIKELY = -7;
+/** The number of successes without a failure which shows that a class does not fail at random. */
+const MIN_SUCCESSES = 15;
 
 export class OutageMeter {
   private readonly span: RecoverySpan;
@@ -65,11 +67,25 @@ export class OutageMeter {
     this.followFailures(at, isOk);
   }
 
-  /** Returns undefined if requests only failed even before the first fault. */
-  finish(): Micros | undefined {
+  /**
+   * Returns undefined if requests only failed even before the first fault. `degradedFor` is the time after the faults
+   * for which goodput was below its target. It shows an outage even if the failures alone are too few.
+   */
+  finish(degradedFor: Micros): Micros | undefined {
     this.endStall();
     this.endEpisode();
-    if (this.doubtful !== undefined) this.confirm(this.doubtful);
+    const { doubtful } = this;
+    if (doubtful !== undefined && !this.confirm(doubtful)) {
+      // The only failures of the run are consecutive, and begin with the faults.
+      const isCaused =
+        doubtful.isFirst &&
+        doubtful.ok === 0 &&
+        doubtful.failed === this.usual.failed &&
+        this.usual.ok >= MIN_SUCCESSES;
+      if (isCaused || (degradedFor > 0 && this.longest === 0))
+        this.longest = Math.max(this.longest, doubtful.until - doubtful.from);
+    }
+    this.longest ||= degradedFor;
     return this.hasFailedFromStart && this.usual.ok === 0 ? undefined : Math.round(this.longest);
   }
 

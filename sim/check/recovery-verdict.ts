@@ -84,7 +84,7 @@ export function followGoodput(
       const isMeasurable = view.firstFaultAt !== undefined && startOf(view) !== undefined;
       const parts = isMeasurable ? classes.parts().map(([, part]) => part) : [];
       const sinks = [classes.whole, ...parts.filter((part) => isRelevant(view, part, classes.whole))];
-      all = sinks.map((sink) => ({ sink, verdict: evaluate(view, target, sink, notBefore) }));
+      all = sinks.map((sink) => ({ sink, verdict: evaluate(view, target, sink, classes.whole, notBefore) }));
       return worstOf(all);
     },
     withoutFaults: (faultless) =>
@@ -137,7 +137,7 @@ function worstOf(all: readonly Evaluated[]): Verdict {
 }
 
 /** Recovery time counts from `notBefore` if that is later than the end of the faults. */
-function evaluate(view: RunView, target: Target, sink: Goodput, notBefore: Micros = 0): Verdict {
+function evaluate(view: RunView, target: Target, sink: Goodput, whole: Goodput, notBefore: Micros = 0): Verdict {
   const { firstFaultAt, end } = view;
   const { name, within, share, cause } = target;
   const start = startOf(view);
@@ -154,6 +154,9 @@ function evaluate(view: RunView, target: Target, sink: Goodput, notBefore: Micro
     };
   }
   const { status, observedUntil, baselineGoodput } = recovery;
+  // The last request of a rare class can be long before the end of the load.
+  const overall = whole.finish(view);
+  const loadEnd = overall.status === 'not measured' ? observedUntil : overall.observedUntil;
   const from = Math.max(start, notBefore);
   const time = from === start ? recovery.time : Math.max(0, start + recovery.time - from);
   const goal = `${percentText(share)} of its baseline of ${baselineGoodput.toFixed(1)}/s`;
@@ -170,7 +173,10 @@ function evaluate(view: RunView, target: Target, sink: Goodput, notBefore: Micro
   }
   const isStuck = sink.firstPendingAt <= from + time;
   if (time <= within && !(isStuck && observedUntil > from + within)) {
-    const why = `the load ends less than ${durationText(within)} after the last ${cause}, before goodput is back; make the run longer`;
+    const why =
+      observedUntil <= from + within && loadEnd > from + within
+        ? 'goodput was not back at the last of these requests, which was before the deadline; raise their rate'
+        : `the load ends less than ${durationText(within)} after the last ${cause}, before goodput is back; make the run longer`;
     return notEvaluated({ name, kind: 'slo' }, why);
   }
   const deadline = from + within;
@@ -181,7 +187,7 @@ function evaluate(view: RunView, target: Target, sink: Goodput, notBefore: Micro
     wanted: perSecond(sink.demandAfter),
     service: outageLevel(recovery),
   };
-  const sentence = `${subject} ${violationText({ ...recovery, time }, goal, from, target)}`;
+  const sentence = `${subject} ${violationText({ ...recovery, time, observedUntil: loadEnd }, goal, from, target)}`;
   const witness = { sentence, at: deadline, operations: [], facts };
   return { ...base, status: 'violated', message: sentence, witness, measured };
 }
@@ -240,8 +246,9 @@ function unlessCausedByFaults(
   if (anyway.status === 'not measured' || (anyway.status === 'recovered' && anyway.time <= within)) return undefined;
   if (anyway.status === 'recovered') {
     const narrowed = withoutSharedOutages(view, requests, within);
-    const sink = foldGoodput(narrowed, target)().get(of);
-    const otherwise = sink && evaluate(narrowed, target, sink);
+    const classes = foldGoodput(narrowed, target)();
+    const sink = classes.get(of);
+    const otherwise = sink && evaluate(narrowed, target, sink, classes.whole);
     if (otherwise !== undefined && otherwise.status !== 'undecided') return otherwise;
   }
   const without = successesFrom(requests, from + within);

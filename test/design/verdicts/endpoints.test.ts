@@ -11,6 +11,7 @@ import {
   ConfigError,
   crash,
   faultImpact,
+  parseDuration,
   run,
   s,
   schedule,
@@ -52,6 +53,22 @@ describe('recovery', () => {
     expect(clientTable(summary).rows).toHaveLength(3);
     const [lines] = summaryBlocks(summary, { dim: String });
     expect(lines.filter(({ length }) => length > 120)).toEqual([]);
+  });
+
+  test('reports the end of the whole load for a rare endpoint', () => {
+    const result = runDesign(shop({ faults: '{ crash: bank, at: 5s }' }));
+    const [, time] = /ended, after (\S+)/.exec(verdictOf(result, 'recovery').message);
+    expect(5 + parseDuration(time, 'time') / s(1)).toBeCloseTo(result.operations.at(-1).completedAt / s(1), 2);
+  });
+
+  test('has an outage beside it if a rare endpoint fails only twice', () => {
+    const options = { rate: 20, pay: 10 };
+    const [first, second] = runDesign(shop(options)).operations.filter(
+      ({ endpoint, invokedAt }) => endpoint === 'pay' && invokedAt > s(5),
+    );
+    const length = second.invokedAt - first.invokedAt;
+    const faults = `{ crash: bank, at: ${first.invokedAt}us, for: ${length + 5_000}us }`;
+    expect(runDesign(shop({ ...options, faults })).recovery[0].longestOutageUs).toBe(length);
   });
 
   test('is the same if the run drops its history', () => {
@@ -141,9 +158,9 @@ describe('the SLO grammar', () => {
 
   test.each([
     ['p99 <= 200ms', 'latency.p99 <= 200ms'],
-    ['95% within 1s for users', 'users/latency.p95<=1s'],
+    ['95% within 1s for users', 'latency.p95<=1s for users'],
     ['availability: 99.9%', 'ok >= 0.999'],
-    ['success rate at least 50% for users', 'users/availability >= 0.5'],
+    ['success rate at least 50% for users', 'ok >= 0.5 for users'],
   ])('reads %s as %s, in a flag and in a design', (...texts) => {
     expect(objectivesOf(texts[0])).toEqual(objectivesOf(texts[1]));
     const [first, second] = texts.map((text) => runDesign(shop({ rate: 2, checks: `"${text}"` })));
