@@ -1,6 +1,7 @@
 /** The machines of a design: how many each component has, how available they are, and what they cost. */
 import type { ComponentInstances, Micros } from '../sim/index.ts';
 import { repaired } from '../models/estimates/availability.ts';
+import { EMBEDDED } from './components/load-balancer.ts';
 import type { Design, Values } from './core/design.ts';
 import { valueOf } from './core/field.ts';
 import { coresOf, COST, MTBF, MTTR } from './framework/standard-fields.ts';
@@ -21,7 +22,7 @@ export interface ComponentMachines extends ComponentInstances {
   readonly zones: readonly string[];
 }
 
-/** Returns the machines of every component except client groups, control planes and spare instances. `params` selects variants and overrides fields. */
+/** Returns the machines of every component except client groups, control planes, embedded load balancers and spare instances. `params` selects variants and overrides fields. */
 export const machinesOf = (design: Design, params: Values = {}): readonly ComponentMachines[] => {
   const components = expandComponents(withParams(design, params));
   const repairs = monitoredRepairs(components);
@@ -34,6 +35,7 @@ export const machinesOf = (design: Design, params: Values = {}): readonly Compon
   );
   return [...components.values()]
     .filter(({ name, type }) => type.clients === undefined && !controlPlanes.has(name))
+    .filter((component) => !valueOf(component, EMBEDDED))
     .map((component) => machinesIn(component, repairs.get(component.name) ?? Infinity));
 };
 

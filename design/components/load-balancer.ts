@@ -15,14 +15,14 @@ import { MAX_DURATION } from '../core/limits.ts';
 import { either, mapped, record, yesForDefaults } from '../core/record-types.ts';
 import { ABSENT, never, none, unlimited } from '../core/special-values.ts';
 import { term } from '../core/terms.ts';
-import { count, countFromZero, every, oneOf, percent, period } from '../core/value-types.ts';
+import { count, countFromZero, every, nameList, oneOf, percent, period, yesOrNo } from '../core/value-types.ts';
 import { PREFER } from '../framework/call-fields.ts';
 import { CALL_TIMEOUT, RETRIES } from '../framework/calls.ts';
 import { isControlled } from '../framework/controller.ts';
 import { distancesTo, localityWarnings, missingLocation } from '../framework/locality.ts';
-import { INSTANCES, timeoutField } from '../framework/standard-fields.ts';
+import { COST, INSTANCES, MTBF, timeoutField } from '../framework/standard-fields.ts';
 import type { Component, ComponentType } from '../framework/component-type.ts';
-import { asNode, defined, refsOf } from '../framework/site.ts';
+import { asNode, componentName, defined, refsOf, type Site } from '../framework/site.ts';
 import { pathTo, problemIf, type Inconsistency, type Validation } from '../framework/validation.ts';
 import { hasLocalSessions } from './server.ts';
 
@@ -89,6 +89,19 @@ const SLOW_START = field(
   },
 );
 
+const BACKUP = field(
+  'backup',
+  nameList,
+  'The callees that get requests only while no other backend is available, as in nginx.',
+  { absent: 'none' },
+);
+export const EMBEDDED = field(
+  'embedded',
+  yesOrNo,
+  'Whether it is part of its callers, like an nginx `upstream`. It is then no machine, and `weak-points` and searches do not fail it.',
+  { default: 'no' },
+);
+
 const CONSECUTIVE_ERRORS = field(
   'consecutive errors',
   count,
@@ -123,7 +136,8 @@ const OUTLIER_DETECTION = field(
 function passiveOptions(component: Component, backends: number): Pick<LoadBalancerOptions<never, never>, 'passive'> {
   const values = valueOf(component, OUTLIER_DETECTION);
   // The preferred backends may be the majority, and traffic leaves them only if they can all be ejected.
-  if (values === undefined) return isSet(component, PREFER) ? { passive: { maxEjected: 1 } } : {};
+  if (values === undefined)
+    return isSet(component, PREFER) || isSet(component, BACKUP) ? { passive: { maxEjected: 1 } } : {};
   if (values['isOff'] === true && Object.keys(values).length === 1) return { passive: false };
   const ejectFor = valueOf({ values }, EJECTION_TIME);
   return {
@@ -169,6 +183,38 @@ function localityProblems(component: Component, design: Validation): readonly In
   ];
 }
 
+function backupProblems(component: Component, design: Validation): readonly Inconsistency[] {
+  const path = pathTo(component, BACKUP);
+  const callees = component.calls.map(({ to }) => to);
+  return design.valuesOf(component, BACKUP).flatMap((names) => [
+    ...names.flatMap((name) =>
+      problemIf(!callees.includes(name), path, `"${name}" is not a backend; add it to \`calls\``),
+    ),
+    ...problemIf(
+      callees.every((name) => names.includes(name)),
+      path,
+      'every backend is a backup; leave at least one out',
+    ),
+    ...problemIf(
+      design.valuesOf(component, PREFER).length > 0,
+      path,
+      '`prefer` also ranks the backends; remove one of the two',
+    ),
+  ]);
+}
+
+function backupPriorities(
+  component: Component,
+  callees: readonly Component[],
+  site: Site,
+): LoadBalancerOptions<never, never>['priorities'] {
+  const names = valueOf(component, BACKUP);
+  if (names === undefined) return undefined;
+  const levels = callees.flatMap((one) => refsOf(site, one.name).map(() => Number(names.includes(componentName(one)))));
+  // With this factor, one available backend keeps all the load on its level.
+  return { levels, overProvisioning: levels.length };
+}
+
 export const LOAD_BALANCER: ComponentType = {
   ...term('load balancer', { key: 'balancer', synonyms: ['lb'] }),
   description: 'Distributes requests over the instances of the components that it calls.',
@@ -185,12 +231,22 @@ export const LOAD_BALANCER: ComponentType = {
     OUTLIER_DETECTION,
     PANIC,
     SLOW_START,
+    BACKUP,
+    EMBEDDED,
   ],
   calls: { count: 'at least one' },
   picksOneCallee: true,
   probes: { needs: () => true, failsOver: true },
   validate: (component, design) => [
     ...localityProblems(component, design),
+    ...backupProblems(component, design),
+    ...[COST, MTBF].flatMap((one) =>
+      problemIf(
+        valueOf(component, EMBEDDED) && isSet(component, one),
+        pathTo(component, one),
+        'an embedded load balancer is no machine; set this on its callers',
+      ),
+    ),
     ...[CHECK_TIMEOUT, UNHEALTHY, HEALTHY].flatMap((one) =>
       problemIf(
         isSet(component, one) &&
@@ -233,7 +289,11 @@ export const LOAD_BALANCER: ComponentType = {
         ...passiveOptions(component, backends.length),
         ...defined({
           discovery: callees.some(isControlled) || undefined,
-          priorities: preference && { levels: distancesTo(callees, preference, site.location) },
+          priorities:
+            preference === undefined
+              ? backupPriorities(component, callees, site)
+              : { levels: distancesTo(callees, preference, site.location) },
+          role: valueOf(component, EMBEDDED) ? 'embedded balancer' : undefined,
           panic: valueOf(component, PANIC),
           failOpen: valueOf(component, PANIC) === 0 ? false : undefined,
           slowStart: window === undefined ? undefined : { window },

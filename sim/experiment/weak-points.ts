@@ -5,12 +5,13 @@
  * Every run has the same seed and one long fault in the middle, and is compared with the baseline run without it. A
  * component is a single point of failure if a client group, one of its endpoints, its reads or its writes are down
  * during the second half of the fault, when a failover has had time to complete. Background jobs are not user requests.
- * Clients and operators are never faulted.
+ * Clients, operators and embedded load balancers are never faulted.
  */
 import { ConfigError } from '../base/errors.ts';
 import { oneOf } from '../base/one-of.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import { durationText, parsePeriod, type Duration, type Micros } from '../base/time.ts';
+import { isExemptRole } from '../faults/nemesis/limits.ts';
 import { clientGroups, userRequests } from '../history/client-groups.ts';
 import { afterFailover, baselineService, defaultWindow, isDown, serviceDuring } from '../run/outage.ts';
 import type { BaselineService, ClassService } from '../run/outage.ts';
@@ -175,7 +176,7 @@ const violatedIn = ({ verdicts }: RunResult): string[] =>
 /** Returns the faults to try for each component and for each shared resource. */
 export function singleFaults(scenario: Scenario, { params, clients, shared }: BaselineRun): readonly InjectedFault[] {
   const { nodes } = topologyOf(scenario, params);
-  const parts = nodes.filter(({ id, role }) => !clients.includes(id) && role !== 'runbook');
+  const parts = nodes.filter(({ id, role }) => !clients.includes(id) && !isExemptRole(role));
   return [
     ...parts.flatMap(({ id }) => faultsAt([id])),
     ...sharedResourceFaults(parts, nodes),

@@ -44,6 +44,8 @@ export interface ConfigFile {
 /** The interchangeable backends to which a proxy sends one class of requests. */
 export interface Route {
   readonly hosts: readonly string[];
+  /** Those of `hosts` that get requests only while the others are unavailable. */
+  readonly backups?: readonly string[];
   /** The file or object that defines the route. */
   readonly source: string;
   readonly name?: string | undefined;

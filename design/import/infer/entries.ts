@@ -77,6 +77,16 @@ export function connectFront(graph: Graph): void {
 const stemOf = ({ name }: Service): string =>
   dashed(name).replace(/-(?:[a-z]|v\d+|blue|green|canary|stable|one|two|three)$|-?\d+$/, '');
 
+/** Only a load balancer can keep a backup idle, so the calls to backups are left out. */
+function stopBalancing(proxy: Service): void {
+  delete proxy.balances;
+  for (const [callee, { isBackup }] of proxy.calls) {
+    if (isBackup !== true || proxy.calls.size === 1) continue;
+    proxy.calls.delete(callee);
+    proxy.guesses.push(`it never uses its backup ${callee.name}; see \`fallback\``);
+  }
+}
+
 /** Decides for each proxy without known routes whether it balances, routes, or only serves files. */
 export function interpretProxies(graph: Graph): void {
   for (const proxy of graph.withRole('proxy')) {
@@ -91,7 +101,7 @@ export function interpretProxies(graph: Graph): void {
     }
     for (const callee of calleesOf(proxy)) if (!backends.includes(callee)) proxy.calls.delete(callee);
     // A load balancer cannot find the node that holds a key.
-    if (!backends.every(servesRequests)) delete proxy.balances;
+    if (!backends.every(servesRequests)) stopBalancing(proxy);
     if (proxy.balances !== undefined || !backends.every(servesRequests)) continue;
     const isSame = (keyOf: (one: Service) => string): boolean => new Set(backends.map(keyOf)).size === 1;
     const hasRoutes = [...proxy.calls.values()].some(({ evidence }) => evidence === 'route');

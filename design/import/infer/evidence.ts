@@ -4,7 +4,16 @@ import { anyWord, dashed, isAuxiliary, isBacking, productIn, productOfImage, typ
 import { workloadOf, type System } from '../base/system.ts';
 import { addressesOf, type Address } from '../base/addresses.ts';
 import { mentionsIn, referencesIn } from '../source/references.ts';
-import { addMentions, calleesOf, guessCall, servesRequests, type Graph, type Mention, type Service } from './graph.ts';
+import {
+  addMentions,
+  groupKey,
+  calleesOf,
+  guessCall,
+  servesRequests,
+  type Graph,
+  type Mention,
+  type Service,
+} from './graph.ts';
 import { routesOf } from './proxy-routes.ts';
 
 const LOCAL = /^(?:localhost|127\.[\d.]+|0\.0\.0\.0|host\.docker\.internal)$|\.localhost$/;
@@ -64,28 +73,22 @@ export class Evidence {
       const members = unique(route.hosts.flatMap((host) => this.resolve(host, proxy))).filter(
         (one) => one !== proxy && !isAuxiliary(one.role),
       );
-      return { route, members };
+      const active = route.hosts.flatMap((host) => (route.backups?.includes(host) ? [] : this.resolve(host, proxy)));
+      const backups = members.filter((one) => !active.includes(one));
+      return { route, members, backups: backups.length < members.length ? backups : [] };
     });
     const distinct = [
-      ...groupBy(routes, ({ members }) =>
-        members.length === 0
-          ? []
-          : [
-              members
-                .map(({ name }) => name)
-                .toSorted()
-                .join(' '),
-            ],
-      ).values(),
+      ...groupBy(routes, ({ members, backups }) => (members.length === 0 ? [] : [groupKey(members, backups)])).values(),
     ];
-    for (const { route, members } of distinct.flatMap((same) => same.slice(0, 1))) {
+    for (const { route, members, backups } of distinct.flatMap((same) => same.slice(0, 1))) {
       const policy = route.leastConnections === true ? 'least connections' : 'round robin';
       const name = route.name ?? route.hosts[0]?.split('.')[0] ?? '';
       const callees =
         distinct.length === 1
           ? members
-          : [this.graph.balancerOf(members, name, `a group of backends in ${route.source}`, policy)];
-      for (const callee of callees) proxy.calls.set(callee, { evidence: 'route', reason: route.source });
+          : [this.graph.balancerOf(members, name, `a group of backends in ${route.source}`, policy, backups)];
+      for (const callee of callees)
+        proxy.calls.set(callee, { evidence: 'route', reason: route.source, isBackup: backups.includes(callee) });
       if (distinct.length === 1) proxy.balances = policy;
     }
     return distinct.length > 0;

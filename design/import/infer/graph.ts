@@ -13,6 +13,8 @@ export interface Call {
   /** Where the evidence was found, or the reason for the guess. */
   readonly reason: string;
   cache?: Service;
+  /** Set if a proxy uses the callee only while its other backends are unavailable. */
+  readonly isBackup?: boolean;
   /** Where the address of a read replica was found, if reads go to replicas. */
   replicaSource?: string | undefined;
   /** Set if the other requests reach the same store by another call. */
@@ -57,6 +59,8 @@ export interface Service {
   nodes: number;
   /** Set if the callees of a proxy are interchangeable. Otherwise, they serve different requests. */
   balances?: 'round robin' | 'least connections';
+  /** Set for a load balancer that is no process of its own. */
+  isEmbedded?: boolean;
 }
 
 /** Names that YAML or a design would read as something else. */
@@ -117,18 +121,18 @@ export class Graph {
     name: string,
     reason: string,
     policy: Service['balances'] = 'round robin',
+    backups: readonly Service[] = [],
   ): Service {
-    const key = members
-      .map((one) => one.name)
-      .toSorted()
-      .join(' ');
+    const key = groupKey(members, backups);
     const known = members.length === 1 ? members[0] : this.balancers.get(key);
     if (known !== undefined) return known;
     const balancer = this.add(workloadOf(this.names.has(name) ? `${name}-balancer` : name), 'proxy', [
       `it stands for ${reason}, and is not a separate process`,
     ]);
     balancer.balances = policy;
-    for (const member of members) balancer.calls.set(member, { evidence: 'route', reason });
+    balancer.isEmbedded = true;
+    for (const member of members)
+      balancer.calls.set(member, { evidence: 'route', reason, isBackup: backups.includes(member) });
     this.balancers.set(key, balancer);
     return balancer;
   }
@@ -162,6 +166,13 @@ export class Graph {
     return (service) => [...calleesOf(service), ...(workers.get(service) ?? [])];
   }
 }
+
+/** Identifies a group of backends, in any order. */
+export const groupKey = (members: readonly Service[], backups: readonly Service[]): string =>
+  members
+    .map((one) => (backups.includes(one) ? `(${one.name})` : one.name))
+    .toSorted()
+    .join(' ');
 
 export const calleesOf = ({ calls }: Service): readonly Service[] => [...calls.keys()];
 

@@ -7,13 +7,27 @@ type Backends = Omit<Route, 'source'>;
 const hostsAt = (text: string, pattern: RegExp): string[] =>
   [...text.matchAll(pattern)].flatMap(([, address = '']) => addressesIn(address, '', true).map(({ host }) => host));
 
+/** `pattern` captures the address and the options of each server. `off` and `backup` are tested on the options. */
+function serversAt(text: string, pattern: RegExp, off: RegExp, backup: RegExp): Backends {
+  const servers = [...text.matchAll(pattern)].flatMap(([, address = '', options = '']) =>
+    off.test(options)
+      ? []
+      : addressesIn(address, '', true).map(({ host }) => ({ host, isBackup: backup.test(options) })),
+  );
+  const active = new Set(servers.filter(({ isBackup }) => !isBackup).map(({ host }) => host));
+  const hosts = servers.map(({ host }) => host);
+  return { hosts, backups: hosts.filter((host) => !active.has(host)) };
+}
+
+const BACKUP = /(?<!\bcookie)\sbackup(?!\S)/;
+
 function nginx(text: string, all: string): readonly Backends[] {
   const upstreams = new Map(
     [...all.matchAll(/\bupstream\s+([\w.-]+)\s*\{([^{}]*)\}/g)].map(([, name = '', body = '']) => [
       name.toLowerCase(),
       {
         name,
-        hosts: hostsAt(body, /\bserver\s+([^\s;]+)(?![^;]{0,200}\bdown\b)[\s;]/g),
+        ...serversAt(body, /\bserver\s+([^\s;]+)([^;]*)/g, /\sdown(?!\S)/, BACKUP),
         leastConnections: body.includes('least_conn'),
       },
     ]),
@@ -35,16 +49,22 @@ const haproxy = (text: string): readonly Backends[] =>
     .slice(1)
     .map((section) => ({
       name: /^\S+/.exec(section)?.[0],
-      hosts: hostsAt(section, /^[ \t]*server(?:-template[ \t]+\S+)?[ \t]+\S+[ \t]+(\S+)/gm),
+      ...serversAt(
+        section,
+        /^[ \t]*server(?:-template[ \t]+\S+)?[ \t]+\S+[ \t]+(\S+)(.*)/gm,
+        /\s(?:disabled|weight\s+0)(?!\S)/,
+        BACKUP,
+      ),
       leastConnections: section.includes('leastconn'),
     }));
 
 const caddy = (text: string): readonly Backends[] =>
   [...text.matchAll(/^[ \t]*(?:reverse_proxy|php_fastcgi)[ \t]([^{\n]*)(\{[^{}]*)?/gm)].map(
-    ([, line = '', block = '']) => ({
-      hosts: [...addressesIn(line, '', true).map(({ host }) => host), ...hostsAt(block, /^[ \t]*to[ \t](.*)/gm)],
-      leastConnections: block.includes('least_conn'),
-    }),
+    ([, line = '', block = '']) => {
+      const hosts = [...addressesIn(line, '', true).map(({ host }) => host), ...hostsAt(block, /^[ \t]*to[ \t](.*)/gm)];
+      const backups = /\blb_policy\s+first\b/.test(block) ? hosts.filter((host) => host !== hosts[0]) : [];
+      return { hosts, backups, leastConnections: block.includes('least_conn') };
+    },
   );
 
 /** Returns one route for each section of a YAML or TOML file that starts with `start`. */
@@ -55,9 +75,14 @@ const sections = (text: string, start: RegExp, address: RegExp): readonly Backen
     .map((section) => ({ hosts: hostsAt(section, address) }));
 
 function apache(text: string): readonly Backends[] {
-  const members = hostsAt(text, /^[ \t]*BalancerMember[ \t]+(\S+)/gm);
+  const members = serversAt(
+    text,
+    /^[ \t]*BalancerMember[ \t]+(\S+)(.*)/gm,
+    /\sstatus=\+?[a-z]*[dsn]/i,
+    /\s(?:status=\+?[a-z]*[hr]|lbset=[1-9])/i,
+  );
   const single = hostsAt(text, /^[ \t]*ProxyPass(?:Match)?[ \t]+(?:\S+[ \t]+)?("?(?:http|ws|ajp|fcgi)\S+)/gm);
-  return [{ hosts: members }, ...single.map((host) => ({ hosts: [host] }))];
+  return [members, ...single.map((host) => ({ hosts: [host] }))];
 }
 
 export function routesOf(workload: Workload): readonly Route[] {

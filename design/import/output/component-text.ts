@@ -63,8 +63,14 @@ function cpuLines({ cores, cpu, serviceTime }: Size): readonly string[] {
 
 function balancerFields(service: Service, sizing: Sizing): readonly string[] {
   const timeout = timeoutFor(calleesOf(service).map(sizing.of));
+  const backups = [...service.calls].flatMap(([{ name }, { isBackup }]) => (isBackup === true ? name : []));
   return [
     ...instanceLines(sizing.of(service)),
+    ...entry('embedded', service.isEmbedded === true ? 'yes' : undefined),
+    ...entry(
+      'backup',
+      backups.length > 0 && backups.length < service.calls.size ? `[${backups.join(', ')}]` : undefined,
+    ),
     ...entry('policy', service.balances === 'round robin' ? undefined : service.balances),
     ...entry('timeout', timeout && formatMillis(timeout), 'guess'),
   ];

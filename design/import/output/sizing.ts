@@ -176,7 +176,8 @@ function assignShares(
 ): number {
   const isChoice = (one: Service): boolean =>
     service.balances !== undefined || service.role === 'broker' || routes.has(one);
-  const choices = next.filter(isChoice).length;
+  // A backup takes no load from the other backends, and is sized like one of them.
+  const choices = next.filter((one) => isChoice(one) && service.calls.get(one)?.isBackup !== true).length || 1;
   const natural = (one: Service): number => (isChoice(one) ? 1 / choices : 1);
   const total = (shareOf: (one: Service) => number): number =>
     next.reduce((sum, one) => sum + shareOf(one) * (fanOut.get(one) ?? 1), 1);

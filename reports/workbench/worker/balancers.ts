@@ -12,7 +12,8 @@ export const ejectionsCheck = (log: EjectionLog): Check => ({
   name: EJECTIONS,
   kind: 'always',
   promise: 'nothing',
-  watches: ({ nodes }) => nodes.filter(({ role }) => role === 'balancer').map(({ id }) => id),
+  watches: ({ nodes }) =>
+    nodes.filter(({ role }) => role === 'balancer' || role === 'embedded balancer').map(({ id }) => id),
   begin: (view) => ({
     handled(balancer) {
       for (const { id, ejectedUntil, up } of backendsOf(balancer.state) ?? [])

@@ -19,7 +19,7 @@ export interface NemesisLimits {
    * The fault families that may target each role. Roles that are not listed may be targeted by all families. Entries
    * are merged with the default, role by role.
    * @defaultValue The role `client` is limited to `pause`, `slow`, `clock`, `load` and the network families. The role
-   * `runbook`, which stands for a human operator, is exempt.
+   * `runbook`, which stands for a human operator, is exempt, and so is `embedded balancer`.
    */
   readonly roles?: Readonly<Record<string, readonly FaultFamily[]>>;
   /**
@@ -106,7 +106,12 @@ const NETWORK: readonly FaultFamily[] = ['partition', 'clog', 'delay', 'loss', '
 export const DEFAULT_ROLES: Readonly<Record<string, readonly FaultFamily[]>> = {
   client: [...NETWORK, 'pause', 'slow', 'clock', 'load'],
   runbook: [],
+  'embedded balancer': [],
 };
+
+/** Returns whether the nodes of a role stand for something that cannot fail by itself. */
+export const isExemptRole = (role: string): boolean =>
+  Object.hasOwn(DEFAULT_ROLES, role) && DEFAULT_ROLES[role]?.length === 0;
 
 /** The limits for one topology, with all defaults filled in. */
 export interface ResolvedLimits {

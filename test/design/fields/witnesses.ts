@@ -157,6 +157,8 @@ export const COMPONENT_WITNESSES: Witnesses = {
 
   prefer: ['null, same region', 'it: { region: a }, it-next: { region: [a, b] }'],
   policy: ['round robin, random'],
+  backup: ['null, spare', 'it: { calls: { spare: {} } }, spare: { type: server }'],
+  embedded: [SWITCH],
   retries: ['0, 2', 'it-next: { service time: 100ms, max queue: 0 }'],
   'health check': ['50ms, 500ms'],
   ...under('', BALANCER_CHECKS, {
