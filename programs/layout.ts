@@ -1,8 +1,8 @@
 /** Expands the entries of a `machines()` call into machines: a service or a program with instances can have several. */
 import { ConfigError, type NodeRef, type World } from '../sim/index.ts';
-import type { ProgramState } from './machine/state.ts';
-import type { KnownMachines } from './network/options.ts';
-import { isService, type ServiceMachine, type ServicePlace } from './services/base/service.ts';
+import type { ProgramState } from './os/machine/state.ts';
+import type { KnownMachines } from './os/network/options.ts';
+import { isService, type ServiceMachine, type ServicePlace } from '../services/base/service.ts';
 
 export type Entry<P> =
   | { readonly key: string; readonly program: P }

@@ -1,8 +1,8 @@
 /** The options of `machines()` that apply to all its machines. */
 import { checkOptions, ConfigError, type Duration, type OptionFields } from '../sim/index.ts';
-import { idleTimeoutsFrom, namesFrom, type DnsNameOptions, type KnownMachines } from './network/options.ts';
-import { parseIsoDate } from './runtime/iso-date.ts';
-import type { Settings } from './runtime/settings.ts';
+import { idleTimeoutsFrom, namesFrom, type DnsNameOptions, type KnownMachines } from './os/network/options.ts';
+import { parseIsoDate } from './os/base/iso-date.ts';
+import type { Settings } from './os/base/settings.ts';
 
 export interface MachinesOptions {
   /**

@@ -10,22 +10,23 @@ import {
   type World,
   type WorldBuilder,
 } from '../sim/index.ts';
-import type { Recording } from './history/recorder.ts';
+import type { Recording } from './os/base/recorder.ts';
 import { layoutOf, type Entry, type Layout } from './layout.ts';
-import type { LoadGenerator } from './load/options.ts';
-import { isLoadGenerator, placeGenerator, placeServer, type Placement } from './load/placement.ts';
-import { programActor } from './machine/actor.ts';
-import type { ProgramWorld } from './machine/incarnation.ts';
-import type { ProgramProtocol, ProgramState } from './machine/state.ts';
+import type { LoadGenerator } from './clients/load/options.ts';
+import { isLoadGenerator, placeGenerator, placeServer, type Placement } from './clients/load/placement.ts';
+import { programActor } from './os/machine/actor.ts';
+import type { ProgramWorld } from './os/machine/incarnation.ts';
+import type { ProgramProtocol, ProgramState } from './os/machine/state.ts';
 import { epochFrom, settingsFrom, type MachinesOptions } from './machines-options.ts';
-import { startOf, type StartOptions } from './project/program.ts';
-import { activityListeners } from './realm/activity.ts';
-import type { Program } from './runtime/program.ts';
-import { placeService } from './services/base/placement.ts';
-import type { Service } from './services/base/service.ts';
+import { startOf, type StartOptions } from './node/project/program.ts';
+import { activityListeners } from './os/base/activity.ts';
+import type { Program } from './os/base/program.ts';
+import { placeService } from '../services/base/placement.ts';
+import type { Service } from '../services/base/service.ts';
 import { inStartOrder } from './start-order.ts';
-import { maskedPath } from './steps/masks.ts';
-import { trafficWatchers } from './steps/traffic.ts';
+import { maskedPath } from './os/protocols/masks.ts';
+import { trafficWatchers } from './clients/steps/traffic.ts';
+import { runtime } from './node/launch.ts';
 
 export interface ProgramOptions extends StartOptions {
   /**
@@ -108,22 +109,23 @@ export const machinesIn =
     const nodes = Object.fromEntries(names.map((name) => [name, world.ref<ProgramProtocol>(name)]));
     const placed = placementsOf(layout, folder);
     const addresses = Object.fromEntries(names.map((name, i) => [name, addressOf(i)]));
-    const park: ProgramWorld = {
+    const cluster: ProgramWorld = {
       world: world as World,
       programs: Object.fromEntries(placed.map(({ name, program }) => [name, program])),
       addresses,
       nodes,
       settings: { ...settingsFrom(options, layout.known, layout.names), successorOf: successorsIn(layout) },
+      runtime,
       running: new Map(),
       watcherOf: trafficWatchers(world as World, addresses),
     };
     const refOf = (name: string): NodeRef<ProgramProtocol> => nodes[name] as NodeRef<ProgramProtocol>;
     const groupOf = groupsIn(layout);
     for (const { name, node, adapt } of placed) {
-      const own = inStartOrder(adapt(programActor(park, name)), name, layout, world as World);
+      const own = inStartOrder(adapt(programActor(cluster, name)), name, layout, world as World);
       world.node(refOf(name), { ...componentOf(name, layout), ...node, actor: { ...own, ...groupOf(name) } });
       (world as World).named(name).nameOfFile = (log, isExact) => {
-        const path = park.running.get(name)?.storage.paths?.get(log);
+        const path = cluster.running.get(name)?.storage.paths?.get(log);
         return isExact === true && path !== undefined ? path : maskedPath(path ?? log);
       };
     }

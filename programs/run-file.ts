@@ -10,8 +10,8 @@ import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Worker } from 'node:worker_threads';
 import { checkOptions, ConfigError, type OptionFields, type RunOptions, type RunResult } from '../sim/index.ts';
-import { inBuild } from './node/in-build.ts';
-import { NODE_FLAGS } from './realm/internals.ts';
+import { inBuild } from './os/base/in-build.ts';
+import { NODE_FLAGS } from './node/realm/internals.ts';
 
 export interface RunFileOptions extends Pick<RunOptions, 'params' | 'faults' | 'noise' | 'record' | 'legacyPrograms'> {
   /**

@@ -8,7 +8,7 @@ import {
   type World,
 } from '../sim/index.ts';
 import type { Layout } from './layout.ts';
-import type { ProgramProtocol, ProgramState } from './machine/state.ts';
+import type { ProgramProtocol, ProgramState } from './os/machine/state.ts';
 
 type ProgramActor = Actor<ProgramState, ProgramProtocol> & Partial<ReportsStartUp>;
 

@@ -18,7 +18,7 @@ const PRODUCT = [
   'scenarios/index.ts',
   'reports/index.ts',
   'programs/index.ts',
-  'programs/services/postgres/bridge/thread.ts',
+  'services/postgres/bridge/thread.ts',
   'cli/orrery.ts',
   'cli/run/run-worker.ts',
   'cli/run/file-worker.ts',

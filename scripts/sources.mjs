@@ -21,6 +21,7 @@ const FOLDERS = [
   'scenarios',
   'reports',
   'programs',
+  'services',
   'cli',
   'bench',
   'scripts',

@@ -5,7 +5,7 @@
 import { spawnSync } from 'node:child_process';
 import { inPackage } from '../../cli/host/package-paths.ts';
 import type { MaelstromOptions } from '../../programs/maelstrom/options.ts';
-import { NODE_FLAGS } from '../../programs/realm/internals.ts';
+import { NODE_FLAGS } from '../../programs/node/realm/internals.ts';
 import { run } from '../../sim/index.ts';
 import type { Line, Row } from '../base/row.ts';
 import { spreadOf } from '../base/statistics.ts';

@@ -1,8 +1,8 @@
 /** Compares the CPU time of resetting PostgreSQL with that of a schedule that starts PGlite on a machine. */
 import { execFileSync } from 'node:child_process';
 import { inPackage } from '../../cli/host/package-paths.ts';
-import { NODE_FLAGS } from '../../programs/realm/internals.ts';
-import { findBinaries } from '../../programs/services/postgres/cluster/binaries.ts';
+import { NODE_FLAGS } from '../../programs/node/realm/internals.ts';
+import { findBinaries } from '../../services/postgres/cluster/binaries.ts';
 import type { Line, Row } from '../base/row.ts';
 import { perRound, spreadOf } from '../base/statistics.ts';
 import type { ResetCosts } from './postgres-reset.ts';

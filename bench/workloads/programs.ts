@@ -5,7 +5,7 @@
  */
 import { execFileSync } from 'node:child_process';
 import { inPackage } from '../../cli/host/package-paths.ts';
-import { NODE_FLAGS } from '../../programs/realm/internals.ts';
+import { NODE_FLAGS } from '../../programs/node/realm/internals.ts';
 import type { RequestCosts } from './program-requests.ts';
 import type { Line, Row } from '../base/row.ts';
 import { perRound, spreadOf } from '../base/statistics.ts';

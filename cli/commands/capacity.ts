@@ -2,7 +2,7 @@
  * `orrery capacity`: finds the highest load that meets the SLOs. Exits with code 1 if even the lowest load misses them.
  */
 import { capacity, type Capacity, type Probe } from '../../sim/index.ts';
-import { inOwnTurn } from '../../programs/realm/own-turn.ts';
+import { inOwnTurn } from '../../programs/node/realm/own-turn.ts';
 import { capacityPage, capacityText, experimentCsv } from '../../reports/index.ts';
 import { ExitCode } from '../host/exit-codes.ts';
 import { withSlos } from '../experiment/objectives.ts';

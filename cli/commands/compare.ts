@@ -1,6 +1,6 @@
 /** `orrery compare`: compares two designs, using common random numbers. */
 import { compareDesigns } from '../../sim/index.ts';
-import { inOwnTurn } from '../../programs/realm/own-turn.ts';
+import { inOwnTurn } from '../../programs/node/realm/own-turn.ts';
 import { comparisonPage, comparisonText, experimentCsv } from '../../reports/index.ts';
 import { ExitCode } from '../host/exit-codes.ts';
 import { deliver, experimentJson, outputTargetsOf } from '../experiment/output.ts';

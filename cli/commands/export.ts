@@ -12,7 +12,7 @@ import {
   type Scenario,
   type TraceOptions,
 } from '../../sim/index.ts';
-import { inOwnTurn } from '../../programs/realm/own-turn.ts';
+import { inOwnTurn } from '../../programs/node/realm/own-turn.ts';
 import { chromeTrace, metricsCsv, shivizLog } from '../../reports/index.ts';
 import { otlpParts } from '../../reports/exports/otlp-spans.ts';
 import { ExitCode } from '../host/exit-codes.ts';

@@ -1,7 +1,7 @@
 /** `orrery go build`: compiles a Go package to a .wasm file that `machines()` can run without Go. */
 import { readFileSync, statSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
-import { goBinaryFor } from '../../programs/go/build.ts';
+import { goBinaryFor } from '../../programs/wasi/go/build.ts';
 import { ConfigError } from '../../sim/index.ts';
 import type { GoArguments } from '../args/go-options.ts';
 import { ExitCode } from '../host/exit-codes.ts';

@@ -1,11 +1,11 @@
 /** `orrery init --from`: writes a scenario that runs the services of a Compose project. It never overwrites a file. */
 import { lstatSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
-import { LUA_PACKAGE, LUA_PACKAGE_VERSION } from '../../programs/services/redis/lua/binary.ts';
+import { LUA_PACKAGE, LUA_PACKAGE_VERSION } from '../../services/redis/lua/binary.ts';
 import { ConfigError } from '../../sim/index.ts';
-import { planOf } from '../from-compose/plan.ts';
-import { readContainers } from '../from-compose/containers.ts';
-import { noteText, scenarioText } from '../from-compose/scenario-text.ts';
+import { planOf } from '../../programs/compose/plan.ts';
+import { readContainers } from '../../programs/compose/containers.ts';
+import { noteText, scenarioText } from '../../programs/compose/scenario-text.ts';
 import { ExitCode } from '../host/exit-codes.ts';
 import { checkWritable, readText, writeAtomically } from '../host/files.ts';
 import type { Terminal } from '../host/terminal.ts';

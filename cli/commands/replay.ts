@@ -1,7 +1,7 @@
 /** `orrery replay`: reruns a repro and reports whether the run is identical. */
 import { dirname, join, relative, resolve } from 'node:path';
 import { replay } from '../../sim/index.ts';
-import { inOwnTurn } from '../../programs/realm/own-turn.ts';
+import { inOwnTurn } from '../../programs/node/realm/own-turn.ts';
 import type { RunEntry } from '../../reports/formats/entry.ts';
 import { changedUses } from '../load/uses.ts';
 import { printable } from '../../reports/base/markup.ts';

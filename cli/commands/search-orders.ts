@@ -2,7 +2,7 @@
 import { dirname, join } from 'node:path';
 import { Chalk } from 'chalk';
 import { readParams, type OrderFinding } from '../../sim/index.ts';
-import { inOwnTurn } from '../../programs/realm/own-turn.ts';
+import { inOwnTurn } from '../../programs/node/realm/own-turn.ts';
 import { orderText, type OrderEntry } from '../../reports/index.ts';
 import { changedParams } from '../load/command-text.ts';
 import { Exit, ExitCode } from '../host/exit-codes.ts';

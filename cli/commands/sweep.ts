@@ -1,6 +1,6 @@
 /** `orrery sweep`: runs every combination of parameter values, each with the same set of seeds. */
 import { stabilitySweep, sweepPoints, type SweepPoint } from '../../sim/index.ts';
-import { inOwnTurn } from '../../programs/realm/own-turn.ts';
+import { inOwnTurn } from '../../programs/node/realm/own-turn.ts';
 import { experimentCsv, sweepPage, sweepText } from '../../reports/index.ts';
 import { ExitCode } from '../host/exit-codes.ts';
 import { parseGridArguments } from '../args/parse-grid.ts';

@@ -3,7 +3,7 @@
  * a single point of failure.
  */
 import { availableParallelism } from 'node:os';
-import { inOwnTurn } from '../../programs/realm/own-turn.ts';
+import { inOwnTurn } from '../../programs/node/realm/own-turn.ts';
 import {
   bySeverity,
   ConfigError,

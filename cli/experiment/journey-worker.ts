@@ -1,5 +1,5 @@
 /** The worker thread of `orrery journey`. The pool starts it and gives it one step at a time. */
-import { inOwnTurn } from '../../programs/realm/own-turn.ts';
+import { inOwnTurn } from '../../programs/node/realm/own-turn.ts';
 import { machinesOf, scenarioOf, type Design, type ComponentMachines } from '../../design/index.ts';
 import { ConfigError, measureAvailability, SimulationError, type DataCentre, type Scenario } from '../../sim/index.ts';
 import { mapOf, type JourneyStep } from '../../reports/index.ts';

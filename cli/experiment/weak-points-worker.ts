@@ -1,6 +1,6 @@
 /** The worker thread of `orrery weak-points`. The pool starts it and gives it one fault at a time. */
 import { Tinypool } from 'tinypool';
-import { inOwnTurn } from '../../programs/realm/own-turn.ts';
+import { inOwnTurn } from '../../programs/node/realm/own-turn.ts';
 import {
   ConfigError,
   faultImpact,

@@ -28,7 +28,7 @@ export function isNewNotice(line: string): boolean {
 export async function ensureNodeFlags(): Promise<void> {
   if (!restarts) return;
   // Imported lazily: every command loads this file, and that module pulls in the whole engine.
-  const { hasInternals, NODE_FLAGS } = await import('../../programs/realm/internals.ts');
+  const { hasInternals, NODE_FLAGS } = await import('../../programs/node/realm/internals.ts');
   if (hasInternals()) return;
   const { spawn } = await import('node:child_process');
   const args = [...process.execArgv, ...NODE_FLAGS, ...process.argv.slice(1)];

@@ -1,5 +1,5 @@
 /** Follows the progress of a run for its wall-clock timeout. */
-import { activityListeners, type ActivityListener } from '../../programs/realm/activity.ts';
+import { activityListeners, type ActivityListener } from '../../programs/os/base/activity.ts';
 import { World } from '../../sim/index.ts';
 
 /** A program that stays in one callback for this many milliseconds never yields. Loading modules can take many seconds. */

@@ -1,7 +1,7 @@
 /** A wall-clock timeout for synchronous code. It interrupts even an infinite loop. */
 import { Script } from 'node:vm';
-import { withExemption, type Exemption } from '../../programs/go/untimed.ts';
-import type { Activity, ActivityListener } from '../../programs/realm/activity.ts';
+import { withExemption, type Exemption } from '../../programs/wasi/go/untimed.ts';
+import type { Activity, ActivityListener } from '../../programs/os/base/activity.ts';
 import { durationText, SimulationError, type Scenario, type World } from '../../sim/index.ts';
 import { Exit, ExitCode } from './exit-codes.ts';
 import { followActivity, NEVER_YIELDS_MS } from './run-activity.ts';

@@ -1,6 +1,6 @@
 /** Prints the log of a run, for `--log-stderr`, `--log-net-send` and `--log-net-recv`. */
 import { run } from '../../sim/index.ts';
-import { inOwnTurn } from '../../programs/realm/own-turn.ts';
+import { inOwnTurn } from '../../programs/node/realm/own-turn.ts';
 import { TraceReader, type TraceRow } from '../../reports/analysis/trace-reader.ts';
 import { printable } from '../../reports/base/markup.ts';
 import { instant } from '../../reports/base/quantity.ts';

@@ -11,7 +11,7 @@ import {
   type RunOptions,
   type RunResult,
 } from '../../sim/index.ts';
-import { inOwnTurn } from '../../programs/realm/own-turn.ts';
+import { inOwnTurn } from '../../programs/node/realm/own-turn.ts';
 import type { ReportEntry, RunEntry } from '../../reports/index.ts';
 import { summariseRun } from '../../reports/summary/run-summary.ts';
 import { runWarnings } from '../../reports/summary/warnings.ts';

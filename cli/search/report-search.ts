@@ -1,5 +1,5 @@
 /** Writes and prints the findings of a search, and determines its exit code. */
-import { inOwnTurn } from '../../programs/realm/own-turn.ts';
+import { inOwnTurn } from '../../programs/node/realm/own-turn.ts';
 import { searchText, type SearchEntry } from '../../reports/index.ts';
 import { searchJunit } from '../../reports/search/search-junit.ts';
 import type { PageKind } from '../args/shared-options.ts';

@@ -15,7 +15,9 @@ export const schedule = v.array(recordOf(v.unknown()));
 
 const callResult = v.object({ status: v.picklist(CALL_STATUSES), note: v.optional(v.string()) });
 const call = v.object({
-  ...{ caller: v.string(), callee: v.string(), name: v.string() },
+  caller: v.string(),
+  callee: v.string(),
+  name: v.string(),
   failures: v.record(v.picklist(CALL_FAILURES), callResult),
 });
 
@@ -94,6 +96,10 @@ export const divergence = v.looseObject({ kind: v.picklist(['event', 'outcome'])
 export const uses = v.optional(recordOf(v.string()));
 
 export const code = v.strictObject({
-  ...{ scenario: v.string(), engine: v.string(), packages: v.string(), v8: v.string() },
-  ...{ sources: uses, baseline: uses },
+  scenario: v.string(),
+  engine: v.string(),
+  packages: v.string(),
+  v8: v.string(),
+  sources: uses,
+  baseline: uses,
 });

@@ -13,9 +13,9 @@ import {
   type Trial,
   type World,
 } from '../../sim/index.ts';
-import { withExemption } from '../../programs/go/untimed.ts';
-import { inOwnTurn } from '../../programs/realm/own-turn.ts';
-import { reachingTheHost } from '../../programs/realm/host-resources.ts';
+import { withExemption } from '../../programs/wasi/go/untimed.ts';
+import { inOwnTurn } from '../../programs/node/realm/own-turn.ts';
+import { reachingTheHost } from '../../programs/node/realm/host-resources.ts';
 import { MixedSearch } from '../../sim/search/mixed-search.ts';
 import type { PilotProgress } from '../../sim/search/reactive.ts';
 import { outcomeFrom } from '../../sim/search/search.ts';

@@ -2,7 +2,7 @@
  * The watchdog for worker tasks. A worker sends a heartbeat before each run. If none arrives for too long, or the
  * worker dies, the task fails and reports which schedule was in progress, and with which faults.
  */
-import type { Activity } from '../../programs/realm/activity.ts';
+import type { Activity } from '../../programs/os/base/activity.ts';
 import { durationText } from '../../sim/index.ts';
 import { NEVER_YIELDS_MS } from '../host/run-activity.ts';
 import type { ScheduleJson } from './search-task.ts';

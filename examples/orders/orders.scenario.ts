@@ -19,7 +19,8 @@ export default defineScenario({
       worker: { main: 'worker.js', env, node },
       users: httpLoad({
         url: 'http://api:3000/orders',
-        ...{ rate: '4/s', until: '5s' },
+        rate: '4/s',
+        until: '5s',
         requests: (n) => ({ body: { id: String(n), product: 'tea' } }),
       }),
     });

@@ -52,8 +52,11 @@ async function retried(attempt) {
 
 const [dbPort, redisPort, apiPort] = [await freePort(), await freePort(), await freePort()];
 const env = {
-  ...{ BUG: process.env.BUG ?? 'double-charge', HOST, PORT: apiPort },
-  ...{ DATABASE_URL: `postgres://shop@${HOST}:${dbPort}/postgres`, REDIS_URL: `redis://${HOST}:${redisPort}` },
+  BUG: process.env.BUG ?? 'double-charge',
+  HOST,
+  PORT: apiPort,
+  DATABASE_URL: `postgres://shop@${HOST}:${dbPort}/postgres`,
+  REDIS_URL: `redis://${HOST}:${redisPort}`,
 };
 const run = (file) => start(process.execPath, [join(here, file)], /is paid/, { env });
 

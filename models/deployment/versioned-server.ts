@@ -133,12 +133,17 @@ function deployable(desk: VersionDesk): VersionedActor {
     versions: [desk.first, ...[...desk.versions.keys()].filter((name) => name !== desk.first)],
     controlMessages: ['health', 'report', 'deploy', 'stop'],
     init: (ctx) => ({
-      ...{ version: initial, isReady: initial !== NONE, served: 0, failed: 0 },
+      version: initial,
+      isReady: initial !== NONE,
+      served: 0,
+      failed: 0,
       ...desk.requestState(ctx),
     }),
     recover: (_disk, ctx) => ({
       version: readDurable<string>(ctx, FILE) ?? initial,
-      ...{ isReady: false, served: 0, failed: 0 },
+      isReady: false,
+      served: 0,
+      failed: 0,
       ...desk.requestState(ctx),
     }),
     start(state, ctx) {

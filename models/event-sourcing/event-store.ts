@@ -241,7 +241,12 @@ class Appender {
       const version = state.streams.get(stream)?.ids.length ?? 0;
       const position = this.isNumberedEarly ? first : state.next;
       const stored = given.map(({ id, type, data, revision, personal }, i) => ({
-        ...{ id, type, stream, version: version + i, position: position + i, at },
+        id,
+        type,
+        stream,
+        version: version + i,
+        position: position + i,
+        at,
         ...(data === undefined ? {} : { data: copyOf(data) }),
         ...(revision === undefined ? {} : { revision }),
         // Store only the ciphertext, even if the writer also sent the plaintext.

@@ -101,7 +101,16 @@ export function memberSettings(options: GroupMemberOptions, where: string): Memb
   const fits = criteriaOf(options.criteria, `${where}.criteria`);
   return {
     fits,
-    ...{ brokers, coordinator, group, topics, work },
-    ...{ maxPoll, maxPollInterval, offsetReset, heartbeatEvery, fetchWait, isolation },
+    brokers,
+    coordinator,
+    group,
+    topics,
+    work,
+    maxPoll,
+    maxPollInterval,
+    offsetReset,
+    heartbeatEvery,
+    fetchWait,
+    isolation,
   };
 }

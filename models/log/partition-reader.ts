@@ -59,7 +59,10 @@ export const newMember = (session: string): LogConsumerState => ({
 
 /** Returns a cursor at the group's committed offset. `epoch` is the leader epoch of the last processed record. */
 export const cursorAt = (at: number, epoch: number, { offsetReset }: ReaderSettings): PartitionCursor => ({
-  ...{ processed: at, committed: at, epoch, validIn: epoch },
+  processed: at,
+  committed: at,
+  epoch,
+  validIn: epoch,
   placed: at > 0 || offsetReset === 'earliest',
   busySince: null,
 });

@@ -128,7 +128,13 @@ function settingsOf(options: TransactionalProducerOptions): Settings {
   const every = compile(options.every ?? exponential({ mean: ms(50) }), `${where}.every`);
   if (!(every.mean > 0)) throw new ConfigError(`${where}.every`, options.every, 'a distribution with a mean above 0');
   return {
-    ...{ brokers, transactions, partitions, transactionalId, messages, every, abortShare },
+    brokers,
+    transactions,
+    partitions,
+    transactionalId,
+    messages,
+    every,
+    abortShare,
     until: until === undefined ? Infinity : parseDuration(until, `${where}.until`),
   };
 }

@@ -154,7 +154,11 @@ export function sessionClient(given: SessionClientOptions): Actor<SessionClientS
   checkFraction(reads, 'sessionClient.reads');
   for (const promise of promises) oneOf(promise, SESSION_GUARANTEES, 'sessionClient.guarantees');
   const settings = {
-    ...{ servers, writeAt, promises, keys, reads },
+    servers,
+    writeAt,
+    promises,
+    keys,
+    reads,
     pause: compile(options.think ?? exponential({ mean: ms(60) })),
     until: until === undefined ? Infinity : parseDuration(until, 'sessionClient.until'),
     patience: parseDuration(options.maxWait ?? '1s', 'sessionClient.maxWait'),

@@ -154,7 +154,9 @@ function thresholds(test: Test): Check[] {
       if (value === undefined) return skipped(`the run has no ${metric}`);
       const scale = unit === '' ? 1 : 1_000;
       const measured = {
-        ...{ metric, value: value * scale, threshold: limit * scale },
+        metric,
+        value: value * scale,
+        threshold: limit * scale,
         ...({ comparison: '<=', unit: unit === '' ? 'count' : 'us' } as const),
       };
       const message = `${metric}: ${Number(value.toFixed(2))}${unit}`;

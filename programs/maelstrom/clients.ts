@@ -14,7 +14,7 @@ import {
   type Operation,
   type World,
 } from '../../sim/index.ts';
-import type { ProgramState } from '../machine/state.ts';
+import type { ProgramState } from '../os/machine/state.ts';
 import { CLIENTS, type MaelstromNetwork, type Protocol } from './network.ts';
 import { stderrText } from './node.ts';
 import { Packet } from './packet.ts';

@@ -8,9 +8,9 @@ import {
   type Micros,
   type ReportsStartUp,
 } from '../../sim/index.ts';
-import { programActor } from '../machine/actor.ts';
-import type { ProgramWorld } from '../machine/incarnation.ts';
-import type { ProgramProtocol, ProgramState } from '../machine/state.ts';
+import { programActor } from '../os/machine/actor.ts';
+import type { ProgramWorld } from '../os/machine/incarnation.ts';
+import type { ProgramProtocol, ProgramState } from '../os/machine/state.ts';
 import type { Cascade } from './cascade.ts';
 import { Inbox } from './inbox.ts';
 import type { MaelstromNetwork } from './network.ts';
@@ -46,7 +46,7 @@ export function stderrText({ output }: ProgramState): string {
 
 export class TestedNode {
   private readonly id: string;
-  private readonly park: ProgramWorld;
+  private readonly cluster: ProgramWorld;
   private readonly network: MaelstromNetwork;
   private readonly inbox = new Inbox();
   private ctx: Ctx | undefined;
@@ -58,9 +58,9 @@ export class TestedNode {
   /** The cascade of the message that it is handling. */
   private cascade: Cascade | undefined;
 
-  constructor(id: string, park: ProgramWorld, network: MaelstromNetwork) {
+  constructor(id: string, cluster: ProgramWorld, network: MaelstromNetwork) {
     this.id = id;
-    this.park = park;
+    this.cluster = cluster;
     this.network = network;
   }
 
@@ -76,7 +76,7 @@ export class TestedNode {
   }
 
   actor(): ProgramActor & ReportsStartUp {
-    const program = programActor(this.park, this.id);
+    const program = programActor(this.cluster, this.id);
     const process = program.process as NonNullable<ProgramActor['process']>;
     const boot = (state: ProgramState, ctx: Ctx): void => {
       this.hasBooted = true;
@@ -137,7 +137,7 @@ export class TestedNode {
     yield* ctx.sleep(this.inbox.admit(network.now, ctx.random, network.counts.delayOf(packet)));
     if (processes !== this.processes || !this.hasBooted) return;
     this.cascade = packet.cascade;
-    ctx.update((state) => this.park.running.get(this.id)?.step(state, (machine) => machine.input(packet.line)));
+    ctx.update((state) => this.cluster.running.get(this.id)?.step(state, (machine) => machine.input(packet.line)));
     this.cascade = undefined;
   }
 

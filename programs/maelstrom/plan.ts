@@ -87,8 +87,14 @@ export function planOf(options: MaelstromOptions): Plan {
   };
   const { topology, consistencyModels, keyCount, maxTxnLength, maxWritesPerKey } = options;
   const workload = (WORKLOADS[name] as WorkloadFactory)({
-    ...{ nodes, concurrency: plan.concurrency, latency: plan.latency },
-    ...{ topology, consistencyModels, keyCount, maxTxnLength, maxWritesPerKey },
+    nodes,
+    concurrency: plan.concurrency,
+    latency: plan.latency,
+    topology,
+    consistencyModels,
+    keyCount,
+    maxTxnLength,
+    maxWritesPerKey,
   });
   return { ...plan, workload };
 }

@@ -8,10 +8,10 @@ import {
   type Scenario,
   type World,
 } from '../../sim/index.ts';
-import type { ProgramWorld } from '../machine/incarnation.ts';
-import type { ProgramProtocol, ProgramState } from '../machine/state.ts';
-import { startOf } from '../project/program.ts';
-import type { Program } from '../runtime/program.ts';
+import type { ProgramWorld } from '../os/machine/incarnation.ts';
+import type { ProgramProtocol, ProgramState } from '../os/machine/state.ts';
+import { startOf } from '../node/project/program.ts';
+import type { Program } from '../os/base/program.ts';
 import { checksOf } from './checks.ts';
 import { Clients, OTHER_PHASES } from './clients.ts';
 import { metricsOf, type Test } from './metrics.ts';
@@ -22,6 +22,7 @@ import type { MaelstromOptions } from './options.ts';
 import { planOf, START, type Plan } from './plan.ts';
 import { serviceActor } from './service-actor.ts';
 import { SERVICES } from './services/index.ts';
+import { runtime } from '../node/launch.ts';
 
 const EPOCH = Date.UTC(2030, 0) * 1_000;
 
@@ -73,16 +74,17 @@ function place(world: World, plan: Plan, program: Program): Test {
   const byNode = <T>(valueOf: (id: string, i: number) => T): Record<string, T> =>
     Object.fromEntries(plan.nodes.map((id, i) => [id, valueOf(id, i)]));
   const isAbandoned = (): boolean => network.abort !== undefined;
-  const park: ProgramWorld = {
+  const cluster: ProgramWorld = {
     world,
     programs: byNode((id): Program => ({ ...program, onStdout: (line) => nodes[id]?.printed(line), isAbandoned })),
     addresses: byNode((_, i) => `10.0.0.${i + 1}`),
     nodes: byNode((id): NodeRef<ProgramProtocol> => world.ref(id)),
     settings: { epoch: EPOCH, names: new Map(), idleTimeouts: new Map() },
+    runtime,
     running: new Map(),
     watcherOf: () => undefined,
   };
-  const nodes = byNode((id) => new TestedNode(id, park, network));
+  const nodes = byNode((id) => new TestedNode(id, cluster, network));
   for (const [id, node] of Object.entries(nodes)) {
     world.node<ProgramState, ProgramProtocol>(id, { actor: node.actor(), bootTime: '1ms' });
     world.named(id).watched = true;

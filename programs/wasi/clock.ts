@@ -1,8 +1,8 @@
 /** The clocks of a process. They are the machine's clocks, extended to nanoseconds. */
-import type { MachineServices } from '../runtime/thread.ts';
 import { ERRNO } from './abi.ts';
 import type { Call } from './descriptor.ts';
 import type { Memory } from './memory.ts';
+import type { MachineServices } from '../os/base/machine-services.ts';
 
 const REALTIME = 0;
 /** The clocks of the process's and the thread's processor time follow the monotonic one. */

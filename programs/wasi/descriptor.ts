@@ -1,9 +1,9 @@
 /** The descriptors of a WASI process, and what the functions that it imports can use. */
-import type { NetworkStack } from '../network/stack.ts';
-import type { EventLoop } from '../realm/event-loop.ts';
-import type { Program } from '../runtime/program.ts';
-import type { MachineServices } from '../runtime/thread.ts';
+import type { NetworkStack } from '../os/network/stack.ts';
+import type { EventLoop } from '../os/base/event-loop.ts';
+import type { Program } from '../os/base/program.ts';
 import type { Memory } from './memory.ts';
+import type { MachineServices } from '../os/base/machine-services.ts';
 
 /**
  * An open file, pipe or socket. `read` and `write` never wait: they return the number of bytes, or a negated `ERRNO`.

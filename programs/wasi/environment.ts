@@ -1,7 +1,7 @@
 /** The calls for a program's arguments, environment variables and random bytes. */
 import { basename } from 'node:path';
-import type { Program } from '../runtime/program.ts';
-import { defaultEnvOf } from '../runtime/system.ts';
+import type { Program } from '../os/base/program.ts';
+import { defaultEnvOf } from '../os/base/system.ts';
 import type { Call, WasiContext } from './descriptor.ts';
 import type { Memory } from './memory.ts';
 

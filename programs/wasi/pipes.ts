@@ -1,6 +1,6 @@
 /** The descriptors of the standard streams and of signals. */
 import { StringDecoder } from 'node:string_decoder';
-import { ByteQueue } from '../network/byte-queue.ts';
+import { ByteQueue } from '../os/network/byte-queue.ts';
 import { ERRNO, FileType } from './abi.ts';
 import type { Descriptor } from './descriptor.ts';
 

@@ -1,4 +1,4 @@
-/** Reads the unexpected exits of programs, which programs/machine/exit-log.ts lists in each node's inventory. */
+/** Reads the unexpected exits of programs, which programs/os/machine/exit-log.ts lists in each node's inventory. */
 import type { Micros } from '../../sim/base/time.ts';
 import type { RunResult } from '../../sim/run/result.ts';
 import { untabbed } from '../base/markup.ts';

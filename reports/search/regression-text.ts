@@ -74,7 +74,13 @@ function designFields(fault: Fields): Fields | undefined {
   if (target === undefined || !isExact || !isSimple || kind === 'kill' || kind === 'jitter') return undefined;
   return {
     [String(kind).replaceAll('-', ' ')]: target,
-    ...{ id, at, after, for: length, until, permanent: stays && 'yes', by: amounts[0] },
+    id,
+    at,
+    after,
+    for: length,
+    until,
+    permanent: stays && 'yes',
+    by: amounts[0],
     probability: percent === undefined ? undefined : `${percent}%`,
   };
 }

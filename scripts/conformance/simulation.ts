@@ -1,6 +1,6 @@
 /** Runs tests in the simulation, one after the other. A test that hangs or crashes the child process gets a new one. */
 import { fork, type ChildProcess } from 'node:child_process';
-import { NODE_FLAGS } from '../../programs/realm/internals.ts';
+import { NODE_FLAGS } from '../../programs/node/realm/internals.ts';
 import type { Outcome } from './simulator.ts';
 
 const TIMEOUT_MS = 60_000;

@@ -12,7 +12,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { RedisProcess } from '../../programs/services/redis/service/process.ts';
+import { RedisProcess } from '../../services/redis/service/process.ts';
 import { realHost } from './real-host.ts';
 import { startRealRedis } from './redis-process.ts';
 

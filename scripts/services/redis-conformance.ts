@@ -10,7 +10,7 @@ import { createServer, type AddressInfo, type Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { RedisProcess } from '../../programs/services/redis/service/process.ts';
+import { RedisProcess } from '../../services/redis/service/process.ts';
 import { realHost } from './real-host.ts';
 import { installedRelease, startRealRedis } from './redis-process.ts';
 

@@ -84,8 +84,17 @@ class IsolatedStore {
     this.running[client] = txn;
     const at = this.event++;
     this.operations.push({
-      ...{ id, client: `c${client}`, f: 'txn', key: '', input: plan, output: undefined, outcome: 'pending' },
-      ...{ invoked: at, completed: Number.MAX_SAFE_INTEGER, invokedAt: at, completedAt: NEVER },
+      id,
+      client: `c${client}`,
+      f: 'txn',
+      key: '',
+      input: plan,
+      output: undefined,
+      outcome: 'pending',
+      invoked: at,
+      completed: Number.MAX_SAFE_INTEGER,
+      invokedAt: at,
+      completedAt: NEVER,
     });
     return txn;
   }

@@ -169,7 +169,9 @@ test('a search counts schedules with unevaluated checks separately from those th
   };
   expect(summaryOf('read')).toMatchObject({ held: 3, undecided: 0, unjudged: 0, coverage: { unjudged: {} } });
   expect(summaryOf('get')).toMatchObject({
-    ...{ held: 0, undecided: 0, unjudged: 3 },
+    held: 0,
+    undecided: 0,
+    unjudged: 3,
     coverage: { unjudged: { 'linearizable register': 3 } },
   });
 });

@@ -70,9 +70,17 @@ function logHistory(seed: number, lag: number): Operation[] {
     applied[session] = least + below(log.length - least + 1);
     const seen = log[(applied[session] as number) - 1]?.value ?? null;
     operations.push({
-      ...{ id: operations.length, client: `s${session}`, f: isWrite ? 'write' : 'read', key: 'x', outcome: 'ok' },
-      ...{ input: isWrite ? log.length : undefined, output: isWrite ? undefined : seen },
-      ...{ invoked: event, completed: event + 1, invokedAt: event * 1_000, completedAt: event * 1_000 + 500 },
+      id: operations.length,
+      client: `s${session}`,
+      f: isWrite ? 'write' : 'read',
+      key: 'x',
+      outcome: 'ok',
+      input: isWrite ? log.length : undefined,
+      output: isWrite ? undefined : seen,
+      invoked: event,
+      completed: event + 1,
+      invokedAt: event * 1_000,
+      completedAt: event * 1_000 + 500,
     } as Operation);
   }
   return operations;

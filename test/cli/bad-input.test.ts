@@ -61,7 +61,12 @@ test.each([
   [
     'estimate',
     {
-      ...{ users: '1M', active: '50%', peak: 2, keep: '1 year', growth: '10%', server: '1k/s' },
+      users: '1M',
+      active: '50%',
+      peak: 2,
+      keep: '1 year',
+      growth: '10%',
+      server: '1k/s',
       items: [{ name: 'posts', writes: 2, size: '1 kB' }],
       parts: [{ name: 'web', mtbf: '100 h', count: 2 }],
       causes: [{ name: 'zone', mtbf: '1 year', takes: ['web.1'] }],

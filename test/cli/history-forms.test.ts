@@ -38,7 +38,10 @@ const wholeOf = (operation: Operation): object => {
   const { client, f, input, output, outcome, invoked, completedAt } = operation;
   const instant = (event: number): string => `2024-05-01 10:00:00.00000${event + 100}+02:00`;
   return {
-    ...{ client, f, outcome, invoked: instant(invoked) },
+    client,
+    f,
+    outcome,
+    invoked: instant(invoked),
     ...(f === 'read' ? {} : { input: valueOf(input) }),
     ...(outcome === 'ok' ? { completed: instant(completedAt / 1_000) } : {}),
     ...(outcome === 'ok' && f === 'read' ? { output: valueOf(output) } : {}),

@@ -52,7 +52,13 @@ describe('[key value] pairs refer to independent objects', () => {
 
   test('also in whole operations', async () => {
     const row = (from: number, f: string, input: unknown, output: unknown): object => ({
-      ...{ client: 'a', f, input, output, outcome: 'ok', invoked: from, completed: from + 1 },
+      client: 'a',
+      f,
+      input,
+      output,
+      outcome: 'ok',
+      invoked: from,
+      completed: from + 1,
     });
     const writes = [row(0, 'write', [7, 1], [7, 1]), row(2, 'write', [8, 2], [8, 2])];
     const read = (value: number): string => lines(...writes, row(4, 'read', [7, null], [7, value]));

@@ -6,7 +6,7 @@ import { afterAll, expect, test } from '@jest/globals';
 import { transformSync } from 'esbuild';
 import fc from 'fast-check';
 import { initFromCompose } from '../../cli/commands/init-from.ts';
-import { scenarioText } from '../../cli/from-compose/scenario-text.ts';
+import { scenarioText } from '../../programs/compose/scenario-text.ts';
 import * as programs from '../../programs/index.ts';
 import { ConfigError } from '../../sim/index.ts';
 
@@ -30,7 +30,8 @@ function argumentsIn(text) {
 
 const APP = {
   'package.json': '{ "scripts": { "start": "node server.js", "migrate": "node migrate.js" } }',
-  ...{ 'server.js': '', 'migrate.js': '' },
+  'server.js': '',
+  'migrate.js': '',
   Dockerfile: 'FROM node:22\nWORKDIR /app\nCOPY . .\nCMD npm start',
 };
 
@@ -75,13 +76,18 @@ test('a built service gets the command, folder and variables of its stage, and i
         healthcheck: { test: curl -f http://localhost:8080/health }
         restart: unless-stopped`,
     {
-      ...{ Dockerfile, 'apps/api/package.json': '{}', 'apps/api/src/main.ts': '' },
+      Dockerfile,
+      'apps/api/package.json': '{}',
+      'apps/api/src/main.ts': '',
       'compose.override.yaml': 'services: { api: { deploy: { replicas: 3 } } }',
     },
   );
   expect(entries).toEqual({
     api: {
-      ...{ command: 'node src/main.ts', cwd: 'apps/api', instances: 3, node: { supervisor: expect.any(Object) } },
+      command: 'node src/main.ts',
+      cwd: 'apps/api',
+      instances: 3,
+      node: { supervisor: expect.any(Object) },
       env: { PORT: '8080', GREETING: 'hello world', MODE: 'compose' },
     },
     users: { httpLoad: { url: 'http://api:8080/health', rate: '5/s' } },
@@ -210,7 +216,8 @@ test('setup scripts can have loops, functions and variables, and what cannot be 
       cloud: { image: localstack/localstack, volumes: ['./init.sh:/etc/localstack/init/ready.d/init.sh'] }
       mq: { image: softwaremill/elasticmq, volumes: ['./mq.conf:/opt/elasticmq.conf'] }`,
     {
-      ...{ ...APP, 'init.sh': script },
+      ...APP,
+      'init.sh': script,
       'mq.conf': 'queues { a { defaultVisibilityTimeout = 2 minutes\n deadLettersQueue { name = "b" } } }',
     },
   );
@@ -240,7 +247,9 @@ test('clients get the ports on which PostgreSQL and Kafka listen, and the databa
   );
   expect(entries.db.postgres).toEqual({ database: 'shop', migrations: ['sql/0000_a.sql'] });
   expect(entries.app.env).toEqual({
-    ...{ DATABASE_URL: 'postgres://db:1@db:5432/shop', PGHOST: 'db', PGPORT: '5432' },
+    DATABASE_URL: 'postgres://db:1@db:5432/shop',
+    PGHOST: 'db',
+    PGPORT: '5432',
     BROKERS: 'kafka-1:19092,kafka-2:19092',
   });
   expect(names).toBeUndefined();
@@ -283,7 +292,8 @@ test("the project's own published image runs from the sources, and a process man
     'services: { db: { image: redis }, web: { image: ghcr.io/acme/shop:1, environment: [A=b] } }',
     {
       'package.json': '{ "name": "@acme/shop", "scripts": { "start": "pm2 start pm2.json" } }',
-      ...{ 'pm2.json': '{ "apps": [{ "script": "server.js" }] }', 'server.js': '' },
+      'pm2.json': '{ "apps": [{ "script": "server.js" }] }',
+      'server.js': '',
     },
   );
   expect(entries).toEqual({ db: { redis: {} }, web: { command: 'node server.js', cwd: '.', env: { A: 'b' } } });

@@ -19,7 +19,12 @@ function examinedOf({ index, causes, ways }: FailedSchedule, { property }: Wante
   if (index % 13 === 7) return { index, property, runs: 3 };
   const left = causes.slice(index % 3 === 0 ? -2 : -1).toSorted();
   const finding = {
-    ...{ property, way: ways[0] ?? '', index, count: 1, causes: left, schedule: left.map((kind) => ({ kind })) },
+    property,
+    way: ways[0] ?? '',
+    index,
+    count: 1,
+    causes: left,
+    schedule: left.map((kind) => ({ kind })),
     signature: [property, ways[0], ...left].join(' · '),
   } as unknown as Finding;
   return { index, property, finding, runs: 10 + (index % 5) };

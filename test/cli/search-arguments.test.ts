@@ -82,17 +82,42 @@ test('the mutant benchmark rejects unknown options in one line', () => {
 });
 
 const FILE = {
-  ...{ schemaVersion: 1, version: '0', scenario: 'a', question: 'q', seed: 's', profile: 'p', params: {} },
-  ...{ schedules: 1, held: 0, violated: 1, undecided: 0, broke: 0, virtualTime: 1, events: 1, extraRuns: 3 },
+  schemaVersion: 1,
+  version: '0',
+  scenario: 'a',
+  question: 'q',
+  seed: 's',
+  profile: 'p',
+  params: {},
+  schedules: 1,
+  held: 0,
+  violated: 1,
+  undecided: 0,
+  broke: 0,
+  virtualTime: 1,
+  events: 1,
+  extraRuns: 3,
   findings: [
     {
-      ...{ property: 'p', signature: 'p', message: 'm', count: 1, index: 0, seed: 's/0', drawn: [], schedule: [] },
-      ...{ causes: [], minimising: { runs: 3, ended: 'done' }, necessity: [] },
+      property: 'p',
+      signature: 'p',
+      message: 'm',
+      count: 1,
+      index: 0,
+      seed: 's/0',
+      drawn: [],
+      schedule: [],
+      causes: [],
+      minimising: { runs: 3, ended: 'done' },
+      necessity: [],
     },
   ],
   notReproduced: [],
   coverage: { schedules: 1, virtualTime: 1, cells: {}, phases: {}, sometimes: {}, faults: {}, mixes: {} },
-  ...{ reach: {}, gaps: { cells: [], sometimes: [] }, parts: [{ number: 1, of: 1 }], unexamined: 0 },
+  reach: {},
+  gaps: { cells: [], sometimes: [] },
+  parts: [{ number: 1, of: 1 }],
+  unexamined: 0,
 };
 
 test('order searches with different strategies, rules, faults or checks have distinct, descriptive file names', () => {

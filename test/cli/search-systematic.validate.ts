@@ -106,7 +106,9 @@ test('it finds a blind retry and ends, with the same coverage on several workers
   expect(file).toMatchObject({ schedules: 17, violated: 1, parts: [{ number: 1, of: 1 }] });
   expect(file.parts[0].planned).toBeUndefined();
   expect(file.coverage.calls[0]).toMatchObject({
-    ...{ caller: 'shop', callee: 'bank', name: 'POST /charge/:id' },
+    caller: 'shop',
+    callee: 'bank',
+    name: 'POST /charge/:id',
     failures: { unanswered: { status: 'violated' }, refused: { status: 'held' } },
   });
   const shards = ['1/2', '2/2'].map((shard) => search('shop.ts', '--jobs', '1', '--shard', shard).path);

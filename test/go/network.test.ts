@@ -1,7 +1,7 @@
 /** Sockets, names and signals of Go programs. All machines run one binary, whose first argument selects a role. */
 import { readFileSync } from 'node:fs';
 import { expect } from '@jest/globals';
-import { testAuthority } from '../../programs/tls/authority.ts';
+import { testAuthority } from '../../programs/os/tls/authority.ts';
 import { crash, isolate, kill, terminate } from '../../sim/index.ts';
 import { simulate } from '../programs/simulate.ts';
 import { withGo } from '../support/go.ts';

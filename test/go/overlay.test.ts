@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { overlayFiles } from '../../programs/go/overlay.ts';
+import { overlayFiles } from '../../programs/wasi/go/overlay.ts';
 import { goEnv, temporaryProjects, withGo } from '../support/go.ts';
 
 const project = temporaryProjects();

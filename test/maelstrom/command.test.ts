@@ -40,10 +40,23 @@ describe('flags', () => {
       '--latency-dist uniform –-nemesis partition,kill --nemesis-interval 3 --topology tree4 --availability 0.9 ' +
       '--consistency-models serializable,read-committed --key-count 2 --max-txn-length 3 --max-writes-per-key 4';
     expect(optionsOf(line)).toEqual({
-      ...{ workload: 'txn-list-append', bin: 'n.js', args: ['07'], nodeCount: 2, timeLimit: 2.5, rate: 0 },
-      ...{ concurrency: '2n', latency: 10, latencyDist: 'uniform', nemesis: ['partition', 'kill'], nemesisInterval: 3 },
-      ...{ topology: 'tree4', availability: 0.9, consistencyModels: ['serializable', 'read-committed'] },
-      ...{ keyCount: 2, maxTxnLength: 3, maxWritesPerKey: 4 },
+      workload: 'txn-list-append',
+      bin: 'n.js',
+      args: ['07'],
+      nodeCount: 2,
+      timeLimit: 2.5,
+      rate: 0,
+      concurrency: '2n',
+      latency: 10,
+      latencyDist: 'uniform',
+      nemesis: ['partition', 'kill'],
+      nemesisInterval: 3,
+      topology: 'tree4',
+      availability: 0.9,
+      consistencyModels: ['serializable', 'read-committed'],
+      keyCount: 2,
+      maxTxnLength: 3,
+      maxWritesPerKey: 4,
     });
   });
 

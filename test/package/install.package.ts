@@ -70,8 +70,16 @@ function project(name: string, ...dependencies: string[]): string {
 /** Type-checks the user's files with this checkout's compiler. */
 function compile(folder: string, module: string, moduleResolution: string): string {
   const compilerOptions = {
-    ...{ module, moduleResolution, target: 'es2023', lib: ['es2023'], types: [], strict: true },
-    ...{ exactOptionalPropertyTypes: true, noEmit: true, allowImportingTsExtensions: true, skipLibCheck: false },
+    module,
+    moduleResolution,
+    target: 'es2023',
+    lib: ['es2023'],
+    types: [],
+    strict: true,
+    exactOptionalPropertyTypes: true,
+    noEmit: true,
+    allowImportingTsExtensions: true,
+    skipLibCheck: false,
   };
   writeFileSync(join(folder, 'tsconfig.json'), JSON.stringify({ compilerOptions, files: ['program.ts'] }));
   return command(folder, process.execPath, join(ROOT, 'node_modules/typescript/bin/tsc'));

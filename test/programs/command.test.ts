@@ -1,6 +1,6 @@
 import { relative } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { startOf } from '../../programs/project/program.ts';
+import { startOf } from '../../programs/node/project/program.ts';
 import { ConfigError } from '../../sim/index.ts';
 import { temporaryProjects } from './project.ts';
 
@@ -18,11 +18,18 @@ const folder = temporaryProjects()({
     main: 'app.js',
     workspaces: ['packages/*'],
     scripts: {
-      ...{ start: 'npm run serve -- --port 1', serve: 'A="x y" node app', loop: 'npm run loop' },
-      ...{ both: 'tsc && node dist/main.js', prehooked: 'tsc', hooked: 'node app.js' },
+      start: 'npm run serve -- --port 1',
+      serve: 'A="x y" node app',
+      loop: 'npm run loop',
+      both: 'tsc && node dist/main.js',
+      prehooked: 'tsc',
+      hooked: 'node app.js',
     },
   },
-  ...{ 'app.js': '', 'src/main.ts': '', 'run.sh': '#!/bin/bash\nnode app.js', '.env': 'A=dotenv' },
+  'app.js': '',
+  'src/main.ts': '',
+  'run.sh': '#!/bin/bash\nnode app.js',
+  '.env': 'A=dotenv',
   'packages/api/package.json': { name: '@org/api', scripts: { start: 'node api.js' } },
   'packages/api/api.js': '',
   'node_modules/tool/package.json': {},

@@ -2,9 +2,9 @@ import { once } from 'node:events';
 import http2 from 'node:http2';
 import { Duplex } from 'node:stream';
 import { expect, test } from '@jest/globals';
-import { Decoder, Encoder } from '../../programs/http2/protocol/hpack.ts';
-import { encodeFrame, PREFACE, TYPE } from '../../programs/http2/protocol/frames.ts';
-import { decodeHuffman, encodeHuffman } from '../../programs/http2/protocol/huffman.ts';
+import { Decoder, Encoder } from '../../programs/os/protocols/http2/hpack.ts';
+import { encodeFrame, PREFACE, TYPE } from '../../programs/os/protocols/http2/frames.ts';
+import { decodeHuffman, encodeHuffman } from '../../programs/os/protocols/http2/huffman.ts';
 import { testAuthority } from '../../programs/index.ts';
 import { inPlainNode, simulate } from './simulate.ts';
 
@@ -55,7 +55,10 @@ test('the encoder produces the same bytes as nghttp2, and the decoder reads them
   const bytes = [9, ...Array(256).keys()].filter((byte) => byte === 9 || (byte >= 32 && byte !== 127));
   const names = ['name', 'cookie', 'authorization', 'etag', 'user-agent', 'www-authenticate', 'referer', 'date'];
   const requests = bytes.map((byte) => ({
-    ...{ ':method': 'GET', ':authority': 'a', ':scheme': 'http', ':path': `/${byte}` },
+    ':method': 'GET',
+    ':authority': 'a',
+    ':scheme': 'http',
+    ':path': `/${byte}`,
     [names[byte % names.length]]: valueOf(byte),
   }));
   const written = [];

@@ -74,12 +74,15 @@ test('a program starts when those of startAfter have finished or listen, and nev
   const after = (ms, code) => script(`setTimeout(() => { ${code} }, ${ms});`);
   const waiting = (...startAfter) => ({ ...script('console.log("started")'), startAfter });
   const programs = {
-    ...{ job: after(500, ''), failing: after(0, 'process.exit(1)') },
+    job: after(500, ''),
+    failing: after(0, 'process.exit(1)'),
     server: {
       ...script(`import net from 'node:net'; setTimeout(() => net.createServer().listen(1), 900);`),
       instances: 2,
     },
-    ...{ first: waiting('job'), second: waiting('job', 'server'), never: waiting('failing') },
+    first: waiting('job'),
+    second: waiting('job', 'server'),
+    never: waiting('failing'),
     down: waiting('job'),
   };
   const faults = [

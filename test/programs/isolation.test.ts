@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { resolve } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { NODE_FLAGS } from '../../programs/realm/internals.ts';
+import { NODE_FLAGS } from '../../programs/node/realm/internals.ts';
 import { inPlainNode, simulate } from './simulate.ts';
 
 const FOLDER = 'test/programs/isolation';
@@ -58,9 +58,17 @@ test('shared modules and new contexts show nothing of the host or of an earlier 
   const seen = await observe();
   expect(await observe()).toEqual(seen);
   expect(seen).toMatchObject({
-    ...{ context: [2030, expect.any(Number)], sandbox: [], memory: true, file: 2030, args: ['own'] },
-    ...{ undeclared: 'ReferenceError', warnings: ['DeprecationWarning', 'MaxListenersExceededWarning'] },
-    ...{ stack: [expect.stringContaining('sealed.cjs')], blob: 'ab', zipped: 'c', wasm: ['instance', 'module'] },
+    context: [2030, expect.any(Number)],
+    sandbox: [],
+    memory: true,
+    file: 2030,
+    args: ['own'],
+    undeclared: 'ReferenceError',
+    warnings: ['DeprecationWarning', 'MaxListenersExceededWarning'],
+    stack: [expect.stringContaining('sealed.cjs')],
+    blob: 'ab',
+    zipped: 'c',
+    wasm: ['instance', 'module'],
   });
 });
 

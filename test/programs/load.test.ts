@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { grpcLoad, httpLoad } from '../../programs/index.ts';
-import { methodNamed } from '../../programs/load/proto.ts';
+import { methodNamed } from '../../programs/clients/load/proto.ts';
 import { dashboardOf } from '../../reports/dashboard/dashboard-data.ts';
 import { summariseRun } from '../../reports/index.ts';
 import { ConfigError, kill, pause, trafficSpike } from '../../sim/index.ts';

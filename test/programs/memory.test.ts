@@ -1,7 +1,7 @@
 /** A search runs thousands of schedules in one thread. */
 import { execFileSync } from 'node:child_process';
 import { expect, test } from '@jest/globals';
-import { NODE_FLAGS } from '../../programs/realm/internals.ts';
+import { NODE_FLAGS } from '../../programs/node/realm/internals.ts';
 
 const TWENTY_RUNS = `
   import { inOwnTurn, machines } from './dist/programs/index.js';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { initFromCompose } from '../../cli/commands/init-from.ts';
 import { requestsSucceed, runFile } from '../../programs/index.ts';
-import { RouteNames } from '../../programs/load/route-names.ts';
+import { RouteNames } from '../../programs/clients/load/route-names.ts';
 import { ConfigError, crash } from '../../sim/index.ts';
 import { temporaryProjects } from './project.ts';
 

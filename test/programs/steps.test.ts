@@ -1,9 +1,9 @@
 /** The names of the steps of programs. */
 import { beforeAll, describe, expect, test } from '@jest/globals';
-import { Conversation } from '../../programs/steps/conversation.ts';
-import { maskedKey, maskedRoute } from '../../programs/steps/masks.ts';
-import { sqlName } from '../../programs/steps/sql.ts';
-import { int32, message } from '../../programs/services/postgres/engine/wire.ts';
+import { Conversation } from '../../programs/clients/steps/conversation.ts';
+import { maskedKey, maskedRoute } from '../../programs/os/protocols/masks.ts';
+import { sqlName } from '../../services/postgres/statement-names.ts';
+import { int32, message } from '../../services/postgres/engine/wire.ts';
 import { clog, kill } from '../../sim/index.ts';
 import { simulate } from './simulate.ts';
 

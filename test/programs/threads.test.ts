@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { Queue } from '../../programs/threads/queue.ts';
+import { Queue } from '../../programs/node/threads/queue.ts';
 import { inPlainNode, simulate } from './simulate.ts';
 
 const FOLDER = 'test/programs/threads';

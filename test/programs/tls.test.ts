@@ -2,8 +2,8 @@
 import { createPrivateKey, generateKeyPairSync, sign, X509Certificate } from 'node:crypto';
 import { describe, expect, test } from '@jest/globals';
 import { testAuthority } from '../../programs/index.ts';
-import { OID } from '../../programs/tls/certificate.ts';
-import { encode, encodeTime, TAG, toPem } from '../../programs/tls/der.ts';
+import { OID } from '../../programs/os/tls/certificate.ts';
+import { encode, encodeTime, TAG, toPem } from '../../programs/os/tls/der.ts';
 import { ConfigError, crash, loss } from '../../sim/index.ts';
 import { inPlainNode, simulate } from './simulate.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
-import { Names } from '../../programs/network/names.ts';
-import { namesFrom } from '../../programs/network/options.ts';
+import { Names } from '../../programs/os/network/names.ts';
+import { namesFrom } from '../../programs/os/network/options.ts';
 
 const addresses = { a: '10.0.0.1', b: '10.0.0.2', c: '10.0.0.3', 'own.test': '10.0.0.4' };
 const configured = (given) => namesFrom(given, 'names', new Map(Object.keys(addresses).map((id) => [id, [id]])));

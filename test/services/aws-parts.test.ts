@@ -1,15 +1,15 @@
 import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { formatXml, parseXml } from '../../programs/services/aws/http/xml.ts';
-import { checksumOf } from '../../programs/services/aws/s3/checksums.ts';
-import { parseForm } from '../../programs/services/aws/s3/form-upload.ts';
-import { pageOf } from '../../programs/services/aws/s3/listing.ts';
-import { decodeChunks } from '../../programs/services/aws/s3/payload.ts';
-import { compareKeys } from '../../programs/services/aws/s3/store.ts';
-import { sqsHandle } from '../../programs/services/aws/sqs/handle.ts';
-import { digestOf } from '../../programs/services/aws/sqs/message.ts';
-import { brokerFactory } from '../../programs/services/aws/sqs/options.ts';
-import { parseQuery } from '../../programs/services/aws/sqs/query-protocol.ts';
+import { formatXml, parseXml } from '../../services/aws/http/xml.ts';
+import { checksumOf } from '../../services/aws/s3/checksums.ts';
+import { parseForm } from '../../services/aws/s3/form-upload.ts';
+import { pageOf } from '../../services/aws/s3/listing.ts';
+import { decodeChunks } from '../../services/aws/s3/payload.ts';
+import { compareKeys } from '../../services/aws/s3/store.ts';
+import { sqsHandle } from '../../services/aws/sqs/handle.ts';
+import { digestOf } from '../../services/aws/sqs/message.ts';
+import { brokerFactory } from '../../services/aws/sqs/options.ts';
+import { parseQuery } from '../../services/aws/sqs/query-protocol.ts';
 import { RandomStream } from '../../sim/random/stream.ts';
 
 const check = (...parts) => fc.assert(fc.property(...parts), { seed: 38, numRuns: 200 });

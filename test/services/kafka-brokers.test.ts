@@ -1,13 +1,13 @@
 import { EventEmitter } from 'node:events';
 import { expect, test } from '@jest/globals';
-import { newCluster } from '../../programs/services/kafka/cluster/cluster.ts';
-import { planFrom } from '../../programs/services/kafka/options.ts';
-import { APIS } from '../../programs/services/kafka/protocol/apis.ts';
-import { buildBatch, recordsOf, splitBatches } from '../../programs/services/kafka/protocol/batch.ts';
-import { Reader, Writer } from '../../programs/services/kafka/protocol/bytes.ts';
-import { withLength } from '../../programs/services/kafka/protocol/frames.ts';
-import { decode, encode, skipTaggedFields } from '../../programs/services/kafka/protocol/schema.ts';
-import { startBroker } from '../../programs/services/kafka/servers.ts';
+import { newCluster } from '../../services/kafka/cluster/cluster.ts';
+import { planFrom } from '../../services/kafka/options.ts';
+import { APIS } from '../../services/kafka/protocol/apis.ts';
+import { buildBatch, recordsOf, splitBatches } from '../../services/kafka/protocol/batch.ts';
+import { Reader, Writer } from '../../services/kafka/protocol/bytes.ts';
+import { withLength } from '../../services/kafka/protocol/frames.ts';
+import { decode, encode, skipTaggedFields } from '../../services/kafka/protocol/schema.ts';
+import { startBroker } from '../../services/kafka/servers.ts';
 
 const settle = () => new Promise((resolve) => setImmediate(resolve));
 const nothing = () => {};
@@ -17,8 +17,12 @@ function start(options = {}) {
   const [timers, lines, gaps] = [new Set(), [], []];
   let [now, randoms, accept] = [0, 0, nothing];
   const host = {
-    ...{ wall: () => now, monotonic: () => now, random: () => (++randoms * 0.618) % 1, sessionOf: () => 'client' },
-    ...{ log: (line) => lines.push(line), gap: (reason) => gaps.push(reason) },
+    wall: () => now,
+    monotonic: () => now,
+    random: () => (++randoms * 0.618) % 1,
+    sessionOf: () => 'client',
+    log: (line) => lines.push(line),
+    gap: (reason) => gaps.push(reason),
     require: () => ({ createServer: (_, serve) => ({ listen: () => (accept = serve) }) }),
     request: () => ({ waits: nothing, ends: nothing }),
     after(delay, act) {
@@ -63,8 +67,13 @@ async function startGroup() {
   const { call, pass } = start();
   const join = (instanceId, memberId) =>
     call('JoinGroup', {
-      ...{ group: 'g', instanceId, memberId, sessionTimeoutMs: 60_000, rebalanceTimeoutMs: 5_000 },
-      ...{ protocolType: 'consumer', protocols: [{ name: 'range' }] },
+      group: 'g',
+      instanceId,
+      memberId,
+      sessionTimeoutMs: 60_000,
+      rebalanceTimeoutMs: 5_000,
+      protocolType: 'consumer',
+      protocols: [{ name: 'range' }],
     });
   const send = (name, { generation, memberId }, instanceId, more) =>
     call(name, { group: 'g', generation, memberId, instanceId, ...more });

@@ -1,18 +1,12 @@
 import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { kafka } from '../../programs/services/kafka/kafka.ts';
-import { APIS } from '../../programs/services/kafka/protocol/apis.ts';
-import {
-  buildBatch,
-  isIntact,
-  placeBatch,
-  recordsOf,
-  splitBatches,
-} from '../../programs/services/kafka/protocol/batch.ts';
-import { MalformedMessage, Reader, Writer } from '../../programs/services/kafka/protocol/bytes.ts';
-import { ERROR_CODES } from '../../programs/services/kafka/protocol/errors.ts';
-import { FrameReader, MAX_FRAME } from '../../programs/services/kafka/protocol/frames.ts';
-import { decode, encode } from '../../programs/services/kafka/protocol/schema.ts';
+import { kafka } from '../../services/kafka/kafka.ts';
+import { APIS } from '../../services/kafka/protocol/apis.ts';
+import { buildBatch, isIntact, placeBatch, recordsOf, splitBatches } from '../../services/kafka/protocol/batch.ts';
+import { MalformedMessage, Reader, Writer } from '../../services/kafka/protocol/bytes.ts';
+import { ERROR_CODES } from '../../services/kafka/protocol/errors.ts';
+import { FrameReader, MAX_FRAME } from '../../services/kafka/protocol/frames.ts';
+import { decode, encode } from '../../services/kafka/protocol/schema.ts';
 
 const check = (property, numRuns = 100) => fc.assert(property, { seed: 38, numRuns });
 const bytes = fc.uint8Array({ maxLength: 40 }).map((array) => Buffer.from(array));

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { contentOf, tokenize } from '../../programs/services/postgres/virtual/lexer.ts';
-import { hostDependence, virtualEdits } from '../../programs/services/postgres/virtual/rewrite.ts';
+import { contentOf, tokenize } from '../../services/postgres/virtual/lexer.ts';
+import { hostDependence, virtualEdits } from '../../services/postgres/virtual/rewrite.ts';
 
 const SEEDED = { seed: 38, numRuns: 300 };
 const FRAGMENTS = ["'", '"', '\\', '$', '$$', '--', '/*', '*/', '\n', ' ', ';', 'e', 'é', '1', '.', 'current_date'];

@@ -9,10 +9,10 @@ import {
   SYNC,
   textRows,
   typeOf,
-} from '../../programs/services/postgres/engine/wire.ts';
-import { createPgliteEngine } from '../../programs/services/postgres/pglite/engine.ts';
-import { seedSql } from '../../programs/services/postgres/virtual/install.ts';
-import { virtualEdits } from '../../programs/services/postgres/virtual/rewrite.ts';
+} from '../../services/postgres/engine/wire.ts';
+import { createPgliteEngine } from '../../services/postgres/pglite/engine.ts';
+import { seedSql } from '../../services/postgres/virtual/install.ts';
+import { virtualEdits } from '../../services/postgres/virtual/rewrite.ts';
 
 const START = Date.UTC(2030, 0, 1) * 1000;
 const clock = { transaction: START + 123_456, statement: START + 1e6, now: START + 2e6 };

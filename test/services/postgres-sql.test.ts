@@ -3,13 +3,13 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { message, MessageReader, ProtocolError } from '../../programs/services/postgres/engine/wire.ts';
-import { decodeValue, encodeValue } from '../../programs/services/postgres/handle/values.ts';
-import { migrationFiles } from '../../programs/services/postgres/migration-files.ts';
-import { checkPostgresOptions } from '../../programs/services/postgres/options.ts';
-import { Pipeline } from '../../programs/services/postgres/server/pipeline.ts';
-import { rewrite } from '../../programs/services/postgres/sql/rewrite.ts';
-import { statementsOf } from '../../programs/services/postgres/sql/statements.ts';
+import { message, MessageReader, ProtocolError } from '../../services/postgres/engine/wire.ts';
+import { decodeValue, encodeValue } from '../../services/postgres/handle/values.ts';
+import { migrationFiles } from '../../services/postgres/migration-files.ts';
+import { checkPostgresOptions } from '../../services/postgres/options.ts';
+import { Pipeline } from '../../services/postgres/server/pipeline.ts';
+import { rewrite } from '../../services/postgres/sql/rewrite.ts';
+import { statementsOf } from '../../services/postgres/sql/statements.ts';
 
 const SEEDED = { seed: 38, numRuns: 200 };
 const messagesOfTypes = (types) =>

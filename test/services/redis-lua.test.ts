@@ -7,10 +7,10 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { encodeSnapshot, load } from '../../programs/services/redis/persistence/format.ts';
-import { encodeCommand, encodeReply } from '../../programs/services/redis/protocol/encode.ts';
-import { ReplyParser } from '../../programs/services/redis/protocol/parse.ts';
-import { RedisProcess } from '../../programs/services/redis/service/process.ts';
+import { encodeSnapshot, load } from '../../services/redis/persistence/format.ts';
+import { encodeCommand, encodeReply } from '../../services/redis/protocol/encode.ts';
+import { ReplyParser } from '../../services/redis/protocol/parse.ts';
+import { RedisProcess } from '../../services/redis/service/process.ts';
 import { realHost } from '../../scripts/services/real-host.ts';
 import { withRedis } from '../support/redis-server.ts';
 

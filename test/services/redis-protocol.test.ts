@@ -1,13 +1,13 @@
 import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { SortedSet } from '../../programs/services/redis/data/collections.ts';
-import { Dict } from '../../programs/services/redis/data/dict.ts';
-import { encodeCommand, encodeReply } from '../../programs/services/redis/protocol/encode.ts';
-import { matchesGlob } from '../../programs/services/redis/protocol/glob.ts';
-import { formatG17, formatShortest } from '../../programs/services/redis/protocol/numbers.ts';
-import { ReplyParser, RequestParser } from '../../programs/services/redis/protocol/parse.ts';
-import { formatCommand } from '../../programs/services/redis/protocol/readable.ts';
-import { catchError, map, RedisError, Status } from '../../programs/services/redis/protocol/reply.ts';
+import { SortedSet } from '../../services/redis/data/collections.ts';
+import { Dict } from '../../services/redis/data/dict.ts';
+import { encodeCommand, encodeReply } from '../../services/redis/protocol/encode.ts';
+import { matchesGlob } from '../../services/redis/protocol/glob.ts';
+import { formatG17, formatShortest } from '../../services/redis/protocol/numbers.ts';
+import { ReplyParser, RequestParser } from '../../services/redis/protocol/parse.ts';
+import { formatCommand } from '../../services/redis/protocol/readable.ts';
+import { catchError, map, RedisError, Status } from '../../services/redis/protocol/reply.ts';
 
 const check = (...args) => fc.assert(fc.property(...args), { seed: 38 });
 const textOf = (alphabet) => fc.string({ unit: fc.constantFrom(...alphabet) });

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { redis } from '../../programs/services/redis/service/redis.ts';
+import { redis } from '../../services/redis/service/redis.ts';
 import { simulate } from '../programs/simulate.ts';
 
 async function run(name, faults = [], duration = '5s') {

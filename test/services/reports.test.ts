@@ -1,6 +1,6 @@
 import { beforeAll, describe, expect, test } from '@jest/globals';
-import { finalState, reportRead } from '../../programs/services/base/final-state.ts';
-import { reportRequest } from '../../programs/services/base/requests.ts';
+import { finalState, reportRead } from '../../services/base/final-state.ts';
+import { reportRequest } from '../../services/base/requests.ts';
 import { htmlReport, runWarnings, searchText, summariseRun, textReport } from '../../reports/index.ts';
 import { headline } from '../../reports/analysis/headline.ts';
 import { relatedRequests } from '../../reports/services/related-requests.ts';

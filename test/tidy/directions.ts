@@ -37,7 +37,8 @@ const layerOf = (path: string): number => SIM_LAYERS.findIndex((layer) => layer.
 function targetAdvice(from: string, target: string, item: Import): string | undefined {
   const [fromFolder, targetFolder] = [folderOf(from), folderOf(target)];
   if (fromFolder === 'sim' && targetFolder === 'sim') return insideSim(from, target);
-  if (fromFolder === targetFolder) return undefined;
+  const isOtherService = fromFolder === 'services' && from.split('/')[1] !== target.split('/')[1];
+  if (fromFolder === targetFolder && !isOtherService) return undefined;
   if (isInside(target, MAY_IMPORT[fromFolder] ?? [])) return undefined;
   if (item.typeOnly && isInside(target, MAY_IMPORT_TYPES[fromFolder] ?? [])) return undefined;
   if (target.startsWith('sim/') && (MAY_IMPORT[fromFolder] ?? []).includes('sim/index.ts')) {
@@ -60,7 +61,7 @@ function insideSim(from: string, target: string): string | undefined {
 function packageAdvice(from: string, item: Import): string | undefined {
   const { specifier } = item;
   if (specifier.startsWith('node:')) {
-    if (NODE_FOLDERS.includes(folderOf(from))) return undefined;
+    if (NODE_FOLDERS.includes(from.split('/')[0])) return undefined;
     return `imports ${specifier}: only ${NODE_FOLDERS.join('/ and ')}/ touch the machine; pass the value in`;
   }
   const name = specifier.split('/')[0] ?? specifier;

@@ -1,17 +1,32 @@
-/** Rule: no two source folders import each other. Type imports and `import()` count, and a subfolder is a folder of its own. */
+/** Rule: the imports between source folders form no cycle. Type imports and `import()` count, and a subfolder is a folder of its own. */
 import { dirname } from 'node:path';
-import type { Finding, Rule } from './finding.ts';
+import type { Rule } from './finding.ts';
 import { isProduct } from './layers.ts';
 
 export const folderCycles: Rule = (modules) => {
-  const firstImports = new Map<string, Finding & { readonly reverse: string }>();
+  /** The first import from one folder to another. */
+  const edges = new Map<string, Map<string, { path: string; line: number }>>();
   for (const { path, imports } of modules.filter((module) => isProduct(module.path))) {
-    for (const { target, line } of imports) {
-      const [from, to] = [dirname(path), dirname(target ?? path)];
-      if (from === to || firstImports.has(`${from} ${to}`)) continue;
-      const advice = `${from}/ and ${to}/ import each other: move the shared code to a third folder, or merge the two`;
-      firstImports.set(`${from} ${to}`, { path, line, rule: 'folder cycle', advice, reverse: `${to} ${from}` });
+    const from = dirname(path);
+    const targets = edges.get(from) ?? new Map();
+    edges.set(from, targets);
+    for (const { target = path, line } of imports) {
+      const to = dirname(target);
+      if (to !== from && !targets.has(to)) targets.set(to, { path, line });
     }
   }
-  return [...firstImports.values()].filter(({ reverse }) => firstImports.has(reverse));
+  const shortestPath = (from: string, to: string) => {
+    const paths = new Map([[from, [from]]]);
+    for (const [folder, path] of paths)
+      for (const next of edges.get(folder)?.keys() ?? []) if (!paths.has(next)) paths.set(next, [...path, next]);
+    return paths.get(to);
+  };
+  return [...edges].flatMap(([from, targets]) =>
+    [...targets].flatMap(([to, place]) => {
+      const back = shortestPath(to, from);
+      if (back === undefined) return [];
+      const advice = `${[from, ...back].join(' → ')}: move the shared code to another folder, or merge folders`;
+      return [{ ...place, rule: 'folder cycle', advice }];
+    }),
+  );
 };

@@ -10,6 +10,7 @@ export const FOLDERS = [
   'scenarios',
   'reports',
   'programs',
+  'services',
   'cli',
   'bench',
 ] as const;
@@ -61,13 +62,30 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   ],
   'reports/page': ['reports/', 'sim/base/', 'sim/metrics/', 'sim/index.ts'],
   'reports/workbench': ['reports/', 'sim/base/', 'sim/metrics/', 'sim/index.ts', 'sim/search/', 'design/'],
-  programs: [
+  programs: ['sim/index.ts', 'programs/', 'services/base/'],
+  'programs/index.ts': ['programs/', 'services/'],
+  'programs/os': ['sim/index.ts'],
+  'programs/wasi': ['sim/index.ts', 'programs/os/'],
+  'programs/node': ['sim/index.ts', 'programs/os/', 'programs/wasi/'],
+  'programs/clients': [
     'sim/index.ts',
     'sim/check/service-level.ts',
     'sim/history/request-classes.ts',
     'models/client/workload.ts',
+    'programs/os/',
+    'programs/node/',
   ],
-  cli: ['sim/', 'models/', 'design/', 'learn/', 'scenarios/', 'reports/', 'programs/', 'package.json'],
+  'programs/maelstrom': ['sim/index.ts', 'programs/os/', 'programs/node/'],
+  'programs/compose': [
+    'sim/index.ts',
+    'design/import/',
+    'programs/os/',
+    'programs/node/',
+    'services/',
+    'reports/base/markup.ts',
+  ],
+  services: ['sim/index.ts', 'programs/os/', 'programs/node/', 'programs/clients/', 'services/base/'],
+  cli: ['sim/', 'models/', 'design/', 'learn/', 'scenarios/', 'reports/', 'programs/', 'services/', 'package.json'],
   bench: [
     'sim/',
     'models/',
@@ -76,6 +94,7 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'scenarios/',
     'reports/',
     'programs/',
+    'services/',
     'cli/search/',
     'cli/host/package-paths.ts',
     'cli/host/worker-threads.ts',
@@ -100,7 +119,7 @@ export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   valibot: ['sim/', 'models/', 'scenarios/', 'reports/', 'cli/'],
   '@noble': ['reports/'],
   'get-tsconfig': ['programs/'],
-  'resolve-pkg-maps': ['programs/project/'],
+  'resolve-pkg-maps': ['programs/node/project/'],
   '@codemirror': ['reports/workbench/editor/'],
   '@lezer': ['reports/workbench/editor/'],
   chalk: ['cli/'],
@@ -109,14 +128,14 @@ export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   ioredis: ['cli/fleet/'],
   yargs: ['cli/'],
   esbuild: ['cli/', 'bench/base/bundled.ts'],
-  picomatch: ['cli/project/', 'cli/from-compose/'],
+  picomatch: ['cli/project/', 'programs/compose/'],
   ignore: ['cli/project/'],
   expect: ['sim/testing/'],
   'fast-check': ['sim/testing/'],
 };
 
 /** The folders that may import Node's built-in modules. */
-export const NODE_FOLDERS: readonly string[] = ['programs', 'cli', 'bench'];
+export const NODE_FOLDERS: readonly string[] = ['programs', 'services', 'cli', 'bench'];
 
 /** The paths in which doc-comments.ts requires doc comments. */
 export const DOCUMENTED: readonly string[] = [
@@ -133,7 +152,7 @@ export const ENTRIES: readonly string[] = [
   'cli/orrery.ts',
   'cli/run/run-worker.ts',
   'cli/run/file-worker.ts',
-  'programs/services/postgres/bridge/thread.ts',
+  'services/postgres/bridge/thread.ts',
   'cli/search/search-worker.ts',
   'cli/experiment/weak-points-worker.ts',
   'cli/experiment/journey-worker.ts',
@@ -151,11 +170,10 @@ export const ENTRIES: readonly string[] = [
   'bench/survival/endure.ts',
 ];
 
-/** Returns a file's top-level folder. Browser code counts as a separate folder, such as `reports/page`. */
+/** Returns a file's top-level folder, or its subfolder if that has rules of its own, such as `reports/page`. */
 export function folderOf(path: string): string {
-  const browserFolder = ['reports/page', 'reports/workbench'].find((folder) => path.startsWith(`${folder}/`));
-  if (browserFolder !== undefined) return browserFolder;
-  return path.split('/')[0] ?? '';
+  const [top = '', next] = path.split('/');
+  return `${top}/${next}` in MAY_IMPORT ? `${top}/${next}` : top;
 }
 
 export const isProduct = (path: string): boolean => (FOLDERS as readonly string[]).includes(path.split('/')[0] ?? '');

@@ -1,4 +1,4 @@
-/** Rules: no notes to self, no tests that are switched off, no path that leads out of the repository. */
+/** Rules: no notes to self, no tests that are switched off, no path that leads out of the repository, no spread of an object literal. */
 import type { Finding, Rule } from './finding.ts';
 import { isProduct } from './layers.ts';
 import { type AstNode, nameOf, textOf, walk } from './syntax.ts';
@@ -56,3 +56,13 @@ export const outsidePaths: Rule = (modules) =>
         return [{ path, line: index + 1, rule: 'outside path', advice }];
       }),
     );
+
+export const literalSpreads: Rule = (modules) =>
+  modules.flatMap(({ path, program }) => {
+    const findings: Finding[] = [];
+    walk(program, (node) => {
+      if (node.type !== 'SpreadElement' || (node['argument'] as AstNode).type !== 'ObjectExpression') return;
+      findings.push({ path, line: node.loc.start.line, rule: 'left-over', advice: 'write the properties directly' });
+    });
+    return findings;
+  });

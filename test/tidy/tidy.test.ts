@@ -9,11 +9,12 @@ import { docComments } from './doc-comments.ts';
 import { embeddedImports } from './embedded-imports.ts';
 import { findingText, type Rule } from './finding.ts';
 import { folderCycles } from './folder-cycles.ts';
-import { notesToSelf, outsidePaths, switchedOffTests } from './left-overs.ts';
+import { literalSpreads, notesToSelf, outsidePaths, switchedOffTests } from './left-overs.ts';
 import { parseModule } from './module.ts';
 import { names } from './names.ts';
 import { fileSizes, functionSizes, MAX_FILE_LINES, MAX_FUNCTION_LINES } from './sizes.ts';
 import { readSourceTree } from './source-tree.ts';
+import { nodeInternals } from './node-internals.ts';
 
 type Files = Readonly<Record<string, string>>;
 
@@ -371,6 +372,33 @@ test('folders that import each other are found, even through types or a subfolde
   ]);
 });
 
+test('a cycle through three folders is found', () => {
+  const chain = { 'cli/a/a.ts': `import '../b/b.ts';`, 'cli/b/b.ts': `import '../c/c.ts';` };
+  expect(placesOf(folderCycles, { ...chain, 'cli/c/c.ts': '' })).toEqual([]);
+  expect(placesOf(folderCycles, { ...chain, 'cli/c/c.ts': `import '../a/a.ts';` })).toHaveLength(3);
+});
+
+test.each([
+  ['programs/os/a.ts', 'programs/node/b.ts'],
+  ['programs/wasi/a.ts', 'programs/node/b.ts'],
+  ['programs/node/a.ts', 'services/redis/b.ts'],
+  ['programs/clients/a.ts', 'services/base/b.ts'],
+  ['services/base/a.ts', 'services/kafka/b.ts'],
+])('%s is below %s', (lower, higher) => {
+  expect(placesOf(directions, { [lower]: `import '../../${higher}';` })).toEqual([`${lower}:1`]);
+  expect(placesOf(directions, { [higher]: `import '../../${lower}';` })).toEqual([]);
+});
+
+test.each([`bindingOf('uv');`, `thread.library('internal/errors');`])('only the Node runtime may call %s', (text) => {
+  const files = { 'programs/node/a.ts': text, 'services/redis/a.ts': text };
+  expect(placesOf(nodeInternals, files)).toEqual(['services/redis/a.ts:1']);
+});
+
+test('an object literal is not spread, unless it is conditional', () => {
+  const text = 'a = { ...{ b: 1 } };\na = { ...(c && { b: 1 }) };';
+  expect(placesOf(literalSpreads, { 'cli/a.ts': text })).toEqual(['cli/a.ts:1']);
+});
+
 test('a syntax error names the file', () => {
   expect(() => parseModule('sim/base/a.ts', 'const = 1')).toThrow('sim/base/a.ts: cannot be parsed');
 });
@@ -390,6 +418,8 @@ describe('the tree', () => {
       cycles,
       folderCycles,
       banned,
+      nodeInternals,
+      literalSpreads,
       fileSizes,
       functionSizes,
       notesToSelf,

@@ -2,7 +2,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { startOf } from '../../programs/project/program.ts';
+import { startOf } from '../../programs/node/project/program.ts';
 import { binaryAt, compileBinary } from '../../programs/wasi/binary/binary.ts';
 import { encodeModule, Kind, parseModule, SectionId } from '../../programs/wasi/binary/module.ts';
 import { BinaryError } from '../../programs/wasi/binary/reader.ts';

@@ -1,14 +1,15 @@
 /** Prints the result of giving text to a program that `hasInput`. The arguments are its `main` and its own arguments. */
 import { inOwnTurn } from '../../programs/index.ts';
-import { programActor } from '../../programs/machine/actor.ts';
+import { programActor } from '../../programs/os/machine/actor.ts';
 import { settingsFrom } from '../../programs/machines-options.ts';
-import { startOf } from '../../programs/project/program.ts';
+import { startOf } from '../../programs/node/project/program.ts';
 import { defineScenario, holds, run } from '../../sim/index.ts';
+import { runtime } from '../../programs/node/launch.ts';
 
 const [main, ...args] = process.argv.slice(2);
 const piped = [];
-let park;
-const onStdout = (line) => piped.push([Math.floor(park.world.now / 1e5), line]);
+let cluster;
+const onStdout = (line) => piped.push([Math.floor(cluster.world.now / 1e5), line]);
 const program = { ...startOf({ main, args }, 'a', 'test/wasi'), records: [], hasInput: true, onStdout };
 const INPUT = { '500ms': 'é \u001b[1m', '600ms': 'x\n', '1500ms': 'y\nz\n' };
 
@@ -20,9 +21,18 @@ const scenario = defineScenario({
   build({ world }) {
     const addresses = { a: '10.0.0.1' };
     const settings = settingsFrom({}, new Map(), new Map());
-    park = { world, programs: { a: program }, addresses, nodes: {}, settings, running: new Map(), watcherOf() {} };
-    const actor = programActor(park, 'a');
-    const give = (text) => (state) => park.running.get('a').step(state, (machine) => machine.input(text));
+    cluster = {
+      world,
+      programs: { a: program },
+      addresses,
+      nodes: {},
+      settings,
+      runtime,
+      running: new Map(),
+      watcherOf() {},
+    };
+    const actor = programActor(cluster, 'a');
+    const give = (text) => (state) => cluster.running.get('a').step(state, (machine) => machine.input(text));
     const timers = Object.fromEntries(Object.entries(INPUT).map(([at, text]) => [at, give(text)]));
     const start = (state, ctx) => {
       for (const at of Object.keys(INPUT)) ctx.setTimer(at, at);
@@ -36,4 +46,4 @@ const scenario = defineScenario({
 
 const { output } = await inOwnTurn(() => run(scenario, { seed: '1' }));
 const log = output?.lines.map(({ text }) => text) ?? [];
-console.log(JSON.stringify({ piped, log, exitCode: park.world.named('a').state.exitCode }));
+console.log(JSON.stringify({ piped, log, exitCode: cluster.world.named('a').state.exitCode }));

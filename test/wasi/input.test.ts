@@ -1,7 +1,7 @@
 /** The standard input and output of programs that talk through them. */
 import { execFileSync } from 'node:child_process';
 import { expect, test } from '@jest/globals';
-import { NODE_FLAGS } from '../../programs/realm/internals.ts';
+import { NODE_FLAGS } from '../../programs/node/realm/internals.ts';
 import { withGo } from '../support/go.ts';
 
 const SOURCES = ['--conditions=orrery-source', '--import=./test/runner/typescript.mjs'];

@@ -15,7 +15,9 @@ const observedBy = ({ f, input, output }: Operation): unknown => (f === 'cas' ? 
 
 const asIndefinite = (op: Operation): Operation => ({
   ...op,
-  ...{ outcome: 'info', output: undefined, completed: Number.MAX_SAFE_INTEGER },
+  outcome: 'info',
+  output: undefined,
+  completed: Number.MAX_SAFE_INTEGER,
 });
 const asSuccessful = (op: Operation): Operation => ({ ...op, outcome: 'ok', output: undefined });
 

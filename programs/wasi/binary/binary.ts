@@ -1,8 +1,8 @@
 /** Checks and compiles a WASI program, once for each content. */
 import { createHash } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
-import type { Binary } from '../../runtime/program.ts';
-import { MEMORY } from '../../runtime/system.ts';
+import type { Binary } from '../../os/base/program.ts';
+import { MEMORY } from '../../os/base/system.ts';
 import { WASI } from '../abi.ts';
 import { engine, PAGE } from './engine.ts';
 import { goExportsOf, goVersionOf, goWarningOf, isGo } from './go.ts';

@@ -1,7 +1,7 @@
 /** The calls on open files. They can throw an `Errno`. */
-import { fail } from '../../files/errno.ts';
-import { Directory } from '../../files/inode.ts';
-import { statFieldsOf } from '../../files/stats.ts';
+import { fail } from '../../os/files/errno.ts';
+import { Directory } from '../../os/files/inode.ts';
+import { statFieldsOf } from '../../os/files/stats.ts';
 import { ERRNO, FileType } from '../abi.ts';
 import type { Call, Descriptor } from '../descriptor.ts';
 import { gather, scatter } from '../streams.ts';

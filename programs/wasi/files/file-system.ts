@@ -1,11 +1,11 @@
 /** A WASI process's view of the machine's volume. */
 import { constants } from 'node:fs';
-import { Descriptors, type Devices } from '../../files/descriptors.ts';
-import type { Files } from '../../files/disk.ts';
-import { fail } from '../../files/errno.ts';
-import { Directory, pathOf, type Inode } from '../../files/inode.ts';
-import { childPath } from '../../files/names.ts';
-import { SystemCalls } from '../../files/system-calls.ts';
+import { Descriptors, type Devices } from '../../os/files/descriptors.ts';
+import type { Files } from '../../os/files/disk.ts';
+import { fail } from '../../os/files/errno.ts';
+import { Directory, pathOf, type Inode } from '../../os/files/inode.ts';
+import { childPath } from '../../os/files/names.ts';
+import { SystemCalls } from '../../os/files/system-calls.ts';
 import { ERRNO, FileType } from '../abi.ts';
 import type { Descriptor, WasiContext } from '../descriptor.ts';
 import { FileDescriptor } from './open-file.ts';

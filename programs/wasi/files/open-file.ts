@@ -1,7 +1,7 @@
 /** A file, directory or device of the machine's volume, as a WASI descriptor. */
-import type { Descriptors, OpenFile } from '../../files/descriptors.ts';
-import { attempt, Errno } from '../../files/errno.ts';
-import { Type, type Inode } from '../../files/inode.ts';
+import type { Descriptors, OpenFile } from '../../os/files/descriptors.ts';
+import { attempt, Errno } from '../../os/files/errno.ts';
+import { Type, type Inode } from '../../os/files/inode.ts';
 import { ERRNO, FileType, Flag } from '../abi.ts';
 import type { Descriptor } from '../descriptor.ts';
 import type { Memory } from '../memory.ts';

@@ -1,6 +1,6 @@
 /** The calls that take a path, which is relative to an open directory. They can throw an `Errno`. */
 import { constants } from 'node:fs';
-import { statFieldsOf } from '../../files/stats.ts';
+import { statFieldsOf } from '../../os/files/stats.ts';
 import type { Call } from '../descriptor.ts';
 import { Right } from './descriptor-calls.ts';
 import type { FileSystem } from './file-system.ts';

@@ -1,5 +1,5 @@
 /** An instance of a program, which can stop in an imported function and continue later. */
-import type { Binary } from '../../runtime/program.ts';
+import type { Binary } from '../../os/base/program.ts';
 import { HOST } from '../binary/binary.ts';
 import { engine, PAGE, type Exports, type LinearMemory } from '../binary/engine.ts';
 import { GO_LOOP, goStubOf } from '../binary/go.ts';

@@ -1,12 +1,10 @@
 /** The WASI preview 1 host of one process. It links the program's imports, and runs it whenever it can continue. */
-import type { Files } from '../../files/disk.ts';
-import { Errno } from '../../files/errno.ts';
-import { bytesOf } from '../../files/names.ts';
-import type { NetworkStack } from '../../network/stack.ts';
-import type { EventLoop, Task } from '../../realm/event-loop.ts';
-import type { Binary, Program } from '../../runtime/program.ts';
-import type { MachineServices } from '../../runtime/thread.ts';
-import { refusalText } from '../../runtime/unsupported.ts';
+import type { Files } from '../../os/files/disk.ts';
+import { Errno } from '../../os/files/errno.ts';
+import { bytesOf } from '../../os/files/names.ts';
+import type { NetworkStack } from '../../os/network/stack.ts';
+import type { EventLoop, Task } from '../../os/base/event-loop.ts';
+import type { Binary, Program } from '../../os/base/program.ts';
 import { ERRNO, WASI } from '../abi.ts';
 import { engine } from '../binary/engine.ts';
 import { Clock } from '../clock.ts';
@@ -23,6 +21,8 @@ import { pollCall } from '../poll.ts';
 import { signalNameOf, Signals } from '../signals.ts';
 import { socketImports } from '../sockets/index.ts';
 import { streamCalls } from '../streams.ts';
+import type { MachineServices } from '../../os/base/machine-services.ts';
+import { refusalText } from '../../os/base/refusals.ts';
 
 /** What the host needs of its process. */
 export interface Owner extends Pick<WasiContext, 'machine' | 'network' | 'loop' | 'onEnd'> {

@@ -1,5 +1,5 @@
 /** Socket addresses in a program's memory: the family and port (16 bits each), a length (32 bits) and 108 bytes. */
-import { addressIn, bytesOf, parseAddress, type Endpoint } from '../../network/address.ts';
+import { addressIn, bytesOf, parseAddress, type Endpoint } from '../../os/network/address.ts';
 import type { Memory } from '../memory.ts';
 
 /** Linux's numbers. */

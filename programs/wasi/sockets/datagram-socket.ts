@@ -1,7 +1,7 @@
 /** A UDP socket on the machine's network stack. */
-import type { Endpoint } from '../../network/address.ts';
-import { isDefaultServer, respondTo } from '../../network/name-server.ts';
-import { UDP_BUFFER, UdpSocket } from '../../network/udp.ts';
+import type { Endpoint } from '../../os/network/address.ts';
+import { isDefaultServer, respondTo } from '../../os/network/name-server.ts';
+import { UDP_BUFFER, UdpSocket } from '../../os/network/udp.ts';
 import { ERRNO, FileType } from '../abi.ts';
 import { fromKernel, Option, Socket, type Received } from './socket.ts';
 

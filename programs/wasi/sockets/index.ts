@@ -1,8 +1,8 @@
 /**
  * The socket calls. WASI can only accept connections, so the module `orrery` adds the other BSD calls, with Linux's
- * numbers for families and options. Go's overlay imports them in programs/go/overlay-syscall.ts.
+ * numbers for families and options. Go's overlay imports them in programs/wasi/go/overlay-syscall.ts.
  */
-import { bytesOf } from '../../network/address.ts';
+import { bytesOf } from '../../os/network/address.ts';
 import { ERRNO, Flag, WASI } from '../abi.ts';
 import type { Call, Imports, WasiContext } from '../descriptor.ts';
 import type { FileSystem } from '../files/file-system.ts';

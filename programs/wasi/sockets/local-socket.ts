@@ -1,9 +1,9 @@
 /** A Unix stream socket. */
-import { attempt, Errno } from '../../files/errno.ts';
-import type { Inode } from '../../files/inode.ts';
-import { childPath } from '../../files/names.ts';
-import type { Endpoint } from '../../network/address.ts';
-import { UnixSocket } from '../../network/unix-socket.ts';
+import { attempt, Errno } from '../../os/files/errno.ts';
+import type { Inode } from '../../os/files/inode.ts';
+import { childPath } from '../../os/files/names.ts';
+import type { Endpoint } from '../../os/network/address.ts';
+import { UnixSocket } from '../../os/network/unix-socket.ts';
 import { ERRNO } from '../abi.ts';
 import type { WasiContext } from '../descriptor.ts';
 import type { FileSystem } from '../files/file-system.ts';

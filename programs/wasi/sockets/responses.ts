@@ -1,10 +1,10 @@
 /** Finds the responses of a server in its cleartext HTTP/1 and HTTP/2 connections. */
-import { PREFACE } from '../../http2/protocol/frames.ts';
-import type { Tap } from '../../network/network.ts';
-import type { MachineServices } from '../../runtime/thread.ts';
-import type { Decoder, Messages } from '../../steps/decoder.ts';
-import { httpDecoder } from '../../steps/http.ts';
-import { http2Decoder } from '../../steps/http2.ts';
+import { PREFACE } from '../../os/protocols/http2/frames.ts';
+import type { Tap } from '../../os/network/network.ts';
+import type { Decoder, Messages } from '../../os/protocols/decoder.ts';
+import { httpDecoder } from '../../os/protocols/http.ts';
+import { http2Decoder } from '../../os/protocols/http2.ts';
+import type { MachineServices } from '../../os/base/machine-services.ts';
 
 /** The number of bytes that tell the protocols apart. */
 const START = 4;

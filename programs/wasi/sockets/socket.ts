@@ -1,6 +1,6 @@
 /** What all kinds of socket share. No method waits, and an error is a negated `ERRNO`. */
-import { WILDCARD, type Binding, type Endpoint } from '../../network/address.ts';
-import { uv } from '../../node/uv.ts';
+import { WILDCARD, type Binding, type Endpoint } from '../../os/network/address.ts';
+import { uv } from '../../os/network/uv.ts';
 import { ERRNO } from '../abi.ts';
 import type { Descriptor, WasiContext } from '../descriptor.ts';
 import { Domain } from './addresses.ts';
@@ -10,10 +10,21 @@ export const optionOf = (level: number, name: number): number => level * 256 + n
 
 /** The options that have an effect. All others are only stored. */
 export const Option = {
-  ...{ reuseAddress: optionOf(1, 2), error: optionOf(1, 4), broadcast: optionOf(1, 6), receiveBuffer: optionOf(1, 8) },
-  ...{ keepAlive: optionOf(1, 9), linger: optionOf(1, 13), reusePort: optionOf(1, 15), v6Only: optionOf(41, 26) },
-  ...{ keepIdle: optionOf(6, 4), keepInterval: optionOf(6, 5), keepCount: optionOf(6, 6) },
-  ...{ multicastTtl: optionOf(0, 33), multicastLoop: optionOf(0, 34), join: optionOf(0, 35), leave: optionOf(0, 36) },
+  reuseAddress: optionOf(1, 2),
+  error: optionOf(1, 4),
+  broadcast: optionOf(1, 6),
+  receiveBuffer: optionOf(1, 8),
+  keepAlive: optionOf(1, 9),
+  linger: optionOf(1, 13),
+  reusePort: optionOf(1, 15),
+  v6Only: optionOf(41, 26),
+  keepIdle: optionOf(6, 4),
+  keepInterval: optionOf(6, 5),
+  keepCount: optionOf(6, 6),
+  multicastTtl: optionOf(0, 33),
+  multicastLoop: optionOf(0, 34),
+  join: optionOf(0, 35),
+  leave: optionOf(0, 36),
 } as const;
 
 let errors: ReadonlyMap<number, number> | undefined;

@@ -1,10 +1,10 @@
 /** The part that TCP and Unix sockets share: accepting connections and transferring bytes. */
-import type { Backlog, ByteStream, Tap } from '../../network/network.ts';
-import { uv } from '../../node/uv.ts';
-import { isStandIn } from '../../tls/records.ts';
+import type { Backlog, ByteStream, Tap } from '../../os/network/network.ts';
+import { uv } from '../../os/network/uv.ts';
 import { ERRNO, FileType } from '../abi.ts';
 import { responseTap } from './responses.ts';
 import { fromKernel, Socket, type Received } from './socket.ts';
+import { isStandIn } from '../../os/tls/record-layout.ts';
 
 const [READING, WRITING] = [1, 2];
 /** The limit of one write. Without it, each attempt would convert the whole rest of a large buffer. */

@@ -1,8 +1,8 @@
 /** A TCP socket on the machine's network stack. */
-import type { Endpoint } from '../../network/address.ts';
-import type { Connection } from '../../network/connection.ts';
-import { LINUX_KEEP_ALIVE } from '../../network/keep-alive.ts';
-import type { Listener, TcpBinding } from '../../network/tcp.ts';
+import type { Endpoint } from '../../os/network/address.ts';
+import type { Connection } from '../../os/network/connection.ts';
+import { LINUX_KEEP_ALIVE } from '../../os/network/keep-alive.ts';
+import type { Listener, TcpBinding } from '../../os/network/tcp.ts';
 import { ERRNO } from '../abi.ts';
 import { fromKernel, Option } from './socket.ts';
 import { StreamSocket } from './stream-socket.ts';

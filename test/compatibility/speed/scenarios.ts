@@ -5,7 +5,9 @@ const withClient = (name, options) => () => ({
   programs: {
     service: programs[name](options),
     app: {
-      ...{ main: 'client.js', args: [name], node: { supervisor: { first: '100ms' } } },
+      main: 'client.js',
+      args: [name],
+      node: { supervisor: { first: '100ms' } },
       env: { AWS_REGION: 'us-east-1', AWS_ACCESS_KEY_ID: 'test', AWS_SECRET_ACCESS_KEY: 'test' },
     },
   },

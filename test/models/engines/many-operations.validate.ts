@@ -18,7 +18,10 @@ const METER = `
 `;
 const { outputFiles } = buildSync({
   stdin: { contents: METER, resolveDir: process.cwd(), loader: 'ts' },
-  ...{ bundle: true, format: 'esm', platform: 'node', write: false },
+  bundle: true,
+  format: 'esm',
+  platform: 'node',
+  write: false,
 });
 const METER_URL = `data:text/javascript,${encodeURIComponent(outputFiles[0]?.text ?? '')}`;
 const LEAF_ROWS = 64;

@@ -31,8 +31,17 @@ const randomPlan = (below: (bound: number) => number, nextValue: () => number): 
 
 const invoked = (id: number, client: number, input: readonly Micro[], at: number): Operation =>
   ({
-    ...{ id, client: `c${client}`, f: 'txn', key: '', input, output: undefined, outcome: 'pending' },
-    ...{ invoked: at, completed: Number.MAX_SAFE_INTEGER, invokedAt: at, completedAt: Number.MAX_SAFE_INTEGER },
+    id,
+    client: `c${client}`,
+    f: 'txn',
+    key: '',
+    input,
+    output: undefined,
+    outcome: 'pending',
+    invoked: at,
+    completed: Number.MAX_SAFE_INTEGER,
+    invokedAt: at,
+    completedAt: Number.MAX_SAFE_INTEGER,
   }) as Operation;
 
 export function randomTransactions(rules: IsolationRules, seed: number, count = 30): RandomRun {

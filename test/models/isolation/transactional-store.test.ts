@@ -51,7 +51,9 @@ interface Setting {
 function database({ level, work, rows = {}, faults = [], checks = [], last }: Setting, seed = 'x', record = false) {
   let committed: Readonly<Record<string, unknown>> = {};
   const atTheEnd: Check = {
-    ...{ name: 'rows', kind: 'always', promise: 'shows what is committed' },
+    name: 'rows',
+    kind: 'always',
+    promise: 'shows what is committed',
     begin: (view) => ({
       finish() {
         const versions = view.state<TransactionalStoreState>('db')?.table.rows ?? new Map();

@@ -257,7 +257,12 @@ describe('processors', () => {
     });
     for (const name of ['x', 'y']) {
       const actor = logProcessor({
-        ...{ brokers, coordinator: groups, group: 'g', topics: ['t'], output: ['t-2', 't-3'], work: constant(ms(3)) },
+        brokers,
+        coordinator: groups,
+        group: 'g',
+        topics: ['t'],
+        output: ['t-2', 't-3'],
+        work: constant(ms(3)),
         ...options(parts),
       });
       world.node<LogConsumerState, Nothing>(name, { actor });

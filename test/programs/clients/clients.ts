@@ -13,7 +13,9 @@ const redis = defineScenario({
       client: { main: `${params.client}.js`, env: { REDIS: 'db' }, records: [redisCommands()] },
     }),
   checks: () => [],
-  ...{ duration, recovery, expect },
+  duration,
+  recovery,
+  expect,
 });
 
 const stock = sqlQueries(
@@ -39,7 +41,9 @@ const postgres = defineScenario({
       client: { main: 'pg.js', env: { PGHOST: 'db' }, records: [stock] },
     }),
   checks: () => [linearizable(register())],
-  ...{ duration, recovery, expect },
+  duration,
+  recovery,
+  expect,
 });
 
 export default [redis, postgres];

@@ -42,7 +42,10 @@ export const mixed = () => ({
     other: api,
     users: httpLoad({
       url: ['http://api:3000/v1/', 'http://other:3000/v1/'],
-      ...{ rate: 100, operations: 200, keepAlive: false, headers: { 'X-Tenant': 'a' } },
+      rate: 100,
+      operations: 200,
+      keepAlive: false,
+      headers: { 'X-Tenant': 'a' },
       requests: [
         { path: 'items', weight: 3 },
         { path: 'orders', body: { item: 1 } },
@@ -56,7 +59,9 @@ export const keyValue = () => ({
   programs: {
     api,
     users: load('/keys/a', {
-      ...{ users: 2, think: '50ms', okStatuses: [200, 404] },
+      users: 2,
+      think: '50ms',
+      okStatuses: [200, 404],
       requests: (n, random) => (random() < 0.2 ? { method: 'PUT', body: n } : {}),
     }),
   },

@@ -1,7 +1,7 @@
 /** Leaves a backend stopped in a lock wait, prints the engine's state, and waits to be killed. */
-import { findBinaries } from '../../../programs/services/postgres/cluster/binaries.ts';
-import { createServerEngine } from '../../../programs/services/postgres/cluster/engine.ts';
-import { message } from '../../../programs/services/postgres/engine/wire.ts';
+import { findBinaries } from '../../../services/postgres/cluster/binaries.ts';
+import { createServerEngine } from '../../../services/postgres/cluster/engine.ts';
+import { message } from '../../../services/postgres/engine/wire.ts';
 
 const config = { path: findBinaries(), user: 'postgres', database: 'postgres', maxConnections: 5, settings: {} };
 const engine = await createServerEngine(config);

@@ -1,9 +1,9 @@
 /** A Redis server on a clock that the test advances, with connections that need no network. */
 import { EventEmitter } from 'node:events';
-import { createServer } from '../../../programs/services/redis/commands/all.ts';
-import { encodeCommand } from '../../../programs/services/redis/protocol/encode.ts';
-import { ReplyParser } from '../../../programs/services/redis/protocol/parse.ts';
-import { NIL_ARRAY } from '../../../programs/services/redis/protocol/reply.ts';
+import { createServer } from '../../../services/redis/commands/all.ts';
+import { encodeCommand } from '../../../services/redis/protocol/encode.ts';
+import { ReplyParser } from '../../../services/redis/protocol/parse.ts';
+import { NIL_ARRAY } from '../../../services/redis/protocol/reply.ts';
 
 /** Statuses, errors and doubles become their text, and all aggregates become arrays. */
 export function plain(reply) {

@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
-import { NODE_FLAGS } from '../../../../programs/realm/internals.ts';
+import { NODE_FLAGS } from '../../../../programs/node/realm/internals.ts';
 
 /** For each workload, a check that nodes without shared state violate. */
 const CASES = [

@@ -1,0 +1,209 @@
+/** The HTTP load generator. It uses Node's own client on its machine. */
+import { createHash } from 'node:crypto';
+import type * as Http from 'node:http';
+import type { Socket } from 'node:net';
+import { checkOptions, ConfigError, type Invocation, type OptionFields } from '../../../sim/index.ts';
+import { bodyOf, byMethod, byStatus, type HttpAnswer, type HttpCall } from '../history/http-calls.ts';
+import { neverArrived, type Ending } from '../../os/base/recorder.ts';
+import type { Thread } from '../../node/runtime/thread.ts';
+import { guarded } from './generator.ts';
+import { routeTo, type Route } from './instances.ts';
+import { checkFunctions, checkTls, generatorFrom, headersOf, LOAD_OPTIONS, mixOf, targetsOf } from './options.ts';
+import type { Call, LoadGenerator, LoadOptions, LoadRequests, LoadTlsOptions } from './options.ts';
+import { RouteNames } from './route-names.ts';
+
+/** A request of `httpLoad`. */
+export interface HttpLoadRequest {
+  /**
+   * The HTTP method.
+   * @defaultValue `'POST'` for a request with a body, and otherwise `'GET'`.
+   */
+  readonly method?: string;
+  /**
+   * The path and query, resolved against `url` as a link is.
+   * @defaultValue Those of `url`.
+   */
+  readonly path?: string;
+  /** The request headers. */
+  readonly headers?: Readonly<Record<string, string>>;
+  /** The request body. A string or bytes are sent as they are, and any other value as JSON. */
+  readonly body?: unknown;
+}
+
+export interface HttpLoadOptions extends LoadOptions, HttpLoadRequest {
+  /**
+   * The URL to request, such as `http://api:3000/items`. Requests rotate through a list of URLs. If the host has several
+   * instances, each request goes to a random one, or to the next if that one accepts no connection.
+   */
+  readonly url: string | URL | readonly (string | URL)[];
+  /**
+   * The requests to send. Each takes the fields that it lacks, and further headers, from these options.
+   * @defaultValue The one request that these options describe.
+   */
+  readonly requests?: LoadRequests<HttpLoadRequest>;
+  /**
+   * The statuses that count as success. Any other status below 500 is a failure, and 5xx has an unknown outcome.
+   * @defaultValue All statuses below 400.
+   */
+  readonly okStatuses?: readonly number[];
+  /**
+   * Whether to reuse connections. Otherwise each request opens its own.
+   * @defaultValue `true`
+   */
+  readonly keepAlive?: boolean;
+  /** The settings for `https:` URLs. */
+  readonly tls?: LoadTlsOptions;
+  /**
+   * Maps a request to its operation in the history. Its `endpoint` replaces the inferred route, such as `GET /items/:id`.
+   * @defaultValue By method and path, as in `httpCalls`.
+   */
+  readonly operation?: (call: HttpCall) => Invocation;
+  /**
+   * Maps a response to the outcome and output of its operation. It replaces `okStatuses`.
+   * @defaultValue By status. The output is the body.
+   */
+  readonly ending?: (answer: HttpAnswer, call: HttpCall) => readonly [ending: Ending, output?: unknown];
+}
+
+const REQUEST: OptionFields<HttpLoadRequest> = { method: true, path: true, headers: true, body: true };
+
+const OPTIONS: OptionFields<HttpLoadOptions> = {
+  url: "a URL such as 'http://api:3000/items'",
+  ...LOAD_OPTIONS,
+  ...REQUEST,
+  requests: true,
+  okStatuses: true,
+  keepAlive: true,
+  tls: true,
+  operation: true,
+  ending: true,
+};
+
+interface Request {
+  readonly method: string;
+  readonly path: string;
+  readonly headers: Readonly<Record<string, string>>;
+  readonly body: Buffer | undefined;
+}
+
+/**
+ * Creates a machine that sends HTTP requests and records them, so that the run summary, the SLO checks and the dashboard
+ * apply. Search injects no faults into it.
+ * @example machines(world, { api: { main: 'server.js' }, users: httpLoad({ url: 'http://api:3000/', rate: '100/s' }) })
+ * @throws ConfigError if an option is invalid.
+ */
+export function httpLoad(options: HttpLoadOptions): LoadGenerator {
+  checkOptions(options, OPTIONS, 'httpLoad');
+  const { keepAlive = true, operation = byMethod, ending = endingBy(options.okStatuses) } = options;
+  checkFunctions({ operation, ending }, 'httpLoad');
+  if (typeof keepAlive !== 'boolean') throw new ConfigError('httpLoad.keepAlive', keepAlive, 'true or false');
+  const tls = checkTls(options.tls ?? {}, 'httpLoad.tls');
+  const targets = targetsOf(options.url, 'httpLoad.url', "a URL such as 'http://api:3000/items'", (text) =>
+    /^https?:\/\//i.test(text) && URL.canParse(text) ? new URL(text) : undefined,
+  );
+  const shared = requestFrom({}, options, 'httpLoad');
+  const select = mixOf<HttpLoadRequest, Request>(options.requests ?? [{}], 'httpLoad.requests', (request, where) =>
+    options.requests === undefined ? shared : requestFrom(options, checkOptions(request, REQUEST, where), where),
+  );
+  return generatorFrom(options, 'httpLoad', () => (thread) => {
+    const agents: Record<string, Http.Agent> = {};
+    const routes = new RouteNames();
+    return (n, random) => {
+      const request = select(n, random);
+      const url = new URL(request.path, targets[n % targets.length]);
+      const client = thread.library(url.protocol.slice(0, -1)) as unknown as typeof Http;
+      const route = routeTo(thread, url.hostname, random);
+      const agent = (agents[url.protocol + (route?.address ?? '')] ??= agentOf(client, { keepAlive, ...tls }, route));
+      const call = { method: request.method, url, body: request.body === undefined ? null : valueOf(request.body) };
+      const open = (): Http.ClientRequest =>
+        client.request(url, { ...route?.options, agent, method: call.method, headers: request.headers });
+      return {
+        invocation: { endpoint: routes.of(call.method, url), ...operation(call) },
+        send: sender(thread, open, request.body, (answer) => ending(answer, call)),
+      };
+    };
+  });
+}
+
+/** Each instance has its own agent, which does not keep a connection that has fallen back to another instance. */
+function agentOf(client: typeof Http, options: object, route: Route | undefined): Http.Agent {
+  const agent = new client.Agent(options) as Http.Agent & { keepSocketAlive(socket: Socket): boolean };
+  if (route !== undefined) {
+    const keep = agent.keepSocketAlive.bind(agent);
+    agent.keepSocketAlive = (socket: Socket) => socket.remoteAddress === route.address && keep(socket);
+  }
+  return agent;
+}
+
+const bytesOf = (body: string | ArrayBufferView): Buffer =>
+  typeof body === 'string'
+    ? Buffer.from(body)
+    : Buffer.from(new Uint8Array(body.buffer, body.byteOffset, body.byteLength));
+
+function requestFrom(defaults: HttpLoadRequest, own: HttpLoadRequest, where: string): Request {
+  const { body = defaults.body, path = defaults.path ?? '' } = own;
+  const { method = defaults.method ?? (body === undefined ? 'GET' : 'POST') } = own;
+  if (typeof method !== 'string' || !/^[a-z-]+$/i.test(method))
+    throw new ConfigError(`${where}.method`, method, "a method such as 'GET'");
+  if (typeof path !== 'string' || /^([a-z][a-z\d+.-]*:|\/\/)/i.test(path))
+    throw new ConfigError(`${where}.path`, path, "a path such as '/items?page=2'; the host belongs in url");
+  if (typeof body === 'function')
+    throw new ConfigError(`${where}.body`, body, 'a value; make `requests` a function to vary it');
+  const isJson = body !== undefined && typeof body !== 'string' && !ArrayBuffer.isView(body);
+  const bytes =
+    body === undefined ? undefined : bytesOf(isJson ? JSON.stringify(body) : (body as string | ArrayBufferView));
+  const headers = {
+    ...(isJson ? { 'content-type': 'application/json' } : {}),
+    ...headersOf(defaults.headers, `${where}.headers`),
+    ...headersOf(own.headers, `${where}.headers`),
+    ...(bytes === undefined ? {} : { 'content-length': String(bytes.length) }),
+  };
+  return { method: method.toUpperCase(), path, headers, body: bytes };
+}
+
+/** Unlike in `httpCalls`, a 404 fails by default, so that a mistyped path cannot meet an SLO. */
+function endingBy(okStatuses: readonly number[] | undefined): NonNullable<HttpLoadOptions['ending']> {
+  const isStatus = (one: number): boolean => Number.isInteger(one) && one >= 200 && one < 600;
+  if (okStatuses !== undefined && !(Array.isArray(okStatuses) && okStatuses.length > 0 && okStatuses.every(isStatus)))
+    throw new ConfigError('httpLoad.okStatuses', okStatuses, 'a list of statuses, such as [200, 404]');
+  return ({ status, body }, call) => {
+    if (okStatuses?.includes(status) ?? status < 400)
+      return byStatus({ status: 200, body: status === 404 ? null : body }, call);
+    return [status < 500 ? 'fail' : 'info', `status ${status}`];
+  };
+}
+
+/** The history keeps the hash of a longer body. */
+const MAX_BODY_BYTES = 16_384;
+
+const valueOf = (body: Buffer): unknown =>
+  body.length <= MAX_BODY_BYTES
+    ? bodyOf(body.toString())
+    : `${body.length} bytes, SHA-256 ${createHash('sha256').update(body).digest('hex')}`;
+
+const sender =
+  (
+    thread: Thread,
+    open: () => Http.ClientRequest,
+    body: Buffer | undefined,
+    ending: (answer: HttpAnswer) => readonly [Ending, unknown?],
+  ): Call['send'] =>
+  (done) => {
+    const request = open();
+    const failed = (error: NodeJS.ErrnoException): void => {
+      // If the client has rejected the server's certificate, the error is that of the verification.
+      const rejection = (request.socket as { authorizationError?: unknown } | null)?.authorizationError;
+      const isUnsent = neverArrived(error) || (error.code !== undefined && rejection === error.code);
+      done(isUnsent ? 'fail' : 'info', error.code ?? error.message);
+    };
+    request.on('error', failed).on('response', (response) => {
+      const chunks: Buffer[] = [];
+      response.on('error', failed).on('data', (chunk: Buffer) => chunks.push(chunk));
+      response.on('end', () => {
+        const answer = { status: response.statusCode as number, body: valueOf(Buffer.concat(chunks)) };
+        guarded(thread, () => done(...ending(answer)));
+      });
+    });
+    request.end(body);
+    return () => void request.destroy();
+  };

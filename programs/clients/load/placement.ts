@@ -1,0 +1,70 @@
+/** Puts the load generators of a `machines()` call on their machines, and measures the servers that they drive. */
+import { join } from 'node:path';
+import type { Actor, Context } from '../../../sim/index.ts';
+import type { ProgramProtocol, ProgramState } from '../../os/machine/state.ts';
+import type { Program } from '../../os/base/program.ts';
+import type { Thread } from '../../node/runtime/thread.ts';
+import { Generator, type Progress } from './generator.ts';
+import type { LoadGenerator } from './options.ts';
+
+type ProgramActor = Actor<ProgramState, ProgramProtocol>;
+
+/** What runs on one machine. */
+export interface Placement {
+  readonly program: Program;
+  /** Adapts the actor that runs programs to this machine. */
+  readonly adapt: (actor: ProgramActor) => ProgramActor;
+}
+
+export const isLoadGenerator = (given: unknown): given is LoadGenerator =>
+  typeof (given as Partial<LoadGenerator> | undefined)?.prepare === 'function';
+
+/** Returns an actor that passes the context of each boot to `booted`. */
+export const withContext = (actor: ProgramActor, booted: (ctx: Context<ProgramState>) => void): ProgramActor => ({
+  ...actor,
+  start(state, ctx) {
+    booted(ctx);
+    actor.start?.(state, ctx);
+  },
+});
+
+/** Returns a program that consists of the simulator's own code. */
+export const builtInProgram = (folder: string, name: string, builtIn: (thread: Thread) => void): Program => ({
+  main: join(folder, name),
+  args: [],
+  execArgv: [],
+  env: {},
+  files: {},
+  alias: {},
+  records: [],
+  cwd: folder,
+  root: folder,
+  workspace: folder,
+  seenFrom: folder,
+  builtIn,
+});
+
+export function placeGenerator(options: LoadGenerator, folder: string): Placement {
+  const callsOf = options.prepare(folder);
+  const progress: Progress = { sent: 0, gaps: 0, backlog: [] };
+  let ctx: Context<unknown>;
+  return {
+    program: builtInProgram(folder, 'load-generator', (thread) =>
+      new Generator(options, thread, ctx, callsOf(thread), progress).start(),
+    ),
+    adapt: (actor) => ({
+      ...withContext(actor, (own) => (ctx = own as Context<unknown>)),
+      role: 'client',
+      ...(options.workload.kind === 'open' ? { waiting: () => progress.backlog } : {}),
+    }),
+  };
+}
+
+/** Makes a program count its responses as the servers of designs do, so that reports show it as a component. */
+export function placeServer(program: Program): Placement {
+  let ctx: Context<ProgramState>;
+  return {
+    program: { ...program, onResponse: (isError) => ctx.count(isError ? 'failed' : 'served') },
+    adapt: (actor) => withContext(actor, (own) => (ctx = own)),
+  };
+}

@@ -1,0 +1,123 @@
+/**
+ * Turns the cleartext of one TCP connection into steps of both machines. Each write is decoded once. Its messages are
+ * reported for the writer at once, and for the other end when its program has read that far.
+ */
+import type { World } from '../../../sim/index.ts';
+import { PREFACE } from '../../os/protocols/http2/frames.ts';
+import type { Tap } from '../../os/network/network.ts';
+import { OpaqueDecoder, type Call, type Decoder, type Messages } from '../../os/protocols/decoder.ts';
+import { HTTP_REQUEST, httpDecoder } from '../../os/protocols/http.ts';
+import { http2Decoder } from '../../os/protocols/http2.ts';
+import { maskedRoute } from '../../os/protocols/masks.ts';
+import { asHost } from '../../os/base/as-host.ts';
+
+type Node = ReturnType<World['named']>;
+
+export type Action = Parameters<NonNullable<World['steps']>['report']>[1];
+
+/** Returns a decoder if the client's first write to the server belongs to the protocol. */
+type Protocol = (messages: Messages, bytes: string, server: Pick<Node, 'id' | 'role'>) => Decoder | undefined;
+
+const protocols: Protocol[] = [];
+
+/** Called when a service's module loads, so that programs that speak its protocol, such as proxies, are decoded too. */
+export const addProtocol = (protocol: Protocol): void => void protocols.push(protocol);
+
+/** One direction of the connection. */
+interface Direction {
+  readonly from: Node;
+  readonly to: Node;
+  written: number;
+  read: number;
+  /** The actions of the receiver, each with the position at which it happens. */
+  readonly unread: { readonly at: number; readonly action: Action }[];
+}
+
+const directionOf = (from: Node, to: Node): Direction => ({ from, to, written: 0, read: 0, unread: [] });
+
+export class Conversation implements Messages {
+  private readonly port: number;
+  private readonly requests: Direction;
+  private readonly responses: Direction;
+  private readonly connection: { closedAt?: number } = {};
+  private decoder: Decoder | undefined;
+  /** The messages of the write that is being decoded. */
+  private decoded: Pick<Action, 'verb' | 'name' | 'call'>[] = [];
+
+  /** `port` is the server's. */
+  constructor(client: Node, server: Node, port: number) {
+    this.port = port;
+    this.requests = directionOf(client, server);
+    this.responses = directionOf(server, client);
+  }
+
+  tap(isClient: boolean, report: (action: Action) => void): Tap {
+    const [outgoing, incoming] = isClient ? [this.requests, this.responses] : [this.responses, this.requests];
+    return {
+      wrote: (bytes) => {
+        if (bytes === '') return;
+        outgoing.written += bytes.length;
+        // Decoding must not use the program's pool of buffers.
+        asHost(() => this.decode(isClient, bytes));
+        for (const { verb, name, call } of this.decoded.splice(0)) {
+          report({ verb, name, peer: outgoing.to, call, body: bytes });
+          const action = { verb: verb === 'sends' ? 'receives' : 'resumes', name, peer: outgoing.from, call } as const;
+          outgoing.unread.push({ at: outgoing.written, action });
+        }
+      },
+      read({ length }) {
+        const { unread } = incoming;
+        // A server can read the start of a TLS handshake before it starts TLS.
+        incoming.read = Math.min(incoming.read + length, incoming.written);
+        const next = unread.findIndex(({ at }) => at > incoming.read);
+        for (const { action } of unread.splice(0, next < 0 ? unread.length : next)) report(action);
+      },
+      closed: () => {
+        if (isClient) this.connection.closedAt ??= outgoing.from.world.now;
+      },
+    };
+  }
+
+  request(name: string, detail?: string): Call {
+    const call = { name, detail, connection: this.connection };
+    this.decoded.push({ verb: 'sends', name, call });
+    return call;
+  }
+
+  response(call: Call, isError: boolean): void {
+    this.decoded.push({ verb: isError ? 'rejects' : 'replies', name: call.name, call });
+  }
+
+  message(name: string): void {
+    this.decoded.push({ verb: 'sends', name });
+  }
+
+  upgraded(): void {
+    this.decoder = new OpaqueDecoder(this, this.port);
+  }
+
+  private decode(isClient: boolean, bytes: string): void {
+    // An HTTP/2 server can send its settings before the client has written anything.
+    if (this.decoder === undefined && !isClient && bytes.startsWith('\x04\0\0\0\0\0', 3) && bytes[0] === '\0')
+      this.decoder = http2Decoder(this);
+    const decoder = (this.decoder ??= (isClient && this.decoderFor(bytes)) || new OpaqueDecoder(this, this.port));
+    try {
+      if (isClient) decoder.fromClient(bytes);
+      else decoder.fromServer(bytes);
+    } catch {
+      this.upgraded();
+      this.decode(isClient, bytes);
+    }
+  }
+
+  /** Recognises the protocol by the client's first write. */
+  private decoderFor(bytes: string): Decoder | undefined {
+    if (bytes.startsWith(PREFACE)) return http2Decoder(this);
+    for (const protocol of protocols) {
+      const decoder = protocol(this, bytes, this.requests.to);
+      if (decoder !== undefined) return decoder;
+    }
+    if (!HTTP_REQUEST.test(bytes)) return undefined;
+    return httpDecoder(this, ({ method, target }) => `${method} ${maskedRoute(target)}`);
+  }
+}

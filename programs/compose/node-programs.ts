@@ -1,0 +1,202 @@
+/** Maps a container that runs Node to programs: its server or worker, and the migrations that precede it. */
+import { existsSync } from 'node:fs';
+import { posix, relative, sep } from 'node:path';
+import { at, listAt, textAt, textOf } from '../../design/import/base/data.ts';
+import { folderOf, joinPath } from '../../design/import/base/sources.ts';
+import { buildContext } from '../../design/import/compose/project-files.ts';
+import { currentHostFiles } from '../node/project/file-view.ts';
+import { lineOf } from '../node/project/launchers.ts';
+import { startOf } from '../node/project/program.ts';
+import { sourceOfOutput } from '../node/project/tsconfig.ts';
+import type { Image } from './image.ts';
+import type { Container, Env, Surroundings } from './model.ts';
+import { StepReader, type Step } from './steps.ts';
+
+export interface NodeProgram {
+  readonly command: string;
+  /** The absolute path of its folder in the project. */
+  readonly folder: string;
+  readonly env: Env;
+  readonly isBackground: boolean;
+}
+
+export interface NodePrograms {
+  /** The programs in the order in which they run. */
+  readonly programs: readonly NodeProgram[];
+  /** The folders of the SQL migrations that a tool would apply which cannot run on a simulated machine. */
+  readonly migrations: readonly string[];
+}
+
+const NODE_COMMAND = /^(?:node|nodejs|npm|npx|yarn|pnpm|tsx|ts-node(?:-dev)?|nodemon|nest|pm2[\w-]*)$/;
+const INSTALL = /^(?:npm (?:ci|i|install|rebuild)|yarn(?: install| --[\w-]+|$)|pnpm (?:i|install)|corepack)(?: |$)/;
+const BUILD =
+  /^(?:tsc|tsup|swc|babel|webpack|esbuild|rimraf|rm|cp|mkdir|(?:nest|next|turbo(?: run)?) build|(?:prisma|drizzle-kit) generate)(?: |$)/;
+const FRONT_END =
+  /^(?:vite|react-scripts|ng|vue-cli-service|webpack(?:-dev-server| serve)|(?:next|nuxt|astro) dev|serve|storybook)(?: |$)/;
+
+export const runsNode = (image: Image, steps: readonly Step[]): boolean =>
+  /(?:^|\/)node(?:js)?[\w-]*(?:[:@]|$)/.test(image.base) ||
+  steps.some(({ words }) => NODE_COMMAND.test(posix.basename(words[0] ?? '')));
+
+export const pathFrom = (folder: string, path: string): string => relative(folder, path).replaceAll(sep, '/') || '.';
+
+export const folderText = (folder: string, path: string): string =>
+  pathFrom(folder, path).replace(/^\.$/, "the scenario's folder");
+
+export function nodeProgramsOf(container: Container, image: Image, around: Surroundings): NodePrograms {
+  const reader = new ProgramReader(container, image, around);
+  // Distroless images have Node as their entry point, and the official ones add it to a script.
+  const words = /^-|\.[cm]?js$/.test(image.words[0] ?? '') ? ['node', ...image.words] : image.words;
+  if (words.length === 0) around.note(container.name, 'it has no command, so npm start is assumed.');
+  for (const step of reader.steps.all(words.length === 0 ? ['npm', 'start'] : words)) reader.add(step, 0);
+  return reader;
+}
+
+class ProgramReader implements NodePrograms {
+  readonly programs: NodeProgram[] = [];
+  readonly migrations: string[] = [];
+  readonly steps: StepReader;
+  private readonly container: Container;
+  private readonly image: Image;
+  private readonly around: Surroundings;
+
+  constructor(container: Container, image: Image, around: Surroundings) {
+    this.container = container;
+    this.image = image;
+    this.around = around;
+    this.steps = new StepReader(image, around.files);
+  }
+
+  private note(text: string): void {
+    this.around.note(this.container.name, text);
+  }
+
+  private folderOf(cwd: string): string | undefined {
+    const { image, container } = this;
+    const manifest = image.sourcesOf(posix.join(cwd, 'package.json')).find((path) => existsSync(path));
+    if (manifest !== undefined) return folderOf(manifest);
+    const context = at(container.service, 'build') === undefined ? [] : [buildContext(container.service)];
+    const withPackage = context.filter((folder) => existsSync(`${folder}/package.json`));
+    return [...image.sourcesOf(cwd), ...withPackage].find((path) => currentHostFiles().kind(path) === 'folder');
+  }
+
+  add(step: Step, depth: number): void {
+    const line = lineOf(step.words);
+    const tool = line.replace(
+      /^(?:npx(?: -y| --yes)?|pnpm exec|pnpm|yarn) (?=prisma|drizzle-kit)|^npx |^\S*\.bin\//,
+      '',
+    );
+    const folder = this.folderOf(step.cwd);
+    if (INSTALL.test(line)) return;
+    if (folder === undefined) return this.note(`the project has no folder for ${step.cwd}, where it runs "${line}".`);
+    const where = folderText(this.around.folder, folder);
+    if (/^prisma (?:migrate (?:deploy|dev)|db push)/.test(tool)) return this.addPrisma(folder, tool);
+    if (/^drizzle-kit (?:migrate|push)/.test(tool)) return this.addDrizzle(folder, tool);
+    if (step.isConditional) return this.note(`"${line}" is left out, because it is in a loop or a conditional.`);
+    if (FRONT_END.test(tool)) return this.note(`"${line}" is left out, because it serves a front end.`);
+    if (BUILD.test(tool)) return this.note(`"${line}" is a build step. If the program needs it, run it in ${where}.`);
+    const words = step.words.map((word, i) => this.wordInProject(word, step, folder, i));
+    const program = { command: lineOf(words), folder, env: step.env, isBackground: step.isBackground === true };
+    const problem = problemOf(program);
+    const script = depth < 8 ? scriptOf(step.words, folder) : undefined;
+    if (
+      script !== undefined &&
+      (problem !== undefined || FRONT_END.test(script) || /\b(?:prisma|drizzle-kit|tsc)\b/.test(script))
+    ) {
+      for (const inner of this.steps.ofScript(script, step)) this.add(inner, depth + 1);
+      return;
+    }
+    const executable = /^a command that starts one Node program, but "(.+)" is neither/.exec(problem ?? '')?.[1];
+    const needsInstall =
+      executable === undefined ? /there is no \S*\/node_modules\//.test(problem ?? '') : declares(folder, executable);
+    if (problem === undefined || needsInstall) this.programs.push(program);
+    else if (executable !== undefined)
+      this.note(`"${line}" is left out, because ${executable} is not a package of the project.`);
+    else this.note(`"${line}" is left out. Orrery expected ${problem.replaceAll(`${this.around.folder}/`, '')}.`);
+  }
+
+  private addPrisma(folder: string, line: string): void {
+    const schema = /--schema[ =](\S+)/.exec(line)?.[1] ?? 'prisma/schema.prisma';
+    const migrations = joinPath(folderOf(joinPath(folder, schema)), 'migrations');
+    if (existsSync(migrations)) this.migrations.push(migrations);
+    else
+      this.note(
+        `"${line}" cannot run. Write the schema to a file with "prisma migrate diff --script", and give it to postgres().`,
+      );
+  }
+
+  private addDrizzle(folder: string, line: string): void {
+    const given = /--config[ =](\S+)/.exec(line)?.[1];
+    const paths = given === undefined ? ['ts', 'js', 'json'].map((type) => `drizzle.config.${type}`) : [given];
+    const config = paths.map((path) => this.around.files.read(joinPath(folder, path))).find(Boolean) ?? '';
+    const migrations = joinPath(folder, /\bout"?\s*:\s*["'`]([^"'`]+)/.exec(config)?.[1] ?? 'drizzle');
+    if (existsSync(migrations)) this.migrations.push(migrations);
+    else this.note(`"${line}" cannot run. Write migrations with "drizzle-kit generate", and give them to postgres().`);
+  }
+
+  /** Returns the project's path for the entry file, or for its TypeScript source if the project is not built. */
+  private wordInProject(word: string, { cwd, words }: Step, folder: string, i: number): string {
+    if (i === 0) return word.endsWith('/node') ? 'node' : word;
+    const isFile =
+      /^[^-].*\.[cm]?[jt]s$/.test(word) || (/^node(?:mon)?$/.test(words[0] ?? '') && /^[^-@].*\/|^\//.test(word));
+    const own = joinPath(folder, word);
+    if (!isFile || (!word.startsWith('/') && (existsSync(own) || existsSync(`${own}.js`)))) return word;
+    const paths = [...this.image.sourcesOf(posix.resolve(cwd, word)), ...(word.startsWith('/') ? [] : [own])];
+    const found = paths.find((path) => existsSync(path)) ?? paths.map(sourceOf).find((path) => path !== undefined);
+    return found === undefined ? word : pathFrom(folder, found);
+  }
+}
+
+function sourceOf(output: string): string | undefined {
+  try {
+    return sourceOfOutput(output);
+  } catch {
+    // The tsconfig.json extends one of a package that is not installed yet.
+    return [output.replace(/\/(?:dist|build)\/(?:src\/)?(.*?)(?:\.js)?$/, '/src/$1.ts')].find((path) =>
+      existsSync(path),
+    );
+  }
+}
+
+/** Returns what `machines()` would expect instead of this program, if it would reject it. */
+function problemOf({ command, folder, env }: NodeProgram): string | undefined {
+  try {
+    return void startOf({ command, cwd: folder, env }, '', folder);
+  } catch (error) {
+    return (error as { expected?: string }).expected ?? `a valid project: ${(error as Error).message}`;
+  }
+}
+
+export function manifestIn(folder: string): unknown {
+  try {
+    return currentHostFiles().scope(folder);
+  } catch {
+    return undefined;
+  }
+}
+
+/** Whether the project depends on a package that probably has this executable, such as `knex` or `sequelize-cli`. */
+const declares = (folder: string, executable: string): boolean =>
+  ['dependencies', 'devDependencies']
+    .flatMap((key) => Object.keys(at(manifestIn(folder), key) ?? {}))
+    .filter((name) => !name.startsWith('@types/'))
+    .some((name) => name.split(/[@/]/).some((part) => part === executable || part === `${executable}-cli`));
+
+/** Returns the text of the package script that a command runs, with its `pre` script and its arguments. */
+function scriptOf([tool = '', ...args]: readonly string[], folder: string): string | undefined {
+  if (!/^(?:npm|yarn|pnpm)$/.test(tool)) return undefined;
+  const [name = '', ...rest] = args.filter((word, i) => word !== '--' && !(i === 0 && /^run(?:-script)?$/.test(word)));
+  const scripts = new Map(Object.entries(at(manifestIn(folder), 'scripts') ?? {}));
+  if (!scripts.has(name)) return undefined;
+  return `${textOf(scripts.get(`pre${name}`))}\n${textOf(scripts.get(name))} ${lineOf(rest)}`.trim();
+}
+
+/** Docker waits 100 ms before a restart, doubles that up to a minute, and starts over after 10 s. */
+export function supervisorOf({ name, service }: Container, around: Surroundings): object | undefined {
+  const policy = textAt(service, 'restart') || textAt(service, 'deploy.restart_policy.condition');
+  const restarts =
+    /^(?:always|unless-stopped|on-failure|any)/.test(policy) || listAt(service, 'deploy.restart_policy').length > 0;
+  if (!restarts && !/^(?:no|none|false|)$/.test(policy))
+    around.note(name, `the restart policy "${policy}" is unknown.`);
+  return restarts && policy !== 'none' ? { first: '100ms', max: '1m', forgetAfter: '10s' } : undefined;
+}

@@ -1,0 +1,350 @@
+/** Decides what each service of a Compose project becomes in the scenario. */
+import { existsSync } from 'node:fs';
+import { addressesOf } from '../../design/import/base/addresses.ts';
+import { at, formatList, groupBy, isFields, listAt, textAt, textOf, unique } from '../../design/import/base/data.ts';
+import { dashed, isAuxiliary, productOfImage } from '../../design/import/base/products.ts';
+import { baseName, type Files } from '../../design/import/base/sources.ts';
+import { workloadOf } from '../../design/import/base/system.ts';
+import { keyed } from '../../design/import/compose/merge.ts';
+import { routesOf } from '../../design/import/infer/proxy-routes.ts';
+import { ConfigError } from '../../sim/index.ts';
+import type { ComposeProject } from './containers.ts';
+import { imageOf, type Image } from './image.ts';
+import type { Container, Entry, Env, ScenarioPlan, Surroundings } from './model.ts';
+import {
+  folderText,
+  manifestIn,
+  nodeProgramsOf,
+  pathFrom,
+  runsNode,
+  supervisorOf,
+  type NodeProgram,
+} from './node-programs.ts';
+import { httpPortOf, loadOptions, portsOf, withPort, withServiceAddresses } from './ports.ts';
+import { addSetup, SECRET_FILE_TEXT, serviceOf } from './services.ts';
+import { commandsOf } from './setup-commands.ts';
+import { StepReader } from './steps.ts';
+
+const JOB_NAME = /(?:^|-)(?:migrat\w*|seed\w*|init|setup|bootstrap)(?:-|$)/;
+const NOT_SIMULATED = ['network_mode', 'extra_hosts', 'configs', 'volumes_from', 'dns'];
+const HOST_NAME = /^(?!(?:.*\.)?localhost$|[\d.]+$)[\w-]{1,63}(?:\.[\w-]{1,63})*$/;
+const MAX_INSTANCES = 250;
+/** The services that listen on one port, whichever ones the container has. */
+const SINGLE_PORTS: Readonly<Record<string, number>> = { postgres: 5432, kafka: 9092 };
+const AWS_VARIABLES = { AWS_REGION: 'us-east-1', AWS_ACCESS_KEY_ID: 'test', AWS_SECRET_ACCESS_KEY: 'test' };
+
+/** @throws ConfigError if the project has no Node program. */
+export function planOf(project: ComposeProject, files: Files, folder: string): ScenarioPlan {
+  const planner = new Planner(project, files, folder);
+  planner.addAll();
+  const used = JSON.stringify(planner.entries);
+  const notes = unique([...planner.notes, ...project.notes(used)]).map((note) => note.replaceAll(`${folder}/`, ''));
+  if (planner.programs.size === 0) {
+    const expected = 'a project with a Node service, which has `build`, or a node image with a mounted folder';
+    throw new ConfigError('--from', pathFrom('.', project.file), [expected, ...notes.slice(0, 12)].join('\n  '));
+  }
+  const name = dashed(baseName(project.folder))
+    .replaceAll(/[^a-z\d-]|^-+|-+$/g, '')
+    .slice(0, 40);
+  const { entries, jobs } = planner;
+  return { name: /^[a-z]/.test(name) ? name : 'compose', entries, jobs, names: planner.names(), notes };
+}
+
+class Planner implements Surroundings {
+  readonly entries: Entry[] = [];
+  readonly jobs: string[] = [];
+  readonly notes: string[] = [];
+  /** The entries of each container that runs Node. The last has its name. */
+  readonly programs = new Map<Container, readonly Entry[]>();
+  readonly files: Files;
+  readonly folder: string;
+  private readonly project: ComposeProject;
+  private readonly images = new Map<Container, Image>();
+  private readonly aliases: (readonly [alias: string, machine: string])[] = [];
+  private readonly ports: (readonly [hosts: readonly string[], port: number])[] = [];
+  private readonly leftOut = new Set<string>();
+
+  constructor(project: ComposeProject, files: Files, folder: string) {
+    this.project = project;
+    this.files = files;
+    this.folder = folder;
+  }
+
+  note(service: string, text: string): void {
+    this.notes.push(`${service}: ${text}`);
+  }
+
+  private imageOf(container: Container): Image {
+    if (!this.images.has(container)) this.images.set(container, imageOf(container, this.files));
+    return this.images.get(container) as Image;
+  }
+
+  private freeName(wanted: string): string {
+    const taken = new Set([...this.project.containers, ...this.entries].flatMap(({ name }) => name));
+    return taken.has(wanted) ? this.freeName(`${wanted}_`) : wanted;
+  }
+
+  addAll(): void {
+    const { containers } = this.project;
+    const rest = containers.filter((one) => !this.addService(one));
+    let others = rest.filter((one) => !this.addPrograms(one));
+    if (this.programs.size === 0) others = this.addOwnPackage(others);
+    const proxies = others.filter((one) => productOfImage(this.imageOf(one).base) === 'proxy');
+    for (const one of others) if (!proxies.includes(one)) this.leaveOut(one);
+    const proxied = new Set(proxies.flatMap((one) => this.addProxy(one)));
+    for (const [container, entries] of this.programs) {
+      this.connect(container, entries);
+      const port = httpPortOf(container, this.imageOf(container), true);
+      if (port !== undefined && !proxied.has(container) && !this.jobs.includes(container.name))
+        this.addLoad(container, [`${container.name}:${port}`]);
+    }
+    if (this.programs.size > 0 && !this.entries.some(({ factory }) => factory === 'httpLoad'))
+      this.notes.push('No Node service publishes an HTTP port, so there is no load. Add an httpLoad or a client.');
+  }
+
+  private addService(container: Container): boolean {
+    const entry = serviceOf(container, this.imageOf(container), this);
+    if (entry === undefined) return false;
+    const cluster = this.entries.find(({ factory }) => factory === 'kafka' && entry.factory === 'kafka');
+    let machine = container.name;
+    if (cluster === undefined) {
+      const supervisor = supervisorOf(container, this);
+      entry.options['node'] = supervisor && { supervisor };
+      this.entries.push(entry);
+    } else {
+      machine = `${cluster.name}-${(cluster.options['brokers'] = Number(cluster.options['brokers'] ?? 1) + 1)}`;
+      this.note(
+        container.name,
+        `it is the broker ${machine} of ${cluster.name}, with the same port and settings, and up to 3 replicas of each partition.`,
+      );
+    }
+    const hosts = [container.name, ...container.aliases];
+    const port = ((cluster ?? entry).options['port'] as number | undefined) ?? SINGLE_PORTS[entry.factory ?? ''];
+    if (port !== undefined) this.ports.push([hosts, port]);
+    this.aliases.push(...hosts.filter((name) => name !== machine).map((alias) => [alias, machine] as const));
+    return true;
+  }
+
+  private addPrograms(container: Container): boolean {
+    const { name, service, workload } = container;
+    const image = this.imageOf(container);
+    if (!runsNode(image, new StepReader(image, this.files).all())) return false;
+    const { programs, migrations } = nodeProgramsOf(container, image, this);
+    if (migrations.length > 0) addSetup(container, { migrations }, this.servicesFor(container), this);
+    if (programs.length === 0 && migrations.length === 0) this.leftOut.add(name);
+    if (programs.length === 0) return true;
+    const supervisor = supervisorOf(container, this);
+    const isJob = workload.isJob || (JOB_NAME.test(dashed(name)) && portsOf(container).length === 0);
+    const entries = programs.map((program, i): Entry => {
+      const isLast = i === programs.length - 1;
+      const own = isLast ? name : this.freeName(`${name}-step${i + 1}`);
+      const options = this.programOptions(container, program);
+      if (isJob || !(isLast || program.isBackground)) this.jobs.push(own);
+      else Object.assign(options, { instances: this.instancesOf(container), node: supervisor && { supervisor } });
+      return { name: own, options };
+    });
+    this.entries.push(...entries);
+    this.programs.set(container, entries);
+    this.aliases.push(...container.aliases.map((alias) => [alias, name] as const));
+    const ignored = NOT_SIMULATED.filter((key) => at(service, key) !== undefined);
+    if (ignored.length > 0) this.note(name, `these attributes are not applied: ${formatList(ignored)}.`);
+    const folder = programs.at(-1)?.folder ?? '.';
+    if (!isInstalled(folder)) this.note(name, `install the packages in ${folderText(this.folder, folder)} first.`);
+    return true;
+  }
+
+  private instancesOf({ name, workload }: Container): number | undefined {
+    const count = Math.min(workload.runtime.instances, MAX_INSTANCES);
+    const other = this.project.containers.find((one) => one.name.replace(/-\d+$/, '') === name && one.name !== name);
+    const allowed = other === undefined ? count : 1;
+    if (allowed < workload.runtime.instances) this.note(name, `only ${allowed} of its replicas can be simulated.`);
+    return allowed > 1 ? allowed : undefined;
+  }
+
+  private programOptions(
+    { name: machine, service }: Container,
+    { command, folder, env }: NodeProgram,
+  ): Entry['options'] {
+    // The program may read its .env file itself, and must get the same placeholders as the services.
+    const dotenv = this.project.dotenvIn(folder);
+    const hidden = existsSync(`${folder}/.env`) ? dotenv.secrets.map((name) => [name, dotenv.env[name]]) : [];
+    const { PATH: _path, ...own } = withServiceAddresses(
+      env,
+      this.project.containers,
+      String.raw`host\.docker\.internal`,
+    );
+    const added = hidden.flatMap(([name = '']) => (Object.hasOwn(own, name) ? [] : name));
+    if (added.length > 0)
+      this.note(machine, `unlike in Compose, it gets placeholders for ${formatList(added)}, in case it loads .env.`);
+    let all: Env = { ...(Object.fromEntries(hidden) as Env), ...own };
+    for (const [hosts, port] of this.ports) all = withPort(all, hosts, port);
+    // The SDK sends no request without these, and the shell or ~/.aws, which would supply them, is never read.
+    if (this.entries.some(({ factory = '' }) => /^(?:s3|sqs|aws)$/.test(factory))) {
+      const declared = JSON.stringify([at(service, 'environment'), at(service, 'volumes'), Object.keys(all)]);
+      for (const [name, value] of Object.entries(AWS_VARIABLES))
+        if (!all[name] && (declared.includes(name) || declared.includes('/.aws'))) all = { ...all, [name]: value };
+    }
+    const secrets = listAt(service, 'secrets').map((one) => {
+      const target = isFields(one) ? textAt(one, 'target') || textAt(one, 'source') : textOf(one);
+      return [target.startsWith('/') ? target : `/run/secrets/${target}`, SECRET_FILE_TEXT];
+    });
+    return {
+      command,
+      cwd: pathFrom(this.folder, folder),
+      env: Object.keys(all).length > 0 ? all : undefined,
+      files: secrets.length > 0 ? Object.fromEntries(secrets) : undefined,
+    };
+  }
+
+  /**
+   * Runs the package next to the Compose file. Many projects pull its published image, or start only their databases
+   * with Compose. Returns the containers that remain.
+   */
+  private addOwnPackage(others: readonly Container[]): Container[] {
+    const { folder, containers } = this.project;
+    const manifest = this.files.read(`${folder}/package.json`) ?? '';
+    if (this.entries.length === 0 || !/"start"\s*:/.test(manifest)) return [...others];
+    const title = /"name"\s*:\s*"(?:@[^/"]*\/)?([^"]*)"/.exec(manifest)?.[1];
+    const pulled = others.filter(({ workload }) => baseName(workload.image).split(/[:@]/)[0] === title);
+    const fromSources = { image: 'node', working_dir: '/app', volumes: [{ source: folder, target: '/app' }] };
+    for (const one of pulled) {
+      this.note(one.name, 'its image has the name of this package, so it runs from the sources.');
+      this.addPrograms({ ...one, service: { ...one.service, ...fromSources } });
+    }
+    if (pulled.length > 0) return others.filter((one) => !pulled.includes(one));
+    const name = this.freeName('app');
+    const env = withServiceAddresses(this.project.dotenvIn(folder).env, containers, String.raw`localhost|127\.0\.0\.1`);
+    const port = env['PORT'] ?? env['APP_PORT'] ?? '3000';
+    const service = { ...fromSources, command: 'npm start', ports: [port] };
+    this.note(name, `no service runs Node, so this is npm start with the variables of .env, on port ${port}.`);
+    this.addPrograms({ name, service, workload: workloadOf(name), env, aliases: [] });
+    return [...others];
+  }
+
+  /** Returns the names of the services that a container depends on or has an address of. */
+  private usedBy({ workload }: Container): readonly string[] {
+    const addressed = addressesOf(workload).flatMap(({ host }) => this.project.system.resolve(host, workload));
+    return unique([...addressed.map(({ name }) => name), ...workload.waitsFor]);
+  }
+
+  /** Returns the simulated services, starting with those that a container uses. */
+  private servicesFor(container: Container): readonly Entry[] {
+    const services = this.entries.filter(({ factory }) => factory !== undefined);
+    return unique([
+      ...this.usedBy(container).flatMap((name) => services.filter((one) => one.name === name)),
+      ...services,
+    ]);
+  }
+
+  private leaveOut(container: Container): void {
+    const image = this.imageOf(container);
+    const commands = commandsOf(container, image, this.files);
+    if (addSetup(container, { image, commands }, this.servicesFor(container), this)) return;
+    const role = productOfImage(image.base);
+    const isBuilt = at(container.service, 'build') !== undefined;
+    this.leftOut.add(container.name);
+    if (role !== undefined && isAuxiliary(role)) this.note(container.name, `left out (${role}).`);
+    else if (image.base === '')
+      this.note(container.name, `left out, because it has no ${isBuilt ? 'readable Dockerfile' : 'image'}.`);
+    else if (isBuilt)
+      this.note(container.name, `left out, because it does not run Node (its base image is ${image.base}).`);
+    else this.note(container.name, `left out, because Orrery has no service for the image ${image.base}.`);
+  }
+
+  /** A proxy with one route becomes a DNS name. Returns the containers that get their load in its place. */
+  private addProxy(proxy: Container): readonly Container[] {
+    const { workload, name } = proxy;
+    const backendsOf = (hosts: readonly string[]): readonly (readonly [Container, string])[] =>
+      [...this.programs.keys()].flatMap((one) => {
+        const host = hosts.find((to) => this.project.system.resolve(to, workload).includes(one.workload));
+        const named = addressesOf(workload).find((address) => address.host === host && address.port !== undefined);
+        const port = named?.port ?? httpPortOf(one, this.imageOf(one), false) ?? 80;
+        return host === undefined ? [] : [[one, `${one.name}:${port}`] as const];
+      });
+    const all = routesOf(workload).map(({ hosts }) => backendsOf(hosts));
+    const routes = [...new Map(all.map((route) => [route.map(([, address]) => address).join(), route])).values()];
+    const [only = []] = routes;
+    const ports = unique(only.map(([, address]) => address.split(':')[1]));
+    if (routes.length === 1 && ports.length === 1) {
+      for (const alias of [name, ...proxy.aliases])
+        this.aliases.push(...only.map(([one]) => [alias, one.name] as const));
+      this.redirect([name, ...proxy.aliases], ports[0] ?? '');
+      this.note(
+        name,
+        `the proxy is a DNS name for ${only.map(([, to]) => to).join(', ')}, without its retries and rewrites.`,
+      );
+    } else {
+      this.leftOut.add(name);
+      this.note(
+        name,
+        `the proxy is left out, because ${routes.flat().length === 0 ? 'no route to a Node service was found' : 'it has several routes'}.`,
+      );
+    }
+    if (portsOf(proxy).length === 0) return [];
+    for (const route of routes)
+      if (route[0] !== undefined)
+        this.addLoad(
+          route[0][0],
+          route.map(([, address]) => address),
+        );
+    return routes.flat().map(([one]) => one);
+  }
+
+  /** A DNS name cannot change the port, so the URLs that lead to a proxy get the port of its backends. */
+  private redirect(hosts: readonly string[], port: string): void {
+    const toBackend = (url: string, host: string): string => (hosts.includes(host) ? `http://${host}:${port}` : url);
+    for (const { options } of [...this.programs.values()].flat()) {
+      const env = (options['env'] ?? {}) as Record<string, string>;
+      for (const [key, value] of Object.entries(env))
+        env[key] = value.replaceAll(/https?:\/\/([\w.-]+)(?::\d+)?/g, toBackend);
+    }
+  }
+
+  private addLoad(container: Container, addresses: readonly string[]): void {
+    const isFirst = !this.entries.some(({ factory }) => factory === 'httpLoad');
+    const name = this.freeName(isFirst ? 'users' : `${container.name}-users`);
+    this.entries.push({ name, factory: 'httpLoad', options: loadOptions(container, addresses) });
+  }
+
+  /** Orders the start of a container's programs, and reports the services that they will miss. */
+  private connect(container: Container, entries: readonly Entry[]): void {
+    const dependencies = keyed(at(container.service, 'depends_on'));
+    const awaited = [...this.programs.keys()].filter((one) => {
+      const isHealthy = at(dependencies[one.name], 'condition') === 'service_healthy';
+      const listens = isHealthy && httpPortOf(one, this.imageOf(one), false) !== undefined;
+      return Object.hasOwn(dependencies, one.name) && (listens || this.jobs.includes(one.name));
+    });
+    for (const [i, { options }] of entries.entries()) {
+      const step = entries.slice(0, i).findLast(({ name }) => this.jobs.includes(name));
+      const before = (step === undefined ? awaited : [step]).map(({ name }) => name);
+      if (before.length > 0) options['startAfter'] = before;
+    }
+    const missing = this.usedBy(container).filter((name) => this.leftOut.has(name));
+    if (missing.length > 0)
+      this.note(container.name, `it uses ${formatList(missing)}, which it cannot reach in the scenario.`);
+  }
+
+  names(): ScenarioPlan['names'] {
+    // Brokers advertise their own names, so an alias must not redirect one.
+    const brokers = this.entries.flatMap(({ name, options }) =>
+      Array.from({ length: Number(options['brokers'] ?? 0) }, (_, i) => `${name}-${i + 1}`),
+    );
+    const taken = new Set([...this.entries.map(({ name }) => name), ...brokers].map((name) => name.toLowerCase()));
+    const isFree = (alias: string): boolean => !taken.has(alias.toLowerCase());
+    const groups = groupBy(this.aliases, ([alias]) => (HOST_NAME.test(alias) && isFree(alias) ? [alias] : []));
+    return Object.fromEntries(
+      [...groups].map(([alias, all]) => [
+        alias,
+        all.length === 1 ? (all[0]?.[1] as string) : all.map(([, name]) => name),
+      ]),
+    );
+  }
+}
+
+/** A folder with only some packages, such as Orrery itself, does not count. */
+function isInstalled(folder: string): boolean {
+  const parts = folder.split('/');
+  return Object.keys(at(manifestIn(folder), 'dependencies') ?? {}).every((name) =>
+    parts.some((_, i) => existsSync([...parts.slice(0, i + 1), 'node_modules', name].join('/'))),
+  );
+}

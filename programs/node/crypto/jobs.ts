@@ -1,0 +1,76 @@
+/**
+ * Replaces the job classes of the `crypto` binding. Node runs an asynchronous job on its thread pool. Here it runs at
+ * once, and its result is delivered in a later event.
+ */
+import type { AsyncResource } from 'node:async_hooks';
+import type { Thread } from '../runtime/thread.ts';
+import { native } from './native.ts';
+import { asHost } from '../../os/base/as-host.ts';
+
+/** Returns the result of a job, or throws its error. */
+export type Work = () => unknown;
+
+/** Checks the arguments of a job, as its native constructor does, and returns its work. */
+export type Job = (...args: never[]) => Work;
+
+type Outcome = readonly [error: unknown, result?: unknown];
+type NativeJob = new (mode: number, ...args: readonly unknown[]) => { run(): Outcome };
+
+/** Creates a native job in synchronous mode. It belongs to the host, so it is not reported as an escape. */
+export function nativeJob(name: string, args: readonly unknown[]): Work {
+  const Native = Reflect.get(native(), name) as NativeJob;
+  const job = asHost(() => new Native(native().kCryptoJobSync, ...args));
+  return () => {
+    const [error, result] = job.run();
+    if (error !== undefined) throw error;
+    return result;
+  };
+}
+
+/** The types under which async hooks see jobs, by the name of the class. */
+const RESOURCE_TYPES: readonly (readonly [RegExp, string])[] = [
+  [/KeyPairGen/, 'KEYPAIRGEN'],
+  [/KeyGen/, 'KEYGEN'],
+  [/KeyExport/, 'KEYEXPORT'],
+  [/Cipher/, 'CIPHER'],
+  [/Bits|HKDF/, 'DERIVEBITS'],
+  [/mac/, 'SIGN'],
+];
+
+const resourceTypeOf = (name: string): string =>
+  `${RESOURCE_TYPES.find(([pattern]) => pattern.test(name))?.[1] ?? name.slice(0, -'Job'.length).toUpperCase()}REQUEST`;
+
+function outcomeOf(work: Work): Outcome {
+  try {
+    return [undefined, work()];
+  } catch (error) {
+    // Anything else is the signal that the process has exited.
+    if (typeof error !== 'object') throw error;
+    return [error, undefined];
+  }
+}
+
+export function jobClass(thread: Thread, name: string, job: Job): unknown {
+  return class {
+    declare ondone: (...outcome: Outcome) => void;
+    readonly #isSync: boolean;
+    readonly #work: Work;
+
+    constructor(mode: number, ...args: never[]) {
+      this.#isSync = mode === native().kCryptoJobSync;
+      this.#work = job(...args);
+    }
+
+    run(): Outcome | undefined {
+      const outcome = outcomeOf(this.#work);
+      if (this.#isSync) return outcome;
+      const Resource = thread.library('async_hooks')['AsyncResource'] as typeof AsyncResource;
+      const resource = new Resource(resourceTypeOf(name), { requireManualDestroy: true });
+      thread.loop.after(1, () => {
+        resource.runInAsyncScope(() => this.ondone(...outcome));
+        resource.emitDestroy();
+      });
+      return undefined;
+    }
+  };
+}

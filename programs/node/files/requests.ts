@@ -1,0 +1,95 @@
+/**
+ * Runs a call of the binding in the style that Node's library asks for: synchronously, with a callback or as a promise.
+ * An asynchronous call takes effect at once and completes in a later event.
+ */
+import { AsyncResource } from 'node:async_hooks';
+import type { Thread } from '../runtime/thread.ts';
+import { attempt, Errno, systemError, type Call } from '../../os/files/errno.ts';
+import type { Inode } from '../../os/files/inode.ts';
+import type { Volume } from '../../os/files/volume.ts';
+
+/**
+ * The time of a trip through the thread pool, in microseconds. It is short, so that a server that reads its files at
+ * start-up listens before the first connection request arrives.
+ */
+export const LATENCY = 1;
+
+export const USE_PROMISES = Symbol('fs_use_promises_symbol');
+
+/** `process.getActiveResourcesInfo` shows the class names of pending requests. */
+export class FSReqCallback {
+  oncomplete: Settle | undefined;
+}
+
+class FSReqPromise {
+  readonly isPromise = true;
+}
+
+export type Request = FSReqCallback | typeof USE_PROMISES | undefined;
+
+type Settle = (error: Error | null, result?: unknown) => void;
+
+export class Requests {
+  private readonly thread: Thread;
+  private readonly volume: Volume;
+
+  constructor(thread: Thread, volume: Volume) {
+    this.thread = thread;
+    this.volume = volume;
+  }
+
+  /** `toSync` is called after `work`. If it returns an inode, the call includes an fsync of it. */
+  run(request: Request, call: Call, work: () => unknown, toSync?: () => Inode | undefined): unknown {
+    this.thread.assertRunning();
+    if (request === undefined) {
+      return this.now(call, () => {
+        const result = work();
+        const node = toSync?.();
+        if (node !== undefined) this.volume.syncNow(node);
+        return result;
+      });
+    }
+    const result = attempt(work);
+    const node = result instanceof Errno ? undefined : attempt(() => toSync?.());
+    const outcome = node instanceof Errno ? node : result;
+    const start = (pending: FSReqCallback | FSReqPromise, settle: Settle): void =>
+      this.complete(pending, node instanceof Errno ? undefined : node, (isDurable) => {
+        const failure = isDurable ? outcome : new Errno('EIO');
+        if (failure instanceof Errno) settle(withoutFrames(systemError(failure, call)));
+        else if (result === undefined) settle(null);
+        else settle(null, result);
+      });
+    if (request !== USE_PROMISES) return start(request, (...given) => request.oncomplete?.(...given));
+    return new Promise((resolve, reject) =>
+      start(new FSReqPromise(), (error, value) => (error === null ? resolve(value) : reject(error))),
+    );
+  }
+
+  /** Runs a synchronous call. */
+  now<T>(call: Call, work: () => T): T {
+    this.thread.assertRunning();
+    const result = attempt(work);
+    if (result instanceof Errno) throw systemError(result, call);
+    return result;
+  }
+
+  private complete(pending: object, toSync: Inode | undefined, done: (isDurable: boolean) => void): void {
+    const { loop } = this.thread;
+    const type = pending instanceof FSReqPromise ? 'FSREQPROMISE' : 'FSREQCALLBACK';
+    const resource = new AsyncResource(type, { requireManualDestroy: true });
+    const finish = (isDurable: boolean): void => {
+      loop.hold(pending, false);
+      resource.runInAsyncScope(done, undefined, isDurable);
+      resource.emitDestroy();
+    };
+    loop.hold(pending, true);
+    if (toSync === undefined) loop.after(LATENCY, () => finish(true));
+    else this.volume.sync(toSync, (isDurable) => loop.after(0, () => finish(isDurable)));
+  }
+}
+
+/** The error of an asynchronous call is created where no JavaScript is running. */
+function withoutFrames(error: Error): Error {
+  error.stack = `Error: ${error.message}`;
+  return error;
+}

@@ -1,0 +1,18 @@
+/** Runs a program as a Node process or, if it is WebAssembly, as a WASI process. */
+import type { Runtime } from '../os/machine/host.ts';
+import { WasiProcess } from '../wasi/host/process.ts';
+import { ProgramProcess } from './process.ts';
+import { restoreGlobals, shareGlobals } from './realm/globals.ts';
+import { assertDrainable, turnRecovery } from './realm/turn.ts';
+
+export const runtime: Runtime = {
+  prepare() {
+    assertDrainable();
+    shareGlobals();
+    return [restoreGlobals, turnRecovery()];
+  },
+  createProcess: (platform, program, pid) =>
+    program.wasi === undefined
+      ? new ProgramProcess(platform, program, pid)
+      : new WasiProcess(platform, program, program.wasi, pid),
+};

@@ -1,0 +1,218 @@
+/**
+ * Resolves, reads and compiles the modules of one thread. Files that the machine has not changed come from caches that
+ * all machines share; the others come from the machine's disk.
+ */
+import type { SourceMap } from 'node:module';
+import { dirname, extname, isAbsolute, join, relative, resolve, sep } from 'node:path';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import { cached, FileView, hostFiles, isInPackages, type ReadingFs } from '../project/file-view.ts';
+import { typeScriptRunnerOf, type NodeOptions } from '../project/node-options.ts';
+import { conditionsFor, Resolver, type ResolverSettings } from '../project/resolver.ts';
+import { isTypeScript, tsconfigFor } from '../project/tsconfig.ts';
+import { compileTypeScript, isTypeScriptModule, sourceMapOf, type TypeScriptSettings } from '../project/typescript.ts';
+import { bindingOf } from '../realm/internals.ts';
+import type { Program } from '../../os/base/program.ts';
+import type { Thread } from '../runtime/thread.ts';
+
+export type Format = 'module' | 'commonjs' | 'json';
+
+type Settings = ResolverSettings & TypeScriptSettings;
+
+/** The results for the host's files. Programs with equal settings share them. */
+interface Shared {
+  readonly resolver: Resolver;
+  readonly resolved: Map<string, string | undefined>;
+  readonly formats: Map<string, Format | undefined>;
+  readonly compiled: Map<string, string>;
+  readonly sourceMaps: Map<string, SourceMap>;
+}
+
+const sharedBySettings = new Map<string, Shared>();
+const detected = new Map<string, boolean>();
+
+const filesByUrl = new Map<string, string>();
+
+/** Returns the path of a `file:` URL. It is cached, because a boot converts the same URLs thousands of times. */
+export function fileOf(url: string): string | undefined {
+  const known = filesByUrl.get(url);
+  if (known !== undefined || !url.startsWith('file:')) return known;
+  const file = fileURLToPath(url);
+  if (!url.includes('?') && !url.includes('#') && hostFiles.isFile(file)) filesByUrl.set(url, file);
+  return file;
+}
+
+interface Contextify {
+  containsModuleSyntax(text: string, file: string): boolean;
+}
+
+/** Detects ES module syntax in the same way as the running Node. */
+export const hasModuleSyntax = (text: string, file: string): boolean =>
+  /\b(?:import|export|await)\b/.test(text) && bindingOf<Contextify>('contextify').containsModuleSyntax(text, file);
+
+function settingsOf({ main, env, cwd }: Program, options: NodeOptions): Settings {
+  const runner = [...options.requires, ...options.imports, ...options.loaders].map(typeScriptRunnerOf).find(Boolean);
+  const tsconfig = env['TSX_TSCONFIG_PATH'] ?? env['TS_NODE_PROJECT'];
+  return {
+    runner,
+    tsconfig: tsconfig === undefined ? undefined : resolve(cwd, tsconfig),
+    usesTypeScript: runner !== undefined || isTypeScript(main),
+    conditions: options.conditions,
+    preservesSymlinks: options.names.has('--preserve-symlinks'),
+  };
+}
+
+export class Sources {
+  readonly settings: Settings;
+  private readonly thread: Thread;
+  private readonly isChanged: (path: string) => boolean;
+  private readonly shared: Shared;
+
+  /** `isChanged` returns whether a path on the machine's disk differs from the host's. */
+  constructor(thread: Thread, options: NodeOptions, isChanged: (path: string) => boolean) {
+    const settings = settingsOf(thread.program, options);
+    this.thread = thread;
+    this.isChanged = isChanged;
+    this.settings = settings;
+    this.shared = cached(sharedBySettings, JSON.stringify(settings), () => ({
+      resolver: new Resolver(hostFiles, settings),
+      resolved: new Map(),
+      formats: new Map(),
+      compiled: new Map(),
+      sourceMaps: new Map(),
+    }));
+  }
+
+  /** Whether the machine sees the host's version of a file. */
+  isOfHost(file: string): boolean {
+    return hostFiles.isFile(file) && !this.isChanged(file);
+  }
+
+  viewOf(file: string): FileView {
+    return this.isOfHost(file) ? hostFiles : this.disk();
+  }
+
+  requiredBy(request: string, from: string): string | undefined {
+    const find = (resolver: Resolver): string | undefined => resolver.requiredBy(request, from);
+    return this.isOfHost(from) ? this.find(`by\0${from}\0${request}`, find, true) : find(this.resolverOnDisk());
+  }
+
+  required(request: string, folders: readonly string[], extensions: readonly string[]): string | undefined {
+    const key = `${request}\0${extensions.join()}\0${folders.join('\0')}`;
+    return this.find(key, (resolver) => resolver.required(request, folders, extensions), false);
+  }
+
+  imported(specifier: string, parentUrl: string, conditions = conditionsFor('import', this.settings)): string {
+    const find = (resolver: Resolver): string => resolver.imported(specifier, parentUrl, conditions);
+    // These URLs can differ in every run, so caching them would leak memory.
+    if (specifier.startsWith('data:') || parentUrl.startsWith('data:')) return find(this.resolverOnDisk());
+    const [, path = specifier, suffix = ''] = /^((?:\.|\/|file:)[^?#]*)([?#].*)$/.exec(specifier) ?? [];
+    const parent = parentUrl.replace(/[?#].*/, '');
+    if (suffix !== '' || parent !== parentUrl) return new URL(this.imported(path, parent, conditions) + suffix).href;
+    return this.find(`import\0${parent}\0${specifier}\0${conditions.join()}`, find, false) as string;
+  }
+
+  /** Returns what the option `alias` substitutes for a request, as a path or URL that any module can load. */
+  aliased(request: string, from: string | undefined, kind: 'require' | 'import'): string {
+    const { alias, root, seenFrom } = this.thread.program;
+    const name = request.replace(/^node:/, '');
+    const key = Object.keys(alias).find((one) => name === one || name.startsWith(`${one}/`));
+    const target = key === undefined ? undefined : alias[key];
+    // A stub can load the module that it replaces.
+    if (key === undefined || target === undefined || target === from) return request;
+    const wanted = hostFiles.isFile(target) ? target : target + name.slice(key.length);
+    if (hostFiles.isFile(target) && name !== key) return request;
+    const conditions = conditionsFor(kind, this.settings);
+    for (const folder of [root, seenFrom]) {
+      const specifier = isAbsolute(wanted) ? pathToFileURL(wanted).href : wanted;
+      try {
+        // A TypeScript file may omit extensions, as `require` may.
+        const url = this.imported(specifier, pathToFileURL(join(folder, 'alias.ts')).href, conditions);
+        return kind === 'require' && url.startsWith('file:') ? fileURLToPath(url) : url;
+      } catch (error) {
+        if ((error as NodeJS.ErrnoException).code !== 'ERR_MODULE_NOT_FOUND') throw error;
+      }
+    }
+    throw new Error(
+      `Cannot find '${wanted}', which the option alias substitutes for '${request}'. Install it in the project.`,
+    );
+  }
+
+  /** Returns the format that a file's extension or package declares, or undefined if its syntax decides. */
+  declaredFormat(file: string): Format | undefined {
+    const find = (files: FileView): Format | undefined => {
+      if (isTypeScript(file)) return isTypeScriptModule(files, file, this.settings) ? 'module' : 'commonjs';
+      const extension = extname(file);
+      if (extension === '.json') return 'json';
+      if (extension === '.mjs') return 'module';
+      if (extension !== '.js' && extension !== '') return 'commonjs';
+      const type = files.scope(dirname(file))?.type;
+      return type === 'module' || type === 'commonjs' ? type : undefined;
+    };
+    return this.isOfHost(file) ? cached(this.shared.formats, file, () => find(hostFiles)) : find(this.disk());
+  }
+
+  format(file: string): Format {
+    const declared = this.declaredFormat(file);
+    if (declared !== undefined) return declared;
+    const detect = (): boolean => hasModuleSyntax(this.viewOf(file).read(file), file);
+    return (this.isOfHost(file) ? cached(detected, file, detect) : detect()) ? 'module' : 'commonjs';
+  }
+
+  /** Returns the text of a file, compiled to JavaScript if it is TypeScript. */
+  text(file: string): string {
+    const text = this.viewOf(file).read(file);
+    if (!isTypeScript(file)) return text;
+    const source = { text, file, isModule: this.format(file) === 'module' };
+    const isShared = this.isOfHost(file);
+    const once = <T>(cache: Map<string, T>, make: () => T): T => (isShared ? cached(cache, file, make) : make());
+    const code = once(this.shared.compiled, () => compileTypeScript(source, this.settings));
+    this.thread.owner.sourceLines.add(file, () =>
+      once(this.shared.sourceMaps, () => sourceMapOf(source, this.settings)),
+    );
+    return code;
+  }
+
+  compile(text: string, file: string, isModule: boolean): string {
+    return compileTypeScript({ text, file, isModule }, this.settings);
+  }
+
+  /** Records a file as a dependency of the run. The lock file stands for the files of packages. */
+  uses(file: string): void {
+    if (isInPackages(file) || !this.isOfHost(file)) return;
+    const { machine, program } = this.thread;
+    machine.uses(relative(program.seenFrom, file).split(sep).join('/'), hostFiles.digest(file));
+    const config = isTypeScript(file) ? tsconfigFor(file, this.settings.tsconfig) : undefined;
+    if (config !== undefined) this.uses(config.path);
+  }
+
+  /** Searches the host's files first. With `isOptional`, finding nothing there is a final result. */
+  private find(
+    key: string,
+    search: (resolver: Resolver) => string | undefined,
+    isOptional: boolean,
+  ): string | undefined {
+    let failure: unknown;
+    try {
+      const found = cached(this.shared.resolved, key, () => search(this.shared.resolver));
+      const file = found && (fileOf(found) ?? found);
+      if (file === undefined ? isOptional : !isAbsolute(file) || !this.isChanged(file)) return found;
+    } catch (error) {
+      failure = error;
+    }
+    try {
+      return search(this.resolverOnDisk());
+    } catch (error) {
+      throw failure ?? error;
+    }
+  }
+
+  private disk(): FileView {
+    // The library's `fs` is only evaluated when a file is read.
+    const fs = (): ReadingFs => this.thread.library('fs') as unknown as ReadingFs;
+    return new FileView(new Proxy({} as ReadingFs, { get: (_, name: keyof ReadingFs) => fs()[name] }));
+  }
+
+  private resolverOnDisk(): Resolver {
+    return new Resolver(this.disk(), this.settings);
+  }
+}

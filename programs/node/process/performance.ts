@@ -1,0 +1,113 @@
+/** Node's own `perf_hooks` and `performance`, on the machine's clock. */
+import type { Task } from '../../os/base/event-loop.ts';
+import { bindingOf } from '../realm/internals.ts';
+import { lazyGlobal, type Feature, type Thread } from '../runtime/thread.ts';
+
+const PARTS = [
+  ...['utils', 'performance', 'performance_entry', 'observe', 'usertiming', 'resource_timing', 'nodetiming'],
+  ...['timerify', 'event_loop_delay', 'event_loop_utilization'],
+];
+const CLASSES = ['', 'Entry', 'Mark', 'Measure', 'Observer', 'ObserverEntryList', 'ResourceTiming'];
+
+interface Histogram {
+  record(nanoseconds: number): void;
+}
+
+interface PerformanceBinding {
+  readonly constants: Readonly<Record<string, number>>;
+  readonly milestones: Float64Array;
+  readonly observerCounts: Uint32Array;
+  readonly Histogram: new (lowest: number, highest: number, figures: number) => Histogram;
+}
+
+/** The times at which a thread started, in microseconds. */
+interface Origin {
+  readonly monotonic: number;
+  readonly wall: number;
+}
+
+function performanceBinding(thread: Thread, origin: Origin, now: () => number): object {
+  const given = bindingOf<PerformanceBinding>('performance');
+  const milestones = new Float64Array(given.milestones.length).fill(origin.monotonic * 1_000);
+  milestones[given.constants['NODE_PERFORMANCE_MILESTONE_TIME_ORIGIN_TIMESTAMP'] as number] = origin.wall;
+  milestones[given.constants['NODE_PERFORMANCE_MILESTONE_LOOP_EXIT'] as number] = -1;
+  const ignore = (): void => undefined;
+  class RecordableHistogram extends given.Histogram {
+    #previous: number | undefined;
+
+    recordDelta(): void {
+      const time = thread.readClock();
+      if (time > (this.#previous ?? time)) this.record(Math.ceil((time - (this.#previous as number)) * 1_000));
+      this.#previous = time;
+    }
+  }
+  /** Samples the interval of a timer, as Node does. It grows when the process is paused or blocked on the disk. */
+  const createELDHistogram = (resolutionMs: number): Histogram => {
+    const histogram = new RecordableHistogram(1_000, Number.MAX_SAFE_INTEGER, 3);
+    let task: Task | undefined;
+    const start = (): void => {
+      const since = thread.loop.now;
+      task = thread.loop.at(since + resolutionMs * 1_000, () => {
+        histogram.record(Math.ceil((thread.loop.now - since) * 1_000));
+        start();
+      });
+    };
+    return Object.assign(histogram, { start, stop: () => thread.loop.cancel(task) });
+  };
+  return {
+    constants: given.constants,
+    milestones,
+    now,
+    Histogram: RecordableHistogram,
+    createELDHistogram,
+    observerCounts: new Uint32Array(given.observerCounts.length),
+    // Code takes no virtual time, so the loop is always idle.
+    loopIdleTime: now,
+    uvMetricsInfo: () => [0, 0, 0],
+    // Garbage collection is not deterministic, so observers see none.
+    installGarbageCollectionTracking: ignore,
+    removeGarbageCollectionTracking: ignore,
+    setupObservers: ignore,
+  };
+}
+
+/** Reports a full buffer of resource timings once. Node reports it after every `fetch`, which costs an event each. */
+function reportFullBufferOnce(observe: Record<string, unknown>): void {
+  const given = { ...observe } as Readonly<Record<string, (...args: unknown[]) => unknown>>;
+  let isFull = false;
+  observe['bufferResourceTiming'] = (entry: unknown): unknown => isFull || given['bufferResourceTiming']?.(entry);
+  observe['setDispatchBufferFull'] = (dispatch: (type: string) => void): unknown =>
+    given['setDispatchBufferFull']?.((type: string) => {
+      isFull = true;
+      dispatch(type);
+    });
+  for (const name of ['clearEntriesFromBuffer', 'setResourceTimingBufferSize'])
+    observe[name] = (...args: unknown[]): unknown => {
+      isFull = false;
+      return given[name]?.(...args);
+    };
+}
+
+export function performanceFeature(thread: Thread): Feature {
+  const origin = { monotonic: thread.machine.monotonic(), wall: thread.machine.wall() };
+  const now = (): number => (thread.readClock() - origin.monotonic) / 1_000;
+  type Utilization = { readonly idle: number } | undefined;
+  return {
+    fresh: ['perf_hooks', 'internal/histogram', ...PARTS.map((name) => `internal/perf/${name}`)],
+    bindings: { performance: () => performanceBinding(thread, origin, now) },
+    loaded: {
+      'internal/perf/observe': reportFullBufferOnce,
+      // Node's formula would divide zero by zero, or report its rounding errors as activity.
+      'internal/perf/event_loop_utilization'(exports) {
+        exports['eventLoopUtilization'] = (first: Utilization, second: Utilization): object => {
+          const idle = first && second ? first.idle - second.idle : now() - (first?.idle ?? 0);
+          return { idle, active: 0, utilization: 0 };
+        };
+      },
+    },
+    install() {
+      for (const name of ['performance', ...CLASSES.map((suffix) => `Performance${suffix}`)])
+        lazyGlobal(thread, name, () => thread.library('perf_hooks')[name]);
+    },
+  };
+}

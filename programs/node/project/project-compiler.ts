@@ -1,0 +1,164 @@
+/**
+ * Compiles TypeScript with the project's own `typescript` package. Unlike esbuild, it knows the types of other files,
+ * which decorator metadata, ambient const enums and re-exported types need. It does not report type errors.
+ */
+import { createRequire } from 'node:module';
+import { dirname } from 'node:path';
+import { cached } from './file-view.ts';
+import type { Tsconfig } from './tsconfig.ts';
+
+type Options = Readonly<Record<string, unknown>>;
+
+interface Diagnostic {
+  readonly messageText: unknown;
+  readonly start?: number;
+}
+
+interface TypedProgram {
+  getSourceFile(file: string): object | undefined;
+  getSyntacticDiagnostics(source: object): readonly Diagnostic[];
+  emit(source: object, write: (name: string, text: string) => void): unknown;
+}
+
+interface CompilerHost {
+  getSourceFile(file: string, ...rest: unknown[]): unknown;
+}
+
+/** The part of the API of TypeScript 4 to 6 that is used here. */
+export interface TypeScript {
+  readonly sys: object;
+  readonly ModuleKind: Readonly<Record<string, number>>;
+  readonly ModuleResolutionKind: Readonly<Record<string, number>>;
+  readonly ScriptTarget: Readonly<Record<string, number>>;
+  getParsedCommandLineOfConfigFile(
+    path: string,
+    more: Options,
+    host: object,
+  ): { options: Options; fileNames: string[] };
+  createCompilerHost(options: Options): CompilerHost;
+  createProgram(roots: readonly string[], options: Options, host: CompilerHost): TypedProgram;
+  transpileModule(
+    text: string,
+    options: object,
+  ): { outputText: string; sourceMapText?: string; diagnostics?: readonly Diagnostic[] };
+  flattenDiagnosticMessageText(text: unknown, newLine: string): string;
+}
+
+const installed = new Map<string, TypeScript | undefined>();
+
+/** Returns the compiler that a project has installed, unless it lacks this API, as TypeScript 7 does. */
+export const typeScriptOf = ({ path }: Tsconfig): TypeScript | undefined =>
+  cached(installed, dirname(path), () => {
+    try {
+      const found = createRequire(path)('typescript') as Partial<TypeScript>;
+      return found.createProgram === undefined ? undefined : (found as TypeScript);
+    } catch {
+      return undefined;
+    }
+  });
+
+/** These options make the compiler emit exactly one JavaScript file per source file. */
+const ONLY_JAVASCRIPT: Options = {
+  noEmit: false,
+  noEmitOnError: false,
+  emitDeclarationOnly: false,
+  outFile: undefined,
+  noCheck: true,
+  declaration: false,
+  declarationMap: false,
+  composite: false,
+  incremental: false,
+  sourceMap: false,
+  inlineSourceMap: false,
+  inlineSources: false,
+  // A file that is compiled without types refers to const enums at run time.
+  preserveConstEnums: true,
+  // Global types do not change the output, and parsing them takes long.
+  types: [],
+};
+
+/** Compiles the files of one tsconfig.json to one module format. */
+export class ProjectCompiler {
+  private readonly ts: TypeScript;
+  private readonly options: Record<string, unknown>;
+  private readonly files: readonly string[];
+  private readonly host: CompilerHost;
+  private readonly roots = new Set<string>();
+  private program: TypedProgram | undefined;
+
+  constructor(ts: TypeScript, { path }: Tsconfig, isModule: boolean) {
+    const reading = { ...ts.sys, onUnRecoverableConfigFileDiagnostic: () => undefined };
+    const { options, fileNames } = ts.getParsedCommandLineOfConfigFile(path, {}, reading);
+    this.ts = ts;
+    this.files = fileNames;
+    this.options = { ...options, ...ONLY_JAVASCRIPT, ...outputOptions(ts, options, isModule) };
+    const host = ts.createCompilerHost(this.options);
+    const parsed = new Map<string, unknown>();
+    this.host = {
+      ...host,
+      getSourceFile: (file, ...rest) => cached(parsed, file, () => host.getSourceFile(file, ...rest)),
+    };
+  }
+
+  /** Compiles a file of the host, using the types of the files that it imports. */
+  withTypes(text: string, file: string): string {
+    const program = this.programWith(file);
+    const source = program.getSourceFile(file);
+    if (source === undefined) return this.alone(text, file);
+    this.assertParsed(program.getSyntacticDiagnostics(source), text, file);
+    let output: string | undefined;
+    program.emit(source, (name, emitted) => {
+      if (name.endsWith('.map') === this.options['sourceMap']) output = emitted;
+    });
+    return output ?? this.alone(text, file);
+  }
+
+  /** Compiles a file without looking at any other. */
+  alone(text: string, file: string): string {
+    const options = { fileName: file, compilerOptions: this.options, reportDiagnostics: true };
+    const { outputText, sourceMapText, diagnostics = [] } = this.ts.transpileModule(text, options);
+    this.assertParsed(diagnostics, text, file);
+    return sourceMapText ?? outputText;
+  }
+
+  /** Makes `compile` return the source map instead of the code. The program reads the option again for each output. */
+  mapOf(compile: () => string): string {
+    this.options['sourceMap'] = true;
+    try {
+      return compile();
+    } finally {
+      this.options['sourceMap'] = false;
+    }
+  }
+
+  /** The entry file usually imports all others. If it does not, all of the project's files are added at once. */
+  private programWith(file: string): TypedProgram {
+    if (this.program?.getSourceFile(file) !== undefined) return this.program;
+    const more = this.program === undefined ? this.files.filter((name) => /\.d\.[cm]?ts$/.test(name)) : this.files;
+    for (const root of [file, ...more]) this.roots.add(root);
+    return (this.program = this.ts.createProgram([...this.roots], this.options, this.host));
+  }
+
+  private assertParsed(diagnostics: readonly Diagnostic[], text: string, file: string): void {
+    // A diagnostic without a position is about the options.
+    const first = diagnostics.find(({ start }) => start !== undefined);
+    if (first === undefined) return;
+    const line = text.slice(0, first.start).split('\n').length;
+    throw new SyntaxError(`${file}:${line}: ${this.ts.flattenDiagnosticMessageText(first.messageText, ' ')}`);
+  }
+}
+
+function outputOptions(
+  { ModuleKind, ModuleResolutionKind, ScriptTarget }: TypeScript,
+  given: Options,
+  isModule: boolean,
+): Options {
+  const module = Number(given['module']);
+  const followsNode = module >= Number(ModuleKind['Node16']) && module <= Number(ModuleKind['NodeNext']);
+  // Node 20 lacks newer syntax, such as decorators and `using`.
+  const newest = ScriptTarget['ES2022'] ?? Number(ScriptTarget['ES2020']);
+  const target = Math.min(Number(given['target'] ?? (followsNode ? newest : ScriptTarget['ES2020'])), newest);
+  if (!isModule) return { target, module: followsNode ? module : ModuleKind['CommonJS'] };
+  const moduleResolution = ModuleResolutionKind['Bundler'] ?? ModuleResolutionKind['NodeJs'];
+  return { target, module: ModuleKind['ESNext'], moduleResolution };
+}

@@ -1,0 +1,14 @@
+/** Attaches a program's recorders to `http` and `fetch`. */
+import type { Feature, Thread } from './runtime/thread.ts';
+
+export const recordingFeature = (thread: Thread): Feature => ({
+  install() {
+    const { globals, machine, program } = thread;
+    for (const { http, fetch: watch } of program.records) {
+      http?.(thread.library('http') as Record<string, unknown>, machine.recorder);
+      if (watch === undefined) continue;
+      const given = globals['fetch'] as typeof fetch;
+      globals['fetch'] = watch(given, machine.recorder);
+    }
+  },
+});

@@ -1,0 +1,63 @@
+/** Validates the arguments of `new Worker` as Node does, and describes the program that the worker runs. */
+import { isAbsolute, join, resolve } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { hasModuleSyntax } from '../modules/sources.ts';
+import { sharedModule } from '../realm/turn.ts';
+import type { Program } from '../../os/base/program.ts';
+import type { Thread } from '../runtime/thread.ts';
+
+export const SHARE_ENV: symbol = Symbol.for('nodejs.worker_threads.SHARE_ENV');
+
+export interface WorkerOptions {
+  readonly argv?: readonly unknown[];
+  readonly env?: unknown;
+  readonly eval?: boolean;
+  readonly execArgv?: readonly string[];
+  readonly name?: string;
+  readonly resourceLimits?: object;
+  readonly stdin?: boolean;
+  readonly stdout?: boolean;
+  readonly stderr?: boolean;
+  readonly transferList?: readonly unknown[];
+  readonly workerData?: unknown;
+}
+
+type Codes = Readonly<Record<string, new (...args: unknown[]) => Error>>;
+
+function fail(code: string, ...args: unknown[]): never {
+  const { codes } = sharedModule('internal/errors') as { readonly codes: Codes };
+  throw new (codes[code] as Codes[string])(...args);
+}
+
+function entryOf(file: unknown, isCode: boolean, cwd: string): Pick<Program, 'main' | 'source'> {
+  if (isCode && typeof file === 'string') {
+    const main = join(cwd, '[worker eval]');
+    return { main, source: { text: file, type: hasModuleSyntax(file, main) ? 'module' : 'commonjs' } };
+  }
+  if (isCode) fail('ERR_INVALID_ARG_VALUE', 'options.eval', true, "must be false when 'filename' is not a string");
+  if (file instanceof URL) return { main: file.protocol === 'data:' ? file.href : fileURLToPath(file) };
+  if (typeof file !== 'string') fail('ERR_INVALID_ARG_TYPE', 'filename', ['string', 'URL'], file);
+  if (!isAbsolute(file) && !/^\.\.?[\\/]/.test(file)) fail('ERR_WORKER_PATH', file);
+  return { main: resolve(cwd, file) };
+}
+
+export function workerProgram(parent: Thread, file: unknown, options: WorkerOptions): Program {
+  const process = parent.process as unknown as NodeJS.Process;
+  const { argv = [], execArgv = process.execArgv, name = '' } = options;
+  const env = (options.env === SHARE_ENV ? undefined : options.env) ?? process.env;
+  if (!Array.isArray(argv)) fail('ERR_INVALID_ARG_TYPE', 'options.argv', 'Array', argv);
+  if (!Array.isArray(execArgv)) fail('ERR_INVALID_ARG_TYPE', 'options.execArgv', 'Array', execArgv);
+  if (typeof name !== 'string') fail('ERR_INVALID_ARG_TYPE', 'options.name', 'string', name);
+  if (typeof env !== 'object')
+    fail('ERR_INVALID_ARG_TYPE', 'options.env', ['object', 'undefined', 'null', 'worker_threads.SHARE_ENV'], env);
+  const cwd = process.cwd();
+  return {
+    ...parent.program,
+    source: undefined,
+    ...entryOf(file, Boolean(options.eval), cwd),
+    cwd,
+    args: argv.map(String),
+    execArgv: execArgv.map(String),
+    env: Object.fromEntries(Object.entries(env).map(([key, value]) => [key, `${value}`])),
+  };
+}

@@ -1,0 +1,61 @@
+/** A program as `machines()` has validated it. */
+import type { Recording } from './recorder.ts';
+
+/** A compiled WebAssembly module. */
+export interface Binary {
+  /** A hash of the file, of 16 hexadecimal digits. */
+  readonly digest: string;
+  /** The compiled module. It imports each function by its index, because Go imports some names twice. */
+  readonly module: object;
+  readonly imports: readonly { readonly module: string; readonly name: string }[];
+  /** How the program can stop in a call and continue later. */
+  readonly suspension: 'go' | 'asyncify' | 'none';
+  /** The version of Go that built the program, such as `1.26.3`. */
+  readonly goVersion: string | undefined;
+  /** Says which part of the program will not work. */
+  readonly warning: string | undefined;
+}
+
+export interface WasiProgram {
+  readonly binary: Binary;
+  /** The absolute path of the file or Go package that the scenario names. */
+  readonly origin: string;
+  /** The folder of the host that the machine has at `root`. */
+  readonly folder: string;
+}
+
+export interface Program {
+  /** The absolute path of the entry file. A worker's can also be a `data:` URL. */
+  readonly main: string;
+  /** The code that a worker runs instead of reading `main`. */
+  readonly source?: { readonly text: string; readonly type: 'commonjs' | 'module' } | undefined;
+  readonly args: readonly string[];
+  /** Node's own options, such as `--require`. NODE_OPTIONS in `env` adds to them. */
+  readonly execArgv: readonly string[];
+  readonly env: Readonly<Record<string, string>>;
+  readonly cwd: string;
+  /** The folder of the program's package. */
+  readonly root: string;
+  /** The root of the npm, Yarn or pnpm workspace that contains `root`. Outside a workspace, it equals `root`. */
+  readonly workspace: string;
+  /** The text of the files that exist on the machine's disk from the start, by absolute path. */
+  readonly files: Readonly<Record<string, string>>;
+  /** The package name or absolute path of the module to load instead of another, by the name of that module. */
+  readonly alias: Readonly<Record<string, string>>;
+  /** The folder to which the file names in repros are relative. */
+  readonly seenFrom: string;
+  /** The recorders that turn the program's calls into the history. */
+  readonly records: readonly Recording[];
+  /** Present if `main` is a WebAssembly program for WASI. */
+  readonly wasi?: WasiProgram;
+  /** Whether the standard input stays open for `Machine.input`. Otherwise it is empty. */
+  readonly hasInput?: boolean;
+  /** Receives each line of the standard output, unchanged, instead of the log. */
+  readonly onStdout?: (line: string) => void;
+  /** Returns true once the run is about to end. A Node program that keeps printing after that is interrupted. */
+  readonly isAbandoned?: () => boolean;
+  /** Code of the simulator, such as a load generator, that runs in a Node thread instead of `main`. */
+  builtIn?(thread: object): void;
+  /** Called for each response of the program's HTTP and gRPC servers. */
+  readonly onResponse?: (isError: boolean) => void;
+}

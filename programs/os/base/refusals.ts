@@ -1,0 +1,16 @@
+/** The wording by which an error about an unsupported feature is recognised. */
+
+export const CANNOT_RUN = 'cannot run in a simulated machine';
+
+/** Returns the message about a feature that a WebAssembly program cannot use. */
+export const refusalText = (what: string, instead: string): string => `${what} ${CANNOT_RUN}: ${instead}`;
+
+/**
+ * Returns the line of a text that reports an unsupported feature. The text is searched, because libraries copy the
+ * message into errors of their own. Orrery's own warnings do not count.
+ */
+export function refusalIn(text: string): string | undefined {
+  if (!text.includes(CANNOT_RUN) || text.startsWith('orrery: ')) return undefined;
+  const line = text.split('\n').find((one) => one.includes(CANNOT_RUN));
+  return line?.replace(/^\s*(?:Caused by: )?(?:Error: )?/, '');
+}

@@ -1,0 +1,33 @@
+/** What a file system can use of its node. */
+import type { Context, Op } from '../../../sim/index.ts';
+
+export interface Storage {
+  readonly disk: Context['disk'];
+  /** The path that each log of the disk stands for, which names it in steps and traces. */
+  readonly paths?: Map<string, string> | undefined;
+  /** Whether old data reaches the disk without a sync. */
+  readonly writesBack: boolean;
+  /** Calls `done`, outside any turn, when `op` has settled. */
+  wait(op: Op<unknown>, done: (succeeded: boolean) => void): void;
+  /**
+   * Blocks the process until `op` has settled. The current callback still runs to its end, but what it sends is held
+   * back, and no other callback runs. `done` is called before the process continues.
+   */
+  block(op: Op<unknown>, done?: (succeeded: boolean) => void): void;
+}
+
+export interface StoredRecord {
+  readonly value: unknown;
+  readonly condition: 'intact' | 'torn' | 'corrupt';
+}
+
+/** A node's disk with the operations that are not part of the public interface. sim/world/disk.ts documents them. */
+export type Device = Context['disk'] & {
+  writesBackAfter: number;
+  journal(file: string, value: unknown): void;
+  fsyncFiles(files: readonly string[], blocks: boolean): { readonly op: Op<void>; readonly fails: boolean };
+  scan(): readonly (readonly [file: string, records: readonly StoredRecord[]])[];
+  isFull(): boolean;
+};
+
+export const deviceOf = ({ disk }: Storage): Device => disk as Device;

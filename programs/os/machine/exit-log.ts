@@ -1,0 +1,22 @@
+/**
+ * The unexpected exits of a node's program. Reports read them from the node's inventory, because a result may have no
+ * trace, and keeps only the most recent output.
+ */
+import type { Micros } from '../../../sim/index.ts';
+
+/** Of a crash loop, the first exits and the last one are kept. */
+const KEPT = 20;
+
+export class ExitLog {
+  private readonly exits: string[] = [];
+
+  /** reports/analysis/program-exits.ts parses the entries. */
+  get inventory(): { readonly exits?: readonly string[] } {
+    return this.exits.length === 0 ? {} : { exits: [...this.exits] };
+  }
+
+  add(at: Micros, code: number, error: string | undefined): void {
+    const cause = code === 0 || error === undefined ? '' : `: ${error}`;
+    this.exits[Math.min(this.exits.length, KEPT - 1)] = `${at}us code ${code}${cause}`;
+  }
+}

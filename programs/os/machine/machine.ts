@@ -1,0 +1,86 @@
+/**
+ * A simulated machine, from its boot to its next crash. Its kernel (the network stack and the page cache) outlives the
+ * processes that it runs.
+ *
+ * The simulation drives it. `start`, `receive` and `wake` return when no immediate work is left, and `due` is the time
+ * of the next wake-up.
+ */
+import { Files } from '../files/disk.ts';
+import type { Segment } from '../network/segment.ts';
+import { NetworkStack, type NetworkCard } from '../network/stack.ts';
+import { EventLoop, TaskQueue } from '../base/event-loop.ts';
+import type { Program } from '../base/program.ts';
+import type { Host, MachineProcess, Platform } from './host.ts';
+
+const FIRST_PID = 1000;
+
+export class Machine implements Platform {
+  readonly host: Host;
+  readonly tasks: TaskQueue;
+  readonly network: NetworkStack;
+  readonly files: Files;
+  /** The latest process, which may have ended. */
+  process: MachineProcess | undefined;
+  private readonly program: Program;
+  private readonly mayRun: () => boolean;
+
+  constructor(host: Host, program: Program, fold: NetworkCard['fold']) {
+    this.host = host;
+    this.program = program;
+    this.mayRun = () => !host.isBlocked;
+    this.tasks = new TaskQueue(host.name, () => host.monotonic());
+    const loop = new EventLoop(this.tasks, (act) => {
+      act();
+      this.network.settle();
+    });
+    const { address, addresses } = host;
+    this.network = new NetworkStack({
+      address,
+      addresses,
+      loop,
+      fold,
+      program,
+      settings: host.settings,
+      watcher: host.watcher,
+      now: () => host.now(),
+      send: (peer, segment) => host.send(peer, segment),
+      lookupFailed: (name) => host.lookupFailed(name),
+      print: (line) => host.print(line, 'stderr'),
+    });
+    this.files = new Files({ storage: host.storage, project: program, wall: () => host.wall() });
+  }
+
+  get due(): number | undefined {
+    return this.tasks.due;
+  }
+
+  /** Starts a new process. */
+  start(): void {
+    const pid = this.process === undefined ? FIRST_PID : this.process.pid + 1;
+    this.process = this.host.runtime.createProcess(this, this.program, pid);
+    this.process.start();
+    this.wake();
+  }
+
+  receive(segment: Segment): void {
+    this.network.receive(segment);
+    this.network.settle();
+    this.wake();
+  }
+
+  /** Adds text to the standard input of a program that `hasInput`. It is lost if no process is running. */
+  input(text: string): void {
+    this.process?.input(text);
+    this.wake();
+  }
+
+  /** Runs the tasks that are due. */
+  wake(): void {
+    const { tasks, mayRun } = this;
+    let hasRun: boolean;
+    do {
+      tasks.run(mayRun);
+      hasRun = mayRun() && this.process?.proceed() === true;
+    } while (mayRun() && (hasRun || (tasks.due ?? Infinity) <= tasks.clock()));
+  }
+}

@@ -1,0 +1,37 @@
+/**
+ * Records the host names that a program looked up and no machine has. Many are optional, such as those for telemetry, so
+ * they are only a warning unless the program also answered every request with an error.
+ */
+import type { Micros, SetUpProblems } from '../../../sim/index.ts';
+
+const MAX_NAMES = 8;
+
+export class UnknownHosts {
+  private readonly names = new Set<string>();
+  private hasMore = false;
+  private hasSucceeded = false;
+  private firstErrorAt: Micros | undefined;
+
+  lookedUp(name: string): void {
+    if (this.names.size < MAX_NAMES) this.names.add(name);
+    else this.hasMore ||= !this.names.has(name);
+  }
+
+  responded(isSuccess: boolean, now: Micros): void {
+    if (isSuccess) this.hasSucceeded = true;
+    else this.firstErrorAt ??= now;
+  }
+
+  problemsOf(machine: string): SetUpProblems {
+    const { names, firstErrorAt: since } = this;
+    if (names.size === 0) return {};
+    const list = `${[...names].join(', ')}${this.hasMore ? ' and more' : ''}`;
+    const lookups = `looked up the host ${names.size === 1 ? 'name' : 'names'} ${list}, which no machine has`;
+    const warnings = [
+      `${machine} ${lookups}. Add a machine, or point the name at one with the option names of machines()`,
+    ];
+    if (this.hasSucceeded || since === undefined) return { warnings };
+    const message = `${machine} answered only with error statuses, and ${lookups}`;
+    return { warnings, onlyErrors: { component: machine, since, message } };
+  }
+}

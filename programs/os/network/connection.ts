@@ -1,0 +1,367 @@
+/**
+ * One end of a TCP connection, with Linux's default values: sequence numbers, acknowledgements, flow control,
+ * retransmission with exponential backoff, keep-alive and resets. Segments can be lost, duplicated, delayed or reordered
+ * like any simulated message.
+ *
+ * Congestion control is not modelled, because links have a fixed bandwidth and no routers.
+ */
+import { uv } from './uv.ts';
+import type { Task } from '../base/event-loop.ts';
+import { ByteQueue } from './byte-queue.ts';
+import { KeepAlive, type Probed, type Probing } from './keep-alive.ts';
+import type { ByteStream, Network, Tap } from './network.ts';
+import type { Draft, Segment, SegmentKind } from './segment.ts';
+
+/** The maximum segment size, as with segmentation offload. */
+const MAX_SEGMENT = 64 * 1024;
+const SEND_BUFFER = 4 * 1024 * 1024;
+const RECEIVE_BUFFER = 6 * 1024 * 1024;
+/** This fixed limit replaces congestion control. */
+const MAX_IN_FLIGHT = 1024 * 1024;
+/** tcp_syn_retries: an unanswered attempt ends after 127 s. */
+const OPENING = { first: 1_000_000, retries: 6 };
+/** tcp_retries2: a connection without acknowledgements fails after about 15 minutes. */
+const OPEN = { first: 200_000, retries: 15 };
+/** tcp_orphan_retries: after the program has closed the socket, it fails after about 100 s. */
+const ORPHANED = { first: 200_000, retries: 8 };
+const LONGEST_WAIT = 120_000_000;
+/** tcp_fin_timeout: how long a closed socket waits for the peer's FIN. */
+const FIN_WAIT = 60_000_000;
+
+/** An unacknowledged segment. If `data` is undefined it is the FIN, which counts as one byte. */
+interface Piece {
+  readonly seq: number;
+  readonly data: string | undefined;
+}
+
+const lengthOf = (data: string | undefined): number => data?.length ?? 1;
+
+export interface Ends {
+  readonly address: string;
+  readonly port: number;
+  readonly peer: string;
+  readonly peerPort: number;
+}
+
+/** What a connection needs of its machine's TCP stack. */
+export interface ConnectionTable {
+  readonly network: Network;
+  /** The connections that must send an acknowledgement at the end of the turn. */
+  readonly owing: Set<Connection>;
+  /** `lastAck` is given after an orderly close, for repeating the last acknowledgement. */
+  remove(connection: Connection, lastAck?: number): void;
+}
+
+export class Connection implements Ends, ByteStream, Probed {
+  readonly address: string;
+  readonly port: number;
+  readonly peer: string;
+  readonly peerPort: number;
+  readonly isLocal: boolean;
+  readonly tag: number;
+  readonly tap: Tap | undefined;
+  /** Absent until the peer has responded. */
+  peerTag: number | undefined;
+  state: 'connecting' | 'accepting' | 'open' | 'closed';
+  onReady: (() => void) | undefined;
+
+  private readonly network: Network;
+  private readonly table: ConnectionTable;
+  private error = 0;
+  /** Whether the program has closed the socket. */
+  private isOrphan = false;
+  private keepAlive: KeepAlive | undefined;
+  /** The timer for retransmission, window probes or FIN_WAIT2. */
+  private timer: Task | undefined;
+  /** The number of times that the timer has expired since the last progress, and since the last segment. */
+  private backoff = 0;
+  private unanswered = 0;
+
+  private readonly unsent = new ByteQueue();
+  private readonly flying: Piece[] = [];
+  private fin: 'no' | 'queued' | 'sent' = 'no';
+  private nextSeq = 0;
+  private ackedSeq = 0;
+  /** The end of the peer's window. It never moves back, so reordering does not affect it. */
+  private sendLimit = RECEIVE_BUFFER;
+  /** The end of the data that was in flight at the last retransmission timeout. */
+  private recoverySeq = 0;
+
+  private expected = 0;
+  private readonly early = new Map<number, Segment>();
+  private readonly inbox = new ByteQueue();
+  /** The end of the window that was last announced to the peer. */
+  private receiveLimit = RECEIVE_BUFFER;
+  private peerEnded = false;
+
+  /** Sends the first segment: the response to a connection request if `peerTag` is given, and otherwise a request. */
+  constructor(table: ConnectionTable, ends: Ends, tag: number, peerTag?: number) {
+    this.table = table;
+    this.network = table.network;
+    this.address = ends.address;
+    this.port = ends.port;
+    this.peer = ends.peer;
+    this.peerPort = ends.peerPort;
+    this.isLocal = this.network.isOwn(ends.peer);
+    this.tag = tag;
+    this.peerTag = peerTag;
+    this.tap = this.isLocal ? undefined : this.network.watcher?.tap(this);
+    this.state = peerTag === undefined ? 'connecting' : 'accepting';
+    this.retransmit();
+    this.startTimer();
+  }
+
+  // Calls from the program.
+
+  get isConnecting(): boolean {
+    return this.state === 'connecting';
+  }
+
+  get isReadable(): boolean {
+    return this.inbox.size > 0 || this.peerEnded || this.state === 'closed';
+  }
+
+  get isWritable(): boolean {
+    return this.state === 'closed' || this.fin !== 'no' || (this.state === 'open' && this.sendSpace > 0);
+  }
+
+  private get sendSpace(): number {
+    return SEND_BUFFER - this.unsent.size - (this.nextSeq - this.ackedSeq);
+  }
+
+  /** As on Linux, data that arrived before a reset can still be read. */
+  read(limit: number): string | number {
+    if (this.inbox.size === 0) return (this.peerEnded ? 0 : this.takeError()) || uv('EOF');
+    const bytes = this.inbox.take(limit);
+    const announced = this.receiveLimit - this.expected;
+    const growth = RECEIVE_BUFFER - this.inbox.size - announced;
+    if (announced < RECEIVE_BUFFER / 2 && growth >= MAX_SEGMENT && !this.peerEnded) this.table.owing.add(this);
+    return bytes;
+  }
+
+  write(bytes: string): number {
+    if (this.state === 'closed' || this.fin !== 'no') return this.takeError() || uv('EPIPE');
+    const accepted = bytes.slice(0, this.sendSpace);
+    this.unsent.push(accepted);
+    this.pump();
+    this.network.flush();
+    return accepted.length;
+  }
+
+  takeError(): number {
+    const { error } = this;
+    this.error = 0;
+    return error;
+  }
+
+  end(): void {
+    if (this.fin === 'no') this.fin = 'queued';
+    this.pump();
+    this.network.flush();
+  }
+
+  /** The connection stays until the peer has acknowledged all data. Unread data causes a reset instead. */
+  close(): void {
+    this.tap?.closed();
+    this.onReady = undefined;
+    this.isOrphan = true;
+    this.keepAlive?.stop();
+    if (this.state !== 'open') return this.remove();
+    if (this.inbox.size > 0) return this.reset();
+    this.end();
+    this.removeIfDone();
+    this.network.flush();
+  }
+
+  reset(): void {
+    this.tap?.closed();
+    this.onReady = undefined;
+    if (this.state === 'open' || this.state === 'accepting') this.send('reset', { seq: this.nextSeq, data: undefined });
+    this.remove();
+    this.network.flush();
+  }
+
+  setKeepAlive(isEnabled: boolean, seconds: number, probing?: Probing): void {
+    // A peer on the same machine cannot disappear without a reset.
+    if (this.isLocal || this.state === 'closed') return;
+    if (isEnabled) (this.keepAlive ??= new KeepAlive(this.network.loop, this)).start(seconds, probing);
+    else this.keepAlive?.stop();
+  }
+
+  // Segments from the peer.
+
+  receive(segment: Segment): void {
+    const { kind } = segment;
+    if (kind === 'reset') return this.receiveReset(segment);
+    // The response to the first request was lost.
+    if (kind === 'connect') return this.state === 'accepting' ? this.send('accept') : undefined;
+    if (this.state === 'connecting' && kind !== 'accept') return;
+    if (this.state !== 'open') {
+      this.state = 'open';
+      this.peerTag = segment.tag;
+      this.stopTimer();
+    }
+    this.unanswered = 0;
+    this.keepAlive?.heard();
+    if (kind === 'accept' || segment.isProbe) this.table.owing.add(this);
+    if (kind === 'data' || kind === 'end') this.take(segment);
+    this.acknowledge(segment);
+    this.removeIfDone();
+    this.onReady?.();
+  }
+
+  /** A reset that has overtaken data gets a challenge acknowledgement (RFC 5961), to which the peer responds with another. */
+  private receiveReset({ seq = 0 }: Segment): void {
+    if (this.state === 'connecting') this.fail(uv('ECONNREFUSED'));
+    else if (seq > this.expected) this.send('ack');
+    else this.fail(uv(this.peerEnded ? 'EPIPE' : 'ECONNRESET'));
+  }
+
+  private acknowledge({ ack = 0, window = 0 }: Segment): void {
+    if (this.state === 'closed') return;
+    const { flying } = this;
+    const limit = Math.max(this.sendLimit, ack + window);
+    if (ack > this.ackedSeq || (limit > this.sendLimit && flying.length === 0)) this.stopTimer();
+    this.sendLimit = limit;
+    if (ack > this.ackedSeq) {
+      this.ackedSeq = ack;
+      while (flying[0] !== undefined && flying[0].seq + lengthOf(flying[0].data) <= ack) flying.shift();
+      // After a timeout, a partial acknowledgement shows that the next segment was lost as well (RFC 6582).
+      if (ack < this.recoverySeq) this.retransmit();
+    }
+    this.pump();
+  }
+
+  private take(segment: Segment): void {
+    const { kind, seq = 0 } = segment;
+    if (this.isOrphan && kind === 'data' && seq >= this.expected) return this.reset();
+    this.table.owing.add(this);
+    if (seq < this.expected) return;
+    if (seq > this.expected) return void this.early.set(seq, segment);
+    for (let next: Segment | undefined = segment; next !== undefined; next = this.early.get(this.expected)) {
+      this.early.delete(this.expected);
+      this.expected += lengthOf(next.data);
+      if (next.data === undefined) this.peerEnded = true;
+      else this.inbox.push(next.data);
+    }
+  }
+
+  // Sending.
+
+  /** At the end of a turn, sends an acknowledgement unless another segment has carried it. */
+  settle(): void {
+    if (this.table.owing.delete(this) && this.state === 'open') this.send('ack');
+  }
+
+  get isIdle(): boolean {
+    return this.state === 'open' && this.flying.length === 0 && this.unsent.size === 0;
+  }
+
+  probe(): void {
+    this.send('ack', undefined, true);
+  }
+
+  private send(kind: SegmentKind, piece?: Piece, isProbe = false): void {
+    this.table.owing.delete(this);
+    const { address: source, port: from, peerPort: to, expected: ack, tag } = this;
+    const window = RECEIVE_BUFFER - this.inbox.size;
+    const segment: Draft = { source, kind, from, to, ack, window, tag };
+    this.receiveLimit = ack + window;
+    if (this.peerTag !== undefined) segment.peerTag = this.peerTag;
+    if (piece !== undefined) segment.seq = piece.seq;
+    if (piece?.data !== undefined) segment.data = piece.data;
+    if (this.isLocal) segment.target = this.peer;
+    if (isProbe) segment.isProbe = true;
+    this.network.transmit(this.peer, segment);
+  }
+
+  private pump(): void {
+    if (this.state !== 'open') return;
+    const { unsent } = this;
+    const limit = Math.min(this.sendLimit, this.ackedSeq + MAX_IN_FLIGHT);
+    while (unsent.size > 0 && this.nextSeq + Math.min(unsent.size, MAX_SEGMENT) <= limit)
+      this.launch(unsent.take(MAX_SEGMENT));
+    if (this.fin === 'queued' && unsent.size === 0) {
+      this.fin = 'sent';
+      this.launch(undefined);
+    }
+    this.startTimer();
+  }
+
+  private launch(data: string | undefined): void {
+    const piece = { data, seq: this.nextSeq };
+    this.nextSeq += lengthOf(data);
+    this.flying.push(piece);
+    this.send(data === undefined ? 'end' : 'data', piece);
+  }
+
+  /** Repeats the oldest unacknowledged segment. If there is none, the peer's window is closed and gets a probe. */
+  private retransmit(): void {
+    const [piece] = this.flying;
+    if (this.state !== 'open') this.send(this.state === 'connecting' ? 'connect' : 'accept');
+    else if (piece === undefined) this.probe();
+    else this.send(piece.data === undefined ? 'end' : 'data', piece);
+  }
+
+  // Timers.
+
+  private startTimer(): void {
+    const { loop } = this.network;
+    if (this.timer !== undefined) return;
+    if (this.isIdle) {
+      if (this.isOrphan) this.timer = loop.after(FIN_WAIT, () => this.remove());
+      return;
+    }
+    // Segments within a machine are never lost.
+    if (this.isLocal) return;
+    const { first, retries } = this.state !== 'open' ? OPENING : this.isOrphan ? ORPHANED : OPEN;
+    this.timer = loop.after(Math.min(LONGEST_WAIT, first * 2 ** this.backoff), () => {
+      this.timer = undefined;
+      this.backoff++;
+      if (++this.unanswered > retries) return this.timeOut();
+      this.recoverySeq = this.nextSeq;
+      this.retransmit();
+      this.startTimer();
+    });
+  }
+
+  private stopTimer(): void {
+    this.backoff = 0;
+    this.network.loop.cancel(this.timer);
+    this.timer = undefined;
+  }
+
+  // Closing.
+
+  timeOut(): void {
+    this.fail(uv('ETIMEDOUT'));
+  }
+
+  /** Closes the connection as a reset from the network does. The program is notified in a later event. */
+  injectReset(): void {
+    this.error = uv(this.peerEnded ? 'EPIPE' : 'ECONNRESET');
+    this.remove();
+    this.network.loop.soon(() => this.onReady?.());
+  }
+
+  fail(error: number): void {
+    this.error = error;
+    this.remove();
+    this.onReady?.();
+  }
+
+  private removeIfDone(): void {
+    if (!this.isIdle || this.fin !== 'sent' || !this.peerEnded) return;
+    this.settle();
+    this.remove(this.expected);
+  }
+
+  private remove(lastAck?: number): void {
+    if (this.state === 'closed') return;
+    this.state = 'closed';
+    this.stopTimer();
+    this.keepAlive?.stop();
+    this.table.owing.delete(this);
+    this.table.remove(this, lastAck);
+  }
+}

@@ -1,0 +1,65 @@
+/** TCP keep-alive. It probes an idle connection, and gives up if the peer does not respond. */
+import type { EventLoop, Task } from '../base/event-loop.ts';
+
+const SECOND = 1_000_000;
+/** Linux's values apply until the program sets a delay. */
+export const LINUX_KEEP_ALIVE = { idle: 7_200 * SECOND, interval: 75 * SECOND, probes: 9 };
+/** libuv sets these together with the delay. */
+const LIBUV = { interval: SECOND, probes: 10 };
+
+/** The time between probes in microseconds, and the number of unanswered probes that ends the connection. */
+export type Probing = typeof LIBUV;
+
+export interface Probed {
+  /** Whether all data is acknowledged. Otherwise retransmission detects a dead peer. */
+  readonly isIdle: boolean;
+  probe(): void;
+  timeOut(): void;
+}
+
+export class KeepAlive {
+  private readonly loop: EventLoop;
+  private readonly connection: Probed;
+  private values = LINUX_KEEP_ALIVE;
+  private lastHeard: number;
+  private unanswered = 0;
+  private timer: Task | undefined;
+
+  constructor(loop: EventLoop, connection: Probed) {
+    this.loop = loop;
+    this.connection = connection;
+    this.lastHeard = loop.now;
+  }
+
+  /** A delay of 0 keeps the previous values. */
+  start(seconds: number, probing: Probing = LIBUV): void {
+    if (seconds > 0) this.values = { ...probing, idle: seconds * SECOND };
+    this.stop();
+    this.wait(this.values.idle);
+  }
+
+  stop(): void {
+    this.loop.cancel(this.timer);
+    this.timer = undefined;
+  }
+
+  /** Notes that a segment has arrived. The timer is not moved, because that would slow down every segment. */
+  heard(): void {
+    this.lastHeard = this.loop.now;
+    this.unanswered = 0;
+  }
+
+  private wait(delay: number): void {
+    this.timer = this.loop.after(delay, () => this.check());
+  }
+
+  private check(): void {
+    const { idle, interval, probes } = this.values;
+    if (!this.connection.isIdle) return this.wait(idle);
+    const left = this.lastHeard + idle - this.loop.now;
+    if (left > 0) return this.wait(left);
+    if (this.unanswered++ >= probes) return this.connection.timeOut();
+    this.connection.probe();
+    this.wait(interval);
+  }
+}

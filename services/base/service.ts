@@ -1,0 +1,50 @@
+/** The interface between `machines()` and a service, such as `redis()`, which consists of one or more machines. */
+import type { NodeOptions } from '../../sim/index.ts';
+import type { ProgramProtocol, ProgramState } from '../../programs/os/machine/state.ts';
+import type { ServiceHost } from './host.ts';
+
+/** The clock, disk, zone and other settings of a service's machines. */
+export type ServiceNodeOptions = Omit<NodeOptions<ProgramState, ProgramProtocol>, 'actor'>;
+
+/** A service for `machines()`, such as `redis()`. `H` is the handle through which checks read its state. */
+export interface Service<H extends object = object> {
+  /** The product, such as `redis`. */
+  readonly product: string;
+  /** Called once per run, so all state of a run belongs in the result. */
+  readonly deploy: (place: ServicePlace) => Deployment<H>;
+}
+
+export interface ServicePlace {
+  /** The service's key in `machines()`. */
+  readonly name: string;
+  /** The folder to which the paths in its options are relative. */
+  readonly folder: string;
+  /** The wall-clock time at which the run starts, in microseconds since 1970. */
+  readonly epoch: number;
+  /** Returns the time of the run in microseconds. */
+  now(): number;
+  /** Whether one of the service's machines is up and its process is running. */
+  isRunning(machine: string): boolean;
+}
+
+export interface Deployment<H extends object> {
+  /** The machines by name. One of them has the service's own name. */
+  readonly machines: Readonly<Record<string, ServiceMachine>>;
+  /** Additional DNS names, with the machines that they stand for. */
+  readonly names?: Readonly<Record<string, string | readonly string[]>>;
+  /** A plain object of functions. They run outside any machine, and must not change the course of the run. */
+  readonly handle: H;
+}
+
+export interface ServiceMachine {
+  /** Starts the server, at the first boot and again after each crash or kill. It must listen before it returns. */
+  readonly start: (host: ServiceHost) => void;
+  /** The part of the service that the machine belongs to, such as `sentinel`. Reports show each part as a component. */
+  readonly part?: string | undefined;
+  /** Returns the machine whose address DNS gives in place of this one's, such as the primary after a failover. */
+  readonly successor?: (() => string) | undefined;
+  readonly node?: ServiceNodeOptions | undefined;
+}
+
+export const isService = (given: unknown): given is Service =>
+  typeof (given as Partial<Service> | undefined)?.deploy === 'function';

@@ -1,0 +1,282 @@
+/**
+ * Drives a real server in lock-step: one backend runs at a time, until it needs input or waits for a lock. A waiting
+ * backend is stopped with SIGSTOP, so that a commit which releases several does not let them race. Real time decides only
+ * when the engine looks for a wait.
+ */
+import { closeSync, openSync, writeSync } from 'node:fs';
+import { join } from 'node:path';
+import { setImmediate as nextPoll } from 'node:timers/promises';
+import type { Awaited, Clock, Engine, EngineConfig, LockWait, Login, Step } from '../engine/engine.ts';
+import { errorIn, errorMessage, fieldsOf, typeOf } from '../engine/wire.ts';
+import { CLOCK_FILE, clockText } from '../virtual/install.ts';
+import { Backend } from './backend.ts';
+import { versionIn } from './binaries.ts';
+import { Cluster, PIDS_FILE } from './cluster.ts';
+import { pgHbaConf, postgresqlConf } from './configuration.ts';
+import { Control } from './control.ts';
+import { restoreImage, saveImage, writeOwned, type Image } from './data-folder.ts';
+import { createAccount, installFunctions, REPLY_FILE } from './setup.ts';
+
+const MAX_STATEMENT_SECONDS = 120;
+const MAX_POLL_MS = 50;
+
+/** The result of initdb for each installation. */
+const pristine = new Map<string, Image>();
+
+export async function createServerEngine(config: EngineConfig): Promise<Engine> {
+  const engine = new ServerEngine(config);
+  try {
+    await engine.create();
+    return engine;
+  } catch (error) {
+    await engine.dispose();
+    throw error;
+  }
+}
+
+class ServerEngine implements Engine {
+  readonly #config: EngineConfig;
+  readonly #cluster: Cluster;
+  /** The backends by virtual process id. */
+  readonly #backends = new Map<number, Backend>();
+  /** The start of each blocked backend's wait. */
+  readonly #since = new WeakMap<Backend, string>();
+  /** It includes backends that have ended, because their notifications can still arrive. */
+  readonly #virtualPids = new Map<number, number>();
+  #control!: Control;
+  #image: Image | undefined;
+  #reader: Backend | undefined;
+  #readerDatabase: string | undefined;
+  #clock: { readonly fd: number; text: string } | undefined;
+  /** Whether a backend has run since the server started, and since it was reset. */
+  #isUsed = false;
+  #isChanged = true;
+
+  constructor(config: EngineConfig) {
+    this.#config = config;
+    this.#cluster = new Cluster(config.path);
+  }
+
+  async create(): Promise<void> {
+    const [config, cluster] = [this.#config, this.#cluster];
+    const major = parseInt(versionIn(config.path) as string, 10);
+    this.#image = pristine.get(config.path);
+    if (this.#image === undefined) {
+      await cluster.initialise();
+      this.#write('postgresql.conf', postgresqlConf({ ...config, settings: {} }, major, cluster.folder));
+      this.#write(CLOCK_FILE, clockText({ transaction: 0, statement: 0, now: 0 }));
+      this.#write(PIDS_FILE, '');
+      await cluster.start();
+      await installFunctions(cluster.socket, major);
+      await cluster.stop('SIGINT');
+      pristine.set(config.path, (this.#image = saveImage(cluster.data)));
+    } else restoreImage(cluster.data, this.#image, cluster.owner);
+    this.#write('postgresql.conf', postgresqlConf(config, major, cluster.folder));
+    this.#write('pg_hba.conf', pgHbaConf(config));
+    await this.#start();
+    await createAccount(cluster.socket, config);
+  }
+
+  version(): Promise<readonly [string, string]> {
+    return Promise.resolve(['PostgreSQL', versionIn(this.#config.path) as string]);
+  }
+
+  async open(pid: number, login: Login, clock: Clock): Promise<Step> {
+    await this.#prepare(clock);
+    this.#isUsed = this.#isChanged = true;
+    const backend = new Backend(this.#cluster.socket, login);
+    this.#backends.set(pid, backend);
+    const step = await this.#step(pid);
+    this.#write(PIDS_FILE, [...this.#backends].map(([virtual, one]) => `${one.pid} ${virtual}\n`).join(''));
+    this.#virtualPids.set(backend.pid, pid);
+    return step;
+  }
+
+  async send(pid: number, input: Uint8Array, awaited: Awaited, clock: Clock): Promise<Step> {
+    await this.#prepare(clock);
+    this.#backend(pid).send(input, awaited);
+    return this.#step(pid);
+  }
+
+  async resume(pid: number, reply: string, clock: Clock): Promise<Step> {
+    await this.#prepare(clock);
+    this.#continue(this.#backend(pid), `=${reply}`);
+    return this.#step(pid);
+  }
+
+  async cancel(pid: number, clock: Clock): Promise<Step> {
+    await this.#prepare(clock);
+    const backend = this.#backend(pid);
+    const cancelled = backend.state === 'blocked' ? this.#since.get(backend) : undefined;
+    if (cancelled !== undefined) backend.signal('SIGINT');
+    this.#continue(backend, '!');
+    return this.#step(pid, cancelled);
+  }
+
+  async terminate(pid: number, clock: Clock): Promise<Step> {
+    await this.#prepare(clock);
+    await this.#backend(pid).end();
+    this.#backends.delete(pid);
+    // The removal of temporary tables is a commit, which the next step must not count.
+    await this.#control.hasCommitted();
+    return { output: new Uint8Array(), state: 'closed', hasCommitted: false, waits: await this.#waits() };
+  }
+
+  async read(login: Login, input: Uint8Array, clock: Clock): Promise<Uint8Array | undefined> {
+    this.#setClock(clock);
+    this.#isChanged = true;
+    if (this.#readerDatabase !== login.parameters['database']) await this.#closeReader();
+    this.#readerDatabase = login.parameters['database'];
+    const reader = (this.#reader ??= new Backend(this.#cluster.socket, login));
+    await this.#settle(reader);
+    if (reader.state === 'idle') reader.takeOutput();
+    reader.send(input, 'ready');
+    for (await this.#settle(reader); reader.state === 'calling'; await this.#settle(reader))
+      this.#continue(reader, '=');
+    const output = reader.state === 'blocked' ? undefined : Buffer.concat(reader.takeOutput());
+    if (reader.state !== 'idle') await this.#closeReader();
+    return output;
+  }
+
+  async snapshot(): Promise<void> {
+    await this.#stop('SIGINT');
+    this.#image = saveImage(this.#cluster.data, this.#image);
+    await this.#start();
+    this.#isChanged = false;
+  }
+
+  async restart(how: 'reset' | 'crash' | 'shutdown'): Promise<void> {
+    await this.#closeReader();
+    if (!(how === 'reset' ? this.#isChanged : this.#isUsed)) return;
+    if (how === 'crash') await this.#control.flushWal();
+    await this.#stop(how === 'shutdown' ? 'SIGINT' : 'SIGQUIT');
+    if (how === 'reset') restoreImage(this.#cluster.data, this.#image as Image, this.#cluster.owner);
+    this.#isChanged = how !== 'reset';
+    await this.#start();
+  }
+
+  async dispose(): Promise<void> {
+    this.#closeClock();
+    await this.#cluster.remove();
+  }
+
+  async #start(): Promise<void> {
+    this.#write(PIDS_FILE, '');
+    await this.#cluster.start();
+    this.#control = await Control.connect(this.#cluster.socket);
+    this.#isUsed = false;
+  }
+
+  /** After SIGQUIT no backend releases its locks, so a blocked backend that continues cannot commit. */
+  async #stop(signal: 'SIGINT' | 'SIGQUIT'): Promise<void> {
+    for (const backend of this.#backends.values()) {
+      if (signal === 'SIGINT') await backend.end();
+      else if (backend.state === 'blocked') backend.signal('SIGCONT');
+    }
+    await this.#cluster.stop(signal);
+    this.#backends.clear();
+    this.#virtualPids.clear();
+    this.#closeClock();
+  }
+
+  #backend(pid: number): Backend {
+    return this.#backends.get(pid) as Backend;
+  }
+
+  #continue(backend: Backend, reply: string): void {
+    if (backend.state === 'closed') return;
+    if (backend.state === 'calling') this.#write(REPLY_FILE, reply);
+    backend.signal(backend.state === 'calling' ? 'SIGINT' : 'SIGCONT');
+    backend.state = 'running';
+  }
+
+  /** Waits until a backend has stopped running. `cancelled` identifies a wait that it is about to leave. */
+  async #settle(backend: Backend, cancelled?: string): Promise<void> {
+    const deadline = performance.now() + MAX_STATEMENT_SECONDS * 1_000;
+    for (let ms = 2; backend.isRunning; ms = Math.min(2 * ms, MAX_POLL_MS)) {
+      await backend.change(ms);
+      if (!backend.isRunning) return;
+      if (performance.now() > deadline)
+        throw new Error(
+          `a statement ran for ${MAX_STATEMENT_SECONDS} s of real time without waiting for a lock. Use less data`,
+        );
+      const [wait] = await this.#control.waits(backend.pid === 0 ? [] : [backend.pid]);
+      if (wait === undefined || wait.since === cancelled || !backend.isRunning) continue;
+      // An idle backend that processes a signal can hold a lock for a moment. Prepared transactions have the pid 0.
+      const holdsForLong = (pid: number): boolean => pid === 0 || this.#virtualPids.has(pid);
+      if (![...wait.holders, ...wait.ahead].some(holdsForLong)) continue;
+      backend.signal('SIGSTOP');
+      backend.state = 'blocked';
+      this.#since.set(backend, wait.since);
+      // All that it has sent is in the socket by now. The second call follows a complete poll phase.
+      await nextPoll();
+      await nextPoll();
+    }
+  }
+
+  async #step(pid: number, cancelled?: string): Promise<Step> {
+    const backend = this.#backend(pid);
+    await this.#settle(backend, cancelled);
+    const output = backend.takeOutput().map((one) => this.#withVirtualPids(one));
+    const state = backend.state as Step['state'];
+    if (state === 'closed') {
+      this.#backends.delete(pid);
+      if (errorIn(output) === undefined) throw new Error('the PostgreSQL process has ended unexpectedly');
+    }
+    const hasCommitted = (state !== 'idle' || output.some(endsTransaction)) && (await this.#control.hasCommitted());
+    return { output: Buffer.concat(output), state, call: backend.call, hasCommitted, waits: await this.#waits() };
+  }
+
+  /** PostgreSQL itself reports the deadlock of two sessions that upgrade the same lock, without a wait. */
+  #withVirtualPids(one: Buffer): Buffer {
+    const virtual = (pid: number): number => this.#virtualPids.get(pid) ?? 0;
+    if (typeOf(one) === 'A') one.writeInt32BE(virtual(one.readInt32BE(5)), 5);
+    const fields = typeOf(one) === 'E' ? fieldsOf(one) : {};
+    if (fields['C'] !== '40P01' || fields['D'] === undefined) return one;
+    return errorMessage({
+      ...fields,
+      D: fields['D'].replace(/(?<=process )\d+/gi, (pid) => `${virtual(Number(pid))}`),
+    });
+  }
+
+  async #waits(): Promise<LockWait[]> {
+    const blocked = [...this.#backends.values()].filter(({ state }) => state === 'blocked');
+    const virtual = (pids: readonly number[]): number[] =>
+      pids.flatMap((pid) => this.#virtualPids.get(pid) ?? []).sort((a, b) => a - b);
+    return (await this.#control.waits(blocked.map(({ pid }) => pid))).map(({ pid, lock, type, holders, ahead }) => ({
+      pid: this.#virtualPids.get(pid) as number,
+      lock,
+      type,
+      holders: virtual(holders),
+      ahead: virtual(ahead),
+    }));
+  }
+
+  async #prepare(clock: Clock): Promise<void> {
+    if (this.#reader !== undefined) await this.#closeReader();
+    this.#setClock(clock);
+  }
+
+  async #closeReader(): Promise<void> {
+    await this.#reader?.end();
+    this.#reader = undefined;
+  }
+
+  #setClock(clock: Clock): void {
+    const file = (this.#clock ??= { fd: openSync(join(this.#cluster.data, CLOCK_FILE), 'r+'), text: '' });
+    const text = clockText(clock);
+    if (text !== file.text) writeSync(file.fd, (file.text = text), 0);
+  }
+
+  #closeClock(): void {
+    if (this.#clock !== undefined) closeSync(this.#clock.fd);
+    this.#clock = undefined;
+  }
+
+  #write(file: string, text: string): void {
+    writeOwned(join(this.#cluster.data, file), text, this.#cluster.owner);
+  }
+}
+
+const endsTransaction = (one: Buffer): boolean =>
+  typeOf(one) === 'Z' ? one.toString('latin1', 5) === 'I' : typeOf(one) === 'C' && one.includes('COMMIT');

@@ -1,0 +1,151 @@
+/** The options of `postgres()`. */
+import { checkOptions, ConfigError, type OptionFields } from '../../sim/index.ts';
+import type { ServiceNodeOptions } from '../base/service.ts';
+import { ADMIN, RESERVED_SETTINGS } from './cluster/configuration.ts';
+import type { EngineConfig } from './engine/engine.ts';
+import { isTimeout, normalTimeout, serverSettings } from './sql/settings.ts';
+
+export interface PostgresOptions {
+  /**
+   * The name of the superuser, like `POSTGRES_USER` of the Docker image.
+   * @defaultValue `'postgres'`
+   */
+  readonly user?: string;
+  /**
+   * The password of `user`. If it is given, every role needs its password.
+   * @defaultValue No password is required.
+   */
+  readonly password?: string;
+  /**
+   * The database in which migrations and the handle's queries run. The database `postgres` always exists.
+   * @defaultValue The name of the user.
+   */
+  readonly database?: string;
+  /**
+   * SQL files, or folders with them, relative to the scenario file. A folder can have the layout of Prisma or drizzle.
+   * They run once, and each run starts with their result.
+   * @defaultValue `[]`
+   */
+  readonly migrations?: string | readonly string[];
+  /**
+   * The number of connections above which a client gets the error 53300.
+   * @defaultValue `100`
+   */
+  readonly maxConnections?: number;
+  /**
+   * Settings of postgresql.conf, such as `{ lock_timeout: '2s', default_transaction_isolation: 'serializable' }`.
+   * @defaultValue `{}`
+   */
+  readonly settings?: Readonly<Record<string, string | number | boolean>>;
+  /**
+   * The folder with the programs `postgres` and `initdb`, of version 14 or later.
+   * @defaultValue The first ones on the PATH, or else the newest in the usual places.
+   */
+  readonly binaries?: string;
+  /**
+   * `'server'` is an installed PostgreSQL. `'pglite'` is the package `@electric-sql/pglite`, which gives no verdict if
+   * transactions overlap.
+   * @defaultValue `'server'` if one is installed, and otherwise `'pglite'`.
+   */
+  readonly engine?: 'server' | 'pglite';
+  /** The clock, disk, zone and other settings of the machine. */
+  readonly node?: ServiceNodeOptions;
+}
+
+const OPTIONS: OptionFields<PostgresOptions> = {
+  user: true,
+  password: true,
+  database: true,
+  migrations: true,
+  maxConnections: true,
+  settings: true,
+  binaries: true,
+  engine: true,
+  node: true,
+};
+
+const MAX_CONNECTIONS = 10_000;
+
+export interface CheckedOptions {
+  readonly config: Omit<EngineConfig, 'kind' | 'path'>;
+  readonly migrations: readonly string[];
+}
+
+const isText = (value: unknown): value is string => typeof value === 'string' && value !== '' && !value.includes('\0');
+const isName = (value: unknown): boolean => isText(value) && Buffer.byteLength(value) <= 63;
+
+function expect(field: string, value: unknown, isValid: boolean, expected: string): void {
+  if (!isValid) throw new ConfigError(`postgres.${field}`, value, expected);
+}
+
+/** @throws ConfigError if an option is invalid. */
+export function checkPostgresOptions(options: PostgresOptions): CheckedOptions {
+  checkOptions(options, OPTIONS, 'postgres');
+  const {
+    user = 'postgres',
+    database = user,
+    password,
+    maxConnections = 100,
+    migrations = [],
+    binaries,
+    engine,
+  } = options;
+  const isRole = isName(user) && user !== ADMIN && !/^(pg_|public$|none$)/.test(user);
+  expect('user', user, isRole, "a role name of at most 63 bytes that is not reserved, such as 'app'");
+  const isDatabase = isName(database) && !/^(template[01]|orrery_control)$/.test(database);
+  expect('database', database, isDatabase, "a database name of at most 63 bytes that is not reserved, such as 'shop'");
+  expect(
+    'password',
+    password,
+    password === undefined || isText(password),
+    'a non-empty string. Leave it out to require none',
+  );
+  const isCount = Number.isInteger(maxConnections) && maxConnections >= 1 && maxConnections <= MAX_CONNECTIONS;
+  expect('maxConnections', maxConnections, isCount, `an integer from 1 to ${MAX_CONNECTIONS}`);
+  const paths: readonly unknown[] = Array.isArray(migrations) ? migrations : [migrations];
+  expect('migrations', migrations, paths.every(isText), "a path or a list of paths, such as 'db/migrations'");
+  expect('engine', engine, [undefined, 'server', 'pglite'].includes(engine), "'server' or 'pglite'");
+  expect(
+    'binaries',
+    binaries,
+    binaries === undefined || isText(binaries),
+    "a folder, such as '/usr/lib/postgresql/17/bin'",
+  );
+  expect(
+    'binaries',
+    binaries,
+    binaries === undefined || engine !== 'pglite',
+    "no value, because the engine is 'pglite'",
+  );
+  const settings = serverSettings(checkSettings(options.settings ?? {}), maxConnections);
+  return { config: { user, password, database, maxConnections, settings }, migrations: paths as string[] };
+}
+
+function checkSettings(given: NonNullable<PostgresOptions['settings']>): Record<string, string> {
+  expect(
+    'settings',
+    given,
+    typeof given === 'object' && !Array.isArray(given),
+    "an object, such as { lock_timeout: '2s' }",
+  );
+  const entries = Object.entries(given).map(([key, value]) => {
+    const [name, field] = [key.toLowerCase(), `settings.${key}`];
+    expect('settings', key, /^(?!include)[a-z_]\w*(\.[a-z_]\w*)?$/.test(name), 'the name of a setting');
+    expect(field, value, name !== 'max_connections', 'no value. Use the option maxConnections');
+    expect(
+      field,
+      value,
+      !RESERVED_SETTINGS.includes(name),
+      'no value, because the simulation controls this setting. Remove it',
+    );
+    expect(field, value, ['string', 'number', 'boolean'].includes(typeof value), 'a string, a number or a boolean');
+    expect(
+      field,
+      value,
+      !isTimeout(name) || normalTimeout(name, String(value)) !== undefined,
+      "milliseconds, or a time such as '2s' or '5min'",
+    );
+    return [name, String(value)];
+  });
+  return Object.fromEntries(entries) as Record<string, string>;
+}

@@ -1,0 +1,495 @@
+/** One client's backend: passes its statements to the engine, and applies its timeouts in virtual time. */
+import type { Socket } from 'node:net';
+import type { ServiceHost, ServiceRequest } from '../../base/host.ts';
+import type { Clock, LockWait, Login, Step } from '../engine/engine.ts';
+import {
+  errorIn,
+  errorMessage,
+  fieldsOf,
+  FLUSH,
+  int32,
+  message,
+  messagesOf,
+  ProtocolError,
+  STATEMENT_REPLIES,
+  statementMessages,
+  SYNC,
+  textRows,
+  typeOf,
+  type Fields,
+} from '../engine/wire.ts';
+import { PROBE_RESULTS } from '../sql/rewrite.ts';
+import { TIMEOUTS, TRACKED, withCustomNames } from '../sql/settings.ts';
+import { seedSql } from '../virtual/install.ts';
+import { hostDependence } from '../virtual/rewrite.ts';
+import { definesListener, type Database } from './database.ts';
+import {
+  CANCELED,
+  fatal,
+  IDLE_IN_TRANSACTION,
+  IDLE_SESSION,
+  LOCK_TIMEOUT,
+  STATEMENT_TIMEOUT,
+  TERMINATED,
+  TRANSACTION_TIMEOUT,
+} from './errors.ts';
+import { Pipeline, type Batch, type Query } from './pipeline.ts';
+import { Outcome, queryText, waitText } from './report.ts';
+import { clientDescription, clientError, isRealTimeout } from './responses.ts';
+import { Timers } from './timers.ts';
+
+/** What a session can use of its server. */
+export interface Postmaster {
+  readonly host: ServiceHost;
+  readonly database: Database;
+  readonly sessions: ReadonlyMap<number, Session>;
+  /** Returns a function that runs `act` as an event, after which the sessions continue as far as they can. */
+  event(act: () => void): () => void;
+  /** Takes note of the locks and commits of a step, and returns it. */
+  observe(step: Step): Step;
+  /** Calls `done` when a commit is durable, or the disk has failed. */
+  syncCommit(done: (isDurable: boolean) => void): void;
+  noteAsyncCommit(): void;
+  checkDeadlock(session: Session): void;
+  /** Reports a gap if a function of the statement would have handled the error. */
+  checkHandlers(session: Session, error: Fields): void;
+  wake(session: Session): void;
+  remove(session: Session): void;
+}
+
+/** The statement in progress. */
+interface Running {
+  readonly query: Query | undefined;
+  readonly kind: Batch['kind'];
+  readonly outcome: Outcome;
+  flushes: boolean;
+  request?: ServiceRequest;
+  /** The error that replaces that of a cancellation. */
+  cause?: Fields | undefined;
+  needsSync?: boolean;
+  /** The rows of the probe that follows a statement of a simple query, and the number of its results still to come. */
+  probe: Buffer[];
+  hidden: number;
+}
+
+const PROBE = Buffer.concat(TRACKED.map((name) => statementMessages(`SHOW ${name}`)));
+
+export class Session {
+  readonly pid: number;
+  readonly key: number;
+  readonly name: string;
+  readonly login: Login;
+  phase: 'idle' | 'running' | 'copying' | 'blocked' | 'sleeping' | 'syncing' = 'idle';
+  /** The lock for which a blocked session waits. */
+  wait: LockWait | undefined;
+  lastSql = '';
+  readonly #server: Postmaster;
+  readonly #socket: Socket;
+  readonly #pipeline = new Pipeline();
+  readonly #timers: Timers;
+  /** The wall-clock times of the login, the transaction, the statement and the last change of state. */
+  readonly #times: { started: number; began: number | undefined; asked: number; changed: number };
+  #output: Buffer[] = [];
+  #running: Running | undefined;
+  /** The status of the last ReadyForQuery, and whether no batch has followed it. */
+  #status = 'I';
+  #isSynced = true;
+  #isSkipping = false;
+  #mayHaveNewSettings = false;
+  #listens = false;
+  #isClosed = false;
+
+  constructor(server: Postmaster, socket: Socket, login: Login) {
+    const { host, database } = server;
+    this.#server = server;
+    this.#socket = socket;
+    this.login = login;
+    this.pid = database.newPid();
+    this.key = Math.floor(host.random() * 2 ** 31);
+    this.name = host.sessionOf(socket);
+    this.#timers = new Timers(host);
+    const now = this.#now();
+    this.#times = { started: now, began: undefined, asked: now, changed: now };
+  }
+
+  /** Logs in. `admit` can still reject the user. */
+  open(admit: (isSuperuser: boolean) => Fields | undefined): boolean {
+    const { host, database } = this.#server;
+    const parameters = { ...withCustomNames(this.login.parameters), 'orrery.pid': String(this.pid) };
+    const step = this.#server.observe(
+      database.engine.call('open', this.pid, { ...this.login, parameters }, this.#clock()),
+    );
+    const messages = messagesOf(step.output);
+    const rejection = errorIn(messages) ?? admit(!messages.some((one) => one.includes('is_superuser\0off')));
+    if (rejection !== undefined) {
+      const { user, database: name } = parameters as Login['parameters'];
+      host
+        .request(this.name, () => `connect to ${name} as ${user}`)
+        .ends(() => `FATAL ${rejection['C']}: ${rejection['M']}`, true);
+      this.close(rejection, step.state === 'closed');
+      return false;
+    }
+    this.#output = messages.map((one) => (typeOf(one) === 'K' ? message('K', int32(this.pid), int32(this.key)) : one));
+    this.#probe(statementMessages(seedSql(host.random())));
+    this.#becomeIdle(true);
+    return true;
+  }
+
+  receive(messages: readonly Buffer[]): void {
+    for (const one of messages) this.#pipeline.push(one);
+    this.#server.wake(this);
+  }
+
+  /** Runs the next batch of the client. Returns false if there is none, or the session is busy. */
+  advance(): boolean {
+    if (this.#isClosed || (this.phase !== 'idle' && this.phase !== 'copying')) return false;
+    try {
+      const batch = this.#pipeline.next({
+        copying: this.#running?.kind,
+        isSkipping: this.#isSkipping,
+        probes: this.#mayHaveNewSettings || this.#timers.limit('statement_timeout') > 0 ? 'always' : 'on change',
+      });
+      if (batch?.kind === 'terminate') this.close();
+      else if (batch?.awaited === 0) this.#flush();
+      else if (batch !== undefined) this.#send(batch);
+      return batch !== undefined;
+    } catch (error) {
+      if (!(error instanceof ProtocolError)) throw error;
+      this.close(fatal('08P01', error.message));
+      return false;
+    }
+  }
+
+  /** Continues after a lock wait, a sleep or another call. */
+  resume(reply = ''): void {
+    if (this.phase === 'blocked' || this.phase === 'sleeping') this.#running?.request?.resumes();
+    this.#follow(this.#server.database.engine.call('resume', this.pid, reply, this.#clock()));
+  }
+
+  /** Makes the current statement fail, if there is one. */
+  interrupt(cause: Fields): void {
+    const running = this.#running;
+    if (running === undefined || this.phase === 'syncing') return;
+    running.cause = cause;
+    if (this.phase === 'copying') return this.#send(this.#pipeline.failCopy(running.kind));
+    this.#follow(this.#server.database.engine.call('cancel', this.pid, this.#clock()));
+  }
+
+  /** Ends the session. A commit that waits for the disk is still acknowledged. */
+  close(reason?: Fields, hasEnded = false): void {
+    if (this.#isClosed) return;
+    const { database } = this.#server;
+    if (!hasEnded) this.#server.observe(database.engine.call('terminate', this.pid, this.#clock()));
+    this.#leave();
+    if (reason !== undefined) this.#output.push(errorMessage(reason));
+    if (this.phase === 'syncing') return;
+    const text = reason === undefined ? 'the connection was closed' : `FATAL ${reason['C']}: ${reason['M']}`;
+    if (this.#running !== undefined) this.#request(this.#running).ends(() => text, true);
+    else if (reason !== undefined && this.lastSql !== '') this.#server.host.log(`${this.name}: ${text}`);
+    this.#running = undefined;
+    this.#flush();
+  }
+
+  /** Drops the connection without a response, as when the server's processes die. */
+  abort(): void {
+    this.#leave();
+    this.#running?.request?.ends(() => 'the server has crashed', true);
+    this.#running = undefined;
+    this.#socket.destroy();
+  }
+
+  /** An idle backend sends notifications when the host schedules it. It has done so before it responds to a Sync. */
+  fetchNotifications(): void {
+    const mayListen = this.#listens || this.#server.database.hasListenerFunctions;
+    if (!mayListen || this.#status !== 'I' || !this.#isSynced) return;
+    this.#runHidden(SYNC, 'ready');
+    if (this.phase === 'idle') this.#flush();
+  }
+
+  /** Returns the session's row of pg_stat_activity. */
+  activity(): object {
+    const idle = { I: 'idle', T: 'idle in transaction', E: 'idle in transaction (aborted)' }[this.#status];
+    const events = {
+      blocked: ['Lock', this.wait?.type],
+      sleeping: ['Timeout', 'PgSleep'],
+      syncing: ['IO', 'WALSync'],
+      running: [],
+    } as Record<string, readonly (string | undefined)[]>;
+    const [type, event] = events[this.phase] ?? ['Client', 'ClientRead'];
+    const { user: usename, database: datname } = this.login.parameters;
+    const { remoteAddress, remotePort } = this.#socket;
+    return {
+      pid: this.pid,
+      usename,
+      datname,
+      ...this.#times,
+      query: this.lastSql.slice(0, 1_023),
+      client_addr: remoteAddress?.replace(/^::ffff:/, ''),
+      client_port: remotePort,
+      wait_event_type: type,
+      wait_event: event,
+      state: this.phase === 'idle' && this.#isSynced ? idle : 'active',
+    };
+  }
+
+  #send({ input, awaited, query, kind, flushes }: Batch): void {
+    const now = this.#now();
+    this.#timers.stop('idle_in_transaction_session_timeout', 'idle_session_timeout');
+    this.#isSynced = false;
+    this.#times.began ??= now;
+    if (this.#running === undefined) {
+      this.#times.asked = this.#times.changed = now;
+      this.#running = { query, kind, flushes, outcome: new Outcome(), probe: [], hidden: 0 };
+      if (query !== undefined) this.#announce(query, this.#running);
+      this.#startStatementTimers();
+    }
+    this.#running.flushes = flushes;
+    this.#follow(this.#server.database.engine.call('send', this.pid, input, awaited, this.#clock()));
+  }
+
+  #announce({ sql, rewritten }: Query, running: Running): void {
+    this.lastSql = sql;
+    if (running.kind === 'prepare') return;
+    this.#request(running);
+    this.#mayHaveNewSettings ||= rewritten.changesSettings;
+    this.#listens ||= /\blisten\b/i.test(sql);
+    this.#server.database.hasListenerFunctions ||= definesListener(sql);
+    const gap = hostDependence(sql);
+    if (gap !== undefined) this.#server.host.gap(gap);
+  }
+
+  #startStatementTimers(): void {
+    const server = this.#server;
+    this.#timers.start(
+      'statement_timeout',
+      server.event(() => this.interrupt(STATEMENT_TIMEOUT)),
+    );
+    this.#startTransactionTimer();
+  }
+
+  #startTransactionTimer(): void {
+    const timers = this.#timers;
+    if (this.#times.began === undefined || timers.limit('transaction_timeout') === 0)
+      timers.stop('transaction_timeout');
+    else if (!timers.has('transaction_timeout'))
+      timers.start(
+        'transaction_timeout',
+        this.#server.event(() => this.close(TRANSACTION_TIMEOUT)),
+      );
+  }
+
+  /** Handles a step of the current statement, and those that follow it without a wait. */
+  #follow(first: Step): void {
+    const running = this.#running as Running;
+    const { engine } = this.#server.database;
+    this.#timers.stop('lock_timeout', 'deadlock_timeout', 'sleep');
+    for (let step = first; ;) {
+      this.phase = 'running';
+      if (this.#server.observe(step).hasCommitted && this.#noteCommit()) running.needsSync = true;
+      for (const one of messagesOf(step.output)) this.#forward(one, running);
+      if (running.cause !== undefined && running.cause['C'] !== '57014')
+        this.#server.host.gap(
+          'a function has caught a lock timeout or a deadlock as query_canceled. Handle these errors in the application',
+        );
+      running.cause = undefined;
+      if (step.state === 'closed') return this.close(undefined, true);
+      if (step.state === 'blocked') return this.#block(step, running);
+      if (step.state === 'idle') return this.#complete(running);
+      const reply = this.#answer(step.call ?? '', running);
+      if (reply === undefined) return;
+      step = engine.call('resume', this.pid, reply, this.#clock());
+    }
+  }
+
+  /** Returns whether the client has to wait for the disk. */
+  #noteCommit(): boolean {
+    if (!this.#timers.isCommitSynchronous) this.#server.noteAsyncCommit();
+    return this.#timers.isCommitSynchronous;
+  }
+
+  #forward(one: Buffer, running: Running): void {
+    const type = typeOf(one);
+    const rewritten = running.query?.rewritten;
+    if (running.hidden > 0 && 'TDC'.includes(type)) {
+      if (type === 'D') running.probe.push(one);
+      if (running.probe.length === TRACKED.length && type === 'D') {
+        this.#timers.values = textRows(running.probe).flat();
+        this.#startStatementTimers();
+      }
+      if (type === 'C') running.hidden--;
+      return;
+    }
+    let shown = type === 'T' ? clientDescription(one, rewritten) : one;
+    if (type === 'C') this.#commandCompleted(one, running);
+    else if (type === 'G') this.phase = 'copying';
+    else if (type === 'N') running.flushes = true;
+    else if (type === 'E') shown = this.#failed(one, running);
+    else if (type === 'Z') {
+      [this.#status, this.#isSynced, this.#isSkipping] = [one.toString('latin1', 5), true, false];
+      if (this.#status === 'I') this.#times.began = undefined;
+    }
+    running.outcome.add(shown);
+    this.#output.push(shown);
+  }
+
+  #commandCompleted(one: Buffer, running: Running): void {
+    if (running.query?.rewritten.hasProbes === true) [running.probe, running.hidden] = [[], PROBE_RESULTS];
+    const tag = one.toString('latin1', 5);
+    if (/^(CREATE|ALTER|DO)\b/.test(tag)) this.#server.database.hasSchemaChanges = true;
+    if (tag.startsWith('COMMIT')) this.#times.began = this.#now();
+  }
+
+  #failed(one: Buffer, running: Running): Buffer {
+    if (isRealTimeout(one))
+      this.#server.host.gap(
+        'a timeout ran in real time, because Orrery did not see how it was set. Use SET or set_config()',
+      );
+    const shown = clientError(one, running.query?.rewritten, running.cause);
+    if (running.cause !== undefined && running.cause['C'] !== '57014')
+      this.#server.checkHandlers(this, fieldsOf(shown));
+    [running.cause, running.flushes, this.#isSkipping] = [undefined, true, true];
+    return shown;
+  }
+
+  #block({ waits }: Step, running: Running): void {
+    const server = this.#server;
+    const wait = (this.wait = waits.find(({ pid }) => pid === this.pid) as LockWait);
+    this.phase = 'blocked';
+    const blockers = wait.holders.length > 0 ? wait.holders : wait.ahead;
+    this.#request(running).waits(
+      waitText(wait),
+      blockers.flatMap((pid) => server.sessions.get(pid)?.name ?? []),
+    );
+    server.wake(this);
+    if (wait.type === 'snapshot') return;
+    this.#timers.start(
+      'lock_timeout',
+      server.event(() => this.interrupt(LOCK_TIMEOUT)),
+    );
+    this.#timers.start(
+      'deadlock_timeout',
+      server.event(() => server.checkDeadlock(this)),
+    );
+  }
+
+  /** Returns the result of `orrery_call`, or undefined if the backend does not continue now. */
+  #answer(call: string, running: Running): string | undefined {
+    const server = this.#server;
+    const [action = ''] = call.split(' ', 1);
+    const argument = call.slice(action.length + 1);
+    if (action === 'sessions') return server.database.sessions();
+    if (action === 'gap') server.host.gap(argument);
+    else if (action === 'settings')
+      [this.#timers.values, this.#mayHaveNewSettings] = [JSON.parse(argument) as string[], true];
+    else if (action === 'sleep' && Number(argument) > 0) {
+      this.phase = 'sleeping';
+      this.#request(running).waits('pg_sleep');
+      this.#timers.after(
+        'sleep',
+        Math.min(Number(argument), 1e9) * 1e6,
+        server.event(() => this.resume()),
+      );
+      if (running.needsSync !== true && this.#output.some((one) => typeOf(one) === 'N')) this.#flush();
+      return undefined;
+    } else if (action === 'cancel' || action === 'terminate') {
+      const target = server.sessions.get(Number(argument));
+      if (action === 'cancel') target?.interrupt(CANCELED);
+      else target?.close(TERMINATED);
+      return target === this ? undefined : String(target !== undefined);
+    }
+    return '';
+  }
+
+  #complete(running: Running): void {
+    if (this.phase === 'copying') {
+      this.#server.wake(this);
+      return this.#flush();
+    }
+    this.#timers.stop('statement_timeout');
+    const canProbe = this.#isSynced ? this.#status !== 'E' : !this.#isSkipping && running.kind === 'execute';
+    if (this.#mayHaveNewSettings && canProbe) this.#probe();
+    this.#startTransactionTimer();
+    const finish = (): void => {
+      if (this.#running !== running) return;
+      const { outcome } = running;
+      this.#running = undefined;
+      if (running.request !== undefined || outcome.isError)
+        this.#request(running).ends(() => outcome.text(), outcome.isError);
+      this.#becomeIdle(running.flushes || this.#isClosed);
+    };
+    if (running.needsSync !== true) return finish();
+    this.phase = 'syncing';
+    this.#server.syncCommit((isDurable) => (isDurable ? finish() : this.abort()));
+  }
+
+  #becomeIdle(flushes: boolean): void {
+    const server = this.#server;
+    this.phase = 'idle';
+    this.#times.changed = this.#now();
+    if (flushes) this.#flush();
+    if (this.#isClosed) return;
+    server.wake(this);
+    if (!this.#isSynced) return;
+    if (this.#status === 'I')
+      this.#timers.start(
+        'idle_session_timeout',
+        server.event(() => this.close(IDLE_SESSION)),
+      );
+    else
+      this.#timers.start(
+        'idle_in_transaction_session_timeout',
+        server.event(() => this.close(IDLE_IN_TRANSACTION)),
+      );
+  }
+
+  /** Reads the tracked settings. A change lasts at most until the end of its transaction. */
+  #probe(more: Buffer = Buffer.alloc(0)): void {
+    const input = Buffer.concat([PROBE, more, this.#isSynced ? SYNC : FLUSH]);
+    this.#timers.values = textRows(
+      this.#runHidden(input, this.#isSynced ? 'ready' : TRACKED.length * STATEMENT_REPLIES),
+    ).flat();
+    if (this.#isSynced && this.#status === 'I') this.#mayHaveNewSettings = false;
+  }
+
+  /** Runs the server's own messages. The client gets only the notifications. */
+  #runHidden(input: Buffer, awaited: Batch['awaited']): Buffer[] {
+    const step = this.#server.observe(
+      this.#server.database.engine.call('send', this.pid, input, awaited, this.#clock()),
+    );
+    const messages = messagesOf(step.output);
+    const error = errorIn(messages);
+    for (const one of messages) if (typeOf(one) === 'A') this.#output.push(one);
+    if (step.state === 'closed') this.close(error, true);
+    else if (error !== undefined) throw new Error(`PostgreSQL rejected a request of Orrery: ${error['M']}`);
+    return messages;
+  }
+
+  #request(running: Running): ServiceRequest {
+    const { query } = running;
+    return (running.request ??= this.#server.host.request(this.name, () =>
+      query ? queryText(query.sql, query.bind) : 'Sync',
+    ));
+  }
+
+  #leave(): void {
+    this.#isClosed = true;
+    this.#timers.stop(...TIMEOUTS, 'sleep');
+    this.#server.remove(this);
+  }
+
+  #flush(): void {
+    const output = this.#output.splice(0);
+    if (!this.#socket.writable) return;
+    if (output.length > 0) this.#socket.write(Buffer.concat(output));
+    if (this.#isClosed) this.#socket.destroySoon();
+  }
+
+  #now(): number {
+    return Math.floor(this.#server.host.wall());
+  }
+
+  #clock(): Clock {
+    const now = this.#now();
+    return { transaction: this.#times.began ?? now, statement: this.#times.asked, now };
+  }
+}

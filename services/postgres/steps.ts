@@ -1,0 +1,94 @@
+/** Names the statements in PostgreSQL's protocol. The login, and the preparation of a statement, are not steps. */
+import { Cursor } from './engine/wire.ts';
+import { integerAt, Unread, type Call, type Decoder, type Messages } from '../../programs/os/protocols/decoder.ts';
+import { sqlName, type SqlName } from './statement-names.ts';
+
+/** The first half of the code in a StartupMessage, and in a request for encryption or cancellation. */
+const [VERSION, SPECIAL] = [3, 1234];
+
+export const isPostgresStartUp = (bytes: string): boolean =>
+  integerAt(bytes, 0, 4) === bytes.length && [VERSION, SPECIAL].includes(integerAt(bytes, 4, 2));
+
+/** Splits one direction into messages. The first messages of a client have no type. */
+class MessageReader {
+  readonly unread = new Unread();
+  private header: string | undefined;
+
+  next(hasType: boolean): { readonly type: string; readonly body: string } | undefined {
+    const header = (this.header ??= this.unread.take(hasType ? 5 : 4));
+    if (header === undefined) return undefined;
+    const length = integerAt(header, header.length - 4, 4);
+    if (length < 4) throw new Error('invalid message length');
+    const body = this.unread.take(length - 4);
+    if (body === undefined) return undefined;
+    this.header = undefined;
+    return { type: header.slice(0, -4), body };
+  }
+}
+
+/** The response to a statement is the next ReadyForQuery, because an implicit transaction commits only before that. */
+export class PostgresDecoder implements Decoder {
+  private readonly messages: Messages;
+  private readonly requests = new MessageReader();
+  private readonly responses = new MessageReader();
+  private readonly statements = new Map<string, SqlName>();
+  private readonly portals = new Map<string, SqlName | undefined>();
+  /** The calls that each ReadyForQuery will end, and those since the last Sync. */
+  private readonly synced: Call[][] = [];
+  private unsynced: Call[] = [];
+  private hasStarted = false;
+  /** Whether the server's next byte is its response to a request for encryption. */
+  private isNegotiating = false;
+  private hasFailed = false;
+  /** The last statement of the open transaction that changes data. */
+  private change: string | undefined;
+
+  constructor(messages: Messages) {
+    this.messages = messages;
+  }
+
+  fromClient(bytes: string): void {
+    this.requests.unread.text += bytes;
+    for (let message; (message = this.requests.next(this.hasStarted)) !== undefined;) {
+      const { type, body } = message;
+      if (type === '') {
+        this.isNegotiating = integerAt(body, 0, 2) === SPECIAL;
+        this.hasStarted = !this.isNegotiating;
+        if (this.hasStarted) this.sync();
+      } else if ('QPBE'.includes(type)) this.read(type, new Cursor(Buffer.from(body, 'latin1'), 0));
+      if (type === 'Q' || type === 'S') this.sync();
+    }
+  }
+
+  fromServer(bytes: string): void {
+    this.responses.unread.text += this.isNegotiating ? bytes.slice(1) : bytes;
+    this.isNegotiating = false;
+    for (let message; (message = this.responses.next(true)) !== undefined;) {
+      const { type } = message;
+      this.hasFailed ||= type === 'E';
+      // A cursor fetches its rows without a Sync.
+      const calls = type === 'Z' ? this.synced.shift() : type === 's' && this.synced.length === 0 && this.unsynced;
+      for (const call of calls ? calls.splice(0) : []) this.messages.response(call, this.hasFailed);
+      if (type === 'Z') this.hasFailed = false;
+    }
+  }
+
+  private read(type: string, cursor: Cursor): void {
+    const first = cursor.string();
+    if (type === 'P') this.statements.set(first, sqlName(cursor.string()));
+    else if (type === 'B') this.portals.set(first, this.statements.get(cursor.string()));
+    else this.execute(type === 'Q' ? sqlName(first) : this.portals.get(first));
+  }
+
+  private execute({ name, column, isChange }: SqlName = { name: 'EXECUTE', isChange: false }): void {
+    const detail = name === 'COMMIT' ? this.change && `after ${this.change}` : column && `SET ${column}`;
+    this.unsynced.push(this.messages.request(name, detail));
+    if (isChange) this.change = name;
+    else if (/^(BEGIN|COMMIT|ROLLBACK)($|;)/.test(name)) this.change = undefined;
+  }
+
+  private sync(): void {
+    this.synced.push(this.unsynced);
+    this.unsynced = [];
+  }
+}

@@ -1,0 +1,23 @@
+/** Rule: only programs/node/ uses Node's internal modules and bindings, so a new Node version affects one folder. */
+import type { Rule } from './finding.ts';
+import { isProduct } from './layers.ts';
+
+const INTERNAL = /\b(bindingOf|internalBinding|nodeRequire)\b|\.binding\(|\(['`]internal\/|\bprocess\._/;
+
+export const nodeInternals: Rule = (modules) =>
+  modules
+    .filter(({ path }) => isProduct(path) && !path.startsWith('programs/node/'))
+    .flatMap(({ path, lines }) =>
+      lines.flatMap((text, index) =>
+        INTERNAL.test(text)
+          ? [
+              {
+                path,
+                line: index + 1,
+                rule: 'Node internals',
+                advice: 'use a public API, or move this to programs/node/',
+              },
+            ]
+          : [],
+      ),
+    );
