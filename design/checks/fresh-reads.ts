@@ -1,6 +1,6 @@
 /**
- * The staleness check of a YAML design. Each store must be linearizable twice: for the clients that received its values, which covers
- * caches and delayed writes, and for its direct callers, which covers reads whose value no client receives.
+ * The staleness check of a YAML design. Each store must be linearizable for the clients that received or waited for its values, which
+ * covers delayed writes, for its direct callers, and for the callers that got copies of its values, whatever they did with them.
  */
 import {
   checkOptions,
@@ -16,9 +16,11 @@ import {
 } from '../../sim/index.ts';
 import { UNKNOWN_VALUE } from '../../models/cache/hit-rate.ts';
 import { forComponent, notEvaluated } from './component-verdicts.ts';
+import { watchCopies, type CopiedSource } from './copied-reads.ts';
 import {
   asOperations,
   clientAccesses,
+  completedWrites,
   readsIn,
   writesIn,
   writesSeenByClients,
@@ -48,6 +50,11 @@ export interface FreshReadsOptions {
   /** The requests of the clients. */
   readonly routes: readonly RequestRoute[];
   /**
+   * The components whose responses are cached.
+   * @defaultValue None.
+   */
+  readonly copies?: readonly CopiedSource[];
+  /**
    * The name of the only store to check.
    * @defaultValue All stores are checked.
    */
@@ -63,6 +70,7 @@ const OPTIONS: OptionFields<FreshReadsOptions> = {
   name: 'the name of the check',
   stores: 'a list of the components that serve reads',
   routes: 'a list of the client groups and their endpoints',
+  copies: true,
   only: true,
   clients: true,
 };
@@ -75,7 +83,11 @@ class Traffic {
   readonly writes: readonly Access[];
   /** The reads of clients that returned its values. */
   readonly served: ClientAccess[] = [];
-  /** The number of reads of clients that returned the value of this store or another. */
+  /** The reads of any caller that may have returned a copy of its values. */
+  readonly copied: Access[] = [];
+  /** The reads of clients that waited for its values but did not return them, by request id. */
+  readonly waiting = new Map<string, ClientAccess>();
+  /** The number of reads that returned the value of this store or another. */
   ambiguous = 0;
   private responses: ReadonlySet<string> | undefined;
 
@@ -95,20 +107,47 @@ class Traffic {
   }
 }
 
-/** Returns the stores whose value a client may have read. A cache returns a value that it has loaded for another request. */
-function sourcesOf(read: ClientAccess, candidates: readonly Traffic[]): readonly Traffic[] {
+/** Returns the stores whose value a caller may have read. A cache returns a value that it has loaded for another request. */
+function sourcesOf(read: Access, candidates: readonly Traffic[]): readonly Traffic[] {
   if (candidates.length < 2) return candidates;
-  const direct = candidates.find((store) => store.hasReturned(read, read.id));
+  const direct = candidates.find((store) => store.hasReturned(read, requestIdOf(read.id)));
   if (direct !== undefined) return [direct];
   const loaded = [clientOfRequest(read.id), ''].map((to) => candidates.filter((store) => store.hasReturned(read, to)));
   return loaded.find((stores) => stores.length > 0) ?? candidates;
+}
+
+/** Returns the one of `stores` whose value a read returned. If there are several, it counts the read as ambiguous for each. */
+function attribute(
+  read: Access,
+  stores: readonly string[],
+  traffic: ReadonlyMap<string, Traffic>,
+): Traffic | undefined {
+  if (read.value === undefined || read.value === UNKNOWN_VALUE) return undefined;
+  const sources = sourcesOf(
+    read,
+    stores.flatMap((store) => traffic.get(store) ?? []),
+  );
+  if (sources.length === 1) return sources[0];
+  for (const source of sources) source.ambiguous++;
+  return undefined;
+}
+
+function addClientRead(read: ClientAccess, traffic: ReadonlyMap<string, Traffic>): void {
+  const { reads = [], awaits = [] } = read.route ?? {};
+  const source = attribute(read, reads, traffic);
+  source?.served.push(read);
+  for (const store of [reads, ...awaits].flat().map((name) => traffic.get(name)))
+    if (store !== source) store?.waiting.set(read.id, read);
 }
 
 function markStored(writes: ReadonlyMap<string, ClientAccess>, traffic: ReadonlyMap<string, Traffic>): void {
   for (const [store, received] of traffic)
     for (const { id } of received.writes) {
       const write = writes.get(requestIdOf(id));
-      if (write?.route?.reads?.includes(store) === true) write.isStored = true;
+      if (write?.route === undefined) continue;
+      const { reads = [], awaits = [] } = write.route;
+      for (const group of [reads, ...awaits])
+        if (group.includes(store)) write.storedFor = [...new Set([...(write.storedFor ?? []), ...group])];
     }
 }
 
@@ -133,18 +172,24 @@ function storeVerdict(
   view: RunView,
   isChecked: (read: Access) => boolean,
 ): Verdict {
-  const { served, ambiguous } = traffic;
+  const { served, copied, waiting, ambiguous } = traffic;
   const sent = traffic.reads.filter(isChecked);
-  if (sent.length + served.length + ambiguous === 0)
+  if (sent.length + served.length + copied.length + ambiguous === 0)
     return { ...notEvaluated(name, `no read was sent to ${store}`), irrelevant: true };
   const answered = sent.filter(({ to }) => to < Infinity);
+  const awaited = [...answered, ...copied].flatMap((read) => {
+    const cause = waiting.get(requestIdOf(read.id));
+    return cause?.key === read.key ? { ...read, from: cause.from, to: Math.max(read.to, cause.to) } : [];
+  });
   const verdicts: Verdict[] = [];
-  if (served.length > 0)
-    verdicts.push(
-      registerVerdict(name, [...served, ...writesSeenByClients(store, traffic.writes, writes, served)], view),
-    );
-  if (answered.length > 0 && verdicts[0]?.status !== 'violated')
-    verdicts.push(registerVerdict(name, [...answered, ...traffic.writes], view));
+  const evaluate = (reads: readonly Access[], written: () => readonly Access[]): void => {
+    if (reads.length > 0 && verdicts.at(-1)?.status !== 'violated')
+      verdicts.push(registerVerdict(name, [...reads, ...written()], view));
+  };
+  evaluate(served, () => writesSeenByClients(store, traffic.writes, writes, served));
+  evaluate(answered, () => traffic.writes);
+  evaluate(copied, () => completedWrites(traffic.writes, writes));
+  evaluate(awaited, () => writesSeenByClients(store, traffic.writes, writes, []));
   if (ambiguous > 0)
     verdicts.push(
       notEvaluated(name, `${ambiguous} cached responses may have come from ${store} or from another store`),
@@ -157,7 +202,7 @@ function storeVerdict(
 
 /** Checks that no read is stale: the reads and writes of each store are linearizable, for its callers and for clients. */
 export function freshReads(options: FreshReadsOptions): Check {
-  const { name, stores, routes, only, clients } = checkOptions(options, OPTIONS, 'freshReads');
+  const { name, stores, routes, copies = [], only, clients } = checkOptions(options, OPTIONS, 'freshReads');
   const isChecked = (read: Access): boolean => clients?.some(({ id }) => id === clientOfRequest(read.id)) ?? true;
   const description = linearizable(register(), { name });
   return {
@@ -172,6 +217,7 @@ export function freshReads(options: FreshReadsOptions): Check {
         reads: receivedCalls(view, store.nodes),
         writes: receivedCalls(view, store.writtenAt ?? store.nodes),
       }));
+      const copiedReads = copies.map((source) => watchCopies(view, source));
       return {
         finish() {
           const traffic = new Map<string, Traffic>();
@@ -184,15 +230,10 @@ export function freshReads(options: FreshReadsOptions): Check {
           const writes = new Map<string, ClientAccess>();
           for (const access of clientAccesses(view.operations, calls, routes)) {
             if (access.f === 'write') writes.set(access.id, access);
-            else if (access.value !== undefined && access.value !== UNKNOWN_VALUE && isChecked(access)) {
-              const sources = sourcesOf(
-                access,
-                (access.route?.reads ?? []).flatMap((store) => traffic.get(store) ?? []),
-              );
-              if (sources.length === 1) sources[0]?.served.push(access);
-              else for (const source of sources) source.ambiguous++;
-            }
+            else if (isChecked(access)) addClientRead(access, traffic);
           }
+          for (const [read, sources] of copiedReads.flatMap((list) => list()))
+            if (isChecked(read)) attribute(read, sources, traffic)?.copied.push(read);
           markStored(writes, traffic);
           const verdicts = [...traffic]
             .filter(([store]) => store === (only ?? store))

@@ -11,6 +11,8 @@ export interface RequestRoute {
   readonly endpoint?: string;
   /** The stores whose value a read can return. If several respond to one read, it returns the value of the first. */
   readonly reads?: readonly string[];
+  /** The same for each call that a read waits for, but whose value it does not return. */
+  readonly awaits?: readonly (readonly string[])[];
   /** The stores that every write is bound for. */
   readonly writes?: readonly string[];
   /** The stores that a write reaches if a load balancer or a fallback chooses them. */
@@ -38,8 +40,8 @@ export interface Access {
 export interface ClientAccess extends Access {
   readonly op: Operation;
   readonly route: RequestRoute | undefined;
-  /** Set for a write that has reached one of the stores that its route reads. */
-  isStored?: true;
+  /** For a write, the stores that it has reached, and those that its route reads instead of them. */
+  storedFor?: readonly string[];
 }
 
 /** Health checks and monitors read `probe`, or a key with their name and the time. */
@@ -119,13 +121,23 @@ export function writesSeenByClients(
     users.add(cause.route);
     return { ...cause, value: write.value };
   });
-  const isExpected = ({ route, op, isStored }: ClientAccess): boolean => {
+  const isExpected = ({ route, op, storedFor = [] }: ClientAccess): boolean => {
     const { writes: bound = [], shares = [], choices = [] } = route ?? {};
     if (op.f !== 'write' || shares.includes(store)) return false;
-    return bound.includes(store) || (users.has(route) && (isStored === true || !choices.includes(store)));
+    return bound.includes(store) || (users.has(route) && (storedFor.includes(store) || !choices.includes(store)));
   };
   return [...seen, ...[...writes.values()].filter((write) => !arrived.has(write) && isExpected(write))];
 }
+
+/** Extends each write until its client has the response too, because caches are invalidated in between. */
+export const completedWrites = (
+  received: readonly Access[],
+  writes: ReadonlyMap<string, ClientAccess>,
+): readonly Access[] =>
+  received.map((write) => {
+    const cause = writes.get(requestIdOf(write.id));
+    return cause !== undefined && cause.to > write.to ? { ...write, caller: cause.caller, to: cause.to } : write;
+  });
 
 /** Converts accesses to operations. Those that are not in the history get ids from `firstId` on. Events at one instant are concurrent. */
 export function asOperations(accesses: readonly Access[], firstId: number): readonly Operation[] {

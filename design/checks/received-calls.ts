@@ -19,6 +19,8 @@ export interface ReceivedCall {
   readonly message: string;
   readonly payload: unknown;
   readonly sentAt: Micros;
+  /** The time at which the node sent a successful response that the caller still awaited, or `Infinity`. */
+  repliedAt: Micros;
   /** The time at which the caller received a successful response, or `Infinity`. */
   acknowledgedAt: Micros;
   response: unknown;
@@ -77,11 +79,15 @@ function recordCalls(
           message,
           payload,
           sentAt: at,
+          repliedAt: Infinity,
           acknowledgedAt: Infinity,
           response,
         };
         log.push(entry);
         open.set(call, entry);
+      } else if (event === 'replied') {
+        const entry = open.get(call);
+        if (entry !== undefined) entry.repliedAt = Math.min(at, entry.repliedAt);
       } else if (event === 'succeeded' || event === 'failed' || event === 'cancelled') {
         const entry = open.get(call);
         open.delete(call);

@@ -15,6 +15,8 @@ export interface StoreWrite {
   readonly sentAt: Micros;
   /** The time of the first acknowledgement, or `Infinity`. */
   acknowledgedAt: Micros;
+  /** The time at which the store sent that acknowledgement. */
+  repliedAt: Micros;
   /** The node that acknowledged it. */
   node: string;
 }
@@ -26,13 +28,14 @@ export function plainWrites(calls: readonly ReceivedCall[]): ReadonlyMap<string,
     const request = requestOf(call);
     if (request === undefined || request.op === 'read') continue;
     const { operation = '', key = operation, value = operation } = request;
-    const { caller, sentAt, acknowledgedAt } = call;
+    const { caller, sentAt, repliedAt, acknowledgedAt } = call;
     const id = operation || `${caller} ${i}`;
     const node = (call.response as ComponentResponse | undefined)?.by ?? call.node;
     const namesakes = writes.get(id) ?? [];
     const earlier = namesakes.find((one) => one.key === key && one.value === value);
-    if (earlier === undefined) writes.set(id, [...namesakes, { id, key, value, caller, sentAt, acknowledgedAt, node }]);
-    else if (acknowledgedAt < earlier.acknowledgedAt) Object.assign(earlier, { acknowledgedAt, node });
+    if (earlier === undefined)
+      writes.set(id, [...namesakes, { id, key, value, caller, sentAt, repliedAt, acknowledgedAt, node }]);
+    else if (acknowledgedAt < earlier.acknowledgedAt) Object.assign(earlier, { repliedAt, acknowledgedAt, node });
   }
   return writes;
 }
@@ -44,7 +47,7 @@ export const IDEMPOTENCY_ROW = 'operation ';
 export function transactionWrites(calls: readonly ReceivedCall[], causes: Causes): readonly StoreWrite[] {
   const open = new Map<string, RowsResponse['rows']>();
   return calls.flatMap((call) => {
-    const { caller, life, node, message, sentAt, acknowledgedAt } = call;
+    const { caller, life, node, message, sentAt, repliedAt, acknowledgedAt } = call;
     const { transaction, seq } = call.payload as Partial<InTransaction>;
     if (transaction === undefined) return [];
     const name = `${caller} ${life} ${node} ${transaction}`;
@@ -56,6 +59,15 @@ export function transactionWrites(calls: readonly ReceivedCall[], causes: Causes
     open.delete(name);
     const words = rows.flatMap(([key]) => key.replace(IDEMPOTENCY_ROW, '').split('/'));
     const id = words.find((word) => causes.of(word) !== undefined) ?? name;
-    return [...new Map(rows)].map(([key, value]) => ({ id, key, value, caller, sentAt, acknowledgedAt, node }));
+    return [...new Map(rows)].map(([key, value]) => ({
+      id,
+      key,
+      value,
+      caller,
+      sentAt,
+      repliedAt,
+      acknowledgedAt,
+      node,
+    }));
   });
 }

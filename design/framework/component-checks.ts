@@ -1,6 +1,7 @@
 /** Building blocks for the checks that are about one component. They evaluate the requests that it receives in a run. */
 import type { Check, NodeRef } from '../../sim/index.ts';
 import { forComponent, type ComponentScope } from '../checks/component-verdicts.ts';
+import type { CopiedSource } from '../checks/copied-reads.ts';
 import { exactlyOnceEffects, type ExactlyOnceEffectsOptions } from '../checks/delivery-checks.ts';
 import { durableWrites, type DurableWritesOptions } from '../checks/durable-writes.ts';
 import { freshReads, type ReadSource } from '../checks/fresh-reads.ts';
@@ -8,7 +9,9 @@ import type { Handover } from '../checks/handovers.ts';
 import type { DeliveryOptions } from '../checks/owed-requests.ts';
 import type { RequestRoute } from '../checks/read-histories.ts';
 import { replicatedLog } from '../checks/state-readers.ts';
-import { isSet, type Field } from '../core/field.ts';
+import { isSet, valueOf, type Field } from '../core/field.ts';
+import { FALLBACK } from './call-fields.ts';
+import { CALL_CACHE } from './calls.ts';
 import type { Component } from './component-type.ts';
 import { REPLICAS } from './replication.ts';
 import { consumedBy, type Hop, type Routes } from './routes.ts';
@@ -161,11 +164,35 @@ function routeOf(subject: Subject, hop: Hop, stores: readonly ReadSource[]): Req
     ...(endpoint === '' ? {} : { endpoint }),
     ...nonEmpty({
       reads: routes.readSourcesOf(hop),
+      awaits: routes.awaitedSourcesOf(hop),
       writes: reached.filter((name) => bound.has(name)),
       choices: reached.filter((name) => unshared.has(name) && !bound.has(name)),
       shares: reached.filter((name) => !unshared.has(name)),
     }),
   };
+}
+
+function copiedSources(subject: Subject): readonly CopiedSource[] {
+  const { routes, components } = subject;
+  const names = routes.endpoints;
+  const cached = new Set(
+    [...components.values()]
+      .flatMap(({ calls }) => calls)
+      .filter((call) => isSet(call, CALL_CACHE) || valueOf(call, FALLBACK) === 'stale')
+      .map(({ to }) => to),
+  );
+  const sourceOf = (component: Component): CopiedSource => {
+    const reads = routes.readSourcesOf([component, '']);
+    const endpoints = names
+      .map((name) => ({ name, reads: routes.readSourcesOf([component, name]) }))
+      .filter((one) => String(one.reads) !== String(reads));
+    return { nodes: nodesOfSubject({ ...subject, component }), reads, ...nonEmpty({ endpoints }) };
+  };
+  const keepers = listedComponents(subject, ({ type }) => type.cacheTtl !== undefined);
+  return [
+    ...listedComponents(subject, ({ name }) => cached.has(name)).map(sourceOf),
+    ...keepers.map((one): CopiedSource => ({ ...sourceOf(one), keepsCopies: true })),
+  ].filter(({ reads, endpoints }) => reads.length > 0 || endpoints !== undefined);
 }
 
 /** Builds the check that reads are linearizable, for the store `only` or for all. */
@@ -178,9 +205,14 @@ export function freshReadsOf(subject: Subject, only?: string): Check {
   const routes = [...subject.components.values()].flatMap(
     (one) => one.type.clients?.endpoints(one).map((endpoint) => routeOf(subject, [one, endpoint], stores)) ?? [],
   );
-  return subject
-    .use({ freshReads })
-    .freshReads({ name: subject.name, stores, routes, ...defined({ only }), ...clientsOf(subject) });
+  return subject.use({ freshReads }).freshReads({
+    name: subject.name,
+    stores,
+    routes,
+    ...nonEmpty({ copies: copiedSources(subject) }),
+    ...defined({ only }),
+    ...clientsOf(subject),
+  });
 }
 
 /** Creates a check that reads are linearizable. By default, values are written to the component itself. */

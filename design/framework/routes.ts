@@ -91,15 +91,28 @@ export class Routes {
     if (type.checks?.['reads'] !== undefined) return [componentName(component)];
     if (type.buffers === true || seen.has(`${name}\n${endpoint}`)) return [];
     seen.add(`${name}\n${endpoint}`);
-    const calls = this.callsOf([component, endpoint], 'reads').filter(
-      (call) => !isStandby(call) && !isDispensable(call),
-    );
+    const calls = this.awaitedReadsOf([component, endpoint]);
     // A load balancer sends a read to any backend. A server returns the response to the last call that it makes.
     const first = type.picksOneCallee === true ? 0 : calls.findLastIndex((call) => !isShare(call));
-    const answering = new Set(calls.slice(Math.max(0, first)));
-    for (const call of answering) for (const fallback of this.fallbacksOf(call, component)) answering.add(fallback);
-    const hops = [...answering].toReversed().flatMap((call) => this.hopsAlong(call, endpoint));
+    const hops = this.answeringHops(calls.slice(Math.max(0, first)), [component, endpoint]);
     return [...new Set(hops.flatMap((hop) => this.readSourcesOf(hop, seen)))];
+  }
+
+  /** Returns the read sources of each call that a read waits for, but whose value it never returns. */
+  awaitedSourcesOf(start: Hop): readonly (readonly string[])[] {
+    const groups = [this.readSourcesOf(start)];
+    const hops = new Map([['', start]]);
+    for (const hop of hops.values()) {
+      const [{ type }] = hop;
+      if (type.buffers === true || type.checks?.['reads'] !== undefined) continue;
+      for (const call of this.awaitedReadsOf(hop)) {
+        const callees = this.answeringHops([call], hop);
+        const sources = [...new Set(callees.flatMap((callee) => this.readSourcesOf(callee)))];
+        if (!groups.some((group) => sources.every((name) => group.includes(name)))) groups.push(sources);
+        for (const callee of callees) hops.set(`${callee[0].name}\n${callee[1]}`, callee);
+      }
+    }
+    return groups.slice(1);
   }
 
   /** Returns the names of the components that a fallback or a load balancer can send a write to instead of `target`. */
@@ -140,6 +153,17 @@ export class Routes {
         !isDispensable(call) &&
         this.fallbacksOf(call, component).length === 0,
     );
+  }
+
+  private awaitedReadsOf(hop: Hop): readonly CallDesign[] {
+    return this.callsOf(hop, 'reads').filter((call) => !isStandby(call) && !isDispensable(call));
+  }
+
+  /** Returns the callees of `calls` and of their fallbacks, last first. */
+  private answeringHops(calls: readonly CallDesign[], [component, endpoint]: Hop): readonly Hop[] {
+    const answering = new Set(calls);
+    for (const call of answering) for (const fallback of this.fallbacksOf(call, component)) answering.add(fallback);
+    return [...answering].toReversed().flatMap((call) => this.hopsAlong(call, endpoint));
   }
 
   private callsOf([{ calls }, endpoint]: Hop, requests: 'reads' | 'writes'): readonly CallDesign[] {

@@ -169,12 +169,12 @@ export const CHECK_TYPES: readonly CheckType[] = [
   guarantee(
     'writes',
     oneOf(term('never lost', { synonyms: ['durable'] })),
-    'Every write that a store acknowledged to any caller is kept (durability). Without replicas, a later write of the key may have replaced it.',
+    'Every write that a store acknowledged to any caller is kept (durability). A loss counts even if the key is written again later.',
   ),
   guarantee(
     'reads',
     oneOf(term('never stale', { synonyms: ['linearizable'] })),
-    'Every read returns the last acknowledged write (linearizability), for clients and for the direct callers of each store.',
+    'Every read returns the last acknowledged write (linearizability), for clients and for the callers of each store or cache.',
     {
       buildForAll: freshReadsOf,
       hasOneVerdict: true,

@@ -169,8 +169,10 @@ export class Downstream<S extends Guarded> {
     const served = repeated(call, request);
     const ask = (): Waitable<unknown> =>
       held === undefined ? this.attempts(call, served, ctx) : this.holding(held, call, served, ctx);
+    const listeners = (aside ?? call.chain) && ctx.announceCall(call.targets[0] as NodeRef);
     try {
       const answer: unknown = yield* aside === undefined ? ask() : this.cached(call, aside, ask, served, ctx);
+      listeners?.forEach((tell) => tell(messageOf(call, served), passedOn(call, served, served.payload), answer));
       return optional === true || suffix !== '' ? undefined : answer;
     } catch (error) {
       if (!(error instanceof CallError)) throw error;

@@ -16,3 +16,9 @@ export type CallEvent = 'sent' | 'succeeded' | 'failed' | 'cancelled' | 'arrived
 
 /** `failure` is the error of a `failed` or `rejected` call. */
 export type CallObserver = (event: CallEvent, call: ObservedCall, at: Micros, failure?: unknown) => void;
+
+/** Receives the result of a call, which a cache or a policy of the caller may have supplied instead of the callee. */
+export type ResultListener = (message: string, payload: unknown, result: unknown) => void;
+
+/** Called when a call begins, before its cache lookup and its first attempt. */
+export type ResultObserver = (caller: { readonly id: string; readonly life: number }) => ResultListener;

@@ -10,6 +10,7 @@ import { CallOp, DEFAULT_TIMEOUT, DEFAULT_SIZE_BYTES, SignalOp, SleepOp } from '
 import { AllOp, AnyOp, QuorumOp, RaceOp, type Waitable } from './combine.ts';
 import { reject } from './call-error.ts';
 import type { CompiledActor } from './compiled-actor.ts';
+import type { ResultListener } from './call-observer.ts';
 import { Connections } from './connections.ts';
 import { InterruptibleWorkOp, WorkOp } from './cpu.ts';
 import type { Disk } from './disk.ts';
@@ -349,6 +350,14 @@ export class Context<S = unknown> {
    */
   resource(name: string, capacity: number): ResourceMeter {
     return this.#node.meters.resource(name, capacity);
+  }
+
+  /**
+   * Tells checks that a call to `callee` begins, and returns the listeners for its result, if any.
+   * @internal
+   */
+  announceCall(callee: NodeRef): readonly ResultListener[] | undefined {
+    return this.#world.nodes[callee.index]?.resultObservers?.map((observer) => observer(this.#node));
   }
 
   /**

@@ -5,7 +5,7 @@ import type { History } from '../../history/history.ts';
 import { unsentRequests, type UnsentRequests } from './unsent-requests.ts';
 import { waitingAt } from '../../world/load-backlog.ts';
 import type { NodeRef } from '../../world/actor.ts';
-import type { CallObserver } from '../../world/call-observer.ts';
+import type { CallObserver, ResultObserver } from '../../world/call-observer.ts';
 import type { Node } from '../../world/node.ts';
 import type { Observer, World } from '../../world/world.ts';
 import type { Check, CheckRun, FaultlessRun, NodeView, RunView } from './check.ts';
@@ -99,6 +99,10 @@ class WorldView implements RunView {
   observe(ref: NodeRef | string, observer: CallObserver): void {
     const node = this.node(ref);
     node.callObserver = addedObserver(node, observer);
+  }
+
+  observeResults(ref: NodeRef | string, observer: ResultObserver): void {
+    (this.node(ref).resultObservers ??= []).push(observer);
   }
 
   node(ref: NodeRef | string): Node {

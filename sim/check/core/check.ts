@@ -5,7 +5,7 @@ import type { Operation } from '../../history/operation.ts';
 import type { UnsentRequests } from './unsent-requests.ts';
 import type { Metrics } from '../../metrics/metrics.ts';
 import type { NodeRef } from '../../world/actor.ts';
-import type { CallObserver } from '../../world/call-observer.ts';
+import type { CallObserver, ResultObserver } from '../../world/call-observer.ts';
 import type { Lifecycle } from '../../world/node.ts';
 import type { Verdict } from './verdict.ts';
 
@@ -59,6 +59,11 @@ export interface RunView {
   readonly measures?: 'calls';
   /** Passes the events of every call to a node to `observer`, except those of control messages such as health checks. */
   observe?(ref: NodeRef | string, observer: CallObserver): void;
+  /**
+   * Passes the results of the calls to a node that have a cache or a policy to `observer`.
+   * @internal
+   */
+  observeResults?(ref: NodeRef | string, observer: ResultObserver): void;
   /**
    * Returns the node with this name.
    * @throws SimulationError if there is no such node.

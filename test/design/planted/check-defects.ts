@@ -15,6 +15,8 @@ export interface Plan {
 type Planner = (b: RouteBuilder) => Plan;
 
 const LAGGING = { replicas: '1, async', 'replication lag': '300ms' };
+/** Clients that write every key again after the last fault. */
+const OVERWRITING = { keys: 2, until: '5s' };
 const upstreamDefects = (b: RouteBuilder) => b.buffers.flatMap(({ defects }) => defects);
 const anyOf =
   (...planners: Planner[]): Planner =>
@@ -39,7 +41,7 @@ const storedWrites: Planner = (b) => {
     shards === undefined && b.pick(true, false, false)
       ? b.server('target', { fallback: b.add(type, {}, 'healthy') })
       : beside(b, 'target', type);
-  b.connect(entry, ALL_ROUTES, { reads: '10%' });
+  b.connect(entry, ALL_ROUTES, { reads: '10%', ...b.pick({}, OVERWRITING) });
   const node = shards === undefined ? 'target' : b.pick('target-1', 'target-2');
   const lyingDisk = () => b.faults.push({ 'lost writes': node, at: '2s', for: '1s' }, { restart: node, at: '2900ms' });
   return {
@@ -71,21 +73,57 @@ const reads: Planner = (b) => {
   b.add(type, type === 'projection' ? { source: writtenAt } : {}, 'target');
   const split = (writer: string, reader: string) =>
     b.add('server', { calls: { [writer]: { for: 'writes' }, [reader]: { for: 'reads' } } });
-  const routes = { ...DIRECT_ROUTES, queue: (_, next) => split(ALL_ROUTES['queue'](b, next), next) };
-  b.connect(type === 'projection' ? split(writtenAt, 'target') : beside(b, 'target', type), routes, {
-    reads: '50%',
-    keys: 2,
-    rate: '30/s',
-  });
-  const returnsValues = !b.routes.includes('optional') && !b.routes.includes('async');
+  const seen = { copies: [], returnsValues: true, isAwaited: true };
+  let scopes = ['', 'target'];
+  const hide = (callee: string, options = {}) => {
+    const how = b.pick('server', 'kv store', 'optional', 'async');
+    seen.returnsValues = false;
+    // The oracle is only about `target`, and the other store can be stale too.
+    if (how === 'kv store') scopes = ['target'];
+    if (how === 'server' || how === 'kv store')
+      return b.add('server', { calls: { [callee]: options, [b.add(how)]: {} } });
+    seen.isAwaited = false;
+    return b.server(callee, { ...options, [how]: 'yes' });
+  };
+  const noted = (name: string) => (_, next: string) => {
+    const front = DIRECT_ROUTES[name](b, next);
+    if (name === 'optional' || name === 'async') seen.returnsValues = seen.isAwaited = false;
+    else if (seen.returnsValues) seen.copies.push(front);
+    return front;
+  };
+  const routes = {
+    ...DIRECT_ROUTES,
+    ...Object.fromEntries(['optional', 'async', 'cache', 'cdn'].map((name) => [name, noted(name)])),
+    queue: (_, next) => split(ALL_ROUTES['queue'](b, next), next),
+    hidden: (_, next) => hide(next),
+  };
+  const store = type === 'projection' ? split(writtenAt, 'target') : beside(b, 'target', type);
+  const copyDefects = [];
+  const entry = b.pick(
+    () => store,
+    () => store,
+    () => hide(routes[b.pick('cdn', 'queue')](b, store)),
+    () => {
+      const cache = b.add('cache');
+      const front = hide(store, { cache });
+      seen.copies.push(cache);
+      // The cache misses the invalidations of a writer that bypasses it.
+      copyDefects.push(() => b.set(writer, { calls: store })());
+      const writer = b.server(front);
+      return split(writer, front);
+    },
+  )();
+  b.connect(entry, routes, { reads: '50%', keys: 2, rate: '30/s' });
   return {
     target: 'never stale',
-    scopes: ['', 'target'],
+    scopes,
     defects:
-      type === 'projection'
-        ? [b.fault({ clog: `${writtenAt} -> target`, for: '500ms' })]
-        : [b.set('target', { ...LAGGING, 'read from': 'replicas' }), b.wipe('target')],
-    isHarmed: (run) => oracle.hasStaleRead({ ...run, returnsValues }, 'target', writtenAt),
+      copyDefects.length > 0
+        ? copyDefects
+        : type === 'projection'
+          ? [b.fault({ clog: `${writtenAt} -> target`, for: '500ms' })]
+          : [b.set('target', { ...LAGGING, 'read from': 'replicas' }), b.wipe('target')],
+    isHarmed: (run) => oracle.hasStaleRead(run, 'target', writtenAt, seen),
   };
 };
 

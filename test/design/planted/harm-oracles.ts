@@ -4,10 +4,11 @@ import { scenarioFrom } from '../verdicts/run-design.ts';
 
 const isOf = (component, node) => node.split(/[.-]/)[0] === component;
 
-/** Runs a design, and records its calls, the growth of the logs of `target`, and its final states. */
+/** Runs a design, and records its calls, the growth of the logs of `target`, the rows that its restarts changed, and its final states. */
 export function recordRun(text, seed) {
   const scenario = scenarioFrom(text);
   const [calls, states, logged] = [new Map(), new Map(), {}];
+  const [tables, reverted] = [new Map(), []];
   const recorder = {
     name: 'recorder',
     kind: 'history',
@@ -21,7 +22,14 @@ export function recordRun(text, seed) {
           Object.assign(calls.get(call), { [event]: at }, event === 'replied' && { reply });
         });
       return {
-        handled({ id }) {
+        handled({ id, life }) {
+          const [before, state] = [tables.get(id), view.state(id)];
+          if (state !== undefined) tables.set(id, { life, state });
+          if (state !== undefined && before !== undefined && before.life !== life) {
+            const rows = new Map(rowsOf(state));
+            for (const [key, value] of rowsOf(before.state))
+              if (rows.get(key) !== value) reverted.push({ key, to: rows.get(key), at: view.now });
+          }
           const times = (logged[id] ??= []);
           while (times.length < view.state(id)?.log?.length) times.push(view.now);
         },
@@ -38,7 +46,9 @@ export function recordRun(text, seed) {
   return {
     result,
     logged,
+    reverted,
     callsTo,
+    sentBy: (name) => [...calls.values()].filter(({ from }) => isOf(name, from)),
     writesTo,
     acknowledgedBy: (name) => writesTo(name).filter(({ succeeded }) => succeeded !== undefined),
     state: (node) => states.get(node),
@@ -71,12 +81,18 @@ export function hasLostWrite(recording, store, overwrites) {
   const attempts = (write) => writes.filter(({ operation }) => operation === write.operation);
   const mayReplace = (other, write) =>
     keyOf(other) === keyOf(write) && earliest(attempts(other), 'succeeded') >= earliest(attempts(write), 'sent');
-  return recording
-    .acknowledgedBy(store)
-    .some(
-      (write) =>
-        !isStored(write) && !(overwrites && writes.some((other) => mayReplace(other, write) && isStored(other))),
+  const isUndone = (write) =>
+    recording.reverted.some(
+      ({ key, to, at }) =>
+        key === keyOf(write) &&
+        write.replied < at &&
+        !writes.some((other) => valueOf(other) === to && mayReplace(other, write)),
     );
+  const isLost = (write) =>
+    overwrites
+      ? isUndone(write) || !writes.some((other) => mayReplace(other, write) && isStored(other))
+      : !isStored(write);
+  return recording.acknowledgedBy(store).some(isLost);
 }
 
 /** With unique values, a register is not linearizable if each of two values was in use before a use of the other began. */
@@ -96,7 +112,15 @@ function isStale(uses) {
   );
 }
 
-export function hasStaleRead(recording, store, writtenAt) {
+/** The values that `copy` supplied: as a cache, or else in its responses. */
+const valuesFrom = (recording, copy) =>
+  recording.callsTo(copy).flatMap(({ key, operation, reply, sent: start, succeeded: end }) => {
+    const value = reply?.hit === undefined ? reply?.value : (reply.hit.value ?? null);
+    return value === undefined || end === undefined ? [] : { key, operation, value, start, end };
+  });
+
+/** `copies` are the components that hold copies of the store's values. With `isAwaited`, clients wait for the store. */
+export function hasStaleRead(recording, store, writtenAt, { copies, returnsValues, isAwaited }) {
   const writes = recording.writesTo(writtenAt);
   const reads = recording.callsTo(store).filter(({ op, succeeded }) => op === 'read' && succeeded !== undefined);
   const atStore = [
@@ -116,7 +140,26 @@ export function hasStaleRead(recording, store, writtenAt) {
       start: op.invokedAt,
       end: op.outcome === 'ok' ? op.completedAt : Infinity,
     }));
-  return isStale(atStore) || (recording.returnsValues && isStale(atClients));
+  const requestFor = (operation) => {
+    const call = recording.sentBy('users').find((one) => one.operation === requestOf(operation));
+    return { key: call.key, start: call.sent, end: call.succeeded ?? Infinity };
+  };
+  const copied = copies.flatMap((copy) => valuesFrom(recording, copy));
+  const completed = atStore
+    .slice(reads.length)
+    .map((write, i) => ({ ...write, end: Math.max(write.end, requestFor(writes[i].operation).end) }));
+  const awaited = [...writes, ...valuesFrom(recording, store), ...copied].flatMap(
+    ({ key, value, operation, ...own }) => {
+      if (operation === undefined) return key.includes('/') ? [] : { key, value, ...own };
+      const request = requestFor(operation);
+      return request.key === key ? { ...request, value } : [];
+    },
+  );
+  return (
+    isStale(atStore) ||
+    isStale([...copied, ...completed]) ||
+    (isAwaited && isStale(returnsValues ? atClients : awaited))
+  );
 }
 
 /** A queue without deduplication appends a random number to the id of a message. */

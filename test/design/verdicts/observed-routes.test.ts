@@ -37,6 +37,19 @@ describe('writes', () => {
     });
   });
 
+  test.each(['sql database', 'kv store', 'kv store, engine: lsm', 'kv store, engine: btree', 'kv store, shards: 2'])(
+    'are lost in a wipe but not in a restart of a %s, although every key is written again',
+    (type) => {
+      const parts = [shop('calls: orders'), `orders: { type: ${type} }`];
+      const [wipe, restart] = ['{ wipe: orders, at: 1500ms, for: 10ms }', '{ restart: orders, at: 2s }'];
+      const results = [restart, wipe, `${wipe}, ${restart}`, `${wipe}, { crash: orders, at: 4s }`].map((faults) =>
+        runDesign(design(parts, DURABLE, faults, 'reads: 0%, keys: 2')),
+      );
+      expect(results.map(({ status }) => status)).toEqual(['held', 'violated', 'violated', 'violated']);
+      expect(results[0].digest).toBe(runDesign(design(parts, FRESH, restart, 'reads: 0%, keys: 2')).digest);
+    },
+  );
+
   test('of workers without a queue are checked', () => {
     const parts = [shop('calls: other'), OTHER, ORDERS, 'cron: { type: workers, calls: orders }'];
     expect(statuses(runDesign(design(parts, DURABLE, DESTROY)))['writes (orders)']).toBe('violated');
@@ -79,6 +92,52 @@ describe('reads', () => {
     const origin = 'origin: { type: server, endpoints: { a: { calls: orders } } }';
     const parts = ['shop: { type: cdn, instances: 2, calls: origin }', origin, ...STORES];
     expect(runDesign(design(parts, FRESH, '', `${MIX}, endpoint: a`)).status).toBe('violated');
+  });
+
+  test.each([
+    'orders: { cache: memo }, audit: {}',
+    'orders: { cache: memo }, other: {}',
+    'orders: { cache: memo }, other: { cache: memo }',
+    'memo: {}, orders: {}, audit: {}',
+    'orders: { cache: memo, optional: yes }',
+    'orders: { cache: memo, async: yes }',
+    'back: { cache: memo, endpoint: a }, audit: {}',
+  ])('with %s are stale if, and only if, a writer bypasses the cache', (calls) => {
+    const parts = (callee) => [
+      shop(`calls: { ${calls} }`),
+      `staff: { type: clients, rate: 5/s, reads: 0%, keys: 10, calls: ${callee} }`,
+      'back: { type: server, endpoints: { a: { calls: orders } } }',
+      'audit: { type: server }',
+      'memo: { type: cache }',
+      ...STORES,
+    ];
+    const status = (callee) => runDesign(design(parts(callee), `${FRESH} for buyers`, '', MIX)).status;
+    expect(['shop', 'orders'].map(status)).toEqual(['held', 'violated']);
+  });
+
+  test.each(['stale', 'other'])('from the fallback %s are stale although another call follows', (fallback) => {
+    const parts = [
+      shop(`calls: { orders: { fallback: ${fallback} }, audit: {} }`),
+      'audit: { type: server }',
+      ...STORES,
+    ];
+    const status = (faults) => runDesign(design(parts, FRESH, faults, MIX)).status;
+    expect(['', '{ crash: orders, at: 2s }'].map(status)).toEqual(['held', 'violated']);
+  });
+
+  test.each([
+    ['edge: {}', 'edge: { type: cdn, instances: 2, calls: orders }', 'violated'],
+    ['edge: {}', 'edge: { type: cdn, calls: orders }', 'held'],
+    [
+      'orders: { for: reads }, back: { for: writes, async: yes }',
+      'back: { type: server, service time: 300ms, cores: 16, calls: orders }',
+      'violated',
+    ],
+    ['orders: { for: reads, cache: memo }', 'memo: { type: cache }', 'held'],
+  ])('with %s before another call, and %s, are %s', (calls, part, status) => {
+    expect(runDesign(design([shop(`calls: { ${calls}, other: {} }`), part, ...STORES], FRESH, '', MIX)).status).toBe(
+      status,
+    );
   });
 
   test('of an outbox service need not return a write that reached it as a job', () => {

@@ -1,0 +1,77 @@
+/** The contents of a table after each restart of its store. The final contents alone would not show a loss that later writes have covered. */
+import type { Micros } from '../../sim/index.ts';
+import type { StoreWrite } from './store-writes.ts';
+
+export type Rows = Iterable<readonly [key: string, value: unknown]>;
+
+export const rowText = (key: string, value: unknown): string => JSON.stringify([key, value ?? null]);
+
+interface Snapshot {
+  readonly at: Micros;
+  /** The `rowText` of each key. Only the latest snapshot is complete: the others keep the rows that differ in the next one. */
+  readonly rows: Map<string, string>;
+}
+
+/** A time at which a key had a value, and the latest time at which that value can have been written. */
+interface Sighting {
+  readonly at: Micros;
+  readonly writtenBy: Micros;
+}
+
+export class TableHistory {
+  private readonly snapshots: Snapshot[] = [];
+
+  record(at: Micros, contents: Rows): void {
+    const rows = new Map([...contents].map(([key, value]) => [key, rowText(key, value)]));
+    const previous = this.snapshots.at(-1)?.rows;
+    if (previous !== undefined)
+      for (const [key, row] of rows) {
+        if (previous.get(key) === row) previous.delete(key);
+        else if (!previous.has(key)) previous.set(key, rowText(key, null));
+      }
+    this.snapshots.push({ at, rows });
+  }
+
+  /**
+   * Returns the missing writes, each with a time at which it was missing. A write is missing if, after the store's response, its key has
+   * no value, or one that was acknowledged before the write was sent. A write without a response is compared with the latest snapshot.
+   */
+  missing(writes: readonly StoreWrite[]): ReadonlyMap<StoreWrite, Micros> {
+    const missing = new Map<StoreWrite, Micros>();
+    const earlier = [...this.snapshots];
+    const last = earlier.pop();
+    if (last === undefined) return missing;
+    const sighting = sightingsAmong(writes);
+    const keys = new Set(writes.map(({ key }) => key));
+    // Going back in time, this holds the oldest value that each key has had since.
+    const oldest = new Map([...keys].map((key) => [key, sighting(key, last)]));
+    for (const write of writes.toSorted((a, b) => b.repliedAt - a.repliedAt)) {
+      if (write.repliedAt > last.at && write.repliedAt < Infinity) continue;
+      while ((earlier.at(-1)?.at ?? -1) > write.repliedAt) {
+        const snapshot = earlier.pop() as Snapshot;
+        for (const key of snapshot.rows.keys()) {
+          const seen = sighting(key, snapshot);
+          if (seen.writtenBy < (oldest.get(key)?.writtenBy ?? -1)) oldest.set(key, seen);
+        }
+      }
+      const { at, writtenBy } = oldest.get(write.key) as Sighting;
+      if (writtenBy < write.sentAt) missing.set(write, at);
+    }
+    return missing;
+  }
+}
+
+function sightingsAmong(writes: readonly StoreWrite[]): (key: string, snapshot: Snapshot) => Sighting {
+  const byRow = new Map<string, StoreWrite[]>();
+  for (const write of writes) {
+    const row = rowText(write.key, write.value);
+    if (byRow.get(row)?.push(write) === undefined) byRow.set(row, [write]);
+  }
+  return (key, { at, rows }) => {
+    const absent = rowText(key, null);
+    const row = rows.get(key) ?? absent;
+    const sources = byRow.get(row)?.filter(({ sentAt }) => sentAt <= at) ?? [];
+    if (sources.length === 0) return { at, writtenBy: row === absent ? -1 : Infinity };
+    return { at, writtenBy: sources.reduce((latest, { acknowledgedAt }) => Math.max(latest, acknowledgedAt), 0) };
+  };
+}
