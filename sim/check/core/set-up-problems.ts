@@ -1,6 +1,7 @@
 /** Reports mistakes in a scenario's set-up, such as a missing table, that leave a part of the system untested. */
 import type { Micros } from '../../base/time.ts';
 import type { World } from '../../world/world.ts';
+import { gapsIn } from './gaps.ts';
 import type { Verdict } from './verdict.ts';
 
 /** A component that has answered requests, but only with errors. */
@@ -38,10 +39,14 @@ export const setUpWarnings = (world: World): readonly string[] => [
 
 /**
  * Returns an undecided verdict for each component that answered only with errors. If a fault may be the cause, the
- * verdict counts as not evaluated, so that one such schedule does not make a whole search undecided.
+ * verdict counts as not evaluated, so that one such schedule does not make a whole search undecided. Errors that
+ * begin with a gap are left to the gap's verdict.
  */
 export function setUpVerdicts(world: World, firstFaultAt: Micros = Infinity): readonly Verdict[] {
-  const all = problemsIn(world).flatMap(({ onlyErrors }) => onlyErrors ?? []);
+  const firstGapAt = gapsIn(world)[0]?.at ?? Infinity;
+  const all = problemsIn(world)
+    .flatMap(({ onlyErrors }) => onlyErrors ?? [])
+    .filter(({ since }) => since < firstGapAt);
   return all
     .filter(({ component }, i) => all.findIndex((one) => one.component === component) === i)
     .map(({ component, since, message }): Verdict => {
