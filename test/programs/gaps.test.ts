@@ -8,7 +8,7 @@ const project = temporaryProjects();
 const SPAWN = "require('child_process').execSync('node x.js')";
 const later = (code, delay = 1500) => `setTimeout(() => { ${code} }, ${delay});`;
 
-async function verdictsOf(programs, more = '') {
+async function resultOf(programs, more = '') {
   const entries = Object.keys(programs).map((name) => `${name}: { main: '${name}.cjs' }`);
   const folder = project({
     ...Object.fromEntries(Object.entries(programs).map(([name, code]) => [`${name}.cjs`, code])),
@@ -20,9 +20,10 @@ async function verdictsOf(programs, more = '') {
         checks: () => [always('no exit', ({ nodes }) => nodes.every(({ state }) => !state?.exitCode))],
       });`,
   });
-  return (await runFile(join(folder, 'a.scenario.ts'), { seed: '1' })).verdicts;
+  return runFile(join(folder, 'a.scenario.ts'), { seed: '1' });
 }
 
+const verdictsOf = async (programs, more = '') => (await resultOf(programs, more)).verdicts;
 const gapsIn = (verdicts) => verdicts.flatMap(({ gap, witness }) => (gap === undefined ? [] : witness.nodes));
 
 test('a death from an unsupported feature is a gap, however its error ends the program', async () => {
@@ -64,6 +65,8 @@ test("a service's gap and a program's are both reported, and an earlier violatio
 });
 
 const caught = (name) => `try { ${SPAWN.replace('x.js', name)} } catch {}`;
+const SERVE = "require('net').createServer((socket) => socket.end('hi')).listen(80);";
+const CALL = "require('net').connect(80, 'peer').resume()";
 
 test('a program that catches the rejection of an addon or a child process and then ends is a gap', async () => {
   const ending = {
@@ -73,18 +76,31 @@ test('a program that catches the rejection of an addon or a child process and th
     event: "require('child_process').spawn('d').on('error', () => {});",
     server: `require('net').createServer().listen(80); ${later(`${caught('e')} process.exit(1);`)}`,
     late: caught('f') + later("console.error('giving up'); process.exit(1)", 3000),
+    reports: later(caught('g') + CALL),
+    fails: later(`${caught('h')} ${CALL}.on('close', () => process.exit(1));`),
+    slow: caught('i') + later(CALL),
+    publishes: `${caught('j')} orrery.publish({ skipped: true });`,
+    stops: caught('k') + SERVE + later('process.exit(0)'),
   };
-  const verdicts = await verdictsOf(ending);
-  expect([verdicts[0].status, gapsIn(verdicts)]).toEqual(['undecided', Object.keys(ending)]);
+  const { verdicts, warnings } = await resultOf({ peer: SERVE, ...ending });
+  expect(warnings.filter((text) => text.includes('child process'))).toEqual([]);
+  expect([verdicts[0].status, gapsIn(verdicts).sort()]).toEqual(['undecided', Object.keys(ending).sort()]);
 });
 
-test('a probe for an optional tool hides neither a pass nor a later bug', async () => {
+test('a probe for an optional tool gets a warning, and hides neither a pass nor a later bug', async () => {
   const working = {
-    server: `${caught('a')} require('net').createServer((socket) => socket.end('hi')).listen(80);`,
-    client: `${caught('b')} require('net').connect(80, 'server').resume();`,
+    peer: caught('a') + SERVE,
+    client: `${caught('b')} orrery.operation({ f: 'read' }, () => void ${CALL});`,
     idle: `${caught('c')} setInterval(() => {}, 1000);`,
   };
-  expect(await verdictsOf(working)).toMatchObject([{ status: 'held' }]);
-  const failing = { server: working.server + later('process.exit(1)'), job: caught('d') + later('null.bug') };
+  const { verdicts, warnings } = await resultOf(working);
+  expect(verdicts).toMatchObject([{ status: 'held' }]);
+  for (const name of Object.keys(working))
+    expect(warnings).toContainEqual(expect.stringMatching(`${name} .*child process`));
+  const failing = {
+    peer: working.peer + later('process.exit(1)'),
+    worker: caught('e') + later(CALL, 1200) + later('process.exit(1)'),
+    job: caught('d') + later('null.bug'),
+  };
   expect(await verdictsOf(failing)).toMatchObject([{ status: 'violated' }]);
 });

@@ -33,7 +33,7 @@ export function programActor(
   const hosted = (ctx: Ctx): Incarnation => cluster.running.get(ctx.self.id) as Incarnation;
   const take = (state: ProgramState, segment: Segment, ctx: Ctx): void => {
     const life = hosted(ctx);
-    if (segment.data !== undefined) life.refusals.worked();
+    if (segment.data !== undefined) life.refusals.communicated(life.now());
     life.step(state, (own) => own.receive(segment));
   };
   const actor = defineActor<ProgramState, ProgramProtocol>({

@@ -1,6 +1,6 @@
 /**
  * Decides whether a program has ended because Orrery rejected an addon or a child process, although it caught the error.
- * Many packages only probe for these, so a rejection is harmless once the program has carried on with its work.
+ * Many packages only probe for these, so a rejection does not explain the failure of a program that had carried on.
  */
 import type { Micros } from '../../../sim/index.ts';
 import { clipped, RECENT } from './exit-cause.ts';
@@ -8,11 +8,12 @@ import { clipped, RECENT } from './exit-cause.ts';
 const MAX_REMEMBERED = 100;
 
 export class CaughtRefusals {
-  /** The rejection that a process had survived before it failed. It may still be the cause. */
-  suspect: string | undefined;
+  /** The distinct rejections in all processes of the machine. */
+  readonly seen = new Set<string>();
   /** The rejections that the machine's program has survived. A restarted process meets them again. */
-  private readonly harmless = new Set<string>();
-  private readonly pending = new Set<string>();
+  private readonly survived = new Set<string>();
+  /** The other rejections in the current process, with the time at which each first occurred. */
+  private readonly pending = new Map<string, Micros>();
   /** The last rejection in the current process. */
   private last: { readonly text: string; readonly at: Micros } | undefined;
 
@@ -22,27 +23,42 @@ export class CaughtRefusals {
   }
 
   refused(message: string, at: Micros): void {
+    const { seen, survived, pending } = this;
     const text = clipped(message);
     this.last = { text, at };
-    if (!this.harmless.has(text) && this.pending.size < MAX_REMEMBERED) this.pending.add(text);
+    if (seen.size < MAX_REMEMBERED) seen.add(text);
+    if (!survived.has(text) && !pending.has(text) && pending.size < MAX_REMEMBERED) pending.set(text, at);
   }
 
-  /** Called when the program listens, connects, receives data, begins an operation or publishes facts. */
-  worked(): void {
+  /** Called when the program listens or publishes facts. It has survived the rejections before the given time. */
+  carriedOn(before: Micros = Infinity): void {
     if (this.pending.size === 0) return;
-    for (const text of this.pending) if (this.harmless.size < MAX_REMEMBERED) this.harmless.add(text);
-    this.pending.clear();
+    for (const [text, at] of this.pending) {
+      if (at >= before) return;
+      if (this.survived.size < MAX_REMEMBERED) this.survived.add(text);
+      this.pending.delete(text);
+    }
+  }
+
+  /** Traffic soon after a rejection proves nothing, because the program may be reporting the error. */
+  communicated(now: Micros): void {
+    this.carriedOn(now - RECENT);
+  }
+
+  /** An operation is the work that checks evaluate, so the process may end after it in any way. */
+  beganOperation(): void {
+    this.carriedOn();
+    this.last = undefined;
   }
 
   /**
-   * Returns the rejection that explains why the process has ended by itself, if one does. An uncaught error or a panic
-   * (`hasCrashed`) long after the rejection is the program's own.
+   * Returns the rejection that explains why the process has ended by itself, if one does. After exit code 0, nothing
+   * shows whether it has finished or given up. An uncaught error or a panic (`hasCrashed`) long after the rejection is
+   * the program's own.
    */
   ended(code: number, hasCrashed: boolean, now: Micros): string | undefined {
     const { last } = this;
-    if (last === undefined) return undefined;
-    const cause = hasCrashed && now - last.at > RECENT ? undefined : [...this.pending].at(-1);
-    if (cause === undefined && code !== 0) this.suspect ??= last.text;
-    return cause;
+    if (last === undefined || (hasCrashed && now - last.at > RECENT)) return undefined;
+    return code === 0 ? last.text : [...this.pending.keys()].at(-1);
   }
 }

@@ -46,6 +46,7 @@ export interface ProgramWorld {
 
 export const WAKE = 'event loop';
 const LINES = 30;
+const MAX_REFUSAL_WARNINGS = 3;
 
 export class Incarnation implements Host {
   readonly name: string;
@@ -110,7 +111,11 @@ export class Incarnation implements Host {
     this.byAddress = Object.fromEntries(
       Object.entries(addresses).map(([name, at]) => [at, nodes[name] as NodeRef<ProgramProtocol>]),
     );
-    this.recorder = this.sessions = new Sessions(ctx, (act) => this.out(act));
+    this.recorder = this.sessions = new Sessions(
+      ctx,
+      (act) => this.out(act),
+      () => this.refusals.beganOperation(),
+    );
     this.watcher = cluster.watcherOf(this.name, (act) => this.out(act));
     this.storage = {
       disk: ctx.disk,
@@ -121,19 +126,19 @@ export class Incarnation implements Host {
     };
     this.api = {
       publish: (facts: Readonly<Record<string, unknown>>) => this.publish(facts),
-      operation: <T>(invocation: Invocation, work: () => Promise<T> | T) => {
-        this.refusals.worked();
-        return recorded(this.recorder, invocation, work);
-      },
+      operation: <T>(invocation: Invocation, work: () => Promise<T> | T) => recorded(this.recorder, invocation, work),
     };
     this.machine = new Machine(this, programs[this.name] as Program, (text, detail) => this.fold(text, detail));
   }
 
   get setUpProblems(): SetUpProblems {
     const { warnings = [], onlyErrors } = this.unknownHosts.problemsOf(this.name);
-    const { suspect } = this.refusals;
-    const caught =
-      suspect === undefined ? [] : [`before the program on ${this.name} failed, it caught this error: ${suspect}`];
+    const caught = [...this.refusals.seen]
+      .filter((text) => this.gap?.reason.includes(text) !== true)
+      .slice(-MAX_REFUSAL_WARNINGS)
+      .map(
+        (text) => `the program on ${this.name} may behave differently in reality, because it got this error: ${text}`,
+      );
     return { warnings: [...warnings, ...caught], onlyErrors };
   }
 
@@ -218,7 +223,7 @@ export class Incarnation implements Host {
     if (network.tcp.hasChanged) {
       network.tcp.hasChanged = false;
       const ports = [...network.tcp.ports];
-      if (ports.length > state.ports.length) this.refusals.worked();
+      if (ports.length > state.ports.length) this.refusals.carriedOn();
       state.ports = ports;
       this.hasListened ||= state.ports.length > 0;
       state.connections = [...network.tcp.connections].map(
@@ -233,7 +238,7 @@ export class Incarnation implements Host {
 
   private publish(facts: Readonly<Record<string, unknown>>): void {
     if (this.machine.process?.exitCode !== undefined) return;
-    this.refusals.worked();
+    this.refusals.carriedOn();
     this.out(() => {
       const { state } = this;
       if (state !== undefined) state.facts = { ...state.facts, ...facts };
@@ -263,7 +268,7 @@ export class Incarnation implements Host {
   }
   send(peer: string, segment: Segment): void {
     const to = this.byAddress[peer] as NodeRef<ProgramProtocol>;
-    if (segment.kind === 'connect' || segment.kind === 'datagram') this.refusals.worked();
+    if (segment.kind === 'connect' || segment.kind === 'datagram') this.refusals.communicated(this.now());
     this.out(() => this.ctx.send(to, segment.kind, segment, { sizeBytes: sizeOf(segment) }));
   }
   print(line: string, stream: OutputStream): void {
@@ -277,7 +282,7 @@ export class Incarnation implements Host {
     });
   }
   pipe(line: string, receive: (line: string) => void): void {
-    this.refusals.worked();
+    this.refusals.carriedOn();
     this.out(() => {
       this.fold(line);
       receive(line);

@@ -21,14 +21,16 @@ export class Sessions implements Recorder {
   hasWithheld = false;
   private readonly ctx: Context<ProgramState>;
   private readonly out: (act: () => void) => void;
+  private readonly onBegin: () => void;
   /** The open operation of each session. */
   private readonly busy: (number | undefined)[] = [];
   private isOpen = false;
 
   /** `out` runs an action as soon as the process is not blocked. */
-  constructor(ctx: Context<ProgramState>, out: (act: () => void) => void) {
+  constructor(ctx: Context<ProgramState>, out: (act: () => void) => void, onBegin: () => void) {
     this.ctx = ctx;
     this.out = out;
+    this.onBegin = onBegin;
   }
 
   /** Called when a process starts. */
@@ -47,6 +49,7 @@ export class Sessions implements Recorder {
 
   begin(invocation: Invocation): OpenOperation | undefined {
     if (!this.isOpen) return undefined;
+    this.onBegin();
     let session = this.busy.indexOf(undefined);
     if (session < 0) session = this.busy.length;
     const id = this.invoked(invocation, session);
