@@ -2,7 +2,7 @@
 import { choice, ConfigError, withOpenParams, type Param, type ParamSpecs } from '../sim/index.ts';
 import type { Design, FieldAddress, Values } from './core/design.ts';
 import { valuesWithin } from './core/record-types.ts';
-import { isScoped } from './core/scoped-target.ts';
+import { isScoped } from '../sim/slo/scoped-target.ts';
 import { displayPath, fieldAt, paramName, valuesOf } from './language/field-address.ts';
 import { scaleOf } from './language/field-scale.ts';
 import { withImpliedUnit } from './language/field-value.ts';

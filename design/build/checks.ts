@@ -1,8 +1,10 @@
 /** Builds the checks of a design. A check without a scope is evaluated separately for each client group or component that it applies to. */
 import { forClients, forEachClient, forEachScope, type Check, type PlannedDisturbance } from '../../sim/index.ts';
+import { limitFor, objectiveText, type Objective } from '../../sim/slo/metric-limit.ts';
+import { metricSlo } from '../checks/metric-slo.ts';
 import type { Design, Values } from '../core/design.ts';
-import { DEFAULT_SCOPE, splitScope, targetsOf } from '../core/scoped-target.ts';
-import { percentileName } from '../core/slo-targets.ts';
+import { DEFAULT_SCOPE, splitScope, targetsOf } from '../../sim/slo/scoped-target.ts';
+import { percentileName } from '../../sim/slo/slo-targets.ts';
 import type { LatencyTarget } from '../core/value-types.ts';
 import {
   attributed,
@@ -22,6 +24,7 @@ import {
   implementationOf,
   isCheckedBy,
   measuresCalls,
+  METRICS,
 } from '../language/check-types.ts';
 import { isAsWritten, withParams } from '../language/overrides.ts';
 import { disturbancesOf } from './disturbances.ts';
@@ -114,10 +117,22 @@ function scopedCheck(check: string, scope: string, target: unknown, context: Con
   return combined(check, applicable(check, subjects), context);
 }
 
+function metricsCheck(scope: string, limits: readonly Objective[], { use }: Topology): Check {
+  const name = scope === DEFAULT_SCOPE ? METRICS.name : `${METRICS.name} (${scope})`;
+  const checks = limits.map(
+    (one) => [objectiveText(one), use({ metricSlo }).metricSlo(name, limitFor(scope, one))] as const,
+  );
+  return checks.length === 1
+    ? (checks[0]?.[1] as Check)
+    : use({ forEachScope }).forEachScope(Object.fromEntries(checks));
+}
+
 export function buildChecks({ promises, run }: Design, topology: Topology): readonly Check[] {
   const context = { ...topology, routes: new Routes(topology.components), disturbances: disturbancesOf(topology, run) };
   return promises.flatMap(({ name, value }) => {
     const targets = targetsOf(value);
+    if (name === METRICS.key)
+      return targets.map(([scope, limits]) => metricsCheck(scope, limits as Objective[], context));
     const named = targets.map(([scope]) => scope);
     return targets.flatMap(([scope, target]) =>
       scope === DEFAULT_SCOPE

@@ -3,7 +3,7 @@ import { ConfigError, parseFault, type Fault, type FaultStep, type NemesisLimits
 import type { Design, FaultDesign, Values } from '../core/design.ts';
 import { isDisabled } from '../core/special-values.ts';
 import { defined, type Topology } from '../framework/site.ts';
-import { checkTypeOf } from '../language/check-types.ts';
+import { isAboutClients } from '../language/check-types.ts';
 import { STEP_TARGETS } from '../language/fault-step.ts';
 import { faultTypeOf } from '../language/fault-types.ts';
 import { nodesAt } from '../language/topology.ts';
@@ -57,7 +57,7 @@ export function buildFaults(design: Design, { components }: Topology): readonly 
 
 /** A client that is paused or slow misses its own SLO, which says nothing about the design. A search therefore leaves the clients of such a design running. */
 export const faultLimits = ({ promises }: Design): NemesisLimits =>
-  promises.some(({ name }) => checkTypeOf(name).buildForClients !== undefined)
+  promises.some(({ name }) => isAboutClients(name))
     ? { roles: { client: ['partition', 'clog', 'delay', 'loss', 'duplicate', 'reorder', 'bandwidth', 'load'] } }
     : {};
 

@@ -13,6 +13,7 @@ export type { DelayOptions } from './delay-objective.ts';
 export { durableWrites, type DurableWritesOptions } from './durable-writes.ts';
 export { freshReads, type FreshReadsOptions, type ReadSource } from './fresh-reads.ts';
 export type { Handover } from './handovers.ts';
+export { metricSlo } from './metric-slo.ts';
 export type { DeliveryOptions } from './owed-requests.ts';
 export type { RequestRoute } from './read-histories.ts';
 export { queueDelay, requestQueueDelay, type QueueDelayOptions, type RequestQueueDelayOptions } from './queue-delay.ts';

@@ -2,66 +2,18 @@
  * The types of values in a YAML design, such as durations, rates and distributions. Each type holds its description, its JSON Schema and its
  * parser, so that the three agree. Letter case and spaces do not matter, and a decimal comma is accepted.
  */
-import { parseDuration, type Distribution } from '../../sim/index.ts';
+import type { Distribution } from '../../sim/index.ts';
+import { normalise, NUMBER, phrase, SPAN, span, type Syntax } from '../../sim/slo/syntax.ts';
 import { aliasesOf, findTerm, namesOf, term, type Term } from './terms.ts';
 
-export interface ValueType<T = unknown> {
-  /** Describes the valid values. It completes the phrase "expected …". */
-  readonly expected: string;
-  /** The JSON Schema of the value. */
-  readonly schema: object;
+export { normalise, NUMBER, phrase, SPAN, span };
+export type { LatencyTarget } from '../../sim/slo/slo-targets.ts';
+
+export interface ValueType<T = unknown> extends Syntax<T> {
   /** The value is a list of names, so a parameter may omit the brackets: `east,west`. */
   readonly isList?: true;
   /** For an enum, its values. */
   readonly choices?: readonly Term[];
-  /** Replaces `expected` if an invalid value, given normalised, shows which form was meant. */
-  expectedFor?(text: string): string | undefined;
-  /** Returns the parsed value, or undefined if it is invalid. */
-  parse(given: unknown): T | undefined;
-}
-
-export const NUMBER = String.raw`\d+(?:[.,]\d+)?`;
-export const SPAN = String.raw`${NUMBER} ?(?:us|µs|ms|s|sec|min|m|h)`;
-
-/** A list of one value stands for that value. Other lists and maps have no text. */
-const scalarText = (given: unknown): string =>
-  Array.isArray(given) && given.length === 1 ? scalarText(given[0]) : typeof given === 'object' ? '' : String(given);
-
-/** Returns a scalar in lower case, with single spaces and a decimal point. A comma before three digits is kept, because 1,000 is ambiguous. */
-export const normalise = (given: unknown): string =>
-  scalarText(given)
-    .normalize('NFKC')
-    .replaceAll(/[\s\u00a0\u202f]+/g, ' ')
-    .trim()
-    .toLowerCase()
-    .replaceAll(/(\d),(\d{1,2})(?!\d)/g, '$1.$2');
-
-/** Creates a type whose values match a pattern. JSON Schema patterns are case-sensitive, so the schema accepts only lower case. */
-export function phrase<T>(
-  expected: string,
-  pattern: string,
-  make: (found: readonly string[]) => T | undefined,
-): ValueType<T> {
-  const whole = new RegExp(`^(?:${pattern})$`, 'i');
-  return {
-    expected,
-    schema: { type: ['string', 'number'], pattern: `^(?:${pattern})$` },
-    parse(given) {
-      if (typeof given !== 'string' && typeof given !== 'number') return undefined;
-      const found = whole.exec(normalise(given));
-      return found === null ? undefined : make(found.slice(1));
-    },
-  };
-}
-
-/** Converts text that matches `SPAN` to microseconds. */
-export function span(text: string | undefined): number | undefined {
-  if (text === undefined) return undefined;
-  try {
-    return parseDuration(text.replaceAll(' ', '').replace(/sec$/, 's'), 'duration');
-  } catch {
-    return undefined;
-  }
 }
 
 const positive = (value: number | undefined): number | undefined =>
@@ -210,13 +162,6 @@ export const replicaSet = phrase<ReplicaSet>(
   String.raw`(\d+)(?: ?, ?(async|semi-sync|sync))?`,
   ([n, mode = 'async']) => (Number(n) < 1 ? undefined : { count: Number(n), mode: mode as ReplicaSet['mode'] }),
 );
-
-export interface LatencyTarget {
-  readonly share: number;
-  readonly within: number;
-  /** The length of the windows, if the target applies to each. */
-  readonly window?: number;
-}
 
 export interface BreakerRule {
   readonly failures: number;

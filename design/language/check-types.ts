@@ -9,9 +9,10 @@ import {
   type Check,
   type PlannedDisturbance,
 } from '../../sim/index.ts';
+import { SLOS } from '../../sim/slo/sentence.ts';
 import type { ComponentDesign, Design } from '../core/design.ts';
 import { field, isSet, type Field } from '../core/field.ts';
-import { DEFAULT_SCOPE, scoped, targetsOf } from '../core/scoped-target.ts';
+import { DEFAULT_SCOPE, scoped, targetsOf } from '../../sim/slo/scoped-target.ts';
 import {
   availabilityTarget,
   delayTargets,
@@ -20,7 +21,7 @@ import {
   latencyTargets,
   percentileLimit,
   type RatioTarget,
-} from '../core/slo-targets.ts';
+} from '../../sim/slo/slo-targets.ts';
 import { ABSENT, none, unlimited } from '../core/special-values.ts';
 import { plainName, term } from '../core/terms.ts';
 import { oneOf, within, type LatencyTarget, type ValueType } from '../core/value-types.ts';
@@ -113,12 +114,19 @@ const percentile = (name: string, ...synonyms: readonly string[]): CheckType =>
     onRequests(latency, ...synonyms, ...[name, ...synonyms].map((one) => `${one} latency`)),
   );
 
+export const METRICS = objective(
+  'metrics',
+  SLOS.metrics.target,
+  'A metric of the whole run is within a limit, as with `--slo`. The name of the check is optional: `goodput >= 100/s`.',
+  { hasOneVerdict: true },
+);
+
 export const CHECK_TYPES: readonly CheckType[] = [
   objective(
     'latency',
     latencyTargets,
     'This percentage of requests succeeds in time, counted from when each was due. A failed request counts as late. Separate several percentiles with commas.',
-    onRequests(latency, 'response time'),
+    onRequests(latency, ...SLOS.latency.synonyms),
   ),
   ...['p50', 'p90', 'p95', 'p99'].map((name) => percentile(name)),
   percentile('p999', 'p99.9'),
@@ -126,13 +134,13 @@ export const CHECK_TYPES: readonly CheckType[] = [
     'availability',
     availabilityTarget,
     'At least this percentage of requests succeeds. Rejections, timeouts and connection failures are errors.',
-    onRequests(availability, 'success rate'),
+    onRequests(availability, ...SLOS.availability.synonyms),
   ),
   objective(
     'error rate',
     errorRateTarget,
     'At most this percentage of requests fails. Write 0% to allow no error.',
-    onRequests(errorRate, 'errors', 'error ratio'),
+    onRequests(errorRate, ...SLOS['error rate'].synonyms),
   ),
   objective(
     'recovery',
@@ -166,6 +174,7 @@ export const CHECK_TYPES: readonly CheckType[] = [
     'Each replica applies this percentage of writes in time after their commit. A write that is overdue at the end of the run counts as late.',
     { synonyms: ['replica lag'], implementationFor: replicationLagOf },
   ),
+  METRICS,
   guarantee(
     'writes',
     oneOf(term('never lost', { synonyms: ['durable'] })),
@@ -218,11 +227,13 @@ export const checkTypeOf = (name: string): CheckType => CHECK_TYPES.find(({ key 
 export const implementationOf = (type: ComponentType, check: string): ComponentCheck | undefined =>
   type.checks?.[check] ?? checkTypeOf(check).implementationFor?.(type);
 
+/** Returns whether the scopes of a check are client groups. */
+export const isAboutClients = (check: string): boolean =>
+  check === METRICS.key || checkTypeOf(check).buildForClients !== undefined;
+
 /** Returns whether a check is evaluated for components of a type, provided that they set the field that it may require. */
 export const supportsCheck = (type: ComponentType, check: string): boolean =>
-  checkTypeOf(check).buildForClients === undefined
-    ? implementationOf(type, check) !== undefined
-    : type.clients !== undefined;
+  isAboutClients(check) ? type.clients !== undefined : implementationOf(type, check) !== undefined;
 
 /** Returns whether a check is evaluated for this component. */
 export function isCheckedBy(component: Component, check: string): boolean {

@@ -1,6 +1,6 @@
 /** Parses the value of one field. The file, its variants and parameters all use this module, so they accept the same values. */
 import { fieldLimit, type Field } from '../core/field.ts';
-import { isScoped } from '../core/scoped-target.ts';
+import { isScoped } from '../../sim/slo/scoped-target.ts';
 import { specialValues, takesAnyText } from '../core/special-values.ts';
 import { countBounds } from '../core/uncertainty.ts';
 import { normalise } from '../core/value-types.ts';

@@ -2,7 +2,7 @@
 import { ConfigError } from '../../sim/index.ts';
 import type { ActionDesign, ComponentDesign, Design, FaultDesign, FieldAddress, Values } from '../core/design.ts';
 import { isSet, valueOf } from '../core/field.ts';
-import { isScoped } from '../core/scoped-target.ts';
+import { isScoped } from '../../sim/slo/scoped-target.ts';
 import { didYouMean } from '../core/suggestions.ts';
 import { parseValue } from '../core/yaml-tree.ts';
 import { REPLICAS, REPLICATION_LAG } from '../framework/replication.ts';

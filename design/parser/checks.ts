@@ -1,8 +1,9 @@
 /** Parses the `checks` and `expect` sections. */
 import { isMap, isScalar, isSeq, Pair, Scalar, YAMLMap, type Node } from 'yaml';
+import { isMetricName } from '../../sim/slo/metric-limit.ts';
 import type { CheckDesign } from '../core/design.ts';
-import { mergeTargets } from '../core/scoped-target.ts';
-import { isPercentile } from '../core/slo-targets.ts';
+import { mergeTargets } from '../../sim/slo/scoped-target.ts';
+import { isPercentile } from '../../sim/slo/slo-targets.ts';
 import { findTerm, plainName } from '../core/terms.ts';
 import { keyOf, plainValue } from '../core/yaml-tree.ts';
 import { splitCheckSentence } from '../language/check-sentence.ts';
@@ -17,11 +18,13 @@ export function readChecks(reader: Reader, node: Node | undefined): readonly Che
   const isSentence = isScalar(node) && typeof node.value === 'string';
   const items = isSeq(node) ? (node.items as Node[]) : [node];
   const maps = isSeq(node) || isSentence ? items.flatMap((item) => mapOf(reader, item)) : items;
-  const entries = maps.flatMap((map) =>
-    Object.entries(
-      reader.entries(withPercentilesAsText(reader, map), CHECK_TYPES, [CHECKS.key], ownerOf('promises')).values,
-    ),
-  );
+  const entries = maps
+    .flatMap((map) => withMetricsAsSentences(reader, map))
+    .flatMap((map) =>
+      Object.entries(
+        reader.entries(withPercentilesAsText(reader, map), CHECK_TYPES, [CHECKS.key], ownerOf('promises')).values,
+      ),
+    );
   return [...new Set(entries.map(([name]) => name))].map((name) => {
     const values = entries.filter(([other]) => other === name).map(([, value]) => value);
     return { name, value: values.length === 1 ? values[0] : merged(reader, name, values) };
@@ -58,8 +61,21 @@ function mapOf(reader: Reader, item: Node): readonly Node[] {
     reader.reportAt(item, [CHECKS.key], `expected a map from checks to targets, or checks such as ${examples}`);
     return [];
   }
-  const { name, targets } = sentence;
-  return [mapAt([new Pair(scalarAt(name, item), scalarAt(targets.join(' | '), item))], item)];
+  const { name, written = name, targets } = sentence;
+  return [mapAt([new Pair(scalarAt(written, item), scalarAt(targets.join(' | '), item))], item)];
+}
+
+/** Reads an entry such as `latency.mean: < 50ms` as a sentence. */
+function withMetricsAsSentences(reader: Reader, node: Node): readonly Node[] {
+  const pairs = isMap(node) ? (node.items as Pair[]) : [];
+  const limits = pairs.filter((pair) => isMetricName(keyOf(pair)) && isScalar(pair.value));
+  if (limits.length === 0) return [node];
+  const sentences = limits.flatMap((pair) => {
+    const variants = String(plainValue(pair.value)).split(VARIANT_SEPARATOR);
+    return mapOf(reader, scalarAt(variants.map((one) => `${keyOf(pair)} ${one}`).join(' | '), pair.value as Node));
+  });
+  const others = pairs.filter((pair) => !limits.includes(pair));
+  return [mapAt(others, node), ...sentences];
 }
 
 /** The most combinations that variants inside one map of percentiles may have. */

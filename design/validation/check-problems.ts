@@ -1,6 +1,6 @@
 /** Validates the `checks` and `expect` of a design against its components. */
 import type { CheckDesign, Design } from '../core/design.ts';
-import { DEFAULT_SCOPE, splitScope, targetsOf } from '../core/scoped-target.ts';
+import { DEFAULT_SCOPE, splitScope, targetsOf } from '../../sim/slo/scoped-target.ts';
 import { suggestName } from '../core/suggestions.ts';
 import { namesOf } from '../core/terms.ts';
 import type { Component } from '../framework/component-type.ts';
@@ -13,6 +13,7 @@ import {
   isCheckedBy,
   isOtherScope,
   measuresCalls,
+  METRICS,
 } from '../language/check-types.ts';
 import { COMPONENT_TYPES } from '../language/component-types.ts';
 import { CHECKS, EXPECT } from '../language/top-level.ts';
@@ -44,7 +45,7 @@ function subjectProblems({ name, value }: CheckDesign, validation: Validation): 
   // A check that names workers or callees needs no client group and no queue.
   const needsNothing =
     buildForClients === undefined ? callees !== undefined && scopes.every(isCallee) : !scopes.includes(DEFAULT_SCOPE);
-  const missing = needsNothing ? [] : missingTypes(name, components);
+  const missing = needsNothing || name === METRICS.key ? [] : missingTypes(name, components);
   if (missing.length > 0) {
     const callee = components.findLast(({ type }) => measuresCalls(type, name));
     const other = callee === undefined ? '' : `, or name a scope such as \`for ${callee.name}\``;

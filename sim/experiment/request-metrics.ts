@@ -7,8 +7,14 @@ import { latencyStart } from '../metrics/latency-start.ts';
 import { Histogram, type Summary } from '../metrics/histogram.ts';
 import { loadedInterval } from '../metrics/loaded-interval.ts';
 import type { RunResult } from '../run/result.ts';
+import { STATISTICS } from '../slo/metric-limit.ts';
 
-export const STATISTICS = ['mean', 'p50', 'p90', 'p95', 'p99', 'max'] as const satisfies readonly (keyof Summary)[];
+export { STATISTICS };
+
+/** The parts of a result from which its metrics are computed. */
+export type MeasuredRun = Pick<RunResult, 'operations' | 'neverBegun' | 'metrics'> & {
+  readonly engine: { readonly reached: Micros };
+};
 
 type Metrics = Map<string, number>;
 
@@ -30,7 +36,7 @@ const GROUP_NAMES: Readonly<Record<string, string>> = {
 };
 
 /** Returns the metrics of all user requests, followed by those of each client group. */
-export function requestMetrics(result: RunResult, options: RequestMetricOptions): ReadonlyMap<string, number> {
+export function requestMetrics(result: MeasuredRun, options: RequestMetricOptions): ReadonlyMap<string, number> {
   const { engine, neverBegun = [] } = result;
   const requests = userRequests(result.operations).filter((one) => latencyStart(one) >= options.warmUp);
   const groups = clientGroups(requests);

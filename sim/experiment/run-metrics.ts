@@ -15,8 +15,7 @@ import { checkOptions, type OptionFields } from '../base/options.ts';
 import type { Micros } from '../base/time.ts';
 import { Histogram, type Summary } from '../metrics/histogram.ts';
 import type { MetricsJson } from '../metrics/metrics.ts';
-import type { RunResult } from '../run/result.ts';
-import { requestMetrics, STATISTICS } from './request-metrics.ts';
+import { requestMetrics, STATISTICS, type MeasuredRun } from './request-metrics.ts';
 
 /** The metrics of a run by name, in a fixed order. A metric without data is absent. */
 export type RunMetrics = ReadonlyMap<string, number>;
@@ -37,11 +36,10 @@ export interface RunMetricsOptions {
 
 const RUN_METRICS_OPTIONS: OptionFields<RunMetricsOptions> = { warmUp: true, forObjectives: true };
 
-/** Returns true if the metric is a duration in µs. */
-export const isDuration = (name: string): boolean => /(^|\/)latency\./.test(name);
+export { isDuration } from '../slo/metric-limit.ts';
 
 /** Computes the metrics of a run: success rate, throughput, latency percentiles and all node metrics. */
-export function runMetrics(result: RunResult, options: RunMetricsOptions = {}): RunMetrics {
+export function runMetrics(result: MeasuredRun, options: RunMetricsOptions = {}): RunMetrics {
   checkOptions(options, RUN_METRICS_OPTIONS, 'runMetrics');
   const { warmUp = 0, forObjectives = false } = options;
   const ofRequests = requestMetrics(result, { warmUp, forObjectives });

@@ -3,19 +3,12 @@ import { NEVER, type Micros } from '../base/time.ts';
 import { followRecoveries, type ClientRecovery } from '../check/client-recovery.ts';
 import type { RunView } from '../check/core/check.ts';
 import { foldRequests, type Folded } from '../check/core/request-fold.ts';
-import { unsentRequests } from '../check/core/unsent-requests.ts';
+import { unsentInOutages } from '../check/core/run-measurements.ts';
 import { cachedClientNodeOf } from '../history/client-groups.ts';
 import type { Operation } from '../history/operation.ts';
 import { OperationTallies } from '../metrics/operation-tally.ts';
-import { waitingAt } from '../world/load-backlog.ts';
 import type { World } from '../world/world.ts';
 import type { RunResult } from './result.ts';
-
-/**
- * A response that takes this many of its user's usual request intervals indicates an outage, and not normal variation
- * under load.
- */
-const OUTAGE = 30;
 
 /** The most failed operations that a run keeps when it drops its history. */
 const MAX_FAILURES = 10_000;
@@ -70,14 +63,9 @@ export class HistoryReaders {
   }
 
   get fields(): Pick<RunResult, 'operations' | 'tallies' | 'excerpt' | 'neverBegun'> {
-    const { now, nodes, history } = this.world;
+    const { history } = this.world;
     const operations = history.isDropped ? [] : history.operations;
-    const missing = unsentRequests({
-      operations,
-      waiting: waitingAt(nodes, now),
-      end: now,
-      longest: (every, isOk) => (isOk ? OUTAGE * every : every),
-    });
+    const missing = unsentInOutages(this.world, operations);
     const excerpt = { operations: [...history.excerpt], failuresUntil: this.failuresUntil };
     return {
       operations,

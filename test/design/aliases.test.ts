@@ -94,6 +94,7 @@ const SAMPLES = [
   'after 2 failures for 1s',
   '1 MB/s',
   'p99 < 1s',
+  'goodput > 1',
   '2x for 1s',
   '1Mi',
   { max: 2 },

@@ -219,7 +219,14 @@ describe('objectives', () => {
     expect(parseObjective(text)).toEqual(objective);
   });
 
-  test.each(['latency.p99 < 50ms', 'ok >= often', 'latency.p99 <= 50 bananas', ''])('reject %j', (text) => {
+  test.each([
+    'p99 < 50ms in every 1s',
+    'p50 < 1s, p99 < 2s',
+    'p99 <= 200',
+    'ok >= often',
+    'latency.p99 <= 50 bananas',
+    '',
+  ])('reject %j', (text) => {
     expect(() => parseObjective(text, '--slo')).toThrow(/--slo/);
   });
 

@@ -21,7 +21,7 @@ export const FOLDERS = [
  */
 export const SIM_LAYERS: readonly (readonly string[])[] = [
   ['base'],
-  ['random'],
+  ['random', 'slo'],
   ['trace', 'metrics', 'history'],
   ['kernel'],
   ['world'],
@@ -49,7 +49,7 @@ export const ENTRY_POINTS: readonly string[] = [
 export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   sim: [],
   models: ['sim/index.ts'],
-  design: ['sim/index.ts', 'sim/check/core/slo-windows.ts', 'models/'],
+  design: ['sim/index.ts', 'sim/check/core/slo-windows.ts', 'sim/slo/', 'models/'],
   learn: ['sim/index.ts', 'sim/experiment/estimate.ts', 'design/'],
   compat: ['models/', 'design/'],
   scenarios: ['sim/index.ts', 'models/', 'design/index.ts', 'compat/check-ids.ts'],

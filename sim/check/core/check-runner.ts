@@ -2,6 +2,7 @@
 import { guarded } from '../../base/guarded.ts';
 import type { Micros } from '../../base/time.ts';
 import type { History } from '../../history/history.ts';
+import { measureRun, type RunMeasurements } from './run-measurements.ts';
 import { unsentRequests, type UnsentRequests } from './unsent-requests.ts';
 import { waitingAt } from '../../world/load-backlog.ts';
 import type { NodeRef } from '../../world/actor.ts';
@@ -94,6 +95,10 @@ class WorldView implements RunView {
       end: now,
       longest: () => longest,
     });
+  }
+
+  measurements(): RunMeasurements {
+    return measureRun(this.world);
   }
 
   observe(ref: NodeRef | string, observer: CallObserver): void {

@@ -7,6 +7,7 @@ import type { Metrics } from '../../metrics/metrics.ts';
 import type { NodeRef } from '../../world/actor.ts';
 import type { CallObserver, ResultObserver } from '../../world/call-observer.ts';
 import type { Lifecycle } from '../../world/node.ts';
+import type { RunMeasurements } from './run-measurements.ts';
 import type { Verdict } from './verdict.ts';
 
 /** A check's view of a node. `state` is the live object: do not modify it or keep references into it. */
@@ -57,6 +58,8 @@ export interface RunView {
   readonly cite?: ((operations: readonly Operation[]) => void) | undefined;
   /** What `follow` delivers, if not the requests of users. Messages use it as their noun. */
   readonly measures?: 'calls';
+  /** Returns the node metrics and unsent requests as the result has them. Call it only when the run has ended. */
+  measurements?(): RunMeasurements;
   /** Passes the events of every call to a node to `observer`, except those of control messages such as health checks. */
   observe?(ref: NodeRef | string, observer: CallObserver): void;
   /**

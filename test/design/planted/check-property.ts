@@ -7,8 +7,8 @@ import { PLANNERS } from './check-defects.ts';
 import { recordRun } from './harm-oracles.ts';
 import { RouteBuilder } from './route-builder.ts';
 
-/** `recovery` has a property of its own, because it needs longer runs. */
-const CHECKS = CHECK_TYPES.filter(({ key }) => key !== 'recovery');
+/** `recovery` has a property of its own, because it needs longer runs. metric-limits.test.ts covers `metrics`. */
+const CHECKS = CHECK_TYPES.filter(({ key }) => key !== 'recovery' && key !== 'metrics');
 const CHOICES = fc.array(fc.noBias(fc.nat(2 ** 30)), { minLength: 64, maxLength: 64 });
 
 /** The SLOs on requests share one implementation, so each gets fewer designs. */

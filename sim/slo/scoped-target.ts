@@ -1,6 +1,6 @@
 /** The value of a check that is limited to some client groups, components or endpoints. */
 import { WINDOW, type Combinable } from './slo-targets.ts';
-import type { ValueType } from './value-types.ts';
+import type { Syntax } from './syntax.ts';
 
 /** The target of a check for each scope that it names: a client group, a component, or an endpoint such as `api.search`. */
 export interface ScopedTargets<T = unknown> {
@@ -17,6 +17,10 @@ export const isScoped = (value: unknown): value is ScopedTargets =>
 export const targetsOf = (value: unknown): readonly (readonly [scope: string, target: unknown])[] =>
   isScoped(value) ? Object.entries(value.scopes) : [[DEFAULT_SCOPE, value]];
 
+/** Like `targetsOf`, with one entry for each target of a scope that has several. */
+export const eachTarget = (value: unknown): readonly (readonly [scope: string, target: unknown])[] =>
+  targetsOf(value).flatMap(([scope, all]) => [all].flat().map((target) => [scope, target] as const));
+
 /** Splits a scope into the name of a component and, if it has one, an endpoint. Names contain no dots. */
 export function splitScope(scope: string): { readonly name: string; readonly endpoint?: string } {
   const dot = scope.indexOf('.');
@@ -24,7 +28,7 @@ export function splitScope(scope: string): { readonly name: string; readonly end
 }
 
 /** Joins several values of one check. Returns undefined if a scope has two targets that cannot be combined. */
-export function mergeTargets(target: ValueType, values: readonly unknown[]): unknown {
+export function mergeTargets(target: Syntax, values: readonly unknown[]): unknown {
   const { combine } = target as Partial<Combinable<unknown>>;
   const scopes = new Map<string, unknown>();
   for (const [scope, value] of values.flatMap(targetsOf)) {
@@ -44,7 +48,7 @@ export const SCOPE_SEPARATOR = /\s(?:for|in)\s(?!(?:every|any|each)\s+(?:\d|wind
 const FINAL_WINDOW = new RegExp(`${WINDOW}$`, 'i');
 
 /** Accepts `<target>`, `<target> for <name> and <name>`, a map from names to targets, or a list of those. */
-export function scoped<T>(target: ValueType<T>): ValueType<T | ScopedTargets<T>> {
+export function scoped<T>(target: Syntax<T>): Syntax<T | ScopedTargets<T>> {
   const parseAll = (entries: readonly (readonly [string, unknown])[]): ScopedTargets<T> | undefined => {
     const parsed = entries.map(([name, given]) => [name.trim(), target.parse(given)] as const);
     const isValid = parsed.length > 0 && parsed.every(([name, value]) => name !== '' && value !== undefined);

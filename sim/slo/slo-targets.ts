@@ -1,18 +1,27 @@
 /** The targets of service level objectives, such as `p99 < 200ms`, `99.9%` and `below 1% in every 10s`. */
-import { durationText } from '../../sim/index.ts';
-import { normalise, NUMBER, phrase, SPAN, span, type LatencyTarget, type ValueType } from './value-types.ts';
+import { durationText } from '../base/time.ts';
+import { normalise, NUMBER, phrase, SPAN, span, type Syntax } from './syntax.ts';
 
 /** A target type of which one check can have several values. */
-export interface Combinable<T> extends ValueType<T> {
+export interface Combinable<T> extends Syntax<T> {
   /** Returns the target that requires both, or undefined if they exclude each other. */
   combine(a: T, b: T): T | undefined;
+}
+
+export interface LatencyTarget {
+  readonly share: number;
+  readonly within: number;
+  /** The length of the windows, if the target applies to each. */
+  readonly window?: number;
 }
 
 /** One percentile, or several in ascending order. */
 export type LatencyTargets = LatencyTarget | readonly LatencyTarget[];
 
-const BELOW = '<|below|under|less than';
-const AT_MOST = '<=|≤|at most|within|up to';
+export const ABOVE = '>|above|over|more than';
+export const AT_LEAST = '>=|≥|at least';
+export const BELOW = '<|below|under|less than';
+export const AT_MOST = '<=|≤|at most|within|up to';
 const UPPER_BOUND = `(?:${AT_MOST}|${BELOW})`;
 const PERCENTILE = `p${NUMBER}|median|max`;
 /** The suffix that applies a target to every window. It captures their length. */
@@ -65,7 +74,7 @@ export function percentileName({ share, within, window }: RatioTarget & Partial<
 export const isPercentile = (name: string): boolean => new RegExp(`^(?:${PERCENTILE})$`).test(normalise(name));
 
 /** The target of a check that is named after its percentile, as in `p99: 200ms`. */
-export const percentileLimit = (percentile: string): ValueType<LatencyTargets> =>
+export const percentileLimit = (percentile: string): Syntax<LatencyTargets> =>
   windowed('a duration such as 200ms or `< 200ms`', `(?:${UPPER_BOUND} ?)?(${SPAN})`, ([limit]) =>
     targetOf(percentageOf(percentile), limit),
   );
@@ -130,7 +139,7 @@ function ratioOf(share: number, isExclusive: boolean, trivial: 0 | 1): RatioTarg
 
 export const availabilityTarget = windowed(
   'a percentage above 0, such as 99.9% or `at least 99.9%`',
-  `(?:(?:>=|≥|at least|(>|above|over|more than)) ?)?(${NUMBER}) ?%`,
+  `(?:(?:${AT_LEAST}|(${ABOVE})) ?)?(${NUMBER}) ?%`,
   ([above, amount]) => ratioOf(Number(amount) / 100, above !== undefined, 0),
 );
 

@@ -1,0 +1,46 @@
+/** A limit on any metric of a run, measured as a capacity search measures it. */
+import { durationText, nearest, runMetrics, type Check, type RunView, type Verdict } from '../../sim/index.ts';
+import { isDuration, isRatio, isWithin, objectiveText, type Objective } from '../../sim/slo/metric-limit.ts';
+
+/** Checks that a metric of the whole run is within a limit. It is undecided if the run does not produce the metric. */
+export const metricSlo = (name: string, objective: Objective): Check => ({
+  name,
+  kind: 'slo',
+  promise: objectiveText(objective),
+  begin: (view) => ({ finish: () => ({ check: name, kind: 'slo', ...evaluate(objective, view) }) }),
+});
+
+function evaluate(objective: Objective, view: RunView): Omit<Verdict, 'check' | 'kind'> {
+  const { figure, relation, limit, exclusive } = objective;
+  const measurements = view.measurements?.() ?? { metrics: view.metrics.toJSON() };
+  const run = { ...measurements, operations: view.operations, engine: { reached: view.end } };
+  const metrics = runMetrics(run, { forObjectives: true });
+  const value = metrics.get(figure) ?? NaN;
+  if (Number.isNaN(value)) {
+    const similar = metrics.has(figure) ? undefined : nearest(figure, [...metrics.keys()]);
+    const advice = similar === undefined ? '' : `; did you mean "${similar}"?`;
+    return {
+      status: 'undecided',
+      unjudged: true,
+      message: `not evaluated: the run has no value for "${figure}"${advice}`,
+    };
+  }
+  const unit = isDuration(figure) ? 'us' : isRatio(figure) ? 'ratio' : 'count';
+  const measured = {
+    metric: figure,
+    value,
+    comparison: relation,
+    threshold: limit,
+    unit,
+    ...(exclusive && { exclusive }),
+  } as const;
+  const amount = unit === 'us' ? durationText(Math.round(value)) : Number(value.toFixed(6));
+  const message = `${figure} was ${amount} (required: ${objectiveText(objective)})`;
+  if (isWithin(objective, value)) return { status: 'held', message, measured };
+  return {
+    status: 'violated',
+    message,
+    measured,
+    witness: { sentence: message, at: view.end, operations: [], isFinalState: true },
+  };
+}
