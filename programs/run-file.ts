@@ -64,7 +64,9 @@ class FileThread {
   constructor(path: string, ended: () => void) {
     const code = inBuild('cli/run/file-worker.js');
     if (code === undefined) throw new ConfigError('orrery', undefined, 'a built package: npm run build');
-    this.worker = new Worker(code, { workerData: path, execArgv: [...NODE_FLAGS] });
+    // This is the stack of Node's main thread, as on the command line.
+    const resourceLimits = { stackSizeMb: (984 + 192) / 1_024 };
+    this.worker = new Worker(code, { workerData: path, execArgv: [...NODE_FLAGS], resourceLimits });
     this.worker.unref();
     this.worker.on('message', (answer: FileAnswer) => this.answered(answer));
     const fail = (why: string): void => {

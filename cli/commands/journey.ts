@@ -16,6 +16,7 @@ import type { StepDone, StepTask } from '../experiment/journey-worker.ts';
 import { pageStyle } from '../html/write-reports.ts';
 import { parseParamArguments } from '../args/parse-params.ts';
 import { isYamlFile, readDesign } from '../load/yaml-designs.ts';
+import { STACK } from '../host/run-thread.ts';
 import { disableHelperThreads } from '../host/worker-threads.ts';
 import type { Terminal } from '../host/terminal.ts';
 import type { JourneyArguments } from '../args/journey-options.ts';
@@ -113,7 +114,7 @@ async function measured(
     runtime: 'worker_threads',
     minThreads: threads,
     maxThreads: threads,
-    isolateWorkers: false,
+    resourceLimits: STACK,
   });
   let done = 0;
   try {

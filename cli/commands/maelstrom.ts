@@ -1,13 +1,14 @@
 /** `orrery maelstrom test`: writes Maelstrom's flags as a scenario file, and runs or searches that scenario. */
 import { ConfigError } from '../../sim/index.ts';
 import type { MaelstromArguments } from '../args/maelstrom-options.ts';
-import { requireInteger, seedFrom } from '../args/parse-values.ts';
+import { oneScenario, parseWallTime, requireInteger, seedFrom } from '../args/parse-values.ts';
 import { Exit, ExitCode } from '../host/exit-codes.ts';
 import { ensureNodeFlags } from '../host/node-flags.ts';
 import { checkNodeProgram } from '../maelstrom/node-program.ts';
 import { writeScenarioFile } from '../maelstrom/scenario-file.ts';
 import { testOptionsOf, withFlagName } from '../maelstrom/test-options.ts';
 import { chosenReporters, folderOf } from '../run/reporters.ts';
+import { execute } from '../run/run-threads.ts';
 import type { Call } from './registry.ts';
 
 export async function testMaelstromNode(args: MaelstromArguments, call: Call): Promise<ExitCode> {
@@ -51,7 +52,10 @@ type Seeded = MaelstromArguments & { readonly seed: string };
 const wantsLog = (args: MaelstromArguments): boolean => args.logStderr || args.logNetSend || args.logNetRecv;
 
 async function runOnce(path: string, args: Seeded, call: Call): Promise<ExitCode> {
-  if (wantsLog(args)) await (await import('../maelstrom/print-log.ts')).printLog(path, args, call.terminal);
+  if (wantsLog(args)) {
+    const plan = { ...args, limit: parseWallTime('--timeout', args.timeout) };
+    for (const line of await execute('log', await oneScenario(path), plan)) call.terminal.err(line);
+  }
   const { runScenarios } = await import('./run.ts');
   const { seed, reporter, json, out, jobs, timeout } = args;
   const usual = { pages: 'recorded', watch: false, bundled: false } as const;

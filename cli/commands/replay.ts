@@ -1,21 +1,14 @@
 /** `orrery replay`: reruns a repro and reports whether the run is identical. */
 import { dirname, join, relative, resolve } from 'node:path';
-import { replay } from '../../sim/index.ts';
-import { inOwnTurn } from '../../programs/node/realm/own-turn.ts';
-import type { RunEntry } from '../../reports/formats/entry.ts';
 import { changedUses } from '../load/uses.ts';
 import { printable } from '../../reports/base/markup.ts';
-import { replayCommandFor } from '../load/command-text.ts';
 import { ExitCode } from '../host/exit-codes.ts';
-import { withHostGuard } from '../host/host-guard.ts';
 import { withPageEngine } from '../html/engine.ts';
-import { repeatForPage, writeRunReport } from '../html/write-reports.ts';
 import { readRepro } from '../load/read-repro.ts';
 import { chosenReporters, folderOf, reportAll, reportEntry, type ReporterArguments } from '../run/reporters.ts';
-import { withServiceRequests } from '../run/service-requests.ts';
+import { execute } from '../run/run-threads.ts';
 import { scenarioFrom } from '../load/scenario-source.ts';
 import type { Terminal } from '../host/terminal.ts';
-import { runScenarioWithTimeout } from '../host/timeout.ts';
 import { parseWallTime } from '../args/parse-values.ts';
 import type { PageKind } from '../args/shared-options.ts';
 
@@ -43,19 +36,10 @@ export async function replayFile(args: ReplayArguments, terminal: Terminal): Pro
   terminal.err(
     `seed ${repro.seed} · ${repro.scenario} · ${repro.schedule.length} ${repro.schedule.length === 1 ? 'fault' : 'faults'}`,
   );
-  const { outcome, result } = await inOwnTurn(() =>
-    withHostGuard(() =>
-      runScenarioWithTimeout(limit, one.scenario, (scenario) => replay(scenario, repro), one.scenario.name),
-    ),
-  );
   const pages = folderOf(reporters, args.out);
   const equipped = pages === undefined ? one : await withPageEngine(one);
-  const entry = await inOwnTurn((): RunEntry => {
-    const recorded = pages === undefined ? undefined : repeatForPage(equipped, result, args.pages);
-    const bare = { result: withServiceRequests(result, one.scenario, recorded), replayCommand: replayCommandFor(path) };
-    if (pages === undefined || recorded === undefined) return bare;
-    return { ...bare, page: writeRunReport(pages, equipped, bare, { kind: args.pages, recorded }) };
-  });
+  const { outcome, ...entry } = await execute('replay', equipped, { repro, path, pages, kind: args.pages, limit });
+  const { result } = entry;
   reportEntry(entry, reporters, terminal);
   reportAll(
     [entry],

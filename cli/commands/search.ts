@@ -14,7 +14,6 @@ import { changedParams } from '../load/command-text.ts';
 import { Exit, ExitCode } from '../host/exit-codes.ts';
 import { checkWritable } from '../host/files.ts';
 import type { Fleet } from '../fleet/open-fleet.ts';
-import type { LoadedScenario } from '../load/load-scenario.ts';
 import { parseParamArguments } from '../args/parse-params.ts';
 import { nameOfSearch } from '../html/file-names.ts';
 import { sourceFor } from '../load/scenario-source.ts';
@@ -23,13 +22,13 @@ import { runToEnd } from '../search/interruptible.ts';
 import { deliverSearch, searchExitCode, type Outputs } from '../search/report-search.ts';
 import { withRepros, type SearchFile } from '../search/search-file.ts';
 import type { Code } from '../search/code-digest.ts';
-import { identifyCode } from '../search/identify-code.ts';
+import { identifyCode, poolFor } from '../search/identify-code.ts';
 import { MAX_WARNINGS } from '../search/run-observer.ts';
 import { shareOf, type SearchPlan, type Shard } from '../search/search-plan.ts';
 import { SearchRun, type Observer } from '../search/search-run.ts';
 import { ResultFiles } from '../search/result-files.ts';
 import type { Terminal } from '../host/terminal.ts';
-import { runScenarioWithTimeout } from '../host/timeout.ts';
+import { SearchPool } from '../search/search-pool.ts';
 import { rejectOrderOptions } from '../args/parse-order.ts';
 import type { SearchArguments } from '../args/search-options.ts';
 import { searchEventOrders } from './search-orders.ts';
@@ -46,15 +45,33 @@ import { printScenarioWarnings } from '../experiment/scenario-warnings.ts';
 const DEFAULT_SCHEDULES = 1_000;
 
 /** `reporters` replaces the output that `json` selects. */
-export async function searchScenario(
-  args: SearchArguments & Pick<Outputs, 'reporters'>,
-  terminal: Terminal,
-): Promise<ExitCode> {
+type Arguments = SearchArguments & Pick<Outputs, 'reporters'>;
+
+export async function searchScenario(args: Arguments, terminal: Terminal): Promise<ExitCode> {
   if (args.order !== undefined && args.fleet)
     throw new Exit(ExitCode.usage, '--fleet cannot be combined with --order: an order search runs on one machine');
   if (args.order !== undefined) return searchEventOrders(args, args.order, terminal);
   rejectOrderOptions(args);
-  const local = planOf(args, await oneScenario(args.scenario));
+  const one = await oneScenario(args.scenario);
+  const params = readParams(one.scenario.params, parseParamArguments(args.param ?? []));
+  const limit = parseWallTime('--timeout', args.timeout);
+  const first = poolFor(one, params);
+  try {
+    // Planning builds the user's world on this thread, which has no watchdog.
+    if (one.bundle !== undefined) await first.build(limit);
+    if (args.fleet) await first.end();
+    const plan = planOf(args, { one, params, limit });
+    return await searchFaults(
+      { ...plan, workersFor: (setting) => new SearchPool(setting, plan.jobs, first) },
+      args,
+      terminal,
+    );
+  } finally {
+    await first.end();
+  }
+}
+
+async function searchFaults(local: SearchPlan, args: Arguments, terminal: Terminal): Promise<ExitCode> {
   checkWritable(args.out, '--out');
   terminal.err(openingLine(local, args.fleet));
   printScenarioWarnings(local.one.scenario, [local.params], terminal);
@@ -62,7 +79,7 @@ export async function searchScenario(
   const code = args.fleet || local.shard.of > 1 ? await identifyCode(local.one, local, local.limit) : undefined;
   const fleet =
     args.fleet && code ? await fleetFor({ ...local, code }, `${path}.fleet`, args.jobs, terminal) : undefined;
-  const plan = { ...local, code, workersFor: fleet?.workersFor };
+  const plan = { ...local, code, workersFor: fleet?.workersFor ?? local.workersFor };
   const files = new ResultFiles(`${path}.search.json`, plan.one);
   const { name } = plan.one.scenario;
   const observer: Observer = {
@@ -152,25 +169,18 @@ async function searchThrough(
   }
 }
 
-function planOf(args: SearchArguments, one: LoadedScenario): SearchPlan {
+function planOf(
+  args: SearchArguments,
+  { one, params, limit }: Pick<SearchPlan, 'one' | 'params' | 'limit'>,
+): SearchPlan {
   const { seed, time } = args;
   const schedules = schedulesFrom(args);
   const shard = shardOf(args.shard);
-  const params = readParams(one.scenario.params, parseParamArguments(args.param ?? []));
-  const limit = parseWallTime('--timeout', args.timeout);
-  // This is the first call that builds the scenario's world, so it needs the timeout. If it terminates once, it always
-  // does.
-  const claimed = runScenarioWithTimeout(
-    limit,
-    one.scenario,
-    (scenario) => nemesisOf(scenario, params).profiles,
-    one.scenario.name,
-  );
   return {
     one,
     seed: seedFrom(seed),
     params,
-    profiles: profilesOf(one.scenario, claimed, args.profile),
+    profiles: profilesOf(one.scenario, nemesisOf(one.scenario, params).profiles, args.profile),
     strategy: args.strategy ?? 'alternate',
     schedules,
     shard,

@@ -5,6 +5,7 @@ import type { InjectedFault, FaultImpact, BaselineRun } from '../../sim/index.ts
 import { Exit, ExitCode } from '../host/exit-codes.ts';
 import { inPackage } from '../host/package-paths.ts';
 import type { LoadedScenario } from '../load/load-scenario.ts';
+import { STACK } from '../host/run-thread.ts';
 import { disableHelperThreads } from '../host/worker-threads.ts';
 import type { FaultResult, WeakPointsSetting } from './weak-points-worker.ts';
 
@@ -22,7 +23,7 @@ export class WeakPointsPool {
       runtime: 'worker_threads',
       minThreads: threads,
       maxThreads: threads,
-      isolateWorkers: false,
+      resourceLimits: STACK,
       workerData,
     });
   }

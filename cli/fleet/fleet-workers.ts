@@ -15,7 +15,7 @@ import {
   type Schedules,
   type SearchSetting,
 } from '../search/search-task.ts';
-import { LostWorker, type TimeoutSource } from '../search/watchdog.ts';
+import { LostWorker, type TimeoutSource } from '../host/watchdog.ts';
 import type { Workers } from '../search/workers.ts';
 import type { Announcer } from './announcer.ts';
 import { CodeVerifier } from './code-verifier.ts';

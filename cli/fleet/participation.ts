@@ -3,7 +3,7 @@ import type { Worker } from 'bullmq';
 import { Exit } from '../host/exit-codes.ts';
 import { SearchPool } from '../search/search-pool.ts';
 import type { SearchSetting } from '../search/search-task.ts';
-import { LostWorker } from '../search/watchdog.ts';
+import { LostWorker } from '../host/watchdog.ts';
 import type { Broker, JobPayload } from './broker.ts';
 import {
   HANDED_BACK,

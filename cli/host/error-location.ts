@@ -6,21 +6,20 @@ import { inPackage } from './package-paths.ts';
 const OWN = inPackage('dist');
 
 /** Returns the location, such as `mine.ts:12`, of the first stack frame outside Orrery and Node, if there is one. */
-function placeOf(error: unknown, base: string): string | undefined {
-  const cause = error instanceof Error ? (error.cause ?? error) : error;
-  if (!(cause instanceof Error) || cause.stack === undefined) return undefined;
-  for (const line of cause.stack.split('\n').slice(1)) {
+export function placeIn(stack: string, base: string, { packages = false } = {}): string | undefined {
+  for (const line of stack.split('\n').slice(1)) {
     const frame = /\(?((?:file:\/\/)?\/[^()]*?):(\d+):\d+\)?$/.exec(line.trim());
-    if (frame === null) continue;
+    if (frame === null || /[ (]node:/.test(line)) continue;
     const [, place = '', row = ''] = frame;
     const path = place.startsWith('file:') ? fileURLToPath(place) : place;
-    if (!path.startsWith(OWN) && !path.includes('/node_modules/')) return `${relative(base, path)}:${row}`;
+    if (!path.startsWith(OWN) && (packages || !path.includes('/node_modules/')))
+      return `${relative(base, path)}:${row}`;
   }
   return undefined;
 }
 
 /** Returns the error's message, prefixed with its location in the user's code, relative to the folder `base`. */
 export function messageOf(error: Error, base = '.'): string {
-  const place = error.cause === undefined ? undefined : placeOf(error, base);
+  const place = error.cause instanceof Error ? placeIn(error.cause.stack ?? '', base) : undefined;
   return place === undefined ? error.message : `${place}: ${error.message}`;
 }

@@ -43,23 +43,23 @@ export async function withoutExit<T>(load: () => Promise<T>): Promise<T> {
   }
 }
 
-/** Runs `work` and captures the first unhandled promise rejection, which would otherwise end the process. */
-export async function catchUnhandledRejections<T>(
-  work: () => T,
-): Promise<{ readonly result: T; readonly stray?: SimulationError }> {
+/** Runs `work` and throws the first unhandled promise rejection, which would otherwise end the process. */
+export async function rejectUnhandled<T>(work: () => T): Promise<T> {
   let stray: SimulationError | undefined;
   const keep = (cause: unknown): void => {
     const what = cause instanceof Error ? `${cause.name}: ${cause.message}` : String(cause);
     stray ??= new SimulationError('exception', `unhandled promise rejection: ${what}`, { cause });
   };
   process.on('unhandledRejection', keep);
+  let result: T;
   try {
-    const result = work();
-    await new Promise((done) => setImmediate(done));
-    return stray === undefined ? { result } : { result, stray };
+    result = work();
   } finally {
+    await new Promise((done) => setImmediate(done));
     process.off('unhandledRejection', keep);
   }
+  if (stray !== undefined) throw stray;
+  return result;
 }
 
 /** Assigns the functions instead of redefining them, because simulated machines turn the timers into accessors. */

@@ -2,11 +2,29 @@
  * Scenarios that use orrery/programs need certain Node flags. When such a scenario is loaded, the command restarts
  * itself with those flags, so users do not have to pass them.
  */
+import { Worker } from 'node:worker_threads';
+import { inspector } from './run-thread.ts';
 
 let restarts = false;
 
+const FORWARDED: readonly NodeJS.Signals[] = ['SIGINT', 'SIGTERM', 'SIGHUP'];
+const PARENT = 'ORRERY_PARENT_PID';
+
+/**
+ * Ends a restarted process when its parent has been killed. This runs on its own thread, because a simulation can
+ * block the main one. On Windows the system ends the child.
+ */
+const PARENT_GUARD = `setInterval(() => {
+  if (String(process.ppid) !== process.env.parent) process.kill(process.pid, 'SIGKILL');
+}, 250)`;
+
 /** Enables restarts. Only the `orrery` executable does this; a program that calls `main` is never restarted. */
-export const restartWhenNeeded = (): void => void (restarts = true);
+export function restartWhenNeeded(): void {
+  restarts = true;
+  const parent = process.env[PARENT];
+  delete process.env[PARENT];
+  if (parent !== undefined) new Worker(PARENT_GUARD, { eval: true, execArgv: [], env: { parent } }).unref();
+}
 
 const NOTICES = 'ORRERY_PRINTED_NOTICES';
 const notices: string[] = [];
@@ -31,17 +49,22 @@ export async function ensureNodeFlags(): Promise<void> {
   const { hasInternals, NODE_FLAGS } = await import('../../programs/node/realm/internals.ts');
   if (hasInternals()) return;
   const { spawn } = await import('node:child_process');
-  const args = [...process.execArgv, ...NODE_FLAGS, ...process.argv.slice(1)];
-  const child = spawn(process.execPath, args, {
+  const { constants } = await import('node:os');
+  // The child takes over the debugger's address, even if its port was chosen at random.
+  const url = inspector()?.url();
+  const inspect = url === undefined ? [] : [`--inspect=${new URL(url).host}`];
+  if (url !== undefined) inspector()?.close();
+  const child = spawn(process.execPath, [...process.execArgv, ...inspect, ...NODE_FLAGS, ...process.argv.slice(1)], {
     stdio: 'inherit',
-    env: { ...process.env, [NOTICES]: notices.join('\n') },
+    env: { ...process.env, [NOTICES]: notices.join('\n'), [PARENT]: String(process.pid) },
   });
-  // Ctrl-C reaches both processes. The child handles it and reports its partial results.
-  process.on('SIGINT', () => undefined);
-  for (const signal of ['SIGTERM', 'SIGHUP'] as const) process.on(signal, () => child.kill(signal));
-  const code = await new Promise<number>((resolve, reject) => {
-    child.on('error', reject);
-    child.on('exit', (own, signal) => resolve(own ?? (signal === 'SIGINT' ? 130 : 143)));
+  // On Windows the console signals both processes, and `kill` would end the child before it has saved its results.
+  for (const signal of FORWARDED) process.on(signal, () => process.platform === 'win32' || child.kill(signal));
+  const end = await new Promise<number | NodeJS.Signals>((resolve, reject) => {
+    child.on('error', reject).on('exit', (code, signal) => resolve(signal ?? code ?? 1));
   });
-  process.exit(code);
+  if (typeof end === 'number') process.exit(end);
+  const cause = FORWARDED.includes(end) ? '' : '; it may have run out of memory';
+  if (end !== 'SIGINT') process.stderr.write(`orrery: the simulation’s process was ended by ${end}${cause}\n`);
+  process.exit(128 + constants.signals[end]);
 }

@@ -1,30 +1,74 @@
-/** Follows the progress of a run for its wall-clock timeout. */
-import { activityListeners, type ActivityListener } from '../../programs/os/base/activity.ts';
-import { World } from '../../sim/index.ts';
+/** The worker's side of a WatchedThread: it serves tasks, and tells the watchdog what their runs are doing. */
+import { parentPort, type TransferListItem } from 'node:worker_threads';
+import { exemptWith } from '../../programs/wasi/go/untimed.ts';
+import { activityListeners, type ActivityListener, type RunningProgram } from '../../programs/os/base/activity.ts';
+import { World, type Scenario } from '../../sim/index.ts';
+import { instantText } from '../../sim/base/time.ts';
+import { EventKind } from '../../sim/world/event-kind.ts';
+import { SAMPLE, type Sample } from './thread-location.ts';
+import { Heartbeat } from './watchdog.ts';
 
-/** A program that stays in one callback for this many milliseconds never yields. Loading modules can take many seconds. */
-export const NEVER_YIELDS_MS = 30_000;
+let pulse: Heartbeat;
+let world: World | undefined;
+let program: RunningProgram | undefined;
 
-const { start, dispatch } = World.prototype;
-
-type FollowedWorld = World & { readonly listener: ActivityListener };
-
-/** All worlds share these functions, so that V8 can inline them in the engine's loop. */
-const FOLLOWED = {
-  start(this: FollowedWorld): void {
-    this.listener.begins('handler');
-    start.call(this);
-    this.listener.begins('simulator');
-  },
-  dispatch(this: FollowedWorld): void {
-    this.listener.begins('handler');
-    dispatch.call(this);
-    this.listener.begins('simulator');
+const listener: ActivityListener = {
+  begins(activity, running) {
+    program = running;
+    pulse.begins(activity);
   },
 };
 
-/** Notifies `listener` before and after the boot and each event of a world, and whenever one of its machines runs. */
-export function followActivity(world: World, listener: ActivityListener): void {
-  activityListeners.set(world, listener);
-  Object.assign(world, FOLLOWED, { listener });
+const { start, dispatch } = World.prototype;
+
+/** All worlds share these functions, so that V8 can inline them in the engine's loop. */
+const FOLLOWED = {
+  start(this: World): void {
+    listener.begins('handler');
+    start.call(this);
+    listener.begins('simulator');
+  },
+  dispatch(this: World): void {
+    listener.begins('handler');
+    dispatch.call(this);
+    listener.begins('simulator');
+  },
+};
+
+/** Returns a scenario whose runs report their activity. Each run has its own timeout. */
+export const watched = (scenario: Scenario): Scenario => ({
+  ...scenario,
+  build(context) {
+    world = Object.assign(context.world as World, FOLLOWED);
+    activityListeners.set(world, listener);
+    pulse.beat();
+    listener.begins('handler');
+    return scenario.build(context);
+  },
+});
+
+const { prepareStackTrace } = Error;
+
+/** The inspector calls this on top of the code that is executing, just before the thread is terminated. */
+function sample(): Sample {
+  Object.assign(Error, { prepareStackTrace, stackTraceLimit: 200 });
+  const { stack = '' } = new Error('sample');
+  if (world?.running !== true) return { stack };
+  const { queue, nodes, booting, now } = world;
+  const node = booting ?? (pulse.activity === 0 || queue.kind === EventKind.control ? undefined : nodes[queue.node]);
+  return { stack: program?.sourceStack(stack) ?? stack, node: program?.name ?? node?.id, at: instantText(now) };
+}
+
+/** Answers each task with the result of `work`. The buffers that it adds to `transfer` are moved instead of copied. */
+export function serve<T>(work: (task: T, pulse: Heartbeat, transfer: TransferListItem[]) => Promise<unknown>): void {
+  Object.defineProperty(globalThis, Symbol.for(SAMPLE), { value: sample });
+  exemptWith((slow) => pulse.paused(slow));
+  parentPort?.on('message', ({ task, buffer }: { task: T; buffer: SharedArrayBuffer }) => {
+    pulse ??= new Heartbeat(buffer);
+    world = undefined;
+    const transfer: TransferListItem[] = [];
+    work(task, pulse, transfer)
+      .then((result) => parentPort?.postMessage({ result }, transfer))
+      .catch((error: unknown) => parentPort?.postMessage({ error: (error as Error | null)?.stack ?? String(error) }));
+  });
 }

@@ -1,7 +1,8 @@
 /**
- * Creates the worker threads of `orrery run`. The first one can start before the command line is parsed, so that it
+ * Creates the worker threads that execute runs. The first one can start before the command line is parsed, so that it
  * loads the simulator while the main thread does.
  */
+import type * as Inspector from 'node:inspector';
 import { pathToFileURL } from 'node:url';
 import { Worker, type WorkerOptions } from 'node:worker_threads';
 import { inPackage } from './package-paths.ts';
@@ -16,12 +17,25 @@ export const FOR_DESIGN = 'design';
  */
 const YOUNG_GENERATION = 12;
 
-const start = (entry: string, options: WorkerOptions = {}): Worker =>
-  new Worker(pathToFileURL(inPackage(`dist/cli/${entry}.js`)), options);
+/** Gives a worker the stack of Node's main thread, 984 KB, so that recursion has one limit. Node reserves 192 KB more. */
+export const STACK = { stackSizeMb: (984 + 192) / 1_024 };
+
+/** Node can be built without its inspector. */
+export const inspector = (): typeof Inspector | undefined =>
+  process.features.inspector ? process.getBuiltinModule('node:inspector') : undefined;
+
+/** Whether a debugger can attach to this process. */
+export const isDebugged = (): boolean => inspector()?.url() !== undefined;
+
+export const startThread = (entry: string, options: WorkerOptions = {}): Worker =>
+  new Worker(pathToFileURL(inPackage(`dist/cli/${entry}.js`)), { resourceLimits: STACK, ...options });
 
 /** Starts the thread for a YAML design. */
 export const startDesignThread = (): Worker =>
-  start('run/run-worker', { workerData: FOR_DESIGN, resourceLimits: { maxYoungGenerationSizeMb: YOUNG_GENERATION } });
+  startThread('run/run-worker', {
+    workerData: FOR_DESIGN,
+    resourceLimits: { ...STACK, maxYoungGenerationSizeMb: YOUNG_GENERATION },
+  });
 
 let early: Worker | undefined;
 
@@ -35,7 +49,7 @@ export function keepThread(thread: Worker): void {
 export function runThread(): Worker {
   // The early thread changes the flags itself. Changing them while it loads would invalidate its code caches.
   if (early === undefined) disableHelperThreads();
-  const worker = early ?? start('run/run-worker');
+  const worker = early ?? startThread('run/run-worker');
   early = undefined;
   return worker;
 }

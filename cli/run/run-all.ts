@@ -2,9 +2,9 @@
 import type { ReportEntry } from '../../reports/index.ts';
 import { optimiseLightly } from '../host/v8-settings.ts';
 import type { LoadedScenario } from '../load/load-scenario.ts';
-import { runForEntry, catchScenarioErrors, type RunPlan, type Write } from './run-one.ts';
-import type { RunTask } from './run-task.ts';
-import type { ThreadResult } from './run-threads.ts';
+import { runForEntry, brokenEntry, type RunPlan, type Write } from './run-one.ts';
+import { resultsInOrder, type Threads } from './run-threads.ts';
+import { isDebugged } from '../host/run-thread.ts';
 import { mainModels } from '../load/single-scenario.ts';
 
 /** The time to start threads, in milliseconds. WITH_PAGE is the minimum time of a scenario with an HTML report. */
@@ -12,6 +12,8 @@ const STARTING = 400;
 const WITH_PAGE = 200;
 /** From this many scenarios on, fully reoptimising the code for each one costs more time than it saves. */
 const MANY = 20;
+/** A timeout that no bundled scenario reaches unless its parameters or faults are changed, in milliseconds. */
+const AMPLE = 600_000;
 
 export interface Jobs {
   /** The maximum number of threads. */
@@ -41,46 +43,35 @@ export async function* runAll(
     const usual = done > 0 ? spent / done : plan.pages === undefined ? 0 : WITH_PAGE;
     return asked || (loaded.length - done) * usual > STARTING;
   };
-  // User code always runs in a thread, so that running out of memory or looping forever ends only that thread.
-  const isOwn = loaded.some(({ bundle }) => bundle !== undefined);
-  while (!isOwn && done < loaded.length && (most === 1 || loaded.length - done === 1 || !threadsPay())) {
+  // Only runs that are known to end need no watchdog, and so no thread.
+  const isChanged = plan.faults !== undefined || Object.keys(plan.params).length > 0;
+  const isSafe = !isChanged && plan.limit >= AMPLE && loaded.every(({ bundle }) => bundle === undefined);
+  const staysHere = (): boolean => isSafe && (most === 1 || loaded.length - done === 1 || !threadsPay());
+  while (done < loaded.length && (staysHere() || isDebugged())) {
     const entry = await runForEntry(await ready(done++), plan, write);
     spent += entry.elapsedMs ?? 0;
     yield entry;
   }
   const first = done;
-  const taskOf = async (i: number): Promise<RunTask> => taskFor(await ready(first + i), loaded);
-  if (first === loaded.length) return;
-  const { resultsInOrder } = await import('./run-threads.ts');
+  const scenarioAt: Threads['scenarioAt'] = async (i) => {
+    const one = await ready(first + i);
+    const alike = loaded.filter(({ bundle, scenario }) => bundle === one.bundle && scenario.name === one.scenario.name);
+    return { one, nth: alike.findIndex(({ scenario }) => scenario === one.scenario) };
+  };
   process.on('SIGINT', interrupt);
   try {
-    for await (const answer of resultsInOrder({ count: most, kins: loaded.slice(first).map(kinOf), plan, taskOf }))
-      yield await entryFrom(answer, await ready(done++), plan, write);
+    for await (const deliver of resultsInOrder({
+      count: most,
+      kins: loaded.slice(first).map(kinOf),
+      plan,
+      scenarioAt,
+    })) {
+      const one = loaded[done++] as LoadedScenario;
+      yield await deliver(write).catch((error: unknown) => brokenEntry(one, plan, error));
+    }
   } finally {
     process.off('SIGINT', interrupt);
   }
 }
 
 const kinOf = ({ file, scenario }: LoadedScenario): string => file ?? mainModels(scenario.name) ?? scenario.name;
-
-function taskFor(one: LoadedScenario, loaded: readonly LoadedScenario[]): RunTask {
-  const { scenario, bundle, given, pageScript } = one;
-  const alike = loaded.filter((other) => other.bundle === bundle && other.scenario.name === scenario.name);
-  return {
-    name: scenario.name,
-    nth: alike.findIndex((other) => other.scenario === scenario),
-    ...(bundle === undefined || given === undefined ? {} : { source: { bundle, given } }),
-    ...(pageScript === undefined ? {} : { pageScript }),
-  };
-}
-
-/** Prints the output and writes the files that the thread has captured. */
-async function entryFrom(answer: ThreadResult, one: LoadedScenario, plan: RunPlan, write: Write): Promise<ReportEntry> {
-  if (answer === undefined) return runForEntry(one, plan, write);
-  return catchScenarioErrors(one, plan, () => {
-    if (answer instanceof Error) throw answer;
-    for (const [stream, text] of answer.printed) process[stream].write(text);
-    for (const [path, text] of answer.files) write(path, text);
-    return answer.entry;
-  });
-}

@@ -1,13 +1,15 @@
-/** Runs one scenario of `orrery run`, and writes its repro and HTML report. */
+/** Runs or replays one scenario, and writes its repro and HTML report. */
 import { join } from 'node:path';
 // The global would load this module after V8's flags have changed, and so without its precompiled code.
 import { performance } from 'node:perf_hooks';
 import {
   ConfigError,
+  replay,
   reproOf,
   run,
   SimulationError,
   type Fault,
+  type Repro,
   type RunOptions,
   type RunResult,
 } from '../../sim/index.ts';
@@ -23,8 +25,8 @@ import { commandFor, replayCommandFor } from '../load/command-text.ts';
 import type { PageKind } from '../args/shared-options.ts';
 import { messageOf } from '../host/error-location.ts';
 import type { writeAtomically } from '../host/files.ts';
-import { withHostGuard, catchUnhandledRejections } from '../host/host-guard.ts';
-import { runScenarioWithTimeout, SlowRun } from '../host/timeout.ts';
+import { withHostGuard, rejectUnhandled } from '../host/host-guard.ts';
+import { Exit, ExitCode } from '../host/exit-codes.ts';
 import type { LoadedScenario } from '../load/load-scenario.ts';
 import type * as Pages from '../html/write-reports.ts';
 import { nameOfRun } from '../html/file-names.ts';
@@ -40,7 +42,7 @@ export interface RunPlan {
   readonly pages: string | undefined;
   readonly kind: PageKind;
   readonly out: string;
-  /** The wall-clock timeout of one run including its report, in milliseconds. */
+  /** The wall-clock timeout of one run, in milliseconds. */
   readonly limit: number;
   /**
    * Whether there is one scenario and only list output. If so, an error is thrown instead of being returned as an
@@ -115,38 +117,37 @@ export async function runForEntry(one: LoadedScenario, plan: RunPlan, write: Wri
     plan.pages === undefined ? undefined : { ...(await import('../html/write-reports.ts')), folder: plan.pages };
   if (plan.lone) limitHeapGrowth();
   const began = performance.now();
-  const { result, stray } = await inOwnTurn(() =>
-    catchUnhandledRejections(() =>
-      catchScenarioErrors(one, plan, () =>
-        withHostGuard(() =>
-          runScenarioWithTimeout(plan.limit, one.scenario, (scenario) =>
-            runOne({ ...one, scenario }, plan, write, pages),
-          ),
-        ),
-      ),
-    ),
-  );
-  const entry = catchScenarioErrors(one, plan, () => {
-    if (stray !== undefined) throw stray;
-    return result;
-  });
+  const entry = await inOwnTurn(() =>
+    rejectUnhandled(() => withHostGuard(() => runOne(one, plan, write, pages))),
+  ).catch((error: unknown) => brokenEntry(one, plan, error));
   return { ...(plan.isBrief ? abridged(entry) : entry), elapsedMs: performance.now() - began };
 }
 
-/** Returns the result of `work`, or an entry that describes its error. */
-export function catchScenarioErrors(one: LoadedScenario, plan: RunPlan, work: () => ReportEntry): ReportEntry {
-  try {
-    return work();
-  } catch (error) {
-    const isSlow = error instanceof SlowRun;
-    if (plan.lone || !(isSlow || error instanceof ConfigError || error instanceof SimulationError)) throw error;
-    const replayCommand = commandOf(one, plan);
-    return {
-      scenario: one.scenario.name,
-      seed: seedOf(one, plan),
-      error: messageOf(error),
-      replayCommand,
-      ...(isSlow && { isSlow }),
-    };
-  }
+/** Returns the entry for a scenario's error, or throws the error if it ends the command. */
+export function brokenEntry(one: LoadedScenario, plan: RunPlan, error: unknown): ReportEntry {
+  if (plan.lone || !(error instanceof Exit || error instanceof ConfigError || error instanceof SimulationError))
+    throw error;
+  return {
+    scenario: one.scenario.name,
+    seed: seedOf(one, plan),
+    error: messageOf(error),
+    replayCommand: commandOf(one, plan),
+    ...(error instanceof Exit && error.code === ExitCode.undecided && { isSlow: true }),
+  };
+}
+
+/** Replays the repro that was read from `path`. */
+export async function replayForEntry(
+  one: LoadedScenario,
+  { repro, path, pages, kind }: Pick<RunPlan, 'pages' | 'kind'> & { readonly repro: Repro; readonly path: string },
+  write: Write,
+): Promise<RunEntry & { readonly outcome: string }> {
+  const html = pages === undefined ? undefined : await import('../html/write-reports.ts');
+  const { outcome, result } = await inOwnTurn(() => withHostGuard(() => replay(one.scenario, repro)));
+  return inOwnTurn(() => {
+    const recorded = html?.repeatForPage(one, result, kind);
+    const bare = { result: withServiceRequests(result, one.scenario, recorded), replayCommand: replayCommandFor(path) };
+    const page = recorded && html?.writeRunReport(pages as string, one, bare, { kind, recorded, write });
+    return { ...bare, outcome, ...(page !== undefined && { page }) };
+  });
 }

@@ -1,33 +1,37 @@
-/**
- * The messages between the main thread of `orrery run` and its workers. They are plain data, so that they can cross
- * threads.
- */
-import type { ReportEntry } from '../../reports/index.ts';
+/** The jobs of a run thread, and its messages. Plans and results are plain data, so that they can cross threads. */
+import type { LoadedScenario } from '../load/load-scenario.ts';
+import { logLines } from './log-lines.ts';
+import { replayForEntry, runForEntry, type Write } from './run-one.ts';
 
-export interface RunTask {
+const JOBS = { run: runForEntry, replay: replayForEntry, log: logLines };
+
+export type Job = keyof typeof JOBS;
+/** `limit` is the wall-clock timeout of one run, in milliseconds. */
+export type PlanOf<J extends Job> = Parameters<(typeof JOBS)[J]>[1] & { readonly limit: number };
+export type ResultOf<J extends Job> = Awaited<ReturnType<(typeof JOBS)[J]>>;
+
+/** Does a job on the current thread. */
+export const perform = <J extends Job>(
+  job: J,
+  one: LoadedScenario,
+  plan: PlanOf<J>,
+  write: Write,
+): Promise<ResultOf<J>> => JOBS[job](one, plan as never, write) as Promise<ResultOf<J>>;
+
+export interface RunTask extends Pick<LoadedScenario, 'bundle' | 'given' | 'pageScript'> {
+  readonly job: Job;
+  readonly plan: PlanOf<Job>;
   /** The name of the scenario. `nth` counts the earlier scenarios with that name in the user's file. */
   readonly name: string;
   readonly nth: number;
-  /** The bundle of the user's file and its path as typed. It is absent for a bundled scenario. */
-  readonly source?: { readonly bundle: string; readonly given: string };
-  /** The script for its HTML report. */
-  readonly pageScript?: string;
 }
 
 export interface RunResponse {
-  readonly entry: ReportEntry;
+  readonly result?: unknown;
+  /** The simulation error that ended the job. Its message has the location in the user's code. */
+  readonly error?: { readonly rule: string; readonly message: string };
   /** The files to write, in order. Their contents are bytes, which transfer between threads without a copy. */
   readonly files: readonly (readonly [path: string, parts: readonly Uint8Array[]])[];
   /** The output that the scenario's code printed. */
   readonly printed: readonly (readonly [stream: 'stdout' | 'stderr', text: string])[];
 }
-
-/** An error that ends the run and the command. */
-export interface RunBroken {
-  readonly rule: string;
-  /** The message, with its location in the user's code. */
-  readonly message: string;
-}
-
-/** A worker sends this once, when it is ready for tasks. */
-export const READY = 'ready';

@@ -1,100 +1,83 @@
-/** Runs scenarios on worker threads. */
-import type { Worker } from 'node:worker_threads';
+/** Runs the jobs of `run` and `replay` on watched threads. */
 import { SimulationError } from '../../sim/index.ts';
-import { runThread } from '../host/run-thread.ts';
-import type { RunPlan } from './run-one.ts';
-import { READY, type RunResponse, type RunBroken, type RunTask } from './run-task.ts';
+import { writeAtomically } from '../host/files.ts';
+import { isDebugged, runThread } from '../host/run-thread.ts';
 import { TaskQueue } from '../host/task-queue.ts';
+import { LostWorker } from '../host/watchdog.ts';
+import { WatchedThread } from '../host/watched-thread.ts';
+import type { LoadedScenario } from '../load/load-scenario.ts';
+import type { Write } from './run-one.ts';
+import { perform, type Job, type PlanOf, type ResultOf, type RunResponse, type RunTask } from './run-task.ts';
 
-/**
- * An error means that the scenario failed or crashed the thread. Undefined means that the main thread must run the
- * scenario itself.
- */
-export type ThreadResult = RunResponse | SimulationError | undefined;
+/** Prints a job's output, writes its files, and returns its result or throws its error. */
+export type Delivery<J extends Job> = (write: Write) => Promise<ResultOf<J>>;
 
-class Thread {
-  readonly #worker: Worker;
-  #ready = false;
-  #dead = false;
-  #tell: (answer: ThreadResult) => void = () => undefined;
+/** A thread that is replaced when a run has ended it. */
+class Lane {
+  #thread = new WatchedThread(runThread());
 
-  constructor(plan: RunPlan) {
-    this.#worker = runThread();
-    this.#worker.postMessage(plan);
-    this.#worker.on('message', (message: RunResponse | RunBroken | typeof READY | undefined) => {
-      if (message === READY) this.#ready = true;
-      else
-        this.#tell(
-          message !== undefined && 'rule' in message ? new SimulationError(message.rule, message.message) : message,
-        );
-    });
-    this.#worker.on('error', ({ message }: Error) => this.#die(message));
-    this.#worker.on('exit', (code) => this.#die(`exit code ${code}`));
+  async run<J extends Job>(job: J, one: LoadedScenario, plan: PlanOf<J>, nth = 0): Promise<Delivery<J>> {
+    if (this.#thread.isDead) this.#thread = new WatchedThread(runThread());
+    const { scenario, ...source } = one;
+    const task: RunTask = { ...source, job, plan, name: scenario.name, nth };
+    try {
+      const { result, error, files, printed } = await this.#thread.run<RunResponse>(task, () => plan.limit);
+      return async (write) => {
+        for (const [stream, text] of printed) process[stream].write(text);
+        for (const [path, text] of files) write(path, text);
+        if (error !== undefined) throw new SimulationError(error.rule, error.message);
+        return result as ResultOf<J>;
+      };
+    } catch (error) {
+      if (error instanceof LostWorker) return () => Promise.reject(error.toExit(job === 'run' ? undefined : task.name));
+      // The result or the error cannot cross threads, or the host cannot start one.
+      return (write) => perform(job, one, plan, write);
+    }
   }
 
-  get isDead(): boolean {
-    return this.#dead;
+  end(): Promise<void> {
+    return this.#thread.end();
   }
+}
 
-  run(task: RunTask): Promise<ThreadResult> {
-    return new Promise((resolve) => {
-      this.#tell = resolve;
-      if (this.#dead) resolve(undefined);
-      else this.#worker.postMessage(task);
-    });
-  }
-
-  end(): Promise<unknown> {
-    return this.#worker.terminate();
-  }
-
-  /** If the thread died before it was ready, the host is at fault and not the scenario. */
-  #die(why: string): void {
-    this.#dead = true;
-    this.#tell(
-      this.#ready ? new SimulationError('thread', `the worker thread died during the run: ${why}`) : undefined,
-    );
-  }
+/** Does one job. Under a debugger it runs on the main thread, where every debugger can stop it. */
+export async function execute<J extends Job>(job: J, one: LoadedScenario, plan: PlanOf<J>): Promise<ResultOf<J>> {
+  if (isDebugged()) return perform(job, one, plan, writeAtomically);
+  const lane = new Lane();
+  return (await lane.run(job, one, plan).finally(() => lane.end()))(writeAtomically);
 }
 
 export interface Threads {
   readonly count: number;
-  /** The affinity group of each task. Tasks in one group run mostly the same code. */
+  /** The affinity group of each scenario. Those in one group run mostly the same code. */
   readonly kins: readonly string[];
-  readonly plan: RunPlan;
-  /** Builds a task when a thread takes it. */
-  readonly taskOf: (i: number) => Promise<RunTask>;
+  readonly plan: PlanOf<'run'>;
+  /** Prepares a scenario when a thread takes it. */
+  readonly scenarioAt: (i: number) => Promise<{ readonly one: LoadedScenario; readonly nth: number }>;
 }
 
-/** Yields the results in task order, each as soon as it and all earlier ones are ready. */
-export async function* resultsInOrder({ count, kins, plan, taskOf }: Threads): AsyncGenerator<ThreadResult> {
-  const threads: Thread[] = [];
-  const settle: ((answer: ThreadResult) => void)[] = [];
-  const answers = Array.from(
-    { length: kins.length },
-    (_, i) => new Promise<ThreadResult>((resolve) => (settle[i] = resolve)),
-  );
+/** Yields the results in scenario order, each as soon as it and all earlier ones are ready. */
+export async function* resultsInOrder({ count, kins, plan, scenarioAt }: Threads): AsyncGenerator<Delivery<'run'>> {
+  const settle = new Map<number, (result: Delivery<'run'>) => void>();
+  const results = kins.map((_, i) => new Promise<Delivery<'run'>>((resolve) => void settle.set(i, resolve)));
   const queue = new TaskQueue(kins);
-  const work = async (lane: number): Promise<void> => {
-    let thread: Thread | undefined;
-    for (let i = queue.take(lane); i !== undefined; i = queue.take(lane)) {
-      // Start the thread before building the task, because both take time.
-      if (thread === undefined || thread.isDead) threads.push((thread = new Thread(plan)));
-      const own = thread;
-      settle[i]?.(
-        await taskOf(i).then(
-          (task) => own.run(task),
-          () => undefined,
-        ),
+  const lanes = kins.slice(0, count).map(() => new Lane());
+  const work = async (lane: Lane, index: number): Promise<void> => {
+    for (let i = queue.take(index); i !== undefined; i = queue.take(index)) {
+      const result = await scenarioAt(i).then(
+        ({ one, nth }) => lane.run('run', one, plan, nth),
+        (error: Error) => () => Promise.reject(error),
       );
+      settle.get(i)?.(result);
+      settle.delete(i);
     }
   };
-  for (let i = 0; i < Math.min(count, kins.length); i++) void work(i);
+  for (const [index, lane] of lanes.entries()) void work(lane, index);
   try {
     // Results contain whole reports, so each one is released after use.
-    while (answers.length > 0) yield await answers.shift();
+    for (let next = results.shift(); next !== undefined; next = results.shift()) yield await next;
   } finally {
     queue.clear();
-    await Promise.all(threads.map((thread) => thread.end()));
+    await Promise.all(lanes.map((lane) => lane.end()));
   }
 }

@@ -5,9 +5,19 @@ import type { LoadedScenario } from '../load/load-scenario.ts';
 import { codeOf, type Code } from './code-digest.ts';
 import { SearchPool } from './search-pool.ts';
 import type { SearchSetting } from './search-task.ts';
-import { LostWorker } from './watchdog.ts';
+import { LostWorker } from '../host/watchdog.ts';
 
 const LEAST_LIMIT_MS = 60_000;
+
+/** Returns a pool of one thread, for the tasks that precede a search. */
+export function poolFor(
+  { scenario, bundle, file }: LoadedScenario,
+  params: SearchSetting['params'],
+  seed = '',
+): SearchPool {
+  const run = { scenario: scenario.name, seed, params, ...(bundle && file && { source: { bundle, file } }) };
+  return new SearchPool({ ...run, profiles: [], strategy: 'random', stop: new SharedArrayBuffer(4) }, 1);
+}
 
 /**
  * `limit` is the search's timeout for one run, in milliseconds. The run takes a new thread, because a thread caches the
@@ -19,12 +29,10 @@ export async function identifyCode(
   { seed, params }: Pick<SearchSetting, 'seed' | 'params'>,
   limit = 0,
 ): Promise<Code> {
-  const { scenario, bundle, file } = one;
+  const { bundle } = one;
   const code = codeOf(one);
-  if (bundle === undefined || file === undefined || !(hasPrograms(bundle) || readsFiles(bundle)))
-    return { ...code, baseline: {} };
-  const run = { scenario: scenario.name, source: { bundle, file }, seed, params };
-  const pool = new SearchPool({ ...run, profiles: [], strategy: 'random', stop: new SharedArrayBuffer(4) }, 1);
+  if (bundle === undefined || !(hasPrograms(bundle) || readsFiles(bundle))) return { ...code, baseline: {} };
+  const pool = poolFor(one, params, seed);
   try {
     const { uses = {} } = await pool.baseline(() => Math.max(limit, LEAST_LIMIT_MS));
     return { ...code, baseline: uses };

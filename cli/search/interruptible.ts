@@ -41,5 +41,9 @@ export async function runToEnd<T>(search: Interruptible, terminal: Terminal, wor
 /** Resolves when the first of these signals arrives. */
 export const untilSignal = (): Promise<void> =>
   new Promise((done) => {
-    for (const signal of SIGNALS) process.once(signal, () => done());
+    const stop = (signal: NodeJS.Signals): void => {
+      setTimeout(() => process.off(signal, stop), SAME_MS).unref();
+      done();
+    };
+    for (const signal of SIGNALS) process.on(signal, stop);
   });

@@ -10,7 +10,7 @@ import type { SearchFile } from './search-file.ts';
 import { SearchPool } from './search-pool.ts';
 import { compareRun } from './shard-code.ts';
 import type { ShardRecord } from './shard-record.ts';
-import { LostWorker } from './watchdog.ts';
+import { LostWorker } from '../host/watchdog.ts';
 
 export interface InvestigatorOptions {
   readonly one: LoadedScenario;

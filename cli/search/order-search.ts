@@ -11,7 +11,7 @@ import type { Interruptible } from './interruptible.ts';
 import { SearchPool } from './search-pool.ts';
 import { ORDER_COUNTERS, Stop, type OrderResult, type OrderReproTarget } from './search-task.ts';
 import type { StrategyChoice } from '../args/order-options.ts';
-import { LostWorker } from './watchdog.ts';
+import { LostWorker } from '../host/watchdog.ts';
 
 export interface OrderPlan {
   readonly one: LoadedScenario;

@@ -12,7 +12,6 @@ import { messageOf } from '../host/error-location.ts';
 import { writeAtomically } from '../host/files.ts';
 import type { OrderResult, OrderRequest, SearchSetting } from './search-task.ts';
 import type { StrategyChoice } from '../args/order-options.ts';
-import { Heartbeat } from './watchdog.ts';
 
 function strategyOf(choice: StrategyChoice): Strategy {
   switch (choice.kind) {
@@ -28,16 +27,9 @@ function strategyOf(choice: StrategyChoice): Strategy {
 export function runOrderSearch(
   scenario: Scenario,
   { seed, params }: SearchSetting,
-  { strategy, rules, faults, liveness, minimiseRuns, bail, counters, keep, pulse: buffer }: OrderRequest,
-  stopped: () => boolean,
+  { strategy, rules, faults, liveness, minimiseRuns, bail, counters, keep }: OrderRequest,
+  stop: () => boolean,
 ): OrderResult {
-  const pulse = new Heartbeat(buffer);
-  // `stop` beats before each run. This first beat covers building the world for the scenario's faults.
-  pulse.beat();
-  const stop = (): boolean => {
-    pulse.beat();
-    return stopped();
-  };
   const shown = new Float64Array(counters);
   const violated = new Set<string>();
   const options = { seed, params, rules, safetyOnly: !liveness, minimiseRuns, bail, errorText: messageOf };

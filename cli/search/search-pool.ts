@@ -1,8 +1,7 @@
 /** A pool of local threads that implements `Workers`. */
-import { pathToFileURL } from 'node:url';
-import { Tinypool } from 'tinypool';
 import { Exit, ExitCode } from '../host/exit-codes.ts';
-import { inPackage } from '../host/package-paths.ts';
+import { startThread } from '../host/run-thread.ts';
+import { WatchedThread } from '../host/watched-thread.ts';
 import { disableHelperThreads } from '../host/worker-threads.ts';
 import { compareRecordings, type Repeated } from './double-run.ts';
 import type {
@@ -13,69 +12,48 @@ import type {
   OrderRequest,
   Recording,
   WorkerError,
-  ScheduleJson,
   Schedules,
   SearchSetting,
   SearchTask,
 } from './search-task.ts';
-import { LostWorker, Heartbeat, watch, type TimeoutSource } from './watchdog.ts';
+import { LostWorker, type TimeoutSource } from '../host/watchdog.ts';
 import type { Workers } from './workers.ts';
-
-const WORKER = pathToFileURL(inPackage('dist/cli/search/search-worker.js')).href;
-
-type Thread = Tinypool['threads'][number];
-
-const exitText = (code: number): string =>
-  `a worker exited with code ${code} during a task; check whether the scenario calls process.exit`;
-
-/** Thrown when a worker exits unexpectedly. */
-class WorkerExit extends Exit {}
-
-/** Returns the cause if the error means that a run killed its worker. */
-function deathOf(error: unknown): string | undefined {
-  if (error instanceof WorkerExit) return 'ended its process';
-  const isFull = (error as NodeJS.ErrnoException | undefined)?.code === 'ERR_WORKER_OUT_OF_MEMORY';
-  return isFull ? 'used up the memory of its worker' : undefined;
-}
 
 export class SearchPool implements Workers {
   readonly size: number;
   readonly portion = { time: 200, schedules: 64 };
   private readonly setting: SearchSetting;
-  private readonly pool: Tinypool;
-  /** A pool of single-use workers. It is created when the first schedule is repeated. */
-  private fresh: SearchPool | undefined;
-  /** The reject callbacks of the pending tasks. */
-  private readonly waiting = new Set<(error: unknown) => void>();
-  private readonly watched = new WeakSet<Thread>();
-  /** The heartbeats of finished tasks. They are reused, because shared memory is slow to be garbage collected. */
-  private readonly spare: Heartbeat[] = [];
+  private readonly threads = new Set<WatchedThread>();
+  /** The free places of the pool. A place gets a thread when a task needs one. */
+  private readonly free: (WatchedThread | undefined)[];
+  private readonly waiting: ((thread: WatchedThread | undefined) => void)[] = [];
+  private hasEnded = false;
 
-  /** With `fresh`, each worker runs one task and is then discarded, so that no state carries over. */
-  constructor(setting: SearchSetting, threads: number, { fresh = false }: { readonly fresh?: boolean } = {}) {
+  /** The pool takes over the threads of `built`, which have only built the same scenario. */
+  constructor(setting: SearchSetting, threads: number, built?: SearchPool) {
     disableHelperThreads();
     this.size = threads;
     this.setting = setting;
-    this.pool = new Tinypool({
-      filename: WORKER,
-      runtime: 'worker_threads',
-      minThreads: fresh ? 0 : threads,
-      maxThreads: threads,
-      isolateWorkers: fresh,
-      workerData: setting,
-    });
-    // This is an error of an idle worker. Tasks may be queued for it, so all pending tasks fail.
-    this.pool.on('error', (error) => {
-      for (const tell of this.waiting) tell(error);
+    for (const thread of built?.threads ?? []) this.threads.add(thread);
+    this.free = [...Array<undefined>(threads - this.threads.size), ...this.threads];
+  }
+
+  /**
+   * Builds the scenario's world. If that ends here, it also ends on the main thread, which then reports any error.
+   * @throws Exit if the worker dies or hangs.
+   */
+  async build(limit: number): Promise<void> {
+    await this.ask({ kind: 'build' }, () => limit).catch((error: unknown) => {
+      if (error instanceof LostWorker) throw error.toExit(this.setting.scenario);
     });
   }
 
   schedules(indices: readonly number[], again = false, patience: TimeoutSource = () => Infinity): Promise<Schedules> {
-    return this.askWatched((pulse) => ({ kind: 'schedules', pulse, indices, again }), patience);
+    return this.ask({ kind: 'schedules', indices, again }, patience);
   }
 
   investigate(inquiry: InvestigationRequest, patience: TimeoutSource): Promise<Investigation> {
-    return this.askWatched((pulse) => ({ kind: 'investigate', pulse, ...inquiry }), patience);
+    return this.ask({ kind: 'investigate', ...inquiry }, patience);
   }
 
   /**
@@ -83,14 +61,14 @@ export class SearchPool implements Workers {
    * @throws LostWorker if the worker dies or hangs.
    */
   baseline(patience: TimeoutSource): Promise<Observed> {
-    return this.askWatched((pulse) => ({ kind: 'baseline', pulse }), patience);
+    return this.ask({ kind: 'baseline' }, patience);
   }
 
   async repeat(index: number): Promise<Repeated> {
-    this.fresh ??= new SearchPool(this.setting, 1, { fresh: true });
-    const worn = await this.record(index);
+    const worn = await this.ask<Recording>({ kind: 'record', index });
     // A pilot run would change the state of the fresh worker, and could hide a difference.
-    return compareRecordings(worn, await this.fresh.record(index, worn.schedule));
+    const again = await this.ask<Recording>({ kind: 'record', index, schedule: worn.schedule }, undefined, true);
+    return compareRecordings(worn, again);
   }
 
   /** Does nothing, because the threads read the stop flag themselves. */
@@ -100,75 +78,44 @@ export class SearchPool implements Workers {
    * Runs an order search.
    * @throws LostWorker if the worker dies or hangs.
    */
-  orders(inquiry: Omit<OrderRequest, 'pulse'>, patience: TimeoutSource): Promise<OrderResult> {
-    return this.askWatched((pulse) => ({ kind: 'orders', pulse, ...inquiry }), patience);
+  orders(inquiry: OrderRequest, patience: TimeoutSource): Promise<OrderResult> {
+    return this.ask({ kind: 'orders', ...inquiry }, patience);
   }
 
   async end(): Promise<void> {
-    await Promise.all([this.pool.destroy(), this.fresh?.end()]);
+    this.hasEnded = true;
+    await Promise.all([...this.threads].map((thread) => thread.end()));
   }
 
-  private record(index: number, schedule?: ScheduleJson): Promise<Recording> {
-    return this.ask({ kind: 'record', index, schedule });
+  private start(): WatchedThread {
+    if (this.hasEnded) throw new Error('the pool has ended');
+    const thread = new WatchedThread(startThread('search/search-worker'));
+    this.threads.add(thread);
+    return thread;
   }
 
-  private async askWatched<T extends object>(
-    taskFor: (pulse: SharedArrayBuffer) => SearchTask,
-    patience: TimeoutSource,
+  /** Runs a task at the next free place. With `isFresh`, it gets a thread of its own, so that no state carries over. */
+  private async ask<T extends object>(
+    task: SearchTask,
+    patience: TimeoutSource = () => Infinity,
+    isFresh = false,
   ): Promise<T> {
-    const pulse = this.spare.pop() ?? new Heartbeat();
-    pulse.reset();
-    const watchdog = new AbortController();
-    const done = watch(pulse, patience, () => watchdog.abort());
+    let kept =
+      this.free.length > 0
+        ? this.free.pop()
+        : await new Promise<WatchedThread | undefined>((take) => void this.waiting.push(take));
+    let thread: WatchedThread | undefined;
     try {
-      const answer = await this.ask<T>(taskFor(pulse.buffer), watchdog.signal);
-      const timeout = done();
-      if (timeout !== undefined) throw timeout;
-      this.spare.push(pulse);
+      thread = isFresh ? this.start() : (kept ??= this.start());
+      const answer = await thread.run<T | WorkerError>([this.setting, task], patience, this.setting.base);
+      if ('refused' in answer) throw new Exit(ExitCode.usage, answer.refused);
       return answer;
-    } catch (error) {
-      const timeout = done();
-      const why = deathOf(error);
-      throw why === undefined || pulse.beats === 0
-        ? (timeout ?? error)
-        : new LostWorker(why, pulse.begun, pulse.schedule);
-    }
-  }
-
-  private async ask<T extends object>(task: SearchTask, signal?: AbortSignal): Promise<T> {
-    const answer = await this.answerTo<T | WorkerError>(task, signal);
-    if ('refused' in answer) throw new Exit(ExitCode.usage, answer.refused);
-    return answer;
-  }
-
-  private async answerTo<T>(task: SearchTask, signal?: AbortSignal): Promise<T> {
-    let tell: (error: unknown) => void = () => undefined;
-    try {
-      return await new Promise<T>((resolve, reject) => {
-        tell = reject;
-        this.waiting.add(tell);
-        (this.pool.run(task, signal === undefined ? {} : { signal }) as Promise<T>).then(resolve, reject);
-        this.watch();
-      });
     } finally {
-      this.waiting.delete(tell);
-      this.watch();
-    }
-  }
-
-  /**
-   * Turns a worker's exit into an error, because Tinypool would wait for its result forever. Workers that the pool
-   * terminated are no longer in its list.
-   */
-  private watch(): void {
-    for (const thread of this.pool.threads) {
-      if (this.watched.has(thread)) continue;
-      this.watched.add(thread);
-      thread.on('exit', (code: number) => {
-        if (!this.pool.threads.includes(thread)) return;
-        thread.emit('error', new WorkerExit(ExitCode.usage, exitText(code)));
-        this.watch();
-      });
+      if (isFresh) await thread?.end();
+      if (thread?.isDead === true) this.threads.delete(thread);
+      if (kept?.isDead === true) kept = undefined;
+      if (this.waiting.length > 0) this.waiting.shift()?.(kept);
+      else this.free.push(kept);
     }
   }
 }

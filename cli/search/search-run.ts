@@ -17,7 +17,7 @@ import { SearchPool } from './search-pool.ts';
 import { FailureLog, type ShardRecord } from './shard-record.ts';
 import { withoutSparedRoles } from './spared-roles.ts';
 import { Stop, type ScheduleJson, type SearchSetting } from './search-task.ts';
-import { LostWorker } from './watchdog.ts';
+import { LostWorker } from '../host/watchdog.ts';
 import type { Workers } from './workers.ts';
 
 export interface Observer {

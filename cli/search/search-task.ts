@@ -45,19 +45,19 @@ export const Stop = {
 export type SearchTask =
   /** Runs these schedules in order, or fewer if the search stops or has no more. */
   | ({ readonly kind: 'schedules' } & Batch)
-  | ({ readonly kind: 'investigate'; readonly pulse: SharedArrayBuffer } & InvestigationRequest)
+  | ({ readonly kind: 'investigate' } & InvestigationRequest)
   /** Runs this schedule with tracing. Its faults are generated unless they are given. */
   | { readonly kind: 'record'; readonly index: number; readonly schedule?: ScheduleJson | undefined }
   /** Runs the scenario without faults. */
-  | { readonly kind: 'baseline'; readonly pulse: SharedArrayBuffer }
+  | { readonly kind: 'baseline' }
+  /** Only builds the scenario's world. */
+  | { readonly kind: 'build' }
   | ({ readonly kind: 'orders' } & OrderRequest);
 
 export interface Batch {
   readonly indices: readonly number[];
   /** Whether this reruns schedules whose results were lost. If so, the stop flag is ignored. */
   readonly again?: boolean;
-  /** The buffer of a Heartbeat (watchdog.ts). */
-  readonly pulse: SharedArrayBuffer;
 }
 
 /** A request to shrink the violation of one check in one schedule. */
@@ -98,8 +98,6 @@ export interface Investigation extends Observed {
 
 /** A request to run a whole order search. The profiles and the strategy in the settings are ignored. */
 export interface OrderRequest {
-  /** The buffer of a Heartbeat (watchdog.ts), which beats before each run. */
-  readonly pulse: SharedArrayBuffer;
   readonly strategy: StrategyChoice;
   readonly rules: OrderRules;
   /** Faults that replace the scenario's own, in the form that `parseSchedule` reads. */

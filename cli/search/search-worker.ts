@@ -1,8 +1,8 @@
 /** The search worker. The pool starts it; it loads the scenario once and then runs one task at a time. */
-import { Tinypool } from 'tinypool';
 import {
   ConfigError,
   investigate,
+  nemesisOf,
   parseSchedule,
   profileNamed,
   run,
@@ -13,7 +13,6 @@ import {
   type Trial,
   type World,
 } from '../../sim/index.ts';
-import { withExemption } from '../../programs/wasi/go/untimed.ts';
 import { inOwnTurn } from '../../programs/node/realm/own-turn.ts';
 import { reachingTheHost } from '../../programs/node/realm/host-resources.ts';
 import { MixedSearch } from '../../sim/search/mixed-search.ts';
@@ -23,7 +22,7 @@ import { attempt, optionsOf } from '../../sim/search/trial.ts';
 import { messageOf } from '../host/error-location.ts';
 import { Exit } from '../host/exit-codes.ts';
 import { withHostGuard } from '../host/host-guard.ts';
-import { followActivity } from '../host/run-activity.ts';
+import { serve, watched } from '../host/run-activity.ts';
 import { loadWorkerScenario } from '../load/worker-scenario.ts';
 import { runOrderSearch } from './order-worker.ts';
 import { RunObserver } from './run-observer.ts';
@@ -41,44 +40,50 @@ import {
   type SearchSetting,
   type SearchTask,
 } from './search-task.ts';
-import { Heartbeat } from './watchdog.ts';
+import type { Heartbeat } from '../host/watchdog.ts';
 
-const setting = Tinypool.workerData as SearchSetting;
-const stopFlag = new Int32Array(setting.stop);
+/** The settings and the heartbeat of the current task. */
+let setting: SearchSetting;
+let pulse: Heartbeat;
+let stopFlag: Int32Array;
 const schedulesStopped = (): boolean => Atomics.load(stopFlag, 0) >= Stop.schedules;
-const stopped = (): boolean => Atomics.load(stopFlag, 0) >= Stop.everything;
+
+/** It is called between runs, so it also tells the watchdog of that progress. */
+function stopped(): boolean {
+  pulse.beat();
+  return Atomics.load(stopFlag, 0) >= Stop.everything;
+}
 
 const textOf = (error: Error): string => messageOf(error, setting.base);
 
 /** The scenario, loaded once for all tasks. */
-const scenario = loadWorkerScenario(setting).then(withHeartbeat);
-// A load failure is reported by the first task that awaits the scenario.
-scenario.catch(() => undefined);
-
-/** The heartbeat of the current task. */
-let pulse: Heartbeat | undefined;
+let scenario: Promise<Scenario> | undefined;
 let observer = new RunObserver();
 /** The fault search, created by its first task. */
 let search: MixedSearch | undefined;
 
-/** Runs a task. User errors are returned, and only internal errors are thrown. */
-export default async function work(task: SearchTask): Promise<Answer | WorkerError> {
+// User errors are returned, and only internal errors are thrown.
+serve<[SearchSetting, SearchTask]>(async ([given, task], heartbeat): Promise<Answer | WorkerError> => {
+  [setting, pulse, stopFlag] = [given, heartbeat, new Int32Array(given.stop)];
   try {
-    const loaded = await scenario;
+    const loaded = await (scenario ??= loadWorkerScenario(setting).then(observed));
     return await inOwnTurn(() => withHostGuard(() => answer(loaded, task)));
   } catch (error) {
     if (error instanceof ConfigError || error instanceof SimulationError || error instanceof Exit)
       return { refused: textOf(error) };
     throw error;
   }
-}
+});
 
 type Answer = Schedules | Investigation | Recording | OrderResult | Observed;
 
 function answer(loaded: Scenario, task: SearchTask): Answer {
-  pulse = 'pulse' in task ? new Heartbeat(task.pulse) : undefined;
+  pulse.beat();
   observer = new RunObserver();
   switch (task.kind) {
+    case 'build':
+      nemesisOf(loaded, setting.params);
+      return {};
     case 'baseline':
       attempt(loaded, { seed: setting.seed, params: setting.params, faults: [] });
       return observer.observed;
@@ -93,25 +98,14 @@ function answer(loaded: Scenario, task: SearchTask): Answer {
   }
 }
 
-/**
- * Returns a scenario that sends a heartbeat whenever a run builds it. The `stop` callback is not enough: pilot runs and
- * the runs that reproduce and verify a failure do not call it, and would have to share one timeout.
- */
-function withHeartbeat(loaded: Scenario): Scenario {
-  return {
+const observed = (loaded: Scenario): Scenario =>
+  watched({
     ...loaded,
     build(context) {
-      pulse?.beat();
-      pulse?.begins('handler');
-      if (pulse !== undefined) followActivity(context.world as World, pulse);
       observer.follow(context.world as World);
-      return withExemption(
-        (_name, slow) => (pulse === undefined ? slow() : pulse.paused(slow)),
-        () => loaded.build(context),
-      );
+      return loaded.build(context);
     },
-  };
-}
+  });
 
 function searchOf(loaded: Scenario): MixedSearch {
   const { seed, params, profiles, strategy } = setting;
@@ -119,7 +113,7 @@ function searchOf(loaded: Scenario): MixedSearch {
   return search;
 }
 
-const publish: PilotProgress = (faults) => pulse?.publish(scheduleJson(faults));
+const publish: PilotProgress = (faults) => pulse.publish(scheduleJson(faults));
 
 /** Returns the trial with this index. If its faults are known, no pilot runs. */
 function trialAt(space: SearchSpace, index: number, known: ScheduleJson | undefined): Trial {
@@ -131,7 +125,7 @@ function runSchedules(loaded: Scenario, { indices, again = false }: Batch): Sche
   const began = performance.now();
   const outcomes = indices.flatMap((index) => {
     if (!again && schedulesStopped()) return [];
-    pulse?.beginSchedule();
+    pulse.beginSchedule();
     const space = searchOf(loaded).spaceAt(index);
     return index < space.size ? [space.outcome(index, publish)] : [];
   });
@@ -140,12 +134,9 @@ function runSchedules(loaded: Scenario, { indices, again = false }: Batch): Sche
 
 function lookInto(loaded: Scenario, inquiry: InvestigationRequest): Investigation {
   const { index, property, schedule, minimiseRuns, futures } = inquiry;
-  const stop = (): boolean => {
-    pulse?.beat();
-    return minimiseRuns > 0 && stopped();
-  };
+  const stop = (): boolean => stopped() && minimiseRuns > 0;
   if (stop()) return { begun: false, runs: 0 };
-  pulse?.beginSchedule();
+  pulse.beginSchedule();
   const space = searchOf(loaded).spaceAt(index);
   const trial = trialAt(space, index, schedule);
   publish(trial.faults);

@@ -4,7 +4,7 @@
  */
 import type { Repeated } from './double-run.ts';
 import type { InvestigationRequest, Investigation, Schedules } from './search-task.ts';
-import type { TimeoutSource } from './watchdog.ts';
+import type { TimeoutSource } from '../host/watchdog.ts';
 
 /** The target size of one batch. */
 export interface BatchSize {

@@ -3,13 +3,13 @@ import type { Runtime } from '../os/machine/host.ts';
 import { WasiProcess } from '../wasi/host/process.ts';
 import { ProgramProcess } from './process.ts';
 import { restoreGlobals, shareGlobals } from './realm/globals.ts';
-import { assertDrainable, turnRecovery } from './realm/turn.ts';
+import { assertDrainable } from './realm/turn.ts';
 
 export const runtime: Runtime = {
   prepare() {
     assertDrainable();
     shareGlobals();
-    return [restoreGlobals, turnRecovery()];
+    return [restoreGlobals];
   },
   createProcess: (platform, program, pid) =>
     program.wasi === undefined

@@ -102,6 +102,7 @@ export class World {
   readonly output = new Output();
   /** True while a step runs. `ctx.state` and `ctx.update` are then forbidden. */
   inStep = false;
+  booting: Node | undefined = undefined;
   /** The background flows that ended with an unhandled failure. */
   readonly unhandled: { count: number; first: string | undefined } = { count: 0, first: undefined };
   readonly legacyPrograms: boolean;

@@ -7,7 +7,7 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { lostSchedule } from '../../cli/search/lost-schedule.ts';
 import { runCommand } from '../../cli/search/result-files.ts';
 import { mergeSearchFiles, parseSearchFile, type SearchFile } from '../../cli/search/search-file.ts';
-import { Heartbeat } from '../../cli/search/watchdog.ts';
+import { Heartbeat } from '../../cli/host/watchdog.ts';
 import { canonicalJson, defineScenario, holds, profileNamed, SearchSpace, textDigest } from '../../sim/index.ts';
 import { MixedSearch } from '../../sim/search/mixed-search.ts';
 import { emptySummary } from '../../sim/search/tally.ts';

@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { resolve } from 'node:path';
 import { afterEach, expect, jest, test } from '@jest/globals';
-import { Heartbeat, watch } from '../../cli/search/watchdog.ts';
+import { Heartbeat, watch } from '../../cli/host/watchdog.ts';
 import { RESTARTS } from '../fleet/designs.ts';
 import { temporaryProjects } from '../programs/project.ts';
 

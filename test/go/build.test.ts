@@ -3,7 +3,7 @@ import { truncateSync, utimesSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { runWithTimeout } from '../../cli/host/timeout.ts';
-import { Heartbeat, watch } from '../../cli/search/watchdog.ts';
+import { Heartbeat, watch } from '../../cli/host/watchdog.ts';
 import { goBinaryFor, isGoPackage } from '../../programs/wasi/go/build.ts';
 import { cachePath, pruneCache, withLock } from '../../programs/wasi/go/cache.ts';
 import { untimed } from '../../programs/wasi/go/untimed.ts';

@@ -186,18 +186,6 @@ function guarded(machine: RealmMachine, work: () => void, depth: number): boolea
   }
 }
 
-/** Returns a function that leaves a turn which a timeout has interrupted. V8 then runs no `finally` block. */
-export function turnRecovery(): () => void {
-  const { wrap, hooks } = asyncInternals();
-  const depth = (): number => wrap.async_hook_fields[wrap.constants.kStackLength] as number;
-  const before = { depth: depth(), current, drains, nesting };
-  return () => {
-    while (depth() > before.depth) hooks.popAsyncContext(hooks.executionAsyncId());
-    ({ drains, nesting } = before);
-    if (current !== before.current) switchTo(before.current, true);
-  };
-}
-
 /** Throws if it is called inside a promise job, where V8 cannot drain the job queue. */
 export function assertDrainable(): void {
   asyncInternals();

@@ -1,10 +1,17 @@
 /** Reports whose code is running, so that a timeout can tell a slow run from code that never yields. */
 
-/** `handler` is the scenario's own code. `start-up` and `callback` are a program's. `simulator` includes services. */
-export type Activity = 'simulator' | 'handler' | 'start-up' | 'callback';
+/** `handler` is the scenario's own code. `callback` is a program's. `simulator` includes services. */
+export type Activity = 'simulator' | 'handler' | 'callback';
+
+export interface RunningProgram {
+  /** The name of its machine. */
+  readonly name: string;
+  /** Makes a stack trace of the program point at the user's source files. */
+  sourceStack(stack: string): string;
+}
 
 export interface ActivityListener {
-  begins(activity: Activity): void;
+  begins(activity: Activity, program?: RunningProgram): void;
 }
 
 /** The listener of each run, by its world. */

@@ -52,6 +52,8 @@ export interface MachineProcess {
   readonly cause: { readonly error: string | undefined };
   /** Whether the main module is still in a top-level `await`. */
   readonly isEvaluating: boolean;
+  /** Maps the positions in a stack trace from compiled code to its source. */
+  readonly sourceLines?: { restore(text: string): string };
   start(): void;
   /** Called when no task of the machine is due. Returns whether it has to be called again. */
   proceed(): boolean;

@@ -197,12 +197,16 @@ export class Incarnation implements Host {
     this.step(state, (machine) => machine.wake());
   }
 
+  sourceStack(stack: string): string {
+    return this.machine.process?.sourceLines?.restore(stack) ?? stack;
+  }
+
   private force(state: ProgramState, act: (machine: Machine) => void): void {
     const { machine, ctx } = this;
     const before = this.state;
     this.state = state;
     const isBuiltIn = this.cluster.programs[this.name]?.builtIn !== undefined;
-    activityListeners.get(this.run)?.begins(isBuiltIn ? 'simulator' : this.isBooting ? 'start-up' : 'callback');
+    activityListeners.get(this.run)?.begins(isBuiltIn ? 'simulator' : 'callback', this);
     try {
       act(machine);
     } finally {

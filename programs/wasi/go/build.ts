@@ -57,7 +57,7 @@ export function goBinaryFor(path: string, where: string, tags?: string): string 
   const known = builds.get(name);
   if (known !== undefined && isCurrent(known)) return known.binary;
   try {
-    const build = untimed(name, () => findOrBuild(targetOf(path, tags)));
+    const build = untimed(() => findOrBuild(targetOf(path, tags)));
     builds.set(name, build);
     return build.binary;
   } catch (error) {

@@ -1,19 +1,11 @@
 /** A first build can take minutes, and it happens while a scenario is set up. The timeout of a run must not count it. */
 
-/** Returns the result of `work`, which `name` identifies, without counting its time. */
-export type Exemption = <T>(name: string, work: () => T) => T;
+type Exemption = <T>(work: () => T) => T;
 
-let exemption: Exemption = (_name, work) => work();
+let exemption: Exemption = (work) => work();
 
-export const untimed: Exemption = (name, work) => exemption(name, work);
+/** Returns the result of `work`, without counting its time. */
+export const untimed: Exemption = (work) => exemption(work);
 
-/** Runs `timed`, and passes each piece of untimed work in it to `exempt`. */
-export function withExemption<T>(exempt: Exemption, timed: () => T): T {
-  const before = exemption;
-  exemption = exempt;
-  try {
-    return timed();
-  } finally {
-    exemption = before;
-  }
-}
+/** Sets the function that pauses the timeouts of this thread. */
+export const exemptWith = (exempt: Exemption): void => void (exemption = exempt);

@@ -1,39 +1,34 @@
-/** Prints the log of a run, for `--log-stderr`, `--log-net-send` and `--log-net-recv`. */
+/** The log of a Maelstrom test, for `--log-stderr`, `--log-net-send` and `--log-net-recv`. */
 import { run } from '../../sim/index.ts';
 import { inOwnTurn } from '../../programs/node/realm/own-turn.ts';
 import { TraceReader, type TraceRow } from '../../reports/analysis/trace-reader.ts';
 import { printable } from '../../reports/base/markup.ts';
 import { instant } from '../../reports/base/quantity.ts';
 import type { MaelstromArguments } from '../args/maelstrom-options.ts';
-import { oneScenario, parseWallTime } from '../args/parse-values.ts';
 import { withHostGuard } from '../host/host-guard.ts';
-import type { Terminal } from '../host/terminal.ts';
-import { runScenarioWithTimeout } from '../host/timeout.ts';
+import type { LoadedScenario } from '../load/load-scenario.ts';
 
 type Wanted = Pick<MaelstromArguments, 'logStderr' | 'logNetSend' | 'logNetRecv'>;
 
 const MOST_ROWS = 1_000_000;
 const STDERR = 'stderr: ';
 
-/** Runs the scenario with a trace, and prints the requested events. The run that is reported afterwards is identical. */
-export async function printLog(
-  path: string,
-  args: Wanted & { readonly seed: string; readonly timeout: string },
-  terminal: Terminal,
-): Promise<void> {
-  const limit = parseWallTime('--timeout', args.timeout);
-  const { scenario } = await oneScenario(path);
-  const options = { seed: args.seed, record: { maxRows: MOST_ROWS } };
-  const { trace } = await inOwnTurn(() =>
-    withHostGuard(() => runScenarioWithTimeout(limit, scenario, (followed) => run(followed, options), scenario.name)),
-  );
-  if (trace === undefined) return;
+/** Runs the scenario with a trace, and describes the requested events. The run that is reported afterwards is identical. */
+export async function logLines(
+  { scenario }: LoadedScenario,
+  plan: Wanted & { readonly seed: string },
+): Promise<string[]> {
+  const options = { seed: plan.seed, record: { maxRows: MOST_ROWS } };
+  const { trace } = await inOwnTurn(() => withHostGuard(() => run(scenario, options)));
+  if (trace === undefined) return [];
   const reader = new TraceReader(trace);
+  const lines: string[] = [];
   for (const row of reader.of('note', 'send', 'deliver')) {
-    const text = lineOf(row, reader, args);
-    if (text !== undefined) terminal.err(`${instant(row.at).padStart(12)}  ${printable(text)}`);
+    const text = lineOf(row, reader, plan);
+    if (text !== undefined) lines.push(`${instant(row.at).padStart(12)}  ${printable(text)}`);
   }
-  if (trace.omitted > 0) terminal.err('warning: the log ends early, because the run is too long; lower --time-limit');
+  if (trace.omitted > 0) lines.push('warning: the log ends early, because the run is too long; lower --time-limit');
+  return lines;
 }
 
 function lineOf(row: TraceRow, reader: TraceReader, wanted: Wanted): string | undefined {

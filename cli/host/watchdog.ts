@@ -3,9 +3,11 @@
  * worker dies, the task fails and reports which schedule was in progress, and with which faults.
  */
 import type { Activity } from '../../programs/os/base/activity.ts';
-import { durationText } from '../../sim/index.ts';
-import { NEVER_YIELDS_MS } from '../host/run-activity.ts';
-import type { ScheduleJson } from './search-task.ts';
+import { durationText, type SearchOutcome } from '../../sim/index.ts';
+import { Exit, ExitCode } from './exit-codes.ts';
+import { isDebugged } from './run-thread.ts';
+
+type ScheduleJson = SearchOutcome['schedule'];
 
 /**
  * Returns how many milliseconds a worker may go without starting a run. The value can shrink when the search is
@@ -18,10 +20,12 @@ export interface TimeoutSource {
 const LOOK_MS = 250;
 /** A handler of a model takes microseconds, so one that takes this long, and half of the timeout, never returns. */
 const NEVER_RETURNS_MS = 2_000;
+/** The same for a callback of a program, which may load modules or compute for many seconds. */
+const NEVER_YIELDS_MS = 30_000;
 
 /** The indices of the counters in a heartbeat's buffer. Two slots for faults follow them, each with its length here. */
-const Counter = { beats: 0, begun: 1, paused: 2, slot: 3, activity: 4, lengths: 5 } as const;
-const COUNTERS = 7;
+const Counter = { beats: 0, begun: 1, paused: 2, slot: 3, activity: 4, halt: 5, halted: 6, lengths: 7 } as const;
+const COUNTERS = 9;
 const SLOT_BYTES = 64 * 1_024;
 
 /** The progress of a task, in shared memory, so that it can be read after the worker has died or hung. */
@@ -68,6 +72,19 @@ export class Heartbeat {
   begins(activity: Activity): void {
     const id = (this.#activities = (this.#activities & 0xfff_ffff) + 1);
     this.#counters[Counter.activity] = activity === 'simulator' ? 0 : activity === 'handler' ? id : -id;
+    if (this.#counters[Counter.halt] === 0) return;
+    Atomics.store(this.#counters, Counter.halted, 1);
+    Atomics.notify(this.#counters, Counter.halted);
+    Atomics.wait(this.#counters, Counter.halt, 1);
+  }
+
+  /**
+   * Makes the worker block before its next activity, and returns whether it has within `waitMs`. It can be terminated
+   * safely there, whereas terminating it in native code, such as Node's HTTP parser, can abort the process.
+   */
+  halt(waitMs: number): boolean {
+    Atomics.store(this.#counters, Counter.halt, 1);
+    return Atomics.wait(this.#counters, Counter.halted, 0, waitMs) !== 'timed-out';
   }
 
   get isPaused(): boolean {
@@ -121,6 +138,13 @@ export class LostWorker extends Error {
     this.isSlow = isSlow;
   }
 
+  /** Returns the error of a command that needed this run of `scenario`. */
+  toExit(scenario?: string): Exit {
+    const message = `${scenario === undefined ? '' : `${scenario}: `}the run ${this.message}`;
+    if (!this.isSlow) return new Exit(ExitCode.usage, message);
+    return new Exit(ExitCode.undecided, `${message}; use --timeout to allow more time`);
+  }
+
   /** Returns the same loss for a task in which the schedule has another position. */
   at(begun: number): LostWorker {
     return new LostWorker(this.message, begun, this.schedule, this.isSlow);
@@ -129,10 +153,14 @@ export class LostWorker extends Error {
 
 /**
  * Watches for a run that exceeds `patience`, and then calls `giveUp` as soon as it is clear whether the run is slow or
- * its code never yields. A task that is still queued never times out. Returns a function that stops the watchdog and
+ * its code never yields. Nothing times out under a debugger. Returns a function that stops the watchdog and
  * returns the timeout, if there was one.
  */
-export function watch(pulse: Heartbeat, patience: TimeoutSource, giveUp: () => void): () => LostWorker | undefined {
+export function watch(
+  pulse: Heartbeat,
+  patience: TimeoutSource,
+  giveUp: (lost: LostWorker) => void,
+): () => LostWorker | undefined {
   let last = { beats: 0, activity: 0 };
   let idle = 0;
   let blocked = 0;
@@ -144,7 +172,7 @@ export function watch(pulse: Heartbeat, patience: TimeoutSource, giveUp: () => v
     idle = beats === last.beats && !pulse.isPaused ? idle + LOOK_MS : 0;
     blocked = idle > 0 && activity !== 0 && activity === last.activity ? blocked + LOOK_MS : 0;
     last = { beats, activity };
-    if (beats > 0 && idle >= limit)
+    if (beats > 0 && idle >= limit && !isDebugged())
       lost ??= new LostWorker(
         `did not end within ${durationText(Math.round(limit) * 1_000)}`,
         pulse.begun,
@@ -154,8 +182,8 @@ export function watch(pulse: Heartbeat, patience: TimeoutSource, giveUp: () => v
     if (lost === undefined) return;
     if (blocked >= Math.max(limit / 2, activity < 0 ? NEVER_YIELDS_MS : NEVER_RETURNS_MS))
       lost = new LostWorker(lost.message, lost.begun, lost.schedule);
-    else if (blocked > 0) return;
-    giveUp();
+    else if (!pulse.halt(0) && activity !== 0) return;
+    giveUp(lost);
   }, LOOK_MS);
   return () => {
     clearInterval(timer);

@@ -1,0 +1,56 @@
+/** Finds the code that a busy worker thread is executing. The inspector can interrupt even an endless loop. */
+import { once } from 'node:events';
+import { placeIn } from './error-location.ts';
+import { inspector } from './run-thread.ts';
+
+/** The key of the global symbol under which a worker has a function that returns a Sample. */
+export const SAMPLE = 'orrery.sample';
+
+export interface Sample {
+  readonly stack: string;
+  readonly node?: string | undefined;
+  /** The virtual time. */
+  readonly at?: string;
+}
+
+const MAX_SAMPLES = 200;
+const MAX_WAIT_MS = 5_000;
+
+/** Returns text such as ` on api at 1.5000 s, in app.js:3`, with the parts that are known. `base` is the folder of paths. */
+export async function locate(threadId: number, base: string): Promise<string> {
+  const { node, at, stack } = await sampleOf(threadId, base);
+  const goFunction = /at (?:\S+\.)?(main\.\S+) \(wasm:/.exec(stack)?.[1];
+  const place = placeIn(stack, base) ?? goFunction ?? placeIn(stack, base, { packages: true });
+  return `${node ? ` on ${node}` : ''}${at ? ` at ${at}` : ''}${place ? `, in ${place}` : ''}`;
+}
+
+async function sampleOf(threadId: number, base: string): Promise<Sample> {
+  let sample: Sample = { stack: '' };
+  const Session = inspector()?.Session;
+  if (Session === undefined) return sample;
+  const session = new Session();
+  const signal = AbortSignal.timeout(MAX_WAIT_MS);
+  const params = { expression: `this[Symbol.for('${SAMPLE}')]()`, returnByValue: true };
+  let sessionId = '';
+  session.on('NodeWorker.attachedToWorker', ({ params: attached }) => {
+    if (attached.workerInfo.title.startsWith(`[worker ${threadId}]`)) ({ sessionId } = attached);
+  });
+  try {
+    session.connect();
+    session.post('NodeWorker.enable', { waitForDebuggerOnStart: false });
+    // A loop of promise jobs is often between two jobs, where the stack has none of the user's code.
+    for (let id = 0; id < MAX_SAMPLES && placeIn(sample.stack, base) === undefined; id++) {
+      const response = once(session, 'NodeWorker.receivedMessageFromWorker', { signal });
+      const message = JSON.stringify({ id, method: 'Runtime.evaluate', params });
+      session.post('NodeWorker.sendMessageToWorker', { sessionId, message });
+      const [received] = (await response) as [{ params: { message: string } }];
+      const { result } = JSON.parse(received.params.message) as { result?: { result: { value?: Sample } } };
+      if (result?.result.value?.stack !== undefined) sample = result.result.value;
+      await new Promise((resolve) => setTimeout(resolve, 1));
+    }
+  } catch {
+    // A thread does not respond while it is in native code.
+  }
+  session.disconnect();
+  return sample;
+}

@@ -1,0 +1,77 @@
+/** A worker thread that runs one task at a time under the watchdog. `run`, `replay` and `search` execute runs on these. */
+import type { Worker } from 'node:worker_threads';
+import { locate } from './thread-location.ts';
+import { Heartbeat, LostWorker, watch, type TimeoutSource } from './watchdog.ts';
+
+type Response = { readonly result: unknown } | { readonly error: string };
+
+/** The heartbeats of the threads that have a task. */
+const busy = new Set<Heartbeat>();
+const HALT_MS = 100;
+
+function haltAll(): void {
+  for (const pulse of busy) pulse.halt(HALT_MS);
+}
+
+export class WatchedThread {
+  readonly #worker: Worker;
+  readonly #pulse = new Heartbeat();
+  #death: Error | undefined;
+  #settle: ((response: Response | Error) => void) | undefined;
+
+  /** The worker must call `serve`. */
+  constructor(worker: Worker) {
+    this.#worker = worker
+      .on('message', (response: Response) => this.#settle?.(response))
+      .on('exit', (code) => this.#die('ended its process', `a worker exited with code ${code}`))
+      .on('error', (error: NodeJS.ErrnoException) => {
+        const isFull = error.code === 'ERR_WORKER_OUT_OF_MEMORY';
+        this.#die(isFull ? 'used up the memory of its worker' : undefined, error.stack ?? String(error));
+      });
+  }
+
+  get isDead(): boolean {
+    return this.#death !== undefined;
+  }
+
+  /**
+   * `base` is the folder that locations in messages are relative to.
+   * @throws LostWorker if a run exceeds its timeout or kills the thread, and an Error for other failures.
+   */
+  async run<T>(task: unknown, timeout: TimeoutSource, base = '.'): Promise<T> {
+    if (this.#death !== undefined) throw this.#death;
+    const pulse = this.#pulse;
+    pulse.reset();
+    this.#worker.postMessage({ task, buffer: pulse.buffer });
+    if (busy.add(pulse).size === 1) process.on('exit', haltAll);
+    const stop = watch(pulse, timeout, (lost) => this.#settle?.(lost));
+    const response = await new Promise<Response | Error>((resolve) => (this.#settle = resolve));
+    const lost = stop();
+    if (busy.delete(pulse) && busy.size === 0) process.off('exit', haltAll);
+    if (lost !== undefined && !this.isDead) {
+      if (response === lost && !pulse.halt(HALT_MS)) {
+        const place = await locate(this.#worker.threadId, base);
+        lost.message += lost.isSlow ? place && ` and was stopped${place}` : `: its code never yields${place}`;
+      }
+      void this.end();
+      throw lost;
+    }
+    if (response instanceof Error) throw response;
+    if ('error' in response) throw new Error(response.error);
+    return response.result as T;
+  }
+
+  /** A task in progress fails. */
+  async end(): Promise<void> {
+    if (busy.has(this.#pulse)) this.#pulse.halt(HALT_MS);
+    this.#die(undefined, 'the worker was terminated');
+    await this.#worker.terminate();
+  }
+
+  /** `why` is given if a run can be the cause. */
+  #die(why: string | undefined, message: string): void {
+    const { beats, begun, schedule } = this.#pulse;
+    this.#death ??= why === undefined || beats === 0 ? new Error(message) : new LostWorker(why, begun, schedule);
+    this.#settle?.(this.#death);
+  }
+}
