@@ -49,7 +49,7 @@ export class WatchedThread {
     const lost = stop();
     if (busy.delete(pulse) && busy.size === 0) process.off('exit', haltAll);
     if (lost !== undefined && !this.isDead) {
-      if (response === lost && !pulse.halt(HALT_MS)) {
+      if (response instanceof LostWorker && !pulse.halt(HALT_MS)) {
         const place = await locate(this.#worker.threadId, base);
         lost.message += lost.isSlow ? place && ` and was stopped${place}` : `: its code never yields${place}`;
       }

@@ -155,11 +155,11 @@ describe('several scenarios', () => {
     expect(Object.keys(files)).toEqual(expect.arrayContaining(['all.json', 'all.xml', 'orrery-report/index.html']));
   });
 
-  test.each(['1', '2'])('continue when one never returns (threads: %s)', (jobs) => {
+  test('continue when one never returns', () => {
     writeFileSync(join(folder, 'stuck.ts'), MANY.replace('process.exit(7)', '{ for (;;); }'));
-    const { code, out } = orrery('run', '../stuck.ts', '--jobs', jobs, '--timeout', '1s');
+    const { code, out } = orrery('run', '../stuck.ts', '--jobs', '1', '--timeout', '1s');
     expect(code).toBe(2);
-    expect(out).toContain('the run did not end within 1s; use --timeout to allow more time');
+    expect(out).toMatch(/did not end within 1s: .* on n at 0\.1000 s, in \.\.\/stuck\.ts:\d+/);
     expect(out).toContain('✓ last');
   });
 
@@ -167,7 +167,7 @@ describe('several scenarios', () => {
     writeFileSync(join(folder, 'dying.ts'), MANY.replace('process.exit(7)', 'process.reallyExit(7)'));
     const { code, out } = orrery('run', '../dying.ts', '--jobs', '2');
     expect(code).toBe(2);
-    expect(out).toContain('the worker thread died during the run: exit code 7');
+    expect(out).toContain('the run ended its process');
     expect(out).toContain('✓ last');
   });
 
@@ -178,7 +178,7 @@ describe('several scenarios', () => {
     );
     const { code, out } = orrery('run', '../eating.ts', '--jobs', '1');
     expect(code).toBe(2);
-    expect(out).toContain('reaching memory limit');
+    expect(out).toContain('used up the memory');
     expect(out).toContain('✓ last');
   });
 

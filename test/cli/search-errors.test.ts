@@ -104,7 +104,7 @@ const fileIn = (out: string, profile = 'crashes'): SearchFile =>
 
 describe('a search', () => {
   test.each([
-    ['stuck', '1s', 20, 'did not end within 1s'],
+    ['stuck', '1s', 20, 'did not end within 1s: .* on n\\d at [\\d.]+ s, in stuck.ts:\\d+'],
     ['exits', '1m', 30, 'ended its process'],
     ['hoards', '1m', 20, 'used up the memory of its worker'],
   ])(
@@ -114,7 +114,7 @@ describe('a search', () => {
       const { code, out, err } = search(`${name}.ts`, ...common, ...drawn, '--timeout', limit, '--out', name);
       expect(code).toBe(1);
       const [, index, seed] = /beats, schedule (\d+) \(seed (x\/\d+)\): it /.exec(err) ?? [];
-      expect(err).toContain(`it ${why}, so its worker was terminated`);
+      expect(err).toMatch(new RegExp(`it ${why}, so its worker was terminated`));
       expect(out).toContain('✗ n1 is never down');
       expect(out).toContain('✗ the run ends without an error: it ');
       expect(out).toContain(
@@ -140,7 +140,7 @@ describe('a search', () => {
     const found = ['--faults', CRASH, '--out', 'endless'];
     const { code, err } = search('endless.ts', '--order', 'random', '--seed', 'x', '--timeout', '1s', ...found);
     expect(code).toBe(2);
-    expect(err).toMatch(/orrery: beats: after \d+ orders a run did not end within 1s; earlier findings are in/);
+    expect(err).toMatch(/orrery: beats: after \d+ orders a run did not end within 1s: .*; earlier findings are in/);
     expect(readdirSync(join(folder, 'endless'))).toContainEqual(
       expect.stringMatching(/^beats-x-random-\w+\.orders-1\.repro\.json$/),
     );
@@ -167,7 +167,7 @@ describe('a search', () => {
       '1s',
     ]);
     expect(code).toBe(2);
-    expect(err).toContain('beats: the run did not end within 1s; use --timeout to allow more time');
+    expect(err).toMatch(/beats: the run did not end within 1s: .*unbuilt\.ts:\d+/);
   });
 
   test.each([

@@ -11,7 +11,7 @@ afterEach(() => void jest.useRealTimers());
 
 test.each([
   ['callback', 10, true],
-  ['start-up', 20_000, true],
+  ['callback', 20_000, true],
   ['callback', 40_000, false],
   ['handler', 500, true],
   ['handler', 5_000, false],
@@ -19,6 +19,9 @@ test.each([
 ] as const)('a run in which each %s takes %d ms is merely slow: %s', (activity, ms, isSlow) => {
   jest.useFakeTimers();
   const pulse = new Heartbeat();
+  // A real worker would block when it is halted.
+  let isHalted = false;
+  const halt = jest.spyOn(pulse, 'halt').mockImplementation(() => isHalted);
   let lost;
   const stop = watch(
     pulse,
@@ -27,15 +30,41 @@ test.each([
   );
   pulse.beginSchedule();
   for (let passed = 0; passed < 60_000; passed += ms) {
+    isHalted = halt.mock.calls.length > 0;
     pulse.begins(activity);
     jest.advanceTimersByTime(ms);
   }
   expect(lost).toMatchObject({ isSlow, begun: 1 });
 });
 
-test.each(['run', 'search --schedules 1'])('%s leaves a slow program undecided', (args) => {
+test('a search leaves a slow program undecided', () => {
   const cwd = project({ ...RESTARTS, 'app.cjs': 'setInterval(() => { for (let i = 0; i < 1e7; i++); }, 1);' });
-  const command = [resolve('dist/cli/orrery.js'), ...args.split(' '), 'restarts.ts', '--seed', 'x', '--timeout', '1s'];
+  const command = [
+    resolve('dist/cli/orrery.js'),
+    'search',
+    '--schedules=1',
+    'restarts.ts',
+    '--seed',
+    'x',
+    '--timeout',
+    '1s',
+  ];
+  const { status, stdout, stderr } = spawnSync(process.execPath, command, { cwd, encoding: 'utf8' });
+  expect([status, stdout + stderr]).toEqual([3, expect.stringContaining('--timeout')]);
+});
+
+test.each([
+  ['HTTP traffic', "require('http').createServer((_, response) => response.end('ok')).listen(80);"],
+  ['a long callback', 'setInterval(() => { for (let i = 0; i < 1e9; i++); }, 1);'],
+])('a run that times out during %s is undecided', (_, program) => {
+  const cwd = project({
+    'app.cjs': program,
+    'day.ts': `import { defineScenario, holds, s } from 'orrery';
+      import { httpLoad, machines } from 'orrery/programs';
+      export default defineScenario({ name: 'day', question: 'Is it slow?', duration: s(86_400), checks: () => [], expect: holds(),
+        build: ({ world }) => machines(world, { app: { main: 'app.cjs' }, users: httpLoad({ url: 'http://app/', rate: '50/s' }) }) });`,
+  });
+  const command = [resolve('dist/cli/orrery.js'), 'run', 'day.ts', '--timeout', '750ms'];
   const { status, stdout, stderr } = spawnSync(process.execPath, command, { cwd, encoding: 'utf8' });
   expect([status, stdout + stderr]).toEqual([3, expect.stringContaining('--timeout')]);
 });

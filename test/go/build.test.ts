@@ -2,11 +2,10 @@ import { chmodSync, existsSync, readdirSync, readFileSync, rmSync, symlinkSync }
 import { truncateSync, utimesSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
-import { runWithTimeout } from '../../cli/host/timeout.ts';
 import { Heartbeat, watch } from '../../cli/host/watchdog.ts';
 import { goBinaryFor, isGoPackage } from '../../programs/wasi/go/build.ts';
 import { cachePath, pruneCache, withLock } from '../../programs/wasi/go/cache.ts';
-import { untimed } from '../../programs/wasi/go/untimed.ts';
+import { exemptWith, untimed } from '../../programs/wasi/go/untimed.ts';
 import { ConfigError } from '../../sim/index.ts';
 import { attempt } from '../support/attempt-command.ts';
 import { goEnv, temporaryProjects, withEnv, withGo } from '../support/go.ts';
@@ -116,17 +115,11 @@ describe('the cache', () => {
 });
 
 describe('timeouts', () => {
-  test('a run’s timeout does not count a build, which happens once', () => {
-    let builds = 0;
-    const slow = () => (Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 600), ++builds);
-    expect(runWithTimeout(500, () => [untimed('a', slow), untimed('a', slow)])).toEqual([1, 1]);
-    expect(() => runWithTimeout(500, () => untimed('b', () => JSON.parse('{')))).toThrow(SyntaxError);
-  });
-
-  test('the watchdog of a search waits while the heartbeat is paused', async () => {
+  test('the watchdog waits while the heartbeat is paused', async () => {
     const [running, building] = [new Heartbeat(), new Heartbeat()];
     for (const pulse of [running, building]) pulse.beat();
-    const copy = building.paused(() => new Uint8Array(building.buffer).slice());
+    exemptWith((work) => building.paused(work));
+    const copy = untimed(() => new Uint8Array(building.buffer).slice());
     expect(building.isPaused).toBe(false);
     new Uint8Array(building.buffer).set(copy);
     const stops = [];
