@@ -1,4 +1,5 @@
 /** The worker's side of a WatchedThread: it serves tasks, and tells the watchdog what their runs are doing. */
+import { promiseHooks } from 'node:v8';
 import { parentPort, type TransferListItem } from 'node:worker_threads';
 import { exemptWith } from '../../programs/wasi/go/untimed.ts';
 import { activityListeners, type ActivityListener, type RunningProgram } from '../../programs/os/base/activity.ts';
@@ -48,11 +49,17 @@ export const watched = (scenario: Scenario): Scenario => ({
 });
 
 const { prepareStackTrace } = Error;
+let lastAwait: Error | undefined;
 
 /** The inspector calls this on top of the code that is executing, just before the thread is terminated. */
 function sample(): Sample {
   Object.assign(Error, { prepareStackTrace, stackTraceLimit: 200 });
-  const { stack = '' } = new Error('sample');
+  const { stack = '' } = lastAwait ?? new Error('sample');
+  // A loop of promise jobs is interrupted between two jobs, so the next sample shows where it creates a promise.
+  const stop = promiseHooks.onInit(() => {
+    lastAwait = new Error('sample');
+    stop();
+  });
   if (world?.running !== true) return { stack };
   const { queue, nodes, booting, now } = world;
   const node = booting ?? (pulse.activity === 0 || queue.kind === EventKind.control ? undefined : nodes[queue.node]);

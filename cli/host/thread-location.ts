@@ -13,7 +13,8 @@ export interface Sample {
   readonly at?: string;
 }
 
-const MAX_SAMPLES = 200;
+/** Sampling continues until a stack has the user's code. */
+const SAMPLES = { min: 3, max: 50, apartMs: 20 };
 const MAX_WAIT_MS = 5_000;
 
 /** Returns text such as ` on api at 1.5000 s, in app.js:3`, with the parts that are known. `base` is the folder of paths. */
@@ -38,15 +39,14 @@ async function sampleOf(threadId: number, base: string): Promise<Sample> {
   try {
     session.connect();
     session.post('NodeWorker.enable', { waitForDebuggerOnStart: false });
-    // A loop of promise jobs is often between two jobs, where the stack has none of the user's code.
-    for (let id = 0; id < MAX_SAMPLES && placeIn(sample.stack, base) === undefined; id++) {
+    for (let id = 0; id < (placeIn(sample.stack, base) === undefined ? SAMPLES.max : SAMPLES.min); id++) {
       const response = once(session, 'NodeWorker.receivedMessageFromWorker', { signal });
       const message = JSON.stringify({ id, method: 'Runtime.evaluate', params });
       session.post('NodeWorker.sendMessageToWorker', { sessionId, message });
       const [received] = (await response) as [{ params: { message: string } }];
       const { result } = JSON.parse(received.params.message) as { result?: { result: { value?: Sample } } };
       if (result?.result.value?.stack !== undefined) sample = result.result.value;
-      await new Promise((resolve) => setTimeout(resolve, 1));
+      await new Promise((resolve) => setTimeout(resolve, SAMPLES.apartMs));
     }
   } catch {
     // A thread does not respond while it is in native code.
