@@ -132,6 +132,10 @@ class Builder {
         return { [near()]: { async: 'yes' } };
       },
       () => {
+        const [main, backup] = [plain(), plain()];
+        return { [this.add('balancer', { calls: [main, backup], backup, embedded: this.pick('yes', 'no') })]: {} };
+      },
+      () => {
         const pooled = plain();
         return { [pooled]: { pool: 5 }, [plain()]: { holding: pooled } };
       },
