@@ -3,12 +3,12 @@
  *
  * A resource that is saturated or rejects requests is a symptom. Its cause is the innermost resource that its requests
  * waited for and that was full at the same time, or else the symptom itself. The cause that harmed the most requests is
- * the bottleneck.
+ * the bottleneck. Harm to background work decides only if the components that clients wait for do little harm.
  */
 import type { RunResult } from '../../sim/run/result.ts';
 import { greatest, sum, type NodeMetrics } from './node-metrics.ts';
 import type { ResourceGroup, ResourceOwner } from './resource-groups.ts';
-import { CONSUMERS, delaysRequests, nestingOf, type Nesting } from './resource-nesting.ts';
+import { awaitedBy, CONSUMERS, delaysRequests, nestingOf, type Nesting } from './resource-nesting.ts';
 import { timelineOf, windowsOf, type ResourceTimeline } from './resource-timeline.ts';
 import { durationOf, MIN_BACKLOG, rankOf, SATURATED, workShare, type LoadedRun } from './resources.ts';
 import type { Bottleneck, ClientSummary, ComponentSummary, TimeSpan } from './summary-data.ts';
@@ -18,6 +18,9 @@ const MIN_BACKLOG_DELAY_US = 1_000_000;
 
 /** A limit is a bottleneck if it rejects at least this many requests per request that it serves. */
 const MIN_REJECTED = 0.01;
+
+/** Harm per request from which a resource that clients wait for outranks background work: 1 % rejected, or a wait of 10 ms. */
+const MIN_HARM = 0.01;
 
 /** The error codes of calls to an instance that is down or still starting, or to a component that has no instance left. */
 const OUTAGE_CODES: ReadonlySet<string> = new Set(['reset', 'not-ready', 'no-endpoints']);
@@ -42,9 +45,14 @@ export function findBottleneck(
   const backlogs = owners.filter(hasBacklog).map((queue) => backlogOf(queue, run.load));
   const analysis = new CauseAnalysis(ranked, nestingOf(result, groups, run), run);
   const harm = new Map<ResourceGroup, number>();
-  for (const symptom of [...ranked.filter((group) => analysis.isSymptom(group)), ...backlogs]) {
+  const harmOf = (group: ResourceGroup): number => sum(analysis.timeline(group).harm);
+  const symptoms = [...ranked.filter((group) => analysis.isSymptom(group)), ...backlogs];
+  const clients = owners.filter(({ role }) => role === 'client').map(({ name }) => name);
+  const awaited = symptoms.filter(awaitedBy(clients, result, run));
+  const harmsClients = awaited.some((group) => harmOf(group) > MIN_HARM * group.requests);
+  for (const symptom of harmsClients ? awaited : symptoms) {
     const cause = analysis.causeOf(symptom);
-    harm.set(cause, (harm.get(cause) ?? 0) + sum(analysis.timeline(symptom).harm));
+    harm.set(cause, (harm.get(cause) ?? 0) + harmOf(symptom));
   }
   const [worst] = [...harm].toSorted((a, b) => b[1] - a[1])[0] ?? [];
   if (worst === undefined) {

@@ -53,6 +53,25 @@ export function nestingOf(result: RunResult, groups: readonly ResourceGroup[], r
   };
 }
 
+/** Returns a function that says whether clients wait for a resource. If their calls are not known, they may wait for any. */
+export function awaitedBy(
+  clients: readonly string[],
+  result: RunResult,
+  run: LoadedRun,
+): (group: ResourceGroup) => boolean {
+  const callees = calleesOf(result, run);
+  if (!clients.some((name) => callees.has(name))) return () => true;
+  const names = new Set(clients);
+  for (const name of names) for (const next of callees.get(name) ?? []) names.add(next);
+  for (const { name, owner = '' } of componentsByNode(result).values()) if (names.has(owner)) names.add(name);
+  return (group) => {
+    const { owner, summary } = group;
+    if (!names.has(owner.name)) return false;
+    if (summary.callee === undefined || clients.includes(owner.name)) return true;
+    return [summary.callee, ...heldFor(group, run)].some((name) => callees.get(owner.name)?.has(name) ?? true);
+  };
+}
+
 /** Returns the callees of each component: those that it declares, or else those that it called. */
 function calleesOf(result: RunResult, { componentOf }: LoadedRun): ReadonlyMap<string, ReadonlySet<string>> {
   const components = componentsByNode(result);

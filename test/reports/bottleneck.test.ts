@@ -84,3 +84,15 @@ test.each([
   const summary = summariseRun(runOf(pooled(pool, 'max connections: 10', 'instances: 2,')));
   expect(componentTable(summary).notes).toHaveLength(notes);
 });
+
+test.each([
+  ['rate limit', 'async: yes', 'type: rate limiter, rate: 1/s, calls: sink }, sink: { type: server'],
+  ['bulkhead', 'async: yes, bulkhead: 1', 'type: server, latency: 900ms'],
+  ['cpu', 'async: yes', 'type: server, service time: 200ms'],
+])('a full %s in the background is the bottleneck only if nothing delays the clients', (resource, call, audit) => {
+  const withPool = (pool: number) =>
+    bottleneckOf(`front: { type: server, calls: { audit: { ${call} }, db: { pool: ${pool} } } },
+      db: { type: server, latency: 65ms }, audit: { ${audit} }`);
+  expect(withPool(3)).toMatchObject({ resource: 'pool', callee: 'db' });
+  expect(withPool(30)).toMatchObject({ resource, saturated: true });
+});
