@@ -1,6 +1,8 @@
 /** Text alternatives for the map: a summary line, and a table with the same data as the drawing. */
 import type { Micros } from '../../sim/base/time.ts';
 import { html, isolated, type Markup } from '../base/markup.ts';
+import { instant } from '../base/quantity.ts';
+import { windowAt } from './bins.ts';
 import { downNodesAt, faultsAt, linkAt, nodeAt, partAt } from './snapshot.ts';
 import type { MapData, MapPart } from './map-data.ts';
 
@@ -13,7 +15,7 @@ function nodeList(label: string, ids: readonly string[]): readonly Markup[] {
   return [html`<span class="bad">${label}: ${isolated(ids.slice(0, MOST_NAMED).join(', '))}${more}</span> `];
 }
 
-/** Describes the active faults, the nodes that are down or starting, and the clients' success rate at time `at`. */
+/** Describes the active faults, the nodes that are down or starting, the clients' success rate at time `at`, and the window of all rates. */
 export function describeMap(map: MapData, at: Micros): Markup {
   const faults = faultsAt(map, at);
   const clients = map.parts.filter(({ asked }) => asked !== undefined);
@@ -24,7 +26,10 @@ export function describeMap(map: MapData, at: Micros): Markup {
     ...nodeList('Starting', starting),
   ];
   const fare = clients.map((part) => html`<span>${isolated(part.name)}: ${partAt(map, part, at).text}</span> `);
-  return html`${struck.length === 0 ? html`<span class="quiet">No active faults.</span> ` : struck}${fare}`;
+  const [from, until] = windowAt(map.bins, at);
+  const note = `Rates and errors are averages from ${instant(from)} to ${instant(Math.min(until, map.end))}.`;
+  const period = map.links.length + clients.length > 0 && html`<span class="quiet">${note}</span>`;
+  return html`${struck.length === 0 ? html`<span class="quiet">No active faults.</span> ` : struck}${fare}${period}`;
 }
 
 export function mapTable(map: MapData, at: Micros): Markup {
