@@ -47,7 +47,7 @@ export function scenarioOf(design: Design, custom: Readonly<Record<string, Custo
 }
 
 /** The warnings depend only on the parameters, which the many runs of a search share, so the latest are kept. */
-function warningsOf(design: Design): (params: Values) => readonly string[] {
+export function warningsOf(design: Design): (params: Values) => readonly string[] {
   const lineOf = (path: string): number => design.places[path]?.line ?? 0;
   let latest: { readonly key: string; readonly lines: readonly string[] } | undefined;
   return (params) => {

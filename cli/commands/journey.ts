@@ -5,11 +5,13 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { Tinypool } from 'tinypool';
 import { paramsOf } from '../../design/parameters.ts';
+import { warningsOf } from '../../design/scenario.ts';
 import { journeyCsv, journeyPage, journeyText, type JourneyStep } from '../../reports/index.ts';
 import { ConfigError, findParam, readParams, type ParamSpecs } from '../../sim/index.ts';
 import { Exit, ExitCode } from '../host/exit-codes.ts';
 import { deliver, experimentJson, outputTargetsOf } from '../experiment/output.ts';
 import { commandText } from '../experiment/plan.ts';
+import { printScenarioWarnings } from '../experiment/scenario-warnings.ts';
 import { readText } from '../host/files.ts';
 import { inPackage } from '../host/package-paths.ts';
 import type { StepDone, StepTask } from '../experiment/journey-worker.ts';
@@ -34,6 +36,8 @@ export async function showJourney(
   const tasks = await tasksOf(args);
   const { seed } = args;
   terminal.err(`seed ${seed} · ${tasks.length} steps`);
+  for (const { design, params, path } of tasks)
+    printScenarioWarnings({ params: paramsOf(design), warnings: warningsOf(design) }, [params], terminal, `${path}, `);
   const steps = await measured(tasks, Math.min(jobs, tasks.length), terminal);
   const head = {
     title: 'journey',

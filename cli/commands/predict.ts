@@ -1,5 +1,7 @@
 /** `orrery predict`: answers "what if" for a YAML design, with ranges. */
 import { dirname } from 'node:path';
+import { paramsOf } from '../../design/parameters.ts';
+import { warningsOf } from '../../design/scenario.ts';
 import { predictionCsv, predictionText } from '../../reports/prediction/prediction-text.ts';
 import { predictionPage } from '../../reports/prediction/prediction-page.ts';
 import { ConfigError } from '../../sim/index.ts';
@@ -8,6 +10,7 @@ import { parseParamArguments } from '../args/parse-params.ts';
 import { requireInteger, seedFrom } from '../args/parse-values.ts';
 import { deliver, experimentJson, outputTargetsOf } from '../experiment/output.ts';
 import { commandText } from '../experiment/plan.ts';
+import { printScenarioWarnings } from '../experiment/scenario-warnings.ts';
 import { ExitCode } from '../host/exit-codes.ts';
 import type { Terminal } from '../host/terminal.ts';
 import { pageStyle } from '../html/write-reports.ts';
@@ -45,6 +48,7 @@ export async function predictDesign(
     ...(args.param ?? []),
   ].join(', ');
   terminal.err(`seed ${seed} · ${design.name} · ${changes}`);
+  printScenarioWarnings({ params: paramsOf(design), warnings: warningsOf(design) }, [params], terminal);
   const hasCurve = outlets.some(({ format }) => format === 'html');
   const question = { seed, load, slower, params, replications, hasCurve };
   const prediction = await runPrediction(design, dirname(args.design), question, terminal);

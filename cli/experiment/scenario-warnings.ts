@@ -5,9 +5,10 @@ import type { Terminal } from '../host/terminal.ts';
 
 /** Prints the warnings that all `configurations` have. An option that matters in one of them is not reported. */
 export function printScenarioWarnings(
-  scenario: Scenario,
+  scenario: Pick<Scenario, 'params' | 'warnings'>,
   configurations: readonly Readonly<Record<string, unknown>>[],
   terminal: Terminal,
+  prefix = '',
 ): void {
   let common: readonly string[] | undefined;
   for (const params of configurations) {
@@ -15,5 +16,5 @@ export function printScenarioWarnings(
     common = common?.filter((one) => own.includes(one)) ?? own;
     if (common.length === 0) return;
   }
-  for (const warning of common ?? []) terminal.err(printable(`warning: ${warning}`));
+  for (const warning of common ?? []) terminal.err(printable(`warning: ${prefix}${warning}`));
 }

@@ -5,12 +5,16 @@ import type { CallDesign } from '../core/design.ts';
 import { givenValue, isSet, valueOf, type Field } from '../core/field.ts';
 import {
   ASYNC,
+  BULKHEAD,
   CALL_ENDPOINT,
   CALL_PARALLEL,
   CANCELLATION,
   CIRCUIT_BREAKER,
   DEADLINE_PROPAGATION,
   FALLBACK,
+  HEDGE,
+  HOLDING,
+  POOL,
   POOL_TIMEOUT,
   RETRY_BUDGET,
   ROUTING,
@@ -62,13 +66,16 @@ const onlyWrites = (caller: Component): boolean =>
 const sendsNoReads = ({ call, caller }: Use): boolean =>
   onlyWrites(caller) || (valueOf(call, CALL_FOR) === 'writes' && caller.type !== types.CLIENTS && !isStandby(call));
 
-/** Returns whether a request to the callee reaches a component that `fits`, along components that `pass` it on. */
-function reaches({ callee, all }: Use, fits: (one: Component) => boolean, pass: (one: Component) => boolean): boolean {
+/** Returns the components that a request to the callee reaches, along those that `pass` it on. */
+function reachedFrom({ callee, all }: Use, pass: (one: Component) => boolean): readonly Component[] {
   const reached = new Set([callee]);
   for (const one of reached)
     if (pass(one)) for (const { to } of resolvedCalls(one, all)) reached.add(all.get(to) ?? one);
-  return [...reached].some((one) => !isBuiltIn(one.is) || fits(one));
+  return [...reached];
 }
+
+const reaches = (use: Use, fits: (one: Component) => boolean, pass: (one: Component) => boolean): boolean =>
+  reachedFrom(use, pass).some((one) => !isBuiltIn(one.is) || fits(one));
 
 const deadlineReaches = (use: Use, ...targets: readonly ComponentType[]): boolean =>
   reaches(
@@ -76,6 +83,28 @@ const deadlineReaches = (use: Use, ...targets: readonly ComponentType[]): boolea
     ({ type }) => targets.includes(type),
     ({ type }) => [types.LOAD_BALANCER, types.RATE_LIMITER, types.DNS, types.CDN].includes(type),
   );
+
+/** Returns whether the bulkheads of all calls that use the pool admit no more attempts than it has connections. */
+function poolNeverFills({ call: { to }, calls }: Use): boolean {
+  const sizes = calls.flatMap((one) => (one.to === to ? (valueOf(one, POOL) ?? []) : []));
+  if (sizes.length === 0 || calls.some((one) => valueOf(one, HOLDING) === to)) return false;
+  const attempts = calls
+    .filter((one) => one.to === to)
+    .reduce((sum, one) => sum + (valueOf(one, BULKHEAD) ?? Infinity) * (isSet(one, HEDGE) ? 2 : 1), 0);
+  return attempts <= Math.min(...sizes);
+}
+
+/** A CDN shares one fetch among the reads of a key, so the fetch has the deadline of none of them. */
+function losesDeadline(use: Use, option: Field): boolean {
+  if ((option !== DEADLINE_PROPAGATION && option !== CANCELLATION) || valueOf(use.call, option) !== true) return false;
+  const clients = [...use.all.values()].filter(({ type }) => type === types.CLIENTS);
+  const senders = use.caller.type === types.CLIENTS ? [use.caller] : clients;
+  if (sendsNoReads(use) || senders.every((one) => settingOf(one, 'reads') === 0)) return false;
+  const passing = [types.SERVER, types.LOAD_BALANCER, types.RATE_LIMITER, types.DNS];
+  return reachedFrom(use, ({ type }) => passing.includes(type)).some(({ type }) => type === types.CDN);
+}
+const LOST_DEADLINE =
+  'reads lose their deadline at a CDN, which fetches with its own `timeout`; set it on the calls of the origin too';
 
 const ALL_BUT_TIMEOUT = CALL_OPTIONS.filter((one) => one !== CALL_TIMEOUT && one !== CONNECTIONS);
 
@@ -178,6 +207,11 @@ const UNUSED: readonly Rule[] = [
       valueOf(call, TIMES) === 1 && calls.find((one) => one.endpoint === call.endpoint && !isStandby(one)) === call,
     because: 'no call precedes this one in its list; set it on the calls that start together with it',
   },
+  {
+    options: [POOL_TIMEOUT],
+    when: poolNeverFills,
+    because: 'the `bulkhead` rejects calls before any has to wait for the `pool`; raise `bulkhead`, or lower `pool`',
+  },
   { options: [CALL_READ_FROM], when: sendsNoReads, because: 'this call sends no reads; remove it' },
   {
     options: [FALLBACK],
@@ -272,7 +306,10 @@ export function ineffectiveCalls(caller: Component, all: Components): readonly I
     return CALL_OPTIONS.filter((option) => isSet(written, option)).flatMap((option) => {
       const uses = calls.filter(({ values }) => values[originKey(option.key)] === index);
       const reasons = uses.map((call) => reasonToIgnore({ call, caller, callee, calls, all }, option));
-      if (reasons.includes(undefined)) return [];
+      if (reasons.includes(undefined))
+        return uses.some((call) => losesDeadline({ call, caller, callee, calls, all }, option))
+          ? [{ path: `${path}.${option.key}`, message: LOST_DEADLINE, isWarning: true }]
+          : [];
       const [at, reason] = [
         `${path}.${option.key}`,
         reasons[0] ?? `the other entries for "${written.to}" replace it; set it there`,

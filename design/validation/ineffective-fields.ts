@@ -52,6 +52,13 @@ export const hasOneBackend = (balancer: Component, all: Components): boolean =>
 export const ONE_BACKEND =
   'a load balancer retries only on another backend, and has just one; add an instance, or retry in its caller';
 
+function runsTransactions(one: Component, { name }: Component): boolean {
+  if (one.type === types.PAGINATOR) return settingOf(one, 'source') === name;
+  const hasInbox = one.type === types.WORKERS && Boolean(settingOf(one, 'inbox'));
+  const isOutbox = one.type === types.OUTBOX_SERVICE || one.type === types.OUTBOX_RELAY;
+  return isCustom(one) || ((hasInbox || isOutbox) && one.calls.some(({ to }) => to === name));
+}
+
 /** The first rule that matches a field explains it. */
 const RULES: readonly Rule[] = [
   {
@@ -89,6 +96,13 @@ const RULES: readonly Rule[] = [
     fields: ['failover'],
     when: lacks('replicas'),
     because: 'there is no replica to promote; set `replicas`',
+  },
+  {
+    types: [types.SQL_DATABASE],
+    fields: ['isolation'],
+    when: (database, all) => noneOf(all, (one) => runsTransactions(one, database)),
+    because:
+      'each call reads or writes one key; only an outbox, workers with an `inbox` and a paginator run longer transactions',
   },
   {
     types: [types.KV_STORE],
@@ -158,6 +172,12 @@ const RULES: readonly Rule[] = [
   },
 ];
 
+/** Cores still set the default cost of a machine, and a database still retries conflicting writes by its isolation level. */
+const PARTIAL_EFFECTS: Readonly<Record<string, string>> = {
+  cores: 'has no effect on the run',
+  isolation: 'affects only the retries of conflicting writes',
+};
+
 function componentWarnings(component: Component, all: Components): readonly Inconsistency[] {
   const rules = RULES.filter((rule) => rule.types?.includes(component.type) ?? true);
   // A feature that is switched off does what the design says.
@@ -166,9 +186,8 @@ function componentWarnings(component: Component, all: Components): readonly Inco
     const reason = rules.find(({ fields, when }) => fields.includes(one.name) && when(component, all))?.because;
     if (reason === undefined) return [];
     const path = pathTo(component, one);
-    // Cores still set the default cost of a machine.
-    return one.name === 'cores'
-      ? [{ path, message: `has no effect on the run, because ${reason}`, isWarning: true }]
+    return one.name in PARTIAL_EFFECTS
+      ? [{ path, message: `${PARTIAL_EFFECTS[one.name]}, because ${reason}`, isWarning: true }]
       : noEffectIf(true, path, reason);
   });
 }

@@ -72,3 +72,22 @@ test('an inherited option gets a warning only if no endpoint uses it', () => {
   expect(warningsWith('retries: 1')).toEqual([]);
   expect(warningsWith('timeout: 2s')).toEqual(['components.it.calls.db.backoff']);
 });
+
+const pooled = (options: string) => `users: { calls: { it: { pool: 4, pool timeout: 5ms, ${options} } } }`;
+const DEADLINE = 'users: { calls: { it: { deadline propagation: yes } } }';
+
+test.each([
+  ['server', [pooled('bulkhead: 4')], ['pool timeout']],
+  ['server', [pooled('bulkhead: 2, hedge: 5ms')], ['pool timeout']],
+  ['server', [pooled('bulkhead: 5')], []],
+  ['server', [pooled('bulkhead: 3, hedge: 5ms')], []],
+  ['sql database', ['it: { isolation: serializable }'], ['isolation']],
+  ['outbox service', ['it-db: { isolation: serializable }'], []],
+  ['paginator', ['it-source: { isolation: serializable }'], []],
+  ['cdn', [DEADLINE], ['deadline propagation']],
+  ['cdn', [DEADLINE, 'users: { reads: 0% }'], []],
+  ['load balancer', [DEADLINE], []],
+])('a %s with %j has warnings about %j', (type, given, fields) => {
+  const { problems, warnings } = parsed(designOf(type, ...given));
+  expect([...problems, ...warnings].map(({ path }) => path.split('.').at(-1))).toEqual(fields);
+});

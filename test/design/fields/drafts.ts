@@ -58,9 +58,13 @@ export function runOf(design: Draft) {
 }
 
 /** Returns each measurement as text. The digest, gauges and histograms are left out, because they can differ although the system behaves the same. */
-export function measure(design: Draft): Readonly<Record<string, string>> {
+export function measure(design: Draft, node?: string): Readonly<Record<string, string>> {
   const { result, machines } = runOf(design);
   const { counters, figures, marks } = result.metrics;
+  if (node !== undefined)
+    return {
+      counters: JSON.stringify(counters.filter(({ scope }) => scope === node).map(({ name, value }) => [name, value])),
+    };
   const values = {
     operations: result.operations,
     network: result.network,

@@ -36,7 +36,7 @@ function guarded(name: string, design: Draft, examine: () => Finding): Finding {
 
 /** Runs the witness of a position with both of its values. */
 export function examinePosition(position: Position): Finding {
-  const { owner, field, path, witness } = position;
+  const { owner, field, path, witness, observed, warnedAt = path } = position;
   const name = `${owner}: ${field}`;
   const hostWith = (given: readonly string[]) =>
     valuesOf(position).map((value) => withValue(position.host(given), path, value)) as [Draft, Draft];
@@ -48,8 +48,8 @@ export function examinePosition(position: Position): Finding {
   const rejection = isCall ? about(problems, path) : undefined;
   if (rejection !== undefined) return { outcome: 'rejected', detail: `${name}: ${rejection.message}` };
   return guarded(name, second, () => {
-    const changed = differences(measure(first), measure(second));
-    const warning = about(warnings, path);
+    const changed = differences(measure(first, observed), measure(second, observed));
+    const warning = about(warnings, warnedAt);
     if (warning === undefined)
       return changed.length > 0
         ? { outcome: 'effective', detail: `${name}: ${changed.join()}` }

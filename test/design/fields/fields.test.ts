@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import seedrandom from 'seedrandom';
 import { examineCombination, examinePosition, failuresOf } from './field-properties.ts';
-import { POSITIONS } from './positions.ts';
+import { INTERACTIONS, POSITIONS } from './positions.ts';
 
 describe('every field matters', () => {
   test('each field of the language has an entry in witnesses.ts', () => {
@@ -14,6 +14,10 @@ describe('every field matters', () => {
     const findings = POSITIONS.filter(({ owner, field }) => seedrandom(owner + field)() < 0.012).map(examinePosition);
     expect(failuresOf(findings)).toEqual([]);
     expect(findings.map(({ outcome }) => outcome)).toEqual(expect.arrayContaining(['effective', 'warned']));
+  }, 120_000);
+
+  test('no other field or component hides the effect of a field without a warning', () => {
+    expect(failuresOf(INTERACTIONS.map(examinePosition))).toEqual([]);
   }, 120_000);
 
   test('in a sample of combinations, no field is dropped and every warning is true', () => {

@@ -26,6 +26,10 @@ export interface Position {
   readonly field: string;
   readonly path: Path;
   readonly witness: Witness | undefined;
+  /** The node whose counters must change. By default, any measurement counts. */
+  readonly observed?: string;
+  /** The entry that may have the warning instead of the field. */
+  readonly warnedAt?: Path;
   /** Returns the host design with these entries merged in. */
   host(given: readonly string[]): Draft;
 }
@@ -141,4 +145,54 @@ export const CALL_POSITIONS = CALLERS.flatMap((caller) => {
   );
 });
 
-export const POSITIONS = [...COMPONENT_POSITIONS, ...SECTION_POSITIONS, ...CALL_POSITIONS];
+const beside = (type: string, field: string, ...witness: Witness): Position => ({
+  owner: `design with a ${type}`,
+  field,
+  path: ['components', ...field.split('.')],
+  witness,
+  host: (given) => merged(hostOf(type, 'it'), ...given.map(draft)),
+});
+
+/** Fields whose effect another field or component can hide. */
+export const INTERACTIONS: readonly Position[] = [
+  beside('release', 'it-next.startup time', '10ms, 300ms', 'it: { at: 2s }, faults: [{ restart: it-next, at: 1s }]'),
+  beside('release', 'it.startup time', '10ms, 300ms', 'it-next: { startup time: 50ms }'),
+  { ...beside('card ledger', 'users.reads', '10%, 90%'), observed: 'it-next' },
+  beside(
+    'cdn',
+    'it-next.endpoints.b.service time',
+    '10ms, 300ms',
+    'users: { rate: 200/s, reads: 100%, keys: 1, endpoints: { a: 95%, b: 5% } }, it-next: { endpoints: { a: {} } }',
+  ),
+  {
+    ...beside(
+      'server',
+      'users.priority',
+      'critical, low',
+      'it: { service time: 20ms, queue discipline: codel, load shedding: 100 }',
+      'others: { type: clients, rate: 40/s, priority: normal, calls: it }',
+    ),
+    observed: 'users',
+    warnedAt: ['components', 'it', 'load shedding'],
+  },
+  {
+    ...beside(
+      'rate limiter',
+      'set limit',
+      '1200ms, 1700ms',
+      'actions: [{ set limit: it, to: 100/s }], users: { rate: 200/s }',
+    ),
+    path: ['actions', '0', 'at'],
+    observed: 'users',
+    warnedAt: ['actions', '0', 'to'],
+  },
+  beside('sql database', 'it.isolation', 'read committed, serializable', 'users: { rate: 300/s, keys: 1 }'),
+  beside(
+    'server',
+    'it.calls.db.pool timeout',
+    '1ms, 300ms',
+    'it: { calls: { db: { pool: 2, bulkhead: 1, hedge: 20ms, timeout: 80ms } } }, db: { type: server, service time: 60ms }',
+  ),
+];
+
+export const POSITIONS = [...INTERACTIONS, ...COMPONENT_POSITIONS, ...SECTION_POSITIONS, ...CALL_POSITIONS];
