@@ -27,7 +27,7 @@ export function describeMap(map: MapData, at: Micros): Markup {
   ];
   const fare = clients.map((part) => html`<span>${isolated(part.name)}: ${partAt(map, part, at).text}</span> `);
   const [from, until] = windowAt(map.bins, at);
-  const note = `Rates and errors are averages from ${instant(from)} to ${instant(Math.min(until, map.end))}.`;
+  const note = `Rates and errors are averages from ${instant(from)} to ${instant(Math.min(until, map.end))}. Clients count requests by start time.`;
   const period = map.links.length + clients.length > 0 && html`<span class="quiet">${note}</span>`;
   return html`${struck.length === 0 ? html`<span class="quiet">No active faults.</span> ` : struck}${fare}${period}`;
 }
