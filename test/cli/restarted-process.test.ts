@@ -6,7 +6,6 @@ import { expect, test } from '@jest/globals';
 import { temporaryProjects } from '../programs/project.ts';
 
 const project = temporaryProjects();
-const posixTest = process.platform === 'win32' ? test.skip : test;
 
 const block = (ms: number): string => `Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ${ms});`;
 
@@ -20,7 +19,7 @@ function start(code: string, flags: readonly string[] = []) {
   return { parent, closed: once(parent, 'close').then(([status]) => ({ status, text })) };
 }
 
-posixTest.each([
+test.each([
   ['SIGKILL', null],
   ['SIGINT', 130],
 ] as const)('it ends when its parent gets %s, even if its main thread is blocked', async (signal, status) => {
@@ -30,7 +29,7 @@ posixTest.each([
   expect(await closed).toEqual({ status, text: expect.not.stringContaining('survived') });
 });
 
-posixTest('the signal that ends it is named', async () => {
+test('the signal that ends it is named', async () => {
   const { closed } = start("process.kill(process.pid, 'SIGKILL');");
   expect(await closed).toEqual({ status: 137, text: expect.stringContaining('SIGKILL') });
 });
