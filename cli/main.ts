@@ -12,6 +12,7 @@ import { findUp, CONFIGURATIONS } from './host/find-up.ts';
 import { rejectRepeatedOptions } from './args/repeated-options.ts';
 import { printError } from './host/print-error.ts';
 import { terminalOf, type Terminal } from './host/terminal.ts';
+import { asksForOverview, overviewText } from './commands/help.ts';
 import { usageText } from './commands/usage-errors.ts';
 
 /** Runs one command line and returns its exit code. Never throws. */
@@ -23,11 +24,16 @@ export async function main(argv: readonly string[], terminal?: Terminal): Promis
       if (answers.length > 0) at.out(answers.join('\n'));
       return ExitCode.asExpected;
     }
-    return await execute(withHelpAsked(argv), at);
+    const words = withHelpAsked(argv);
+    if (!asksForOverview(words)) return await execute(words, at);
+    at.out(overviewText(helpWidth()));
+    return ExitCode.asExpected;
   } catch (error) {
     return printError(error, at);
   }
 }
+
+const helpWidth = (): number => Math.min(120, process.stdout.columns ?? 100);
 
 /** Rewrites `orrery` to `orrery help`, and `orrery help run` to `orrery run --help`. */
 function withHelpAsked(argv: readonly string[]): readonly string[] {
@@ -60,19 +66,13 @@ async function execute(typed: readonly string[], terminal: Terminal): Promise<Ex
   const parser = commonOptions(withoutHelpCache(yargs([...argv])))
     .scriptName('orrery')
     // commands/usage-errors.ts matches yargs' English messages.
-    .locale('en')
-    .usage(
-      '$0 <command>\n\nA deterministic simulator for testing distributed systems. It injects faults, checks your guarantees and shrinks each failure to a minimal reproduction.',
-    );
+    .locale('en');
   for (const command of COMMANDS) {
     command.addTo(parser, call, (code) => {
       exitCode = code;
     });
   }
   parser
-    .command('help [command]', 'Show this help, or the help of a command', {}, () => {
-      parser.showHelp((text) => terminal.out(text));
-    })
     .demandCommand(1, 'a command is required')
     .strict()
     .check(
@@ -80,7 +80,7 @@ async function execute(typed: readonly string[], terminal: Terminal): Promise<Ex
       true,
     )
     .version(VERSION)
-    .wrap(Math.min(120, process.stdout.columns ?? 100))
+    .wrap(helpWidth())
     .exitProcess(false)
     .showHelpOnFail(false)
     .fail((message, error) => {

@@ -97,288 +97,271 @@ const ofScenarios = <T>(
     },
   );
 
-const RUNS: readonly Command[] = [
-  command(
-    {
-      usage: 'list [words..]',
-      describe: 'List or search your project’s scenarios, or the bundled ones',
-    },
-    (parser) =>
-      parser
-        .positional('words', {
+/** The commands by task, in the order in which help lists them. */
+export const COMMAND_GROUPS: Readonly<Record<string, readonly Command[]>> = {
+  'Run scenarios and find failures': [
+    ofScenarios(
+      {
+        usage: 'run [scenarios..]',
+        describe: 'Run scenarios and evaluate their checks',
+        values: { reporter: REPORTERS },
+      },
+      runOptions,
+      async (args, call) => (await import('./run.ts')).runScenarios(args, call),
+    ),
+    ofScenarios(
+      {
+        usage: 'search <scenario>',
+        describe: 'Search fault schedules or event orders for failures, and shrink them',
+        values: { profile: PROFILE_NAMES },
+      },
+      searchOptions,
+      async (args, { terminal }) => (await import('./search.ts')).searchScenario(args, terminal),
+    ),
+    command(
+      {
+        usage: 'replay <file>',
+        describe: 'Replay a repro file or HTML report, and verify that the run is identical',
+        takes: ['last'],
+        values: { reporter: REPORTERS },
+      },
+      replayOptions,
+      async (args, { terminal }) => (await import('./replay.ts')).replayFile(args, terminal),
+    ),
+    command(
+      {
+        usage: 'list [words..]',
+        describe: 'List or search your project’s scenarios, or the bundled ones',
+      },
+      (parser) =>
+        parser
+          .positional('words', {
+            type: 'string',
+            array: true,
+            default: [] as string[],
+            defaultDescription: 'all scenarios',
+            describe: 'Words to search for in names, tags and questions',
+          })
+          .option('json', { type: 'boolean', default: false, describe: 'Print the list as JSON' })
+          .option('bundled', BUNDLED),
+      async (args, call) => (await import('./list.ts')).listScenarios(args, call),
+    ),
+  ],
+  'Create a project or a design': [
+    command(
+      {
+        usage: 'init [folder]',
+        describe: 'Create a project with a starter design and a CI workflow, keeping existing files',
+      },
+      initOptions,
+      async ({ from, ...args }, { terminal }) =>
+        from === undefined
+          ? (await import('./init.ts')).initProject(args, terminal)
+          : (await import('./init-from.ts')).initFromCompose({ ...args, from }, terminal),
+    ),
+    command(
+      {
+        usage: 'import <files..>',
+        describe: 'Convert Compose files or Kubernetes manifests to a YAML design',
+      },
+      importOptions,
+      async (args, { argv, terminal }) => {
+        // yargs drops a lone `-` from a list of files.
+        const files = argv.includes('-') ? [...args.files, '-'] : args.files;
+        return (await import('./import.ts')).importFiles({ ...args, files }, terminal);
+      },
+    ),
+    command(
+      {
+        usage: 'learn <recordings..>',
+        describe: 'Learn a YAML design from OpenTelemetry, Jaeger or Zipkin traces',
+        values: { reporter: EXPERIMENT_REPORTERS },
+      },
+      learnOptions,
+      async (args, { argv, terminal }) => {
+        // yargs drops a lone `-` from a list of files.
+        const recordings = argv.includes('-') ? [...args.recordings, '-'] : args.recordings;
+        return (await import('./learn.ts')).learnFromRecordings({ ...args, recordings }, argv, terminal);
+      },
+    ),
+    command(
+      {
+        usage: 'explain <design>',
+        describe: 'Convert a YAML design to a TypeScript scenario',
+      },
+      (parser) =>
+        parser
+          .positional('design', { type: 'string', demandOption: true, describe: 'YAML design to convert' })
+          .option('param', PARAM),
+      async (args, { terminal }) => (await import('./convert.ts')).explainDesign(args, terminal),
+    ),
+  ],
+  'Measure capacity and availability': [
+    ofScenarios(
+      {
+        usage: 'capacity <scenario>',
+        describe: 'Find the highest load that meets your SLOs',
+        values: { reporter: EXPERIMENT_REPORTERS },
+      },
+      capacityOptions,
+      async (args, { argv, terminal }) => (await import('./capacity.ts')).findCapacity(args, argv, terminal),
+    ),
+    ofScenarios(
+      {
+        usage: 'weak-points <scenario>',
+        describe: 'Find single points of failure by failing each component and each pair',
+        values: { reporter: EXPERIMENT_REPORTERS },
+      },
+      weakPointsOptions,
+      async (args, { argv, terminal }) => (await import('./weak-points.ts')).findWeakPoints(args, argv, terminal),
+    ),
+    ofScenarios(
+      {
+        usage: 'compare <first> <second>',
+        describe: 'Compare two designs and report statistically significant differences',
+        values: { reporter: EXPERIMENT_REPORTERS },
+      },
+      compareOptions,
+      async (args, { argv, terminal }) => (await import('./compare.ts')).compareScenarios(args, argv, terminal),
+    ),
+    ofScenarios(
+      {
+        usage: 'sweep <scenario>',
+        describe: 'Run a parameter sweep, with confidence intervals',
+        values: { reporter: EXPERIMENT_REPORTERS },
+      },
+      sweepOptions,
+      async (args, { argv, terminal }) => (await import('./sweep.ts')).sweepScenario(args, argv, terminal),
+    ),
+    command(
+      {
+        usage: 'predict <design>',
+        describe: 'Predict latency, errors and saturation under more load or after a change',
+        values: { reporter: EXPERIMENT_REPORTERS },
+      },
+      predictOptions,
+      async (args, { argv, terminal }) => (await import('./predict.ts')).predictDesign(args, argv, terminal),
+    ),
+    command(
+      {
+        usage: 'journey [designs..]',
+        describe: 'Compare the availability, cost and capacity of a growing system’s designs',
+        values: { reporter: EXPERIMENT_REPORTERS },
+      },
+      journeyOptions,
+      async (args, { argv, terminal }) => (await import('./journey.ts')).showJourney(args, argv, terminal),
+    ),
+    command(
+      {
+        usage: 'estimate [file]',
+        describe: 'Estimate request rate, storage, server count and availability',
+      },
+      estimateOptions,
+      async (args, { terminal }) => (await import('./estimate.ts')).estimateLoad(args, terminal),
+    ),
+  ],
+  'Test programs and recorded histories': [
+    command(
+      {
+        usage: 'maelstrom <action> [args..]',
+        describe: 'Test a Maelstrom (Gossip Glomers) node in virtual time, with Maelstrom’s flags',
+        takes: ['test'],
+        values: { reporter: REPORTERS, nemesis: NEMESES, availability: ['total'] },
+      },
+      maelstromOptions,
+      async (args, call) => (await import('./maelstrom.ts')).testMaelstromNode(args, call),
+    ),
+    command(
+      {
+        usage: 'go <action> [package]',
+        describe: 'Build a Go package as a .wasm file for scenarios',
+        takes: ['build'],
+      },
+      goOptions,
+      async (args, { terminal }) => (await import('./go.ts')).buildGoPackage(args, terminal),
+    ),
+    command(
+      {
+        usage: 'check-history <files..>',
+        describe:
+          'Check recorded histories (JSON Lines, Jepsen EDN, Porcupine) for linearizability and other consistency models',
+        values: { model: MODEL_NAMES, format: HISTORY_FORMATS },
+      },
+      checkHistoryOptions,
+      async (args, { argv, terminal }) => {
+        // yargs drops a lone `-` from a list of files.
+        const files = argv.includes('-') ? [...args.files, '-'] : args.files;
+        return (await import('./check-history.ts')).checkHistories({ ...args, files }, terminal);
+      },
+    ),
+  ],
+  'Explore and share results': [
+    command(
+      {
+        usage: 'open <designs..>',
+        describe: 'Write the workbench: an offline HTML page to edit and run a YAML design and inject faults',
+      },
+      openOptions,
+      async (args, { terminal }) => (await import('./open.ts')).openDesigns(args, terminal),
+    ),
+    command(
+      {
+        usage: 'playground [folder]',
+        describe: 'Write a static site with the workbench, example designs and reports of the bundled scenarios',
+      },
+      playgroundOptions,
+      async (args, call) => (await import('./playground.ts')).writePlayground(args, call),
+    ),
+    ofScenarios(
+      {
+        usage: 'export <source>',
+        describe: 'Export a run for Perfetto, ShiViz or OpenTelemetry, or as CSV',
+      },
+      exportOptions,
+      async (args, { terminal }) => (await import('./export.ts')).exportRun(args, terminal),
+    ),
+  ],
+  'Search on many machines': [
+    ofScenarios(
+      {
+        usage: 'worker [scenarios..]',
+        describe: 'Run a worker for distributed searches (search --fleet), until Ctrl-C',
+      },
+      workerOptions,
+      async (args, { terminal }) => (await import('./worker.ts')).workForFleet(args, terminal),
+    ),
+    command(
+      {
+        usage: 'merge <files..>',
+        describe: 'Merge the shards of a search into one report',
+      },
+      mergeOptions,
+      async (args, { terminal }) => (await import('./merge.ts')).mergeSearches(args, terminal),
+    ),
+  ],
+  'Set up your shell': [
+    command(
+      {
+        usage: 'completion [shell]',
+        describe: 'Print a shell completion script',
+        takes: SHELLS,
+      },
+      (parser) =>
+        parser.positional('shell', {
           type: 'string',
-          array: true,
-          default: [] as string[],
-          defaultDescription: 'all scenarios',
-          describe: 'Words to search for in names, tags and questions',
-        })
-        .option('json', { type: 'boolean', default: false, describe: 'Print the list as JSON' })
-        .option('bundled', BUNDLED),
-    async (args, call) => (await import('./list.ts')).listScenarios(args, call),
-  ),
-  ofScenarios(
-    {
-      usage: 'run [scenarios..]',
-      describe: 'Run scenarios and evaluate their checks',
-      values: { reporter: REPORTERS },
-    },
-    runOptions,
-    async (args, call) => (await import('./run.ts')).runScenarios(args, call),
-  ),
-  command(
-    {
-      usage: 'replay <file>',
-      describe: 'Replay a repro file or HTML report, and verify that the run is identical',
-      takes: ['last'],
-      values: { reporter: REPORTERS },
-    },
-    replayOptions,
-    async (args, { terminal }) => (await import('./replay.ts')).replayFile(args, terminal),
-  ),
-  ofScenarios(
-    {
-      usage: 'export <source>',
-      describe: 'Export a run for Perfetto, ShiViz or OpenTelemetry, or as CSV',
-    },
-    exportOptions,
-    async (args, { terminal }) => (await import('./export.ts')).exportRun(args, terminal),
-  ),
-];
+          describe: `Shell: ${SHELLS.join(' | ')}`,
+          defaultDescription: 'your current shell',
+        }),
+      ({ shell }, { terminal }) => {
+        terminal.out(completionScript(shell, process.env));
+        return ExitCode.asExpected;
+      },
+    ),
+  ],
+};
 
-const SEARCHES: readonly Command[] = [
-  ofScenarios(
-    {
-      usage: 'search <scenario>',
-      describe: 'Search fault schedules or event orders for failures, and shrink them',
-      values: { profile: PROFILE_NAMES },
-    },
-    searchOptions,
-    async (args, { terminal }) => (await import('./search.ts')).searchScenario(args, terminal),
-  ),
-  ofScenarios(
-    {
-      usage: 'worker [scenarios..]',
-      describe: 'Run a worker for distributed searches (search --fleet), until Ctrl-C',
-    },
-    workerOptions,
-    async (args, { terminal }) => (await import('./worker.ts')).workForFleet(args, terminal),
-  ),
-  command(
-    {
-      usage: 'merge <files..>',
-      describe: 'Merge the shards of a search into one report',
-    },
-    mergeOptions,
-    async (args, { terminal }) => (await import('./merge.ts')).mergeSearches(args, terminal),
-  ),
-];
-
-const EXPERIMENTS: readonly Command[] = [
-  ofScenarios(
-    {
-      usage: 'sweep <scenario>',
-      describe: 'Run a parameter sweep, with confidence intervals',
-      values: { reporter: EXPERIMENT_REPORTERS },
-    },
-    sweepOptions,
-    async (args, { argv, terminal }) => (await import('./sweep.ts')).sweepScenario(args, argv, terminal),
-  ),
-  ofScenarios(
-    {
-      usage: 'compare <first> <second>',
-      describe: 'Compare two designs and report statistically significant differences',
-      values: { reporter: EXPERIMENT_REPORTERS },
-    },
-    compareOptions,
-    async (args, { argv, terminal }) => (await import('./compare.ts')).compareScenarios(args, argv, terminal),
-  ),
-  ofScenarios(
-    {
-      usage: 'capacity <scenario>',
-      describe: 'Find the highest load that meets your SLOs',
-      values: { reporter: EXPERIMENT_REPORTERS },
-    },
-    capacityOptions,
-    async (args, { argv, terminal }) => (await import('./capacity.ts')).findCapacity(args, argv, terminal),
-  ),
-  ofScenarios(
-    {
-      usage: 'weak-points <scenario>',
-      describe: 'Find single points of failure by failing each component and each pair',
-      values: { reporter: EXPERIMENT_REPORTERS },
-    },
-    weakPointsOptions,
-    async (args, { argv, terminal }) => (await import('./weak-points.ts')).findWeakPoints(args, argv, terminal),
-  ),
-];
-
-const PREDICTIONS: readonly Command[] = [
-  command(
-    {
-      usage: 'learn <recordings..>',
-      describe: 'Learn a YAML design from OpenTelemetry, Jaeger or Zipkin traces',
-      values: { reporter: EXPERIMENT_REPORTERS },
-    },
-    learnOptions,
-    async (args, { argv, terminal }) => {
-      // yargs drops a lone `-` from a list of files.
-      const recordings = argv.includes('-') ? [...args.recordings, '-'] : args.recordings;
-      return (await import('./learn.ts')).learnFromRecordings({ ...args, recordings }, argv, terminal);
-    },
-  ),
-  command(
-    {
-      usage: 'predict <design>',
-      describe: 'Predict latency, errors and saturation under more load or after a change',
-      values: { reporter: EXPERIMENT_REPORTERS },
-    },
-    predictOptions,
-    async (args, { argv, terminal }) => (await import('./predict.ts')).predictDesign(args, argv, terminal),
-  ),
-];
-
-const JOURNEY = command(
-  {
-    usage: 'journey [designs..]',
-    describe: 'Compare the availability, cost and capacity of a growing system’s designs',
-    values: { reporter: EXPERIMENT_REPORTERS },
-  },
-  journeyOptions,
-  async (args, { argv, terminal }) => (await import('./journey.ts')).showJourney(args, argv, terminal),
-);
-
-const ESTIMATE = command(
-  {
-    usage: 'estimate [file]',
-    describe: 'Estimate request rate, storage, server count and availability',
-  },
-  estimateOptions,
-  async (args, { terminal }) => (await import('./estimate.ts')).estimateLoad(args, terminal),
-);
-
-const CHECK_HISTORY = command(
-  {
-    usage: 'check-history <files..>',
-    describe:
-      'Check recorded histories (JSON Lines, Jepsen EDN, Porcupine) for linearizability and other consistency models',
-    values: { model: MODEL_NAMES, format: HISTORY_FORMATS },
-  },
-  checkHistoryOptions,
-  async (args, { argv, terminal }) => {
-    // yargs drops a lone `-` from a list of files.
-    const files = argv.includes('-') ? [...args.files, '-'] : args.files;
-    return (await import('./check-history.ts')).checkHistories({ ...args, files }, terminal);
-  },
-);
-
-const MAELSTROM = command(
-  {
-    usage: 'maelstrom <action> [args..]',
-    describe: 'Test a Maelstrom (Gossip Glomers) node in virtual time, with Maelstrom’s flags',
-    takes: ['test'],
-    values: { reporter: REPORTERS, nemesis: NEMESES, availability: ['total'] },
-  },
-  maelstromOptions,
-  async (args, call) => (await import('./maelstrom.ts')).testMaelstromNode(args, call),
-);
-
-const GO = command(
-  { usage: 'go <action> [package]', describe: 'Build a Go package as a .wasm file for scenarios', takes: ['build'] },
-  goOptions,
-  async (args, { terminal }) => (await import('./go.ts')).buildGoPackage(args, terminal),
-);
-
-const INIT = command(
-  {
-    usage: 'init [folder]',
-    describe: 'Create a project with a starter design and a CI workflow, keeping existing files',
-  },
-  initOptions,
-  async ({ from, ...args }, { terminal }) =>
-    from === undefined
-      ? (await import('./init.ts')).initProject(args, terminal)
-      : (await import('./init-from.ts')).initFromCompose({ ...args, from }, terminal),
-);
-
-const DOCUMENTS: readonly Command[] = [
-  command(
-    {
-      usage: 'explain <design>',
-      describe: 'Convert a YAML design to a TypeScript scenario',
-    },
-    (parser) =>
-      parser
-        .positional('design', { type: 'string', demandOption: true, describe: 'YAML design to convert' })
-        .option('param', PARAM),
-    async (args, { terminal }) => (await import('./convert.ts')).explainDesign(args, terminal),
-  ),
-  command(
-    {
-      usage: 'import <files..>',
-      describe: 'Convert Compose files or Kubernetes manifests to a YAML design',
-    },
-    importOptions,
-    async (args, { argv, terminal }) => {
-      // yargs drops a lone `-` from a list of files.
-      const files = argv.includes('-') ? [...args.files, '-'] : args.files;
-      return (await import('./import.ts')).importFiles({ ...args, files }, terminal);
-    },
-  ),
-];
-
-const WORKBENCH: readonly Command[] = [
-  command(
-    {
-      usage: 'open <designs..>',
-      describe: 'Write the workbench: an offline HTML page to edit and run a YAML design and inject faults',
-    },
-    openOptions,
-    async (args, { terminal }) => (await import('./open.ts')).openDesigns(args, terminal),
-  ),
-  command(
-    {
-      usage: 'playground [folder]',
-      describe: 'Write a static site with the workbench, example designs and reports of the bundled scenarios',
-    },
-    playgroundOptions,
-    async (args, call) => (await import('./playground.ts')).writePlayground(args, call),
-  ),
-];
-
-const COMPLETION = command(
-  {
-    usage: 'completion [shell]',
-    describe: 'Print a shell completion script',
-    takes: SHELLS,
-  },
-  (parser) =>
-    parser.positional('shell', {
-      type: 'string',
-      describe: `Shell: ${SHELLS.join(' | ')}`,
-      defaultDescription: 'your current shell',
-    }),
-  ({ shell }, { terminal }) => {
-    terminal.out(completionScript(shell, process.env));
-    return ExitCode.asExpected;
-  },
-);
-
-/** All commands except `help`, in the order in which help lists them. */
-export const COMMANDS: readonly Command[] = [
-  INIT,
-  ...WORKBENCH,
-  ...RUNS,
-  ...DOCUMENTS,
-  ...SEARCHES,
-  ...EXPERIMENTS,
-  ...PREDICTIONS,
-  JOURNEY,
-  ESTIMATE,
-  CHECK_HISTORY,
-  GO,
-  MAELSTROM,
-  COMPLETION,
-];
+/** All commands except `help`. */
+export const COMMANDS: readonly Command[] = Object.values(COMMAND_GROUPS).flat();
 
 /** Returns the command named by the first argument that is a command name, as yargs does. */
 export const commandIn = (words: readonly string[]): Command | undefined =>

@@ -1,4 +1,5 @@
 /** Lays out the summary of a run for the terminal. Every line is indented and at most 120 columns wide. */
+import { wrap } from '../base/wrap.ts';
 import type { RunResult } from '../../sim/run/result.ts';
 import { printable } from '../base/markup.ts';
 import type { Paint } from '../base/paint.ts';
@@ -69,21 +70,6 @@ function shorten(name: string, width: number): string {
   if (characters.length <= width) return name;
   const tail = Math.floor(width / 3);
   return `${characters.slice(0, width - tail - 1).join('')}…${characters.slice(-tail).join('')}`;
-}
-
-/** Breaks a text at spaces, and inside a word that is longer than a line. */
-function wrap(text: string, width: number): readonly string[] {
-  // A number stays on the line of its unit.
-  const words = text
-    .split(/ (?!(?:%|µs|ms|s)(?![\w']))/)
-    .flatMap((word) => word.match(new RegExp(`.{1,${width}}`, 'gu')) ?? ['']);
-  const lines: string[] = [];
-  for (const word of words) {
-    const last = lines.at(-1);
-    if (last !== undefined && last.length + 1 + word.length <= width) lines[lines.length - 1] = `${last} ${word}`;
-    else lines.push(word);
-  }
-  return lines;
 }
 
 /** Lists each check with its measured value, and explains every check that did not hold. */

@@ -2,7 +2,7 @@
 import { DEPRECATED_FLAGS } from '../../cli/args/deprecated-flags.ts';
 import { optionsOf, positionalsOf, type KnownOption } from '../../cli/args/known-options.ts';
 import { EXAMPLES } from '../../cli/commands/examples.ts';
-import { COMMANDS, type Command } from '../../cli/commands/registry.ts';
+import { COMMAND_GROUPS, COMMANDS, type Command } from '../../cli/commands/registry.ts';
 import { ExitCode } from '../../cli/host/exit-codes.ts';
 
 const EXIT_CODES: Readonly<Record<keyof typeof ExitCode, string>> = {
@@ -23,9 +23,11 @@ export function commandPages(): Record<string, string> {
   const sections = [
     '# Commands',
     'This page is generated from the command definitions. `orrery help <command>` prints the same information.',
-    table(
-      ['Command', 'Description'],
-      COMMANDS.map(({ name, describe }) => [`[\`orrery ${name}\`](#orrery-${name})`, prose(describe)]),
+    ...Object.entries(COMMAND_GROUPS).map(([task, commands]) =>
+      table(
+        [task, 'Description'],
+        commands.map(({ name, describe }) => [`[\`orrery ${name}\`](#orrery-${name})`, prose(describe)]),
+      ),
     ),
     ...COMMANDS.flatMap(commandSection),
     '## Global options',

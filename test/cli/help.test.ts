@@ -17,6 +17,16 @@ test.each(['help', 'run', 'search', 'sweep'])('the text of orrery help %s matche
   expect(stdout).toBe(readFileSync(golden, 'utf8'));
 });
 
+test.each(['', '--help', '-h', '--no-color help'])(
+  'orrery %s lists every command, run and search first',
+  async (line) => {
+    const { code, out } = await attempt(line.split(' ').filter(Boolean));
+    const names = [...out.join('\n').matchAll(/^ {2}([a-z][a-z-]*) /gm)].map(([, name]) => name);
+    expect([code, ...names.slice(0, 2)]).toEqual([0, 'run', 'search']);
+    expect(names).toEqual(COMMANDS.map(({ name }) => name));
+  },
+);
+
 describe.each(COMMANDS.map((command) => [command.name, command] as const))('orrery %s', (name, command) => {
   const options = optionsOf(command);
 

@@ -1,0 +1,35 @@
+/** The overview that `orrery --help` prints. yargs formats the help of each command, but cannot group commands. */
+import { wrap } from '../../reports/base/wrap.ts';
+import { optionsOf } from '../args/known-options.ts';
+import { COMMAND_GROUPS, COMMANDS, commandIn } from './registry.ts';
+
+const SUMMARY =
+  'A deterministic simulator for testing distributed systems. It injects faults, checks your guarantees and shrinks each failure to a minimal reproduction.';
+/** A narrower page has no room for the descriptions. */
+const MIN_WIDTH = 50;
+
+/** Returns whether the arguments ask for help, but not for that of one command. */
+export const asksForOverview = (argv: readonly string[]): boolean =>
+  argv.find((word) => !word.startsWith('-')) === 'help' ||
+  (commandIn(argv) === undefined && argv.some((word) => ['help', '--help', '-h'].includes(word)));
+
+export function overviewText(columns: number): string {
+  const width = Math.max(columns, MIN_WIDTH);
+  const indent = Math.max(...COMMANDS.map(({ usage }) => usage.length)) + 4;
+  const row = (name: string, text: string): string =>
+    `  ${name}`.padEnd(indent) + wrap(text, width - indent).join(`\n${' '.repeat(indent)}`);
+  const options = optionsOf().map(({ name, aliases, description }) =>
+    row([...aliases.map((alias) => `-${alias}`), `--${name}`].join(', '), description),
+  );
+  const sections = [
+    ['orrery <command>'],
+    wrap(SUMMARY, width),
+    ...Object.entries(COMMAND_GROUPS).map(([task, commands]) => [
+      `${task}:`,
+      ...commands.map(({ usage, describe }) => row(usage, describe)),
+    ]),
+    ['Options:', ...options],
+    ['For the options and examples of a command, run: orrery help <command>'],
+  ];
+  return sections.map((lines) => lines.join('\n')).join('\n\n');
+}
