@@ -20,6 +20,10 @@ export function faultRole(fault: FaultOutcome, told: Headline): FaultRole {
   return { inForce: false, text: fault.at > at ? 'not started' : fault.effects === 0 ? '' : 'ended' };
 }
 
+/** Describes the run without a fault, given its outcome, for the column "without it". */
+export const withoutLabel = (without = 'not tested'): string =>
+  without === 'other failure' ? 'fails in a different way' : without;
+
 /**
  * Returns the heading of the fault table, given the outcome of the run without each fault. If such a run was undecided,
  * the fault may or may not be needed.

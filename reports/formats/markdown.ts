@@ -1,4 +1,5 @@
 /** Writes the Markdown report of one run: the verdict, the steps, the faults and the events around the failure. */
+import { withoutLabel } from '../analysis/fault-role.ts';
 import type { RunResult } from '../../sim/run/result.ts';
 import type { RunEntry } from './entry.ts';
 import { failureInstants, headline, isActiveAtFailure } from '../analysis/headline.ts';
@@ -91,7 +92,7 @@ function faultsPart(result: RunResult, necessity: RunEntry['necessity'] = []): s
       timing: fault.timing ?? necessity.find(({ id }) => id === fault.id)?.timing,
     });
     const cells = `${md(fault.id)} | ${md(text)} | ${faultWindow(fault, result)} | ${effect} | ${force}`;
-    return `| ${cells} |${last(without.get(fault.id) ?? 'not tested')}`;
+    return `| ${cells} |${last(withoutLabel(without.get(fault.id)))}`;
   });
   const part = told.acknowledged === undefined ? 'at the failure' : 'from acknowledgement to loss';
   return [

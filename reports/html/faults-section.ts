@@ -1,6 +1,6 @@
 /** The report section that lists the scheduled faults, their time windows and their effects. */
 import type { FaultOutcome, RunResult } from '../../sim/run/result.ts';
-import { faultRole, necessityTitle, roleTitle } from '../analysis/fault-role.ts';
+import { faultRole, necessityTitle, roleTitle, withoutLabel } from '../analysis/fault-role.ts';
 import type { NecessityRow } from '../../sim/search/necessity.ts';
 import { headline, isActiveAtFailure, type Headline } from '../analysis/headline.ts';
 import { html, isolated, type Markup } from '../base/markup.ts';
@@ -63,7 +63,7 @@ function withoutMark(without: Without | undefined): Markup {
   if (without === 'passes') return html`<span class="mark held"><span aria-hidden="true">✓</span> passes</span>`;
   if (without === 'still fails')
     return html`<span class="mark violated"><span aria-hidden="true">✗</span> still fails</span>`;
-  return html`<span class="mark undecided">${without ?? 'not tested'}</span>`;
+  return html`<span class="mark undecided">${withoutLabel(without)}</span>`;
 }
 
 function faultRow(fault: FaultOutcome, i: number, when: string, told: Headline, known: Known | undefined): Markup {

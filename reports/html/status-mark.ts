@@ -26,4 +26,4 @@ export function outcomeMark(result: RunResult): Markup {
 export const expectationMark = (met: boolean): Markup =>
   met
     ? html`<span class="mark held"><span aria-hidden="true">✓</span> as expected</span>`
-    : html`<span class="mark violated"><span aria-hidden="true">✗</span> not as expected</span>`;
+    : html`<span class="mark violated"><span aria-hidden="true">✗</span> unexpected results</span>`;

@@ -1,4 +1,5 @@
 /** The editable fault table for what-if runs. Each fault can be disabled, moved or adjusted. */
+import { withoutLabel } from '../analysis/fault-role.ts';
 import { editableFields, faultsOf, type PlannedFault, parseFieldInput } from '../analysis/plan-edits.ts';
 import type { PageFault } from '../html/page-data.ts';
 import type { Plan } from '../analysis/plan.ts';
@@ -138,7 +139,7 @@ function withoutCell(answer: string | undefined, compare: () => void): HTMLEleme
     link.title = 'Compare with the run without this fault';
     cell.append(link);
   } else if (answer === 'still fails') cell.append(makeElement('span', 'mark violated', '✗ still fails'));
-  else cell.append(makeElement('span', 'mark undecided', answer));
+  else cell.append(makeElement('span', 'mark undecided', withoutLabel(answer)));
   return cell;
 }
 

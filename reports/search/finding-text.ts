@@ -1,4 +1,5 @@
 /** Formats the parts of a finding. The terminal, Markdown and HTML reports share them. */
+import { withoutLabel } from '../analysis/fault-role.ts';
 import type { Divergence } from '../../sim/search/determinism.ts';
 import type { NecessityRow } from '../../sim/search/necessity.ts';
 import type { Finding, SearchSummary } from '../../sim/search/summary.ts';
@@ -47,7 +48,8 @@ export const seedText = ({ seed, repro }: Finding): string =>
 /** Formats the number of faults before and after shrinking: `6 → 2`. */
 export const shrinkText = ({ drawn, schedule }: Finding): string => `${drawn.length} → ${schedule.length}`;
 
-export const withoutText = ({ without }: NecessityRow): string => `without it: ${without}`;
+export const withoutText = ({ without }: NecessityRow): string =>
+  `without it, the run ${without === 'undecided' ? 'has no verdict' : withoutLabel(without)}`;
 
 /** Formats the time of the violation, or notes that the run ended with an error. */
 export const momentText = ({ at }: Finding): string => (at === undefined ? 'ended with an error' : `at ${instant(at)}`);
@@ -145,23 +147,39 @@ export const noVerdictTexts = (reasons: readonly UndecidedReason[] | undefined, 
 export const targetText = ({ role, phase }: { readonly role: string; readonly phase: string }): string =>
   phase === '' || phase === role || phase === 'program' ? role : `${role} while ${phase}`;
 
-/** Lists the coverage gaps by target: `crash/pause on client while idle`. It omits nodes that are not running. */
+const faultNoun = (kind: string): string => (kind === 'slow' ? 'slowdown' : kind);
+
+/** Joins alternatives: `a, b or c`. */
+const anyOf = (words: readonly string[]): string =>
+  words.length > 1 ? `${words.slice(0, -1).join(', ')} or ${words.at(-1)}` : words.join('');
+
+/**
+ * Lists the coverage gaps: `no crash or pause fault affected any client node while it was idle or waiting`. It omits
+ * nodes that are not running.
+ */
 export function gapTexts({ gaps, strategy }: SearchSummary): string[] {
   // A systematic search is measured by its calls.
   if (strategy === 'systematic') return [];
-  const families = new Map<string, string[]>();
+  const phasesByGap = new Map<string, Set<string>>();
   for (const cell of gaps.cells) {
-    if (['crashed', 'restarting', 'gone', 'ended'].includes(cell.phase)) continue;
-    const target = targetText(cell);
-    families.set(target, [...(families.get(target) ?? []), cell.family]);
+    const { role, phase } = cell;
+    if (['crashed', 'restarting', 'gone', 'ended'].includes(phase)) continue;
+    const families = gaps.cells
+      .filter((other) => other.role === role && other.phase === phase)
+      .map(({ family }) => faultNoun(family));
+    const gap = `no ${anyOf(families)} fault affected any ${role} node`;
+    phasesByGap.set(
+      gap,
+      (phasesByGap.get(gap) ?? new Set<string>()).add(targetText(cell) === role ? 'running' : phase),
+    );
   }
-  return [...families].map(([target, names]) => `${names.join('/')} on ${target}`);
+  return [...phasesByGap].map(([gap, phases]) => `${gap} while it was ${anyOf([...phases])}`);
 }
 
-/** Lists the scheduled faults that had no effect, by kind: `crash 3 of 12`. */
+/** Lists the scheduled faults that had no effect, by kind: `3 of 12 crash faults`. */
 export const idleFaultTexts = ({ coverage }: SearchSummary): string[] =>
   Object.entries(coverage.faults).flatMap(([kind, { planned, ineffective }]) =>
-    ineffective === 0 ? [] : [`${kind} ${ineffective} of ${planned}`],
+    ineffective === 0 ? [] : [`${ineffective} of ${counted(planned, `${faultNoun(kind)} fault`)}`],
   );
 
 export function divergenceText(divergence: Divergence): readonly string[] {

@@ -1,4 +1,5 @@
 /** Writes the Markdown report of a fault search: its failures, their faults and the coverage gaps. */
+import { withoutLabel } from '../analysis/fault-role.ts';
 import type { Finding } from '../../sim/search/summary.ts';
 import { withTiming } from '../analysis/fault-window.ts';
 import { counted } from '../base/quantity.ts';
@@ -45,7 +46,7 @@ export function searchMarkdown(entry: SearchEntry): string {
     ...findings.map(findingPart),
     ...callParts(summary.coverage),
     listPart(RESTRICTIONS_TITLE, restrictionTexts(summary)),
-    listPart('Never exercised', gapTexts(summary)),
+    listPart('Not tested', gapTexts(summary)),
     listPart('Never reached', gaps.sometimes),
     listPart('Not evaluated', notEvaluatedTexts(summary)),
   ];
@@ -57,7 +58,8 @@ function findingPart({ finding, replayCommand, page, isDesign }: FindingEntry): 
   const note = endedText(finding);
   const recovery = recoveryText(finding);
   const rows = finding.necessity.map(
-    (fault) => `| ${md(fault.id)} | ${md(withTiming(fault))} | ${md(whenText(fault))} | ${fault.without} |`,
+    (fault) =>
+      `| ${md(fault.id)} | ${md(withTiming(fault))} | ${md(whenText(fault))} | ${withoutLabel(fault.without)} |`,
   );
   return [
     `## ${md(headingText(finding))}`,

@@ -2,6 +2,7 @@
  * The HTML report of a fault search: its distinct failures, and its coverage with the gaps listed. It contains no
  * scripts.
  */
+import { withoutLabel } from '../analysis/fault-role.ts';
 import type { CallResult } from '../../sim/search/call-coverage.ts';
 import type { SearchSummary } from '../../sim/search/summary.ts';
 import { documentOf } from '../html/document.ts';
@@ -100,7 +101,7 @@ function findingSection({ finding, replayCommand, page, isDesign }: FindingEntry
       finding.necessity.map((fault) => [
         html`<span class="fault-id">${isolated(fault.id)}</span> ${isolated(fault.text)} ${remark(fault.timing)}`,
         whenText(fault),
-        fault.without,
+        withoutLabel(fault.without),
       ]),
     )}
     ${table(
@@ -172,7 +173,7 @@ function coverageSection(summary: SearchSummary): Markup {
     ${
       gaps.length === 0
         ? html`<p>Every applicable fault family affected every running role in every observed phase.</p>`
-        : html`<h3>Never exercised</h3>
+        : html`<h3>Not tested</h3>
             <ul>
               ${gaps.map((gap) => html`<li>${isolated(gap)}</li>`)}
             </ul>`

@@ -27,7 +27,7 @@ import {
 import { barsOf, noReturnText, spanText } from './inevitability-text.ts';
 import { restrictionTexts } from './restriction-texts.ts';
 import type { FindingEntry, SearchEntry } from './search-entry.ts';
-import { truncatedList, row } from './text-rows.ts';
+import { truncatedLines, truncatedList, row } from './text-rows.ts';
 import { regressionOf } from './regression-text.ts';
 
 /** Returns the terminal report of a fault search. */
@@ -49,12 +49,14 @@ export function searchText(entry: SearchEntry, { paint = PLAIN }: Pick<TextOptio
   const { reasons } = summary.coverage;
   lines.push(...reasonTexts(reasons, true).map((text) => paint.warn(`? ${printable(text)}`)));
   lines.push(`${paint.strong(countsText(entry))}  ${paint.dim(workTexts(summary).join('  '))}`);
-  for (const [i, text] of reasonTexts(reasons, false).entries())
-    lines.push(row(i === 0 ? 'no verdict' : '', printable(text), paint, 15));
-  for (const [i, text] of restrictionTexts(summary).entries())
-    lines.push(row(i === 0 ? 'scenario limits' : '', printable(text), paint, 15));
+  const sentences: [string, readonly string[]][] = [
+    ['no verdict', reasonTexts(reasons, false)],
+    ['scenario limits', restrictionTexts(summary)],
+    ['not tested', truncatedLines(gapTexts(summary))],
+  ];
+  for (const [label, texts] of sentences)
+    lines.push(...texts.map((text, i) => row(i === 0 ? label : '', printable(text), paint, 15)));
   const rows: [string, readonly string[]][] = [
-    ['never exercised', gapTexts(summary)],
     ['never reached', summary.gaps.sometimes],
     ['not evaluated', notEvaluatedTexts(summary)],
     ['had no effect', idleFaultTexts(summary)],
@@ -87,7 +89,8 @@ function findingLines(
     if (fault.timing !== undefined) lines.push(row('', `${indent}${printable(fault.timing)}`, paint));
   }
   if (necessity.length === 0 && finding.faultsUnknown !== true) {
-    const words = finding.schedule.length === 0 ? 'fails without any fault' : 'necessity was not tested';
+    const words =
+      finding.schedule.length === 0 ? 'fails without any fault' : 'the search did not test which of them are needed';
     lines.push(row('faults', `${shrink}   ${words}`, paint));
   }
   lines.push(...evidence.map(([label, text]) => row(label, text, paint)), ...impactLines(finding, paint));

@@ -8,7 +8,12 @@ import { sparklineOf } from './sparkline.ts';
 import { clock, listed } from './format.ts';
 
 const MARKS = { held: '✓', violated: '✗', undecided: '?' } as const;
-const WORDS = { held: 'held', violated: 'violated', undecided: 'undecided' } as const;
+
+/** Mentions the design's `expect` section only if it asks for a violation. An unwanted violation needs no remark. */
+function expectationText(isViolated: boolean, isExpected: boolean): string {
+  if (isViolated) return isExpected ? ', as the design expects' : '';
+  return isExpected ? '' : ', but the design expects a violation';
+}
 
 /** Returns a check as it is written in the YAML, such as `latency: p99 <= 250ms`. */
 function writtenOf(check: string, design: Design, text: string): string {
@@ -38,7 +43,7 @@ function promiseMarkup(
   { map, expects }: { readonly map: MapData; readonly expects: boolean },
   written: string,
 ): Markup {
-  const expected = !expects ? '' : isExpected ? (status === 'violated' ? ', as expected' : '') : ', not as expected';
+  const expected = expects ? expectationText(status === 'violated', isExpected) : '';
   const jump =
     from === undefined
       ? ''
@@ -46,13 +51,13 @@ function promiseMarkup(
   return html`<li class="${status}">
     <span class="mark" aria-hidden="true">${MARKS[status]}</span>
     <div>
-      <strong>${isolated(written)}</strong> <em>${WORDS[status]}${expected}</em>${jump}
+      <strong>${isolated(written)}</strong> <em>${status}${expected}</em>${jump}
       <p>${isolated(measured)}</p>
     </div>
   </li>`;
 }
 
-/** Summarises the verdicts: `1 of 3 checks violated, as expected`. */
+/** Summarises the verdicts: `1 of 3 checks violated, as the design expects`. */
 export function verdictText({ promises, isExpected }: Outcome, expects: boolean): string {
   const of = (status: CheckResult['status']): number => promises.filter((one) => one.status === status).length;
   const undecided = of('undecided') > 0 ? `, ${of('undecided')} undecided` : '';
@@ -62,7 +67,9 @@ export function verdictText({ promises, isExpected }: Outcome, expects: boolean)
         ? 'All checks held'
         : 'No checks violated'
       : `${of('violated')} of ${counted(promises.length, 'check')} violated`;
-  const expected = expects ? `, ${isExpected ? 'as expected' : 'not as expected'}` : '';
+  // An undecided run misses every expectation, also that all checks hold.
+  const isDecided = of('violated') > 0 || undecided === '';
+  const expected = expects && isDecided ? expectationText(of('violated') > 0, isExpected) : '';
   return promises.length === 0 ? 'No checks' : `${told}${undecided}${expected}`;
 }
 

@@ -39,6 +39,8 @@ const ACKNOWLEDGED_WRITES_OPTIONS: OptionFields<AcknowledgedWritesOptions> = {
 
 const SHOWN = 5;
 
+const writesText = (count: number, kind: string): string => `${count} ${kind} write${count === 1 ? '' : 's'}`;
+
 /**
  * Checks durability: every acknowledged write is still stored at the end of the run. It is undecided if the stored
  * values cannot be read.
@@ -66,12 +68,18 @@ export function noAcknowledgedWriteLost(options: AcknowledgedWritesOptions): Che
     const lost = acknowledged.filter((op) => !surviving.has(canonicalJson(op.input)));
     const facts = balance(surviving, written, acknowledged, lost);
     const { unacknowledgedPresent, fromNowhere } = facts;
-    const numbers = `${facts.acknowledged} acknowledged = ${facts.survivors} survivors − ${unacknowledgedPresent} unacknowledged + ${lost.length} lost`;
+    const also =
+      unacknowledgedPresent === 0 ? '' : `; ${writesText(unacknowledgedPresent, 'unacknowledged')} took effect`;
     if (acknowledged.length === 0 && fromNowhere === 0)
       return notEvaluated({ name, kind: 'history' }, noneSucceeded([f], view.operations));
-    if (lost.length === 0 && fromNowhere === 0) return { ...base, status: 'held', message: numbers };
+    if (lost.length === 0 && fromNowhere === 0)
+      return {
+        ...base,
+        status: 'held',
+        message: `${writesText(facts.acknowledged, 'acknowledged')}, none lost${also}`,
+      };
     const witness = lost.length > 0 ? lossWitness(lost, facts, view) : strayWitness(facts, view);
-    return { ...base, status: 'violated', message: `${witness.sentence}; ${numbers}`, witness };
+    return { ...base, status: 'violated', message: `${witness.sentence}${also}`, witness };
   };
   return {
     name,

@@ -99,8 +99,8 @@ describe('no acknowledged write is lost', () => {
       ];
       const verdict = judge(noAcknowledgedWriteLost({ survivors: () => kept, f: 'add' }), operations);
       expect(verdict.status).toBe(lost === 0 ? 'held' : 'violated');
-      const text = `${acknowledged} acknowledged = ${present} survivors − ${unacknowledged} unacknowledged + ${lost} lost`;
-      expect(verdict.message).toContain(text);
+      expect(verdict.message).toContain(`${lost === 0 ? '' : `${lost} of `}${acknowledged} acknowledged writes`);
+      expect(Number(/(\d+) unacknowledged/.exec(verdict.message)?.[1] ?? 0)).toBe(unacknowledged);
     }
   });
 

@@ -132,7 +132,7 @@ test('a failure replays from another folder, and its regression test can be past
   expect(found.code).toBe(1);
   const [, repro] = /orrery replay (\S+)/.exec(found.out);
   mkdirSync(join(folder, 'elsewhere'));
-  expect(found.out).not.toMatch(/never exercised|scenario limits/);
+  expect(found.out).not.toMatch(/not tested|scenario limits/);
   const replayed = orrery(['replay', `../${repro}`, '-r', 'html'], join(folder, 'elsewhere'));
   expect(replayed.code).toBe(0);
   expect(existsSync(join(folder, 'elsewhere', /report: (\S+)/.exec(replayed.err)[1]))).toBe(true);

@@ -120,6 +120,13 @@ describe('the HTML report', () => {
     expect(text).toContain('The trace is truncated:</strong> 1,234 events did not fit');
   });
 
+  test('explains that a run fails in a different way without a fault', () => {
+    const { result } = staleRead();
+    const necessity: NecessityRow[] = [{ id: 'F1', text: 'F1', fault: {}, without: 'other failure' }];
+    expect(htmlReport(result, { ...options, necessity })).toContain('>fails in a different way<');
+    expect(markdownReport({ result, replayCommand: 'x', necessity })).toContain('| fails in a different way |');
+  });
+
   test('lists the necessary faults in static HTML and in Markdown', () => {
     const { result } = staleRead();
     const row = (id: string, without: NecessityRow['without']): NecessityRow => ({ id, text: id, fault: {}, without });

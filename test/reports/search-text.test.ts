@@ -13,8 +13,9 @@ test('coverage gaps are grouped by target, and omit nodes that are not running',
   const cells = ['pause', 'slow'].flatMap((family) =>
     ['crashed', 'ended', 'postgres', 'restarting', 'recovering'].map((phase) => ({ family, role: 'postgres', phase })),
   );
+  cells.push({ family: 'pause', role: 'postgres', phase: 'starting' });
   expect(gapTexts({ gaps: { cells } } as unknown as SearchSummary)).toEqual([
-    'pause/slow on postgres',
-    'pause/slow on postgres while recovering',
+    'no pause or slowdown fault affected any postgres node while it was running or recovering',
+    'no pause fault affected any postgres node while it was starting',
   ]);
 });

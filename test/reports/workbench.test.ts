@@ -6,7 +6,7 @@ import { mapOf } from '../../reports/map/map-data.ts';
 import { frameOf } from '../../reports/map/frame.ts';
 import { groupedMap } from '../../reports/map/grouping.ts';
 import { healthAt, instancesAt } from '../../reports/map/snapshot.ts';
-import { checksMarkup } from '../../reports/workbench/checks-table.ts';
+import { checksMarkup, verdictText } from '../../reports/workbench/checks-table.ts';
 import { headerOf } from '../../reports/workbench/design-header.ts';
 import type { FoundFault, Outcome, WorkerMessage } from '../../reports/workbench/messages.ts';
 import { narrationAt } from '../../reports/workbench/narration.ts';
@@ -316,4 +316,14 @@ test('the narration neither hides a steady error rate nor calls it a failure to 
   expect(failing('10%')).not.toContain('All ');
   expect(failing('50%')).not.toContain('Not recovered');
   expect(failing('0%')).not.toContain('% of');
+});
+
+test.each([
+  ['held', true, 'All checks held'],
+  ['held', false, 'All checks held, but the design expects a violation'],
+  ['violated', true, '1 of 1 check violated, as the design expects'],
+  ['violated', false, '1 of 1 check violated'],
+  ['undecided', false, 'No checks violated, 1 undecided'],
+])('the verdict mentions only an expected violation (%s, expected: %s)', (status, isExpected, text) => {
+  expect(verdictText({ promises: [{ status }], isExpected }, true)).toBe(text);
 });
