@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { PAGES } from '../support/manual-pages.ts';
 
 const ROOT = resolve('.');
 const scratch = mkdtempSync(join(tmpdir(), 'orrery-package-'));
@@ -117,6 +118,16 @@ test('the package contains the build and its sources in at most 6.5 MB, and the 
   command(process.cwd(), 'tar', '-czf', manual, 'docs');
   expect(readFileSync(manual).length).toBeLessThan(1_000_000);
   expect(readFileSync(tarball).length - readFileSync(manual).length).toBeLessThan(6_500_000);
+});
+
+test('the package contains every example that the manual names, with all its files and no others', () => {
+  const packed = command(scratch, 'tar', '-tzf', tarball).match(/(?<=^package\/)examples\/.*/gm);
+  const named = PAGES.filter((page) => page !== 'CHANGELOG.md').flatMap(
+    (page) => readFileSync(page, 'utf8').match(/\bexamples\/[\w./-]*\w/g) ?? [],
+  );
+  expect(named).toContain('examples/orders');
+  expect(named.filter((path) => !packed.some((file) => `${file}/`.startsWith(`${path}/`)))).toEqual([]);
+  expect(packed.sort()).toEqual(command(ROOT, 'git', 'ls-files', 'examples').trim().split('\n').sort());
 });
 
 /** Creates a repository with this checkout's files, including uncommitted ones. */
