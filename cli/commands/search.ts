@@ -89,7 +89,7 @@ async function searchFaults(local: SearchPlan, args: Arguments, terminal: Termin
   };
   const search: SearchRun = new SearchRun(plan, observer);
   try {
-    if (!search.hasTargets && !isMaelstromTest(plan))
+    if (!search.hasTargets && !searchesWorkload(plan))
       throw new Exit(ExitCode.nothingMatched, `no fault in the profile ${namesOf(plan)} applies to ${args.scenario}`);
     const { determinism, broken } = await searchThrough(search, args, terminal);
     // Release the workers first, so that other searches can use them while the reports are written.
@@ -227,11 +227,7 @@ function shardOf(word: string): Shard {
   throw new ConfigError('--shard', word, 'i/n with 1 ≤ i ≤ n, such as 1/4');
 }
 
-/**
- * The nemesis of a Maelstrom test selects its faults, so profiles, their restrictions and coverage by role would only
- * confuse. Its requests and timing are random, so it is worth searching even without a fault.
- */
-const isMaelstromTest = ({ one }: SearchPlan): boolean => one.scenario.tags?.includes('maelstrom') === true;
+const searchesWorkload = ({ one }: SearchPlan): boolean => one.scenario.needs?.search === 'workload';
 
 const namesOf = ({ profiles }: SearchPlan): string => profiles.map(({ name }) => name).join(', ');
 
@@ -240,7 +236,7 @@ function openingLine(plan: SearchPlan, isForFleet: boolean): string {
   const parts = [
     `seed ${seed}`,
     one.scenario.name,
-    ...(isMaelstromTest(plan) ? [] : [namesOf(plan)]),
+    ...(searchesWorkload(plan) ? [] : [namesOf(plan)]),
     `strategy ${strategy}`,
     ...(schedules === Infinity ? [] : [`${schedules} ${schedules === 1 ? 'schedule' : 'schedules'}`]),
     ...(shard.of === 1 ? [] : [`shard ${shard.number}/${shard.of}`]),
@@ -273,7 +269,7 @@ function fileOf(
   const { code: _, ...place } = source;
   const { restrictions: _restrictions, ...unrestricted } = summary;
   const file: SearchFile = {
-    ...(isMaelstromTest(plan) ? { ...unrestricted, gaps: { ...summary.gaps, cells: [] } } : summary),
+    ...(searchesWorkload(plan) ? { ...unrestricted, gaps: { ...summary.gaps, cells: [] } } : summary),
     name: searchName(plan),
     changed: changedParams(one.scenario, params),
     parts: [

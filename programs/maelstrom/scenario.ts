@@ -36,6 +36,7 @@ export const maelstromIn =
       name: options.name ?? `maelstrom-${options.workload}`,
       question: `Does the node pass Maelstrom's ${options.workload} workload?`,
       tags: ['maelstrom'],
+      needs: { search: 'workload', report: 'maelstrom', optionalNodes: Object.keys(SERVICES) },
       duration: START + plan.timeLimit + OTHER_PHASES,
       build({ world }) {
         program ??= programOf(options, folder);

@@ -4,7 +4,7 @@ import type { FaultOutcome, RunResult } from '../../sim/run/result.ts';
 import type { ClockTurn } from '../../sim/world/node-clock.ts';
 import { witnessOperations, hostOf, isActiveAt, type Step } from './steps.ts';
 import { leadingVerdict } from './headline.ts';
-import { idleMaelstromServices } from './maelstrom-run.ts';
+import { idleOptionalNodes } from './maelstrom-run.ts';
 
 export interface Lane {
   readonly node: string;
@@ -21,7 +21,7 @@ const MOST_LANES = 48;
 export function lanesOf(result: RunResult, steps: readonly Step[], at: Micros): readonly Lane[] {
   const clients = new Set(result.operations.map((op) => hostOf(op.client)));
   const side = sideOf(result, at);
-  const idle = idleMaelstromServices(result);
+  const idle = idleOptionalNodes(result);
   const lanes = shown(result, steps)
     .filter(({ id }) => !idle.includes(id))
     .map(({ id, role, clock }): Lane => ({

@@ -1,6 +1,7 @@
 /** Formats the metrics of a Maelstrom test, which the Gossip Glomers challenges are graded by. */
 import type { RunResult } from '../../sim/run/result.ts';
 import { grouped } from '../base/quantity.ts';
+import { isMaelstromRun } from './maelstrom-run.ts';
 
 export interface MaelstromMetric {
   readonly name: string;
@@ -10,7 +11,7 @@ export interface MaelstromMetric {
 
 type Figures = ReadonlyMap<string, number | null>;
 
-/** The node that holds the figures of a Maelstrom test, and a figure that only such a test has. */
+/** The node that holds the figures of a Maelstrom test, and a figure that every finished test has. */
 const [CLIENTS, SERVER_MESSAGES] = ['clients', 'server msgs per op'];
 
 interface Group {
@@ -48,9 +49,9 @@ const figuresOf = ({ metrics }: Pick<RunResult, 'metrics'>): Figures =>
   new Map((metrics.figures ?? []).flatMap(({ scope, name, value }) => (scope === CLIENTS ? [[name, value]] : [])));
 
 /** Returns no metrics for other runs, and for a test that stopped early. */
-export function maelstromMetrics(result: Pick<RunResult, 'metrics'>): readonly MaelstromMetric[] {
+export function maelstromMetrics(result: RunResult): readonly MaelstromMetric[] {
   const figures = figuresOf(result);
-  if (!figures.has(SERVER_MESSAGES)) return [];
+  if (!isMaelstromRun(result) || !figures.has(SERVER_MESSAGES)) return [];
   const groups = GROUPS.map(({ name, meaning, parts }) => {
     const texts = parts.flatMap(([figure, text]) => {
       const value = figures.get(figure) ?? null;

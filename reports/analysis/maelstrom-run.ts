@@ -1,13 +1,19 @@
-/** Recognises the run of a Maelstrom test. */
+/** Reads the needs that the scenario of a run declared. */
 import type { RunResult } from '../../sim/run/result.ts';
+import type { ScenarioNeeds } from '../../sim/run/scenario-needs.ts';
 
-const SERVICES = ['lin-kv', 'seq-kv', 'lww-kv', 'lin-tso'];
+type Declaring = Pick<RunResult, 'needs' | 'nodes' | 'components'>;
 
-export const isMaelstromRun = ({ nodes }: Pick<RunResult, 'nodes'>): boolean =>
-  SERVICES.every((name) => nodes.some(({ id, role }) => id === name && role === 'service'));
-
-/** Every test has all services, and most nodes need none. Reports leave out those that got no message. */
-export function idleMaelstromServices({ nodes, traffic }: RunResult): readonly string[] {
-  if (traffic === undefined || !isMaelstromRun({ nodes })) return [];
-  return SERVICES.filter((name) => !traffic.links.some(({ to }) => to === name));
+/** Results stored before 0.4.0 have neither `needs` nor `components`. There, the services identify a Maelstrom test. */
+function needsOf({ needs = {}, nodes, components }: Declaring): ScenarioNeeds {
+  if (components !== undefined) return needs;
+  const optionalNodes = ['lin-kv', 'seq-kv', 'lww-kv', 'lin-tso'];
+  const hasAll = optionalNodes.every((name) => nodes.some(({ id, role }) => id === name && role === 'service'));
+  return hasAll ? { report: 'maelstrom', optionalNodes } : needs;
 }
+
+export const isMaelstromRun = (result: Declaring): boolean => needsOf(result).report === 'maelstrom';
+
+/** Returns the optional nodes that received no message. */
+export const idleOptionalNodes = (result: RunResult): readonly string[] =>
+  needsOf(result).optionalNodes?.filter((name) => result.traffic?.links.every(({ to }) => to !== name)) ?? [];

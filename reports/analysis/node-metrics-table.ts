@@ -10,7 +10,7 @@ export interface NodeMetricRows {
 }
 
 /** The metrics of a Maelstrom test have their own table. */
-export function nodeMetricRows(result: Pick<RunResult, 'metrics' | 'nodes'>): readonly NodeMetricRows[] {
+export function nodeMetricRows(result: RunResult): readonly NodeMetricRows[] {
   if (isMaelstromRun(result)) return [];
   const nodes = new Map<string, [string, string][]>();
   for (const { scope, name, value } of result.metrics.figures ?? []) {

@@ -7,7 +7,7 @@ import { type DashboardData, dashboardOf } from '../dashboard/dashboard-data.ts'
 import { faultRole } from '../analysis/fault-role.ts';
 import { headline, type Headline } from '../analysis/headline.ts';
 import { bandNodes, type Lane, lanesOf } from '../analysis/lanes.ts';
-import { idleMaelstromServices, isMaelstromRun } from '../analysis/maelstrom-run.ts';
+import { idleOptionalNodes, isMaelstromRun } from '../analysis/maelstrom-run.ts';
 import { type MapData, mapOf } from '../map/map-data.ts';
 import { isRecorded, recordedWindowOf } from '../analysis/recording.ts';
 import { witnessOperations, type Step, stepsOf } from '../analysis/steps.ts';
@@ -104,7 +104,7 @@ export function unmeasuredData(result: RunResult): Omit<PageData, 'charts' | 'ma
   return {
     nodes: result.trace?.nodes ?? result.nodes.map((node) => node.id),
     lanes,
-    lanesOmitted: result.nodes.length - lanes.length - idleMaelstromServices(result).length,
+    lanesOmitted: result.nodes.length - lanes.length - idleOptionalNodes(result).length,
     end: result.engine.reached,
     ...(recorded === undefined ? {} : { recorded }),
     ...(at === undefined ? {} : { failedAt: at }),

@@ -9,7 +9,7 @@ import type { RunResult } from '../../sim/run/result.ts';
 import type { Traffic } from '../../sim/world/traffic.ts';
 import { faultKind } from '../analysis/fault-window.ts';
 import { bandNodes } from '../analysis/lanes.ts';
-import { idleMaelstromServices } from '../analysis/maelstrom-run.ts';
+import { idleOptionalNodes } from '../analysis/maelstrom-run.ts';
 import { hostOf } from '../analysis/steps.ts';
 import { componentsWith } from '../base/components.ts';
 import { smoothedAt, type Bins, countsIn } from './bins.ts';
@@ -80,7 +80,7 @@ export function buildMap(result: RunResult, traffic: Traffic, components?: reado
   const width = traffic.every * Math.max(1, Math.ceil(end / traffic.every / MOST_BINS));
   const bins = { width, count: Math.ceil(end / width) };
   const unused = unusedNodes(result);
-  const idle = idleMaelstromServices(result);
+  const idle = idleOptionalNodes(result);
   const grouped = (components ?? boxesOf(componentsWith(result, ({ id }) => !idle.includes(id)))).map((part) => ({
     ...part,
     ids: part.ids.filter((id) => !unused.has(id)),

@@ -2,7 +2,7 @@
 import type { RunComponent } from '../../sim/run/components.ts';
 import type { FaultOutcome, RunResult } from '../../sim/run/result.ts';
 import type { Traffic } from '../../sim/world/traffic.ts';
-import { idleMaelstromServices } from '../analysis/maelstrom-run.ts';
+import { idleOptionalNodes } from '../analysis/maelstrom-run.ts';
 import { componentsWith, controlNodes, isController, isControlRole, splitInferred } from '../base/components.ts';
 import { MAX_COMPONENTS } from './components.ts';
 import { operatingNodes } from './tallies.ts';
@@ -39,7 +39,7 @@ export function loadWarnings(result: RunResult): readonly RunWarning[] {
   );
   for (const { name, owner = name, instances } of serving)
     if (instances.some((id) => !idle.has(id))) names.delete(owner);
-  for (const name of idleMaelstromServices(result)) names.delete(name);
+  for (const name of idleOptionalNodes(result)) names.delete(name);
   return [
     ...result.warnings.map((message): RunWarning => ({ code: 'run', message })),
     ...faultGroups(result, components).flatMap((faults) => {

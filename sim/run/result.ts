@@ -16,6 +16,7 @@ import type { PrintedLines } from '../world/output.ts';
 import type { Traffic } from '../world/traffic.ts';
 import type { OperationLimits } from '../world/operation-limits.ts';
 import type { RunComponent } from './components.ts';
+import type { ScenarioNeeds } from './scenario-needs.ts';
 
 /** The version of the result's schema. It is incremented when a field changes its meaning. */
 export const RESULT_SCHEMA_VERSION = 1;
@@ -60,6 +61,8 @@ export interface RunResult {
   readonly version: string;
   readonly scenario: string;
   readonly question: string;
+  /** The scenario's `needs`, if it declares any. */
+  readonly needs?: ScenarioNeeds;
   readonly params: Readonly<Record<string, unknown>>;
   /** The names of the parameters that are durations, in µs. */
   readonly durations?: readonly string[];

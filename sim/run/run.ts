@@ -372,6 +372,7 @@ function conclude(
     version: VERSION,
     scenario: scenario.name,
     question: scenario.question,
+    ...(scenario.needs && { needs: scenario.needs }),
     params,
     durations: Object.keys(scenario.params).filter((name) => scenario.params[name]?.kind === 'duration'),
     seed,

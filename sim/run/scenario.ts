@@ -10,6 +10,7 @@ import { profileNamed, USUAL_PROFILES } from '../faults/nemesis/profiles.ts';
 import type { Limits } from '../kernel/limits.ts';
 import type { ParamSpecs, ParamsOf } from './params.ts';
 import type { World } from '../world/world.ts';
+import { checkNeeds, type ScenarioNeeds } from './scenario-needs.ts';
 
 /** The part of the world that a scenario's `build` function can use. */
 export type WorldBuilder = Pick<World, 'refs' | 'ref' | 'node' | 'links' | 'random' | 'seed'>;
@@ -101,6 +102,11 @@ export interface ScenarioSpec<D extends ParamSpecs, T> {
    */
   readonly limits?: Partial<Limits>;
   /**
+   * The treatment that a test harness, such as `maelstrom()`, needs from searches and reports.
+   * @defaultValue The standard search and reports.
+   */
+  readonly needs?: ScenarioNeeds;
+  /**
    * The faults that a search may generate for this scenario.
    * @defaultValue Every bundled profile whose faults heal, with the default limits.
    */
@@ -131,6 +137,7 @@ export interface Scenario {
   readonly seed: string;
   readonly recovery: Micros | false;
   readonly limits: Partial<Limits>;
+  readonly needs?: ScenarioNeeds;
   duration(params: Readonly<Record<string, unknown>>): Micros;
   build(context: { world: WorldBuilder; params: Readonly<Record<string, unknown>>; duration: Micros }): unknown;
   faults(built: unknown): readonly Fault[];
@@ -191,6 +198,7 @@ const SCENARIO_FIELDS = [
   'expect',
   'recovery',
   'limits',
+  'needs',
   'nemesis',
 ];
 
@@ -234,6 +242,7 @@ export function defineScenario<D extends ParamSpecs, T>(spec: ScenarioSpec<D, T>
     seed: spec.seed ?? name,
     recovery: spec.recovery === false ? false : parseDuration(spec.recovery ?? s(5), `${where}: recovery`),
     limits: spec.limits ?? {},
+    ...(spec.needs === undefined ? {} : { needs: checkNeeds(spec.needs, `${where}: needs`) }),
     duration: (params) =>
       parseDuration(typeof duration === 'function' ? duration(params as ParamsOf<D>) : duration, `${where}: duration`),
     build: (context) => spec.build(context as Parameters<typeof spec.build>[0]),

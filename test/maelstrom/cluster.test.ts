@@ -2,9 +2,11 @@
 import { Worker } from 'node:worker_threads';
 import { afterAll, describe, expect, test } from '@jest/globals';
 import { maelstromIn, NODE_FLAGS } from '../../programs/index.ts';
+import { maelstromMetrics } from '../../reports/analysis/maelstrom-metrics.ts';
+import { idleOptionalNodes, isMaelstromRun } from '../../reports/analysis/maelstrom-run.ts';
 import { summariseRun } from '../../reports/index.ts';
 import { requestMetrics } from '../../sim/experiment/request-metrics.ts';
-import { ConfigError, kill, ms, partition, pause, s, schedule } from '../../sim/index.ts';
+import { ConfigError, defineScenario, kill, ms, partition, pause, s, schedule } from '../../sim/index.ts';
 
 const urlOf = (path) => JSON.stringify(new URL(path, import.meta.url).href);
 let worker;
@@ -28,6 +30,28 @@ const figure = ({ metrics }, wanted) => metrics.figures.find(({ name }) => name 
 const stderr = ({ output }, pattern) => output.lines.flatMap(({ text }) => pattern.exec(text)?.[1] ?? []);
 const BROADCAST = { workload: 'broadcast', rate: 10, timeLimit: 3 };
 const CUT = schedule([partition({ at: '1500ms', for: '2s', groups: [['n0'], ['n1', 'n2']] })]);
+
+describe('declared needs', () => {
+  const treatment = (result) => [
+    isMaelstromRun(result),
+    idleOptionalNodes(result).length,
+    maelstromMetrics(result).length,
+  ];
+
+  test('select the report, and node names do so only in results stored before 0.4.0', async () => {
+    const result = await simulate({}, { traffic: true });
+    expect(treatment(result)).toEqual([true, 4, 2]);
+    expect(treatment({ ...result, needs: undefined })).toEqual([false, 0, 0]);
+    expect(treatment({ ...result, needs: undefined, components: undefined })).toEqual([true, 4, 2]);
+  });
+
+  test('are kept by a derived scenario, and validated', () => {
+    const scenario = maelstromIn('.')({ workload: 'echo', bin: 'echo.js' });
+    expect(defineScenario({ ...scenario, tags: [] }).needs.search).toBe('workload');
+    for (const needs of [null, { serch: 'workload' }, { search: true }, { report: 'x' }, { optionalNodes: 'a' }])
+      expect(() => defineScenario({ ...scenario, needs })).toThrow(ConfigError);
+  });
+});
 
 describe('a correct node', () => {
   test('passes, and the run ends when the clients are done', async () => {
