@@ -89,10 +89,10 @@ export function runCommand(
 /** Returns the command for a shard that consists of the finding's schedule alone. */
 function searchCommand({ index }: Finding, one: LoadedScenario | undefined, file: SearchFile): string {
   const words = [
-    ...['--seed', file.seed, '--strategy', strategyOf(file)],
-    ...file.profile.split('+').flatMap((name) => ['--profile', name]),
-    ...Object.entries(file.changed ?? {}).flatMap(([name, value]) => ['--param', `${name}=${value}`]),
-    ...['--schedules', `${index + 1}`, '--shard', `${index + 1}/${index + 1}`],
-  ];
+    ['--seed', file.seed, '--strategy', strategyOf(file)],
+    file.profile.split('+').flatMap((name) => ['--profile', name]),
+    Object.entries(file.changed ?? {}).flatMap(([name, value]) => ['--param', `${name}=${value}`]),
+    ['--schedules', `${index + 1}`, '--shard', `${index + 1}/${index + 1}`],
+  ].flat();
   return `orrery search ${one === undefined ? '…' : quoted(nameOnCommandLine(one))} ${words.map(quoted).join(' ')}`;
 }

@@ -46,7 +46,8 @@ export function readContainers(
       );
     const service = fieldsOf(project.services[name]);
     const aliases = [
-      ...[service['container_name'], service['hostname']],
+      service['container_name'],
+      service['hostname'],
       ...Object.values(keyed(service['networks'])).flatMap((network) => listAt(network, 'aliases')),
       ...links.flatMap(([alias, target]) => (target === name ? alias : [])),
     ].map((alias) => textOf(alias).toLowerCase());

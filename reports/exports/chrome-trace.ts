@@ -5,6 +5,7 @@
  * The nodes form one process with a track for each node. Phases, client operations, faults and gauges each have their
  * own process. A message is an arrow between two 1 µs slices, because a handler takes no virtual time.
  */
+import { wordList } from '../../sim/base/word-list.ts';
 import type { RunResult } from '../../sim/run/result.ts';
 import { NEVER } from '../../sim/base/time.ts';
 import { formatResponse, formatRequest } from '../analysis/operation-text.ts';
@@ -82,10 +83,11 @@ function* operationEvents({ operations, engine }: RunResult): Generator<TraceEve
   }
 }
 
-const INSTANTS: ReadonlySet<string> = new Set([
-  ...['drop', 'duplicate', 'hold', 'timer', 'wake', 'note', 'write', 'sync'],
-  ...['crash', 'restart', 'boot', 'pause', 'resume', 'gone'],
-]);
+const INSTANTS: ReadonlySet<string> = new Set(
+  wordList(`
+  drop duplicate hold timer wake note write sync crash restart boot pause resume gone
+`),
+);
 
 function* rowEvents(result: RunResult, reader: TraceReader): Generator<TraceEvent> {
   const tracksOf = new Map(result.nodes.map(({ id }, tid) => [id, tid]));

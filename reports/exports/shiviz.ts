@@ -3,6 +3,7 @@
  * 2016). Each event is a line of text followed by a line `node {"node":n,…}`. ShiViz's default regular expression
  * parses it: `(?<event>.*)\n(?<host>\S*) (?<clock>{.*})`.
  */
+import { wordList } from '../../sim/base/word-list.ts';
 import type { RunResult } from '../../sim/run/result.ts';
 import { TraceReader, type TraceRow } from '../analysis/trace-reader.ts';
 import { recordedTrace } from './recorded-trace.ts';
@@ -10,10 +11,11 @@ import { recordedTrace } from './recorded-trace.ts';
 type VectorClock = Map<string, number>;
 
 /** The kinds of rows that happen on a node. Drops happen in the network, for which ShiViz has no lane. */
-const TOLD: ReadonlySet<string> = new Set([
-  ...['send', 'deliver', 'timer', 'wake', 'phase', 'note', 'invoke', 'complete'],
-  ...['crash', 'restart', 'boot', 'pause', 'resume', 'gone'],
-]);
+const TOLD: ReadonlySet<string> = new Set(
+  wordList(`
+  send deliver timer wake phase note invoke complete crash restart boot pause resume gone
+`),
+);
 
 /**
  * Exports a recorded run as a ShiViz log with vector clocks.

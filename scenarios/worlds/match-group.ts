@@ -124,8 +124,8 @@ export const matchFaults = ({ pairs }: Matching): readonly Fault[] => [
 ];
 
 const ALONE = [
-  ...['store', 'chats', 'projection', 'pictures', 'uploads', 'inboxes', 'delivery', 'push', 'notices', 'marks'],
-  ...['gateway', 'pairs', 'swipes', 'introductions'],
+  ...'store chats projection pictures uploads inboxes delivery push notices marks'.split(' '),
+  ...'gateway pairs swipes introductions'.split(' '),
   ...PEOPLE.map((name) => `${name}1`),
 ];
 

@@ -1,6 +1,7 @@
 /** Runs tests in plain Node. Each gets its own network namespace, so it can reach nothing but its own loopback. */
 import { execFile, spawnSync } from 'node:child_process';
 import { dirname } from 'node:path';
+import { wordList } from '../../sim/base/word-list.ts';
 import { SKIPPED, type NodeTest } from './select.ts';
 
 const TIMEOUT_MS = 20_000;
@@ -9,7 +10,7 @@ const AT_ONCE = 3;
 
 /** The inner namespace drops the privileges of root, as a simulated machine runs as user 1000. */
 const ISOLATED = [
-  ...['--map-root-user', '--net', '--pid', '--fork', '--kill-child', '--mount-proc', 'sh', '-c'],
+  ...wordList('--map-root-user --net --pid --fork --kill-child --mount-proc sh -c'),
   'ip link set lo up && unshare --map-user=1000 --map-group=1000 "$@"; exit $?',
   'sh',
 ];

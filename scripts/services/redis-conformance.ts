@@ -45,10 +45,10 @@ async function freePort(): Promise<number> {
 
 async function runUnit(checkout: string, unit: string, port: number, options: readonly string[]): Promise<Results> {
   const args = [
-    ...['tests/test_helper.tcl', '--host', '127.0.0.1', '--port', String(port), '--single', `unit/${unit}`],
-    ...['--clients', '1', '--durable', '--ignore-encoding', '--ignore-digest', '--tags', TAGS],
-    ...options,
-  ];
+    ['tests/test_helper.tcl', '--host', '127.0.0.1', '--port', String(port), '--single', `unit/${unit}`],
+    ['--clients', '1', '--durable', '--ignore-encoding', '--ignore-digest', '--tags', TAGS],
+    options,
+  ].flat();
   const env = { ...process.env, TERM: 'dumb' };
   const child = spawn('tclsh', args, { cwd: checkout, env, stdio: ['ignore', 'pipe', 'inherit'] });
   let output = '';

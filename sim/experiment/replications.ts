@@ -3,6 +3,7 @@
  * same values from every random stream that they share. With these common random numbers, differences come from the
  * designs and not from chance.
  */
+import { wordList } from '../base/word-list.ts';
 import { wholeNumber } from '../base/numbers.ts';
 import { renamedTo, type OptionFields } from '../base/options.ts';
 import { ConfigError } from '../base/errors.ts';
@@ -91,9 +92,9 @@ export interface Replicated {
 }
 
 /** The metrics that every run with clients has. */
-const DEFAULT_METRICS: readonly string[] = [
-  ...['goodput', 'ok', 'latency.mean', 'latency.p50', 'latency.p95', 'latency.p99', 'latency.max'],
-];
+const DEFAULT_METRICS: readonly string[] = wordList(`
+  goodput ok latency.mean latency.p50 latency.p95 latency.p99 latency.max
+`);
 
 function replicationsOf({ replications = 5 }: ReplicationOptions): number {
   wholeNumber(replications, 'replications', { max: 100_000 });

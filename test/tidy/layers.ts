@@ -66,9 +66,10 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   'programs/index.ts': ['programs/', 'services/'],
   'programs/os': ['sim/index.ts'],
   'programs/wasi': ['sim/index.ts', 'programs/os/'],
-  'programs/node': ['sim/index.ts', 'programs/os/', 'programs/wasi/'],
+  'programs/node': ['sim/index.ts', 'sim/base/word-list.ts', 'programs/os/', 'programs/wasi/'],
   'programs/clients': [
     'sim/index.ts',
+    'sim/base/word-list.ts',
     'sim/check/service-level.ts',
     'sim/history/request-classes.ts',
     'models/client/workload.ts',
@@ -84,7 +85,14 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'services/',
     'reports/base/markup.ts',
   ],
-  services: ['sim/index.ts', 'programs/os/', 'programs/node/', 'programs/clients/', 'services/base/'],
+  services: [
+    'sim/index.ts',
+    'sim/base/word-list.ts',
+    'programs/os/',
+    'programs/node/',
+    'programs/clients/',
+    'services/base/',
+  ],
   cli: ['sim/', 'models/', 'design/', 'learn/', 'scenarios/', 'reports/', 'programs/', 'services/', 'package.json'],
   bench: [
     'sim/',

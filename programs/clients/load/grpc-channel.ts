@@ -1,14 +1,15 @@
 /** A minimal gRPC client on Node's `http2`: https://github.com/grpc/grpc/blob/master/doc/PROTOCOL-HTTP2.md */
 import type * as Http2 from 'node:http2';
+import { wordList } from '../../../sim/base/word-list.ts';
 import type { Thread } from '../../node/runtime/thread.ts';
 import type { Route } from './instances.ts';
 
 /** gRPC's status codes. The index is the number. */
-export const STATUSES = [
-  ...['OK', 'CANCELLED', 'UNKNOWN', 'INVALID_ARGUMENT', 'DEADLINE_EXCEEDED', 'NOT_FOUND', 'ALREADY_EXISTS'],
-  ...['PERMISSION_DENIED', 'RESOURCE_EXHAUSTED', 'FAILED_PRECONDITION', 'ABORTED', 'OUT_OF_RANGE', 'UNIMPLEMENTED'],
-  ...['INTERNAL', 'UNAVAILABLE', 'DATA_LOSS', 'UNAUTHENTICATED'],
-] as readonly string[];
+export const STATUSES = wordList(`
+  OK CANCELLED UNKNOWN INVALID_ARGUMENT DEADLINE_EXCEEDED NOT_FOUND ALREADY_EXISTS PERMISSION_DENIED
+  RESOURCE_EXHAUSTED FAILED_PRECONDITION ABORTED OUT_OF_RANGE UNIMPLEMENTED INTERNAL UNAVAILABLE DATA_LOSS
+  UNAUTHENTICATED
+`);
 
 export interface CallListener {
   /** The server has ended the call with a status. */

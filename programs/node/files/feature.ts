@@ -1,6 +1,7 @@
 /** Node's `fs`, which runs on the machine's simulated file system. */
 import type * as buffer from 'node:buffer';
 import type * as fs from 'node:fs';
+import { wordList } from '../../../sim/base/word-list.ts';
 import type { Feature, ProcessServices, Thread } from '../runtime/thread.ts';
 import { fsBinding } from './binding.ts';
 import { Descriptors } from '../../os/files/descriptors.ts';
@@ -12,10 +13,10 @@ import { eventBinding } from './watchers.ts';
 
 const INTERNAL = 'cp/cp cp/cp-sync dir glob promises read/context recursive_watch rimraf streams utils watchers';
 const FRESH = [
-  ...['fs', 'fs/promises', 'internal/fs/sync_write_stream', 'internal/streams/fast-utf8-stream'],
+  ...wordList('fs fs/promises internal/fs/sync_write_stream internal/streams/fast-utf8-stream'),
   ...INTERNAL.split(' ').map((name) => `internal/fs/${name}`),
   // It resolves against the working directory.
-  ...['path', 'path/posix', 'path/win32'],
+  ...wordList('path path/posix path/win32'),
 ];
 
 /** Other features reach the file system through this binding, which Node does not have. */

@@ -1,4 +1,5 @@
 /** The parts of Node's library that hold state, or that would use the host's timers if they were shared. */
+import { wordList } from '../../../sim/base/word-list.ts';
 import { evaluateModule } from '../library/library.ts';
 import { delegateGlobalsOf } from '../realm/globals.ts';
 import { callingFile } from '../realm/stack-traces.ts';
@@ -9,11 +10,10 @@ import { asyncHooksFeature } from './async-hooks.ts';
 import { buffersFeature } from './buffers.ts';
 import { contextsFeature } from './contexts.ts';
 
-const FRESH = [
-  ...['diagnostics_channel', 'util', 'sys', 'url', 'stream/web', 'internal/webstreams/compression'],
-  ...['readline', 'readline/promises', 'internal/readline/interface', 'internal/readline/emitKeypressEvents'],
-  'internal/streams/fast-utf8-stream',
-];
+const FRESH = wordList(`
+  diagnostics_channel util sys url stream/web internal/webstreams/compression readline readline/promises
+  internal/readline/interface internal/readline/emitKeypressEvents internal/streams/fast-utf8-stream
+`);
 
 /** The exports of `internal/util` that remember their warnings or depend on garbage collection. */
 const STATEFUL = /deprecat|^emitExperimentalWarning$|^WeakReference$/i;

@@ -1,4 +1,5 @@
 /** Node's `net`, `dgram`, `dns`, `http` and `fetch`. */
+import { wordList } from '../../../sim/base/word-list.ts';
 import { reusableModule } from '../library/reusable.ts';
 import { lazyGlobal, type Feature, type Thread } from '../runtime/thread.ts';
 import { dnsBinding } from './dns-binding.ts';
@@ -11,12 +12,11 @@ import { streamBinding } from './stream-handle.ts';
 import { tcpBinding } from './tcp-binding.ts';
 import { udpBinding } from './udp-binding.ts';
 
-const FRESH = [
-  ...['internal/stream_base_commons', 'net', 'internal/js_stream_socket', 'dgram', 'internal/dgram'],
-  ...['dns', 'dns/promises', 'internal/dns/utils', 'internal/dns/promises', 'internal/dns/callback_resolver'],
-  ...['internal/http', 'http', '_http_agent', '_http_client', '_http_common', '_http_outgoing'],
-  ...['_http_server', 'internal/deps/undici/undici'],
-];
+const FRESH = wordList(`
+  internal/stream_base_commons net internal/js_stream_socket dgram internal/dgram dns dns/promises internal/dns/utils
+  internal/dns/promises internal/dns/callback_resolver internal/http http _http_agent _http_client _http_common
+  _http_outgoing _http_server internal/deps/undici/undici
+`);
 
 const incomingMessages = reusableModule('_http_incoming');
 

@@ -12,10 +12,10 @@ function interfacesOf(address: string): readonly unknown[] {
     .toString('hex')
     .replace(/..(?=.)/g, '$&:')}`;
   return [
-    ...['lo', '127.0.0.1', '255.0.0.0', 'IPv4', NO_MAC, true, NO_SCOPE],
-    ...['lo', '::1', 'ffff:ffff:ffff:ffff:ffff:ffff:ffff:ffff', 'IPv6', NO_MAC, true, 0],
-    ...['eth0', address, '255.0.0.0', 'IPv4', mac, false, NO_SCOPE],
-  ];
+    ['lo', '127.0.0.1', '255.0.0.0', 'IPv4', NO_MAC, true, NO_SCOPE],
+    ['lo', '::1', 'ffff:ffff:ffff:ffff:ffff:ffff:ffff:ffff', 'IPv6', NO_MAC, true, 0],
+    ['eth0', address, '255.0.0.0', 'IPv4', mac, false, NO_SCOPE],
+  ].flat();
 }
 
 export function osBinding(thread: Thread): object {

@@ -1,12 +1,13 @@
 /** Node's own `perf_hooks` and `performance`, on the machine's clock. */
+import { wordList } from '../../../sim/base/word-list.ts';
 import type { Task } from '../../os/base/event-loop.ts';
 import { bindingOf } from '../realm/internals.ts';
 import { lazyGlobal, type Feature, type Thread } from '../runtime/thread.ts';
 
-const PARTS = [
-  ...['utils', 'performance', 'performance_entry', 'observe', 'usertiming', 'resource_timing', 'nodetiming'],
-  ...['timerify', 'event_loop_delay', 'event_loop_utilization'],
-];
+const PARTS = wordList(`
+  utils performance performance_entry observe usertiming resource_timing nodetiming timerify event_loop_delay
+  event_loop_utilization
+`);
 const CLASSES = ['', 'Entry', 'Mark', 'Measure', 'Observer', 'ObserverEntryList', 'ResourceTiming'];
 
 interface Histogram {

@@ -3,6 +3,7 @@
  * and any other global belongs to the thread that sets it. Host code still sees the original values.
  */
 import { inspect, types } from 'node:util';
+import { wordList } from '../../../sim/base/word-list.ts';
 import { assertDeclared, nameClasses } from './assignments.ts';
 import { replaceHostOnly } from './deterministic-builtins.ts';
 import { acceptChange, acceptChanges, isTracked, revertChanges, track, trackWithClasses } from './patches.ts';
@@ -13,9 +14,9 @@ import { asHost } from '../../os/base/as-host.ts';
 
 /** These globals are delegated even if a machine does not define them, so that it never sees the host's. */
 const ALWAYS: readonly PropertyKey[] = [
-  ...['process', 'console', 'performance', 'crypto', 'navigator', 'orrery', 'structuredClone'],
+  ...wordList('process console performance crypto navigator orrery structuredClone'),
   ...['localStorage', 'sessionStorage'].filter((name) => name in globalThis),
-  ...['setTimeout', 'clearTimeout', 'setInterval', 'clearInterval', 'setImmediate', 'clearImmediate', 'fetch'],
+  ...wordList('setTimeout clearTimeout setInterval clearInterval setImmediate clearImmediate fetch'),
   // Copies of undici share their connection pool through these symbols, and the host's pool would reach the real
   // network.
   ...['undici.globalDispatcher.1', 'undici.globalDispatcher.2', 'undici.globalOrigin.1'].map((name) =>

@@ -1,4 +1,5 @@
 /** Node's `tls` and `https`. */
+import { wordList } from '../../../sim/base/word-list.ts';
 import { bindingOf } from '../realm/internals.ts';
 import type { Feature, Thread } from '../runtime/thread.ts';
 import { DefaultRoots } from './roots.ts';
@@ -6,7 +7,7 @@ import { secureContextClass } from './secure-context.ts';
 import { tlsBinding } from './tls-binding.ts';
 
 const FRESH = [
-  ...['https', 'tls', '_tls_wrap', '_tls_common'],
+  ...wordList('https tls _tls_wrap _tls_common'),
   ...['wrap', 'common', 'secure-context', 'secure-pair'].map((name) => `internal/tls/${name}`),
 ];
 

@@ -1,4 +1,5 @@
 /** Reads the metadata and the tags of an object from a request. */
+import { wordList } from '../../../sim/base/word-list.ts';
 import { AwsError, Unsupported, type HeaderValues } from '../http/api.ts';
 import { s3Error } from './errors.ts';
 import type { Properties } from './store.ts';
@@ -8,9 +9,9 @@ export const DEFAULT_CONTENT_TYPE = 'binary/octet-stream';
 const MAX_METADATA_BYTES = 2_048;
 
 /** The standard headers that are stored with an object. A query parameter can override each in a response. */
-export const CONTENT_HEADERS: readonly string[] = [
-  ...['content-type', 'content-encoding', 'content-language', 'content-disposition', 'cache-control', 'expires'],
-];
+export const CONTENT_HEADERS: readonly string[] = wordList(`
+  content-type content-encoding content-language content-disposition cache-control expires
+`);
 const STORED = /^x-amz-(meta-|storage-class$|website-redirect-location$|server-side-encryption(-aws-kms-key-id)?$)/;
 const UNSUPPORTED = /^x-amz-(object-lock-|server-side-encryption-customer-|write-offset-bytes)/;
 

@@ -1,4 +1,5 @@
 /** The attributes of a queue that clients can set. */
+import { wordList } from '../../../sim/base/word-list.ts';
 import type { AwsError } from '../http/api.ts';
 import { sqsError } from './errors.ts';
 
@@ -25,10 +26,9 @@ const FIFO: ReadonlyMap<string, readonly string[]> = new Map([
 ]);
 
 /** An empty value removes one of these. */
-const OPTIONAL: readonly string[] = [
-  ...['Policy', 'RedrivePolicy', 'RedriveAllowPolicy'],
-  ...['KmsMasterKeyId', 'KmsDataKeyReusePeriodSeconds', 'SqsManagedSseEnabled'],
-];
+const OPTIONAL: readonly string[] = wordList(`
+  Policy RedrivePolicy RedriveAllowPolicy KmsMasterKeyId KmsDataKeyReusePeriodSeconds SqsManagedSseEnabled
+`);
 
 export const isQueueName = (name: string): boolean => name.length <= 80 && /^[\w-]+(\.fifo)?$/.test(name);
 

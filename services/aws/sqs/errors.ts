@@ -1,12 +1,13 @@
 /** The errors of SQS, by their names in the JSON protocol. */
+import { wordList } from '../../../sim/base/word-list.ts';
 import { AwsError } from '../http/api.ts';
 
 const PREFIX = 'AWS.SimpleQueueService.';
 
-const PREFIXED: readonly string[] = [
-  ...['BatchEntryIdsNotDistinct', 'BatchRequestTooLong', 'EmptyBatchRequest', 'InvalidBatchEntryId'],
-  ...['PurgeQueueInProgress', 'QueueDeletedRecently', 'TooManyEntriesInBatchRequest', 'UnsupportedOperation'],
-];
+const PREFIXED: readonly string[] = wordList(`
+  BatchEntryIdsNotDistinct BatchRequestTooLong EmptyBatchRequest InvalidBatchEntryId PurgeQueueInProgress
+  QueueDeletedRecently TooManyEntriesInBatchRequest UnsupportedOperation
+`);
 
 const RENAMED: Readonly<Record<string, string>> = {
   QueueDoesNotExist: `${PREFIX}NonExistentQueue`,

@@ -1,4 +1,5 @@
 /** The configuration files of a cluster in which nothing happens by itself or in parallel. */
+import { wordList } from '../../../sim/base/word-list.ts';
 import type { EngineConfig } from '../engine/engine.ts';
 
 /** The bootstrap superuser. Clients cannot use it. */
@@ -40,7 +41,7 @@ const FIXED: Readonly<Record<string, string | number>> = {
 /** The settings that a scenario cannot change. */
 export const RESERVED_SETTINGS: readonly string[] = [
   ...Object.keys(FIXED),
-  ...['unix_socket_directories', 'data_directory', 'hba_file', 'ident_file', 'external_pid_file', 'io_method'],
+  ...wordList('unix_socket_directories data_directory hba_file ident_file external_pid_file io_method'),
 ];
 
 /** The control connection and the session of the handle, and one backend that is being rejected. */

@@ -1,4 +1,5 @@
 /** The settings of CONFIG GET and CONFIG SET. */
+import { wordList } from '../../../sim/base/word-list.ts';
 import { isInteger } from '../protocol/numbers.ts';
 import { catchError, fail, RedisError } from '../protocol/reply.ts';
 
@@ -14,10 +15,9 @@ export interface Setting {
   readonly apply?: (value: string) => void;
 }
 
-const POLICIES = [
-  ...['volatile-lru', 'volatile-lfu', 'volatile-random', 'volatile-ttl'],
-  ...['allkeys-lru', 'allkeys-lfu', 'allkeys-random', 'noeviction'],
-];
+const POLICIES = wordList(`
+  volatile-lru volatile-lfu volatile-random volatile-ttl allkeys-lru allkeys-lfu allkeys-random noeviction
+`);
 const MAX_INT = 2 ** 31 - 1;
 const EVENT_CLASSES = 'g$lshzxetd';
 

@@ -27,10 +27,11 @@ function dumpValue(key: string, value: Value): string[][] {
 }
 
 /** Returns the command that restores a pending entry, or removes it if the stream no longer has the entry. */
-export const claimCommand = (key: string, name: string, group: Group, pending: Pending): string[] => [
-  ...['XCLAIM', key, name, pending.consumer.name, '0', formatId(pending.id), 'TIME', String(pending.deliveredAt)],
-  ...['RETRYCOUNT', String(pending.deliveries), 'FORCE', 'JUSTID', 'LASTID', formatId(group.lastId)],
-];
+export const claimCommand = (key: string, name: string, group: Group, pending: Pending): string[] =>
+  [
+    ['XCLAIM', key, name, pending.consumer.name, '0', formatId(pending.id), 'TIME', String(pending.deliveredAt)],
+    ['RETRYCOUNT', String(pending.deliveries), 'FORCE', 'JUSTID', 'LASTID', formatId(group.lastId)],
+  ].flat();
 
 function dumpStream(key: string, stream: Stream): string[][] {
   // XCLAIM needs the entry, so a pending entry that was deleted is added and then deleted again.
