@@ -67,17 +67,17 @@ test.each([
   ['pnpm exec shimmed', 'node_modules/tool/cli.js'],
 ])('%s starts %s', (command, expected, variable = undefined) => {
   const { execArgv, main, args, env } = start({ command });
-  expect([...execArgv, relative(folder, main), ...args].join(' ')).toBe(expected);
+  expect([...execArgv, relative('/app', main), ...args].join(' ')).toBe(expected);
   expect(env.A).toBe(variable);
 });
 
 test.each(['linked', 'shimmed'])('the executable %s runs in the project that installed it', (name) => {
-  const expected = { main: `${folder}/node_modules/tool/cli.js`, cwd: folder, root: folder };
+  const expected = { main: '/app/node_modules/tool/cli.js', cwd: '/app', root: '/app' };
   expect(start({ main: `node_modules/.bin/${name}` })).toMatchObject(expected);
 });
 
 test('a package of a workspace sees the whole workspace', () => {
-  expect(start({ main: 'packages/api/api.js' })).toMatchObject({ root: `${folder}/packages/api`, workspace: folder });
+  expect(start({ main: 'packages/api/api.js' })).toMatchObject({ root: '/app/packages/api' });
 });
 
 test.each([

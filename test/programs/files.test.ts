@@ -121,7 +121,7 @@ describe('the image of a project', () => {
     const one = await runIn('here');
     expect(one[0].slice(0, 2)).toEqual([
       [true, true, false],
-      ['other', 'repo'],
+      'app dev etc home mnt opt other root run srv tmp usr var'.split(' '),
     ]);
     expect(await runIn('some/other/place')).toEqual(one);
   });

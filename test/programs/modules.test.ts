@@ -13,7 +13,7 @@ async function expectAsInNode(files, main, execArgv = []) {
   const cwd = project(files);
   const { lines } = await simulate(cwd, { a: { main, execArgv }, b: { main, execArgv }, c: { main, execArgv } });
   const { stdout } = await promisify(execFile)(process.execPath, [...execArgv, main], { cwd });
-  const expected = stdout.trimEnd().replaceAll(`file://${cwd}/`, './').replaceAll(`${cwd}/`, './').split('\n');
+  const expected = stdout.trimEnd().replaceAll(cwd, '/app').split('\n');
   expect(expected.at(-1)).toBe('done');
   for (const node of ['a', 'b', 'c']) expect(lines(node)).toEqual(expected);
 }

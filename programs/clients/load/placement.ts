@@ -1,11 +1,12 @@
 /** Puts the load generators of a `machines()` call on their machines, and measures the servers that they drive. */
-import { join } from 'node:path';
 import type { Actor, Context } from '../../../sim/index.ts';
 import type { ProgramProtocol, ProgramState } from '../../os/machine/state.ts';
 import type { Program } from '../../os/base/program.ts';
 import type { Thread } from '../../node/runtime/thread.ts';
 import { Generator, type Progress } from './generator.ts';
 import type { LoadGenerator } from './options.ts';
+import { APP } from '../../os/base/system.ts';
+import { Mounts } from '../../os/base/mounts.ts';
 
 type ProgramActor = Actor<ProgramState, ProgramProtocol>;
 
@@ -30,16 +31,16 @@ export const withContext = (actor: ProgramActor, booted: (ctx: Context<ProgramSt
 
 /** Returns a program that consists of the simulator's own code. */
 export const builtInProgram = (folder: string, name: string, builtIn: (thread: Thread) => void): Program => ({
-  main: join(folder, name),
+  main: `${APP}/${name}`,
   args: [],
   execArgv: [],
   env: {},
   files: {},
   alias: {},
   records: [],
-  cwd: folder,
-  root: folder,
-  workspace: folder,
+  cwd: APP,
+  root: APP,
+  mounts: new Mounts(folder),
   seenFrom: folder,
   builtIn,
 });

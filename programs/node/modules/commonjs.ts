@@ -1,6 +1,6 @@
 /** Evaluates CommonJS modules. Each of the host's files is compiled once for all machines. */
-import { basename, dirname, isAbsolute } from 'node:path';
-import { pathToFileURL } from 'node:url';
+import { basename, dirname, isAbsolute } from 'node:path/posix';
+import { pathToFileURL } from '../../os/base/file-urls.ts';
 import { compileFunction, runInThisContext } from 'node:vm';
 import { withoutBom } from '../project/file-view.ts';
 import { conditionsFor } from '../project/resolver.ts';
@@ -25,11 +25,11 @@ const optionsFor = (file: string): object => ({
   importModuleDynamically: importFromCurrent(pathToFileURL(isAbsolute(file) ? file : `/${file}`).href),
 });
 
-function wrapperOf(text: string, file: string, isShared: boolean): Wrapper {
-  const known = wrappers.get(file);
+function wrapperOf(text: string, file: string, key: string | undefined): Wrapper {
+  const known = wrappers.get(key ?? '');
   if (known?.text === text) return known.wrapper;
   const wrapper = compileFunction(withoutBom(text), PARAMETERS, optionsFor(file)) as Wrapper;
-  if (isShared) wrappers.set(file, { text, wrapper });
+  if (key !== undefined) wrappers.set(key, { text, wrapper });
   return wrapper;
 }
 
@@ -50,7 +50,7 @@ export function addEvaluation(Class: ModuleClass, loading: Loading): void {
   Object.assign(Class, { wrap, wrapper: [...WRAPPER], _extensions: extensionsOf(loading) });
   const compile = (text: string, file: string): Wrapper =>
     Class.wrap === wrap && Class.wrapper[0] === WRAPPER[0] && Class.wrapper[1] === WRAPPER[1]
-      ? wrapperOf(text, file, sources.isOfHost(file))
+      ? wrapperOf(text, file, sources.cacheKey(file))
       : (runInThisContext(Class.wrap(text.replace(/^#!.*/, '')), optionsFor(file)) as Wrapper);
   Class.prototype.load = function load(this: Module, file) {
     this.filename = file;
@@ -69,7 +69,7 @@ export function addEvaluation(Class: ModuleClass, loading: Loading): void {
       if (format === 'commonjs' || !hasModuleSyntax(text, file)) throw error;
     }
     if (wrapper === undefined) return void (this.exports = loading.requireModule(file, text));
-    watchAssignments(thread, file, text);
+    watchAssignments(thread, file, text, sources.cacheKey(file));
     return wrapper.call(this.exports, this.exports, requireOf(Class, this, loading), this, file, dirname(file));
   };
 }

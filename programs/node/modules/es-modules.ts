@@ -2,7 +2,7 @@
  * Loads the ES modules of one thread. Files are read synchronously, so import(), top-level await and cycles need only
  * promise jobs.
  */
-import { pathToFileURL } from 'node:url';
+import { pathToFileURL } from '../../os/base/file-urls.ts';
 import { cached, nodeError } from '../project/file-view.ts';
 import { conditionsFor } from '../project/resolver.ts';
 import type { Attributes } from './dynamic-import.ts';

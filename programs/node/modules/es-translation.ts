@@ -1,6 +1,6 @@
 /** The last step of the `resolve` and `load` hooks, and the creation of a module from what they return. */
-import { dirname, join } from 'node:path';
-import { pathToFileURL } from 'node:url';
+import { dirname, join } from 'node:path/posix';
+import { pathToFileURL } from '../../os/base/file-urls.ts';
 import { nodeError, withoutBom } from '../project/file-view.ts';
 import { isTypeScript } from '../project/tsconfig.ts';
 import { watchAssignments } from '../realm/assignments.ts';
@@ -111,19 +111,15 @@ function esModule(
 ): VmModule {
   const file = fileOf(url);
   if (file !== undefined) sources.uses(file);
-  watchAssignments(thread, url, text);
+  const key = file === undefined || /[?#]/.test(url) ? undefined : sources.cacheKey(file);
+  watchAssignments(thread, url, text, key);
   const paths = file === undefined ? {} : { dirname: dirname(file), filename: file };
   const options = {
     importModuleDynamically: importFromCurrent(url, isOfHooks),
     initializeImportMeta: (meta: object) => void Object.assign(meta, paths, { main: isMain, resolve, url }),
   };
   try {
-    return sourceModule(
-      withoutBom(text),
-      url,
-      options,
-      file !== undefined && !url.includes('?') && sources.isOfHost(file),
-    );
+    return sourceModule(withoutBom(text), url, options, key);
   } catch (error) {
     // V8 does not say which module it could not parse.
     if (error instanceof SyntaxError) error.stack = `${error.name}: ${error.message}\n    at ${url}`;

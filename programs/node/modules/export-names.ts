@@ -1,6 +1,6 @@
 /** Finds the names that a CommonJS module exports to ES modules, by static analysis as in Node. */
-import { dirname } from 'node:path';
-import { packageFoldersFrom, isRelative } from '../project/resolver.ts';
+import { dirname } from 'node:path/posix';
+import { isRelative } from '../project/resolver.ts';
 import { bindingOf, nodeRequire } from '../realm/internals.ts';
 import type { Sources } from './sources.ts';
 import { asHost } from '../../os/base/as-host.ts';
@@ -26,8 +26,8 @@ function lexerOfNode(): (text: string) => Lexed {
 
 const lexed = new Map<string, Lexed & { readonly text: string }>();
 
-function lex(text: string, file: string, isShared: boolean): Lexed {
-  const known = lexed.get(file);
+function lex(text: string, key: string | undefined): Lexed {
+  const known = lexed.get(key ?? '');
   if (known?.text === text) return known;
   let found: Lexed = { exports: [], reexports: [] };
   try {
@@ -35,7 +35,7 @@ function lex(text: string, file: string, isShared: boolean): Lexed {
   } catch {
     // Evaluating the module reports the syntax error.
   }
-  if (isShared) lexed.set(file, { ...found, text });
+  if (key !== undefined) lexed.set(key, { ...found, text });
   return found;
 }
 
@@ -43,7 +43,7 @@ function lex(text: string, file: string, isShared: boolean): Lexed {
 const WHOLE = Number.parseInt(process.versions.node, 10) >= 23 ? ['module.exports'] : [];
 
 export function exportNamesOf(sources: Sources, file: string, text: string, seen = new Set([file])): string[] {
-  const { exports, reexports } = lex(text, file, sources.isOfHost(file));
+  const { exports, reexports } = lex(text, sources.cacheKey(file));
   const more = [...reexports].flatMap((request) => {
     const target = reexported(sources, request, file);
     if (target === undefined || seen.has(target) || !/\.c?[jt]sx?$/.test(target)) return [];
@@ -55,7 +55,7 @@ export function exportNamesOf(sources: Sources, file: string, text: string, seen
 function reexported(sources: Sources, given: string, from: string): string | undefined {
   try {
     const request = sources.aliased(given, from, 'require');
-    const folders = isRelative(request) ? [dirname(from)] : packageFoldersFrom(dirname(from));
+    const folders = isRelative(request) ? [dirname(from)] : sources.files.packageFoldersFrom(dirname(from));
     return sources.requiredBy(request, from) ?? sources.required(request, folders, ['.js', '.json', '.node']);
   } catch {
     return undefined;

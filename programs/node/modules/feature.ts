@@ -1,6 +1,6 @@
 /** Node's module system. Installing it starts the program. */
-import { isAbsolute, join, resolve } from 'node:path';
-import { pathToFileURL } from 'node:url';
+import { isAbsolute, join, resolve } from 'node:path/posix';
+import { pathToFileURL } from '../../os/base/file-urls.ts';
 import { nodeArgumentsOf, parseNodeOptions, type NodeOptions } from '../project/node-options.ts';
 import { lockFileAbove } from '../project/workspace.ts';
 import type { Feature, Thread } from '../runtime/thread.ts';
@@ -27,8 +27,9 @@ export function modulesFeature(
         (isOfHooks ? loader.hooksLoader : loader).esModules.import(specifier, from, attributes),
       );
       thread.machine.uses('Node', process.versions.node);
-      const envFiles = options.envFiles.map(({ path }) => resolve(program.cwd, path));
-      for (const file of [lockFileAbove(program.root) ?? [], envFiles].flat()) loader.sources.uses(file);
+      const lockFile = lockFileAbove(program.mounts.toHost(program.root));
+      if (lockFile !== undefined) loader.sources.usesHostFile(lockFile);
+      for (const { path } of options.envFiles) loader.sources.uses(resolve(program.cwd, path));
       if (options.names.has('--expose-gc')) thread.globals['gc'] = () => undefined;
       start(loader, options);
     },

@@ -1,7 +1,7 @@
 /** The module system of one thread: its `Module` class, its ES modules and their hooks. */
 import * as hostModule from 'node:module';
-import { dirname, isAbsolute, join } from 'node:path';
-import { fileURLToPath, pathToFileURL } from 'node:url';
+import { dirname, isAbsolute, join } from 'node:path/posix';
+import { fileURLToPath, pathToFileURL } from '../../os/base/file-urls.ts';
 import { nodeError } from '../project/file-view.ts';
 import { typeScriptRunnerOf } from '../project/node-options.ts';
 import type { Feature, Thread } from '../runtime/thread.ts';

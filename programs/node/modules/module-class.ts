@@ -2,17 +2,15 @@
  * Creates a thread's `Module` class. Packages patch its methods to hook `require`, so the methods call each other through
  * the class, in the same order as in Node.
  */
-import { delimiter, dirname, isAbsolute, resolve } from 'node:path';
-import { fileURLToPath, pathToFileURL } from 'node:url';
-import { cached, nodeError } from '../project/file-view.ts';
-import { buildAdvice, conditionsFor, isRelative, packageFoldersFrom } from '../project/resolver.ts';
+import { delimiter, dirname, isAbsolute, resolve } from 'node:path/posix';
+import { fileURLToPath, pathToFileURL } from '../../os/base/file-urls.ts';
+import { nodeError } from '../project/file-view.ts';
+import { buildAdvice, conditionsFor, isRelative } from '../project/resolver.ts';
 import { isTypeScript } from '../project/tsconfig.ts';
 import { addonAdvice } from '../runtime/unsupported.ts';
 import { addEvaluation } from './commonjs.ts';
 import type { Loading } from './loading.ts';
 import type { Module, ModuleClass } from './module-types.ts';
-
-const packageFolders = new Map<string, readonly string[]>();
 
 export function createModuleClass(loading: Loading): ModuleClass {
   const Class = function Module(this: Module, id = '', parent?: Module | null): void {
@@ -39,10 +37,7 @@ function addLookupPaths(Class: ModuleClass, loading: Loading): void {
   };
   setGlobalPaths(loading.thread.program.env['NODE_PATH']);
   Class._initPaths = () => setGlobalPaths((loading.thread.process as unknown as NodeJS.Process).env['NODE_PATH']);
-  Class._nodeModulePaths = (from) => {
-    const folder = absolute(from);
-    return [...cached(packageFolders, folder, () => packageFoldersFrom(folder))];
-  };
+  Class._nodeModulePaths = (from) => [...loading.sources.files.packageFoldersFrom(absolute(from))];
   Class._resolveLookupPaths = (request, parent) => {
     if (Class.isBuiltin(request)) return null;
     if (isRelative(request)) return [parent?.filename ? dirname(parent.filename) : '.'];

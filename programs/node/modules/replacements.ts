@@ -1,5 +1,5 @@
 /** Finds what a thread provides instead of an npm package, a native addon or a module of a newer Node. */
-import { basename } from 'node:path';
+import { basename } from 'node:path/posix';
 import { cached } from '../project/file-view.ts';
 import { typeScriptRunnerOf } from '../project/node-options.ts';
 import type { Feature, Thread } from '../runtime/thread.ts';

@@ -3,9 +3,9 @@
  * all machines share; the others come from the machine's disk.
  */
 import type { SourceMap } from 'node:module';
-import { dirname, extname, isAbsolute, join, relative, resolve, sep } from 'node:path';
-import { fileURLToPath, pathToFileURL } from 'node:url';
-import { cached, FileView, hostFiles, isInPackages, type ReadingFs } from '../project/file-view.ts';
+import { dirname, extname, isAbsolute, join, resolve } from 'node:path/posix';
+import { fileURLToPath, pathToFileURL } from '../../os/base/file-urls.ts';
+import { cached, hostFiles, readerOf, type ReadingFs } from '../project/file-view.ts';
 import { typeScriptRunnerOf, type NodeOptions } from '../project/node-options.ts';
 import { conditionsFor, Resolver, type ResolverSettings } from '../project/resolver.ts';
 import { isTypeScript, tsconfigFor } from '../project/tsconfig.ts';
@@ -13,31 +13,38 @@ import { compileTypeScript, isTypeScriptModule, sourceMapOf, type TypeScriptSett
 import { bindingOf } from '../realm/internals.ts';
 import type { Program } from '../../os/base/program.ts';
 import type { Thread } from '../runtime/thread.ts';
+import { isInPackages, pathFrom } from '../../os/base/host-paths.ts';
+import { MachineView } from '../project/machine-view.ts';
 
 export type Format = 'module' | 'commonjs' | 'json';
 
 type Settings = ResolverSettings & TypeScriptSettings;
 
-/** The results for the host's files. Programs with equal settings share them. */
+/** The results for the host's files. Programs with equal mounts and settings share them. */
 interface Shared {
+  readonly files: MachineView;
   readonly resolver: Resolver;
+  readonly keys: Map<string, string>;
+  readonly detected: Map<string, boolean>;
   readonly resolved: Map<string, string | undefined>;
   readonly formats: Map<string, Format | undefined>;
   readonly compiled: Map<string, string>;
   readonly sourceMaps: Map<string, SourceMap>;
 }
 
-const sharedBySettings = new Map<string, Shared>();
-const detected = new Map<string, boolean>();
+const sharedByMounts = new Map<Program['mounts'], Map<string, Shared>>();
 
 const filesByUrl = new Map<string, string>();
+/** A program can generate new URLs in every run. */
+const MAX_URLS = 50_000;
 
 /** Returns the path of a `file:` URL. It is cached, because a boot converts the same URLs thousands of times. */
 export function fileOf(url: string): string | undefined {
   const known = filesByUrl.get(url);
   if (known !== undefined || !url.startsWith('file:')) return known;
   const file = fileURLToPath(url);
-  if (!url.includes('?') && !url.includes('#') && hostFiles.isFile(file)) filesByUrl.set(url, file);
+  if (filesByUrl.size >= MAX_URLS) filesByUrl.clear();
+  filesByUrl.set(url, file);
   return file;
 }
 
@@ -49,12 +56,12 @@ interface Contextify {
 export const hasModuleSyntax = (text: string, file: string): boolean =>
   /\b(?:import|export|await)\b/.test(text) && bindingOf<Contextify>('contextify').containsModuleSyntax(text, file);
 
-function settingsOf({ main, env, cwd }: Program, options: NodeOptions): Settings {
+function settingsOf({ main, env, cwd, mounts }: Program, options: NodeOptions): Settings {
   const runner = [...options.requires, ...options.imports, ...options.loaders].map(typeScriptRunnerOf).find(Boolean);
   const tsconfig = env['TSX_TSCONFIG_PATH'] ?? env['TS_NODE_PROJECT'];
   return {
     runner,
-    tsconfig: tsconfig === undefined ? undefined : resolve(cwd, tsconfig),
+    tsconfig: tsconfig === undefined ? undefined : mounts.toHost(resolve(cwd, tsconfig)),
     usesTypeScript: runner !== undefined || isTypeScript(main),
     conditions: options.conditions,
     preservesSymlinks: options.names.has('--preserve-symlinks'),
@@ -63,6 +70,8 @@ function settingsOf({ main, env, cwd }: Program, options: NodeOptions): Settings
 
 export class Sources {
   readonly settings: Settings;
+  /** The host's files. */
+  readonly files: MachineView;
   private readonly thread: Thread;
   private readonly isChanged: (path: string) => boolean;
   private readonly shared: Shared;
@@ -73,22 +82,36 @@ export class Sources {
     this.thread = thread;
     this.isChanged = isChanged;
     this.settings = settings;
-    this.shared = cached(sharedBySettings, JSON.stringify(settings), () => ({
-      resolver: new Resolver(hostFiles, settings),
+    const { mounts } = thread.program;
+    const files = new MachineView(mounts);
+    const bySettings = cached(sharedByMounts, mounts, () => new Map<string, Shared>());
+    this.shared = cached(bySettings, JSON.stringify(settings), () => ({
+      files,
+      resolver: new Resolver(files, settings),
+      keys: new Map(),
+      detected: new Map(),
       resolved: new Map(),
       formats: new Map(),
       compiled: new Map(),
       sourceMaps: new Map(),
     }));
+    this.files = this.shared.files;
   }
 
   /** Whether the machine sees the host's version of a file. */
   isOfHost(file: string): boolean {
-    return hostFiles.isFile(file) && !this.isChanged(file);
+    return this.files.isFile(file) && !this.isChanged(file);
   }
 
-  viewOf(file: string): FileView {
-    return this.isOfHost(file) ? hostFiles : this.disk();
+  /** Returns the key under which machines share a compiled file, if they can. Many projects have an /app/index.js. */
+  cacheKey(file: string): string | undefined {
+    return this.isOfHost(file)
+      ? cached(this.shared.keys, file, () => `${file}\0${this.files.mounts.toHost(file)}`)
+      : undefined;
+  }
+
+  viewOf(file: string): MachineView {
+    return this.isOfHost(file) ? this.files : this.disk();
   }
 
   requiredBy(request: string, from: string): string | undefined {
@@ -113,16 +136,16 @@ export class Sources {
 
   /** Returns what the option `alias` substitutes for a request, as a path or URL that any module can load. */
   aliased(request: string, from: string | undefined, kind: 'require' | 'import'): string {
-    const { alias, root, seenFrom } = this.thread.program;
+    const { alias, root, seenFrom, mounts } = this.thread.program;
     const name = request.replace(/^node:/, '');
     const key = Object.keys(alias).find((one) => name === one || name.startsWith(`${one}/`));
     const target = key === undefined ? undefined : alias[key];
     // A stub can load the module that it replaces.
     if (key === undefined || target === undefined || target === from) return request;
-    const wanted = hostFiles.isFile(target) ? target : target + name.slice(key.length);
-    if (hostFiles.isFile(target) && name !== key) return request;
+    const wanted = this.files.isFile(target) ? target : target + name.slice(key.length);
+    if (this.files.isFile(target) && name !== key) return request;
     const conditions = conditionsFor(kind, this.settings);
-    for (const folder of [root, seenFrom]) {
+    for (const folder of [root, mounts.toMachine(seenFrom)]) {
       const specifier = isAbsolute(wanted) ? pathToFileURL(wanted).href : wanted;
       try {
         // A TypeScript file may omit extensions, as `require` may.
@@ -139,7 +162,7 @@ export class Sources {
 
   /** Returns the format that a file's extension or package declares, or undefined if its syntax decides. */
   declaredFormat(file: string): Format | undefined {
-    const find = (files: FileView): Format | undefined => {
+    const find = (files: MachineView): Format | undefined => {
       if (isTypeScript(file)) return isTypeScriptModule(files, file, this.settings) ? 'module' : 'commonjs';
       const extension = extname(file);
       if (extension === '.json') return 'json';
@@ -148,41 +171,54 @@ export class Sources {
       const type = files.scope(dirname(file))?.type;
       return type === 'module' || type === 'commonjs' ? type : undefined;
     };
-    return this.isOfHost(file) ? cached(this.shared.formats, file, () => find(hostFiles)) : find(this.disk());
+    return this.isOfHost(file) ? cached(this.shared.formats, file, () => find(this.files)) : find(this.disk());
   }
 
   format(file: string): Format {
     const declared = this.declaredFormat(file);
     if (declared !== undefined) return declared;
     const detect = (): boolean => hasModuleSyntax(this.viewOf(file).read(file), file);
-    return (this.isOfHost(file) ? cached(detected, file, detect) : detect()) ? 'module' : 'commonjs';
+    return (this.isOfHost(file) ? cached(this.shared.detected, file, detect) : detect()) ? 'module' : 'commonjs';
   }
 
   /** Returns the text of a file, compiled to JavaScript if it is TypeScript. */
   text(file: string): string {
     const text = this.viewOf(file).read(file);
     if (!isTypeScript(file)) return text;
-    const source = { text, file, isModule: this.format(file) === 'module' };
+    const isModule = this.format(file) === 'module';
     const isShared = this.isOfHost(file);
     const once = <T>(cache: Map<string, T>, make: () => T): T => (isShared ? cached(cache, file, make) : make());
-    const code = once(this.shared.compiled, () => compileTypeScript(source, this.settings));
+    const code = once(this.shared.compiled, () => this.compile(text, file, isModule));
     this.thread.owner.sourceLines.add(file, () =>
-      once(this.shared.sourceMaps, () => sourceMapOf(source, this.settings)),
+      once(this.shared.sourceMaps, () =>
+        sourceMapOf({ text, file: this.files.mounts.toHost(file), isModule }, this.settings),
+      ),
     );
     return code;
   }
 
   compile(text: string, file: string, isModule: boolean): string {
-    return compileTypeScript({ text, file, isModule }, this.settings);
+    const { mounts } = this.files;
+    try {
+      return compileTypeScript({ text, file: mounts.toHost(file), isModule }, this.settings);
+    } catch (error) {
+      // The compilers name the host's files.
+      const message = mounts.translate((error as Error).message, []);
+      throw error instanceof SyntaxError ? new SyntaxError(message) : new Error(message);
+    }
   }
 
   /** Records a file as a dependency of the run. The lock file stands for the files of packages. */
   uses(file: string): void {
-    if (isInPackages(file) || !this.isOfHost(file)) return;
+    if (!isInPackages(file) && this.isOfHost(file)) this.usesHostFile(this.files.mounts.toHost(file));
+  }
+
+  usesHostFile(file: string): void {
+    if (isInPackages(file)) return;
     const { machine, program } = this.thread;
-    machine.uses(relative(program.seenFrom, file).split(sep).join('/'), hostFiles.digest(file));
+    machine.uses(pathFrom(program.seenFrom, file), hostFiles.digest(file));
     const config = isTypeScript(file) ? tsconfigFor(file, this.settings.tsconfig) : undefined;
-    if (config !== undefined) this.uses(config.path);
+    if (config !== undefined) this.usesHostFile(config.path);
   }
 
   /** Searches the host's files first. With `isOptional`, finding nothing there is a final result. */
@@ -206,10 +242,10 @@ export class Sources {
     }
   }
 
-  private disk(): FileView {
+  private disk(): MachineView {
     // The library's `fs` is only evaluated when a file is read.
     const fs = (): ReadingFs => this.thread.library('fs') as unknown as ReadingFs;
-    return new FileView(new Proxy({} as ReadingFs, { get: (_, name: keyof ReadingFs) => fs()[name] }));
+    return new MachineView(this.files.mounts, readerOf(fs));
   }
 
   private resolverOnDisk(): Resolver {

@@ -52,21 +52,21 @@ function wrapOf(module: VmModule): Wrap {
 /** V8's code cache of each module that has been compiled more than once. */
 const codeCache = new Map<string, { readonly text: string; data?: Buffer }>();
 
-/** With `isShared`, the compiled code is cached for other machines. */
-export function sourceModule(text: string, url: string, options: object, isShared: boolean): VmModule {
-  const known = codeCache.get(url);
+/** With a `key`, the compiled code is cached for other machines. */
+export function sourceModule(text: string, url: string, options: object, key?: string): VmModule {
+  const known = codeCache.get(key ?? '');
   const cachedData = known?.text === text ? known.data : undefined;
   try {
     const module = new SourceTextModule(text, { ...options, identifier: url, cachedData });
     if (known?.text === text) known.data ??= module.createCachedData();
     // Older versions of V8 lose the `import()` callback of cached code.
-    else if (isShared && !/\bimport\s*\(/.test(text)) codeCache.set(url, { text });
+    else if (key !== undefined && !/\bimport\s*\(/.test(text)) codeCache.set(key, { text });
     return module;
   } catch (error) {
     // V8 rejects cached code after its flags have changed.
     if (cachedData === undefined) throw error;
-    codeCache.delete(url);
-    return sourceModule(text, url, options, false);
+    codeCache.delete(key ?? '');
+    return sourceModule(text, url, options);
   }
 }
 

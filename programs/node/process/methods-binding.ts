@@ -1,7 +1,7 @@
 /** Replaces `internalBinding('process_methods')` and `internalBinding('credentials')`: the system calls of `process`. */
 import type * as Fs from 'node:fs';
 import { constants } from 'node:os';
-import { isAbsolute, sep } from 'node:path';
+import { isAbsolute, sep } from 'node:path/posix';
 import { getSystemErrorMap, parseEnv } from 'node:util';
 import type { ProcessServices, Thread } from '../runtime/thread.ts';
 import { refusal } from '../runtime/unsupported.ts';

@@ -9,7 +9,7 @@ import { makeEnv } from './env.ts';
 import { kill, PARENT_PID, stateOf } from './methods-binding.ts';
 import { nodeError, systemError, validate } from './node-errors.ts';
 import { makeInput, makeOutput } from './stdio.ts';
-import { defaultEnvOf, EXEC_PATH, MEMORY, PLATFORM, USER } from '../../os/base/system.ts';
+import { defaultEnvOf, EXEC_PATH, MEMORY, USER } from '../../os/base/system.ts';
 import { installWarnings } from './warnings.ts';
 import { asHost } from '../../os/base/as-host.ts';
 
@@ -47,7 +47,7 @@ export function makeProcess(thread: Thread): ProcessObject {
     release: { ...host.release },
     config: host.config,
     arch: 'x64',
-    platform: PLATFORM,
+    platform: 'linux',
     title: 'node',
     pid: owner.pid,
     ppid: PARENT_PID,

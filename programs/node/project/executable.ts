@@ -1,7 +1,6 @@
 /** Finds the JavaScript file behind an executable, such as those in node_modules/.bin. */
 import { dirname, join, resolve } from 'node:path';
-import type { FileView } from './file-view.ts';
-import { packageFoldersFrom } from './resolver.ts';
+import { packageFoldersFrom, type FileView } from './file-view.ts';
 
 export interface Executable {
   readonly main: string;

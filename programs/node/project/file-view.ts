@@ -1,7 +1,8 @@
 /** Read-only access to a project's files, either on the host or on a machine's disk. */
 import { createHash } from 'node:crypto';
 import * as hostFs from 'node:fs';
-import { dirname, join, sep } from 'node:path';
+import { basename, dirname, posix } from 'node:path';
+import { foldersFrom, hostPaths, ifReadable } from '../../os/base/host-paths.ts';
 
 /** The fields of a package.json that Orrery reads. */
 export interface Manifest {
@@ -36,11 +37,24 @@ export const nodeError = (code: string, message: string, Type: ErrorConstructor 
 
 export const withoutBom = (text: string): string => (text.charCodeAt(0) === 0xfeff ? text.slice(1) : text);
 
-export const isInPackages = (path: string): boolean => path.includes(`${sep}node_modules${sep}`);
+/** Returns the `node_modules` folders that are searched from a folder. */
+export const packageFoldersFrom = (folder: string): string[] =>
+  foldersFrom(folder).flatMap((above) => (basename(above) === 'node_modules' ? [] : posix.join(above, 'node_modules')));
+
+export type Reader = Pick<FileView, 'kind' | 'real' | 'read'>;
+
+export const readerOf = (fs: () => ReadingFs): Reader => ({
+  kind(path) {
+    const stats = ifReadable(() => fs().statSync(path, { throwIfNoEntry: false }));
+    return stats && (stats.isDirectory() ? 'folder' : 'file');
+  },
+  real: (path) => fs().realpathSync(path),
+  read: (file) => fs().readFileSync(file, 'utf8'),
+});
 
 /** A view caches every result, so it shows each file as it was when it was first read. */
 export class FileView {
-  private readonly fs: ReadingFs;
+  private readonly reader: Reader;
   private readonly kinds = new Map<string, 'file' | 'folder' | undefined>();
   private readonly realPaths = new Map<string, string>();
   private readonly texts = new Map<string, string>();
@@ -48,20 +62,12 @@ export class FileView {
   private readonly manifests = new Map<string, Manifest | undefined>();
   private readonly scopes = new Map<string, Manifest | undefined>();
 
-  constructor(fs: ReadingFs) {
-    this.fs = fs;
+  constructor(reader: Reader) {
+    this.reader = reader;
   }
 
   kind(path: string): 'file' | 'folder' | undefined {
-    return cached(this.kinds, path, () => {
-      try {
-        const stats = this.fs.statSync(path, { throwIfNoEntry: false });
-        return stats && (stats.isDirectory() ? 'folder' : 'file');
-      } catch {
-        // A part of the path is not a folder, or cannot be read.
-        return undefined;
-      }
-    });
+    return cached(this.kinds, path, () => this.reader.kind(path));
   }
 
   isFile(path: string): boolean {
@@ -70,11 +76,11 @@ export class FileView {
 
   /** Resolves symbolic links. A path that does not exist is returned unchanged. */
   real(path: string): string {
-    return cached(this.realPaths, path, () => (this.kind(path) === undefined ? path : this.fs.realpathSync(path)));
+    return cached(this.realPaths, path, () => (this.kind(path) === undefined ? path : this.reader.real(path)));
   }
 
   read(file: string): string {
-    return cached(this.texts, file, () => this.fs.readFileSync(file, 'utf8'));
+    return cached(this.texts, file, () => this.reader.read(file));
   }
 
   /** Returns a hash of the file, of 16 hexadecimal digits. */
@@ -85,7 +91,7 @@ export class FileView {
   /** Returns the package.json in a folder. */
   manifest(folder: string): Manifest | undefined {
     return cached(this.manifests, folder, () => {
-      const file = join(folder, 'package.json');
+      const file = posix.join(folder, 'package.json');
       if (!this.isFile(file)) return undefined;
       try {
         return { ...(JSON.parse(withoutBom(this.read(file))) as object), folder };
@@ -98,14 +104,15 @@ export class FileView {
   /** Returns the nearest package.json in or above a folder. As in Node, the search ends at `node_modules`. */
   scope(folder: string): Manifest | undefined {
     return cached(this.scopes, folder, () => {
-      if (folder.endsWith(`${sep}node_modules`)) return undefined;
+      if (basename(folder) === 'node_modules') return undefined;
       return this.manifest(folder) ?? (folder === dirname(folder) ? undefined : this.scope(dirname(folder)));
     });
   }
 }
 
-/** The host's files, as all machines of all runs in this thread see them. */
-export const hostFiles = new FileView(hostFs);
-
 /** Returns a view of the host's files as they are now. */
-export const currentHostFiles = (): FileView => new FileView(hostFs);
+export const currentHostFiles = (): FileView =>
+  new FileView({ ...readerOf(() => hostFs), real: (path) => hostPaths.real(path) ?? path });
+
+/** The host's files, as all machines of all runs in this thread see them. */
+export const hostFiles: FileView = currentHostFiles();

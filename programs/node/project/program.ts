@@ -3,7 +3,6 @@ import { dirname, isAbsolute, posix, relative, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseEnv } from 'node:util';
 import { ConfigError } from '../../../sim/index.ts';
-import type { Program } from '../../os/base/program.ts';
 import { invocationOf, type Invocation } from './command.ts';
 import { executableAt } from './executable.ts';
 import { currentHostFiles, type FileView } from './file-view.ts';
@@ -12,7 +11,7 @@ import { nodeArgumentsOf, NOT_A_PROGRAM, parseNodeOptions } from './node-options
 import { buildAdvice, isRelative } from './resolver.ts';
 import { sourceOfOutput } from './tsconfig.ts';
 import { isWasiProgram, wasiStartOf } from './wasi-program.ts';
-import { workspaceAbove } from './workspace.ts';
+import { mounted, type Start } from './mounted.ts';
 
 export interface StartOptions {
   /**
@@ -61,11 +60,6 @@ export interface StartOptions {
   readonly alias?: Readonly<Record<string, string>>;
 }
 
-type Start = Pick<
-  Program,
-  'main' | 'args' | 'execArgv' | 'env' | 'cwd' | 'root' | 'workspace' | 'files' | 'alias' | 'seenFrom' | 'wasi'
->;
-
 /**
  * `where` is the place of the options for error messages, and `folder` is the folder of the scenario file.
  * @throws ConfigError if an option is invalid.
@@ -95,7 +89,8 @@ export function startOf(given: StartOptions, where: string, folder: string): Sta
   checkNodeOptions(nodeArgumentsOf(env, []), `${where}.env.NODE_OPTIONS`);
   const args = [...invoked.args, ...(given.args ?? [])];
   const alias = aliasesOf(given, where, seenFrom, view);
-  return { main: entry.main, args, execArgv, env, cwd, root, workspace: workspaceAbove(root), files, alias, seenFrom };
+  const start = { main: entry.main, args, execArgv, env, cwd, root, files: given.files ?? {}, alias, seenFrom };
+  return mounted(start, given.cwd, folder);
 }
 
 function startOfWasi(path: string, given: StartOptions, where: string, seenFrom: string, view: FileView): Start {

@@ -4,11 +4,12 @@
  * can only read the host's disk.
  */
 import { isBuiltin } from 'node:module';
-import { basename, dirname, isAbsolute, join, resolve, sep } from 'node:path';
-import { fileURLToPath, pathToFileURL } from 'node:url';
+import { dirname, isAbsolute, join, resolve } from 'node:path/posix';
+import { fileURLToPath, pathToFileURL } from '../../os/base/file-urls.ts';
 import { resolveExports, resolveImports, type PathConditionsMap } from 'resolve-pkg-maps';
-import { foldersFrom } from '../../os/base/folders.ts';
-import { isInPackages, nodeError, type FileView, type Manifest } from './file-view.ts';
+import { hostPaths, isInPackages } from '../../os/base/host-paths.ts';
+import { nodeError, type FileView, type Manifest } from './file-view.ts';
+import type { MachineView } from './machine-view.ts';
 import { isTypeScript, sourceOfOutput, tsconfigFor } from './tsconfig.ts';
 
 export interface ResolverSettings {
@@ -17,6 +18,7 @@ export interface ResolverSettings {
   readonly preservesSymlinks: boolean;
   /** Whether the project's JavaScript files also resolve as in TypeScript. */
   readonly usesTypeScript: boolean;
+  /** A path of the host. */
   readonly tsconfig: string | undefined;
 }
 
@@ -26,10 +28,6 @@ const PACKAGE_REQUEST = /^((?:@[^/\\%]+\/)?[^./\\%][^/\\%]*)(?:\/(.*))?$/;
 
 export const isRelative = (request: string): boolean => /^\.\.?(?:[/\\]|$)/.test(request);
 
-/** Returns the `node_modules` folders that are searched from a folder. */
-export const packageFoldersFrom = (folder: string): string[] =>
-  foldersFrom(folder).flatMap((above) => (basename(above) === 'node_modules' ? [] : join(above, 'node_modules')));
-
 /** The conditions of `exports` and `imports` in package.json. Native addons cannot run, so `node-addons` is absent. */
 export const conditionsFor = (kind: 'require' | 'import', { conditions }: ResolverSettings): string[] => [
   ...['node', kind, 'module-sync'],
@@ -37,10 +35,10 @@ export const conditionsFor = (kind: 'require' | 'import', { conditions }: Resolv
 ];
 
 export class Resolver {
-  private readonly files: FileView;
+  private readonly files: MachineView;
   private readonly settings: ResolverSettings;
 
-  constructor(files: FileView, settings: ResolverSettings) {
+  constructor(files: MachineView, settings: ResolverSettings) {
     this.files = files;
     this.settings = settings;
   }
@@ -59,7 +57,7 @@ export class Resolver {
     for (const folder of isAbsolute(request) ? [''] : folders) {
       const manifest = name === undefined || folder === '' ? undefined : this.packageAt(resolve(folder, name));
       if (hasExports(manifest)) return this.real(this.exported(manifest, subpath, conditions, true));
-      const path = resolve(folder, request);
+      const path = this.files.resolve(folder, request);
       const found = (isFolder ? undefined : this.asFile(path, extensions)) ?? this.asFolder(path, extensions, true);
       if (found !== undefined) return this.real(found);
     }
@@ -70,7 +68,7 @@ export class Resolver {
   imported(specifier: string, parentUrl: string, conditions: readonly string[]): string {
     if (isBuiltin(specifier)) return specifier.startsWith('node:') ? specifier : `node:${specifier}`;
     const isPath = isRelative(specifier) || specifier.startsWith('/');
-    const from = parentUrl.startsWith('file:') ? fileURLToPath(parentUrl).replace(/[/\\]$/, `${sep}_`) : undefined;
+    const from = parentUrl.startsWith('file:') ? fileURLToPath(parentUrl).replace(/\/$/, '/_') : undefined;
     if (from === undefined && !URL.canParse(specifier))
       throw nodeError(
         'ERR_UNSUPPORTED_RESOLVE_REQUEST',
@@ -84,6 +82,8 @@ export class Resolver {
       return isBuiltin(found) ? this.imported(found, parentUrl, conditions) : this.existing(pathToFileURL(found), from);
     }
     const url = isPath ? new URL(specifier, parentUrl) : new URL(specifier);
+    if (from !== undefined && /^\.\.\/[^%?#]*[^%?#/]$/.test(specifier))
+      return this.existing(pathToFileURL(this.files.resolve(dirname(from), specifier)), from);
     return url.protocol === 'file:' ? this.existing(url, from) : url.href;
   }
 
@@ -108,7 +108,8 @@ export class Resolver {
     const own = this.inOwnPackage(specifier, from, conditions, false);
     if (own !== undefined) return own;
     const [, name = specifier, subpath = ''] = PACKAGE_REQUEST.exec(specifier) ?? [];
-    const folder = packageFoldersFrom(dirname(from))
+    const folder = this.files
+      .packageFoldersFrom(dirname(from))
       .map((packages) => join(packages, name))
       .find((candidate) => this.files.kind(candidate) === 'folder');
     if (folder === undefined)
@@ -153,9 +154,15 @@ export class Resolver {
   private target({ folder }: Manifest, target: string, isRequired: boolean): string {
     const path = join(folder, target);
     if (this.files.isFile(path)) return path;
-    const source = isInPackages(path) ? undefined : (this.asSource(path) ?? sourceOfOutput(path));
+    const source = isInPackages(path) ? undefined : (this.asSource(path) ?? this.unbuilt(path));
     if (source !== undefined || !isRequired) return source ?? path;
     throw nodeError('MODULE_NOT_FOUND', `Cannot find module '${path}'${buildAdvice(this.files, path)}`);
+  }
+
+  private unbuilt(output: string): string | undefined {
+    const { mounts } = this.files;
+    const source = sourceOfOutput(mounts.toHost(output));
+    return source && mounts.toMachine(source);
   }
 
   private asFile(path: string, extensions: readonly string[]): string | undefined {
@@ -183,11 +190,12 @@ export class Resolver {
   private inTypeScript(request: string, from: string): string | undefined {
     if (!this.followsTypeScript(from) || URL.canParse(request)) return undefined;
     if (isRelative(request) || isAbsolute(request)) {
-      const path = resolve(dirname(from), request);
+      const path = this.files.resolve(dirname(from), request);
       return this.asSource(/(?:^|\/)\.{0,2}$/.test(request) ? join(path, 'index') : path);
     }
-    for (const path of tsconfigFor(from, this.settings.tsconfig)?.pathsFor(request) ?? []) {
-      const found = this.asSource(path);
+    const { mounts } = this.files;
+    for (const path of tsconfigFor(mounts.toHost(from), this.settings.tsconfig)?.pathsFor(request) ?? []) {
+      const found = this.asSource(mounts.toMachine(path));
       if (found !== undefined) return found;
     }
     return undefined;
@@ -238,8 +246,9 @@ function inManifest(manifest: Manifest | undefined, work: () => string[]): strin
 /** Returns advice to append to the message about a missing file, if a build would generate that file. */
 export function buildAdvice(files: FileView, path: string): string {
   if (isInPackages(path)) return '';
-  const root = files.scope(dirname(path))?.folder;
+  const root = files.scope(hostPaths.path.dirname(path))?.folder;
   const isOutput = root !== undefined && /^[/\\](?:dist|build|out|lib|\.output)[/\\]/.test(path.slice(root.length));
-  const isBuilt = isOutput && files.kind(join(root, path.slice(root.length + 1).split(sep)[0] as string)) !== undefined;
+  const isBuilt =
+    isOutput && files.kind(join(root, path.slice(root.length + 1).split(/[/\\]/)[0] as string)) !== undefined;
   return isOutput && !isBuilt ? '; build the project first' : '';
 }

@@ -1,8 +1,8 @@
 /** Finds and reads the tsconfig.json that applies to a source file. */
 import { dirname, join, relative, resolve, sep } from 'node:path';
 import { createFilesMatcher, createPathsMatcher, parseTsconfig, type TsConfigJsonResolved } from 'get-tsconfig';
-import { foldersFrom } from '../../os/base/folders.ts';
-import { cached, hostFiles, isInPackages } from './file-view.ts';
+import { foldersFrom, isInPackages } from '../../os/base/host-paths.ts';
+import { cached, hostFiles } from './file-view.ts';
 import { asHost } from '../../os/base/as-host.ts';
 
 export interface Tsconfig {

@@ -2,7 +2,8 @@
 import { SourceMap, type SourceMapPayload } from 'node:module';
 import { dirname } from 'node:path';
 import { nodeRequire } from '../realm/internals.ts';
-import { cached, hostFiles, type FileView } from './file-view.ts';
+import { cached, hostFiles } from './file-view.ts';
+import type { MachineView } from './machine-view.ts';
 import { ProjectCompiler, typeScriptOf } from './project-compiler.ts';
 import { tsconfigFor, type Tsconfig } from './tsconfig.ts';
 import { asHost } from '../../os/base/as-host.ts';
@@ -20,13 +21,13 @@ const ONLY_IN_MODULES = /\bimport\.meta\b|^(?:(?:export )?(?:const|let|var) [^\n
 const ONLY_IN_COMMONJS = /(?<![.\w])(?:__dirname|__filename|require\s*\(|require\.main|module\.exports)/;
 
 /** Whether a TypeScript file runs as an ES module. */
-export function isTypeScriptModule(files: FileView, file: string, settings: TypeScriptSettings): boolean {
+export function isTypeScriptModule(files: MachineView, file: string, settings: TypeScriptSettings): boolean {
   if (/\.[cm]ts$/.test(file)) return file.endsWith('.mts');
   const type = files.scope(dirname(file))?.type;
   if (type === 'module' || type === 'commonjs') return type === 'module';
   const text = files.read(file).replace(/^\s*(?:\/\/|\/?\*).*$/gm, '');
   if (ONLY_IN_MODULES.test(text)) return true;
-  const module = tsconfigFor(file, settings.tsconfig)?.options.module ?? '';
+  const module = tsconfigFor(files.mounts.toHost(file), settings.tsconfig)?.options.module ?? '';
   if (settings.runner !== undefined || /^(commonjs|node)/i.test(module)) return false;
   return MODULE_SYNTAX.test(text) && !ONLY_IN_COMMONJS.test(text);
 }

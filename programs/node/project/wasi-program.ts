@@ -1,13 +1,14 @@
 /** Locates a WebAssembly program, and the folder of the host that its machine sees. */
-import { dirname, join, posix, relative, resolve, sep } from 'node:path';
+import { dirname, join, posix, relative, resolve } from 'node:path';
 import { ConfigError } from '../../../sim/index.ts';
 import { goBinaryFor, isGoPackage } from '../../wasi/go/build.ts';
 import type { Binary, Program } from '../../os/base/program.ts';
 import { binaryAt } from '../../wasi/binary/binary.ts';
 import { BinaryError } from '../../wasi/binary/reader.ts';
-import { foldersFrom } from '../../os/base/folders.ts';
-import { GO_MOUNT } from '../../os/base/system.ts';
+import { foldersFrom, isInside } from '../../os/base/host-paths.ts';
+import { APP } from '../../os/base/system.ts';
 import type { FileView } from './file-view.ts';
+import { Mounts } from '../../os/base/mounts.ts';
 
 const MANIFESTS = ['go.mod', 'Cargo.toml', 'package.json'];
 
@@ -19,8 +20,6 @@ export const isWasiProgram = (path: string, view: FileView): boolean =>
     !view.isFile(join(path, 'index.js')) &&
     !view.isFile(join(path, 'index.ts')));
 
-const isInside = (path: string, folder: string): boolean => foldersFrom(path).includes(folder);
-
 /**
  * `where` is the place of the program's options, `origin` is the path that `main` names, and `cwd` is the option of that name.
  * @throws ConfigError if the program cannot run.
@@ -30,7 +29,7 @@ export function wasiStartOf(
   cwd: string | undefined,
   where: string,
   { seenFrom, view }: { readonly seenFrom: string; readonly view: FileView },
-): Pick<Program, 'main' | 'cwd' | 'root' | 'workspace' | 'wasi'> {
+): Pick<Program, 'main' | 'cwd' | 'root' | 'mounts' | 'wasi'> {
   const shown = relative(seenFrom, origin);
   const main = isGoPackage(origin) ? goBinaryFor(origin, `${where}.main`) : origin;
   if (!view.isFile(main)) throw new ConfigError(`${where}.main`, shown, `an existing file; there is no ${main}`);
@@ -41,12 +40,14 @@ export function wasiStartOf(
   const isVisible = isInside(start, project) || isInside(start, seenFrom);
   if (binary.suspension !== 'go') {
     // The C library always starts in the root directory.
-    if (isVisible) return { main, cwd: '/', root: '/', workspace: '/', wasi: { binary, origin, folder: start } };
+    if (isVisible)
+      return { main, cwd: '/', root: '/', mounts: new Mounts(start, { at: '/' }), wasi: { binary, origin } };
     throw new ConfigError(`${where}.cwd`, cwd, "a folder of the project, which becomes the program's root directory");
   }
   const folder = isVisible && !isInside(start, project) ? start : project;
-  const inside = isVisible ? posix.join(GO_MOUNT, ...relative(folder, start).split(sep)) : start;
-  return { main, cwd: inside, root: GO_MOUNT, workspace: GO_MOUNT, wasi: { binary, origin, folder } };
+  const mounts = new Mounts(folder);
+  const inside = !isVisible && cwd?.startsWith('/') ? posix.resolve(cwd) : mounts.toMachine(start);
+  return { main, cwd: inside, root: APP, mounts, wasi: { binary, origin } };
 }
 
 function checkedBinaryAt(file: string, where: string, shown: string): Binary {

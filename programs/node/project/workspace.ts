@@ -1,7 +1,7 @@
 /** Finds the root, the packages and the lock file of an npm, Yarn or pnpm workspace. */
 import { readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { foldersFrom } from '../../os/base/folders.ts';
+import { foldersFrom } from '../../os/base/host-paths.ts';
 import { hostFiles } from './file-view.ts';
 
 const LOCK_FILES = ['package-lock.json', 'pnpm-lock.yaml', 'yarn.lock', 'bun.lock'];

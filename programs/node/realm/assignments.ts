@@ -3,7 +3,7 @@
  * it loads the file, so an assignment in a later callback is its own.
  */
 import { isTracked } from './patches.ts';
-import { viewOf, type RealmMachine } from './turn.ts';
+import { currentMachine, viewOf, type RealmMachine } from './turn.ts';
 
 interface Assignment {
   /** The name of the object, and whether its prototype is meant. */
@@ -16,6 +16,8 @@ const PATH = String.raw`([A-Z]\w*|global|globalThis|events|stream)(\.prototype)?
 const PATTERN = new RegExp(String.raw`\b${PATH}\s*(?:\?\?|\|\||&&)?=(?![=>])|\bdelete\s+${PATH}\s*(?![\w$.[])`, 'g');
 
 const files = new Map<string, { readonly text: string; readonly assignments: readonly Assignment[] }>();
+/** The text of each file that a machine has evaluated. */
+const texts = new WeakMap<object, Map<string, string>>();
 /** The shared objects that are not globals, by the names that programs usually give them. */
 const named = new Map<string, unknown>();
 
@@ -43,10 +45,11 @@ function assignmentsIn(text: string): readonly Assignment[] {
   return [...found.values()];
 }
 
-/** Call it before `machine` evaluates a file, with the name that the file has in stack traces. */
-export function watchAssignments(machine: RealmMachine, file: string, text: string): void {
-  let known = files.get(file);
-  if (known?.text !== text) files.set(file, (known = { text, assignments: assignmentsIn(text) }));
+/** Call it before `machine` evaluates a file, with the name that the file has in stack traces and its cache key. */
+export function watchAssignments(machine: RealmMachine, file: string, text: string, key = file): void {
+  texts.set(machine, (texts.get(machine) ?? new Map<string, string>()).set(file, text));
+  let known = files.get(key);
+  if (known?.text !== text) files.set(key, (known = { text, assignments: assignmentsIn(text) }));
   for (const assignment of known.assignments) {
     const target = targetOf(assignment);
     if (isTracked(target)) viewOf(machine).patches.claim(target, assignment.key);
@@ -72,7 +75,7 @@ function callerOf(callee: (...args: never[]) => unknown): NodeJS.CallSite | unde
 export function assertDeclared(name: PropertyKey, trap: (...args: never[]) => unknown): void {
   const site = typeof name === 'string' ? callerOf(trap) : undefined;
   if (site === undefined || site.getFunction() !== undefined) return;
-  const text = files.get(site.getFileName() ?? '')?.text;
+  const text = texts.get(currentMachine() ?? {})?.get(site.getFileName() ?? '');
   const line = text?.split('\n')[(site.getLineNumber() ?? 0) - 1];
   const before = line?.slice(0, (site.getColumnNumber() ?? 0) - 1).trimEnd();
   if (!before?.endsWith(name as string) || /[\w$.]$/.test(before.slice(0, -(name as string).length))) return;

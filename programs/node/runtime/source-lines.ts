@@ -3,7 +3,7 @@
  * The program itself still sees the compiled positions, so a source map is only built once a trace is printed.
  */
 import type { SourceMap, SourceMapping } from 'node:module';
-import { pathToFileURL } from 'node:url';
+import { pathToFileURL } from '../../os/base/file-urls.ts';
 import { asHost } from '../../os/base/as-host.ts';
 
 const POSITION = /(?<=\.[cm]?tsx?):(\d+):(\d+)/g;

@@ -1,5 +1,5 @@
 /** Implements `node:sqlite`, whose real version is native and writes to the host's disk. */
-import { fileURLToPath } from 'node:url';
+import { fileURLToPath } from '../../os/base/file-urls.ts';
 import { refusal } from '../runtime/unsupported.ts';
 import { descriptionOf, OPEN } from './codes.ts';
 import { Connection, expandedSql, openFlags, Statement, type FunctionOptions } from './connection.ts';

@@ -3,7 +3,7 @@
  * SQLite's VFS for Unix, but always syncs the directory after it deletes a journal, so a commit is durable at once.
  */
 import type * as Fs from 'node:fs';
-import { dirname, resolve } from 'node:path';
+import { dirname, resolve } from 'node:path/posix';
 import { systemCallsOf } from '../files/feature.ts';
 import type { Inode } from '../../os/files/inode.ts';
 import type { Thread } from '../runtime/thread.ts';

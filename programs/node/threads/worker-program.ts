@@ -1,6 +1,6 @@
 /** Validates the arguments of `new Worker` as Node does, and describes the program that the worker runs. */
-import { isAbsolute, join, resolve } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { isAbsolute, join, resolve } from 'node:path/posix';
+import { fileURLToPath } from '../../os/base/file-urls.ts';
 import { hasModuleSyntax } from '../modules/sources.ts';
 import { sharedModule } from '../realm/turn.ts';
 import type { Program } from '../../os/base/program.ts';

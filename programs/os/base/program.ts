@@ -1,4 +1,5 @@
 /** A program as `machines()` has validated it. */
+import type { Mounts } from './mounts.ts';
 import type { Recording } from './recorder.ts';
 
 /** A compiled WebAssembly module. */
@@ -20,10 +21,9 @@ export interface WasiProgram {
   readonly binary: Binary;
   /** The absolute path of the file or Go package that the scenario names. */
   readonly origin: string;
-  /** The folder of the host that the machine has at `root`. */
-  readonly folder: string;
 }
 
+/** Paths are the machine's, except for `seenFrom` and the `main` of a WASI program. */
 export interface Program {
   /** The absolute path of the entry file. A worker's can also be a `data:` URL. */
   readonly main: string;
@@ -36,13 +36,12 @@ export interface Program {
   readonly cwd: string;
   /** The folder of the program's package. */
   readonly root: string;
-  /** The root of the npm, Yarn or pnpm workspace that contains `root`. Outside a workspace, it equals `root`. */
-  readonly workspace: string;
+  readonly mounts: Mounts;
   /** The text of the files that exist on the machine's disk from the start, by absolute path. */
   readonly files: Readonly<Record<string, string>>;
   /** The package name or absolute path of the module to load instead of another, by the name of that module. */
   readonly alias: Readonly<Record<string, string>>;
-  /** The folder to which the file names in repros are relative. */
+  /** The host's folder to which the file names in repros are relative. */
   readonly seenFrom: string;
   /** The recorders that turn the program's calls into the history. */
   readonly records: readonly Recording[];

@@ -4,11 +4,15 @@ export const USER = { uid: 1000, gid: 1000, username: 'node', homedir: '/home/no
 
 export const EXEC_PATH = '/usr/local/bin/node';
 
-/**
- * A Go program has its project at this path. The length of a path affects a program's allocations, and thereby its
- * scheduling, so the host's path would make a run depend on the project's location.
- */
-export const GO_MOUNT = '/app';
+/** A program has its project at this path, so that a run does not depend on the project's location. */
+export const APP = '/app';
+
+/** The program owns these directories, so it can create `/data` or `/var/lib/app`. */
+const OWN = '/ /etc /home /home/node /mnt /opt /root /run /srv /usr /var /var/cache /var/lib /var/log /var/run';
+export const TEMPORARY_FOLDERS = '/tmp /var/tmp /dev/shm';
+export const SYSTEM_FOLDERS: readonly string[] = `${OWN} /dev /usr/local /usr/local/bin ${TEMPORARY_FOLDERS}`.split(
+  ' ',
+);
 
 /** Returns the variables that every container has. Programs use them without checking that they exist. */
 export const defaultEnvOf = (hostname: string): Readonly<Record<string, string>> => ({
@@ -16,9 +20,6 @@ export const defaultEnvOf = (hostname: string): Readonly<Record<string, string>>
   HOSTNAME: hostname,
   HOME: USER.homedir,
 });
-
-/** Paths keep the host's syntax, so a program has to know if that is the syntax of Windows. */
-export const PLATFORM = process.platform === 'win32' ? 'win32' : 'linux';
 
 export const KERNEL = { type: 'Linux', version: '#1 SMP', release: '6.1.0', machine: 'x86_64' } as const;
 

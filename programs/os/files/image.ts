@@ -7,26 +7,26 @@ import { posix } from 'node:path';
 import { Content } from './content.ts';
 import { fail } from './errno.ts';
 import { Directory, newInode, Type, type Inode, type Unread } from './inode.ts';
-import { bytesOf, childPath, hashOf, isWithin } from './names.ts';
-import { foldersOf, ifReadable, type Project } from './project-folders.ts';
+import { bytesOf, childPath, hashOf, isWithin, textOf } from './names.ts';
+import { ifReadable } from '../base/host-paths.ts';
+import type { Program } from '../base/program.ts';
+import { SYSTEM_FOLDERS, TEMPORARY_FOLDERS } from '../base/system.ts';
 import { asHost } from '../base/as-host.ts';
+
+export type Project = Pick<Program, 'root' | 'cwd' | 'files' | 'mounts'>;
 
 /** The time of every file: 1 January 2000, in microseconds. */
 const BUILT = 946_684_800_000_000;
 
-/** The program owns these directories, so it can create `/data` or `/var/lib/app`. */
-const OWN = '/ /etc /home /home/node /mnt /opt /root /run /srv /usr /var /var/cache /var/lib /var/log /var/run';
-const TEMPORARY = '/tmp /var/tmp /dev/shm';
 const DEVICES = '/dev/full /dev/null /dev/random /dev/stderr /dev/stdin /dev/stdout /dev/urandom /dev/zero';
 
 const withMode = (paths: string, mode: number): [string, number][] => paths.split(' ').map((path) => [path, mode]);
 
 const FOLDER = Type.directory | 0o755;
 const SYSTEM: ReadonlyMap<string, number> = new Map([
-  ...withMode(`${OWN} /dev`, FOLDER),
-  ...withMode('/usr/local /usr/local/bin', FOLDER),
+  ...SYSTEM_FOLDERS.map((path) => [path, FOLDER] as const),
   ['/usr/local/bin/node', Type.file | 0o755],
-  ...withMode(TEMPORARY, Type.directory | 0o1777),
+  ...withMode(TEMPORARY_FOLDERS, Type.directory | 0o1777),
   ...withMode(DEVICES, Type.device | 0o666),
 ]);
 
@@ -46,8 +46,8 @@ const REPORTS = 'orrery-report';
  * A boot can look up thousands of paths, so lookups avoid `asHost`, which swaps all of the program's globals twice. They
  * must not use the machine's buffer pool either.
  */
-const hostPathOf = (path: string): string | Buffer =>
-  /[\x80-\xff]/.test(path) ? asHost(() => Buffer.from(path, 'latin1')) : path;
+const converted = (path: string, convert: (path: string) => string): string =>
+  /[\u0080-\uffff]/.test(path) ? asHost(() => convert(path)) : path;
 
 function typeOf(entry: Dirent | Stats): number | undefined {
   if (entry.isDirectory()) return Type.directory;
@@ -59,8 +59,7 @@ export class Image {
   /** The folder of the program's package. */
   readonly home: string;
   readonly root: Directory;
-  /** The folder of the host that is mounted at `home`, if that has another path. */
-  private readonly mounted: string | undefined;
+  private readonly mounts: Project['mounts'];
   private readonly folders: readonly string[];
   /** The paths that exist, with all directories above them, whatever the host has. */
   private readonly fixed: readonly string[];
@@ -70,8 +69,8 @@ export class Image {
 
   constructor(project: Project) {
     this.home = bytesOf(project.root);
-    this.mounted = project.wasi && bytesOf(project.wasi.folder);
-    this.folders = asHost(() => foldersOf(project)).map(bytesOf);
+    this.mounts = project.mounts;
+    this.folders = project.mounts.folders.map(bytesOf);
     const files = { ...CONFIGURATION, ...project.files };
     this.given = new Map(Object.entries(files).map(([path, text]) => [bytesOf(path), text]));
     this.fixed = [...SYSTEM.keys(), ...this.given.keys(), ...this.folders, bytesOf(project.cwd)];
@@ -83,19 +82,26 @@ export class Image {
     return this.at(posix.resolve(this.home, key));
   }
 
-  /** Makes a path in or above the project relative to `home`, so that a run does not depend on the project's location. */
+  /** Makes a path in or above the project relative to `home`. */
   portable(path: string): string {
     const isRelated = this.folders.some((folder) => isWithin(path, folder) || isWithin(folder, path));
     return isRelated ? posix.relative(this.home, path) : path;
   }
+
+  /** See `Mounts.redirect`. */
+  readonly redirect = (path: string): string => converted(this.mounts.redirect(converted(path, textOf)), bytesOf);
 
   private at(path: string): Inode | undefined {
     if (!this.inodes.has(path)) this.inodes.set(path, this.read(path));
     return this.inodes.get(path);
   }
 
-  private onHost(path: string): string | Buffer {
-    return hostPathOf(this.mounted === undefined ? path : posix.join(this.mounted, path.slice(this.home.length)));
+  private onHost(path: string): string {
+    return this.mounts.toHost(converted(path, textOf));
+  }
+
+  private targetOf(link: string): string {
+    return asHost(() => bytesOf(this.mounts.linkTarget(textOf(link), readlinkSync(this.onHost(link)))));
   }
 
   private isOfProject(path: string): boolean {
@@ -103,10 +109,10 @@ export class Image {
   }
 
   private read(path: string): Inode | undefined {
-    const [stats] =
+    const stats =
       !SYSTEM.has(path) && this.isOfProject(path)
-        ? ifReadable(() => [lstatSync(this.onHost(path), { throwIfNoEntry: false })])
-        : [];
+        ? ifReadable(() => lstatSync(this.onHost(path), { throwIfNoEntry: false }))
+        : undefined;
     const mode = SYSTEM.get(path) ?? (stats === undefined ? this.fixedMode(path) : modeOf(stats));
     if (mode === undefined) return undefined;
     const key = SYSTEM.has(path) ? path : this.portable(path).replace(/^(?!\/)/, './');
@@ -115,7 +121,7 @@ export class Image {
     if (path === '/dev' || node.type === Type.device) node.uid = node.gid = 0;
     if (node instanceof Directory) node.list = () => this.list(path);
     else if (node.type === Type.device) node.target = posix.basename(path);
-    else if (node.type === Type.link) node.target = asHost(() => readlinkSync(this.onHost(path), 'latin1'));
+    else if (node.type === Type.link) node.target = this.targetOf(path);
     else if (stats !== undefined) node.content = new Content(stats.size, () => contentOf(this.onHost(path)));
     else node.content.write(Buffer.from(this.given.get(path) ?? ''), 0);
     return node;
@@ -129,7 +135,7 @@ export class Image {
   private list(path: string): Map<string, Inode | Unread> {
     const entries = new Map<string, Inode | Unread>();
     const read = (): Dirent[] => readdirSync(this.onHost(path), { withFileTypes: true, encoding: 'latin1' });
-    for (const entry of this.isOfProject(path) ? ifReadable(read) : []) {
+    for (const entry of this.isOfProject(path) ? (ifReadable(read) ?? []) : []) {
       const { name } = entry;
       const type = typeOf(entry);
       if (type !== undefined && name !== REPORTS)
@@ -153,5 +159,4 @@ function modeOf(stats: Stats): number | undefined {
   return type === undefined ? undefined : type | (type === Type.link ? 0o777 : 0o755);
 }
 
-const contentOf = (path: string | Buffer): Uint8Array =>
-  asHost(() => ifReadable(() => [readFileSync(path)]))[0] ?? fail('EIO');
+const contentOf = (path: string): Uint8Array => asHost(() => ifReadable(() => readFileSync(path))) ?? fail('EIO');

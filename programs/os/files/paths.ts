@@ -1,5 +1,6 @@
 /** Resolves paths and checks permissions as Linux does; see path_resolution(7). */
 import { fail, type Path } from './errno.ts';
+import type { Image } from './image.ts';
 import { Directory, Type, USER, type Entry, type Inode } from './inode.ts';
 import { bytesOf } from './names.ts';
 
@@ -31,12 +32,14 @@ export function existing({ node, hasSlash }: Location): Inode {
 
 export class Paths {
   private readonly root: Directory;
+  private readonly redirect: Image['redirect'];
   private readonly cwd: () => string;
   /** The number of symbolic links that the current call has followed. */
   private links = 0;
 
-  constructor(root: Directory, cwd: () => string) {
+  constructor({ root, redirect }: Pick<Image, 'root' | 'redirect'>, cwd: () => string) {
     this.root = root;
+    this.redirect = redirect;
     this.cwd = cwd;
   }
 
@@ -47,7 +50,7 @@ export class Paths {
     if (bytes.length > MAX_PATH) fail('ENAMETOOLONG');
     this.links = 0;
     const start = bytes[0] === '/' ? this.root : this.enter(this.walk(this.root, bytesOf(this.cwd())));
-    return this.walk(start, bytes);
+    return this.walk(start, this.redirect(bytes));
   }
 
   /** Follows the symbolic links at a location that `locate` has just returned. `stops` ends that early. */

@@ -28,7 +28,7 @@ export class SystemCalls {
   constructor(volume: Volume, { descriptors, cwd, umask }: Caller) {
     this.volume = volume;
     this.descriptors = descriptors;
-    this.paths = new Paths(volume.root, cwd);
+    this.paths = new Paths(volume, cwd);
     this.umask = umask;
   }
 

@@ -9,10 +9,9 @@
 import { forEachPage } from './content.ts';
 import { Dependencies } from './dependencies.ts';
 import { fail } from './errno.ts';
-import { Image } from './image.ts';
+import { Image, type Project } from './image.ts';
 import { Directory, newInode, pathOf, relink, type Entry, type Inode } from './inode.ts';
 import { isWithin, textOf } from './names.ts';
-import type { Project } from './project-folders.ts';
 import {
   applyRecord,
   ENTRY_LOG,
@@ -42,6 +41,7 @@ const placeOf = (entry: Entry | undefined): Place | null =>
 
 export class Volume {
   readonly root: Directory;
+  readonly redirect: Image['redirect'];
   readonly sizes: Sizes;
   readonly now: () => number;
   /** The paths at which a program has written, created or removed something. */
@@ -55,7 +55,7 @@ export class Volume {
 
   constructor({ storage, project, wall }: Mount) {
     const image = new Image(project);
-    ({ root: this.root, home: this.home } = image);
+    ({ root: this.root, home: this.home, redirect: this.redirect } = image);
     this.storage = storage;
     this.device = deviceOf(storage);
     this.now = () => Math.floor(wall());

@@ -29,8 +29,8 @@ export interface Host extends MachineServices {
   /** Returns the time of the run in microseconds, which can differ from the machine's clock. */
   now(): number;
   send(peer: string, segment: Segment): void;
-  /** Prints one complete line. */
-  print(line: string, stream: OutputStream): void;
+  /** Prints one complete line. Reports have `shown` instead, which is not part of the digest. */
+  print(line: string, stream: OutputStream, shown?: string): void;
   /** Passes a line of the standard output to `receive` instead of printing it. */
   pipe(line: string, receive: (line: string) => void): void;
   /** Reports a lookup of a host name that no machine has. */

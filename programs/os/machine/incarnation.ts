@@ -198,7 +198,8 @@ export class Incarnation implements Host {
   }
 
   sourceStack(stack: string): string {
-    return this.machine.process?.sourceLines?.restore(stack) ?? stack;
+    const { mounts } = this.cluster.programs[this.name] as Program;
+    return mounts.renameLocations(this.machine.process?.sourceLines?.restore(stack) ?? stack, (file) => file);
   }
 
   private force(state: ProgramState, act: (machine: Machine) => void): void {
@@ -275,10 +276,10 @@ export class Incarnation implements Host {
     if (segment.kind === 'connect' || segment.kind === 'datagram') this.refusals.communicated(this.now());
     this.out(() => this.ctx.send(to, segment.kind, segment, { sizeBytes: sizeOf(segment) }));
   }
-  print(line: string, stream: OutputStream): void {
+  print(line: string, stream: OutputStream, shown = line): void {
     this.out(() => {
       this.fold(line);
-      this.ctx.print(line, stream);
+      this.ctx.print(shown, stream);
       const { state } = this;
       if (state === undefined) return;
       state.output.push(line);

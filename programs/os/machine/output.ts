@@ -1,9 +1,10 @@
 /** Splits what a process writes to its standard output and error into lines. */
-import { dirname } from 'node:path';
+import { posix } from 'node:path';
 import { isOwnCode } from '../base/in-build.ts';
 import type { Program } from '../base/program.ts';
 import type { ExitCause } from './exit-cause.ts';
 import type { Host, OutputStream } from './host.ts';
+import { pathFrom } from '../base/host-paths.ts';
 
 /** Colours and cursor movements, which reports could only show as escapes. */
 // oxlint-disable-next-line no-control-regex
@@ -43,34 +44,26 @@ export class Output {
     for (const fd of [1, 2] as const) if (this.partial[fd] !== '') this.write(fd, '\n');
   }
 
-  /** Removes terminal codes, and makes paths relative so that output does not depend on the program's location. */
   plain(raw: string): string {
-    const text = raw.replaceAll(TERMINAL_CODES, '');
-    const { root, workspace, wasi } = this.program;
-    return wasi === undefined && text.includes('/') ? withRelativePaths(text, root, workspace) : text;
+    return raw.replaceAll(TERMINAL_CODES, '');
   }
 
   private print(line: string, stream: OutputStream): void {
     const { host } = this;
-    const { onStdout } = this.program;
+    const { onStdout, root, mounts } = this.program;
     if (stream === 'stdout' && onStdout !== undefined) return host.pipe(line, onStdout);
     if (/^\s+at /.test(line) && isOwnCode(line)) return;
-    const text = this.plain(this.sourceLines?.restore(line) ?? line);
+    const raw = this.plain(this.sourceLines?.restore(line) ?? line);
+    const text = this.located(raw, (_, path) => posix.relative(root, path));
     this.cause.printed(text, stream, host.now());
-    host.print(text, stream);
+    // The digest covers `text`. Only the user sees where the host has the files outside the project.
+    host.print(text, stream, text === raw ? raw : this.located(raw, (file) => pathFrom(mounts.toHost(root), file)));
   }
-}
 
-/** Rewrites paths inside the program's folder, and inside the `node_modules` folders and workspace above it. */
-function withRelativePaths(line: string, root: string, workspace: string): string {
-  let text = line;
-  for (
-    let folder = root, up = './';
-    folder !== dirname(folder);
-    folder = dirname(folder), up = up === './' ? '../' : `${up}../`
-  ) {
-    const inside = folder === root || folder.startsWith(workspace) ? '' : 'node_modules/';
-    text = text.replaceAll(`file://${folder}/${inside}`, up + inside).replaceAll(`${folder}/${inside}`, up + inside);
+  /** Makes the files in stack traces relative to the program's package. */
+  private located(text: string, relative: (onHost: string, path: string) => string): string {
+    const { mounts, wasi } = this.program;
+    if (wasi !== undefined || !text.includes('/')) return text;
+    return mounts.renameLocations(text, (...paths) => relative(...paths).replace(/^(?!\.\.\/|\w:)/, './'));
   }
-  return text;
 }

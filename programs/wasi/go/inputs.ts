@@ -1,7 +1,7 @@
 /** The files that a binary was built from, and a cheap test of whether any of them has changed. */
 import { readdirSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { foldersFrom } from '../../os/base/folders.ts';
+import { foldersFrom } from '../../os/base/host-paths.ts';
 import type { GoPackage } from './packages.ts';
 import { isInModuleCache, type Toolchain } from './toolchain.ts';
 

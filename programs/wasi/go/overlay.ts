@@ -6,7 +6,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { DEFAULT_SERVER } from '../../os/network/name-server.ts';
-import { GO_MOUNT, USER } from '../../os/base/system.ts';
+import { APP, USER } from '../../os/base/system.ts';
 import { testAuthority } from '../../os/tls/authority.ts';
 import { NET, SIGNALS } from './overlay-library.ts';
 import { DATAGRAM_CALLS, LINUX_MESSAGES, SOCKET_CALLS, SOCKET_TYPES } from './overlay-syscall.ts';
@@ -59,7 +59,7 @@ const POLL_WHILE_BUSY = `	if schedulerRounds++; schedulerRounds%251 == 0 && netp
 
 const EXECUTABLE = `package os
 
-func executable() (string, error) { return "${GO_MOUNT}/" + runtime_args()[0], nil }
+func executable() (string, error) { return "${APP}/" + runtime_args()[0], nil }
 `;
 
 /** A machine has no /etc/passwd, and does not set $USER. */

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import type { Readable, Writable } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { foldersFrom } from '../../../programs/os/base/folders.ts';
+import { foldersFrom } from '../../../programs/os/base/host-paths.ts';
 import { ADMIN } from './configuration.ts';
 
 export interface Owner {
