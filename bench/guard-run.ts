@@ -1,6 +1,6 @@
 /** Runs the measurements of the speed guard. */
 import { ConfigError } from '../sim/base/errors.ts';
-import { best, judge, middle, ratiosOf, REWRITE, type Judgement, type Ratios } from './guard.ts';
+import { best, checkRatios, middle, ratiosOf, REWRITE, type RatioCheck, type Ratios } from './guard.ts';
 import type { Measured, Row, Scale } from './base/row.ts';
 
 /**
@@ -35,8 +35,8 @@ export function guard(
   rows: readonly Row[],
   baseline: Ratios,
   measure: Measure,
-  again?: (slower: readonly Judgement[]) => void,
-): readonly Judgement[] {
+  again?: (slower: readonly RatioCheck[]) => void,
+): readonly RatioCheck[] {
   const names = rows.map(({ name }) => name);
   const gone = Object.keys(baseline).find((name) => !names.includes(name));
   if (gone !== undefined)
@@ -44,9 +44,9 @@ export function guard(
   return rows.flatMap((row) => {
     const measured = [ratiosOf(measure(row).entries)];
     for (;;) {
-      const judgements = judge(row.name, baseline, best(measured));
-      const slower = judgements.filter(({ ok }) => !ok);
-      if (again === undefined || slower.length === 0 || measured.length === TRIES) return judgements;
+      const ratioChecks = checkRatios(row.name, baseline, best(measured));
+      const slower = ratioChecks.filter(({ ok }) => !ok);
+      if (again === undefined || slower.length === 0 || measured.length === TRIES) return ratioChecks;
       again(slower);
       measured.push(ratiosOf(measure(row).entries));
     }

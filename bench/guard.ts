@@ -12,7 +12,7 @@ import { median } from './base/statistics.ts';
 /** The ratios, by row and by workload. */
 export type Ratios = Readonly<Record<string, Readonly<Record<string, number>>>>;
 
-export interface Judgement {
+export interface RatioCheck {
   readonly row: string;
   readonly work: string;
   readonly baseline: number;
@@ -59,7 +59,7 @@ export const REWRITE = 'as npm run bench -- --write-baseline writes it';
  * Compares a row with its baseline.
  * @throws ConfigError if the baseline has different lines.
  */
-export function judge(row: string, baseline: Ratios, measured: RowRatios): readonly Judgement[] {
+export function checkRatios(row: string, baseline: Ratios, measured: RowRatios): readonly RatioCheck[] {
   const before = baseline[row] ?? {};
   const gone = Object.keys(before).find((work) => measured[work] === undefined);
   if (gone !== undefined)
@@ -113,15 +113,15 @@ export function baselineText(ratios: Ratios): string {
 const ABOUT = 'Speed as a multiple of the reference in the same run. Written by npm run bench -- --write-baseline.';
 
 const times = (ratio: number): string => `${ratio.toPrecision(3)}×`;
-const share = ({ measured, baseline }: Judgement): string => `${Math.round((100 * measured) / baseline)} %`;
+const share = ({ measured, baseline }: RatioCheck): string => `${Math.round((100 * measured) / baseline)} %`;
 
 const HEADER = ['row', 'work', 'baseline', 'measured', 'of it', ''];
 
 /** Whether the row has become so much faster that its baseline is outdated. */
-const isFaster = ({ measured, baseline }: Judgement): boolean => measured * MARGIN > baseline;
+const isFaster = ({ measured, baseline }: RatioCheck): boolean => measured * MARGIN > baseline;
 
-export function guardText(judgements: readonly Judgement[]): string {
-  const cells = judgements.map((one) => [
+export function guardText(ratioChecks: readonly RatioCheck[]): string {
+  const cells = ratioChecks.map((one) => [
     one.row,
     one.work,
     times(one.baseline),
@@ -129,18 +129,18 @@ export function guardText(judgements: readonly Judgement[]): string {
     share(one),
     !one.ok ? 'SLOWER' : isFaster(one) ? 'faster' : 'ok',
   ]);
-  const slower = judgements.filter(({ ok }) => !ok);
-  const faster = judgements.filter(isFaster).length;
+  const slower = ratioChecks.filter(({ ok }) => !ok);
+  const faster = ratioChecks.filter(isFaster).length;
   const endings = [
     ...slower.map(slowerText),
     ...(slower.length > 0
       ? []
-      : [`all ${judgements.length} ratios are at least ${MARGIN * 100} % of their baselines\n`]),
+      : [`all ${ratioChecks.length} ratios are at least ${MARGIN * 100} % of their baselines\n`]),
     ...(faster === 0 ? [] : [`${faster} far above: the baseline is to be written anew, ${REWRITE}\n`]),
   ];
   return `${columns([HEADER, ...cells], new Set([0, 1, 5]))}\n${endings.join('')}`;
 }
 
-const slowerText = (one: Judgement): string =>
+const slowerText = (one: RatioCheck): string =>
   `SLOWER: ${one.row}, ${one.work}: ${times(one.measured)} of its reference's speed, ${share(one)} of the baseline ` +
   `${times(one.baseline)}; at least ${times(MARGIN * one.baseline)} (${MARGIN * 100} %) is asked\n`;

@@ -2,7 +2,7 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { ConfigError } from '../sim/base/errors.ts';
 import { growthTable } from './growth-table.ts';
-import { baselineText, guardText, readBaseline, type Judgement } from './guard.ts';
+import { baselineText, guardText, readBaseline, type RatioCheck } from './guard.ts';
 import { guard, GUARD_SCALE, GUARDED, newBaseline } from './guard-run.ts';
 import { machine, machineText } from './machine.ts';
 import { measureApart, measureHere, RowFailure } from './measure-apart.ts';
@@ -18,16 +18,16 @@ const FULL: Scale = { rounds: 7, size: 1 };
 const QUICK: Scale = { rounds: 3, size: 0.2 };
 const BASELINE = 'bench/baseline.json';
 
-const say = (text: string): void => void process.stderr.write(text);
+const print = (text: string): void => void process.stderr.write(text);
 
 /** Measures a row, and reports progress on stderr. */
 function measured(row: Row, scale: Scale): Measured {
-  say(`${row.name} …`);
+  print(`${row.name} …`);
   const began = performance.now();
   try {
     return measureApart(inPackage('dist/bench/main.js'), row, scale);
   } finally {
-    say(` ${((performance.now() - began) / 1_000).toFixed(1)} s\n`);
+    print(` ${((performance.now() - began) / 1_000).toFixed(1)} s\n`);
   }
 }
 
@@ -39,7 +39,7 @@ function measureAll({ rows, quick, against }: Options): readonly Measured[] {
       return [measured(row, scale)];
     } catch (error) {
       if (!(error instanceof RowFailure)) throw error;
-      say(`${error.message}\n`);
+      print(`${error.message}\n`);
       process.exitCode = 1;
       return [];
     }
@@ -79,8 +79,8 @@ function measureAndShow(options: Options): string {
 /** The pause between measurements, so that they do not all fall into the same disturbance. */
 const PAUSE_MS = 60_000;
 
-function pauseBeforeRetry(slower: readonly Judgement[]): void {
-  say(`slower: ${slower.map(({ work }) => work).join('; ')}: once more in ${PAUSE_MS / 1_000} s\n`);
+function pauseBeforeRetry(slower: readonly RatioCheck[]): void {
+  print(`slower: ${slower.map(({ work }) => work).join('; ')}: once more in ${PAUSE_MS / 1_000} s\n`);
   Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, PAUSE_MS);
 }
 
@@ -88,9 +88,9 @@ function guardAndShow(rows: readonly Row[], { strict }: Options): string {
   const path = inPackage(BASELINE);
   const baseline = readBaseline(existsSync(path) ? readFileSync(path, 'utf8') : undefined, BASELINE);
   const measure = (row: Row): Measured => measured(row, GUARD_SCALE);
-  const judgements = guard(rows, baseline, measure, strict ? pauseBeforeRetry : undefined);
-  if (strict && judgements.some(({ ok }) => !ok)) process.exitCode = 1;
-  return `\n${guardText(judgements)}`;
+  const ratioChecks = guard(rows, baseline, measure, strict ? pauseBeforeRetry : undefined);
+  if (strict && ratioChecks.some(({ ok }) => !ok)) process.exitCode = 1;
+  return `\n${guardText(ratioChecks)}`;
 }
 
 function writeBaseline(rows: readonly Row[]): string {
@@ -116,6 +116,6 @@ try {
 } catch (error) {
   const usage = error instanceof ConfigError;
   if (!usage && !(error instanceof RowFailure)) throw error;
-  say(`${error.message}\n`);
+  print(`${error.message}\n`);
   process.exitCode = usage ? 2 : 1;
 }

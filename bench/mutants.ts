@@ -6,8 +6,8 @@
 import { parseArgs } from 'node:util';
 import { ConfigError } from '../sim/index.ts';
 import { columns } from './columns.ts';
-import type { Hunted } from './mutants/hunt.ts';
-import { huntMutant, limitOf } from './mutants/hunt-mutant.ts';
+import type { MutantSearchResult } from './mutants/search.ts';
+import { searchMutant, limitOf } from './mutants/search-mutant.ts';
 import type { Mutant } from './mutants/mutant.ts';
 import { MUTANTS } from './mutants/mutants.ts';
 import { median } from './base/statistics.ts';
@@ -59,12 +59,12 @@ function readOptions() {
 }
 
 /** Returns the median number of schedules. A search without a finding counts as its limit. */
-const medianOf = (hunted: readonly Hunted[]): number => median(hunted.map(({ schedules }) => schedules));
+const medianOf = (results: readonly MutantSearchResult[]): number => median(results.map(({ schedules }) => schedules));
 
 function rowOf(
   { name, scenario, profile, property }: Mutant,
-  random: readonly Hunted[],
-  both: readonly Hunted[],
+  random: readonly MutantSearchResult[],
+  both: readonly MutantSearchResult[],
 ): string[] {
   const [first] = both;
   const most = both.some(({ violated }) => violated === undefined)
@@ -75,14 +75,14 @@ function rowOf(
   return [name, scenario, profile, property, ...cells.map(String)];
 }
 
-async function huntThem(): Promise<void> {
+async function searchMutants(): Promise<void> {
   const { mutants, seeds, shrink } = readOptions();
   const rows: string[][] = [];
   const medians: (readonly [random: number, both: number])[] = [];
   let missed = 0;
   for (const mutant of mutants) {
-    const random = await huntMutant(mutant, seeds, 0);
-    const both = await huntMutant(mutant, seeds, shrink ? MINIMISE_RUNS : 0, 'alternate');
+    const random = await searchMutant(mutant, seeds, 0);
+    const both = await searchMutant(mutant, seeds, shrink ? MINIMISE_RUNS : 0, 'alternate');
     process.stderr.write(`${mutant.name}: ${medianOf(random)}, ${medianOf(both)}\n`);
     if (both.some(({ violated }) => violated === undefined)) missed++;
     rows.push(rowOf(mutant, random, both));
@@ -101,7 +101,7 @@ async function huntThem(): Promise<void> {
 }
 
 try {
-  await huntThem();
+  await searchMutants();
 } catch (error) {
   if (!(error instanceof ConfigError)) throw error;
   process.stderr.write(`${error.message}\n`);

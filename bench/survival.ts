@@ -24,7 +24,7 @@ import {
   takenOver,
   withEntry,
   writeLedger,
-  type Endured,
+  type SurvivalResult,
   type Ledger,
   type Task,
 } from './survival/ledger.ts';
@@ -64,11 +64,11 @@ function poolOf(jobs: number): Tinypool {
   return new Tinypool({ filename, minThreads: jobs, maxThreads: jobs });
 }
 
-async function endureAll(tasks: readonly Task[], jobs: number): Promise<void> {
+async function runSurvivalTasks(tasks: readonly Task[], jobs: number): Promise<void> {
   const pool = poolOf(jobs);
   await Promise.all(
     tasks.map(async (task) => {
-      const entry = (await pool.run(task)) as Endured;
+      const entry = (await pool.run(task)) as SurvivalResult;
       writeLedger(FILE, withEntry(readLedger(FILE), task, entry));
       process.stderr.write(`${task.scenario} · ${task.profile}: ${entry.held} of ${entry.schedules} held\n`);
     }),
@@ -97,7 +97,7 @@ function rowOf({ name }: SoundDesign, tasks: readonly Task[], ledger: Ledger): s
     const entry = ledger[name]?.[task.profile];
     return entry === undefined || entry.code !== task.code ? [] : [entry];
   });
-  const sum = (of: (entry: Endured) => number): number => entries.reduce((total, entry) => total + of(entry), 0);
+  const sum = (of: (entry: SurvivalResult) => number): number => entries.reduce((total, entry) => total + of(entry), 0);
   const schedules = entries.length < own.length ? 0 : Math.min(...entries.map((entry) => entry.schedules));
   const events =
     entries.length === 0 ? '–' : (sum((entry) => entry.events) / sum((entry) => entry.schedules)).toFixed(0);
@@ -118,7 +118,7 @@ if (takeOver) await takeOverAll(tasks, jobs);
 else if (!list) {
   const known = readLedger(FILE);
   const open = tasks.filter((task) => !isDone(known, task));
-  await endureAll(open, jobs);
+  await runSurvivalTasks(open, jobs);
 }
 const ledger = readLedger(FILE);
 const rows = designs.map((design) => rowOf(design, tasks, ledger));

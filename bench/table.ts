@@ -42,8 +42,8 @@ export const table = (lines: readonly Line[]): string => columns([HEADER, ...lin
 
 /** `18 of 20 budgets met`, and the names of those that were not. */
 export function summary(lines: readonly Line[]): string {
-  const judged = lines.filter((line) => isMet(line) !== undefined);
-  const missed = judged.filter((line) => isMet(line) === false);
+  const evaluated = lines.filter((line) => isMet(line) !== undefined);
+  const missed = evaluated.filter((line) => isMet(line) === false);
   const names = missed.length === 0 ? '' : `; NOT MET: ${missed.map((line) => line.work).join('; ')}`;
-  return `${judged.length - missed.length} of ${judged.length} budgets met${names}\n`;
+  return `${evaluated.length - missed.length} of ${evaluated.length} budgets met${names}\n`;
 }

@@ -7,7 +7,7 @@ import { callFilter } from '../models/server/call-filter.ts';
 import type { CallDesign } from './core/design.ts';
 import { isSet, valueOf } from './core/field.ts';
 import { FALLBACK, SHARE } from './framework/call-fields.ts';
-import { CALL_CACHE, isDispensable, requestFilterOf, RETRIES } from './framework/calls.ts';
+import { CALL_CACHE, isOptionalCall, requestFilterOf, RETRIES } from './framework/calls.ts';
 import type { Component } from './framework/component-type.ts';
 import { isControlled } from './framework/controller.ts';
 import { groupSize, isReplicaGroup } from './framework/replication.ts';
@@ -83,7 +83,7 @@ class Dependencies {
 
 function isMadeForProbe(call: CallDesign): boolean {
   const { only } = requestFilterOf(call);
-  const isEssential = !isDispensable(call) && !isSet(call, FALLBACK) && !isStandby(call) && valueOf(call, SHARE) > 0.5;
+  const isEssential = !isOptionalCall(call) && !isSet(call, FALLBACK) && !isStandby(call) && valueOf(call, SHARE) > 0.5;
   return isEssential && (only === undefined || callFilter(only, 'only')(PROBE));
 }
 

@@ -66,7 +66,7 @@ function sale({ world, duration, params }: World, own: Omit<FlashSaleShopOptions
 }
 
 /** Injects the traffic spike, and the packet loss of a congested network. */
-const everybodyComes = ({ crowd, gate }: Sale): Fault[] => [
+const saleSpike = ({ crowd, gate }: Sale): Fault[] => [
   trafficSpike({ nodes: crowd, factor: 50, at: s(2), for: s(1) }),
   loss({ from: gate, to: crowd, at: s(1), for: s(3), probability: 0.1 }),
 ];
@@ -132,7 +132,7 @@ const design = defineVariants({
   duration: s(12),
   recovery: false,
   build: sale,
-  faults: everybodyComes,
+  faults: saleSpike,
   checks,
   nemesis: {
     profiles: HEALING_PROFILES,

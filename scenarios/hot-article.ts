@@ -31,7 +31,7 @@ interface Sale extends ArticleSale {
 }
 
 const tableOf = (view: RunView, { stock }: Sale): StockTableState | undefined => view.state(stock);
-const isTurnedAway = ({ error }: Operation): boolean => error === 'sold-out';
+const isRejected = ({ error }: Operation): boolean => error === 'sold-out';
 
 const checks = (sale: Sale): readonly Check[] => [
   always(
@@ -52,19 +52,19 @@ const checks = (sale: Sale): readonly Check[] => [
     if (table === undefined || view.operations.length === 0) return 'nothing to check';
     const leftOf = (article: string): number =>
       (table.left.get(article) ?? []).reduce((sum, n) => sum + Math.max(0, n), 0);
-    const wronged = view.operations.find((one) => isTurnedAway(one) && leftOf(one.key) > 0);
-    if (wronged === undefined) return undefined;
-    const sentence = `${wronged.key} was reported as sold out, but ${leftOf(wronged.key)} were never sold`;
-    return { sentence, operations: [wronged.id] };
+    const wronglyRejected = view.operations.find((one) => isRejected(one) && leftOf(one.key) > 0);
+    if (wronglyRejected === undefined) return undefined;
+    const sentence = `${wronglyRejected.key} was reported as sold out, but ${leftOf(wronglyRejected.key)} were never sold`;
+    return { sentence, operations: [wronglyRejected.id] };
   }),
-  sometimes('an article sells out', ({ operations }) => operations.some(isTurnedAway), { roles: ['client'] }),
+  sometimes('an article sells out', ({ operations }) => operations.some(isRejected), { roles: ['client'] }),
 ];
 
-const rush = ({ buyers }: Sale): Fault[] => [trafficSpike({ nodes: [buyers], factor: 50, at: s(2), for: s(1) })];
+const spike = ({ buyers }: Sale): Fault[] => [trafficSpike({ nodes: [buyers], factor: 50, at: s(2), for: s(1) })];
 
 /** The cache restarts while sales are on their way to the database, so it loads their tokens again. */
-const rushAndCrash = (sale: Sale): Fault[] => [
-  ...rush(sale),
+const spikeAndCrash = (sale: Sale): Fault[] => [
+  ...spike(sale),
   linkDelay({ from: sale.shop, to: sale.stock, at: s(2), for: s(1), extra: ms(200) }),
   crash({ node: 'tokens', at: ms(2_450), for: ms(10) }),
 ];
@@ -86,7 +86,7 @@ const design = defineVariants({
     });
     return { ...sale, buyers: world.node('buyers', { actor }) };
   },
-  faults: rush,
+  faults: spike,
   checks,
   nemesis: {
     profiles: HEALING_PROFILES,
@@ -102,7 +102,7 @@ export default [
     title: 'Stock tokens in a cache that crashes',
     question: 'Is an item sold twice when the database trusts the tokens that a cache hands out?',
     with: { stock: 'tokens', uniqueTokens: false },
-    faults: rushAndCrash,
+    faults: spikeAndCrash,
     expect: violates(SOLD_ONCE),
   }),
   // Orders are not spread evenly, so some shards are empty long before the others.
@@ -128,7 +128,7 @@ export default [
     title: 'Stock tokens with a unique key',
     question: 'Is the stock sold exactly, despite a crash of the cache, when the database accepts each token once?',
     with: { stock: 'tokens' },
-    faults: rushAndCrash,
+    faults: spikeAndCrash,
     expect: holds(),
   }),
 ];

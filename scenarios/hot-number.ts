@@ -45,7 +45,7 @@ function calls({ world, duration, params }: World, own: CallerIdentificationOpti
   return { ...service, phones: world.node('phones', { actor: phones }) };
 }
 
-const everybodyIsCalled = ({ phones }: HotNumber): Fault[] => [
+const callSpike = ({ phones }: HotNumber): Fault[] => [
   hotKey({ nodes: [phones], key: 'k1', share: 0.9, at: s(3), for: s(2) }),
   trafficSpike({ nodes: [phones], factor: 8, at: s(3), for: s(2) }),
 ];
@@ -76,7 +76,7 @@ const design = defineVariants({
   duration: s(12),
   recovery: s(2),
   build: calls,
-  faults: everybodyIsCalled,
+  faults: callSpike,
   checks,
   nemesis: {
     profiles: HEALING_PROFILES,

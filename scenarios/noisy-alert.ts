@@ -27,9 +27,11 @@ const secondsText = (time: Micros): string => `${(time / s(1)).toFixed(1)} s`;
 
 /** Returns the periods in which each alert fired. */
 function firingPeriods(view: RunView, watch: NodeRef): readonly { name: string; from: Micros; to: Micros }[] {
-  const told = view.state<MonitorState>(watch)?.told ?? [];
-  return told.flatMap(({ at, name, isFiring }, i) =>
-    isFiring ? [{ name, from: at, to: told.slice(i + 1).find((later) => later.name === name)?.at ?? view.end }] : [],
+  const reported = view.state<MonitorState>(watch)?.told ?? [];
+  return reported.flatMap(({ at, name, isFiring }, i) =>
+    isFiring
+      ? [{ name, from: at, to: reported.slice(i + 1).find((later) => later.name === name)?.at ?? view.end }]
+      : [],
   );
 }
 

@@ -25,14 +25,14 @@ export class Member {
 
   /** Waits until the process prints `text` on stderr. Throws if it exits first. */
   async says(text: string): Promise<void> {
-    const said = new Promise<boolean>((done) => {
+    const printed = new Promise<boolean>((done) => {
       const look = (): void => {
         if (this.err.includes(text)) done(true);
       };
       this.watching.add(look);
       look();
     });
-    if (await Promise.race([said, this.ended.then(() => false)])) return;
+    if (await Promise.race([printed, this.ended.then(() => false)])) return;
     throw new Error(`it ended without saying ${text}: ${this.err}`);
   }
 }

@@ -141,8 +141,8 @@ export const APPLICATION_MUTANTS: readonly Mutant[] = [
     profile: 'crashes',
     property: 'each payment has exactly one parcel',
     file: 'models/applications/checkout.ts',
-    find: "yield* this.until(this.events, 'append', { stream: order, events: [{ id: `${order}/end`, ...told }] }, ctx);",
-    replace: "ctx.send(this.events, 'append', { stream: order, events: [{ id: `${order}/end`, ...told }] });",
+    find: "yield* this.until(this.events, 'append', { stream: order, events: [{ id: `${order}/end`, ...reported }] }, ctx);",
+    replace: "ctx.send(this.events, 'append', { stream: order, events: [{ id: `${order}/end`, ...reported }] });",
   },
   {
     name: 'flag-falls-on-a-move',

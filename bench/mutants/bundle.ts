@@ -5,16 +5,16 @@ import { inPackage, scenarioFile } from '../../cli/host/package-paths.ts';
 import { mutated, type Mutant } from './mutant.ts';
 
 /**
- * Bundles a scenario with hunt.ts into one module, unchanged if there is no mutant.
+ * Bundles a scenario with search.ts into one module, unchanged if there is no mutant.
  * @throws ConfigError if the mutant does not apply.
  */
-export async function huntingProgram(scenario: string, mutant?: Mutant): Promise<string> {
+export async function searchProgram(scenario: string, mutant?: Mutant): Promise<string> {
   const path = mutant === undefined ? undefined : inPackage(mutant.file);
   // Mutate before the build, because an error in a plugin would be reported as a build error.
   const text = mutant === undefined ? '' : mutated(readFileSync(inPackage(mutant.file), 'utf8'), mutant);
   const contents = `import designs from ${JSON.stringify(scenarioFile(scenario))};
-import { hunting } from './bench/mutants/hunt.ts';
-hunting([designs].flat().find(({ name }) => name === ${JSON.stringify(scenario)}));`;
+import { runSearch } from './bench/mutants/search.ts';
+runSearch([designs].flat().find(({ name }) => name === ${JSON.stringify(scenario)}));`;
   return bundled({
     stdin: { contents, resolveDir: inPackage('.'), loader: 'ts' },
     plugins: [

@@ -3,17 +3,17 @@ import { createHash } from 'node:crypto';
 import { nemesisOf, type SearchOutcome } from '../../sim/index.ts';
 import { MixedSearch } from '../../sim/search/mixed-search.ts';
 import { scenarios } from '../../scenarios/index.ts';
-import { REACTIVE, SAMPLE, SEED, type Endured, type Task } from './ledger.ts';
+import { REACTIVE, SAMPLE, SEED, type SurvivalResult, type Task } from './ledger.ts';
 
 /**
  * A schedule in which a check had nothing to evaluate is replaced by another. Above this fraction, such schedules count
  * as failures.
  */
-const MOST_UNJUDGED = 0.01;
+const MAX_UNEVALUATED = 0.01;
 
-export default function endure(task: Task): Endured {
+export default function runSurvivalTask(task: Task): SurvivalResult {
   const { code, params, schedules } = task;
-  const failures: Endured['failures'][number][] = [];
+  const failures: SurvivalResult['failures'][number][] = [];
   const first: SearchOutcome[] = [];
   let events = 0;
   let passedOver = 0;
@@ -21,7 +21,7 @@ export default function endure(task: Task): Endured {
     events += outcome.events;
     if (first.length < SAMPLE) first.push(outcome);
     const { index, status, violated, undecided, unjudged, error } = outcome;
-    if (status === 'unjudged' && passedOver < schedules * MOST_UNJUDGED) passedOver++;
+    if (status === 'unjudged' && passedOver < schedules * MAX_UNEVALUATED) passedOver++;
     else if (status !== 'held')
       failures.push({
         index,
@@ -41,7 +41,7 @@ export default function endure(task: Task): Endured {
   };
 }
 
-/** Returns the `sample` that `endure` would record. */
+/** Returns the `sample` that `runSurvivalTask` would record. */
 export const sampleOf = (task: Task): string => digestOf([...outcomesOf(task, Math.min(SAMPLE, task.schedules))]);
 
 function* outcomesOf({ scenario: name, params = {}, profile: named }: Task, count: number): Iterable<SearchOutcome> {

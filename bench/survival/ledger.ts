@@ -6,7 +6,7 @@
  */
 import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 
-export interface Endured {
+export interface SurvivalResult {
   /** A hash of the design bundled with the simulator. */
   readonly code: string;
   /** The non-default parameters, if any. */
@@ -29,7 +29,7 @@ type Params = Readonly<Record<string, number>>;
 export const SAMPLE = 20;
 
 /** The entries, by design and profile. */
-export type Ledger = Readonly<Record<string, Readonly<Record<string, Endured>>>>;
+export type Ledger = Readonly<Record<string, Readonly<Record<string, SurvivalResult>>>>;
 
 /** The seed of every search in the ledger. The validation suite runs the first schedules of the same searches. */
 export const SEED = 'survive';
@@ -59,7 +59,7 @@ export const isDone = (ledger: Ledger, task: Omit<Task, 'events'>): boolean => {
 };
 
 /** Returns the entry for the new `code` if its sample matches `sample`, and otherwise undefined. */
-export function takenOver(entry: Endured, code: string, sample: string): Endured | undefined {
+export function takenOver(entry: SurvivalResult, code: string, sample: string): SurvivalResult | undefined {
   if (entry.code !== code && entry.sample !== sample) return undefined;
   return { ...entry, code, sample };
 }
@@ -72,7 +72,7 @@ export function readLedger(path: string): Ledger {
 export function withEntry(
   ledger: Ledger,
   { scenario, profile }: Pick<Task, 'scenario' | 'profile'>,
-  entry: Endured,
+  entry: SurvivalResult,
 ): Ledger {
   const byName = <T>(record: Readonly<Record<string, T>>): Record<string, T> =>
     Object.fromEntries(Object.entries(record).sort(([a], [b]) => (a < b ? -1 : 1)));

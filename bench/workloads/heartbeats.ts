@@ -63,7 +63,7 @@ function heartbeatLoop(nodes: number, events: number): Contestant {
     }
     heap.push(heap.now + PERIOD, 1, from, 0, undefined);
   };
-  const hear = (node: number, watch: number): void => {
+  const receive = (node: number, watch: number): void => {
     const place = node * WATCHED + watch;
     const before = armed[place] as number;
     if (before !== 0) heap.cancel(before);
@@ -73,7 +73,7 @@ function heartbeatLoop(nodes: number, events: number): Contestant {
     heap,
     () => {
       if (heap.kind === 1) beat(heap.node);
-      else if (heap.kind === 2) hear(heap.node, (heap.payload as { watch: number }).watch);
+      else if (heap.kind === 2) receive(heap.node, (heap.payload as { watch: number }).watch);
     },
     events,
   );

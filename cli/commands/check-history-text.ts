@@ -24,9 +24,9 @@ const MOST_SHOWN = 40;
 
 const MARKS = { held: '✓', violated: '✗', undecided: '?' } as const;
 
-export function historyText(judged: CheckedHistory, paint: ChalkInstance): string {
-  const { file, result, history } = judged;
-  const model = judged.inferred ? `${judged.model} (inferred)` : judged.model;
+export function historyText(evaluated: CheckedHistory, paint: ChalkInstance): string {
+  const { file, result, history } = evaluated;
+  const model = evaluated.inferred ? `${evaluated.model} (inferred)` : evaluated.model;
   const { status, message, steps, witness } = result;
   const colour = { held: paint.green, violated: paint.red, undecided: paint.yellow }[status];
   const searched = steps === 0 ? '' : `  ${steps} search steps`;
@@ -46,10 +46,10 @@ export interface Tally {
   readonly unreadable: number;
 }
 
-export function tallyOf(judged: readonly CheckedHistory[], unreadable: number): Tally {
+export function tallyOf(evaluated: readonly CheckedHistory[], unreadable: number): Tally {
   const count = { held: 0, violated: 0, undecided: 0 };
-  for (const { result } of judged) count[result.status]++;
-  return { histories: judged.length, ...count, unreadable };
+  for (const { result } of evaluated) count[result.status]++;
+  return { histories: evaluated.length, ...count, unreadable };
 }
 
 /** Returns the summary line for all files. */
@@ -59,8 +59,8 @@ export function summaryText({ histories, held, violated, undecided, unreadable }
     ...(undecided > 0 ? [paint.yellow(`${undecided} undecided`)] : []),
     ...(unreadable > 0 ? [paint.red(`${unreadable} unreadable`)] : []),
   ];
-  const told = [paint.green(`${held} held`), paint.red(`${violated} violated`), ...rest];
-  return `${histories} ${noun}: ${told.join(', ')}`;
+  const summary = [paint.green(`${held} held`), paint.red(`${violated} violated`), ...rest];
+  return `${histories} ${noun}: ${summary.join(', ')}`;
 }
 
 function witnessRows(witness: Witness, { operations, lines }: RecordedHistory): string[] {

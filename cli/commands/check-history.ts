@@ -40,12 +40,12 @@ export async function checkHistories(args: CheckHistoryArguments, terminal: Term
   const format = formatNamed(args.format);
   const files = historyFiles(args.files);
   const paint = new Chalk({ level: terminal.colour ? 1 : 0 });
-  const judged: CheckedHistory[] = [];
+  const evaluated: CheckedHistory[] = [];
   let unreadable = 0;
   for (const file of files) {
     let one: CheckedHistory;
     try {
-      one = await judge(file, format, args.model, settings);
+      one = await evaluate(file, format, args.model, settings);
     } catch (error) {
       // With several files, the others are still checked. With a single file, the error ends the command.
       if (files.length === 1 || !(error instanceof ConfigError || error instanceof SimulationError)) throw error;
@@ -53,12 +53,12 @@ export async function checkHistories(args: CheckHistoryArguments, terminal: Term
       unreadable++;
       continue;
     }
-    judged.push(one);
+    evaluated.push(one);
     if (!args.json) terminal.out(historyText(one, paint));
   }
-  const tally = tallyOf(judged, unreadable);
+  const tally = tallyOf(evaluated, unreadable);
   if (args.json)
-    terminal.out(JSON.stringify({ schemaVersion: 1, summary: tally, histories: judged.map(jsonOf) }, null, 2));
+    terminal.out(JSON.stringify({ schemaVersion: 1, summary: tally, histories: evaluated.map(jsonOf) }, null, 2));
   else if (files.length > 1) terminal.out(summaryText(tally, paint));
   if (unreadable > 0) return ExitCode.usage;
   // A violation takes precedence over an undecided verdict.
@@ -85,7 +85,7 @@ function formatNamed(name: string | undefined): HistoryFormat | undefined {
   return format;
 }
 
-async function judge(
+async function evaluate(
   file: string,
   given: HistoryFormat | undefined,
   named: string | undefined,
@@ -110,7 +110,7 @@ async function judge(
   const result = isVacuous
     ? { ...found, status: 'undecided' as const, message: 'nothing to check: no operation succeeded' }
     : found.status === 'violated'
-      ? await withReasonsTold(found, chosen, settings, operations, check)
+      ? await withReasons(found, chosen, settings, operations, check)
       : found;
   return { file: name, format, model: chosen, inferred: named === undefined, history, result };
 }
@@ -131,7 +131,7 @@ function decidedAt(name: string, { lines }: RecordedHistory, decide: () => Histo
 }
 
 /** Adds a hint to a violation that may be caused by how the file was interpreted. */
-async function withReasonsTold(
+async function withReasons(
   found: HistoryVerdict,
   model: string,
   settings: Settings,
@@ -139,7 +139,7 @@ async function withReasonsTold(
   check: Check,
 ): Promise<HistoryVerdict> {
   const retyped = retypedValue(operations);
-  if (retyped === undefined) return withInitialTold(found, model, settings, operations, check);
+  if (retyped === undefined) return withInitialValueHint(found, model, settings, operations, check);
   const [read, written] = [retyped.read, retyped.written].map(canonicalJson);
   return {
     ...found,
@@ -148,7 +148,7 @@ async function withReasonsTold(
 }
 
 /** Adds a hint about `--initial` to a violation that is caused by the model's default initial value. */
-async function withInitialTold(
+async function withInitialValueHint(
   found: HistoryVerdict,
   model: string,
   settings: Settings,
@@ -182,10 +182,10 @@ function verifyNames(
   model: string,
   file: string,
 ): void {
-  const stranger = operations.find(({ f }) => !known.includes(f));
-  if (stranger === undefined) return;
+  const unknown = operations.find(({ f }) => !known.includes(f));
+  if (unknown === undefined) return;
   const expected = `one of ${known.join(', ')} (the operations of the model ${model})`;
-  throw new ConfigError(`${file}:${lines[stranger.id]}: f`, stranger.f, expected);
+  throw new ConfigError(`${file}:${lines[unknown.id]}: f`, unknown.f, expected);
 }
 
 function jsonOf({ file, format, model, inferred, history, result }: CheckedHistory): Readonly<Record<string, unknown>> {

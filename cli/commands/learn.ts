@@ -114,8 +114,8 @@ export async function learnFromRecordings(
     existing &&
     fillInto(existing.text, learned.text, existing.path, (path) => movedPath(path, dirname(existing.path), folder));
   const { text } = filled ?? learned;
-  const doubts = [...learned.warnings, ...(filled?.warnings ?? [])];
-  for (const warning of doubts) terminal.err(`warning: ${warning}`);
+  const allWarnings = [...learned.warnings, ...(filled?.warnings ?? [])];
+  for (const warning of allWarnings) terminal.err(`warning: ${warning}`);
   const design = parsed(text, name);
 
   // The design is written first, so that it is not lost if the replay is interrupted.
@@ -134,7 +134,7 @@ export async function learnFromRecordings(
   };
   const replay = args.replay ? await runPrediction(design, folder, question, terminal) : undefined;
   if (replay !== undefined) terminal.err(`\n${predictionText(replay, 'replayed')}`);
-  const warnings = [...unread, ...doubts];
+  const warnings = [...unread, ...allWarnings];
   const command = ['orrery', ...argv].map(quoted).join(' ');
   const head = { title: `learn ${name}`, question: `Learned from ${summary}`, seed: SEED, command, warnings };
   deliver(

@@ -37,8 +37,8 @@ export async function replayFile(args: ReplayArguments, terminal: Terminal): Pro
     `seed ${repro.seed} · ${repro.scenario} · ${repro.schedule.length} ${repro.schedule.length === 1 ? 'fault' : 'faults'}`,
   );
   const pages = folderOf(reporters, args.out);
-  const equipped = pages === undefined ? one : await withPageEngine(one);
-  const { outcome, ...entry } = await execute('replay', equipped, { repro, path, pages, kind: args.pages, limit });
+  const withEngine = pages === undefined ? one : await withPageEngine(one);
+  const { outcome, ...entry } = await execute('replay', withEngine, { repro, path, pages, kind: args.pages, limit });
   const { result } = entry;
   reportEntry(entry, reporters, terminal);
   reportAll(

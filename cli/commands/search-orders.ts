@@ -58,8 +58,8 @@ async function deliver(
     terminal.out(json ? JSON.stringify(file, null, 2) : orderText(entry, { paint: paintOf(terminal) }));
   let entry: OrderEntry;
   try {
-    const equipped = file.findings.length > 0 ? await withPageEngine(one) : one;
-    entry = await inOwnTurn(() => publishOrders(file, path, equipped, pages));
+    const withEngine = file.findings.length > 0 ? await withPageEngine(one) : one;
+    entry = await inOwnTurn(() => publishOrders(file, path, withEngine, pages));
   } catch (error) {
     print({ summary: file, findings: file.findings.map((finding) => ({ finding })) });
     throw error;

@@ -128,7 +128,7 @@ async function fleetFor(
   { err }: Terminal,
 ): Promise<Fleet> {
   const { openFleet } = await import('../fleet/open-fleet.ts');
-  return openFleet({ one, code, limit, journalPath, most, tell: err });
+  return openFleet({ one, code, limit, journalPath, most, notify: err });
 }
 
 /** Saves the findings so far. A failed write is only a warning here; the final write reports it as an error. */

@@ -9,7 +9,7 @@ interface Typed {
 }
 
 /** Message builders, keyed by the prefix of yargs' English message. `rest` is the text after the prefix. */
-const COMPLAINTS: readonly (readonly [RegExp, (rest: string, typed: Typed) => string])[] = [
+const ERROR_REWRITES: readonly (readonly [RegExp, (rest: string, typed: Typed) => string])[] = [
   [/^Unknown (?:argument|command)s?: /, (rest, typed) => unknownText(rest.split(', ')[0] ?? '', typed)],
   [/^Not enough arguments following: /, (name) => `${dashed(name)} needs a value`],
   [
@@ -32,9 +32,9 @@ export function usageText(message: string, argv: readonly string[]): string {
     return `${dashed(name)}: got ${given}, expected one of ${choices.split('\n')[0]?.replaceAll('"', '')}`;
   }
   const help = `(see orrery ${command === undefined ? 'help' : `${command.name} --help`})`;
-  for (const [beginning, told] of COMPLAINTS) {
+  for (const [beginning, reported] of ERROR_REWRITES) {
     const [found] = beginning.exec(message) ?? [];
-    if (found !== undefined) return `${told(message.slice(found.length), { argv, command })} ${help}`;
+    if (found !== undefined) return `${reported(message.slice(found.length), { argv, command })} ${help}`;
   }
   return `${message.replace(/\s*\n\s*/g, ' ')} ${help}`;
 }

@@ -32,7 +32,7 @@ export async function workForFleet({ scenarios = [], jobs }: WorkerArguments, te
     name,
     threads,
     find: (scenario) => find(scenario, scenarios),
-    tell: terminal.err,
+    notify: terminal.err,
   });
   terminal.err(`worker ${name} · ${threads} ${threads === 1 ? 'thread' : 'threads'} · waiting for searches`);
   await untilSignal();

@@ -37,11 +37,11 @@ export class Announcer {
   private async beat(): Promise<void> {
     if (this.isBusy) return;
     this.isBusy = true;
-    const parcel = { sealed: this.sealed, beat: ++this.beats };
+    const payload = { sealed: this.sealed, beat: ++this.beats };
     try {
       const known = await this.searches.getJob(this.search);
-      if (known === undefined) await this.searches.add('search', parcel, { jobId: this.search });
-      else await known.updateData(parcel);
+      if (known === undefined) await this.searches.add('search', payload, { jobId: this.search });
+      else await known.updateData(payload);
     } catch {
       // The connection's error handler reports broker errors. The next heartbeat retries.
     } finally {

@@ -17,23 +17,23 @@ interface Opened extends ErrorEmitter {
 const AGAIN_MS = 2_000;
 
 export class BrokerWarnings {
-  private readonly tell: (line: string) => void;
-  private told = '';
+  private readonly notify: (line: string) => void;
+  private reported = '';
   /** Rejects the pending first connection. It is set only while that connection is being opened. */
   private refuse: ((error: Exit) => void) | undefined;
 
-  constructor(tell: (line: string) => void) {
-    this.tell = tell;
+  constructor(notify: (line: string) => void) {
+    this.notify = notify;
   }
 
   take(error: unknown): void {
-    const trouble = classifyBrokerError(error);
-    if (trouble === undefined) return;
-    const { text, isFinal } = trouble;
+    const problem = classifyBrokerError(error);
+    if (problem === undefined) return;
+    const { text, isFinal } = problem;
     if (isFinal && this.refuse !== undefined)
       return this.refuse(new Exit(ExitCode.usage, `cannot use the broker: ${text}`));
-    if (text !== this.told) this.tell(`broker unavailable: ${text}; retrying`);
-    this.told = text;
+    if (text !== this.reported) this.notify(`broker unavailable: ${text}; retrying`);
+    this.reported = text;
   }
 
   /**
@@ -61,7 +61,7 @@ export class BrokerWarnings {
       }
     } finally {
       this.refuse = undefined;
-      this.told = '';
+      this.reported = '';
     }
   }
 }

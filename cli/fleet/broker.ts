@@ -81,7 +81,7 @@ async function requireSelectedDatabase({ RedisConnection, createIORedisClient }:
  * Waits until the broker responds.
  * @throws Exit on a permanent error.
  */
-export async function openBroker({ place }: FleetAddress, tell: (line: string) => void): Promise<Broker> {
+export async function openBroker({ place }: FleetAddress, notify: (line: string) => void): Promise<Broker> {
   const bullmq = await packagesFor(place.kind);
   if (place.kind === 'redis') await requireSelectedDatabase(bullmq);
   const { withBackend, createPostgresBackend, createRedisBackend } = bullmq;
@@ -89,12 +89,12 @@ export async function openBroker({ place }: FleetAddress, tell: (line: string) =
   // Both backends have the same classes and differ only in their connection options.
   const classes = place.kind === 'redis' ? redis : (withBackend(createPostgresBackend) as unknown as typeof redis);
   const connection = connectionTo(place);
-  const complaints = new BrokerWarnings(tell);
+  const warnings = new BrokerWarnings(notify);
   const heard = <T extends ErrorEmitter>(made: T): T => {
-    made.on('error', (error) => complaints.take(error));
+    made.on('error', (error) => warnings.take(error));
     return made;
   };
-  const searches = await complaints.untilReady(() => heard(new classes.Queue('orrery-searches', { connection })));
+  const searches = await warnings.untilReady(() => heard(new classes.Queue('orrery-searches', { connection })));
   return {
     searches,
     queue: (name) => heard(new classes.Queue(name, { connection, streams: { events: { maxLen: EVENTS } } })),

@@ -16,7 +16,7 @@ export interface FleetMemberOptions {
   readonly threads: number;
   /** Loads the named scenario on this machine. Returns undefined if there is none. */
   readonly find: (scenario: string) => Promise<LoadedScenario | undefined>;
-  readonly tell: (line: string) => void;
+  readonly notify: (line: string) => void;
 }
 
 /** The polling interval, in milliseconds. The other timeouts count polls, so they pause while the broker is down. */
@@ -69,8 +69,8 @@ export class FleetMember {
     try {
       const announced = await this.options.broker.searches.getJobs(['waiting'], 0, MOST);
       for (const known of this.searches.values()) known.gone++;
-      for (const job of announced) if (job?.id !== undefined) await this.hear(job.id, job.data);
-      for (const [search, known] of this.searches) await this.judge(search, known);
+      for (const job of announced) if (job?.id !== undefined) await this.receive(job.id, job.data);
+      for (const [search, known] of this.searches) await this.evaluate(search, known);
       this.share();
     } catch {
       // The connection's error handler reports broker errors. The next poll retries.
@@ -79,7 +79,7 @@ export class FleetMember {
     }
   }
 
-  private async hear(search: string, { sealed, beat = 0 }: JobPayload): Promise<void> {
+  private async receive(search: string, { sealed, beat = 0 }: JobPayload): Promise<void> {
     const known = this.searches.get(search) ?? { beat: -1, silent: 0, gone: 0, scenario: '' };
     const isNew = !this.searches.has(search);
     this.searches.set(search, known);
@@ -92,33 +92,36 @@ export class FleetMember {
 
   /** Joins a search. Returns undefined if this worker cannot join it. */
   private async join(search: string, sealed: string, known: Known): Promise<Participation | undefined> {
-    const { broker, seal, name, threads, find, tell } = this.options;
+    const { broker, seal, name, threads, find, notify } = this.options;
     const announcement = readAnnouncement(seal.open(signatureContext(search), sealed));
     if (announcement === undefined) {
-      tell(
+      notify(
         'skipping a search: it is signed with a different secret (ORRERY_FLEET_SECRET, or the password if that is unset)',
       );
       return undefined;
     }
     const { setting, way } = announcement;
     const one = await find(setting.scenario);
-    const why = one === undefined ? 'this worker has no such scenario' : await this.objection(announcement, one);
+    const why = one === undefined ? 'this worker has no such scenario' : await this.rejectionReason(announcement, one);
     if (one === undefined || why !== undefined) {
-      tell(`skipping the search of ${setting.scenario}: ${why}`);
+      notify(`skipping the search of ${setting.scenario}: ${why}`);
       return undefined;
     }
-    tell(`joined the search of ${setting.scenario}, seed ${setting.seed}`);
+    notify(`joined the search of ${setting.scenario}, seed ${setting.seed}`);
     known.scenario = setting.scenario;
     const source =
       one.bundle === undefined || one.file === undefined
         ? {}
         : { source: { bundle: one.bundle, file: one.file }, base: join(dirname(one.file), way) };
     const whole = { ...setting, ...source, stop: new SharedArrayBuffer(4) };
-    return new Participation({ broker, seal, search, worker: name, setting: whole, threads, tell });
+    return new Participation({ broker, seal, search, worker: name, setting: whole, threads, notify });
   }
 
   /** Returns the reason not to join, or undefined if the code is identical. */
-  private async objection({ code, setting, limit }: Announcement, one: LoadedScenario): Promise<string | undefined> {
+  private async rejectionReason(
+    { code, setting, limit }: Announcement,
+    one: LoadedScenario,
+  ): Promise<string | undefined> {
     let own = codeOf(one);
     if (own.engine !== this.engine) return 'orrery was rebuilt after this worker started; restart the worker';
     try {
@@ -132,14 +135,14 @@ export class FleetMember {
   }
 
   /** Leaves a search that is over or whose coordinator has died. */
-  private async judge(search: string, known: Known): Promise<void> {
+  private async evaluate(search: string, known: Known): Promise<void> {
     const { searches, queue } = this.options.broker;
     const isOver = known.gone >= GONE;
     if (isOver || known.silent >= SILENT) {
       const { part, scenario } = known;
       known.part = undefined;
       if (part !== undefined)
-        this.options.tell(`the search of ${scenario} ${isOver ? 'is over' : 'has stopped sending heartbeats'}`);
+        this.options.notify(`the search of ${scenario} ${isOver ? 'is over' : 'has stopped sending heartbeats'}`);
       await part?.leave();
     }
     if (isOver) this.searches.delete(search);

@@ -30,14 +30,14 @@ export interface FleetWorkersOptions {
   readonly baseline: Uses;
   readonly tasks: TaskQueue;
   readonly announcer: Announcer;
-  readonly recollection: ResultCache;
+  readonly resultCache: ResultCache;
   /** The approximate maximum number of fleet threads that the search may use. */
   readonly most: number;
-  readonly tell: (line: string) => void;
+  readonly notify: (line: string) => void;
 }
 
 /** If no result has arrived after this many milliseconds, a hint explains how to start workers. */
-const LONELY_MS = 5_000;
+const NO_WORKER_WARNING_MS = 5_000;
 
 /** The timeout for disconnecting from the broker, in milliseconds. */
 const LEAVE_MS = 2_000;
@@ -55,7 +55,7 @@ export class FleetWorkers implements Workers {
   private readonly members = new Members();
   /** Listeners that are called whenever the stop flag changes. */
   private readonly waiting = new Set<() => void>();
-  private readonly lonely: NodeJS.Timeout;
+  private readonly noWorkerTimer: NodeJS.Timeout;
   private readonly verifier: CodeVerifier;
   /** The difference in the code of each rejected worker. */
   private readonly rejected: Record<string, string> = {};
@@ -67,12 +67,12 @@ export class FleetWorkers implements Workers {
     this.options = options;
     this.stopFlag = new Int32Array(options.setting.stop);
     this.verifier = new CodeVerifier(options.baseline, (task) => this.runHere(task));
-    this.lonely = setTimeout(
+    this.noWorkerTimer = setTimeout(
       () =>
-        options.tell(
+        options.notify(
           'no worker has responded yet; run orrery worker on any machine with the same code (a worker with other code prints what differs)',
         ),
-      LONELY_MS,
+      NO_WORKER_WARNING_MS,
     );
   }
 
@@ -80,15 +80,15 @@ export class FleetWorkers implements Workers {
     return Math.max(1, Math.min(this.options.most, this.members.threads));
   }
 
-  async schedules(indices: readonly number[], again: boolean, patience: TimeoutSource): Promise<Schedules> {
-    const { recollection } = this.options;
-    const known = recollection.outcomesOf(indices);
+  async schedules(indices: readonly number[], again: boolean, timeout: TimeoutSource): Promise<Schedules> {
+    const { resultCache } = this.options;
+    const known = resultCache.outcomesOf(indices);
     for (const earlier of new Set([...known.values()].map(({ batch }) => batch))) {
       const its = earlier.outcomes.map(({ index }) => index);
-      if (await this.isCurrent({ kind: 'schedules', indices: its, patience: patience() }, earlier)) continue;
+      if (await this.isCurrent({ kind: 'schedules', indices: its, patience: timeout() }, earlier)) continue;
       for (const index of its) known.delete(index);
     }
-    const batch = await this.runOthers(indices, known, again, patience);
+    const batch = await this.runOthers(indices, known, again, timeout);
     const { outcomes, took } = batch;
     for (const outcome of outcomes) known.set(outcome.index, { outcome, took: took / outcomes.length, batch });
     const found = indices.map((index) => known.get(index));
@@ -101,12 +101,12 @@ export class FleetWorkers implements Workers {
     };
   }
 
-  async investigate(inquiry: InvestigationRequest, patience: TimeoutSource): Promise<Investigation> {
-    const task: FleetTask = { kind: 'investigate', inquiry, patience: patience() };
+  async investigate(inquiry: InvestigationRequest, timeout: TimeoutSource): Promise<Investigation> {
+    const task: FleetTask = { kind: 'investigate', inquiry, patience: timeout() };
     try {
       return await this.ask<Investigation>(task, (stop) => {
         if (stop < Stop.everything) return undefined;
-        return inquiry.minimiseRuns > 0 ? { begun: false, runs: 0 } : this.here().investigate(inquiry, patience);
+        return inquiry.minimiseRuns > 0 ? { begun: false, runs: 0 } : this.here().investigate(inquiry, timeout);
       });
     } catch (error) {
       throw error instanceof PoisonTask ? new LostWorker(error.message, 1) : error;
@@ -117,12 +117,12 @@ export class FleetWorkers implements Workers {
     return this.ask<Repeated>({ kind: 'repeat', index }, () => undefined);
   }
 
-  heedStop(): void {
-    for (const tell of this.waiting) tell();
+  propagateStop(): void {
+    for (const notify of this.waiting) notify();
   }
 
   async end(): Promise<void> {
-    clearTimeout(this.lonely);
+    clearTimeout(this.noWorkerTimer);
     const { tasks, announcer } = this.options;
     const leaving = Promise.all([tasks.end(), announcer.end()]).catch(() => undefined);
     let timer: NodeJS.Timeout | undefined;
@@ -135,38 +135,38 @@ export class FleetWorkers implements Workers {
     indices: readonly number[],
     known: ReadonlyMap<number, unknown>,
     again: boolean,
-    patience: TimeoutSource,
+    timeout: TimeoutSource,
   ): Promise<Schedules> {
     const others = indices.filter((index) => !known.has(index));
     if (others.length === 0) return { outcomes: [], took: 0 };
     try {
-      return await this.run(others, again, patience);
+      return await this.run(others, again, timeout);
     } catch (error) {
       if (!(error instanceof LostWorker)) throw error;
       throw error.at(indices.indexOf(others[error.begun - 1] as number) + 1);
     }
   }
 
-  private async run(indices: readonly number[], again: boolean, patience: TimeoutSource): Promise<Schedules> {
-    const task: FleetTask = { kind: 'schedules', indices, patience: patience() };
+  private async run(indices: readonly number[], again: boolean, timeout: TimeoutSource): Promise<Schedules> {
+    const task: FleetTask = { kind: 'schedules', indices, patience: timeout() };
     try {
       return await this.ask(task, (stop) => {
         if (!again) return stop < Stop.schedules ? undefined : { outcomes: [], took: 0 };
-        return stop < Stop.everything ? undefined : this.here().schedules(indices, again, patience);
+        return stop < Stop.everything ? undefined : this.here().schedules(indices, again, timeout);
       });
     } catch (error) {
       if (!(error instanceof PoisonTask)) throw error;
       if (indices.length === 1) throw new LostWorker(error.message, 1);
-      return this.oneByOne(indices, patience);
+      return this.oneByOne(indices, timeout);
     }
   }
 
   /** Runs the schedules separately to find out which of them crashed the worker processes. */
-  private async oneByOne(indices: readonly number[], patience: TimeoutSource): Promise<Schedules> {
+  private async oneByOne(indices: readonly number[], timeout: TimeoutSource): Promise<Schedules> {
     const done: Schedules[] = [];
     for (const [i, index] of indices.entries()) {
       try {
-        done.push(await this.run([index], true, patience));
+        done.push(await this.run([index], true, timeout));
       } catch (error) {
         throw error instanceof LostWorker ? error.at(i + 1) : error;
       }
@@ -180,10 +180,10 @@ export class FleetWorkers implements Workers {
 
   private async runHere(task: FleetTask): Promise<Observed> {
     if (task.kind === 'repeat') return {};
-    const patience = (): number => task.patience;
+    const timeout = (): number => task.patience;
     return task.kind === 'schedules'
-      ? this.here().schedules(task.indices, true, patience)
-      : this.here().investigate(task.inquiry, patience);
+      ? this.here().schedules(task.indices, true, timeout)
+      : this.here().investigate(task.inquiry, timeout);
   }
 
   /** Returns whether a result in the journal comes from today's code. */
@@ -192,7 +192,7 @@ export class FleetWorkers implements Workers {
       const names = await this.verifier.differences(task, result);
       if (names.length === 0) return true;
       if (!this.hasStaleResults)
-        this.options.tell(`repeating the earlier runs of other code: ${differencesText(names)}`);
+        this.options.notify(`repeating the earlier runs of other code: ${differencesText(names)}`);
       this.hasStaleResults = true;
     } catch (error) {
       if (!(error instanceof LostWorker)) throw error;
@@ -210,36 +210,36 @@ export class FleetWorkers implements Workers {
    * for the result, or undefined to keep waiting.
    */
   private async ask<T>(task: FleetTask, instead: (stop: number) => T | Promise<T> | undefined): Promise<T> {
-    const known = this.options.recollection.doneOf(task);
+    const known = this.options.resultCache.doneOf(task);
     if (known !== undefined && (await this.isCurrent(task, known as Observed))) return known as T;
     const dropped = new AbortController();
-    let heed: () => void = () => undefined;
+    let onStop: () => void = () => undefined;
     const stopped = new Promise<T>((resolve) => {
-      heed = () => {
+      onStop = () => {
         const other = instead(Atomics.load(this.stopFlag, 0));
         if (other === undefined) return;
-        this.waiting.delete(heed);
+        this.waiting.delete(onStop);
         dropped.abort();
         resolve(other);
       };
     });
-    this.waiting.add(heed);
-    heed();
+    this.waiting.add(onStop);
+    onStop();
     try {
       return await (dropped.signal.aborted
         ? stopped
         : Promise.race([stopped, this.answerTo(task, dropped.signal) as Promise<T>]));
     } finally {
-      this.waiting.delete(heed);
+      this.waiting.delete(onStop);
     }
   }
 
   private async answerTo(task: FleetTask, dropped: AbortSignal): Promise<unknown> {
-    const { tasks, recollection, tell } = this.options;
+    const { tasks, resultCache, notify } = this.options;
     const { answer, entry } = await tasks.ask({ ...task, rejected: this.rejected }, dropped);
     const { worker, threads, result } = answer;
-    clearTimeout(this.lonely);
-    if (this.members.hear(worker, threads)) tell(`fleet: ${this.members.text}`);
+    clearTimeout(this.noWorkerTimer);
+    if (this.members.hear(worker, threads)) notify(`fleet: ${this.members.text}`);
     switch (result.kind) {
       case 'lost':
         throw new LostWorker(result.why, result.begun, result.schedule, result.isSlow);
@@ -252,10 +252,10 @@ export class FleetWorkers implements Workers {
     // The caller has stopped waiting, and the local run may have been cut short.
     if (dropped.aborted) return new Promise(() => undefined);
     if (names.length === 0) {
-      recollection.keep(task, entry);
+      resultCache.keep(task, entry);
       return result.done;
     }
-    if (!Object.hasOwn(this.rejected, worker)) tell(`rejected worker ${worker}: ${differencesText(names)}`);
+    if (!Object.hasOwn(this.rejected, worker)) notify(`rejected worker ${worker}: ${differencesText(names)}`);
     this.rejected[worker] = differencesText(names);
     return this.answerTo(task, dropped);
   }

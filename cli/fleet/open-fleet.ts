@@ -24,7 +24,7 @@ export interface FleetPlan {
   readonly journalPath: string;
   /** The approximate maximum number of fleet threads that the search may use. */
   readonly most: number;
-  readonly tell: (line: string) => void;
+  readonly notify: (line: string) => void;
 }
 
 export interface Fleet {
@@ -51,7 +51,7 @@ function changeSince(title: string, code: Code): string {
  * Connects to the broker.
  * @throws Exit if the broker is not configured or cannot be used.
  */
-export async function openFleet({ one, code, limit, journalPath, most, tell }: FleetPlan): Promise<Fleet> {
+export async function openFleet({ one, code, limit, journalPath, most, notify }: FleetPlan): Promise<Fleet> {
   const address = fleetAddress(process.env);
   const seal = new Signer(address.secret);
   const { baseline } = code;
@@ -60,7 +60,7 @@ export async function openFleet({ one, code, limit, journalPath, most, tell }: F
       ExitCode.undecided,
       'the run without faults, which identifies the code for the workers, did not end; use --timeout to allow more time, or search without --fleet',
     );
-  const broker = await openBroker(address, tell);
+  const broker = await openBroker(address, notify);
   const way = one.file === undefined ? '' : posix(relative(dirname(one.file), '.'));
   let journal: Journal | undefined;
   return {
@@ -68,17 +68,17 @@ export async function openFleet({ one, code, limit, journalPath, most, tell }: F
       const { source: _, stop: __, ...setting } = whole;
       const search = searchIdFrom(randomBytes(6));
       journal = new Journal(journalPath, JSON.stringify({ code, setting }));
-      if (journal.size > 0) tell(`resuming from ${journalPath}`);
+      if (journal.size > 0) notify(`resuming from ${journalPath}`);
       if (journal.discarded !== undefined)
-        tell(`${journalPath} was written for ${changeSince(journal.discarded, code)}; starting from the beginning`);
+        notify(`${journalPath} was written for ${changeSince(journal.discarded, code)}; starting from the beginning`);
       return new FleetWorkers({
         setting: whole,
         baseline,
-        tasks: new TaskQueue({ broker, seal, search, seed: setting.seed, strategy: setting.strategy, tell }),
+        tasks: new TaskQueue({ broker, seal, search, seed: setting.seed, strategy: setting.strategy, notify }),
         announcer: new Announcer(broker, seal, search, { code, setting, way, limit }),
-        recollection: new ResultCache(journal, seal, tell),
+        resultCache: new ResultCache(journal, seal, notify),
         most,
-        tell,
+        notify,
       });
     },
     forget: () => journal?.remove(),

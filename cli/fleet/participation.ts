@@ -24,7 +24,7 @@ export interface ParticipationOptions {
   readonly worker: string;
   readonly setting: SearchSetting;
   readonly threads: number;
-  readonly tell: (line: string) => void;
+  readonly notify: (line: string) => void;
 }
 
 /** A task is reassigned if its worker does not renew the lock for this many milliseconds. */
@@ -89,13 +89,13 @@ export class Participation {
   }
 
   private async answer(id: string, { sealed }: JobPayload): Promise<string> {
-    const { seal, search, worker, setting, tell } = this.options;
+    const { seal, search, worker, setting, notify } = this.options;
     const task = readTask(seal.open(signatureContext(search, id, 'task'), sealed));
     // The coordinator rejects an empty response and sends the task again.
     if (task === undefined) return '';
     const difference = task.rejected?.[worker];
     if (difference !== undefined) {
-      if (!this.isLeaving) tell(`leaving the search of ${setting.scenario}: ${difference}`);
+      if (!this.isLeaving) notify(`leaving the search of ${setting.scenario}: ${difference}`);
       void this.leave().catch(() => undefined);
       throw new Error(HANDED_BACK);
     }

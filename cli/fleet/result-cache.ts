@@ -23,15 +23,15 @@ function keysOf(task: FleetTask): readonly string[] {
 
 export class ResultCache {
   private readonly seal: Signer;
-  private readonly tell: (line: string) => void;
+  private readonly notify: (line: string) => void;
   private journal: Journal | undefined;
   /** The most recently read result, which often contains the next schedule too. */
   private last: { readonly sealed: string; readonly result: Result | undefined } | undefined;
 
-  constructor(journal: Journal, seal: Signer, tell: (line: string) => void) {
+  constructor(journal: Journal, seal: Signer, notify: (line: string) => void) {
     this.journal = journal;
     this.seal = seal;
-    this.tell = tell;
+    this.notify = notify;
   }
 
   outcomesOf(indices: readonly number[]): Map<number, CachedOutcome> {
@@ -58,7 +58,7 @@ export class ResultCache {
     try {
       this.journal?.keep(keysOf(task), entry);
     } catch (error) {
-      this.tell(`warning: cannot write the journal, so this search cannot be resumed: ${(error as Error).message}`);
+      this.notify(`warning: cannot write the journal, so this search cannot be resumed: ${(error as Error).message}`);
       this.journal = undefined;
     }
   }

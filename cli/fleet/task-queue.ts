@@ -39,7 +39,7 @@ export interface TaskQueueOptions extends Seeding {
   readonly seal: Signer;
   /** The id of the search in the fleet. */
   readonly search: string;
-  readonly tell: (line: string) => void;
+  readonly notify: (line: string) => void;
 }
 
 /** The interval for polling results whose events were lost, in milliseconds. */
@@ -118,14 +118,14 @@ export class TaskQueue {
   private take(id: string, sealed: unknown): void {
     const one = this.open.get(id);
     if (one === undefined) return;
-    const { seal, search, tell } = this.options;
+    const { seal, search, notify } = this.options;
     const place = signatureContext(search, id, 'answer');
     const answer = readResponse(seal.open(place, sealed), one.task, this.options);
     this.open.delete(id);
     if (answer !== undefined) return one.settle({ answer, entry: { place, sealed: sealed as string } });
     const refused = one.refused + 1;
     if (refused >= REFUSALS) return one.fail(new Error(`the fleet returned ${refused} invalid results for one task`));
-    tell('rejected a forged or corrupt result and sent the task again');
+    notify('rejected a forged or corrupt result and sent the task again');
     this.queue.remove(id).catch(() => undefined);
     this.send({ ...one, refused });
   }

@@ -8,15 +8,15 @@ import type { Terminal } from './terminal.ts';
 
 export function printError(error: unknown, terminal: Terminal): ExitCode {
   const { red } = new Chalk({ level: terminal.errColour === true ? 1 : 0 });
-  const tell = (who: string, message: string): void => terminal.err(`${red(who)} ${sanitise(message)}`);
+  const notify = (who: string, message: string): void => terminal.err(`${red(who)} ${sanitise(message)}`);
   if (error instanceof Exit) {
-    tell('orrery:', error.message);
+    notify('orrery:', error.message);
     return error.code;
   }
   if (error instanceof ConfigError || error instanceof SimulationError) {
-    tell('orrery:', messageOf(error));
+    notify('orrery:', messageOf(error));
     return ExitCode.usage;
   }
-  tell('orrery: internal error:', (error as Error).stack ?? String(error));
+  notify('orrery: internal error:', (error as Error).stack ?? String(error));
   return ExitCode.internal;
 }

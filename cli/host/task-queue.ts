@@ -8,15 +8,15 @@
 const AHEAD = 64;
 
 export class TaskQueue {
-  readonly #kins: readonly string[];
+  readonly #groups: readonly string[];
   readonly #waiting: number[];
   /** The threads that have run each group. */
   readonly #threads = new Map<string, Set<number>>();
 
-  /** `kins` holds the group of each task. */
-  constructor(kins: readonly string[]) {
-    this.#kins = kins;
-    this.#waiting = [...kins.keys()];
+  /** `groups` holds the group of each task. */
+  constructor(groups: readonly string[]) {
+    this.#groups = groups;
+    this.#waiting = [...groups.keys()];
   }
 
   /**
@@ -24,13 +24,13 @@ export class TaskQueue {
    * undefined if none is left.
    */
   take(thread: number): number | undefined {
-    const kinOf = (task: number): string => this.#kins[task] as string;
+    const groupOf = (task: number): string => this.#groups[task] as string;
     const place = this.#waiting
       .slice(0, AHEAD)
-      .findIndex((task) => this.#threads.get(kinOf(task))?.has(thread) ?? true);
+      .findIndex((task) => this.#threads.get(groupOf(task))?.has(thread) ?? true);
     const [task] = this.#waiting.splice(Math.max(0, place), 1);
     if (task !== undefined)
-      this.#threads.set(kinOf(task), (this.#threads.get(kinOf(task)) ?? new Set<number>()).add(thread));
+      this.#threads.set(groupOf(task), (this.#threads.get(groupOf(task)) ?? new Set<number>()).add(thread));
     return task;
   }
 

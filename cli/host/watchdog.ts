@@ -152,13 +152,13 @@ export class LostWorker extends Error {
 }
 
 /**
- * Watches for a run that exceeds `patience`, and then calls `giveUp` as soon as it is clear whether the run is slow or
+ * Watches for a run that exceeds `timeout`, and then calls `giveUp` as soon as it is clear whether the run is slow or
  * its code never yields. Nothing times out under a debugger. Returns a function that stops the watchdog and
  * returns the timeout, if there was one.
  */
 export function watch(
   pulse: Heartbeat,
-  patience: TimeoutSource,
+  timeout: TimeoutSource,
   giveUp: (lost: LostWorker) => void,
 ): () => LostWorker | undefined {
   let last = { beats: 0, activity: 0 };
@@ -168,7 +168,7 @@ export function watch(
   // Count ticks instead of reading the clock, so that time during system sleep does not count.
   const timer = setInterval(() => {
     const { beats, activity } = pulse;
-    const limit = patience();
+    const limit = timeout();
     idle = beats === last.beats && !pulse.isPaused ? idle + LOOK_MS : 0;
     blocked = idle > 0 && activity !== 0 && activity === last.activity ? blocked + LOOK_MS : 0;
     last = { beats, activity };

@@ -25,8 +25,8 @@ function fileOf({ scenario: { name } }: LoadedScenario): string {
 
 /** Returns the scenario with the script for its reports. */
 export async function withPageEngine(one: LoadedScenario): Promise<LoadedScenario> {
-  const [equipped = one] = await withPageEngines([one]);
-  return equipped;
+  const [withEngine = one] = await withPageEngines([one]);
+  return withEngine;
 }
 
 /**

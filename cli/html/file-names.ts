@@ -68,6 +68,6 @@ export function nameOfOrders(
     faults: 'own',
     liveness: false,
   };
-  const told = canonicalJson(all) === canonicalJson(usual) ? [kind] : [kind, digest(all)];
-  return `${nameOfSearch(scenario, seed, told, changed)}.orders`;
+  const nameParts = canonicalJson(all) === canonicalJson(usual) ? [kind] : [kind, digest(all)];
+  return `${nameOfSearch(scenario, seed, nameParts, changed)}.orders`;
 }

@@ -175,9 +175,9 @@ function necessityOf({ scenario }: LoadedScenario, result: RunResult): readonly 
     ...(limited === undefined ? {} : { limited }),
     ...(owedFrom === undefined ? {} : { owedFrom }),
   };
-  const judged = { property: verdict.check };
-  const table = necessity(scenario, trial, judged);
-  return verdict.kind === 'slo' ? table : new Timing(scenario, trial, judged).explained(table);
+  const evaluation = { property: verdict.check };
+  const table = necessity(scenario, trial, evaluation);
+  return verdict.kind === 'slo' ? table : new Timing(scenario, trial, evaluation).explained(table);
 }
 
 const REPORTS = { recorded: htmlReport, seed: seedReport, quick: quickReport } as const satisfies Record<

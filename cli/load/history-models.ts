@@ -160,8 +160,8 @@ async function isolationModel(name: (typeof ISOLATION)[number], settings: Settin
       const parts = [...groupBy(history, ({ key }) => key)].map(([key, part]) => ({ ...decide(part), key }));
       const [first] = parts;
       if (first === undefined || parts.length === 1) return first ?? decide(history);
-      const told = parts.find(({ status }) => status === 'violated') ?? parts.find(({ status }) => status !== 'held');
-      if (told !== undefined) return { ...told, message: `key ${told.key}: ${told.message}` };
+      const match = parts.find(({ status }) => status === 'violated') ?? parts.find(({ status }) => status !== 'held');
+      if (match !== undefined) return { ...match, message: `key ${match.key}: ${match.message}` };
       return { status: 'held', steps: 0, message: `${level}: no anomaly in any of ${parts.length} databases` };
     },
   };
@@ -220,10 +220,10 @@ export function inferredModel(format: HistoryFormat, operations: readonly Operat
   const known = MODEL_OF[format];
   const allowed = INFERENCE_RULES.find(({ model }) => model === known)?.all ?? [];
   if (known !== undefined && names.every((f) => allowed.includes(f))) return known;
-  const told = INFERENCE_RULES.find(
+  const match = INFERENCE_RULES.find(
     ({ any, all }) => names.some((f) => any.includes(f)) && names.every((f) => all.includes(f)),
   );
-  const found = told?.model ?? additive(names, operations) ?? known;
+  const found = match?.model ?? additive(names, operations) ?? known;
   if (found !== undefined) return found;
   throw new ConfigError(
     `${file}: --model`,

@@ -63,7 +63,7 @@ export interface ProjectScenarios {
   /** Called when a name is looked up. A file that fails to load does not block the others. */
   readonly load: () => Promise<{ readonly loaded: readonly LoadedScenario[]; readonly failures: readonly Error[] }>;
   /** Reports a shadowed name or a file that failed to load. */
-  readonly tell: (line: string) => void;
+  readonly notify: (line: string) => void;
 }
 
 const ownScenarios = new AsyncLocalStorage<ProjectScenarios | undefined>();
@@ -131,15 +131,15 @@ async function byName(word: string): Promise<readonly LoadedScenario[]> {
   const { loaded, failures } = (await own?.load()) ?? { loaded: [], failures: [] };
   const [mine, theirs] = [loaded, bundled].map((all) => all.filter(({ scenario }) => isNamed(scenario, word)));
   if (mine?.length) {
-    if (theirs?.length) own?.tell(`using the project’s scenario ${word}; pass --bundled for the bundled one`);
+    if (theirs?.length) own?.notify(`using the project’s scenario ${word}; pass --bundled for the bundled one`);
     return mine;
   }
-  const untold = failures.map(({ message }) => message);
+  const unreported = failures.map(({ message }) => message);
   if (theirs?.length) {
-    for (const message of untold) own?.tell(`warning: ${message}`);
+    for (const message of unreported) own?.notify(`warning: ${message}`);
     return theirs;
   }
-  if (untold.length > 0) throw new Exit(ExitCode.usage, untold.join('\n'));
+  if (unreported.length > 0) throw new Exit(ExitCode.usage, unreported.join('\n'));
   if (word.includes('*')) throw new Exit(ExitCode.nothingMatched, `no scenario matches ${word}; see orrery list`);
   const meant = nearest(
     word,

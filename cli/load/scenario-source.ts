@@ -47,47 +47,47 @@ export interface StoredScenario extends ReproSource {
  * @throws ConfigError if the scenario is not found.
  */
 export async function scenarioFrom(
-  sought: StoredScenario,
+  wanted: StoredScenario,
   path: string,
   instead: string | undefined,
   terminal: Terminal,
 ): Promise<LoadedScenario> {
-  if (instead !== undefined) return named(await resolveScenarios([instead]), sought.scenario, '--scenario', instead);
-  if (sought.file === undefined) {
+  if (instead !== undefined) return named(await resolveScenarios([instead]), wanted.scenario, '--scenario', instead);
+  if (wanted.file === undefined) {
     // resolveScenarios would load a path, and a stored file may only select code through `file`.
-    if (parseFileArgument(sought.scenario) !== undefined)
-      throw new ConfigError(`${path}: scenario`, sought.scenario, 'the name of a scenario, not a path');
-    const bundled = await withProjectScenarios(undefined, () => resolveScenarios([sought.scenario]));
-    return named(bundled, sought.scenario, path, path);
+    if (parseFileArgument(wanted.scenario) !== undefined)
+      throw new ConfigError(`${path}: scenario`, wanted.scenario, 'the name of a scenario, not a path');
+    const bundled = await withProjectScenarios(undefined, () => resolveScenarios([wanted.scenario]));
+    return named(bundled, wanted.scenario, path, path);
   }
-  const places = placesOf(sought, path);
+  const places = placesOf(wanted, path);
   let others: string | undefined;
   for (const place of places.filter((candidate) => existsSync(candidate) && statSync(candidate).isFile())) {
     await announce(relative('.', place), path, terminal);
     const loaded = await loadFile(relative('.', place));
-    const one = loaded.find(({ scenario }) => scenario.name === sought.scenario);
+    const one = loaded.find(({ scenario }) => scenario.name === wanted.scenario);
     if (one !== undefined) return one;
     others ??= `${relative('.', place)} defines ${loaded.map(({ scenario }) => scenario.name).join(', ')}`;
   }
-  const bundled = nameIn(sought.file) === sought.scenario ? await bundledFallback(sought.file) : undefined;
+  const bundled = nameIn(wanted.file) === wanted.scenario ? await bundledFallback(wanted.file) : undefined;
   if (bundled !== undefined) return bundled;
   const shown = places.map((place) => posix(relative('.', place))).join(', ');
-  const what = `a file that defines the scenario ${sought.scenario}: ${others ?? `found none at ${shown}`}`;
-  throw new ConfigError(`${path}: file`, sought.file, `${what}; specify it with --scenario`);
+  const what = `a file that defines the scenario ${wanted.scenario}: ${others ?? `found none at ${shown}`}`;
+  throw new ConfigError(`${path}: file`, wanted.file, `${what}; specify it with --scenario`);
 }
 
 /**
  * Prints the file that is about to run. For a YAML design, also prints its custom components, which are its only code.
  */
 async function announce(file: string, storedFile: string, terminal: Terminal): Promise<void> {
-  const tell = (code: string, source: string): void => {
+  const notify = (code: string, source: string): void => {
     const line = printable(`running ${code} (named in ${source})`);
     if (isNewNotice(line)) terminal.err(line);
   };
-  tell(file, storedFile);
+  notify(file, storedFile);
   if (!isYamlFile(file)) return;
   const { uses } = await readDesign(file);
-  for (const used of Object.values(uses)) tell(relative('.', resolve(dirname(file), used)), file);
+  for (const used of Object.values(uses)) notify(relative('.', resolve(dirname(file), used)), file);
 }
 
 function named(loaded: readonly LoadedScenario[], name: string, field: string, value: string): LoadedScenario {

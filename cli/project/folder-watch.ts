@@ -12,7 +12,7 @@ export class FolderWatch {
   readonly #awake = setInterval(() => undefined, 2 ** 30);
   #changed = false;
   #timer: NodeJS.Timeout | undefined;
-  #tell: () => void = () => undefined;
+  #notify: () => void = () => undefined;
 
   /**
    * Watches exactly these folders, not recursively. Watching files would fail, because editors save by replacing the
@@ -40,7 +40,7 @@ export class FolderWatch {
 
   /** Resolves once something has changed since the previous call and the changes have settled. */
   async next(): Promise<void> {
-    if (!this.#changed) await new Promise<void>((tell) => (this.#tell = tell));
+    if (!this.#changed) await new Promise<void>((notify) => (this.#notify = notify));
     this.#changed = false;
   }
 
@@ -54,7 +54,7 @@ export class FolderWatch {
     clearTimeout(this.#timer);
     this.#timer = setTimeout(() => {
       this.#changed = true;
-      this.#tell();
+      this.#notify();
     }, SETTLING_MS);
   }
 

@@ -16,5 +16,5 @@ export function inProject<T>({ configuration, terminal }: Context, work: () => T
     const project = projectAt(process.cwd(), configuration);
     return project === undefined ? { loaded: [], failures: [] } : loadProject(project);
   };
-  return withProjectScenarios({ load: () => (loading ??= load()), tell: terminal.err }, work);
+  return withProjectScenarios({ load: () => (loading ??= load()), notify: terminal.err }, work);
 }

@@ -37,7 +37,7 @@ export class ScenarioCache {
     let fresh = await this.#read(path, known);
     // Retry rather than report errors in a half-written file. A file that keeps changing is eventually used as it is.
     for (let tries = 1; tries < MOST_TRIES && [...fresh.digests.values()].includes(UNSURE); tries++) {
-      await new Promise((rested) => setTimeout(rested, 2 * SLACK_MS));
+      await new Promise((done) => setTimeout(done, 2 * SLACK_MS));
       fresh = await this.#read(path, known);
     }
     this.#known.set(file, fresh);

@@ -98,7 +98,7 @@ class WatchedFiles {
   readonly #folders = new FolderWatch();
   #before: ReadonlySet<LoadedScenario> = new Set();
   #paths: ReadonlySet<string> | undefined;
-  #told: ReadonlySet<string> = new Set();
+  #reported: ReadonlySet<string> = new Set();
 
   constructor(source: Project | readonly Target[]) {
     this.#source = source;
@@ -130,14 +130,18 @@ class WatchedFiles {
     }
     this.#folders.follow(folders);
     const touched = [...all].filter((one) => !this.#before.has(one));
-    const untold = failures.filter(({ message }) => !this.#told.has(message));
+    const unreported = failures.filter(({ message }) => !this.#reported.has(message));
     this.#before = all;
-    this.#told = new Set(failures.map(({ message }) => message));
-    return { touched, failures: untold, why: [...this.#comings(present), ...listed('changed', changed)].join(' · ') };
+    this.#reported = new Set(failures.map(({ message }) => message));
+    return {
+      touched,
+      failures: unreported,
+      why: [...this.#additionsAndRemovals(present), ...listed('changed', changed)].join(' · '),
+    };
   }
 
   /** Describes the files that were added or removed since the last check. */
-  #comings(targets: readonly Target[]): readonly string[] {
+  #additionsAndRemovals(targets: readonly Target[]): readonly string[] {
     const [before, now] = [this.#paths, new Set(targets.map(({ path }) => path))];
     this.#paths = now;
     if (before === undefined) return [];
@@ -154,11 +158,11 @@ const listed = (what: string, paths: Iterable<string>): readonly string[] => {
 
 /** Handles Ctrl-C between runs. */
 class Interruption {
-  #tell: () => void = () => undefined;
-  readonly #asked = new Promise<boolean>((tell) => (this.#tell = () => tell(true)));
+  #notify: () => void = () => undefined;
+  readonly #asked = new Promise<boolean>((notify) => (this.#notify = () => notify(true)));
 
   constructor() {
-    process.on('SIGINT', this.#tell);
+    process.on('SIGINT', this.#notify);
   }
 
   /** Resolves to true if Ctrl-C arrives before `other` resolves. */
@@ -175,11 +179,11 @@ class Interruption {
     try {
       return await work();
     } finally {
-      process.on('SIGINT', this.#tell);
+      process.on('SIGINT', this.#notify);
     }
   }
 
   close(): void {
-    process.off('SIGINT', this.#tell);
+    process.off('SIGINT', this.#notify);
   }
 }

@@ -28,8 +28,8 @@ export function prefetchReportScripts(loaded: readonly LoadedScenario[]): (i: nu
   };
   const [first, others] = [make(loaded.slice(0, FIRST)), make(loaded.slice(FIRST))];
   return async (i) => {
-    const equipped = await first();
+    const withEngine = await first();
     const later = loaded.length > FIRST ? others() : undefined;
-    return (i < FIRST ? equipped[i] : (await later)?.[i - FIRST]) as LoadedScenario;
+    return (i < FIRST ? withEngine[i] : (await later)?.[i - FIRST]) as LoadedScenario;
   };
 }

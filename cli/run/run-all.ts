@@ -13,7 +13,7 @@ const WITH_PAGE = 200;
 /** From this many scenarios on, fully reoptimising the code for each one costs more time than it saves. */
 const MANY = 20;
 /** A timeout that no bundled scenario reaches unless its parameters or faults are changed, in milliseconds. */
-const AMPLE = 600_000;
+const LONG_TIMEOUT_MS = 600_000;
 
 export interface Jobs {
   /** The maximum number of threads. */
@@ -45,7 +45,7 @@ export async function* runAll(
   };
   // Only runs that are known to end need no watchdog, and so no thread.
   const isChanged = plan.faults !== undefined || Object.keys(plan.params).length > 0;
-  const isSafe = !isChanged && plan.limit >= AMPLE && loaded.every(({ bundle }) => bundle === undefined);
+  const isSafe = !isChanged && plan.limit >= LONG_TIMEOUT_MS && loaded.every(({ bundle }) => bundle === undefined);
   const staysHere = (): boolean => isSafe && (most === 1 || loaded.length - done === 1 || !threadsPay());
   while (done < loaded.length && (staysHere() || isDebugged())) {
     const entry = await runForEntry(await ready(done++), plan, write);
@@ -62,7 +62,7 @@ export async function* runAll(
   try {
     for await (const deliver of resultsInOrder({
       count: most,
-      kins: loaded.slice(first).map(kinOf),
+      groups: loaded.slice(first).map(groupOf),
       plan,
       scenarioAt,
     })) {
@@ -74,4 +74,4 @@ export async function* runAll(
   }
 }
 
-const kinOf = ({ file, scenario }: LoadedScenario): string => file ?? mainModels(scenario.name) ?? scenario.name;
+const groupOf = ({ file, scenario }: LoadedScenario): string => file ?? mainModels(scenario.name) ?? scenario.name;

@@ -50,18 +50,18 @@ export async function execute<J extends Job>(job: J, one: LoadedScenario, plan: 
 export interface Threads {
   readonly count: number;
   /** The affinity group of each scenario. Those in one group run mostly the same code. */
-  readonly kins: readonly string[];
+  readonly groups: readonly string[];
   readonly plan: PlanOf<'run'>;
   /** Prepares a scenario when a thread takes it. */
   readonly scenarioAt: (i: number) => Promise<{ readonly one: LoadedScenario; readonly nth: number }>;
 }
 
 /** Yields the results in scenario order, each as soon as it and all earlier ones are ready. */
-export async function* resultsInOrder({ count, kins, plan, scenarioAt }: Threads): AsyncGenerator<Delivery<'run'>> {
+export async function* resultsInOrder({ count, groups, plan, scenarioAt }: Threads): AsyncGenerator<Delivery<'run'>> {
   const settle = new Map<number, (result: Delivery<'run'>) => void>();
-  const results = kins.map((_, i) => new Promise<Delivery<'run'>>((resolve) => void settle.set(i, resolve)));
-  const queue = new TaskQueue(kins);
-  const lanes = kins.slice(0, count).map(() => new Lane());
+  const results = groups.map((_, i) => new Promise<Delivery<'run'>>((resolve) => void settle.set(i, resolve)));
+  const queue = new TaskQueue(groups);
+  const lanes = groups.slice(0, count).map(() => new Lane());
   const work = async (lane: Lane, index: number): Promise<void> => {
     for (let i = queue.take(index); i !== undefined; i = queue.take(index)) {
       const result = await scenarioAt(i).then(

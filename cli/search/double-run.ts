@@ -11,16 +11,16 @@ export interface Repeated {
   readonly reached?: readonly string[];
 }
 
-export function compareRecordings(worn: Recording, anew: Recording): Repeated {
-  const divergence = compare(worn, anew);
-  const digest = 'result' in anew ? anew.result.digest : '';
-  const reached = 'reached' in anew && anew.reached.length > 0 ? { reached: anew.reached } : {};
+export function compareRecordings(reused: Recording, fresh: Recording): Repeated {
+  const divergence = compare(reused, fresh);
+  const digest = 'result' in fresh ? fresh.result.digest : '';
+  const reached = 'reached' in fresh && fresh.reached.length > 0 ? { reached: fresh.reached } : {};
   return { ...(divergence === undefined ? {} : { divergence }), digest, ...reached };
 }
 
-function compare(worn: Recording, anew: Recording): Divergence | undefined {
-  if ('result' in worn && 'result' in anew) return firstDivergence(worn.result, anew.result);
-  const [first, second] = [errorOf(worn), errorOf(anew)];
+function compare(reused: Recording, fresh: Recording): Divergence | undefined {
+  if ('result' in reused && 'result' in fresh) return firstDivergence(reused.result, fresh.result);
+  const [first, second] = [errorOf(reused), errorOf(fresh)];
   return first === second ? undefined : { kind: 'outcome', part: 'error', first, second };
 }
 

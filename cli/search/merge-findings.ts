@@ -27,7 +27,7 @@ export async function mergeFindings(
   { wasEnded, lookInto }: MergeFindingsOptions,
 ): Promise<MergedFindings | undefined> {
   const findings = new Findings({ nodes: [], minimised: record.minimiseRuns > 0 });
-  if (wasEnded) findings.hurry();
+  if (wasEnded) findings.expedite();
   for (const failed of failuresIn(record)) findings.addFailed(failed);
   const known = new Map(record.examined.map((examined) => [keyOf(examined), examined]));
   for (;;) {

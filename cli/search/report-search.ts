@@ -37,8 +37,8 @@ export async function deliverSearch(
     // Save the findings first, because bundling the report script takes a while.
     files.write(file);
     const hasPages = one !== undefined && file.findings.length > 0;
-    const equipped = hasPages ? await withPageEngine(one) : one;
-    entry = await inOwnTurn(() => publish(file, files, equipped, pages));
+    const withEngine = hasPages ? await withPageEngine(one) : one;
+    entry = await inOwnTurn(() => publish(file, files, withEngine, pages));
   } catch (error) {
     printSearch(unpublished(file, one), file, reporters, terminal);
     throw error;
@@ -52,8 +52,8 @@ export async function deliverSearch(
 function printSearch(entry: SearchEntry, file: SearchFile, reporters: readonly Reporter[], terminal: Terminal): void {
   for (const { name, path } of reporters) {
     if (name !== 'list' && name !== 'json' && name !== 'junit') continue;
-    const isAside = name === 'list' && documentOnStdout(reporters);
-    const paint = paintFor(path === undefined && (isAside ? terminal.errColour : terminal.colour));
+    const usesStderr = name === 'list' && documentOnStdout(reporters);
+    const paint = paintFor(path === undefined && (usesStderr ? terminal.errColour : terminal.colour));
     const text =
       name === 'list'
         ? searchText(entry, { paint })
@@ -61,7 +61,7 @@ function printSearch(entry: SearchEntry, file: SearchFile, reporters: readonly R
           ? JSON.stringify(file, null, 2)
           : searchJunit(entry);
     if (path !== undefined) writeAtomically(path, `${text}\n`);
-    else if (isAside) terminal.err(text);
+    else if (usesStderr) terminal.err(text);
     else terminal.out(text);
   }
 }

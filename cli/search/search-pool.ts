@@ -48,38 +48,38 @@ export class SearchPool implements Workers {
     });
   }
 
-  schedules(indices: readonly number[], again = false, patience: TimeoutSource = () => Infinity): Promise<Schedules> {
-    return this.ask({ kind: 'schedules', indices, again }, patience);
+  schedules(indices: readonly number[], again = false, timeout: TimeoutSource = () => Infinity): Promise<Schedules> {
+    return this.ask({ kind: 'schedules', indices, again }, timeout);
   }
 
-  investigate(inquiry: InvestigationRequest, patience: TimeoutSource): Promise<Investigation> {
-    return this.ask({ kind: 'investigate', ...inquiry }, patience);
+  investigate(inquiry: InvestigationRequest, timeout: TimeoutSource): Promise<Investigation> {
+    return this.ask({ kind: 'investigate', ...inquiry }, timeout);
   }
 
   /**
    * Runs the scenario without faults, to learn what it uses.
    * @throws LostWorker if the worker dies or hangs.
    */
-  baseline(patience: TimeoutSource): Promise<Observed> {
-    return this.ask({ kind: 'baseline' }, patience);
+  baseline(timeout: TimeoutSource): Promise<Observed> {
+    return this.ask({ kind: 'baseline' }, timeout);
   }
 
   async repeat(index: number): Promise<Repeated> {
-    const worn = await this.ask<Recording>({ kind: 'record', index });
+    const reused = await this.ask<Recording>({ kind: 'record', index });
     // A pilot run would change the state of the fresh worker, and could hide a difference.
-    const again = await this.ask<Recording>({ kind: 'record', index, schedule: worn.schedule }, undefined, true);
-    return compareRecordings(worn, again);
+    const again = await this.ask<Recording>({ kind: 'record', index, schedule: reused.schedule }, undefined, true);
+    return compareRecordings(reused, again);
   }
 
   /** Does nothing, because the threads read the stop flag themselves. */
-  heedStop(): void {}
+  propagateStop(): void {}
 
   /**
    * Runs an order search.
    * @throws LostWorker if the worker dies or hangs.
    */
-  orders(inquiry: OrderRequest, patience: TimeoutSource): Promise<OrderResult> {
-    return this.ask({ kind: 'orders', ...inquiry }, patience);
+  orders(inquiry: OrderRequest, timeout: TimeoutSource): Promise<OrderResult> {
+    return this.ask({ kind: 'orders', ...inquiry }, timeout);
   }
 
   async end(): Promise<void> {
@@ -97,7 +97,7 @@ export class SearchPool implements Workers {
   /** Runs a task at the next free place. With `isFresh`, it gets a thread of its own, so that no state carries over. */
   private async ask<T extends object>(
     task: SearchTask,
-    patience: TimeoutSource = () => Infinity,
+    timeout: TimeoutSource = () => Infinity,
     isFresh = false,
   ): Promise<T> {
     let kept =
@@ -107,7 +107,7 @@ export class SearchPool implements Workers {
     let thread: WatchedThread | undefined;
     try {
       thread = isFresh ? this.start() : (kept ??= this.start());
-      const answer = await thread.run<T | WorkerError>([this.setting, task], patience, this.setting.base);
+      const answer = await thread.run<T | WorkerError>([this.setting, task], timeout, this.setting.base);
       if ('refused' in answer) throw new Exit(ExitCode.usage, answer.refused);
       return answer;
     } finally {

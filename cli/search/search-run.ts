@@ -70,11 +70,11 @@ export class SearchRun implements Interruptible {
   /** The keys of the failures under investigation, each made of an index and a check name. */
   private readonly underInvestigation = new Set<string>();
   /** Resolves `untilInterrupted`. */
-  private tellInterrupted: () => void = () => undefined;
+  private notifyInterrupted: () => void = () => undefined;
   /** The first error. */
   private broken: { readonly error: unknown } | undefined;
   /** Whether investigations have stopped, which happens after a second error. */
-  private helpless = false;
+  private investigationsStopped = false;
   /** Whether a run that still made progress has exceeded the shortened timeout. */
   private needsFullTimeout = false;
   private batches = 0;
@@ -91,7 +91,7 @@ export class SearchRun implements Interruptible {
   private ended: Promise<void> | undefined;
   /** Resolves when the search is interrupted. */
   readonly untilInterrupted = new Promise<undefined>((done) => {
-    this.tellInterrupted = () => done(undefined);
+    this.notifyInterrupted = () => done(undefined);
   });
 
   /** @throws ConfigError if the parameters or other settings are invalid for the scenario. */
@@ -164,7 +164,7 @@ export class SearchRun implements Interruptible {
     const keeping = setInterval(() => this.observer.keep(), KEEP_MS);
     try {
       for (;;) {
-        this.handOut();
+        this.dispatch();
         if (this.busy.size === 0) break;
         await Promise.race(this.busy);
       }
@@ -178,7 +178,7 @@ export class SearchRun implements Interruptible {
   interrupt(): void {
     this.interrupted = true;
     this.windDown(Stop.everything);
-    this.tellInterrupted();
+    this.notifyInterrupted();
   }
 
   /** The workers that ran this search's schedules. */
@@ -199,13 +199,13 @@ export class SearchRun implements Interruptible {
   private stop(stop: number): void {
     this.closed = true;
     Atomics.store(this.stopFlag, 0, Math.max(stop, Atomics.load(this.stopFlag, 0)));
-    this.pool.heedStop();
+    this.pool.propagateStop();
   }
 
   /** Stops dispatching, and limits investigations to the minimum. */
   private windDown(stop: number): void {
     this.stop(stop);
-    this.findings.hurry();
+    this.findings.expedite();
   }
 
   /** Aborts the search on the first error, because an error in the user's code would recur. */
@@ -214,9 +214,9 @@ export class SearchRun implements Interruptible {
     this.windDown(Stop.everything);
   }
 
-  private handOut(): void {
+  private dispatch(): void {
     const { size } = this.pool;
-    const wanted = this.helpless ? [] : this.findings.wanted(size, this.closed || this.left() <= 0);
+    const wanted = this.investigationsStopped ? [] : this.findings.wanted(size, this.closed || this.left() <= 0);
     for (const one of wanted) {
       const key = `${one.index} ${one.property}`;
       if (this.underInvestigation.has(key)) continue;
@@ -252,7 +252,7 @@ export class SearchRun implements Interruptible {
     if (outcomes.length < size && !this.closed && this.plan.strategy === 'systematic')
       this.closed = this.isExhausted = true;
     for (const [i, outcome] of outcomes.entries()) this.arrived.set(first + i, outcome);
-    this.takeIn();
+    this.processResults();
   }
 
   /**
@@ -310,7 +310,7 @@ export class SearchRun implements Interruptible {
   }
 
   /** Processes the results that have arrived, in schedule order. */
-  private takeIn(): void {
+  private processResults(): void {
     while (!this.complete) {
       const position = this.digests.length;
       const outcome = this.arrived.get(position);
@@ -343,8 +343,8 @@ export class SearchRun implements Interruptible {
   }
 
   private async investigate(wanted: Wanted, schedule: ScheduleJson | undefined, isLast = false): Promise<void> {
-    const inHaste = isLast || this.isAborted;
-    const { minimiseRuns, futures } = inHaste ? { minimiseRuns: 0, futures: 0 } : this.plan;
+    const isUrgent = isLast || this.isAborted;
+    const { minimiseRuns, futures } = isUrgent ? { minimiseRuns: 0, futures: 0 } : this.plan;
     try {
       const {
         uses: _,
@@ -354,16 +354,16 @@ export class SearchRun implements Interruptible {
         minimiseRuns === 0 ? this.plan.limit : this.timeout,
       );
       if (answer.begun)
-        this.findings.answer(wanted, inHaste && this.plan.minimiseRuns > 0 ? notMinimised(answer) : answer);
+        this.findings.answer(wanted, isUrgent && this.plan.minimiseRuns > 0 ? notMinimised(answer) : answer);
       this.keepFindings();
     } catch (error) {
       if (error instanceof LostWorker) {
-        if (!inHaste) return this.investigate(wanted, schedule, true);
+        if (!isUrgent) return this.investigate(wanted, schedule, true);
         const finding = unshrunkFinding(this.mixed.spaceAt(wanted.index), wanted, { message: error.message, schedule });
         this.findings.answer(wanted, { finding, runs: 0 });
         return this.keepFindings();
       }
-      this.helpless ||= this.broken !== undefined;
+      this.investigationsStopped ||= this.broken !== undefined;
       throw error;
     }
   }

@@ -19,18 +19,18 @@ export interface Workers {
   readonly portion: BatchSize;
   /**
    * Runs these schedules. It runs fewer once the search is stopping, unless `again` is set.
-   * @throws LostWorker if the worker dies, or starts no run within `patience`.
+   * @throws LostWorker if the worker dies, or starts no run within `timeout`.
    */
-  schedules(indices: readonly number[], again: boolean, patience: TimeoutSource): Promise<Schedules>;
+  schedules(indices: readonly number[], again: boolean, timeout: TimeoutSource): Promise<Schedules>;
   /**
    * Reproduces and shrinks a failure.
    * @throws LostWorker if the worker dies or hangs.
    */
-  investigate(inquiry: InvestigationRequest, patience: TimeoutSource): Promise<Investigation>;
+  investigate(inquiry: InvestigationRequest, timeout: TimeoutSource): Promise<Investigation>;
   /** Runs a schedule twice: in a used worker and in a fresh one. */
   repeat(index: number): Promise<Repeated>;
   /** Called whenever the stop flag changes. */
-  heedStop(): void;
+  propagateStop(): void;
   /** Terminates the workers, even if they are busy. */
   end(): Promise<void>;
 }

@@ -22,8 +22,8 @@ import {
   REQUEST,
   watchRequests,
   type DeliveryOptions,
-  type OwedRequests,
-} from './owed-requests.ts';
+  type RequiredRequests,
+} from './required-requests.ts';
 import { requestIdOf } from './request-scope.ts';
 
 /** The options of `exactlyOnceEffects`. */
@@ -134,7 +134,7 @@ function queueVerdict(
   view: RunView,
   { name, queue, backlog = [] }: NoMessageLostOptions,
   held: Required<QueueContents>,
-  { requests, keysOf }: OwedRequests,
+  { requests, keysOf }: RequiredRequests,
 ): Verdict {
   const [finished, queued, dead] = [keysOf(held.finished), keysOf(held.queued), keysOf(held.dead)];
   const arrived = new Set([...finished, ...queued, ...dead]);

@@ -84,8 +84,8 @@ function compare(
   const isKept = (write: StoreWrite): boolean => !missingAt.has(write);
   // A database skips a request whose idempotency key a transaction has recorded.
   const recorded = new Set(committed.filter(isKept).map(({ key }) => key));
-  const missing = [...plain].flatMap(([id, namesakes]) =>
-    namesakes.some(isKept) || recorded.has(IDEMPOTENCY_ROW + id) ? [] : namesakes,
+  const missing = [...plain].flatMap(([id, sameName]) =>
+    sameName.some(isKept) || recorded.has(IDEMPOTENCY_ROW + id) ? [] : sameName,
   );
   return {
     writes,

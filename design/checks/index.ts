@@ -14,7 +14,7 @@ export { durableWrites, type DurableWritesOptions } from './durable-writes.ts';
 export { freshReads, type FreshReadsOptions, type ReadSource } from './fresh-reads.ts';
 export type { Handover } from './handovers.ts';
 export { metricSlo } from './metric-slo.ts';
-export type { DeliveryOptions } from './owed-requests.ts';
+export type { DeliveryOptions } from './required-requests.ts';
 export type { RequestRoute } from './read-histories.ts';
 export { queueDelay, requestQueueDelay, type QueueDelayOptions, type RequestQueueDelayOptions } from './queue-delay.ts';
 export { replicationLag, type ReplicationLagOptions } from './replication-lag.ts';

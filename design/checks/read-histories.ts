@@ -58,9 +58,9 @@ export const readsIn = (calls: readonly ReceivedCall[]): readonly Access[] =>
   });
 
 export const writesIn = (calls: readonly ReceivedCall[]): readonly Access[] =>
-  [...plainWrites(calls).values()].flatMap((namesakes) =>
-    namesakes.map(({ id, caller, key, value, sentAt, acknowledgedAt }): Access => {
-      const to = namesakes.length === 1 ? acknowledgedAt : Infinity;
+  [...plainWrites(calls).values()].flatMap((sameName) =>
+    sameName.map(({ id, caller, key, value, sentAt, acknowledgedAt }): Access => {
+      const to = sameName.length === 1 ? acknowledgedAt : Infinity;
       return { f: 'write', id, caller, key, value, from: sentAt, to };
     }),
   );

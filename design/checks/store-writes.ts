@@ -31,10 +31,10 @@ export function plainWrites(calls: readonly ReceivedCall[]): ReadonlyMap<string,
     const { caller, sentAt, repliedAt, acknowledgedAt } = call;
     const id = operation || `${caller} ${i}`;
     const node = (call.response as ComponentResponse | undefined)?.by ?? call.node;
-    const namesakes = writes.get(id) ?? [];
-    const earlier = namesakes.find((one) => one.key === key && one.value === value);
+    const sameName = writes.get(id) ?? [];
+    const earlier = sameName.find((one) => one.key === key && one.value === value);
     if (earlier === undefined)
-      writes.set(id, [...namesakes, { id, key, value, caller, sentAt, repliedAt, acknowledgedAt, node }]);
+      writes.set(id, [...sameName, { id, key, value, caller, sentAt, repliedAt, acknowledgedAt, node }]);
     else if (acknowledgedAt < earlier.acknowledgedAt) Object.assign(earlier, { repliedAt, acknowledgedAt, node });
   }
   return writes;

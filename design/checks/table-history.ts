@@ -13,7 +13,7 @@ interface Snapshot {
 }
 
 /** A time at which a key had a value, and the latest time at which that value can have been written. */
-interface Sighting {
+interface Observation {
   readonly at: Micros;
   readonly writtenBy: Micros;
 }
@@ -41,27 +41,27 @@ export class TableHistory {
     const earlier = [...this.snapshots];
     const last = earlier.pop();
     if (last === undefined) return missing;
-    const sighting = sightingsAmong(writes);
+    const observation = observationsAmong(writes);
     const keys = new Set(writes.map(({ key }) => key));
     // Going back in time, this holds the oldest value that each key has had since.
-    const oldest = new Map([...keys].map((key) => [key, sighting(key, last)]));
+    const oldest = new Map([...keys].map((key) => [key, observation(key, last)]));
     for (const write of writes.toSorted((a, b) => b.repliedAt - a.repliedAt)) {
       if (write.repliedAt > last.at && write.repliedAt < Infinity) continue;
       while ((earlier.at(-1)?.at ?? -1) > write.repliedAt) {
         const snapshot = earlier.pop() as Snapshot;
         for (const key of snapshot.rows.keys()) {
-          const seen = sighting(key, snapshot);
+          const seen = observation(key, snapshot);
           if (seen.writtenBy < (oldest.get(key)?.writtenBy ?? -1)) oldest.set(key, seen);
         }
       }
-      const { at, writtenBy } = oldest.get(write.key) as Sighting;
+      const { at, writtenBy } = oldest.get(write.key) as Observation;
       if (writtenBy < write.sentAt) missing.set(write, at);
     }
     return missing;
   }
 }
 
-function sightingsAmong(writes: readonly StoreWrite[]): (key: string, snapshot: Snapshot) => Sighting {
+function observationsAmong(writes: readonly StoreWrite[]): (key: string, snapshot: Snapshot) => Observation {
   const byRow = new Map<string, StoreWrite[]>();
   for (const write of writes) {
     const row = rowText(write.key, write.value);

@@ -132,7 +132,7 @@ export function withoutIgnoredOptions(call: CallDesign, caller: ComponentType): 
 }
 
 /** Returns whether a request can succeed although this call fails. */
-export const isDispensable = (call: CallDesign): boolean => valueOf(call, OPTIONAL) || valueOf(call, ASYNC);
+export const isOptionalCall = (call: CallDesign): boolean => valueOf(call, OPTIONAL) || valueOf(call, ASYNC);
 
 /** Returns the call of a component that makes exactly one. */
 export const onlyCall = ({ calls }: Component): CallDesign => calls[0] as CallDesign;

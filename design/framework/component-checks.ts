@@ -6,7 +6,7 @@ import { exactlyOnceEffects, type ExactlyOnceEffectsOptions } from '../checks/de
 import { durableWrites, type DurableWritesOptions } from '../checks/durable-writes.ts';
 import { freshReads, type ReadSource } from '../checks/fresh-reads.ts';
 import type { Handover } from '../checks/handovers.ts';
-import type { DeliveryOptions } from '../checks/owed-requests.ts';
+import type { DeliveryOptions } from '../checks/required-requests.ts';
 import type { RequestRoute } from '../checks/read-histories.ts';
 import { replicatedLog } from '../checks/state-readers.ts';
 import { isSet, valueOf, type Field } from '../core/field.ts';
@@ -188,10 +188,10 @@ function copiedSources(subject: Subject): readonly CopiedSource[] {
       .filter((one) => String(one.reads) !== String(reads));
     return { nodes: nodesOfSubject({ ...subject, component }), reads, ...nonEmpty({ endpoints }) };
   };
-  const keepers = listedComponents(subject, ({ type }) => type.cacheTtl !== undefined);
+  const caches = listedComponents(subject, ({ type }) => type.cacheTtl !== undefined);
   return [
     ...listedComponents(subject, ({ name }) => cached.has(name)).map(sourceOf),
-    ...keepers.map((one): CopiedSource => ({ ...sourceOf(one), keepsCopies: true })),
+    ...caches.map((one): CopiedSource => ({ ...sourceOf(one), keepsCopies: true })),
   ].filter(({ reads, endpoints }) => reads.length > 0 || endpoints !== undefined);
 }
 

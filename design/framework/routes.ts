@@ -5,7 +5,7 @@
 import type { CallDesign } from '../core/design.ts';
 import { valueOf } from '../core/field.ts';
 import { CALL_ENDPOINT, SHARE } from './call-fields.ts';
-import { CALL_FOR, isDispensable } from './calls.ts';
+import { CALL_FOR, isOptionalCall } from './calls.ts';
 import type { Component, ComponentType } from './component-type.ts';
 import { fallbackCallee, isStandby } from './resolved-calls.ts';
 import { componentName } from './site.ts';
@@ -150,13 +150,13 @@ export class Routes {
     return this.callsOf([component, ''], 'writes').filter(
       (call) =>
         FILTERS['no choices'](call, component) &&
-        !isDispensable(call) &&
+        !isOptionalCall(call) &&
         this.fallbacksOf(call, component).length === 0,
     );
   }
 
   private awaitedReadsOf(hop: Hop): readonly CallDesign[] {
-    return this.callsOf(hop, 'reads').filter((call) => !isStandby(call) && !isDispensable(call));
+    return this.callsOf(hop, 'reads').filter((call) => !isStandby(call) && !isOptionalCall(call));
   }
 
   /** Returns the callees of `calls` and of their fallbacks, last first. */

@@ -4,7 +4,7 @@ import { allRequests, durationOf, type Recording, type Request } from '../traces
 import { learnClients } from './clients.ts';
 import { topologyOf } from './components.ts';
 import type { LearnedComponent, LearnedDesign } from './design.ts';
-import { doubtsOf } from './doubts.ts';
+import { modelWarnings } from './warnings.ts';
 import { layoutOf } from './layout.ts';
 import { loadOf } from './load.ts';
 import { routingOf } from './routing.ts';
@@ -60,7 +60,7 @@ export function learnModel(recording: Recording, limits: Limits, onStep?: (step:
     ...learnClients(topology, load, context),
     notes: [
       ...(percent < 100 ? [`The recording has ${percent}% of the traces, so its rates are scaled up.`] : []),
-      ...doubtsOf(named, components.toReversed(), sampling),
+      ...modelWarnings(named, components.toReversed(), sampling),
       ...routing.notes,
       ...load.notes,
       ...recording.notes,

@@ -229,8 +229,9 @@ class CardTill {
         yield* this.write(ctx, ...entries, { kind: 'over', order, paid: true });
         return;
       }
-      const goesOn = this.onSilence === 'same-payment' || (this.onSilence === 'new-payment' && attempt < MOST_PAYMENTS);
-      if (end === 'refused' || !goesOn) {
+      const continues =
+        this.onSilence === 'same-payment' || (this.onSilence === 'new-payment' && attempt < MOST_PAYMENTS);
+      if (end === 'refused' || !continues) {
         yield* this.write(ctx, { kind: 'over', order, paid: false });
         return;
       }

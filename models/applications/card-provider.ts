@@ -140,7 +140,7 @@ export interface CardProviderState {
   broken: boolean;
 }
 
-type Deed =
+type PaymentChange =
   | { readonly kind: 'authorise'; readonly payment: string; readonly amount: number; readonly expiresAt: Micros }
   | ({ readonly kind: 'capture' | 'refund' } & AmountRequest)
   | { readonly kind: 'void' | 'dispute'; readonly payment: string }
@@ -158,20 +158,20 @@ const DAY: Micros = s(86_400);
  */
 export function cardProvider(given: CardProviderOptions = {}): Actor<CardProviderState, CardProtocol> {
   const options = checkOptions(given, OPTIONS, 'cardProvider');
-  const desk = new CardDesk(options);
+  const behaviour = new CardProviderBehaviour(options);
   return defineActor<CardProviderState, CardProtocol>({
     role: 'provider',
     init: JOURNAL.initial,
     recover: JOURNAL.recover,
     start(_state, ctx) {
-      if (options.merchant !== undefined) ctx.spawn(desk.settles(options.merchant, ctx));
+      if (options.merchant !== undefined) ctx.spawn(behaviour.settles(options.merchant, ctx));
     },
     flows: {
-      authorise: (request, ctx) => desk.authorise(request, ctx),
-      capture: (request, ctx) => desk.move('capture', request, ctx),
-      refund: (request, ctx) => desk.move('refund', request, ctx),
-      void: (request, ctx) => desk.giveBack(request, ctx),
-      dispute: (request, ctx) => desk.dispute(request, ctx),
+      authorise: (request, ctx) => behaviour.authorise(request, ctx),
+      capture: (request, ctx) => behaviour.move('capture', request, ctx),
+      refund: (request, ctx) => behaviour.move('refund', request, ctx),
+      void: (request, ctx) => behaviour.giveBack(request, ctx),
+      dispute: (request, ctx) => behaviour.dispute(request, ctx),
     },
   });
 }
@@ -186,29 +186,29 @@ const emptyProvider = (): CardProviderState => ({
   broken: false,
 });
 
-function take(state: CardProviderState, deed: Deed): void {
+function take(state: CardProviderState, change: PaymentChange): void {
   state.logged++;
   const { payments, lines } = state;
-  switch (deed.kind) {
+  switch (change.kind) {
     case 'authorise': {
-      const { payment, amount: authorised, expiresAt } = deed;
+      const { payment, amount: authorised, expiresAt } = change;
       payments.set(payment, { authorised, captured: 0, refunded: 0, expiresAt, voided: false });
       break;
     }
     case 'capture':
     case 'refund': {
-      const { kind, payment, id, amount } = deed;
+      const { kind, payment, id, amount } = change;
       held(state, payment)[kind === 'capture' ? 'captured' : 'refunded'] += amount;
       state.done.add(id);
       lines.push({ kind, payment, amount: kind === 'capture' ? amount : -amount });
       break;
     }
     case 'void':
-      held(state, deed.payment).voided = true;
+      held(state, change.payment).voided = true;
       break;
     case 'dispute': {
-      const disputed = held(state, deed.payment);
-      lines.push({ kind: 'dispute', payment: deed.payment, amount: disputed.refunded - disputed.captured });
+      const disputed = held(state, change.payment);
+      lines.push({ kind: 'dispute', payment: change.payment, amount: disputed.refunded - disputed.captured });
       disputed.refunded = disputed.captured;
       break;
     }
@@ -217,14 +217,14 @@ function take(state: CardProviderState, deed: Deed): void {
       state.lines = [];
       break;
     case 'confirmed':
-      state.files = state.files.filter(({ file }) => file !== deed.file);
+      state.files = state.files.filter(({ file }) => file !== change.file);
   }
 }
 
-const JOURNAL = new Journal<CardProviderState, Deed>('deeds', emptyProvider, take);
+const JOURNAL = new Journal<CardProviderState, PaymentChange>('deeds', emptyProvider, take);
 
 /** Implements the provider's flows. Holds configuration only, no simulation state. */
-class CardDesk {
+class CardProviderBehaviour {
   private readonly holdFor: Micros;
   private readonly declines: number;
   private readonly settleEvery: Micros;
@@ -288,7 +288,7 @@ class CardDesk {
    * Logs the record that `decide` returns and waits until it is durable. `decide` returns undefined for a duplicate
    * request.
    */
-  private *perform(ctx: ProviderContext, decide: (state: CardProviderState) => Deed | undefined): Flow {
+  private *perform(ctx: ProviderContext, decide: (state: CardProviderState) => PaymentChange | undefined): Flow {
     if (this.service !== undefined) yield* ctx.work(this.service.sample(ctx.random));
     // A duplicate also waits for the sync, because the original may not be durable yet.
     yield* JOURNAL.perform(ctx, decide);

@@ -106,15 +106,15 @@ const LONGEST_PAUSE: Micros = 1_000_000;
  */
 export function checkout(given: CheckoutOptions): Actor<CheckoutState, ComponentProtocol> {
   const options = checkOptions(given, OPTIONS, 'checkout');
-  const desk = new CheckoutDesk(options);
+  const behaviour = new CheckoutBehaviour(options);
   return defineActor<CheckoutState, ComponentProtocol>({
     role: 'checkout',
     init: JOURNAL.initial,
     recover: JOURNAL.recover,
     start(state, ctx) {
-      for (const order of state.open) ctx.spawn(desk.finish(order, ctx));
+      for (const order of state.open) ctx.spawn(behaviour.finish(order, ctx));
     },
-    flows: { ask: (asked, ctx) => desk.buy(asked, ctx) },
+    flows: { ask: (asked, ctx) => behaviour.buy(asked, ctx) },
   });
 }
 
@@ -135,7 +135,7 @@ const JOURNAL = new Journal<CheckoutState, Noted>(
 );
 
 /** Implements the checkout's flows. Holds configuration only, no simulation state. */
-class CheckoutDesk {
+class CheckoutBehaviour {
   private readonly warehouse: NodeRef<WarehouseProtocol>;
   private readonly provider: NodeRef<CardProtocol>;
   private readonly shownBy: NodeRef<ComponentProtocol> | undefined;
@@ -176,8 +176,8 @@ class CheckoutDesk {
     if (this.events !== undefined) {
       // Log the outcome before publishing it. Otherwise a rerun after a crash could contradict the published event.
       if (known === undefined) yield* this.write({ order, end, isUntold: true }, ctx);
-      const told = end === BOUGHT ? { type: BOUGHT } : { type: 'refused', data: end };
-      yield* this.until(this.events, 'append', { stream: order, events: [{ id: `${order}/end`, ...told }] }, ctx);
+      const reported = end === BOUGHT ? { type: BOUGHT } : { type: 'refused', data: end };
+      yield* this.until(this.events, 'append', { stream: order, events: [{ id: `${order}/end`, ...reported }] }, ctx);
     }
     yield* this.write({ order, end }, ctx);
   }

@@ -122,15 +122,15 @@ export function drillsPass(options: DrillsPassOptions): Check {
         finish() {
           const losses = view.state<ProxyState>(proxy)?.losses ?? [];
           const lossy = losses.find(({ operations, complete }) => operations > 0 || !complete)?.timeline ?? Infinity;
-          const judged = drills.filter(({ timeline }) => timeline < lossy);
-          return verdictOf(judged, { name, checks, read, written, view });
+          const evaluated = drills.filter(({ timeline }) => timeline < lossy);
+          return verdictOf(evaluated, { name, checks, read, written, view });
         },
       };
     },
   };
 }
 
-interface Judging {
+interface EvaluationOptions {
   readonly name: string;
   readonly checks: readonly Check[];
   readonly read: string;
@@ -138,9 +138,9 @@ interface Judging {
   readonly view: RunView;
 }
 
-function verdictOf(drills: readonly Drill[], { name, checks, read, written, view }: Judging): Verdict {
+function verdictOf(drills: readonly Drill[], { name, checks, read, written, view }: EvaluationOptions): Verdict {
   const base = { check: name, kind: 'history' } as const;
-  let judged = 0;
+  let evaluated = 0;
   for (const drill of drills) {
     const at = written.when(drill);
     if (at === undefined || written.wasAbandoned(drill, at)) continue;
@@ -148,21 +148,21 @@ function verdictOf(drills: readonly Drill[], { name, checks, read, written, view
     const then = Object.create(view, { operations: { value: operations } }) as RunView;
     for (const check of checks) {
       const { status, message, witness } = check.begin(then).finish();
-      if (status === 'held') judged++;
+      if (status === 'held') evaluated++;
       if (status !== 'violated') continue;
       const sentence = `the data restored by the drill at ${instantText(drill.at)} violates “${check.name}”: ${message}`;
       const ids = (witness?.operations ?? []).filter((id) => view.operations[id] === operations[id]);
       return { ...base, status, message: sentence, witness: { sentence, at, operations: ids } };
     }
   }
-  if (judged === 0)
+  if (evaluated === 0)
     return {
       ...base,
       status: 'undecided',
       unjudged: true,
       message: 'not evaluated: no drill restored any data',
     };
-  return { ...base, status: 'held', message: `${drills.length} drills, ${judged} checks held` };
+  return { ...base, status: 'held', message: `${drills.length} drills, ${evaluated} checks held` };
 }
 
 /**

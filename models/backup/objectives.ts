@@ -69,7 +69,7 @@ const RTO_OPTIONS: OptionFields<MeetsRtoOptions> = {
 /** Formats a duration, rounded to milliseconds. */
 const about = (time: Micros): string => durationText(ms(Math.round(time / ms(1))));
 
-const unjudged = (check: string, why: string): Verdict => ({
+const unevaluated = (check: string, why: string): Verdict => ({
   check,
   kind: 'slo',
   status: 'undecided',
@@ -95,14 +95,14 @@ export function meetsRpo(options: MeetsRpoOptions): Check {
   const objective = parseDuration(options.objective, 'meetsRpo.objective');
   const verdict = (view: RunView): Verdict => {
     const state = view.state<ProxyState>(proxy);
-    if (state === undefined) return unjudged(name, `${proxy.id} is down at the end of the run`);
+    if (state === undefined) return unevaluated(name, `${proxy.id} is down at the end of the run`);
     const { losses } = state;
-    if (losses.length === 0) return unjudged(name, 'no store was replaced');
+    if (losses.length === 0) return unevaluated(name, 'no store was replaced');
     const worst = losses.reduce((most, loss) => (loss.time > most.time ? loss : most));
     const { operations, time, at } = worst;
-    const said = `${operations} acknowledged writes spanning ${about(time)} were lost in the failover at ${instantText(at)}`;
+    const description = `${operations} acknowledged writes spanning ${about(time)} were lost in the failover at ${instantText(at)}`;
     if (time > objective)
-      return violated(name, `${said}; the objective is ${durationText(objective)}`, at, {
+      return violated(name, `${description}; the objective is ${durationText(objective)}`, at, {
         operations,
         time,
         objective,
@@ -118,7 +118,7 @@ export function meetsRpo(options: MeetsRpoOptions): Check {
       check: name,
       kind: 'slo',
       status: 'held',
-      message: operations === 0 ? 'no acknowledged write was lost' : said,
+      message: operations === 0 ? 'no acknowledged write was lost' : description,
     };
   };
   return {
@@ -140,33 +140,33 @@ export function meetsRto(options: MeetsRtoOptions): Check {
   const objective = parseDuration(options.objective, 'meetsRto.objective');
   const verdict = (view: RunView): Verdict => {
     const state = view.state<ProxyState>(proxy);
-    if (state === undefined) return unjudged(name, `${proxy.id} is down at the end of the run`);
+    if (state === undefined) return unevaluated(name, `${proxy.id} is down at the end of the run`);
     const { waitsSince, outages } = state;
-    if (!view.operations.some(({ outcome }) => outcome === 'ok')) return unjudged(name, 'no request succeeded');
+    if (!view.operations.some(({ outcome }) => outcome === 'ok')) return unevaluated(name, 'no request succeeded');
     const all = waitsSince === undefined ? outages : [...outages, { from: waitsSince, to: view.end }];
-    const judged = all.map(({ from, to }) => {
+    const evaluated = all.map(({ from, to }) => {
       const disturbed =
         excuse === undefined ? [] : view.faults.filter((fault) => fault.at <= to && fault.until >= from);
       const since = disturbed.reduce((last, { until }) => Math.max(last, until), from);
       return { from, to, length: Math.max(0, to - since) };
     });
-    const longest = judged.reduce((most, one) => (one.length > most.length ? one : most), {
+    const longest = evaluated.reduce((most, one) => (one.length > most.length ? one : most), {
       from: 0,
       to: 0,
       length: 0,
     });
     const { from, to, length } = longest;
-    const said = `the service was down for ${about(length)}`;
+    const description = `the service was down for ${about(length)}`;
     if (length > objective) {
       const end = to === view.end ? 'and had not recovered by the end of the run' : `until ${instantText(to)}`;
-      const sentence = `${said} from ${instantText(from)}, ${end}; the objective is ${durationText(objective)}`;
+      const sentence = `${description} from ${instantText(from)}, ${end}; the objective is ${durationText(objective)}`;
       return violated(name, sentence, from, { away: length, objective });
     }
     return {
       check: name,
       kind: 'slo',
       status: 'held',
-      message: judged.length === 0 ? 'the service had no outage' : `${said} at most`,
+      message: evaluated.length === 0 ? 'the service had no outage' : `${description} at most`,
     };
   };
   return {

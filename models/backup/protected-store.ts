@@ -243,9 +243,9 @@ class ReplicaStore {
         'log-gone',
         `${ctx.self.id} no longer has all changes after position ${position} of timeline ${timeline}`,
       );
-    const told = copyOf(recent.slice(position + 1 - first).filter((change) => change.position <= durable));
-    yield* rowWork(told.length, this.rowTime, ctx);
-    return told;
+    const reported = copyOf(recent.slice(position + 1 - first).filter((change) => change.position <= durable));
+    yield* rowWork(reported.length, this.rowTime, ctx);
+    return reported;
   }
 
   /** Keeps a hot or warm standby up to date by polling. */

@@ -257,13 +257,14 @@ function rateOutliers(options: SuccessRate) {
   wholeNumber(requests, `${field}.requests`);
   wholeNumber(backends, `${field}.backends`, { min: 2 });
   return (all: readonly BackendState[]): readonly BackendState[] => {
-    const judged = all.filter(({ ended }) => ended >= requests);
-    if (judged.length < backends) return [];
+    const evaluated = all.filter(({ ended }) => ended >= requests);
+    if (evaluated.length < backends) return [];
     const rate = ({ ended, failed }: BackendState): number => 1 - failed / ended;
-    const mean = judged.reduce((sum, one) => sum + rate(one), 0) / judged.length;
-    const variance = judged.reduce((sum, one) => sum + (rate(one) - mean) * (rate(one) - mean), 0) / judged.length;
+    const mean = evaluated.reduce((sum, one) => sum + rate(one), 0) / evaluated.length;
+    const variance =
+      evaluated.reduce((sum, one) => sum + (rate(one) - mean) * (rate(one) - mean), 0) / evaluated.length;
     const least = mean - deviations * maths.sqrt(variance);
-    return judged.filter((one) => rate(one) < least);
+    return evaluated.filter((one) => rate(one) < least);
   };
 }
 

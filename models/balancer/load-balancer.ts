@@ -69,11 +69,11 @@ export interface LoadBalancerState<S> {
  */
 export function loadBalancer<P, S>(given: LoadBalancerOptions<P, S>): Actor<LoadBalancerState<S>, P> {
   const options = checkOptions(given, LOAD_BALANCER_OPTIONS, 'balancer');
-  const desk = new BalancerDesk<P, S>(options);
-  const { active, passive, router } = desk;
+  const behaviour = new BalancerBehaviour<P, S>(options);
+  const { active, passive, router } = behaviour;
   const actor: Actor<LoadBalancerState<S>, { vrrpAdvertisement(payload: VrrpAdvertisement): void }> = {
     role: options.role ?? 'balancer',
-    init: () => desk.initial(),
+    init: () => behaviour.initial(),
     start(_state, ctx) {
       if (active !== undefined) ctx.setTimer('probe', active.interval);
       if (passive?.comparesRates === true) ctx.setTimer('compareRates', passive.interval);
@@ -84,15 +84,15 @@ export function loadBalancer<P, S>(given: LoadBalancerOptions<P, S>): Actor<Load
         if (state.vrrp !== undefined) router?.heard(state.vrrp, payload, ctx as Context<never>);
       },
     },
-    forward: (message, payload, ctx) => desk.receive(message, payload, ctx),
+    forward: (message, payload, ctx) => behaviour.receive(message, payload, ctx),
     timers: {
       probe(_state, ctx) {
         ctx.setTimer('probe', active?.interval ?? 0);
-        for (let index = 0; index < options.backends.length; index++) ctx.spawn(desk.probe(index, ctx));
+        for (let index = 0; index < options.backends.length; index++) ctx.spawn(behaviour.probe(index, ctx));
       },
       compareRates(state, ctx) {
         ctx.setTimer('compareRates', passive?.interval ?? 0);
-        for (const backend of passive?.outliers(state.backends) ?? []) desk.eject(state, backend, ctx);
+        for (const backend of passive?.outliers(state.backends) ?? []) behaviour.eject(state, backend, ctx);
       },
       vrrpAdvertise: (_state, ctx) => router?.advertise(ctx as Context<never>),
       vrrpMasterDown(state, ctx) {
@@ -114,7 +114,7 @@ const WEIGHING =
   'smoothWeightedRoundRobin, leastConnections, randomBackend, powerOfChoices, peakEwma, sourceHash and consistentHash';
 
 /** Implements the load balancer's flows. Holds configuration only, no simulation state. */
-class BalancerDesk<P, S> {
+class BalancerBehaviour<P, S> {
   readonly active: ActiveRules | undefined;
   readonly passive: PassiveRules | undefined;
   readonly router: VrrpRouter | undefined;

@@ -86,7 +86,7 @@ export interface AsideState {
   loads: number;
 }
 
-export interface AsideDesk {
+export interface AsideHost {
   readonly options: AsideOptions;
   readonly health: TierHealth;
   readonly strict: boolean;
@@ -107,14 +107,14 @@ export class Aside {
     oneOf(onWrite, ['drop', 'drop-first', 'set'], `${where}.onWrite`);
     wholeNumber(failures, `${where}.failures`);
     const awayFor = parseDuration(options.ejectFor ?? '1s', `${where}.ejectFor`);
-    const desk: AsideDesk = {
+    const host: AsideHost = {
       options,
       strict,
       health: new TierHealth(options.tier, strict ? Infinity : failures, awayFor, options.reader),
       cacheDeadline: parseDuration(options.cacheTimeout ?? '20ms', `${where}.cacheTimeout`),
     };
-    this.reads = new AsideReads(desk, where);
-    this.writes = new AsideWrites(desk, onWrite);
+    this.reads = new AsideReads(host, where);
+    this.writes = new AsideWrites(host, onWrite);
   }
 
   init(): AsideState {

@@ -3,27 +3,27 @@ import { parseDuration, parsePeriod, reject } from '../../sim/index.ts';
 import type { Flow, Micros, Waitable } from '../../sim/index.ts';
 import type { Inner } from '../base/inner-context.ts';
 import type { KvFound } from '../storage/kv-protocol.ts';
-import type { AsideDesk, AsideState } from './cache-aside-core.ts';
+import type { AsideHost, AsideState } from './cache-aside-core.ts';
 import type { LookupResult } from './cache-server.ts';
 import type { CacheServerRef } from './cache-tier.ts';
 
 /** Holds configuration only, no simulation state. */
 export class AsideReads {
-  private readonly desk: AsideDesk;
+  private readonly host: AsideHost;
   private readonly poll: Micros;
-  private readonly patience: Micros;
+  private readonly timeout: Micros;
 
-  constructor(desk: AsideDesk, where: string) {
-    const { poll = '5ms', maxWait = '1s' } = desk.options;
-    this.desk = desk;
+  constructor(host: AsideHost, where: string) {
+    const { poll = '5ms', maxWait = '1s' } = host.options;
+    this.host = host;
     this.poll = parsePeriod(poll, `${where}.poll`);
-    this.patience = parseDuration(maxWait, `${where}.maxWait`);
+    this.timeout = parseDuration(maxWait, `${where}.maxWait`);
   }
 
   /** Reads a key through the cache. On a miss, `ask` reads it from the store. */
   *get(key: string, ask: () => Waitable<KvFound>, ctx: Inner<AsideState>): Flow<KvFound> {
-    const { strict, health } = this.desk;
-    const until = ctx.clock.monotonic + this.patience;
+    const { strict, health } = this.host;
+    const until = ctx.clock.monotonic + this.timeout;
     do {
       const [server] = health.holders(key, ctx);
       const looked = server === undefined ? undefined : yield* this.lookup(server, key, ctx);
@@ -52,7 +52,7 @@ export class AsideReads {
   }
 
   private lookup(server: CacheServerRef, key: string, ctx: Inner<AsideState>): Flow<LookupResult | undefined> {
-    const { health, cacheDeadline } = this.desk;
+    const { health, cacheDeadline } = this.host;
     return health.ask(server, ctx.call(server, 'lookup', { key }, { timeout: cacheDeadline }), ctx);
   }
 
@@ -77,7 +77,7 @@ export class AsideReads {
     token: number | undefined,
     ctx: Inner<AsideState>,
   ): Flow<boolean> {
-    const { strict, health, cacheDeadline } = this.desk;
+    const { strict, health, cacheDeadline } = this.host;
     const payload = token === undefined ? { key, found } : { key, found, token };
     if (!strict) {
       ctx.send(server, 'fill', payload);

@@ -3,18 +3,18 @@ import { CallError } from '../../sim/index.ts';
 import type { Flow, Waitable } from '../../sim/index.ts';
 import type { Inner } from '../base/inner-context.ts';
 import type { KvValue } from '../storage/kv-protocol.ts';
-import type { AsideDesk, AsideState } from './cache-aside-core.ts';
+import type { AsideHost, AsideState } from './cache-aside-core.ts';
 import type { CacheServerRef } from './cache-tier.ts';
 
 type AsideContext = Inner<AsideState>;
 
 /** Holds configuration only, no simulation state. */
 export class AsideWrites {
-  private readonly desk: AsideDesk;
+  private readonly host: AsideHost;
   private readonly onWrite: 'drop' | 'drop-first' | 'set';
 
-  constructor(desk: AsideDesk, onWrite: 'drop' | 'drop-first' | 'set') {
-    this.desk = desk;
+  constructor(host: AsideHost, onWrite: 'drop' | 'drop-first' | 'set') {
+    this.host = host;
     this.onWrite = onWrite;
   }
 
@@ -46,14 +46,14 @@ export class AsideWrites {
     if (!set && !(yield* this.dropAll(key, ctx))) {
       ctx.count('undropped');
       // The store has the new value, but readers may still get the old one from the cache.
-      if (this.desk.strict) throw new CallError('timeout', 'cache-away', `${key} may still be in the cache`, false);
+      if (this.host.strict) throw new CallError('timeout', 'cache-away', `${key} may still be in the cache`, false);
     }
     return reply;
   }
 
   /** Obtains a lease token for the key from each of its cache servers, before the write reaches the store. */
   private *claim(key: string, ctx: AsideContext): Flow<(number | undefined)[]> {
-    const { health, cacheDeadline } = this.desk;
+    const { health, cacheDeadline } = this.host;
     const holders = health.holders(key, ctx);
     const asked = holders.map((server) =>
       health.ask(server, ctx.call(server, 'claim', { key }, { timeout: cacheDeadline }), ctx),
@@ -69,7 +69,7 @@ export class AsideWrites {
     tokens: readonly (number | undefined)[],
     ctx: AsideContext,
   ): Flow<boolean> {
-    const { health, cacheDeadline } = this.desk;
+    const { health, cacheDeadline } = this.host;
     const holders = health.holders(key, ctx);
     if (holders.length !== tokens.length || tokens.includes(undefined)) return false;
     const found = { found: true, value };
@@ -83,13 +83,13 @@ export class AsideWrites {
 
   /** Deletes the key from all its cache servers, with two attempts each. Returns true if all of them confirmed. */
   private *dropAll(key: string, ctx: AsideContext): Flow<boolean> {
-    const holders = this.desk.health.holders(key, ctx);
+    const holders = this.host.health.holders(key, ctx);
     const dropped = yield* ctx.all(holders.map((server) => this.drop(server, key, ctx)));
     return dropped.every((done) => done);
   }
 
   private *drop(server: CacheServerRef, key: string, ctx: AsideContext): Flow<boolean> {
-    const { health, cacheDeadline } = this.desk;
+    const { health, cacheDeadline } = this.host;
     for (let attempt = 1; attempt <= 2; attempt++) {
       const call = ctx.call(server, 'drop', { key }, { timeout: cacheDeadline });
       if ((yield* health.ask(server, call, ctx)) !== undefined) return true;

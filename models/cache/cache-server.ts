@@ -131,32 +131,32 @@ export interface CacheServerState<S> {
  */
 export function cacheServer<S>(given: CacheServerOptions<S>): Actor<CacheServerState<S>, CacheServerProtocol> {
   const options = checkOptions(given, CACHE_SERVER_OPTIONS, 'cacheServer');
-  const desk = new ServerDesk(options);
+  const behaviour = new CacheServerBehaviour(options);
   const service =
     options.serviceTime === undefined ? undefined : compile(options.serviceTime, 'cacheServer.serviceTime');
   const served = <R>(ctx: Context<CacheServerState<S>>, act: (state: CacheServerState<S>) => R): Flow<R> =>
     updateAfterWork(service, ctx, act);
   return defineActor<CacheServerState<S>, CacheServerProtocol>({
     role: options.role ?? 'cache',
-    init: ({ self }) => desk.empty([[self.id, 1]]),
-    ...(options.hitRate === undefined ? {} : { recover: () => desk.empty() }),
+    init: ({ self }) => behaviour.empty([[self.id, 1]]),
+    ...(options.hitRate === undefined ? {} : { recover: () => behaviour.empty() }),
     on: { health: () => ({ ok: true }) },
     flows: {
-      lookup: ({ key }, ctx) => served(ctx, (state) => desk.lookup(state, key, ctx)),
-      claim: ({ key }, ctx) => served(ctx, (state) => ({ token: desk.grant(state, key, ctx) })),
-      fill: ({ key, found, token }, ctx) => served(ctx, (state) => desk.fill(state, key, found, token, ctx)),
-      drop: ({ key }, ctx) => served(ctx, (state) => desk.drop(state, key, ctx)),
+      lookup: ({ key }, ctx) => served(ctx, (state) => behaviour.lookup(state, key, ctx)),
+      claim: ({ key }, ctx) => served(ctx, (state) => ({ token: behaviour.grant(state, key, ctx) })),
+      fill: ({ key, found, token }, ctx) => served(ctx, (state) => behaviour.fill(state, key, found, token, ctx)),
+      drop: ({ key }, ctx) => served(ctx, (state) => behaviour.drop(state, key, ctx)),
     },
     optionalFlows: {
       ask: (asked, ctx) =>
         served(ctx, (state) => {
-          desk.ask(state, asked, ctx);
+          behaviour.ask(state, asked, ctx);
           return { by: ctx.self.id };
         }),
       flush: (_request, ctx) =>
         served(ctx, (state) => {
           ctx.count('flushes');
-          Object.assign(state, desk.empty());
+          Object.assign(state, behaviour.empty());
           return {};
         }),
     },
@@ -169,7 +169,7 @@ function* updateAfterWork<S, R>(service: Sampler | undefined, ctx: Context<S>, a
 }
 
 /** Implements the cache server's messages. Holds configuration only, no simulation state. */
-class ServerDesk<S> {
+class CacheServerBehaviour<S> {
   readonly shape: CacheShape<KvFound, S>;
   private readonly expiry: Expiry;
   private readonly tokens: 'none' | 'shared' | 'exclusive';

@@ -145,7 +145,7 @@ export function cache<S>(given: CacheOptions<S>): Actor<CacheState<S>, CacheProt
   const options = checkOptions(given, CACHE_OPTIONS, 'cache');
   const shape = new CacheShape<KvFound, S>(options.capacity, options.policy);
   const feed = new InvalidationFeed(options.feed);
-  const desk = {
+  const behaviour = {
     shape,
     expiry: new Expiry(options, 'cache'),
     store: options.store,
@@ -161,8 +161,8 @@ export function cache<S>(given: CacheOptions<S>): Actor<CacheState<S>, CacheProt
     keepsWritten: oneOf(options.onWrite ?? 'invalidate', ['invalidate', 'update'], 'cache.onWrite') === 'update',
     feed,
   };
-  const reads = new CacheReads<S>(desk);
-  const writes = new CacheWrites<S>(desk, reads);
+  const reads = new CacheReads<S>(behaviour);
+  const writes = new CacheWrites<S>(behaviour, reads);
   const { warm = [] } = options;
   if (!Array.isArray(warm)) throw new ConfigError('cache.warm', warm, 'a list of keys');
   return defineActor<CacheState<S>, CacheProtocol>({

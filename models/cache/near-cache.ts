@@ -98,23 +98,23 @@ export interface NearCacheState<S> {
  */
 export function nearCache<S>(given: NearCacheOptions<S>): Actor<NearCacheState<S>, NearCacheProtocol> {
   const options = checkOptions(given, NEAR_CACHE_OPTIONS, 'nearCache');
-  const desk = new NearDesk(options);
+  const behaviour = new NearCacheBehaviour(options);
   return defineActor<NearCacheState<S>, NearCacheProtocol>({
     role: options.role ?? 'near-cache',
-    init: () => desk.initial(),
+    init: () => behaviour.initial(),
     start(_state, ctx) {
-      if (desk.syncs) ctx.spawn(desk.keepInSync(ctx));
+      if (behaviour.syncs) ctx.spawn(behaviour.keepInSync(ctx));
     },
     on: {
       health: () => ({ ok: true }),
-      invalidated: (state, payload, ctx) => desk.invalidated(state, payload, ctx),
+      invalidated: (state, payload, ctx) => behaviour.invalidated(state, payload, ctx),
     },
     flows: {
-      get: ({ key }, ctx) => desk.get(key, ctx),
-      put: (payload, ctx) => desk.write('put', payload, ctx),
-      cas: (payload, ctx) => desk.write('cas', payload, ctx),
-      add: (payload, ctx) => desk.write('add', payload, ctx),
-      remove: (payload, ctx) => desk.write('remove', payload, ctx),
+      get: ({ key }, ctx) => behaviour.get(key, ctx),
+      put: (payload, ctx) => behaviour.write('put', payload, ctx),
+      cas: (payload, ctx) => behaviour.write('cas', payload, ctx),
+      add: (payload, ctx) => behaviour.write('add', payload, ctx),
+      remove: (payload, ctx) => behaviour.write('remove', payload, ctx),
     },
   });
 }
@@ -122,7 +122,7 @@ export function nearCache<S>(given: NearCacheOptions<S>): Actor<NearCacheState<S
 type NearContext<S> = Context<NearCacheState<S>>;
 
 /** Implements the near cache's flows. Holds configuration only, no simulation state. */
-class NearDesk<S> {
+class NearCacheBehaviour<S> {
   readonly syncs: boolean;
   private readonly remote: NodeRef<CacheProtocol>;
   private readonly shape: CacheShape<KvFound, S>;

@@ -11,15 +11,15 @@ export interface ServerHealth {
   awayUntil: Micros;
 }
 
-const NONE_AWAY: ReadonlySet<string> = new Set();
+const NONE_DOWN: ReadonlySet<string> = new Set();
 
-function awayAt(health: ReadonlyMap<string, ServerHealth>, now: Micros): ReadonlySet<string> {
-  const away = new Set<string>();
-  for (const [id, { awayUntil }] of health) if (awayUntil > now) away.add(id);
-  return away;
+function downAt(health: ReadonlyMap<string, ServerHealth>, now: Micros): ReadonlySet<string> {
+  const down = new Set<string>();
+  for (const [id, { awayUntil }] of health) if (awayUntil > now) down.add(id);
+  return down;
 }
 
-interface Judging {
+interface EvaluationOptions {
   health: Map<string, ServerHealth>;
 }
 
@@ -37,14 +37,14 @@ export class TierHealth {
     this.reader = reader;
   }
 
-  holders<S extends Judging>(key: string, ctx: Inner<S>): readonly CacheServerRef[] {
+  holders<S extends EvaluationOptions>(key: string, ctx: Inner<S>): readonly CacheServerRef[] {
     const { health } = ctx.state;
-    const away = health.size === 0 ? NONE_AWAY : awayAt(health, ctx.clock.monotonic);
-    return this.tier.holders(key, away, this.reader ?? ctx.self.index);
+    const down = health.size === 0 ? NONE_DOWN : downAt(health, ctx.clock.monotonic);
+    return this.tier.holders(key, down, this.reader ?? ctx.self.index);
   }
 
   /** Performs a call to `server` and updates its health. Returns undefined if the call failed. */
-  *ask<S extends Judging, R>(server: CacheServerRef, call: Op<R>, ctx: Inner<S>): Flow<R | undefined> {
+  *ask<S extends EvaluationOptions, R>(server: CacheServerRef, call: Op<R>, ctx: Inner<S>): Flow<R | undefined> {
     try {
       const reply = yield* call;
       if (ctx.state.health.has(server.id)) ctx.update((state) => state.health.delete(server.id));
@@ -56,10 +56,10 @@ export class TierHealth {
     }
   }
 
-  private failed<S extends Judging>(state: S, id: string, ctx: Inner<S>): void {
+  private failed<S extends EvaluationOptions>(state: S, id: string, ctx: Inner<S>): void {
     const failures = (state.health.get(id)?.failures ?? 0) + 1;
-    const isAway = failures >= this.failures;
-    if (isAway) ctx.count('away');
-    state.health.set(id, { failures, awayUntil: isAway ? ctx.clock.monotonic + this.awayFor : 0 });
+    const isDown = failures >= this.failures;
+    if (isDown) ctx.count('away');
+    state.health.set(id, { failures, awayUntil: isDown ? ctx.clock.monotonic + this.awayFor : 0 });
   }
 }

@@ -123,33 +123,33 @@ type BehindContext<S> = Context<WriteBehindState<S>>;
  */
 export function writeBehind<S>(given: WriteBehindOptions<S>): Actor<WriteBehindState<S>, KvProtocol> {
   const options = checkOptions(given, WRITE_BEHIND_OPTIONS, 'writeBehind');
-  const desk = new BehindDesk(options);
+  const behaviour = new WriteBehindBehaviour(options);
   return defineActor<WriteBehindState<S>, KvProtocol>({
     role: options.role ?? 'cache',
-    init: () => desk.initial({ dirty: new Map(), next: 1, generation: 0, records: 0, compacting: false }),
-    recover: (disk) => desk.initial(desk.keys.recovered(disk)),
+    init: () => behaviour.initial({ dirty: new Map(), next: 1, generation: 0, records: 0, compacting: false }),
+    recover: (disk) => behaviour.initial(behaviour.keys.recovered(disk)),
     start(state, ctx) {
-      desk.keys.booted(state, ctx);
-      ctx.setTimer('flush', desk.every);
+      behaviour.keys.booted(state, ctx);
+      ctx.setTimer('flush', behaviour.every);
     },
     timers: {
       flush(state, ctx) {
-        ctx.setTimer('flush', desk.every);
-        desk.flushSoon(state, ctx);
+        ctx.setTimer('flush', behaviour.every);
+        behaviour.flushSoon(state, ctx);
       },
     },
     on: { health: () => ({ ok: true }) },
     flows: {
-      get: ({ key }, ctx) => desk.get(key, ctx),
-      put: ({ key, value }, ctx) => desk.write(key, ctx, () => ({ value, reply: {} }), false),
-      remove: ({ key }, ctx) => desk.write(key, ctx, () => ({ value: null, reply: {} }), false),
+      get: ({ key }, ctx) => behaviour.get(key, ctx),
+      put: ({ key, value }, ctx) => behaviour.write(key, ctx, () => ({ value, reply: {} }), false),
+      remove: ({ key }, ctx) => behaviour.write(key, ctx, () => ({ value: null, reply: {} }), false),
       cas: ({ key, from, to }, ctx) =>
-        desk.write<{ readonly swapped: boolean }>(key, ctx, (now) => {
+        behaviour.write<{ readonly swapped: boolean }>(key, ctx, (now) => {
           const swapped = canonicalJson(now) === canonicalJson(from ?? null);
           return swapped ? { value: to, reply: { swapped } } : { reply: { swapped } };
         }),
       add: ({ key, by }, ctx) =>
-        desk.write(key, ctx, (now) => {
+        behaviour.write(key, ctx, (now) => {
           if (typeof (now ?? 0) !== 'number') throw reject('not-a-number', `${key} holds ${canonicalJson(now)}`);
           const value = ((now ?? 0) as number) + by;
           return { value, reply: { value } };
@@ -169,7 +169,7 @@ interface Written<R> {
 const MOST_ATTEMPTS = 10;
 
 /** Implements the write-behind cache's flows. Holds configuration only, no simulation state. */
-class BehindDesk<S> {
+class WriteBehindBehaviour<S> {
   readonly every: Micros;
   readonly keys: DirtyKeys;
   private readonly store: NodeRef<KvProtocol>;
@@ -214,7 +214,7 @@ class BehindDesk<S> {
   /** Applies a write. `looks` is true if the write depends on the key's current value. */
   *write<R>(key: string, ctx: BehindContext<S>, make: (now: KvValue) => Written<R>, looks = true): Flow<R> {
     yield* this.admit(ctx);
-    yield* this.room(key, ctx);
+    yield* this.waitForCapacity(key, ctx);
     for (let attempt = 1; attempt <= MOST_ATTEMPTS; attempt++) {
       const written = ctx.update((state) => {
         const now = this.held(state, key);
@@ -246,7 +246,7 @@ class BehindDesk<S> {
   }
 
   /** Waits until the dirty limit allows a write to the key. */
-  private *room(key: string, ctx: BehindContext<S>): Flow {
+  private *waitForCapacity(key: string, ctx: BehindContext<S>): Flow {
     const until = ctx.clock.monotonic + this.timeout;
     while (ctx.state.dirty.size >= this.mostDirty && !ctx.state.dirty.has(key)) {
       ctx.count('held-up');

@@ -33,12 +33,12 @@ export function* keepRow({ key, cell }: KeyedRow, settings: CassandraSettings, c
   // A write to a view row causes no further view updates.
   if (settings.views.size > 0 && !key.includes(PARTITION_END)) {
     yield* consult(key, settings, ctx);
-    ctx.update((state) => tellViews(state, { key, cell }, settings, ctx));
+    ctx.update((state) => notifyViews(state, { key, cell }, settings, ctx));
   }
   yield* keepDurably(OWN, { key, cell }, settings, ctx);
 }
 
-function tellViews(
+function notifyViews(
   state: CassandraState,
   { key, cell }: KeyedRow,
   settings: CassandraSettings,

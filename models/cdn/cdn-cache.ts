@@ -183,11 +183,11 @@ const ALONE_FOR = s(120);
  */
 export function cdnCache<S>(given: CdnCacheOptions<S>): Actor<CdnCacheState<S>, CdnCacheProtocol> {
   const options = checkOptions(withPresetOverrides(given), OPTIONS, 'cdnCache');
-  const desk = new CdnDesk(options);
+  const behaviour = new CdnBehaviour(options);
   return defineActor<CdnCacheState<S>, CdnCacheProtocol>({
     role: options.role ?? 'edge',
     init: () => ({
-      table: desk.pages.empty(),
+      table: behaviour.pages.empty(),
       fetches: new Map(),
       nextFetch: 1,
       leading: new Map(),
@@ -195,18 +195,18 @@ export function cdnCache<S>(given: CdnCacheOptions<S>): Actor<CdnCacheState<S>, 
       heard: NOTHING_HEARD,
     }),
     start(_state, ctx) {
-      if (desk.sync !== undefined) ctx.spawn(desk.sync.keepInSync(ctx));
+      if (behaviour.sync !== undefined) ctx.spawn(behaviour.sync.keepInSync(ctx));
     },
     on: {
-      purge: (state, purge, ctx) => ({ met: desk.forget(state, [purge], ctx) }),
-      invalidated(state, told, ctx) {
-        desk.forget(state, [told.key], ctx);
-        desk.sync?.note(state, told);
+      purge: (state, purge, ctx) => ({ met: behaviour.forget(state, [purge], ctx) }),
+      invalidated(state, reported, ctx) {
+        behaviour.forget(state, [reported.key], ctx);
+        behaviour.sync?.note(state, reported);
       },
     },
     flows: {
-      request: (request, ctx) => desk.request(request, ctx),
-      ask: (ask, ctx) => desk.ask(ask, ctx),
+      request: (request, ctx) => behaviour.request(request, ctx),
+      ask: (ask, ctx) => behaviour.ask(ask, ctx),
     },
     figures(_state, { total }) {
       const served = total('hits') + total('misses');
@@ -238,7 +238,7 @@ const LONGEST_FETCH = s(3_600);
 const MOST_REDIRECTS = 3;
 
 /** Implements the CDN cache's flows. Holds configuration only, no simulation state. */
-class CdnDesk<S> {
+class CdnBehaviour<S> {
   readonly pages: ResponseStore<S>;
   readonly sync: PurgeSync<CdnCacheState<S>> | undefined;
   private readonly rules: HttpRules;

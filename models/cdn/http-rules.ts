@@ -233,8 +233,8 @@ export class HttpRules {
     const own = !mayKeep || control.has('no-cache') ? 0 : this.lifetime(status, headers, control, receivedAt);
     const given = (usual: Micros | false, directive: string): Micros => {
       if (usual === false || isStrict) return 0;
-      const told = secondsOf(control, directive);
-      return told === undefined ? usual : seconds(told);
+      const specified = secondsOf(control, directive);
+      return specified === undefined ? usual : seconds(specified);
     };
     return {
       age: this.initialAge(headers, receivedAt),
@@ -298,15 +298,15 @@ export class HttpRules {
     if (vary?.includes('*') === true && !storesDespite.includes('vary-star')) return false;
     const isOpen = ['public', 's-maxage', 'must-revalidate'].some((name) => control.has(name));
     if (asked['authorization'] !== undefined && !isOpen && !storesDespite.includes('authorization')) return false;
-    const isTold =
+    const isReported =
       ['public', 'max-age', 's-maxage'].some((name) => control.has(name)) || headers['expires'] !== undefined;
-    return isTold || HEURISTIC.includes(status);
+    return isReported || HEURISTIC.includes(status);
   }
 
   /** Calculates the freshness lifetime (RFC 9111, 4.2.1 and 4.2.2). */
   private lifetime(status: number, headers: HttpResponse['headers'], control: Directives, receivedAt: Micros): Micros {
-    const told = secondsOf(control, 's-maxage') ?? secondsOf(control, 'max-age');
-    if (told !== undefined) return seconds(told);
+    const specified = secondsOf(control, 's-maxage') ?? secondsOf(control, 'max-age');
+    if (specified !== undefined) return seconds(specified);
     // Without a valid Date, the time of receipt takes its place.
     const date = parseHttpDate(headers['date']) ?? receivedAt;
     const from = this.options.expiresFrom === 'clock' ? receivedAt : date;

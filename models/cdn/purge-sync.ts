@@ -49,12 +49,12 @@ export interface HeardPurges extends FeedPosition {
 
 export const NOTHING_HEARD: HeardPurges = { epoch: -1, since: 0, trustedUntil: 0 };
 
-interface Hearing {
+interface PurgeListener {
   heard: HeardPurges;
 }
 
 /** Holds configuration only, no simulation state. */
-export class PurgeSync<T extends Hearing> {
+export class PurgeSync<T extends PurgeListener> {
   private readonly log: NodeRef<PurgeLogProtocol>;
   private readonly trust: Micros;
   private readonly forget: (state: T, purges: readonly Purge[], ctx: Context<T>) => void;

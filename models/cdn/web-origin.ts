@@ -104,14 +104,14 @@ type OriginContext = Context<WebOriginState>;
  */
 export function webOrigin(given: WebOriginOptions): Actor<WebOriginState, WebOriginProtocol> {
   const options = checkOptions(given, OPTIONS, 'webOrigin');
-  const desk = new OriginDesk(options);
+  const behaviour = new OriginBehaviour(options);
   return defineActor<WebOriginState, WebOriginProtocol>({
     role: options.role ?? 'origin',
-    init: (ctx) => ({ feed: desk.feed.initial(ctx.random) }),
-    on: { changes: ({ feed }, position) => desk.feed.since(feed, position) },
+    init: (ctx) => ({ feed: behaviour.feed.initial(ctx.random) }),
+    on: { changes: ({ feed }, position) => behaviour.feed.since(feed, position) },
     flows: {
-      request: (request, ctx) => desk.request(request, ctx),
-      ask: (ask, ctx) => desk.ask(ask, ctx),
+      request: (request, ctx) => behaviour.request(request, ctx),
+      ask: (ask, ctx) => behaviour.ask(ask, ctx),
     },
   });
 }
@@ -120,7 +120,7 @@ export function webOrigin(given: WebOriginOptions): Actor<WebOriginState, WebOri
 const FOR_EVER = 'public, max-age=31536000, immutable';
 
 /** Implements the origin's flows. Holds configuration only, no simulation state. */
-class OriginDesk {
+class OriginBehaviour {
   readonly feed: InvalidationFeed<Purge>;
   private readonly target: NodeRef<ComponentProtocol>;
   private readonly headers: HttpHeaders;

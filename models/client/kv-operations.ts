@@ -69,7 +69,7 @@ export function kvOperations(options: KvOperationsOptions = {}): KvOperations {
       const from = guess(ctx, n, draws);
       return { message: 'cas', payload: { key, from, to: value }, f: 'cas', key, input: [from, value] };
     },
-    outcome: judge,
+    outcome: evaluate,
   };
 }
 
@@ -99,7 +99,7 @@ const guess = (ctx: Context<ClientState>, n: number, draws: RandomSource): strin
   return n < back ? null : uniqueValue(ctx, n - back);
 };
 
-function judge(reply: unknown, request: RequestOf<KvProtocol>): OperationOutcome {
+function evaluate(reply: unknown, request: RequestOf<KvProtocol>): OperationOutcome {
   if (request.message === 'get') {
     const { found, value } = reply as KvFound;
     return { outcome: 'ok', output: found ? value : null };

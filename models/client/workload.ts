@@ -179,7 +179,7 @@ export function closedLoop(options: ClosedLoopOptions = {}): Workload {
   const sample = compile(toDistribution(think ?? 0, 'workload.think')).sampleReal;
   return {
     kind: 'closed',
-    arrivals: NOBODY,
+    arrivals: NO_ARRIVALS,
     think: sample,
     ...(options.stagger === true ? { firstThink: (source: RandomSource) => residual(sample, source) } : {}),
     pace: beat,
@@ -203,4 +203,4 @@ function residual(sample: (source: RandomSource) => number, source: RandomSource
 }
 
 /** The placeholder arrival process of a closed loop, which never produces an arrival. */
-const NOBODY: AnyArrivals = { name: 'none', init: () => undefined, gap: () => Infinity };
+const NO_ARRIVALS: AnyArrivals = { name: 'none', init: () => undefined, gap: () => Infinity };

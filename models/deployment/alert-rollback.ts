@@ -41,14 +41,14 @@ export class AlertRollback {
     this.at = parseDuration(at, 'rollout.at');
   }
 
-  hear(state: RolloutState, told: AlertNotification, ctx: Pick<Context, 'clock' | 'signal'>): void {
+  hear(state: RolloutState, reported: AlertNotification, ctx: Pick<Context, 'clock' | 'signal'>): void {
     const { earlier = [] } = state;
-    const key = keyOf(told);
+    const key = keyOf(reported);
     if (earlier.includes(key)) {
-      if (!told.isFiring) state.earlier = earlier.filter((one) => one !== key);
-    } else if (triggersAction(told, this.alerts)) {
+      if (!reported.isFiring) state.earlier = earlier.filter((one) => one !== key);
+    } else if (triggersAction(reported, this.alerts)) {
       if (ctx.clock.monotonic < this.at) state.earlier = [...earlier, key];
-      else ctx.signal(CALLED, told.name);
+      else ctx.signal(CALLED, reported.name);
     }
   }
 

@@ -151,12 +151,13 @@ export function autoscaledPool<P>(given: AutoscaledPoolOptions<P>): Actor<Autosc
   });
   const listening = {
     on: {
-      alert(state: AutoscaledPoolState, told: AlertNotification, ctx: PoolContext) {
+      alert(state: AutoscaledPoolState, reported: AlertNotification, ctx: PoolContext) {
         // One rule can fire for several instances, each with its own labels.
-        const which = told.labels === undefined ? told.name : `${told.name}${canonicalJson(told.labels)}`;
+        const which =
+          reported.labels === undefined ? reported.name : `${reported.name}${canonicalJson(reported.labels)}`;
         const others = (state.alerts ?? []).filter((one) => one.which !== which);
-        const until = told.lasts === undefined ? NEVER : ctx.clock.monotonic + told.lasts;
-        state.alerts = triggersAction(told, options.alerts) ? [...others, { which, until }] : others;
+        const until = reported.lasts === undefined ? NEVER : ctx.clock.monotonic + reported.lasts;
+        state.alerts = triggersAction(reported, options.alerts) ? [...others, { which, until }] : others;
       },
     },
   };

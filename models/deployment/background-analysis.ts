@@ -19,11 +19,11 @@ export function* withAnalysis(
   baseline?: Count,
 ): Flow<ReleaseEnd> {
   if (analysis === undefined) return yield* work;
-  return yield* fleet.ctx.race([work, judging(fleet, analysis, count, baseline)]);
+  return yield* fleet.ctx.race([work, evaluate(fleet, analysis, count, baseline)]);
 }
 
 /** Takes periodic measurements, and returns only if the version does not pass. */
-function* judging(fleet: Fleet, analysis: CanaryAnalysis, count: Count, baseline?: Count): Flow<ReleaseEnd> {
+function* evaluate(fleet: Fleet, analysis: CanaryAnalysis, count: Count, baseline?: Count): Flow<ReleaseEnd> {
   const measurements: Measurement[] = [];
   const since = (now: RequestCounts, then: RequestCounts): RequestCounts => ({
     served: now.served - then.served,
@@ -68,10 +68,10 @@ export function requestCounter({ fleet, to }: Pick<Release, 'fleet' | 'to'>, fir
   const sum = new RequestTotals();
   const counted = new Set<string>();
   return function* () {
-    for (const sight of yield* fleet.look()) {
-      if (sight.version !== to) continue;
-      if (counted.size < first) counted.add(sight.server.id);
-      if (counted.has(sight.server.id)) sum.count(sight.server.id, sight);
+    for (const observation of yield* fleet.look()) {
+      if (observation.version !== to) continue;
+      if (counted.size < first) counted.add(observation.server.id);
+      if (counted.has(observation.server.id)) sum.count(observation.server.id, observation);
     }
     return sum.all;
   };

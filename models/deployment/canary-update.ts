@@ -41,9 +41,9 @@ export function canaryUpdate(options: CanaryUpdateOptions): CanaryUpdate {
     wanted,
     next(weight, stable, canary) {
       const goal = wanted(weight);
-      const room = Math.max(0, replicas + surge - stable.instances - canary.instances);
-      const back = clamp(goal.stable - stable.instances, room);
-      const on = clamp(goal.canary - canary.instances, room - back);
+      const capacity = Math.max(0, replicas + surge - stable.instances - canary.instances);
+      const back = clamp(goal.stable - stable.instances, capacity);
+      const on = clamp(goal.canary - canary.instances, capacity - back);
       // Instances of the outgoing version count whether they are ready or not. Those of the incoming version count only
       // when ready.
       const isGrowing = goal.canary >= canary.instances;

@@ -59,7 +59,7 @@ export class InPlace {
   *run(ctx: RolloutContext): Flow {
     yield* ctx.sleep(Math.max(1, this.at - ctx.clock.monotonic));
     const end = yield* this.calledOff.unless(this.release(ctx), ctx);
-    if (end === 'bad') yield* this.takeBack(ctx);
+    if (end === 'bad') yield* this.rollBack(ctx);
     else this.enter(end, ctx);
   }
 
@@ -94,14 +94,14 @@ export class InPlace {
     const canaries = this.servers.slice(0, first);
     // A canary that crashes loses its counters, so they are accumulated here.
     const sum = new RequestTotals();
-    const isJudged = yield* this.until(canaries, ctx, (report, server) => {
+    const isEvaluated = yield* this.until(canaries, ctx, (report, server) => {
       sum.count(server.id, report);
       return sum.all.served >= requests;
     });
-    return isJudged && sum.all.failed <= failures * sum.all.served;
+    return isEvaluated && sum.all.failed <= failures * sum.all.served;
   }
 
-  private *takeBack(ctx: RolloutContext): Flow {
+  private *rollBack(ctx: RolloutContext): Flow {
     yield* ctx.all(this.servers.slice(0, ctx.state.given).map((server) => this.deploy(server, this.from, ctx)));
     this.enter('taken back', ctx);
   }

@@ -53,8 +53,8 @@ export function rollingUpdate(options: RollingUpdateOptions): RollingUpdate {
   return {
     next(old, fresh) {
       if (fresh.instances >= replicas) return replicas;
-      const room = replicas + surge - old.instances - fresh.instances;
-      return fresh.instances + Math.max(0, Math.min(room, replicas - fresh.instances));
+      const capacity = replicas + surge - old.instances - fresh.instances;
+      return fresh.instances + Math.max(0, Math.min(capacity, replicas - fresh.instances));
     },
     left(old, fresh) {
       // New instances that are not ready yet cannot replace old ones.

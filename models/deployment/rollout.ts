@@ -125,7 +125,7 @@ export function rollout(given: RolloutOptions): Actor<RolloutState, AlertProtoco
     init: () => ({ stage: 'waiting', given: 0 }),
     recover: (_disk, ctx) => ({ stage: readDurable<RolloutState['stage']>(ctx, FILE) ?? 'waiting', given: 0 }),
     start: (_state, ctx) => void ctx.spawn(work.run(ctx)),
-    on: { alert: (state, told, ctx) => calledOff.hear(state, told, ctx) },
+    on: { alert: (state, reported, ctx) => calledOff.hear(state, reported, ctx) },
     phase: ({ stage }) => stage,
   });
 }

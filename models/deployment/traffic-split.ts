@@ -125,19 +125,19 @@ export function trafficSplit<P = ComponentProtocol>(
   given: TrafficSplitOptions,
 ): Actor<TrafficSplitState, TrafficSplitProtocol & P> {
   const options = checkOptions(given, OPTIONS, 'trafficSplit');
-  const desk = new SplitDesk(options);
-  const initial = (route: TrafficRoute): TrafficSplitState => ({ route, seen: desk.nothingSeen() });
+  const behaviour = new TrafficSplitBehaviour(options);
+  const initial = (route: TrafficRoute): TrafficSplitState => ({ route, seen: behaviour.nothingSeen() });
   const actor: Actor<TrafficSplitState, TrafficSplitProtocol> = {
     role: 'split',
-    init: () => initial(desk.first),
-    recover: (_disk, ctx) => initial(readDurable<TrafficRoute>(ctx, FILE) ?? desk.first),
+    init: () => initial(behaviour.first),
+    recover: (_disk, ctx) => initial(readDurable<TrafficRoute>(ctx, FILE) ?? behaviour.first),
     on: {
       traffic: ({ seen }) => Object.fromEntries(Object.entries(seen).map(([side, answers]) => [side, { ...answers }])),
     },
     flows: {
       *divide(route, ctx) {
         try {
-          desk.check(route, 'route');
+          behaviour.check(route, 'route');
         } catch (error) {
           if (error instanceof ConfigError) throw reject('bad-route', error.message);
           throw error;
@@ -146,14 +146,14 @@ export function trafficSplit<P = ComponentProtocol>(
         ctx.update((state) => void (state.route = route));
       },
     },
-    forward: (message, payload, ctx) => desk.forward(message, payload, ctx),
-    phase: ({ route }) => desk.phaseOf(route),
+    forward: (message, payload, ctx) => behaviour.forward(message, payload, ctx),
+    phase: ({ route }) => behaviour.phaseOf(route),
   };
   return defineActor(actor) as Actor<TrafficSplitState, TrafficSplitProtocol & P>;
 }
 
 /** Implements the routing. Holds configuration only, no simulation state. */
-class SplitDesk {
+class TrafficSplitBehaviour {
   readonly first: TrafficRoute;
   private readonly sides: readonly string[];
   private readonly options: TrafficSplitOptions;

@@ -109,9 +109,9 @@ export function versionedServer(
   given: VersionedServerOptions,
 ): Actor<VersionedServerState, ComponentProtocol & DeployProtocol> {
   const options = checkOptions(given, OPTIONS, 'versionedServer');
-  const desk = new VersionDesk(options);
-  const actor = deployable(desk);
-  return defineActor(desk.handler === undefined ? actor : withProbes(actor, desk, desk.handler));
+  const behaviour = new VersionedServerBehaviour(options);
+  const actor = deployable(behaviour);
+  return defineActor(behaviour.handler === undefined ? actor : withProbes(actor, behaviour, behaviour.handler));
 }
 
 /**
@@ -126,39 +126,39 @@ export function versionedServerNode(
 
 type VersionedActor = Actor<VersionedServerState, ComponentProtocol & DeployProtocol>;
 
-function deployable(desk: VersionDesk): VersionedActor {
-  const { initial } = desk;
+function deployable(behaviour: VersionedServerBehaviour): VersionedActor {
+  const { initial } = behaviour;
   return {
     role: 'server',
-    versions: [desk.first, ...[...desk.versions.keys()].filter((name) => name !== desk.first)],
+    versions: [behaviour.first, ...[...behaviour.versions.keys()].filter((name) => name !== behaviour.first)],
     controlMessages: ['health', 'report', 'deploy', 'stop'],
     init: (ctx) => ({
       version: initial,
       isReady: initial !== NONE,
       served: 0,
       failed: 0,
-      ...desk.requestState(ctx),
+      ...behaviour.requestState(ctx),
     }),
     recover: (_disk, ctx) => ({
       version: readDurable<string>(ctx, FILE) ?? initial,
       isReady: false,
       served: 0,
       failed: 0,
-      ...desk.requestState(ctx),
+      ...behaviour.requestState(ctx),
     }),
     start(state, ctx) {
-      desk.announce(state.version, ctx);
-      if (desk.flags !== undefined) ctx.spawn(desk.flags.follow(ctx));
-      if (!state.isReady && state.version !== NONE) desk.startVersion(state, ctx);
+      behaviour.announce(state.version, ctx);
+      if (behaviour.flags !== undefined) ctx.spawn(behaviour.flags.follow(ctx));
+      if (!state.isReady && state.version !== NONE) behaviour.startVersion(state, ctx);
     },
     timers: {
       ready(state) {
-        state.isReady = desk.running(state).getsReady;
+        state.isReady = behaviour.running(state).getsReady;
       },
       leave(state, ctx) {
         const { next = NONE } = state;
         delete state.next;
-        desk.begin(state, next, ctx);
+        behaviour.begin(state, next, ctx);
       },
     },
     on: {
@@ -172,12 +172,12 @@ function deployable(desk: VersionDesk): VersionedActor {
       },
     },
     flows: {
-      ask: (ask, ctx) => desk.answer(ask, ctx),
+      ask: (ask, ctx) => behaviour.answer(ask, ctx),
       *deploy({ version }, ctx) {
-        if (!desk.versions.has(version)) throw reject('no-such-version', version);
-        yield* desk.goOver(version, ctx);
+        if (!behaviour.versions.has(version)) throw reject('no-such-version', version);
+        yield* behaviour.goOver(version, ctx);
       },
-      stop: (_request, ctx) => desk.goOver(NONE, ctx),
+      stop: (_request, ctx) => behaviour.goOver(NONE, ctx),
     },
     phase({ version, isReady, next }) {
       if (version === NONE) return 'spare';
@@ -188,9 +188,13 @@ function deployable(desk: VersionDesk): VersionedActor {
 }
 
 /** Adds the messages of `InstanceProtocol`. Health checks become flows, because they can wait. */
-function withProbes(actor: VersionedActor, desk: VersionDesk, handler: RequestHandler): VersionedActor {
+function withProbes(
+  actor: VersionedActor,
+  behaviour: VersionedServerBehaviour,
+  handler: RequestHandler,
+): VersionedActor {
   const { health: _shallow, ...steps } = actor.on ?? {};
-  const { readiness, liveness } = desk;
+  const { readiness, liveness } = behaviour;
   const isDelayed = ({ initialDelay }: Probe, { state: { startedAt }, clock }: ServerContext): boolean =>
     startedAt !== undefined && clock.monotonic - startedAt < initialDelay;
   function* check({ queued, through }: Probe, isReady: boolean, ctx: ServerContext): Flow<{ readonly ok: true }> {
@@ -229,7 +233,7 @@ function withProbes(actor: VersionedActor, desk: VersionDesk, handler: RequestHa
 const asServer = (ctx: ServerContext): Context<ServerState> => ctx as unknown as Context<ServerState>;
 
 /** Implements the server's flows. Holds configuration only, no simulation state. */
-class VersionDesk {
+class VersionedServerBehaviour {
   readonly versions: ReturnType<typeof versionsOf>;
   readonly first: string;
   readonly initial: string;

@@ -120,7 +120,7 @@ export interface NameServerState {
  */
 export function nameServer(options: NameServerOptions): Actor<NameServerState, NameServerProtocol> {
   checkOptions(options, OPTIONS, 'nameServer');
-  const desk = new NameDesk(options);
+  const behaviour = new NameServerBehaviour(options);
   return defineActor<NameServerState, NameServerProtocol>({
     role: options.role ?? 'name-server',
     init: () => ({ health: byName(), drained: byName() }),
@@ -128,12 +128,12 @@ export function nameServer(options: NameServerOptions): Actor<NameServerState, N
       health: byName(),
       drained: byName(),
       ...recoveredOverrides(ctx),
-      ...(desk.reportTtl === undefined ? {} : { readyAt: ctx.clock.monotonic + desk.reportTtl }),
+      ...(behaviour.reportTtl === undefined ? {} : { readyAt: ctx.clock.monotonic + behaviour.reportTtl }),
     }),
     optionalFlows: { override: applyOverride },
     on: {
-      resolve: (state, question, ctx) => desk.answer(state, question, ctx),
-      report: (state, report, ctx) => desk.hear(state, report, ctx),
+      resolve: (state, question, ctx) => behaviour.answer(state, question, ctx),
+      report: (state, report, ctx) => behaviour.hear(state, report, ctx),
       drain(state, { target, drained }) {
         state.drained[target] = drained;
         return {};
@@ -147,7 +147,7 @@ interface Name extends NamedRecords {
 }
 
 /** Implements the name server's messages. Holds configuration only, no simulation state. */
-class NameDesk {
+class NameServerBehaviour {
   readonly reportTtl: Micros | undefined;
   private readonly zone: ReadonlyMap<string, Name>;
   private readonly healthyShare: number;

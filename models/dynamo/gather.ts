@@ -29,12 +29,12 @@ interface Tally<T> {
 
 /**
  * Waits for enough responses and returns all that have arrived. Fails with the indefinite code `no-quorum` if a quorum
- * becomes impossible or `patience` elapses. `settled` runs once every node has responded or failed.
+ * becomes impossible or `timeout` elapses. `settled` runs once every node has responded or failed.
  */
 export function* gather<T>(
   asks: readonly Ask<T>[],
   needed: Enough,
-  patience: Micros,
+  timeout: Micros,
   ctx: DynamoContext,
   settled?: (answers: readonly Answer<T>[]) => Flow,
 ): Flow<readonly Answer<T>[]> {
@@ -42,7 +42,7 @@ export function* gather<T>(
   const tally: Tally<T> = { answers: [], open: asks.map(({ node }) => node) };
   const signal = `request ${ctx.update((state) => ++state.requests)}`;
   for (const ask of asks) ctx.spawn(part(ask, tally, signal, ctx, settled));
-  const until = ctx.clock.monotonic + patience;
+  const until = ctx.clock.monotonic + timeout;
   for (;;) {
     const answered = tally.answers.map(({ from }) => from);
     if (isEnough(needed, answered)) break;

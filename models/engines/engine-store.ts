@@ -183,12 +183,12 @@ export function engineStore<S extends EngineState>(
   const store = new EngineServer(options);
   const fresh = (disk: Pick<EngineDisk, 'read' | 'log' | 'damage'>): EngineStoreState<S> => {
     const state = engine.recovered(disk);
-    const unasked = { ...NO_COMMITS, engine: state, ready: false, asked: 0 };
+    const initial = { ...NO_COMMITS, engine: state, ready: false, asked: 0 };
     try {
-      return { ...unasked, ...askedBefore(engine, state, disk as EngineDisk) };
+      return { ...initial, ...askedBefore(engine, state, disk as EngineDisk) };
     } catch (error) {
       if (!(error instanceof CallError)) throw error;
-      return { ...unasked, engine: { ...state, refused: error.message } };
+      return { ...initial, engine: { ...state, refused: error.message } };
     }
   };
   return defineActor<EngineStoreState<S>, KvProtocol & ComponentProtocol & ScanProtocol>({
@@ -354,7 +354,7 @@ export class EngineServer<S extends EngineState> {
     deadline = Infinity,
   ): Flow<R> {
     yield* this.begin(name, deadline, ctx);
-    if (this.engine.pressure(ctx.state.engine) !== 'none') yield* this.room(ctx);
+    if (this.engine.pressure(ctx.state.engine) !== 'none') yield* this.capacity(ctx);
     const host = new NodeHost(ctx);
     const { reads } = ctx.state.engine;
     const { reply, changes, removes, note } = act(host);
@@ -420,7 +420,7 @@ export class EngineServer<S extends EngineState> {
   }
 
   /** Applies backpressure: waits while the engine's background work is too far behind. */
-  private *room(ctx: StoreContext<S>): Flow {
+  private *capacity(ctx: StoreContext<S>): Flow {
     const begun = ctx.clock.monotonic;
     if (this.engine.pressure(ctx.state.engine) === 'slow') yield* ctx.sleep(this.slowBy);
     let counted = countStall(ctx, begun);

@@ -56,14 +56,14 @@ export class BitWriter {
   put(value: number, count: number): void {
     const used = this.bits % 32;
     if (used === 0 && count > 0) this.words.push(0);
-    const room = 32 - used;
+    const capacity = 32 - used;
     const last = this.words.length - 1;
     const lowest = count === 32 ? value : value & ((1 << count) - 1);
-    if (count <= room) {
-      this.words[last] = (this.words[last] as number) | (lowest << (room - count));
+    if (count <= capacity) {
+      this.words[last] = (this.words[last] as number) | (lowest << (capacity - count));
     } else {
-      this.words[last] = (this.words[last] as number) | (lowest >>> (count - room));
-      this.words.push(lowest << (32 - count + room));
+      this.words[last] = (this.words[last] as number) | (lowest >>> (count - capacity));
+      this.words.push(lowest << (32 - count + capacity));
     }
     this.bits += count;
   }

@@ -142,9 +142,9 @@ export function timeSeries(options: TimeSeriesOptions = {}): TimeSeriesEngine {
       });
       return value;
     },
-    judged: (host, changes) => judged(host, changes, settings),
+    judged: (host, changes) => evaluated(host, changes, settings),
     write: (host, changes) => {
-      const verdicts = judged(host, changes, settings);
+      const verdicts = evaluated(host, changes, settings);
       for (const verdict of verdicts) if (typeof verdict === 'object') throw reject(verdict.code, verdict.message);
       const taken = changes.filter((_, i) => verdicts[i] === 'taken');
       if (taken.length === 0) return;
@@ -174,7 +174,11 @@ export function timeSeries(options: TimeSeriesOptions = {}): TimeSeriesEngine {
   return engine;
 }
 
-function judged(host: Host, changes: readonly EngineChange[], settings: TimeSeriesSettings): readonly SampleVerdict[] {
+function evaluated(
+  host: Host,
+  changes: readonly EngineChange[],
+  settings: TimeSeriesSettings,
+): readonly SampleVerdict[] {
   const admission = new Admission(host.state, settings);
   const verdicts = changes.map((change) => admission.judge(sampleChange(...change)));
   const { read } = admission;

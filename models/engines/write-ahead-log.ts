@@ -152,8 +152,8 @@ function refusing<R>(found: LogFound<R>, disk: Pick<EngineDisk, 'log'>, mode: Lo
   const { segment, last } = found.end;
   const place = `${segmentName(segment)} after record ${last}`;
   if (mode === 'absolute') return { ...found, refused: `the log is damaged: ${place}` };
-  const goesOn = disk.log(segmentName(segment + 1)).length > 0;
-  return goesOn ? { ...found, refused: `the log is damaged, and not at its end: ${place}` } : found;
+  const continues = disk.log(segmentName(segment + 1)).length > 0;
+  return continues ? { ...found, refused: `the log is damaged, and not at its end: ${place}` } : found;
 }
 
 /** Durably truncates the records that recovery discarded, and starts a new segment. */

@@ -59,8 +59,8 @@ function availableTogether({ parts, causes }: PartsAndCauses): number {
   const availabilities = parts.map((part, i) => availabilityByCauses(part, i, causes));
   let sum = 0;
   for (let away = 0; away < 1 << causes.length; away++) {
-    const isAway = (index: number): boolean => (away & (1 << index)) !== 0;
-    const chance = causes.reduce((product, { share }, i) => product * (isAway(i) ? 1 - share : share), 1);
+    const isDown = (index: number): boolean => (away & (1 << index)) !== 0;
+    const chance = causes.reduce((product, { share }, i) => product * (isDown(i) ? 1 - share : share), 1);
     if (chance > 0) sum += chance * serialAvailability(availabilities.map((availability) => availability(away)));
   }
   return Math.min(1, sum);

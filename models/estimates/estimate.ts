@@ -290,9 +290,14 @@ function noteTotals({ writes, reads, bytes, readBytes }: Sum, options: EstimateO
     note('cache', aDay * cached, sizeText, `${shareText(cached)} of ${sizeText(aDay)} read per day`);
   }
   if (server === undefined) return;
-  const bears = readRate(server, 'estimate.server');
-  if (bears === 0) throw new ConfigError('estimate.server', server, 'a rate above 0');
-  note('servers', Math.ceil(requests / bears), countText, `${rateText(requests)} ÷ ${rateText(bears)}, rounded up`);
+  const capacity = readRate(server, 'estimate.server');
+  if (capacity === 0) throw new ConfigError('estimate.server', server, 'a rate above 0');
+  note(
+    'servers',
+    Math.ceil(requests / capacity),
+    countText,
+    `${rateText(requests)} ÷ ${rateText(capacity)}, rounded up`,
+  );
 }
 
 function noteStorage(bytes: number, { growth = 0, keep = '5 years', replicas = 3 }: EstimateOptions, note: Note): void {

@@ -24,9 +24,9 @@ export function estimatedDesign(options: EstimateOptions): string {
       undefined,
       'the capacity of one server, such as 1k/s, because the design simulates one server',
     );
-  const bears = readRate(options.server, 'estimate.server');
+  const capacity = readRate(options.server, 'estimate.server');
   const own = rate / servers;
-  const work = Math.max(1, Math.round(1e6 / bears));
+  const work = Math.max(1, Math.round(1e6 / capacity));
   return `question: How long do requests wait at a peak of ${rateText(rate)}, on one server of ${servers}?
 duration: ${Math.min(3_600, Math.ceil(REQUESTS / own) + 1)}s
 

@@ -71,14 +71,14 @@ export class Uptime {
       let until = Math.min(now, (year + 1) * this.year);
       for (const { readyAt } of this.parts) if (readyAt > from && readyAt < until) until = readyAt;
       const length = until - from;
-      let isAway = false;
+      let isDown = false;
       for (const copies of this.parts) {
         if (copies.inUse.size === copies.needed && copies.readyAt <= from) continue;
         copies.away += length;
-        isAway = true;
+        isDown = true;
       }
       for (const cause of this.causes) if (!cause.isUp) cause.away += length;
-      if (isAway) this.years[year] = (this.years[year] as number) + length;
+      if (isDown) this.years[year] = (this.years[year] as number) + length;
       this.last = until;
     }
   }

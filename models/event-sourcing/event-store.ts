@@ -177,8 +177,8 @@ class Appender {
   }
 
   *append(asked: AppendRequest, ctx: StoreContext): Flow<Appended> {
-    const flaw = flawOf(asked);
-    if (flaw !== undefined) throw reject('bad-append', flaw);
+    const problem = problemOf(asked);
+    if (problem !== undefined) throw reject('bad-append', problem);
     const { stream, events } = asked;
     // Check the version before taking positions, so that only an append that loses a race leaves a gap.
     const known = this.storedBefore(asked, ctx);
@@ -266,7 +266,7 @@ class Appender {
   }
 }
 
-function flawOf({ stream, expected = 'any', events }: AppendRequest): string | undefined {
+function problemOf({ stream, expected = 'any', events }: AppendRequest): string | undefined {
   if (typeof stream !== 'string' || stream === '')
     return `stream: got ${JSON.stringify(stream)}, expected a non-empty string`;
   if (!Array.isArray(events) || events.length === 0) return 'events: expected at least one';

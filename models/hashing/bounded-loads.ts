@@ -51,12 +51,12 @@ export function boundedAssignment(
 }
 
 /** Returns the first member in the key's preference order that has spare capacity, or the owner if none has. */
-export function firstWithCapacity(placement: Placement, key: string, hasRoom: (member: string) => boolean): string {
+export function firstWithCapacity(placement: Placement, key: string, hasCapacity: (member: string) => boolean): string {
   const owner = placement.owner(key);
-  if (hasRoom(owner)) return owner;
+  if (hasCapacity(owner)) return owner;
   // The second or third member usually has room, so compute the full list only if needed.
   for (const n of [4, placement.members.length]) {
-    const found = placement.owners(key, n).find(hasRoom);
+    const found = placement.owners(key, n).find(hasCapacity);
     if (found !== undefined) return found;
   }
   return owner;

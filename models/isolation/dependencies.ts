@@ -32,20 +32,20 @@ function overwrites(state: IsolationState, writer: TransactionRecord, reader: Tr
  * Records the dependencies that the last statement of `txn` created, and returns the transactions that must be aborted.
  */
 export function dependenciesOf(state: IsolationState, txn: TransactionRecord): TransactionRecord[] {
-  const doomed: TransactionRecord[] = [];
+  const victims: TransactionRecord[] = [];
   for (const other of state.transactions.values()) {
     if (!isConcurrent(txn, other)) continue;
-    if (!txn.after.includes(other.id) && overwrites(state, other, txn)) depend(state, txn, other, doomed);
-    if (!txn.before.includes(other.id) && overwrites(state, txn, other)) depend(state, other, txn, doomed);
+    if (!txn.after.includes(other.id) && overwrites(state, other, txn)) depend(state, txn, other, victims);
+    if (!txn.before.includes(other.id) && overwrites(state, txn, other)) depend(state, other, txn, victims);
   }
-  return doomed;
+  return victims;
 }
 
 function depend(
   state: IsolationState,
   reader: TransactionRecord,
   writer: TransactionRecord,
-  doomed: TransactionRecord[],
+  victims: TransactionRecord[],
 ): void {
   reader.after.push(writer.id);
   writer.before.push(reader.id);
@@ -57,7 +57,7 @@ function depend(
     committed !== undefined && knownOf(state, reader.before).some((x) => (x.committed ?? Infinity) >= committed);
   // The writer is the pivot. The reader itself may be the transaction that committed first.
   const isMiddleOther = firstAfter < (committed ?? Infinity) && firstAfter <= end && firstAfter !== Infinity;
-  if (isMiddle || isMiddleOther) doomed.push(isActive(writer) ? writer : reader);
+  if (isMiddle || isMiddleOther) victims.push(isActive(writer) ? writer : reader);
 }
 
 /** The commit number is stored with the reader, because the writer's record may be discarded while it still matters. */

@@ -8,24 +8,24 @@ import { isActive, type IsolationState, type LockRequest, type TransactionRecord
 const opposes = (a: RowLock, b: RowLock): boolean => a === 'exclusive' || b === 'exclusive';
 
 /** Returns the ids of the transactions that block a lock request. An empty list means that the lock can be granted. */
-export function blockersOf(state: IsolationState, txn: TransactionRecord, wish: LockRequest): number[] {
-  const holders = state.locks.get(wish.key);
+export function blockersOf(state: IsolationState, txn: TransactionRecord, request: LockRequest): number[] {
+  const holders = state.locks.get(request.key);
   const held = holders?.get(txn.id);
   const blockers: number[] = [];
-  if (held !== 'exclusive' && held !== wish.mode)
-    for (const [id, mode] of holders ?? []) if (id !== txn.id && opposes(mode, wish.mode)) blockers.push(id);
+  if (held !== 'exclusive' && held !== request.mode)
+    for (const [id, mode] of holders ?? []) if (id !== txn.id && opposes(mode, request.mode)) blockers.push(id);
   if (held === undefined) {
     for (const id of state.waiting) {
       if (id === txn.id) break;
       const other = state.transactions.get(id)?.waiting?.wish;
-      if (other?.key === wish.key && opposes(other.mode, wish.mode) && !blockers.includes(id)) blockers.push(id);
+      if (other?.key === request.key && opposes(other.mode, request.mode) && !blockers.includes(id)) blockers.push(id);
     }
   }
-  const { becomes } = wish;
+  const { becomes } = request;
   if (becomes === undefined) return blockers;
   for (const other of state.transactions.values()) {
     if (other === txn || other.id === txn.id || other.ranges.length === 0 || blockers.includes(other.id)) continue;
-    if (other.ranges.some((range) => satisfies(wish.key, becomes, range))) blockers.push(other.id);
+    if (other.ranges.some((range) => satisfies(request.key, becomes, range))) blockers.push(other.id);
   }
   return blockers;
 }

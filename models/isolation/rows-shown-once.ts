@@ -56,14 +56,14 @@ function verdictOf({ operations }: RunView, { name, reader, stableRows }: RowsSh
       f === 'browse' && outcome === 'ok' && (reader === undefined || `${client}/`.startsWith(`${reader.id}/`)),
   );
   const shownBefore = new Map<string, readonly string[]>();
-  let judged = 0;
+  let evaluated = 0;
   for (const { id, client, completedAt, output } of lists) {
     const keys = output as readonly string[];
     const shown = new Map<string, number>();
     for (const key of keys) shown.set(key, (shown.get(key) ?? 0) + 1);
     const owed = stableRows ?? shownBefore.get(client) ?? [];
     shownBefore.set(client, keys);
-    if (owed.length > 0) judged++;
+    if (owed.length > 0) evaluated++;
     const wrong = owed.find((key) => shown.get(key) !== 1);
     if (wrong === undefined) continue;
     const message = `${client} was shown ${wrong} ${shown.get(wrong) ?? 0} times, although the row existed throughout`;
@@ -74,7 +74,7 @@ function verdictOf({ operations }: RunView, { name, reader, stableRows }: RowsSh
       witness: { sentence: message, at: completedAt, operations: [id] },
     };
   }
-  if (judged === 0)
+  if (evaluated === 0)
     return { ...common, status: 'undecided', unjudged: true, message: 'no reader finished a non-empty list' };
-  return { ...common, status: 'held', message: `all ${judged} passes showed every stable row exactly once` };
+  return { ...common, status: 'held', message: `all ${evaluated} passes showed every stable row exactly once` };
 }

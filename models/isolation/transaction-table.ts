@@ -96,12 +96,12 @@ export class TransactionTable {
     checkStatement(statement);
     const settled: Settled[] = [];
     const txn = state.transactions.get(id);
-    if (txn === undefined || !isActive(txn)) return { outcome: this.told(state, txn), settled };
+    if (txn === undefined || !isActive(txn)) return { outcome: this.outcomeOf(state, txn), settled };
     txn.statementAt = state.commits;
     if (this.rules.snapshotAt === 'first statement') txn.snapshot ??= state.commits;
     assert(txn.waiting === undefined, 'a waiting transaction cannot run another statement');
     const outcome = this.attempt(state, txn, statement, settled);
-    this.goOn(state, settled);
+    this.resume(state, settled);
     return { outcome: this.nowOf(id, outcome, settled), settled };
   }
 
@@ -112,9 +112,9 @@ export class TransactionTable {
   commit(state: IsolationState, id: number, log?: (rows: Rows) => void): TableStep {
     const settled: Settled[] = [];
     const txn = state.transactions.get(id);
-    if (txn === undefined || !isActive(txn)) return { outcome: this.told(state, txn), settled };
+    if (txn === undefined || !isActive(txn)) return { outcome: this.outcomeOf(state, txn), settled };
     const outcome = this.end(state, txn, settled, log);
-    this.goOn(state, settled);
+    this.resume(state, settled);
     return { outcome, settled };
   }
 
@@ -122,10 +122,10 @@ export class TransactionTable {
   abort(state: IsolationState, id: number, why = 'asked for'): TableStep {
     const settled: Settled[] = [];
     const txn = state.transactions.get(id);
-    if (txn === undefined || !isActive(txn)) return { outcome: this.told(state, txn), settled };
+    if (txn === undefined || !isActive(txn)) return { outcome: this.outcomeOf(state, txn), settled };
     this.undo(state, txn, why, settled);
     state.transactions.delete(id);
-    this.goOn(state, settled);
+    this.resume(state, settled);
     return { outcome: aborted(why), settled };
   }
 
@@ -139,7 +139,7 @@ export class TransactionTable {
   private breakCycles(state: IsolationState, id: number, settled: Settled[]): void {
     for (let cycle = cycleFrom(state, id); cycle !== undefined; cycle = cycleFrom(state, id)) {
       this.undo(state, this.victimOf(state, cycle), 'deadlock', settled);
-      this.goOn(state, settled);
+      this.resume(state, settled);
     }
   }
 
@@ -153,7 +153,7 @@ export class TransactionTable {
   }
 
   /** Returns the outcome for a transaction that is no longer active, and discards its record. */
-  private told(state: IsolationState, txn: TransactionRecord | undefined): StatementOutcome {
+  private outcomeOf(state: IsolationState, txn: TransactionRecord | undefined): StatementOutcome {
     if (txn?.aborted === undefined) return UNKNOWN;
     state.transactions.delete(txn.id);
     return aborted(txn.aborted);
@@ -184,7 +184,7 @@ export class TransactionTable {
       if (!this.rules.watchesDependencies) return done;
       for (const other of dependenciesOf(state, txn))
         this.undo(state, other, 'could close a cycle', other.id === txn.id ? undefined : settled);
-      return txn.aborted === undefined ? done : this.told(state, txn);
+      return txn.aborted === undefined ? done : this.outcomeOf(state, txn);
     }
     return this.wait(state, txn, statement, done, settled);
   }
@@ -216,7 +216,7 @@ export class TransactionTable {
   }
 
   /** Retries the waiting statements in arrival order, until none can make progress. */
-  private goOn(state: IsolationState, settled: Settled[]): void {
+  private resume(state: IsolationState, settled: Settled[]): void {
     const moved: number[] = [];
     for (let at = 0; at < state.waiting.length;) {
       const txn = state.transactions.get(state.waiting[at] as number) as TransactionRecord;

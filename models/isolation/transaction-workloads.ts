@@ -125,11 +125,11 @@ export function transfers(given: TransfersOptions): NextTransaction {
     const from = random.int(accounts.length);
     const to = (from + 1 + random.int(accounts.length - 1)) % accounts.length;
     const amount = 1 + random.int(maxAmount);
-    const [giver, taker] = [accounts[from] as string, accounts[to] as string];
+    const [payer, payee] = [accounts[from] as string, accounts[to] as string];
     return {
       f: 'transfer',
-      input: { from: giver, to: taker, amount },
-      run: (transaction) => transfer(transaction, giver, taker, amount),
+      input: { from: payer, to: payee, amount },
+      run: (transaction) => transfer(transaction, payer, payee, amount),
     };
   };
 }
@@ -140,9 +140,9 @@ function* sumOf(transaction: OpenTransaction, accounts: readonly string[]): Flow
   return total;
 }
 
-function* transfer(transaction: OpenTransaction, giver: string, taker: string, amount: number): Flow {
-  const held = Number(yield* transaction.read(giver));
+function* transfer(transaction: OpenTransaction, payer: string, payee: string, amount: number): Flow {
+  const held = Number(yield* transaction.read(payer));
   if (held < amount) return;
-  yield* transaction.write(giver, held - amount);
-  yield* transaction.write(taker, Number(yield* transaction.read(taker)) + amount);
+  yield* transaction.write(payer, held - amount);
+  yield* transaction.write(payee, Number(yield* transaction.read(payee)) + amount);
 }

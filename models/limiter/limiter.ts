@@ -112,7 +112,7 @@ interface Claim {
 }
 
 /** The policies of a limiter, and the function that finds the limits for a request. */
-interface Ruling<S> {
+interface ActiveRules<S> {
   readonly policies: readonly LimiterPolicy<S>[];
   readonly claimsOf: (arrival: Arrival) => readonly Claim[];
 }
@@ -154,16 +154,16 @@ export function ruleLimiter<P>(given: RuleLimiterOptions<P>): Actor<LimiterState
   const options = checkOptions(given, RULE_LIMITER_OPTIONS, 'limiter');
   const { rules, descriptorsOf, policyOf = countInWindows, updates } = options;
   checkMethods(rules, ['match'], 'limiter.rules', 'the result of parseLimitRules(…)');
-  const rulingBy = (some: LimitRules): Ruling<unknown> => rulingOf(some, descriptorsOf, policyOf);
-  const changing = updates && new RuleUpdates(updates, (text) => rulingBy(parseLimitRules(text)));
-  return new LocalCounts(options, rulingBy(rules), changing).actor();
+  const compile = (some: LimitRules): ActiveRules<unknown> => compileRules(some, descriptorsOf, policyOf);
+  const changing = updates && new RuleUpdates(updates, (text) => compile(parseLimitRules(text)));
+  return new LocalCounts(options, compile(rules), changing).actor();
 }
 
-function rulingOf(
+function compileRules(
   rules: LimitRules,
   descriptorsOf: RuleLimiterOptions<never>['descriptorsOf'],
   policyOf: (limit: RuleLimit) => LimiterPolicy<unknown>,
-): Ruling<unknown> {
+): ActiveRules<unknown> {
   const policies = rules.limits.map((limit) => policyFor(limit, policyOf));
   const places = new Map(rules.limits.map((limit, place) => [limit, place]));
   const claimsOf = ({ message, payload }: Arrival): readonly Claim[] => {
@@ -203,12 +203,12 @@ const countInWindows = ({ requests, per }: RuleLimit): LimiterPolicy<unknown> =>
 /** A rate limiter that keeps the counts in its own node's state. Holds configuration only. */
 class LocalCounts<P, S> {
   private readonly options: CommonOptions<P>;
-  private readonly first: Ruling<S>;
-  private readonly updates: RuleUpdates<Ruling<S>> | undefined;
+  private readonly first: ActiveRules<S>;
+  private readonly updates: RuleUpdates<ActiveRules<S>> | undefined;
   private readonly keys: number;
   private readonly blindFor: Micros;
 
-  constructor(options: CommonOptions<P>, first: Ruling<S>, updates?: RuleUpdates<Ruling<S>>) {
+  constructor(options: CommonOptions<P>, first: ActiveRules<S>, updates?: RuleUpdates<ActiveRules<S>>) {
     const { keys = 10_000, afterCrash = 'fresh' } = options;
     wholeNumber(keys, 'limiter.keys');
     oneOf(afterCrash, ['fresh', 'wait'], 'limiter.afterCrash');
@@ -242,33 +242,33 @@ class LocalCounts<P, S> {
   }
 
   private decide(arrival: Arrival, ctx: Context<LimiterState<S>>): Decision {
-    const ruling = this.updates?.inForce(ctx.state.rules) ?? this.first;
-    const claims = ruling.claimsOf(arrival);
+    const activeRules = this.updates?.inForce(ctx.state.rules) ?? this.first;
+    const claims = activeRules.claimsOf(arrival);
     const [only] = claims;
     if (only === undefined) return UNLIMITED;
     const now = ctx.clock.monotonic;
     return ctx.update((state) => {
-      if (now < state.blindUntil) return blind(policyOf(ruling, only).limit, state.blindUntil - now);
-      if (state.counts.size + claims.length > state.sweepAt) sweep(state, ruling, this.keys, now);
+      if (now < state.blindUntil) return blind(policyOf(activeRules, only).limit, state.blindUntil - now);
+      if (state.counts.size + claims.length > state.sweepAt) sweep(state, activeRules, this.keys, now);
       for (const { count, policy } of claims) {
         if (!state.counts.has(count))
-          state.counts.set(count, { policy, count: policyOf(ruling, { policy }).init(now) });
+          state.counts.set(count, { policy, count: policyOf(activeRules, { policy }).init(now) });
       }
       const decision =
         claims.length === 1 && !only.shadow
-          ? ask(ruling, only, (state.counts.get(only.count) as Counted<S>).count, now, arrival.cost)
-          : jointly(state, ruling, claims, now, arrival.cost, ctx);
+          ? ask(activeRules, only, (state.counts.get(only.count) as Counted<S>).count, now, arrival.cost)
+          : jointly(state, activeRules, claims, now, arrival.cost, ctx);
       if (decision.admitted) state.admitted++;
       return decision;
     });
   }
 }
 
-const policyOf = <S>({ policies }: Ruling<S>, { policy }: Pick<Claim, 'policy'>): LimiterPolicy<S> =>
+const policyOf = <S>({ policies }: ActiveRules<S>, { policy }: Pick<Claim, 'policy'>): LimiterPolicy<S> =>
   policies[policy] as LimiterPolicy<S>;
 
-function ask<S>(ruling: Ruling<S>, claim: Claim, count: S, now: Micros, cost: number): Decision {
-  const policy = policyOf(ruling, claim);
+function ask<S>(activeRules: ActiveRules<S>, claim: Claim, count: S, now: Micros, cost: number): Decision {
+  const policy = policyOf(activeRules, claim);
   const { admitted, remaining, retryAfter, delay, resetAfter } = policy.admit(count, now, cost);
   return { admitted, remaining, retryAfter, delay, resetAfter, limit: policy.limit };
 }
@@ -279,7 +279,7 @@ function ask<S>(ruling: Ruling<S>, claim: Claim, count: S, now: Micros, cost: nu
  */
 function jointly<S>(
   state: LimiterState<S>,
-  ruling: Ruling<S>,
+  activeRules: ActiveRules<S>,
   claims: readonly Claim[],
   now: Micros,
   cost: number,
@@ -288,13 +288,13 @@ function jointly<S>(
   const countOf = ({ count }: Claim): S => (state.counts.get(count) as Counted<S>).count;
   const refusals = claims
     .filter(({ shadow }) => !shadow)
-    .map((claim) => ask(ruling, claim, copyOf(countOf(claim)), now, cost))
+    .map((claim) => ask(activeRules, claim, copyOf(countOf(claim)), now, cost))
     .filter(({ admitted }) => !admitted);
   if (refusals.length > 0) return refusals.reduce((worst, one) => (one.retryAfter > worst.retryAfter ? one : worst));
   let tightest = UNLIMITED;
   let delay = 0;
   for (const claim of claims) {
-    const decision = ask(ruling, claim, countOf(claim), now, cost);
+    const decision = ask(activeRules, claim, countOf(claim), now, cost);
     if (claim.shadow) {
       if (!decision.admitted) ctx.count('shadowed');
       continue;
@@ -309,9 +309,9 @@ function jointly<S>(
  * Removes idle counts. The next sweep happens when the remainder has doubled, so the amortised cost per request is
  * constant.
  */
-function sweep<S>(state: LimiterState<S>, ruling: Ruling<S>, keys: number, now: Micros): void {
+function sweep<S>(state: LimiterState<S>, activeRules: ActiveRules<S>, keys: number, now: Micros): void {
   for (const [key, counted] of [...state.counts]) {
-    if (policyOf(ruling, counted).idle(counted.count, now)) state.counts.delete(key);
+    if (policyOf(activeRules, counted).idle(counted.count, now)) state.counts.delete(key);
   }
   state.sweepAt = Math.max(keys, state.counts.size * 2);
 }

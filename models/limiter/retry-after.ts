@@ -7,7 +7,7 @@ import { NEVER, checkMethods, type CallError, type Micros, type RetryPolicy } fr
 import type { RateLimited } from './gate.ts';
 
 /** Returns the Retry-After of a `rate-limited` error, or 0 for any other error. */
-function toldBy({ code, detail }: CallError): Micros {
+function retryAfterOf({ code, detail }: CallError): Micros {
   return code === 'rate-limited' ? ((detail as Partial<RateLimited> | undefined)?.retryAfter ?? 0) : 0;
 }
 
@@ -20,8 +20,8 @@ export function respectRetryAfter(policy: RetryPolicy): RetryPolicy {
   checkMethods(policy, ['delay'], 'respectRetryAfter', 'a retry policy, such as fullJitter({ attempts: 8 })');
   return {
     attempts: policy.attempts,
-    retryable: (error) => toldBy(error) < NEVER && policy.retryable?.(error) !== false,
+    retryable: (error) => retryAfterOf(error) < NEVER && policy.retryable?.(error) !== false,
     delay: (n, previous, random) => policy.delay(n, previous, random),
-    told: toldBy,
+    told: retryAfterOf,
   };
 }

@@ -53,7 +53,7 @@ export function slidingWindowCounter(options: SlidingWindowCounterOptions): Limi
    * Returns the maximum of previous · (window − elapsed) that is allowed when the current count is `spare` below the
    * limit.
    */
-  const room = (spare: number): number => (down ? (spare + 1) * window - 1 : spare * window);
+  const capacity = (spare: number): number => (down ? (spare + 1) * window - 1 : spare * window);
 
   const at = (state: SlidingWindowCounterState, now: Micros): SlidingWindowCounterState => {
     const number = Math.floor(now / window);
@@ -74,10 +74,10 @@ export function slidingWindowCounter(options: SlidingWindowCounterOptions): Limi
     const { previous, current } = seen;
     const spare = limit - current - cost;
     if (spare >= 0) {
-      const enough = window - Math.floor(room(spare) / previous);
+      const enough = window - Math.floor(capacity(spare) / previous);
       if (enough < window) return enough - elapsed;
     }
-    const next = current === 0 ? 0 : Math.max(0, window - Math.floor(room(limit - cost) / current));
+    const next = current === 0 ? 0 : Math.max(0, window - Math.floor(capacity(limit - cost) / current));
     return window - elapsed + next;
   };
 
@@ -90,7 +90,7 @@ export function slidingWindowCounter(options: SlidingWindowCounterOptions): Limi
     admit(state, now, cost) {
       const seen = at(state, now);
       const elapsed = now - seen.window * window;
-      const admitted = seen.previous * (window - elapsed) <= room(limit - seen.current - cost);
+      const admitted = seen.previous * (window - elapsed) <= capacity(limit - seen.current - cost);
       if (admitted) {
         seen.current += cost;
         Object.assign(state, seen);

@@ -112,7 +112,7 @@ export function logProcessor(options: LogProcessorOptions): Actor<LogConsumerSta
     start(_state, ctx) {
       const reading = (partition: string, generation: number): Flow => {
         const task = { partition, generation, settings, ctx };
-        return insistent(task, () => (transactions === undefined ? apart(task) : together(task, transactions)));
+        return withRetries(task, () => (transactions === undefined ? apart(task) : together(task, transactions)));
       };
       ctx.spawn(runMember(settings, reading, ctx));
     },
@@ -120,7 +120,7 @@ export function logProcessor(options: LogProcessorOptions): Actor<LogConsumerSta
 }
 
 /** Restarts the processing after it is fenced, for as long as the member owns the partition. */
-function* insistent({ partition, generation, ctx }: Task, process: () => Flow): Flow {
+function* withRetries({ partition, generation, ctx }: Task, process: () => Flow): Flow {
   while (owns(ctx.state, generation)) {
     try {
       yield* process();

@@ -59,7 +59,7 @@ export function* ending(id: string, settings: MarkerSettings, ctx: TransactionCo
   const transaction: TransactionName = { transactionalId: id, epoch };
   const outcome = phase as TransactionOutcome;
   for (const partition of partitions) ctx.spawn(marked(partition, transaction, outcome, settings, ctx));
-  for (const group of groups) ctx.spawn(toldGroup(group, transaction, outcome, settings, ctx));
+  for (const group of groups) ctx.spawn(notifyGroup(group, transaction, outcome, settings, ctx));
 }
 
 function* marked(
@@ -87,7 +87,7 @@ function* marked(
   }
 }
 
-function* toldGroup(
+function* notifyGroup(
   group: string,
   transaction: TransactionName,
   outcome: TransactionOutcome,
@@ -118,12 +118,12 @@ function* toldGroup(
 function settled(
   state: TransactionCoordinatorState,
   id: string,
-  told: { readonly partition?: string; readonly group?: string },
+  reported: { readonly partition?: string; readonly group?: string },
   ctx: TransactionContext,
 ): void {
   const known = state.ids[id] as TransactionalId;
-  const partitions = known.partitions.filter((other) => other !== told.partition);
-  const groups = known.groups.filter((other) => other !== told.group);
+  const partitions = known.partitions.filter((other) => other !== reported.partition);
+  const groups = known.groups.filter((other) => other !== reported.group);
   if (partitions.length + groups.length > 0) {
     Object.assign(known, { partitions, groups });
     return;

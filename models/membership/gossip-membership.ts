@@ -168,7 +168,7 @@ class Group<D> {
       if (!member.accusers.includes(ctx.self.id) && suspects(this.detector, member.watch, now)) {
         member.accusers.push(ctx.self.id);
         ctx.count('accusations');
-        this.judge(state, member, ctx);
+        this.evaluate(state, member, ctx);
       }
       const { id, index } = member;
       (member.status === 'dead' ? dead : present).push({ id, index });
@@ -187,7 +187,7 @@ class Group<D> {
   tell(state: GossipState<D>, to: GossipRef, answer: boolean, ctx: GossipContext<D>): void {
     const { incarnation, heartbeat, facts } = state;
     const entries: GossipEntry[] = [
-      { id: ctx.self.id, index: ctx.self.index, incarnation, heartbeat, accusers: NOBODY, ...said(facts) },
+      { id: ctx.self.id, index: ctx.self.index, incarnation, heartbeat, accusers: NOBODY, ...payload(facts) },
     ];
     for (const member of state.members.values()) {
       entries.push({
@@ -196,7 +196,7 @@ class Group<D> {
         incarnation: member.incarnation,
         heartbeat: member.heartbeat,
         accusers: member.accusers.length === 0 ? NOBODY : [...member.accusers],
-        ...said(member.facts),
+        ...payload(member.facts),
       });
     }
     ctx.send(to, 'gossip', { from: ctx.self as GossipRef, entries, answer });
@@ -217,18 +217,18 @@ class Group<D> {
         if (this.facts !== undefined) this.learn(state, member, entry);
         if (member.accusers.length > 0 || entry.accusers.length > 0) {
           member.accusers = [...entry.accusers];
-          this.judge(state, member, ctx);
+          this.evaluate(state, member, ctx);
         }
       } else if (entry.accusers.length > 0 && !isLater(member, entry)) {
         const others = entry.accusers.filter((id) => !member.accusers.includes(id));
         member.accusers.push(...others);
-        if (others.length > 0) this.judge(state, member, ctx);
+        if (others.length > 0) this.evaluate(state, member, ctx);
       }
     }
   }
 
   private learn(state: GossipState<D>, member: GossipMember<D>, { facts }: GossipEntry): void {
-    Object.assign(member, said(facts));
+    Object.assign(member, payload(facts));
     state.facts = adoptFacts(state.facts ?? {}, facts, this.facts ?? {});
   }
 
@@ -242,7 +242,7 @@ class Group<D> {
     return { id, index, status: 'alive', incarnation, heartbeat, accusers: [], watch };
   }
 
-  private judge(state: GossipState<D>, member: GossipMember<D>, ctx: GossipContext<D>): void {
+  private evaluate(state: GossipState<D>, member: GossipMember<D>, ctx: GossipContext<D>): void {
     const count = member.accusers.length;
     const status = count === 0 ? 'alive' : count < this.witnesses ? 'suspect' : 'dead';
     // A higher heartbeat counts as a change even if the status stays the same.
@@ -256,7 +256,7 @@ class Group<D> {
 }
 
 /** Copies the facts, so that messages share no objects with node state. */
-const said = (facts: GossipEntry['facts']): Pick<GossipEntry, 'facts'> =>
+const payload = (facts: GossipEntry['facts']): Pick<GossipEntry, 'facts'> =>
   facts === undefined ? {} : { facts: byName({ ...facts }) };
 
 const isLater = (a: Pick<GossipEntry, 'incarnation' | 'heartbeat'>, b: typeof a): boolean =>

@@ -82,9 +82,9 @@ function refute(state: SwimState, { status, incarnation }: MemberNews, settings:
 function take(state: SwimState, one: MemberNews, settings: SwimSettings, ctx: SwimContext): void {
   const known = state.members.get(one.member.id);
   if (known !== undefined && !overrides(one, known)) return;
-  const isHearsay = one.status === 'dead' && !settings.trustDeaths;
-  if (isHearsay && known !== undefined && known.status !== 'alive' && known.incarnation === one.incarnation) return;
-  setOpinion(state, isHearsay ? { ...one, status: 'suspect' } : one, ctx);
+  const isUnconfirmed = one.status === 'dead' && !settings.trustDeaths;
+  if (isUnconfirmed && known !== undefined && known.status !== 'alive' && known.incarnation === one.incarnation) return;
+  setOpinion(state, isUnconfirmed ? { ...one, status: 'suspect' } : one, ctx);
 }
 
 /** Updates the status of a member and queues the change for dissemination. */

@@ -143,7 +143,7 @@ function syncWith(state: SwimState, partners: readonly SwimRef[], answer: boolea
 function beginPeriod(state: SwimState, settings: SwimSettings, ctx: SwimContext): void {
   if (state.status === 'left') return;
   state.period++;
-  judgeProbe(state, settings, ctx);
+  checkProbe(state, settings, ctx);
   ctx.setTimer('period', settings.period * (state.health + 1));
   declareDead(state, settings, ctx);
   for (const [number, { period }] of state.relayed) if (period < state.period - 1) state.relayed.delete(number);
@@ -196,7 +196,7 @@ function askOthers(state: SwimState, settings: SwimSettings, ctx: SwimContext): 
 }
 
 /** At the end of a period, suspects the probe's target if no direct or indirect ack has arrived. */
-function judgeProbe(state: SwimState, settings: SwimSettings, ctx: SwimContext): void {
+function checkProbe(state: SwimState, settings: SwimSettings, ctx: SwimContext): void {
   const { probe } = state;
   state.probe = undefined;
   if (probe === undefined) return;

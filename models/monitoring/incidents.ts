@@ -38,7 +38,7 @@ function logLikelihood({ asked, failed }: Tally): number {
  * Returns whether two incidents are really one. With few errors or few requests, many seconds have no failure, so a
  * lull ends an incident only if chance cannot explain it.
  */
-function goesOn(earlier: Incident, later: Incident, tolerated: number): boolean {
+function continues(earlier: Incident, later: Incident, tolerated: number): boolean {
   const both = added(earlier, later);
   const whole = added(both, later.calm);
   const evidence = logLikelihood(both) + logLikelihood(later.calm) - logLikelihood(whole);
@@ -76,7 +76,7 @@ function incidentsOf(operations: readonly Operation[], tolerated: number): reado
     }
     let later: Incident = { ...second, calm };
     calm = NONE;
-    for (let earlier = incidents.at(-1); earlier && goesOn(earlier, later, tolerated); earlier = incidents.at(-1)) {
+    for (let earlier = incidents.at(-1); earlier && continues(earlier, later, tolerated); earlier = incidents.at(-1)) {
       incidents.pop();
       later = { ...earlier, ...added(added(earlier, later.calm), later), to: later.to };
     }

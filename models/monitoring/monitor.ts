@@ -40,7 +40,7 @@ export interface AlertNotification {
 
 /** The protocol of nodes that act on alerts, such as a rollout that rolls back or a pool that scales out. */
 export interface AlertProtocol {
-  alert(told: AlertNotification): void;
+  alert(reported: AlertNotification): void;
 }
 
 export interface MonitorOptions {

@@ -85,10 +85,10 @@ export function updateAlerts(
     const { labels, sent = at } = alert;
     const next = nextAlertState(alert, present.has(key), at, rule);
     const isNew = next.firing !== alert.firing;
-    const isTold = isNew || (next.firing && at - sent >= tellsAgain);
-    if (isTold) news.push({ labels, isFiring: next.firing, isNew });
+    const isReported = isNew || (next.firing && at - sent >= tellsAgain);
+    if (isReported) news.push({ labels, isFiring: next.firing, isNew });
     if (next.since === undefined && !next.firing) state.alerts.delete(key);
-    else state.alerts.set(key, { ...next, labels, sent: isTold ? at : sent });
+    else state.alerts.set(key, { ...next, labels, sent: isReported ? at : sent });
   }
   const shown = [...state.alerts.values()].map(({ labels, firing }) => ({
     labels: labelsOf([...labels, ['alertstate', firing ? 'firing' : 'pending'], [NAME, 'ALERTS']]),

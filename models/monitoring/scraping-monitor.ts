@@ -266,8 +266,8 @@ class ScrapingMonitor {
     { at, measured }: { readonly at: Micros; readonly measured: Measured | undefined },
     ctx: MonitorContext,
   ): void {
-    const told = measured === undefined ? [] : scrapedSamples(measured, labels);
-    const all = told.filter((sample) => !sample.labels.some(([name]) => this.drops.includes(name)));
+    const reported = measured === undefined ? [] : scrapedSamples(measured, labels);
+    const all = reported.filter((sample) => !sample.labels.some(([name]) => this.drops.includes(name)));
     const isUp = measured !== undefined && all.length <= this.sampleLimit;
     const samples = isUp ? all : [];
     const own = (name: string, value: number) => ({ labels: labelsOf([...labels, [NAME, name]]), value });
@@ -275,7 +275,7 @@ class ScrapingMonitor {
     const aboutIt = [
       own('up', Number(isUp)),
       own('scrape_duration_seconds', duration),
-      own('scrape_samples_scraped', told.length),
+      own('scrape_samples_scraped', reported.length),
     ];
     const series = ctx.update((state) => {
       const places = samples.map((sample) => placeOf(sample.labels));
@@ -328,8 +328,8 @@ class ScrapingMonitor {
     for (const { labels, isFiring, isNew } of news) {
       if (isFiring && isNew) ctx.count('alerts');
       const lasts = isFiring ? { lasts: this.lasts } : {};
-      const told = { name: labelIn(labels, 'alertname'), isFiring, labels: Object.fromEntries(labels), ...lasts };
-      for (const one of this.tells) ctx.send(one, 'alert', told);
+      const reported = { name: labelIn(labels, 'alertname'), isFiring, labels: Object.fromEntries(labels), ...lasts };
+      for (const one of this.tells) ctx.send(one, 'alert', reported);
     }
   }
 }

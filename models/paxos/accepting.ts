@@ -35,20 +35,20 @@ export function onPrepare(
     becomeFollower(state, '', settings, ctx);
     awaitLeader(settings, ctx);
   }
-  if (isAllOnDisk(ctx)) tellPromise(state, message, settings, ctx);
+  if (isAllOnDisk(ctx)) sendPromise(state, message, settings, ctx);
   else ctx.spawn(promiseDurably(message, settings, ctx));
 }
 
 /** Sends the promise only after it is durable (§2.5). */
 function* promiseDurably(message: Prepare, settings: MultiPaxosSettings, ctx: PaxosContext): Flow {
   yield* onDisk(settings, ctx);
-  ctx.update((state) => tellPromise(state, message, settings, ctx));
+  ctx.update((state) => sendPromise(state, message, settings, ctx));
 }
 
 /**
  * Sends phase 1b: the promise, with the acceptor's votes (§2.2, P2c) for all slots that the proposer asked about (§3).
  */
-function tellPromise(
+function sendPromise(
   state: MultiPaxosState,
   { from, ballot, slot }: Prepare,
   settings: MultiPaxosSettings,
@@ -99,17 +99,17 @@ export function onAccept(
     writeVote(state, slot, { ballot, content }, ctx);
   }
   noteChosen(state, ballot, chosenTo, settings, ctx);
-  if (isAllOnDisk(ctx)) tellAccepted(state, message, settings, ctx);
+  if (isAllOnDisk(ctx)) sendAccepted(state, message, settings, ctx);
   else ctx.spawn(acceptDurably(message, settings, ctx));
 }
 
 function* acceptDurably(message: Accept, settings: MultiPaxosSettings, ctx: PaxosContext): Flow {
   yield* onDisk(settings, ctx);
-  ctx.update((state) => tellAccepted(state, message, settings, ctx));
+  ctx.update((state) => sendAccepted(state, message, settings, ctx));
 }
 
 /** Sends phase 2b. A vote remains valid even if a higher ballot has been promised since. */
-function tellAccepted(
+function sendAccepted(
   state: MultiPaxosState,
   { from, ballot, proposals }: Accept,
   settings: MultiPaxosSettings,

@@ -54,14 +54,16 @@ function* ballotFor(
   const others = settings.nodes.filter(({ id }) => id !== ctx.self.id);
   const promises = yield* ctx.quorum<DecreePromise>(
     settings.prepareQuorum - 1,
-    others.map((node) => heeding(decree, ctx, ctx.call(node, 'prepare', { decree, ballot }, { timeout: deadline }))),
+    others.map((node) =>
+      observeBallot(decree, ctx, ctx.call(node, 'prepare', { decree, ballot }, { timeout: deadline })),
+    ),
   );
   const value = bound([first, ...promises]) ?? own;
   const proposal = { decree, ballot, value };
   const ask = (node: Acceptor): Waitable<{ readonly accepted: true }> =>
     node.id === ctx.self.id
       ? accept(proposal, settings, ctx)
-      : heeding(decree, ctx, ctx.call(node, 'accept', proposal, { timeout: deadline }));
+      : observeBallot(decree, ctx, ctx.call(node, 'accept', proposal, { timeout: deadline }));
   yield* ctx.quorum(settings.acceptQuorum, settings.nodes.map(ask));
   ctx.note(`${value} is chosen for ${decree} in ballot ${ballot}`);
   ctx.update((state) => {
@@ -93,7 +95,7 @@ function bound(promises: readonly DecreePromise[]): string | undefined {
 }
 
 /** Awaits a call, and if it is rejected, records the ballot that the next attempt must exceed. */
-function* heeding<T>(decree: string, ctx: DecreeContext, asked: Op<T>): Flow<T> {
+function* observeBallot<T>(decree: string, ctx: DecreeContext, asked: Op<T>): Flow<T> {
   try {
     return yield* asked;
   } catch (error) {

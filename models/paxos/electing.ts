@@ -15,7 +15,7 @@ import { applyChosen, askForChosen, learn } from './learning.ts';
 import { heartbeatAll, proposeAt } from './leading.ts';
 import type { Canvass, Canvassed, Promised, Proposal, Refused, Report } from './multi-paxos-protocol.ts';
 import type { Candidacy, MultiPaxosState, PaxosContext } from './multi-paxos-state.ts';
-import { becomeFollower, isLoyal } from './roles.ts';
+import { becomeFollower, hasLiveLeader } from './roles.ts';
 import { nodeNamed, type MultiPaxosSettings } from './settings.ts';
 import { onDisk, writePromise } from './storage.ts';
 import { recordSentPromise } from './sent-state.ts';
@@ -63,7 +63,7 @@ export function onCanvass(
   if (!mayPromise(state)) return;
   const { from, ballot } = message;
   const { promised } = state;
-  const willing = ballot > promised && !isLoyal(state, settings, ctx);
+  const willing = ballot > promised && !hasLiveLeader(state, settings, ctx);
   ctx.send(
     nodeNamed(settings, from),
     'canvassed',

@@ -23,8 +23,8 @@ export function multiPaxosView(state: MultiPaxosState): PaxosView {
 
 function* votes({ log, changed }: MultiPaxosState): Generator<readonly [number, AcceptedValue]> {
   for (const slot of changed) {
-    const told = slotAt(log, slot)?.told ?? null;
-    if (told !== null) yield [slot, { ballot: told.ballot, value: textOf(told.content) }];
+    const reported = slotAt(log, slot)?.told ?? null;
+    if (reported !== null) yield [slot, { ballot: reported.ballot, value: textOf(reported.content) }];
   }
 }
 

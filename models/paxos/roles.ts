@@ -56,7 +56,7 @@ export function reachesQuorum(
  * Returns whether this server opposes an election (leader stickiness), because it is a leader with a quorum or has
  * recently heard from one.
  */
-export function isLoyal(state: MultiPaxosState, settings: MultiPaxosSettings, ctx: PaxosContext): boolean {
+export function hasLiveLeader(state: MultiPaxosState, settings: MultiPaxosSettings, ctx: PaxosContext): boolean {
   if (state.role === 'leader') return reachesQuorum(state, settings, ctx);
   return state.heardAt !== null && ctx.clock.monotonic - state.heardAt < settings.electionTimeout;
 }

@@ -7,7 +7,7 @@ import { receiptKey, type Mark, type ChatMessage } from './chat-events.ts';
 import type { CourierProtocol } from '../applications/courier.ts';
 import { retryUntilResponse } from '../base/retry-until-response.ts';
 
-const PATIENCE = ms(300);
+const TIMEOUT = ms(300);
 
 export interface Delivery {
   readonly inboxes: NodeRef<ComponentProtocol>;
@@ -29,12 +29,12 @@ export const deliveryHandler = ({ inboxes, isFollowed, members }: Delivery): Rea
     const to = members === undefined ? (data as ChatMessage).to : yield* membersNow(members, chat, ctx);
     const channels = isFollowed(chat) ? [chat] : to;
     const copies = channels.map((key) => ({ op: 'do', key, operation: `${chat}/${place}/${key}` }));
-    yield* ctx.all(copies.map((copy) => retryUntilResponse(ctx, inboxes, 'ask', copy, PATIENCE)));
+    yield* ctx.all(copies.map((copy) => retryUntilResponse(ctx, inboxes, 'ask', copy, TIMEOUT)));
     return [];
   };
 
 function* membersNow(history: NodeRef<ProjectionProtocol>, key: string, ctx: ReactorContext): Flow<readonly string[]> {
-  const { value } = yield* ctx.call(history, 'look', { key }, { timeout: PATIENCE });
+  const { value } = yield* ctx.call(history, 'look', { key }, { timeout: TIMEOUT });
   return (value as { readonly members: readonly string[] } | undefined)?.members ?? [];
 }
 
@@ -50,9 +50,9 @@ export const pushHandler = ({ push, history, after }: Notices): Reaction =>
     yield* ctx.sleep(after);
     for (const of of (data as ChatMessage).to) {
       const key = receiptKey(chat, 'delivered', of);
-      const { value: upTo = -1 } = yield* ctx.call(history, 'look', { key }, { timeout: PATIENCE });
+      const { value: upTo = -1 } = yield* ctx.call(history, 'look', { key }, { timeout: TIMEOUT });
       if (Number(upTo) < place)
-        yield* retryUntilResponse(ctx, push, 'send', { id: `${chat}/${place}/${of}`, of }, PATIENCE);
+        yield* retryUntilResponse(ctx, push, 'send', { id: `${chat}/${place}/${of}`, of }, TIMEOUT);
     }
     return [];
   };

@@ -39,7 +39,7 @@ function decideChat(members: ReadonlySet<string>, command: ChatCommand): readonl
     const { members: to, says: text } = command;
     if (members.size > 0) return [];
     const joined = to.map((data) => ({ type: 'joined', data }));
-    return text === undefined ? joined : [...joined, said({ by: '', text, to })];
+    return text === undefined ? joined : [...joined, messageEvent({ by: '', text, to })];
   }
   const { who } = command;
   const isMember = members.has(who);
@@ -48,10 +48,10 @@ function decideChat(members: ReadonlySet<string>, command: ChatCommand): readonl
     return isMember === (type === 'joined') ? [] : [{ type, data: who }];
   }
   if (!isMember) throw reject('not-a-member', `${who} is not in this chat`);
-  return [said({ by: who, text: command.text, to: [...members] })];
+  return [messageEvent({ by: who, text: command.text, to: [...members] })];
 }
 
-const said = (data: ChatMessage): DecidedEvent => ({ type: 'said', data });
+const messageEvent = (data: ChatMessage): DecidedEvent => ({ type: 'said', data });
 
 /** The kind of a receipt, which covers all messages of a chat up to a position. */
 export type Mark = 'delivered' | 'read';

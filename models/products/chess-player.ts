@@ -25,7 +25,7 @@ const OPTIONS: OptionFields<ChessPlayerOptions> = {
   thinks: true,
 };
 
-const PATIENCE = ms(300);
+const TIMEOUT = ms(300);
 const PAUSE = ms(50);
 
 /**
@@ -42,7 +42,7 @@ export function chessPlayer(options: ChessPlayerOptions): Actor<Record<never, ne
   function* movesMade(move: number, ctx: Context): Flow<number | undefined> {
     for (;;) {
       try {
-        const seen = yield* ctx.call(server, 'awaitMove', { game, move }, { timeout: ms(1_000) + PATIENCE });
+        const seen = yield* ctx.call(server, 'awaitMove', { game, move }, { timeout: ms(1_000) + TIMEOUT });
         if (seen.isOver) return undefined;
         if (seen.moves >= move) return seen.moves;
       } catch (error) {
@@ -63,7 +63,7 @@ export function chessPlayer(options: ChessPlayerOptions): Actor<Record<never, ne
       }
       yield* ctx.sleep(thinking.sample(ctx.random));
       const operation = ctx.invoked({ f: 'move', key: game, input: move });
-      const refused = yield* retryUntilResponse(ctx, server, 'play', { game, move }, PATIENCE);
+      const refused = yield* retryUntilResponse(ctx, server, 'play', { game, move }, TIMEOUT);
       ctx.completed(operation, refused === undefined ? 'ok' : 'fail', refused);
       move += 2;
     }

@@ -71,7 +71,7 @@ export interface LiftState {
 
 type LiftContext = Context<LiftState>;
 
-const PATIENCE = ms(500);
+const TIMEOUT = ms(500);
 const PAUSE = ms(200);
 const LONGEST_WAIT = ms(2_000);
 
@@ -138,7 +138,7 @@ class LiftDrive {
     const { session } = ctx.state;
     const prefers = floorsInOrder(this.order, ctx.state, this.floors).map(String);
     const request = { consumer: ctx.self.id, wait: LONGEST_WAIT, prefers, asks: { session, seq } };
-    return yield* ctx.call(this.calls, 'receive', request, { timeout: LONGEST_WAIT + PATIENCE });
+    return yield* ctx.call(this.calls, 'receive', request, { timeout: LONGEST_WAIT + TIMEOUT });
   }
 
   private *answer(call: Delivered, ctx: LiftContext): Flow {
@@ -152,7 +152,7 @@ class LiftDrive {
       ctx.count('stops');
       yield* ctx.sleep(this.stop);
     } else ctx.completed(operation, 'fail', 'no-such-floor');
-    yield* ctx.call(this.calls, 'acknowledge', { id, receipt }, { timeout: PATIENCE });
+    yield* ctx.call(this.calls, 'acknowledge', { id, receipt }, { timeout: TIMEOUT });
   }
 
   /** Travels floor by floor. With `scan`, it reverses only at the last floor. */

@@ -83,7 +83,7 @@ function askAll(
  * Returns whether this server opposes an election (leader stickiness), because it is a leader with a quorum or has
  * recently heard from one.
  */
-function isLoyal(
+function hasLiveLeader(
   state: RaftState,
   { trial, transfer }: VoteRequest,
   settings: RaftSettings,
@@ -98,12 +98,12 @@ function isLoyal(
 export function onRequestVote(state: RaftState, request: VoteRequest, settings: RaftSettings, ctx: RaftContext): void {
   if (state.broken !== '') return;
   const { candidate, term, last, trial } = request;
-  const loyal = isLoyal(state, request, settings, ctx);
-  if (!loyal && !trial && term > state.term) followTerm(state, term, settings, ctx);
+  const leaderIsLive = hasLiveLeader(state, request, settings, ctx);
+  if (!leaderIsLive && !trial && term > state.term) followTerm(state, term, settings, ctx);
   // The voter denies its vote if its own log is more up to date (paper §5.4.1).
-  const eligible = !loyal && upToDate(last, votingPlace(state));
+  const eligible = !leaderIsLive && upToDate(last, votingPlace(state));
   if (trial) {
-    tellVote(state, request, eligible && term > state.term, settings, ctx);
+    sendVote(state, request, eligible && term > state.term, settings, ctx);
     return;
   }
   const free = state.votedFor === null || state.votedFor === candidate;
@@ -112,18 +112,18 @@ export function onRequestVote(state: RaftState, request: VoteRequest, settings: 
     if (state.votedFor === null) enterTerm(state, term, candidate, settings, ctx);
     awaitLeader(settings, ctx);
   }
-  if (ctx.disk.unsynced === 0) tellVote(state, request, granted, settings, ctx);
-  else ctx.spawn(tellDurably(request, granted, settings, ctx));
+  if (ctx.disk.unsynced === 0) sendVote(state, request, granted, settings, ctx);
+  else ctx.spawn(sendVoteDurably(request, granted, settings, ctx));
 }
 
 /** Sends the vote only after it is durable. */
-function* tellDurably(request: VoteRequest, granted: boolean, settings: RaftSettings, ctx: RaftContext): Flow {
+function* sendVoteDurably(request: VoteRequest, granted: boolean, settings: RaftSettings, ctx: RaftContext): Flow {
   yield* onDisk(settings, ctx);
   const { state } = ctx;
-  if (state.broken === '') tellVote(state, request, granted && state.term === request.term, settings, ctx);
+  if (state.broken === '') sendVote(state, request, granted && state.term === request.term, settings, ctx);
 }
 
-function tellVote(
+function sendVote(
   state: RaftState,
   { candidate, term: asked, trial }: VoteRequest,
   granted: boolean,

@@ -63,8 +63,9 @@ function finishChange(state: RaftState, settings: RaftSettings, ctx: RaftContext
   } else if (!isVoter(configuration, ctx.self.id)) {
     // A leader that is not in C(new) keeps leading until C(new) is committed, then steps down (paper §6).
     ctx.note('is no longer a member: steps down');
-    const heir = voters.find((id) => state.peers[id]?.matched === lastIndex(state.log));
-    if (heir !== undefined) ctx.send(nodeNamed(settings, heir), 'timeoutNow', { from: ctx.self.id, term: state.term });
+    const successor = voters.find((id) => state.peers[id]?.matched === lastIndex(state.log));
+    if (successor !== undefined)
+      ctx.send(nodeNamed(settings, successor), 'timeoutNow', { from: ctx.self.id, term: state.term });
     becomeFollower(state, '', settings, ctx);
   }
 }

@@ -62,9 +62,9 @@ function admit(
   mustBeFree(state, ctx);
   const configuration = configurationOf(state);
   const members = membersOf(configuration);
-  const strangers = voters.filter((id) => !members.includes(id));
-  if (strangers.length > 0) {
-    const learners = [...configuration.learners, ...strangers];
+  const nonMembers = voters.filter((id) => !members.includes(id));
+  if (nonMembers.length > 0) {
+    const learners = [...configuration.learners, ...nonMembers];
     const content = { kind: 'configuration', voters: [...configuration.voters], outgoing: [], learners } as const;
     appendConfiguration(state, content, settings, ctx);
   }
@@ -100,7 +100,7 @@ const same = (a: readonly string[], b: readonly string[]): boolean =>
   a.length === b.length && a.every((id) => b.includes(id));
 
 function checkNames(names: readonly string[], voters: readonly string[], { nodes }: RaftSettings): void {
-  const stranger = names.find((id, i) => !nodes.has(id) || names.indexOf(id) !== i);
-  if (voters.length > 0 && stranger === undefined) return;
+  const unknown = names.find((id, i) => !nodes.has(id) || names.indexOf(id) !== i);
+  if (voters.length > 0 && unknown === undefined) return;
   throw reject('bad-configuration', `voters and learners must be distinct nodes of the group: ${names.join(' ')}`);
 }

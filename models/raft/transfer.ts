@@ -29,16 +29,21 @@ export function* transfer(
     shipAll(state, settings, ctx);
     return state.term;
   });
-  const patient = { ...settings, patience: settings.electionTimeout };
+  const transferSettings = { ...settings, patience: settings.electionTimeout };
   try {
-    yield* until({ term, effect: false }, patient, ctx, ({ peers, log }) => peers[to]?.matched === lastIndex(log));
+    yield* until(
+      { term, effect: false },
+      transferSettings,
+      ctx,
+      ({ peers, log }) => peers[to]?.matched === lastIndex(log),
+    );
     ctx.update((state) => {
       // From now on, another leader can be elected at any time.
       state.leaseVoid = true;
       state.leaseUntil = leaseEnd(state, settings, ctx);
       ctx.send(nodeNamed(settings, to), 'timeoutNow', { from: ctx.self.id, term });
     });
-    yield* until({ term: null, effect: true }, patient, ctx, (state) => state.term > term);
+    yield* until({ term: null, effect: true }, transferSettings, ctx, (state) => state.term > term);
   } finally {
     ctx.update((state) => {
       if (state.term === term) state.transferTo = '';

@@ -210,16 +210,16 @@ type DeviceContext = Context<DeviceState>;
  */
 export function device(given: DeviceOptions): Actor<DeviceState, DeviceProtocol> {
   const options = checkOptions(given, OPTIONS, 'device');
-  const ear = new DeviceBehaviour(options);
+  const behaviour = new DeviceBehaviour(options);
   return defineActor<DeviceState, DeviceProtocol>({
     role: options.role ?? 'device',
-    init: (ctx) => ear.initial(ctx, 0),
-    recover: (disk, ctx) => ear.recovered(disk, ctx),
+    init: (ctx) => behaviour.initial(ctx, 0),
+    recover: (disk, ctx) => behaviour.recovered(disk, ctx),
     start(state, ctx) {
       if (state.kept !== undefined) LOG.cut(ctx.disk, state.kept);
-      ctx.spawn(ear.staysFor === undefined ? ear.listens(ctx) : ear.leaves(ear.staysFor, ctx));
-      ctx.spawn(ear.reads(ctx));
-      for (const receipts of ear.receipts) ctx.spawn(receipts.send(ctx));
+      ctx.spawn(behaviour.staysFor === undefined ? behaviour.listens(ctx) : behaviour.leaves(behaviour.staysFor, ctx));
+      ctx.spawn(behaviour.reads(ctx));
+      for (const receipts of behaviour.receipts) ctx.spawn(receipts.send(ctx));
     },
     on: {
       event(state, event, ctx) {
@@ -353,7 +353,7 @@ class DeviceBehaviour {
     const answer = yield* ctx.call(gateway, 'poll', request, { timeout: this.hold + this.connectTimeout });
     if (answer.anew) ctx.count('anew');
     ctx.update((state) => void Object.assign(state, { isConnected: true, failures: 0 }));
-    yield* this.hear({ ...answer, after: request.after ?? 0, attempt: ctx.state.attempt }, ctx);
+    yield* this.receive({ ...answer, after: request.after ?? 0, attempt: ctx.state.attempt }, ctx);
   }
 
   /** Opens a connection and waits until it ends. The attempt counts as failed if no event arrived on it. */
@@ -395,11 +395,11 @@ class DeviceBehaviour {
         return next < 0 ? undefined : copyOf(inbox.splice(next, 1)[0]);
       });
       if (event === undefined) yield* signalWithin('event', s(3_600), ctx);
-      else yield* this.hear(event, ctx);
+      else yield* this.receive(event, ctx);
     }
   }
 
-  private *hear({ messages, position, attempt }: LiveEvent, ctx: DeviceContext): Flow {
+  private *receive({ messages, position, attempt }: LiveEvent, ctx: DeviceContext): Flow {
     const { service } = this;
     if (service !== undefined) for (const _message of messages) yield* ctx.work(service.sample(ctx.random));
     // The device may have reconnected in the meantime, in which case it receives these messages again.

@@ -211,13 +211,13 @@ const attemptIn = (key: string): number => Number(key.slice(key.lastIndexOf('/')
  */
 export function pushGateway(given: PushGatewayOptions): Actor<PushGatewayState, PushGatewayProtocol> {
   const options = checkOptions(given, OPTIONS, 'pushGateway');
-  const desk = new GatewayBehaviour(options);
+  const behaviour = new GatewayBehaviour(options);
   return defineActor<PushGatewayState, PushGatewayProtocol>({
     role: options.role ?? 'gateway',
     init: () => ({ tail: noMessages(), follows: false, connections: new Map(), handshakes: 0, draining: false }),
     start(_state, ctx) {
-      ctx.spawn(desk.follow(ctx));
-      if (options.directory !== undefined) ctx.spawn(desk.report(options.directory, ctx));
+      ctx.spawn(behaviour.follow(ctx));
+      if (options.directory !== undefined) ctx.spawn(behaviour.report(options.directory, ctx));
     },
     on: {
       heard({ connections }, { device, attempt, position }, ctx) {
@@ -252,7 +252,7 @@ export function pushGateway(given: PushGatewayOptions): Actor<PushGatewayState, 
         [...connections.values()].filter((one) => isOn(one.channel, channel)).map(({ device }) => device.id),
     },
     flows: {
-      open: (request, ctx) => desk.open(request, ctx),
+      open: (request, ctx) => behaviour.open(request, ctx),
       *poll(request, ctx) {
         ctx.count('polls');
         if (!ctx.state.follows) throw reject('starting');
@@ -391,7 +391,7 @@ class GatewayBehaviour {
     let catchesUp = true;
     // Each event starts where the previous one ended, even if other channels' messages were skipped. Otherwise the
     // device would wait for the gap.
-    let told = (ctx.state.connections.get(key) as Connection).sent;
+    let reported = (ctx.state.connections.get(key) as Connection).sent;
     for (;;) {
       const { connections, tail } = ctx.state;
       const { sent, unheard, heardAt, endsAt, why } = connections.get(key) as Connection;
@@ -399,8 +399,8 @@ class GatewayBehaviour {
       if (now >= endsAt) return why;
       const news = since(tail, sent, this.channelsOf(key, channel, ctx.state));
       if (news.anew) return 'anew';
-      const room = answers ? this.buffer - unheard.length : Infinity;
-      const isFull = news.messages.length > room;
+      const capacity = answers ? this.buffer - unheard.length : Infinity;
+      const isFull = news.messages.length > capacity;
       catchesUp &&= isFull;
       if (isFull && !catchesUp) {
         ctx.count('slow');
@@ -410,12 +410,12 @@ class GatewayBehaviour {
         ctx.count('silent');
         return 'silent';
       }
-      const messages = isFull ? news.messages.slice(0, room) : news.messages;
+      const messages = isFull ? news.messages.slice(0, capacity) : news.messages;
       const position = isFull ? (messages.at(-1)?.position ?? sent) : news.position;
       if (messages.length > 0 || now >= quietSince + this.pingInterval) {
         ctx.count('pushed', messages.length);
-        ctx.send(device, 'event', { attempt, messages, after: told, position });
-        told = position;
+        ctx.send(device, 'event', { attempt, messages, after: reported, position });
+        reported = position;
         quietSince = now;
       }
       ctx.update((state) => {

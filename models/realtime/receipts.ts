@@ -47,11 +47,11 @@ export class Receipts {
   /** Sends receipts each time the node signals `heard`. */
   *send(ctx: Context<{ readonly heard: readonly string[] }>): Flow {
     const { to, of } = this.options;
-    for (let told = 0; ;) {
-      while (ctx.state.heard.length === told) yield* signalWithin('heard', LONGEST_WAIT, ctx);
-      const heard = ctx.state.heard.slice(told);
+    for (let reported = 0; ;) {
+      while (ctx.state.heard.length === reported) yield* signalWithin('heard', LONGEST_WAIT, ctx);
+      const heard = ctx.state.heard.slice(reported);
       const last = new Map(heard.map((message) => [of(message).key, message]));
-      told += heard.length;
+      reported += heard.length;
       // Messages that arrive during this delay go into the next batch.
       if (this.after !== undefined) yield* ctx.sleep(this.after.sample(ctx.random));
       for (const message of last.values()) yield* retryUntilResponse(ctx, to, 'ask', of(message), DEADLINE);

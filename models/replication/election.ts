@@ -81,12 +81,12 @@ export function onAskVote(
   if (state.broken) return;
   const { candidate, term, last, trial } = request;
   // A node that has recently heard from a primary does not vote against it. The primary's lease depends on this rule.
-  const loyal =
+  const leaderIsLive =
     state.role === 'primary'
       ? holdsLease(state, settings, ctx)
       : ctx.clock.monotonic - state.heardAt < settings.electionTimeout;
-  if (!loyal && !trial && term > state.term) followTerm(state, term, settings, ctx);
-  const eligible = !loyal && atLeastAsRecent(last, state.log);
+  if (!leaderIsLive && !trial && term > state.term) followTerm(state, term, settings, ctx);
+  const eligible = !leaderIsLive && atLeastAsRecent(last, state.log);
   if (trial) {
     castVote(state, request, eligible && term > state.term, settings, ctx);
     return;

@@ -203,8 +203,8 @@ export function failoverOperator(
     ...(settings.tracksMembers ? { recover } : {}),
     start: (_state, ctx) => ctx.spawn(watch(settings, ctx)),
     on: {
-      alert(state, told) {
-        if (triggersAction(told, options.alerts)) state.isCalled = true;
+      alert(state, reported) {
+        if (triggersAction(reported, options.alerts)) state.isCalled = true;
       },
     },
     optionalFlows: {

@@ -11,8 +11,9 @@ export const otherPrimary = ({ role, primary }: ReplicaState): string => (role =
 
 /** Rejects the request unless this node believes that it is the primary. */
 export function mustBePrimary(state: ReplicaState, settings: ReplicaSettings, ctx: ReplicaContext): void {
-  const inOffice = state.role === 'primary' && (settings.failover !== 'quorum' || holdsLease(state, settings, ctx));
-  if (inOffice) return;
+  const isActivePrimary =
+    state.role === 'primary' && (settings.failover !== 'quorum' || holdsLease(state, settings, ctx));
+  if (isActivePrimary) return;
   throw reject('not-primary', `${ctx.self.id} is not primary`, { primary: otherPrimary(state) });
 }
 

@@ -26,7 +26,7 @@ export function* adoptTail(
     if (state.role !== 'primary') throw reject('not-primary', `${ctx.self.id} is not primary`);
     const later = state.log.slice(since - 1).flatMap(({ command }) => command ?? []);
     const before = state.log.length;
-    for (const command of commands) if (!later.some((one) => isSame(one, command))) takeIn(state, command, later, ctx);
+    for (const command of commands) if (!later.some((one) => isSame(one, command))) adopt(state, command, later, ctx);
     if (state.log.length > before) shipNew(state, state.log.length, settings, ctx);
     return { term: state.term, index: state.log.length };
   });
@@ -43,7 +43,7 @@ const isSame = (one: Command, lost: Command): boolean =>
     ? (one.session === lost.session && one.seq === lost.seq) || one.session === renamed(lost).session
     : one.operation === lost.operation;
 
-function takeIn(state: ReplicaState, command: Command, later: readonly Command[], ctx: ReplicaContext): void {
+function adopt(state: ReplicaState, command: Command, later: readonly Command[], ctx: ReplicaContext): void {
   appendCommand(state, renamed(command), ctx);
   const present = later.findLast(({ f, key }) => f === 'write' && key === command.key);
   // Reapply the newer write in the same step, so that no reader sees the older value.

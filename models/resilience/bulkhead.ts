@@ -77,14 +77,14 @@ export function bulkhead<S = null>(options: BulkheadOptions<S> = {}): Policy<Bul
   checkMethods(limit, ['init', 'current'], `${name}.limit`, 'an integer of at least 1, or a limit such as aimdLimit()');
   if (queue !== 0) wholeNumber(queue, `${name}.queue`, { max: Infinity });
   const maxWait = options.maxWait === undefined ? Infinity : parsePeriod(options.maxWait, `${name}.maxWait`);
-  const rooms = new Rooms(limit, queue, maxWait);
+  const compartments = new Compartments(limit, queue, maxWait);
   return {
     name,
     init: () => ({ inFlight: 0, queue: [], next: 0, limit: limit.init() }),
     *around(call, scope, host) {
       const { ctx } = host;
-      const ticket = host.update((state) => rooms.enter(state, host));
-      if (ticket >= 0) yield* rooms.wait(ticket, scope.expires, host);
+      const ticket = host.update((state) => compartments.enter(state, host));
+      if (ticket >= 0) yield* compartments.wait(ticket, scope.expires, host);
       if (connectsTo.length > 0) nodeContext(ctx).connections.poolTo(connectsTo, limit.current(host.read().limit));
       const began = ctx.clock.monotonic;
       // Stays undefined if the call is cancelled, which says nothing about the callee.
@@ -100,7 +100,7 @@ export function bulkhead<S = null>(options: BulkheadOptions<S> = {}): Policy<Bul
         const now = ctx.clock.monotonic;
         host.update((state) => {
           if (ok !== undefined) limit.ended(state.limit, { ok, latency: now - began, now }, state.inFlight);
-          rooms.leave(state, host);
+          compartments.leave(state, host);
         });
       }
     },
@@ -110,7 +110,7 @@ export function bulkhead<S = null>(options: BulkheadOptions<S> = {}): Policy<Bul
 const ENTERED = -1;
 
 /** Manages the slots and the queue of a bulkhead. Holds configuration only, no simulation state. */
-class Rooms<S> {
+class Compartments<S> {
   private readonly limit: ConcurrencyLimit<S>;
   private readonly places: number;
   private readonly maxWait: Micros;

@@ -167,8 +167,7 @@ class Compiler {
       throw new ConfigError(`${where}.holding`, holding.id, 'the target of another call that has a pool');
     const owner = group === undefined ? undefined : this.stateful.find((other) => other.group === group);
     // Signals are named after the label, so each group needs its own.
-    const namesakes =
-      group === undefined ? 0 : this.stateful.filter((other) => isSameTarget(other, { targets })).length;
+    const sameName = group === undefined ? 0 : this.stateful.filter((other) => isSameTarget(other, { targets })).length;
     const call: Call = {
       ...options,
       targets,
@@ -178,7 +177,7 @@ class Compiler {
       chain: isPlain(options) ? undefined : new PolicyChain(options.policies ?? [], `${where}.policies`),
       aside: asideOf(options, `${where}.cached`),
       place: owner?.place ?? this.firstPlace + this.stateful.length,
-      label: owner?.label ?? `${labelOf(targets)}${namesakes === 0 ? '' : ` #${namesakes + 1}`}`,
+      label: owner?.label ?? `${labelOf(targets)}${sameName === 0 ? '' : ` #${sameName + 1}`}`,
       nth: 0,
       isRepeat: false,
       suffix: '',

@@ -141,8 +141,8 @@ export function mapService<C>(given: MapServiceOptions<C>): Actor<MapServiceStat
         const { map } = ctx.state.known;
         shardNamed(map, shard);
         serverNamed(settings, to);
-        const flaw = flawOf(settings.sharding, moveShard(map, shard, to));
-        if (flaw !== undefined) throw reject('not-allowed', flaw);
+        const problem = problemOf(settings.sharding, moveShard(map, shard, to));
+        if (problem !== undefined) throw reject('not-allowed', problem);
         yield* ask({ kind: 'move', shard, to }, ctx);
         return {};
       },
@@ -258,7 +258,7 @@ function* begin(work: Work, { sharding }: Settings, ctx: MapContext): Flow {
 }
 
 /** Returns the reason why the sharding scheme rejects a map, or undefined if it is valid. */
-function flawOf(sharding: Sharding, map: ShardMap): string | undefined {
+function problemOf(sharding: Sharding, map: ShardMap): string | undefined {
   try {
     sharding.check(map.shards);
     return undefined;
@@ -271,7 +271,7 @@ function flawOf(sharding: Sharding, map: ShardMap): string | undefined {
 function isPossible(work: Work, map: ShardMap, sharding: Sharding): boolean {
   if (work.kind === 'move') {
     const isElsewhere = shardNamed(map, work.shard).owner !== work.to;
-    return isElsewhere && flawOf(sharding, moveShard(map, work.shard, work.to)) === undefined;
+    return isElsewhere && problemOf(sharding, moveShard(map, work.shard, work.to)) === undefined;
   }
   try {
     splitShard(sharding, map, { id: work.shard, at: work.at, into: work.into });

@@ -119,12 +119,12 @@ function handover(settings: Settings) {
       }),
     release: (request, ctx) =>
       durably(ctx, (state): Released => {
-        const parting = given(state, request);
+        const outgoing = given(state, request);
         const { shard, epoch, life, since } = request;
-        if (parting.role === 'owner') record(state, ctx, { event: 'released', shard, epoch }, sharding);
+        if (outgoing.role === 'owner') record(state, ctx, { event: 'released', shard, epoch }, sharding);
         return life === state.life
-          ? { entries: changedSince(parting, since), whole: false }
-          : { entries: copyOf(parting.entries), whole: true };
+          ? { entries: changedSince(outgoing, since), whole: false }
+          : { entries: copyOf(outgoing.entries), whole: true };
       }),
     activate: ({ shard, epoch }, ctx) =>
       durably(ctx, (state) => {
@@ -209,10 +209,10 @@ function update(
  * `moved`.
  */
 function given(state: ShardServerState, { shard, epoch }: Handover): HeldShard {
-  const parting = state.shards[shard];
-  const isServed = parting?.role === 'owner' && parting.epoch < epoch;
-  const isReleased = parting?.role === 'released' && parting.epoch === epoch;
-  if (parting !== undefined && (isServed || isReleased)) return parting;
+  const outgoing = state.shards[shard];
+  const isServed = outgoing?.role === 'owner' && outgoing.epoch < epoch;
+  const isReleased = outgoing?.role === 'released' && outgoing.epoch === epoch;
+  if (outgoing !== undefined && (isServed || isReleased)) return outgoing;
   throw reject('moved', `${shard} is not here to be handed over in epoch ${epoch}`);
 }
 

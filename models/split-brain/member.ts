@@ -57,12 +57,12 @@ export function clusterMember(options: MemberOptions): Actor<MemberState, Member
     role: 'member',
     init: () => {
       const members = settings.nodes.map(({ id }) => id);
-      return { ...nobody(), role: 'member', view: { epoch: 1, members }, side: members };
+      return { ...emptyState(), role: 'member', view: { epoch: 1, members }, side: members };
     },
     recover: (disk, ctx) => {
       const found = readMember(disk);
-      if (found === undefined) return nobody();
-      return { ...nobody(), ...found, role: 'member', side: found.view.members, sideSince: ctx.clock.monotonic };
+      if (found === undefined) return emptyState();
+      return { ...emptyState(), ...found, role: 'member', side: found.view.members, sideSince: ctx.clock.monotonic };
     },
     start(state, ctx) {
       cutDamagedTail(ctx);
@@ -74,7 +74,7 @@ export function clusterMember(options: MemberOptions): Actor<MemberState, Member
     },
     timers: { beat: (state, ctx) => tick(state, settings, ctx) },
     on: {
-      beat: (state, beat, ctx) => hear(state, beat, settings, ctx),
+      beat: (state, beat, ctx) => receive(state, beat, settings, ctx),
       read: (state, { key }, ctx): ReadReply => {
         mustBeIn(state, state.view.epoch, ctx);
         return { value: Object.keys(state.sets[key] ?? {}) };
@@ -91,7 +91,7 @@ export function clusterMember(options: MemberOptions): Actor<MemberState, Member
   });
 }
 
-const nobody = (): MemberState => ({
+const emptyState = (): MemberState => ({
   role: 'joining',
   view: { epoch: 0, members: [] },
   attempts: [],
@@ -125,13 +125,13 @@ function tick(state: MemberState, settings: MemberSettings, ctx: MemberContext):
   if (state.role !== 'joining') decide(state, hears, settings, ctx);
 }
 
-function hear(state: MemberState, beat: Beat, settings: MemberSettings, ctx: MemberContext): void {
+function receive(state: MemberState, beat: Beat, settings: MemberSettings, ctx: MemberContext): void {
   const { from, role, view, attempts, hears } = beat;
   const now = ctx.clock.monotonic;
   const last = state.peers[from];
   const since = last === undefined ? 0 : now - last.at > settings.timeout ? now : last.since;
-  const said = { view: copyOf(view), attempts: copyOf(attempts) as readonly View[], hears: [...hears] };
-  state.peers[from] = { at: now, since, role, ...said };
+  const payload = { view: copyOf(view), attempts: copyOf(attempts) as readonly View[], hears: [...hears] };
+  state.peers[from] = { at: now, since, role, ...payload };
   if (state.role === 'stopped' || state.role === 'joining' || role !== 'member') return;
   if (view.members.includes(ctx.self.id)) {
     // This member agreed to that view but missed its installation.
@@ -182,10 +182,10 @@ function decide(state: MemberState, hears: readonly string[], settings: MemberSe
   if (now - state.sideSince < settings.stableAfter) return;
   const isWhole = kept.length === view.members.length;
   const splits = splitsOf(view, kept, attempts, [...kept, ...joining]);
-  const goesOn = kept.includes(self) && survivesAll(splits, settings.resolver);
-  state.role = goesOn ? 'member' : 'left';
+  const continues = kept.includes(self) && survivesAll(splits, settings.resolver);
+  state.role = continues ? 'member' : 'left';
   const isStuck = state.waitsSince !== null && now - state.waitsSince > settings.timeout;
-  if (!goesOn || kept[0] !== self || state.changing || (isWhole && joining.length === 0 && !isStuck)) return;
+  if (!continues || kept[0] !== self || state.changing || (isWhole && joining.length === 0 && !isStuck)) return;
   state.changing = true;
   ctx.spawn(changeView(kept, joining, settings, ctx));
 }

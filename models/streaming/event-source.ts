@@ -76,7 +76,7 @@ export function eventSource(options: EventSourceOptions = {}): Actor<EventSource
     recover: JOURNAL.recover,
     start(state, ctx) {
       state.arrived = ctx.clock.monotonic;
-      ctx.spawn(tellsTime({ outOfOrder, idle, every }, ctx));
+      ctx.spawn(emitWatermarks({ outOfOrder, idle, every }, ctx));
     },
     flows: { record, read, barrier },
     optionalFlows: { ask },
@@ -133,7 +133,7 @@ function* barrier({ checkpoint }: { readonly checkpoint: number }, ctx: SourceCo
   return ctx.state.barrier;
 }
 
-function* tellsTime(
+function* emitWatermarks(
   { outOfOrder, idle, every }: { readonly outOfOrder: Micros; readonly idle: Micros; readonly every: Micros },
   ctx: SourceContext,
 ): Flow {

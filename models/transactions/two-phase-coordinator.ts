@@ -157,7 +157,7 @@ function* spread(
   timeout: Micros,
   ctx: CoordinatorContext,
 ): Flow {
-  yield* ctx.all(participants.map((ref) => tell(ref, id, timeout, ctx)));
+  yield* ctx.all(participants.map((ref) => notify(ref, id, timeout, ctx)));
   // This record is optional and not synced: without it, the commit is merely resent after a crash.
   written({ event: 'end', id }, ctx);
   ctx.update((state) => ended(state, id, ctx));
@@ -169,7 +169,7 @@ function ended(state: CommitCoordinatorState, id: string, ctx: CoordinatorContex
   if (own !== undefined) keepOutcome(state, id, 'committed', own.participants, ctx.clock.monotonic);
 }
 
-function* tell(ref: NodeRef<ParticipantProtocol>, id: string, timeout: Micros, ctx: CoordinatorContext): Flow {
+function* notify(ref: NodeRef<ParticipantProtocol>, id: string, timeout: Micros, ctx: CoordinatorContext): Flow {
   for (;;) {
     try {
       return yield* ctx.call(ref, 'commit', { id }, { timeout });

@@ -105,7 +105,7 @@ export function messageSender(options: MessageSenderOptions): Actor<MessageSende
     state.session = state.streams.get(state.key)?.connection ?? 0;
     state.number = 0;
   };
-  const heed = (state: MessageSenderState, events: readonly StreamEvent[], ctx: SenderContext): void => {
+  const handleEvents = (state: MessageSenderState, events: readonly StreamEvent[], ctx: SenderContext): void => {
     for (const { kind, key } of events) {
       if (kind !== 'reset' || key !== state.key) continue;
       state.key = '';
@@ -120,7 +120,7 @@ export function messageSender(options: MessageSenderOptions): Actor<MessageSende
       ctx.setTimer('send', every);
     },
     on: {
-      segment: (state, { from, segment }, ctx) => heed(state, host.received(state, from, segment, ctx), ctx),
+      segment: (state, { from, segment }, ctx) => handleEvents(state, host.received(state, from, segment, ctx), ctx),
       datagram: () => undefined,
     },
     timers: {
@@ -130,7 +130,7 @@ export function messageSender(options: MessageSenderOptions): Actor<MessageSende
         if (transport === 'stream' && state.key === '') reopen(state, ctx);
         for (let i = 0; i < burst; i++) send(state, ctx);
       },
-      stream: (state, ctx) => heed(state, host.due(state, ctx), ctx),
+      stream: (state, ctx) => handleEvents(state, host.due(state, ctx), ctx),
     },
     phase: ({ key, streams }) => streams.get(key)?.phase ?? 'unconnected',
   });

@@ -153,14 +153,14 @@ export class StreamHost<S extends HasStreams> {
     for (const [key, stream] of Array.from(state.streams)) {
       if (stream.ackAt !== undefined && stream.ackAt <= now) this.acknowledge(stream, ctx);
       if (stream.retransmitAt === undefined || stream.retransmitAt > now) continue;
-      const hasRoom = stream.room !== 0;
-      if (hasRoom) timedOut(stream, this.settings);
+      const hasCapacity = stream.room !== 0;
+      if (hasCapacity) timedOut(stream, this.settings);
       else persisted(stream, this.settings);
       if (stream.retries > this.settings.retries) {
         this.refuse(stream.peer, stream.connection, ctx);
         events.push(this.reset(state, key, stream));
       } else if (stream.phase === 'established')
-        transmit(stream, this.settings, now, this.emitter(stream, ctx), !hasRoom);
+        transmit(stream, this.settings, now, this.emitter(stream, ctx), !hasCapacity);
       else this.handshake(stream, ctx);
     }
     for (const [key, stream] of state.lingering ?? []) {
@@ -262,7 +262,7 @@ export class StreamHost<S extends HasStreams> {
     const { sequence, payload } = segment;
     const events: StreamEvent[] = [];
     const inOrder = sequence === stream.expected;
-    if (sequence >= stream.expected && sequence < stream.expected + (this.roomAt(stream) ?? this.settings.window)) {
+    if (sequence >= stream.expected && sequence < stream.expected + (this.capacityAt(stream) ?? this.settings.window)) {
       stream.early.set(sequence, payload);
       if (segment.fin === true) stream.peerFin = sequence;
     }
@@ -289,7 +289,7 @@ export class StreamHost<S extends HasStreams> {
   }
 
   /** Returns the free space in the receive buffer, or undefined if flow control is off. */
-  private roomAt({ inbox = [] }: StreamState): number | undefined {
+  private capacityAt({ inbox = [] }: StreamState): number | undefined {
     const { holds } = this.settings;
     return holds === undefined ? undefined : Math.max(0, holds - inbox.length);
   }
@@ -343,7 +343,7 @@ export class StreamHost<S extends HasStreams> {
   private emitter(stream: StreamState, ctx: Context<S>): (segment: Segment) => void {
     const peer = copyOf(stream.peer);
     return (plain) => {
-      const room = this.roomAt(stream);
+      const room = this.capacityAt(stream);
       const segment = room === undefined ? plain : { ...plain, room };
       const sizeBytes = segment.kind === 'data' ? 1500 : 40;
       ctx.send(peer, 'segment', { from: ctx.self as StreamRef, segment }, { sizeBytes });

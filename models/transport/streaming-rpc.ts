@@ -130,11 +130,11 @@ export class RpcHost<S extends HasCalls> {
   }
 
   received(state: S, from: StreamRef, segment: Segment, ctx: Context<S>): RpcEvent[] {
-    return this.heed(state, this.streams.received(state, from, segment, ctx), ctx);
+    return this.handleEvents(state, this.streams.received(state, from, segment, ctx), ctx);
   }
 
   due(state: S, ctx: Context<S>): RpcEvent[] {
-    return this.heed(state, this.streams.due(state, ctx), ctx);
+    return this.handleEvents(state, this.streams.due(state, ctx), ctx);
   }
 
   private write(state: S, call: string, frame: Omit<Frame, 'call'>, ctx: Context<S>): boolean {
@@ -142,15 +142,15 @@ export class RpcHost<S extends HasCalls> {
     return open !== undefined && this.streams.write(state, open.key, { call: open.number, ...frame }, ctx);
   }
 
-  private heed(state: S, events: ReturnType<StreamHost<S>['due']>, ctx: Context<S>): RpcEvent[] {
+  private handleEvents(state: S, events: ReturnType<StreamHost<S>['due']>, ctx: Context<S>): RpcEvent[] {
     return events.flatMap(({ kind, key, payload }) => {
       if (kind === 'reset') return this.cutOff(state, key);
       // The caller has closed the connection of a finished call.
       if (kind === 'closed') this.streams.close(state, key, ctx);
       if (kind !== 'message') return [];
-      const told = this.frame(state, key, payload as Frame);
-      if (!this.shares && told.some((event) => event.kind === 'end')) this.streams.close(state, key, ctx);
-      return told;
+      const reported = this.frame(state, key, payload as Frame);
+      if (!this.shares && reported.some((event) => event.kind === 'end')) this.streams.close(state, key, ctx);
+      return reported;
     });
   }
 

@@ -17,7 +17,7 @@ export interface Container {
   readonly aliases: readonly string[];
 }
 
-export interface Surroundings {
+export interface Environment {
   readonly files: Files;
   /** The folder of the scenario file. */
   readonly folder: string;

@@ -9,7 +9,7 @@ import { lineOf } from '../node/project/launchers.ts';
 import { startOf } from '../node/project/program.ts';
 import { sourceOfOutput } from '../node/project/tsconfig.ts';
 import type { Image } from './image.ts';
-import type { Container, Env, Surroundings } from './model.ts';
+import type { Container, Env, Environment } from './model.ts';
 import { StepReader, type Step } from './steps.ts';
 
 export interface NodeProgram {
@@ -43,7 +43,7 @@ export const pathFrom = (folder: string, path: string): string => relative(folde
 export const folderText = (folder: string, path: string): string =>
   pathFrom(folder, path).replace(/^\.$/, "the scenario's folder");
 
-export function nodeProgramsOf(container: Container, image: Image, around: Surroundings): NodePrograms {
+export function nodeProgramsOf(container: Container, image: Image, around: Environment): NodePrograms {
   const reader = new ProgramReader(container, image, around);
   // Distroless images have Node as their entry point, and the official ones add it to a script.
   const words = /^-|\.[cm]?js$/.test(image.words[0] ?? '') ? ['node', ...image.words] : image.words;
@@ -58,9 +58,9 @@ class ProgramReader implements NodePrograms {
   readonly steps: StepReader;
   private readonly container: Container;
   private readonly image: Image;
-  private readonly around: Surroundings;
+  private readonly around: Environment;
 
-  constructor(container: Container, image: Image, around: Surroundings) {
+  constructor(container: Container, image: Image, around: Environment) {
     this.container = container;
     this.image = image;
     this.around = around;
@@ -192,7 +192,7 @@ function scriptOf([tool = '', ...args]: readonly string[], folder: string): stri
 }
 
 /** Docker waits 100 ms before a restart, doubles that up to a minute, and starts over after 10 s. */
-export function supervisorOf({ name, service }: Container, around: Surroundings): object | undefined {
+export function supervisorOf({ name, service }: Container, around: Environment): object | undefined {
   const policy = textAt(service, 'restart') || textAt(service, 'deploy.restart_policy.condition');
   const restarts =
     /^(?:always|unless-stopped|on-failure|any)/.test(policy) || listAt(service, 'deploy.restart_policy').length > 0;

@@ -10,7 +10,7 @@ import { routesOf } from '../../design/import/infer/proxy-routes.ts';
 import { ConfigError } from '../../sim/index.ts';
 import type { ComposeProject } from './containers.ts';
 import { imageOf, type Image } from './image.ts';
-import type { Container, Entry, Env, ScenarioPlan, Surroundings } from './model.ts';
+import type { Container, Entry, Env, ScenarioPlan, Environment } from './model.ts';
 import {
   folderText,
   manifestIn,
@@ -50,7 +50,7 @@ export function planOf(project: ComposeProject, files: Files, folder: string): S
   return { name: /^[a-z]/.test(name) ? name : 'compose', entries, jobs, names: planner.names(), notes };
 }
 
-class Planner implements Surroundings {
+class Planner implements Environment {
   readonly entries: Entry[] = [];
   readonly jobs: string[] = [];
   readonly notes: string[] = [];

@@ -6,7 +6,7 @@ import type { Files } from '../../design/import/base/sources.ts';
 import { wordsOf } from '../node/project/shell.ts';
 import { configProblem } from '../../services/redis/core/config.ts';
 import { filesIn, type Image } from './image.ts';
-import type { Container, Entry, Surroundings } from './model.ts';
+import type { Container, Entry, Environment } from './model.ts';
 import { pathFrom } from './node-programs.ts';
 import { portsOf } from './ports.ts';
 import { configuredQueues, withQueues } from './queues.ts';
@@ -22,7 +22,7 @@ interface Server {
   readonly container: Container;
   readonly image: Image;
   readonly commands: Commands;
-  readonly around: Surroundings;
+  readonly around: Environment;
   /** Returns the first of these variables that is set, directly or as a file. */
   variable(...names: readonly string[]): string | undefined;
   note(text: string): void;
@@ -51,7 +51,7 @@ const SERVER = /^(?:postgres|(?:redis|valkey)-server|minio|server|redpanda|run(?
 const toolOf = (words: readonly string[]): string => posix.basename(words[0] ?? '');
 const nonEmpty = <T>(list: readonly T[]): readonly T[] | undefined => (list.length > 0 ? list : undefined);
 
-export function serviceOf(container: Container, image: Image, around: Surroundings): Entry | undefined {
+export function serviceOf(container: Container, image: Image, around: Environment): Entry | undefined {
   const title = dashed((image.base.split('@')[0] ?? '').split('/').at(-1)?.split(':')[0] ?? '');
   const [factory, , optionsOf] = FACTORIES.find(([, pattern]) => pattern.test(title)) ?? [];
   const role = /^(?:redismod|cp-server|confluent-local)$/.test(title) ? 'broker' : productOfImage(image.base);
@@ -235,12 +235,7 @@ const UNDO = /\.down\.sql$|\/U\d[^/]*$/;
 export type Setup = { readonly migrations: readonly string[] } | { readonly image: Image; readonly commands: Commands };
 
 /** Adds what a one-shot container creates to the first of `services` that can hold it. Returns whether there was any. */
-export function addSetup(
-  container: Container,
-  setup: Setup,
-  services: readonly Entry[],
-  around: Surroundings,
-): boolean {
+export function addSetup(container: Container, setup: Setup, services: readonly Entry[], around: Environment): boolean {
   const resources = resourcesOf('commands' in setup ? setup.commands : []);
   const { buckets, queues, topics } = resources;
   noteUnread(resources, (text) => around.note(container.name, text));

@@ -24,14 +24,14 @@ export class Cascade {
   add({ src, dest, body }: Message, isToService: boolean): number {
     if (this.isLoop) return 1;
     if (++this.size <= SMALL) return 0;
-    if (body['type'] === 'error') return this.judge(++this.errors, MAX_SERVICE_REPEATS);
+    if (body['type'] === 'error') return this.evaluate(++this.errors, MAX_SERVICE_REPEATS);
     // Acknowledgements are all alike.
     if (body['in_reply_to'] !== undefined) return 0;
     const key = `${src} ${dest} ${formatJson({ ...body, msg_id: undefined, in_reply_to: undefined })}`;
     const count = ((this.repeats ??= new Map()).get(key) ?? 0) + 1;
     this.repeats.set(key, count);
     if (count === 1) this.errors = 0;
-    return this.judge(count, isToService ? MAX_SERVICE_REPEATS : MAX_REPEATS);
+    return this.evaluate(count, isToService ? MAX_SERVICE_REPEATS : MAX_REPEATS);
   }
 
   /** Records that it has made progress. */
@@ -42,7 +42,7 @@ export class Cascade {
     this.repeats = undefined;
   }
 
-  private judge(count: number, limit: number): number {
+  private evaluate(count: number, limit: number): number {
     this.isLoop = count > limit;
     return this.isLoop ? this.size : 0;
   }

@@ -9,11 +9,11 @@ type Outcome = Omit<Verdict, 'check' | 'kind'>;
 /** The kind of the checks that delays alone can violate. An order search skips them unless it checks liveness. */
 const LIVENESS = 'eventually';
 
-const check = (name: string, kind: Check['kind'], promise: string, judge: (view: RunView) => Outcome): Check => ({
+const check = (name: string, kind: Check['kind'], promise: string, evaluate: (view: RunView) => Outcome): Check => ({
   name,
   kind,
   promise,
-  begin: (view) => ({ finish: () => ({ check: name, kind, ...judge(view) }) }),
+  begin: (view) => ({ finish: () => ({ check: name, kind, ...evaluate(view) }) }),
 });
 
 const skipped = (why: string): Outcome => ({ status: 'undecided', unjudged: true, message: `not evaluated: ${why}` });
@@ -99,8 +99,8 @@ function operationsSucceed(): Check {
     const ok = requests.filter(({ outcome }) => outcome === 'ok').length;
     if (ok > 0) return { status: 'held', message: `${ok} of ${requests.length} operations succeeded` };
     const sentence = `none of ${requests.length} operations succeeded; ${endingOf(first)}`;
-    const isUnlucky = requests.every(({ error = '' }) => LEGITIMATE.test(error));
-    return isUnlucky ? skipped(sentence) : violated(sentence, view.now, requests);
+    const hasOnlyLegitimateErrors = requests.every(({ error = '' }) => LEGITIMATE.test(error));
+    return hasOnlyLegitimateErrors ? skipped(sentence) : violated(sentence, view.now, requests);
   });
   const withoutFaults = ({ operations }: Pick<RunView, 'operations'>): Verdict | undefined =>
     operations.some(({ outcome }) => outcome === 'ok')

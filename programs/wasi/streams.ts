@@ -24,8 +24,8 @@ export function scatter(memory: Memory, vectors: number, count: number, read: Tr
   if (count === 1) return transferOne(memory, vectors, read);
   if (count >>> 0 > MAX_VECTORS) return -ERRNO.EINVAL;
   const ranges = rangesOf(memory, vectors, count);
-  const room = ranges.reduce((sum, { length }) => sum + length, 0);
-  const bytes = Buffer.allocUnsafeSlow(Math.min(room, memory.bytes.length));
+  const capacity = ranges.reduce((sum, { length }) => sum + length, 0);
+  const bytes = Buffer.allocUnsafeSlow(Math.min(capacity, memory.bytes.length));
   const total = read(bytes, 0, bytes.length);
   let done = 0;
   for (const range of ranges) if (done < total) done += bytes.copy(range, 0, done, total);
@@ -37,8 +37,8 @@ export function gather(memory: Memory, vectors: number, count: number, write: Tr
   if (count === 1) return transferOne(memory, vectors, write);
   if (count >>> 0 > MAX_VECTORS) return -ERRNO.EINVAL;
   const ranges = rangesOf(memory, vectors, count);
-  const room = ranges.reduce((sum, { length }) => sum + length, 0);
-  const bytes = Buffer.concat(ranges, Math.min(room, memory.bytes.length));
+  const capacity = ranges.reduce((sum, { length }) => sum + length, 0);
+  const bytes = Buffer.concat(ranges, Math.min(capacity, memory.bytes.length));
   return write(bytes, 0, bytes.length);
 }
 

@@ -12,10 +12,10 @@ export interface FaultRole {
   readonly text: string;
 }
 
-export function faultRole(fault: FaultOutcome, told: Headline): FaultRole {
-  const { at, loss } = told;
+export function faultRole(fault: FaultOutcome, reported: Headline): FaultRole {
+  const { at, loss } = reported;
   if (at === undefined) return { inForce: false, text: '' };
-  if (isActiveAtFailure(fault, told))
+  if (isActiveAtFailure(fault, reported))
     return { inForce: true, text: loss?.fault === fault.id ? 'caused the loss' : 'active' };
   return { inForce: false, text: fault.at > at ? 'not started' : fault.effects === 0 ? '' : 'ended' };
 }

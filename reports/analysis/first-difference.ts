@@ -26,8 +26,8 @@ export function firstDifference(first: TraceData, second: TraceData): RunDiffere
     const [left, right] = [i <= a.rows ? a.row(i) : undefined, j <= b.rows ? b.row(j) : undefined];
     if (left === undefined || right === undefined || !isSame(left, right)) {
       return {
-        ...(left === undefined ? {} : { first: told(left) }),
-        ...(right === undefined ? {} : { second: told(right) }),
+        ...(left === undefined ? {} : { first: describe(left) }),
+        ...(right === undefined ? {} : { second: describe(right) }),
         same,
       };
     }
@@ -45,4 +45,8 @@ const isSame = (a: TraceRow, b: TraceRow): boolean =>
   a.label === b.label &&
   a.detail === b.detail;
 
-const told = (row: TraceRow): NonNullable<RunDifference['first']> => ({ row: row.row, at: row.at, text: rowText(row) });
+const describe = (row: TraceRow): NonNullable<RunDifference['first']> => ({
+  row: row.row,
+  at: row.at,
+  text: rowText(row),
+});

@@ -85,8 +85,8 @@ export function failureInstants({
 }
 
 /** Formats the time of the failure: `at 5.2000 s`, or `acknowledged at 4.7096 s, lost at 5.0000 s`. */
-export const failureText = (told: Headline): string =>
-  failureInstants(told)
+export const failureText = (reported: Headline): string =>
+  failureInstants(reported)
     .map(([name, at]) => `${name === 'failed at' ? 'at' : name} ${at}`)
     .join(', ');
 

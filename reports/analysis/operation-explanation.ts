@@ -96,9 +96,9 @@ function explainedStory(
   const points = pointsOf(order, operations);
   const certain = certainty(witness);
   const evidence = named.filter((op) => op !== culprit).slice(1 - MOST_BARS);
-  const told = new Set(named);
+  const reported = new Set(named);
   // Fill the remaining space with the valid operations closest to the violation.
-  const others = order.map((id) => operations[id] as Operation).filter((op) => !told.has(op));
+  const others = order.map((id) => operations[id] as Operation).filter((op) => !reported.has(op));
   const shown = others.slice(Math.min(others.length, Math.max(0, others.length - MOST_BARS + named.length)));
   const bar = (op: Operation, standing: OperationRole): ExplainedOperation => {
     const place = order.indexOf(op.id);
@@ -168,7 +168,7 @@ function limitStory(verdict: Verdict, witness: Witness, named: readonly Operatio
   }));
   const stretch = typeof from === 'number' && typeof to === 'number' ? ` in ${length(to - from)}` : '';
   const words = { ...WORDS, evidence: 'over the limit', illegal: 'first over the limit' };
-  const told = { ...witness, at: first?.completedAt ?? witness.at };
+  const reported = { ...witness, at: first?.completedAt ?? witness.at };
   const lines = [
     [
       'within the limit',
@@ -179,7 +179,7 @@ function limitStory(verdict: Verdict, witness: Witness, named: readonly Operatio
       : [['first over the limit', `${operationLine(first)}: number ${allowed + 1}`] as const]),
     ['because', `the limit is ${allowed}, but ${named.length} were admitted${stretch}`],
   ] as const;
-  return { ...story(verdict, told, bars, named.length - bars.length, lines), words };
+  return { ...story(verdict, reported, bars, named.length - bars.length, lines), words };
 }
 
 // ── Other checks ──────────────────────────────────────────────────────────────────────────────────────────────────────

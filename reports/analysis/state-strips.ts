@@ -38,16 +38,17 @@ const COLUMNS = 500;
 /** The approximate number of buckets into which a gate's counters are aggregated. */
 const GATE_BUCKETS = 100;
 
-const CALM = /^(closed|passing|admitting|up|healthy|normal|full|running|serving|steady|ok|idle|in-step|connected)$/i;
-const WARY =
+const HEALTHY_STATES =
+  /^(closed|passing|admitting|up|healthy|normal|full|running|serving|steady|ok|idle|in-step|connected)$/i;
+const WARNING_STATES =
   /^(half-?open|limiting|refusing|probing|suspect|lining up|queueing|slow-?start|draining|warming|recovering|degraded|trial)$/i;
 const BAD = /^(open|failing.*|shedding|rejecting|tripped|down|ejected|isolated|overloaded|unhealthy|forced-open)$/i;
 
 export const severityOf = (state: string): Severity =>
-  CALM.test(state) ? 'calm' : WARY.test(state) ? 'wary' : BAD.test(state) ? 'bad' : 'other';
+  HEALTHY_STATES.test(state) ? 'calm' : WARNING_STATES.test(state) ? 'wary' : BAD.test(state) ? 'bad' : 'other';
 
-const GRAVEST: readonly Severity[] = ['calm', 'other', 'wary', 'bad'];
-const rank = (state: string): number => GRAVEST.indexOf(severityOf(state));
+const SEVERITY_ORDER: readonly Severity[] = ['calm', 'other', 'wary', 'bad'];
+const rank = (state: string): number => SEVERITY_ORDER.indexOf(severityOf(state));
 
 /** The counters of a rate limiter and the state that each implies, most severe first. */
 const LIMITER: readonly Counted[] = [
@@ -136,17 +137,17 @@ function stripOf(name: string, exact: readonly StripSpan[], end: Micros, remark:
 /** Snaps spans to whole columns and merges adjacent spans that have the same state. */
 function drawn(exact: readonly StripSpan[], end: Micros): StripSpan[] {
   const column = Math.max(1, end / COLUMNS);
-  const gravest: (string | undefined)[] = [];
+  const mostSevere: (string | undefined)[] = [];
   for (const { from, to, state } of exact) {
     const last = Math.min(COLUMNS - 1, Math.ceil(to / column) - 1);
     for (let i = Math.floor(from / column); i <= Math.max(last, Math.floor(from / column)); i++) {
-      const other = gravest[i];
-      if (other === undefined || rank(state) > rank(other)) gravest[i] = state;
+      const other = mostSevere[i];
+      if (other === undefined || rank(state) > rank(other)) mostSevere[i] = state;
     }
   }
   const spans: StripSpan[] = [];
-  for (let i = 0; i < Math.min(COLUMNS, gravest.length); i++) {
-    const state = gravest[i];
+  for (let i = 0; i < Math.min(COLUMNS, mostSevere.length); i++) {
+    const state = mostSevere[i];
     const before = spans.at(-1);
     const to = Math.round((i + 1) * column);
     if (state === undefined) continue;

@@ -11,7 +11,7 @@ const GO_LOCATION = /^\t\S.*\.(go|s):\d+( \+0x[\da-f]+)?( fp=.*)?$/;
 const GO_CALL = /^(created by .*|\S+\(.*\))$/;
 
 /** Returns the lines that programs wrote to stderr, without stack traces. */
-export function complaintsIn({ output }: RunResult): readonly PrintedLine[] {
+export function errorLinesIn({ output }: RunResult): readonly PrintedLine[] {
   const lines = (output?.lines ?? []).filter(({ stream }) => stream === 'stderr');
   const isGoFrame = (text: string, next = ''): boolean =>
     GO_LOCATION.test(text) || (GO_LOCATION.test(next) && GO_CALL.test(text));
@@ -22,7 +22,7 @@ export function complaintsIn({ output }: RunResult): readonly PrintedLine[] {
 
 /** Returns the last few complaints before the failure and the first after it, or more if few precede it. */
 export function stderrExcerpt(result: RunResult): readonly PrintedLine[] {
-  const lines = complaintsIn(result);
+  const lines = errorLinesIn(result);
   const until = headline(result).at ?? result.engine.reached;
   const end = Math.min(lines.length, lines.findLastIndex(({ at }) => at <= until) + 2);
   const start = Math.max(0, end - MOST_LINES);

@@ -45,7 +45,7 @@ const FEWEST_STEPS = 4;
 const MOST_STEPS = 7;
 
 /** A witness without ordering constraints has its operations listed individually only up to this number. */
-const MOST_TOLD = 3;
+const MAX_REPORTED = 3;
 
 interface Candidate {
   readonly at: Micros;
@@ -84,21 +84,21 @@ export const stepsOf = memoize((result: RunResult): readonly Step[] => {
   const { verdict, at, acknowledged, loss } = headline(result);
   const until = at ?? result.engine.reached;
   const reader = result.trace === undefined ? undefined : readerOf(result.trace);
-  const told: StepContext = { result, reader, until, verdict, acknowledged, loss };
-  const faults = faultSteps(told);
+  const context: StepContext = { result, reader, until, verdict, acknowledged, loss };
+  const faults = faultSteps(context);
   const since = Math.min(...faults.map((fault) => fault.at), until);
   const candidates = [
     ...faults,
-    ...healSteps(told),
-    ...phaseSteps(told, since).filter((step) => step.row !== loss?.row),
-    ...exitSteps(told),
-    ...witnessSteps(told),
-    ...noteSteps(told, since),
-    ...unansweredStep(told, since),
-    ...queueStep(told, since),
-    endStep(told),
+    ...healSteps(context),
+    ...phaseSteps(context, since).filter((step) => step.row !== loss?.row),
+    ...exitSteps(context),
+    ...witnessSteps(context),
+    ...noteSteps(context, since),
+    ...unansweredStep(context, since),
+    ...queueStep(context, since),
+    endStep(context),
   ];
-  const steps = numbered(withOtherFaults(chosen(candidates), told));
+  const steps = numbered(withOtherFaults(chosen(candidates), context));
   return steps.map((step) => (step.row > 0 && !isRecorded(result, step.at) ? { ...step, row: 0 } : step));
 });
 
@@ -142,21 +142,21 @@ export const isActiveAt = (fault: FaultOutcome, at: Micros): boolean =>
  * Returns up to three faults: those active at the failure first, then the most recent. The first fault after the
  * failure gets a lower weight, because a later crash can lose an acknowledged message.
  */
-function faultSteps(told: StepContext): Candidate[] {
-  const { result, until } = told;
+function faultSteps(context: StepContext): Candidate[] {
+  const { result, until } = context;
   // The loss step already names the fault that caused it.
-  const effective = result.faults.filter((fault) => fault.effects > 0 && fault.id !== told.loss?.fault);
+  const effective = result.faults.filter((fault) => fault.effects > 0 && fault.id !== context.loss?.fault);
   const byRelevance = effective
     .filter((fault) => fault.at <= until)
     .toSorted((a, b) => Number(isActiveAt(b, until)) - Number(isActiveAt(a, until)) || b.at - a.at);
-  const next = looksBack(told)
+  const next = looksBack(context)
     ? effective.filter((fault) => fault.at > until).toSorted((a, b) => a.at - b.at)[0]
     : undefined;
   return [
     ...byRelevance
       .slice(0, 3)
-      .map((fault, i) => faultStep(told, fault, 92 - i * 10 - (isActiveAt(fault, until) ? 0 : 15))),
-    ...(next === undefined ? [] : [faultStep(told, next, 60)]),
+      .map((fault, i) => faultStep(context, fault, 92 - i * 10 - (isActiveAt(fault, until) ? 0 : 15))),
+    ...(next === undefined ? [] : [faultStep(context, next, 60)]),
   ];
 }
 
@@ -183,8 +183,8 @@ function faultRow(reader: TraceReader, fault: FaultOutcome): number {
   return reader.firstAt(fault.at);
 }
 
-function healSteps(told: StepContext): Candidate[] {
-  const { result, reader, until } = told;
+function healSteps(context: StepContext): Candidate[] {
+  const { result, reader, until } = context;
   const at = result.healedAt;
   if (at === undefined || at === 0 || !result.faults.some((fault) => fault.effects > 0)) return [];
   if (result.faults.some((fault) => fault.at === at && isTransient(faultKind(fault, result)))) return [];
@@ -194,7 +194,7 @@ function healSteps(told: StepContext): Candidate[] {
       kind: 'heal',
       text: 'The last fault ends',
       row: reader?.firstAt(at) ?? 0,
-      weight: at <= until ? 70 : looksBack(told) ? 54 : 20,
+      weight: at <= until ? 70 : looksBack(context) ? 54 : 20,
     },
   ];
 }
@@ -205,8 +205,8 @@ function healSteps(told: StepContext): Candidate[] {
  * Returns the phase changes after the first reported fault, such as a node becoming leader or stepping down. Changes
  * after the failure get a lower weight, because a later leader change can lose an acknowledged write.
  */
-function phaseSteps(told: StepContext, since: Micros): Candidate[] {
-  const { reader, until, result } = told;
+function phaseSteps(context: StepContext, since: Micros): Candidate[] {
+  const { reader, until, result } = context;
   if (reader === undefined) return [];
   const roles = new Set(result.nodes.map((node) => node.role));
   const hosts = new Set(result.operations.map((op) => hostOf(op.client)));
@@ -219,7 +219,7 @@ function phaseSteps(told: StepContext, since: Micros): Candidate[] {
     if (change.at < since || before === undefined || rank === 'down' || phaseRank(before) === 'down') continue;
     if (isActivity(change.label) && phaseRank(before) === 'ordinary') continue;
     const late = change.at > until;
-    if (late && !looksBack(told)) break;
+    if (late && !looksBack(context)) break;
     if (rank === 'leading') (late ? ledAfter : led)?.push(phaseStep(change, before, phases, late ? 62 : 88));
     else if (phaseRank(before) === 'leading')
       (late ? ledAfter : led)?.push(phaseStep(change, before, phases, late ? 58 : 75));
@@ -233,9 +233,10 @@ function phaseStep(change: TraceRow, before: string, phases: ReadonlyMap<string,
   const same = [...phases]
     .filter(([node, phase]) => node !== change.node && phase === change.label)
     .map(([node]) => node);
-  const rivals = phaseRank(change.label) === 'leading' ? same : [];
-  const still = rivals.length === 0 ? '' : ` while ${rivals.join(', ')} still ${rivals.length === 1 ? 'is' : 'are'}`;
-  const from = rivals.length === 0 ? ` (was ${before})` : '';
+  const competitors = phaseRank(change.label) === 'leading' ? same : [];
+  const still =
+    competitors.length === 0 ? '' : ` while ${competitors.join(', ')} still ${competitors.length === 1 ? 'is' : 'are'}`;
+  const from = competitors.length === 0 ? ` (was ${before})` : '';
   const { at, node, row, label } = change;
   return { at, kind: 'phase', text: `${node} becomes ${label}${still}${from}`, node, row, weight };
 }
@@ -260,10 +261,10 @@ export function witnessOperations(
   return named.toSorted((a, b) => a.completedAt - b.completedAt || a.completed - b.completed || a.id - b.id);
 }
 
-function witnessSteps(told: StepContext): Candidate[] {
-  const { result, verdict, until } = told;
+function witnessSteps(context: StepContext): Candidate[] {
+  const { result, verdict, until } = context;
   if (verdict === undefined) return [];
-  if (told.acknowledged !== undefined) return lossSteps(told, verdict, told.acknowledged);
+  if (context.acknowledged !== undefined) return lossSteps(context, verdict, context.acknowledged);
   const all = witnessOperations(verdict, result.operations);
   const operations = all.filter((op) => op.invokedAt <= until);
   const last =
@@ -274,19 +275,19 @@ function witnessSteps(told: StepContext): Candidate[] {
   const isDirect = (op: Operation): boolean => edges.some((edge) => edge.before === op.id && edge.after === last?.id);
   // If there are many operations, keep only those that are linked to the wrong response.
   const earlier = operations
-    .filter((op) => op !== last && (isDirect(op) || edges.length > 0 || all.length <= MOST_TOLD))
+    .filter((op) => op !== last && (isDirect(op) || edges.length > 0 || all.length <= MAX_REPORTED))
     .toSorted((a, b) => Number(isDirect(b)) - Number(isDirect(a)) || b.completedAt - a.completedAt);
   return [
-    ...earlier.slice(0, 3).map((op, i) => operationStep(told, op, 90 - i * 8)),
-    ...(last === undefined ? [] : answerSteps(told, last)),
-    violationStep(told, verdict, last),
+    ...earlier.slice(0, 3).map((op, i) => operationStep(context, op, 90 - i * 8)),
+    ...(last === undefined ? [] : answerSteps(context, last)),
+    violationStep(context, verdict, last),
   ];
 }
 
 /** Returns the acknowledgement and the cause of the loss, or only the acknowledgement if the cause is unknown. */
-function lossSteps(told: StepContext, { check, witness }: Verdict, acknowledged: Operation): Candidate[] {
-  const { loss } = told;
-  const step = operationStep(told, acknowledged, loss === undefined ? 100 : 95);
+function lossSteps(context: StepContext, { check, witness }: Verdict, acknowledged: Operation): Candidate[] {
+  const { loss } = context;
+  const step = operationStep(context, acknowledged, loss === undefined ? 100 : 95);
   const violated = `“${check}” is violated`;
   if (loss === undefined)
     return [{ ...step, kind: 'violation', text: `${step.text}, but it is missing at the end: ${violated}` }];
@@ -427,9 +428,9 @@ function unansweredStep({ result, reader, until, verdict }: StepContext, since: 
 function queueStep({ result, reader, verdict }: StepContext, since: Micros): Candidate[] {
   const growth = verdict?.kind === 'slo' ? queueGrowth(result, since) : undefined;
   if (growth === undefined) return [];
-  const { node, ...told } = growth;
+  const { node, ...context } = growth;
   const row = reader?.firstAt(growth.at) ?? 0;
-  return [{ ...told, kind: 'note', row, weight: 72, ...(node === '' ? {} : { node }) }];
+  return [{ ...context, kind: 'note', row, weight: 72, ...(node === '' ? {} : { node }) }];
 }
 
 function endStep({ result, verdict, reader }: StepContext): Candidate {

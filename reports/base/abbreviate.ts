@@ -32,8 +32,8 @@ export function abbreviate(value: unknown, longest = LONGEST): string {
   ) {
     // Abbreviate each field, so that a nested log shows its end rather than its start.
     const entries = Object.entries(value).filter(([, part]) => part !== undefined);
-    const room = Math.max(SHORTEST_PART / 2, longest / Math.max(1, entries.length));
-    const parts = entries.map(([key, part]) => `${JSON.stringify(key)}:${abbreviate(part, room)}`);
+    const space = Math.max(SHORTEST_PART / 2, longest / Math.max(1, entries.length));
+    const parts = entries.map(([key, part]) => `${JSON.stringify(key)}:${abbreviate(part, space)}`);
     return cut(`{${parts.join(',')}}`, longest * 1.5);
   }
   return cut(text, longest);

@@ -85,13 +85,13 @@ function markerLines(markers: readonly Marker[], { x }: Scale): readonly Markup[
   return markers.map(({ kind, text, at, until }, i) => {
     const [from, to] = [x(at), x(until ?? at)];
     const middle = Math.max(from, free);
-    const hasRoom = middle - from <= 2 * MARKER_GAP;
-    if (hasRoom) free = middle + MARKER_GAP;
+    const hasCapacity = middle - from <= 2 * MARKER_GAP;
+    if (hasCapacity) free = middle + MARKER_GAP;
     const tag = html`<circle cx="${middle}" cy="8" r="7.5" /><text x="${middle}" y="11.5">${i + 1}</text>`;
     return html`<g class="dash-marker dash-${kind}"
       ><title>${text}</title><rect x="${from}" y="${TOP}" width="${round(to - from)}" height="${BOTTOM - TOP}" /><path
         d="M${middle} 12L${from} ${TOP}V${BOTTOM}${to > from ? `M${to} ${TOP}V${BOTTOM}` : ''}"
-      />${hasRoom && tag}</g
+      />${hasCapacity && tag}</g
     >`;
   });
 }

@@ -87,12 +87,12 @@ export function dashboardOf(result: RunResult, options: DashboardOptions = {}): 
   const names = new Set(components.flatMap(({ name, ids }) => [name, ...ids]));
   const run = { result, bins, metrics, requests, slos: slosOf(result.verdicts, names) };
   const clients = groups.map((group) => clientSubject(group, run));
-  const worst = new Set(byTrouble(clients).slice(0, MAX_CLIENT_GROUPS));
+  const worst = new Set(bySeverity(clients).slice(0, MAX_CLIENT_GROUPS));
   // A client that also has a CPU, such as a peer, is a component too.
   const servers = components.filter(
     (one) => !groups.includes(one) || one.ids.some((id) => metrics.gauge(id, 'cpu.busy') !== undefined),
   );
-  const subjects = byTrouble(componentSubjects(servers, run));
+  const subjects = bySeverity(componentSubjects(servers, run));
   const markers = markersOf(result);
   return {
     bins,
@@ -121,7 +121,7 @@ export function overallErrorRate({ requests }: Subject): number {
 export const peakUtilisation = ({ utilisation = [] }: Subject): number =>
   peakOf(utilisation.map(({ values }) => peakOf(values)));
 
-const byTrouble = (subjects: readonly Subject[]): readonly Subject[] =>
+const bySeverity = (subjects: readonly Subject[]): readonly Subject[] =>
   subjects.toSorted((a, b) => overallErrorRate(b) - overallErrorRate(a) || peakUtilisation(b) - peakUtilisation(a));
 
 const scopedSlos = ({ name, ids }: ComponentNodes, { slos }: Run): readonly SloLine[] =>

@@ -149,9 +149,9 @@ export function comparisonPage(
       <h2 id="designs">Designs</h2>
       ${table(['design', 'parameters', 'verdicts'], params)}
     </section>`;
-  const told = ({ answers }: Replicated, name: string | undefined): string =>
+  const describe = ({ answers }: Replicated, name: string | undefined): string =>
     `${name}: ${formatVerdictCounts(answers)}`;
-  const sentence = `${told(first, names[0])}; ${told(second, names[1])}. ${differing} of ${counted(figures.length, 'metric')} ${differing === 1 ? 'differs' : 'differ'} significantly.`;
+  const sentence = `${describe(first, names[0])}; ${describe(second, names[1])}. ${differing} of ${counted(figures.length, 'metric')} ${differing === 1 ? 'differs' : 'differ'} significantly.`;
   return page(head, sentence, main, style, narrowIntervalWarning([first, second], names));
 }
 

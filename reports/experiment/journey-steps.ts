@@ -17,7 +17,7 @@ export interface JourneyStep extends Omit<AvailabilityResult, 'calm'> {
 export type Outcome = 'unharmed' | 'hurt' | 'partly' | 'down';
 
 /** Success rates below which the service counts as down, and from which it counts as fully up. */
-const [NEXT_TO_NOBODY, NEXT_TO_ALL] = [0.1, 0.99];
+const [ALMOST_NONE, ALMOST_ALL] = [0.1, 0.99];
 
 /** Returns the losses other than failed requests, such as sessions that were logged out. */
 export const costsOf = ({ counted: { alerts: _alerts, ...costs } }: FaultTrial): Readonly<Record<string, number>> =>
@@ -25,8 +25,8 @@ export const costsOf = ({ counted: { alerts: _alerts, ...costs } }: FaultTrial):
 
 function outcomeOf(trial: FaultTrial): Outcome {
   const { answered, lost, of } = trial;
-  if (answered < NEXT_TO_NOBODY) return 'down';
-  if (answered < NEXT_TO_ALL) return 'partly';
+  if (answered < ALMOST_NONE) return 'down';
+  if (answered < ALMOST_ALL) return 'partly';
   return lost > of / 100 || Object.values(costsOf(trial)).some((count) => count > of / 100) ? 'hurt' : 'unharmed';
 }
 
@@ -119,7 +119,7 @@ export function evaluateSteps(steps: readonly JourneyStep[]): readonly Evaluated
       }),
       isWorse: before !== undefined && step.availability < before.availability - SECOND_OF_A_YEAR,
       fullAt: step.busiest === undefined ? undefined : step.load / step.busiest.share,
-      isNeededByLoad: !steps.slice(0, i).some(({ answered }) => answered >= NEXT_TO_ALL),
+      isNeededByLoad: !steps.slice(0, i).some(({ answered }) => answered >= ALMOST_ALL),
     };
   });
 }

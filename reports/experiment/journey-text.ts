@@ -36,18 +36,18 @@ export function changesOf({ gained, open, added, undone, spared, isWorse }: Eval
   const costs = [...new Set(spared.map(({ cost }) => cost))];
   return [
     ...(isWorse ? ['lower availability than before'] : []),
-    ...told('now survives', gained),
+    ...describe('now survives', gained),
     ...costs.map((cost) => {
       const faults = spared.filter((one) => one.cost === cost).map(({ fault }) => fault);
       return `no more ${cost.replaceAll('-', ' ')} after: ${faults.join(', ')}`;
     }),
-    ...told('new weak point', added),
-    ...told('no longer survives', undone),
-    ...told('does not yet survive', old),
+    ...describe('new weak point', added),
+    ...describe('no longer survives', undone),
+    ...describe('does not yet survive', old),
   ];
 }
 
-const told = (what: string, faults: readonly Fault[]): readonly string[] =>
+const describe = (what: string, faults: readonly Fault[]): readonly string[] =>
   faults.length === 0 ? [] : [`${what}: ${namesOf(faults)}`];
 
 /** Returns the conclusion of the journey in a sentence or two. */
@@ -55,12 +55,12 @@ export function journeySentence(all: readonly EvaluatedStep[]): string {
   const [first] = all;
   if (first === undefined) return 'no steps';
   const worse = all.filter(({ isWorse }) => isWorse).map(({ step }) => step.name);
-  const bearing = all.find(({ step }) => step.answered >= 0.99);
+  const sustained = all.find(({ step }) => step.answered >= 0.99);
   const load = `${grouped(Math.round(first.step.load))} requests per second`;
   const enough =
-    bearing === undefined
+    sustained === undefined
       ? `no step sustains ${load}`
-      : `${bearing.step.name} is enough for ${load}: later steps add fault tolerance and headroom`;
+      : `${sustained.step.name} is enough for ${load}: later steps add fault tolerance and headroom`;
   return [
     enough,
     ...(worse.length === 0 ? [] : [`${worse.join(', ')} ${worse.length === 1 ? 'reduces' : 'reduce'} availability`]),

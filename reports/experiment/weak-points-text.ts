@@ -117,11 +117,11 @@ export function weakPointsConclusion(damages: readonly FaultImpact[]): string {
 
 /** Formats a scan for single points of failure for the terminal: the harmful faults and the conclusion. */
 export function weakPointsText(damages: readonly FaultImpact[]): string {
-  const told = damages.filter(isHarmful);
-  const { head, rows } = weakCells(told);
-  const quiet = damages.length - told.length;
+  const reported = damages.filter(isHarmful);
+  const { head, rows } = weakCells(reported);
+  const quiet = damages.length - reported.length;
   const rest = quiet === 0 ? '' : `\n\n${counted(quiet, 'other fault')} lost at most 1 % of the responses`;
-  const table = told.length === 0 ? '' : `${textTable(head, rows, 4)}${rest}\n\n`;
+  const table = reported.length === 0 ? '' : `${textTable(head, rows, 4)}${rest}\n\n`;
   return `${table}${weakPointsConclusion(damages)}`;
 }
 

@@ -11,7 +11,7 @@ import { recordedTrace } from './recorded-trace.ts';
 type VectorClock = Map<string, number>;
 
 /** The kinds of rows that happen on a node. Drops happen in the network, for which ShiViz has no lane. */
-const TOLD: ReadonlySet<string> = new Set(
+const NODE_EVENTS: ReadonlySet<string> = new Set(
   wordList(`
   send deliver timer wake phase note invoke complete crash restart boot pause resume gone
 `),
@@ -29,7 +29,7 @@ export function shivizLog(result: RunResult): string {
   const lines: string[] = [];
   for (let row = 1; row <= reader.rows; row++) {
     const event = reader.row(row);
-    if (event.node === '' || !TOLD.has(event.kind)) continue;
+    if (event.node === '' || !NODE_EVENTS.has(event.kind)) continue;
     const clock = clocks.get(event.node) ?? new Map<string, number>();
     clocks.set(event.node, clock);
     clock.set(event.node, (clock.get(event.node) ?? 0) + 1);

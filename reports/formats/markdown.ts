@@ -23,8 +23,8 @@ import { readerOf } from '../analysis/trace-reader.ts';
 function code(text: string): string {
   const shown = printable(text);
   const fence = '`'.repeat(Math.max(0, ...[...shown.matchAll(/`+/g)].map(([run]) => run.length)) + 1);
-  const room = shown === '' || /^[ `]|[ `]$/.test(shown) ? ' ' : '';
-  return `${fence}${room}${shown}${room}${fence}`;
+  const padding = shown === '' || /^[ `]|[ `]$/.test(shown) ? ' ' : '';
+  return `${fence}${padding}${shown}${padding}${fence}`;
 }
 
 const EVENTS_AROUND = 24;
@@ -44,8 +44,8 @@ export function markdownReport({ result, replayCommand, necessity, regression }:
 }
 
 function verdictPart(result: RunResult, replayCommand: string): string {
-  const told = headline(result);
-  const { status, verdict, sentence } = told;
+  const summary = headline(result);
+  const { status, verdict, sentence } = summary;
   // `held` alone would look like a success.
   const title = outcomeOf(result) === 'unexpected pass' ? 'unexpected pass' : status;
   return [
@@ -55,7 +55,7 @@ function verdictPart(result: RunResult, replayCommand: string): string {
     '',
     `- question: ${md(result.question)}`,
     `- outcome: ${md(formatOutcome(result))}`,
-    ...failureInstants(told).map(([name, at]) => `- ${name}: ${at}`),
+    ...failureInstants(summary).map(([name, at]) => `- ${name}: ${at}`),
     `- seed: ${code(result.seed)}`,
     `- digest: ${code(result.digest)}, version ${code(result.version)}`,
     ...(versionsText(result) === '' ? [] : [`- versions: ${md(versionsText(result))}`]),
@@ -81,12 +81,13 @@ function evidencePart(result: RunResult): string {
 
 function faultsPart(result: RunResult, necessity: RunEntry['necessity'] = []): string {
   if (result.faults.length === 0) return '## Faults\n\nNone.';
-  const told = headline(result);
+  const summary = headline(result);
   const without = new Map(necessity.map((row) => [row.id, row.without]));
   const last = (text: string): string => (without.size === 0 ? '' : ` ${text} |`);
   const rows = result.faults.map((fault) => {
     const effect = fault.effects === 0 ? 'had no effect' : counted(fault.effects, 'effect');
-    const force = told.loss?.fault === fault.id ? 'caused the loss' : isActiveAtFailure(fault, told) ? 'active' : '';
+    const force =
+      summary.loss?.fault === fault.id ? 'caused the loss' : isActiveAtFailure(fault, summary) ? 'active' : '';
     const text = withTiming({
       text: fault.text,
       timing: fault.timing ?? necessity.find(({ id }) => id === fault.id)?.timing,
@@ -94,7 +95,7 @@ function faultsPart(result: RunResult, necessity: RunEntry['necessity'] = []): s
     const cells = `${md(fault.id)} | ${md(text)} | ${faultWindow(fault, result)} | ${effect} | ${force}`;
     return `| ${cells} |${last(withoutLabel(without.get(fault.id)))}`;
   });
-  const part = told.acknowledged === undefined ? 'at the failure' : 'from acknowledgement to loss';
+  const part = summary.acknowledged === undefined ? 'at the failure' : 'from acknowledgement to loss';
   return [
     '## Faults',
     '',

@@ -12,7 +12,7 @@ import { PLAIN, type Paint } from '../base/paint.ts';
 import { faultWindow, withTiming } from '../analysis/fault-window.ts';
 import { counted, grouped, instant, length } from '../base/quantity.ts';
 import { exitsOf, type ProgramExit } from '../analysis/program-exits.ts';
-import { complaintsIn, stderrExcerpt } from '../analysis/stderr-excerpt.ts';
+import { errorLinesIn, stderrExcerpt } from '../analysis/stderr-excerpt.ts';
 import { stepsOf } from '../analysis/steps.ts';
 import { usesGo, versionsText } from '../analysis/versions.ts';
 import { evidenceLines } from '../services/evidence.ts';
@@ -111,11 +111,11 @@ const brokenRows = (entry: BrokenEntry): Row[] => [
 
 /** Explains every violated and undecided check, the leading one first. */
 function checkRows({ result }: RunEntry, paint: Paint): Row[] {
-  const told = headline(result);
-  if (told.verdict === undefined) return [['why', paint.strong(printable(told.sentence))]];
-  const others = result.verdicts.filter((verdict) => verdict.status !== 'held' && verdict !== told.verdict);
-  return [told.verdict, ...others].flatMap((verdict): Row[] => {
-    const at = verdict === told.verdict && told.at !== undefined ? ` ${failureText(told)}` : '';
+  const reported = headline(result);
+  if (reported.verdict === undefined) return [['why', paint.strong(printable(reported.sentence))]];
+  const others = result.verdicts.filter((verdict) => verdict.status !== 'held' && verdict !== reported.verdict);
+  return [reported.verdict, ...others].flatMap((verdict): Row[] => {
+    const at = verdict === reported.verdict && reported.at !== undefined ? ` ${failureText(reported)}` : '';
     return [
       [verdict.status, paint.strong(printable(verdict.check)) + at],
       ['', paint.strong(printable(verdict.witness?.sentence ?? verdict.message))],
@@ -137,7 +137,7 @@ function runRows(entry: RunEntry, paint: Paint): Row[] {
       `${printable(fault.id)}  ${printable(withTiming(fault))}  ${paint.dim(faultWindow(fault, result))}  ${effect}`,
     ]);
   }
-  rows.push(...otherExitRows(result), ...complaintRows(result, paint));
+  rows.push(...otherExitRows(result), ...stderrRows(result, paint));
   if (result.nodes.some(({ service }) => service !== undefined) || usesGo(result))
     rows.push(['versions', printable(versionsText(result))]);
   rows.push(['seed', printable(result.seed)], ['replay', printable(entry.replayCommand)]);
@@ -155,7 +155,7 @@ const endedRow = ({ node, at, text }: ProgramExit): Row => [
  * nothing.
  */
 function endedRows({ result }: RunEntry): Row[] {
-  const [complaints, exits] = [complaintsIn(result), exitsOf(result)];
+  const [complaints, exits] = [errorLinesIn(result), exitsOf(result)];
   const ended = result.nodes.filter(({ phase }) => phase === 'ended');
   return ended.flatMap(({ id }): Row[] => {
     const exit = exits.findLast(({ node, code }) => node === id && code !== 0);
@@ -168,15 +168,15 @@ function endedRows({ result }: RunEntry): Row[] {
 /** Returns the first failure of each program whose exit is not among the steps. */
 function otherExitRows(result: RunEntry['result']): Row[] {
   const failures = exitsOf(result).filter(({ code }) => code !== 0);
-  const isTold = ({ node, at }: ProgramExit): boolean =>
+  const isReported = ({ node, at }: ProgramExit): boolean =>
     stepsOf(result).some((step) => step.kind === 'note' && step.node === node && step.at === at);
   return result.nodes.flatMap(({ id }) => {
     const own = failures.filter(({ node }) => node === id);
-    return own.some(isTold) ? [] : own.slice(0, 1).map(endedRow);
+    return own.some(isReported) ? [] : own.slice(0, 1).map(endedRow);
   });
 }
 
-const complaintRows = (result: RunEntry['result'], paint: Paint): Row[] =>
+const stderrRows = (result: RunEntry['result'], paint: Paint): Row[] =>
   stderrExcerpt(result).map(({ at, node, text }) => [
     'stderr',
     `${paint.dim(instant(at).padStart(12))}  ${printable(node)}  ${printable(untabbed(text))}`,

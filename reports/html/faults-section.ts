@@ -11,7 +11,7 @@ import { grouped } from '../base/quantity.ts';
 /** Renders the fault table. `necessity` gives the outcome of the run without each fault, if it is known. */
 export function faultsSection(result: RunResult, necessity: readonly NecessityRow[] = []): Markup {
   const { faults } = result;
-  const told = headline(result);
+  const summary = headline(result);
   if (faults.length === 0) {
     return html`<section id="faults" aria-labelledby="faults-title">
       <h2 id="faults-title">Faults</h2>
@@ -20,9 +20,9 @@ export function faultsSection(result: RunResult, necessity: readonly NecessityRo
   }
   const known: Known | undefined =
     necessity.length === 0 ? undefined : new Map(necessity.map(({ id, without }) => [id, without]));
-  const failure = told.at === undefined ? '' : html`<th scope="col">${roleTitle(told)}</th>`;
+  const failure = summary.at === undefined ? '' : html`<th scope="col">${roleTitle(summary)}</th>`;
   return html`<section id="faults" aria-labelledby="faults-title">
-    <h2 id="faults-title">${title(result, told, necessity)}</h2>
+    <h2 id="faults-title">${title(result, summary, necessity)}</h2>
     <div class="table-frame">
       <table>
         <thead>
@@ -34,7 +34,7 @@ export function faultsSection(result: RunResult, necessity: readonly NecessityRo
           </tr>
         </thead>
         <tbody>
-          ${faults.map((fault, i) => faultRow(timed(fault, necessity), i, faultWindow(fault, result), told, known))}
+          ${faults.map((fault, i) => faultRow(timed(fault, necessity), i, faultWindow(fault, result), summary, known))}
         </tbody>
       </table>
     </div>
@@ -46,14 +46,14 @@ function timed(fault: FaultOutcome, necessity: readonly NecessityRow[]): FaultOu
   return timing === undefined ? fault : { timing, ...fault };
 }
 
-function title(result: RunResult, told: Headline, necessity: readonly NecessityRow[]): string {
+function title(result: RunResult, summary: Headline, necessity: readonly NecessityRow[]): string {
   if (necessity.length === result.faults.length) return necessityTitle(necessity.map(({ without }) => without));
   const idle = result.faults.filter((fault) => fault.effects === 0).length;
   const effective = result.faults.length - idle;
   const count = `of ${result.faults.length}`;
-  if (told.at === undefined) return `Faults: ${effective} ${count} had an effect`;
-  const inForce = result.faults.filter((fault) => isActiveAtFailure(fault, told)).length;
-  return `Faults: ${inForce} ${count} active ${roleTitle(told)}`;
+  if (summary.at === undefined) return `Faults: ${effective} ${count} had an effect`;
+  const inForce = result.faults.filter((fault) => isActiveAtFailure(fault, summary)).length;
+  return `Faults: ${inForce} ${count} active ${roleTitle(summary)}`;
 }
 
 type Without = NecessityRow['without'];
@@ -66,13 +66,14 @@ function withoutMark(without: Without | undefined): Markup {
   return html`<span class="mark undecided">${withoutLabel(without)}</span>`;
 }
 
-function faultRow(fault: FaultOutcome, i: number, when: string, told: Headline, known: Known | undefined): Markup {
+function faultRow(fault: FaultOutcome, i: number, when: string, summary: Headline, known: Known | undefined): Markup {
   const idle = fault.effects === 0;
-  const { inForce, text } = faultRole(fault, told);
+  const { inForce, text } = faultRole(fault, summary);
   const part = inForce
-    ? html`<span aria-hidden="true">●</span> ${told.loss?.fault === fault.id ? html`<strong>${text}</strong>` : text}`
+    ? html`<span aria-hidden="true">●</span>
+        ${summary.loss?.fault === fault.id ? html`<strong>${text}</strong>` : text}`
     : html`<span class="quiet">${text}</span>`;
-  const cell = told.at === undefined ? '' : html`<td>${part}</td>`;
+  const cell = summary.at === undefined ? '' : html`<td>${part}</td>`;
   const effects = idle
     ? html`<td class="number idle">had no effect</td>`
     : html`<td class="number">${grouped(fault.effects)}</td>`;

@@ -24,7 +24,7 @@ const ROW = 42;
 const HALF = 6;
 /** The average width of a label character. */
 const CHARACTER = 6.3;
-const TICK_ROOM = 84;
+const TICK_SPACING = 84;
 
 export function operationsFigure(result: RunResult, story: OperationExplanation): Markup {
   const figure = new Figure(result, story);
@@ -114,8 +114,8 @@ class Figure {
     const closed = hasResponse(op) ? 'Z' : '';
     const outline = `M${right} ${y - HALF}H${left}V${y + HALF}H${right}${closed}`;
     const dot = point === undefined ? '' : html`<circle cx="${this.x(point)}" cy="${y}" r="3" />`;
-    const said = certain || standing === 'beside' ? '' : ', may have taken effect';
-    const title = `${clipped(operationLine(op), 240)} (${this.story.words[standing]}${said})`;
+    const description = certain || standing === 'beside' ? '' : ', may have taken effect';
+    const title = `${clipped(operationLine(op), 240)} (${this.story.words[standing]}${description})`;
     const drawn = html`<title>${title}</title>
       <path d="${outline}" ${certain ? '' : new Markup(' class="uncertain"')} />${dot}${label}`;
     const row = this.rowOf(op);
@@ -158,7 +158,7 @@ class Figure {
     const shown: number[] = [];
     return at.flatMap((when) => {
       const x = this.x(when);
-      if (shown.some((other) => Math.abs(other - x) < TICK_ROOM)) return [];
+      if (shown.some((other) => Math.abs(other - x) < TICK_SPACING)) return [];
       shown.push(x);
       const [anchor, at] = x > WIDTH - 60 ? ['end', WIDTH] : x < LEFT + 30 ? ['start', LEFT] : ['middle', x];
       const tick = `<line x1="${x}" x2="${x}" y1="${this.height - BOTTOM}" y2="${this.height - BOTTOM + 4}" class="tick"/>`;

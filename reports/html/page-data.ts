@@ -62,8 +62,8 @@ export interface PageData {
   readonly property?: string;
 }
 
-function faultOf(fault: FaultOutcome, i: number, result: RunResult, told: Headline): PageFault {
-  const { inForce, text: part } = faultRole(fault, told);
+function faultOf(fault: FaultOutcome, i: number, result: RunResult, reported: Headline): PageFault {
+  const { inForce, text: part } = faultRole(fault, reported);
   return {
     id: fault.id,
     text: fault.text,
@@ -96,8 +96,8 @@ export function pageData(result: RunResult): PageData {
 
 /** Returns the data that does not require a pass over all operations. */
 export function unmeasuredData(result: RunResult): Omit<PageData, 'charts' | 'map' | 'dashboard'> {
-  const told = headline(result);
-  const { verdict, at } = told;
+  const reported = headline(result);
+  const { verdict, at } = reported;
   const recorded = recordedWindowOf(result);
   const steps = stepsOf(result);
   const lanes = lanesOf(result, steps, at ?? result.engine.reached);
@@ -109,7 +109,7 @@ export function unmeasuredData(result: RunResult): Omit<PageData, 'charts' | 'ma
     ...(recorded === undefined ? {} : { recorded }),
     ...(at === undefined ? {} : { failedAt: at }),
     opening: openingWindow(result, steps),
-    faults: result.faults.map((fault, i) => faultOf(fault, i, result, told)),
+    faults: result.faults.map((fault, i) => faultOf(fault, i, result, reported)),
     steps,
     contradiction: witnessOperations(verdict, result.operations).map((op) => op.id),
     highlighted: highlightedRows(result, steps),
@@ -124,7 +124,7 @@ export function unmeasuredData(result: RunResult): Omit<PageData, 'charts' | 'ma
 function openingWindow(result: RunResult, steps: readonly Step[]): readonly [Micros, Micros] {
   const { at, acknowledged, verdict } = headline(result);
   const { reached } = result.engine;
-  if (at === undefined) return calmWindow(result);
+  if (at === undefined) return defaultWindow(result);
   if (result.trace !== undefined && !isRecorded(result, at)) return recordedWindow(result, steps);
   const trace = result.trace;
   if (trace === undefined || trace.at.length === 0) return [0, reached];
@@ -138,10 +138,10 @@ function openingWindow(result: RunResult, steps: readonly Step[]): readonly [Mic
   }
   const row = readerOf(trace).firstAt(at);
   const reach = Math.max(1_000, at - (trace.at[Math.max(0, row - 1 - OPENING_ROWS)] as number));
-  const told = steps.filter((step) => step.at >= at - reach && step.at <= at).map((step) => step.at);
-  const from = Math.min(at - reach * 0.6, ...told);
-  const room = Math.max(500, (at - from) * 0.12);
-  return [Math.max(0, Math.floor(from - room)), Math.min(reached, Math.ceil(at + room * 1.6))];
+  const reported = steps.filter((step) => step.at >= at - reach && step.at <= at).map((step) => step.at);
+  const from = Math.min(at - reach * 0.6, ...reported);
+  const margin = Math.max(500, (at - from) * 0.12);
+  return [Math.max(0, Math.floor(from - margin)), Math.min(reached, Math.ceil(at + margin * 1.6))];
 }
 
 const OPENING_ROWS = 260;
@@ -149,28 +149,28 @@ const OPENING_ROWS = 260;
 /** Returns a window from the first to the last recorded step. It is used when the failure is outside the trace. */
 function recordedWindow(result: RunResult, steps: readonly Step[]): readonly [Micros, Micros] {
   const [start, end] = recordedWindowOf(result) ?? [0, result.engine.reached];
-  const told = steps.filter((step) => isRecorded(result, step.at)).map((step) => step.at);
-  if (told.length === 0) return [start, end];
-  const [from, to] = [Math.min(...told), Math.max(...told)];
-  const room = Math.max(1_000, (to - from) * 0.15);
-  return [Math.max(0, Math.floor(from - room)), Math.min(result.engine.reached, Math.ceil(to + room))];
+  const reported = steps.filter((step) => isRecorded(result, step.at)).map((step) => step.at);
+  if (reported.length === 0) return [start, end];
+  const [from, to] = [Math.min(...reported), Math.max(...reported)];
+  const margin = Math.max(1_000, (to - from) * 0.15);
+  return [Math.max(0, Math.floor(from - margin)), Math.min(result.engine.reached, Math.ceil(to + margin))];
 }
 
 /**
  * Returns the window for a run that held: from the first fault to the last role change, or to the end of the faults.
  * Without faults, it is the whole run.
  */
-function calmWindow(result: RunResult): readonly [Micros, Micros] {
+function defaultWindow(result: RunResult): readonly [Micros, Micros] {
   const { reached } = result.engine;
   const effective = result.faults.filter((fault) => fault.effects > 0);
   if (effective.length === 0 || result.trace === undefined) return [0, reached];
   const from = Math.min(...effective.map((fault) => fault.at));
   // The reaction to the faults is more informative than their full duration.
-  const told = stepsOf(result).filter((step) => step.kind === 'phase' && step.at >= from);
+  const reported = stepsOf(result).filter((step) => step.kind === 'phase' && step.at >= from);
   const healed = Math.max(...effective.map((fault) => fault.until ?? reached));
-  const until = told.length > 0 ? Math.max(...told.map((step) => step.at)) : healed;
-  const room = Math.max(1_000, (until - from) * 0.15);
-  return [Math.max(0, Math.floor(from - room)), Math.min(reached, Math.ceil(until + room))];
+  const until = reported.length > 0 ? Math.max(...reported.map((step) => step.at)) : healed;
+  const margin = Math.max(1_000, (until - from) * 0.15);
+  return [Math.max(0, Math.floor(from - margin)), Math.min(reached, Math.ceil(until + margin))];
 }
 
 /** Returns the causal chains of the steps about operations, each traced back to the operation's invocation. */

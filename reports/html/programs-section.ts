@@ -10,8 +10,8 @@ import { counted, instant } from '../base/quantity.ts';
 const SHOWN = 200;
 
 export function programsSection({ output, nodes }: RunResult): Markup | '' {
-  const equipped = nodes.filter(({ inventory }) => inventory !== undefined);
-  if (output === undefined && equipped.length === 0) return '';
+  const withEngine = nodes.filter(({ inventory }) => inventory !== undefined);
+  if (output === undefined && withEngine.length === 0) return '';
   const { lines = [], omitted = 0 } = output ?? {};
   const shown = lines.slice(-SHOWN);
   const before = omitted + lines.length - shown.length;
@@ -19,7 +19,7 @@ export function programsSection({ output, nodes }: RunResult): Markup | '' {
     <h2 id="programs-title">Program output</h2>
     ${before === 0 ? '' : html`<p class="quiet">${counted(before, 'earlier line')} omitted; report.json has the most recent.</p>`}
     ${lines.length === 0 ? html`<p class="quiet">No output.</p>` : linesTable(shown)}
-    ${equipped.length === 0 ? '' : inventories(equipped)}
+    ${withEngine.length === 0 ? '' : inventories(withEngine)}
   </section>`;
 }
 

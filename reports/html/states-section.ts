@@ -32,8 +32,8 @@ function stripPart({ name, spans, shares, remark }: StateStrip, { faults, ...res
   const drawn = shares.map(({ state }) => {
     const own = spans.filter((span) => span.state === state);
     const path = own.map(({ from, to }) => `M${x(from)} ${HEIGHT / 2}h${Math.max(1, x(to) - x(from))}`).join('');
-    const gravity = severityOf(state);
-    return html`<path class="${gravity}" stroke-width="${TALL[gravity]}" d="${path}"><title>${state}</title></path>`;
+    const severity = severityOf(state);
+    return html`<path class="${severity}" stroke-width="${TALL[severity]}" d="${path}"><title>${state}</title></path>`;
   });
   const failed = result.verdicts.find(({ status, witness }) => status === 'violated' && witness !== undefined);
   const at = failed === undefined ? undefined : violationTime(failed, result);

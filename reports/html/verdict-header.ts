@@ -12,20 +12,20 @@ import { summaryTable } from './summary-section.ts';
 const MAX_ROWS = 5;
 
 export function verdictHeader(result: RunResult, { replayCommand, index }: HtmlOptions): Markup {
-  const told = headline(result);
-  const { status, verdict, sentence } = told;
-  const instants = failureInstants(told);
+  const summary = headline(result);
+  const { status, verdict, sentence } = summary;
+  const instants = failureInstants(summary);
   const property = verdict === undefined ? '' : html` <span class="property">${isolated(verdict.check)}</span>`;
   const { expectation } = result;
   // An unexpected outcome is more important than the status, and nothing has held in a run without checks.
   const mark = expectation.met && result.verdicts.length > 0 ? statusMark(status) : outcomeMark(result);
-  const said = expectation.met ? outcomeMark(result) : '';
+  const description = expectation.met ? outcomeMark(result) : '';
   const expected = expectation.text === 'holds' ? 'every check holds' : `the run ${expectation.text}`;
   const back = index === undefined ? '' : html`<a class="back" href="${index}">all runs</a>`;
   return html`<header class="verdict is-${expectation.met || status === 'undecided' ? status : 'violated'}">
     <div class="row">
       <h1>${mark} <span class="scenario">${isolated(result.scenario)}</span>${property}</h1>
-      <p class="expectation">${back}${said} <span class="quiet">expected: ${isolated(expected)}</span></p>
+      <p class="expectation">${back}${description} <span class="quiet">expected: ${isolated(expected)}</span></p>
     </div>
     <p class="sentence">${isolated(withUnits(sentence))}</p>
     ${summaryTable(witnessTable(verdict?.witness, MAX_ROWS))}

@@ -20,16 +20,18 @@ export function describeMap(map: MapData, at: Micros): Markup {
   const faults = faultsAt(map, at);
   const clients = map.parts.filter(({ asked }) => asked !== undefined);
   const { down, starting } = downNodesAt(map, at);
-  const struck = [
+  const affected = [
     ...faults.map(({ id, text }) => html`<span class="bad">${id} ${isolated(text)}</span> `),
     ...nodeList('Down', down),
     ...nodeList('Starting', starting),
   ];
-  const fare = clients.map((part) => html`<span>${isolated(part.name)}: ${partAt(map, part, at).text}</span> `);
+  const clientSummary = clients.map(
+    (part) => html`<span>${isolated(part.name)}: ${partAt(map, part, at).text}</span> `,
+  );
   const [from, until] = windowAt(map.bins, at);
   const note = `Rates and errors are averages from ${instant(from)} to ${instant(Math.min(until, map.end))}. Clients count requests by start time.`;
   const period = map.links.length + clients.length > 0 && html`<span class="quiet">${note}</span>`;
-  return html`${struck.length === 0 ? html`<span class="quiet">No active faults.</span> ` : struck}${fare}${period}`;
+  return html`${affected.length === 0 ? html`<span class="quiet">No active faults.</span> ` : affected}${clientSummary}${period}`;
 }
 
 export function mapTable(map: MapData, at: Micros): Markup {
@@ -73,8 +75,8 @@ function statesOf(map: MapData, part: MapPart, at: Micros): Markup {
     <td>${partAt(map, part, at).text}</td>
   </tr> `;
   const nodes = part.nodes.map((node) => ({ node, now: nodeAt(map, node, at) }));
-  const told = nodes.filter(({ now }) => now.text !== '');
-  return html`${whole}${told.map(
+  const reported = nodes.filter(({ now }) => now.text !== '');
+  return html`${whole}${reported.map(
     ({ node, now }) =>
       html`<tr>
         <td></td>

@@ -79,7 +79,7 @@ export function graphOf({ parts, links: all }: MapData): { links: MapLink[]; box
 }
 
 /** Limiting the layers gives a large map about the proportions of a screen, and keeps an expanded group legible on a phone. */
-function mostAbreast(map: MapData, width: number): number {
+function maxPerRow(map: MapData, width: number): number {
   if (map.ungrouped !== undefined && width < PHONE) return 2;
   return isLarge(map) ? Math.ceil(1.5 * Math.sqrt(map.parts.length)) : Infinity;
 }
@@ -93,18 +93,18 @@ export function frameOf(map: MapData, width: number, compact = isLarge(map)): Fr
     layoutOf(
       sources.map((box, i) => ({ ...box, size: sizeOf(i) })),
       arrows,
-      { gap: between, passing, abreast: mostAbreast(map, width) },
+      { gap: between, passing, perRow: maxPerRow(map, width) },
     );
   const upright = lay((i) => boxes[i]?.height ?? 0, apart);
   const needed = upright.layers * (narrowest + leastGap) - leastGap;
   const down = needed > width && (!isLarge(map) || width < PHONE);
-  const abreast = Math.max(
+  const perRow = Math.max(
     ...upright.boxes.map(({ layer }) => upright.boxes.filter((other) => other.layer === layer).length),
   );
-  const room = down
-    ? (width - 2 * EDGE - APART_DOWN * (abreast - 1)) / abreast
+  const space = down
+    ? (width - 2 * EDGE - APART_DOWN * (perRow - 1)) / perRow
     : (width - 2 * EDGE - leastGap * (upright.layers - 1)) / upright.layers;
-  const wide = Math.max(narrowest, Math.min(widest, room));
+  const wide = Math.max(narrowest, Math.min(widest, space));
   const layout = down ? lay(() => wide, APART_DOWN) : upright;
   const spare = (width - 2 * EDGE - wide * layout.layers) / Math.max(1, layout.layers - 1);
   const gap = down ? gapDown : Math.max(leastGap, Math.min(mostGap, spare));

@@ -55,11 +55,11 @@ export interface Spacing {
   /** The space reserved for an arrow that passes through a layer. */
   readonly passing: number;
   /** The maximum number of boxes in a layer. */
-  readonly abreast: number;
+  readonly perRow: number;
 }
 
-export function layoutOf(boxes: readonly Box[], arrows: readonly Arrow[], { gap, passing, abreast }: Spacing): Layout {
-  const layerOf = layersOf(boxes, arrows, abreast);
+export function layoutOf(boxes: readonly Box[], arrows: readonly Arrow[], { gap, passing, perRow }: Spacing): Layout {
+  const layerOf = layersOf(boxes, arrows, perRow);
   const spots = boxes.map((box, i) => spotIn(layerOf[i] as number, box.size, true));
   const layers: Spot[][] = Array.from({ length: Math.max(0, ...layerOf) + 1 }, () => []);
   for (const spot of spots) layers[spot.layer]?.push(spot);
@@ -88,7 +88,7 @@ const spotIn = (layer: number, size: number, isBox = false): Spot => ({
 });
 
 /** Returns the layer of each box. */
-export function layersOf(boxes: readonly Box[], arrows: readonly Arrow[], abreast = Infinity): readonly number[] {
+export function layersOf(boxes: readonly Box[], arrows: readonly Arrow[], perRow = Infinity): readonly number[] {
   const after = boxes.map((): number[] => []);
   const leads = (from: number, to: number): boolean => {
     const reached = new Set([from]);
@@ -112,21 +112,21 @@ export function layersOf(boxes: readonly Box[], arrows: readonly Arrow[], abreas
     const next = (after[box] as number[]).map((to) => layers[to] as number);
     return asked.has(box) || next.length === 0 || boxes[box]?.first === true ? layer : Math.min(...next) - 1;
   });
-  return limited(earliest, after, abreast);
+  return limited(earliest, after, perRow);
 }
 
-/** Moves boxes to later layers until none has more than `abreast`. Boxes without outgoing arrows move first. */
+/** Moves boxes to later layers until none has more than `perRow`. Boxes without outgoing arrows move first. */
 function limited(
   earliest: readonly number[],
   after: readonly (readonly number[])[],
-  abreast: number,
+  perRow: number,
 ): readonly number[] {
   const layers = [...earliest];
   const counts: number[] = [];
   const boxes = earliest.map((layer, box) => ({ layer, box, next: after[box] as readonly number[] }));
   for (const { box, next } of boxes.toSorted((a, b) => a.layer - b.layer || b.next.length - a.next.length)) {
     let layer = layers[box] as number;
-    while ((counts[layer] ?? 0) >= abreast) layer++;
+    while ((counts[layer] ?? 0) >= perRow) layer++;
     layers[box] = layer;
     counts[layer] = (counts[layer] ?? 0) + 1;
     for (const to of next) layers[to] = Math.max(layers[to] as number, layer + 1);
@@ -207,7 +207,7 @@ function place(layers: readonly Spot[][], gap: number): void {
  * Moves each box as close to its preferred position as the order and gaps allow. Neighbours that would overlap are
  * centred on their mean.
  */
-function settle(layer: readonly Spot[], gap: number, wish: (spot: Spot) => number): void {
+function settle(layer: readonly Spot[], gap: number, request: (spot: Spot) => number): void {
   const blocks: { sum: number; spots: number[] }[] = [];
   const offsets: number[] = [];
   let offset = 0;
@@ -215,7 +215,7 @@ function settle(layer: readonly Spot[], gap: number, wish: (spot: Spot) => numbe
     const before = layer[i - 1];
     if (before !== undefined) offset += before.size / 2 + (before.isBox || spot.isBox ? gap : 0) + spot.size / 2;
     offsets.push(offset);
-    blocks.push({ sum: wish(spot) - offset, spots: [i] });
+    blocks.push({ sum: request(spot) - offset, spots: [i] });
     for (;;) {
       const [one, two] = blocks.slice(-2);
       if (one === undefined || two === undefined || one.sum / one.spots.length <= two.sum / two.spots.length) break;

@@ -41,17 +41,17 @@ export function linksOf({ every, links }: Traffic, bins: Bins, parts: readonly C
       };
       const calls = sum(members.map((link) => sum(link.calls)));
       const messages = sum(members.map((link) => sum(link.messages)));
-      const isTold = messages > calls;
+      const isReported = messages > calls;
       const sent = of('calls', 'messages');
       const [from, to] = [Math.floor(key / parts.length), key % parts.length];
-      const isPackets = isTold && [from, to].some((part) => parts[part]?.role === 'program');
+      const isPackets = isReported && [from, to].some((part) => parts[part]?.role === 'program');
       return {
         from,
         to,
         sent,
-        ended: isTold ? sent : of('answered', 'refused', 'failed', 'timedOut'),
-        bad: isTold ? of('lost') : of('refused', 'failed', 'timedOut'),
-        word: isTold ? 'lost' : 'fail',
+        ended: isReported ? sent : of('answered', 'refused', 'failed', 'timedOut'),
+        bad: isReported ? of('lost') : of('refused', 'failed', 'timedOut'),
+        word: isReported ? 'lost' : 'fail',
         ...(isPackets ? { unit: 'packets' } : {}),
       };
     });

@@ -32,8 +32,9 @@ const MOST_SHOWN = 48;
 
 /** Returns the nodes in their original order. If there are too many, those affected by faults are kept first. */
 export function nodesOf(ids: readonly string[], result: RunResult, bins: Bins): readonly MapNode[] {
-  const struck = new Set(result.faults.flatMap((fault) => (fault.effects > 0 ? fault.nodes : [])));
-  const ranked = ids.length <= MOST_SHOWN ? ids : ids.toSorted((a, b) => Number(struck.has(b)) - Number(struck.has(a)));
+  const affected = new Set(result.faults.flatMap((fault) => (fault.effects > 0 ? fault.nodes : [])));
+  const ranked =
+    ids.length <= MOST_SHOWN ? ids : ids.toSorted((a, b) => Number(affected.has(b)) - Number(affected.has(a)));
   const shown = new Set(ranked.slice(0, MOST_SHOWN));
   return result.nodes.filter(({ id }) => shown.has(id)).map((node) => nodeOf(node, result, bins));
 }
@@ -78,8 +79,8 @@ function placeOf({ zone, region }: ResultNode, nodes: RunResult['nodes']): strin
 /** Returns the changes to and from leader, candidate and down phases. Short-lived activities are omitted. */
 function phasesOf({ id, phase, role }: ResultNode, { traffic }: RunResult): readonly (readonly [Micros, string])[] {
   const changes = traffic?.phases.find(({ node }) => node === id)?.changes ?? [[0, phase] as const];
-  const told = changes.map(
+  const reported = changes.map(
     ([at, word]) => [at, word === role || isActivity(word) || phaseRank(word) === 'ordinary' ? '' : word] as const,
   );
-  return told.filter(([, word], i) => word !== (told[i - 1]?.[1] ?? ''));
+  return reported.filter(([, word], i) => word !== (reported[i - 1]?.[1] ?? ''));
 }

@@ -83,7 +83,7 @@ export function nodeAt(map: MapData, node: MapNode, at: Micros): NodeSnapshot {
   const level = busy === undefined ? {} : { busy };
   if (rank === 'down') return { text: phase, tone: 'bad', ...level };
   const said = phase === '' ? [] : [phase];
-  const words = struckBy(map, node, at);
+  const words = faultsOn(map, node, at);
   if (words.length > 0) return { text: [...said, ...words].join(', '), tone: 'bad', ...level };
   if (node.ejected?.some(([from, until]) => from <= at && at < until) === true)
     return { text: [...said, 'ejected'].join(', '), tone: 'warn', ...level };
@@ -98,7 +98,7 @@ export function nodeAt(map: MapData, node: MapNode, at: Micros): NodeSnapshot {
 const isForAll = ({ nodes }: MapFault, { parts }: MapData): boolean =>
   nodes.length >= parts.reduce((sum, part) => sum + part.count, 0);
 
-const struckBy = (map: MapData, { id }: MapNode, at: Micros): readonly string[] => [
+const faultsOn = (map: MapData, { id }: MapNode, at: Micros): readonly string[] => [
   ...new Set(
     faultsAt(map, at)
       .filter((fault) => !isForAll(fault, map) && fault.nodes.includes(id))
@@ -148,8 +148,8 @@ export function healthAt(map: MapData, part: MapPart, at: Micros): NodeSnapshot 
   const count = instancesAt(map, part, at);
   const some = (found: readonly NodeSnapshot[]): string =>
     `${found.length < nodes.length ? `${found.length} of ${count} ` : ''}${found[0]?.text}`;
-  const struck = now.filter(({ tone }) => tone === 'bad');
-  if (struck.length > 0) return { text: some(struck), tone: 'bad', ...level };
+  const affected = now.filter(({ tone }) => tone === 'bad');
+  if (affected.length > 0) return { text: some(affected), tone: 'bad', ...level };
   if (part.asked !== undefined) return partAt(map, part, at);
   const waiting = Math.round(nodes.reduce((sum, node) => sum + smoothedAt(map.bins, node.queue ?? [], at), 0));
   if (waiting >= LONG * Math.max(1, nodes.length))

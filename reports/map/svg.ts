@@ -139,10 +139,10 @@ function boxOf(map: MapData, whole: FrameBox, at: Micros): Markup {
   const { part, width, height, head, cells, inner } = box;
   const { text, tone } = partAt(map, part, at);
   const now = nodes.map((node) => nodeAt(map, node, at));
-  const struck = now.some((one) => one.tone === 'bad');
+  const affected = now.some((one) => one.tone === 'bad');
   const among = inner === undefined ? undefined : linkAt(map, inner, at);
   const room = width - 2 * PAD;
-  return html`${boxTag(box, struck ? ' struck' : '')}
+  return html`${boxTag(box, affected ? ' struck' : '')}
     <rect width="${width.toFixed(1)}" height="${height}" rx="8" />
     <text x="${PAD}" y="20" class="name">${cut(part.name, room)}</text>
     <text x="${PAD}" y="36" class="${tone}">${cut(text, room * 1.1)}</text>

@@ -24,7 +24,7 @@ const MOST_DIGITS = 15;
 /** The serialised templates: the text of each, and the predictor for each of its numbers. */
 export interface Templates {
   readonly texts: readonly string[];
-  readonly likeness: readonly (readonly Likeness[])[];
+  readonly likeness: readonly (readonly Similarity[])[];
 }
 
 /**
@@ -32,8 +32,8 @@ export interface Templates {
  * node, or between the same pair of nodes. The others use the row's time and the number to the left.
  */
 const Like = { template: 0, node: 1, pair: 2, instant: 3, left: 4 } as const;
-const LIKENESSES = Object.values(Like);
-type Likeness = number;
+const SIMILARITIES = Object.values(Like);
+type Similarity = number;
 
 const [ZERO, NINE, POINT] = [48, 57, 46];
 
@@ -105,7 +105,12 @@ interface Group {
 }
 
 /** Predicts the number at `place` in the group's `k`th payload from the numbers before it. */
-function resembled({ rows, numbers, places, before, at }: Group, likeness: Likeness, k: number, place: number): number {
+function resembled(
+  { rows, numbers, places, before, at }: Group,
+  likeness: Similarity,
+  k: number,
+  place: number,
+): number {
   if (likeness === Like.instant) return at[rows[k] as number] as number;
   if (likeness === Like.left) return place === 0 ? 0 : (numbers[k * places + place - 1] as number);
   const earlier = (before[likeness] as Int32Array)[k] as number;
@@ -158,11 +163,11 @@ export function packDetails(
 }
 
 /** Writes all numbers at one position of a template, using the cheapest predictor. */
-function packPlace(out: VarintWriter, place: number, group: Group, cost: NumberCost): Likeness {
+function packPlace(out: VarintWriter, place: number, group: Group, cost: NumberCost): Similarity {
   const { rows, numbers, places } = group;
   let [best, tried] = [new Float64Array(rows.length), new Float64Array(rows.length)];
-  let [chosen, least]: [Likeness, number] = [Like.template, Infinity];
-  for (const likeness of LIKENESSES) {
+  let [chosen, least]: [Similarity, number] = [Like.template, Infinity];
+  for (const likeness of SIMILARITIES) {
     for (let k = 0; k < rows.length; k++)
       tried[k] = (numbers[k * places + place] as number) - resembled(group, likeness, k, place);
     const bits = cost.of(tried, rows.length, least);

@@ -16,7 +16,7 @@ export class NumberCost {
    * Returns the estimated bits for the first `size` numbers, or Infinity as soon as the estimate must reach `limit`.
    */
   of(list: Float64Array, size: number, limit: number): number {
-    this.#makeRoom(size);
+    this.#ensureCapacity(size);
     const [numbers, counts, slots] = [this.#numbers, this.#counts, this.#slots];
     const distinct = this.#count(list, size, limit);
     let bits = distinct * NAMING < limit ? 0 : Infinity;
@@ -49,7 +49,7 @@ export class NumberCost {
   }
 
   /** Grows the table so that it is at most half full, which keeps probe sequences short. */
-  #makeRoom(size: number): void {
+  #ensureCapacity(size: number): void {
     if (size <= this.#slots.length) return;
     const bits = 33 - Math.clz32(Math.max(size, 512) - 1);
     this.#shift = 32 - bits;

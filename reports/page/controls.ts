@@ -100,19 +100,19 @@ function wireSearch(panes: Panes): HTMLInputElement | undefined {
 
 /** Sets up the button that copies the replay command. */
 export function offerCopy(): void {
-  const said = element('copy-said', HTMLElement);
+  const statusLine = element('copy-said', HTMLElement);
   const command = element('replay-command', HTMLElement);
   element('copy-replay', HTMLButtonElement)?.addEventListener('click', () => {
     const text = command?.textContent ?? '';
-    const tell = (word: string): void => {
-      if (said !== undefined) said.textContent = word;
+    const notify = (word: string): void => {
+      if (statusLine !== undefined) statusLine.textContent = word;
     };
     const select = (): void => {
       if (command !== undefined) getSelection()?.selectAllChildren(command);
-      tell('selected');
+      notify('selected');
     };
     // The clipboard may be unavailable on file: URLs. In that case, select the command instead.
     if (navigator.clipboard === undefined) select();
-    else navigator.clipboard.writeText(text).then(() => tell('copied'), select);
+    else navigator.clipboard.writeText(text).then(() => notify('copied'), select);
   });
 }

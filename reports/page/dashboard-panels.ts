@@ -69,9 +69,9 @@ export class DashboardPanels {
         const text = at === undefined ? '' : (readings[i]?.[1] ?? '');
         if (value.textContent !== text) value.textContent = text;
       });
-      const spoken = readings.map((reading) => reading.join(' ')).join(', ');
+      const ariaText = readings.map((reading) => reading.join(' ')).join(', ');
       element.setAttribute('aria-valuenow', String(Math.round(Math.min(at ?? 0, bins.end))));
-      element.setAttribute('aria-valuetext', `${binText(bins, at ?? 0)}: ${spoken}`);
+      element.setAttribute('aria-valuetext', `${binText(bins, at ?? 0)}: ${ariaText}`);
     }
   }
 

@@ -47,8 +47,8 @@ export class Diagram {
   /** Sets the lane height to fill the available screen space. */
   fit(): void {
     const top = this.#canvas.getBoundingClientRect().top + window.scrollY;
-    const room = window.innerHeight - top - BELOW - 24 - 22 - 34;
-    const fair = Math.floor(room / Math.max(1, this.#parts.stage.page.lanes.length));
+    const space = window.innerHeight - top - BELOW - 24 - 22 - 34;
+    const fair = Math.floor(space / Math.max(1, this.#parts.stage.page.lanes.length));
     this.#laneHeight = Math.min(LARGEST_LANE, Math.max(SMALLEST_LANE, fair));
   }
 
@@ -60,12 +60,12 @@ export class Diagram {
   draw(): void {
     const { stage, store } = this.#parts;
     const { page, trace, scene } = stage;
-    const pen = this.#canvas.getContext('2d');
-    if (pen === null) return;
+    const context2d = this.#canvas.getContext('2d');
+    if (context2d === null) return;
     if (this.#laneHeight === 0) this.fit();
     const strips = this.#strips();
-    pen.font = `13px ${SANS}`;
-    const names = page.lanes.map(({ node }) => pen.measureText(node).width);
+    context2d.font = `13px ${SANS}`;
+    const names = page.lanes.map(({ node }) => context2d.measureText(node).width);
     const geometry = geometryOf({
       width: this.#canvas.clientWidth,
       gutter: Math.min(130, Math.max(44, ...names) + 22),
@@ -75,8 +75,8 @@ export class Diagram {
       view: store.view,
     });
     this.#geometry = geometry;
-    prepare(this.#canvas, pen, geometry.height);
-    const canvas: Canvas = { pen, palette: this.#parts.palette(), geometry };
+    prepare(this.#canvas, context2d, geometry.height);
+    const canvas: Canvas = { context2d, palette: this.#parts.palette(), geometry };
     drawGrid(canvas);
     drawFaults(canvas, page, strips);
     const visible = visibleMessages(canvas, scene.messages);
@@ -84,16 +84,16 @@ export class Diagram {
     if (dense) drawDensity(canvas, scene.messages, visible);
     drawLanes(canvas, page, scene);
     drawMessages(canvas, scene, trace, visible, this.#parts.past());
-    drawUnrecorded(pen, canvas.palette, geometry, page);
+    drawUnrecorded(context2d, canvas.palette, geometry, page);
     drawViolation(canvas, page);
     drawSelection(canvas, scene, trace, store.row);
     drawContradiction(canvas, scene);
     drawSteps(canvas, page, strips);
-    const said = element('view-said', HTMLElement);
+    const statusLine = element('view-said', HTMLElement);
     const { from, to } = store.view;
     const shown = `${instant(Math.max(0, Math.round(from)))} – ${instant(Math.round(Math.min(to, page.end)))}`;
-    if (said !== undefined)
-      said.textContent = `${shown} · ${grouped(visible.length)} messages${dense ? ', drawn as density' : ''}${page.lanesOmitted > 0 ? ` · ${page.lanesOmitted} nodes not shown` : ''}`;
+    if (statusLine !== undefined)
+      statusLine.textContent = `${shown} · ${grouped(visible.length)} messages${dense ? ', drawn as density' : ''}${page.lanesOmitted > 0 ? ` · ${page.lanesOmitted} nodes not shown` : ''}`;
   }
 
   /** Returns the fault bars, with a dragged fault at its new position. */
@@ -232,7 +232,7 @@ export class Diagram {
 }
 
 /** Sizes the canvas for the device pixel ratio and clears it. */
-export function prepare(canvas: HTMLCanvasElement, pen: CanvasRenderingContext2D, height: number): void {
+export function prepare(canvas: HTMLCanvasElement, context2d: CanvasRenderingContext2D, height: number): void {
   const ratio = window.devicePixelRatio || 1;
   const [width, tall] = [Math.round(canvas.clientWidth * ratio), Math.round(height * ratio)];
   if (canvas.width !== width || canvas.height !== tall) {
@@ -240,8 +240,8 @@ export function prepare(canvas: HTMLCanvasElement, pen: CanvasRenderingContext2D
     canvas.height = tall;
     canvas.style.height = `${height + 2}px`;
   }
-  pen.setTransform(ratio, 0, 0, ratio, 0, 0);
-  pen.clearRect(0, 0, canvas.clientWidth, height);
+  context2d.setTransform(ratio, 0, 0, ratio, 0, 0);
+  context2d.clearRect(0, 0, canvas.clientWidth, height);
 }
 
 /** Returns the last row at or before `at`, or 0 if there is none. */

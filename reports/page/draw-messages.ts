@@ -50,49 +50,60 @@ const isStrong = (scene: Scene, i: number): boolean =>
 
 /** Uses one path for each colour, so that a frame strokes a few paths instead of thousands. */
 function drawLines(canvas: Canvas, scene: Scene, visible: readonly number[], strength: number): void {
-  const { pen, palette, geometry } = canvas;
+  const { context2d, palette, geometry } = canvas;
   const { messages, families } = scene;
   const arrows = visible.length <= MOST_ARROWS;
-  const crowd = Math.min(1, 160 / Math.max(1, visible.length));
-  pen.lineWidth = 1;
-  pen.save();
+  const opacity = Math.min(1, 160 / Math.max(1, visible.length));
+  context2d.lineWidth = 1;
+  context2d.save();
   clip(canvas);
   for (const [family, { colour }] of families.entries()) {
-    pen.strokeStyle = pen.fillStyle = palette[colour];
-    pen.globalAlpha = Math.min(1, (0.32 + 0.38 * crowd) * strength);
-    pen.beginPath();
+    context2d.strokeStyle = context2d.fillStyle = palette[colour];
+    context2d.globalAlpha = Math.min(1, (0.32 + 0.38 * opacity) * strength);
+    context2d.beginPath();
     for (const i of visible) {
       if (messages.family[i] !== family || messages.fate[i] !== DELIVERED) continue;
       const x1 = geometry.x(messages.sentAt[i] as number);
       const y1 = geometry.y(messages.from[i] as number);
       const x2 = geometry.x(messages.endAt[i] as number);
       const y2 = geometry.y(messages.to[i] as number);
-      pen.moveTo(x1, y1);
-      pen.lineTo(x2, y2);
-      if (arrows) arrow(pen, x1, y1, x2, y2, 5);
+      context2d.moveTo(x1, y1);
+      context2d.lineTo(x2, y2);
+      if (arrows) arrow(context2d, x1, y1, x2, y2, 5);
     }
-    pen.stroke();
+    context2d.stroke();
   }
-  pen.restore();
+  context2d.restore();
 }
 
-function clip({ pen, geometry }: Canvas): void {
-  pen.beginPath();
-  pen.rect(geometry.left, 0, geometry.right - geometry.left, geometry.bottom);
-  pen.clip();
+function clip({ context2d, geometry }: Canvas): void {
+  context2d.beginPath();
+  context2d.rect(geometry.left, 0, geometry.right - geometry.left, geometry.bottom);
+  context2d.clip();
 }
 
 /** Adds an arrowhead at the end of a line to the current path. */
-function arrow(pen: CanvasRenderingContext2D, x1: number, y1: number, x2: number, y2: number, size: number): void {
+function arrow(
+  context2d: CanvasRenderingContext2D,
+  x1: number,
+  y1: number,
+  x2: number,
+  y2: number,
+  size: number,
+): void {
   const direction = Math.atan2(y2 - y1, x2 - x1);
   for (const side of [-0.42, 0.42]) {
-    pen.moveTo(x2, y2);
-    pen.lineTo(x2 - size * Math.cos(direction + side), y2 - size * Math.sin(direction + side));
+    context2d.moveTo(x2, y2);
+    context2d.lineTo(x2 - size * Math.cos(direction + side), y2 - size * Math.sin(direction + side));
   }
 }
 
 /** Draws a histogram of arrivals on each lane, with 2 px buckets. */
-export function drawDensity({ pen, palette, geometry }: Canvas, messages: Messages, visible: readonly number[]): void {
+export function drawDensity(
+  { context2d, palette, geometry }: Canvas,
+  messages: Messages,
+  visible: readonly number[],
+): void {
   const columns = Math.ceil((geometry.right - geometry.left) / 2);
   const counts = new Map<number, number>();
   let most = 1;
@@ -104,18 +115,18 @@ export function drawDensity({ pen, palette, geometry }: Canvas, messages: Messag
     counts.set(cell, count);
     if (count > most) most = count;
   }
-  pen.fillStyle = palette['message-0'];
-  pen.globalAlpha = 0.6;
+  context2d.fillStyle = palette['message-0'];
+  context2d.globalAlpha = 0.6;
   for (const [cell, count] of counts) {
     const height = Math.max(1, (geometry.laneHeight - 6) * Math.sqrt(count / most));
-    pen.fillRect(
+    context2d.fillRect(
       geometry.left + (cell % columns) * 2,
       geometry.y(Math.floor(cell / columns)) - height / 2,
       1.5,
       height,
     );
   }
-  pen.globalAlpha = 1;
+  context2d.globalAlpha = 1;
 }
 
 /**
@@ -123,15 +134,15 @@ export function drawDensity({ pen, palette, geometry }: Canvas, messages: Messag
  * duration.
  */
 function drawDrops(canvas: Canvas, messages: Messages, visible: readonly number[]): void {
-  const { pen, palette, geometry } = canvas;
-  pen.save();
+  const { context2d, palette, geometry } = canvas;
+  context2d.save();
   clip(canvas);
-  pen.strokeStyle = palette.bad;
-  pen.lineWidth = 1.2;
+  context2d.strokeStyle = palette.bad;
+  context2d.lineWidth = 1.2;
   const short = Math.min(geometry.laneHeight * 0.8, 18);
   const dropped = visible.filter((i) => messages.fate[i] === DROPPED);
   const crowded = dropped.length > MOST_CROSSES;
-  if (crowded) pen.globalAlpha = Math.max(0.12, MOST_CROSSES / dropped.length);
+  if (crowded) context2d.globalAlpha = Math.max(0.12, MOST_CROSSES / dropped.length);
   for (const i of dropped) {
     const x1 = geometry.x(messages.sentAt[i] as number);
     const y1 = geometry.y(messages.from[i] as number);
@@ -139,34 +150,34 @@ function drawDrops(canvas: Canvas, messages: Messages, visible: readonly number[
     const down = Math.sign((messages.to[i] as number) - (messages.from[i] as number));
     const late = (messages.endAt[i] as number) > (messages.sentAt[i] as number);
     const y2 = late ? geometry.y(messages.to[i] as number) - down * 4 : y1 + down * short;
-    line(pen, x1, y1, x2, y2);
+    line(context2d, x1, y1, x2, y2);
     if (crowded) continue;
-    line(pen, x2 - 3, y2 - 3, x2 + 3, y2 + 3);
-    line(pen, x2 - 3, y2 + 3, x2 + 3, y2 - 3);
+    line(context2d, x2 - 3, y2 - 3, x2 + 3, y2 + 3);
+    line(context2d, x2 - 3, y2 + 3, x2 + 3, y2 - 3);
   }
-  pen.restore();
+  context2d.restore();
 }
 
 function drawHighlights(canvas: Canvas, scene: Scene, visible: readonly number[]): void {
-  const { pen, palette, geometry } = canvas;
+  const { context2d, palette, geometry } = canvas;
   const { messages } = scene;
-  pen.save();
+  context2d.save();
   clip(canvas);
-  pen.strokeStyle = palette.ink;
-  pen.lineWidth = 2;
+  context2d.strokeStyle = palette.ink;
+  context2d.lineWidth = 2;
   for (const i of visible) {
     if (!isStrong(scene, i)) continue;
     const x1 = geometry.x(messages.sentAt[i] as number);
     const y1 = geometry.y(messages.from[i] as number);
     const x2 = geometry.x(messages.endAt[i] as number);
     const y2 = geometry.y(messages.to[i] as number);
-    pen.beginPath();
-    pen.moveTo(x1, y1);
-    pen.lineTo(x2, y2);
-    arrow(pen, x1, y1, x2, y2, 8);
-    pen.stroke();
+    context2d.beginPath();
+    context2d.moveTo(x1, y1);
+    context2d.lineTo(x2, y2);
+    arrow(context2d, x1, y1, x2, y2, 8);
+    context2d.stroke();
   }
-  pen.restore();
+  context2d.restore();
 }
 
 interface Box {
@@ -177,20 +188,20 @@ interface Box {
 
 /** Labels the lines where there is space, starting with the highlighted ones. */
 function drawLabels(canvas: Canvas, scene: Scene, trace: PageTrace, visible: readonly number[]): void {
-  const { pen, palette, geometry } = canvas;
+  const { context2d, palette, geometry } = canvas;
   const { messages, families } = scene;
   const taken: Box[] = [];
   const order = visible.toSorted((a, b) => Number(isStrong(scene, b)) - Number(isStrong(scene, a)));
-  pen.textAlign = 'left';
-  pen.textBaseline = 'middle';
+  context2d.textAlign = 'left';
+  context2d.textBaseline = 'middle';
   for (const i of order) {
     if (messages.fate[i] === DROPPED) continue;
     const strong = isStrong(scene, i);
-    pen.font = `${strong ? '600 ' : ''}11px ${SANS}`;
+    context2d.font = `${strong ? '600 ' : ''}11px ${SANS}`;
     const run = geometry.x(messages.endAt[i] as number) - geometry.x(messages.sentAt[i] as number);
     if (!strong && run < NARROW) continue;
     const text = printable(trace.strings[messages.label[i] as number] ?? '').slice(0, 40);
-    const width = pen.measureText(text).width;
+    const width = context2d.measureText(text).width;
     const middle = (messages.sentAt[i] as number) * 0.55 + (messages.endAt[i] as number) * 0.45;
     const x = geometry.x(middle) + 6;
     const y = geometry.y(messages.from[i] as number) * 0.55 + geometry.y(messages.to[i] as number) * 0.45;
@@ -201,7 +212,7 @@ function drawLabels(canvas: Canvas, scene: Scene, trace: PageTrace, visible: rea
     // Avoid overlapping the line of a lane.
     if (Math.abs((((y - geometry.top) / geometry.laneHeight) % 1) - 0.5) < 0.2 && !strong) continue;
     taken.push({ x, y, width });
-    pen.fillStyle = strong ? palette.ink : palette[families[messages.family[i] as number]?.colour ?? 'quiet'];
-    haloText(pen, palette, text, x, y);
+    context2d.fillStyle = strong ? palette.ink : palette[families[messages.family[i] as number]?.colour ?? 'quiet'];
+    haloText(context2d, palette, text, x, y);
   }
 }

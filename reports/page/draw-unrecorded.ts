@@ -13,15 +13,20 @@ export interface TimeBox {
 
 const SPACING = 7;
 
-export function drawUnrecorded(pen: CanvasRenderingContext2D, palette: Palette, box: TimeBox, page: PageData): void {
+export function drawUnrecorded(
+  context2d: CanvasRenderingContext2D,
+  palette: Palette,
+  box: TimeBox,
+  page: PageData,
+): void {
   if (page.recorded === undefined) return;
   const [from, to] = page.recorded;
-  stretch(pen, palette, box, box.x(0), box.x(from));
-  stretch(pen, palette, box, box.x(to), box.x(page.end));
+  stretch(context2d, palette, box, box.x(0), box.x(from));
+  stretch(context2d, palette, box, box.x(to), box.x(page.end));
 }
 
 function stretch(
-  pen: CanvasRenderingContext2D,
+  context2d: CanvasRenderingContext2D,
   palette: Palette,
   { left, right, top, bottom }: TimeBox,
   from: number,
@@ -31,31 +36,31 @@ function stretch(
   const x2 = Math.min(right, to);
   if (x2 - x1 < 1) return;
   const tall = bottom - top;
-  pen.save();
-  pen.beginPath();
-  pen.rect(x1, top, x2 - x1, tall);
-  pen.clip();
-  pen.fillStyle = palette.bg;
-  pen.fillRect(x1, top, x2 - x1, tall);
-  pen.strokeStyle = palette.line;
-  pen.lineWidth = 1.5;
-  pen.beginPath();
+  context2d.save();
+  context2d.beginPath();
+  context2d.rect(x1, top, x2 - x1, tall);
+  context2d.clip();
+  context2d.fillStyle = palette.bg;
+  context2d.fillRect(x1, top, x2 - x1, tall);
+  context2d.strokeStyle = palette.line;
+  context2d.lineWidth = 1.5;
+  context2d.beginPath();
   for (let x = x1 - tall - ((x1 - tall) % SPACING); x < x2; x += SPACING) {
-    pen.moveTo(x, bottom);
-    pen.lineTo(x + tall, top);
+    context2d.moveTo(x, bottom);
+    context2d.lineTo(x + tall, top);
   }
-  pen.stroke();
-  pen.font = `600 12px ${SANS}`;
-  pen.textAlign = 'center';
-  pen.textBaseline = 'middle';
+  context2d.stroke();
+  context2d.font = `600 12px ${SANS}`;
+  context2d.textAlign = 'center';
+  context2d.textBaseline = 'middle';
   const text = 'not recorded';
-  const width = pen.measureText(text).width;
+  const width = context2d.measureText(text).width;
   if (x2 - x1 > width + 8) {
     const [x, y] = [(x1 + x2) / 2, (top + bottom) / 2];
-    pen.fillStyle = palette.bg;
-    pen.fillRect(x - width / 2 - 6, y - 9, width + 12, 18);
-    pen.fillStyle = palette.quiet;
-    pen.fillText(text, x, y);
+    context2d.fillStyle = palette.bg;
+    context2d.fillRect(x - width / 2 - 6, y - 9, width + 12, 18);
+    context2d.fillStyle = palette.quiet;
+    context2d.fillText(text, x, y);
   }
-  pen.restore();
+  context2d.restore();
 }

@@ -14,7 +14,7 @@ class EngineError extends Error {}
  * Requests that are made many times and do not depend on earlier runs. They use a second worker, so that they do not
  * delay interactive requests.
  */
-const ASIDE: ReadonlySet<RequestName> = new Set(['judge', 'future']);
+const BACKGROUND_REQUESTS: ReadonlySet<RequestName> = new Set(['judge', 'future']);
 
 export class Engine {
   readonly #main: WorkerClient;
@@ -34,7 +34,7 @@ export class Engine {
 
   /** Sends a request. Rejects with an `EngineError` if the run throws, is invalid or is cancelled. */
   ask<K extends RequestName>(ask: EngineRequest<K>): Promise<EngineResponse<K>> {
-    const bench = ASIDE.has(ask.name) ? this.#aside : this.#main;
+    const bench = BACKGROUND_REQUESTS.has(ask.name) ? this.#aside : this.#main;
     return bench.ask(ask as EngineRequest) as Promise<EngineResponse<K>>;
   }
 

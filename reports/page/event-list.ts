@@ -220,11 +220,11 @@ export class EventList {
     const selected = children.find((child) => child.getAttribute('aria-selected') === 'true');
     if (selected === undefined) this.#list.removeAttribute('aria-activedescendant');
     else this.#list.setAttribute('aria-activedescendant', selected.id);
-    const said = element('events-said', HTMLElement);
+    const statusLine = element('events-said', HTMLElement);
     const [found, all] = [this.#matching.length, this.#trace.at.length];
     const text =
       this.#searched === '' && found === all ? `${grouped(all)} events` : `${grouped(found)} of ${grouped(all)} events`;
-    if (said !== undefined && said.textContent !== text) said.textContent = text;
+    if (statusLine !== undefined && statusLine.textContent !== text) statusLine.textContent = text;
   }
 
   #rowElement(row: number, place: number): HTMLElement {

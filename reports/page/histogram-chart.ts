@@ -18,8 +18,8 @@ export function histogramChart({ f, count, from, octavesPerBar, counts, ...quant
   const tall = HEIGHT - TOP - BOTTOM;
   const chart = shape('svg', { viewBox: `0 0 ${WIDTH} ${HEIGHT}`, class: 'histogram', role: 'img' });
   const { p50, p95, p99 } = quantiles;
-  const told = `p50 ${length(p50)}, p95 ${length(p95)}, p99 ${length(p99)}`;
-  chart.setAttribute('aria-label', `Latency of ${counted(count, 'operation')}: ${told}`);
+  const summary = `p50 ${length(p50)}, p95 ${length(p95)}, p99 ${length(p99)}`;
+  chart.setAttribute('aria-label', `Latency of ${counted(count, 'operation')}: ${summary}`);
   for (const [i, bar] of counts.entries()) {
     const height = bar === 0 ? 0 : Math.max(1, (tall * bar) / most);
     chart.append(

@@ -60,7 +60,7 @@ export class InevitabilityPane {
           const { point } = await engine.ask<'future'>({ name: 'future', plan, property, at, salt });
           this.#points.set(at, point);
         } catch (error) {
-          this.#say((error as Error).message);
+          this.#showStatus((error as Error).message);
           this.#going = false;
         }
         this.#draw();
@@ -82,12 +82,12 @@ export class InevitabilityPane {
       closed === undefined
         ? 'the failure was still avoidable at the last sampled time'
         : `every run resampled from ${instant(closed.at)} onwards failed`;
-    this.#say(`${runs} resampled runs: ${end}${this.#going ? ' so far' : ''}.`);
+    this.#showStatus(`${runs} resampled runs: ${end}${this.#going ? ' so far' : ''}.`);
   }
 
-  #say(text: string): void {
-    const said = element('inevitability-said', HTMLElement);
-    if (said !== undefined) said.textContent = text;
+  #showStatus(text: string): void {
+    const statusLine = element('inevitability-said', HTMLElement);
+    if (statusLine !== undefined) statusLine.textContent = text;
   }
 }
 

@@ -41,47 +41,47 @@ export class Minimap {
   }
 
   draw(): void {
-    const pen = this.#canvas.getContext('2d');
-    if (pen === null) return;
+    const context2d = this.#canvas.getContext('2d');
+    if (context2d === null) return;
     const { store } = this.#parts;
     const { page } = this.#parts.stage;
     const palette = this.#parts.palette();
-    prepare(this.#canvas, pen, HEIGHT);
+    prepare(this.#canvas, context2d, HEIGHT);
     const width = this.#canvas.clientWidth;
     const x = (at: number): number => (at / page.end) * width;
     for (const [i, fault] of page.faults.filter(({ effective }) => effective).entries()) {
-      pen.fillStyle = palette[hueOf(fault.hue)];
-      pen.fillRect(x(fault.at), (i % MOST_ROWS) * 3.5, Math.max(2, x(fault.until) - x(fault.at)), 2);
+      context2d.fillStyle = palette[hueOf(fault.hue)];
+      context2d.fillRect(x(fault.at), (i % MOST_ROWS) * 3.5, Math.max(2, x(fault.until) - x(fault.at)), 2);
     }
-    this.#drawTraffic(pen, palette, width);
-    drawUnrecorded(pen, palette, { left: 0, right: width, top: STRIPS, bottom: HEIGHT, x }, page);
+    this.#drawTraffic(context2d, palette, width);
+    drawUnrecorded(context2d, palette, { left: 0, right: width, top: STRIPS, bottom: HEIGHT, x }, page);
     if (page.failedAt !== undefined) {
-      pen.fillStyle = palette.bad;
-      pen.fillRect(x(page.failedAt) - 0.75, 0, 1.5, HEIGHT);
+      context2d.fillStyle = palette.bad;
+      context2d.fillRect(x(page.failedAt) - 0.75, 0, 1.5, HEIGHT);
     }
     const from = x(Math.max(0, store.view.from));
     const to = Math.max(from + 4, x(Math.min(page.end, store.view.to)));
-    pen.fillStyle = palette.accent;
-    pen.globalAlpha = 0.14;
-    pen.fillRect(from, 0, to - from, HEIGHT);
-    pen.globalAlpha = 1;
-    pen.strokeStyle = palette.accent;
-    pen.lineWidth = 1.5;
-    pen.strokeRect(from + 0.75, 0.75, Math.max(2.5, to - from - 1.5), HEIGHT - 1.5);
+    context2d.fillStyle = palette.accent;
+    context2d.globalAlpha = 0.14;
+    context2d.fillRect(from, 0, to - from, HEIGHT);
+    context2d.globalAlpha = 1;
+    context2d.strokeStyle = palette.accent;
+    context2d.lineWidth = 1.5;
+    context2d.strokeRect(from + 0.75, 0.75, Math.max(2.5, to - from - 1.5), HEIGHT - 1.5);
   }
 
-  #drawTraffic(pen: CanvasRenderingContext2D, palette: Palette, width: number): void {
+  #drawTraffic(context2d: CanvasRenderingContext2D, palette: Palette, width: number): void {
     const { sent, dropped } = this.#traffic(Math.max(1, Math.floor(width / 3)));
     const most = Math.max(1, ...sent);
     const tall = HEIGHT - STRIPS - 2;
     for (let column = 0; column < sent.length; column++) {
       const height = (tall * (sent[column] as number)) / most;
-      pen.fillStyle = palette.lane;
-      pen.fillRect(column * 3, HEIGHT - height, 2, height);
+      context2d.fillStyle = palette.lane;
+      context2d.fillRect(column * 3, HEIGHT - height, 2, height);
       const lost = (tall * (dropped[column] as number)) / most;
       if (lost === 0) continue;
-      pen.fillStyle = palette.bad;
-      pen.fillRect(column * 3, HEIGHT - Math.max(1.5, lost), 2, Math.max(1.5, lost));
+      context2d.fillStyle = palette.bad;
+      context2d.fillRect(column * 3, HEIGHT - Math.max(1.5, lost), 2, Math.max(1.5, lost));
     }
   }
 

@@ -5,7 +5,7 @@ import type { CheckOutcome } from './engine/messages.ts';
 import type { Engine } from './engine-client.ts';
 
 /** The analysis is skipped if it would take longer than this, in milliseconds. */
-const UNASKED = 15_000;
+const AUTOMATIC_LIMIT = 15_000;
 
 export interface NecessityParts {
   readonly engine: Engine;
@@ -25,7 +25,7 @@ export async function findNecessity(parts: NecessityParts): Promise<void> {
   const without = new Map(parts.known);
   const open = faultsOf(plan).filter(({ id }) => !without.has(id));
   found(without);
-  if (open.length * elapsedMs > UNASKED) return;
+  if (open.length * elapsedMs > AUTOMATIC_LIMIT) return;
   for (const { id } of open) {
     const { became } = await engine.ask<'judge'>({ name: 'judge', plan, property, without: id });
     without.set(id, became);

@@ -102,8 +102,8 @@ export class Panes {
     const [first, last] = [found?.at(0), found?.at(-1)];
     if (first === undefined || last === undefined) return;
     const [from, to] = [at[first - 1] as number, at[last - 1] as number];
-    const air = Math.max(1, (to - from) * 0.05);
-    this.store.show(from - air, to + air);
+    const margin = Math.max(1, (to - from) * 0.05);
+    this.store.show(from - margin, to + margin);
   }
 
   /** Sizes the diagram to the available screen space. */

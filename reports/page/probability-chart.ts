@@ -17,8 +17,8 @@ export function probabilityChart(
   const x = (at: number): number => LEFT + (at / end) * (WIDTH - LEFT - RIGHT);
   const y = (share: number): number => TOP + (1 - share) * (HEIGHT - TOP - BOTTOM);
   const chart = shape('svg', { viewBox: `0 0 ${WIDTH} ${HEIGHT}`, class: 'probability', role: 'img' });
-  const told = points.map(({ at, violated, runs }) => `${instant(at)}: ${violated} of ${runs}`).join(', ');
-  chart.setAttribute('aria-label', `Failing runs by the time from which they are resampled: ${told}`);
+  const summary = points.map(({ at, violated, runs }) => `${instant(at)}: ${violated} of ${runs}`).join(', ');
+  chart.setAttribute('aria-label', `Failing runs by the time from which they are resampled: ${summary}`);
   for (const fault of page.faults.filter(({ effective, at }) => effective && at < end)) {
     const width = Math.max(1, x(Math.min(end, fault.until)) - x(fault.at));
     const box = { x: x(fault.at), y: TOP, width, height: HEIGHT - TOP - BOTTOM, class: `band hue-fill-${fault.hue}` };

@@ -33,12 +33,12 @@ export async function rerun({ engine, panes, parts, trace }: RerunParts): Promis
   if (repro === undefined) return;
   const record = embedded<TraceOptions>('engine-record') ?? {};
   const page = panes.stage.page;
-  say('Replaying in the browser …', 'quiet');
+  showStatus('Replaying in the browser …', 'quiet');
   try {
     const show = trace === undefined;
     const plan = planOf(repro);
     const { outcome, shown } = await engine.ask<'run'>({ name: 'run', which: 'recorded', plan, record, show });
-    const equal = tell(outcome, repro);
+    const equal = notify(outcome, repro);
     const findings = embedded<Findings>('findings') ?? {};
     const whole = equal && shown !== undefined ? completed(parts, shown.parts, findings) : parts;
     if (trace === undefined && equal && shown !== undefined) {
@@ -48,17 +48,17 @@ export async function rerun({ engine, panes, parts, trace }: RerunParts): Promis
     if (equal) new StatePane(engine, panes);
     else stateUnknown();
     const restore = (): Promise<DisplayData> => {
-      tell(outcome, repro);
+      notify(outcome, repro);
       return Promise.resolve(recordedRun(page, shown?.page, whole, trace ?? shown?.trace));
     };
     const { necessity = [], inevitability } = findings;
     const known = new Map(necessity.map(({ id, without }) => [id, without]));
     const timings = new Map([...necessity, ...page.faults].flatMap(({ id, timing }) => (timing ? [[id, timing]] : [])));
-    new WhatIf({ engine, panes, repro, record, outcome, known, timings, restore, say });
+    new WhatIf({ engine, panes, repro, record, outcome, known, timings, restore, showStatus });
     const jump = (at: number): void => panes.store.reveal(at);
     if (equal) new InevitabilityPane({ engine, plan, page: panes.stage.page, found: inevitability, jump });
   } catch (error) {
-    say(`The run cannot be replayed in the browser: ${(error as Error).message}`, 'mark violated');
+    showStatus(`The run cannot be replayed in the browser: ${(error as Error).message}`, 'mark violated');
   }
 }
 
@@ -95,24 +95,25 @@ function showMade(panes: Panes, { page, trace }: DisplayData): void {
 }
 
 function stateUnknown(): void {
-  const said = element('state-said', HTMLElement);
-  if (said !== undefined) said.textContent = 'not available: the browser could not reproduce the recorded run';
+  const statusLine = element('state-said', HTMLElement);
+  if (statusLine !== undefined)
+    statusLine.textContent = 'not available: the browser could not reproduce the recorded run';
 }
 
-function tell({ digest, elapsedMs }: Outcome, recorded: Repro): boolean {
+function notify({ digest, elapsedMs }: Outcome, recorded: Repro): boolean {
   const took = length(Math.round(elapsedMs * 1000));
   if (digest === recorded.digest) {
-    say(`✓ Replayed in the browser: digest matches (${took})`, 'mark held');
+    showStatus(`✓ Replayed in the browser: digest matches (${took})`, 'mark held');
     return true;
   }
   const differs = `the replay in the browser has digest ${digest}, but the recording has ${recorded.digest}`;
-  say(`✗ NOT REPRODUCED: ${differs}`, 'mark violated');
+  showStatus(`✗ NOT REPRODUCED: ${differs}`, 'mark violated');
   return false;
 }
 
-function say(text: string, className: string): void {
-  const said = element('rerun-said', HTMLElement);
-  if (said === undefined) return;
-  said.textContent = text;
-  said.className = className;
+function showStatus(text: string, className: string): void {
+  const statusLine = element('rerun-said', HTMLElement);
+  if (statusLine === undefined) return;
+  statusLine.textContent = text;
+  statusLine.className = className;
 }

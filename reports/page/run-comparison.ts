@@ -39,27 +39,27 @@ export interface Compared {
   readonly recorded: Outcome;
   readonly changed: Outcome;
   readonly edits: readonly string[];
-  readonly parting: RunDifference | undefined;
+  readonly divergence: RunDifference | undefined;
   /** Selects a row of the edited run. */
   show(row: number): void;
 }
 
-export function comparison({ recorded, changed, edits, parting, show }: Compared): HTMLElement {
+export function comparison({ recorded, changed, edits, divergence, show }: Compared): HTMLElement {
   const frame = makeElement('div', 'compared');
   frame.append(
     side('Recorded', verdictOf(recorded), '', recorded),
     side('Changed', describeChange(recorded, changed), edits.map(printable).join('; '), changed),
-    difference(recorded, changed, parting, show),
+    difference(recorded, changed, divergence, show),
   );
   return frame;
 }
 
-function side(title: string, said: VerdictLabel, remark: string, outcome: Outcome): HTMLElement {
-  const box = makeElement('div', `side is-${said.look}`);
+function side(title: string, statusLine: VerdictLabel, remark: string, outcome: Outcome): HTMLElement {
+  const box = makeElement('div', `side is-${statusLine.look}`);
   const head = makeElement('p', '');
   head.append(makeElement('span', 'quiet', `${title} `), makeElement('span', 'edits', remark));
   const facts = `digest ${outcome.digest} · ${grouped(outcome.events)} events`;
-  box.append(head, makeElement('p', `mark ${said.look}`, said.text));
+  box.append(head, makeElement('p', `mark ${statusLine.look}`, statusLine.text));
   box.append(
     makeElement('p', 'said', clipped(printable(outcome.sentence), 600)),
     makeElement('p', 'quiet facts-line', facts),
@@ -70,16 +70,16 @@ function side(title: string, said: VerdictLabel, remark: string, outcome: Outcom
 function difference(
   recorded: Outcome,
   changed: Outcome,
-  parting: RunDifference | undefined,
+  divergence: RunDifference | undefined,
   show: (row: number) => void,
 ): HTMLElement {
   const box = makeElement('div', 'parting');
-  if (parting === undefined) {
+  if (divergence === undefined) {
     const same = recorded.digest === changed.digest;
     box.append(makeElement('p', 'quiet', same ? 'The runs are identical.' : 'No recorded event differs.'));
     return box;
   }
-  const { first, second, same } = parting;
+  const { first, second, same } = divergence;
   const at = Math.min(first?.at ?? Infinity, second?.at ?? Infinity);
   const head = makeElement('p', '');
   head.append(
@@ -92,11 +92,11 @@ function difference(
     jump.addEventListener('click', () => show(second.row));
     head.append(' ', jump);
   }
-  box.append(head, told('recorded', first), told('changed', second));
+  box.append(head, describe('recorded', first), describe('changed', second));
   return box;
 }
 
-function told(which: string, event: RunDifference['first']): HTMLElement {
+function describe(which: string, event: RunDifference['first']): HTMLElement {
   const line = makeElement('p', 'mono');
   const text = event === undefined ? 'no more events' : `${instant(event.at)}  ${shortened(event.text)}`;
   line.append(makeElement('span', 'quiet', `${which}  `), text);

@@ -84,7 +84,7 @@ export function sceneOf(page: PageData, trace: PageTrace): Scene {
 const lastKnown = ({ recorded, end }: PageData): Micros => recorded?.[1] ?? end;
 
 /** Removes the response suffix, so that `get reply` is grouped with `get`. */
-const withoutFate = (label: string): string => label.replace(/ (reply|error)$/, '');
+const withoutOutcome = (label: string): string => label.replace(/ (reply|error)$/, '');
 
 /** Groups messages by colour: client messages, the four most frequent other types, and the rest. */
 function familiesOf(
@@ -97,7 +97,7 @@ function familiesOf(
   const send = trace.kinds.indexOf('send');
   for (let i = 0; i < trace.kind.length; i++) {
     if (trace.kind[i] !== send || isClients(i, trace, laneOf, clients)) continue;
-    const name = withoutFate(trace.strings[trace.label[i] as number] as string);
+    const name = withoutOutcome(trace.strings[trace.label[i] as number] as string);
     counts.set(name, (counts.get(name) ?? 0) + 1);
   }
   const frequent = [...counts]
@@ -111,7 +111,7 @@ function familiesOf(
   if (counts.size > frequent.length) families.push({ name: 'other', colour: 'message-other' });
   const of = new Map(
     trace.strings.map((text, i) => {
-      const place = frequent.indexOf(withoutFate(text));
+      const place = frequent.indexOf(withoutOutcome(text));
       return [i, place < 0 ? families.length - 1 : place + 1];
     }),
   );
@@ -207,7 +207,7 @@ function operationsOf(page: PageData, trace: PageTrace, laneOf: Int16Array): Ope
   const bars: OperationBar[][] = page.lanes.map(() => []);
   const [invoke, complete] = [trace.kinds.indexOf('invoke'), trace.kinds.indexOf('complete')];
   const contradiction = new Set(page.contradiction);
-  const told = new Set(page.steps.map((step) => step.operation));
+  const reported = new Set(page.steps.map((step) => step.operation));
   const open = new Map<number, { lane: number; bar: OperationBar }>();
   for (let row = 1; row <= trace.kind.length; row++) {
     const k = trace.kind[row - 1];
@@ -227,7 +227,7 @@ function operationsOf(page: PageData, trace: PageTrace, laneOf: Int16Array): Ope
         outcome: 'pending',
         text: asked,
         contradicts: contradiction.has(id),
-        told: told.has(id),
+        told: reported.has(id),
         row,
       };
       if (lane >= 0) open.set(id, { lane, bar });

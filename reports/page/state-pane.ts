@@ -59,22 +59,22 @@ export class StatePane {
       const answer = await this.#engine.ask<'states'>({ name: 'states', which: stage.which, row, since, nodes });
       this.#draw(row, answer);
     } catch (error) {
-      this.#say((error as Error).message);
+      this.#showStatus((error as Error).message);
     }
     this.#busy = false;
     void this.#update();
   }
 
-  #say(text: string): void {
-    const said = element('state-said', HTMLElement);
-    if (said !== undefined) said.textContent = text;
+  #showStatus(text: string): void {
+    const statusLine = element('state-said', HTMLElement);
+    if (statusLine !== undefined) statusLine.textContent = text;
   }
 
   #draw(row: number, { states, changes, changedBy }: EngineResponse<'states'>): void {
     const { stage, list } = this.#panes;
     const at = stage.trace.at[row - 1] ?? 0;
     const where = stage.page.nodes[stage.trace.node[row - 1] as number] ?? '';
-    this.#say(`after event ${row}, at ${instant(at)}`);
+    this.#showStatus(`after event ${row}, at ${instant(at)}`);
     const changed = element('state-changes', HTMLElement);
     changed?.replaceChildren(...changesOf(where, changes, changedBy === row ? 0 : changedBy));
     const cards = states.map((state) => this.#card(state, at, state.node === where));

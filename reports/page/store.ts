@@ -74,8 +74,8 @@ export class Store {
 
   show(from: number, to: number): void {
     const width = Math.min(this.end * 1.02, Math.max(NARROWEST, to - from));
-    const room = this.end * 0.01;
-    const start = Math.min(Math.max(from, -room), this.end + room - width);
+    const margin = this.end * 0.01;
+    const start = Math.min(Math.max(from, -margin), this.end + margin - width);
     this.view = { from: start, to: start + width };
     this.changed();
   }

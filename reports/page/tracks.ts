@@ -72,8 +72,8 @@ function trackChart(name: string, points: Points, page: PageData): SVGElement {
   const levels = levelsOf(points);
   const y = (level: number): number => HEIGHT - BOTTOM - level * (HEIGHT - TOP - BOTTOM);
   const chart = shape('svg', { viewBox: `0 0 ${WIDTH} ${HEIGHT}`, class: 'track', role: 'img' });
-  const told = points.slice(-12).map(([at, value]) => `${instant(at)}: ${String(value)}`);
-  chart.setAttribute('aria-label', printable(`${name} over time, last values ${told.join(', ')}`).slice(0, 500));
+  const summary = points.slice(-12).map(([at, value]) => `${instant(at)}: ${String(value)}`);
+  chart.setAttribute('aria-label', printable(`${name} over time, last values ${summary.join(', ')}`).slice(0, 500));
   for (const fault of page.faults.filter(({ effective }) => effective)) {
     const [from, to] = [Math.max(start, fault.at), Math.min(end, fault.until)];
     if (to <= from) continue;

@@ -40,7 +40,7 @@ export interface WhatIfOptions {
   /** Returns the original run for display. */
   readonly restore: () => Promise<DisplayData>;
   /** Updates the status line. */
-  say(text: string, className: string): void;
+  showStatus(text: string, className: string): void;
 }
 
 type Changed = EngineResponse<'run'>;
@@ -104,17 +104,17 @@ export class WhatIf {
 
   /** Runs the latest plan and skips any that it superseded. */
   async #run(): Promise<void> {
-    const { engine, record, say } = this.#parts;
+    const { engine, record, showStatus } = this.#parts;
     this.#running = true;
     while (this.#next !== undefined) {
       const plan = this.#next;
       this.#next = undefined;
-      say('Running with your changes …', 'quiet');
+      showStatus('Running with your changes …', 'quiet');
       this.draw();
       try {
         const changed = await engine.ask<'run'>({ name: 'run', which: 'changed', plan, record, show: true });
-        const { parting } = await engine.ask<'compare'>({ name: 'compare' });
-        if (this.#next === undefined) this.#show(changed, parting);
+        const { divergence } = await engine.ask<'compare'>({ name: 'compare' });
+        if (this.#next === undefined) this.#show(changed, divergence);
       } catch (error) {
         this.#fail((error as Error).message);
       }
@@ -123,8 +123,8 @@ export class WhatIf {
     this.draw();
   }
 
-  #show(changed: Changed, parting: EngineResponse<'compare'>['parting']): void {
-    const { panes, outcome, say } = this.#parts;
+  #show(changed: Changed, divergence: EngineResponse<'compare'>['divergence']): void {
+    const { panes, outcome, showStatus } = this.#parts;
     this.#changed = changed;
     this.#error = undefined;
     const show = (row: number): void => panes.list.go(row);
@@ -132,15 +132,15 @@ export class WhatIf {
       recorded: outcome,
       changed: changed.outcome,
       edits: this.#edits,
-      parting,
+      divergence,
       show,
     });
     const { store } = panes;
-    const parted = parting?.second;
-    const inView = parted !== undefined && parted.at >= store.view.from && parted.at <= store.view.to;
-    if (changed.shown !== undefined) this.#stage('changed', changed.shown, inView ? parted.row : undefined);
+    const diverged = divergence?.second;
+    const inView = diverged !== undefined && diverged.at >= store.view.from && diverged.at <= store.view.to;
+    if (changed.shown !== undefined) this.#stage('changed', changed.shown, inView ? diverged.row : undefined);
     const { text, look } = describeChange(outcome, changed.outcome);
-    say(`Showing the run with your changes: ${text}`, `mark ${look}`);
+    showStatus(`Showing the run with your changes: ${text}`, `mark ${look}`);
   }
 
   /** Displays a run without moving the time window, so that the user can see what changed there. */
@@ -154,7 +154,10 @@ export class WhatIf {
 
   #fail(message: string): void {
     this.#error = message;
-    this.#parts.say('The run with your changes failed to execute. See the error below the faults.', 'mark violated');
+    this.#parts.showStatus(
+      'The run with your changes failed to execute. See the error below the faults.',
+      'mark violated',
+    );
   }
 
   async #reset(): Promise<void> {

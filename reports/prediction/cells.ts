@@ -108,8 +108,9 @@ function saturationSentence({ saturation }: Prediction): string {
     const earliest = saturation.reduce((a, b) => (b.load.low < a.load.low ? b : a));
     return `No limit is known, but ${earliest.component} may saturate from ${times(earliest.load.low)} the load.`;
   }
-  const rivals = others.filter(({ load }) => load.low < first.load.value).map(({ component }) => component);
-  const doubt = rivals.length === 0 ? '' : ` Within their ranges, these could saturate earlier: ${rivals.join(', ')}.`;
+  const competitors = others.filter(({ load }) => load.low < first.load.value).map(({ component }) => component);
+  const doubt =
+    competitors.length === 0 ? '' : ` Within their ranges, these could saturate earlier: ${competitors.join(', ')}.`;
   const at = `${saturationText(first)} the load, or ${limitText(first.ratePerSecond, '/s')}`;
   return `First bottleneck: ${first.component} (${resourceName(first.resource)}), at ${at}.${doubt}`;
 }

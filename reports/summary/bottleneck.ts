@@ -20,7 +20,7 @@ const MIN_BACKLOG_DELAY_US = 1_000_000;
 const MIN_REJECTED = 0.01;
 
 /** Harm per request from which a resource that clients wait for outranks background work: 1 % rejected, or a wait of 10 ms. */
-const MIN_HARM = 0.01;
+const MIN_IMPACT = 0.01;
 
 /** The error codes of calls to an instance that is down or still starting, or to a component that has no instance left. */
 const OUTAGE_CODES: ReadonlySet<string> = new Set(['reset', 'not-ready', 'no-endpoints']);
@@ -45,14 +45,14 @@ export function findBottleneck(
   const backlogs = owners.filter(hasBacklog).map((queue) => backlogOf(queue, run.load));
   const analysis = new CauseAnalysis(ranked, nestingOf(result, groups, run), run);
   const harm = new Map<ResourceGroup, number>();
-  const harmOf = (group: ResourceGroup): number => sum(analysis.timeline(group).harm);
+  const impactOf = (group: ResourceGroup): number => sum(analysis.timeline(group).harm);
   const symptoms = [...ranked.filter((group) => analysis.isSymptom(group)), ...backlogs];
   const clients = owners.filter(({ role }) => role === 'client').map(({ name }) => name);
   const awaited = symptoms.filter(awaitedBy(clients, result, run));
-  const harmsClients = awaited.some((group) => harmOf(group) > MIN_HARM * group.requests);
-  for (const symptom of harmsClients ? awaited : symptoms) {
+  const affectsClients = awaited.some((group) => impactOf(group) > MIN_IMPACT * group.requests);
+  for (const symptom of affectsClients ? awaited : symptoms) {
     const cause = analysis.causeOf(symptom);
-    harm.set(cause, (harm.get(cause) ?? 0) + harmOf(symptom));
+    harm.set(cause, (harm.get(cause) ?? 0) + impactOf(symptom));
   }
   const [worst] = [...harm].toSorted((a, b) => b[1] - a[1])[0] ?? [];
   if (worst === undefined) {

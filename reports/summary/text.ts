@@ -45,12 +45,12 @@ function tableLines({ header, rows, notes }: SummaryTable, paint: Paint): readon
   if (rows.length === 0) return [];
   const cells = [header, ...rows].map((row) => row.map(printable));
   const [longestName = 0, ...widths] = header.map((_, i) => Math.max(...cells.map((row) => row[i]?.length ?? 0)));
-  const room = widths.reduce((left, width) => left - width - 2, WIDTH - INDENT.length);
-  if (room < Math.min(longestName, MIN_NAME_WIDTH) && header.includes(OPTIONAL_COLUMN)) {
+  const space = widths.reduce((left, width) => left - width - 2, WIDTH - INDENT.length);
+  if (space < Math.min(longestName, MIN_NAME_WIDTH) && header.includes(OPTIONAL_COLUMN)) {
     const narrow = (row: readonly string[]): readonly string[] => row.filter((_, i) => header[i] !== OPTIONAL_COLUMN);
     return tableLines({ header: narrow(header), rows: rows.map(narrow), notes }, paint);
   }
-  const nameWidth = Math.min(longestName, Math.max(MIN_NAME_WIDTH, room));
+  const nameWidth = Math.min(longestName, Math.max(MIN_NAME_WIDTH, space));
   const [head = '', ...body] = cells.flatMap(([name = '', ...values]) => {
     const line = (first: string): string =>
       [first.padEnd(nameWidth), ...values.map((value, i) => value.padStart(widths[i] ?? 0))].join('  ');

@@ -61,7 +61,7 @@ function promiseMarkup(
 export function verdictText({ promises, isExpected }: Outcome, expects: boolean): string {
   const of = (status: CheckResult['status']): number => promises.filter((one) => one.status === status).length;
   const undecided = of('undecided') > 0 ? `, ${of('undecided')} undecided` : '';
-  const told =
+  const summary =
     of('violated') === 0
       ? undecided === ''
         ? 'All checks held'
@@ -70,7 +70,7 @@ export function verdictText({ promises, isExpected }: Outcome, expects: boolean)
   // An undecided run misses every expectation, also that all checks hold.
   const isDecided = of('violated') > 0 || undecided === '';
   const expected = expects && isDecided ? expectationText(of('violated') > 0, isExpected) : '';
-  return promises.length === 0 ? 'No checks' : `${told}${undecided}${expected}`;
+  return promises.length === 0 ? 'No checks' : `${summary}${undecided}${expected}`;
 }
 
 /** Renders a card for each variant, with its throughput and its violated checks. */

@@ -110,7 +110,7 @@ export class MapStage {
     // The map is hidden behind the gallery, and is redrawn when it gets a size.
     if (this.#stage.clientWidth === 0) return;
     const { frame, shown } = this.#layOut(map);
-    setHtml(this.#figure, mapSvg(shown, withRoom(shown, frame, at), at, chosen?.name).text);
+    setHtml(this.#figure, mapSvg(shown, withSpace(shown, frame, at), at, chosen?.name).text);
     // Skip the table while it is collapsed.
     if (this.#details.open) setHtml(byId('map-table'), mapTable(map, at).text);
     for (const [i, part] of shown.parts.entries()) {
@@ -183,7 +183,7 @@ function defaultView(map: MapData, width: number): View {
 }
 
 /** Removes the utilisation bar from faulty or degraded nodes, to make space for their status text. */
-const withRoom = (map: MapData, frame: Frame, at: Micros): Frame => ({
+const withSpace = (map: MapData, frame: Frame, at: Micros): Frame => ({
   ...frame,
   boxes: frame.boxes.map((box) => ({
     ...box,

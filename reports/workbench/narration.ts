@@ -25,22 +25,25 @@ export interface Narration {
 
 export function narrationAt(outcome: Outcome, design: Design, at: Micros): Narration {
   const { map, promises } = outcome;
-  const askers = map.parts.filter((part) => part.asked !== undefined);
-  const fares = askers.map((part) => ({ part, ...fareOf(outcome, part, at) }));
-  const worst = fares.toSorted((a, b) => b.rank - a.rank)[0] ?? { text: 'There are no requests.', rank: 0 };
+  const clients = map.parts.filter((part) => part.asked !== undefined);
+  const clientMetrics = clients.map((part) => ({ part, ...clientMetricsOf(outcome, part, at) }));
+  const worst = clientMetrics.toSorted((a, b) => b.rank - a.rank)[0] ?? { text: 'There are no requests.', rank: 0 };
   const isBad = worst.rank > 0;
   const broken = promises.filter(({ from, check }) => from !== undefined && from <= at && wordOf(check) !== undefined);
   const [first] = broken;
   const why = [...broken.map(({ measured }) => `${measured}.`), ...(isBad ? causes(outcome, at) : asides(map, at))];
-  const isCrowded = askers.some((part) => crowdOf(map, part, at) >= CROWD);
+  const isCrowded = clients.some((part) => queueLengthOf(map, part, at) >= LONG_QUEUE);
   const isOver = !isCrowded && faultsAt(map, at).length === 0 && map.faults.some(({ until }) => until <= at);
   const isWorse = 'part' in worst && worst.rank > rankBeforeFaults(outcome, worst.part);
-  const fare =
+  const clientSummary =
     isWorse && isOver ? `Not recovered: ${worst.text.charAt(0).toLowerCase()}${worst.text.slice(1)}` : worst.text;
   return {
-    struck: struckText(map, design, at),
+    struck: faultText(map, design, at),
     // A violated check takes priority over the news that all requests succeed.
-    fare: first === undefined || isBad ? fare : `${wordOf(first.check)} since ${clock(first.from as Micros, map.end)}.`,
+    fare:
+      first === undefined || isBad
+        ? clientSummary
+        : `${wordOf(first.check)} since ${clock(first.from as Micros, map.end)}.`,
     isBad: isBad || broken.length > 0,
     why: why.join(' '),
   };
@@ -66,7 +69,7 @@ function namesOf(map: MapData, nodes: readonly string[], at: Micros): readonly s
 }
 
 /** Describes what each violated check means for users. Latency and recovery are covered by the impact sentence. */
-const HARM: Readonly<Record<string, string>> = {
+const IMPACT: Readonly<Record<string, string>> = {
   writes: 'Acknowledged writes have been lost',
   reads: 'Clients have read stale values',
   messages: 'Acknowledged messages have been lost',
@@ -78,7 +81,7 @@ const HARM: Readonly<Record<string, string>> = {
 };
 
 /** Looks up a check's description. A check on one of several components has a suffix, as in `writes (orders)`. */
-const wordOf = (check: string): string | undefined => HARM[check.replace(/ \(.*\)$/, '')];
+const wordOf = (check: string): string | undefined => IMPACT[check.replace(/ \(.*\)$/, '')];
 
 // --- Faults ---
 
@@ -93,23 +96,28 @@ const STATES: Readonly<Record<string, string>> = {
 /** Matches the labels that describe a node, unlike nouns such as `zone outage`. */
 const ADJECTIVE = /^slow$|ed( one way)?$|ing$/;
 
-const sayOf = (map: MapData, faults: readonly MapFault[], at: Micros, verb: (word: string) => string): string => {
+const describeFaults = (
+  map: MapData,
+  faults: readonly MapFault[],
+  at: Micros,
+  verb: (word: string) => string,
+): string => {
   const words = [...new Set(faults.map(({ word }) => word))];
-  const said = words.map((word) => {
+  const description = words.map((word) => {
     const nodes = faults.filter((fault) => fault.word === word).flatMap((fault) => fault.nodes);
     const names = namesOf(map, [...new Set(nodes)], at);
     const text = verb(word);
     return `${listed(names)} ${names.length > 1 ? text.replace(/^has /, 'have ').replace(/^is /, 'are ') : text}`;
   });
-  return `${listed(said)}.`;
+  return `${listed(description)}.`;
 };
 
-function struckText(map: MapData, design: Design, at: Micros): string {
+function faultText(map: MapData, design: Design, at: Micros): string {
   if (map.faults.length === 0)
     return design.faults.length === 0 ? 'No faults are injected.' : 'No fault had an effect.';
   const now = faultsAt(map, at);
   if (now.length > 0)
-    return sayOf(
+    return describeFaults(
       map,
       now,
       at,
@@ -124,7 +132,7 @@ function struckText(map: MapData, design: Design, at: Micros): string {
 
 // --- Impact on users ---
 
-interface Fare {
+interface ClientMetrics {
   readonly text: string;
   /** The severity, where 0 is healthy. */
   readonly rank: number;
@@ -144,7 +152,7 @@ function rankBeforeFaults({ map: { bins, faults } }: Outcome, { asked = [], good
   return total(good) < total(asked) * NEXT_TO_NONE ? 3 : total(good) < total(asked) * ENOUGH ? 2 : 0;
 }
 
-function fareOf({ map, measurements }: Outcome, part: MapPart, at: Micros): Fare {
+function clientMetricsOf({ map, measurements }: Outcome, part: MapPart, at: Micros): ClientMetrics {
   const { bins, parts } = map;
   const { p50 } = measurements[parts.indexOf(part)] as Measurements;
   const asks = isUser(part);
@@ -174,7 +182,7 @@ function fareOf({ map, measurements }: Outcome, part: MapPart, at: Micros): Fare
 /** The retry amplification that is reported as a retry storm. */
 const STORM = 1.4;
 /** The multiple of the usual request rate that counts as a traffic spike. */
-const CROWD = 2.5;
+const LONG_QUEUE = 2.5;
 /** With fewer requests in a bin, the rate is too noisy to detect a spike. */
 const FEW = 5;
 /** The minimum error rate that is reported. */
@@ -182,7 +190,7 @@ const FAILING = 0.15;
 
 function causes({ map, measurements }: Outcome, at: Micros): readonly string[] {
   const name = (index: number): string => (map.parts[index] as MapPart).name;
-  const said: string[] = [];
+  const description: string[] = [];
   const { link, passed } = worstWay(map, at);
   if (link !== undefined) {
     const percentOf = (one: MapLink): number => Math.round(linkAt(map, one, at).share * 100);
@@ -196,26 +204,29 @@ function causes({ map, measurements }: Outcome, at: Micros): readonly string[] {
         ? ''
         : `, and ${percentOf(before)} % of those from ${name(before.from)} to ${name(before.to)}`;
     const [what, verb] = link.word === 'lost' ? ['messages', 'are lost'] : ['calls', 'fail'];
-    if (limited >= FAILING) said.push(`${name(link.to)} rejects ${Math.round(limited * 100)} % of the calls.`);
-    else said.push(`${percentOf(link)} % of the ${what} from ${name(link.from)} to ${name(link.to)} ${verb}${way}.`);
+    if (limited >= FAILING) description.push(`${name(link.to)} rejects ${Math.round(limited * 100)} % of the calls.`);
+    else
+      description.push(
+        `${percentOf(link)} % of the ${what} from ${name(link.from)} to ${name(link.to)} ${verb}${way}.`,
+      );
     const state = stateOf(map, map.parts[link.to] as MapPart, at);
-    if (state !== '') said.push(state);
+    if (state !== '') description.push(state);
   }
   for (const [index, part] of map.parts.entries()) {
     if (part.asked === undefined || !isUser(part)) continue;
     const due = rateAt(map, part.asked, at);
     const sent = due + rateAt(map, measurements[index]?.retries, at);
-    const crowd = crowdOf(map, part, at);
-    if (crowd >= CROWD)
-      said.unshift(`Traffic from ${name(index)} is ${amount(Math.round(crowd))} times the usual rate.`);
+    const queueLength = queueLengthOf(map, part, at);
+    if (queueLength >= LONG_QUEUE)
+      description.unshift(`Traffic from ${name(index)} is ${amount(Math.round(queueLength))} times the usual rate.`);
     if (due > IDLE_RATE && sent > due * STORM)
-      said.push(`Retries amplify ${amount(due)} requests per second to ${amount(sent)}.`);
+      description.push(`Retries amplify ${amount(due)} requests per second to ${amount(sent)}.`);
   }
-  return said;
+  return description;
 }
 
 /** Returns the request rate as a multiple of the usual rate, or 1 if there are too few requests to tell. */
-function crowdOf({ bins }: MapData, { asked = [] }: MapPart, at: Micros): number {
+function queueLengthOf({ bins }: MapData, { asked = [] }: MapPart, at: Micros): number {
   const counts = asked.filter((count) => count > 0).toSorted((a, b) => a - b);
   const usual = counts[Math.floor(counts.length / 4)] ?? 0;
   return usual < FEW ? 1 : smoothedAt(bins, asked, at) / usual;

@@ -4,13 +4,13 @@ import { html, isolated } from '../base/markup.ts';
 import { byId, setHtml, setText } from './elements.ts';
 
 export class RunStatus {
-  readonly #said = byId('said');
+  readonly #statusLine = byId('said');
   readonly #bar = byId<HTMLProgressElement>('progress');
   #problems: readonly Problem[] = [];
 
   constructor(on: { readonly goTo: (problem: Problem) => void; readonly stop: () => void }) {
     byId('stop').addEventListener('click', () => on.stop());
-    this.#said.addEventListener('click', ({ target }) => {
+    this.#statusLine.addEventListener('click', ({ target }) => {
       const index = (target as HTMLElement).closest<HTMLElement>('[data-problem]')?.dataset['problem'];
       const problem = this.#problems[Number(index)];
       if (problem !== undefined) on.goTo(problem);
@@ -18,11 +18,11 @@ export class RunStatus {
   }
 
   say(text: string, warnings: readonly Problem[] = []): void {
-    setHtml(this.#said, html`<p>${text}</p>`.text + this.#list(warnings, 'warning'));
+    setHtml(this.#statusLine, html`<p>${text}</p>`.text + this.#list(warnings, 'warning'));
   }
 
   listProblems(problems: readonly Problem[]): void {
-    setHtml(this.#said, this.#list(problems, ''));
+    setHtml(this.#statusLine, this.#list(problems, ''));
   }
 
   #list(problems: readonly Problem[], rowClass: string): string {

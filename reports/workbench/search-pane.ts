@@ -20,7 +20,7 @@ const VERBS: Readonly<Record<string, string>> = {
   isolate: 'is isolated',
 };
 
-const told = ({ kind, on, at, for: lasts, by }: FoundFault): string =>
+const describe = ({ kind, on, at, for: lasts, by }: FoundFault): string =>
   `${on} ${VERBS[kind] ?? kind}${by === undefined ? '' : ` (${by})`} at ${durationText(at)} for ${durationText(lasts)}`;
 
 export class SearchPane {
@@ -61,10 +61,10 @@ export class SearchPane {
   #search(document: NamedDocument): void {
     this.#setBusy(true);
     setHtml(this.#found, html`<p>Replacing your faults with random ones …</p>`.text);
-    void this.#simulator.ask({ kind: 'hunt', document, runs: RUNS }, (answer) => this.#hear(answer));
+    void this.#simulator.ask({ kind: 'hunt', document, runs: RUNS }, (answer) => this.#receive(answer));
   }
 
-  #hear(answer: WorkerMessage): void {
+  #receive(answer: WorkerMessage): void {
     if (answer.kind === 'done') this.#setBusy(false);
     if (answer.kind === 'failed') setHtml(this.#found, html`<p class="bad">${isolated(answer.message)}</p>`.text);
     if (answer.kind === 'hunting') {
@@ -99,7 +99,7 @@ export class SearchPane {
           <strong>These faults violate ${found.promise}</strong> (smallest schedule found in ${counted(runs, 'run')}):
         </p>
         <ul>
-          ${found.faults.map((fault) => html`<li>${told(fault)}</li>`)}
+          ${found.faults.map((fault) => html`<li>${describe(fault)}</li>`)}
         </ul>
         <p>${isolated(found.measured)}</p>
         <button type="button" data-use>Use these faults</button>`.text,

@@ -15,24 +15,24 @@ export class Simulator {
   #isBusy = false;
   #asked = 0;
 
-  /** Sends a request and calls `tell` with each response. Responses to earlier requests are discarded. */
-  async ask(ask: WorkerRequest, tell: (told: WorkerMessage) => void): Promise<void> {
+  /** Sends a request and calls `notify` with each response. Responses to earlier requests are discarded. */
+  async ask(ask: WorkerRequest, notify: (reported: WorkerMessage) => void): Promise<void> {
     const asked = ++this.#asked;
     const script = await sourceInPage();
     if (asked !== this.#asked) return;
     if (this.#isBusy) this.#end();
     const worker = (this.#worker ??= started(script));
     this.#isBusy = true;
-    const hear = (told: WorkerMessage): void => {
+    const receive = (reported: WorkerMessage): void => {
       if (asked !== this.#asked) return;
-      if (told.kind === 'done') this.#isBusy = false;
-      tell(told);
+      if (reported.kind === 'done') this.#isBusy = false;
+      notify(reported);
     };
-    worker.onmessage = ({ data }: MessageEvent<WorkerMessage>) => hear(data);
+    worker.onmessage = ({ data }: MessageEvent<WorkerMessage>) => receive(data);
     worker.onerror = (event) => {
       this.#end();
-      hear({ kind: 'failed', message: event.message || 'the simulator did not start' });
-      hear({ kind: 'done' });
+      receive({ kind: 'failed', message: event.message || 'the simulator did not start' });
+      receive({ kind: 'done' });
     };
     worker.postMessage(ask);
   }

@@ -49,7 +49,7 @@ export class TimePane {
 
   stop(): void {
     this.#playing = false;
-    this.#sayState();
+    this.#showState();
   }
 
   #scrubTo(at: Micros): void {
@@ -59,7 +59,7 @@ export class TimePane {
 
   #play(): void {
     this.#playing = true;
-    this.#sayState();
+    this.#showState();
     if (this.#at >= this.#end) this.#moveTo(0);
     let last = performance.now();
     const frame = (now: number): void => {
@@ -72,7 +72,7 @@ export class TimePane {
     requestAnimationFrame(frame);
   }
 
-  #sayState(): void {
+  #showState(): void {
     setText(this.#button, this.#playing ? '❚❚' : '▶');
     this.#button.setAttribute('aria-label', this.#playing ? 'Pause' : 'Play');
   }

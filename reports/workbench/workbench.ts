@@ -151,7 +151,7 @@ export class Workbench {
     let next: Shown | undefined;
     let warnings: readonly Problem[] = [];
     this.#status.say('Running …');
-    const hear = (message: WorkerMessage): void => {
+    const receive = (message: WorkerMessage): void => {
       if (message.kind === 'read') {
         next = { text: document.text, design: message.design, variants: message.variants, outcomes: [] };
         warnings = message.warnings;
@@ -171,7 +171,7 @@ export class Workbench {
       this.#cancel();
       window.document.documentElement.dataset['ready'] = 'true';
     };
-    void this.#simulator.ask({ kind: 'run', document }, hear);
+    void this.#simulator.ask({ kind: 'run', document }, receive);
   }
 
   /** Shows the errors of the design, or its map if the result does not follow soon. */

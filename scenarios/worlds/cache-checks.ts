@@ -26,14 +26,14 @@ export function cacheChecks(
   capacity: number,
   { oneLoader = false }: CacheCheckOptions = {},
 ): readonly Check[] {
-  const judged = oneLoader ? [KEEPS_CAPACITY, ONE_LOADER] : [KEEPS_CAPACITY];
+  const evaluated = oneLoader ? [KEEPS_CAPACITY, ONE_LOADER] : [KEEPS_CAPACITY];
   return cacheInvariants<Caching>({
     roles: [role],
     view({ table, fills }): CacheView {
       const loading = oneLoader ? [...(fills ?? [])].map(([key, { loads = 1 }]) => [key, loads] as const) : [];
       return { entries: [], size: table.entries.size, capacity, loading };
     },
-  }).filter((check) => judged.some((name) => isNamed(check, name)));
+  }).filter((check) => evaluated.some((name) => isNamed(check, name)));
 }
 
 const KEEPS_CAPACITY = 'the cache stays within its capacity';

@@ -112,9 +112,9 @@ export function cdnSite(options: CdnSiteOptions): CdnSite {
     ]),
   });
   const headers: HttpHeaders = { 'cache-control': control };
-  const told = purges === undefined ? {} : { purges: { subscribers: edges } };
+  const purgeOptions = purges === undefined ? {} : { purges: { subscribers: edges } };
   const target = database as NodeRef as NodeRef<ComponentProtocol>;
-  const origin = webOrigin({ target, headers, serviceTime: service, versioned, timeout: ms(300), ...told });
+  const origin = webOrigin({ target, headers, serviceTime: service, versioned, timeout: ms(300), ...purgeOptions });
   for (const ref of origins) world.node(ref, { actor: origin, cpu: { servers: 4 } });
   const synced = purges === 'synced' ? { purges: { log: origins[0] as NodeRef<WebOriginProtocol>, trust: TRUST } } : {};
   const own = { capacity: CAPACITY, policy: lru(), deadline: EDGE_TIMEOUT, ...synced, ...options.edge };

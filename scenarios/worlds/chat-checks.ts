@@ -77,15 +77,15 @@ function hasBacklog(view: RunView, built: Chat): boolean {
   return undelivered || (eventsSeen(view, built)?.at(-1)?.at ?? -Infinity) > view.end - s(1);
 }
 
-/** Applies `judge` to each device, with all stored messages, and returns the first violation. */
+/** Applies `evaluate` to each device, with all stored messages, and returns the first violation. */
 const onDevices =
-  (built: Chat, judge: (seen: Seen, messages: ReadonlyMap<string, Message>, view: RunView) => string | undefined) =>
+  (built: Chat, evaluate: (seen: Seen, messages: ReadonlyMap<string, Message>, view: RunView) => string | undefined) =>
   (view: RunView): FinalCheckResult => {
     const messages = messagesIn(eventsSeen(view, built) ?? []);
     const everybody = seenBy(view, built);
     if (messages.size === 0 || everybody.length === 0) return 'nothing to check';
     for (const seen of everybody) {
-      const sentence = judge(seen, messages, view);
+      const sentence = evaluate(seen, messages, view);
       if (sentence !== undefined) return { sentence };
     }
     return undefined;
@@ -213,7 +213,7 @@ const hasPicture = (built: Chat): Check =>
     { roles: [...built.devices.values()].flat().map(({ id }) => id) },
   );
 
-const toldByPush = (built: Chat): Check =>
+const notifiedByPush = (built: Chat): Check =>
   eachHasOne({
     name: 'an offline user gets one push notification per message',
     cause: 'message',
@@ -239,6 +239,6 @@ export const chatChecks = (built: Chat): readonly Check[] => [
   staysRead(built),
   ticksAreTrue(built),
   hasPicture(built),
-  toldByPush(built),
+  notifiedByPush(built),
   someOperation('a message is sent', ({ f, outcome }) => f === 'say' && outcome === 'ok', { roles: ['client'] }),
 ];

@@ -116,7 +116,7 @@ function reactions(
   { stock, cards, carrier, post }: Partners,
   shortcut?: Shortcut,
 ): Readonly<Record<string, Record<string, Reaction>>> {
-  const told: Reaction = function* ({ stream: of, id }, ctx) {
+  const notify: Reaction = function* ({ stream: of, id }, ctx) {
     yield* asked(ctx, post, 'send', { id, of });
     return [];
   };
@@ -157,7 +157,7 @@ function reactions(
         return [{ type: 'shipped' }];
       },
     },
-    notices: { shipped: told, 'sold-out': told, declined: told, 'paid-back': told },
+    notices: { shipped: notify, 'sold-out': notify, declined: notify, 'paid-back': notify },
   };
 }
 

@@ -129,22 +129,22 @@ const isMissed = ({ status }: { readonly status: string }): boolean => status !=
  * Claims that, under any faults, a node is declared dead only if the failure detectors of two other members have
  * recently suspected it.
  */
-const missedByTwo = (lately: Micros): AccuracyClaim => ({
+const missedByTwo = (recentWindow: Micros): AccuracyClaim => ({
   name: 'no live node is declared dead on the evidence of one member',
   promise: 'a single faulty member that suspects the others cannot get any of them declared dead',
-  begin: (view) => new Misses(view, lately),
+  begin: (view) => new Misses(view, recentWindow),
 });
 
 /** Tracks which members have suspected which, and when they last did. */
 class Misses implements AccuracyWatch {
   private readonly view: RunView;
-  private readonly lately: Micros;
+  private readonly recentWindow: Micros;
   /** The time of the last suspicion, by suspect and then by accuser. */
   private readonly missed = new Map<string, Map<string, Micros>>();
 
-  constructor(view: RunView, lately: Micros) {
+  constructor(view: RunView, recentWindow: Micros) {
     this.view = view;
-    this.lately = lately;
+    this.recentWindow = recentWindow;
   }
 
   handled({ id, status, state }: NodeView): void {
@@ -157,7 +157,7 @@ class Misses implements AccuracyWatch {
   }
 
   mistake(_observer: string, member: string): string | undefined {
-    const since = this.view.now - this.lately;
+    const since = this.view.now - this.recentWindow;
     // A paused member still holds its suspicion.
     const isStill = (id: string): boolean | undefined =>
       this.view.state<State>(id)?.members.get(member)?.accusers.includes(id);

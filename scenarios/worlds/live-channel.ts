@@ -91,14 +91,14 @@ export const receivedByAll = ({ devices }: LiveChannel): Check => {
     begin: (view) => ({
       finish() {
         const posted = view.operations.filter(({ f, outcome }) => f === 'do' && outcome === 'ok');
-        const ears = devices.flatMap(({ id }) => {
+        const listeners = devices.flatMap(({ id }) => {
           const heard = view.state<DeviceState>(id)?.heard;
           return heard === undefined ? [] : [{ id, heard }];
         });
-        const [first] = ears;
+        const [first] = listeners;
         if (first === undefined || posted.length === 0)
           return { ...base, status: 'undecided', message: 'no message was posted, or no device is up' };
-        for (const { id, heard } of ears) {
+        for (const { id, heard } of listeners) {
           const known = new Set(heard);
           const missed = posted.find(({ input }) => !known.has(String(input)));
           const sentence =
@@ -113,7 +113,11 @@ export const receivedByAll = ({ devices }: LiveChannel): Check => {
           const operations = missed === undefined ? [] : [missed.id];
           return { ...base, status: 'violated', message: sentence, witness: { sentence, at: view.end, operations } };
         }
-        return { ...base, status: 'held', message: `${ears.length} devices received all ${posted.length} messages` };
+        return {
+          ...base,
+          status: 'held',
+          message: `${listeners.length} devices received all ${posted.length} messages`,
+        };
       },
     }),
   };

@@ -7,11 +7,11 @@ import { finalCheck } from './final-check.ts';
 /** Adds `tracking` and `phones`, and returns `phones`. */
 export function orderTracking(world: WorldBuilder, store: NodeRef<EventStoreProtocol>, inOrder: boolean): NodeRef {
   const phones = world.node('phones', { actor: courier({ role: 'phones' }) });
-  const tell: Reaction = function* ({ id, stream: of }, ctx) {
+  const notify: Reaction = function* ({ id, stream: of }, ctx) {
     yield* retryUntilResponse(ctx, phones, 'send', { id, of }, ms(300));
     return [];
   };
-  const reactions = { ordered: tell, paid: tell, shipped: tell, 'paid-back': tell };
+  const reactions = { ordered: notify, paid: notify, shipped: notify, 'paid-back': notify };
   world.node('tracking', { actor: reactor({ store, role: 'tracking', reactions, inOrder }) });
   return phones;
 }

@@ -10,7 +10,7 @@ const WITHIN = s(2);
 export const ALERT_FIRES = 'an alert fires within 2 s of an outage';
 
 /** The alert history in a monitor's state. */
-interface Telling {
+interface NotifierState {
   readonly told: readonly { readonly at: number; readonly name: string; readonly isFiring: boolean }[];
 }
 
@@ -42,9 +42,9 @@ export const alertsOnOutage = (watch: NodeRef): Check => ({
     finish() {
       const common = { check: ALERT_FIRES, kind: 'history' } as const;
       const outages = outagesOf(view);
-      const told = view.state<Telling>(watch)?.told ?? [];
-      const alerts = told.flatMap(({ at, name, isFiring }, i) =>
-        isFiring ? [{ from: at, to: told.slice(i + 1).find((later) => later.name === name)?.at ?? Infinity }] : [],
+      const reported = view.state<NotifierState>(watch)?.told ?? [];
+      const alerts = reported.flatMap(({ at, name, isFiring }, i) =>
+        isFiring ? [{ from: at, to: reported.slice(i + 1).find((later) => later.name === name)?.at ?? Infinity }] : [],
       );
       const isNoticed = (outage: Stretch): boolean => {
         const latest = Math.min(outage.to, outage.from + WITHIN + CUSTOMER_TIMEOUT);

@@ -21,7 +21,7 @@ class ReachabilityWatch implements AccuracyWatch {
   private readonly view: RunView;
   private readonly members: readonly NodeView[];
   private readonly probers = new Map<string, Prober>();
-  private readonly lastAway = new Map<string, Micros>();
+  private readonly lastDown = new Map<string, Micros>();
   private readonly window: Micros;
 
   constructor(view: RunView, window: Micros) {
@@ -32,13 +32,13 @@ class ReachabilityWatch implements AccuracyWatch {
 
   handled({ id, status, life, state }: NodeView): void {
     const { now } = this.view;
-    for (const member of this.members) if (member.status !== 'up') this.lastAway.set(member.id, now);
+    for (const member of this.members) if (member.status !== 'up') this.lastDown.set(member.id, now);
     if (status !== 'up') return;
     let prober = this.probers.get(id);
     if (prober?.life !== life) {
       prober = { life, late: new Map(), unanswered: new Map() };
       this.probers.set(id, prober);
-      this.lastAway.set(id, now);
+      this.lastDown.set(id, now);
     }
     const { late, unanswered } = state as SwimState;
     this.note(prober.late, late);
@@ -51,12 +51,12 @@ class ReachabilityWatch implements AccuracyWatch {
   }
 
   mistake(observer: string, member: string): string | undefined {
-    if (this.wasAway(member) || this.wasAway(observer)) return undefined;
+    if (this.wasDown(member) || this.wasDown(observer)) return undefined;
     if (!this.isInTouch(member, observer) || !this.isInTouch(observer, member)) return undefined;
     return 'both have been up and connected to the others: all their probes were answered, most of them directly';
   }
 
-  private readonly wasAway = (id: string): boolean => this.isRecent(this.lastAway.get(id));
+  private readonly wasDown = (id: string): boolean => this.isRecent(this.lastDown.get(id));
   private readonly isRecent = (at: Micros | undefined): boolean => at !== undefined && at > this.view.now - this.window;
 
   /**
@@ -67,7 +67,7 @@ class ReachabilityWatch implements AccuracyWatch {
     const { late, unanswered } = this.probers.get(id) as Prober;
     const { members } = this.view.node(id).state as SwimState;
     const others = this.members.map((node) => node.id).filter((other) => other !== id && other !== but);
-    const up = others.filter((other) => !this.wasAway(other));
+    const up = others.filter((other) => !this.wasDown(other));
     const isCut = up.some((other) => this.isRecent(unanswered.get(other)?.at) || members.get(other)?.status === 'dead');
     return !isCut && 2 * up.filter((other) => !this.isRecent(late.get(other)?.at)).length > others.length;
   }

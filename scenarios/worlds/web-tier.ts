@@ -33,14 +33,12 @@ function staysLoggedIn(): Check {
   const verdict = (view: RunView): Verdict => {
     const base = { check: STAYS_LOGGED_IN, kind: 'history' } as const;
     const pages = view.operations.filter(({ f }) => f === 'page');
-    const stranger = pages.find(({ error }) => error === 'no-session');
-    if (stranger === undefined) return { ...base, status: 'held', message: `${pages.length} pages` };
-    const login = view.operations.findLast(
-      ({ id, f, key }) => f === 'login' && key === stranger.key && id < stranger.id,
-    );
-    const sentence = `${stranger.key} was logged in, but the session was lost`;
-    const operations = login === undefined ? [stranger.id] : [login.id, stranger.id];
-    const witness = { sentence, at: stranger.completedAt, operations };
+    const unknown = pages.find(({ error }) => error === 'no-session');
+    if (unknown === undefined) return { ...base, status: 'held', message: `${pages.length} pages` };
+    const login = view.operations.findLast(({ id, f, key }) => f === 'login' && key === unknown.key && id < unknown.id);
+    const sentence = `${unknown.key} was logged in, but the session was lost`;
+    const operations = login === undefined ? [unknown.id] : [login.id, unknown.id];
+    const witness = { sentence, at: unknown.completedAt, operations };
     return { ...base, status: 'violated', message: sentence, witness };
   };
   return {

@@ -160,10 +160,10 @@ const sizeOf = ({ text, result = '' }: RecordedRequest): number => text.length +
 function evict(log: RequestLog): void {
   let count = log.requests.length;
   log.characters = log.requests.reduce((sum, request) => sum + sizeOf(request), 0);
-  for (const isDispensable of [isOrdinary, () => true]) {
+  for (const isOptionalCall of [isOrdinary, () => true]) {
     log.requests = log.requests.filter((request) => {
       const isFull = count > 0.8 * MAX_REQUESTS || log.characters > 0.8 * MAX_CHARACTERS;
-      if (!isFull || !isDispensable(request)) return true;
+      if (!isFull || !isOptionalCall(request)) return true;
       count--;
       log.omitted++;
       log.characters -= sizeOf(request);

@@ -123,7 +123,7 @@ function balance(
   const twice = operations.filter((op) => (counts.get(idOf(op)) ?? 0) > 1);
   const open = operations.filter((op) => op.outcome === 'ok' && !counts.has(idOf(op)));
   const missing = open.filter((op) => backlog?.has(idOf(op)) === false);
-  const undead = operations.filter((op) => op.outcome === 'fail' && counts.has(idOf(op)));
+  const failedButApplied = operations.filter((op) => op.outcome === 'fail' && counts.has(idOf(op)));
   const known = new Set(operations.map(idOf));
   const stray = [...counts.keys()].find((id) => !known.has(id));
   const about = (
@@ -138,7 +138,11 @@ function balance(
       return `${f} ${idOf(op)} took effect ${counts.get(idOf(op))} times: ${op.client} ${ended}${more}`;
     }) ??
     about('missing', missing[0], (op) => `${f} ${idOf(op)} was acknowledged to ${op.client} but had no effect`) ??
-    about('failed', undead[0], (op) => `${f} ${idOf(op)} was reported to ${op.client} as failed but took effect`) ??
+    about(
+      'failed',
+      failedButApplied[0],
+      (op) => `${f} ${idOf(op)} was reported to ${op.client} as failed but took effect`,
+    ) ??
     (stray === undefined
       ? undefined
       : {

@@ -141,8 +141,8 @@ function evaluate(
   if (requests === 0)
     return { ...notEvaluated({ name, kind: 'slo' }, 'no request was due before the end'), irrelevant: true };
   const reached = (requests - late) / requests;
-  const unbegun = missing === 0 ? '' : ` (${missing} of them were due but never sent)`;
-  const message = `${percentText(reached)} of ${requests} ${view.measures ?? 'requests'} succeeded within ${durationText(within)}${worst?.text ?? unbegun}`;
+  const unsentNote = missing === 0 ? '' : ` (${missing} of them were due but never sent)`;
+  const message = `${percentText(reached)} of ${requests} ${view.measures ?? 'requests'} succeeded within ${durationText(within)}${worst?.text ?? unsentNote}`;
   const metric = `requests within ${durationText(within)}`;
   const measured = {
     metric,

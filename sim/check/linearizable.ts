@@ -42,10 +42,10 @@ export function linearizable(specification: Specification, options: Linearizable
     promise: `every ${specification.operations.join(', ')} takes effect at one instant between its invocation and its completion`,
     begin: (view) => ({
       finish() {
-        const judged = view.operations.filter(({ f }) => specification.operations.includes(f));
-        const result = checkLinearizable(specification, judged, options.order?.(view));
+        const evaluated = view.operations.filter(({ f }) => specification.operations.includes(f));
+        const result = checkLinearizable(specification, evaluated, options.order?.(view));
         const { status, message, witness, steps } = result;
-        if (status === 'held' && !judged.some((one) => isInformative(one, specification)))
+        if (status === 'held' && !evaluated.some((one) => isInformative(one, specification)))
           return notEvaluated(
             { name, kind: 'history' },
             noneSucceeded(informativeOperations(specification), view.operations),

@@ -48,7 +48,7 @@ export class OutageMeter {
   private readonly sinceStart: Sample = { ok: 0, failed: 0 };
   private streak = 0;
   /** The worst episode that was not significant when it ended. Later healthy requests can make it so. */
-  private doubtful: Episode | undefined = undefined;
+  private uncertain: Episode | undefined = undefined;
   private stall: { readonly from: Micros; until: Micros; waiting: number } | undefined = undefined;
   private lastSuccess: Micros = 0;
   private longest: Micros = 0;
@@ -74,16 +74,16 @@ export class OutageMeter {
   finish(degradedFor: Micros): Micros | undefined {
     this.endStall();
     this.endEpisode();
-    const { doubtful } = this;
-    if (doubtful !== undefined && !this.confirm(doubtful)) {
+    const { uncertain } = this;
+    if (uncertain !== undefined && !this.confirm(uncertain)) {
       // The only failures of the run are consecutive, and begin with the faults.
       const isCaused =
-        doubtful.isFirst &&
-        doubtful.ok === 0 &&
-        doubtful.failed === this.usual.failed &&
+        uncertain.isFirst &&
+        uncertain.ok === 0 &&
+        uncertain.failed === this.usual.failed &&
         this.usual.ok >= MIN_SUCCESSES;
       if (isCaused || (degradedFor > 0 && this.longest === 0))
-        this.longest = Math.max(this.longest, doubtful.until - doubtful.from);
+        this.longest = Math.max(this.longest, uncertain.until - uncertain.from);
     }
     this.longest ||= degradedFor;
     return this.hasFailedFromStart && this.usual.ok === 0 ? undefined : Math.round(this.longest);
@@ -127,8 +127,8 @@ export class OutageMeter {
 
   private endEpisode(): void {
     const { episode } = this;
-    if (episode !== undefined && !this.confirm(episode) && episode.peak > (this.doubtful?.peak ?? 0))
-      this.doubtful = episode;
+    if (episode !== undefined && !this.confirm(episode) && episode.peak > (this.uncertain?.peak ?? 0))
+      this.uncertain = episode;
     this.episode = undefined;
     this.sinceStart.ok = this.sinceStart.failed = 0;
   }
@@ -138,18 +138,18 @@ export class OutageMeter {
     const isShort = episode.failed < 2 * MIN_FAILURES;
     // Random failures cluster too. A short series must be unbroken, is compared with the whole run, and must begin with
     // the faults if its class is small.
-    const isClear = episode.ok === 0 && episode === this.doubtful && (this.span.isPart !== true || episode.isFirst);
+    const isClear = episode.ok === 0 && episode === this.uncertain && (this.span.isPart !== true || episode.isFirst);
     if (isShort && !isClear) return false;
-    if (!failsMoreOften(episode, episode === this.doubtful ? others : this.withoutDoubtful(others))) return false;
+    if (!failsMoreOften(episode, episode === this.uncertain ? others : this.withoutUncertain(others))) return false;
     this.usual = others;
     this.longest = Math.max(this.longest, episode.until - episode.from);
     return true;
   }
 
   /** An earlier series of failures that awaits confirmation does not make failures usual. */
-  private withoutDoubtful(sample: Sample): Sample {
-    const { doubtful } = this;
-    return doubtful?.ok === 0 && doubtful.failed >= MIN_FAILURES ? minus(sample, doubtful) : sample;
+  private withoutUncertain(sample: Sample): Sample {
+    const { uncertain } = this;
+    return uncertain?.ok === 0 && uncertain.failed >= MIN_FAILURES ? minus(sample, uncertain) : sample;
   }
 
   private followStall(at: Micros, until: Micros, isOk: boolean): void {

@@ -96,11 +96,11 @@ export function messageQueueDelivery(options: QueueDeliveryOptions): Check {
         status: 'undecided',
         message: 'the broker is down at the end of the run, so its contents cannot be read',
       };
-    const judged =
+    const evaluated =
       subscriber === undefined
         ? view.operations
         : view.operations.filter(({ f, key }) => f !== 'process' || key === subscriber);
-    const books = balance(judged, published, held);
+    const books = balance(evaluated, published, held);
     const fault = atFault(books, atMostOnce, view);
     if (fault !== undefined) {
       const [first] = books.lost;

@@ -41,7 +41,7 @@ const NO_REQUEST_LOST_OPTIONS: OptionFields<NoRequestLostOptions> = {
 };
 
 /** An interval in which requests may fail. It exempts every request that overlaps it. */
-interface Excuse {
+interface Exemption {
   readonly from: Micros;
   to: Micros;
 }
@@ -70,10 +70,10 @@ class Watch implements CheckRun {
   private readonly view: RunView;
   private readonly grace: Micros;
   private readonly name: string;
-  private readonly roles: readonly { readonly nodes: readonly NodeView[]; outage: Excuse | undefined }[];
+  private readonly roles: readonly { readonly nodes: readonly NodeView[]; outage: Exemption | undefined }[];
   private readonly needed: readonly NodeView[];
   private readonly wasUp: boolean[];
-  private readonly excuses: Excuse[] = [];
+  private readonly exemptions: Exemption[] = [];
 
   constructor(view: RunView, needs: readonly string[], grace: Micros, name: string) {
     this.view = view;
@@ -94,18 +94,18 @@ class Watch implements CheckRun {
       if (isUp === this.wasUp[i]) continue;
       this.wasUp[i] = isUp;
       changed = true;
-      if (!isUp) this.excuses.push({ from: this.view.now, to: this.view.now + this.grace });
+      if (!isUp) this.exemptions.push({ from: this.view.now, to: this.view.now + this.grace });
     }
-    if (changed) this.judgeOutages();
+    if (changed) this.checkOutages();
   }
 
-  private judgeOutages(): void {
+  private checkOutages(): void {
     for (const role of this.roles) {
-      const someoneUp = role.nodes.some(({ status }) => status === 'up');
-      if (!someoneUp && role.outage === undefined) {
+      const isAnyUp = role.nodes.some(({ status }) => status === 'up');
+      if (!isAnyUp && role.outage === undefined) {
         role.outage = { from: this.view.now, to: NEVER };
-        this.excuses.push(role.outage);
-      } else if (someoneUp && role.outage !== undefined) {
+        this.exemptions.push(role.outage);
+      } else if (isAnyUp && role.outage !== undefined) {
         role.outage.to = this.view.now + this.grace;
         role.outage = undefined;
       }
@@ -117,7 +117,7 @@ class Watch implements CheckRun {
     const base = { check: this.name, kind: 'history' } as const;
     const { operations } = this.view;
     const failed = operations.filter(({ outcome }) => outcome === 'fail' || outcome === 'info');
-    const lost = failed.filter((op) => !this.isExcused(op));
+    const lost = failed.filter((op) => !this.isExempt(op));
     const [first] = lost;
     if (operations.length === 0) return notEvaluated({ name: this.name, kind: 'history' }, 'there was no request');
     if (first === undefined) {
@@ -135,8 +135,8 @@ class Watch implements CheckRun {
     return { ...base, status: 'violated', message: sentence, witness };
   }
 
-  private isExcused({ invokedAt, completedAt }: Operation): boolean {
-    return this.excuses.some(({ from, to }) => from <= completedAt && invokedAt <= to);
+  private isExempt({ invokedAt, completedAt }: Operation): boolean {
+    return this.exemptions.some(({ from, to }) => from <= completedAt && invokedAt <= to);
   }
 }
 

@@ -59,7 +59,7 @@ export function atMostOneActingHolder<S>(options: ActingHolderOptions<S>): Check
       const seen = new Map<string, Seen>();
       let accesses = 0;
       let witness: Witness | undefined;
-      const judge = (node: NodeView, uses: readonly TokenUse[]): void => {
+      const evaluate = (node: NodeView, uses: readonly TokenUse[]): void => {
         const known = seen.get(node.id) ?? {
           life: node.life,
           length: 0,
@@ -83,7 +83,7 @@ export function atMostOneActingHolder<S>(options: ActingHolderOptions<S>): Check
       return {
         handled(node): void {
           if (witness === undefined && (node.status === 'up' || node.status === 'paused'))
-            judge(node, accepted(node.state as S));
+            evaluate(node, accepted(node.state as S));
         },
         finish(): Verdict {
           if (witness !== undefined)

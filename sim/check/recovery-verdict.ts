@@ -213,11 +213,11 @@ function violationText(
  * second before a failed or stalled request until `after` past its end.
  */
 function withoutSharedOutages(view: RunView, faultless: readonly Operation[], after: Micros): RunView {
-  const troubled = faultless.filter(
+  const degraded = faultless.filter(
     ({ outcome, invokedAt, completedAt }) => outcome !== 'ok' || completedAt - invokedAt > s(1),
   );
   const outages: [from: Micros, to: Micros][] = [];
-  for (const { invokedAt, completedAt } of troubled) {
+  for (const { invokedAt, completedAt } of degraded) {
     if (invokedAt < (view.firstFaultAt ?? 0)) continue;
     const [last, to] = [outages.at(-1), Math.min(completedAt, view.end) + after];
     if (last !== undefined && invokedAt - s(1) <= last[1]) last[1] = Math.max(last[1], to);

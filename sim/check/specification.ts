@@ -230,9 +230,9 @@ export function specification<S>(options: SpecificationOptions<S>): Specificatio
   const { name, operations, observers = [], byClient = true } = options;
   if (name === '') throw new ConfigError('specification.name', name, 'a name');
   if (operations.length === 0) throw new ConfigError('specification.operations', operations, 'at least one name');
-  const stranger = observers.find((f) => !operations.includes(f));
-  if (stranger !== undefined)
-    throw new ConfigError('specification.observers', stranger, `one of ${canonicalJson(operations)}`);
+  const unknown = observers.find((f) => !operations.includes(f));
+  if (unknown !== undefined)
+    throw new ConfigError('specification.observers', unknown, `one of ${canonicalJson(operations)}`);
   const model: ObjectModel<S> = {
     name,
     noun: name,

@@ -35,7 +35,7 @@ export class DueRun {
    */
   sort(): boolean {
     const { times, sequences, slots, left } = this;
-    let patience = left * 16;
+    let timeout = left * 16;
     for (let i = 1; i < left; i++) {
       const at = times[i] as number;
       const sequence = sequences[i] as number;
@@ -55,8 +55,8 @@ export class DueRun {
       times[hole] = at;
       sequences[hole] = sequence;
       slots[hole] = slot;
-      patience -= i - hole;
-      if (patience < 0) return false;
+      timeout -= i - hole;
+      if (timeout < 0) return false;
     }
     return true;
   }

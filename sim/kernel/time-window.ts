@@ -36,7 +36,7 @@ const FEWEST_BUCKETS = 64;
 const FIRST_BUCKET = ELSEWHERE - 1;
 const NONE = -1;
 /** The distance to the horizon, as a multiple of the distance to the events that are due soon. */
-const ROOM = 8;
+const INITIAL_CAPACITY = 8;
 
 export class TimeWindow {
   /** The number of entries in unopened buckets, including cancelled events. */
@@ -58,7 +58,7 @@ export class TimeWindow {
   /** The number of the first bucket that is not open yet. */
   private closed = 1;
   private coverAll = false;
-  private room = ROOM;
+  private capacity = INITIAL_CAPACITY;
   private pushedBefore = 0;
   private chain = new Int32Array(64);
   private readonly events: EventSlots;
@@ -145,9 +145,9 @@ export class TimeWindow {
   drain(now: Micros, pushed: number, take: (at: Micros, sequence: number, slot: number) => void): void {
     // Scanning the list must be amortised over at least as many pushes. If it was not, move the next horizon further
     // out.
-    this.room = pushed - this.pushedBefore < this.far.end ? Math.min(4 * this.room, 2 ** 30) : ROOM;
+    this.capacity = pushed - this.pushedBefore < this.far.end ? Math.min(4 * this.capacity, 2 ** 30) : INITIAL_CAPACITY;
     this.pushedBefore = pushed;
-    this.origin = Math.min(NEVER, now + this.room * this.far.reach(now));
+    this.origin = Math.min(NEVER, now + this.capacity * this.far.reach(now));
     this.scale = 1;
     this.buckets = 1;
     this.closed = 1;
@@ -185,7 +185,7 @@ export class TimeWindow {
     this.origin = first;
     this.scale = 1 / Math.max(1, span / this.buckets);
     this.closed = 0;
-    this.makeRoom();
+    this.ensureCapacity();
     this.distribute();
     this.coverAll = (count - far.size) * 16 < count;
   }
@@ -257,7 +257,7 @@ export class TimeWindow {
     starts[buckets] = this.inBuckets;
   }
 
-  private makeRoom(): void {
+  private ensureCapacity(): void {
     const { end } = this.far;
     if (this.heads.length < this.buckets + 2) {
       this.heads = new Int32Array(2 * this.buckets + 2).fill(NONE);

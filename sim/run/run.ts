@@ -313,9 +313,9 @@ function played(
  */
 function faultless(scenario: Scenario, given: RunOptions): FaultlessRun | undefined {
   const { director: _, ...options } = given;
-  const unjudged: Scenario = { ...scenario, checks: () => [], expect: () => ({ kind: 'holds' }), recovery: false };
+  const unevaluated: Scenario = { ...scenario, checks: () => [], expect: () => ({ kind: 'holds' }), recovery: false };
   try {
-    return run(unjudged, { ...options, record: false, traffic: false, history: 'keep', faults: [], baseline: true });
+    return run(unevaluated, { ...options, record: false, traffic: false, history: 'keep', faults: [], baseline: true });
   } catch (error) {
     if (error instanceof SimulationError) return undefined;
     throw error;

@@ -30,14 +30,15 @@ const TIGHT: Micros = 2;
 const NEAR: Micros = ms(1);
 
 /** Random faults start at whole milliseconds, and so do those that shrinking has rounded. */
-export const mayBeAimed = (at: Micros): boolean => at % ms(1) !== 0;
+export const mayBeTargeted = (at: Micros): boolean => at % ms(1) !== 0;
 
 /** The verbs that name a step, the most telling first. The last three only say what woke the node. */
-const TELLING: readonly StepVerb[] = [
+const INFORMATIVE_VERBS: readonly StepVerb[] = [
   ...(['becomes', 'marks', 'sends', 'replies', 'rejects', 'writes', 'boots', 'syncs', 'reaches'] as const),
   ...(['receives', 'resumes', 'fires'] as const),
 ];
-const weightOf = (verb: StepVerb): number => (TELLING.indexOf(verb) < TELLING.length - 3 && verb !== 'reaches' ? 1 : 2);
+const weightOf = (verb: StepVerb): number =>
+  INFORMATIVE_VERBS.indexOf(verb) < INFORMATIVE_VERBS.length - 3 && verb !== 'reaches' ? 1 : 2;
 
 export const endOf = ({ at, for: length }: Fault): Micros | undefined =>
   length === undefined ? undefined : at + length;
@@ -107,7 +108,7 @@ export class Anchors {
     faults: FaultSchedule,
     form: Form,
     earliest: Micros,
-    follows = (fault: Fault): boolean => mayBeAimed(fault.at),
+    follows = (fault: Fault): boolean => mayBeTargeted(fault.at),
   ): Fault[] {
     const observed = this.faults.filter(({ id }) => faults.some((fault) => fault.id === id));
     const stepOf = (anchor: Anchor, at: Micros): FaultStep => this.stepOf(anchor, at, form, observed, earliest);
@@ -142,7 +143,9 @@ export class Anchors {
   /** Names a step by its rarest action, which is the least likely to be mistaken for another step. */
   private named(step: NodeStep, actions: readonly Action[]): Anchor {
     const cost = (action: Action): number => (this.counts.get(keyOf(step, action)) as number) * weightOf(action.verb);
-    const [action] = actions.toSorted((a, b) => cost(a) - cost(b) || TELLING.indexOf(a.verb) - TELLING.indexOf(b.verb));
+    const [action] = actions.toSorted(
+      (a, b) => cost(a) - cost(b) || INFORMATIVE_VERBS.indexOf(a.verb) - INFORMATIVE_VERBS.indexOf(b.verb),
+    );
     return { step, action: action as Action };
   }
 

@@ -66,7 +66,7 @@ export function mergeCoverage(a: Coverage, b: Coverage): Coverage {
 }
 
 /** Returns the coverage of one run. `unjudged` names the checks that had nothing to evaluate. */
-export function coverageOf(result: RunResult, unjudged: readonly string[] = []): Coverage {
+export function coverageOf(result: RunResult, unevaluated: readonly string[] = []): Coverage {
   const planned = parseSchedule(result.schedule);
   const cells = byName<Record<string, Record<string, Cell>>>();
   const faults = byName<Counts<'planned' | 'ineffective'>>();
@@ -95,7 +95,7 @@ export function coverageOf(result: RunResult, unjudged: readonly string[] = []):
     cells,
     phases,
     sometimes,
-    unjudged: Object.fromEntries(unjudged.map((check) => [check, 1])),
+    unjudged: Object.fromEntries(unevaluated.map((check) => [check, 1])),
     faults,
     mixes: { [mix === '' ? 'none' : mix]: { runs: 1, begun: result.operations.length, ok } },
   };

@@ -196,13 +196,13 @@ class Exploration {
     const { safetyOnly = true } = this.options;
     const chooser = this.course.begin(this.runs);
     if (chooser === undefined) return undefined;
-    const scribe = new DecisionRecorder({ rules: this.rules, choose: chooser });
-    const attempted = attempt(this.scenario, this.trial, { director: scribe });
-    const choices = scribe.taken.length;
-    this.course.end({ choices, chains: scribe.chains, cut: choices >= this.rules.choices });
-    const outcome = { ...outcomeFrom(this.runs, this.trial, attempted, safetyOnly), order: scribe.order };
+    const recorder = new DecisionRecorder({ rules: this.rules, choose: chooser });
+    const attempted = attempt(this.scenario, this.trial, { director: recorder });
+    const choices = recorder.taken.length;
+    this.course.end({ choices, chains: recorder.chains, cut: choices >= this.rules.choices });
+    const outcome = { ...outcomeFrom(this.runs, this.trial, attempted, safetyOnly), order: recorder.order };
     this.mostChoices = Math.max(this.mostChoices, choices);
-    this.mostChains = Math.max(this.mostChains, scribe.chains);
+    this.mostChains = Math.max(this.mostChains, recorder.chains);
     this.counts[outcome.status]++;
     this.coverage = mergeCoverage(this.coverage, outcome.coverage);
     if (safetyOnly)

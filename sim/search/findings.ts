@@ -83,7 +83,7 @@ export class Findings {
   private readonly explanations: Explanation[] = [];
   /** The index of the last schedule that was counted for each signature. */
   private readonly counted = new Map<string, number>();
-  private hurried = false;
+  private isExpedited = false;
 
   constructor(options: FindingsOptions) {
     this.options = options;
@@ -117,8 +117,8 @@ export class Findings {
   }
 
   /** Limits further investigation to one example per check. */
-  hurry(): void {
-    this.hurried = true;
+  expedite(): void {
+    this.isExpedited = true;
     this.settle();
   }
 
@@ -134,7 +134,7 @@ export class Findings {
         const { property } = violation;
         if (answers.has(property) || this.isKnown(violation, causes)) continue;
         if (idle || wanted.every((one) => one.property !== property)) wanted.push({ index, property });
-        if (wanted.length >= (this.hurried ? 1 : most)) return wanted;
+        if (wanted.length >= (this.isExpedited ? 1 : most)) return wanted;
       }
     }
     return wanted;
@@ -203,7 +203,7 @@ export class Findings {
 
   private isKnown(violation: Violation, causes: readonly string[]): boolean {
     return this.explanations.some(
-      (one) => this.explains(one, violation, causes) || (this.hurried && one.property === violation.property),
+      (one) => this.explains(one, violation, causes) || (this.isExpedited && one.property === violation.property),
     );
   }
 

@@ -73,30 +73,31 @@ export function investigate(
   checkOptions(options, INVESTIGATE_OPTIONS, 'investigate');
   const { minimiseRuns, futures = 0, stop, errorText = ({ message }) => message } = options;
   const { scenario, safetyOnly } = space;
-  const judged = { property, safetyOnly };
+  const evaluation = { property, safetyOnly };
   const keepsAll = (): boolean => minimiseRuns === 0 || stop?.() === true;
   const fullLoad = new FullLoadRuns(scenario);
   const drawn = { seed: outcome.seed, params: space.params, faults: parseSchedule(outcome.schedule) };
   const staysDown = outcome.ways[outcome.violated.indexOf(property)] === NOT_RECOVERED;
   const found = minimise(scenario, staysDown && !keepsAll() ? withoutBystanders(drawn, property, fullLoad) : drawn, {
-    ...judged,
+    ...evaluation,
     ...(stop === undefined ? {} : { stop }),
     ...(minimiseRuns === undefined ? {} : { budget: minimiseRuns }),
   });
   if (found === undefined) return { runs: 0 };
   const way = found.result && violationKind(found.result, property);
-  const { minimised, table } = removeUnnecessaryFaults(scenario, found, { ...judged, way }, keepsAll);
+  const { minimised, table } = removeUnnecessaryFaults(scenario, found, { ...evaluation, way }, keepsAll);
   const { trial, result, runs } = minimised;
   const verdict = result?.verdicts.find((one) => isCheckNamed(one, property));
   // An SLO failure has been shrunk to its threshold, where any change can remove it.
-  const timing = keepsAll() || verdict?.kind === 'slo' ? undefined : new Timing(scenario, trial, { ...judged, way });
-  const tests = new RegressionTests(scenario, { ...judged, way });
+  const timing =
+    keepsAll() || verdict?.kind === 'slo' ? undefined : new Timing(scenario, trial, { ...evaluation, way });
+  const tests = new RegressionTests(scenario, { ...evaluation, way });
   const regression =
     minimiseRuns === 0 ? 'shrinking is turned off' : tests.find({ drawn, shrunk: trial, timing }, keepsAll);
   const at = verdict?.witness?.at;
   const until = at === undefined || at <= 0 ? space.nemesis.topology.end : at;
   const instants = evenlySpacedInstants(until, INSTANTS);
-  const redrawn = { ...judged, instants, samples: futures, ...(stop === undefined ? {} : { stop }) };
+  const redrawn = { ...evaluation, instants, samples: futures, ...(stop === undefined ? {} : { stop }) };
   const future = futures === 0 ? undefined : inevitability(scenario, trial, redrawn);
   const finding = {
     ...describe(space, outcome, property, { minimised, table: timing?.explained(table) ?? table, future, errorText }),

@@ -61,17 +61,17 @@ function endEarlier(m: Minimiser, id: string): void {
 function beginLater(m: Minimiser, id: string): void {
   const fault = m.fault(id);
   if (fault === undefined) return;
-  const room = isInstantaneous(fault.kind) ? 0 : (fault.for ?? m.end - fault.at);
-  if (room <= SHORTEST) return;
+  const maxDuration = isInstantaneous(fault.kind) ? 0 : (fault.for ?? m.end - fault.at);
+  if (maxDuration <= SHORTEST) return;
   const later = (left: Micros): Fault => {
-    const at = fault.at + room - left;
+    const at = fault.at + maxDuration - left;
     return (fault.for === undefined ? { ...fault, at } : { ...fault, at, for: left }) as Fault;
   };
-  const grain = grainFor(room);
+  const grain = grainFor(maxDuration);
   // A small move would only blur which step the fault follows.
   const least = m.isTight(fault) ? ms(20) : 0;
-  const accept = (left: Micros): boolean => room - left >= least && m.acceptInstead('time', later(left));
-  smallestAccepted(shortest(room), room, accept, { tries: TRIES, grain });
+  const accept = (left: Micros): boolean => maxDuration - left >= least && m.acceptInstead('time', later(left));
+  smallestAccepted(shortest(maxDuration), maxDuration, accept, { tries: TRIES, grain });
 }
 
 const shortest = (length: Micros): Micros => Math.max(SHORTEST, Math.floor(length / 64));

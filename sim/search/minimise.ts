@@ -15,7 +15,7 @@ import { checkOptions, type OptionFields } from '../base/options.ts';
 import { isCheckNamed } from '../check/core/check-id.ts';
 import type { RunResult } from '../run/result.ts';
 import type { Scenario } from '../run/scenario.ts';
-import { mayBeAimed } from './anchors.ts';
+import { mayBeTargeted } from './anchors.ts';
 import { softenFaults } from './mildest.ts';
 import { dropOneByOne, removeFaults, roundTimes, shortenFaults, weakenFaults } from './minimise-faults.ts';
 import { flattenNoise, removeNodes, withholdOperations } from './minimise-world.ts';
@@ -91,8 +91,8 @@ function shrink(
   // A milder fault from which the system does not recover is a better example of an SLO failure, not a different one.
   const way = options.way ?? (isSlo && kind === '' ? undefined : kind);
   const oracle = new Oracle(scenario, { ...options, way, budget });
-  const isAimed = !isSlo && trial.faults.some(({ at }) => mayBeAimed(at));
-  const m = new Minimiser(oracle, trial, isAimed ? new Reanchoring(oracle, trial) : undefined, fixed);
+  const isTargeted = !isSlo && trial.faults.some(({ at }) => mayBeTargeted(at));
+  const m = new Minimiser(oracle, trial, isTargeted ? new Reanchoring(oracle, trial) : undefined, fixed);
   for (let round = 0; round < ROUNDS && oracle.ended === undefined; round++) {
     const before = m.trial;
     if (isSlo) softenFaults(m, round === 0);

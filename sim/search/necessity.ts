@@ -63,9 +63,9 @@ export function necessity(scenario: Scenario, trial: Trial, options: NecessityOp
   const { property, safetyOnly = false, way } = options;
   // Keep the time from which liveness is required. Otherwise a harmless fault looks necessary only because it heals
   // last.
-  const judged = livenessStart(scenario, trial);
+  const evaluation = livenessStart(scenario, trial);
   const answerTo = (without: Trial): NecessityRow['without'] =>
-    WITHOUT[answerOf(attempt(scenario, without, judged), property, safetyOnly, way)];
+    WITHOUT[answerOf(attempt(scenario, without, evaluation), property, safetyOnly, way)];
   const { limited, ...unlimited } = trial;
   return trial.faults.map((fault) => {
     const faults = withoutFault(trial.faults, fault.id);

@@ -64,7 +64,7 @@ function deviationText(chosen: Alternative, first: Alternative): string {
   return `${chosen.text()} (${chosen.event}) ${what}${instead}`;
 }
 
-interface Judged {
+interface Evaluation {
   readonly property: string;
   readonly safetyOnly: boolean;
   /** The maximum number of runs for shrinking. */
@@ -82,9 +82,9 @@ interface Example {
 
 /** Replays an order. */
 function again(scenario: Scenario, trial: Trial, order: ChosenOrder): Example {
-  const scribe = new DecisionRecorder(replayOrder(order, { lenient: true }));
-  const outcome = attempt(scenario, trial, { director: scribe });
-  return { order: scribe.order, deviations: scribe.deviations, outcome };
+  const recorder = new DecisionRecorder(replayOrder(order, { lenient: true }));
+  const outcome = attempt(scenario, trial, { director: recorder });
+  return { order: recorder.order, deviations: recorder.deviations, outcome };
 }
 
 /** Removes deviations by delta debugging while the check stays violated, and describes the result. */
@@ -93,7 +93,7 @@ export function describeOrder(
   trial: Trial,
   found: ChosenOrder,
   run: number,
-  { property, safetyOnly, budget, stop, errorText }: Judged,
+  { property, safetyOnly, budget, stop, errorText }: Evaluation,
 ): OrderFinding {
   let example = again(scenario, trial, found);
   const way = example.outcome.result && violationKind(example.outcome.result, property);

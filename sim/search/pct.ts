@@ -92,7 +92,7 @@ function chooser(random: RandomStream, rules: OrderRules, depth: number, steps: 
   const changes = new Map<number, number>();
   for (let i = 1; i < depth && steps > 0; i++) changes.set(random.int(steps), -i);
   const drawn = (count: number): number[] => Array.from({ length: steps > 0 ? count : 0 }, () => random.int(steps));
-  const mishaps = {
+  const faults = {
     drop: drawn(rules.drops).sort((x, y) => x - y),
     duplicate: drawn(rules.duplicates).sort((x, y) => x - y),
   };
@@ -116,10 +116,10 @@ function chooser(random: RandomStream, rules: OrderRules, depth: number, steps: 
     const best = highest(alternatives);
     const { event } = alternatives[best] as Alternative;
     for (const act of ['drop', 'duplicate'] as const) {
-      const mishap = alternatives.findIndex((other) => other.act === act && other.event === event);
-      if (mishap < 0 || !(Number(mishaps[act][0]) <= choices)) continue;
-      mishaps[act].shift();
-      return mishap;
+      const faultIndex = alternatives.findIndex((other) => other.act === act && other.event === event);
+      if (faultIndex < 0 || !(Number(faults[act][0]) <= choices)) continue;
+      faults[act].shift();
+      return faultIndex;
     }
     return best;
   };

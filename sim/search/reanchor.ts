@@ -4,7 +4,7 @@
  */
 import type { Micros } from '../base/time.ts';
 import type { Fault } from '../faults/core/fault.ts';
-import { Anchors, endOf, mayBeAimed, type Form } from './anchors.ts';
+import { Anchors, endOf, mayBeTargeted, type Form } from './anchors.ts';
 import { FaultBounds } from './fault-bounds.ts';
 import type { Oracle } from './oracle.ts';
 import { keyOf, type Trial } from './trial.ts';
@@ -22,13 +22,13 @@ export class Reanchoring {
 
   /** Returns whether a fault of `trial` starts right after a step. */
   isTight(trial: Trial, fault: Fault): boolean {
-    return mayBeAimed(fault.at) && this.anchorsOf(trial)?.start(fault) !== undefined;
+    return mayBeTargeted(fault.at) && this.anchorsOf(trial)?.start(fault) !== undefined;
   }
 
   /** Returns `next` with its faults moved to the steps that they follow in `trial`, if it then has the same failure. */
   retry(trial: Trial, next: Trial, forms: readonly Form[]): Trial | undefined {
     const changed = firstChange(trial, next);
-    const isShifted = (at: Micros | undefined): boolean => at !== undefined && at > changed && mayBeAimed(at);
+    const isShifted = (at: Micros | undefined): boolean => at !== undefined && at > changed && mayBeTargeted(at);
     if (!next.faults.some((fault) => isShifted(fault.at) || isShifted(endOf(fault)))) return undefined;
     const anchors = this.anchorsOf(trial);
     if (anchors === undefined) return undefined;

@@ -32,12 +32,12 @@ export class RegressionTests {
   /** The number of runs so far. */
   runs = 0;
   private readonly scenario: Scenario;
-  private readonly judged: NecessityOptions;
+  private readonly evaluation: NecessityOptions;
   private isUndecided = false;
 
-  constructor(scenario: Scenario, judged: NecessityOptions) {
+  constructor(scenario: Scenario, evaluation: NecessityOptions) {
     this.scenario = scenario;
-    this.judged = judged;
+    this.evaluation = evaluation;
   }
 
   /**
@@ -88,7 +88,7 @@ export class RegressionTests {
 
   /** No other check may be undecided, because the run would then not pass after a fix. */
   private fails(trial: Trial): boolean {
-    const { property, safetyOnly = false, way } = this.judged;
+    const { property, safetyOnly = false, way } = this.evaluation;
     this.runs++;
     const outcome = attempt(this.scenario, trial);
     if (answerOf(outcome, property, safetyOnly, way) !== 'same') return false;

@@ -21,7 +21,7 @@ import { freezeOutsideCore } from './quorum-core.ts';
 import { reactiveSchedule, type PilotProgress } from './reactive.ts';
 import { runSeedOf, SEARCH_STRATEGIES, sourceOf, type SearchStrategy } from './strategy.ts';
 import { SystematicPlan } from './systematic.ts';
-import { attempt, failuresOf, undecidedIn, unjudgedIn, type Attempt, type Trial } from './trial.ts';
+import { attempt, failuresOf, undecidedIn, unevaluatedIn, type Attempt, type Trial } from './trial.ts';
 import { reasonsOf } from './undecided-reasons.ts';
 import { violationKind } from './violation-kind.ts';
 
@@ -161,15 +161,15 @@ export class SearchSpace {
     }
     if (!isReactive) return { ...run, faults: this.drawn(seed, k) };
     const random = new RandomStream(seed, `reactive/${profile.name}/${k}`);
-    const aimed = reactiveSchedule(this, profile, run, random, progress);
+    const target = reactiveSchedule(this, profile, run, random, progress);
     // Some families, such as zone outages, have no aimed moves, and some systems take no steps.
-    if (aimed.length === 0) return { ...run, faults: this.drawn(`${seed}/r`, k) };
-    if (!random.chance(REACTIVE_FREEZES)) return { ...run, faults: aimed };
+    if (target.length === 0) return { ...run, faults: this.drawn(`${seed}/r`, k) };
+    if (!random.chance(REACTIVE_FREEZES)) return { ...run, faults: target };
     // A fault that ends before another one starts must keep its length, or the later one would miss its step.
-    const lastStart = aimed.at(-1)?.at ?? 0;
-    const open = aimed.filter((fault) => fault.at + (fault.for ?? 0) > lastStart);
+    const lastStart = target.at(-1)?.at ?? 0;
+    const open = target.filter((fault) => fault.at + (fault.for ?? 0) > lastStart);
     const frozen = this.frozen(open, random);
-    return { ...run, faults: aimed.map((fault) => frozen[open.indexOf(fault)] ?? fault) };
+    return { ...run, faults: target.map((fault) => frozen[open.indexOf(fault)] ?? fault) };
   }
 
   /** Runs the schedule with this index. `progress` receives the faults of its pilot run, and then the final ones. */
@@ -219,7 +219,7 @@ export function* searchSchedules(
 export function outcomeFrom(index: number, trial: Trial, outcome: Attempt, safetyOnly: boolean): SearchOutcome {
   const { result, error } = outcome;
   const violated = failuresOf(outcome, safetyOnly);
-  const unjudged = unjudgedIn(outcome, safetyOnly);
+  const unjudged = unevaluatedIn(outcome, safetyOnly);
   const undecided = undecidedIn(outcome, safetyOnly).filter((name) => !unjudged.includes(name));
   const operations = result?.operations ?? [];
   const open = [...undecided, ...unjudged];

@@ -4,7 +4,7 @@ import { actionText } from '../faults/core/fault-step.ts';
 import type { Fault } from '../faults/core/fault.ts';
 import type { FaultSchedule } from '../faults/core/schedule.ts';
 import type { Scenario } from '../run/scenario.ts';
-import { Anchors, mayBeAimed, type Anchor, type Form } from './anchors.ts';
+import { Anchors, mayBeTargeted, type Anchor, type Form } from './anchors.ts';
 import type { NecessityOptions, NecessityRow } from './necessity.ts';
 import { answerOf } from './oracle.ts';
 import { attempt, type Trial } from './trial.ts';
@@ -24,15 +24,15 @@ export class Timing {
   runs = 0;
   private readonly scenario: Scenario;
   private readonly trial: Trial;
-  private readonly judged: NecessityOptions;
+  private readonly evaluation: NecessityOptions;
   private readonly anchors: Anchors | undefined;
   private readonly texts = new Map<string, string>();
 
   /** The timing of a fault matters if the failure is gone when the fault starts just before its step. */
-  constructor(scenario: Scenario, trial: Trial, judged: NecessityOptions) {
+  constructor(scenario: Scenario, trial: Trial, evaluation: NecessityOptions) {
     this.scenario = scenario;
     this.trial = trial;
-    this.judged = judged;
+    this.evaluation = evaluation;
     if (trial.faults.length === 0) return;
     const anchors = (this.anchors = new Anchors(scenario, trial));
     this.runs++;
@@ -56,11 +56,11 @@ export class Timing {
     const { trial, anchors } = this;
     if (anchors === undefined || this.texts.size === 0) return;
     for (const form of ['first', 'cause', 'role', 'exact'] satisfies Form[])
-      yield anchors.stated(trial.faults, form, earliest, ({ id, at }) => this.texts.has(id) || mayBeAimed(at));
+      yield anchors.stated(trial.faults, form, earliest, ({ id, at }) => this.texts.has(id) || mayBeTargeted(at));
   }
 
   private fails(trial: Trial): boolean {
-    const { property, safetyOnly = false, way } = this.judged;
+    const { property, safetyOnly = false, way } = this.evaluation;
     this.runs++;
     return answerOf(attempt(this.scenario, trial), property, safetyOnly, way) === 'same';
   }

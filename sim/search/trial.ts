@@ -104,23 +104,23 @@ export function attempt(
  * With `safetyOnly`, liveness checks are ignored too.
  */
 export function failuresOf({ result, broken = ENDS_WITHOUT_ERROR }: Attempt, safetyOnly: boolean): string[] {
-  return result === undefined ? [broken] : judged(result, safetyOnly, 'violated');
+  return result === undefined ? [broken] : checksWithStatus(result, safetyOnly, 'violated');
 }
 
 /** Returns the names of the evaluated checks that were undecided. */
 export const undecidedIn = ({ result }: Attempt, safetyOnly: boolean): string[] =>
-  result === undefined ? [] : judged(result, safetyOnly, 'undecided');
+  result === undefined ? [] : checksWithStatus(result, safetyOnly, 'undecided');
 
 /** Returns the names of the undecided checks that had nothing to evaluate. */
-export const unjudgedIn = ({ result }: Attempt, safetyOnly: boolean): string[] =>
+export const unevaluatedIn = ({ result }: Attempt, safetyOnly: boolean): string[] =>
   result === undefined
     ? []
-    : judged({ verdicts: result.verdicts.filter(({ unjudged }) => unjudged) }, safetyOnly, 'undecided');
+    : checksWithStatus({ verdicts: result.verdicts.filter(({ unjudged }) => unjudged) }, safetyOnly, 'undecided');
 
 /** Returns true for liveness and SLO checks, which are skipped when only safety is checked. */
 export const isProgress = (kind: Verdict['kind']): boolean => kind === 'eventually' || kind === 'slo';
 
-function judged({ verdicts }: Pick<RunResult, 'verdicts'>, safetyOnly: boolean, status: Status): string[] {
+function checksWithStatus({ verdicts }: Pick<RunResult, 'verdicts'>, safetyOnly: boolean, status: Status): string[] {
   return verdicts
     .filter(({ kind }) => kind !== 'sometimes' && !(safetyOnly && isProgress(kind)))
     .filter((verdict) => verdict.status === status)

@@ -20,11 +20,11 @@ export interface Needed {
 export function removeUnnecessaryFaults(
   scenario: Scenario,
   given: Minimised,
-  judged: NecessityOptions,
+  evaluated: NecessityOptions,
   stop: () => boolean,
 ): Needed {
   let minimised = given;
-  let table = necessity(scenario, minimised.trial, judged);
+  let table = necessity(scenario, minimised.trial, evaluated);
   let runs = given.runs + table.length;
   // The faults that turn out to be necessary after all, for example for this kind of violation.
   const kept = new Set<string>();
@@ -34,7 +34,7 @@ export function removeUnnecessaryFaults(
     const { trial, steps, ended } = minimised;
     const { limited, ...unlimited } = trial;
     const faults = withoutFault(trial.faults, needless.id);
-    const again = (all: typeof trial): Minimised | undefined => minimise(scenario, all, { ...judged, budget: 0 });
+    const again = (all: typeof trial): Minimised | undefined => minimise(scenario, all, { ...evaluated, budget: 0 });
     const owed = livenessStart(scenario, trial);
     const fewer =
       again({ ...trial, faults }) ??
@@ -46,7 +46,7 @@ export function removeUnnecessaryFaults(
       continue;
     }
     minimised = { ...fewer, ended, steps: { ...steps, faults: (steps.faults ?? 0) + 1 } };
-    table = necessity(scenario, minimised.trial, judged);
+    table = necessity(scenario, minimised.trial, evaluated);
     runs += fewer.runs + table.length;
   }
   return { minimised: { ...minimised, runs }, table };

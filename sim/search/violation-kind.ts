@@ -21,11 +21,11 @@ export function violationKind(result: RunResult, property: string): string {
   const witness = verdict?.witness;
   if (verdict === undefined || witness === undefined) return '';
   const kind = witness.facts?.['kind'];
-  const told = typeof kind === 'string' && !ALIKE.includes(kind) ? kind : '';
+  const reported = typeof kind === 'string' && !ALIKE.includes(kind) ? kind : '';
   const by = witness.lost?.by?.kind ?? '';
   // The sentence about a final state consists of the user's data, which differs from run to run.
-  if (verdict.kind !== 'always' || told !== '' || witness.isFinalState)
-    return [told, by].filter((part) => part !== '').join(' by ');
+  if (verdict.kind !== 'always' || reported !== '' || witness.isFinalState)
+    return [reported, by].filter((part) => part !== '').join(' by ');
   return patternOf(witness.sentence, nodes);
 }
 

@@ -18,9 +18,9 @@ export function weakerNumber(value: number, measure: Measure, by: number): numbe
   if (measure === 'law') return undefined;
   if (measure === 'rate') return value >= FASTEST ? undefined : Math.min(FASTEST, twoDigits(value / by));
   const neutral = measure === 'factor' ? 1 : 0;
-  const harm = (value - neutral) * by;
-  if (Math.abs(harm) < LEAST[measure]) return undefined;
-  const rounded = twoDigits(harm);
+  const impact = (value - neutral) * by;
+  if (Math.abs(impact) < LEAST[measure]) return undefined;
+  const rounded = twoDigits(impact);
   const next =
     measure === 'shift' || measure === 'duration' ? Math.round(rounded) : Number((neutral + rounded).toPrecision(6));
   return next === value ? undefined : next;

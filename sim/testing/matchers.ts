@@ -30,7 +30,7 @@ const resultFrom = (received: unknown, matcher: string): RunResult => {
  * Returns the verdicts that a matcher considers. `sometimes` checks measure coverage and not correctness, so they count
  * only on request. Liveness checks count only if every fault has healed.
  */
-const judged = (result: RunResult, exercised: boolean): readonly Verdict[] =>
+const evaluated = (result: RunResult, exercised: boolean): readonly Verdict[] =>
   result.verdicts.filter(({ kind }) => {
     if (kind === 'sometimes') return exercised;
     return result.healedAt !== undefined || (kind !== 'eventually' && kind !== 'slo');
@@ -39,7 +39,7 @@ const judged = (result: RunResult, exercised: boolean): readonly Verdict[] =>
 /** Passes if every check held and none is undecided. */
 function toHold(received: unknown, options: HoldOptions = {}): MatcherResult {
   const result = resultFrom(received, 'toHold');
-  const broken = judged(result, options.exercised === true).filter(({ status }) => status !== 'held');
+  const broken = evaluated(result, options.exercised === true).filter(({ status }) => status !== 'held');
   const names = broken.map(({ check }) => check).join(', ');
   return {
     pass: broken.length === 0,
@@ -58,7 +58,7 @@ function toViolate(received: unknown, check?: string, options: ReplayOptions = {
     throw new ConfigError('toViolate: check', check, `one of ${names.join(', ')}${hint(check, names)}`);
   }
   const asked =
-    check === undefined ? judged(result, false) : result.verdicts.filter((verdict) => isCheckNamed(verdict, check));
+    check === undefined ? evaluated(result, false) : result.verdicts.filter((verdict) => isCheckNamed(verdict, check));
   const violated = asked.filter(({ status }) => status === 'violated');
   const what = check === undefined ? 'violates no check' : `does not violate ${check}`;
   return {

@@ -28,8 +28,8 @@ const halfOf = (length: number): number =>
 function shorter(fault: Fault): Fault[] {
   if (fault.for === undefined) return [];
   const half = halfOf(fault.for);
-  const strewn = fault.kind === 'correlated' && fault.stagger * (fault.nodes.length - 1) >= half;
-  if (half < 1 || half >= fault.for || strewn) return [];
+  const isStaggered = fault.kind === 'correlated' && fault.stagger * (fault.nodes.length - 1) >= half;
+  if (half < 1 || half >= fault.for || isStaggered) return [];
   return [{ ...fault, for: half }, { ...fault, at: fault.at + fault.for - half, for: half } as Fault];
 }
 

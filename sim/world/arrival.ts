@@ -112,7 +112,7 @@ function handle(world: World, index: number, kind: number, message: number, payl
       world.respond(call, false, reject('unavailable', `${node.id} is browned out`));
       return;
     }
-    call.spoilt = isSpoilt(world, node, message);
+    call.spoilt = hasInjectedError(world, node, message);
   }
   if (call !== undefined) world.logs?.got(call);
   call?.to.callObserver?.('arrived', call, world.now);
@@ -126,10 +126,10 @@ function handle(world: World, index: number, kind: number, message: number, payl
   }
   const node = world.nodes[index] as Node;
   const own = flows[message] ?? optionalFlow(world, node, message);
-  const told = own === undefined ? builtInHandler(world.messages.names[message]) : undefined;
-  if (told !== undefined) {
-    steps[message] = told;
-    runStep(world, index, told, body, call);
+  const builtIn = own === undefined ? builtInHandler(world.messages.names[message]) : undefined;
+  if (builtIn !== undefined) {
+    steps[message] = builtIn;
+    runStep(world, index, builtIn, body, call);
     return;
   }
   const flow: FlowHandler | undefined = own ?? forwarder(world, node, message);
@@ -177,10 +177,10 @@ function forwarder(world: World, node: Node, message: number): FlowHandler | und
 }
 
 /** Decides whether a bad version fails this request. Control messages never fail, so the node looks healthy. */
-function isSpoilt({ messages }: World, { release, actor }: Node, message: number): boolean {
-  if (release.spoilings.length === 0) return false;
+function hasInjectedError({ messages }: World, { release, actor }: Node, message: number): boolean {
+  if (release.errorInjections.length === 0) return false;
   const name = messages.names[message] as string;
-  return builtInHandler(name) === undefined && !actor.controlMessages.includes(name) && release.spoils();
+  return builtInHandler(name) === undefined && !actor.controlMessages.includes(name) && release.injectsError();
 }
 
 function runStep(world: World, index: number, step: Step, body: unknown, call: CallOp | undefined): void {

@@ -33,7 +33,7 @@ export function giveUpStream(world: World, link: Link): void {
 export function giveUpSegment(world: World, link: Link, envelope: Envelope): void {
   world.network.drop(link, envelope, 'reset');
   if (envelope.kind === EventKind.request)
-    tellOwnMachine(world, envelope.payload as CallOp, `connection to ${link.to.id} timed out`);
+    notifyOwnMachine(world, envelope.payload as CallOp, `connection to ${link.to.id} timed out`);
 }
 
 /** Drops the outgoing streams of a node that has crashed. */
@@ -48,16 +48,16 @@ export function giveUpStreamsOf(world: World, node: Node): void {
 export function refuseConnection(world: World, call: CallOp, node: Node): void {
   const caller = call.callerNode as Node;
   if (!isStream(world, caller, node) || node.status === 'gone' || caller === node) return;
-  tellCaller(world, call, node, `${node.id} is ${node.status}`);
+  notifyCaller(world, call, node, `${node.id} is ${node.status}`);
 }
 
 /** Resets the connection of a call whose callee crashed while handling it. */
 export function hangUp(world: World, call: CallOp, node: Node): void {
-  if (isStream(world, call.callerNode as Node, node)) tellCaller(world, call, node, `${node.id} crashed`);
+  if (isStream(world, call.callerNode as Node, node)) notifyCaller(world, call, node, `${node.id} crashed`);
 }
 
 /** Fails a call locally, without network latency. A paused caller sees the failure when it resumes. */
-function tellOwnMachine(world: World, call: CallOp, why: string): void {
+function notifyOwnMachine(world: World, call: CallOp, why: string): void {
   const caller = call.callerNode as Node;
   if (!call.waiting || caller.life !== call.life) return;
   if (caller.status === 'paused') {
@@ -68,7 +68,7 @@ function tellOwnMachine(world: World, call: CallOp, why: string): void {
 }
 
 /** Sends a reset from the peer's machine. The caller sees it after one network latency. */
-function tellCaller(world: World, call: CallOp, node: Node, why: string): void {
+function notifyCaller(world: World, call: CallOp, node: Node, why: string): void {
   const caller = call.callerNode as Node;
   world.network.send(node.index, caller.index, EventKind.response, 0, resetOf(call, why), RESET_SIZE_BYTES);
 }
@@ -93,7 +93,7 @@ export function breakConnections(world: World, applies: (from: Node, to: Node) =
     // The next message opens a new connection, and does not queue behind the old one.
     link.lastDelivery = world.now;
   }
-  for (const call of calls) tellOwnMachine(world, call, `connection to ${call.to.id} was reset`);
+  for (const call of calls) notifyOwnMachine(world, call, `connection to ${call.to.id} was reset`);
   return network.dropped - before + calls.length;
 }
 

@@ -122,7 +122,9 @@ export class Response {
 
 /** Creates the error response of a bad version. The caller cannot tell whether the request took effect. */
 export function badVersionResponse(call: CallOp): Response {
-  const why = call.to.release.spoilings.some(({ isBrownOut }) => isBrownOut) ? 'is browned out' : 'runs a bad version';
+  const why = call.to.release.errorInjections.some(({ isBrownOut }) => isBrownOut)
+    ? 'is browned out'
+    : 'runs a bad version';
   return new Response(call, false, reject('error', `${call.to.id} ${why}`, undefined, false));
 }
 

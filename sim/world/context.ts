@@ -131,7 +131,7 @@ export class Context<S = unknown> {
    */
   requestFault(): 'rejected' | 'failed' | undefined {
     if (this.#node.isBrownedOut()) return 'rejected';
-    return this.#node.release.spoils() ? 'failed' : undefined;
+    return this.#node.release.injectsError() ? 'failed' : undefined;
   }
 
   /** The current state, for reading in a flow. Read it again after each wait, and change it only through `update`. */

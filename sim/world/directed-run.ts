@@ -140,7 +140,7 @@ class Course implements Position {
       if (act === 'duplicate') {
         network.noteCopy(queue);
         this.duplicates++;
-        this.putBack(Math.max(event.due, at + 1));
+        this.reschedule(Math.max(event.due, at + 1));
       }
       this.dispatch();
       present.handled(event.node, act === 'duplicate' ? `${event.name} twice` : event.name, at);
@@ -149,7 +149,7 @@ class Course implements Position {
   }
 
   /** Reschedules the event that was just taken from the queue. */
-  private putBack(at: Micros): number {
+  private reschedule(at: Micros): number {
     const { queue } = this.world;
     const before = queue.currentCause;
     queue.currentCause = queue.cause;
@@ -163,7 +163,7 @@ class Course implements Position {
     const { world } = this;
     for (const event of this.pending.all.filter(({ due }) => due < world.now)) {
       world.queue.take(event.handle, world.now);
-      const handle = this.putBack(world.now);
+      const handle = this.reschedule(world.now);
       if (event.kind === EventKind.timer)
         world.timers.set((world.nodes[event.node] as Node).firstTimer + event.a, handle);
       else if (event.kind === EventKind.wake) (event.payload as Op<unknown>).alarmMoved(handle);

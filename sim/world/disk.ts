@@ -414,7 +414,7 @@ export class Disk implements DiskView {
   rot(seed: string, name: string, probability: number, by: Effect): number {
     let hit = 0;
     const draws = new KeyedRandom(seed, name);
-    const spoil = (file: string, index: number, stored: Stored): Stored => {
+    const corrupt = (file: string, index: number, stored: Stored): Stored => {
       let place = index;
       for (let i = 0; i < file.length; i++) place = (place * 31 + file.charCodeAt(i)) >>> 0;
       if (draws.at(place).next() >= probability) return stored;
@@ -422,8 +422,8 @@ export class Disk implements DiskView {
       return { value: stored.value, condition: 'corrupt' };
     };
     for (const [name_, file] of this.durable) {
-      if (file.record !== undefined) file.record = spoil(name_, 0, file.record);
-      file.entries = file.entries.map((entry, i) => spoil(name_, i + 1, entry));
+      if (file.record !== undefined) file.record = corrupt(name_, 0, file.record);
+      file.entries = file.entries.map((entry, i) => corrupt(name_, i + 1, entry));
     }
     if (hit > 0) {
       this.reread();

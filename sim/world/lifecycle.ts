@@ -57,20 +57,20 @@ export function crash(world: World, node: Node, by?: Effect): boolean {
   if (node.status === 'gone') return false;
   if (node.status !== 'crashed') {
     node.hasExited = false;
-    tellPowerLoss(world, node, endProcess(world, node, 'machine'), by);
+    reportPowerLoss(world, node, endProcess(world, node, 'machine'), by);
     return true;
   }
   if (!node.hasExited) return false;
   // The process had already exited, and now the machine is down too. The supervisor must not restart the process.
   node.hasExited = false;
-  tellPowerLoss(world, node, node.used.disk?.crash() ?? ALL_LOST, by);
+  reportPowerLoss(world, node, node.used.disk?.crash() ?? ALL_LOST, by);
   return true;
 }
 
 /** Ends a process whose actor does not model the machine separately. The node is down, but all its writes survive. */
 export function abandonProcess(world: World, node: Node, why: string): void {
   world.note(node, `exits: ${why}`);
-  tellLoss(world, node, endProcess(world, node, 'process'), undefined);
+  reportLoss(world, node, endProcess(world, node, 'process'), undefined);
 }
 
 /** Stops everything on a node. Returns the disk's loss, which is nothing if only the process ended. */
@@ -106,17 +106,17 @@ function endProcess(world: World, node: Node, down: 'machine' | 'process'): Disk
 /** The loss of a node that has no disk, or is destroyed. */
 const ALL_LOST: DiskLoss = { lostSince: 0, diskFaults: [] };
 
-function tellLoss(world: World, node: Node, loss: DiskLoss, by: Effect | undefined): void {
+function reportLoss(world: World, node: Node, loss: DiskLoss, by: Effect | undefined): void {
   const crashFaults = by?.id === undefined ? [] : [by.id];
   for (const observer of world.observers) observer.crashed?.(node, { ...loss, crashFaults });
 }
 
-/** Like `tellLoss`, and also records on the fault that a program lost writes only because it had not synced them. */
-function tellPowerLoss(world: World, node: Node, loss: DiskLoss, by: Effect | undefined): void {
+/** Like `reportLoss`, and also records on the fault that a program lost writes only because it had not synced them. */
+function reportPowerLoss(world: World, node: Node, loss: DiskLoss, by: Effect | undefined): void {
   const hasFiles = node.actor.spec.process !== undefined && node.used.disk !== undefined;
   if (by !== undefined && hasFiles && loss.lostSince < NEVER && loss.diskFaults.length === 0)
     (by.lostWritesOn ??= new Set()).add(node.id);
-  tellLoss(world, node, loss, by);
+  reportLoss(world, node, loss, by);
 }
 
 /** Completes the open operations of a crashed client as `info`, because it never learns their outcome. */
@@ -198,7 +198,7 @@ export function destroy(world: World, node: Node, by?: Effect): boolean {
   node.reconsider();
   world.trace?.at('gone', node, node.actor.spec.role, world.queue.currentCause);
   world.trace?.phase(node, world.queue.currentCause);
-  tellLoss(world, node, ALL_LOST, by);
+  reportLoss(world, node, ALL_LOST, by);
   return true;
 }
 
@@ -210,6 +210,6 @@ export function wipe(world: World, node: Node, by?: Effect): boolean {
   const { disk } = node.used;
   if (disk === undefined || disk.isEmpty) return hasCrashed;
   disk.wipe();
-  tellLoss(world, node, { lostSince: 0, diskFaults: by?.id === undefined ? [] : [by.id] }, by);
+  reportLoss(world, node, { lostSince: 0, diskFaults: by?.id === undefined ? [] : [by.id] }, by);
   return true;
 }

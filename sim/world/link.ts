@@ -108,7 +108,7 @@ export class Link {
   readonly law: LinkSettings;
   readonly from: Node;
   private seed: string;
-  private fateDraws: KeyedRandom | undefined = undefined;
+  private deliveryRandom: KeyedRandom | undefined = undefined;
   drops: readonly Effect[] = NOTHING;
   holds: readonly Effect[] = NOTHING;
   stops: readonly Condition[] = NOTHING;
@@ -139,7 +139,7 @@ export class Link {
 
   /** The random generator for the link's own loss, duplication and reordering. */
   get fate(): KeyedRandom {
-    return (this.fateDraws ??= new KeyedRandom(this.seed, `net/${this.from.id}→${this.to.id}/fate`));
+    return (this.deliveryRandom ??= new KeyedRandom(this.seed, `net/${this.from.id}→${this.to.id}/fate`));
   }
 
   /** Adds a message to `held`. */
@@ -190,7 +190,7 @@ export class Link {
   /** Reseeds the link for all later messages. `seed` is for generators that have not been created yet. */
   redraw(salt: number, seed: string): void {
     this.seed = seed;
-    this.fateDraws?.redraw(salt);
+    this.deliveryRandom?.redraw(salt);
     for (const { draws } of this.bent) draws.redraw(salt);
   }
 

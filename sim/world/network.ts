@@ -227,11 +227,11 @@ export class Network {
   }
 
   private sendOver(link: Link, envelope: Envelope): void {
-    if (link.stops.length === 0 || !holdIfStalled(this.world, link, envelope)) this.letGo(link, envelope);
+    if (link.stops.length === 0 || !holdIfStalled(this.world, link, envelope)) this.putOnLink(link, envelope);
   }
 
   /** Hands a message to the network, once its sender has released it. */
-  letGo(link: Link, envelope: Envelope): void {
+  putOnLink(link: Link, envelope: Envelope): void {
     this.refresh(link);
     if (link.plain) this.transmit(link, envelope, envelope.index);
     else this.route(link, envelope);

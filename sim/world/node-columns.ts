@@ -29,16 +29,16 @@ export class NodeColumns {
     }
     this.contexts[index] = context;
     this.actors[index] = actor;
-    this.makeRoom(index);
+    this.ensureCapacity(index);
   }
 
   mark(index: number, mark: number, on: boolean): void {
-    this.makeRoom(index);
+    this.ensureCapacity(index);
     const marks = this.marks[index] as number;
     this.marks[index] = on ? marks | mark : marks & ~mark;
   }
 
-  private makeRoom(index: number): void {
+  private ensureCapacity(index: number): void {
     if (index < this.marks.length) return;
     const marks = new Uint8Array(Math.max(index + 1, this.marks.length * 2));
     marks.set(this.marks);

@@ -125,7 +125,7 @@ export interface HeldEvent {
 }
 
 /** Extra handling delay from a slow-node fault. */
-export interface Sluggishness {
+export interface Slowdown {
   readonly delay: Sampler;
   /** Returns the random generator for messages from `sender`, which is indexed by their position on the link. */
   drawsFor(sender: Node): KeyedRandom;
@@ -206,7 +206,7 @@ export class Node {
   held: HeldEvent[] = [];
   /** The messages that the node was about to send when it stalled. */
   unsent: Unsent[] | undefined = undefined;
-  readonly sluggish: Sluggishness[] = [];
+  readonly sluggish: Slowdown[] = [];
   readonly brownouts: Brownout[] = [];
   /** The active pause faults. */
   readonly pauseEffects: Effect[] = [];
@@ -399,7 +399,7 @@ export class Node {
     this.ntp?.redraw(salt);
     this.diskUnit?.redraw(salt);
     for (const { random } of this.brownouts) random.redraw(salt);
-    for (const { random } of this.releaseUnit?.spoilings ?? []) random.redraw(salt);
+    for (const { random } of this.releaseUnit?.errorInjections ?? []) random.redraw(salt);
     for (const { random } of this.loadFaults?.hotKeys ?? []) random.redraw(salt);
   }
 
@@ -409,7 +409,7 @@ export class Node {
       this.status === 'up' &&
       this.sluggish.length === 0 &&
       this.brownouts.length === 0 &&
-      (this.releaseUnit === undefined || this.releaseUnit.spoilings.length === 0) &&
+      (this.releaseUnit === undefined || this.releaseUnit.errorInjections.length === 0) &&
       this.perMessage === undefined;
     this.world.columns.mark(this.index, NOT_PROMPT, !this.prompt);
   }

@@ -3,7 +3,7 @@ import type { RandomStream } from '../random/stream.ts';
 import type { Effect } from './effect.ts';
 
 /** A bad version that returns errors for a fraction of the requests, after processing them. */
-export interface Spoiling {
+export interface ErrorInjection {
   readonly probability: number;
   readonly random: RandomStream;
   readonly effect: Effect;
@@ -14,7 +14,7 @@ export interface Spoiling {
 export class Release {
   /** The current version. It is '' until the actor calls `ctx.runs`. */
   version = '';
-  readonly spoilings: Spoiling[] = [];
+  readonly errorInjections: ErrorInjection[] = [];
   /** Callbacks for version changes. */
   readonly watchers: (() => void)[] = [];
 
@@ -26,14 +26,14 @@ export class Release {
   }
 
   /** Decides whether the next request fails. */
-  spoils(): boolean {
-    let isSpoilt = false;
+  injectsError(): boolean {
+    let hasInjectedError = false;
     // Every fault samples its stream, so that no fault changes another's random values.
-    for (const { probability, random, effect } of this.spoilings) {
+    for (const { probability, random, effect } of this.errorInjections) {
       if (!random.chance(probability)) continue;
       effect.count++;
-      isSpoilt = true;
+      hasInjectedError = true;
     }
-    return isSpoilt;
+    return hasInjectedError;
   }
 }

@@ -36,7 +36,7 @@ export function holdIfStalled(world: World, link: Link, envelope: Envelope): boo
 export function sendUnsent(world: World, node: Node): void {
   const { unsent = [] } = node;
   node.unsent = undefined;
-  for (const { link, envelope } of unsent) world.network.letGo(link, envelope);
+  for (const { link, envelope } of unsent) world.network.putOnLink(link, envelope);
 }
 
 /** Drops the held messages of a crashed node. Callers that wait for one of them on a stream get a reset. */

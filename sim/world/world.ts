@@ -240,7 +240,7 @@ export class World {
       else if ((marks & PAUSED) !== 0) this.hold(this.nodes[index] as Node);
       else if (kind === EventKind.timer) this.fireTimer(index);
       else if ((queue.payload as Op<unknown>).life === (this.nodes[index] as Node).life) this.wake();
-      if ((marks & WATCHED) !== 0) this.tellObservers(this.nodes[index] as Node);
+      if ((marks & WATCHED) !== 0) this.notifyObservers(this.nodes[index] as Node);
       if (this.trace !== undefined) this.trace.phase(this.nodes[index] as Node, queue.currentCause);
     }
     if (this.steps !== undefined) this.steps.flush();
@@ -261,7 +261,7 @@ export class World {
       this.inStep = false;
       this.drain();
       const node = this.nodes[index];
-      if (node?.watched === true) this.tellObservers(node);
+      if (node?.watched === true) this.notifyObservers(node);
       this.steps?.flush();
       queue.currentCause = 0;
     }
@@ -305,7 +305,7 @@ export class World {
     for (const effect of node.pauseEffects) effect.count++;
   }
 
-  private tellObservers(node: Node): void {
+  private notifyObservers(node: Node): void {
     for (const observer of this.observers) observer.handled(node);
   }
 

@@ -1,7 +1,16 @@
 /** The options of `npm run bench`, and its guard against regressions. */
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { baselineText, best, guardText, judge, MARGIN, middle, ratiosOf, readBaseline } from '../../bench/guard.ts';
+import {
+  baselineText,
+  best,
+  guardText,
+  checkRatios,
+  MARGIN,
+  middle,
+  ratiosOf,
+  readBaseline,
+} from '../../bench/guard.ts';
 import { guard, GUARDED, newBaseline } from '../../bench/guard-run.ts';
 import { readOptions } from '../../bench/options.ts';
 import type { Entry, Line, Row } from '../../bench/base/row.ts';
@@ -89,29 +98,29 @@ describe('the comparison with the baseline', () => {
         fc.double({ min: 0.01, max: 10, noNaN: true }),
         fc.double({ min: 0.01, max: 10, noNaN: true }),
         (before, now) => {
-          const [one] = judge('ring', { ring: { work: before } }, { work: now });
+          const [one] = checkRatios('ring', { ring: { work: before } }, { work: now });
           expect(one?.ok).toBe(now >= MARGIN * before);
         },
       ),
     );
-    expect(judge('ring', baseline, { 'per event': MARGIN })[0]?.ok).toBe(true);
-    expect(judge('ring', baseline, { 'per event': MARGIN - 1e-9 })[0]?.ok).toBe(false);
+    expect(checkRatios('ring', baseline, { 'per event': MARGIN })[0]?.ok).toBe(true);
+    expect(checkRatios('ring', baseline, { 'per event': MARGIN - 1e-9 })[0]?.ok).toBe(false);
   });
 
   test('a line without a baseline, or a baseline without its line, is an error that says what to do', () => {
-    expect(() => judge('ring', baseline, { 'per event': 1, other: 2 })).toThrow(
+    expect(() => checkRatios('ring', baseline, { 'per event': 1, other: 2 })).toThrow(
       'baseline of row ring: got undefined, expected a ratio for "other", as npm run bench -- --write-baseline writes it',
     );
-    expect(() => judge('timers', baseline, { other: 2 })).toThrow('baseline of row timers');
-    expect(() => judge('ring', baseline, {})).toThrow(
+    expect(() => checkRatios('timers', baseline, { other: 2 })).toThrow('baseline of row timers');
+    expect(() => checkRatios('ring', baseline, {})).toThrow(
       'baseline of row ring: got "per event", expected only lines that the row still has',
     );
   });
 
   test('names row, baseline, what was measured, and the margin', () => {
     const judgements = [
-      ...judge('ring', baseline, { 'per event': 0.9 }),
-      ...judge('mm1', { mm1: { 'per job': 0.1 } }, { 'per job': 0.05 }),
+      ...checkRatios('ring', baseline, { 'per event': 0.9 }),
+      ...checkRatios('mm1', { mm1: { 'per job': 0.1 } }, { 'per job': 0.05 }),
     ];
     expect(guardText(judgements)).toBe(
       [
@@ -128,8 +137,8 @@ describe('the comparison with the baseline', () => {
 
   test('a row that has become much faster is shown, because its baseline no longer guards it', () => {
     const text = guardText([
-      ...judge('ring', baseline, { 'per event': 1.66 }),
-      ...judge('ring', baseline, { 'per event': 1.67 }),
+      ...checkRatios('ring', baseline, { 'per event': 1.66 }),
+      ...checkRatios('ring', baseline, { 'per event': 1.67 }),
     ]);
     expect(text).toContain('166 %  ok\n');
     expect(text).toContain('167 %  faster\n');

@@ -1,6 +1,6 @@
 /** The scenario's checks find every mutant, and the correct design survives the same schedules. */
 import { describe, expect, test } from '@jest/globals';
-import { huntMutant, huntSound } from '../../bench/mutants/hunt-mutant.ts';
+import { searchMutant, searchCorrectDesign } from '../../bench/mutants/search-mutant.ts';
 import type { Mutant } from '../../bench/mutants/mutant.ts';
 import { MUTANTS, WITHIN } from '../../bench/mutants/mutants.ts';
 import { inShard } from '../support/shard.ts';
@@ -20,7 +20,7 @@ const searched = (mutant: Mutant): string => {
 };
 
 test.each(SOUGHT)(`$name is found within ${WITHIN} schedules`, async (mutant) => {
-  const hunted = await huntMutant(mutant, seedsOf(mutant), 0);
+  const hunted = await searchMutant(mutant, seedsOf(mutant), 0);
   expect(hunted.filter(({ violated }) => violated === undefined)).toEqual([]);
   const most = Math.max(taken.get(searched(mutant))?.most ?? 0, ...hunted.map(({ schedules }) => schedules));
   taken.set(searched(mutant), { mutant, most });
@@ -30,7 +30,7 @@ describe('the same searches without the bug', () => {
   test.each([...new Set(SOUGHT.map(searched))])('%s', async (key) => {
     const { mutant, most } = taken.get(key) ?? { mutant: undefined, most: 0 };
     if (mutant === undefined) throw new Error('its mutants have not been searched for');
-    const survived = await huntSound(mutant, seedsOf(mutant), most);
+    const survived = await searchCorrectDesign(mutant, seedsOf(mutant), most);
     expect(survived.flatMap(({ violated = [] }) => violated)).toEqual([]);
   });
 });

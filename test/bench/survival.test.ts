@@ -10,12 +10,18 @@ import {
   takenOver,
   withEntry,
   writeLedger,
-  type Endured,
+  type SurvivalResult,
   type Task,
 } from '../../bench/survival/ledger.ts';
 
 const task: Task = { scenario: 'lease-drift-fenced', profile: 'clocks', code: 'c1', schedules: 2_000, events: 5 };
-const entry: Endured = { code: 'c1', schedules: 2_000, held: 1_999, failures: [{ index: 7, found: ['x'] }], events: 9 };
+const entry: SurvivalResult = {
+  code: 'c1',
+  schedules: 2_000,
+  held: 1_999,
+  failures: [{ index: 7, found: ['x'] }],
+  events: 9,
+};
 
 describe('the survival ledger', () => {
   test('an entry counts for its own code and for as many schedules as it has', () => {

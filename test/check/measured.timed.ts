@@ -81,9 +81,9 @@ test('one command checks the folder of labelled histories, and its CPU time is r
   const rows = run.stdout.split('\n');
   told(`${rows.filter((row) => row !== '').at(-1)}: ${milliseconds.toFixed(0)} ms of CPU`);
   expect(run.status).toBe(1);
-  const judged = rows.filter((line) => /^[✓✗?]/.test(line));
-  expect(judged.length).toBeGreaterThan(0);
-  for (const row of judged) {
+  const evaluated = rows.filter((line) => /^[✓✗?]/.test(line));
+  expect(evaluated.length).toBeGreaterThan(0);
+  for (const row of evaluated) {
     const file = row.split('  ')[0] as string;
     const isGood = file.includes('/etcd/') ? LINEARIZABLE_ETCD.includes(file.slice(-7, -4)) : /\/good\/|-ok/.test(file);
     // A history without a successful operation is labelled linearizable, but proves nothing.

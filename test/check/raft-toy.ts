@@ -92,7 +92,7 @@ export class ToyRaft {
     return this;
   }
 
-  private obeys(rule: Rule): boolean {
+  private follows(rule: Rule): boolean {
     return this.without !== rule || this.below(3) > 0;
   }
 
@@ -129,20 +129,20 @@ export class ToyRaft {
       const voter = this.server(j);
       if (j === i || this.below(3) === 0 || voter.term > term) continue;
       const isFree = voter.term < term || voter.votedFor === null;
-      if (!isFree && this.obeys('vote once')) continue;
+      if (!isFree && this.follows('vote once')) continue;
       const [own, other] = [termOf(candidate.log, candidate.log.length), termOf(voter.log, voter.log.length)];
       const isRecent = own > other || (own === other && candidate.log.length >= voter.log.length);
-      if (!isRecent && this.obeys('up to date')) continue;
+      if (!isRecent && this.follows('up to date')) continue;
       this.change(j, { term, role: 'follower', votedFor: name });
       votes++;
     }
-    if (2 * votes > this.servers.length || !this.obeys('majority')) this.change(i, { role: 'leader' });
+    if (2 * votes > this.servers.length || !this.follows('majority')) this.change(i, { role: 'leader' });
   }
 
   private append(i: number): void {
     const { role, log, term } = this.server(i);
     if (role !== 'leader') return;
-    const kept = this.obeys('append only') ? log : log.slice(0, -1);
+    const kept = this.follows('append only') ? log : log.slice(0, -1);
     this.change(i, { log: [...kept, { term, command: `c${++this.commands}` }] });
   }
 
@@ -151,7 +151,7 @@ export class ToyRaft {
     const follower = this.server(j);
     if (i === j || leader.role !== 'leader' || follower.term > leader.term) return;
     let match = Math.min(leader.log.length, follower.log.length);
-    while (match > 0 && termOf(leader.log, match) !== termOf(follower.log, match) && this.obeys('match before'))
+    while (match > 0 && termOf(leader.log, match) !== termOf(follower.log, match) && this.follows('match before'))
       match--;
     const { term } = leader;
     const votedFor = follower.term === term ? follower.votedFor : null;
@@ -169,8 +169,8 @@ export class ToyRaft {
       const holders = this.servers.filter(
         (other) => termOf(other.log, index) === termOf(log, index) && other.log.length >= index,
       );
-      if (termOf(log, index) !== term && this.obeys('own term')) continue;
-      if (2 * holders.length <= this.servers.length && this.obeys('majority')) continue;
+      if (termOf(log, index) !== term && this.follows('own term')) continue;
+      if (2 * holders.length <= this.servers.length && this.follows('majority')) continue;
       this.change(i, { commit: index, applied: index });
       return;
     }
@@ -188,7 +188,7 @@ export class ToyRaft {
 
   private compact(i: number): void {
     const { applied, log } = this.server(i);
-    const snapshot = this.obeys('committed only') ? applied : log.length;
+    const snapshot = this.follows('committed only') ? applied : log.length;
     if (snapshot > this.server(i).snapshot) this.change(i, { snapshot });
   }
 
@@ -197,8 +197,8 @@ export class ToyRaft {
     this.stage.crash(this.names[i] as string);
     this.change(i, {
       role: 'follower',
-      term: this.obeys('keep term') ? term : Math.max(0, term - 1),
-      votedFor: this.obeys('keep vote') ? votedFor : null,
+      term: this.follows('keep term') ? term : Math.max(0, term - 1),
+      votedFor: this.follows('keep vote') ? votedFor : null,
       commit: snapshot,
       applied: snapshot,
     });

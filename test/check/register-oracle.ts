@@ -7,7 +7,7 @@ import { explainable, registerSpec } from './brute-force.ts';
 import { numbers, randomHistory } from './register-histories.ts';
 import type { Shape } from './register-histories.ts';
 
-export interface Judged {
+export interface Evaluation {
   readonly result: LinearizabilityResult;
   readonly operations: readonly Operation[];
   /** The problem with the result, or undefined if it is correct. */
@@ -33,7 +33,7 @@ export function smallHistory(seed: number): Operation[] {
 }
 
 /** Checks a small history and verifies every claim in the result. */
-export function judge(operations: readonly Operation[], failedCasObserves: boolean): Judged {
+export function judge(operations: readonly Operation[], failedCasObserves: boolean): Evaluation {
   const result = checkRegister(operations, { failedCasObserves });
   const legal = explains(operations, failedCasObserves);
   let fault: string | undefined;

@@ -9,25 +9,25 @@ const CAUSAL = ['causal', 'causal+', 'causal memory', 'pram'] as const;
 const GUARANTEES = ['read your writes', 'monotonic reads', 'monotonic writes', 'writes follow reads'] as const;
 
 /** Describes what is wrong with the results, or returns undefined if they are correct. Values must be unique. */
-export function judgeSessions(operations: readonly Operation[], withWitness: boolean): string | undefined {
-  const judged: [
+export function evaluateSessions(operations: readonly Operation[], withWitness: boolean): string | undefined {
+  const evaluated: [
     string,
     ConsistencyResult,
     boolean | undefined,
     (part: readonly Operation[]) => boolean | undefined,
   ][] = [];
-  judged.push(['sequential', checkSequential(operations), bruteSequential(operations), bruteSequential]);
+  evaluated.push(['sequential', checkSequential(operations), bruteSequential(operations), bruteSequential]);
   for (const model of CAUSAL) {
     const brute = (part: readonly Operation[]): boolean =>
       model === 'pram' ? brutePram(part) : bruteCausal(part, model);
-    judged.push([model, checkCausal(operations, model), brute(operations), brute]);
+    evaluated.push([model, checkCausal(operations, model), brute(operations), brute]);
   }
   const all = bruteGuarantees(operations);
   for (const guarantee of GUARANTEES) {
     const brute = (part: readonly Operation[]): boolean | undefined => bruteGuarantees(part)?.[guarantee];
-    judged.push([guarantee, checkGuarantee(operations, guarantee), all?.[guarantee], brute]);
+    evaluated.push([guarantee, checkGuarantee(operations, guarantee), all?.[guarantee], brute]);
   }
-  for (const [name, { status, message, witness }, expected, brute] of judged) {
+  for (const [name, { status, message, witness }, expected, brute] of evaluated) {
     const wanted = expected === undefined ? 'undecided' : expected ? 'held' : 'violated';
     if (status !== wanted) return `${name}: ${status}, brute force says ${wanted}: ${message}`;
     if (!withWitness || witness === undefined) continue;

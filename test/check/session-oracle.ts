@@ -75,13 +75,13 @@ const writes = (op: Operation): boolean => op.f !== 'read';
 export const inSession = (a: Operation, b: Operation): boolean => a.client === b.client && a.completed < b.invoked;
 
 /**
- * Returns whether some order of `ops` that respects `before` explains the result of every operation that `judged`
+ * Returns whether some order of `ops` that respects `before` explains the result of every operation that `evaluated`
  * selects.
  */
 function explainable(
   ops: readonly Operation[],
   before: (a: Operation, b: Operation) => boolean,
-  judged: (op: Operation) => boolean,
+  evaluated: (op: Operation) => boolean,
   optional: (op: Operation) => boolean,
 ): boolean {
   const left = new Set(ops);
@@ -91,7 +91,7 @@ function explainable(
     for (const op of [...left]) {
       if ([...left].some((other) => other !== op && !optional(other) && before(other, op))) continue;
       const now = values.get(op.key) ?? null;
-      if (judged(op) && reads(op) && read(op) !== now) continue;
+      if (evaluated(op) && reads(op) && read(op) !== now) continue;
       left.delete(op);
       if (writes(op)) values.set(op.key, wrote(op));
       const done = extend();
@@ -213,7 +213,7 @@ export function bruteGuarantees(operations: readonly Operation[]): Record<string
     reads(r) && r.key === key && older(saw(r), version);
   const earlier = (r: Operation): Operation[] => own.filter((op) => inSession(op, r));
   const readYourWrites = !own.some((r) => earlier(r).some((w) => writes(w) && stale(r, w, w.key)));
-  const goesBack = (r: Operation): boolean =>
+  const regresses = (r: Operation): boolean =>
     earlier(r).some(
       (a) =>
         reads(a) &&
@@ -222,7 +222,7 @@ export function bruteGuarantees(operations: readonly Operation[]): Record<string
         earlier(r).some((b) => inSession(a, b) && reads(b) && b.key === r.key && saw(b) !== saw(a)),
     );
   const monotonicReads = !own.some(
-    (r) => reads(r) && (goesBack(r) || earlier(r).some((a) => reads(a) && stale(r, saw(a), a.key))),
+    (r) => reads(r) && (regresses(r) || earlier(r).some((a) => reads(a) && stale(r, saw(a), a.key))),
   );
   const fresh = (r: Operation): boolean =>
     reads(r) && !earlier(r).some((a) => reads(a) && a.key === r.key && saw(a) === saw(r));

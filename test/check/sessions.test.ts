@@ -6,7 +6,7 @@ import type { Status } from '../../sim/check/core/verdict.ts';
 import type { Operation } from '../../sim/history/operation.ts';
 import { numbers, randomHistory } from './register-histories.ts';
 import { sessionsFrom, storeHistory, type StoreConfiguration } from './replicated-sessions.ts';
-import { judgeSessions } from './session-comparison.ts';
+import { evaluateSessions } from './session-comparison.ts';
 import { bruteSequential, smallSessions } from './session-oracle.ts';
 
 const MODELS = [
@@ -167,7 +167,7 @@ describe('undecided results', () => {
 describe('brute force agrees', () => {
   test('about every model, and the operations shown suffice, on 1,500 histories with unique values', () => {
     for (let seed = 0; seed < 1_500; seed++)
-      expect([seed, judgeSessions(smallSessions(seed, true), true)]).toEqual([seed, undefined]);
+      expect([seed, evaluateSessions(smallSessions(seed, true), true)]).toEqual([seed, undefined]);
   });
 
   test('about sequential consistency of repeated values, on 1,500 histories', () => {

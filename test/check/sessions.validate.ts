@@ -3,7 +3,7 @@ import { checkSequential } from '../../sim/check/consistency/check-sessions.ts';
 import { checkStaleness, checkVersionsBehind } from '../../sim/check/consistency/bounded-staleness.ts';
 import { randomHistory } from './register-histories.ts';
 import { smallHistory } from './register-oracle.ts';
-import { judgeSessions } from './session-comparison.ts';
+import { evaluateSessions } from './session-comparison.ts';
 import { bruteSequential, smallSessions } from './session-oracle.ts';
 import { bruteStale, bruteVersionsBehind } from './staleness-oracle.ts';
 
@@ -12,7 +12,7 @@ const FEW = 0.001;
 
 test('every session model agrees with brute force on 100,000 histories with unique values', () => {
   for (let seed = 1_000_000; seed < 1_100_000; seed++) {
-    const fault = judgeSessions(smallSessions(seed, true), seed % 10 === 0);
+    const fault = evaluateSessions(smallSessions(seed, true), seed % 10 === 0);
     if (fault !== undefined) throw new Error(`seed ${seed}: ${fault}`);
   }
 });

@@ -29,20 +29,20 @@ const SHAPES: readonly TxnShape[] = [
   { registers: true, blind: true, finalRead: false, predicates: false },
 ];
 
-export interface JudgedTransactions {
+export interface CheckedTransactions {
   readonly fault: string | undefined;
   readonly refuted: readonly Level[];
   readonly undecided: boolean;
 }
 
 /** Generates a history and checks every level that brute force supports. */
-export function judgeTransactions(seed: number): JudgedTransactions {
+export function evaluateTransactions(seed: number): CheckedTransactions {
   const shape = SHAPES[seed % SHAPES.length] as TxnShape;
   const operations = smallTransactions(seed, shape);
   const result = checkTransactions(operations, 'strict serializable');
   const { refuted, anomalies } = result;
   const undecided = result.status === 'undecided';
-  const fault = (text: string): JudgedTransactions => ({
+  const fault = (text: string): CheckedTransactions => ({
     fault: `${text}: ${anomalies.map(({ witness }) => witness.sentence).join(' | ')}`,
     refuted,
     undecided,

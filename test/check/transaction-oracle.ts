@@ -60,7 +60,7 @@ export function smallTransactions(
   const chance = (percent: number): boolean => below(100) < percent;
   const count = 2 + below(3);
   const wrong = [0, 25, 60][below(3)] as number;
-  const trouble = below(3) === 0 ? 25 : 0;
+  const problem = below(3) === 0 ? 25 : 0;
   let value = 0;
   const state = new Map<string, unknown[]>([
     ['x', []],
@@ -68,7 +68,7 @@ export function smallTransactions(
   ]);
   const txns: { client: string; micros: Micro[]; outcome: Outcome }[] = [];
   for (let i = 0; i < count; i++) {
-    const outcome: Outcome = chance(trouble) ? (chance(50) ? 'fail' : 'info') : 'ok';
+    const outcome: Outcome = chance(problem) ? (chance(50) ? 'fail' : 'info') : 'ok';
     const own = new Map(
       [...state].map(([key, list]) => [key, chance(wrong) ? list.slice(0, below(list.length + 1)) : [...list]]),
     );

@@ -4,7 +4,7 @@ import { checkTransactions } from '../../sim/check/transactions/check-transactio
 import type { Level } from '../../sim/check/transactions/levels.ts';
 import type { Operation } from '../../sim/history/operation.ts';
 import { largeTransactions, registerTransactions } from './transaction-histories.ts';
-import { judgeTransactions } from './transaction-comparison.ts';
+import { evaluateTransactions } from './transaction-comparison.ts';
 import { bruteShortestCycle, historyOf, type Micro } from './transaction-oracle.ts';
 
 /**
@@ -359,7 +359,7 @@ test('brute force agrees on 2,000 histories: every level, lists, registers, blin
   let undecided = 0;
   const refuted = new Map<Level, number>();
   for (let seed = 0; seed < 2_000; seed++) {
-    const judged = judgeTransactions(seed);
+    const judged = evaluateTransactions(seed);
     expect([seed, judged.fault]).toEqual([seed, undefined]);
     if (judged.undecided) undecided++;
     for (const level of judged.refuted) refuted.set(level, (refuted.get(level) ?? 0) + 1);

@@ -2,12 +2,12 @@ import { expect, test } from '@jest/globals';
 import { reportTiming } from '../support/report-timing.ts';
 import { checkTransactions } from '../../sim/check/transactions/check-transactions.ts';
 import { largeTransactions } from './transaction-histories.ts';
-import { judgeTransactions } from './transaction-comparison.ts';
+import { evaluateTransactions } from './transaction-comparison.ts';
 
 test('every isolation level agrees with brute force on 100,000 histories', () => {
   let undecided = 0;
   for (let seed = 1_000_000; seed < 1_100_000; seed++) {
-    const judged = judgeTransactions(seed);
+    const judged = evaluateTransactions(seed);
     if (judged.fault !== undefined) throw new Error(`seed ${seed}: ${judged.fault}`);
     if (judged.undecided) undecided++;
   }

@@ -38,7 +38,7 @@ export class HistoryFolder {
   }
 }
 
-export interface Judged {
+export interface Evaluation {
   readonly file: string;
   readonly model: string;
   readonly inferred: boolean;
@@ -47,7 +47,8 @@ export interface Judged {
 }
 
 /** Parses the output of `--json`. */
-export const judgedIn = (text: string): Judged[] => (JSON.parse(text) as { histories: Judged[] }).histories;
+export const evaluationsIn = (text: string): Evaluation[] =>
+  (JSON.parse(text) as { histories: Evaluation[] }).histories;
 
 /** A stale read: it misses a write that completed before it started. */
 export const STALE: readonly string[] = [

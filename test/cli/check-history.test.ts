@@ -7,7 +7,7 @@ import { checkHistories } from '../../cli/commands/check-history.ts';
 import { ConfigError, SimulationError } from '../../sim/index.ts';
 import { labelledHistories, LINEARIZABLE_ETCD } from '../check/labelled-histories.ts';
 import { numbers } from '../check/register-histories.ts';
-import { HistoryFolder, judgedIn, STALE, type Answer } from './check-history-run.ts';
+import { HistoryFolder, evaluationsIn, STALE, type Answer } from './check-history-run.ts';
 
 const histories = new HistoryFolder();
 const { path: folder } = histories;
@@ -29,7 +29,7 @@ describe('labelled histories', () => {
     if (where === undefined) return;
     const { code, out } = await checkHistory('--json', ...filesOf(where));
     expect(code).toBe(1);
-    for (const { file: name, status, witness } of judgedIn(out)) {
+    for (const { file: name, status, witness } of evaluationsIn(out)) {
       const expected = LINEARIZABLE_ETCD.includes(name.slice(-7, -4)) ? 'held' : 'violated';
       expect([name, status]).toEqual([name, expected]);
       expect(witness?.mandatory.length ?? 0).toBeLessThanOrEqual(12);
@@ -40,7 +40,7 @@ describe('labelled histories', () => {
     const where = labelledHistories('kv');
     if (where === undefined) return;
     const { out } = await checkHistory('--json', ...filesOf(where));
-    const judged = judgedIn(out);
+    const judged = evaluationsIn(out);
     expect(judged.length).toBeGreaterThan(0);
     for (const { file: name, status } of judged)
       expect([name, status]).toEqual([name, name.includes('-ok') ? 'held' : 'violated']);
@@ -61,7 +61,7 @@ describe('labelled histories', () => {
       ...filesOf(where).filter(hasSuccess),
     );
     expect(code).toBe(expected);
-    expect(new Set(judgedIn(out).map((one) => one.status))).toEqual(new Set([status]));
+    expect(new Set(evaluationsIn(out).map((one) => one.status))).toEqual(new Set([status]));
   });
 });
 
@@ -70,14 +70,14 @@ test('one command checks a folder of labelled histories and infers the models', 
   if (where === undefined) return;
   const { code, out, err } = await checkHistory('--json', where);
   expect({ code, err }).toEqual({ code: 1, err: '' });
-  const wrong = judgedIn(out).filter(({ file: name, status }) => {
+  const wrong = evaluationsIn(out).filter(({ file: name, status }) => {
     const isGood = name.includes('/etcd/')
       ? LINEARIZABLE_ETCD.includes(name.slice(-7, -4))
       : name.includes('/good/') || name.includes('-ok');
     return status !== (!hasSuccess(name) ? 'undecided' : isGood ? 'held' : 'violated');
   });
   expect(wrong).toEqual([]);
-  expect(new Set(judgedIn(out).map(({ model }) => model))).toEqual(new Set(['register', 'append-store']));
+  expect(new Set(evaluationsIn(out).map(({ model }) => model))).toEqual(new Set(['register', 'append-store']));
 });
 
 test('concatenated client logs without timestamps are checked under a reported assumption', async () => {

@@ -3,7 +3,7 @@ import { afterAll, describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { autoDetectingReader } from '../../sim/history/read/history-format.ts';
 import type { RecordedHistory } from '../../sim/history/read/recorded.ts';
-import { HistoryFolder, judgedIn } from './check-history-run.ts';
+import { HistoryFolder, evaluationsIn } from './check-history-run.ts';
 
 const histories = new HistoryFolder();
 afterAll(() => histories.remove());
@@ -19,7 +19,7 @@ async function verdict(text: string, model?: string): Promise<string> {
   const options = model === undefined ? [] : ['--model', model];
   const { out, err } = await histories.check(histories.file('history.txt', text), '--json', ...options);
   return err === ''
-    ? judgedIn(out)
+    ? evaluationsIn(out)
         .map((one) => `${one.model} ${one.status}`)
         .join()
     : err;

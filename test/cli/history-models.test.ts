@@ -1,5 +1,5 @@
 import { afterAll, describe, expect, test } from '@jest/globals';
-import { HistoryFolder, judgedIn, STALE, type Answer } from './check-history-run.ts';
+import { HistoryFolder, evaluationsIn, STALE, type Answer } from './check-history-run.ts';
 
 const histories = new HistoryFolder();
 const checkHistory = (...args: string[]): Promise<Answer> => histories.check(...args);
@@ -31,7 +31,7 @@ describe('without --model', () => {
   ])('%s is inferred from its operations', async (model, text) => {
     const { code, out } = await checkHistory(file('inferred.jsonl', text), '--json');
     expect(code).toBe(0);
-    expect(judgedIn(out)).toMatchObject([{ model, inferred: true }]);
+    expect(evaluationsIn(out)).toMatchObject([{ model, inferred: true }]);
   });
 
   test.each([

@@ -3,7 +3,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, describe, expect, test } from '@jest/globals';
-import { HistoryFolder, judgedIn, STALE, type Answer } from './check-history-run.ts';
+import { HistoryFolder, evaluationsIn, STALE, type Answer } from './check-history-run.ts';
 
 const histories = new HistoryFolder();
 const check = (...args: string[]): Promise<Answer> => histories.check(...args);
@@ -251,7 +251,7 @@ describe('other formats', () => {
     const rows = STALE.map((line) => line.replace('"write"', '"put"').replace('"read"', '"get"'));
     const { code, out } = await check(histories.file('store.jsonl', rows.join('\n')), '--json');
     expect(code).toBe(1);
-    expect(judgedIn(out)).toMatchObject([{ model: 'register', inferred: true }]);
+    expect(evaluationsIn(out)).toMatchObject([{ model: 'register', inferred: true }]);
   });
 
   test('transactions without :f are checked for strict serializability', async () => {
@@ -259,7 +259,7 @@ describe('other formats', () => {
       '{:process 1 :type :invoke :value [[:append 4 1]]} {:process 1 :type :ok :value [[:append 4 1]]} {:process 2 :type :invoke :value [[:r 4 nil]]} {:process 2 :type :ok :value [[:r 4 nil]]}';
     const { code, out } = await check(histories.file('elle.edn', text), '--json');
     expect(code).toBe(1);
-    expect(judgedIn(out)).toMatchObject([{ model: 'strict-serializable', inferred: true }]);
+    expect(evaluationsIn(out)).toMatchObject([{ model: 'strict-serializable', inferred: true }]);
     const printed = '0\t:invoke\tnil\t[[:append 4 1]]\n0\t:ok\tnil\t[[:append 4 1]]';
     expect(await check(histories.file('history.txt', printed))).toMatchObject({ code: 0, err: '' });
   });
@@ -275,7 +275,7 @@ describe('other formats', () => {
     );
     const { code, out, err } = await check(join(histories.path, 'store'), '--json');
     expect({ code, err }).toEqual({ code: 0, err: '' });
-    expect(judgedIn(out).map(({ file }) => file)).toEqual([join(run, 'history.edn')]);
+    expect(evaluationsIn(out).map(({ file }) => file)).toEqual([join(run, 'history.edn')]);
   });
 });
 

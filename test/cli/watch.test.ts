@@ -41,15 +41,15 @@ function watching(files: Readonly<Record<string, string>>, ...args: string[]): W
   const watcher = spawn(process.execPath, [resolve('dist/cli/orrery.js'), 'run', '--watch', ...args], { cwd: folder });
   child = watcher;
   let text = '';
-  let tell = (): void => undefined;
+  let notify = (): void => undefined;
   for (const stream of [watcher.stdout, watcher.stderr])
     stream.on('data', (chunk: Buffer) => {
       text += chunk.toString();
-      tell();
+      notify();
     });
   return {
     async said() {
-      while (!text.includes(WAITS)) await new Promise<void>((more) => (tell = more));
+      while (!text.includes(WAITS)) await new Promise<void>((more) => (notify = more));
       const [before = ''] = text.split(WAITS, 1);
       text = text.slice(text.indexOf('\n', before.length) + 1);
       return before;

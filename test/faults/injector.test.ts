@@ -10,14 +10,14 @@ import type { Flow } from '../../sim/world/actor.ts';
 import type { Context } from '../../sim/world/context.ts';
 import { drive, newWorld, runner } from '../support/bare-world.ts';
 import { busyWorld, heardFrom, runUnder, within } from './busy-world.ts';
-import { at, FELT, lasts, statusOf, withPending } from './observable-faults.ts';
+import { at, OBSERVABLE_FAULTS, lasts, statusOf, withPending } from './observable-faults.ts';
 
 /** Destroys every node before the fault under test starts. */
 const gone = ['a', 'b', 'c'].map((node) => plan.destroy({ at: '10ms', node }));
 
 describe('the effect of a fault', () => {
   test.each(FAULT_KINDS)('is counted if there is one: %s', (kind) => {
-    const fault = { ...FELT[kind], id: 'it' };
+    const fault = { ...OBSERVABLE_FAULTS[kind], id: 'it' };
     const links = kind === 'connection-reset' ? ({ transport: 'stream' } as const) : {};
     const { counts, injector } = runUnder(kind === 'torn-write' ? [fault, withPending] : [fault], { links });
     expect(counts['it']).toBeGreaterThan(0);
@@ -25,7 +25,7 @@ describe('the effect of a fault', () => {
   });
 
   test.each(FAULT_KINDS)('is 0 if no node is left to affect: %s', (kind) => {
-    const fault = { ...FELT[kind], id: 'it' };
+    const fault = { ...OBSERVABLE_FAULTS[kind], id: 'it' };
     const { counts, injector } = runUnder([...gone, fault], { idle: true });
     expect(counts['it']).toBe(0);
     expect(injector.ineffective().map(({ id }) => id)).toEqual(['it']);
@@ -35,11 +35,11 @@ describe('the effect of a fault', () => {
     (kind) => !/crash|kill|terminate|wipe|pause|restart|destroy|outage|correlated|breakdowns|ntp/.test(kind),
   );
   test.each(idle)('is 0 while the nodes are idle: %s', (kind) => {
-    expect(runUnder([{ ...FELT[kind], id: 'it' }], { idle: true }).counts['it']).toBe(0);
+    expect(runUnder([{ ...OBSERVABLE_FAULTS[kind], id: 'it' }], { idle: true }).counts['it']).toBe(0);
   });
 
   test('is 0 before the fault starts', () => {
-    expect(runUnder([FELT.crash], { until: ms(99) }).counts).toEqual({ F1: 0 });
+    expect(runUnder([OBSERVABLE_FAULTS.crash], { until: ms(99) }).counts).toEqual({ F1: 0 });
   });
 });
 
@@ -63,7 +63,7 @@ describe('faults that overlap', () => {
     const inside = { at: ms(120), for: ms(30) };
     const after = { at: ms(130), for: ms(100) };
     for (const other of [inside, after]) {
-      const faults = [around, other].map((when, i) => ({ ...FELT[kind], ...when, id: `F${i}` }) as Fault);
+      const faults = [around, other].map((when, i) => ({ ...OBSERVABLE_FAULTS[kind], ...when, id: `F${i}` }) as Fault);
       const { world } = runUnder(faults);
       const node = world.named('a');
       expect(node.status).toBe('up');

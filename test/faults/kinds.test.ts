@@ -4,7 +4,7 @@ import * as plan from '../../sim/faults/constructors/index.ts';
 import type { Fault } from '../../sim/faults/core/fault.ts';
 import { uniform } from '../../sim/random/distribution.ts';
 import { heardFrom, runUnder, within } from './busy-world.ts';
-import { ALL, at, FELT, lasts, statusOf, withPending } from './observable-faults.ts';
+import { ALL, at, OBSERVABLE_FAULTS, lasts, statusOf, withPending } from './observable-faults.ts';
 
 describe('a network fault', () => {
   test('partition separates the groups in both directions, and no other nodes', () => {
@@ -28,13 +28,13 @@ describe('a network fault', () => {
   });
 
   test('partition-one-way lets the other direction through', () => {
-    const run = runUnder([FELT['partition-one-way']]);
+    const run = runUnder([OBSERVABLE_FAULTS['partition-one-way']]);
     expect(within(heardFrom(run, 'b', 'a'), ms(100), ms(200))).toBe(0);
     expect(within(heardFrom(run, 'a', 'b'), ms(100), ms(200))).toBe(ALL);
   });
 
   test('partition-partial cuts each pair in both directions, and leaves an indirect route', () => {
-    const run = runUnder([FELT['partition-partial']]);
+    const run = runUnder([OBSERVABLE_FAULTS['partition-partial']]);
     expect(within(heardFrom(run, 'b', 'a'), ms(100), ms(200))).toBe(0);
     expect(within(heardFrom(run, 'a', 'b'), ms(100), ms(200))).toBe(0);
     expect(within(heardFrom(run, 'c', 'a'), ms(100), ms(200))).toBe(ALL);
@@ -55,7 +55,7 @@ describe('a network fault', () => {
   });
 
   test('isolate separates one node from all others', () => {
-    const run = runUnder([FELT.isolate]);
+    const run = runUnder([OBSERVABLE_FAULTS.isolate]);
     for (const other of ['b', 'c']) {
       expect(within(heardFrom(run, 'a', other), ms(100), ms(200))).toBe(0);
       expect(within(heardFrom(run, other, 'a'), ms(100), ms(200))).toBe(0);
@@ -90,7 +90,7 @@ describe('a network fault', () => {
   });
 
   test('jitter samples per message, so that messages are reordered', () => {
-    const run = runUnder([FELT.jitter]);
+    const run = runUnder([OBSERVABLE_FAULTS.jitter]);
     const order = run
       .seen('b')
       .heard.filter(({ from }) => from === 'a')
@@ -120,11 +120,11 @@ describe('a network fault', () => {
   });
 
   test('duplicate delivers twice', () => {
-    expect(within(heardFrom(runUnder([FELT.duplicate]), 'b', 'a'), ms(100), ms(200))).toBe(2 * ALL);
+    expect(within(heardFrom(runUnder([OBSERVABLE_FAULTS.duplicate]), 'b', 'a'), ms(100), ms(200))).toBe(2 * ALL);
   });
 
   test('reorder delays by up to its window', () => {
-    const run = runUnder([FELT.reorder]);
+    const run = runUnder([OBSERVABLE_FAULTS.reorder]);
     const late = run
       .seen('b')
       .heard.filter(({ from, n }) => from === 'a' && n >= 9 && n < 19)
@@ -143,9 +143,9 @@ describe('a network fault', () => {
 
 describe('a node fault', () => {
   test('crash restarts the node at its end, after the boot time', () => {
-    expect(statusOf([FELT.crash], ms(150))).toBe('crashed');
-    expect(statusOf([FELT.crash], ms(202))).toBe('restarting');
-    expect(statusOf([FELT.crash], ms(205))).toBe('up');
+    expect(statusOf([OBSERVABLE_FAULTS.crash], ms(150))).toBe('crashed');
+    expect(statusOf([OBSERVABLE_FAULTS.crash], ms(202))).toBe('restarting');
+    expect(statusOf([OBSERVABLE_FAULTS.crash], ms(205))).toBe('up');
   });
 
   test('crash without `for`, or without restart, leaves the node down', () => {
@@ -154,16 +154,16 @@ describe('a node fault', () => {
   });
 
   test('restart crashes and boots immediately, and starts a node that was left down', () => {
-    expect(statusOf([FELT.restart], ms(101))).toBe('restarting');
-    expect(statusOf([FELT.restart], ms(105))).toBe('up');
-    expect(statusOf([plan.crash({ at: '50ms', node: 'a' }), FELT.restart], ms(105))).toBe('up');
+    expect(statusOf([OBSERVABLE_FAULTS.restart], ms(101))).toBe('restarting');
+    expect(statusOf([OBSERVABLE_FAULTS.restart], ms(105))).toBe('up');
+    expect(statusOf([plan.crash({ at: '50ms', node: 'a' }), OBSERVABLE_FAULTS.restart], ms(105))).toBe('up');
   });
 
   test('crash-loop crashes repeatedly and ends with the node up', () => {
-    const { counts } = runUnder([FELT['crash-loop']]);
+    const { counts } = runUnder([OBSERVABLE_FAULTS['crash-loop']]);
     expect(counts['F1']).toBe(3);
-    for (const down of [105, 145, 185]) expect(statusOf([FELT['crash-loop']], ms(down))).toBe('crashed');
-    for (const up of [120, 160, 220]) expect(statusOf([FELT['crash-loop']], ms(up))).toBe('up');
+    for (const down of [105, 145, 185]) expect(statusOf([OBSERVABLE_FAULTS['crash-loop']], ms(down))).toBe('crashed');
+    for (const up of [120, 160, 220]) expect(statusOf([OBSERVABLE_FAULTS['crash-loop']], ms(up))).toBe('up');
   });
 
   test('crash-loop that ends while the node is down ends with a restart', () => {
@@ -173,7 +173,7 @@ describe('a node fault', () => {
   });
 
   test('pause delays all events until it ends', () => {
-    const run = runUnder([FELT.pause]);
+    const run = runUnder([OBSERVABLE_FAULTS.pause]);
     expect(within(heardFrom(run, 'a', 'b'), ms(101), ms(199))).toBe(0);
     expect(within(heardFrom(run, 'a', 'b'), ms(199), ms(200))).toBe(ALL);
     expect(
@@ -187,7 +187,7 @@ describe('a node fault', () => {
   test('slow lengthens work and delays messages', () => {
     const worked = (fault?: Fault): number =>
       runUnder(fault === undefined ? [] : [fault]).seen('a').worked[10] as number;
-    expect(worked(FELT.slow) - worked()).toBe(ms(4));
+    expect(worked(OBSERVABLE_FAULTS.slow) - worked()).toBe(ms(4));
     const run = runUnder([plan.slow({ ...lasts, node: 'a', delay: '3ms' })]);
     expect(heardFrom(run, 'a', 'b')[10]).toBe(ms(114));
     expect(heardFrom(run, 'a', 'b')[25]).toBe(ms(261));
@@ -199,7 +199,7 @@ describe('a node fault', () => {
   });
 
   test('destroy loses the node with its data', () => {
-    const { world } = runUnder([FELT.destroy]);
+    const { world } = runUnder([OBSERVABLE_FAULTS.destroy]);
     expect(world.named('a').status).toBe('gone');
     expect(world.named('a').disk.snapshot()).toEqual([]);
   });
@@ -210,8 +210,8 @@ describe('a clock fault', () => {
     runUnder([fault]).seen('a').ticks[i] as { at: number; wall: number; monotonic: number };
 
   test('clock-offset skews the wall clock, and NTP does not correct it', () => {
-    expect(tick(FELT['clock-offset'], 18).wall).toBe(ms(1_190));
-    expect(tick(FELT['clock-offset'], 25).wall).toBe(ms(260));
+    expect(tick(OBSERVABLE_FAULTS['clock-offset'], 18).wall).toBe(ms(1_190));
+    expect(tick(OBSERVABLE_FAULTS['clock-offset'], 25).wall).toBe(ms(260));
   });
 
   test('clock-step jumps, and NTP corrects it', () => {
@@ -227,7 +227,7 @@ describe('a clock fault', () => {
   });
 
   test('clock-drift slows both clocks and the timers', () => {
-    const { ticks } = runUnder([FELT['clock-drift']]).seen('a');
+    const { ticks } = runUnder([OBSERVABLE_FAULTS['clock-drift']]).seen('a');
     expect(ticks.filter(({ at: time }) => time > ms(100) && time <= ms(200)).map(({ at: time }) => time)).toEqual(
       [120, 140, 160, 180, 200].map(ms),
     );
@@ -267,22 +267,22 @@ describe('a disk fault', () => {
   const numbers = (n: number): number[] => Array.from({ length: n }, (_, i) => i);
 
   test('disk-slow lengthens flushes', () => {
-    expect(runUnder([FELT['disk-slow']]).seen('a').flushed[10]).toBe(ms(115));
+    expect(runUnder([OBSERVABLE_FAULTS['disk-slow']]).seen('a').flushed[10]).toBe(ms(115));
   });
 
   test('disk-full fails writes and keeps existing data', () => {
-    expect(new Set(runUnder([FELT['disk-full']]).seen('a').errors)).toEqual(new Set(['disk-full']));
-    expect(recovered([FELT['disk-full']])).toEqual(numbers(9));
+    expect(new Set(runUnder([OBSERVABLE_FAULTS['disk-full']]).seen('a').errors)).toEqual(new Set(['disk-full']));
+    expect(recovered([OBSERVABLE_FAULTS['disk-full']])).toEqual(numbers(9));
   });
 
   test('fsync-fail fails flushes, and their writes never become durable', () => {
-    expect(new Set(runUnder([FELT['fsync-fail']]).seen('a').errors)).toEqual(new Set(['fsync-failed']));
-    expect(recovered([FELT['fsync-fail']])).toEqual(numbers(9));
+    expect(new Set(runUnder([OBSERVABLE_FAULTS['fsync-fail']]).seen('a').errors)).toEqual(new Set(['fsync-failed']));
+    expect(recovered([OBSERVABLE_FAULTS['fsync-fail']])).toEqual(numbers(9));
   });
 
   test('lost-writes shows only at the next crash', () => {
-    expect(runUnder([FELT['lost-writes']]).seen('a').errors).toEqual([]);
-    expect(recovered([FELT['lost-writes']])).toEqual(numbers(9));
+    expect(runUnder([OBSERVABLE_FAULTS['lost-writes']]).seen('a').errors).toEqual([]);
+    expect(recovered([OBSERVABLE_FAULTS['lost-writes']])).toEqual(numbers(9));
   });
 
   test('torn-write tears the last write at the next crash, and at no other', () => {
@@ -303,7 +303,9 @@ describe('a disk fault', () => {
 
 describe('a fault of many nodes', () => {
   test('zone-outage crashes a zone, or isolates it with its internal links intact', () => {
-    const crashed = runUnder([FELT['zone-outage']], { until: ms(150) }).world.nodes.map(({ status }) => status);
+    const crashed = runUnder([OBSERVABLE_FAULTS['zone-outage']], { until: ms(150) }).world.nodes.map(
+      ({ status }) => status,
+    );
     expect(crashed).toEqual(['crashed', 'crashed', 'up']);
     const isolated = runUnder([plan.zoneOutage({ ...lasts, zone: 'z1', mode: 'isolate' })]);
     expect(within(heardFrom(isolated, 'b', 'a'), ms(100), ms(200))).toBe(ALL);
@@ -312,7 +314,7 @@ describe('a fault of many nodes', () => {
   });
 
   test('region-outage affects every zone of the region', () => {
-    const { world } = runUnder([FELT['region-outage']], { until: ms(150) });
+    const { world } = runUnder([OBSERVABLE_FAULTS['region-outage']], { until: ms(150) });
     expect(world.nodes.map(({ status }) => status)).toEqual(['crashed', 'crashed', 'crashed']);
   });
 

@@ -12,7 +12,7 @@ export const statusOf = (faults: readonly Fault[], until: number): string =>
   runUnder(faults, { until }).world.named('a').status;
 
 /** One fault of each kind that has an effect on the busy world. */
-export const FELT: Record<FaultKind, Fault> = {
+export const OBSERVABLE_FAULTS: Record<FaultKind, Fault> = {
   crash: plan.crash({ ...lasts, node: 'a' }),
   restart: plan.restart({ at, node: 'a' }),
   'crash-loop': plan.crashLoop({ ...lasts, node: 'a', every: '40ms', down: '10ms' }),

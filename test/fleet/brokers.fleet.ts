@@ -25,7 +25,7 @@ const withoutEvents = (broker: Broker): Broker => ({ ...broker, events: (name) =
 /** Runs one task whose first attempts throw `errors`. Returns the result or the coordinator's error. */
 async function outcomeAfter(broker: Broker, search: string, errors: Error[]): Promise<unknown> {
   const seal = new Signer('secret');
-  const tasks = new TaskQueue({ broker, seal, search, seed: 'x', strategy: 'alternate', tell: () => undefined });
+  const tasks = new TaskQueue({ broker, seal, search, seed: 'x', strategy: 'alternate', notify: () => undefined });
   const worker = broker.worker(
     queueOf(search),
     async ({ id }) => {

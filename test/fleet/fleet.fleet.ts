@@ -152,7 +152,7 @@ test('a forged or corrupt result is rejected, and the task is sent again', async
     search: 'forged',
     seed: 'x',
     strategy: 'alternate',
-    tell: (line) => void told.push(line),
+    notify: (line) => void told.push(line),
   });
   const answer = { worker: 'w', threads: 1, result: { kind: 'repeat', done: { digest: 'abc' } } };
   const forged = [new Signer('guessed').close(signatureContext('forged', 't1', 'answer'), answer), 'text'];

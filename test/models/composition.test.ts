@@ -47,7 +47,7 @@ import type {
   WarehouseState,
 } from '../../models/index.ts';
 import { drive } from '../support/bare-world.ts';
-import { befall, incidents } from '../support/incident.ts';
+import { injectIncident, incidents } from '../support/incident.ts';
 
 type Part = 'limiter' | 'balancer' | 'cache';
 
@@ -199,7 +199,7 @@ describe.each(CHAINS.map((order) => [named(order), order] as const))('%s', (_nam
           });
           const { world } = chain;
           for (const incident of befalling)
-            befall(world, world.named(['client', ...chain.parts][incident.which] as string), incident);
+            injectIncident(world, world.named(['client', ...chain.parts][incident.which] as string), incident);
           drive(world, AT_REST);
           expectConservation(chain);
           expect(world.history.operations.filter((op) => op.outcome === 'pending')).toEqual([]);

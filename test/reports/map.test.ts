@@ -40,7 +40,7 @@ const graphs = fc.integer({ min: 1, max: 12 }).chain((count) => {
   });
 });
 
-const SPACING = { gap: 10, passing: 4, abreast: 3 };
+const SPACING = { gap: 10, passing: 4, perRow: 3 };
 
 describe('the layout of a map', () => {
   test('has no overlapping boxes, and no arrows through boxes', () => {
@@ -49,7 +49,7 @@ describe('the layout of a map', () => {
         const { boxes: placed, arrows: ways, size } = layoutOf(boxes, arrows, SPACING);
         const spots = placed.map((spot, i) => ({ ...spot, half: (boxes[i]?.size ?? 0) / 2 }));
         for (const [i, a] of spots.entries()) {
-          expect(spots.filter(({ layer }) => layer === a.layer).length).toBeLessThanOrEqual(SPACING.abreast);
+          expect(spots.filter(({ layer }) => layer === a.layer).length).toBeLessThanOrEqual(SPACING.perRow);
           expect(a.middle - a.half).toBeGreaterThan(-0.01);
           expect(a.middle + a.half).toBeLessThan(size + 0.01);
           for (const b of spots.slice(i + 1))

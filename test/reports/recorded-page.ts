@@ -55,8 +55,8 @@ export class PageFolder {
   /** Creates a folder for the named scenarios. */
   static async of(names: readonly string[]): Promise<PageFolder> {
     const chosen = scenarios.filter(({ name }) => names.includes(name));
-    const equipped = await withPageEngines(chosen.map((scenario) => ({ scenario })));
-    return new PageFolder(new Map(equipped.map((one) => [one.scenario.name, one.pageScript])));
+    const withEngine = await withPageEngines(chosen.map((scenario) => ({ scenario })));
+    return new PageFolder(new Map(withEngine.map((one) => [one.scenario.name, one.pageScript])));
   }
 
   /** Writes the report of a run and returns its URL. */

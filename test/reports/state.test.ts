@@ -189,10 +189,10 @@ describe('the first difference between two runs', () => {
   test('names the differing event in both runs, and ignores the start and end of faults', () => {
     const first = traceOf(recorded('lease-drift'));
     const second = traceOf(run(named('lease-drift'), { seed: 'lease-drift', faults: [], record: true }));
-    const parting = firstDifference(first, second);
-    expect({ ...parting?.first, row: 0 }).not.toEqual({ ...parting?.second, row: 0 });
-    for (const event of [parting?.first, parting?.second]) expect(event?.text).not.toMatch(/^fault /);
-    expect(parting?.same).toBeGreaterThan(100);
+    const divergence = firstDifference(first, second);
+    expect({ ...divergence?.first, row: 0 }).not.toEqual({ ...divergence?.second, row: 0 });
+    for (const event of [divergence?.first, divergence?.second]) expect(event?.text).not.toMatch(/^fault /);
+    expect(divergence?.same).toBeGreaterThan(100);
   });
 });
 

@@ -30,7 +30,7 @@ const naive = scenarios.flatMap((scenario) => {
   return expected.kind === 'violates' ? [{ name: scenario.name, scenario, properties: expected.checks }] : [];
 });
 
-interface Hunt {
+interface MutantSearch {
   readonly schedules: number;
   /** The time until the first schedule that violated the check, excluding shrinking. */
   readonly seconds: number;
@@ -38,7 +38,7 @@ interface Hunt {
   readonly finding: Finding | undefined;
 }
 
-function hunt(scenario: Scenario, property: string, seed: string, shrinks: boolean): Hunt {
+function hunt(scenario: Scenario, property: string, seed: string, shrinks: boolean): MutantSearch {
   const options = { seed, profile: profileNamed('mixed'), strategy: 'random' as const, count: MOST_SCHEDULES };
   const began = performance.now();
   for (const { index, violated } of searchSchedules(scenario, options)) {
@@ -82,10 +82,10 @@ export function describeNaiveDesigns(half: 0 | 1): void {
       const property = checkTitle(scenario, expected);
       const smallest = SMALLEST[name]?.[property];
       if (smallest === undefined) throw new Error(`add the smallest schedule known to break “${property}” of ${name}`);
-      const hunts = Array.from({ length: SEEDS }, (_, k) => hunt(scenario, property, `naive/${k + 1}`, k < SHRUNK));
-      const left = hunts.slice(0, SHRUNK).map(({ finding }) => finding?.schedule.length ?? Infinity);
-      const schedules = hunts.map((one) => one.schedules);
-      const seconds = hunts.map((one) => one.seconds);
+      const searches = Array.from({ length: SEEDS }, (_, k) => hunt(scenario, property, `naive/${k + 1}`, k < SHRUNK));
+      const left = searches.slice(0, SHRUNK).map(({ finding }) => finding?.schedule.length ?? Infinity);
+      const schedules = searches.map((one) => one.schedules);
+      const seconds = searches.map((one) => one.seconds);
       const figures = [
         median(schedules),
         Math.max(...schedules),
@@ -94,9 +94,9 @@ export function describeNaiveDesigns(half: 0 | 1): void {
       ];
       table.push([`${name}: ${property}`, ...figures, median(left), Math.max(...left), smallest].join(' | '));
 
-      expect(hunts.filter(({ found }) => !found)).toEqual([]);
+      expect(searches.filter(({ found }) => !found)).toEqual([]);
       expect(left.filter((faults) => faults > 2 * smallest)).toEqual([]);
-      const [first] = hunts;
+      const [first] = searches;
       expect(first?.finding?.necessity.filter(({ without }) => without === 'still fails')).toEqual([]);
       expect(first?.finding?.repro && replay(scenario, first.finding.repro).outcome).toBe('identical');
     });

@@ -28,7 +28,12 @@ export const incidents = (nodes: number, latest: number): fc.Arbitrary<NodeIncid
   );
 
 /** Injects a fault for `lasts` milliseconds. `slowdown` is the CPU factor of a slow fault. */
-export function befall(world: World, node: Node, { what, at }: Incident, { lasts = 130, slowdown = 5 } = {}): void {
+export function injectIncident(
+  world: World,
+  node: Node,
+  { what, at }: Incident,
+  { lasts = 130, slowdown = 5 } = {},
+): void {
   const effect = { count: 0 };
   const begin = (): void => {
     if (what === 'crash') crash(world, node);

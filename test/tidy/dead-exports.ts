@@ -11,12 +11,12 @@ import { ENTRY_POINTS, ENTRIES, isProduct } from './layers.ts';
 export const deadExports: Rule = (modules) => {
   const used = usedNames(modules);
   const paths = new Set(modules.map((module) => module.path));
-  const isJudged = (module: SourceModule): boolean => {
+  const isEvaluated = (module: SourceModule): boolean => {
     if (!isProduct(module.path) || ENTRY_POINTS.includes(module.path) || ENTRIES.includes(module.path)) return false;
     const entryPoint = ENTRY_POINTS.find((path) => path.split('/')[0] === module.path.split('/')[0]);
     return entryPoint === undefined || paths.has(entryPoint);
   };
-  return modules.filter(isJudged).flatMap((module) =>
+  return modules.filter(isEvaluated).flatMap((module) =>
     module.exports
       .filter(({ name }) => !used.has(`${module.path}#${name}`) && !used.has(`${module.path}#*`))
       .filter((item) => !isMentioned(module, item))

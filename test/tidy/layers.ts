@@ -173,7 +173,7 @@ export const ENTRIES: readonly string[] = [
   'bench/deep-bugs.ts',
   'bench/learn/main.ts',
   'bench/mutants.ts',
-  'bench/mutants/hunt.ts',
+  'bench/mutants/search.ts',
   'bench/survival.ts',
   'bench/survival/endure.ts',
 ];

@@ -68,11 +68,11 @@ export function sizeGraph(graph: Graph): Sizing {
   const calls = order.reduce((sum, one) => sum + of(one).rate, 0);
   boundLatencies(order, of);
   // By Little's law, the slots in use are the rate times the response time.
-  const hasRoom = (size: Size, rate: number): boolean =>
+  const hasCapacity = (size: Size, rate: number): boolean =>
     size.serviceTime <= longest(size, rate) &&
     (size.rate * rate * size.mean) / 1_000 <= MAX_UTILISATION * size.instances * (size.slots ?? Infinity);
   const fits = (rate: number): boolean =>
-    rate * calls <= MAX_CALLS_PER_SECOND && order.every((one) => hasRoom(of(one), rate));
+    rate * calls <= MAX_CALLS_PER_SECOND && order.every((one) => hasCapacity(of(one), rate));
   const rate = RATES.find(fits) ?? Math.min(...RATES);
   for (const size of sizes.values()) {
     size.serviceTime = Math.max(0.001, Math.min(size.serviceTime, longest(size, rate)));

@@ -109,9 +109,9 @@ export class Buffers {
   }
 
   writeSettings(settings: Session['local'], custom: SettingList): void {
-    const room = (this.settingsBuffer.length - CUSTOM_COUNT - 1) >> 1;
+    const capacity = (this.settingsBuffer.length - CUSTOM_COUNT - 1) >> 1;
     this.settingsBuffer.set(SETTINGS.map((id) => settings[id]));
-    this.settingsBuffer.set([Math.min(custom.length, room), ...custom.slice(0, room).flat()], CUSTOM_COUNT);
+    this.settingsBuffer.set([Math.min(custom.length, capacity), ...custom.slice(0, capacity).flat()], CUSTOM_COUNT);
   }
 
   writeSessionState(session: Session): void {

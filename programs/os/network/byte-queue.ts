@@ -16,10 +16,10 @@ export class ByteQueue {
     let bytes = '';
     while (bytes.length < limit && this.head < chunks.length) {
       const chunk = chunks[this.head] as string;
-      const room = limit - bytes.length;
-      bytes += chunk.slice(0, room);
-      chunks[this.head] = chunk.slice(room);
-      if (chunk.length <= room) this.head++;
+      const capacity = limit - bytes.length;
+      bytes += chunk.slice(0, capacity);
+      chunks[this.head] = chunk.slice(capacity);
+      if (chunk.length <= capacity) this.head++;
     }
     // Removing each chunk by itself would take quadratic time.
     if (this.head * 2 >= chunks.length) {

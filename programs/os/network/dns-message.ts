@@ -200,13 +200,13 @@ function encodeValue({ type, value }: DnsRecord): readonly number[] {
 /** Encodes A, AAAA, PTR and SRV records. Without `records`, the response says that the name does not exist. */
 export function encodeResponse({ id, name, type }: DnsQuestion, records: readonly DnsRecord[] | undefined): Buffer {
   const question = [...encodeName(name), ...word(type), ...word(1)];
-  let room = MAX_RESPONSE - HEADER - question.length;
+  let capacity = MAX_RESPONSE - HEADER - question.length;
   const all = (records ?? []).map((record) => {
     const value = encodeValue(record);
     const fields = [0xc000 + HEADER, TYPES[record.type], 1, record.ttl >>> 16, record.ttl & 0xffff, value.length];
     return [...fields.flatMap(word), ...value];
   });
-  const answers = all.filter(({ length }) => (room -= length) >= 0);
+  const answers = all.filter(({ length }) => (capacity -= length) >= 0);
   const header = [id, records === undefined ? 0x8583 : 0x8580, 1, answers.length, 0, 0].flatMap(word);
   return Buffer.from([...header, ...question, ...answers.flat()]);
 }

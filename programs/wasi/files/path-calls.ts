@@ -58,9 +58,9 @@ export function pathCalls(fs: FileSystem): Readonly<Record<string, Call>> {
       fs.calls.symlink(memory.range(at, length), fs.path(...name));
       return 0;
     },
-    path_readlink(...[fd, at, length, target, room, result]: [...Name, number, number, number]) {
+    path_readlink(...[fd, at, length, target, capacity, result]: [...Name, number, number, number]) {
       const link = fs.calls.readlink(fs.path(fd, at, length));
-      return memory.setU32(result, memory.range(target, room).write(link, 'latin1'));
+      return memory.setU32(result, memory.range(target, capacity).write(link, 'latin1'));
     },
   };
 }

@@ -17,7 +17,7 @@ import { withUnits } from '../../base/quantity.ts';
 import { pageTrace } from '../../packing/trace-columns.ts';
 import type { CheckOutcome, Outcome, DisplayData } from './messages.ts';
 
-type Judged = Pick<RunOptions, 'redraw' | 'owedFrom'>;
+type Evaluation = Pick<RunOptions, 'redraw' | 'owedFrom'>;
 
 /**
  * Runs a plan, with optional extra run options.
@@ -29,7 +29,7 @@ type Judged = Pick<RunOptions, 'redraw' | 'owedFrom'>;
 export const execute = (
   scenario: Scenario,
   plan: Plan,
-  also: Pick<RunOptions, 'record' | 'traffic'> & Judged = {},
+  also: Pick<RunOptions, 'record' | 'traffic'> & Evaluation = {},
 ): RunResult =>
   run(scenario, {
     ...replayOptionsOf(plan),
@@ -43,7 +43,7 @@ export const execute = (
  * Runs a plan and returns the outcome for one check. An unmet `sometimes` check is not a failure, because a single run
  * does not have to satisfy it.
  */
-export function checkOutcome(scenario: Scenario, plan: Plan, property: string, also: Judged = {}): CheckOutcome {
+export function checkOutcome(scenario: Scenario, plan: Plan, property: string, also: Evaluation = {}): CheckOutcome {
   let result: RunResult;
   try {
     result = execute(scenario, plan, also);
@@ -59,8 +59,8 @@ export function checkOutcome(scenario: Scenario, plan: Plan, property: string, a
 }
 
 export function outcomeOf(result: RunResult, elapsedMs: number): Outcome {
-  const told = headline(result);
-  const { verdict, sentence, status } = told;
+  const summary = headline(result);
+  const { verdict, sentence, status } = summary;
   const named = (picked: (verdict: Verdict) => boolean): string[] => result.verdicts.filter(picked).map((v) => v.check);
   return {
     digest: result.digest,
@@ -70,7 +70,7 @@ export function outcomeOf(result: RunResult, elapsedMs: number): Outcome {
     undecided: named(({ status: was }) => was === 'undecided'),
     ...(verdict === undefined ? {} : { check: verdict.check }),
     sentence: withUnits(sentence),
-    when: failureText(told),
+    when: failureText(summary),
     messages: result.network.sent,
     operations: result.operations.length,
     events: result.engine.events,

@@ -93,9 +93,9 @@ export interface EngineProtocol {
     answer: { readonly outcome: Outcome; readonly repro: Repro; readonly shown?: DisplayData };
   };
   /**
-   * Finds where the edited run diverges from the original. `parting` is absent if the recorded events are identical.
+   * Finds where the edited run diverges from the original. `divergence` is absent if the recorded events are identical.
    */
-  compare: { ask: object; answer: { readonly parting?: RunDifference } };
+  compare: { ask: object; answer: { readonly divergence?: RunDifference } };
   /** Runs a plan without recording it, and returns the outcome for one check. */
   judge: {
     ask: {

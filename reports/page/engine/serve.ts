@@ -65,7 +65,7 @@ class RequestHandler {
       case 'compare':
         return this.compare();
       case 'judge':
-        return this.judge(ask);
+        return this.evaluate(ask);
       case 'future':
         return this.future(ask);
       case 'states':
@@ -86,22 +86,22 @@ class RequestHandler {
 
   private compare(): EngineResponse<'compare'> {
     const [first, second] = [this.kept.get('recorded')?.trace, this.kept.get('changed')?.trace];
-    const parting = first === undefined || second === undefined ? undefined : firstDifference(first, second);
-    return parting === undefined ? {} : { parting };
+    const divergence = first === undefined || second === undefined ? undefined : firstDifference(first, second);
+    return divergence === undefined ? {} : { divergence };
   }
 
-  private judge({ plan, property, without }: EngineRequest<'judge'>): EngineResponse<'judge'> {
+  private evaluate({ plan, property, without }: EngineRequest<'judge'>): EngineResponse<'judge'> {
     const less = withFaultSwitched(plan, plan, without, false);
     const scenario = this.scenario(plan.scenario);
     // As in a search, require liveness from the same time as in the original run. Otherwise a harmless fault would look
     // necessary just because it ends last.
     const { params, schedule, owedFrom } = plan;
-    const judged = livenessStart(scenario, {
+    const evaluation = livenessStart(scenario, {
       params,
       faults: parseSchedule(schedule),
       ...(owedFrom === undefined ? {} : { owedFrom }),
     });
-    return { became: checkOutcome(scenario, less, property, judged) };
+    return { became: checkOutcome(scenario, less, property, evaluation) };
   }
 
   private future({ plan, property, at, salt }: EngineRequest<'future'>): EngineResponse<'future'> {

@@ -4,8 +4,8 @@ import { handleRequest } from './handle-request.ts';
 
 interface Port {
   onmessage: ((event: { readonly data: WorkerRequest }) => void) | null;
-  postMessage(told: WorkerMessage): void;
+  postMessage(reported: WorkerMessage): void;
 }
 
 const port = globalThis as unknown as Port;
-port.onmessage = ({ data }) => handleRequest(data, (told) => port.postMessage(told));
+port.onmessage = ({ data }) => handleRequest(data, (reported) => port.postMessage(reported));

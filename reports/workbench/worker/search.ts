@@ -19,7 +19,7 @@ import { withUnits } from '../../base/quantity.ts';
 import { unusedNodes } from '../../map/map-nodes.ts';
 import type { FoundFault, WorkerMessage } from '../messages.ts';
 
-const ACCIDENTS: NemesisProfile = {
+const RANDOM_FAULTS: NemesisProfile = {
   name: 'accidents',
   doc: 'nodes crash, pause, slow down and are isolated',
   families: ['crash', 'pause', 'slow', 'partition'],
@@ -66,7 +66,7 @@ export function searchFaults(design: Scenario, most: number, report: (message: W
   const brokenAnyway = failuresOf({ result: baseline }, false);
   const canFail = baseline.verdicts.length + (baseline.notApplicable?.length ?? 0) > brokenAnyway.length;
   const scenario = withLimits(design, baseline);
-  const search = new DesignSearch(scenario, { seed, profile: ACCIDENTS, freeze: false });
+  const search = new DesignSearch(scenario, { seed, profile: RANDOM_FAULTS, freeze: false });
   let runs = 1;
   for (let index = 0; canFail && index < most - 1; index++) {
     const generated = search.trial(index);

@@ -54,7 +54,7 @@ export class TransactionShard {
     this.services = services;
     for (const entry of journal.unread().flatMap(entriesOf<TransactionEntry>))
       this.entries.set(entry.transactionalId, entry);
-    for (const entry of this.entries.values()) this.pursue(entry);
+    for (const entry of this.entries.values()) this.advance(entry);
   }
 
   /** Fences earlier producers with the same transactional id, and aborts their open transaction. */
@@ -119,7 +119,7 @@ export class TransactionShard {
     const error = this.journal.append([entry]);
     if (error !== 'NONE') return error;
     this.entries.set(entry.transactionalId, entry);
-    this.pursue(entry);
+    this.advance(entry);
     return error;
   }
 
@@ -133,7 +133,7 @@ export class TransactionShard {
   }
 
   /** Starts what a state requires: the timeout of an open transaction, or the markers of a decided one. */
-  private pursue(entry: TransactionEntry): void {
+  private advance(entry: TransactionEntry): void {
     const { journal } = this;
     const { transactionalId, state, timeoutMs, startedAtMs } = entry;
     this.timeouts.get(transactionalId)?.();

@@ -61,7 +61,7 @@ function commandsOf(group: Group): CommandTable {
     'sentinel|myid': plain(2, () => self.runId),
     'sentinel|pending-scripts': plain(2, () => []),
     'sentinel|flushconfig': plain(2, () => (group.store(), OK)),
-    'sentinel|is-master-down-by-addr': plain(6, (_, args) => giveOpinion(group, args)),
+    'sentinel|is-master-down-by-addr': plain(6, (_, args) => reportPrimaryState(group, args)),
     'sentinel|failover': named(() => forceFailover(group)),
     'sentinel|ckquorum': named(() => checkQuorum(group)),
     'sentinel|set': named((args) => configure(group, args), -5),
@@ -80,7 +80,7 @@ function reject({ server }: Group, feature: string): never {
   fail(`ERR ${feature} is not supported`);
 }
 
-function giveOpinion(group: Group, [ip, port, epoch, candidate]: Args): Reply {
+function reportPrimaryState(group: Group, [ip, port, epoch, candidate]: Args): Reply {
   const isKnown = group.primary.isAt({ ip, port: integer(port) });
   const isDown = Number(isKnown && group.primary.isDown && group.tiltUntil === undefined);
   if (!isKnown || candidate === '*') return [isDown, '*', 0];

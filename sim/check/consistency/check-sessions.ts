@@ -49,7 +49,7 @@ export function checkSequential(operations: readonly Operation[], options: Seque
   const decide = (part: readonly Operation[], moves: number): Decision =>
     decideSequential(sessionsOf(part, options), moves);
   const reason = `the search budget of ${budget} steps ran out before an order was found or ruled out`;
-  return judged(operations, 'sequentially consistent', options, (part, trial) => ({
+  return evaluate(operations, 'sequentially consistent', options, (part, trial) => ({
     reason,
     ...decide(part, trial ? TRIAL_BUDGET : budget),
   }));
@@ -65,7 +65,7 @@ export function checkCausal(
   options: SessionOptions = {},
 ): ConsistencyResult {
   checkOptions(options, SESSION_OPTIONS, 'checkCausal');
-  return judged(operations, HOLDING[model], options, (part) => {
+  return evaluate(operations, HOLDING[model], options, (part) => {
     const sessions = sessionsOf(part, options);
     const resolved = readsFromOf(sessions);
     if (resolved.kind === 'ambiguous') return { status: 'undecided', steps: 0, reason: resolved.reason };
@@ -84,14 +84,14 @@ const HOLDING: Readonly<Record<CausalModel, string>> = {
 
 type Decide = (operations: readonly Operation[], trial: boolean) => Decision;
 
-function judged(
+function evaluate(
   operations: readonly Operation[],
   holding: string,
   options: SessionOptions,
   decide: Decide,
 ): ConsistencyResult {
   const sessions = sessionsOf(operations, options);
-  if (sessions.flaw !== undefined) return { status: 'undecided', message: sessions.flaw, steps: 0 };
+  if (sessions.problem !== undefined) return { status: 'undecided', message: sessions.problem, steps: 0 };
   const decision = decide(operations, false);
   const { status, steps } = decision;
   if (status === 'undecided') return { status, message: decision.reason ?? 'undecided', steps };

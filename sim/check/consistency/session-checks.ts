@@ -23,7 +23,7 @@ function historyCheck(
   name: string,
   promise: string,
   decide: (operations: readonly Operation[]) => ConsistencyResult,
-  telling = INFORMATIVE,
+  informative = INFORMATIVE,
 ): Check {
   return {
     name,
@@ -32,9 +32,9 @@ function historyCheck(
     begin: (view) => ({
       finish() {
         const result = decide(view.operations.filter(({ f }) => CHECKED.includes(f)));
-        const wasAnswered = view.operations.some(({ f, outcome }) => outcome === 'ok' && telling.includes(f));
+        const wasAnswered = view.operations.some(({ f, outcome }) => outcome === 'ok' && informative.includes(f));
         if (result.status === 'held' && !wasAnswered)
-          return notEvaluated({ name, kind: 'history' }, noneSucceeded(telling, view.operations));
+          return notEvaluated({ name, kind: 'history' }, noneSucceeded(informative, view.operations));
         return { check: name, kind: 'history', ...result };
       },
     }),

@@ -117,7 +117,7 @@ function shrinkingWrite(steps: readonly VersionedStep[], clients: number, aspect
  * A reader's knowledge of other sessions: for each writer, the read that observed its latest write, overall and per
  * key.
  */
-interface Acquainted {
+interface SessionKnowledge {
   readonly latest: Map<number, VersionedStep>;
   readonly byKey: Map<string, VersionedStep>;
   readonly own: LatestSeen;
@@ -138,14 +138,14 @@ function outOfOrder(
     const version = aspect(step);
     if (version !== undefined && step.definite) (done[step.client] as LatestSeen).note(step, version);
   }
-  const readers = Array.from({ length: clients }, (): Acquainted => ({
+  const readers = Array.from({ length: clients }, (): SessionKnowledge => ({
     latest: new Map(),
     byKey: new Map(),
     own: new LatestSeen(),
   }));
   for (const step of steps) {
     if (step.saw === undefined || !step.definite) continue;
-    const reader = readers[step.client] as Acquainted;
+    const reader = readers[step.client] as SessionKnowledge;
     if (reader.own.with(step.key, step.saw, step.rank) === undefined) {
       const broken = outOfOrderRead(step, step.saw, reader, done, reads);
       if (broken !== undefined) return broken;
@@ -165,7 +165,7 @@ const rankSeen = (read: VersionedStep | undefined): number => read?.source?.rank
 function outOfOrderRead(
   step: VersionedStep,
   saw: Version,
-  reader: Acquainted,
+  reader: SessionKnowledge,
   done: readonly LatestSeen[],
   reads: boolean,
 ): BrokenGuarantee | undefined {

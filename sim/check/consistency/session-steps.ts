@@ -58,7 +58,7 @@ export interface Sessions {
   /** The failed writes, keyed by `slotOf(key, value)`. */
   readonly failed: ReadonlyMap<string, Operation>;
   /** The reason why the history does not consist of sequential sessions, or undefined if it does. */
-  readonly flaw: string | undefined;
+  readonly problem: string | undefined;
 }
 
 type Draft = { -readonly [K in keyof SessionStep]: SessionStep[K] };
@@ -102,17 +102,17 @@ export function sessionsOf(operations: readonly Operation[], { initial }: Sessio
 function chained(
   drafts: readonly Draft[],
   clients: number,
-): Pick<Sessions, 'steps' | 'chains' | 'clients' | 'after' | 'flaw'> {
+): Pick<Sessions, 'steps' | 'chains' | 'clients' | 'after' | 'problem'> {
   const chains: number[][] = Array.from({ length: clients }, () => []);
   const after: number[] = [];
-  let flaw: string | undefined;
+  let problem: string | undefined;
   for (const step of drafts) {
     const own = chains[step.client] as number[];
     const previous = own.at(-1) ?? NONE;
     after.push(step.definite ? NONE : previous);
     const before = drafts[previous];
     if (before !== undefined && before.op.completed > step.op.invoked) {
-      flaw ??= `${step.op.client} ran operations ${before.op.id} and ${step.op.id} concurrently, but a session must be sequential`;
+      problem ??= `${step.op.client} ran operations ${before.op.id} and ${step.op.id} concurrently, but a session must be sequential`;
     }
     step.chain = step.definite ? step.client : chains.length;
     if (!step.definite) chains.push([]);
@@ -120,7 +120,7 @@ function chained(
     step.place = chain.length;
     chain.push(step.index);
   }
-  return { steps: drafts, chains, clients, after, flaw };
+  return { steps: drafts, chains, clients, after, problem };
 }
 
 function numberOf(numbers: Map<string, number>, name: string): number {

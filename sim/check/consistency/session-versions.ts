@@ -64,7 +64,7 @@ export const isSame = (a: Version, b: Version): boolean => a.line === b.line && 
 
 export function versionedHistory(operations: readonly Operation[], options: VersionOptions): VersionedHistory {
   const sessions = sessionsOf(operations, options);
-  if (sessions.flaw !== undefined) return { kind: 'ambiguous', reason: sessions.flaw };
+  if (sessions.problem !== undefined) return { kind: 'ambiguous', reason: sessions.problem };
   const ranks = ranksOf(sessions.steps, sessions.clients);
   const { version } = options;
   if (version !== undefined)
@@ -124,7 +124,7 @@ function numbered(
   ranks: readonly number[],
   version: (op: Operation) => number | undefined,
 ): VersionedStep[] {
-  const makers = new Map<string, VersionedStep>();
+  const writers = new Map<string, VersionedStep>();
   const known = steps.flatMap((step): VersionedStep[] => {
     const rank = version(step.op);
     if (rank === undefined) return [];
@@ -132,11 +132,11 @@ function numbered(
     const seen: Version = { line: 0, rank, settled: true };
     if (step.to === NONE) return [{ ...place, saw: seen }];
     const made = { ...place, made: seen };
-    makers.set(`${step.key}/${rank}`, made);
+    writers.set(`${step.key}/${rank}`, made);
     return [made];
   });
   return known.map((step) => {
-    const source = step.saw === undefined ? undefined : makers.get(`${step.key}/${step.saw.rank}`);
+    const source = step.saw === undefined ? undefined : writers.get(`${step.key}/${step.saw.rank}`);
     return source === undefined ? step : { ...step, source };
   });
 }

@@ -125,7 +125,7 @@ class WorldView implements RunView {
 export class CheckRunner implements Observer {
   readonly view: RunView;
   private readonly world: World;
-  private readonly setbacks: DisruptionRecorder | undefined;
+  private readonly disruptions: DisruptionRecorder | undefined;
   private readonly checks: readonly Check[];
   private readonly runs: CheckRun[];
   /** For each node index, the checks that watch the node. */
@@ -133,7 +133,9 @@ export class CheckRunner implements Observer {
 
   constructor(world: World, span: RunSpan, checks: readonly Check[]) {
     this.world = world;
-    this.setbacks = checks.some(({ findsLosses }) => findsLosses === true) ? new DisruptionRecorder(world) : undefined;
+    this.disruptions = checks.some(({ findsLosses }) => findsLosses === true)
+      ? new DisruptionRecorder(world)
+      : undefined;
     const view = new WorldView(world, span);
     this.view = view;
     this.checks = checks;
@@ -182,8 +184,8 @@ export class CheckRunner implements Observer {
       const without = (other ??= faultless());
       return { ...((without && asked(() => run.withoutFaults?.(without))) ?? verdict), id };
     });
-    if (this.setbacks === undefined) return verdicts;
-    return withCauses(verdicts, this.world.history.operations, this.setbacks.all, faults);
+    if (this.disruptions === undefined) return verdicts;
+    return withCauses(verdicts, this.world.history.operations, this.disruptions.all, faults);
   }
 
   /** After a gap in the simulation, a check can throw on a state that a real system would never have had. */

@@ -59,7 +59,7 @@ export interface Disturbance {
 export function withCauses(
   verdicts: readonly Verdict[],
   operations: readonly Operation[],
-  setbacks: readonly Disruption[],
+  disruptions: readonly Disruption[],
   faults: readonly Disturbance[],
 ): readonly Verdict[] {
   return verdicts.map((verdict) => {
@@ -67,7 +67,7 @@ export function withCauses(
     const lost = operations[witness?.lost?.operation ?? -1];
     const stored = witness?.lost?.stored;
     const by =
-      lost && causeOf(stored === undefined ? lost : { node: stored.node, completedAt: stored.at }, setbacks, faults);
+      lost && causeOf(stored === undefined ? lost : { node: stored.node, completedAt: stored.at }, disruptions, faults);
     if (witness?.lost === undefined || by === undefined) return verdict;
     return { ...verdict, witness: { ...witness, lost: { ...witness.lost, by } } };
   });
@@ -75,15 +75,15 @@ export function withCauses(
 
 function causeOf(
   { node, completedAt }: Pick<Operation, 'node' | 'completedAt'>,
-  setbacks: readonly Disruption[],
+  disruptions: readonly Disruption[],
   faults: readonly Disturbance[],
 ): LossCause | undefined {
-  const later = setbacks.filter((setback) => setback.node === node && setback.at >= completedAt);
+  const later = disruptions.filter((disruption) => disruption.node === node && disruption.at >= completedAt);
   // Prefer a failover, or a crash that lost writes made before the acknowledgement. Any other crash can only have lost
   // data held in memory.
   const found =
-    later.find((setback) => setback.kind === 'failover' || setback.lostSince <= completedAt) ??
-    later.find((setback) => setback.kind === 'crash');
+    later.find((disruption) => disruption.kind === 'failover' || disruption.lostSince <= completedAt) ??
+    later.find((disruption) => disruption.kind === 'crash');
   if (found === undefined) return undefined;
   const { at, node: where } = found;
   if (found.kind === 'crash') {

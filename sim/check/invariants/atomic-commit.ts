@@ -168,17 +168,17 @@ class CommitReading<S> implements StateObserver {
   handled(node: NodeView): void {
     if (!isRunning(node)) return;
     const { id, life } = node;
-    const isReborn = this.lives.has(id) && this.lives.get(id) !== life;
-    if (!this.lives.has(id) || isReborn) this.upSince.set(id, this.view.now);
+    const hasRestarted = this.lives.has(id) && this.lives.get(id) !== life;
+    if (!this.lives.has(id) || hasRestarted) this.upSince.set(id, this.view.now);
     this.lives.set(id, life);
     const { takesPart = [], coordinates = [] } = this.options.view(node.state as S);
     const own = new Set<string>();
     for (const [name, part] of coordinates) this.coordinate(id, name, part);
     for (const [name, state] of takesPart) {
-      if (isReborn) own.add(name);
+      if (hasRestarted) own.add(name);
       this.takePart(id, name, state);
     }
-    if (isReborn) this.judgeMemory(id, own);
+    if (hasRestarted) this.checkMemory(id, own);
   }
 
   private of(name: string): Transaction {
@@ -201,7 +201,7 @@ class CommitReading<S> implements StateObserver {
     const transaction = this.of(name);
     const before = transaction.states.get(id);
     if (before?.state === state) return;
-    if (before !== undefined) this.judgeChange(transaction, id, name, before.state, state);
+    if (before !== undefined) this.checkChange(transaction, id, name, before.state, state);
     transaction.states.set(id, { state, since: this.view.now });
     if (state !== 'working' && state !== 'aborted') transaction.voted.add(id);
     if (state === 'committed' || state === 'aborted') {
@@ -210,7 +210,7 @@ class CommitReading<S> implements StateObserver {
     }
   }
 
-  private judgeChange(
+  private checkChange(
     { aborted }: Transaction,
     id: string,
     name: string,
@@ -258,7 +258,7 @@ class CommitReading<S> implements StateObserver {
   }
 
   /** Checks that a prepared participant still remembers its vote after a restart. */
-  private judgeMemory(id: string, known: ReadonlySet<string>): void {
+  private checkMemory(id: string, known: ReadonlySet<string>): void {
     for (const [name, { states }] of this.transactions) {
       const state = states.get(id)?.state;
       if ((state !== 'prepared' && state !== 'precommitted') || known.has(name)) continue;
@@ -278,14 +278,14 @@ class CommitReading<S> implements StateObserver {
         const node = this.view.node(id);
         if (!isRunning(node)) continue;
         blocked.push(`${id} in ${name}`);
-        this.judgeWait(transaction, name, id, since);
+        this.checkWait(transaction, name, id, since);
       }
     }
     if (blocked.length > 0)
       this.waiting = `waiting at the end: ${blocked.slice(0, 5).join(', ')}${more(blocked.length)}`;
   }
 
-  private judgeWait({ coordinator }: Transaction, name: string, id: string, since: Micros): void {
+  private checkWait({ coordinator }: Transaction, name: string, id: string, since: Micros): void {
     const { bound, view } = this;
     if (bound === undefined || coordinator === undefined || view.healedAt === undefined) return;
     const isUp = isRunning(view.node(coordinator));

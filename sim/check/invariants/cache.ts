@@ -169,10 +169,10 @@ class CacheReading<S, T> implements StateObserver {
       });
     }
     const floor = now.invalidated ? new Map(now.invalidated) : undefined;
-    for (const [key, version] of now.entries) this.judgeEntry(id, key, version, known.versions, floor?.get(key));
+    for (const [key, version] of now.entries) this.checkEntry(id, key, version, known.versions, floor?.get(key));
   }
 
-  private judgeEntry(
+  private checkEntry(
     id: string,
     key: string,
     version: number,
@@ -195,10 +195,10 @@ class CacheReading<S, T> implements StateObserver {
       });
     }
     versions.set(key, version);
-    if (this.bound !== undefined) this.judgeAge(id, key, version, this.bound);
+    if (this.bound !== undefined) this.checkAge(id, key, version, this.bound);
   }
 
-  private judgeAge(id: string, key: string, version: number, bound: Micros): void {
+  private checkAge(id: string, key: string, version: number, bound: Micros): void {
     const known = this.history.get(key);
     if (known === undefined || (known.at(-1)?.version ?? version) <= version) return;
     const replaced = known.find((other) => other.version > version);

@@ -79,10 +79,10 @@ class GrantReading<S> implements StateObserver {
 
   handled(node: NodeView): void {
     if (!isRunning(node)) return;
-    for (const grant of this.options.latest(node.state as S)) this.judge(node.id, { ...grant });
+    for (const grant of this.options.latest(node.state as S)) this.evaluate(node.id, { ...grant });
   }
 
-  private judge(id: string, now: Grant): void {
+  private evaluate(id: string, now: Grant): void {
     const { resource } = now;
     const before = this.known.get(resource);
     if (before === undefined) {

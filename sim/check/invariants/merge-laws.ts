@@ -112,7 +112,7 @@ class MergeReading<S, T> implements StateObserver {
     this.states++;
     const state = copyOf(live);
     // Growth is not required across a restart, because a crash may lose state that was not durable.
-    if (before !== undefined && before.life === life) this.judgeGrowth(id, before.state, before.text, state, text);
+    if (before !== undefined && before.life === life) this.checkGrowth(id, before.state, before.text, state, text);
     this.latest.set(id, { life, state, text });
     const others = [...this.latest].filter(([other]) => other !== id).map(([, known]) => known.state);
     const [b = before?.state ?? state, c = b] = others;
@@ -127,7 +127,7 @@ class MergeReading<S, T> implements StateObserver {
     });
   }
 
-  private judgeGrowth(id: string, before: T, was: string, state: T, is: string): void {
+  private checkGrowth(id: string, before: T, was: string, state: T, is: string): void {
     if (textBy(this.options, this.options.merge(before, state)) === is) return;
     this.breaches.report(GROWS, {
       sentence: `${id} went from ${was} to ${is}, which does not contain it`,

@@ -198,27 +198,27 @@ class PaxosReading<S> implements StateObserver {
       acceptor = { life: node.life, promised: -1, applied: 0, accepted: new Map() };
       this.acceptors.set(node.id, acceptor);
     }
-    const isReborn = acceptor.life !== node.life;
-    if (isReborn) this.judgeMemory(node.id, acceptor, now);
-    this.judgePromise(node.id, acceptor, now, isReborn);
-    for (const [slot, accepted] of now.accepted) this.judgeAccepted(node.id, acceptor, slot, accepted);
-    for (const [slot, value] of now.learned ?? []) this.judgeLearned(node.id, slot, textOf(value));
-    this.judgeApplied(node.id, acceptor, now.appliedTo ?? 0, isReborn);
+    const hasRestarted = acceptor.life !== node.life;
+    if (hasRestarted) this.checkMemory(node.id, acceptor, now);
+    this.checkPromise(node.id, acceptor, now, hasRestarted);
+    for (const [slot, accepted] of now.accepted) this.checkAccepted(node.id, acceptor, slot, accepted);
+    for (const [slot, value] of now.learned ?? []) this.checkLearned(node.id, slot, textOf(value));
+    this.checkApplied(node.id, acceptor, now.appliedTo ?? 0, hasRestarted);
     acceptor.life = node.life;
-    acceptor.promised = isReborn ? now.promised : Math.max(acceptor.promised, now.promised);
+    acceptor.promised = hasRestarted ? now.promised : Math.max(acceptor.promised, now.promised);
   }
 
-  private judgePromise(id: string, { promised }: Acceptor, now: PaxosView, isReborn: boolean): void {
+  private checkPromise(id: string, { promised }: Acceptor, now: PaxosView, hasRestarted: boolean): void {
     if (now.promised >= promised) return;
     this.breaches.report(PROMISES, {
-      sentence: `${id} had promised ballot ${promised}, and now only ${now.promised}${isReborn ? ', after a restart' : ''}`,
+      sentence: `${id} had promised ballot ${promised}, and now only ${now.promised}${hasRestarted ? ', after a restart' : ''}`,
       nodes: [id],
-      facts: { from: promised, to: now.promised, restarted: isReborn },
+      facts: { from: promised, to: now.promised, restarted: hasRestarted },
     });
   }
 
   /** Checks that accepted proposals survive a restart. A proposer that has counted a vote does not request it again. */
-  private judgeMemory(id: string, { accepted }: Acceptor, now: PaxosView): void {
+  private checkMemory(id: string, { accepted }: Acceptor, now: PaxosView): void {
     const left = new Map(now.accepted);
     for (const [slot, { ballot }] of accepted) {
       const found = left.get(slot);
@@ -232,7 +232,7 @@ class PaxosReading<S> implements StateObserver {
     }
   }
 
-  private judgeAccepted(id: string, acceptor: Acceptor, slot: number, accepted: AcceptedValue): void {
+  private checkAccepted(id: string, acceptor: Acceptor, slot: number, accepted: AcceptedValue): void {
     const before = acceptor.accepted.get(slot);
     const { ballot } = accepted;
     if (before !== undefined && before.ballot === ballot && before.value === accepted.value) return;
@@ -259,7 +259,7 @@ class PaxosReading<S> implements StateObserver {
       if (twin !== undefined) this.reportTwin(slot, twin, id, value);
       proposal = { ballot, value, node: id, at: this.view.now, voters: new Set() };
       there.proposals.push(proposal);
-      if (there.chosen !== undefined) this.judgeLater(slot, there.chosen, proposal);
+      if (there.chosen !== undefined) this.checkLater(slot, there.chosen, proposal);
     }
     proposal.voters.add(id);
     this.count(slot, there, proposal);
@@ -279,7 +279,7 @@ class PaxosReading<S> implements StateObserver {
     if (chosen === undefined) {
       there.chosen = proposal;
       this.chosen++;
-      for (const other of there.proposals) this.judgeLater(slot, proposal, other);
+      for (const other of there.proposals) this.checkLater(slot, proposal, other);
       return;
     }
     if (chosen.value === proposal.value) return;
@@ -290,7 +290,7 @@ class PaxosReading<S> implements StateObserver {
     });
   }
 
-  private judgeLater(slot: number, chosen: Proposal, other: Proposal): void {
+  private checkLater(slot: number, chosen: Proposal, other: Proposal): void {
     if (other.ballot <= chosen.ballot || other.value === chosen.value) return;
     this.breaches.report(LATER, {
       sentence: `${chosen.value} was chosen in ballot ${chosen.ballot} of slot ${slot}, but ballot ${other.ballot} proposes ${other.value}: ${other.node} accepted it at ${instantText(other.at)}`,
@@ -299,7 +299,7 @@ class PaxosReading<S> implements StateObserver {
     });
   }
 
-  private judgeLearned(id: string, slot: number, value: string): void {
+  private checkLearned(id: string, slot: number, value: string): void {
     const chosen = this.ledger.get(slot)?.chosen;
     if (chosen?.value === value) return;
     const instead = chosen === undefined ? 'nothing is chosen there' : `${chosen.value} was chosen there`;
@@ -310,8 +310,8 @@ class PaxosReading<S> implements StateObserver {
     });
   }
 
-  private judgeApplied(id: string, acceptor: Acceptor, applied: number, isReborn: boolean): void {
-    for (let slot = (isReborn ? 0 : acceptor.applied) + 1; slot <= applied; slot++) {
+  private checkApplied(id: string, acceptor: Acceptor, applied: number, hasRestarted: boolean): void {
+    for (let slot = (hasRestarted ? 0 : acceptor.applied) + 1; slot <= applied; slot++) {
       if (this.ledger.get(slot)?.chosen !== undefined) continue;
       this.breaches.report(GAPS, {
         sentence: `${id} has applied all slots up to ${applied}, but nothing is chosen in slot ${slot}`,

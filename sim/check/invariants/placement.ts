@@ -219,12 +219,12 @@ class RingReading<S> implements StateObserver {
     const before = this.latest.get(id);
     if (before?.name === name) return;
     const now: Placed = { id, members, owners: this.options.keys.map((key) => ring.ownerOf(key)) };
-    this.judgeAlike(name, now);
-    if (before !== undefined) this.judgeMoves(before.placed, now);
+    this.checkAlike(name, now);
+    if (before !== undefined) this.checkMoves(before.placed, now);
     this.latest.set(id, { name, placed: now });
   }
 
-  private judgeAlike(name: string, now: Placed): void {
+  private checkAlike(name: string, now: Placed): void {
     const known = this.placed.get(name);
     if (known === undefined) {
       this.placed.set(name, now);
@@ -240,7 +240,7 @@ class RingReading<S> implements StateObserver {
     });
   }
 
-  private judgeMoves(before: Placed, now: Placed): void {
+  private checkMoves(before: Placed, now: Placed): void {
     const came = now.members.filter((member) => !before.members.includes(member));
     const went = before.members.filter((member) => !now.members.includes(member));
     if (came.length + went.length !== 1) return;

@@ -138,28 +138,28 @@ class PrimaryReading<S> implements StateObserver {
       member = { life: node.life, epoch: -Infinity, acknowledged: 0, durable: 0, log: new TrackedLog(this.book, id) };
       this.members.set(id, member);
     }
-    const isReborn = member.life !== node.life;
-    member.log.follow(now.log, 0, this.view.now, last || isReborn);
+    const hasRestarted = member.life !== node.life;
+    member.log.follow(now.log, 0, this.view.now, last || hasRestarted);
     member.durable = Math.min(now.durableIndex ?? now.log.lastIndex, now.log.lastIndex);
-    this.judgeEpoch(id, member, now, isReborn);
-    if (now.isPrimary) this.judgePrimary(id, member, now);
-    if (now.isPrimary && now.acknowledged > (isReborn ? 0 : member.acknowledged)) this.judgeCopies(id, member, now);
-    this.judgeClash();
+    this.checkEpoch(id, member, now, hasRestarted);
+    if (now.isPrimary) this.checkPrimary(id, member, now);
+    if (now.isPrimary && now.acknowledged > (hasRestarted ? 0 : member.acknowledged)) this.checkCopies(id, member, now);
+    this.checkClash();
     member.life = node.life;
     member.epoch = now.epoch;
     member.acknowledged = now.isPrimary ? now.acknowledged : 0;
   }
 
-  private judgeEpoch(id: string, member: Member, now: PrimaryBackupView, isReborn: boolean): void {
+  private checkEpoch(id: string, member: Member, now: PrimaryBackupView, hasRestarted: boolean): void {
     if (now.epoch >= member.epoch) return;
     this.breaches.report(EPOCHS, {
-      sentence: `${id} goes back from epoch ${member.epoch} to epoch ${now.epoch}${isReborn ? ' after a restart' : ''}`,
+      sentence: `${id} goes back from epoch ${member.epoch} to epoch ${now.epoch}${hasRestarted ? ' after a restart' : ''}`,
       nodes: [id],
-      facts: { from: member.epoch, to: now.epoch, restarted: isReborn },
+      facts: { from: member.epoch, to: now.epoch, restarted: hasRestarted },
     });
   }
 
-  private judgePrimary(id: string, { log }: Member, { epoch }: PrimaryBackupView): void {
+  private checkPrimary(id: string, { log }: Member, { epoch }: PrimaryBackupView): void {
     const at = this.view.now;
     const known = this.byEpoch.get(epoch);
     if (known !== undefined) {
@@ -182,7 +182,7 @@ class PrimaryReading<S> implements StateObserver {
     }
   }
 
-  private judgeCopies(id: string, { log }: Member, now: PrimaryBackupView): void {
+  private checkCopies(id: string, { log }: Member, now: PrimaryBackupView): void {
     const entry = log.at(now.acknowledged);
     if (entry === undefined) return;
     const { epoch, inSync } = now;
@@ -200,7 +200,7 @@ class PrimaryReading<S> implements StateObserver {
     });
   }
 
-  private judgeClash(): void {
+  private checkClash(): void {
     const { clash } = this.book;
     if (clash === undefined) return;
     const { one, other } = clash;

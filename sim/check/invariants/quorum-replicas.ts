@@ -149,10 +149,10 @@ class QuorumReading<S, T> implements StateObserver {
     if (!this.open.some(({ outcome }) => outcome !== 'pending')) return;
     const ended = this.open.filter(({ outcome }) => outcome === 'ok');
     this.open = this.open.filter(({ outcome }) => outcome === 'pending');
-    for (const operation of ended) this.judge(operation, w);
+    for (const operation of ended) this.evaluate(operation, w);
   }
 
-  private judge(operation: Operation, w: number): void {
+  private evaluate(operation: Operation, w: number): void {
     const stored = this.options.written?.(operation, this.view);
     if (stored === undefined) return;
     this.acknowledged++;

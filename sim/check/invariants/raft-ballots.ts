@@ -7,18 +7,18 @@ import type { RaftView } from './raft-view.ts';
 import { TERMS, VOTES } from './raft-properties.ts';
 import type { Violations } from './shared-observer.ts';
 
-export function checkBallots(server: RaftServer, now: RaftView, isReborn: boolean, breaches: Violations): void {
+export function checkBallots(server: RaftServer, now: RaftView, hasRestarted: boolean, breaches: Violations): void {
   if (!server.isKnown) return;
   const { id } = server;
   // After a restart, compare with the durable state. The server never exposed the rest, so it may lose it.
-  const term = isReborn ? server.durableTerm : server.term;
-  const vote = isReborn ? server.durableVote : server.votedFor;
-  const after = isReborn ? ' after a restart' : '';
+  const term = hasRestarted ? server.durableTerm : server.term;
+  const vote = hasRestarted ? server.durableVote : server.votedFor;
+  const after = hasRestarted ? ' after a restart' : '';
   if (now.term < term) {
     breaches.report(TERMS, {
       sentence: `${id} goes back from term ${term} to term ${now.term}${after}`,
       nodes: [id],
-      facts: { from: term, to: now.term, restarted: isReborn },
+      facts: { from: term, to: now.term, restarted: hasRestarted },
     });
   }
   if (now.term !== term || vote === null || now.votedFor === vote) return;
@@ -26,6 +26,6 @@ export function checkBallots(server: RaftServer, now: RaftView, isReborn: boolea
   breaches.report(VOTES, {
     sentence: `${id} ${instead} in term ${term}${after}${now.votedFor === null ? '' : `, in which it has voted for ${vote}`}`,
     nodes: now.votedFor === null ? [id, vote] : [id, vote, now.votedFor],
-    facts: { term, first: vote, second: now.votedFor, restarted: isReborn },
+    facts: { term, first: vote, second: now.votedFor, restarted: hasRestarted },
   });
 }

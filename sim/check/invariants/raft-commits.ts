@@ -27,7 +27,7 @@ interface Leader {
 
 interface Moment {
   readonly at: Micros;
-  readonly isReborn: boolean;
+  readonly hasRestarted: boolean;
   readonly voters: readonly (readonly string[])[] | undefined;
 }
 
@@ -54,13 +54,13 @@ export class RaftCommits {
     server: RaftServer,
     now: RaftView,
     at: Micros,
-    isReborn: boolean,
+    hasRestarted: boolean,
     voters: readonly (readonly string[])[] | undefined,
   ): void {
-    const before = isReborn ? 0 : server.commitIndex;
+    const before = hasRestarted ? 0 : server.commitIndex;
     // Check the election first, so that it is compared only with entries committed before this event.
     if (now.role === 'leader') this.elected(server, now, at);
-    if (now.commitIndex > before) this.advanced(server, now, before, { at, isReborn, voters });
+    if (now.commitIndex > before) this.advanced(server, now, before, { at, hasRestarted, voters });
     this.covered(server, now);
   }
 
@@ -85,9 +85,9 @@ export class RaftCommits {
     if (missing !== undefined) this.reportIncomplete(missing, { id: server.id, since: at, head: undefined }, term);
   }
 
-  private advanced(server: RaftServer, now: RaftView, before: number, { at, isReborn, voters }: Moment): void {
+  private advanced(server: RaftServer, now: RaftView, before: number, { at, hasRestarted, voters }: Moment): void {
     const leads = now.role === 'leader';
-    const led = leads && server.isKnown && !isReborn && server.role === 'leader' && server.term === now.term;
+    const led = leads && server.isKnown && !hasRestarted && server.role === 'leader' && server.term === now.term;
     for (let index = before + 1; index <= now.commitIndex; index++) {
       const entry = server.log.at(index);
       // Entries that a snapshot covers are checked through the snapshot's last entry.
@@ -100,7 +100,7 @@ export class RaftCommits {
     if (!led) return;
     const top = server.log.at(now.commitIndex);
     if (top !== undefined && top.term !== now.term) this.reportOldTerm(server.id, top, now.term);
-    if (top !== undefined && voters !== undefined) this.judgeDurable(server, now, top, voters);
+    if (top !== undefined && voters !== undefined) this.checkDurable(server, now, top, voters);
   }
 
   private choose(committed: Committed): void {
@@ -118,7 +118,7 @@ export class RaftCommits {
     }
   }
 
-  private judgeDurable(server: RaftServer, now: RaftView, top: Entry, voters: readonly (readonly string[])[]): void {
+  private checkDurable(server: RaftServer, now: RaftView, top: Entry, voters: readonly (readonly string[])[]): void {
     const holds = (id: string): boolean => {
       if (id === server.id) return durableIndexOf(now) >= top.index;
       const other = this.servers.get(id);

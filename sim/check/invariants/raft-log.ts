@@ -14,7 +14,7 @@ export function checkLog(
   server: RaftServer,
   now: RaftView,
   lost: number | undefined,
-  isReborn: boolean,
+  hasRestarted: boolean,
   book: LogTrie,
   breaches: Violations,
 ): void {
@@ -35,7 +35,7 @@ export function checkLog(
     });
   }
   if (book.clash !== undefined) reportClash(book.clash, id, breaches);
-  judgeIndexes(server, now, isReborn, breaches);
+  checkIndexes(server, now, hasRestarted, breaches);
 }
 
 function reportClash({ one, other }: EntryConflict, id: string, breaches: Violations): void {
@@ -54,7 +54,7 @@ function reportClash({ one, other }: EntryConflict, id: string, breaches: Violat
   });
 }
 
-function judgeIndexes(server: RaftServer, now: RaftView, isReborn: boolean, breaches: Violations): void {
+function checkIndexes(server: RaftServer, now: RaftView, hasRestarted: boolean, breaches: Violations): void {
   const { id } = server;
   const { commitIndex, appliedIndex, snapshotIndex, log } = now;
   const last = Math.max(log.lastIndex, snapshotIndex);
@@ -65,7 +65,7 @@ function judgeIndexes(server: RaftServer, now: RaftView, isReborn: boolean, brea
         ? `has commit index ${commitIndex}, but its log ends at ${last}`
         : log.firstIndex > snapshotIndex + 1
           ? `holds entries from ${log.firstIndex} on, but its snapshot ends at ${snapshotIndex}`
-          : isReborn || !server.isKnown
+          : hasRestarted || !server.isKnown
             ? undefined
             : commitIndex < server.commitIndex
               ? `lowers its commit index from ${server.commitIndex} to ${commitIndex}`

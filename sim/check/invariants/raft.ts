@@ -96,13 +96,13 @@ class RaftReading<S> implements StateObserver {
     const now = this.options.view(node.state as S);
     let server = this.servers.get(node.id);
     if (server === undefined) this.servers.set(node.id, (server = new RaftServer(node.id, node.life, this.book)));
-    const isReborn = server.life !== node.life;
+    const hasRestarted = server.life !== node.life;
     const at = this.view.now;
-    const lost = server.log.follow(now.log, now.snapshotTerm, at, last || isReborn);
-    checkBallots(server, now, isReborn, this.breaches);
-    checkLog(server, now, isReborn ? undefined : lost, isReborn, this.book, this.breaches);
+    const lost = server.log.follow(now.log, now.snapshotTerm, at, last || hasRestarted);
+    checkBallots(server, now, hasRestarted, this.breaches);
+    checkLog(server, now, hasRestarted ? undefined : lost, hasRestarted, this.book, this.breaches);
     const commits = now.role === 'leader' && now.commitIndex > server.commitIndex;
-    this.commits.judge(server, now, at, isReborn, commits ? this.options.voters?.(node.state as S) : undefined);
+    this.commits.judge(server, now, at, hasRestarted, commits ? this.options.voters?.(node.state as S) : undefined);
     server.remember(now, node.life);
   }
 }

@@ -118,9 +118,9 @@ export const isRunning = ({ status }: NodeView): boolean => status === 'up' || s
 export function selectedNodes({ roles, nodes }: InvariantOptions, view: RunView): readonly string[] {
   const named = nodes?.map((node) => (typeof node === 'string' ? node : node.id));
   const known = view.nodes.map(({ id }) => id);
-  const stranger = named?.find((id) => !known.includes(id));
-  if (stranger !== undefined) {
-    throw new ConfigError('invariants: nodes', stranger, `a node of this world${hint(stranger, known)}`);
+  const unknown = named?.find((id) => !known.includes(id));
+  if (unknown !== undefined) {
+    throw new ConfigError('invariants: nodes', unknown, `a node of this world${hint(unknown, known)}`);
   }
   const found = nodesOfRoles(view, roles, 'invariants: roles').filter(({ id }) => named?.includes(id) ?? true);
   if (found.length === 0)

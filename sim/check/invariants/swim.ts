@@ -238,20 +238,20 @@ class SwimReading<S> implements StateObserver {
   }
 
   private read(id: string, observer: Observer, now: SwimView): void {
-    this.judgeOwn(id, observer, now.incarnation);
+    this.checkOwn(id, observer, now.incarnation);
     for (const [member, opinion] of now.members) {
       if (member === id) continue;
       const before = observer.opinions.get(member);
       if (before?.status === opinion.status && before.incarnation === opinion.incarnation) continue;
       this.changes++;
       observer.opinions.set(member, { status: opinion.status, incarnation: opinion.incarnation });
-      this.judgeSource(id, member, opinion);
-      if (before !== undefined) this.judgePrecedence(id, member, before, opinion);
-      if (opinion.status === 'dead' && before?.status !== 'dead') this.judgeAccuracy(id, member, opinion);
+      this.checkSource(id, member, opinion);
+      if (before !== undefined) this.checkPrecedence(id, member, before, opinion);
+      if (opinion.status === 'dead' && before?.status !== 'dead') this.checkAccuracy(id, member, opinion);
     }
   }
 
-  private judgeOwn(id: string, observer: Observer, incarnation: number): void {
+  private checkOwn(id: string, observer: Observer, incarnation: number): void {
     if (incarnation < observer.incarnation) {
       this.breaches.report(INCARNATIONS, {
         sentence: `${id} goes back from incarnation ${observer.incarnation} to ${incarnation}`,
@@ -263,7 +263,7 @@ class SwimReading<S> implements StateObserver {
     this.highest.set(id, Math.max(this.highest.get(id) ?? incarnation, incarnation));
   }
 
-  private judgeSource(id: string, member: string, { incarnation }: MemberOpinion): void {
+  private checkSource(id: string, member: string, { incarnation }: MemberOpinion): void {
     const own = this.highest.get(member);
     if (own === undefined || incarnation <= own) return;
     this.breaches.report(INCARNATIONS, {
@@ -273,7 +273,7 @@ class SwimReading<S> implements StateObserver {
     });
   }
 
-  private judgePrecedence(id: string, member: string, before: MemberOpinion, now: MemberOpinion): void {
+  private checkPrecedence(id: string, member: string, before: MemberOpinion, now: MemberOpinion): void {
     if (overrides(now, before)) return;
     const property = before.status === 'dead' && now.status !== 'dead' ? RETURN : PRECEDENCE;
     const [old, fresh] = [before, now].map(({ status, incarnation }) => `${status} ${incarnation}`);
@@ -284,7 +284,7 @@ class SwimReading<S> implements StateObserver {
     });
   }
 
-  private judgeAccuracy(id: string, member: string, { incarnation }: MemberOpinion): void {
+  private checkAccuracy(id: string, member: string, { incarnation }: MemberOpinion): void {
     if (this.view.node(member).status !== 'up') return;
     const why = this.accuracy.mistake(id, member);
     if (why === undefined) {

@@ -111,9 +111,9 @@ function decideAppends(
   }
   const onlyAppends = !spans.some(({ source }) => WRITES.includes(source.f));
   const start = trace.tree.find(tokens.ofValue(initial) ?? []);
-  const astray = trace.reads.find(({ node }) => start === undefined || !trace.tree.isBelow(node, start));
-  if (onlyAppends && astray !== undefined)
-    return { status: 'violated', steps: 0, conflict: withoutInitial(astray.span) };
+  const unmatchedRead = trace.reads.find(({ node }) => start === undefined || !trace.tree.isBelow(node, start));
+  if (onlyAppends && unmatchedRead !== undefined)
+    return { status: 'violated', steps: 0, conflict: withoutInitial(unmatchedRead.span) };
   if (onlyAppends && !trace.tree.isPath()) return { status: 'violated', steps: 0, conflict: differing(trace) };
   if (onlyAppends && [...places.keys()].every((token) => appends.get(token) === 1)) {
     const pair = outOfOrder(chainOf(spans, trace));

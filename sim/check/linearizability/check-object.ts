@@ -29,12 +29,12 @@ export function checkObject<S>(
 ): LinearizabilityResult {
   const { partOf } = model;
   const part = partOf === undefined ? undefined : (op: Operation): string => `${op.key} ${partOf(op)}`;
-  const judge = (key: string, own: readonly Operation[], left: number) => {
+  const evaluate = (key: string, own: readonly Operation[], left: number) => {
     const spans = spansOf(model, own);
     const decision = decide(model, spans, left);
     return { ...decision, witness: () => witnessOf(model, key, own, spans, decision) };
   };
-  return checkObjects(operations, model.noun, budgetOf(budget), judge, part);
+  return checkObjects(operations, model.noun, budgetOf(budget), evaluate, part);
 }
 
 /** Returns the operations that constrain the linearization, in invocation order. */

@@ -132,13 +132,13 @@ function nearby(
  * can start from any value.
  */
 function anyValue(part: readonly RegisterStep[], begin: number): readonly RegisterStep[] {
-  const told = new Set<number>();
-  for (const { from } of part) if (from !== NOTHING) told.add(from);
+  const reported = new Set<number>();
+  for (const { from } of part) if (from !== NOTHING) reported.add(from);
   const source = part[0]?.source;
   if (source === undefined) return [];
   // One extra value represents all values that no step observes.
-  const other = Math.max(-1, ...told) + 1;
-  const values = part.some(({ kind }) => kind === 'mismatch') ? [...told, other] : [...told];
+  const other = Math.max(-1, ...reported) + 1;
+  const values = part.some(({ kind }) => kind === 'mismatch') ? [...reported, other] : [...reported];
   return values.map((to, i): RegisterStep => {
     const ret = begin - (i + 1) / (values.length + 2);
     return { kind: 'write', from: NOTHING, to, call: -1, ret, required: false, source };

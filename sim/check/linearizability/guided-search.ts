@@ -56,7 +56,7 @@ class GuidedSearch extends IntervalSearch<RegisterStep> {
   /** Like `observersLeft`, but including optional steps. */
   private readonly interest: Int32Array;
   private readonly mismatches: boolean;
-  private hopeless: boolean | undefined = undefined;
+  private isFutile: boolean | undefined = undefined;
 
   constructor(steps: readonly RegisterStep[], valueCount: number, budget: number) {
     super(
@@ -74,8 +74,8 @@ class GuidedSearch extends IntervalSearch<RegisterStep> {
 
   override run(limit?: number): SearchResult<RegisterStep> {
     // Compute this only before the first run, because placed steps are then no longer counted.
-    this.hopeless ??= this.unwritten();
-    return this.hopeless ? { status: 'violated', steps: 0, reached: -1 } : super.run(limit);
+    this.isFutile ??= this.unwritten();
+    return this.isFutile ? { status: 'violated', steps: 0, reached: -1 } : super.run(limit);
   }
 
   protected allowed(i: number): boolean {

@@ -12,7 +12,7 @@ export const ORDER_BUDGET = 20_000;
 /** The maximum length of a prefix for which an order is computed. */
 const MOST_STEPS = 20_000;
 /** The number of operations to report, from the end of the order. */
-const MOST_TOLD = 40;
+const MAX_REPORTED = 40;
 
 /** Returns the linearizable prefix, or undefined if it is too long or `search` finds no order within its budget. */
 export function explainedPrefix<T extends Span, C extends Conflict>(
@@ -24,6 +24,6 @@ export function explainedPrefix<T extends Span, C extends Conflict>(
   const before = steps.flatMap((step) => (step === culprit ? (relaxed(step, FOREVER) ?? []) : step));
   const { order } = search(before);
   if (order === undefined) return undefined;
-  const told = order.slice(-MOST_TOLD).map(({ source }) => source.id);
-  return { operations: before.filter(({ required }) => required).length, order: told };
+  const reported = order.slice(-MAX_REPORTED).map(({ source }) => source.id);
+  return { operations: before.filter(({ required }) => required).length, order: reported };
 }

@@ -84,10 +84,10 @@ interface Holding extends Block {
 }
 
 /**
- * Decides the history by blocks. Returns undefined if releases cannot be matched to acquisitions. `isAnybodys` means
+ * Decides the history by blocks. Returns undefined if releases cannot be matched to acquisitions. `isUnowned` means
  * that any client may release the lock.
  */
-function decideByBlocks(spans: readonly Span[], isAnybodys: boolean): Decision<ObjectConflict> | undefined {
+function decideByBlocks(spans: readonly Span[], isUnowned: boolean): Decision<ObjectConflict> | undefined {
   const owners = new Map<unknown, Span[]>();
   for (const span of spans) {
     const owner = ownerOf(span.source);
@@ -97,7 +97,7 @@ function decideByBlocks(spans: readonly Span[], isAnybodys: boolean): Decision<O
   }
   const blocks: Holding[] = [];
   for (const own of owners.values()) {
-    const found = holdingsOf(own, isAnybodys);
+    const found = holdingsOf(own, isUnowned);
     if (found === undefined) return undefined;
     if ('kind' in found) return { status: 'violated', steps: 0, conflict: found };
     blocks.push(...found);
@@ -111,7 +111,7 @@ function decideByBlocks(spans: readonly Span[], isAnybodys: boolean): Decision<O
 /**
  * Returns one owner's blocks, or undefined if its operations overlap or one with an unknown outcome is not the last.
  */
-function holdingsOf(own: readonly Span[], isAnybodys: boolean): Holding[] | ObjectConflict | undefined {
+function holdingsOf(own: readonly Span[], isUnowned: boolean): Holding[] | ObjectConflict | undefined {
   for (let i = 1; i < own.length; i++) {
     const before = own[i - 1] as Span;
     if (!before.required || before.ret > (own[i] as Span).call) return undefined;
@@ -129,7 +129,7 @@ function holdingsOf(own: readonly Span[], isAnybodys: boolean): Holding[] | Obje
       held = undefined;
     } else if (span.required) {
       return notHeld(span, own[i - 1]);
-    } else if (isAnybodys) return undefined;
+    } else if (isUnowned) return undefined;
   }
   if (held !== undefined) blocks.push({ acquire: held, release: undefined, l: held.ret, r: FOREVER });
   return blocks;

@@ -44,7 +44,7 @@ export function checkObjects(
   operations: readonly Operation[],
   noun: string,
   budget: number,
-  judge: (key: string, part: readonly Operation[], budget: number) => ObjectResult,
+  evaluate: (key: string, part: readonly Operation[], budget: number) => ObjectResult,
   partOf: (operation: Operation) => string = ({ key }) => key,
 ): LinearizabilityResult {
   const violated: [string, ObjectResult][] = [];
@@ -54,7 +54,7 @@ export function checkObjects(
   for (const [part, own] of objects) {
     const key = (own[0] as Operation).key;
     // Even with the budget exhausted, an object that needs no search can be decided.
-    const object = judge(key, own, Math.max(1, budget - steps));
+    const object = evaluate(key, own, Math.max(1, budget - steps));
     steps += object.steps;
     if (object.status === 'violated') violated.push([key, object]);
     if (object.status === 'undecided') undecided ??= part;

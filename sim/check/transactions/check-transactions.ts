@@ -73,7 +73,7 @@ export function checkTransactions(
   checkOptions(options, TRANSACTION_OPTIONS, 'checkTransactions');
   const transactions = transactionsOf(operations);
   const observations = observe(transactions, options);
-  const known = judged(observations, level);
+  const known = evaluate(observations, level);
   const { result, unordered } = known;
   const isOpen = result.status === 'undecided' && unordered.length > 0;
   if (!isOpen || unordered.some((name) => observations.keys.get(name)?.isGiven)) return result;
@@ -89,11 +89,11 @@ export function checkTransactions(
 /** Returns the result for a version order that the solver found, or undefined if the level does not hold under it. */
 function inOrder(
   { transactions }: Observations,
-  { unordered }: Judged,
+  { unordered }: Evaluation,
   level: Level,
   options: TransactionOptions,
 ): IsolationResult | undefined {
-  const { result } = judged(observe(transactions, options), level);
+  const { result } = evaluate(observe(transactions, options), level);
   return result.status === 'held' ? { ...result, message: possibleText(result, unordered) } : undefined;
 }
 
@@ -105,7 +105,7 @@ const possibleText = ({ message }: IsolationResult, unordered: readonly string[]
  */
 function inNoOrder(
   operations: readonly Operation[],
-  { result: known }: Judged,
+  { result: known }: Evaluation,
   level: Level,
   options: TransactionOptions,
 ): IsolationResult {
@@ -118,9 +118,10 @@ function inNoOrder(
   const { transactions, keys } = observations;
   const refuted = refutedBy([...known.refuted, level]);
   const common = { anomalies: known.anomalies, weakest: weakestOf(refuted), refuted };
-  const inPart = judged(observations, level);
-  const told = inPart.result.status === 'violated' ? inPart.result : inSomeOrder(observations, inPart, level, options);
-  if (told?.witness !== undefined) return { ...told, ...common };
+  const inPart = evaluate(observations, level);
+  const reported =
+    inPart.result.status === 'violated' ? inPart.result : inSomeOrder(observations, inPart, level, options);
+  if (reported?.witness !== undefined) return { ...reported, ...common };
   const words = new AnomalyFormatter(transactions, [...keys.values()]);
   const sentence = `no order of these ${transactions.length} transactions explains what they read`;
   const witness = witnessOf(
@@ -133,16 +134,16 @@ function inNoOrder(
   return { ...common, status: 'violated', message: `not ${level}: ${witness.sentence}`, witness };
 }
 
-interface Judged {
+interface Evaluation {
   readonly result: IsolationResult;
   /** The keys that have writes at an unknown position in the version order. */
   readonly unordered: readonly string[];
 }
 
-function judged(observations: Observations, level: Level): Judged {
-  const { transactions, flaw } = observations;
-  if (flaw !== undefined) {
-    const result = { status: 'undecided', message: flaw, weakest: [], refuted: [], anomalies: [] } as const;
+function evaluate(observations: Observations, level: Level): Evaluation {
+  const { transactions, problem } = observations;
+  if (problem !== undefined) {
+    const result = { status: 'undecided', message: problem, weakest: [], refuted: [], anomalies: [] } as const;
     return { result, unordered: [] };
   }
   const { graph, keys, unordered, loose } = dependenciesOf(observations);
@@ -189,7 +190,7 @@ function openText(
 /** Tries every possible version order. Returns undefined if there are too many to reach a result. */
 function inSomeOrder(
   observations: Observations,
-  { result: known, unordered }: Judged,
+  { result: known, unordered }: Evaluation,
   level: Level,
   options: TransactionOptions,
 ): IsolationResult | undefined {
@@ -201,7 +202,7 @@ function inSomeOrder(
   for (const order of orders) {
     if (tried++ === trials) return undefined;
     const versions = (key: string): readonly unknown[] | undefined => order.get(key) ?? options.versions?.(key);
-    const { result } = judged(observe(transactions, { ...options, versions }), level);
+    const { result } = evaluate(observe(transactions, { ...options, versions }), level);
     if (result.status === 'undecided') return undefined;
     if (result.status === 'held') {
       return { ...result, message: possibleText(result, unordered) };

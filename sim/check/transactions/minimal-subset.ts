@@ -28,7 +28,7 @@ export function minimalSubset(
     const part = partOf(operations, steps.flat());
     work -= part.length;
     const observations = observe(transactionsOf(part), options);
-    const isWhole = observations.anomalies.length === 0 && observations.flaw === undefined;
+    const isWhole = observations.anomalies.length === 0 && observations.problem === undefined;
     return isWhole && versionOrder(observations, level) === 'none';
   };
   const whole = operations.map((op) => stepsOf(op).map((_, at): Step => ({ op, at })));

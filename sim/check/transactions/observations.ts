@@ -38,7 +38,7 @@ export interface Observations {
   /** For each transaction, 1 if it committed: either it was acknowledged, or one of its writes was read. */
   readonly committed: Uint8Array;
   /** The reason why the history cannot be checked, if any. */
-  readonly flaw: string | undefined;
+  readonly problem: string | undefined;
 }
 
 export interface TransactionOptions {
@@ -75,7 +75,7 @@ class Observer {
   private readonly outside = new Map<KeyHistory, OutsideRead[]>();
   private readonly anomalies: ReadAnomaly[] = [];
   private readonly committed: Uint8Array;
-  private flaw: string | undefined;
+  private problem: string | undefined;
 
   constructor(transactions: readonly Transaction[], options: TransactionOptions) {
     this.transactions = transactions;
@@ -87,8 +87,8 @@ class Observer {
     for (const transaction of this.transactions) this.noteWrites(transaction);
     for (const transaction of this.transactions) if (transaction.outcome === 'ok') this.noteReads(transaction);
     for (const key of this.keys.values()) this.settle(key, this.outside.get(key) ?? []);
-    const { transactions, keys, anomalies, committed, flaw } = this;
-    return { transactions, keys, anomalies, committed, flaw };
+    const { transactions, keys, anomalies, committed, problem } = this;
+    return { transactions, keys, anomalies, committed, problem };
   }
 
   private key(name: string | number): KeyHistory {
@@ -106,14 +106,14 @@ class Observer {
       if (micro[0] === 'r') continue;
       const kind = micro[0] === 'append' ? 'list' : 'register';
       if (key.writers.size > 0 && key.kind !== kind)
-        this.flaw ??= `key ${key.name} is both appended to and written (operation ${op.id})`;
+        this.problem ??= `key ${key.name} is both appended to and written (operation ${op.id})`;
       key.kind = kind;
       const isTwice = !key.wrote(index, micro[2]);
       const isInitial = kind === 'register' && initial !== undefined && isEqual(micro[2], initial);
       if (isTwice || isInitial) {
         const how = isTwice ? 'written to' : 'the initial value of';
         const again = isTwice ? 'twice' : 'and was written';
-        this.flaw ??= `${canonicalJson(micro[2])} was ${how} ${key.name} ${again} (operation ${op.id}): the write that a read observed is ambiguous; write unique values`;
+        this.problem ??= `${canonicalJson(micro[2])} was ${how} ${key.name} ${again} (operation ${op.id}): the write that a read observed is ambiguous; write unique values`;
       }
     }
   }
@@ -139,7 +139,7 @@ class Observer {
     const seen = this.isInitial(key, shown) ? null : shown;
     const value = key.kind === 'list' ? (seen ?? []) : key.writers.size === 0 && isEmptyList(seen) ? null : seen;
     if (key.kind === 'list' && !Array.isArray(value)) {
-      this.flaw ??= `operation ${this.transactions[index]?.op.id}: ${key.name} is a list, and was read as ${canonicalJson(seen)}`;
+      this.problem ??= `operation ${this.transactions[index]?.op.id}: ${key.name} is a list, and was read as ${canonicalJson(seen)}`;
       return;
     }
     const outside = own.read(key, value);
@@ -226,7 +226,7 @@ class Observer {
     const before = this.anomalies.length;
     const seen = new Set<unknown>();
     for (const value of list) {
-      this.judgeValue(key, reader, value);
+      this.checkValue(key, reader, value);
       if (seen.has(nameOfValue(value)))
         this.anomalies.push({ name: 'duplicate elements', key: key.name, reader, value });
       seen.add(nameOfValue(value));
@@ -234,7 +234,7 @@ class Observer {
     return this.anomalies.length > before;
   }
 
-  private judgeValue(key: KeyHistory, reader: number, value: unknown): void {
+  private checkValue(key: KeyHistory, reader: number, value: unknown): void {
     const writer = key.writerOf(value);
     if (writer === undefined) this.anomalies.push({ name: 'garbage read', key: key.name, reader, value });
     else if (this.transactions[writer]?.outcome === 'fail')
@@ -245,7 +245,7 @@ class Observer {
     for (const read of reads) {
       const value = read.seen === null && key.writerOf(null) === undefined ? undefined : read.seen;
       if (value !== undefined) {
-        this.judgeValue(key, read.transaction, value);
+        this.checkValue(key, read.transaction, value);
         const writer = key.writerOf(value);
         if (writer !== undefined) this.observed(writer);
       }
@@ -341,7 +341,7 @@ class OwnView {
   read(key: KeyHistory, seen: unknown): unknown {
     const view = this.known.get(key);
     const isList = key.kind === 'list';
-    this.judgeFuture(key, isList ? (seen as unknown[]) : [seen]);
+    this.checkFuture(key, isList ? (seen as unknown[]) : [seen]);
     const expected =
       view === undefined
         ? undefined
@@ -365,7 +365,7 @@ class OwnView {
   }
 
   /** Reports a read of a value that the transaction writes only later, which no isolation level allows. */
-  private judgeFuture(key: KeyHistory, seen: readonly unknown[]): void {
+  private checkFuture(key: KeyHistory, seen: readonly unknown[]): void {
     const later = this.later.get(key.name);
     if (later === undefined || later.size === 0) return;
     const value = seen.find((one) => later.has(nameOfValue(one)));

@@ -102,17 +102,17 @@ export class Injector {
     sightings.look(fault);
     const force = new ActiveFault(world, fault, effect);
     this.apply(fault, force);
-    this.tellObservers();
+    this.notifyObservers();
     if (fault.for === undefined || fault.at + fault.for >= NEVER) return undefined;
     const fire = (): void => {
       sightings.look(fault);
       force.end();
-      this.tellObservers();
+      this.notifyObservers();
     };
     return { handle: world.after(fault.for, { fire }), fire };
   }
 
-  private tellObservers(): void {
+  private notifyObservers(): void {
     for (const observer of this.world.observers) observer.disturbed?.();
   }
 

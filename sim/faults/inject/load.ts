@@ -25,7 +25,7 @@ export function injectBrownOut(
   factors: Factors<Cpu>,
 ): void {
   const brownout: Brownout = { probability: fault.probability, random: force.stream(node), effect: force.effect };
-  if (fault.afterEffect === true) force.join(node.release.spoilings, { ...brownout, isBrownOut: true });
+  if (fault.afterEffect === true) force.join(node.release.errorInjections, { ...brownout, isBrownOut: true });
   else force.join(node.brownouts, brownout);
   node.reconsider();
   force.atEnd(() => node.reconsider());

@@ -4,7 +4,7 @@ import type { KeyedRandom } from '../../random/keyed-random.ts';
 import { compile, type Sampler } from '../../random/sampler.ts';
 import type { RandomStream } from '../../random/stream.ts';
 import type { Cpu } from '../../world/cpu.ts';
-import type { Node, Sluggishness } from '../../world/node.ts';
+import type { Node, Slowdown } from '../../world/node.ts';
 import type { FaultOf } from '../core/fault.ts';
 import type { ActiveFault } from './active-fault.ts';
 import type { NodeFault } from '../kinds/node.ts';
@@ -55,17 +55,17 @@ function wipeNode(fault: FaultOf<'wipe'>, force: ActiveFault, node: Node, outage
 /** Holds a node down until the fault ends. */
 export function holdDown(force: ActiveFault, node: Node, outages: Outages): void {
   outages.hold(node, force.effect);
-  force.atEnd(() => outages.letGo(node, force.effect));
+  force.atEnd(() => outages.releaseHold(node, force.effect));
 }
 
 function crashInLoop(fault: FaultOf<'crash-loop'>, force: ActiveFault, node: Node, outages: Outages): void {
   const down = (): void => {
     outages.hold(node, force.effect);
-    force.after(fault.down, () => outages.letGo(node, force.effect));
+    force.after(fault.down, () => outages.releaseHold(node, force.effect));
     force.after(fault.every, down);
   };
   down();
-  force.atEnd(() => outages.letGo(node, force.effect));
+  force.atEnd(() => outages.releaseHold(node, force.effect));
 }
 
 function pauseNode(force: ActiveFault, node: Node, outages: Outages): void {
@@ -93,8 +93,8 @@ function slowNode(fault: FaultOf<'slow'>, force: ActiveFault, node: Node, factor
     if (known === undefined) draws.set(sender, (known = force.draws(sender, node)));
     return known;
   };
-  const sluggishness: Sluggishness = { delay: compile(fault.delay), drawsFor, effect: force.effect };
-  force.join(node.sluggish, sluggishness);
+  const slowdown: Slowdown = { delay: compile(fault.delay), drawsFor, effect: force.effect };
+  force.join(node.sluggish, slowdown);
   node.reconsider();
   force.atEnd(() => node.reconsider());
 }
@@ -137,7 +137,7 @@ export function injectBreakdowns(
     const fail = (): void => {
       for (const node of some) outages.hold(node, force.effect);
       force.after(1 + repairs.sample(random), () => {
-        for (const node of some) outages.letGo(node, force.effect);
+        for (const node of some) outages.releaseHold(node, force.effect);
         force.after(1 + lives.sample(random), fail);
       });
     };
@@ -146,6 +146,6 @@ export function injectBreakdowns(
   if (together) failing(nodes, force.ownStream());
   else for (const node of nodes) failing([node], force.stream(node));
   force.atEnd(() => {
-    for (const node of nodes) outages.letGo(node, force.effect);
+    for (const node of nodes) outages.releaseHold(node, force.effect);
   });
 }

@@ -22,18 +22,18 @@ export function injectNoisyNeighbour(
   const random = force.ownStream();
   const busy = compile({ kind: 'exponential', mean: fault.busy });
   const quiet = compile({ kind: 'exponential', mean: fault.quiet });
-  let calm = (): void => undefined;
+  let endBurst = (): void => undefined;
   const burst = (): void => {
     for (const node of nodes) press(node, fault.factor, force.effect, shared);
-    calm = () => {
-      calm = () => undefined;
-      for (const node of nodes) relieve(node, fault.factor, force.effect, shared);
+    endBurst = () => {
+      endBurst = () => undefined;
+      for (const node of nodes) removeLoad(node, fault.factor, force.effect, shared);
     };
     const length = 1 + busy.sample(random);
-    force.after(length, () => calm());
+    force.after(length, () => endBurst());
     force.after(length + 1 + quiet.sample(random), burst);
   };
-  force.atEnd(() => calm());
+  force.atEnd(() => endBurst());
   burst();
 }
 
@@ -48,7 +48,7 @@ function press({ cpu, disk }: Node, factor: number, effect: Effect, { cpus, disk
   disk.slowdown = disks.add(disk, factor);
 }
 
-function relieve({ cpu, disk }: Node, factor: number, effect: Effect, { cpus, disks }: Shared): void {
+function removeLoad({ cpu, disk }: Node, factor: number, effect: Effect, { cpus, disks }: Shared): void {
   cpu.slowdown = cpus.remove(cpu, factor);
   disk.slowdown = disks.remove(disk, factor);
   for (const effects of [cpu.slowEffects, disk.faults.slow]) effects.splice(effects.indexOf(effect), 1);

@@ -17,13 +17,13 @@ export class Outages {
     this.world = world;
   }
 
-  /** Crashes the node and holds it down until `letGo`. */
+  /** Crashes the node and holds it down until `releaseHold`. */
   hold(node: Node, effect: Effect): void {
     this.holds.set(node, [...(this.holds.get(node) ?? []), effect]);
     this.crash(node, effect);
   }
 
-  /** Keeps the node's process from starting until `letGo`, or without an effect until a `restart` fault. */
+  /** Keeps the node's process from starting until `releaseHold`, or without an effect until a `restart` fault. */
   holdProcess(node: Node, effect: Effect | undefined): void {
     if (effect === undefined) this.left.add(node);
     else this.holds.set(node, [...(this.holds.get(node) ?? []), effect]);
@@ -31,7 +31,7 @@ export class Outages {
   }
 
   /** Releases a hold and restarts the node. If other faults still hold it, they are credited with an effect instead. */
-  letGo(node: Node, effect: Effect): void {
+  releaseHold(node: Node, effect: Effect): void {
     const holds = this.holds.get(node) ?? [];
     const at = holds.indexOf(effect);
     if (at < 0) return;

@@ -19,7 +19,7 @@ const MANY_NODES = 500;
 export class PhaseCoverage {
   private readonly world: World;
   private readonly seen = new Map<string, ObservedPhase>();
-  private readonly struck = new Map<string, Map<string, ObservedPhase>>();
+  private readonly affected = new Map<string, Map<string, ObservedPhase>>();
   private lookedAt = -1;
 
   constructor(world: World) {
@@ -35,12 +35,12 @@ export class PhaseCoverage {
     const isRepeat = nodes.length > MANY_NODES && now === this.lookedAt;
     this.lookedAt = now;
     const targets = new Set(targetsOf(fault, nodes));
-    let struck = this.struck.get(fault.id);
-    if (struck === undefined) this.struck.set(fault.id, (struck = new Map()));
+    let affected = this.affected.get(fault.id);
+    if (affected === undefined) this.affected.set(fault.id, (affected = new Map()));
     for (const node of isRepeat && 'node' in fault ? [this.world.named(fault.node)] : nodes) {
-      const sighting = this.note(node);
+      const observation = this.note(node);
       // A fault that names no node affects all nodes.
-      if (targets.size === 0 || targets.has(node.id)) struck.set(keyOf(sighting), sighting);
+      if (targets.size === 0 || targets.has(node.id)) affected.set(keyOf(observation), observation);
     }
   }
 
@@ -56,15 +56,15 @@ export class PhaseCoverage {
 
   /** Returns the phases that a fault's targets were in when it started and ended. */
   of(fault: string): readonly ObservedPhase[] {
-    return [...(this.struck.get(fault)?.values() ?? [])];
+    return [...(this.affected.get(fault)?.values() ?? [])];
   }
 
   private note({ role, phase }: Node): ObservedPhase {
-    const sighting: ObservedPhase = { role, phase };
-    const key = keyOf(sighting);
+    const observation: ObservedPhase = { role, phase };
+    const key = keyOf(observation);
     const known = this.seen.get(key);
-    if (known === undefined) this.seen.set(key, sighting);
-    return known ?? sighting;
+    if (known === undefined) this.seen.set(key, observation);
+    return known ?? observation;
   }
 }
 

@@ -14,7 +14,7 @@ export function injectProcessFault(fault: ProcessFault, force: ActiveFault, outa
       force.after(i * fault.stagger, () => {
         outages.holdProcess(node, force.effect);
         stop(node, force, fault.grace);
-        outages.letGo(node, force.effect);
+        outages.releaseHold(node, force.effect);
       });
     }
     return;
@@ -22,7 +22,7 @@ export function injectProcessFault(fault: ProcessFault, force: ActiveFault, outa
   const node = world.named(fault.node);
   outages.holdProcess(node, fault.for === undefined ? undefined : force.effect);
   stop(node, force, fault.kind === 'terminate' ? fault.grace : undefined);
-  force.atEnd(() => outages.letGo(node, force.effect));
+  force.atEnd(() => outages.releaseHold(node, force.effect));
 }
 
 /** Sends SIGKILL, or SIGTERM and after the grace period SIGKILL. The grace period can outlast the fault. */

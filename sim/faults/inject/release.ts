@@ -2,7 +2,7 @@
 import { oneOf } from '../../base/one-of.ts';
 import type { Cpu } from '../../world/cpu.ts';
 import type { Node } from '../../world/node.ts';
-import type { Spoiling } from '../../world/release.ts';
+import type { ErrorInjection } from '../../world/release.ts';
 import type { FaultOf } from '../core/fault.ts';
 import type { ActiveFault } from './active-fault.ts';
 import type { Factors, Outages } from './outages.ts';
@@ -33,11 +33,15 @@ export function injectBadVersion(fault: BadVersion, force: ActiveFault, nodes: r
 
 /** Applies the fault's effects whenever the node runs the bad version. */
 function follow(fault: BadVersion, force: ActiveFault, node: Node, shared: Shared): void {
-  const spoiling: Spoiling = { probability: fault.errors ?? 0, random: force.stream(node), effect: force.effect };
+  const injection: ErrorInjection = {
+    probability: fault.errors ?? 0,
+    random: force.stream(node),
+    effect: force.effect,
+  };
   let stop: (() => void) | undefined;
   const look = (): void => {
     const isBad = fault.version === undefined || fault.version === node.release.version;
-    if (isBad) stop ??= harm(fault, force, node, spoiling, shared);
+    if (isBad) stop ??= impact(fault, force, node, injection, shared);
     else {
       stop?.();
       stop = undefined;
@@ -49,14 +53,20 @@ function follow(fault: BadVersion, force: ActiveFault, node: Node, shared: Share
 }
 
 /** Applies the effects of a bad version to a node. Returns a function that removes them. */
-function harm(fault: BadVersion, force: ActiveFault, node: Node, spoiling: Spoiling, shared: Shared): () => void {
+function impact(
+  fault: BadVersion,
+  force: ActiveFault,
+  node: Node,
+  injection: ErrorInjection,
+  shared: Shared,
+): () => void {
   const undoing: (() => void)[] = [];
-  const { spoilings } = node.release;
-  if (spoiling.probability > 0) {
-    spoilings.push(spoiling);
+  const { errorInjections } = node.release;
+  if (injection.probability > 0) {
+    errorInjections.push(injection);
     node.reconsider();
     undoing.push(() => {
-      spoilings.splice(spoilings.indexOf(spoiling), 1);
+      errorInjections.splice(errorInjections.indexOf(injection), 1);
       node.reconsider();
     });
   }
@@ -85,12 +95,12 @@ function crashRepeatedly(after: number, down: number, force: ActiveFault, node: 
   };
   const start = (): void => {
     if (isOver) return;
-    outages.letGo(node, force.effect);
+    outages.releaseHold(node, force.effect);
     force.after(after, die);
   };
   force.after(after, die);
   return () => {
     isOver = true;
-    outages.letGo(node, force.effect);
+    outages.releaseHold(node, force.effect);
   };
 }

@@ -57,7 +57,7 @@ export const mayEnd = (faults: readonly Fault[], now: Micros, { minDuration }: R
     ({ kind, at, for: length = 0 }) => SHORTENS.has(kind) && at + minDuration <= now && now + 1 < at + length,
   );
 
-export class Aim extends Arena {
+export class TargetedArena extends Arena {
   readonly random: RandomStream;
   readonly node: NemesisNode;
   readonly peer: NemesisNode | undefined;

@@ -31,15 +31,15 @@ function pickLinks({ arena, random, severity }: GeneratorContext, family: FaultF
   const nodes = arena.targets(family);
   const window = arena.window(random, severity);
   if (nodes.length < 2 || window === undefined) return undefined;
-  const anybody = arena.all(family) ? '*' : idsOf(nodes);
+  const anyNode = arena.all(family) ? '*' : idsOf(nodes);
   const mode = random.pick(['all', 'from', 'to', 'between'] as const);
-  if (mode === 'all') return { ...window, from: anybody, to: anybody };
+  if (mode === 'all') return { ...window, from: anyNode, to: anyNode };
   const chosen = randomSubset(random, nodes, Math.ceil(nodes.length / 2));
   const side = idsOf(nodes.filter((node) => chosen.includes(node)));
-  if (mode === 'from') return { ...window, from: side, to: anybody };
-  if (mode === 'to') return { ...window, from: anybody, to: side };
+  if (mode === 'from') return { ...window, from: side, to: anyNode };
+  if (mode === 'to') return { ...window, from: anyNode, to: side };
   const others = nodes.filter((node) => !chosen.includes(node));
-  return { ...window, from: side, to: others.length === 0 ? anybody : idsOf(others) };
+  return { ...window, from: side, to: others.length === 0 ? anyNode : idsOf(others) };
 }
 
 const linkGenerator =

@@ -48,19 +48,19 @@ function pickTarget(
 export const generateCrash: FaultGenerator = (draw) => {
   const { arena, random } = draw;
   const loops = random.chance(0.25);
-  const aimed = pickTarget(draw, 'crash', { down: true, least: loops ? ms(20) : 1 });
-  if (aimed === undefined) return [];
-  const { hit } = aimed;
-  if (aimed.node.hasProcess === true && random.chance(0.4))
-    return random.chance(0.5) ? [kill(hit)] : shutdown(draw, aimed.node, hit);
+  const target = pickTarget(draw, 'crash', { down: true, least: loops ? ms(20) : 1 });
+  if (target === undefined) return [];
+  const { hit } = target;
+  if (target.node.hasProcess === true && random.chance(0.4))
+    return random.chance(0.5) ? [kill(hit)] : shutdown(draw, target.node, hit);
   if (!loops) return [crash(hit)];
   const every = arena.whole(Math.floor(hit.for / random.between(2, 5)), ms(2));
   return [crashLoop({ ...hit, every, down: arena.whole(Math.floor(every / random.between(2, 4)), ms(1)) })];
 };
 
 export const generateShutdown: FaultGenerator = (draw) => {
-  const aimed = pickTarget(draw, 'shutdown', { down: true });
-  return aimed === undefined ? [] : shutdown(draw, aimed.node, aimed.hit);
+  const target = pickTarget(draw, 'shutdown', { down: true });
+  return target === undefined ? [] : shutdown(draw, target.node, target.hit);
 };
 
 /** Generates SIGTERM to a node, or a rolling restart that starts with it and has signalled all nodes by the end of `hit`. */
@@ -74,28 +74,28 @@ function shutdown({ arena, random }: GeneratorContext, first: NemesisNode, hit: 
 }
 
 export const generatePause: FaultGenerator = (draw) => {
-  const aimed = pickTarget(draw, 'pause', { down: true });
-  return aimed === undefined ? [] : [pause(aimed.hit)];
+  const target = pickTarget(draw, 'pause', { down: true });
+  return target === undefined ? [] : [pause(target.hit)];
 };
 
 /** Generates either a pause or a stall. */
 export const generatePauseOrStall: FaultGenerator = (draw) => {
-  const aimed = pickTarget(draw, 'pause', { down: true });
-  if (aimed === undefined) return [];
-  return [draw.random.chance(0.5) ? pause(aimed.hit) : stall(aimed.hit)];
+  const target = pickTarget(draw, 'pause', { down: true });
+  if (target === undefined) return [];
+  return [draw.random.chance(0.5) ? pause(target.hit) : stall(target.hit)];
 };
 
 export const generateSlow: FaultGenerator = (draw) => {
   const { random, severity } = draw;
-  const aimed = pickTarget(draw, 'slow', { down: false });
-  if (aimed === undefined) return [];
+  const target = pickTarget(draw, 'slow', { down: false });
+  if (target === undefined) return [];
   const factor = pickBySeverity(random, severity, [2, 5, 10, 50]);
   const delay = {
     kind: 'exponential',
     mean: pickBySeverity(random, severity, [ms(1), ms(5), ms(20), ms(100)]),
   } as const;
   // Sometimes add a message delay, because it also affects nodes that do no CPU work.
-  return [slow(random.chance(0.5) ? { ...aimed.hit, factor } : { ...aimed.hit, factor, delay })];
+  return [slow(random.chance(0.5) ? { ...target.hit, factor } : { ...target.hit, factor, delay })];
 };
 
 /** Generates either a slow node or a noisy neighbour that affects up to two nodes. */
@@ -118,9 +118,9 @@ const DISK_MODES = ['slow', 'full', 'fsync', 'torn'] as const;
 export const generateDisk: FaultGenerator = (draw) => {
   const { arena, random, severity, room } = draw;
   const mode = random.pick(DISK_MODES);
-  const aimed = pickTarget(draw, 'disk', { down: mode !== 'slow', least: 4 });
-  if (aimed === undefined) return [];
-  const { node, hit, window } = aimed;
+  const target = pickTarget(draw, 'disk', { down: mode !== 'slow', least: 4 });
+  if (target === undefined) return [];
+  const { node, hit, window } = target;
   if (mode === 'slow') return [diskSlow({ ...hit, factor: pickBySeverity(random, severity, [2, 10, 50, 200]) })];
   if (room < 2 || !arena.targets('crash').includes(node)) return [];
   if (mode === 'torn') {
@@ -138,36 +138,36 @@ export const generateDisk: FaultGenerator = (draw) => {
  */
 export const generateCorruption: FaultGenerator = (draw) => {
   const { arena, random, severity, room } = draw;
-  const aimed = pickTarget(draw, 'corruption', { down: true, least: 4 });
-  if (aimed === undefined) return [];
-  const { node, hit, window } = aimed;
-  const harm: Fault = random.chance(0.5)
+  const target = pickTarget(draw, 'corruption', { down: true, least: 4 });
+  if (target === undefined) return [];
+  const { node, hit, window } = target;
+  const impact: Fault = random.chance(0.5)
     ? lostWrites(hit)
     : bitRot({ node: hit.node, at: hit.at, probability: pickBySeverity(random, severity, [0.01, 0.1, 0.5, 1]) });
-  if (room < 2 || !arena.targets('crash').includes(node)) return [harm];
+  if (room < 2 || !arena.targets('crash').includes(node)) return [impact];
   const { at, ...rest } = arena.within(window, 0.5, 1);
-  return [harm, crash({ node: hit.node, at, ...rest })];
+  return [impact, crash({ node: hit.node, at, ...rest })];
 };
 
 /** Generates either disk corruption or a wiped disk. */
 export const generateAmnesia: FaultGenerator = (draw) => {
   if (draw.random.chance(0.5)) return generateCorruption(draw);
-  const aimed = pickTarget(draw, 'corruption', { down: true });
-  return aimed === undefined ? [] : [wipe(aimed.hit)];
+  const target = pickTarget(draw, 'corruption', { down: true });
+  return target === undefined ? [] : [wipe(target.hit)];
 };
 
 /** Generates a permanent failure: a destroyed node, or a crash without a restart. */
 export const generatePermanent: FaultGenerator = (draw) => {
-  const aimed = pickTarget(draw, 'permanent', { down: true });
-  if (aimed === undefined) return [];
-  const { node, at } = aimed.hit;
+  const target = pickTarget(draw, 'permanent', { down: true });
+  if (target === undefined) return [];
+  const { node, at } = target.hit;
   return [draw.random.chance(0.5) ? destroy({ node, at }) : crash({ node, at })];
 };
 
 export const generateBrownOut: FaultGenerator = (draw) => {
   const { random, severity } = draw;
-  const aimed = pickTarget(draw, 'load', { down: false });
-  if (aimed === undefined || aimed.node.role === 'client') return [];
+  const target = pickTarget(draw, 'load', { down: false });
+  if (target === undefined || target.node.role === 'client') return [];
   const probability = pickBySeverity(random, severity, [0.05, 0.2, 0.5, 0.9]);
-  return [brownOut({ ...aimed.hit, probability, factor: pickBySeverity(random, severity, [1, 2, 5, 10]) })];
+  return [brownOut({ ...target.hit, probability, factor: pickBySeverity(random, severity, [1, 2, 5, 10]) })];
 };

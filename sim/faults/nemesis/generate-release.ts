@@ -15,10 +15,10 @@ export const generateRelease: FaultGenerator = (draw) => {
   const later = versions.slice(1);
   const window = arena.window(random, later.length > 0 ? 1 : severity, ms(20));
   if (window === undefined) return [];
-  const harm = generateEffect(draw, window.for);
-  if (later.length > 0) return [badVersion({ ...window, nodes: '*', version: random.pick(later), ...harm })];
+  const impact = generateEffect(draw, window.for);
+  if (later.length > 0) return [badVersion({ ...window, nodes: '*', version: random.pick(later), ...impact })];
   const hit = randomSubset(random, peers, Math.max(1, Math.min(peers.length, arena.mayBeDown(role))));
-  return arena.claim(hit, window) ? [badVersion({ ...window, nodes: idsOf(hit), ...harm })] : [];
+  return arena.claim(hit, window) ? [badVersion({ ...window, nodes: idsOf(hit), ...impact })] : [];
 };
 
 function generateEffect({ arena, random, severity }: GeneratorContext, length: number) {

@@ -56,9 +56,9 @@ export function generateSchedule(
     for (let attempt = 0; attempt < attempts && drawn.length < most; attempt++) {
       const own = stream(`${i}/${attempt}`);
       const draw = generatorFor(own.pick(families), profile);
-      const accident = draw({ arena, random: own, severity, room: most - drawn.length });
-      if (accident.length === 0 || !allowsKinds(resolved, accident)) continue;
-      drawn.push(...accident);
+      const incident = draw({ arena, random: own, severity, room: most - drawn.length });
+      if (incident.length === 0 || !allowsKinds(resolved, incident)) continue;
+      drawn.push(...incident);
       break;
     }
   }

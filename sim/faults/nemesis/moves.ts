@@ -15,7 +15,7 @@ import {
   tornWrite,
 } from '../constructors/index.ts';
 import type { Fault } from '../core/fault.ts';
-import type { Aim } from './aim.ts';
+import type { TargetedArena } from './aim.ts';
 import type { FaultFamily } from './family.ts';
 import { idsOf } from './generator.ts';
 import { generatorFor } from './generators.ts';
@@ -31,16 +31,16 @@ export interface Move {
   /** How often it is chosen, relative to other moves. */
   readonly weight: number;
   /** Returns a factor for the weight after a kind of step. */
-  readonly suits?: (kind: StepKind) => number;
+  readonly suitability?: (kind: StepKind) => number;
   /** Returns the faults, or none if the step or the limits do not allow them. */
-  make(aim: Aim, profile: NemesisProfile): readonly Fault[];
+  make(arena: TargetedArena, profile: NemesisProfile): readonly Fault[];
 }
 
-function down(aim: Aim, node: NemesisNode | undefined, family: 'crash' | 'pause'): Fault[] {
-  if (node === undefined || !aim.mayHit(node, family)) return [];
-  const window = aim.window();
-  if (!aim.claim([node], window)) return [];
-  const fault = family === 'pause' ? pause : node.hasProcess === true && aim.random.chance(0.3) ? kill : crash;
+function down(arena: TargetedArena, node: NemesisNode | undefined, family: 'crash' | 'pause'): Fault[] {
+  if (node === undefined || !arena.mayHit(node, family)) return [];
+  const window = arena.window();
+  if (!arena.claim([node], window)) return [];
+  const fault = family === 'pause' ? pause : node.hasProcess === true && arena.random.chance(0.3) ? kill : crash;
   return [fault({ ...window, node: node.id })];
 }
 
@@ -51,37 +51,37 @@ const onLink = (
   family: FaultFamily,
   weight: number,
   way: 'out' | 'back',
-  make: (link: Link, aim: Aim) => Fault,
+  make: (link: Link, arena: TargetedArena) => Fault,
 ): Move => ({
   family,
   weight,
-  suits: ({ sends }) => (sends ? 1.5 : 0.3),
-  make(aim) {
-    const { node, peer } = aim;
-    if (peer === undefined || !aim.mayHit(node, family) || !aim.mayHit(peer, family)) return [];
+  suitability: ({ sends }) => (sends ? 1.5 : 0.3),
+  make(arena) {
+    const { node, peer } = arena;
+    if (peer === undefined || !arena.mayHit(node, family) || !arena.mayHit(peer, family)) return [];
     const [from, to] = way === 'out' ? [node, peer] : [peer, node];
-    return [make({ from: [from.id], to: [to.id] }, aim)];
+    return [make({ from: [from.id], to: [to.id] }, arena)];
   },
 });
 
 /** Separates some nodes from the others of their role. Clients still reach both sides. */
-function apart(aim: Aim, side: readonly NemesisNode[]): Fault[] {
-  const others = aim.sameRole('partition').filter((node) => !side.includes(node));
-  if (others.length === 0 || !side.every((node) => aim.mayHit(node, 'partition'))) return [];
-  return [partition({ ...aim.window(), groups: [idsOf(side), idsOf(others)] })];
+function apart(arena: TargetedArena, side: readonly NemesisNode[]): Fault[] {
+  const others = arena.sameRole('partition').filter((node) => !side.includes(node));
+  if (others.length === 0 || !side.every((node) => arena.mayHit(node, 'partition'))) return [];
+  return [partition({ ...arena.window(), groups: [idsOf(side), idsOf(others)] })];
 }
 
 /** The random generator of a family, limited to the step's node and time. */
-const generated = (family: FaultFamily, weight: number, applies = (_aim: Aim): boolean => true): Move => ({
+const generated = (family: FaultFamily, weight: number, applies = (_arena: TargetedArena): boolean => true): Move => ({
   family,
   weight,
-  make(aim, profile) {
-    if (!applies(aim) || !aim.mayHit(aim.node, family)) return [];
-    return generatorFor(family, profile)({ arena: aim, random: aim.random, severity: 1, room: aim.room });
+  make(arena, profile) {
+    if (!applies(arena) || !arena.mayHit(arena.node, family)) return [];
+    return generatorFor(family, profile)({ arena: arena, random: arena.random, severity: 1, room: arena.room });
   },
 });
 
-const reset = onLink('loss', 2, 'out', (link, aim) => connectionReset({ at: aim.at, ...link }));
+const reset = onLink('loss', 2, 'out', (link, arena) => connectionReset({ at: arena.at, ...link }));
 
 const CLOCK_STEPS = [ms(100), ms(500), s(2), s(10)] as const;
 
@@ -89,68 +89,75 @@ const MOVES = {
   crash: {
     family: 'crash',
     weight: 4,
-    suits: ({ hasUnsynced }) => (hasUnsynced ? 3 : 1),
-    make: (aim) => down(aim, aim.node, 'crash'),
+    suitability: ({ hasUnsynced }) => (hasUnsynced ? 3 : 1),
+    make: (arena) => down(arena, arena.node, 'crash'),
   },
-  crashPeer: { family: 'crash', weight: 2, make: (aim) => down(aim, aim.peer, 'crash') },
-  pause: { family: 'pause', weight: 2, make: (aim) => down(aim, aim.node, 'pause') },
+  crashPeer: { family: 'crash', weight: 2, make: (arena) => down(arena, arena.peer, 'crash') },
+  pause: { family: 'pause', weight: 2, make: (arena) => down(arena, arena.node, 'pause') },
   isolate: {
     family: 'partition',
     weight: 2,
-    make: (aim) => (aim.mayHit(aim.node, 'partition') ? [isolate({ ...aim.window(), node: aim.node.id })] : []),
+    make: (arena) =>
+      arena.mayHit(arena.node, 'partition') ? [isolate({ ...arena.window(), node: arena.node.id })] : [],
   },
-  leaveRole: { family: 'partition', weight: 2, make: (aim) => apart(aim, [aim.node]) },
+  leaveRole: { family: 'partition', weight: 2, make: (arena) => apart(arena, [arena.node]) },
   leaveWithPeer: {
     family: 'partition',
     weight: 2,
-    make: (aim) => (aim.peer?.role === aim.node.role ? apart(aim, [aim.node, aim.peer]) : []),
+    make: (arena) => (arena.peer?.role === arena.node.role ? apart(arena, [arena.node, arena.peer]) : []),
   },
-  cut: onLink('partition', 2, 'out', (link, aim) => partitionOneWay({ ...aim.window(), ...link })),
-  hold: onLink('clog', 2, 'out', (link, aim) => clog({ ...aim.window(), ...link })),
-  loseReply: onLink('loss', 1, 'back', (link, aim) => loss({ ...aim.window(), ...link, probability: 1 })),
+  cut: onLink('partition', 2, 'out', (link, arena) => partitionOneWay({ ...arena.window(), ...link })),
+  hold: onLink('clog', 2, 'out', (link, arena) => clog({ ...arena.window(), ...link })),
+  loseReply: onLink('loss', 1, 'back', (link, arena) => loss({ ...arena.window(), ...link, probability: 1 })),
   // A reset is the only way in which a TCP connection loses a response, and it leaves the caller in doubt.
   reset: {
     ...reset,
     isExtra: true,
-    suits: ({ sends, isProgram }) => (sends ? 1.5 : 0.3) * (isProgram ? 4 : 1),
-    make: (aim, profile) => (profile.allKinds === true || aim.node.hasProcess === true ? reset.make(aim, profile) : []),
+    suitability: ({ sends, isProgram }) => (sends ? 1.5 : 0.3) * (isProgram ? 4 : 1),
+    make: (arena, profile) =>
+      profile.allKinds === true || arena.node.hasProcess === true ? reset.make(arena, profile) : [],
   },
   // The step's own messages are already in flight, so the duplicates are those that its receiver sends on.
   duplicate: {
     family: 'duplicate',
     weight: 1,
-    make(aim) {
-      const from = aim.peer ?? aim.node;
+    make(arena) {
+      const from = arena.peer ?? arena.node;
       // TCP removes the duplicates of programs.
-      if (from.hasProcess === true || !aim.mayHit(from, 'duplicate')) return [];
-      return [duplicate({ ...aim.window(), from: [from.id], to: aim.everyTarget('duplicate'), probability: 1 })];
+      if (from.hasProcess === true || !arena.mayHit(from, 'duplicate')) return [];
+      return [duplicate({ ...arena.window(), from: [from.id], to: arena.everyTarget('duplicate'), probability: 1 })];
     },
   },
   tear: {
     family: 'disk',
     weight: 4,
-    make(aim) {
-      if (!aim.hasUnsynced || aim.room < 2 || !aim.mayHit(aim.node, 'disk') || !aim.mayHit(aim.node, 'crash'))
+    make(arena) {
+      if (
+        !arena.hasUnsynced ||
+        arena.room < 2 ||
+        !arena.mayHit(arena.node, 'disk') ||
+        !arena.mayHit(arena.node, 'crash')
+      )
         return [];
-      const window = aim.window();
-      const hit = { ...window, node: aim.node.id };
-      return aim.claim([aim.node], window) ? [tornWrite(hit), crash(hit)] : [];
+      const window = arena.window();
+      const hit = { ...window, node: arena.node.id };
+      return arena.claim([arena.node], window) ? [tornWrite(hit), crash(hit)] : [];
     },
   },
-  disk: generated('disk', 2, (aim) => aim.hasUnsynced),
+  disk: generated('disk', 2, (arena) => arena.hasUnsynced),
   clockStep: {
     family: 'clock',
     weight: 1,
-    make(aim) {
-      const { node, random } = aim;
+    make(arena) {
+      const { node, random } = arena;
       const by = random.pick(CLOCK_STEPS) * random.pick([1, -1]);
-      return aim.mayHit(node, 'clock') ? [clockStep({ ...aim.window(), node: node.id, by })] : [];
+      return arena.mayHit(node, 'clock') ? [clockStep({ ...arena.window(), node: node.id, by })] : [];
     },
   },
   clock: generated('clock', 0.5),
   slow: generated('slow', 0.25),
   shutdown: generated('shutdown', 2),
-  corruption: generated('corruption', 2, (aim) => aim.hasUnsynced),
+  corruption: generated('corruption', 2, (arena) => arena.hasUnsynced),
   permanent: generated('permanent', 1),
 } as const satisfies Readonly<Record<string, Move>>;
 

@@ -10,7 +10,7 @@ import type { NodeStep } from '../../world/steps.ts';
 import type { Fault } from '../core/fault.ts';
 import { targetsOf } from '../core/targets.ts';
 import type { LiveFaults } from '../inject/live-faults.ts';
-import { Aim, logUniform, mayEnd, type Setting, type Situation } from './aim.ts';
+import { TargetedArena, logUniform, mayEnd, type Setting, type Situation } from './aim.ts';
 import { Arena } from './arena.ts';
 import { backgroundFaults } from './background.ts';
 import { allowsKinds } from './limits.ts';
@@ -41,9 +41,9 @@ export class Reactor {
   private readonly most: number;
   private readonly kinds = new StepKinds();
   /** The last move after each kind of step. */
-  private readonly habits = new Map<StepKind, Move>();
-  /** If no step has attracted a fault by `patientUntil`, the next step of the `wanted` kind gets one. */
-  private patientUntil: Micros;
+  private readonly lastMoves = new Map<StepKind, Move>();
+  /** If no step has attracted a fault by `forceFaultAt`, the next step of the `wanted` kind gets one. */
+  private forceFaultAt: Micros;
   private wanted: StepKind | undefined;
   /** The target of the last fault. */
   private victim: string | undefined;
@@ -55,7 +55,7 @@ export class Reactor {
     this.random = random;
     this.tactics = drawTactics(random, possibleMoves(setting), limits);
     this.most = Math.min(profile.maxFaults, limits.maxFaults ?? Infinity);
-    this.patientUntil = this.tactics.from;
+    this.forceFaultAt = this.tactics.from;
     this.until = limits.heal - limits.minDuration - 2;
   }
 
@@ -68,28 +68,30 @@ export class Reactor {
     if (!this.hasBegun && tactics.hasBackground && this.most > 1)
       this.add(backgroundFaults(this.setting, at + 1, random), step, live);
     this.hasBegun = true;
-    if (at >= this.patientUntil) {
+    if (at >= this.forceFaultAt) {
       this.wanted = this.kinds.pick(random);
-      this.patientUntil = at + Math.ceil(limits.maxDuration / 16);
+      this.forceFaultAt = at + Math.ceil(limits.maxDuration / 16);
       this.isDone = live.faults.length >= this.most && live.faults.every((one) => one.at + (one.for ?? 0) <= at);
     }
-    if (kind.isTurn && random.chance(tactics.reliefAtTurn))
-      this.relieve(at, live, (fault) => targetsOf(fault, this.setting.topology.nodes).includes(node.id));
-    const habit = kind.seen <= RARE ? this.habits.get(kind) : undefined;
-    const repeated = habit !== undefined && random.chance(tactics.habit) ? habit : undefined;
+    if (kind.isTurn && random.chance(tactics.healChanceAtTurn))
+      this.healOne(at, live, (fault) => targetsOf(fault, this.setting.topology.nodes).includes(node.id));
+    const lastMove = kind.seen <= RARE ? this.lastMoves.get(kind) : undefined;
+    const repeated = lastMove !== undefined && random.chance(tactics.habit) ? lastMove : undefined;
     if (repeated === undefined && !this.isAttracted(kind, step)) return;
     if (!this.act(kind, step, live, repeated)) return;
     this.wanted = undefined;
-    this.patientUntil = at + logUniform(random, limits.minDuration * 2, Math.floor(limits.maxDuration / 10));
+    this.forceFaultAt = at + logUniform(random, limits.minDuration * 2, Math.floor(limits.maxDuration / 10));
   }
 
   private isAttracted(kind: StepKind, { node }: NodeStep): boolean {
     const { random } = this;
-    const { eagerness, focus } = this.tactics;
+    const { injectionRate, focus } = this.tactics;
     const { seen, isTurn, weight } = kind;
     if (kind !== this.wanted) {
       if (!isTurn && seen > RARE) return false;
-      const chance = isTurn ? Math.min(0.7, 4 * eagerness) / Math.sqrt(seen) : (weight * eagerness) / (seen * seen);
+      const chance = isTurn
+        ? Math.min(0.7, 4 * injectionRate) / Math.sqrt(seen)
+        : (weight * injectionRate) / (seen * seen);
       if (!random.chance(chance)) return false;
     } else {
       // Nodes whose timers run in lock-step take this step in a fixed order. Each gets the same chance.
@@ -103,24 +105,24 @@ export class Reactor {
   private act(kind: StepKind, step: NodeStep, live: LiveFaults, repeated: Move | undefined): boolean {
     const { random } = this;
     if (live.faults.length >= this.most || (repeated === undefined && random.chance(HEALS)))
-      return this.relieve(step.at, live);
+      return this.healOne(step.at, live);
     const left = repeated === undefined ? [...this.tactics.moves] : [repeated];
     while (left.length > 0) {
-      const index = weightedIndex(random, left, ({ weight, suits }) => weight * (suits?.(kind) ?? 1));
+      const index = weightedIndex(random, left, ({ weight, suitability }) => weight * (suitability?.(kind) ?? 1));
       const [move] = left.splice(index, 1) as [Move];
       if (!this.make(move, kind, step, live)) continue;
-      this.habits.set(kind, move);
+      this.lastMoves.set(kind, move);
       return true;
     }
     return false;
   }
 
   private make(move: Move, kind: StepKind, step: NodeStep, live: LiveFaults): boolean {
-    const aim = new Aim(this.setting, this.situation(kind, step, live.faults));
-    const made = move.make(aim, this.setting.profile);
+    const targeted = new TargetedArena(this.setting, this.situation(kind, step, live.faults));
+    const made = move.make(targeted, this.setting.profile);
     if (made.length === 0 || !allowsKinds(this.setting.limits, made)) return false;
-    if (aim.displaced !== undefined) live.shorten(aim.displaced, step.at + 1);
-    else if (this.random.chance(this.tactics.relief)) this.relieve(step.at, live);
+    if (targeted.displaced !== undefined) live.shorten(targeted.displaced, step.at + 1);
+    else if (this.random.chance(this.tactics.healChance)) this.healOne(step.at, live);
     this.add(made, step, live);
     return true;
   }
@@ -134,7 +136,7 @@ export class Reactor {
   }
 
   /** Ends a random active fault among those that match, and returns whether there was one. */
-  private relieve(now: Micros, live: LiveFaults, matches = (_fault: Fault): boolean => true): boolean {
+  private healOne(now: Micros, live: LiveFaults, matches = (_fault: Fault): boolean => true): boolean {
     const active = mayEnd(live.faults, now, this.setting.limits).filter(matches);
     if (active.length > 0) live.shorten(this.random.pick(active), now + 1);
     return active.length > 0;

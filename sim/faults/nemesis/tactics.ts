@@ -9,11 +9,11 @@ export interface Tactics {
   /** The time before which steps are only counted. */
   readonly from: Micros;
   /** The probability of a fault after the first step of a kind. */
-  readonly eagerness: number;
+  readonly injectionRate: number;
   /** The probability that a new fault ends an active one. */
-  readonly relief: number;
+  readonly healChance: number;
   /** The probability that a node's change of phase ends one of its faults. */
-  readonly reliefAtTurn: number;
+  readonly healChanceAtTurn: number;
   /** The probability that a rare kind of step gets the same move as last time. */
   readonly habit: number;
   /** The probability that a step is skipped because its node is not the target of the last fault. */
@@ -32,9 +32,9 @@ export function drawTactics(random: RandomStream, moves: readonly Move[], { begi
   return {
     moves: kept.length > 0 ? kept : moves,
     from: begin + Math.floor((heal - begin) * 0.9 * lateness * lateness * lateness * lateness),
-    eagerness: random.pick([0.03, 0.1, 0.3]),
-    relief: random.pick([0.1, 0.5, 0.9]),
-    reliefAtTurn: random.pick([0, 0.5]),
+    injectionRate: random.pick([0.03, 0.1, 0.3]),
+    healChance: random.pick([0.1, 0.5, 0.9]),
+    healChanceAtTurn: random.pick([0, 0.5]),
     habit: random.pick([0, 0.8]),
     focus: random.pick([0, 0, 0.8]),
     isLasting: random.chance(0.5),

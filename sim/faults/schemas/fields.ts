@@ -42,11 +42,11 @@ const readBy = <T>(read: (value: unknown) => T) =>
   );
 
 /**
- * Creates a rule that relates several fields of a fault. `judge` returns the offending field and its expected value.
+ * Creates a rule that relates several fields of a fault. `evaluate` returns the offending field and its expected value.
  */
-export const rule = <T extends object>(judge: (fault: T) => { at: Keys; expected: string } | undefined) =>
+export const rule = <T extends object>(evaluate: (fault: T) => { at: Keys; expected: string } | undefined) =>
   v.rawCheck<T>(({ dataset, addIssue }) => {
-    const broken = dataset.typed ? judge(dataset.value) : undefined;
+    const broken = dataset.typed ? evaluate(dataset.value) : undefined;
     if (broken !== undefined) addIssue({ message: broken.expected, path: pathTo(dataset.value, broken.at) });
   });
 

@@ -57,8 +57,8 @@ export function withKeys(events: readonly RecordedEvent[], name: string): readon
       keys.set(client, key);
       return { ...event, key, value: value[1] ?? undefined };
     }
-    const isSaid = type === 'ok' && value !== undefined && value !== null;
-    if (!isSaid) return { ...event, value: undefined };
+    const hasValue = type === 'ok' && value !== undefined && value !== null;
+    if (!hasValue) return { ...event, value: undefined };
     if (!isPair(value) || nameOf(value[0]) !== keys.get(client))
       throw new ConfigError(placeOf(name, line), value, `a pair of ${keys.get(client)} and the result of ${f}`);
     return { ...event, value: value[1] };

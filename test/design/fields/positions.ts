@@ -109,13 +109,13 @@ function callHost(caller: Caller, callee: ComponentType, calls: Path, given: rea
   if (caller.type === 'outbox relay' && replaced === 'it-db') own.push('it-source: { calls: to }');
   // Clients call the addresses of a name, so faults must affect those.
   const worker = valueAt(calleeHost(callee), ['components', 'to-next']) === undefined ? 'to' : 'to-next';
-  const aimed = given
+  const target = given
     .map((one) => one.replace('$last', worker))
     .map((one) => (callee.locator === undefined ? one : one.replace(': to,', ': to-next,')));
   const all = merged(
     hostOf(caller.type, 'it'),
     calleeHost(callee),
-    ...[...own, caller.given ?? '', ...aimed].map(draft),
+    ...[...own, caller.given ?? '', ...target].map(draft),
   );
   const { call = {}, before, ...components } = all['components'] as Draft;
   const design = { ...all, components };

@@ -104,7 +104,7 @@ function verify(kind: string, { sizes, planted }: Case, source: string, seed: nu
   }
 }
 
-export function testPlantedBottlenecks(designs: number): void {
+export function testInjectedBottlenecks(designs: number): void {
   test.each([...new Set(CASES)])(
     'the summary agrees with the offered load if the planted bottleneck is: %s',
     (kind) => {

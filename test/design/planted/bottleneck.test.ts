@@ -1,3 +1,3 @@
-import { testPlantedBottlenecks } from './bottleneck-property.ts';
+import { testInjectedBottlenecks } from './bottleneck-property.ts';
 
-testPlantedBottlenecks(32);
+testInjectedBottlenecks(32);

@@ -1,4 +1,4 @@
 /** `ORRERY_DESIGNS=2000 npm run validate -- test/design/planted/bottleneck` runs the full proof. */
-import { testPlantedBottlenecks } from './bottleneck-property.ts';
+import { testInjectedBottlenecks } from './bottleneck-property.ts';
 
-testPlantedBottlenecks(Number(process.env['ORRERY_DESIGNS'] ?? 160));
+testInjectedBottlenecks(Number(process.env['ORRERY_DESIGNS'] ?? 160));

@@ -28,8 +28,8 @@ function trial({ key, buildForClients }, choices) {
   const recording = recordRun(text, seed);
   const verdicts = recording.result.verdicts.filter(({ check }) => check.startsWith(key));
   const status = ['violated', 'undecided', 'held'].find((one) => verdicts.some((verdict) => verdict.status === one));
-  const harm = isHarmed(recording, scope);
-  const expected = harm === undefined ? 'undecided' : harm ? 'violated' : 'held';
+  const impact = isHarmed(recording, scope);
+  const expected = impact === undefined ? 'undecided' : impact ? 'violated' : 'held';
   const parts = verdicts.flatMap((verdict) => verdict.scopes ?? verdict);
   const named = (some) => some.flatMap(({ components = [] }) => components);
   const problems = [
@@ -46,7 +46,7 @@ function trial({ key, buildForClients }, choices) {
 }
 
 /** `designs` is the total for all checks. */
-export function testPlantedDefects(designs) {
+export function testInjectedDefects(designs) {
   const total = CHECKS.reduce((sum, check) => sum + weightOf(check), 0);
   test.each(CHECKS.map((check, i) => [check.key, check, i]))('%s agrees with its oracle', (_key, check, seed) => {
     const numRuns = Math.ceil((designs * weightOf(check)) / total);

@@ -1,4 +1,4 @@
 /** A seeded sample of designs with planted defects. checks.validate.ts runs more. */
-import { testPlantedDefects } from './check-property.ts';
+import { testInjectedDefects } from './check-property.ts';
 
-testPlantedDefects(150);
+testInjectedDefects(150);

@@ -1,4 +1,4 @@
 /** `ORRERY_DESIGNS=2000 npm run validate -- test/design/planted/checks` runs the full proof. */
-import { testPlantedDefects } from './check-property.ts';
+import { testInjectedDefects } from './check-property.ts';
 
-testPlantedDefects(Number(process.env['ORRERY_DESIGNS'] ?? 600));
+testInjectedDefects(Number(process.env['ORRERY_DESIGNS'] ?? 600));

@@ -123,7 +123,7 @@ const PROPERTIES = {
 };
 
 /** Returns the disagreements, and how often each oracle found harm or none. */
-export function plantOutages(count, first = 0) {
+export function injectOutages(count, first = 0) {
   const [problems, cases] = [[], {}];
   for (let i = first; i < first + count; i++) {
     const design = outageDesign(String(i));
@@ -140,9 +140,9 @@ export function plantOutages(count, first = 0) {
   return { problems, cases };
 }
 
-export function testPlantedOutages(count) {
+export function testInjectedOutages(count) {
   test(`outages are reported if and only if they occur, in ${count} generated designs`, () => {
-    const { problems, cases } = plantOutages(count);
+    const { problems, cases } = injectOutages(count);
     expect(problems).toEqual([]);
     for (const name of Object.keys(PROPERTIES))
       for (const truth of ['harmed', 'healthy']) expect(cases[`${name}: ${truth}`]).toBeGreaterThan(count / 15);

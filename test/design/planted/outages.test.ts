@@ -1,3 +1,3 @@
-import { testPlantedOutages } from './outage-properties.ts';
+import { testInjectedOutages } from './outage-properties.ts';
 
-testPlantedOutages(30);
+testInjectedOutages(30);

@@ -134,8 +134,8 @@ class Simulation {
     traced('r,,GET /,server,', pooled('request', handle))(answered);
   }
 
-  runWhile(goesOn) {
-    while (this.agenda.length > 0 && goesOn()) {
+  runWhile(continues) {
+    while (this.agenda.length > 0 && continues()) {
       const { time, action } = this.agenda.pop();
       this.now = time;
       action();

@@ -16,7 +16,7 @@ import {
 } from '../../../models/index.ts';
 import type { KvProtocol, KvStoreState } from '../../../models/index.ts';
 import { drive } from '../../support/bare-world.ts';
-import { befall, incidents } from '../../support/incident.ts';
+import { injectIncident, incidents } from '../../support/incident.ts';
 import type { Strategy } from './caching-strategies.ts';
 
 /** A time that is more than the limiter's 30 s timeout after the last operation. */
@@ -44,11 +44,15 @@ export function chainWith(place: Strategy['place'], seed: string, trace?: Trace)
  */
 export function expectOneCompletionEach({ place, endless = 0 }: Strategy, numRuns: number): void {
   fc.assert(
-    fc.property(incidents(10, 600), fc.string({ minLength: 1 }), (befalling, seed) => {
+    fc.property(incidents(10, 600), fc.string({ minLength: 1 }), (incidentList, seed) => {
       const digests = [undefined, new Trace({})].map((trace) => {
         const world = chainWith(place, seed, trace);
-        for (const incident of befalling)
-          befall(world, world.nodes[incident.which % world.nodes.length] as (typeof world.nodes)[number], incident);
+        for (const incident of incidentList)
+          injectIncident(
+            world,
+            world.nodes[incident.which % world.nodes.length] as (typeof world.nodes)[number],
+            incident,
+          );
         drive(world, AT_REST);
         const { operations } = world.history;
         expect(operations.length).toBe(world.metrics.counter('client', 'offered').value);

@@ -17,7 +17,7 @@ import type { CassandraState } from '../../../models/cassandra/cassandra-state.t
 import { isMet, required } from '../../../models/cassandra/consistency-level.ts';
 import { rowVersions, type RowCell } from '../../../models/cassandra/row-versions.ts';
 import zombieRowDesigns from '../../../scenarios/zombie-row.ts';
-import { statesAfter, type Told } from '../dynamo/states-after.ts';
+import { statesAfter, type Reported } from '../dynamo/states-after.ts';
 import { designOf } from '../../support/design.ts';
 
 const zombieRow = designOf(zombieRowDesigns, 'zombie-row');
@@ -155,7 +155,7 @@ function stored(script: (ask: Ask) => Flow, options: Partial<CassandraOptions> =
   return [...states.values()];
 }
 
-const asking = ({ ctx, at, until }: Told<CassandraProtocol>): Ask => ({
+const asking = ({ ctx, at, until }: Reported<CassandraProtocol>): Ask => ({
   *write(node, value, level, timestamp) {
     const request = { key: 'k', value, level };
     try {

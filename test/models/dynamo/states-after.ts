@@ -15,7 +15,7 @@ import {
 } from '../../../sim/index.ts';
 
 /** The helpers available to a script. */
-export interface Told<P> {
+export interface Reported<P> {
   readonly ctx: Context<object>;
   /** Returns the nth node, starting at 1. */
   at(node: number): NodeRef<P>;
@@ -23,16 +23,16 @@ export interface Told<P> {
   until(time: Micros): Flow;
 }
 
-export interface ToldStore<P> {
+export interface ReportedStore<P> {
   readonly duration: Micros;
   /** Places the nodes n1 … n6. */
   readonly place: (world: WorldBuilder, nodes: readonly NodeRef<P>[]) => void;
-  readonly script: (told: Told<P>) => Flow;
+  readonly script: (told: Reported<P>) => Flow;
   readonly faults: readonly Fault[];
 }
 
 /** Returns the final state of each node that is up at the end of the run. */
-export function statesAfter<S, P>({ duration, place, script, faults }: ToldStore<P>): ReadonlyMap<string, S> {
+export function statesAfter<S, P>({ duration, place, script, faults }: ReportedStore<P>): ReadonlyMap<string, S> {
   const states = new Map<string, S>();
   const problems: unknown[] = [];
   const scenario = defineScenario({
@@ -70,12 +70,12 @@ export function statesAfter<S, P>({ duration, place, script, faults }: ToldStore
   return states;
 }
 
-const scripted = <P>(nodes: readonly NodeRef<P>[], script: (told: Told<P>) => Flow, problems: unknown[]) =>
+const scripted = <P>(nodes: readonly NodeRef<P>[], script: (told: Reported<P>) => Flow, problems: unknown[]) =>
   defineActor<object, Record<never, never>>({
     role: 'client',
     init: () => ({}),
     start(_state, ctx) {
-      const told: Told<P> = {
+      const told: Reported<P> = {
         ctx,
         at: (node) => nodes[node - 1] as NodeRef<P>,
         *until(time) {

@@ -45,7 +45,7 @@ interface Story {
   readonly seed?: string;
 }
 
-interface Told {
+interface Reported {
   /** The puts to each key, in order, except those that definitely failed. */
   readonly puts: ReadonlyMap<string, readonly { readonly value: number; readonly acknowledged: boolean }[]>;
   readonly state: DynamoState;
@@ -84,7 +84,7 @@ const putting = (keys: readonly string[], node: NodeRef<DynamoProtocol>, puts: P
   });
 
 /** Runs one node and one client that puts the numbers 1, 2, … under the given keys. */
-function told({ options = {}, faults = [], crashKeeps, keys, seed = 'storage' }: Story): Told {
+function told({ options = {}, faults = [], crashKeeps, keys, seed = 'storage' }: Story): Reported {
   const puts: Puts = new Map();
   let state: DynamoState | undefined;
   const scenario = defineScenario({
@@ -134,7 +134,7 @@ function told({ options = {}, faults = [], crashKeeps, keys, seed = 'storage' }:
 }
 
 /** Asserts that each key holds its last acknowledged value or a later one. */
-function expectAllKept({ puts, found, restart }: Told): void {
+function expectAllKept({ puts, found, restart }: Reported): void {
   expect(restart).toMatch(/^\d restarts$/);
   for (const [key, all] of puts) {
     const last = all.findLastIndex(({ acknowledged }) => acknowledged);

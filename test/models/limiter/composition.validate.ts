@@ -3,7 +3,7 @@ import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { Trace } from '../../../sim/trace/trace.ts';
 import { drive } from '../../support/bare-world.ts';
-import { befall, incidents } from '../../support/incident.ts';
+import { injectIncident, incidents } from '../../support/incident.ts';
 import { AT_REST, PAIRS, chainOf, expectOneCompletionEach } from './limited-chain.ts';
 
 describe.each(PAIRS)('$name', ({ limiting, backend }) => {
@@ -20,7 +20,7 @@ describe.each(PAIRS)('$name', ({ limiting, backend }) => {
           limit: 60,
         });
         const { world } = chain;
-        for (const incident of befalling) befall(world, world.named(names[incident.which] as string), incident);
+        for (const incident of befalling) injectIncident(world, world.named(names[incident.which] as string), incident);
         drive(world, AT_REST);
         expectOneCompletionEach(chain, true);
         return world.digest.hex();

@@ -297,10 +297,10 @@ class Group {
     const others = `${outgoing.length > 0 ? ` from ${outgoing.join(',')}` : ''}${learners.length > 0 ? ` learning ${learners.join(',')}` : ''}`;
     const members = voters.length === this.nodes.length && others === '' ? '' : ` voters ${voters.join(',')}${others}`;
     const values = Object.entries(machine.values).map(([key, value]) => ` ${key}=${String(value)}`);
-    const trouble =
+    const problem =
       broken !== '' ? ` BROKEN: ${broken}` : lost === null ? '' : ` LOST up to ${lost.index}/${lost.term}`;
     const vote = votedFor === null ? '' : ` vote ${votedFor}`;
-    return `${id} ${role} term ${term}${vote} log ${base}${terms.join(' ')} (${lastIndex(log)}) commit ${commitIndex}${values.join('')}${members}${trouble}`;
+    return `${id} ${role} term ${term}${vote} log ${base}${terms.join(' ')} (${lastIndex(log)}) commit ${commitIndex}${values.join('')}${members}${problem}`;
   }
 }
 

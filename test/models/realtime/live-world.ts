@@ -51,11 +51,11 @@ export function liveWorld(options: LiveWorldOptions = {}) {
     directory: world.node('directory', { actor: connectionDirectory(options.directory) }),
   };
   for (const ref of refs) world.node(ref, { actor: pushGateway({ feed, ...known, ...options.gateway }) });
-  const ears = world.refs<DeviceProtocol>('d', devices);
+  const listeners = world.refs<DeviceProtocol>('d', devices);
   const { receipt } = options;
   const receipts = receipt === undefined ? [] : [{ to: world.node('marks', { actor: kvStore() }), ...receipt }];
-  const ear = device({ gateways: refs, channel: 'news', receipts, ...options.device });
-  for (const ref of ears) world.node(ref, { actor: ear });
+  const behaviour = device({ gateways: refs, channel: 'news', receipts, ...options.device });
+  for (const ref of listeners) world.node(ref, { actor: behaviour });
   const operation = requestMix({ sideEffects: true, keys: ['news'] });
   world.node('author', { actor: client({ ...operation, target: feed, workload: openLoop({ rate }) }) });
   return {

@@ -27,7 +27,7 @@ import {
   type SidecarState,
 } from '../../../models/index.ts';
 import { drive } from '../../support/bare-world.ts';
-import { befall } from '../../support/incident.ts';
+import { injectIncident } from '../../support/incident.ts';
 
 const POLICIES: Readonly<Record<string, () => readonly Policy[]>> = {
   'time limit': () => [timeoutPolicy({ after: '60ms' })],
@@ -100,7 +100,7 @@ describe.each(Object.entries(POLICIES))('%s', (_name, policies) => {
         const hexes = [undefined, new Trace({})].map((trace) => {
           const world = service(seed, trace);
           for (const incident of incidents)
-            befall(world, world.named(incident.node), incident, { lasts: 110, slowdown: 6 });
+            injectIncident(world, world.named(incident.node), incident, { lasts: 110, slowdown: 6 });
           drive(world, s(40));
           const count = (name: string): number => world.metrics.counter('client', name).value;
           expect(count('ok') + count('fail') + count('info')).toBe(60);

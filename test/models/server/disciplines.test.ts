@@ -27,7 +27,7 @@ import {
   type QueuedRequest,
 } from '../../../models/index.ts';
 import { drive, runner } from '../../support/bare-world.ts';
-import { befall, type Incident } from '../../support/incident.ts';
+import { injectIncident, type Incident } from '../../support/incident.ts';
 
 const DISCIPLINES: readonly (() => QueueDiscipline)[] = [
   firstComeFirstServed,
@@ -138,7 +138,7 @@ describe.each(table)('%s', (_name, make) => {
             world.node('client', { actor: client<ServiceProtocol>({ target, operation, workload, timeout: '5s' }) });
             const node = world.named('server');
             for (const incident of incidents)
-              befall(world, world.named('server'), incident, { lasts: 60, slowdown: 4 });
+              injectIncident(world, world.named('server'), incident, { lasts: 60, slowdown: 4 });
             drive(world, s(30));
             const count = (name: string): number => world.metrics.counter('client', name).value;
             expect(count('ok') + count('fail') + count('info')).toBe(60);

@@ -40,7 +40,7 @@ export function receiveData(session: Session, frame: Frame): void {
 const acceptsStreams = (session: Session): boolean => session.phase === 'open' && session.sentGoaway === undefined;
 
 /** Checks the limit of concurrent streams. Exceeding it is a connection error once the peer has acknowledged it. */
-function hasRoomFor(session: Session, id: number): boolean {
+function hasCapacityFor(session: Session, id: number): boolean {
   const { incoming } = session.count;
   if (incoming >= session.local[SETTING.maxConcurrentStreams]) connectionError(session);
   else if (!acceptsStreams(session)) return false;
@@ -57,7 +57,7 @@ function beginHeaders(session: Session, id: number): number | undefined {
     if (id === 0 || (isServer ? session.isLocal(id) : session.isIdle(id))) return void connectionError(session);
     if (!session.isIdle(id)) return undefined;
     session.lastReceivedId = id;
-    if (!hasRoomFor(session, id)) return undefined;
+    if (!hasCapacityFor(session, id)) return undefined;
     session.open(id, false);
     session.lastProcessedId = id;
     return CATEGORY.request;
@@ -65,7 +65,7 @@ function beginHeaders(session: Session, id: number): number | undefined {
   if (stream.hasReceivedEnd) return void connectionError(session, CODE.streamClosed);
   if (stream.state === 'closing') return undefined;
   if (stream.state === 'reserved') {
-    if (!hasRoomFor(session, id)) return undefined;
+    if (!hasCapacityFor(session, id)) return undefined;
     session.fulfil(stream);
     return CATEGORY.pushResponse;
   }

@@ -48,7 +48,7 @@ export const DELIVERY_OPTIONS: OptionFields<DeliveryOptions> = {
 /** The name that verdicts use for every operation in scope, whether or not it writes a key. */
 export const REQUEST = 'request';
 
-export interface OwedRequests {
+export interface RequiredRequests {
   /** One operation for each idempotency key, which is its input. It is `ok` if it was acknowledged. */
   readonly requests: readonly Operation[];
   /** Returns the idempotency keys of the messages or effects with these ids, without those that the check does not cover. */
@@ -100,7 +100,7 @@ export function watchRequests(
   { scope, clients, handovers = [] }: DeliveryOptions,
   nodes: readonly NodeRef[],
   workers?: readonly NodeRef[],
-): (present: readonly string[]) => OwedRequests {
+): (present: readonly string[]) => RequiredRequests {
   if (scope !== undefined)
     return (present) => {
       const keysOf = (ids: Iterable<string>): string[] => [...ids].map(requestIdOf);

@@ -42,7 +42,7 @@ function fewRequestNotes(named: readonly NamedComponent[]): string[] {
   ];
 }
 
-export const doubtsOf = (
+export const modelWarnings = (
   named: readonly NamedComponent[],
   learned: readonly LearnedComponent[],
   sampling: number,

@@ -3,16 +3,16 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
-import type { Hunt, Hunted } from './hunt.ts';
+import type { MutantSearch, MutantSearchResult } from './search.ts';
 
 /** Returns one result per seed. The promise is rejected if the program throws. */
-export async function startHunt(program: string, hunt: Hunt): Promise<readonly Hunted[]> {
+export async function startSearch(program: string, mutantSearch: MutantSearch): Promise<readonly MutantSearchResult[]> {
   const folder = mkdtempSync(join(tmpdir(), 'orrery-mutant-'));
   try {
     const file = join(folder, 'hunt.mjs');
     writeFileSync(file, program);
     return await new Promise((resolve, reject) => {
-      const worker = new Worker(file, { workerData: hunt });
+      const worker = new Worker(file, { workerData: mutantSearch });
       worker.once('message', resolve);
       worker.once('error', reject);
       worker.once('exit', (code) => reject(new Error(`the hunt ended without a result, with code ${code}`)));

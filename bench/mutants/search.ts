@@ -12,7 +12,7 @@ import {
   type SearchStrategy,
 } from '../../sim/index.ts';
 
-export interface Hunt {
+export interface MutantSearch {
   readonly params: Readonly<Record<string, unknown>>;
   readonly profile: string;
   readonly strategy: SearchStrategy;
@@ -27,7 +27,7 @@ export interface Hunt {
 }
 
 /** The result of one search. */
-export interface Hunted {
+export interface MutantSearchResult {
   readonly seed: string;
   /** The number of schedules up to and including the violating one. */
   readonly schedules: number;
@@ -40,7 +40,11 @@ export interface Hunted {
   readonly seconds: number;
 }
 
-function hunt(scenario: Scenario, { property, most, minimiseRuns, ...rest }: Hunt, seed: string): Hunted {
+function mutantSearch(
+  scenario: Scenario,
+  { property, most, minimiseRuns, ...rest }: MutantSearch,
+  seed: string,
+): MutantSearchResult {
   const options = {
     seed,
     params: rest.params,
@@ -64,9 +68,9 @@ function hunt(scenario: Scenario, { property, most, minimiseRuns, ...rest }: Hun
 }
 
 /** Runs the searches that the thread was started for. */
-export function hunting(scenario: Scenario): void {
-  const order = workerData as Hunt;
+export function runSearch(scenario: Scenario): void {
+  const order = workerData as MutantSearch;
   parentPort?.postMessage(
-    order.seeds.map((seed, i) => hunt(scenario, i === 0 ? order : { ...order, minimiseRuns: 0 }, seed)),
+    order.seeds.map((seed, i) => mutantSearch(scenario, i === 0 ? order : { ...order, minimiseRuns: 0 }, seed)),
   );
 }
