@@ -31,10 +31,15 @@ const shared = {
   metafile: true,
 };
 
-/** Bundles the report's worker so that it exposes these modules. @param {readonly string[]} modules */
-async function engineWith(modules) {
+/**
+ * Bundles the report's worker so that it exposes these modules.
+ * @param {readonly string[]} modules
+ * @param {readonly string[][]} [names] Their exports. With these, each module is an array, which saves the names.
+ */
+async function engineWith(modules, names) {
   const imports = modules.map((path, i) => `import * as m${i} from './${path}';`);
-  const offered = `self.orrery = { serve, modules: [${modules.map((_, i) => `m${i}`).join()}] };`;
+  const values = modules.map((_, i) => (names ? `[${names[i].map((name) => `m${i}.${name}`).join()}]` : `m${i}`));
+  const offered = `self.orrery = { serve, modules: [${values.join()}] };`;
   const { metafile, outputFiles } = await build({
     ...shared,
     stdin: {
@@ -65,8 +70,9 @@ async function buildEngineScript(folder) {
   }
   const worker = {};
   new Function('self', script)(worker);
-  const exported = modules.map((path, i) => [path, Object.keys(worker.orrery.modules[i])]);
-  writeFileSync(join(folder, 'engine.js'), script);
+  const names = worker.orrery.modules.map(Object.keys);
+  const exported = modules.map((path, i) => [path, names[i]]);
+  writeFileSync(join(folder, 'engine.js'), (await engineWith(modules, names)).script);
   writeFileSync(join(folder, 'engine.json'), `${JSON.stringify(Object.fromEntries(exported))}\n`);
 }
 

@@ -141,16 +141,8 @@ export { nemesisOf, topologyOf, type NemesisOf } from './run/topology-of.ts';
 export type { RunComponent } from './run/components.ts';
 export type { NodeComponent } from './world/node-component.ts';
 export { RESULT_SCHEMA_VERSION, type FaultOutcome, type NetworkTotals, type RunResult } from './run/result.ts';
-export {
-  parseRepro,
-  replay,
-  reproOf,
-  replayOptionsOf,
-  type Replay,
-  type ReplayOutcome,
-  type Repro,
-  type ReproSource,
-} from './run/repro.ts';
+export { parseRepro, replay, type Replay, type ReplayOutcome } from './run/replay.ts';
+export { reproOf, replayOptionsOf, type Repro, type ReproSource } from './run/repro.ts';
 export type { LinkTraffic, Traffic, TrafficOptions } from './world/traffic.ts';
 export type { OperationLimits } from './world/operation-limits.ts';
 

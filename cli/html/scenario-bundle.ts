@@ -115,7 +115,7 @@ function offeredModules(): Plugin {
       build.onLoad({ filter: new RegExp(`^(${paths.join('|')})$`) }, ({ path }) => {
         const { i, names } = byPath.get(path) as { i: number; names: readonly string[] };
         const exported = names.map(
-          (name) => `export const ${name} = /* @__PURE__ */ (() => self.orrery.modules[${i}].${name})();`,
+          (name, k) => `export const ${name} = /* @__PURE__ */ (() => self.orrery.modules[${i}][${k}])();`,
         );
         return { contents: exported.join('\n'), loader: 'js' };
       });

@@ -2,23 +2,16 @@
  * Repro files. A repro holds everything needed to repeat a run and to check that the result is unchanged. It contains
  * the full fault schedule, because a schedule reproduces a bug more reliably than the seed that generated it.
  */
-import * as v from 'valibot';
-import { recordOf } from '../base/record-schema.ts';
-import { ConfigError } from '../base/errors.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
-import { checkIdOf, isCheckNamed } from '../check/core/check-id.ts';
-import { parseSchedule } from '../faults/core/schedule.ts';
-import type { SameFields } from '../faults/schemas/same-type.ts';
+import { checkIdOf } from '../check/core/check-id.ts';
 import type { Streams } from '../random/seed-key.ts';
 import type { RunResult } from './result.ts';
-import { run, type RunOptions } from './run.ts';
-import type { Scenario } from './scenario.ts';
+import type { RunOptions } from './run.ts';
 import { replayOrder, orderRules, type Director, type OrderOptions } from '../world/director.ts';
-import { VERSION } from './version.ts';
 import type { OperationLimits } from '../world/operation-limits.ts';
 
 /** Version 1 (engine 0.1.0) has no `streams` field, and implies `streams: 1`. */
-const REPRO_SCHEMA_VERSION = 2;
+export const REPRO_SCHEMA_VERSION = 2;
 
 /** Everything needed to reproduce a run, as plain data. */
 export type Repro = {
@@ -81,46 +74,6 @@ type ReproOrder = {
   taken: number[];
 };
 
-const text = v.pipe(v.string(), v.minLength(1));
-const wholeNumber = v.pipe(v.number(), v.integer(), v.minValue(0));
-
-const schema = v.strictObject({
-  schemaVersion: v.picklist([1, REPRO_SCHEMA_VERSION]),
-  scenario: text,
-  file: v.optional(text),
-  given: v.optional(text),
-  params: recordOf(v.unknown()),
-  seed: text,
-  streams: v.optional(v.picklist([1, 2])),
-  legacyPrograms: v.optional(v.literal(true)),
-  schedule: v.array(v.unknown()),
-  noise: v.optional(v.literal('nominal')),
-  limited: v.optional(
-    v.strictObject({
-      before: v.optional(wholeNumber),
-      perClient: v.optional(recordOf(wholeNumber)),
-    }),
-  ),
-  owedFrom: v.optional(wholeNumber),
-  order: v.optional(
-    v.strictObject({
-      timers: v.picklist(['clock', 'node', 'any']),
-      latency: v.strictObject({ atLeast: wholeNumber, atMost: v.optional(wholeNumber) }),
-      drops: wholeNumber,
-      duplicates: wholeNumber,
-      choices: wholeNumber,
-      taken: v.array(wholeNumber),
-    }),
-  ),
-  status: v.picklist(['held', 'violated', 'undecided']),
-  violated: v.array(v.string()),
-  operations: wholeNumber,
-  digest: v.pipe(v.string(), v.regex(/^[0-9a-f]{16}$/, '16 hexadecimal digits')),
-  engine: v.string(),
-  code: v.optional(v.string()),
-  uses: v.optional(recordOf(v.string())),
-});
-
 const violatedIn = (result: RunResult): string[] =>
   result.verdicts
     .filter((verdict) => verdict.status === 'violated')
@@ -163,58 +116,6 @@ export function reproOf(result: RunResult, source: ReproSource = {}): Repro {
   };
 }
 
-function expectedBy(issue: v.BaseIssue<unknown>): string {
-  if (issue.type === 'regex') return issue.message;
-  if (v.getDotPath(issue) === 'schemaVersion')
-    return `${REPRO_SCHEMA_VERSION} or 1, the versions that this engine (${VERSION}) reads`;
-  if (issue.type !== 'strict_object') return issue.expected ?? issue.message;
-  return issue.expected === 'never'
-    ? `one of the fields ${Object.keys(schema.entries).join(', ')}`
-    : 'a value for this required field';
-}
-
-/** Returns the streams version of a repro. A version 1 repro does not record it. */
-const streamsOf = ({ schemaVersion, streams }: Pick<Repro, 'schemaVersion' | 'streams'>): Streams =>
-  streams ?? (schemaVersion === 1 ? 1 : 2);
-
-const legacyOf = ({ legacyPrograms, engine, uses }: Repro): { legacyPrograms?: true } =>
-  legacyPrograms === true || (engine === '0.2.0' && uses?.['Node'] !== undefined) ? { legacyPrograms: true } : {};
-
-/**
- * Parses a repro of any schema version and upgrades it to the current one.
- * @throws ConfigError if a field is invalid.
- */
-export function parseRepro(value: unknown, where = 'repro'): Repro {
-  if (typeof value !== 'object' || value === null || Array.isArray(value)) {
-    throw new ConfigError(where, value, 'a repro: an object with scenario, seed, schedule and more');
-  }
-  const parsed = v.safeParse(schema, value);
-  if (!parsed.success) {
-    const issue = parsed.issues[0];
-    const path = v.getDotPath(issue);
-    throw new ConfigError(
-      path === null ? where : `${where}.${path}`,
-      issue.path?.at(-1)?.value ?? issue.input,
-      expectedBy(issue),
-    );
-  }
-  const { status, violated } = parsed.output;
-  if ((status === 'violated') !== violated.length > 0)
-    throw new ConfigError(
-      `${where}.violated`,
-      violated,
-      status === 'violated' ? 'the ids of the violated checks' : `none, as status is ${status}`,
-    );
-  try {
-    parseSchedule(parsed.output.schedule);
-  } catch (error) {
-    if (error instanceof ConfigError) error.message = `${where}: ${error.message}`;
-    throw error;
-  }
-  const repro = parsed.output satisfies SameFields<Repro, typeof parsed.output>;
-  return { ...repro, schemaVersion: REPRO_SCHEMA_VERSION, streams: streamsOf(repro), ...legacyOf(repro) };
-}
-
 /**
  * Returns the run options of a result or repro other than seed, parameters and faults. Pass them to `run` to repeat the
  * run.
@@ -244,53 +145,8 @@ export function replayOptionsOf({
   };
 }
 
-function directorOf(order: NonNullable<Repro['order']>, options: { readonly lenient?: boolean } = {}): Director {
+/** Returns a director that repeats a recorded order. */
+export function directorOf(order: NonNullable<Repro['order']>, options: { readonly lenient?: boolean } = {}): Director {
   const { taken, ...rules } = order;
   return replayOrder({ ...orderRules(rules as OrderOptions), taken }, options);
-}
-
-/** The result of comparing a replay with its repro. */
-export type ReplayOutcome = 'identical' | 'same verdict, different trace' | 'passes now' | 'another failure';
-
-/** The result of `replay`. */
-export interface Replay {
-  readonly outcome: ReplayOutcome;
-  readonly result: RunResult;
-}
-
-const REPLAY_OPTIONS: OptionFields<Pick<RunOptions, 'record' | 'limits'>> = { record: true, limits: true };
-
-/**
- * Runs a repro again and reports whether the outcome has changed. If the design has changed and a recorded ordering
- * choice is no longer available, the default choice is used.
- */
-export function replay(scenario: Scenario, repro: Repro, options: Pick<RunOptions, 'record' | 'limits'> = {}): Replay {
-  checkOptions(options, REPLAY_OPTIONS, 'replay');
-  const faults = parseSchedule(repro.schedule);
-  const { order, seed, params } = repro;
-  const director = order === undefined ? {} : { director: directorOf(order, { lenient: true }) };
-  const result = run(scenario, {
-    ...options,
-    ...replayOptionsOf(repro),
-    streams: streamsOf(repro),
-    ...legacyOf(repro),
-    ...director,
-    seed,
-    params,
-    faults,
-  });
-  if (hasSameVerdict(result, repro)) {
-    return { outcome: result.digest === repro.digest ? 'identical' : 'same verdict, different trace', result };
-  }
-  return { outcome: result.status === 'held' ? 'passes now' : 'another failure', result };
-}
-
-function hasSameVerdict({ verdicts, status, notApplicable = [] }: RunResult, repro: Repro): boolean {
-  const skipped = notApplicable.filter(({ idle }) => idle !== true);
-  const recorded = repro.violated.filter((name) => !skipped.some((one) => isCheckNamed(one, name)));
-  const violated = verdicts.filter((one) => one.status === 'violated');
-  if (violated.length !== recorded.length) return false;
-  if (!recorded.every((name) => violated.some((one) => isCheckNamed(one, name)))) return false;
-  // The recorded status may be that of a check that does not apply to this run.
-  return status === repro.status || skipped.length > 0;
 }

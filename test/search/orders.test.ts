@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { ConfigError, SimulationError } from '../../sim/base/errors.ts';
 import { ms } from '../../sim/base/time.ts';
 import { always, eventually } from '../../sim/check/states.ts';
-import { parseRepro, replay } from '../../sim/run/repro.ts';
+import { parseRepro, replay } from '../../sim/run/replay.ts';
 import { run } from '../../sim/run/run.ts';
 import { exhaustive, type ExhaustiveOptions } from '../../sim/search/exhaustive-orders.ts';
 import { exploreOrders, searchOrders } from '../../sim/search/explore-orders.ts';
