@@ -10,7 +10,7 @@ export {
 export {
   /** @deprecated Use `parseDesign`. */
   parseDesign as readDocument,
-} from './parse.ts';
+} from './public-design.ts';
 export {
   /** @deprecated Use `designSchema`. */
   designSchema as documentSchema,
@@ -66,4 +66,4 @@ export type {
 export type {
   /** @deprecated Use `ParsedDesign`. */
   ParsedDesign as DocumentReading,
-} from './parse.ts';
+} from './public-design.ts';

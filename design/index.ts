@@ -8,7 +8,6 @@ export type {
   CallDesign,
   CheckDesign,
   ComponentDesign,
-  Design,
   FaultDesign,
   FieldAddress,
   Problem,
@@ -23,7 +22,7 @@ export { defineComponent, type CustomComponent, type CustomComponentContext } fr
 export { designFromCompose } from './import/index.ts';
 export { designSchema } from './language/schema.ts';
 export { machinesOf, type ComponentMachines } from './machines.ts';
-export { parseDesign, type ParsedDesign } from './parse.ts';
+export { parseDesign, type Design, type ParsedDesign } from './public-design.ts';
 export { scenarioOf } from './scenario.ts';
 export { designToTypeScript } from './to-typescript.ts';
 export * from './deprecated.ts';

@@ -53,7 +53,7 @@ function writtenValue(design: Design, address: FieldAddress): unknown {
   if (section === 'faults') return valuesWithin(design.faults[index]?.values, address.within)?.[field];
   if (section === 'actions') return design.actions?.[index]?.values[field];
   if (section === 'promises') {
-    const check = design.promises.find(({ name }) => name === field)?.value;
+    const check = design.checks.find(({ name }) => name === field)?.value;
     return scope !== undefined && isScoped(check) ? check.scopes[scope] : check;
   }
   return valuesOf(design, address)?.[field];

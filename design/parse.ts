@@ -38,12 +38,7 @@ export interface ParsedDesign {
   readonly warnings: readonly Problem[];
 }
 
-/**
- * Parses and validates a YAML design. Errors are returned, not thrown.
- *
- * @param source The content of the file.
- * @param name The name of the scenario, in kebab case.
- */
+/** Parses and validates a YAML design. Errors are returned, not thrown. */
 export function parseDesign(source: string, name: string): ParsedDesign {
   const reader = new Reader();
   const { root, errors } = parseTree(cleanPasted(source), reader.counter);
@@ -80,8 +75,8 @@ function readDesign(reader: Reader, name: string, root: Node | undefined): Desig
   const top = root && reader.entries(root, TOP_LEVEL_FIELDS, [], ownerOf('document'), SECTIONS);
   const section = ({ key }: Term): Node | undefined => reader.unlessNone(top?.nested.get(key));
   const uses = readUses(reader, section(USES));
-  const parts = root === undefined ? [] : readComponents(reader, section(COMPONENTS), Object.keys(uses));
-  const promises = readChecks(reader, section(CHECKS));
+  const components = root === undefined ? [] : readComponents(reader, section(COMPONENTS), Object.keys(uses));
+  const checks = readChecks(reader, section(CHECKS));
   const network = section(NETWORK);
   const recorded = section(RECORDED);
   const values = top?.values ?? {};
@@ -91,16 +86,16 @@ function readDesign(reader: Reader, name: string, root: Node | undefined): Desig
     question: question.replaceAll(/\s+/g, ' '),
     run: valueOf({ values }, DURATION),
     ...(seed === undefined ? {} : { seed }),
-    parts,
+    components,
     faults: readFaults(reader, section(FAULTS)),
     ...(section(ACTIONS) === undefined ? {} : { actions: readActions(reader, section(ACTIONS)) }),
-    promises,
+    checks,
     broken: readExpectedViolations(reader, section(EXPECT)),
     network:
       network === undefined ? {} : reader.entries(network, NETWORK_FIELDS, [NETWORK.key], ownerOf('network')).values,
     variants: reader.variants,
     ...(reader.uncertain.length === 0 ? {} : { uncertain: reader.uncertain }),
-    ...(recorded === undefined ? {} : { recorded: readRecorded(reader, recorded, parts) }),
+    ...(recorded === undefined ? {} : { recorded: readRecorded(reader, recorded, components) }),
     uses,
     places: reader.places,
   };

@@ -1,5 +1,6 @@
 /** Converts a parsed design to a scenario. */
 import { ConfigError, defineScenario, holds, violates, type Scenario } from '../sim/index.ts';
+import { withoutAliases } from './core/stored-design.ts';
 import { buildChecks, expectedViolations } from './build/checks.ts';
 import { buildFaults, faultLimits } from './build/faults.ts';
 import { formatLocation } from './build/located-error.ts';
@@ -13,11 +14,12 @@ import { warningsWithParams } from './validation/validate.ts';
 /**
  * Creates the scenario that a YAML design describes. Every field of the design is a parameter of the scenario.
  *
- * @param design A design that `parseDesign` returned without problems.
+ * @param parsed A design that `parseDesign` returned without problems.
  * @param custom The custom component types, by their names under `uses`.
  * @throws ConfigError if an entry of `custom` is not a function.
  */
-export function scenarioOf(design: Design, custom: Readonly<Record<string, CustomComponent>> = {}): Scenario {
+export function scenarioOf(parsed: Design, custom: Readonly<Record<string, CustomComponent>> = {}): Scenario {
+  const design = withoutAliases(parsed);
   const { name, question, seed } = design;
   for (const [type, build] of Object.entries(custom)) {
     if (typeof build !== 'function')

@@ -1,6 +1,8 @@
 /** Runs a generated design, learns it back from its OTLP export, and compares the two under more load. */
 import { clientNodeOf, run, s, type Operation, type RunResult } from '../../sim/index.ts';
-import { parseDesign, scenarioOf, uncertainFields, type Design } from '../../design/index.ts';
+import type { Design } from '../../design/core/design.ts';
+import { scenarioOf, uncertainFields } from '../../design/index.ts';
+import { parseDesign } from '../../design/parse.ts';
 import type { Span } from '../../learn/base/span.ts';
 import { ascending, mean, quantile, variance } from '../../learn/base/statistics.ts';
 import { relativeWait } from '../../learn/fit/replay.ts';
@@ -48,24 +50,24 @@ function parsed(text: string): Design {
 function atLoad(text: string, load: number, requests: number): Design {
   const seconds = Math.ceil(requests / RATE / load);
   const design = parsed(text.replaceAll(/rate: ([\d.]+)\/s/g, (_, rate: string) => `rate: ${Number(rate) * load}/s`));
-  const parts = design.parts.map((part) =>
+  const components = design.components.map((part) =>
     part.is === 'clients' ? { ...part, values: { ...part.values, until: s(seconds) } } : part,
   );
-  return { ...design, parts, run: s(seconds + 5) };
+  return { ...design, components, run: s(seconds + 5) };
 }
 
 export const recordRun = (text: string, requests: number, seed = 'recording'): RunResult =>
   runWithSpans(scenarioOf(atLoad(text, 1, requests)), { seed });
 
-export function readSpans(parts: Iterable<string>): Span[] {
+export function readSpans(chunks: Iterable<string>): Span[] {
   const reader = new SpanReader('recording.json');
-  for (const part of parts) reader.add(part);
+  for (const chunk of chunks) reader.add(chunk);
   return reader.end().spans;
 }
 
 /** Returns the requests of a run's client groups. Queues and workers record operations too. */
-function requestsOf({ parts }: Design, { operations }: RunResult): Operation[] {
-  const clients = new Set(parts.filter(({ is }) => is === 'clients').map(({ name }) => name));
+function requestsOf({ components }: Design, { operations }: RunResult): Operation[] {
+  const clients = new Set(components.filter(({ is }) => is === 'clients').map(({ name }) => name));
   return operations.filter((one) => clients.has(clientNodeOf(one)));
 }
 
@@ -93,7 +95,7 @@ function compare(original: Design, learned: Design): [p50: Difference, p95: Diff
 
 /** Returns the lowest and highest concurrency that the learned design states for a component. */
 function rangeOf(learned: Design, { name }: Station): [low: number, high: number] {
-  const part = learned.parts.find((one) => one.name === name);
+  const part = learned.components.find((one) => one.name === name);
   if (part === undefined) throw new Error(`The learned design has no component ${name}.`);
   const key = part.is === 'workers' ? 'concurrency' : 'cores';
   const range = uncertainFields(learned).find(({ param }) => param === `${name}.${key}`);

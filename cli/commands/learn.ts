@@ -1,7 +1,9 @@
 /** `orrery learn`: writes a YAML design from recorded traces, and replays it at the recorded load. */
 import { fstatSync, statSync, type Stats } from 'node:fs';
 import { dirname, isAbsolute, relative, resolve, sep } from 'node:path';
-import { parseDesign, uncertainFields, type Design } from '../../design/index.ts';
+import type { Design } from '../../design/core/design.ts';
+import { uncertainFields } from '../../design/index.ts';
+import { parseDesign } from '../../design/parse.ts';
 import { learnDesign, type LearnOptions, type LearnResult } from '../../learn/index.ts';
 import type { Span } from '../../learn/base/span.ts';
 import { fillInto } from '../../learn/into/index.ts';

@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process';
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { ConfigError } from '../../sim/index.ts';
-import { parseDesign } from '../../design/index.ts';
+import { parseDesign } from '../../design/parse.ts';
 import { counted } from '../../reports/base/quantity.ts';
 import { ExitCode } from '../host/exit-codes.ts';
 import { writeAtomically } from '../host/files.ts';

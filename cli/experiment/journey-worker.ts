@@ -1,6 +1,7 @@
 /** The worker thread of `orrery journey`. The pool starts it and gives it one step at a time. */
 import { inOwnTurn } from '../../programs/node/realm/own-turn.ts';
-import { machinesOf, scenarioOf, type Design, type ComponentMachines } from '../../design/index.ts';
+import type { Design } from '../../design/core/design.ts';
+import { machinesOf, scenarioOf, type ComponentMachines } from '../../design/index.ts';
 import { ConfigError, measureAvailability, SimulationError, type DataCentre, type Scenario } from '../../sim/index.ts';
 import { mapOf, type JourneyStep } from '../../reports/index.ts';
 import { messageOf } from '../host/error-location.ts';

@@ -1,6 +1,6 @@
 /** Measures a run for a prediction: its client groups, entry endpoints, components and queues. */
 import { LIMITS } from '../../design/core/limits.ts';
-import type { Design } from '../../design/index.ts';
+import type { Design } from '../../design/core/design.ts';
 import { withType } from '../../design/language/component-types.ts';
 import type { MeasuredRow, Measurement, Usage } from '../../learn/predict/measurement.ts';
 import type { Metrics } from '../../learn/predict/prediction.ts';
@@ -61,11 +61,11 @@ export function measure(design: Design, result: RunResult, concurrency: Readonly
 }
 
 /** Returns the components that clients call, directly or through components that cannot have endpoints. */
-function entryPoints({ parts }: Design): ReadonlySet<string> {
-  const reached = new Set(parts.filter(({ is }) => is === 'clients'));
+function entryPoints({ components }: Design): ReadonlySet<string> {
+  const reached = new Set(components.filter(({ is }) => is === 'clients'));
   for (const part of reached) {
     if (withType(part).type.endpoints !== undefined) continue;
-    for (const callee of parts) if (part.calls.some(({ to }) => to === callee.name)) reached.add(callee);
+    for (const callee of components) if (part.calls.some(({ to }) => to === callee.name)) reached.add(callee);
   }
   return new Set([...reached].filter(({ is }) => is !== 'clients').map(({ name }) => name));
 }

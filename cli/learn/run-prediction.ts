@@ -1,6 +1,7 @@
 /** Makes a prediction for the command line: loads custom components and shows progress. */
 import { resolve } from 'node:path';
-import type { CustomComponent, Design } from '../../design/index.ts';
+import type { Design } from '../../design/core/design.ts';
+import type { CustomComponent } from '../../design/index.ts';
 import { predict, type Question } from '../../learn/predict/index.ts';
 import type { Prediction } from '../../learn/predict/prediction.ts';
 import type { Terminal } from '../host/terminal.ts';

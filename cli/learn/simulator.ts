@@ -6,7 +6,8 @@
  */
 import { CONCURRENCY, INBOX, SOURCE_QUEUE } from '../../design/components/workers.ts';
 import { isSet, valueOf } from '../../design/core/field.ts';
-import { scenarioOf, type ComponentDesign, type CustomComponent, type Design } from '../../design/index.ts';
+import type { ComponentDesign, Design } from '../../design/core/design.ts';
+import { scenarioOf, type CustomComponent } from '../../design/index.ts';
 import type { Simulate } from '../../learn/predict/measurement.ts';
 import { componentsByNode } from '../../reports/base/components.ts';
 import { run } from '../../sim/index.ts';
@@ -30,9 +31,12 @@ export function simulator(custom: Readonly<Record<string, CustomComponent>> = {}
   return (design: Design, seed) => {
     for (;;) {
       // A prediction does not report checks, and some are expensive.
-      const scenario = scenarioOf({ ...design, parts: design.parts.map(reduced), promises: [], broken: [] }, custom);
+      const scenario = scenarioOf(
+        { ...design, components: design.components.map(reduced), checks: [], broken: [] },
+        custom,
+      );
       const result = run(scenario, { seed, traffic: TRAFFIC, history: 'auto' });
-      const workers = design.parts.filter(isReduced);
+      const workers = design.components.filter(isReduced);
       const busy = result.metrics.gauges.filter(({ name }) => name === 'concurrency.busy');
       const short = workers.filter((part) =>
         busy.some(({ scope, max }) => componentsByNode(result).get(scope)?.name === part.name && max >= slotsOf(part)),

@@ -2,7 +2,7 @@
  * The bundle of a YAML design without custom components. Such a design is only data, so it needs neither esbuild nor a
  * temporary module, and loads only the models that designs use. The bundle is still a valid module, for HTML reports.
  */
-import type { Design } from '../../design/index.ts';
+import type { Design } from '../../design/core/design.ts';
 import type * as DesignBuilder from '../../design/scenario.ts';
 import type { Scenario } from '../../sim/index.ts';
 import { ENTRY_POINTS, type EntryPoint } from './entry-points.ts';
@@ -11,7 +11,13 @@ const { url } = ENTRY_POINTS.find(({ name }) => name === 'orrery/design') as Ent
 const PREFIX = `import { scenarioOf } from ${JSON.stringify(url)};\nexport default scenarioOf(`;
 const SUFFIX = ', {});\n';
 
-export const designBundle = (design: Design): string => PREFIX + JSON.stringify(design) + SUFFIX;
+const STORED_KEYS: Readonly<Record<string, string>> = { components: 'parts', checks: 'promises' };
+
+/** Repros hold a digest of this JSON, so it has the same keys in every release. */
+export const designJson = (design: Design): string =>
+  JSON.stringify(Object.fromEntries(Object.entries(design).map(([key, value]) => [STORED_KEYS[key] ?? key, value])));
+
+export const designBundle = (design: Design): string => PREFIX + designJson(design) + SUFFIX;
 
 /** Returns the design in a bundle as JSON, or undefined if `designBundle` did not create the bundle. */
 export const designJsonIn = (bundle: string): string | undefined =>

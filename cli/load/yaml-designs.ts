@@ -5,9 +5,10 @@
 import { existsSync } from 'node:fs';
 import { basename, dirname, extname, resolve } from 'node:path';
 import type { Plugin } from 'esbuild';
-import type { Design, Problem } from '../../design/index.ts';
+import type { Design, Problem } from '../../design/core/design.ts';
 import { readText } from '../host/files.ts';
 import { Exit, ExitCode } from '../host/exit-codes.ts';
+import { designJson } from './design-bundle.ts';
 
 export const isYamlFile = (path: string): boolean => ['.yaml', '.yml'].includes(extname(path).toLowerCase());
 
@@ -61,7 +62,7 @@ function moduleOf(design: Design): string {
   return [
     "import { scenarioOf } from 'orrery/models/documents';",
     ...uses.map(([, file], i) => `import own${i} from ${JSON.stringify(file)};`),
-    `export default scenarioOf(${JSON.stringify(design)}, { ${uses.map(([name], i) => `${JSON.stringify(name)}: own${i}`).join(', ')} });`,
+    `export default scenarioOf(${designJson(design)}, { ${uses.map(([name], i) => `${JSON.stringify(name)}: own${i}`).join(', ')} });`,
   ].join('\n');
 }
 

@@ -127,9 +127,9 @@ function metricsCheck(scope: string, limits: readonly Objective[], { use }: Topo
     : use({ forEachScope }).forEachScope(Object.fromEntries(checks));
 }
 
-export function buildChecks({ promises, run }: Design, topology: Topology): readonly Check[] {
+export function buildChecks({ checks: declared, run }: Design, topology: Topology): readonly Check[] {
   const context = { ...topology, routes: new Routes(topology.components), disturbances: disturbancesOf(topology, run) };
-  return promises.flatMap(({ name, value }) => {
+  return declared.flatMap(({ name, value }) => {
     const targets = targetsOf(value);
     if (name === METRICS.key)
       return targets.map(([scope, limits]) => metricsCheck(scope, limits as Objective[], context));

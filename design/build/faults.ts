@@ -56,8 +56,8 @@ export function buildFaults(design: Design, { components }: Topology): readonly 
 }
 
 /** A client that is paused or slow misses its own SLO, which says nothing about the design. A search therefore leaves the clients of such a design running. */
-export const faultLimits = ({ promises }: Design): NemesisLimits =>
-  promises.some(({ name }) => isAboutClients(name))
+export const faultLimits = ({ checks }: Design): NemesisLimits =>
+  checks.some(({ name }) => isAboutClients(name))
     ? { roles: { client: ['partition', 'clog', 'delay', 'loss', 'duplicate', 'reorder', 'bandwidth', 'load'] } }
     : {};
 

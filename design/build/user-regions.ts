@@ -23,10 +23,10 @@ export const networkLocation = (component: Component, location: Location, topolo
   location.region !== undefined && resolvesName(component, topology) ? { region: near(location.region) } : location;
 
 /** Returns the `regions` option of the network, or undefined if no client needs it. */
-export function userRegionLinks({ parts, network }: Design): readonly object[] | undefined {
-  const components = new Map(parts.map((part) => [part.name, withType(part)]));
+export function userRegionLinks(design: Design): readonly object[] | undefined {
+  const components = new Map(design.components.map((part) => [part.name, withType(part)]));
   const users = [...components.values()].filter((one) => resolvesName(one, { components }));
-  const latency = valueOf({ values: network }, BETWEEN_ZONES) ?? NEARBY;
+  const latency = valueOf({ values: design.network }, BETWEEN_ZONES) ?? NEARBY;
   const links = [...new Set(users.flatMap(regionsOf))].map((region) => ({ between: [region, near(region)], latency }));
   return links.length === 0 ? undefined : links;
 }

@@ -172,12 +172,12 @@ function loadProblems(component: Component, design: Validation): readonly Incons
 }
 
 /** Estimates the response time of an idle system, along the first call of each component. */
-function idleResponseTime({ calls }: Component, { parts }: Design): Micros {
+function idleResponseTime({ calls }: Component, { components }: Design): Micros {
   const passed = new Set<string>();
   let time = 0;
   for (let [call] = calls; call !== undefined && !passed.has(call.to) && !isSet(call, CALL_CACHE);) {
     const { to } = call;
-    const callee = parts.find(({ name }) => name === to);
+    const callee = components.find(({ name }) => name === to);
     const work = callee && givenValue(callee, SERVICE_TIME);
     passed.add(to);
     time += ROUND_TRIP + (work === undefined ? 0 : compile(work).mean);

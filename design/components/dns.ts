@@ -222,11 +222,11 @@ function buildChecker(dns: Component, site: Site): AnyNodeOptions {
   });
 }
 
-function usage(dns: Component, { parts, run }: Design): readonly Usage[] {
+function usage(dns: Component, { components, run }: Design): readonly Usage[] {
   const ticks = { quantity: 'periodic events (duration ÷ interval)', limit: LIMITS.ticks };
   const servers = valueOf(dns, NAME_SERVERS);
-  const callers = parts.filter(({ calls }) => calls.some(({ to }) => to === dns.name)).length;
-  const callees = parts.filter(({ name }) => dns.calls.some(({ to }) => to === name));
+  const callers = components.filter(({ calls }) => calls.some(({ to }) => to === dns.name)).length;
+  const callees = components.filter(({ name }) => dns.calls.some(({ to }) => to === name));
   const addresses = isSet(dns, HEALTH_CHECK) ? callees.reduce((sum, one) => sum + valueOf(one, INSTANCES), 0) : 0;
   const queries = callers * valueOf(dns, RESOLVERS) * servers * (1 + run / valueOf(dns, TTL));
   return [

@@ -14,13 +14,13 @@ export interface Design {
   /** The seed, if the file sets one. */
   readonly seed?: string;
   /** The `components`, in the order of the file. */
-  readonly parts: readonly ComponentDesign[];
+  readonly components: readonly ComponentDesign[];
   /** The faults to inject. */
   readonly faults: readonly FaultDesign[];
   /** The operator actions. Absent if the file has none. */
   readonly actions?: readonly ActionDesign[];
   /** The `checks` to evaluate. */
-  readonly promises: readonly CheckDesign[];
+  readonly checks: readonly CheckDesign[];
   /** The names of the checks that are expected to be violated. */
   readonly broken: readonly string[];
   /** The network latencies that the file sets. */

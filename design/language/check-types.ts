@@ -260,10 +260,10 @@ export const checkedTypeNames = (check: string): readonly string[] =>
   });
 
 /** Returns every name that `expect` can use: `latency`, `latency (users)` and so on. */
-export const checkTitlesOf = ({ promises, parts }: Design): readonly string[] =>
-  promises.flatMap(({ name, value }) => {
+export const checkTitlesOf = ({ checks, components }: Design): readonly string[] =>
+  checks.flatMap(({ name, value }) => {
     const scopes = targetsOf(value).flatMap(([scope]) =>
-      scope === DEFAULT_SCOPE ? defaultScopes(name, parts) : scope,
+      scope === DEFAULT_SCOPE ? defaultScopes(name, components) : scope,
     );
     return [name, ...new Set(scopes.map((scope) => `${name} (${scope})`))];
   });
@@ -274,8 +274,8 @@ export const hasOneTitle = (check: string, components: readonly Component[]): bo
   (components.length > 0 &&
     components.filter(({ type }) => implementationOf(type, check)?.sharesTitle !== true).length < 2);
 
-function defaultScopes(name: string, parts: readonly ComponentDesign[]): readonly string[] {
-  const components = parts.map(withType).filter((part) => isCheckedBy(part, name));
+function defaultScopes(name: string, all: readonly ComponentDesign[]): readonly string[] {
+  const components = all.map(withType).filter((part) => isCheckedBy(part, name));
   return hasOneTitle(name, components) ? [] : components.map((part) => part.name);
 }
 

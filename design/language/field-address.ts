@@ -73,7 +73,7 @@ function outerFields(design: Design, { section, part, to, index }: FieldOwner): 
     return action === undefined ? [] : fieldsOfAction(actionTypeOf(action));
   }
   if (to !== undefined) return CALL_OPTIONS;
-  const component = design.parts.find(({ name }) => name === part);
+  const component = design.components.find(({ name }) => name === part);
   if (component === undefined) return [];
   return [...fieldsOfType(withType(component).type), CALLEES, ...(isBuiltIn(component.is) ? [] : [OPTIONS])];
 }
@@ -85,9 +85,9 @@ export const fieldAt = (design: Design, address: FieldAddress): Field =>
     : (fieldsAt(design, address).find(({ key }) => key === address.field) as Field);
 
 /** Returns the values of the component or call that an address is in, or of the map inside it. */
-export function valuesOf({ parts }: Design, at: FieldOwner): Values | undefined {
+export function valuesOf({ components }: Design, at: FieldOwner): Values | undefined {
   const { part, to, within } = at;
-  const component = parts.find(({ name }) => name === part);
+  const component = components.find(({ name }) => name === part);
   const owner = to === undefined ? component : component?.calls.find((call) => isCallAt(call, at));
   return valuesWithin(owner?.values, within);
 }
@@ -145,7 +145,8 @@ function inChecks(
 /** Returns the addresses that the words of a parameter name may stand for, with the field as typed. A component hides a section of the same name. */
 function candidates(design: Design, words: readonly string[]): readonly FieldAddress[] {
   const componentNamed = (word = ''): string | undefined =>
-    (design.parts.find(({ name }) => name === word) ?? design.parts.find(({ name }) => dashed(name) === word))?.name;
+    (design.components.find(({ name }) => name === word) ?? design.components.find(({ name }) => dashed(name) === word))
+      ?.name;
   const last = words.at(-1) ?? '';
   const inComponent = ([first, ...rest]: readonly string[]): FieldAddress[] => {
     const part = componentNamed(first);
@@ -207,7 +208,7 @@ export function paramName(design: Design, address: FieldAddress): string {
 /** Returns the preferred names of all parameters. */
 export function paramNames(design: Design): readonly string[] {
   const owners: readonly FieldOwner[] = [
-    ...design.parts.flatMap(({ name: part, calls }) => [{ part }, ...calls.map(({ to }) => ({ part, to }))]),
+    ...design.components.flatMap(({ name: part, calls }) => [{ part }, ...calls.map(({ to }) => ({ part, to }))]),
     ...design.faults.map((_, index) => ({ section: 'faults' as const, part: '', index })),
     ...(design.actions ?? []).map((_, index) => ({ section: 'actions' as const, part: '', index })),
     ...(['promises', 'network', 'document'] as const).map((section) => ({ section, part: '' })),

@@ -45,7 +45,7 @@ export function parseParam(design: Design, address: FieldAddress, text: string, 
     throw new ConfigError(field, text, 'one value; use `orrery sweep --grid` for several');
   const context = {
     field: fieldAt(design, address),
-    componentNames: design.parts.map(({ name }) => name),
+    componentNames: design.components.map(({ name }) => name),
     isInScope: address.scope !== undefined,
   };
   const { value, expected = context.field.type.expected } = isCustomOption(address.field)
@@ -144,8 +144,8 @@ const withEachAction = (design: Design, change: (action: ActionDesign, i: number
   design.actions === undefined ? design : { ...design, actions: design.actions.map(change) };
 
 /** Sets the target of a check for one scope. A check without scopes keeps its target for all other components that it covers. */
-function withScope({ parts }: Design, name: string, check: unknown, scope: string, target: unknown): unknown {
-  const covered = parts.filter((part) => check !== undefined && isCheckedBy(withType(part), name));
+function withScope({ components }: Design, name: string, check: unknown, scope: string, target: unknown): unknown {
+  const covered = components.filter((part) => check !== undefined && isCheckedBy(withType(part), name));
   const before = isScoped(check) ? check.scopes : Object.fromEntries(covered.map((part) => [part.name, check]));
   const scopes = withValue(before, scope, target);
   return Object.keys(scopes).length === 0 ? null : { scopes };
@@ -157,7 +157,7 @@ function designWith(design: Design, setting: Setting): Design {
   if (section === undefined)
     return {
       ...design,
-      parts: design.parts.map((one) => (one.name === address.part ? componentWith(one, setting) : one)),
+      components: design.components.map((one) => (one.name === address.part ? componentWith(one, setting) : one)),
     };
   switch (section) {
     case 'faults':
@@ -170,11 +170,11 @@ function designWith(design: Design, setting: Setting): Design {
     case 'network':
       return { ...design, network: withValue(design.network, field, value) };
     case 'promises': {
-      const promises = Object.fromEntries(design.promises.map((one) => [one.name, one.value]));
+      const checks = Object.fromEntries(design.checks.map((one) => [one.name, one.value]));
       const { scope } = address;
-      const check = scope === undefined ? value : withScope(design, field, promises[field], scope, value);
-      const entries = Object.entries(withValue(promises, field, check));
-      return { ...design, promises: entries.map(([name, one]) => ({ name, value: one })) };
+      const check = scope === undefined ? value : withScope(design, field, checks[field], scope, value);
+      const entries = Object.entries(withValue(checks, field, check));
+      return { ...design, checks: entries.map(([name, one]) => ({ name, value: one })) };
     }
     case 'document':
       if (field === DURATION.key) return { ...design, run: valueOf({ values: { [field]: value } }, DURATION) };
@@ -205,11 +205,11 @@ export function withParams(design: Design, params: Values): Design {
   const given = settings.map(({ address }) => address);
   const isOff = (check: string): boolean => {
     const name = check.replace(/ \(.*\)$/, '');
-    return Object.hasOwn(design.places, `promises.${name}`) && !changed.promises.some((one) => one.name === name);
+    return Object.hasOwn(design.places, `promises.${name}`) && !changed.checks.some((one) => one.name === name);
   };
   return {
     ...changed,
-    parts: changed.parts.map((part) => withoutUnusedLag(part, design.variants, given)),
+    components: changed.components.map((part) => withoutUnusedLag(part, design.variants, given)),
     broken: design.broken.filter((check) => !isOff(check)),
     variants: [],
   };
@@ -217,7 +217,7 @@ export function withParams(design: Design, params: Values): Design {
 
 /** Returns whether the parameters leave every field at the value that is written first in the file. */
 export function isAsWritten(design: Design, params: Values): boolean {
-  const text = ({ run, parts, faults, actions, promises, network }: Design): string =>
-    JSON.stringify([run, parts, faults, actions, promises, network]);
+  const text = ({ run, components, faults, actions, checks, network }: Design): string =>
+    JSON.stringify([run, components, faults, actions, checks, network]);
   return text(withParams(design, params)) === text(withParams(design, {}));
 }

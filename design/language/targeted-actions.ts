@@ -13,12 +13,12 @@ export function withTargetedActions(design: Design): Design {
   const enabled = design.actions
     .filter((one) => !isDisabled(one))
     .toSorted((a, b) => (valueOf(a, ACTION_AT) ?? 0) - (valueOf(b, ACTION_AT) ?? 0));
-  const parts = design.parts.map(({ actions: _previous, ...part }) => {
+  const components = design.components.map(({ actions: _previous, ...part }) => {
     const actions = enabled.flatMap((one): ActionDesign[] => {
       const on = [...new Set(one.on)].filter((target) => ownerOfTarget(target) === part.name);
       return on.length === 0 ? [] : [{ ...one, on }];
     });
     return actions.length === 0 ? part : { ...part, actions };
   });
-  return { ...design, parts };
+  return { ...design, components };
 }

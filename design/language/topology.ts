@@ -56,8 +56,8 @@ function withCompanions(owner: Component): readonly Component[] {
 }
 
 /** Returns the components that a design lists, with their types and derived values. */
-export function typedComponents({ parts }: Pick<Design, 'parts'>): readonly Component[] {
-  const all = parts.map(withType);
+export function typedComponents({ components }: Pick<Design, 'components'>): readonly Component[] {
+  const all = components.map(withType);
   return all.map((one) => ({ ...one, values: one.type.derive?.(one, all) ?? one.values }));
 }
 

@@ -25,7 +25,7 @@ export function checkProblems(design: Design, validation: Validation): readonly 
     (name) => findTitle(name, titles) === undefined && !unparsed.has(CHECKS.key, name) && !unparsed.has('', CHECKS.key),
   );
   return [
-    ...(unparsed.components.length > 0 ? [] : design.promises.flatMap((check) => subjectProblems(check, validation))),
+    ...(unparsed.components.length > 0 ? [] : design.checks.flatMap((check) => subjectProblems(check, validation))),
     ...unknown.map((name) => ({
       path: EXPECT.key,
       message: `"${name}" is not listed under \`checks\`${suggestName(name, titles)}`,

@@ -21,7 +21,7 @@ import { scheduleWarnings } from './schedule-problems.ts';
 import { stepProblems } from './step-problems.ts';
 
 export function inconsistencies(design: Design, unparsed: Unparsed): readonly Inconsistency[] {
-  if (design.parts.length + unparsed.components.length === 0) return [];
+  if (design.components.length + unparsed.components.length === 0) return [];
   const components = typedComponents(design);
   const validation = new Validation(components, design.variants, unparsed);
   const found = components.flatMap((one) => [

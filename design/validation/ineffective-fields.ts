@@ -218,7 +218,10 @@ function clampedInstances(written: ComponentDesign, all: Components): readonly I
   return [{ path: pathTo(written, INSTANCES), message, isWarning: true }];
 }
 
-export function ineffectiveFields({ network, parts }: Design, all: Components): readonly Inconsistency[] {
+export function ineffectiveFields(
+  { network, components: declared }: Design,
+  all: Components,
+): readonly Inconsistency[] {
   const components = [...all.values()];
   const unusedLatency = (latency: Field, place: Field, isUsed = false): readonly Inconsistency[] =>
     noEffectIf(
@@ -228,7 +231,7 @@ export function ineffectiveFields({ network, parts }: Design, all: Components): 
     );
   return [
     ...components.flatMap((one) => componentWarnings(one, all)),
-    ...parts.flatMap((one) => clampedInstances(one, all)),
+    ...declared.flatMap((one) => clampedInstances(one, all)),
     ...unusedEndpoints(components),
     // The clients of a DNS name are as far from their region as its zones are from each other.
     ...unusedLatency(

@@ -22,7 +22,7 @@ function lateEvent(
 export function scheduleErrors(effective: Design, written: Design): readonly Inconsistency[] {
   const variant = written.variants.find(({ section, field }) => section === 'document' && field === DURATION.key);
   const end = Math.max(effective.run, written.run, ...((variant?.values ?? []) as readonly Micros[]));
-  return effective.parts.map(withType).flatMap((component) =>
+  return effective.components.map(withType).flatMap((component) =>
     eventsOf(component)
       .filter(({ at, isRequired }) => isRequired === true && at >= end)
       .map((event) => lateEvent(component, event, 'the run ends', effective.run)),

@@ -57,7 +57,7 @@ export const problemsOfVariants = (design: Design): readonly Inconsistency[] =>
 /** If a parameter leaves a component with one node, `api.1` still names that node. */
 function withSoleInstances(design: Design): Design {
   const sole = new Map(
-    design.parts.filter((part) => nodesOf(part).length === 1).map(({ name }) => [`${name}.1`, name]),
+    design.components.filter((part) => nodesOf(part).length === 1).map(({ name }) => [`${name}.1`, name]),
   );
   const renamed = (name: string): string => sole.get(name) ?? name;
   const faults = design.faults.map((fault): FaultDesign => ({

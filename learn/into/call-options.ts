@@ -59,7 +59,7 @@ export function fillPolicy(draft: Draft, call: FilledCall, { to, fields }: Step,
 
 /** Copies the recorded routing if the call of the design goes straight to a server whose callers can choose an instance. */
 export function fillRouting(draft: Draft, options: YAMLMap, to: string, { fields }: Step, { design }: Context): void {
-  const callee = design.parts.find(({ name }) => name === to);
+  const callee = design.components.find(({ name }) => name === to);
   if (fields['routing'] !== undefined && callee?.is === 'server' && fixedRoutingOf(withType(callee)) === undefined)
     draft.set(options, ROUTING, fields['routing']);
 }

@@ -1,7 +1,7 @@
 /** The two designs of a fill, and the names that one uses for the things of the other. */
 import type { Field } from '../../design/core/field.ts';
 import type { Component } from '../../design/framework/component-type.ts';
-import type { Design } from '../../design/index.ts';
+import type { Design } from '../../design/core/design.ts';
 import type { Learned } from './learned.ts';
 import { plainKey, type Matching } from './matching.ts';
 

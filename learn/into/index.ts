@@ -3,7 +3,8 @@ import { Scalar, type YAMLMap } from 'yaml';
 import { ConfigError } from '../../sim/index.ts';
 import { withType } from '../../design/language/component-types.ts';
 import { LATENCY, NETWORK, RECORDED, USES } from '../../design/language/top-level.ts';
-import { parseDesign, type Design, type Problem } from '../../design/index.ts';
+import type { Design, Problem } from '../../design/core/design.ts';
+import { parseDesign } from '../../design/parse.ts';
 import { cleanPasted } from '../../design/parse.ts';
 import { withDesignedCaches } from './caches.ts';
 import { callEdits } from './calls.ts';
@@ -35,7 +36,7 @@ export function fillInto(
 ): FilledDesign {
   const design = validDesign(existingText, fileName);
   const recorded = readLearned(learnedText, validDesign(learnedText, 'the learned design'));
-  const components = design.parts.map(withType);
+  const components = design.components.map(withType);
   const learned = withDesignedCaches(recorded, new Matching(components, recorded));
   const context: Context = { design, learned, matching: new Matching(components, learned) };
   // Callees come first, so that an endpoint exists before a call names it.

@@ -2,7 +2,7 @@
 import { isMap, isScalar, parseDocument } from 'yaml';
 import { compile, RandomStream, s, type Distribution } from '../../sim/index.ts';
 import { distribution, duration, percent } from '../../design/core/value-types.ts';
-import type { Design } from '../../design/index.ts';
+import type { Design } from '../../design/core/design.ts';
 import { fitTime } from '../fit/index.ts';
 import { sumOf } from '../base/collections.ts';
 import { shortDistribution } from '../output/short-distribution.ts';

@@ -4,7 +4,7 @@
  */
 import { valueOf } from '../../design/core/field.ts';
 import { RETRIES } from '../../design/framework/calls.ts';
-import type { Design } from '../../design/index.ts';
+import type { Design } from '../../design/core/design.ts';
 import { countOf } from '../base/collections.ts';
 import type { Measurement } from './measurement.ts';
 import type { Collapse, CurvePoint } from './prediction.ts';
@@ -15,8 +15,10 @@ const LIGHT = { utilisation: 0.3, events: 40_000, reduction: 3, maxReductions: 8
 /** The search for the lowest load that collapses. `highest` is a share of the saturation load. */
 const SEARCH = { highest: 0.9, steps: 4, runs: 3, events: 120_000 };
 
-const hasRetries = ({ parts }: Design): boolean =>
-  parts.some((part) => Number(part.values[RETRIES.key]) > 0 || part.calls.some((call) => valueOf(call, RETRIES) > 0));
+const hasRetries = ({ components }: Design): boolean =>
+  components.some(
+    (part) => Number(part.values[RETRIES.key]) > 0 || part.calls.some((call) => valueOf(call, RETRIES) > 0),
+  );
 
 /** Returns a run at a load at which hardly any request queues, or undefined if the design cannot have a retry storm. */
 export function lightRun(design: Design, load: number, runner: Runner): Measurement | undefined {

@@ -1,5 +1,5 @@
 /** Measures the latency and the errors of the client groups at loads up to the first bottleneck. */
-import type { Design } from '../../design/index.ts';
+import type { Design } from '../../design/core/design.ts';
 import { mean } from '../base/statistics.ts';
 import { countCollapsed } from './collapse.ts';
 import type { Measurement } from './measurement.ts';

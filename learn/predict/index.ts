@@ -3,7 +3,8 @@
  * the ends of the design's uncertain values, and the difference between the recording and its replay.
  */
 import { compile, ConfigError, readParams, findParam } from '../../sim/index.ts';
-import { uncertainFields, type Design, type UncertainField } from '../../design/index.ts';
+import type { Design, UncertainField } from '../../design/core/design.ts';
+import { uncertainFields } from '../../design/index.ts';
 import { distribution } from '../../design/core/value-types.ts';
 import { isAsWritten, withParams } from '../../design/language/overrides.ts';
 import { paramsOf } from '../../design/parameters.ts';

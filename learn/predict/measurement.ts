@@ -1,5 +1,5 @@
 /** The figures of one run, from which predictions are made. */
-import type { Design } from '../../design/index.ts';
+import type { Design } from '../../design/core/design.ts';
 import type { Metrics, Subject } from './prediction.ts';
 
 export interface MeasuredRow extends Subject {

@@ -1,6 +1,6 @@
 /** Combines runs into predicted rows, and compares a replay with the recording. */
 import { maths } from '../../sim/index.ts';
-import type { Design, RecordedValues } from '../../design/index.ts';
+import type { Design, RecordedValues } from '../../design/core/design.ts';
 import { sumOf } from '../base/collections.ts';
 import { ascending, mean, quantile } from '../base/statistics.ts';
 import { countCollapsed, isMinority } from './collapse.ts';

@@ -1,6 +1,6 @@
 /** Runs designs within a budget. Work is counted in simulated events, so that a result does not depend on the host. */
 import { s, type Micros } from '../../sim/index.ts';
-import type { Design } from '../../design/index.ts';
+import type { Design } from '../../design/core/design.ts';
 import type { Measurement, Simulate } from './measurement.ts';
 import { loadedTime, shortened, undisturbed, withLoad } from './what-if.ts';
 

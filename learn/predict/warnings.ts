@@ -1,6 +1,6 @@
 /** The caveats of a prediction. */
 import { durationText } from '../../sim/index.ts';
-import type { Design } from '../../design/index.ts';
+import type { Design } from '../../design/core/design.ts';
 import { listed } from '../base/collections.ts';
 import { isMinority } from './collapse.ts';
 import type { PredictedRow, Prediction, PredictionWarning, Saturation } from './prediction.ts';

@@ -16,8 +16,8 @@ interface ClientValues {
   readonly until?: Micros;
 }
 
-export const clientGroups = ({ parts }: Design): readonly ComponentDesign[] =>
-  parts.filter(({ is }) => is === 'clients');
+export const clientGroups = ({ components }: Design): readonly ComponentDesign[] =>
+  components.filter(({ is }) => is === 'clients');
 
 function withClients(design: Design, change: (values: ClientValues) => ClientValues): Design {
   const groups = new Set(clientGroups(design));
@@ -25,7 +25,7 @@ function withClients(design: Design, change: (values: ClientValues) => ClientVal
     ...part,
     values: { ...part.values, ...change(part.values) },
   });
-  return { ...design, parts: design.parts.map((part) => (groups.has(part) ? changed(part) : part)) };
+  return { ...design, components: design.components.map((part) => (groups.has(part) ? changed(part) : part)) };
 }
 
 /** Multiplies the rates of open-loop clients, and the users of closed-loop ones. */
@@ -66,7 +66,7 @@ export const undisturbed = (design: Design): Design => ({
   ...design,
   faults: [],
   actions: [],
-  parts: design.parts.map((part) => ({ ...part, actions: [] })),
+  components: design.components.map((part) => ({ ...part, actions: [] })),
 });
 
 /** Shortens the load to `length`, and compresses the rate schedules so that each rate keeps its share of the time. */
@@ -113,13 +113,13 @@ function slowed(part: ComponentDesign, factor: number): ComponentDesign | undefi
  * @throws ConfigError if a component is unknown or has no such time.
  */
 export function withSlower(design: Design, factors: Readonly<Record<string, number>>): Design {
-  const names = design.parts.filter((part) => slowed(part, 1) !== undefined).map(({ name }) => name);
+  const names = design.components.filter((part) => slowed(part, 1) !== undefined).map(({ name }) => name);
   for (const name of Object.keys(factors).filter((one) => !names.includes(one))) {
     const expected = `a built-in component with a service time: ${names.join(', ') || 'the design has none'}`;
-    const isKnown = design.parts.some((part) => part.name === name);
+    const isKnown = design.components.some((part) => part.name === name);
     throw new ConfigError('--slower', name, `${expected}${isKnown ? '' : didYouMean(name, names)}`);
   }
   const changed = (part: ComponentDesign): ComponentDesign =>
     (Object.hasOwn(factors, part.name) ? slowed(part, factors[part.name] as number) : part) ?? part;
-  return { ...design, parts: design.parts.map(changed) };
+  return { ...design, components: design.components.map(changed) };
 }

@@ -1,5 +1,5 @@
 /** Renders the checks of each variant with their measured values and verdicts. */
-import type { Design } from '../../design/index.ts';
+import type { Design } from '../../design/core/design.ts';
 import type { MapData } from '../map/map-data.ts';
 import { html, isolated, type Markup } from '../base/markup.ts';
 import type { CheckResult, Outcome } from './messages.ts';

@@ -1,5 +1,5 @@
 /** The gallery on which the playground opens: a card for each design, which links to it in the workbench. */
-import { parseDesign } from '../../design/index.ts';
+import { parseDesign } from '../../design/parse.ts';
 import { html, isolated, type Markup } from '../base/markup.ts';
 import { counted } from '../base/quantity.ts';
 import { headerOf } from './design-header.ts';
@@ -34,7 +34,7 @@ function cardOf(document: ListedDocument): Markup {
     <h3><a href="#${anchorOf(document)}">${isolated(title?.replace(/\.$/, '') ?? fallback)}</a></h3>
     <p>${isolated(design.question)}</p>
     ${settings.length === 0 ? '' : html`<p class="fix">Fix:${settings}</p>`}
-    <p class="quiet">${source === undefined ? counted(design.parts.length, 'component') : sourceOf(source)}</p>
+    <p class="quiet">${source === undefined ? counted(design.components.length, 'component') : sourceOf(source)}</p>
   </li>`;
 }
 

@@ -3,7 +3,7 @@
  * between threads.
  */
 import type { Micros } from '../../sim/base/time.ts';
-import type { Design, Problem } from '../../design/index.ts';
+import type { Design, Problem } from '../../design/core/design.ts';
 import type { DashboardData } from '../dashboard/dashboard-data.ts';
 import type { MapData } from '../map/map-data.ts';
 

@@ -3,7 +3,7 @@
  * that impact.
  */
 import type { Micros } from '../../sim/base/time.ts';
-import type { Design } from '../../design/index.ts';
+import type { Design } from '../../design/core/design.ts';
 import { faultsAt, isRunning, linkAt, nodeAt, IDLE_RATE } from '../map/snapshot.ts';
 import { smoothedAt } from '../map/bins.ts';
 import type { MapLink } from '../map/links.ts';

@@ -1,6 +1,6 @@
 /** The workbench. The YAML text is the single source of truth, and all other panes show the result of running it. */
 import type { Micros } from '../../sim/base/time.ts';
-import type { Design, Problem } from '../../design/index.ts';
+import type { Design, Problem } from '../../design/core/design.ts';
 import type { MapData } from '../map/map-data.ts';
 import { Editor, type Lines } from './editor/editor.ts';
 import { setHtml, setText, byId } from './elements.ts';

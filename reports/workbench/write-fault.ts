@@ -1,6 +1,6 @@
 /** Inserts faults into the text of a YAML design and leaves the rest of the text unchanged. */
 import { durationText } from '../../sim/base/time.ts';
-import type { Design } from '../../design/index.ts';
+import type { Design } from '../../design/core/design.ts';
 import type { FoundFault } from './messages.ts';
 
 /** Replaces the characters from `from` up to `until` with `text`. */

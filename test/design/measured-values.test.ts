@@ -76,7 +76,7 @@ describe('uncertain values', () => {
       ['api.endpoints.get-home.latency', '10ms', '9ms', '11ms'],
       ['api.endpoints.get-home.db#2.network-delay', '1ms', '500us', '1.5ms'],
     ]);
-    const partsWith = (params) => withParams(design, params).parts;
+    const partsWith = (params) => withParams(design, params).components;
     for (const { param, value, optimistic } of fields) {
       expect(partsWith({ [param]: value })).toEqual(partsWith({}));
       expect(partsWith({ [param]: optimistic })).not.toEqual(partsWith({}));

@@ -1,4 +1,4 @@
-/** Rules: no notes to self, no tests that are switched off, no path that leads out of the repository, no spread of an object literal. */
+/** Rules: no notes to self, no tests that are switched off, no path that leads out of the repository, no spread of a literal. */
 import type { Finding, Rule } from './finding.ts';
 import { isProduct } from './layers.ts';
 import { type AstNode, nameOf, textOf, walk } from './syntax.ts';
@@ -61,8 +61,10 @@ export const literalSpreads: Rule = (modules) =>
   modules.flatMap(({ path, program }) => {
     const findings: Finding[] = [];
     walk(program, (node) => {
-      if (node.type !== 'SpreadElement' || (node['argument'] as AstNode).type !== 'ObjectExpression') return;
-      findings.push({ path, line: node.loc.start.line, rule: 'left-over', advice: 'write the properties directly' });
+      if (node.type !== 'SpreadElement') return;
+      const { type } = node['argument'] as AstNode;
+      if (type !== 'ObjectExpression' && (type !== 'ArrayExpression' || path.startsWith('test/'))) return;
+      findings.push({ path, line: node.loc.start.line, rule: 'left-over', advice: 'write the entries directly' });
     });
     return findings;
   });

@@ -399,6 +399,11 @@ test('an object literal is not spread, unless it is conditional', () => {
   expect(placesOf(literalSpreads, { 'cli/a.ts': text })).toEqual(['cli/a.ts:1']);
 });
 
+test('an array literal is not spread in the source', () => {
+  const text = 'a = [...[1, 2]];\na = [...[1, 2].map(f), ...(c ? [1] : [])];';
+  expect(placesOf(literalSpreads, { 'cli/a.ts': text, 'test/a.ts': text })).toEqual(['cli/a.ts:1']);
+});
+
 test('a syntax error names the file', () => {
   expect(() => parseModule('sim/base/a.ts', 'const = 1')).toThrow('sim/base/a.ts: cannot be parsed');
 });

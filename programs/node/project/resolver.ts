@@ -30,7 +30,9 @@ export const isRelative = (request: string): boolean => /^\.\.?(?:[/\\]|$)/.test
 
 /** The conditions of `exports` and `imports` in package.json. Native addons cannot run, so `node-addons` is absent. */
 export const conditionsFor = (kind: 'require' | 'import', { conditions }: ResolverSettings): string[] => [
-  ...['node', kind, 'module-sync'],
+  'node',
+  kind,
+  'module-sync',
   ...conditions,
 ];
 

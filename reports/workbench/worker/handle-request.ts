@@ -2,7 +2,9 @@
  * Handles one request: parses the design, and runs it or searches it for faults. To cancel a request, terminate the
  * worker.
  */
-import { designSchema, parseDesign, scenarioOf, type Design } from '../../../design/index.ts';
+import type { Design } from '../../../design/core/design.ts';
+import { designSchema, scenarioOf } from '../../../design/index.ts';
+import { parseDesign } from '../../../design/parse.ts';
 import { ConfigError } from '../../../sim/index.ts';
 import { headerOf } from '../design-header.ts';
 import type { WorkerRequest, WorkerMessage } from '../messages.ts';

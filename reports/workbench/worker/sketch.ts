@@ -1,14 +1,14 @@
 /** Draws the map of a design without running it. */
-import type { Design } from '../../../design/index.ts';
+import type { Design } from '../../../design/core/design.ts';
 import { withType } from '../../../design/language/component-types.ts';
 import { nodesOf } from '../../../design/language/topology.ts';
 import type { MapLink } from '../../map/links.ts';
 import type { MapData, MapPart } from '../../map/map-data.ts';
 
 /** Returns a map with the components and their calls, but no traffic. */
-export function sketchOf({ parts, run }: Design): MapData {
-  const names = parts.map(({ name }) => name);
-  const links = parts.flatMap((part, from) => {
+export function sketchOf({ components, run }: Design): MapData {
+  const names = components.map(({ name }) => name);
+  const links = components.flatMap((part, from) => {
     const references = withType(part).type.fields.filter(({ refersTo }) => refersTo !== undefined);
     const caches = part.calls.flatMap(({ values }) => Object.values(values));
     const named = [...part.calls.map(({ to }) => to), ...caches, ...references.map(({ key }) => part.values[key])];
@@ -16,7 +16,7 @@ export function sketchOf({ parts, run }: Design): MapData {
       named.includes(name) ? [{ from, to, sent: [], ended: [], bad: [], word: 'fail' }] : [],
     );
   });
-  const boxes = parts.map((part): MapPart => ({
+  const boxes = components.map((part): MapPart => ({
     name: part.name,
     role: withType(part).type.name,
     count: nodesOf(part).length,

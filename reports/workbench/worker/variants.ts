@@ -1,5 +1,5 @@
 /** A variant to run. A design runs with its first values, once more for each alternative value, and with its fix. */
-import type { Design } from '../../../design/index.ts';
+import type { Design } from '../../../design/core/design.ts';
 
 export interface Choice {
   readonly title: string;
