@@ -1,3 +1,5 @@
+import { availableParallelism, totalmem } from 'node:os';
+
 const SETUP = [
   '<rootDir>/test/support/optimise-later.ts',
   '<rootDir>/test/support/property-seed.ts',
@@ -7,6 +9,9 @@ const SETUP = [
 /** The settings of each suite. A suite consists of the files `test/**\/*.<suite>.ts`; test/runner/jest.mjs selects it. */
 const SUITES = {
   test: {},
+  // These two divide the suite `test` by a tag in the titles.
+  fast: { testMatch: ['**/*.test.ts'], testNamePattern: '^(?![^]*@slow)' },
+  slow: { testMatch: ['**/*.test.ts'], testNamePattern: '@slow', filter: '<rootDir>/test/runner/slow-files.cjs' },
   manual: {},
   browser: { passWithNoTests: true },
   validate: { passWithNoTests: true, reporters: ['default', '<rootDir>/test/support/one-table.js'] },
@@ -27,7 +32,7 @@ export default {
   modulePathIgnorePatterns: ['<rootDir>/test/compatibility/node_modules'],
   testMatch: [`**/*.${suite}.ts`],
   setupFiles: [...SETUP, '<rootDir>/test/support/save-time.ts'],
-  // By default Jest leaves one of two cores idle.
-  maxWorkers: 2,
+  // By default Jest leaves one core idle. Each worker is allowed 2 GiB, for itself and the commands that it starts.
+  maxWorkers: Math.min(availableParallelism(), Math.ceil(totalmem() / 2 ** 31)),
   ...SUITES[suite],
 };

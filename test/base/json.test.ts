@@ -111,7 +111,7 @@ function spoil(value: unknown, done = new Set<unknown>()): void {
 }
 
 describe('a deep copy', () => {
-  test('equals the original, with its fields in the same order', () => {
+  test('equals the original, with its fields in the same order @slow', () => {
     const text = (value: unknown): string =>
       inspect(value, { depth: null, maxArrayLength: null, maxStringLength: null });
     fc.assert(fc.property(plainData, (value) => expect(text(copyOf(value))).toBe(text(value))));

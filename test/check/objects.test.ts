@@ -80,7 +80,7 @@ const MUTATIONS: Readonly<Record<string, (operations: readonly Operation[]) => r
 };
 
 test.each(Object.entries(LARGE))(
-  'a long history of a correct %s holds, and one wrong result in it is found',
+  'a long history of a correct %s holds, and one wrong result in it is found @slow',
   (name, large) => {
     const operations = largeHistory(
       { ...large, ...(name === 'append store' || name === 'grow-only set' ? { draw: seldom(name) } : {}) },

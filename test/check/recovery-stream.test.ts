@@ -25,7 +25,7 @@ function generate(seed) {
   return { ...span, requests, unsent: () => unsent };
 }
 
-test('the streaming meter agrees with the oracle', () => {
+test('the streaming meter agrees with the oracle @slow', () => {
   const seen = new Set();
   for (let seed = 0; seed < 150; seed++) {
     const input = generate(seed);

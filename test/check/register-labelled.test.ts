@@ -22,7 +22,7 @@ test('every etcd history gets its known verdict', () => {
   expect(sizes.at(-1)).toBeLessThanOrEqual(42);
 });
 
-test('every history of the EDN collection gets the verdict of its folder', () => {
+test('every history of the EDN collection gets the verdict of its folder @slow', () => {
   const wrong: string[] = [];
   for (const [kind, expected] of [
     ['good', 'held'],

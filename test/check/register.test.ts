@@ -362,7 +362,7 @@ describe('the two decision procedures', () => {
     expect(told).toBeGreaterThan(300);
   });
 
-  test('verdicts, witnesses and legal values agree with brute force', () => {
+  test('verdicts, witnesses and legal values agree with brute force @slow', () => {
     const tally = new Map<string, number>();
     for (let seed = 0; seed < 6_000; seed++) {
       const { result, fault } = judge(smallHistory(seed), seed % 2 === 0);

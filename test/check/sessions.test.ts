@@ -165,7 +165,7 @@ describe('undecided results', () => {
 });
 
 describe('brute force agrees', () => {
-  test('about every model, and the operations shown suffice, on 1,500 histories with unique values', () => {
+  test('about every model, and the operations shown suffice, on 1,500 histories with unique values @slow', () => {
     for (let seed = 0; seed < 1_500; seed++)
       expect([seed, evaluateSessions(smallSessions(seed, true), true)]).toEqual([seed, undefined]);
   });
@@ -191,7 +191,7 @@ describe('laws', () => {
     ['pram', ['read your writes', 'monotonic reads', 'monotonic writes']],
   ];
 
-  test('a stronger model implies the weaker ones', () => {
+  test('a stronger model implies the weaker ones @slow', () => {
     for (let seed = 0; seed < 600; seed++) {
       const operations = storeHistory(
         seed,
@@ -256,7 +256,7 @@ describe('stores that satisfy or violate each model', () => {
     expect(sorted(brokenBy({ sticky: true, delivery: 'causal', lastWriterWins: true }))).not.toContain('causal+');
   });
 
-  test('sticky sessions, a session’s writes in order: PRAM, not causal', () => {
+  test('sticky sessions, a session’s writes in order: PRAM, not causal @slow', () => {
     expect(sorted(brokenBy({ sticky: true, delivery: 'fifo', lastWriterWins: false }, 60))).toEqual([
       'sequential',
       'causal',

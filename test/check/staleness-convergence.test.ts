@@ -47,7 +47,7 @@ describe('bounded staleness in time', () => {
     }
   });
 
-  test('brute force agrees on 1,000 histories, and a longer bound never refutes more', () => {
+  test('brute force agrees on 1,000 histories, and a longer bound never refutes more @slow', () => {
     for (let seed = 0; seed < 1_000; seed++) {
       const operations = smallHistory(seed);
       const answers = [0, 1_500, 4_000, 20_000].map((within) => checkStaleness(operations, within).status);
@@ -83,7 +83,7 @@ describe('bounded staleness in versions', () => {
     expect(checkVersionsBehind(sessionsFrom('a w x 1, a w x 1, b r x 1'), 0).status).toBe('undecided');
   });
 
-  test('brute force agrees on 1,000 histories', () => {
+  test('brute force agrees on 1,000 histories @slow', () => {
     for (let seed = 0; seed < 1_000; seed++) {
       const operations = randomHistory(seed, {
         operations: 10,

@@ -218,7 +218,7 @@ describe('a counterexample', () => {
     );
   });
 
-  test('is a short cycle out of a long history', () => {
+  test('is a short cycle out of a long history @slow', () => {
     const operations = largeTransactions(5, 4_000, 8);
     expect(checkTransactions(operations, 'strict serializable').status).toBe('held');
     const late = operations.findLastIndex(({ output }) =>
@@ -242,7 +242,7 @@ describe('a counterexample', () => {
   });
 });
 
-test('the reported cycle is the shortest one', () => {
+test('the reported cycle is the shortest one @slow', () => {
   /** Occasionally a transaction misses the end of a list. */
   const stale = fc.tuple(fc.nat(), fc.integer({ min: 2, max: 7 }), fc.nat(40), fc.integer({ min: 1, max: 3 }));
   const judged = { cycles: 0, others: 0 };
@@ -296,7 +296,7 @@ describe('unknown version orders', () => {
     expect(refuted.witness?.operations).toEqual([0, 1, 2]);
   });
 
-  test('too many transactions leave the result undecided', () => {
+  test('too many transactions leave the result undecided @slow', () => {
     const writers = Array.from({ length: 1_000 }, (_, i) => `w x ${i + 1}; w y ${i + 1}`);
     expect(checkTransactions(atOnce(...writers, 'r x =1; r y =2'), 'serializable')).toMatchObject({
       status: 'undecided',
@@ -305,7 +305,7 @@ describe('unknown version orders', () => {
   });
 
   test.each(['read committed', 'read atomic', 'snapshot isolation', 'serializable', 'strict serializable'] as const)(
-    'hundreds of transactions with blind writes are decided for %s',
+    'hundreds of transactions with blind writes are decided for %s @slow',
     (level) => {
       fc.assert(
         fc.property(fc.nat(), fc.integer({ min: 2, max: 150 }), (seed, count) => {
@@ -317,7 +317,7 @@ describe('unknown version orders', () => {
   );
 
   test.each(['snapshot isolation', 'serializable', 'strict serializable'] as const)(
-    'thousands of transactions with blind writes are decided if real time orders most: %s',
+    'thousands of transactions with blind writes are decided if real time orders most: %s @slow',
     (level) => {
       const history = registerTransactions(3, 1_500);
       expect(checkTransactions(history, level).status).toBe('held');
@@ -355,7 +355,7 @@ describe('unknown version orders', () => {
   });
 });
 
-test('brute force agrees on 2,000 histories: every level, lists, registers, blind writes and predicates', () => {
+test('brute force agrees on 2,000 histories: every level, lists, registers, blind writes and predicates @slow', () => {
   let undecided = 0;
   const refuted = new Map<Level, number>();
   for (let seed = 0; seed < 2_000; seed++) {

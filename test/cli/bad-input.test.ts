@@ -30,13 +30,13 @@ describe.each(['estimate', 'import'])('orrery %s', (command) => {
     ['an alias bomb', `a0: &a0 1\n${lines(30, (i) => `a${i + 1}: &a${i + 1} [*a${i}, *a${i}]`)}`, 19],
     ['deep nesting', `a: 1\nb: ${DEEP}`, 2],
     ['deep nesting through aliases', `a0: &a0 1\n${lines(200, (i) => `a${i + 1}: &a${i + 1} [*a${i}]`)}`, 101],
-  ])('rejects %s at its line', async (_what, text, line) => {
+  ])('rejects %s at its line @slow', async (_what, text, line) => {
     const file = write('bad.yaml', text);
     expect(await attempt([command, file])).toMatchObject({ code: 2, err: expect.stringContaining(`${file}:${line}:`) });
   });
 });
 
-test('a Compose file can use an anchor hundreds of times, and Compose tags', async () => {
+test('a Compose file can use an anchor hundreds of times, and Compose tags @slow', async () => {
   const services = lines(300, (i) => `  app${i}: { <<: *app, ports: !reset [] }`);
   const text = `x-base: &base { scale: 2 }\nx-app: &app { <<: *base, image: shop }\nservices:\n${services}`;
   const { code, out } = await attempt(['import', write('compose.yaml', text)]);
@@ -73,7 +73,7 @@ test.each([
     },
   ],
   ['import', { services: { web: { image: 'shop', depends_on: ['db'], environment: { A: 'db' }, scale: 2 }, db: {} } }],
-])('orrery %s accepts or rejects any value in any field', async (command, document) => {
+])('orrery %s accepts or rejects any value in any field @slow', async (command, document) => {
   for (const mutated of mutations(document)) {
     const { code, out } = await attempt([command, write('mutated.yaml', JSON.stringify(mutated))]);
     const isNonsense = /NaN|Infinity|\[object/.test(out.join());
@@ -89,7 +89,7 @@ test('an estimate rejects a measurement of billions of failures', async () => {
   });
 });
 
-test('an estimate calculates 12 causes for 1,000 instances', async () => {
+test('an estimate calculates 12 causes for 1,000 instances @slow', async () => {
   const causes = Array.from({ length: 12 }, (_, i) => ({ availability: 0.5, takes: [`web.${i + 1}`] }));
   const parts = [{ name: 'web', availability: 1, count: 1000, needed: 989 }];
   const { out } = await attempt(['estimate', write('large.yaml', { parts, causes }), '--json']);

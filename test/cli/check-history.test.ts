@@ -24,7 +24,7 @@ const filesOf = (where: string): string[] =>
 const hasSuccess = (path: string): boolean => /[:"]ok\b/.test(readFileSync(path, 'utf8'));
 
 describe('labelled histories', () => {
-  test('from an etcd cluster get their labelled verdicts, with witnesses of at most 12 required operations', async () => {
+  test('from an etcd cluster get their labelled verdicts, with witnesses of at most 12 required operations @slow', async () => {
     const where = labelledHistories('etcd');
     if (where === undefined) return;
     const { code, out } = await checkHistory('--json', ...filesOf(where));
@@ -49,7 +49,7 @@ describe('labelled histories', () => {
   test.each([
     ['good', 'held', 0],
     ['bad', 'violated', 1],
-  ])('from Knossos that are %s', async (kind, status, expected) => {
+  ])('from Knossos that are %s @slow', async (kind, status, expected) => {
     const where = labelledHistories(`knossos/${kind}`);
     if (where === undefined) return;
     const { code, out } = await checkHistory(
@@ -65,7 +65,7 @@ describe('labelled histories', () => {
   });
 });
 
-test('one command checks a folder of labelled histories and infers the models', async () => {
+test('one command checks a folder of labelled histories and infers the models @slow', async () => {
   const where = labelledHistories('.');
   if (where === undefined) return;
   const { code, out, err } = await checkHistory('--json', where);
@@ -336,7 +336,7 @@ describe('bad input exits with code 2 and one line that names the location', () 
   });
 });
 
-test('malformed input never shows a stack trace', async () => {
+test('malformed input never shows a stack trace @slow', async () => {
   const sources = [
     STALE.join('\n'),
     '[{:process 0, :type :invoke, :f :cas, :value [1 2]}\n {:process 0, :type :ok, :f :cas, :value "a\\n"}]',

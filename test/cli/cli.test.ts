@@ -83,7 +83,7 @@ describe('the built command line', () => {
     expect(orrery('--version')).toEqual({ code: 0, out: `${VERSION}\n`, err: '' });
   });
 
-  test('runs a TypeScript file from the user’s folder', () => {
+  test('runs a TypeScript file from the user’s folder @slow', () => {
     file('part.ts', `export const text: string = 'Does it tick?';`);
     file('mine.ts', MINE);
     const held = orrery('run', 'mine.ts');
@@ -93,7 +93,7 @@ describe('the built command line', () => {
     expect(caught).toMatchObject({ code: 0, err: expect.stringContaining('seed abc') });
   });
 
-  test('exits with code 1 on an unexpected outcome, and writes a repro that replays identically', () => {
+  test('exits with code 1 on an unexpected outcome, and writes a repro that replays identically @slow', () => {
     file('part.ts', `export const text: string = 'Does it tick?';`);
     file('unmet.ts', MINE.replace('most < 20', 'most < 0'));
     const run = orrery('run', 'unmet.ts', '--param', 'most=10');
@@ -112,7 +112,7 @@ describe('the built command line', () => {
     expect(orrery('replay', 'last').err).toContain('code has changed');
   });
 
-  test('names the source line when user code throws, and still writes the reports', () => {
+  test('names the source line when user code throws, and still writes the reports @slow', () => {
     file('part.ts', `export const text: string = 'Does it tick?';`);
     file('boom.ts', MINE.replace('state.ticks += Speed.Slow', 'throw new Error("boom")'));
     const line = MINE.split('\n').findIndex((text) => text.includes('Speed.Slow; ctx')) + 1;
@@ -124,7 +124,7 @@ describe('the built command line', () => {
     expect(readFileSync(join(folder, 'boom.xml'), 'utf8')).toContain('boom');
   });
 
-  test('writes HTML reports that can be replayed as repros', () => {
+  test('writes HTML reports that can be replayed as repros @slow', () => {
     const { code } = orrery('run', 'split-brain', '--reporter', 'html', '--out', 'pages');
     expect(code).toBe(0);
     const names = readdirSync(join(folder, 'pages')).toSorted();
@@ -137,7 +137,7 @@ describe('the built command line', () => {
     });
   });
 
-  test('reports the location of invalid YAML in an estimate instead of using partial data', () => {
+  test('reports the location of invalid YAML in an estimate instead of using partial data @slow', () => {
     file('twice.yaml', 'users: 10M\nitems: [{ writes: 1 }]\nitems: [{ writes: 3 }]\n');
     expect(orrery('estimate', 'twice.yaml')).toMatchObject({
       code: 2,
@@ -145,7 +145,7 @@ describe('the built command line', () => {
     });
   });
 
-  test('reads a scenario file in UTF-16, and names one that it cannot read', () => {
+  test('reads a scenario file in UTF-16, and names one that it cannot read @slow', () => {
     const text = MINE.replace("import { text } from './part.js';", "const text = 'Größer?';");
     writeFileSync(join(folder, 'wide.ts'), Buffer.from(`\ufeff${text}`, 'utf16le'));
     expect(orrery('run', 'wide.ts').code).toBe(0);
@@ -153,14 +153,14 @@ describe('the built command line', () => {
     expect(orrery('run', 'latin.ts')).toMatchObject({ code: 2, err: expect.stringContaining('Save it as UTF-8') });
   });
 
-  test('writes quick reports without a trace, which can also be replayed', () => {
+  test('writes quick reports without a trace, which can also be replayed @slow', () => {
     expect(orrery('run', 'split-brain', '--reporter', 'html=quick', '--pages', 'quick').code).toBe(0);
     const page = 'quick/split-brain-split-brain.html';
     expect(readFileSync(join(folder, page), 'utf8')).not.toContain('id="trace-columns"');
     expect(orrery('replay', page)).toMatchObject({ code: 0, out: expect.stringContaining('identical') });
   });
 
-  test('prints only one JSON document on stdout', () => {
+  test('prints only one JSON document on stdout @slow', () => {
     const { out, code } = orrery('run', 'split-brain-fenced', '--json');
     expect(code).toBe(0);
     expect((JSON.parse(out) as { schemaVersion: number }).schemaVersion).toBe(1);
@@ -186,7 +186,7 @@ describe('the built command line', () => {
     expect(result.out).toEqual([]);
   });
 
-  test('prints a rerun command that includes --faults', () => {
+  test('prints a rerun command that includes --faults @slow', () => {
     const faults = '[{"kind":"pause","node":"c1","at":"3s","for":"10ms"}]';
     const commandOf = (...args: string[]): string => {
       const { runs } = JSON.parse(orrery('run', ...args, '--json').out) as { runs: [{ replayCommand: string }] };
@@ -209,7 +209,7 @@ describe('the built command line', () => {
     expect((await attempt(['search', `${two}#b`, '--jobs', '0'])).err).not.toContain('not 2');
   });
 
-  test('shows usage errors on stderr, without a stack', () => {
+  test('shows usage errors on stderr, without a stack @slow', () => {
     expect(orrery('run', 'split-brian')).toEqual({
       code: 2,
       out: '',
@@ -227,13 +227,13 @@ describe('the built command line', () => {
       'scenario.name: got "X"',
     ],
     ['an unknown subpath', `import 'orrery/engine';`, 'cannot resolve orrery/engine'],
-  ])('a scenario file with %s exits with code 2 and one line', (_what, text, message) => {
+  ])('a scenario file with %s exits with code 2 and one line @slow', (_what, text, message) => {
     const result = orrery('run', file('bad.ts', text));
     expect(result).toMatchObject({ code: 2, err: expect.stringContaining(message) });
     expect(result.err).not.toMatch(/\n {4}at /);
   });
 
-  test('never leaves a half-written file', () => {
+  test('never leaves a half-written file @slow', () => {
     file('plain', 'I am a file');
     const result = orrery('run', 'split-brain', '--reporter', 'json=plain/report.json');
     expect(result.code).toBe(2);
@@ -255,7 +255,7 @@ describe('a repro of a custom scenario', () => {
     renameSync(join(folder, 'first'), join(folder, 'gone'));
   });
 
-  test('replays identically in another checkout, from any folder, and recognises the code', () => {
+  test('replays identically in another checkout, from any folder, and recognises the code @slow', () => {
     for (const at of ['.', 'moved/second/found']) {
       const path = join(folder, 'moved/second/found', NAME);
       const { code, out, err } = orreryIn(at, 'replay', path);
@@ -267,7 +267,7 @@ describe('a repro of a custom scenario', () => {
     }
   });
 
-  test('finds the scenario by a suffix of its path after being moved', () => {
+  test('finds the scenario by a suffix of its path after being moved @slow', () => {
     mkdirSync(join(folder, 'mail'));
     cpSync(join(folder, 'moved/second/found', NAME), join(folder, 'mail', NAME));
     expect(orreryIn('moved/second', 'replay', `../../mail/${NAME}`)).toMatchObject({

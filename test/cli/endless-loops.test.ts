@@ -38,7 +38,7 @@ function orrery(cwd: string, line: string): { status: number | null; text: strin
 
 const looping = (loop: string): string => `setTimeout(async () => {\n  Math.announceLoop(); ${loop}\n}, 2250);`;
 
-test('an endless loop ends only its run, and is located in the source', () => {
+test('an endless loop ends only its run, and is located in the source @slow', () => {
   const cwd = project({
     'all.ts': scenarios('spins.ts', 'awaits.js', 'ends.js'),
     'spins.ts': `interface Erased {\n  a: 1;\n}\n${looping('while (true);')}`,
@@ -50,7 +50,7 @@ test('an endless loop ends only its run, and is located in the source', () => {
   expect(status).toBe(2);
 });
 
-test('a run and its replay have the stack of plain Node', () => {
+test('a run and its replay have the stack of plain Node @slow', () => {
   const recursion = `let depth = 0;
     const descend = () => { depth++; descend(); };
     try { descend(); } catch {}`;

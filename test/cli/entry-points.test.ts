@@ -59,13 +59,13 @@ function orrery(...args: string[]): string {
 const digestOf = (path: string): string | undefined =>
   /"digest": ?"([0-9a-f]{16})"/.exec(orrery('run', path, '--json'))?.[1];
 
-test('a scenario has the same digest whether it imports from the main entry points or from subpaths', () => {
+test('a scenario has the same digest whether it imports from the main entry points or from subpaths @slow', () => {
   const digest = digestOf(file('flat.ts', FLAT));
   expect(digest).toMatch(/^[0-9a-f]{16}$/);
   expect(digestOf(file('rooms.ts', SUBPATHS))).toBe(digest);
 });
 
-test('a scenario in another copy of the package runs on the invoked engine', () => {
+test('a scenario in another copy of the package runs on the invoked engine @slow', () => {
   const copy = join(folder, 'copy');
   for (const room of ['sim', 'models', 'scenarios']) mkdirSync(join(copy, room), { recursive: true });
   copyFileSync('package.json', join(copy, 'package.json'));
@@ -74,7 +74,7 @@ test('a scenario in another copy of the package runs on the invoked engine', () 
   expect(digestOf(file('copy/scenarios/stored.ts', INSIDE))).toBe(digestOf(file('flat.ts', FLAT)));
 });
 
-test('project folders named like Orrery’s own resolve normally', () => {
+test('project folders named like Orrery’s own resolve normally @slow', () => {
   mkdirSync(join(folder, 'own/models'), { recursive: true });
   writeFileSync(join(folder, 'own/package.json'), '{ "name": "orrery" }');
   writeFileSync(join(folder, 'own/models/index.ts'), 'console.log("my models"); export {};');
@@ -95,12 +95,12 @@ test('an error in an imported file is reported with that file’s name', async (
   expect(err).toContain('helper.ts:3:14: ');
 });
 
-test('the report of a scenario that imports from subpaths includes the simulator', () => {
+test('the report of a scenario that imports from subpaths includes the simulator @slow', () => {
   orrery('run', file('paged.ts', SUBPATHS), '--reporter', 'html');
   expect(readFileSync(join(folder, 'stored-stored.html'), 'utf8')).toContain('id="engine"');
 });
 
-test('a search in worker threads runs a scenario that imports from subpaths', () => {
+test('a search in worker threads runs a scenario that imports from subpaths @slow', () => {
   const said = orrery('search', file('searched.ts', SUBPATHS), '--schedules', '4', '--jobs', '2');
   expect(said).toContain('4 schedules: 4 held');
 });

@@ -19,7 +19,7 @@ async function orrery(...args: string[]): Promise<{ code: number; out: string; e
 const SMALL = ['--seed', 's', '-n', '2'];
 
 describe('orrery sweep', () => {
-  test('prints a line with intervals for each combination, and the same output for the same seed', async () => {
+  test('prints a line with intervals for each combination, and the same output for the same seed @slow', async () => {
     const words = [
       'sweep',
       'lease-drift',
@@ -46,7 +46,7 @@ describe('orrery sweep', () => {
     expect(again.out).toBe(once.out);
   });
 
-  test('writes JSON, CSV and HTML in one run', () => {
+  test('writes JSON, CSV and HTML in one run @slow', () => {
     const words = ['sweep', 'lease-drift', ...SMALL, '-g', 'term=500ms,1s', '-f', 'goodput'];
     const reporters = ['-r', 'json=sweep.json', '-r', 'html=sweep.html', '-r', 'csv'];
     // Use the built command line, because HTML reports need the built style sheet.
@@ -120,7 +120,7 @@ describe('orrery compare', () => {
 describe('orrery capacity', () => {
   const words = ['capacity', 'retry-storm-budgeted', '--seed', 's', '-n', '1', '--faults', '[]', '--load', 'rate'];
 
-  test('finds the highest load that meets the objectives', async () => {
+  test('finds the highest load that meets the objectives @slow', async () => {
     const { code, out } = await orrery(...words, '--slo', 'latency.p50 <= 10ms', '--from', '100', '--precision', '0.1');
     expect(code).toBe(0);
     expect(out).toMatch(/capacity: rate = \d+ \(missed at \d+\)$/);
@@ -165,7 +165,7 @@ describe('orrery export', () => {
     expect(end).toBeLessThanOrEqual(Date.now());
   });
 
-  test('accepts a repro and uses its settings', async () => {
+  test('accepts a repro and uses its settings @slow', async () => {
     const out = join(folder, 'found');
     await orrery('run', 'lease-drift', '--seed', 'other', '-r', `html=${out}`);
     const { code, out: csv } = await orrery('export', join(out, 'last.repro.json'), '--format', 'csv');

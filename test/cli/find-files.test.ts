@@ -72,7 +72,7 @@ const line = fc
   .filter((text) => !/[^/*]\*\*/.test(text.replace(/^!/, '')));
 const ignores = fc.array(line, { maxLength: 4 }).map((lines) => `${lines.join('\n')}\n`);
 
-test('.gitignore files exclude the same files as in git', () => {
+test('.gitignore files exclude the same files as in git @slow', () => {
   fc.assert(
     fc.property(ignores, ignores, (top, inner) => {
       const root = treeOf({

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { expect, test } from '@jest/globals';
 
-test.each(['1', '2'])('verdicts are still printed when the disk is full (threads: %s)', (jobs) => {
+test.each(['1', '2'])('verdicts are still printed when the disk is full (threads: %s) @slow', (jobs) => {
   const folder = mkdtempSync(join(tmpdir(), 'orrery-full-'));
   const command = `trap '' XFSZ; ulimit -f 1; exec "$0" "$@"`;
   const args = ['run', 'lease-drift*', '--reporter', 'list', '--reporter', 'html', '--out', folder, '--jobs', jobs];

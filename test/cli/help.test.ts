@@ -10,7 +10,7 @@ import { commandPages } from '../../scripts/docs/commands.ts';
 import { attempt } from '../support/attempt-command.ts';
 
 // After changing the wording, run this file with UPDATE_HELP=1 and review the diff.
-test.each(['help', 'run', 'search', 'sweep'])('the text of orrery help %s matches its golden file', (command) => {
+test.each(['help', 'run', 'search', 'sweep'])('the text of orrery help %s matches its golden file @slow', (command) => {
   const { stdout } = spawnSync(process.execPath, ['dist/cli/orrery.js', 'help', command], { encoding: 'utf8' });
   const golden = `test/cli/golden/${command}.txt`;
   if (process.env['UPDATE_HELP'] === '1') writeFileSync(golden, stdout);
@@ -47,7 +47,7 @@ describe.each(COMMANDS.map((command) => [command.name, command] as const))('orre
     }
   });
 
-  test('is in the reference with all its options', () => {
+  test('is in the reference with all its options @slow', () => {
     const page = commandPages()['docs/reference/commands.md'] ?? '';
     const section = page.split('\n## ').find((text) => text.startsWith(`orrery ${name}\n`));
     const global = optionsOf().map((option) => option.name);
@@ -63,7 +63,7 @@ describe('a deprecated flag', () => {
     ['run split-brain', '--limit', '--timeout', '0s'],
     ['search split-brain', '--limit', '--timeout', '0s'],
     ['journey', '--crowd', '--spike', '1'],
-  ])('of orrery %s: %s acts as %s', async (command, old, current, value) => {
+  ])('of orrery %s: %s acts as %s @slow', async (command, old, current, value) => {
     const expected = await attempt([...command.split(' '), current, value]);
     expect(expected).toMatchObject({ code: 2, err: expect.stringContaining(value) });
     expect(await attempt([...command.split(' '), old, value])).toEqual(expected);

@@ -65,7 +65,7 @@ const FORMS: Readonly<Record<string, (events: readonly Event[], operations: read
       .join('\n'),
 };
 
-test.each(Object.entries(FORMS))('%s give the same verdict', (_name, written) => {
+test.each(Object.entries(FORMS))('%s give the same verdict @slow', (_name, written) => {
   const verdicts = { held: 0, violated: 0, undecided: 0 };
   fc.assert(
     fc.property(fc.nat(), fc.constantFrom(0, 3), fc.constantFrom(0, 30), (seed, values, wrong) => {

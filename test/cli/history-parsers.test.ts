@@ -86,7 +86,7 @@ test('JSON objects parse the same as JSON Lines, as one array and across several
   );
 });
 
-test('any string round-trips through EDN as Clojure prints it', () => {
+test('any string round-trips through EDN as Clojure prints it @slow', () => {
   fc.assert(
     fc.property(fc.array(fc.string({ unit: 'binary' })), (texts) => {
       const printed = texts.map((text) => `"${text.replaceAll(/["\\]/g, String.raw`\$&`)}"`).join(' ');
@@ -118,7 +118,7 @@ test('text decodes the same in every encoding and with any chunk boundaries', ()
   );
 });
 
-test('any input is either parsed or rejected with its location', () => {
+test('any input is either parsed or rejected with its location @slow', () => {
   const word = fc.constantFrom(
     ...['{', '}', '[', ']', '(', ')', '"', '\\', ':', '#', '#"', '\t', '\n', ',', ' ', '1/2', '1/0', '9'.repeat(30)],
     ...['"type":', '"invoke"', '"ok"', '"process":', '"f":', '"read"', '"value":', '"time":', '"index":', 'null', '1'],

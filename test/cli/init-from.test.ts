@@ -330,7 +330,7 @@ test('everything that is left out is listed in the terminal and in the scenario'
     for (const shown of [text, out]) expect(shown).toMatch(part);
 });
 
-test('any text of the project stays data', () => {
+test('any text of the project stays data @slow', () => {
   const text = fc.string({
     unit: fc.oneof(fc.constantFrom(...'\'"\\`$\n\r\u2028*/{}'), fc.string({ unit: 'binary', maxLength: 1 })),
   });

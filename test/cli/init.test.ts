@@ -57,7 +57,7 @@ describe('by default', () => {
     expect(nextIn(out).slice(1)).toEqual(['npx orrery run', 'npx orrery open first-design.orrery.yaml --browser']);
   });
 
-  test('the design passes, and fails after the change that its comment suggests', () => {
+  test('the design passes, and fails after the change that its comment suggests @slow', () => {
     expect(statusesIn(folder)).toEqual({ code: 0, statuses: { 'first-design': 'held' } });
     expect(statusesIn(folder, '-p', 'web.instances=1')).toEqual({ code: 1, statuses: { 'first-design': 'violated' } });
   });
@@ -74,11 +74,11 @@ describe('with --typescript in an empty folder', () => {
   const folder = folderWith(['orrery', 'fast-check', '@types']);
   const { out } = node(folder, ORRERY, 'init', '--typescript');
 
-  test('it writes a failing and a passing scenario', () => {
+  test('it writes a failing and a passing scenario @slow', () => {
     expect(statusesIn(folder)).toEqual({ code: 0, statuses: { 'unsafe-shop': 'violated', 'durable-shop': 'held' } });
   });
 
-  test('it writes a test that passes', () => {
+  test('it writes a test that passes @slow', () => {
     const { scripts } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')) as { scripts: { test: string } };
     expect(scripts.test).toBe('node --test');
     expect(node(folder, '--test')).toMatchObject({ code: 0, out: expect.stringMatching(/pass 2\n/) });
@@ -89,7 +89,7 @@ describe('with --typescript in an empty folder', () => {
   });
 });
 
-test('in a Jest project, the generated test passes, also in a folder with special characters', () => {
+test('in a Jest project, the generated test passes, also in a folder with special characters @slow', () => {
   const files = { 'package.json': '{ "devDependencies": { "jest": "30" } }' };
   const folder = folderWith(['orrery', 'fast-check', 'jest', 'jest-environment-node', '@jest'], files);
   const { code, out } = node(folder, ORRERY, 'init', "it's mine", '--typescript');
@@ -100,7 +100,7 @@ test('in a Jest project, the generated test passes, also in a folder with specia
   expect(node(folder, resolve('node_modules/jest/bin/jest.js')).err).toContain('2 passed');
 });
 
-test('existing files are kept and listed', () => {
+test('existing files are kept and listed @slow', () => {
   const folder = folderWith(['orrery']);
   node(folder, ORRERY, 'init', '--ts');
   const names = readdirSync(folder, { recursive: true, encoding: 'utf8', withFileTypes: true }).filter(
@@ -121,7 +121,7 @@ test('existing files are kept and listed', () => {
 test.each([
   ['github', '.github/workflows/orrery.yml'],
   ['gitlab', '.gitlab-ci.yml'],
-])('the %s workflow installs dependencies and runs the scenarios and their test', (ci, path) => {
+])('the %s workflow installs dependencies and runs the scenarios and their test @slow', (ci, path) => {
   const folder = folderWith(['orrery']);
   node(folder, ORRERY, 'init', '--ci', ci, '--test', 'node');
   const recipe = parse(readFileSync(join(folder, path), 'utf8')) as {
@@ -132,7 +132,7 @@ test.each([
   expect(commands).toEqual(['npm ci', 'npx orrery run --reporter list --reporter html', 'npm test']);
 });
 
-test('an unwritable folder is rejected', () => {
+test('an unwritable folder is rejected @slow', () => {
   const folder = folderWith([], { taken: '' });
   expect(node(folder, ORRERY, 'init', 'taken')).toMatchObject({
     code: 2,

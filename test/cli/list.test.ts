@@ -32,7 +32,7 @@ test('--json has titles and tags, and only the matches', () => {
   ]);
 });
 
-test('a search without a match exits with 4 and suggests a correction', () => {
+test('a search without a match exits with 4 and suggests a correction @slow', () => {
   const { status, stdout, stderr } = list('circiut', 'breaker');
   expect([status, stdout]).toEqual([4, '']);
   expect(stderr).toContain('orrery list circuit breaker');
@@ -40,7 +40,7 @@ test('a search without a match exits with 4 and suggests a correction', () => {
   expect(JSON.parse(list('--json', 'banana').stdout).scenarios).toEqual([]);
 });
 
-test('a project without titles or tags has no headings, and a failed search points to --bundled', () => {
+test('a project without titles or tags has no headings, and a failed search points to --bundled @slow', () => {
   const scenario = "{ name: 'shop', question: 'Is it open?', build: () => ({}), checks: () => [], expect: holds() }";
   writeFileSync(
     join(project, 'shop.orrery.ts'),

@@ -19,7 +19,7 @@ test.each([
   ['journey', []],
   ['predict', ['--replications', '3']],
 ])(
-  'orrery %s warns once about an option without effect',
+  'orrery %s warns once about an option without effect @slow',
   async (command, flags) => {
     const path = join(folder, 'shop.yaml');
     writeFileSync(path, DESIGN);

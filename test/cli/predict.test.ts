@@ -33,7 +33,7 @@ const spans = Array.from({ length: 100 }, (_, i) => ({
 }));
 const traces = file('traces.json', JSON.stringify(spans));
 
-test('predict reports ranges as JSON and CSV, and the same seed gives the same result', async () => {
+test('predict reports ranges as JSON and CSV, and the same seed gives the same result @slow', async () => {
   const args = ['predict', design, '--load', '2x', '--slower', 'api=2x', '--seed', '1', '-n', '3', '--json'];
   const { code, out } = await attempt([...args, '-r', `csv=${join(root, 'out.csv')}`]);
   const { kind, rows, saturation } = JSON.parse(out.join('\n'));
@@ -45,7 +45,7 @@ test('predict reports ranges as JSON and CSV, and the same seed gives the same r
   expect((await attempt(args)).out).toEqual(out);
 });
 
-test('the HTML report has its charts, and shows the text of a user as text', async () => {
+test('the HTML report has its charts, and shows the text of a user as text @slow', async () => {
   const page = join(root, 'page.html');
   await attempt(['predict', design, '--seed', '<img src=x>', '-n', '3', '-r', `html=${page}`]);
   const html = readFileSync(page, 'utf8');
@@ -75,7 +75,7 @@ test.each([
   expect(JSON.parse(readFileSync(traces, 'utf8'))).toHaveLength(100);
 });
 
-test('learn prints only the design on stdout, and --json adds its replay', async () => {
+test('learn prints only the design on stdout, and --json adds its replay @slow', async () => {
   const { code, out, err } = await attempt(['learn', traces, '--cores', 'api=4']);
   expect([code, parseDesign(out.join('\n'), 'learned').problems]).toEqual([0, []]);
   expect(err).toMatch(/replayed +2(\.\d+)? ms/);
@@ -112,7 +112,7 @@ test('a custom component keeps its code, also if the filled design is saved in a
   });
 });
 
-test('learn does not write to a stdout that is one of its inputs', () => {
+test('learn does not write to a stdout that is one of its inputs @slow', () => {
   const own = file('redirected.yaml', DESIGN);
   const stdout = openSync(own, 'a');
   const args = ['dist/cli/orrery.js', 'learn', traces, '--into', own];

@@ -45,19 +45,19 @@ function orrery(folder: string, ...args: string[]): { code: number | null; out: 
 const ranIn = (out: string): string[] => [...out.matchAll(/^[✓✗?] (\S+)/gm)].map(([, name = '']) => name);
 
 describe('orrery run without arguments', () => {
-  test('runs the folder’s scenario files and names the project first', () => {
+  test('runs the folder’s scenario files and names the project first @slow', () => {
     const folder = folderWith({ 'b.orrery.ts': scenario('b'), 'deep/er/a.orrery.mjs': scenario('a'), 'c.ts': 'no' });
     const { code, out, err } = orrery(folder, 'run');
     expect(err).toMatch(new RegExp(`^project ${folder}: 2 scenarios`));
     expect({ code, ran: ranIn(out) }).toEqual({ code: 0, ran: ['b', 'a'] });
   });
 
-  test('finds the project from a folder inside its package', () => {
+  test('finds the project from a folder inside its package @slow', () => {
     const folder = folderWith({ 'package.json': '{}', 'a.orrery.ts': scenario('a'), 'src/other.ts': '' });
     expect(orrery(join(folder, 'src'), 'run').err).toContain(`project ${folder}: 1 scenario`);
   });
 
-  test('skips node_modules, hidden folders and files that git ignores', () => {
+  test('skips node_modules, hidden folders and files that git ignores @slow', () => {
     const folder = folderWith({
       'a.orrery.ts': scenario('a'),
       'node_modules/x/b.orrery.ts': 'no',
@@ -75,7 +75,7 @@ describe('orrery run without arguments', () => {
   });
 });
 
-describe('names', () => {
+describe('names @slow', () => {
   const own = folderWith({ 'a.orrery.ts': scenario('canary'), 'b.orrery.ts': scenario('mine') });
 
   test('in the project take precedence over bundled ones, with a notice', () => {
@@ -111,7 +111,7 @@ describe('names', () => {
 });
 
 describe('a configuration', () => {
-  test('sets the scenario files and the option defaults', () => {
+  test('sets the scenario files and the option defaults @slow', () => {
     const folder = folderWith({
       'orrery.config.ts': `export default { scenarios: ['designs/*.ts', '!**/*.part.ts'], out: 'seen', reporters: ['list', 'html'] };`,
       'designs/a.ts': scenario('a', `import './b.part.ts';`),

@@ -22,7 +22,7 @@ function start(code: string, flags: readonly string[] = []) {
 test.each([
   ['SIGKILL', null],
   ['SIGINT', 130],
-] as const)('it ends when its parent gets %s, even if its main thread is blocked', async (signal, status) => {
+] as const)('it ends when its parent gets %s, even if its main thread is blocked @slow', async (signal, status) => {
   const { parent, closed } = start(`console.log('loading'); ${block(20_000)} console.log('survived');`);
   await once(parent.stdout, 'data');
   parent.kill(signal);
@@ -34,7 +34,7 @@ test('the signal that ends it is named', async () => {
   expect(await closed).toEqual({ status: 137, text: expect.stringContaining('SIGKILL') });
 });
 
-test('it takes over the port of the debugger, under which a run does not time out', async () => {
+test('it takes over the port of the debugger, under which a run does not time out @slow', async () => {
   const scenario = `import { always, defineScenario, holds, s } from 'orrery';
     export default defineScenario({ name: 'paused', question: 'Does it wait?', duration: s(1), recovery: false, expect: holds(),
       build() { ${block(800)} return {}; }, checks: () => [always('true', () => true)] });`;

@@ -104,7 +104,7 @@ let ended: Ended | undefined;
 const manyOnTwo = (): Ended => (ended ??= orrery('run', '../many.ts', '--jobs', '2'));
 
 describe('several scenarios', () => {
-  test('give the same lines, files and exit code on any number of threads', () => {
+  test('give the same lines, files and exit code on any number of threads @slow', () => {
     const [one, three] = ['1', '3'].map((jobs) =>
       orrery('run', '../many.ts', '--jobs', jobs, '-r', 'list', '-r', 'html', '-r', 'json=all.json'),
     );
@@ -114,7 +114,7 @@ describe('several scenarios', () => {
     expect(three).toEqual(one);
   });
 
-  test('give the same list and index with abridged and with full results', () => {
+  test('give the same list and index with abridged and with full results @slow', () => {
     // One loses a write, one reports node metrics, and one passes.
     const words = ['run', 'split-brain', 'bad-sector', 'two-tabs*', '--pages', 'quick', '-r', 'list', '-r', 'html'];
     const [brief, whole] = [orrery(...words), orrery(...words, '-r', 'junit=all.xml')];
@@ -123,7 +123,7 @@ describe('several scenarios', () => {
     expect(brief.files['orrery-report/index.html']).toBe(whole.files['orrery-report/index.html']);
   });
 
-  test('continue when one throws or exits, which is reported with its line', () => {
+  test('continue when one throws or exits, which is reported with its line @slow', () => {
     const { code, out } = manyOnTwo();
     const line = (text: string): number => MANY.split('\n').findIndex((row) => row.includes(text)) + 1;
     expect(code).toBe(2);
@@ -141,7 +141,7 @@ describe('several scenarios', () => {
     expect(lines.slice(talking - 10, talking)).toEqual(Array.from({ length: 10 }, (_, i) => `tick ${i + 1}`));
   });
 
-  test.each(['1', '2'])('are all reported when some use host timers or promises (threads: %s)', (jobs) => {
+  test.each(['1', '2'])('are all reported when some use host timers or promises (threads: %s) @slow', (jobs) => {
     writeFileSync(join(folder, 'host.ts'), HOST);
     const outputs = ['list', 'json=all.json', 'junit=all.xml', 'html'].flatMap((reporter) => ['-r', reporter]);
     const { code, out, files } = orrery('run', '../host.ts', '--jobs', jobs, ...outputs);
@@ -155,7 +155,7 @@ describe('several scenarios', () => {
     expect(Object.keys(files)).toEqual(expect.arrayContaining(['all.json', 'all.xml', 'orrery-report/index.html']));
   });
 
-  test('continue when one never returns', () => {
+  test('continue when one never returns @slow', () => {
     writeFileSync(join(folder, 'stuck.ts'), MANY.replace('process.exit(7)', '{ for (;;); }'));
     const { code, out } = orrery('run', '../stuck.ts', '--jobs', '1', '--timeout', '1s');
     expect(code).toBe(2);
@@ -163,7 +163,7 @@ describe('several scenarios', () => {
     expect(out).toContain('✓ last');
   });
 
-  test('continue when the thread of one dies', () => {
+  test('continue when the thread of one dies @slow', () => {
     writeFileSync(join(folder, 'dying.ts'), MANY.replace('process.exit(7)', 'process.reallyExit(7)'));
     const { code, out } = orrery('run', '../dying.ts', '--jobs', '2');
     expect(code).toBe(2);
@@ -171,7 +171,7 @@ describe('several scenarios', () => {
     expect(out).toContain('✓ last');
   });
 
-  test('report an error without crashing the command when one runs out of memory', () => {
+  test('report an error without crashing the command when one runs out of memory @slow', () => {
     writeFileSync(
       join(folder, 'eating.ts'),
       MANY.replace('process.exit(7)', '{ for (const all = []; ; ) all.push(Array(1e6).fill(1.5)); }'),
@@ -182,7 +182,7 @@ describe('several scenarios', () => {
     expect(out).toContain('✓ last');
   });
 
-  test('exit with code 130 on Ctrl-C, and leave no partial files', async () => {
+  test('exit with code 130 on Ctrl-C, and leave no partial files @slow', async () => {
     const cwd = join(folder, 'interrupted');
     mkdirSync(cwd);
     const child = spawn(
@@ -201,7 +201,7 @@ describe('several scenarios', () => {
       expect(readFileSync(join(cwd, 'orrery-report', name), 'utf8')).toMatch(/<\/html>\n$/);
   });
 
-  test('keep the exit code of the verdict when stdout is closed', async () => {
+  test('keep the exit code of the verdict when stdout is closed @slow', async () => {
     const child = spawn(process.execPath, [BIN, 'run', 'many.ts#caught', 'many.ts#unmet', '--jobs', '1'], {
       cwd: folder,
     });
@@ -209,7 +209,7 @@ describe('several scenarios', () => {
     expect(await new Promise((done) => child.on('exit', done))).toBe(1);
   });
 
-  test('keep stdout machine-readable under GitHub Actions', () => {
+  test('keep stdout machine-readable under GitHub Actions @slow', () => {
     const env = { ...process.env, GITHUB_ACTIONS: 'true' };
     const options = { cwd: folder, encoding: 'utf8', env } as const;
     const { stdout, stderr } = spawnSync(process.execPath, [BIN, 'run', 'many.ts#unmet', '--json'], options);

@@ -108,7 +108,7 @@ describe('a search', () => {
     ['exits', '1m', 30, 'ended its process'],
     ['hoards', '1m', 20, 'used up the memory of its worker'],
   ])(
-    'continues when a schedule kills or hangs its worker, and names the schedule: %s',
+    'continues when a schedule kills or hangs its worker, and names the schedule: %s @slow',
     (name, limit, schedules, why) => {
       const drawn = ['--schedules', String(schedules)];
       const { code, out, err } = search(`${name}.ts`, ...common, ...drawn, '--timeout', limit, '--out', name);
@@ -124,19 +124,19 @@ describe('a search', () => {
     },
   );
 
-  test('reports a call of process.exit like any other scenario error', () => {
+  test('reports a call of process.exit like any other scenario error @slow', () => {
     const { code, out } = search('leaves.ts', ...common, '--schedules', '50', '--out', 'leaves');
     expect(code).toBe(1);
     expect(out).toContain('✗ the run ends without an error: Error: process.exit(#) would end');
   });
 
-  test('of orders fails when the scenario kills its worker', () => {
+  test('of orders fails when the scenario kills its worker @slow', () => {
     const { code, err } = search('exits.ts', '--order', 'random', '--out', 'exits');
     expect(code).toBe(2);
     expect(err).toMatch(/orrery: beats: after \d+ orders a run ended its process/);
   });
 
-  test('of orders names a scenario that hangs, and keeps earlier findings', () => {
+  test('of orders names a scenario that hangs, and keeps earlier findings @slow', () => {
     const found = ['--faults', CRASH, '--out', 'endless'];
     const { code, err } = search('endless.ts', '--order', 'random', '--seed', 'x', '--timeout', '1s', ...found);
     expect(code).toBe(2);
@@ -147,7 +147,7 @@ describe('a search', () => {
   });
 
   test.each([[['--profile', 'crashes']], [['--order', 'random']]])(
-    'names a scenario that hangs while building its world: %j',
+    'names a scenario that hangs while building its world: %j @slow',
     (how) => {
       const { code, err } = search('unbuilt.ts', '--timeout', '1s', '--out', 'unbuilt', ...how);
       expect(code).toBe(2);
@@ -155,7 +155,7 @@ describe('a search', () => {
     },
   );
 
-  test('writes a repro whose replay times out and names the scenario', async () => {
+  test('writes a repro whose replay times out and names the scenario @slow', async () => {
     await attempt(['run', join(folder, 'sound.ts'), '--faults', CRASH, '--out', join(folder, 'replayed')]);
     const replayed = join(folder, 'replayed', 'last.repro.json');
     const { code, err } = await attempt([
@@ -173,7 +173,7 @@ describe('a search', () => {
   test.each([
     ['faults', ['--profile', 'crashes', ...RANDOM], 'beats-k-crashes-random_'],
     ['orders', ['--order', 'random', '--runs', '1000000', '--faults', CRASH], 'beats-k-random-'],
-  ])('of %s has saved every reported finding, even if it is killed', async (_what, how, name) => {
+  ])('of %s has saved every reported finding, even if it is killed @slow', async (_what, how, name) => {
     const out = join(folder, `killed-${name}`);
     await ended(['sound.ts', '--seed', 'k', '--time', '60s', '--out', out, ...how], 'SIGKILL');
     const repro = readdirSync(out).find((file) => file.startsWith(name) && file.endsWith('.repro.json'));
@@ -181,7 +181,7 @@ describe('a search', () => {
     expect(replayed.out.join('\n')).toContain('replay: identical');
   });
 
-  test.each(['SIGTERM', 'SIGHUP'] as const)('treats %s like Ctrl-C, even if it arrives twice', async (signal) => {
+  test.each(['SIGTERM', 'SIGHUP'] as const)('treats %s like Ctrl-C, even if it arrives twice @slow', async (signal) => {
     const out = join(folder, signal);
     expect(
       await ended(
@@ -193,12 +193,12 @@ describe('a search', () => {
     expect(readdirSync(out)).toContain('beats-x-crashes-random.search.html');
   });
 
-  test('does not start queued schedules after its time is up', () => {
+  test('does not start queued schedules after its time is up @slow', () => {
     const { out } = search('slow.ts', ...common, '--time', '700ms', '--json');
     expect((JSON.parse(out) as SearchFile).schedules).toBeLessThanOrEqual(1);
   });
 
-  test('does not report a slow run as a failure when it stops', async () => {
+  test('does not report a slow run as a failure when it stops @slow', async () => {
     const stopped = (out: string, args: string[], signal?: NodeJS.Signals): Promise<number | null> => {
       const all = [BIN, 'search', 'sleeps.ts', '--seed', 'x', '--jobs', '1', '--out', out, ...args];
       const child = spawn(process.execPath, all, { cwd: folder, env });
@@ -217,12 +217,12 @@ describe('a search', () => {
     for (const out of ['timed', 'cut']) expect(fileIn(out, 'network')).toMatchObject({ broke: 0, findings: [] });
   }, 100_000);
 
-  test('gives each run that reproduces a failure its own timeout', () => {
+  test('gives each run that reproduces a failure its own timeout @slow', () => {
     search('steady.ts', ...common, '--bail', '--timeout', '2s', '--pages', 'quick', '--out', 'steady');
     expect(fileIn('steady').findings).toMatchObject([{ property: 'n1 is never down', repro: {} }]);
   });
 
-  test('prints its findings when its files cannot be written', () => {
+  test('prints its findings when its files cannot be written @slow', () => {
     mkdirSync(join(folder, 'blocked/beats-x-crashes-random.search.json'), { recursive: true });
     const { code, out, err } = search('sound.ts', ...common, '--schedules', '20', '--out', 'blocked');
     expect(code).toBe(2);
@@ -230,11 +230,11 @@ describe('a search', () => {
     expect(err).toMatch(/orrery: output: got .*it is a folder/);
   });
 
-  test('has no more workers than schedules', () => {
+  test('has no more workers than schedules @slow', () => {
     expect(search('sound.ts', '--schedules', '1', '--jobs', '100').err).toContain('· 1 schedule · 1 worker\n');
   });
 
-  test('stops on Ctrl-C during the determinism check', async () => {
+  test('stops on Ctrl-C during the determinism check @slow', async () => {
     const child = spawn(
       process.execPath,
       [

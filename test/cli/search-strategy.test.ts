@@ -71,7 +71,7 @@ function search(name: string, ...more: string[]) {
   return { code: status, err: stderr, path, file, rerun: command.split(' ') };
 }
 
-test('a hang that only a fault triggers is a finding with the faults that the pilot run had chosen', async () => {
+test('a hang that only a fault triggers is a finding with the faults that the pilot run had chosen @slow', async () => {
   const { code, file, rerun } = search(
     'hangs',
     '--strategy',
@@ -91,7 +91,7 @@ test('a hang that only a fault triggers is a finding with the faults that the pi
   expect((await attempt([...rerun, '--timeout', '500ms', '--out', folder])).err).toContain('did not end within');
 });
 
-test('an exception that only a fault triggers is shrunk, and its command throws again', async () => {
+test('an exception that only a fault triggers is shrunk, and its command throws again @slow', async () => {
   const { code, err, path, file, rerun } = search('throws', '--strategy', 'reactive', '--schedules', '3');
   expect(code).toBe(1);
   expect(err).toContain('strategy reactive');

@@ -132,7 +132,7 @@ const summaryIn = (path: string): SearchSummary =>
   JSON.parse(readFileSync(join(folder, path), 'utf8')) as SearchSummary;
 
 describe('orrery search', () => {
-  test('gives the same result for any number of workers, finds the failures and shrinks them', async () => {
+  test('gives the same result for any number of workers, finds the failures and shrinks them @slow', async () => {
     const common = [
       'search',
       'pair.ts',
@@ -173,7 +173,7 @@ describe('orrery search', () => {
     expect(linked).toEqual(pages);
   });
 
-  test('merged shards equal an unsharded search, and a shard cannot be merged twice', async () => {
+  test('merged shards equal an unsharded search, and a shard cannot be merged twice @slow', async () => {
     const common = ['search', 'pair.ts', '--seed', 'y', '--schedules', '25', '--jobs', '1', '--profile', 'crashes'];
     orrery(...common, '--out', 'whole');
     orrery(...common, '--shard', '1/2', '--out', 'parts');
@@ -205,7 +205,7 @@ describe('orrery search', () => {
     }
   });
 
-  test('merge reports an interrupted search, and reads files from version 0.1.0', () => {
+  test('merge reports an interrupted search, and reads files from version 0.1.0 @slow', () => {
     const {
       name: _,
       changed: _changed,
@@ -227,7 +227,7 @@ describe('orrery search', () => {
     expect(orrery('merge', 'old.search.json').code).toBe(0);
   });
 
-  test('stops at the first failure with --bail', () => {
+  test('stops at the first failure with --bail @slow', () => {
     const { out } = orrery(
       'search',
       'pair.ts',
@@ -246,7 +246,7 @@ describe('orrery search', () => {
     expect(findings[0]?.schedule).toEqual(findings[0]?.drawn);
   });
 
-  test('a run that throws is a finding, and its rerun command throws again', () => {
+  test('a run that throws is a finding, and its rerun command throws again @slow', () => {
     const broken = PAIR.replace('LEAK', '0').replace("!== 'paused'", "!== 'paused' || boom()");
     writeFileSync(join(folder, 'broken.ts'), `${broken}\nfunction boom(): never { throw new Error('boom'); }\n`);
     const { code, out } = orrery(
@@ -266,7 +266,7 @@ describe('orrery search', () => {
     expect(orrery(...command.split(' '))).toMatchObject({ code: 2, err: expect.stringContaining('boom') });
   });
 
-  test('shows when a failure became inevitable in the terminal, the search file and the report', () => {
+  test('shows when a failure became inevitable in the terminal, the search file and the report @slow', () => {
     const common = ['search', 'pair.ts', '--seed', 'x', '--schedules', '20', '--profile', 'crashes', ...RANDOM];
     const { out } = orrery(...common, '--jobs', '2', '--futures', '2', '--out', 'futures');
     expect(out).toMatch(/[▁-█]{9} {2}\w.*\n.*9 points from 0\.0000 s to \d+\.\d+ s, 2 runs each/);
@@ -283,7 +283,7 @@ describe('orrery search', () => {
     expect(help).toContain(`Fault profile: ${Object.keys(PROFILES).join(', ')}.`);
   });
 
-  test('exits with code 4 if no fault applies to the scenario', () => {
+  test('exits with code 4 if no fault applies to the scenario @slow', () => {
     const spared = PAIR.replace('LEAK', '0').replace('false,', 'false, nemesis: { limits: { families: [] } },');
     writeFileSync(join(folder, 'spared.ts'), spared);
     expect(orrery('search', 'spared.ts', '--profile', 'crashes')).toMatchObject({
@@ -292,7 +292,7 @@ describe('orrery search', () => {
     });
   });
 
-  test('Ctrl-C stops an unlimited search and keeps its findings', async () => {
+  test('Ctrl-C stops an unlimited search and keeps its findings @slow', async () => {
     const child = spawn(
       process.execPath,
       [BIN, ...['search', 'pair.ts', '--seed', 'x', '--time', '1h', '--jobs', '2', '--out', 'cut'], ...RANDOM],
@@ -312,7 +312,7 @@ describe('orrery search', () => {
     expect(readdirSync(join(folder, 'cut')).filter((name) => name.endsWith('.repro.json')).length).toBeGreaterThan(1);
   });
 
-  test('the determinism check detects state that leaks between runs, and passes otherwise', () => {
+  test('the determinism check detects state that leaks between runs, and passes otherwise @slow', () => {
     const common = ['--seed', 'z', '--schedules', '4', '--jobs', '1', '--check-determinism', '--no-minimise'];
     const leaky = orrery('search', 'leak.ts', ...common);
     expect(leaky.code).toBe(5);
@@ -352,7 +352,7 @@ describe('orrery search', () => {
     [['search', 'split-brain*'], 2, 'expected one scenario, not 2: split-brain, split-brain-fenced'],
     [['merge', 'none.search.json'], 2, 'search file: got "none.search.json", expected a readable file'],
     [['merge', 'package.json'], 2, 'package.json: schemaVersion'],
-  ])('%j exits with code %i and one line', async (args, code, message) => {
+  ])('%j exits with code %i and one line @slow', async (args, code, message) => {
     const err: string[] = [];
     const terminal = { out: () => undefined, err: (line: string) => void err.push(line), colour: false };
     expect(await main(args, terminal)).toBe(code);
@@ -382,7 +382,7 @@ export default defineScenario({
 });
 `;
 
-test('an invalid value in an actor is a finding with the node, action and line, and the search continues', () => {
+test('an invalid value in an actor is a finding with the node, action and line, and the search continues @slow', () => {
   writeFileSync(join(folder, 'empty-draw.ts'), EMPTY_DRAW);
   const { code, out } = orrery(
     'search',
@@ -400,7 +400,7 @@ test('an invalid value in an actor is a finding with the node, action and line, 
   expect(out).toMatch(/6 schedules: .*ended with an error/);
 });
 
-describe('orrery search --order', () => {
+describe('orrery search --order @slow', () => {
   const common = ['search', 'tally.ts', '--seed', '1', '--latency', '..50ms'];
 
   test('explores every order, reports the failure closest to the default order, and replays it', async () => {

@@ -37,7 +37,7 @@ test.each([
   expect(lost).toMatchObject({ isSlow, begun: 1 });
 });
 
-test('a search leaves a slow program undecided', () => {
+test('a search leaves a slow program undecided @slow', () => {
   const cwd = project({ ...RESTARTS, 'app.cjs': 'setInterval(() => { for (let i = 0; i < 1e7; i++); }, 1);' });
   const command = [
     resolve('dist/cli/orrery.js'),
@@ -56,7 +56,7 @@ test('a search leaves a slow program undecided', () => {
 test.each([
   ['HTTP traffic', "require('http').createServer((_, response) => response.end('ok')).listen(80);"],
   ['a long callback', 'setInterval(() => { for (let i = 0; i < 1e9; i++); }, 1);'],
-])('a run that times out during %s is undecided', (_, program) => {
+])('a run that times out during %s is undecided @slow', (_, program) => {
   const cwd = project({
     'app.cjs': program,
     'day.ts': `import { defineScenario, holds, s } from 'orrery';

@@ -41,7 +41,7 @@ test.each([
   expect(linesBeforeScript()).toEqual([expect.stringContaining('script.mjs')]);
 });
 
-test('merge names the script before it runs', async () => {
+test('merge names the script before it runs @slow', async () => {
   const stored = join(folder, 'a.search.json');
   const args = ['search', 'two-tabs', '--schedules', '1', '--jobs', '1', '--no-minimise', '--pages', 'quick', '--json'];
   const { stdout } = spawnSync(process.execPath, [resolve('dist/cli/orrery.js'), ...args], { cwd: folder });

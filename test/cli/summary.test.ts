@@ -32,11 +32,11 @@ test.each([
   [['one.yaml'], 1],
   [['one.yaml', '--no-summary'], 0],
   [['one.yaml', 'two.yaml', '--summary'], 2],
-])('run %j prints %i summaries', (args, count) => {
+])('run %j prints %i summaries @slow', (args, count) => {
   expect(run(...args).stdout.match(/^ +bottleneck: api/gm) ?? []).toHaveLength(count);
 });
 
-test('many runs print no summary, but their warnings and their JSON', () => {
+test('many runs print no summary, but their warnings and their JSON @slow', () => {
   const { stdout, stderr } = run('one.yaml', 'two.yaml', '-r', 'list', '-r', 'json=runs.json');
   expect(stdout).not.toContain('bottleneck');
   expect(stderr.match(/^warning: (one|two): .*unused/gm)).toHaveLength(4);

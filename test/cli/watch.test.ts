@@ -64,7 +64,7 @@ function watching(files: Readonly<Record<string, string>>, ...args: string[]): W
 
 const write = (name: string, text: string): void => writeFileSync(join(folder, name), text);
 
-test('a change reruns only the affected scenarios, and the last verdict sets the exit code', async () => {
+test('a change reruns only the affected scenarios, and the last verdict sets the exit code @slow', async () => {
   const { said, interrupted } = watching({
     'a.orrery.ts': scenario('a', `import { kept } from './part.ts';`),
     'b.orrery.ts': scenario('b'),
@@ -78,7 +78,7 @@ test('a change reruns only the affected scenarios, and the last verdict sets the
   expect(await interrupted()).toBe(1);
 });
 
-test('watching continues after a syntax error or a deleted file', async () => {
+test('watching continues after a syntax error or a deleted file @slow', async () => {
   const { said, interrupted } = watching({ 'a.orrery.ts': scenario('a'), 'b.orrery.ts': scenario('b') });
   await said();
   write('a.orrery.ts', 'export default {');

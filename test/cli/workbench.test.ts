@@ -44,7 +44,7 @@ test('open rejects a file that is not YAML, and writes nothing', async () => {
   expect(existsSync(out)).toBe(false);
 });
 
-test('playground writes a gallery of the bundled incidents and designs, with a distinct link for each', async () => {
+test('playground writes a gallery of the bundled incidents and designs, with a distinct link for each @slow', async () => {
   const folder = join(scratch, 'public');
   const { code, out } = await orrery('playground', folder, '--no-scenarios');
   expect([code, out]).toEqual([ExitCode.asExpected, [join(folder, 'index.html')]]);

@@ -76,7 +76,7 @@ const SPELLINGS = Array.from(
   (_, i) => i,
 );
 
-test.each(Object.entries(SMALL_DESIGNS))('%s has the same digest in every spelling', (_name, source) => {
+test.each(Object.entries(SMALL_DESIGNS))('%s has the same digest in every spelling @slow', (_name, source) => {
   const digestOf = (text: string): string => run(scenarioIn(text), { seed: '1' }).digest;
   const texts = SPELLINGS.map((nth) => respell(source, nth));
   expect(texts[0]).toContain('components:');
@@ -131,7 +131,7 @@ function expectSameDesigns(field: Field, designWith: (entry: Data) => Data): voi
 describe('every spelling gives the same design', () => {
   const server = { a: { type: 'server' } };
 
-  test.each(COMPONENT_TYPES)('for the fields of $name', (type) => {
+  test.each(COMPONENT_TYPES)('for the fields of $name @slow', (type) => {
     for (const field of fieldsOfType(type))
       expectSameDesigns(field, (entry) => ({ components: { a: { type: type.name, ...entry } } }));
   });
@@ -142,7 +142,7 @@ describe('every spelling gives the same design', () => {
     for (const field of CHECK_TYPES) expectSameDesigns(field, (checks) => ({ components: server, checks }));
   });
 
-  test('for faults', () => {
+  test('for faults @slow', () => {
     for (const type of FAULT_TYPES) {
       const [target, ...fields] = fieldsOfFault(type);
       expectSameDesigns(target!, (entry) => ({ components: server, faults: [entry] }));

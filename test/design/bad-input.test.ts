@@ -94,7 +94,7 @@ describe('limits', () => {
     expect(problemPlaces(designWith(parts))).toEqual([place]);
   });
 
-  test('thousands of instances with sessions and a fault on each take linear time', () => {
+  test('thousands of instances with sessions and a fault on each take linear time @slow', () => {
     const parts = 'api: { is: server, copies: 3000, sessions: in memory }';
     const scenario = scenarioIn(designWith(parts, 'faults: [{ crash: api, at: 2s, for: 1s }]'));
     const { faults } = run(scenario, { seed: '1' });
@@ -138,7 +138,7 @@ describe('`uses`', () => {
   });
 });
 
-describe('no input causes an internal error', () => {
+describe('no input causes an internal error @slow', () => {
   const HOSTILE = [
     ...['', '~', 'none', 'never', 'unlimited', 'default', 'yes', '0', '1', '2', '-1', '1.5', '1e99', '.inf', '.nan'],
     ...['0ms', '1us', '0.5us', '999h', '1250000h', '0/s', '0.000001/s', '0%', '100%', '0.0001x', '1000000x', '1 | 1'],

@@ -15,7 +15,7 @@ const loads = (result: RunResult): number => counterOf(result, 'db', 'get');
 const missRate = (result: RunResult): number => loads(result) / requestsBetween(result).length;
 
 describe('a cache that is listed under `calls`', () => {
-  test('is the `cache` of the store call after it', () => {
+  test('is the `cache` of the store call after it @slow', () => {
     const digestWith = (calls: string) => runDesign({ parts: partsWith('ttl: 1s', { calls, rate: 20 }) }).digest;
     expect(digestWith('[redis, db]')).toBe(digestWith('{ db: { cache: redis } }'));
   });
@@ -37,7 +37,7 @@ describe('a cache that is listed under `calls`', () => {
   test.each([
     ['', 1],
     ['timeout: 100ms', 0],
-  ])('is bypassed when it is slower than its timeout {%s}', (options, expected) => {
+  ])('is bypassed when it is slower than its timeout {%s} @slow', (options, expected) => {
     const parts = partsWith('hit rate: 100%', { calls: `{ redis: { ${options} }, db: {} }`, rate: 20 });
     expect(missRate(runDesign({ parts, faults: ['slow: redis, by: 50ms, at: 0s'] }))).toBe(expected);
   });
@@ -76,7 +76,7 @@ describe('a cache with a hit rate', () => {
   test.each([
     ['restart: redis', 1],
     ['crash: redis.1', 1 / 3],
-  ])('loses its share of the hits after %s', (fault, share) => {
+  ])('loses its share of the hits after %s @slow', (fault, share) => {
     const parts = partsWith('hit rate: 90%, instances: 3, working set: 1000000');
     const result = runDesign({ parts, faults: [`${fault}, at: 500ms`] });
     expect(Math.abs(missRate(result) - (0.1 + 0.9 * share))).toBeLessThan(0.07);

@@ -91,7 +91,7 @@ describe('replicas', () => {
     ['2, semi-sync', 'log', 'isolate'],
     ['1, async', 'table', 'isolate'],
   ])(
-    'an outbox pipeline with replicas %s and a relay that reads the %s survives %s of its primaries',
+    'an outbox pipeline with replicas %s and a relay that reads the %s survives %s of its primaries @slow',
     (replicas, reads, fault) => {
       const faults = [`${fault}: orders.1, at: 2s`, `${fault}: bills.1, at: 3s`];
       const result = runDesign({

@@ -147,7 +147,7 @@ describe('regions that hold data', () => {
     seconds: 10,
   });
 
-  test('fail back only when the lag is within the limit', () => {
+  test('fail back only when the lag is within the limit @slow', () => {
     const waiting = runOf(parts('{ max lag: 400ms }'));
     expect([shareOf(waiting, 'west', 2.5, 6), shareOf(waiting, 'east', 8)]).toEqual([1, 1]);
     expect(counterOf(waiting, 'names.checkers.1', 'lagging')).toBeGreaterThan(0);

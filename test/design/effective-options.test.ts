@@ -32,7 +32,7 @@ describe('priorities', () => {
     ['queue discipline: priority', 'api'],
     ['max queue: 3', 'api'],
     ['', 'edge'],
-  ])('`load shedding: yes` protects critical requests with `%s` at %s', (fields, entry) => {
+  ])('`load shedding: yes` protects critical requests with `%s` at %s @slow', (fields, entry) => {
     const result = runDesign(shop(`load shedding: yes, ${fields}`, entry));
     expect(statusesOf(result)).toEqual(['held']);
     expect(counterOf(result, 'api', 'shed')).toBeGreaterThan(150);

@@ -20,7 +20,7 @@ describe('components that publish events', () => {
     ['unbilled-order', 'shop.publish', { 'after commit': ['effects'], outbox: [] }],
     ['slow-provider', 'billing.checkpoint', { before: ['effects'], after: [] }],
     ['missed-parcel', 'carrier.shop.retries', { 3: ['effects'], 40: [] }],
-  ])('%s fails with one variant and holds with the other', (file, param, broken) => {
+  ])('%s fails with one variant and holds with the other @slow', (file, param, broken) => {
     const scenario = scenarioOf(exampleOf(file));
     const found = scenario.params[param].choices.map((value) => {
       const { verdicts } = run(scenario, { seed: scenario.seed, params: { [param]: value } });

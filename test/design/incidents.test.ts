@@ -27,12 +27,12 @@ describe.each(readdirSync(FOLDER))('%s', (file) => {
       expect(design.variants.find(({ param }) => param === name)?.texts).toContain(value);
   });
 
-  test('fails as written', () => {
+  test('fails as written @slow', () => {
     expect(design.broken).not.toEqual([]);
     expect(failing({})).toEqual(design.broken.map((check) => [check, 'violated']));
   });
 
-  test('holds with the fix', () => {
+  test('holds with the fix @slow', () => {
     expect(failing({ params })).toEqual([]);
   });
 });

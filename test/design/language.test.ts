@@ -200,7 +200,7 @@ expect: { broken: [latency] }
     expect(problemsIn('question: x\nparts:\n\ta: { is: server }\n').join()).toMatch(/^3:1.*[Tt]ab/);
   });
 
-  test('never throws, whatever the input', () => {
+  test('never throws, whatever the input @slow', () => {
     const pieces = fc.constantFrom(
       'parts',
       'is',
@@ -322,7 +322,7 @@ promises: { latency: 1% within 1s }
     .flatMap((caller) => CALLED.map((callee) => [caller, callee]))
     .filter((pair) => !pair.includes('dns name'));
 
-  test.each(pairs)('passes requests from %s to %s', (caller, callee) => {
+  test.each(pairs)('passes requests from %s to %s @slow', (caller, callee) => {
     const before = CALLERS.includes(callee) ? 'calls: end' : callee === 'outbox service' ? 'calls: base' : '';
     const front = { workers: 'queue', clients: 'back', reactor: 'log' }[caller] ?? 'front';
     const takes = { reactor: 'follows: log' }[caller] ?? NEEDS[caller];
@@ -384,7 +384,7 @@ describe('conversion and documentation', () => {
   });
 
   test.each(['unbilled-order', 'slow-provider', 'missed-parcel', 'bad-release', 'counted-twice', 'billed-twice'])(
-    '%s gives the same run as TypeScript',
+    '%s gives the same run as TypeScript @slow',
     async (file) => {
       const source = readFileSync(`examples/designs/${file}.yaml`, 'utf8').replace(/duration: .*/, 'duration: 9s');
       const { design } = parseDesign(source.replaceAll(/until: \d+s/g, 'until: 6s').replace('at: 9s', 'at: 5s'), file);

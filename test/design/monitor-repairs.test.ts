@@ -79,7 +79,7 @@ test.each<[string, string[], string[]]>([
     ['a: { is: outbox service, tells: after commit, calls: [b, q] }', 'b: { is: database }', 'q: { is: queue }'],
     ['a', 'b'],
   ],
-])('with %s', (_case, parts, detected) => {
+])('with %s @slow', (_case, parts, detected) => {
   expect(repairedSooner(parts)).toEqual(detected);
   expect(detectedInSimulation(parts)).toEqual(detected);
 });

@@ -24,7 +24,7 @@ describe('a bounded queue agrees with M/M/c/K', () => {
     [1, 5, 1.2, 'max queue: 5, queue discipline: lifo, queue timeout: none'],
     [4, 0, 1, 'max queue: 0'],
     [2, 2, 1, 'max concurrency: 4'],
-  ])('%d cores and %d places at load %d with %s', (cores, places, load, fields) => {
+  ])('%d cores and %d places at load %d with %s @slow', (cores, places, load, fields) => {
     const rate = 100 * cores * load;
     const result = single(`cores: ${cores}, service time: exponential 10ms, ${fields}`, {
       rate: `${rate}/s`,

@@ -216,7 +216,7 @@ parts:
   }
 
   // M/M/1: the mean latency is 1 / (μ − λ), plus about 0.5 ms on the network.
-  test('is found above the written rate, with more runs close to the limit', () => {
+  test('is found above the written rate, with more runs close to the limit @slow', () => {
     const { probes, answer } = search({ precision: 0.1, maxReplications: 20 }, 'latency.mean <= 20.5ms');
     expect(answer.unit).toBe('/s');
     expect(answer.highest).toBeGreaterThanOrEqual(42);

@@ -91,7 +91,7 @@ async function withPrinter() {
   return module.exports as typeof designEntry & { run: typeof run; yamlPages: typeof yamlPages };
 }
 
-test('one file and one line add a type that is parsed, validated, run, checked, converted and documented', async () => {
+test('one file and one line add a type that is parsed, validated, run, checked, converted and documented @slow', async () => {
   const language = await withPrinter();
   const source = `question: Is each letter printed once?
 duration: 4s

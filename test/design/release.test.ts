@@ -11,12 +11,12 @@ function runSource(source, params = {}) {
   return run(scenarioOf(design), { seed: '1', params });
 }
 
-test('a bad version reaches customers in a rolling release, but not in a canary release', () => {
+test('a bad version reaches customers in a rolling release, but not in a canary release @slow', () => {
   const [rolling, canary] = ['rolling', 'canary'].map((strategy) => runSource(SOURCE, { 'next.strategy': strategy }));
   expect([rolling.status, canary.status]).toEqual(['violated', 'held']);
 });
 
-test('an alert rolls back a version that was released to all instances', () => {
+test('an alert rolls back a version that was released to all instances @slow', () => {
   const source = SOURCE.replace('strategy: rolling | canary', 'strategy: all at once\n    rollback on: pager').replace(
     'components:',
     'components:\n  pager: { type: monitor, probe interval: 200ms, calls: front }',

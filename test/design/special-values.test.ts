@@ -16,7 +16,7 @@ test('the small designs contain every component type', () => {
   expect(new Set(types)).toEqual(new Set(COMPONENT_TYPES.map(({ key }) => key)));
 });
 
-test.each(Object.keys(SMALL_DESIGNS))('the models accept every special value of every field in %s', (name) => {
+test.each(Object.keys(SMALL_DESIGNS))('the models accept every special value of every field in %s @slow', (name) => {
   const design = designIn(SMALL_DESIGNS[name] as string);
   const scenario = scenarioOf(design);
   const failures: string[] = [];

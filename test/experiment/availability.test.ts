@@ -25,7 +25,7 @@ test.each([
   ['balancer', 0.993906],
   ['replica', 0.998875],
   ['second-balancer', 0.999874],
-])('[I4a] the availability of %s follows the product law', (step, availability) => {
+])('[I4a] the availability of %s follows the product law @slow', (step, availability) => {
   expect(availabilityOf(step).availability).toBeCloseTo(availability, 6);
 });
 
@@ -43,7 +43,7 @@ test('requests that fail without any fault also reduce availability', () => {
   expect(availability).toBeCloseTo(answered * 0.99, 6);
 });
 
-test('[I4] two data centres survive the loss of either, because DNS and the replicas fail over', () => {
+test('[I4] two data centres survive the loss of either, because DNS and the replicas fail over @slow', () => {
   const text = readFileSync(`${FOLDER}/09-two-data-centres.yaml`, 'utf8');
   const scenario = scenarioOf(parseDesign(text, 'step').design);
   for (const region of ['east', 'west']) {

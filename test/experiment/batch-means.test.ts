@@ -9,7 +9,7 @@ const measured = (load: readonly number[], seed: string): readonly SweepPoint[] 
 ];
 
 describe('five runs of fifty seconds with one server', () => {
-  test('are enough at half load', () => {
+  test('are enough at half load @slow', () => {
     const all = ['a', 'b', 'c', 'd'].flatMap((seed) => measured([0.5], seed));
     expect(all.filter(({ narrow }) => narrow)).toEqual([]);
   });

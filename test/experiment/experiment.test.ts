@@ -157,7 +157,7 @@ describe('a sweep', () => {
 });
 
 describe('a comparison', () => {
-  test('finds that retries without a budget cost goodput, and by how much', () => {
+  test('finds that retries without a budget cost goodput, and by how much @slow', () => {
     const { figures } = compareDesigns(
       { scenario: retryStorm },
       { scenario: retryStormBudgeted },
@@ -171,7 +171,7 @@ describe('a comparison', () => {
     expect(goodput?.difference.mean).toBeCloseTo((goodput?.second.mean ?? 0) - (goodput?.first.mean ?? 0), 9);
   });
 
-  test('returns time series of all operations for both designs', () => {
+  test('returns time series of all operations for both designs @slow', () => {
     const { first, second } = compareDesigns(
       { scenario: retryStorm },
       { scenario: retryStormBudgeted },
@@ -257,7 +257,7 @@ describe('capacity', () => {
     }
   };
 
-  test('is the highest load that meets the objectives, to the requested precision', () => {
+  test('is the highest load that meets the objectives, to the requested precision @slow', () => {
     const { probes, answer } = find({ from: 100, to: 225, precision: 0.05 });
     const { highest = NaN, lowestMissed = NaN } = answer;
     expect(probes.find(({ load }) => load === highest)?.met).toBe(true);

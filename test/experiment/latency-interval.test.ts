@@ -55,7 +55,7 @@ function coverageAt(load: number, sweeps: number): { corrected: number; student:
 }
 
 describe('the 95 % interval of a mean latency', () => {
-  test("contains the true mean at 90 % load, where Student's is too narrow", () => {
+  test("contains the true mean at 90 % load, where Student's is too narrow @slow", () => {
     const { corrected, student } = coverageAt(0.9, 400);
     expect(student).toBeLessThan(0.91);
     expect(Math.abs(corrected - 0.95)).toBeLessThan(0.03);

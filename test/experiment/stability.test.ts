@@ -91,7 +91,7 @@ describe('a system that is down at the end of the run', () => {
   test.each([
     ['an open breaker', '{ timeout: 100ms, circuit breaker: { window: 10 } }', ''],
     ['a slow start', '{}', ', startup time: 50s'],
-  ])('is not metastable while it waits for %s', (_what, call, fields) => {
+  ])('is not metastable while it waits for %s @slow', (_what, call, fields) => {
     const parts = [users, `web: { type: server, calls: { stock: ${call} } }`, `stock: { type: server${fields} }`];
     expect([classOf(parts, 'crash: stock'), classOf(parts, 'crash: stock', 90)]).toEqual(['undecided', 'stable']);
   });

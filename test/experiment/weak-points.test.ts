@@ -27,15 +27,15 @@ const takesDown = (name: string, params: Record<string, unknown> = {}): string[]
 ];
 
 describe('weak points', () => {
-  test('a single load balancer is a single point of failure, and the servers behind it are not', () => {
+  test('a single load balancer is a single point of failure, and the servers behind it are not @slow', () => {
     expect(takesDown('lone-balancer', { rate: 30 })).toEqual(['lb1']);
   });
 
-  test('two load balancers that clients know take the service down only together', () => {
+  test('two load balancers that clients know take the service down only together @slow', () => {
     expect(takesDown('lone-balancer-pair', { redundancy: 'both-known', rate: 30 })).toEqual(['lb1 + lb2']);
   });
 
-  test('a certificate that both share is a single point of failure', () => {
+  test('a certificate that both share is a single point of failure @slow', () => {
     const scenario = named('lone-balancer-pair');
     const without = baselineRun(scenario, {
       params: { redundancy: 'both-known' },

@@ -205,7 +205,7 @@ describe('generated faults', () => {
       generateSchedule(topology, profileNamed(profile), {}, scheduleStream('s', profileNamed(profile), k)),
     ).flat();
 
-  test('the unrestricted profile generates every kind of fault except those that need allKinds', () => {
+  test('the unrestricted profile generates every kind of fault except those that need allKinds @slow', () => {
     const zones: NemesisTopology = { nodes: [...replicas(6, 3), ...clients(2)], end: s(20) };
     const kinds = new Set(
       [zones, { ...zones, nodes: zones.nodes.map((node, i) => ({ ...node, role: 'replica', region: `r${i % 2}` })) }]

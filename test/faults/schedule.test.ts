@@ -218,7 +218,7 @@ describe('an error in a schedule', () => {
     );
   });
 
-  test('is always a ConfigError, for any JSON', () => {
+  test('is always a ConfigError, for any JSON @slow', () => {
     const junk = fc.oneof(
       fc.constantFrom<unknown>(null, true, '', '*', -1, 0.5, 1e300, [], {}, [[]], '__proto__', '5ms', NaN, Infinity),
       fc.jsonValue(),

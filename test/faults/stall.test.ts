@@ -106,7 +106,7 @@ describe('a stall', () => {
   const hits = (make: typeof stall | typeof pause): number =>
     instants.filter((at) => ['ann', 'bob'].some((node) => violated(make({ node, at, for: s(2) })))).length;
 
-  test('separates the lease check from the write, which no pause can', () => {
+  test('separates the lease check from the write, which no pause can @slow', () => {
     expect(hits(pause)).toBe(0);
     expect(hits(stall)).toBeGreaterThan(30);
   });

@@ -11,7 +11,7 @@ describe('generated designs', () => {
 
   // `npm run bench:learn` runs many more.
   test.each(['18', '26'])(
-    'design %s, learned back from its traces, has its p50 and p95 at twice the load',
+    'design %s, learned back from its traces, has its p50 and p95 at twice the load @slow',
     (seed) => {
       const { covered, comparisons } = roundTrip(seed, 10_000, [2]);
       expect(covered).not.toContain(false);

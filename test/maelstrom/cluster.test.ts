@@ -54,7 +54,7 @@ describe('declared needs', () => {
 });
 
 describe('a correct node', () => {
-  test('passes, and the run ends when the clients are done', async () => {
+  test('passes, and the run ends when the clients are done @slow', async () => {
     const result = await simulate({ rate: 100, concurrency: '2n', availability: 'total' });
     expect(result.status).toBe('held');
     expect(result.operations.length).toBeGreaterThan(170);
@@ -150,14 +150,14 @@ describe('a broken node', () => {
 });
 
 describe('the network', () => {
-  test('delays messages between servers and to the sender itself, but not those of clients', async () => {
+  test('delays messages between servers and to the sender itself, but not those of clients @slow', async () => {
     const result = await simulate({ ...BROADCAST, mode: 'self', rate: 100, latency: 100, topology: 'line' });
     expect(Math.max(...result.operations.map((op) => op.completedAt - op.invokedAt))).toBeLessThan(ms(5));
     for (const delay of stderr(result, /note after (\d+)/)) expect(Math.round(delay / 10)).toBe(10);
     expect(Math.round(figure(result, 'stable latency max (ms)') / 100)).toBe(2);
   });
 
-  test('reorders messages only if the latency is random', async () => {
+  test('reorders messages only if the latency is random @slow', async () => {
     const statusWith = async (more, options) => (await simulate({ mode: 'ordered', ...more }, options)).status;
     expect(await statusWith({})).toBe('held');
     expect(await statusWith({ latency: 20 }, { faults: [pause({ node: 'n0', at: '1s', for: '1s' })] })).toBe('held');
@@ -182,7 +182,7 @@ describe('message storms', () => {
     [{ mode: 'endless-writes' }, /“again”/],
     [{ ...BROADCAST, mode: 'no-dedup', nodeCount: 4, topology: 'total' }, /“gossip”/],
     [{ ...BROADCAST, maxMessages: 50 }, /“gossip”/],
-  ])('%j is undecided, and names the messages', async (given, detail) => {
+  ])('%j is undecided, and names the messages @slow', async (given, detail) => {
     const result = await simulate(given);
     expect(result.status).toBe('undecided');
     expect(result.verdicts[0].message).toMatch(detail);
@@ -197,7 +197,7 @@ describe('message storms', () => {
     expect((await simulate({ mode: 'busy-poll-wrong' })).status).toBe('violated');
   });
 
-  test('a long chain of distinct messages is not slowed down', async () => {
+  test('a long chain of distinct messages is not slowed down @slow', async () => {
     const result = await simulate({ mode: 'backlog', maxMsgsPerOp: 1e6 });
     expect(result.status).toBe('held');
     expect(result.verdicts[0].message).not.toContain('slowed');
@@ -239,7 +239,7 @@ describe('faults', () => {
       ['kill', 'pause'],
       ['kill', 'pause'],
     ],
-  ])('a search with the nemesis %j generates only %j', async (nemesis, kinds) => {
+  ])('a search with the nemesis %j generates only %j @slow', async (nemesis, kinds) => {
     const count = nemesis.length === 1 ? 24 : 6;
     const faults = (await ask('schedules', { ...BROADCAST, nemesis }, { count })).flat();
     expect([...new Set(faults.map(({ kind }) => kind))].sort()).toEqual(kinds);
@@ -247,7 +247,7 @@ describe('faults', () => {
     expect(JSON.stringify(faults)).not.toMatch(/clients|-kv|tso|\*/);
   });
 
-  test('shrinking keeps the kind of fault and the final reads', async () => {
+  test('shrinking keeps the kind of fault and the final reads @slow', async () => {
     const given = { ...BROADCAST, mode: 'no-retry', nemesis: ['partition'] };
     const { trial, result } = await ask('shrink', given, { faults: CUT, property: 'no value is lost' });
     expect(trial.faults.map(({ kind }) => kind)).toEqual(['partition']);
@@ -260,7 +260,7 @@ describe('an order search', () => {
   const SMALL = { ...BROADCAST, timeLimit: 1 };
 
   test.each([{}, { timers: 'node' }, { drops: 2, duplicates: 2 }])(
-    'reaches a verdict in every order of a correct node, with the rules %j',
+    'reaches a verdict in every order of a correct node, with the rules %j @slow',
     async (rules) => {
       const summary = await ask('orders', SMALL, { runs: 6, rules });
       expect(summary).toMatchObject({ held: 6, findings: [] });

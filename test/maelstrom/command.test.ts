@@ -60,7 +60,7 @@ describe('flags', () => {
     });
   });
 
-  test('of every challenge in the guide are valid', () => {
+  test('of every challenge in the guide are valid @slow', () => {
     const guide = readFileSync('docs/guides/test-a-maelstrom-node.md', 'utf8');
     const lines = [...guide.matchAll(/^\| \d.*`(-w .*)` \|$/gm)].map(
       ([, flags]) => `maelstrom test --bin n.js ${flags}`,
@@ -84,7 +84,7 @@ describe('flags', () => {
     ['--concurrency 2x', '--concurrency: got "2x"'],
     ['-w txn-rw-register --consistency-models nope', '--consistency-models: got "nope"'],
     ['--test-count 2 --schedules 2', '--test-count'],
-  ])('%s is rejected under the name of the flag', (flags, message) => {
+  ])('%s is rejected under the name of the flag @slow', (flags, message) => {
     const { code, err } = orrery(['maelstrom', 'test', '--bin', ECHO, ...flags.split(' ')]);
     expect([code, err]).toEqual([2, expect.stringContaining(message)]);
   });
@@ -105,7 +105,7 @@ test.each([
   });
 });
 
-test('a run passes arguments to the node, prints its log, and writes reports in which its text stays text', () => {
+test('a run passes arguments to the node, prints its log, and writes reports in which its text stays text @slow', () => {
   const flags =
     '-w echo --nodes n1 --time-limit 1 --seed 1 --log-stderr --log-net-send --log-net-recv -r list -r html -o one';
   const { code, out, err } = orrery(['maelstrom', 'test', '--bin', ECHO, 'a', ...flags.split(' '), '--', '--b', '1']);
@@ -119,13 +119,13 @@ test('a run passes arguments to the node, prints its log, and writes reports in 
   expect(page).not.toContain('<img src=x>');
 }, 120_000);
 
-test('--test-count searches seeds without a nemesis, and writes JUnit', () => {
+test('--test-count searches seeds without a nemesis, and writes JUnit @slow', () => {
   const flags = '-w echo --node-count 1 --time-limit 1 --test-count 3 -j 1 -r junit';
   const { code, out } = orrery(['maelstrom', 'test', '--bin', ECHO, ...flags.split(' ')]);
   expect([code, out]).toEqual([0, expect.stringMatching(/failures="0"[^]*3 held/)]);
 }, 120_000);
 
-test('a failure replays from another folder, and its regression test can be pasted into the scenario file', () => {
+test('a failure replays from another folder, and its regression test can be pasted into the scenario file @slow', () => {
   const flags =
     '-w broadcast --node-count 2 --time-limit 5 --nemesis partition --seed 1 --schedules 20 --bail --budget 5 -j 1';
   const found = orrery(['maelstrom', 'test', '--bin', BUGGY, ...flags.split(' '), '-o', 'two']);

@@ -17,7 +17,7 @@ describe.each([
   ['JavaScript', test, 'js/%.js', '--rate 5'],
   ['TypeScript', test, 'ts/%.ts', '--rate 5 --latency 20'],
   ['Go', withGo, 'go/%', '--rate 5'],
-])('the %s node', (_language, it, path, flags) => {
+])('the %s node @slow', (_language, it, path, flags) => {
   it('loses a value, and search shrinks the failure', () => {
     const { code, findings } = search(path.replace('%', 'buggy'), `${flags} --schedules 20 --bail --budget 15`);
     expect(code).toBe(1);

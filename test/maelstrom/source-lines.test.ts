@@ -16,7 +16,7 @@ fail({});
 `;
 
 test.each(['node.mts', 'node.cts'])(
-  '%s',
+  '%s @slow',
   (name) => {
     const project = join(folder, `a ${name}`);
     mkdirSync(project);

@@ -185,7 +185,7 @@ describe.each(CHAINS.map((order) => [named(order), order] as const))('%s', (_nam
     expectRest(chain);
   });
 
-  test('under crashes, pauses and overload every operation completes once and nothing is left behind', () => {
+  test('under crashes, pauses and overload every operation completes once and nothing is left behind @slow', () => {
     fc.assert(
       fc.property(incidents(order.length + 2, 900), fc.string({ minLength: 1 }), (befalling, seed) => {
         const hexes = [undefined, new Trace({})].map((trace) => {
@@ -312,7 +312,7 @@ describe('in front of servers', () => {
     return { world, count: (name: string, node = 'client'): number => world.metrics.counter(node, name).value };
   };
 
-  test('a crashed backend is masked by the balancer, and seen without it', () => {
+  test('a crashed backend is masked by the balancer, and seen without it @slow', () => {
     const outcomes = (['balancer', undefined] as const).map((part) => {
       const { world, count } = service(part === undefined ? ['limiter'] : ['limiter', part], 3);
       drive(world, s(2));

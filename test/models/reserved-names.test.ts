@@ -87,7 +87,7 @@ const okIn = (scenario: Scenario, record = false) => {
 };
 
 describe.each(Object.keys(stores))('in a store by %s', (kind) => {
-  test('keys', () => {
+  test('keys @slow', () => {
     const usual = okIn(keeping(kind, 'x'));
     expect(usual.status).toBe('held');
     for (const key of RESERVED) expect({ key, ...okIn(keeping(kind, key)) }).toEqual({ key, ...usual });

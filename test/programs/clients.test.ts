@@ -2,7 +2,7 @@
 import { expect, test } from '@jest/globals';
 import { historyOf } from './history-of.ts';
 
-test.each(['ioredis', 'redis'])('commands of %s are recorded with their outcomes', async (client) => {
+test.each(['ioredis', 'redis'])('commands of %s are recorded with their outcomes @slow', async (client) => {
   expect(await historyOf('redis', { client })).toEqual([
     'read tea → ok null',
     'write tea "green" → ok "OK"',

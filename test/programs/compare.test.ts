@@ -18,7 +18,7 @@ async function real(program: string): Promise<readonly string[]> {
   return stdout.trimEnd().split('\n');
 }
 
-test.each(['order', 'sockets'])('%s: a simulated machine prints what Node prints', async (program) => {
+test.each(['order', 'sockets'])('%s: a simulated machine prints what Node prints @slow', async (program) => {
   const [own, nodes] = [await simulated(program), await real(program)];
   expect(nodes.length).toBeGreaterThan(10);
   expect(own).toEqual(nodes);

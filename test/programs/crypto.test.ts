@@ -15,7 +15,7 @@ describe('randomised operations', () => {
     lines = await linesOf('operations.cjs');
   }, 60_000);
 
-  test('repeat with the same seed, and differ with another', async () => {
+  test('repeat with the same seed, and differ with another @slow', async () => {
     expect(await linesOf('operations.cjs')).toEqual(lines);
     const other = await linesOf('operations.cjs', '2');
     expect(other).toHaveLength(lines.length);

@@ -39,7 +39,8 @@ describeIfPresent('/proc/self', 'fs, compared with Linux,', () => {
     expect(lines().at(-1)).toBe('removed: true');
   });
 
-  test('behaves like the real disk in random sequences', () => fc.assert(behavesLikeTheRealDisk, { numRuns: 40 }));
+  test('behaves like the real disk in random sequences @slow', () =>
+    fc.assert(behavesLikeTheRealDisk, { numRuns: 40 }));
 });
 
 describe('fs', () => {
@@ -128,7 +129,7 @@ describe('the image of a project', () => {
 });
 
 describe('a crash', () => {
-  test('leaves a state that the synced calls and some others explain', () =>
+  test('leaves a state that the synced calls and some others explain @slow', () =>
     fc.assert(crashStatesAreExplained, { numRuns: 30 }));
 
   test('keeps new files that were written with flush or O_SYNC', async () => {
@@ -146,7 +147,7 @@ describe('a crash', () => {
     expect(last).toEqual(['x', 'x', 'x', 'x', 'x', 'x', null]);
   });
 
-  test('loses, tears and reorders the writes to a file that was not synced', async () => {
+  test('loses, tears and reorders the writes to a file that was not synced @slow', async () => {
     const write = ({ fs, sync }) => {
       fs.writeFileSync('data', '', { flush: true });
       for (const text of ['aaaaaaaa', 'bbbbbbbb']) fs.appendFileSync('data', text);

@@ -55,7 +55,7 @@ test('a program that survives an unsupported feature and dies of something else 
   expect(verdicts).toMatchObject([{ status: 'violated' }]);
 });
 
-test("a service's gap and a program's are both reported, and an earlier violation stays", async () => {
+test("a service's gap and a program's are both reported, and an earlier violation stays @slow", async () => {
   const app = `require('net').connect(6379, 'cache').write('DUMP a\\r\\n');`;
   const verdicts = await verdictsOf(
     { buggy: later('process.exit(1)', 1100), app: later(app, 1200) + later(SPAWN) },
@@ -68,7 +68,7 @@ const caught = (name) => `try { ${SPAWN.replace('x.js', name)} } catch {}`;
 const SERVE = "require('net').createServer((socket) => socket.end('hi')).listen(80);";
 const CALL = "require('net').connect(80, 'peer').resume()";
 
-test('a program that catches the rejection of an addon or a child process and then ends is a gap', async () => {
+test('a program that catches the rejection of an addon or a child process and then ends is a gap @slow', async () => {
   const ending = {
     silent: caught('a'),
     addon: `require('fs').writeFileSync('/tmp/b.node', ''); try { require('/tmp/b.node'); } catch { throw new Error('no engine'); }`,
@@ -87,7 +87,7 @@ test('a program that catches the rejection of an addon or a child process and th
   expect([verdicts[0].status, gapsIn(verdicts).sort()]).toEqual(['undecided', Object.keys(ending).sort()]);
 });
 
-test('a probe for an optional tool gets a warning, and hides neither a pass nor a later bug', async () => {
+test('a probe for an optional tool gets a warning, and hides neither a pass nor a later bug @slow', async () => {
   const working = {
     peer: caught('a') + SERVE,
     client: `${caught('b')} orrery.operation({ f: 'read' }, () => void ${CALL});`,

@@ -12,7 +12,7 @@ async function resultOf(...args: string[]): Promise<RunResult> {
   return (JSON.parse(stdout) as { runs: { result: RunResult }[] }).runs[0]?.result as RunResult;
 }
 
-test('a server and a client talk over the simulated network, and what they print is in the result', async () => {
+test('a server and a client talk over the simulated network, and what they print is in the result @slow', async () => {
   const { output, network } = await resultOf();
   const said = output?.lines.map(({ node, text }) => `${node}: ${text.replace(/\?\S+/, '')}`);
   expect(said).toEqual([
@@ -24,7 +24,7 @@ test('a server and a client talk over the simulated network, and what they print
   expect(network.delivered).toBeGreaterThan(0);
 });
 
-test('the same seed gives the same digest, and another seed a different one', async () => {
+test('the same seed gives the same digest, and another seed a different one @slow', async () => {
   const [first, again, other] = await Promise.all(['1', '1', '2'].map((seed) => resultOf('--seed', seed)));
   expect(again?.digest).toBe(first?.digest);
   expect(other?.digest).not.toBe(first?.digest);

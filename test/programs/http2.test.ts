@@ -37,7 +37,7 @@ test('a secure server negotiates HTTP/2 or HTTP/1.1, and a ping takes virtual ti
 test.each([
   ['1', ['goaway 2', 'done']],
   ['500', ['done']],
-])('the limit for resets follows the virtual clock: pauses of %s ms', async (pause, expected) => {
+])('the limit for resets follows the virtual clock: pauses of %s ms @slow', async (pause, expected) => {
   const programs = { server: { main: 'server.cjs' }, client: { main: 'canceller.cjs', args: [pause] } };
   expect((await simulate(FOLDER, programs, { duration: '40s' })).lines('client')).toEqual(expected);
 });

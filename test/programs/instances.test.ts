@@ -16,14 +16,17 @@ test('HTTP requests of every kind reach every instance, over reused connections'
   }
 }, 30_000);
 
-test.each(['instances', 'grpcInstances'])('the load avoids a stopped instance and returns to it: %s', async (setup) => {
-  const faults = [kill({ node: 'api-1', at: '2s', for: '1s' })];
-  const { operations, output } = await simulate(FOLDER, `setups.ts#${setup}`, { faults });
-  const during = operations.filter(({ invokedAt }) => invokedAt > 2.01e6 && invokedAt < 4.9e6);
-  expect(new Set(during.map(({ outcome }) => outcome))).toEqual(new Set(['ok']));
-  for (const instance of ['api-1', 'api-2'])
-    expect(output.lines.filter(({ node, at }) => node === instance && at > 3.2e6).length).toBeGreaterThan(8);
-});
+test.each(['instances', 'grpcInstances'])(
+  'the load avoids a stopped instance and returns to it: %s @slow',
+  async (setup) => {
+    const faults = [kill({ node: 'api-1', at: '2s', for: '1s' })];
+    const { operations, output } = await simulate(FOLDER, `setups.ts#${setup}`, { faults });
+    const during = operations.filter(({ invokedAt }) => invokedAt > 2.01e6 && invokedAt < 4.9e6);
+    expect(new Set(during.map(({ outcome }) => outcome))).toEqual(new Set(['ok']));
+    for (const instance of ['api-1', 'api-2'])
+      expect(output.lines.filter(({ node, at }) => node === instance && at > 3.2e6).length).toBeGreaterThan(8);
+  },
+);
 
 test('lookups of a program with instances rotate, also under another name, and those of a list do not', async () => {
   const lookups = script(`import { lookup } from 'node:dns/promises';

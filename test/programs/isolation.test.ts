@@ -37,7 +37,7 @@ const ON_ANOTHER_HOST = `
   console.log(JSON.stringify({ lines, patched, host: [new Date(0).getHours(), (0.5).toLocaleString()] }));
 `;
 
-test('each machine has its own time zone and locale, and the host keeps its own and its built-ins', async () => {
+test('each machine has its own time zone and locale, and the host keeps its own and its built-ins @slow', async () => {
   const sources = ['--conditions=orrery-source', '--import=./test/runner/typescript.mjs', '--no-warnings'];
   const args = [...NODE_FLAGS, ...sources, '--input-type=module', '--eval', ON_ANOTHER_HOST];
   const env = { ...process.env, TZ: 'Asia/Tokyo', LC_ALL: 'de_DE.UTF-8' };

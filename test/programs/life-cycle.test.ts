@@ -92,7 +92,7 @@ test('a program ends when its event loop is empty, except in a repro of 0.2.0', 
   expect(reproOf(old).legacyPrograms).toBe(true);
 });
 
-test('a check on a machine does not fail because another one boots first', async () => {
+test('a check on a machine does not fail because another one boots first @slow', async () => {
   const { status } = await runFile('test/programs/life-cycle/life-cycle.ts', { legacyPrograms: true });
   expect(status).toBe('held');
 });

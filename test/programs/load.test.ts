@@ -11,7 +11,7 @@ const of = ({ operations }, node) => operations.filter(({ client }) => client.sp
 const endings = (result, node) => of(result, node).map(({ outcome, error }) => [outcome, error]);
 const statusesOf = ({ verdicts }) => verdicts.map(({ status }) => status);
 
-test('an open loop drives a service over reused connections, and the reports show both machines', async () => {
+test('an open loop drives a service over reused connections, and the reports show both machines @slow', async () => {
   const result = await run('steady');
   expect(statusesOf(result)).toEqual(['held', 'held']);
   expect(result.nodes.map(({ role }) => role)).toEqual(['program', 'client']);

@@ -14,7 +14,7 @@ const TWENTY_RUNS = `
   console.log(JSON.stringify({ said, machines: process.memoryUsage().arrayBuffers / 10e6 }));
 `;
 
-test('the machines of earlier runs are garbage-collected, with their ES modules and open requests', () => {
+test('the machines of earlier runs are garbage-collected, with their ES modules and open requests @slow', () => {
   const args = [...NODE_FLAGS, '--expose-gc', '--input-type=module', '--eval', TWENTY_RUNS];
   const { said, machines } = JSON.parse(execFileSync(process.execPath, args, { encoding: 'utf8' }));
   expect(said).toBe('asked');

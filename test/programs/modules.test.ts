@@ -43,7 +43,7 @@ const PACKAGES = {
   'throws.mjs': 'throw new RangeError("no");',
 };
 
-test('require resolves and fails as in Node', async () => {
+test('require resolves and fails as in Node @slow', async () => {
   const main = `${ATTEMPT}
     (async () => {
       for (const id of ['self/me', '#db', '#dual', '#none', './data', './folder', './folder/', 'dual', 'dual/x/y', 'dual/x/hidden',

@@ -10,7 +10,7 @@ function run(machines, options) {
   return simulate(FOLDER, Object.fromEntries(programs), options);
 }
 
-test('sockets within a machine behave as in plain Node', async () => {
+test('sockets within a machine behave as in plain Node @slow', async () => {
   const { lines } = await simulate(FOLDER, { app: { main: 'local.mjs' } });
   expect(lines()).toHaveLength(10);
   expect(lines()).toEqual(await inPlainNode(`${FOLDER}/local.mjs`));

@@ -42,7 +42,7 @@ function orrery(...args: string[]): string {
   return stdout + stderr;
 }
 
-test("a failing program's error is shown, and a replay names the file that has changed", () => {
+test("a failing program's error is shown, and a replay names the file that has changed @slow", () => {
   expect(orrery('run', 'lone.ts')).toContain('lone  Uncaught Error: out of tea');
   const { uses } = JSON.parse(readFileSync(join(folder, 'orrery-report/last.repro.json'), 'utf8')) as {
     readonly uses: Readonly<Record<string, string>>;
@@ -57,7 +57,7 @@ test("a failing program's error is shown, and a replay names the file that has c
   expect(orrery('replay', 'last')).toContain('changed since the repro was written: program.js\n');
 });
 
-test('--check-determinism names what runs on a thread of the host, with its line', () => {
+test('--check-determinism names what runs on a thread of the host, with its line @slow', () => {
   const said = orrery('search', 'lone.ts', '--schedules', '1', '--jobs', '1', '--check-determinism', '--no-minimise');
   expect(said).toMatch(/a program accesses the host.*CHECKPRIMEREQUEST at .*program\.js:3:\d+/);
 });

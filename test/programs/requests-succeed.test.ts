@@ -35,7 +35,7 @@ test.each([
   ['violated', 'the server fails from some time on', 'setTimeout(() => (status = 500), 5000)', {}],
   ['undecided', 'the server fails just before the end', 'setTimeout(() => (status = 500), 16_000)', {}],
   ['violated', 'the server ends after the load', 'setTimeout(process.exit, 6000)', { load: "until: '4s'" }],
-])('the liveness check is %s if %s', async (status, _, code, options) => {
+])('the liveness check is %s if %s @slow', async (status, _, code, options) => {
   expect((await verdictsOf(code, options)).map((verdict) => verdict.status)).toEqual(['held', status]);
 });
 
@@ -43,7 +43,7 @@ test.each([
   ['held', ''],
   ['violated', 'setTimeout(() => (status = 500), 5000)'],
   ['undecided', 'setTimeout(() => (status = 500), 16_000)'],
-])('a healthy route does not hide another: %s', async (status, code) => {
+])('a healthy route does not hide another: %s @slow', async (status, code) => {
   const [, verdict] = await verdictsOf(code, { load: "requests: (n) => ({ path: n % 2 ? '/orders/' + n : '/up' })" });
   expect([verdict.status, verdict.message.includes('GET /orders/:id')]).toEqual([status, status !== 'held']);
 });
@@ -55,7 +55,7 @@ test('routes keep words and versions, and their number is bounded', () => {
   expect(new Set(Array.from({ length: 100 }, (_, i) => nameOf(`/users/${'a'.repeat(i + 1)}`))).size).toBe(17);
 });
 
-test('the exit check gives the cause in one line, without colours', async () => {
+test('the exit check gives the cause in one line, without colours @slow', async () => {
   const [exit] = await verdictsOf(`console.error('\\x1b[33mMissing\\x1b[0m:\\n  KEY\\n'); process.exit(2)`);
   expect(exit.message).toMatch(/^api .*2.*Missing:.*KEY$/);
 });

@@ -9,7 +9,7 @@ test("the first and the second run of a thread do not see the host's connection 
   }
 });
 
-test("the host's timers work again after each of several scenarios", () => {
+test("the host's timers work again after each of several scenarios @slow", () => {
   const args = ['dist/cli/orrery.js', 'run', 'test/programs/sealed/several.ts', '--jobs', '1'];
   const { status, stdout } = spawnSync(process.execPath, args, { encoding: 'utf8' });
   expect(stdout).toContain('4 as expected');

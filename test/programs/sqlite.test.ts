@@ -35,7 +35,7 @@ const API = [
   'missing ERR_SQLITE_ERROR 14 unable to open database file',
 ];
 
-test('node:sqlite behaves as in Node', async () => {
+test('node:sqlite behaves as in Node @slow', async () => {
   expect(await linesOf('api.cjs')).toEqual(API);
   if (process.getBuiltinModule('node:sqlite')?.DatabaseSync.prototype.aggregate !== undefined)
     expect(await inPlainNode(`${FOLDER}/api.cjs`)).toEqual(API);
@@ -49,7 +49,7 @@ test("SQLite uses the machine's clock and random numbers", async () => {
 });
 
 test.each(['delete', 'wal'])(
-  'commits survive crashes and kills in %s mode, and the rest vanishes',
+  'commits survive crashes and kills in %s mode, and the rest vanishes @slow',
   async (mode) => {
     for (const seed of [1, 2]) {
       const starts = await startsOfLedger({ MODE: mode }, seed);

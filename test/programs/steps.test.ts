@@ -43,7 +43,7 @@ test('both machines name each call, whatever carries it, and nothing else is a s
   ]);
 });
 
-test('the pool of buffers does not depend on the certificates that earlier runs have parsed', async () => {
+test('the pool of buffers does not depend on the certificates that earlier runs have parsed @slow', async () => {
   const lines = async () => (await watch({ watch: false, thread: 1 })).lines('client');
   const cold = await lines();
   expect(cold).toEqual([expect.stringMatching(/^\d+$/)]);

@@ -5,7 +5,7 @@ import { inPlainNode, simulate } from './simulate.ts';
 
 const FOLDER = 'test/programs/threads';
 
-test.each(['messages.cjs', 'workers.cjs'])('%s prints the same as in Node and ends by itself', async (main) => {
+test.each(['messages.cjs', 'workers.cjs'])('%s prints the same as in Node and ends by itself @slow', async (main) => {
   const { lines, states } = await simulate(FOLDER, { a: { main }, b: { main } });
   const expected = await inPlainNode(`${FOLDER}/${main}`);
   expect([lines('a'), lines('b')]).toEqual([expected, expected]);
@@ -17,7 +17,7 @@ test('a blocking wait that nothing can end is refused', async () => {
   expect(lines()).toEqual(['ERR_ORRERY_UNSUPPORTED']);
 });
 
-test('an endless loop of blocking waits ends the run', async () => {
+test('an endless loop of blocking waits ends the run @slow', async () => {
   await expect(simulate(FOLDER, { app: { main: 'blocked.cjs', env: { LOOP: '1' } } })).rejects.toThrow('busy-waits');
 });
 

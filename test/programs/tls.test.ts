@@ -31,7 +31,7 @@ const program = (name, { cert, key }, env = {}) => ({ main: `${name}.mjs`, env: 
 const request = (certificate, client = {}, { server, ...options } = {}) =>
   simulate(FOLDER, { api: program('server', certificate, server), client: { main: 'client.mjs', ...client } }, options);
 
-test('certificate errors, mutual TLS, sessions, SNI, ALPN and upgrades behave as in Node', async () => {
+test('certificate errors, mutual TLS, sessions, SNI, ALPN and upgrades behave as in Node @slow', async () => {
   const certificates = {
     good: issue(['api', '127.0.0.1']),
     expired: issue('api', { validTo: '2001-01-01' }),
@@ -61,7 +61,7 @@ describe('determinism', () => {
     ['ECDSA', 'TLSv1.3', undefined],
     ['ECDSA', 'TLSv1.2', undefined],
     ['RSA', 'TLSv1.3', rsa],
-  ])('%s with %s repeats through a proxy, packet loss and a crash', async (_, VERSION, key) => {
+  ])('%s with %s repeats through a proxy, packet loss and a crash @slow', async (_, VERSION, key) => {
     const programs = {
       api: program('server', issue('api', { key }), { MUTUAL: '1', SECRETS: '1', VERSION }),
       proxy: { main: 'proxy.mjs' },

@@ -33,7 +33,7 @@ const FAMILIES: Readonly<Record<string, (i: number) => string>> = {
 };
 
 describe('similar names have independent random values', () => {
-  test.each(Object.entries(FAMILIES))('%s', (_, name) => {
+  test.each(Object.entries(FAMILIES))('%s @slow', (_, name) => {
     const second = new Array<number>(CELLS).fill(0);
     const third = new Array<number>(CELLS).fill(0);
     const pairs = new Array<number>(CELLS).fill(0);

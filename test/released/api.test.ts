@@ -48,13 +48,13 @@ afterAll(() => rmSync(folder, { recursive: true }));
 const orrery = (args: readonly string[]) =>
   spawnSync(process.execPath, ['dist/cli/orrery.js', ...args], { encoding: 'utf8', maxBuffer: 1 << 26 });
 
-test.each(INFORMATIONAL)('orrery run %s succeeds', (flag) => {
+test.each(INFORMATIONAL)('orrery run %s succeeds @slow', (flag) => {
   expect(orrery(['run', flag])).toMatchObject({ status: 0, stdout: expect.stringMatching(/\S/) });
 });
 
 // The fields of a run's result are compared in test/scenarios/scenarios.test.ts, which runs every bundled scenario.
 test.each(releasedEntries<string[]>('json-output.json'))(
-  'orrery %s --json prints every released field',
+  'orrery %s --json prints every released field @slow',
   (command, fields) => {
     const { stdout } = orrery([...words(command).map((word) => (word === 'OUT' ? folder : word)), '--json']);
     expect(missing(fields, fieldPaths(JSON.parse(stdout)))).toEqual([]);

@@ -24,7 +24,7 @@ test.each(doors)('%s offers every value that it offered in 0.1.0', (_door, names
 
 const flags = JSON.parse(readFileSync(new URL('flags.json', import.meta.url), 'utf8')) as Record<string, string[]>;
 
-test.each(Object.entries(flags))('orrery %s takes every flag that it took in 0.1.0', (command, known) => {
+test.each(Object.entries(flags))('orrery %s takes every flag that it took in 0.1.0 @slow', (command, known) => {
   const { stdout } = spawnSync(process.execPath, ['dist/cli/orrery.js', command, '--help'], { encoding: 'utf8' });
   const words = stdout.split(/[\s,]+/);
   expect(known.filter((flag) => !words.includes(flag))).toEqual([]);

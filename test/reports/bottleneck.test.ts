@@ -30,7 +30,7 @@ test('a full pool in front of an idle database is the bottleneck, with its utili
   expect(JSON.stringify(summarySection(result))).toContain('front: pool to db');
 });
 
-test('the pool of the pool exhaustion incident is saturated while the third party is slow', () => {
+test('the pool of the pool exhaustion incident is saturated while the third party is slow @slow', () => {
   const source = readFileSync('examples/incidents/pool-exhaustion.yaml', 'utf8').replace(/^question:.*$/m, '');
   const { bottleneck } = summariseRun(runDesign(source));
   expect(bottleneck).toMatchObject({ component: 'api', resource: 'pool', callee: 'postgres', saturated: true });

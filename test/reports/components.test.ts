@@ -57,7 +57,7 @@ test('a stored result without components has the same summary and boxes', () => 
 
 const withFault = (fault: string) => parseDesign(`question: Q\n${SHOP}faults: [{ ${fault}, at: 1s }]`, 'a');
 
-test('a fault can name every component, shard and node, and affects exactly its nodes', () => {
+test('a fault can name every component, shard and node, and affects exactly its nodes @slow', () => {
   const { components, nodes } = runDesign(SHOP);
   const shard = { name: 'carts-2', instances: ['carts-2.1', 'carts-2.2'] };
   for (const { name, instances } of [...components, shard, ...nodes.map(({ id }) => ({ name: id, instances: [id] }))]) {

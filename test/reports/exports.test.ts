@@ -85,7 +85,7 @@ describe('the ShiViz log', () => {
     expect(entries.length).toBeGreaterThan(500);
   });
 
-  test('increments each host’s own clock by one, and never refers to a future event', () => {
+  test('increments each host’s own clock by one, and never refers to a future event @slow', () => {
     const seen = new Map<string, number>();
     for (const { host, clock } of entries) {
       expect(clock[host]).toBe((seen.get(host) ?? 0) + 1);
@@ -159,7 +159,7 @@ describe('OpenTelemetry spans', () => {
 });
 
 describe('the metrics CSV', () => {
-  test('has a line for each value, including totals and time series', () => {
+  test('has a line for each value, including totals and time series @slow', () => {
     const result = run(retryStorm, { seed: 'retry-storm' });
     const lines = metricsCsv([result]).split('\r\n');
     expect(lines[0]).toBe('scenario,seed,scope,name,kind,statistic,at_us,value');

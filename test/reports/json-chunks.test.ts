@@ -4,7 +4,7 @@ import { jsonChunks } from '../../reports/formats/json-chunks.ts';
 
 const replacer = (_key: string, value: unknown): unknown => (value instanceof Map ? { Map: [...value] } : value);
 
-test('the JSON chunks add up to the output of JSON.stringify', () => {
+test('the JSON chunks add up to the output of JSON.stringify @slow', () => {
   const { value } = fc.letrec((tie) => ({
     value: fc.oneof(
       { maxDepth: 5 },

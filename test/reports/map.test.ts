@@ -130,13 +130,13 @@ describe('the map of a run', () => {
     expect(JSON.stringify(map).length).toBeLessThan(20_000);
   });
 
-  test('includes all traffic between nodes', () => {
+  test('includes all traffic between nodes @slow', () => {
     const result = resultOf('gray-backend');
     const sent = (result.traffic?.links ?? []).map(({ calls, messages }) => sum(calls) + sum(messages));
     expect(sum((mapOf(result) as MapData).links.map((link) => sum(link.sent)))).toBe(sum(sent));
   });
 
-  test('shows when nodes are leading, partitioned or down', () => {
+  test('shows when nodes are leading, partitioned or down @slow', () => {
     const split = mapFor('split-brain');
     const cut = split.faults[0] as MapData['faults'][number];
     const during = (cut.at + cut.until) / 2;
@@ -147,7 +147,7 @@ describe('the map of a run', () => {
     expect(nodeAt(dead, nodeOf(dead, 's1'), (dead.faults[0]?.at ?? 0) + s(0.5)).text).toBe('crashed');
   });
 
-  test('shows which backends a load balancer has ejected', () => {
+  test('shows which backends a load balancer has ejected @slow', () => {
     const map = mapFor('dead-backend-probed');
     const dead = nodeOf(map, 's1');
     const [from = 0, until = 0] = dead.ejected?.[0] ?? [];
@@ -190,12 +190,12 @@ describe('the map of a run', () => {
     expect(wordsAt(7_000).trim()).toBe('Starting: &lt;a&gt;, n1, n2, n3, n4 and 2 more');
   });
 
-  test('opens at the time when the most requests fail', () => {
+  test('opens at the time when the most requests fail @slow', () => {
     const { opening, faults } = mapFor('retry-storm');
     expect(opening).toBeGreaterThan(faults[0]?.at ?? 0);
   });
 
-  test('flows from left to right on a wide screen, and downwards on a phone', () => {
+  test('flows from left to right on a wide screen, and downwards on a phone @slow', () => {
     const map = mapFor('wasted-work');
     const [wide, narrow] = [frameOf(map, 1_300), frameOf(map, 360)];
     expect(wide.width).toBeLessThanOrEqual(1_300);

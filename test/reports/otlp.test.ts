@@ -105,7 +105,7 @@ describe('the spans of a design', () => {
     expect(window.length).toBeLessThan(spans.length / 3);
   });
 
-  test('do not change the run', () => {
+  test('do not change the run @slow', () => {
     expect(result.digest).toBe(runDesign(SHOP).digest);
     expect(otlpOfDesign(SHOP).text === text).toBe(true);
   });

@@ -26,7 +26,7 @@ function recorded(name: string, record = true): RunResult {
 const lines = ({ lines: told }: OperationExplanation): Readonly<Record<string, string>> => Object.fromEntries(told);
 
 describe('client operations', () => {
-  test('a history has a valid prefix in a feasible order, followed by the first invalid operation', () => {
+  test('a history has a valid prefix in a feasible order, followed by the first invalid operation @slow', () => {
     const [story] = explainOperations(recorded('stale-read')) as [OperationExplanation];
     const illegal = story.bars.filter(({ standing }) => standing === 'illegal');
     expect(illegal.map(({ op }) => [op.client, op.f, op.output])).toEqual([['c2', 'read', 'c1.53']]);

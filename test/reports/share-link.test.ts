@@ -24,7 +24,7 @@ test('a link that is truncated at any position is rejected', async () => {
     await expect(decodeShareLink(link.slice(0, length))).rejects.toThrow();
 });
 
-test('a changed or missing character never produces a different design', async () => {
+test('a changed or missing character never produces a different design @slow', async () => {
   const link = await encodeShareLink(design);
   for (let i = '#design='.length; i < link.length; i++)
     for (const other of ['A', 'x', '']) await expectRejectedOrIntact(link.slice(0, i) + other + link.slice(i + 1));

@@ -26,7 +26,7 @@ const recorded = (name: string, from = 0): RunResult =>
 const traceOf = (result: RunResult): TraceData => result.trace as TraceData;
 
 describe('states reconstructed from patches', () => {
-  test.each(['lease-drift', 'canary'])('%s: match the states in the simulator at the same time', (name) => {
+  test.each(['lease-drift', 'canary'])('%s: match the states in the simulator at the same time @slow', (name) => {
     const whole = traceOf(recorded(name));
     const history = new StateHistory(whole);
     const end = whole.at.at(-1) as number;

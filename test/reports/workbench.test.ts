@@ -51,7 +51,7 @@ const withDeprecatedKeys = (text: string): string =>
     .replaceAll('type:', 'is:')
     .replaceAll('service time:', 'work:');
 
-test('every example meets its expectation with the digest of its scenario, and runs each variant', () => {
+test('every example meets its expectation with the digest of its scenario, and runs each variant @slow', () => {
   for (const file of readdirSync(EXAMPLES)) {
     const name = file.replace('.yaml', '');
     const { design, problems } = parseDesign(example(name), name);
@@ -183,7 +183,7 @@ test('requests that are in flight when the load starts are not reported as failu
   for (const at of [outcome.map.opening, s(1.1)]) expect(narrationAt(outcome, designOf(text), at).isBad).toBe(false);
 });
 
-test('the narration of a retry storm reports that the fault has ended, that no request succeeds, and why', () => {
+test('the narration of a retry storm reports that the fault has ended, that no request succeeds, and why @slow', () => {
   const text = example('retries');
   const [first] = outcomesIn(request(text, 'retries')) as [Outcome];
   const design = designOf(text);
@@ -201,7 +201,7 @@ test('the narration of a retry storm reports that the fault has ended, that no r
   );
 });
 
-test('the narration of a traffic spike reports the increase and the rate limiter’s rejections', () => {
+test('the narration of a traffic spike reports the increase and the rate limiter’s rejections @slow', () => {
   const text = example('ticket-sale');
   const [first] = outcomesIn(request(text, 'ticket-sale')) as [Outcome];
   const { fare, why } = narrationAt(first, designOf(text), s(17));
@@ -209,7 +209,7 @@ test('the narration of a traffic spike reports the increase and the rate limiter
   expect(why).toMatch(/^Traffic from fans is 1\d times the usual rate\. door rejects 7\d % of the calls\./);
 });
 
-test('the narration reports the impact of a violated check from the time of the violation', () => {
+test('the narration reports the impact of a violated check from the time of the violation @slow', () => {
   const text = example('two-editors');
   const [first] = outcomesIn(request(text, 'two-editors')) as [Outcome];
   expect(narrationAt(first, designOf(text), s(5))).toMatchObject({ isBad: false });
@@ -249,7 +249,7 @@ test('the search finds faults that violate a check, and the design with those fa
   expect(outcome?.promises).toMatchObject([{ check: 'latency', status: 'violated' }]);
 });
 
-test('the faults that the search finds for a safety check violate it with the design’s own seed and load', () => {
+test('the faults that the search finds for a safety check violate it with the design’s own seed and load @slow', () => {
   const text = `question: Are writes kept?
 duration: 8s
 components:
@@ -277,7 +277,7 @@ function opened(components: string, faults = '') {
 
 const APP = 'app: { type: clients, rate: 60/s, calls: front }';
 
-test('a backend counts as ejected while any instance of a load balancer has ejected it', () => {
+test('a backend counts as ejected while any instance of a load balancer has ejected it @slow', () => {
   const { during } = opened(
     `${APP}, front: { type: load balancer, instances: 3, timeout: 100ms, calls: shop }, shop: { type: server, instances: 2 }`,
     '{ partition partial: [[front.2, shop.1]], at: 2s }',
@@ -290,15 +290,18 @@ test('a design with a single node runs', () => {
   expect(opened('batch: { type: workers, service time: 100ms }').outcome.map.parts).toHaveLength(1);
 });
 
-test.each([0, 3])('the narration reports retries only if clients made them: %i retries through DNS', (retries) => {
-  const { during } = opened(
-    `app: { type: clients, rate: 30/s, calls: { name: { retries: ${retries} } } }, name: { type: dns, ttl: 1s, calls: shop }, shop: { type: server }`,
-    '{ crash: shop, at: 3s, for: 5s }',
-  );
-  expect(during(0, 10).includes('Retries')).toBe(retries > 0);
-});
+test.each([0, 3])(
+  'the narration reports retries only if clients made them: %i retries through DNS @slow',
+  (retries) => {
+    const { during } = opened(
+      `app: { type: clients, rate: 30/s, calls: { name: { retries: ${retries} } } }, name: { type: dns, ttl: 1s, calls: shop }, shop: { type: server }`,
+      '{ crash: shop, at: 3s, for: 5s }',
+    );
+    expect(during(0, 10).includes('Retries')).toBe(retries > 0);
+  },
+);
 
-test('the narration does not blame a rate limiter that is down for rejecting', () => {
+test('the narration does not blame a rate limiter that is down for rejecting @slow', () => {
   const { during } = opened(
     `${APP}, front: { type: limiter, lets in: 900/s, calls: shop }, shop: { type: server }`,
     '{ crash: front, at: 3s, for: 5s }',
@@ -307,7 +310,7 @@ test('the narration does not blame a rate limiter that is down for rejecting', (
   expect(during(4, 7)).not.toContain('rejects');
 });
 
-test('the narration neither hides a steady error rate nor calls it a failure to recover', () => {
+test('the narration neither hides a steady error rate nor calls it a failure to recover @slow', () => {
   const failing = (rate: string) =>
     opened(
       `${APP.replace('60', '400')}, front: { type: server, cores: 8, error rate: ${rate} }`,

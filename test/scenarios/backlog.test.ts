@@ -20,7 +20,7 @@ test.each<[string, readonly Fault[]]>([
     [bandwidth({ from: ['device1', 'device2'], to: '*', at: s(2), for: s(9), bytesPerSecond: 5_000 })],
   ],
   ['garbled-chat-places', [stalls('delivery', 8), stalls('notices', 8)]],
-])('%s reports its backlog as pending', (name, faults) => {
+])('%s reports its backlog as pending @slow', (name, faults) => {
   const { verdicts } = run(named(name), { seed: 'backlog', faults });
   expect(verdicts.filter(({ status }) => status === 'violated')).toEqual([]);
   expect(verdicts.some(({ status, pending = 0 }) => status === 'held' && pending > 0)).toBe(true);

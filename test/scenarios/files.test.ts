@@ -21,7 +21,7 @@ test('each file holds the variants of one design, whose names start with the fil
 });
 
 // scenarios.validate.ts covers all scenarios.
-test('a scenario has the same digest by its path as by its name', () => {
+test('a scenario has the same digest by its path as by its name @slow', () => {
   const golden = JSON.parse(readFileSync('test/scenarios/golden-digests.json', 'utf8')) as Record<string, string>;
   const [some = []] = fc.sample(fc.shuffledSubarray([...questions], { minLength: 6, maxLength: 6 }), 1);
   const names = some.flatMap((designs) => designs.map(({ name }) => name));
@@ -34,7 +34,7 @@ test('every scenario file starts with a comment that describes it', () => {
   expect([...files].filter((file) => !readFileSync(file, 'utf8').startsWith('/**'))).toEqual([]);
 });
 
-describe('a path that does not exist', () => {
+describe('a path that does not exist @slow', () => {
   const moved = 'scenarios/dead-backend-probed.ts';
   const notice = 'the bundled scenario dead-backend-probed';
 

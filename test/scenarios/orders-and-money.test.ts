@@ -22,7 +22,7 @@ test('a refunded order is not sold when the warehouse service replays its events
   expect(run(designOf(muddledOrder, 'muddled-order-careful'), { seed: '1', faults }).status).toBe('held');
 });
 
-test('a broken way to notify billing is expected to fail', () => {
+test('a broken way to notify billing is expected to fail @slow', () => {
   const { status, expectation } = run(designOf(unbilledOrder, 'unbilled-order-outbox'), {
     seed: '1',
     params: { tells: 'no-inbox' },

@@ -15,7 +15,7 @@ const MACHINES = ['m1', 'm2', 'm3', 'm4'];
 test.each([
   ['survive/r9', { kind: 'loss', at: '1420001us', for: '3.1s', from: MACHINES, to: ['store'], probability: 0.9 }],
   ['survive/r30', { kind: 'partition-one-way', at: '3.7s', for: '3.04s', from: ['store'], to: MACHINES }],
-])('new samples do not wait for the retransmission of old ones (%s)', (seed, fault) => {
+])('new samples do not wait for the retransmission of old ones (%s) @slow', (seed, fault) => {
   const result = run(named('late-samples-window'), { seed, faults: parseSchedule([fault]) });
   expect(recovery(result)).toBe('held');
   expect(result.status).toBe('held');
@@ -39,7 +39,7 @@ describe('a broker that is cut off', () => {
     );
   }
 
-  test('from its followers only stays leader and rejects writes until the partition heals, as in Kafka', () => {
+  test('from its followers only stays leader and rejects writes until the partition heals, as in Kafka @slow', () => {
     const faults = [oneWay(['b2', 'b3'], ['b1'])];
     const cutOff = runWith(faults, { stays: true });
     const late = cutOff.operations.filter(({ f, invokedAt }) => f === 'publish' && invokedAt > s(5));
@@ -72,7 +72,7 @@ describe('a broker that is cut off', () => {
     ['its followers and the controller', [apart(['b1'], ['b2', 'b3', 'controller'])]],
     ['its followers and the controller in one direction', [oneWay(['b2', 'b3', 'controller'], ['b1'])]],
     ['one follower', [oneWay(['b1'], ['b2'])]],
-  ])('from %s may stay so, and goodput recovers', (_, faults) => {
+  ])('from %s may stay so, and goodput recovers @slow', (_, faults) => {
     expect(mayStay('leader-lost-in-sync', faults)).toBe(true);
     expect(recovery(runWith(faults, { stays: true }))).toBe('held');
   });

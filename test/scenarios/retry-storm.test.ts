@@ -7,7 +7,7 @@ const naive = designOf(retryStormDesigns, 'retry-storm');
 const budgeted = designOf(retryStormDesigns, 'retry-storm-budgeted');
 
 test.each(['retry-storm', 'second'])(
-  'the retry storm outlasts its trigger and the retry budget prevents it, with seed %s',
+  'the retry storm outlasts its trigger and the retry budget prevents it, with seed %s @slow',
   (seed) => {
     const [storm, calm] = [run(naive, { seed }), run(budgeted, { seed })];
     expect([storm.expectation, calm.expectation]).toMatchObject([{ met: true }, { met: true }]);

@@ -49,7 +49,7 @@ describe.each(table)('$name', ({ name, scenario }) => {
 
 // scenarios.validate.ts covers all scenarios.
 test.each(table.filter(({ name }) => /canary|lease|raft|retry|race/.test(name)))(
-  '$name has the same digest when part of it is recorded',
+  '$name has the same digest when part of it is recorded @slow',
   ({ scenario }) => {
     const { digest } = atItsSeed(scenario);
     expect(run(scenario, { seed: scenario.seed, record: { from: 3_950_000, to: 4_450_000 } }).digest).toBe(digest);

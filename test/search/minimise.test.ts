@@ -85,7 +85,7 @@ describe('the shrinker', () => {
     expect(gone?.trial.faults).toEqual([expect.objectContaining({ kind: 'crash', node: 'n1' })]);
   });
 
-  test('its result violates the same check, has at most two faults, and replays to the same digest', () => {
+  test('its result violates the same check, has at most two faults, and replays to the same digest @slow', () => {
     const when = { at: fc.integer({ min: 0, max: s(7) }), for: fc.integer({ min: ms(1), max: s(4) }) };
     const node = fc.constantFrom('n1', 'n2', 'n3', 'n4');
     const fault = fc.oneof(

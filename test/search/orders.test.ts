@@ -157,7 +157,7 @@ describe('a run', () => {
     }
   });
 
-  test('conserves messages and is the same when recorded, in any order', () => {
+  test('conserves messages and is the same when recorded, in any order @slow', () => {
     fc.assert(
       fc.property(orders, ({ rules, taken }) => {
         const order = { ...orderRules(rules), taken };
@@ -213,7 +213,7 @@ describe('exhaustive exploration', () => {
     expect(replay(quorumRegister, beyond).outcome).toBe('passes now');
   });
 
-  test('finds no inversion within two deviations if reads write back, and reports that it is incomplete', () => {
+  test('finds no inversion within two deviations if reads write back, and reports that it is incomplete @slow', () => {
     const { violated, complete, ended, states } = exploreOrders(quorumRegister, exhaustive({ deviations: 2 }), {
       seed,
       params: { writeBack: true },
@@ -258,7 +258,7 @@ describe('random strategies', () => {
     { scenario: lostUpdate, depth: 2 },
     { scenario: alternation, depth: 3 },
   ])(
-    'PCT finds the bug of depth $depth at least as often as its bound predicts, and never with a smaller depth',
+    'PCT finds the bug of depth $depth at least as often as its bound predicts, and never with a smaller depth @slow',
     ({ scenario, depth }) => {
       const steps = 7;
       const found = exploreOrders(scenario, pct({ runs: 400, depth, steps }), { seed });

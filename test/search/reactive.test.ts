@@ -39,7 +39,7 @@ function digestsOf(scenario, profile, seed) {
 }
 
 describe('a pilot run', () => {
-  test.each(['mixed', 'incidents', 'safety'])('has the events of the plain run with its schedule: %s', (name) => {
+  test.each(['mixed', 'incidents', 'safety'])('has the events of the plain run with its schedule: %s @slow', (name) => {
     let count = 0;
     for (let seed = 0; seed < 3; seed++) {
       const { digests, faults } = digestsOf(named('raft-partition'), profileNamed(name), String(seed));

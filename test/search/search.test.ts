@@ -150,7 +150,7 @@ describe('a random search breaks naive designs (naive-designs.validate.ts has th
       smallest: 1,
     },
   ])(
-    '$scenario.name within $most schedules, shrunk to at most twice $smallest faults',
+    '$scenario.name within $most schedules, shrunk to at most twice $smallest faults @slow',
     ({ scenario, profile, property, most, smallest }) => {
       const { tried, finding } = firstFinding(scenario, profile, most, property);
       expect(tried).toBeLessThanOrEqual(most);

@@ -57,7 +57,7 @@ describe('a design with one database and two web servers', () => {
   let shared;
   const searched = () => (shared ??= findingsOf(lines, schedules));
 
-  test('reports the database once, as a single point of failure, after the other findings', () => {
+  test('reports the database once, as a single point of failure, after the other findings @slow', () => {
     const { found } = searched();
     expect(found.map(({ singlePointOfFailure, count }) => [singlePointOfFailure, count])).toEqual([
       [undefined, 1],

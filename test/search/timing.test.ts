@@ -168,7 +168,7 @@ ${faults}`,
     expect(parsed('faults: [{ crash: $nod, after: { sends: x } }]').problems[0].message).toContain('mean $node');
   });
 
-  test('and code read every generated fault as it was verified', () => {
+  test('and code read every generated fault as it was verified @slow', () => {
     const scenario = scenarioOf(parsed('').design);
     const all = Object.values(orrery.PROFILES).flatMap((profile) => {
       const space = new SearchSpace(scenario, { seed: 's', profile, strategy: 'random' });

@@ -33,7 +33,7 @@ const MESSAGES = Object.values(APIS).flatMap(({ min, max, flexible, request, res
   ),
 );
 
-test('every version of every message survives encoding, and a truncated one is rejected', () => {
+test('every version of every message survives encoding, and a truncated one is rejected @slow', () => {
   for (const { type, format } of MESSAGES)
     check(
       fc.property(valuesOf(type, format.version), fc.nat(), (value, cut) => {

@@ -1,5 +1,5 @@
 import { createRequire } from 'node:module';
-import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
+import { afterAll, beforeEach, describe, expect, test } from '@jest/globals';
 import {
   message,
   messagesOf,
@@ -52,7 +52,7 @@ async function open(pid, parameters, password) {
 const parse = (name, sql) => message('P', name, sql, int16(0));
 const execute = (name) => [message('B', '', name, int16(0), int16(0), int16(0)), message('E', '', int32(0))];
 
-beforeAll(async () => {
+async function start() {
   const path = createRequire(import.meta.url).resolve('@electric-sql/pglite');
   engine = await createPgliteEngine({
     kind: 'pglite',
@@ -67,17 +67,18 @@ beforeAll(async () => {
   await query(1, "create table t (id serial, day date default current_date); create role guest login password 'open'");
   await engine.terminate(1, clock);
   await engine.snapshot();
-}, 120_000);
+}
 
 beforeEach(async () => {
+  if (engine === undefined) await start();
   await engine.restart('reset');
   await open(1);
   await open(2, { options: '-c search_path=other,public' });
 });
 
-afterAll(() => engine.dispose());
+afterAll(() => engine?.dispose());
 
-describe('virtual time and randomness', () => {
+describe('virtual time and randomness @slow', () => {
   test.each([
     ['now(), statement_timestamp()', '2030-01-01 00:00:00.123456+00|2030-01-01 00:00:01+00'],
     ['current_timestamp(2), current_date, localtime(0)', '2030-01-01 00:00:00.12+00|2030-01-01|00:00:00'],
@@ -114,7 +115,7 @@ describe('virtual time and randomness', () => {
   });
 });
 
-describe('connections to PGlite', () => {
+describe('connections to PGlite @slow', () => {
   test('a login is checked', async () => {
     expect(await open(3, { user: 'guest' }, 'wrong')).toBe('28P01');
     expect(await open(3, { database: 'none' })).toBe('3D000');

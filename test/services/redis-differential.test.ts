@@ -55,7 +55,7 @@ const CONTENTS = [
 ].map((line) => line.split(' '));
 
 withRedis.each([2, 3])(
-  'the server replies as redis-server does in RESP%d',
+  'the server replies as redis-server does in RESP%d @slow',
   async (resp) => {
     const real = await startRealRedis();
     const setup = [['flushall'], ['config', 'set', 'stream-node-max-entries', '3'], ['hello', String(resp)]];

@@ -90,7 +90,7 @@ const COMMANDS = [
   ].map((line) => line.split(' ')),
 ];
 
-withRedis('scripts and functions give the replies of a real Redis 7.0', async () => {
+withRedis('scripts and functions give the replies of a real Redis 7.0 @slow', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'orrery-lua-'));
   const path = join(folder, 'socket');
   const real = spawn('redis-server', ['--port', '0', '--unixsocket', path, '--save', '', '--dir', folder], {

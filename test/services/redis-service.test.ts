@@ -53,7 +53,7 @@ test('a full disk makes everysec reject writes, and always exit before it replie
   expect([states.cache.exitCode, read]).toEqual([1, '1']);
 });
 
-test('a failover loses the writes that WAIT has not confirmed, and the old primary becomes a replica', async () => {
+test('a failover loses the writes that WAIT has not confirmed, and the old primary becomes a replica @slow', async () => {
   const { replies, read, lines } = await run('replicated', [{ ...isolation, at: '1s', for: '5s' }], '30s');
   expect(replies).toEqual([
     '0.5: +OK +OK :1',

@@ -8,7 +8,14 @@ import { afterAll, test } from '@jest/globals';
 export const goEnv = (name: string): string =>
   spawnSync('go', ['env', name], { encoding: 'utf8' }).stdout?.trim() ?? '';
 
-export const withGo = goEnv('GOROOT') === '' ? test.skip : test;
+const goTest = goEnv('GOROOT') === '' ? test.skip : test;
+const tagged =
+  (define) =>
+  (title, ...rest) =>
+    define(`${title} @go @slow`, ...rest);
+
+/** Compiling Go takes seconds, so these tests are in the slow suite. `-t @go` selects them. */
+export const withGo = Object.assign(tagged(goTest), { each: (table) => tagged(goTest.each(table)) });
 
 /** Returns a function that writes files to a new folder and returns the folder. All are removed after the tests. */
 export function temporaryProjects(): (files: Record<string, string>) => string {

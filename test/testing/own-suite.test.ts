@@ -16,7 +16,7 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
 import { parseSchedule } from '../../sim/index.ts';
 
 const ROOT = resolve('.');
@@ -33,7 +33,6 @@ beforeAll(() => {
     symlinkSync(join(ROOT, 'node_modules', name), join(project, 'node_modules', name));
   }
   copyFastCheck(join(project, 'node_modules/fast-check'));
-  told = npmTest();
 });
 afterAll(() => rmSync(project, { recursive: true, force: true }));
 
@@ -74,7 +73,9 @@ test('the hasty store is linearizable', () => {
 });
 `;
 
-describe('a user’s project', () => {
+describe('a user’s project @slow', () => {
+  beforeEach(() => void (told ||= npmTest()));
+
   test('compiles', () => {
     const compiler = [join(ROOT, 'node_modules/typescript/bin/tsc'), '--noEmit'];
     const { stdout, status } = spawnSync(process.execPath, compiler, { cwd: project, encoding: 'utf8' });

@@ -306,7 +306,7 @@ describe('matchers for runs', () => {
     expect(messageOf(() => expect({ ...never, verdicts: [history] }).toHold())).toContain('undecided: linearizable');
   });
 
-  test('the message has the violation, the faults, the seed and a command that reproduces the run', async () => {
+  test('the message has the violation, the faults, the seed and a command that reproduces the run @slow', async () => {
     const faults = parseSchedule([{ id: 'cut', kind: 'isolate', node: 'n1', at: '3s', for: '4s' }]);
     const { scenarios } = await import('../../scenarios/index.ts');
     const scenario = scenarios.find(({ name }) => name === 'stale-read') as Scenario;

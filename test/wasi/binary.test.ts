@@ -60,7 +60,7 @@ test('a changed file is compiled again, and equal contents are compiled once', (
   expect(binaryAt(first).digest).not.toBe(before.digest);
 });
 
-test('a mutated binary is rejected as a binary, or has the imports that the engine finds', () => {
+test('a mutated binary is rejected as a binary, or has the imports that the engine finds @slow', () => {
   const random = new RandomStream('1', 'wasm mutations');
   const originals = [PLAIN, ASYNCIFIED, encodeModule(asGo(plain))];
   let accepted = 0;

@@ -15,7 +15,7 @@ const ECHOED = [
   [15, 'z'],
 ];
 
-test('a Node program lives for as long as it reads', () => {
+test('a Node program lives for as long as it reads @slow', () => {
   expect(run('echo.mjs')).toEqual({ piped: ECHOED, log: [], exitCode: null });
   expect(run('echo.mjs', 'iterate').piped).toEqual(ECHOED);
   expect(run('echo.mjs', 'once')).toEqual({ piped: ECHOED.slice(0, 1), log: [], exitCode: 0 });

@@ -96,7 +96,7 @@ function applied(state: unknown, patches: readonly StatePatch[]): unknown {
 }
 
 describe('a recorded run', () => {
-  test('has the same digest and states as an unrecorded run, for any seed and time window', () => {
+  test('has the same digest and states as an unrecorded run, for any seed and time window @slow', () => {
     const window = fc.option(fc.tuple(fc.integer({ min: 0, max: 200 }), fc.integer({ min: 0, max: 200 })));
     fc.assert(
       fc.property(fc.string({ minLength: 1 }), window, (seed, range) => {

@@ -100,7 +100,7 @@ describe('traffic', () => {
     ]);
   });
 
-  test.each(['retry-storm', 'split-brain', 'lost-message'])('does not change the digest of %s', (name) => {
+  test.each(['retry-storm', 'split-brain', 'lost-message'])('does not change the digest of %s @slow', (name) => {
     const scenario = named(name);
     const { seed } = scenario;
     expect(run(scenario, { seed, traffic: true }).digest).toBe(run(scenario, { seed }).digest);
@@ -111,7 +111,7 @@ describe('traffic', () => {
     expect(run(toyScenario, { seed: 'traffic' }).traffic).toBeUndefined();
   });
 
-  test('has the same totals for any interval length', () => {
+  test('has the same totals for any interval length @slow', () => {
     const scenario = named('retry-storm');
     const fine = trafficOf(scenario, { traffic: { every: ms(7) } });
     expect(totals(fine)).toEqual(totals(trafficOf(scenario)));

@@ -17,7 +17,7 @@ const golden = JSON.parse(readFileSync(new URL('../scenarios/golden-digests.json
   string
 >;
 
-test('a scenario runs identically in another copy of the engine', () => {
+test('a scenario runs identically in another copy of the engine @slow', () => {
   expect(other.run).not.toBe(own.run);
   fc.assert(
     fc.property(fc.constantFrom(...scenarios), fc.boolean(), (scenario, record) => {
@@ -28,7 +28,7 @@ test('a scenario runs identically in another copy of the engine', () => {
   );
 });
 
-test('a search in another copy of the engine finds and shrinks the same failure', () => {
+test('a search in another copy of the engine finds and shrinks the same failure @slow', () => {
   const options = {
     seed: 'copies',
     profile: own.profileNamed('mixed'),

@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { parseDesign } from '../../../design/index.ts';
 import { effectFailures } from './fault-effects.ts';
 
-test('a sample of faults and actions changes a measurement, or causes a warning', () => {
+test('a sample of faults and actions changes a measurement, or causes a warning @slow', () => {
   expect(effectFailures(50)).toEqual([]);
 }, 120_000);
 

@@ -9,7 +9,7 @@ describe('every field matters', () => {
     expect(missing.map(({ owner, field }) => `${owner}: ${field}`)).toEqual([]);
   });
 
-  test('in a sample of positions, a field changes a measurement or has a true warning', () => {
+  test('in a sample of positions, a field changes a measurement or has a true warning @slow', () => {
     // Each position has its own seed, so that a new field does not change the rest of the sample.
     const findings = POSITIONS.filter(({ owner, field }) => seedrandom(owner + field)() < 0.012).map(examinePosition);
     expect(failuresOf(findings)).toEqual([]);
@@ -20,7 +20,7 @@ describe('every field matters', () => {
     expect(failuresOf(INTERACTIONS.map(examinePosition))).toEqual([]);
   }, 120_000);
 
-  test('in a sample of combinations, no field is dropped and every warning is true', () => {
+  test('in a sample of combinations, no field is dropped and every warning is true @slow', () => {
     expect(failuresOf(Array.from({ length: 15 }, (_, i) => examineCombination(`fields-${i}`)))).toEqual([]);
   }, 120_000);
 });

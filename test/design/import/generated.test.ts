@@ -1,8 +1,8 @@
 /** A seeded sample of generated systems. generated.validate.ts runs more, and larger ones. */
-import { test } from '@jest/globals';
+import { describe, test } from '@jest/globals';
 import { expectToHold, graphOf, testImportedDesigns, upTo } from './import-properties.ts';
 
-testImportedDesigns(10, '6s');
+describe('imported designs @slow', () => testImportedDesigns(10, '6s'));
 
 test('a system in which every service depends on every other holds', () => {
   expectToHold(

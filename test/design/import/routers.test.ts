@@ -20,7 +20,7 @@ function servedBy(targets: Record<string, string[]>, others = {}) {
   return (name) => counterOf(result, name, 'served');
 }
 
-test('in any graph of routers, each request reaches one backend, and each backend gets requests', () => {
+test('in any graph of routers, each request reaches one backend, and each backend gets requests @slow', () => {
   const names = ['proxy0', 'proxy1', 'relay', 'proxy2', 'cart', 'blog', 'shop'];
   const later = (i, minLength, maxLength?) => fc.subarray(names.slice(i + 1), { minLength, maxLength });
   const graphs = fc.record({ proxy0: later(0, 2), proxy1: later(1, 1), relay: later(2, 1, 1), proxy2: later(3, 2) });

@@ -1,3 +1,4 @@
+import { describe } from '@jest/globals';
 import { testInjectedOutages } from './outage-properties.ts';
 
-testInjectedOutages(30);
+describe('injected outages @slow', () => testInjectedOutages(30));

@@ -81,7 +81,7 @@ const SLOW_CONSUMERS = {
 };
 
 test.each(Object.entries(SLOW_CONSUMERS))(
-  'work that waits in %s is pending, and done in a longer run',
+  'work that waits in %s is pending, and done in a longer run @slow',
   (_name, [parts, check]) => {
     const [short, long] = ['6s', '25s'].map((length) => runDesign(design(parts, check, '[]', length)).verdicts[0]);
     expect([short.status, long.status]).toEqual(['held', 'held']);

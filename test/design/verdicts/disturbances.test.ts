@@ -64,7 +64,7 @@ test('a flush is a disturbance', () => {
   expect(statusOf({ api: 'calls: { db: { cache: redis } }', more, rest })).toBe('held');
 });
 
-test('the verdict is the same without the history', () => {
+test('the verdict is the same without the history @slow', () => {
   const scenario = scenarioFrom(design({ rate: '1000/s', api: 'instances: 2, service time: 100us', more: BAD }));
   const [kept, dropped] = ['keep', 'auto'].map((history) => run(scenario, { seed: '1', history }));
   expect(dropped.tallies).toBeDefined();

@@ -91,7 +91,7 @@ describe('recovery', () => {
 });
 
 describe('a single point of failure', () => {
-  test('is found behind a cache, by a scan and by a search', () => {
+  test('is found behind a cache, by a scan and by a search @slow', () => {
     const scenario = scenarioFrom(`
 question: Does the cache replace the database?
 duration: 10s

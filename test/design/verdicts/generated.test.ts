@@ -1,5 +1,5 @@
 /** A seeded sample of generated designs. generated.validate.ts runs more. */
-import { expect, test } from '@jest/globals';
+import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { isNamedRecords, isRecord } from '../../../design/core/record-types.ts';
 import { findTerm } from '../../../design/core/terms.ts';
@@ -10,7 +10,7 @@ import { subsystems } from './design-arbitrary.ts';
 import { testGeneratedDesigns } from './design-properties.ts';
 import { testOpenNetworks } from './open-networks.ts';
 
-testGeneratedDesigns(12);
+describe('generated designs @slow', () => testGeneratedDesigns(12));
 testOpenNetworks(6);
 
 test('the generator produces every component type', () => {
@@ -40,7 +40,7 @@ const allFields = (prefix, fields) =>
     ...allFields(`${prefix}.${name}`, isRecord(type) ? type.fields : isNamedRecords(type) ? type.entry.fields : []),
   ]);
 
-test('the generator sets every call option, action and field of the types that make up a service', () => {
+test('the generator sets every call option, action and field of the types that make up a service @slow', () => {
   const names = [
     'cache',
     'clients',

@@ -32,7 +32,7 @@ test.each([
   ['no fault', 'none'],
   ['an outage', '[{ kill: api, at: 7s, for: 1s }]'],
   ['no recovery', '[{ slow: api, by: 3x, at: 8s }]'],
-])('a run with %s drops its history and reports the same', (_name, faults) => {
+])('a run with %s drops its history and reports the same @slow', (_name, faults) => {
   expect(expectSameReports(design(`faults: ${faults}\nchecks: [${SLOS}]`)).operations).toEqual([]);
 });
 
@@ -40,7 +40,7 @@ test.each([
   ['a check that reads it', design('checks: [p99 < 1s, messages never lost]')],
   ['a check on jobs', design('checks: [p99 < 1s for mailer]')],
   ['closed-loop users', design('checks: [p99 < 1s]', 'users: 30, think time: 100ms')],
-])('%s keeps the history', (_name, text) => {
+])('%s keeps the history @slow', (_name, text) => {
   expect(expectSameReports(text).tallies).toBeUndefined();
 });
 

@@ -298,7 +298,7 @@ describe.each(['store', 'database', 'store, replicas: "1, sync"'])('writes that 
     ],
     ['webhooks', 'front: { is: webhooks, calls: jobs }'],
     ['an event store', 'front: { is: event store }, handler: { is: reactor, follows: front, calls: jobs }'],
-  ])('are not reported as lost when they come through %s', (_, front) => {
+  ])('are not reported as lost when they come through %s @slow', (_, front) => {
     const parts = (other) => ` { ${other} ${front},
   users: { is: clients, rate: 20/s, reads: 20%, keys: 20, calls: front },
   jobs: { is: queue },

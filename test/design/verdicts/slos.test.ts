@@ -68,7 +68,7 @@ describe('syntax', () => {
     expect(parsed(checks).problems).toMatchObject([{ path, line: 9 }]);
   });
 
-  test('variants, parameters and `expect` can name scopes', () => {
+  test('variants, parameters and `expect` can name scopes @slow', () => {
     const text = `${SITE}checks:
   - availability >= 99%
   - p99 < 1us for db | p99 < 1s for db

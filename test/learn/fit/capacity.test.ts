@@ -29,7 +29,7 @@ function expectNear(time, mean, tolerance = 0.06) {
 }
 
 describe('cores for which requests queue in their spans', () => {
-  test('the range has the true value in 95% of varied recordings', () => {
+  test('the range has the true value in 95% of varied recordings @slow', () => {
     const cases = [1, 2, 4, 8].flatMap((cores) =>
       [0.1, 0.3, 0.7].flatMap((utilisation) =>
         SHAPES.flatMap((service) => [10, 80, 1000].map((count) => ({ cores, utilisation, service, count }))),
@@ -47,7 +47,7 @@ describe('cores for which requests queue in their spans', () => {
     [4, 0.3],
     [8, 0.5],
     [32, 0.85],
-  ])('%i cores at a utilisation of %f are exact, and the work has no queueing', (cores, utilisation) => {
+  ])('%i cores at a utilisation of %f are exact, and the work has no queueing @slow', (cores, utilisation) => {
     for (const service of SHAPES) {
       const capacity = estimate(busy(cores, utilisation, { service }));
       expect(capacity.cores).toEqual(exactly(cores));
@@ -99,7 +99,7 @@ test.each([
   expect(estimate(slowed).cores.high).toBe(Infinity);
 });
 
-describe('latency', () => {
+describe('latency @slow', () => {
   test.each([
     ['a short constant one', exponential(WORK), constant(1000), 1000],
     ['a long constant one', exponential(WORK), constant(20_000), 20_000],

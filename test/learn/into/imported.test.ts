@@ -59,7 +59,7 @@ const reader = new SpanReader('spans.json');
 reader.add(otlpSpans(recording));
 const learned = learnDesign(reader.end().spans, { source: 'spans.json' }).text;
 
-test('an imported design behaves like the recorded system', () => {
+test('an imported design behaves like the recorded system @slow', () => {
   const imported = designFromCompose(COMPOSE);
   const { text } = fillInto(imported, learned, 'shop.yaml');
   const result = run(scenarioIn(text), { seed: '2' });

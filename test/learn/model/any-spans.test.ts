@@ -38,7 +38,7 @@ function treeOf(nodes, n) {
   return built[0];
 }
 
-test('any forest of spans gives a design that is valid, runs, and is the same each time', () => {
+test('any forest of spans gives a design that is valid, runs, and is the same each time @slow', () => {
   const forest = fc.array(node, { minLength: 1, maxLength: 25, size: 'max' });
   const property = fc.property(forest, fc.constantFrom(1, 3, 30), fc.constantFrom(5, 1_000), (nodes, count, kept) => {
     const spans = traces(count, (n) => treeOf(nodes, n)).filter((_, i) => i % kept !== kept - 1);

@@ -243,7 +243,7 @@ describe('caches and queues', () => {
   test.each([
     ['a database', query('api', 'postgresql', 'SELECT', 2, 22), 'postgresql'],
     ['a service', to('origin', 2, 22), 'origin'],
-  ])('a cache in front of %s still absorbs reads if other requests publish messages', (_, load, name) => {
+  ])('a cache in front of %s still absorbs reads if other requests publish messages @slow', (_, load, name) => {
     const rows = learn(traces(500, (n) => (n % 5 === 0 ? order([job('mailer')]) : lookup(n, load)))).simulate(2_000);
     expectNear(perRequest(rows, name), 0.25, 0.12);
     expectNear(rows.smtp.requests, rows.writers.requests, 0.01);

@@ -127,7 +127,7 @@ describe('spans lost at random', () => {
     [0.006, 222],
     [0.01, 3_333],
     [0.01, 44_444],
-  ])('a loss of %s with seed %s keeps the structure', (loss, seed) => {
+  ])('a loss of %s with seed %s keeps the structure @slow', (loss, seed) => {
     for (const spans of [complete, behindGateway]) expect(structure(learn(lossy(spans, loss, seed)))).toEqual(expected);
   });
 
@@ -135,7 +135,7 @@ describe('spans lost at random', () => {
     ['web', 'server'],
     ['web', 'client'],
     ['payments', 'server'],
-  ])('a lost span of %s of kind %s is rebuilt with its times', (service, kind) => {
+  ])('a lost span of %s of kind %s is rebuilt with its times @slow', (service, kind) => {
     const lost = complete.find((one) => one.trace === 't8' && one.service === service && one.kind === kind);
     const learned = learn(complete.filter((one) => one !== lost));
     expect(body(learned)).toEqual(body(learn(complete)));
@@ -213,7 +213,7 @@ describe('shapes that a design cannot have', () => {
   });
 });
 
-test('more instances than a design can link are merged', () => {
+test('more instances than a design can link are merged @slow', () => {
   const spans = traces(1_200, page).map((one) => ({ ...one, instance: one.trace }));
   const { components, warnings } = learn(spans, { cores: { cart: 2 } });
   expect(components.cart).toMatchObject({ instances: 300, cores: 8 });

@@ -23,7 +23,7 @@ ${rest}`;
 const STORM = 'timeout: 150ms, retries: 2, backoff: none';
 const codes = ({ warnings }) => warnings.map(({ code }) => code);
 
-describe('a design with eager retries', () => {
+describe('a design with eager retries @slow', () => {
   test('collapses below saturation, which is still that of the utilisation law', () => {
     const prediction = ask(STORM, { load: 1.6, hasCurve: true });
     const { collapse, saturation, rows, curve } = prediction;
@@ -60,9 +60,12 @@ test.each([
   ['errors that do not depend on the load', 'timeout: 1m, retries: 1, backoff: none', ', error rate: 70%'],
 ])('%s are no collapse', (_, call, server) => expect(ask(call, {}, server).collapse).toBeUndefined());
 
-test.each([{}, { isReplay: true }, { params: { faults: 'none' } }])('the replay of %j has no faults', (question) => {
-  const rest = 'faults: [{ crash: api, at: 5s, for: 8s }]\nrecorded: { users: { rate: 50/s, error rate: 0% } }';
-  const [users] = ask('timeout: 1s', question, '', rest).rows;
-  expect([users.replayed.errorRate, users.disagrees]).toEqual([0, []]);
-  expect(users.predicted.errorRate.value > 0.2).toBe(Object.keys(question).length === 0);
-});
+test.each([{}, { isReplay: true }, { params: { faults: 'none' } }])(
+  'the replay of %j has no faults @slow',
+  (question) => {
+    const rest = 'faults: [{ crash: api, at: 5s, for: 8s }]\nrecorded: { users: { rate: 50/s, error rate: 0% } }';
+    const [users] = ask('timeout: 1s', question, '', rest).rows;
+    expect([users.replayed.errorRate, users.disagrees]).toEqual([0, []]);
+    expect(users.predicted.errorRate.value > 0.2).toBe(Object.keys(question).length === 0);
+  },
+);

@@ -47,7 +47,7 @@ function responseTime(q: number, lambda: number, mu: number, c: number): number 
   return t * 1e6;
 }
 
-describe('an M/M/4 queue', () => {
+describe('an M/M/4 queue @slow', () => {
   test.each([
     ['more load', { load: 2.5 }, 100, 40, 4],
     ['a slower server', { slower: { api: 2 } }, 40, 20, 4],
@@ -99,7 +99,7 @@ describe('an M/M/4 queue', () => {
   });
 });
 
-test('a saturated component does not hide the limit of the one behind it', () => {
+test('a saturated component does not hide the limit of the one behind it @slow', () => {
   const design = designOf(
     `  users: { type: clients, rate: 50/s, calls: api }
   api: { type: server, service time: 10ms, calls: db }
@@ -137,7 +137,7 @@ test('a replay that misses the recording is marked, and widens the range but doe
   expect(codes(prediction)).toEqual(['replay-disagrees']);
 });
 
-test('entry endpoints, workers and queue delay are predicted', () => {
+test('entry endpoints, workers and queue delay are predicted @slow', () => {
   const design = designOf(
     `  users: { type: clients, rate: 40/s, endpoints: { home: 75%, buy: 25% }, calls: api }
   api: { type: server, cores: unlimited, endpoints: { home: { service time: 5ms }, buy: { service time: 20ms, calls: jobs } } }
@@ -156,7 +156,7 @@ test('entry endpoints, workers and queue delay are predicted', () => {
   expect(prediction.saturation.map(({ component }) => component)).toEqual(['mail']);
 });
 
-test('the idle slots of workers cost nothing, and the busy ones are all simulated', () => {
+test('the idle slots of workers cost nothing, and the busy ones are all simulated @slow', () => {
   const workers = (fields: string) =>
     designOf(
       `  users: { type: clients, rate: 100/s, reads: 0%, calls: jobs }

@@ -23,7 +23,7 @@ function endsOf(count) {
 describe('slow spells', () => {
   const spells = (length) => ({ at: 'db', factor: 3, length, share: 0.1 });
 
-  test.each([300, 2000])('of %i ms are no limit', (length) => {
+  test.each([300, 2000])('of %i ms are no limit @slow', (length) => {
     const { components } = learned({ spells: spells(length), shape: 8 });
     expect(endsOf(components.mysql.cores)[1]).toBe(Infinity);
   });
@@ -34,7 +34,7 @@ describe('slow spells', () => {
 });
 
 describe('a pool of connections', () => {
-  test.each(['transaction', 'query'])('for each %s is found, and its wait is not work', (scope) => {
+  test.each(['transaction', 'query'])('for each %s is found, and its wait is not work @slow', (scope) => {
     const { api, mysql } = learned({
       pool: { size: 4, scope },
       queries: 2,
@@ -58,7 +58,7 @@ describe('a pool of connections', () => {
   });
 });
 
-test('the network time of a database does not count against its capacity', () => {
+test('the network time of a database does not count against its capacity @slow', () => {
   const { simulate, yaml } = learned({ slots: 1, query: 12, network: 12, requests: 800 });
   expectNear(simulate().mysql.p50Us, 1000 * Number.parseFloat(yaml.recorded.mysql.p50), 0.25);
 });
@@ -105,7 +105,7 @@ ${rest}`;
     expect(saturation[0].load.high < Infinity).toBe(isBounded);
   });
 
-  test('names the unknown limit that decides it, and does not call the system metastable', () => {
+  test('names the unknown limit that decides it, and does not call the system metastable @slow', () => {
     const { warnings } = ask('unlimited (1 to unlimited)', 'timeout: 200ms, retries: 2', 2);
     expect(warnings[0]).toEqual({ code: 'undetermined', message: expect.stringContaining('--param api.cores=') });
     expect(JSON.stringify(warnings)).not.toContain('metastable');

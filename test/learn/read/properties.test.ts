@@ -64,15 +64,18 @@ describe.each(Object.entries(FORMATS))('%s', (_name, write) => {
   });
 });
 
-test.each(['otlp', 'jaeger', 'zipkin'])('%s gives spans or a ConfigError with any value in any field', (format) => {
-  const text = FORMATS[format](SAMPLE);
-  let count = 0;
-  JSON.parse(text, (_key, value) => (count++, value));
-  for (let place = 0; place < count; place++)
-    for (const other of [null, true, -1.5, 1e300, 'x', '__proto__', [], [null], [[]], {}, { toString: 1 }]) {
-      let index = 0;
-      const changed = JSON.stringify(JSON.parse(text, (_key, value) => (index++ === place ? other : value)));
-      const { spans = [] } = outcome(changed, Infinity);
-      expect(spans.every(({ id, service }) => typeof id === 'string' && typeof service === 'string')).toBe(true);
-    }
-});
+test.each(['otlp', 'jaeger', 'zipkin'])(
+  '%s gives spans or a ConfigError with any value in any field @slow',
+  (format) => {
+    const text = FORMATS[format](SAMPLE);
+    let count = 0;
+    JSON.parse(text, (_key, value) => (count++, value));
+    for (let place = 0; place < count; place++)
+      for (const other of [null, true, -1.5, 1e300, 'x', '__proto__', [], [null], [[]], {}, { toString: 1 }]) {
+        let index = 0;
+        const changed = JSON.stringify(JSON.parse(text, (_key, value) => (index++ === place ? other : value)));
+        const { spans = [] } = outcome(changed, Infinity);
+        expect(spans.every(({ id, service }) => typeof id === 'string' && typeof service === 'string')).toBe(true);
+      }
+  },
+);

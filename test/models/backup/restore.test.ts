@@ -88,7 +88,7 @@ test('the RPO check is undecided if no store was replaced', () => {
   expect(verdictsOf(end)).toEqual(['undecided: not evaluated: no store was replaced']);
 });
 
-test('the loss metric counts the acknowledged writes that the restored store lacks', () => {
+test('the loss metric counts the acknowledged writes that the restored store lacks @slow', () => {
   const arbitrary = fc.record({
     seed: fc.string({ minLength: 1, maxLength: 4 }),
     at: fc.integer({ min: ms(500), max: s(7) }),
@@ -162,7 +162,7 @@ describe('a planned restore', () => {
   });
 });
 
-test('point-in-time recovery restores all earlier writes and no later ones', () => {
+test('point-in-time recovery restores all earlier writes and no later ones @slow', () => {
   const arbitrary = fc.record({
     seed: fc.string({ minLength: 1, maxLength: 4 }),
     to: fc.integer({ min: ms(100), max: s(7) }),
@@ -195,7 +195,7 @@ test('a deletion is undone, and later writes are kept', () => {
   expect(missingIn(end)).toEqual([]);
 });
 
-test('recording a run does not change its digest', () => {
+test('recording a run does not change its digest @slow', () => {
   const scenario = service({
     store: { standby: 'hot' },
     backup: { full: s(3), incremental: ms(500), drills: s(1) },
@@ -206,7 +206,7 @@ test('recording a run does not change its digest', () => {
   expect(run(scenario, { seed: 'record', record: true }).digest).toBe(run(scenario, { seed: 'record' }).digest);
 });
 
-test('a stale health check does not demote a promoted store', () => {
+test('a stale health check does not demote a promoted store @slow', () => {
   const refused = Array.from({ length: 14 }, (_, i) => ms(5_000 + 25 * i)).map((at) => {
     const { result } = endOf({
       rate: 20,

@@ -131,7 +131,7 @@ function rests(one: World, id: string): boolean {
 }
 
 describe.each(POLICIES.map((make) => [make().name, make] as const))('%s', (_name, make) => {
-  test('completes every request once, leaks nothing, and runs the same with and without tracing', () => {
+  test('completes every request once, leaks nothing, and runs the same with and without tracing @slow', () => {
     fc.assert(
       fc.property(fc.array(incident, { maxLength: 6 }), fc.string({ minLength: 1 }), (incidents, seed) => {
         const digests = [undefined, new Trace({})].map((trace) => {

@@ -39,7 +39,7 @@ const broken = (now = 0) => ({ ok: false, refused: false, latency: 1, now });
 describe.each(POLICIES.map((make, i) => [`${i + 1}: ${make().name}`, make] as const))(
   'the contract of balancing policies: %s',
   (_name, make) => {
-    test('picks one of the candidates, for any candidates and earlier outcomes', () => {
+    test('picks one of the candidates, for any candidates and earlier outcomes @slow', () => {
       const candidates = fc.uniqueArray(
         fc.record({ index: fc.nat(6), inFlight: fc.nat(5), weight: fc.double({ min: 0.1, max: 4, noNaN: true }) }),
         { selector: ({ index }) => index, minLength: 1 },
@@ -140,7 +140,7 @@ describe('smooth weighted round robin', () => {
     expect(after).toEqual(['-2 1 1', '-4 2 2', '1 -4 3', '-1 -3 4', '4 -2 -2', '2 -1 -1', '0 0 0']);
   });
 
-  test('is exactly fair over a whole round, and nearly fair within one', () => {
+  test('is exactly fair over a whole round, and nearly fair within one @slow', () => {
     const weights = fc.array(fc.integer({ min: 1, max: 9 }), { minLength: 1, maxLength: 5 });
     fc.assert(
       fc.property(weights, (all) => {

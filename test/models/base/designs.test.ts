@@ -184,7 +184,7 @@ describe('chained components', () => {
     return { memory, result };
   };
 
-  test('a paused lock holder writes late unless the store checks fencing tokens', () => {
+  test('a paused lock holder writes late unless the store checks fencing tokens @slow', () => {
     const seeds = Array.from({ length: 12 }, (_, i) => String(i));
     const late = seeds.filter((seed) => editing(false, seed).memory.overtaken > 0);
     expect(late.length).toBeGreaterThan(0);

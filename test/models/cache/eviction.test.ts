@@ -167,7 +167,7 @@ describe('[C1] Zipf hit ratios, short version (the full runs are in cache.valida
     expect(Math.abs(ratio - published)).toBeLessThan(0.006);
   });
 
-  test('the advanced policies beat LRU under skewed, fixed popularity', () => {
+  test('the advanced policies beat LRU under skewed, fixed popularity @slow', () => {
     const ratio = (make: () => EvictionPolicy<unknown>): number =>
       hitRatio(zipf(1_000, 0.8), 100, make(), 'clever', 60_000);
     const plain = ratio(lru as () => EvictionPolicy<unknown>);

@@ -23,7 +23,7 @@ function trial(design: (typeof designs)[number] | undefined, faults: readonly Pa
   return { status: first?.status, tried: operations.filter(({ output }) => output === 'next').length };
 }
 
-test('[A13f] a user who gets the new version keeps it across any crashes', () => {
+test('[A13f] a user who gets the new version keeps it across any crashes @slow', () => {
   fc.assert(
     fc.property(crashes, (faults) => {
       expect(trial(pinned, faults).status).toBe('held');

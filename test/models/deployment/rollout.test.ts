@@ -121,7 +121,7 @@ describe('a release', () => {
   });
 });
 
-test('a version that fails 2% of its requests is stopped with the binomial probability', () => {
+test('a version that fails 2% of its requests is stopped with the binomial probability @slow', () => {
   // The canary is evaluated after 100 requests, of which at most 1 may fail: 1 − 0.98^100 − 100 · 0.02 · 0.98^99.
   const expected = 1 - 0.98 ** 100 - 100 * 0.02 * 0.98 ** 99;
   const runs = 200;

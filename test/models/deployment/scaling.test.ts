@@ -59,7 +59,7 @@ describe('a server with more workers', () => {
     [{ contention: 0.02 }, 'Amdahl'],
     [{ contention: 0.05, coherence: 0.002 }, 'Gunther'],
     [{}, 'no hindrance'],
-  ])('follows the Universal Scalability Law: %j (%s)', (scalability, _whose) => {
+  ])('follows the Universal Scalability Law: %j (%s) @slow', (scalability, _whose) => {
     for (const n of [1, 2, 4, 8, 16, 32]) {
       expect(throughput(n, scalability) / 100 / relativeCapacity(n, scalability)).toBeCloseTo(1, 1.7);
     }

@@ -280,12 +280,12 @@ describe('the scenarios', () => {
   const verdict = (scenario: typeof lostNode, check: string, params = {}) =>
     run(scenario, { seed: scenario.seed, params }).verdicts.find((one) => one.check === check);
 
-  test('losing a node loses acknowledged adds when W = 1, but not when W = 2', () => {
+  test('losing a node loses acknowledged adds when W = 1, but not when W = 2 @slow', () => {
     expect(verdict(lostNode, 'no acknowledged add is lost')?.status).toBe('violated');
     expect(verdict(lostNodeReplaced, 'no acknowledged add is lost')?.status).toBe('held');
   });
 
-  test('plain vector clocks also lose an item, because two shoppers with one coordinator look sequential', () => {
+  test('plain vector clocks also lose an item, because two shoppers with one coordinator look sequential @slow', () => {
     const versions = { versions: 'vector-clocks', shoppers: 8 };
     expect(verdict(lostCartItem, 'no acknowledged add is lost', versions)?.status).toBe('violated');
   });

@@ -185,7 +185,7 @@ describe('the write path of a node', () => {
   });
 
   test.each(['nothing', 'prefix', 'subset', 'torn'] as const)(
-    'keeps every acknowledged put through crashes during flushes and compactions; a crash keeps %s',
+    'keeps every acknowledged put through crashes during flushes and compactions; a crash keeps %s @slow',
     (crashKeeps) => {
       const crashes = fc.array(fc.integer({ min: 100_000, max: 700_000 }), { minLength: 1, maxLength: 4 });
       const sizes = fc.record({
@@ -215,7 +215,7 @@ describe('the write path of a node', () => {
     expect(story.counts['memory tables flushed']).toBeGreaterThan(3);
   });
 
-  test('does not treat data as durable after a failed fsync', () => {
+  test('does not treat data as durable after a failed fsync @slow', () => {
     const options = { memoryRecords: 2, compactionFanIn: 2, tableRead: '4ms' } as const;
     fc.assert(
       fc.property(fc.integer({ min: 20_000, max: 400_000 }), fc.integer({ min: 500, max: 4_000 }), (at, length) => {

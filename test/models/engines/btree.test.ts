@@ -138,7 +138,7 @@ const fillOf = (host: Host): number => {
 };
 
 describe('[G3a] fill factor of leaves with 64 rows', () => {
-  test('100,000 keys in random order', () => {
+  test('100,000 keys in random order @slow', () => {
     expect(Math.abs(fillOf(grown({}, scattered(100_000))) - 0.694)).toBeLessThan(0.01);
   });
 

@@ -38,7 +38,7 @@ const rowsWithin = (
   return (backwards === true ? rows.reverse() : rows).slice(0, most);
 };
 
-describe.each(ALL_ENGINES)('%s', (_name, engine) => {
+describe.each(ALL_ENGINES)('%s @slow', (_name, engine) => {
   test('reads match a sorted map, and a snapshot keeps its original contents', () => {
     fc.assert(
       fc.property(fc.array(ACTION, { maxLength: 80, size: 'max' }), fc.nat(80), (actions, at) => {

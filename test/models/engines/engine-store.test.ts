@@ -102,7 +102,7 @@ describe.each(ENGINES)('%s', (_name, engine) => {
     ]);
   });
 
-  test.each(['always', 'group'] as const)('with fsync %s every acknowledged write survives crashes', (fsync) => {
+  test.each(['always', 'group'] as const)('with fsync %s every acknowledged write survives crashes @slow', (fsync) => {
     for (let seed = 1; seed <= 15; seed++) {
       const sent = new Map<string, number>();
       const acknowledged = new Map<string, number>();

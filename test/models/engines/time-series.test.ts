@@ -130,7 +130,7 @@ describe('retention', () => {
   });
 });
 
-test('any doubles at any times survive a crash, in the head and in blocks', () => {
+test('any doubles at any times survive a crash, in the head and in blocks @slow', () => {
   const samples = fc.uniqueArray(fc.tuple(fc.constantFrom('a', 'b@1', ''), fc.nat(2_000), fc.double()), {
     selector: ([series, time]) => sampleKey(series, time),
     maxLength: 60,

@@ -52,7 +52,7 @@ describe('simulated availability', () => {
   const expectClose = (measured: number, share: number): void =>
     expect(Math.abs(1 - (1 - measured) / (1 - share))).toBeLessThan(0.1);
 
-  test('matches the formula when components fail independently', () => {
+  test('matches the formula when components fail independently @slow', () => {
     const web = { name: 'web', mtbf: '100 h', mttr: '2 h', count: 3, needed: 2 };
     const store = { name: 'store', availability: '99.5 %', count: 2 };
     const parts = [web, store, { name: 'login', availability: '99.9 %' }];

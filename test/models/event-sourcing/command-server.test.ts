@@ -78,7 +78,7 @@ test.each(['decide-again', 'append-again'] as const)('two offices that %s after 
   }
 });
 
-test('a retried command takes effect once, despite crashes', () => {
+test('a retried command takes effect once, despite crashes @slow', () => {
   const crashes = fc.array(fc.tuple(fc.constantFrom('east', 'west', 'store'), fc.integer({ min: 1, max: 300 })), {
     maxLength: 6,
   });

@@ -145,7 +145,7 @@ describe('the global order', () => {
   });
 });
 
-test('acknowledged appends survive crashes, and the global order respects stream versions', () => {
+test('acknowledged appends survive crashes, and the global order respects stream versions @slow', () => {
   const crashes = fc.array(fc.integer({ min: 5, max: 900 }), { minLength: 1, maxLength: 5 });
   const numbering = fc.constantFrom('at-insert' as const, 'at-commit' as const);
   fc.assert(

@@ -127,7 +127,7 @@ const fallOver = (world: World, name: string, instants: readonly number[]): void
 
 const busy = ['tea', 'rum', 'tea', 'jam'].map((thing) => seller(thing, { count: 100, rest: ms(2) }));
 
-test('a view stored together with its position equals the fold of the log, despite crashes', () => {
+test('a view stored together with its position equals the fold of the log, despite crashes @slow', () => {
   const crashes = fc.array(fc.integer({ min: 5, max: 1_000 }), { maxLength: 5 });
   fc.assert(
     fc.property(
@@ -185,7 +185,7 @@ describe('an online rebuild of a view', () => {
       yield* ctx.call(report, 'rebuild', {}, { timeout: ms(50), retry: fixedBackoff({ attempts: 50, base: ms(10) }) });
     };
 
-  test('ends with the revised rules applied to the whole log, despite crashes', () => {
+  test('ends with the revised rules applied to the whole log, despite crashes @slow', () => {
     const crashes = fc.array(fc.integer({ min: 5, max: 1_000 }), { maxLength: 5 });
     fc.assert(
       fc.property(

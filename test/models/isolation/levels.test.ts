@@ -44,7 +44,7 @@ describe('the isolation checker agrees', () => {
     { rules: twoPhaseLocking({ deadlocks: 'wait-die' }), kept: 'strict serializable' },
     { rules: twoPhaseLocking({ deadlocks: 'wound-wait' }), kept: 'strict serializable' },
     { rules: optimisticValidation(), kept: 'strict serializable' },
-  ])('$rules.name', ({ rules, kept, broken }) => {
+  ])('$rules.name @slow', ({ rules, kept, broken }) => {
     expect({ kept, refuted: refutedIn(rules, kept) }).toEqual({ kept, refuted: 0 });
     if (broken !== undefined) expect(refutedIn(rules, broken)).toBeGreaterThan(2);
   });

@@ -58,22 +58,25 @@ test.each([
   sqlServer('serializable'),
   ...['graph', 'timeout', 'wait-die', 'wound-wait'].map((deadlocks) => twoPhaseLocking({ deadlocks })),
   optimisticValidation(),
-])('under $name all transactions end, and those that commit see what they would in some serial order', (level) => {
-  fc.assert(
-    fc.property(schedules, (schedule) => {
-      const played = playSchedule(level, ROWS, schedule);
-      const ends = Object.entries(played.transactions);
-      expect(ends.filter(([, end]) => end === 'waiting' || end === 'open')).toEqual([]);
-      const committed = ends.flatMap(([name, end]) => (end === 'committed' ? [name] : []));
-      const serial = ordersOf(committed).map((order) =>
-        playSchedule(
-          postgres(),
-          ROWS,
-          order.flatMap((name) => schedule.filter((line) => line.startsWith(name))),
-        ),
-      );
-      expect(serial.map((one) => seenBy(one, committed))).toContainEqual(seenBy(played, committed));
-    }),
-    { numRuns: 500 },
-  );
-});
+])(
+  'under $name all transactions end, and those that commit see what they would in some serial order @slow',
+  (level) => {
+    fc.assert(
+      fc.property(schedules, (schedule) => {
+        const played = playSchedule(level, ROWS, schedule);
+        const ends = Object.entries(played.transactions);
+        expect(ends.filter(([, end]) => end === 'waiting' || end === 'open')).toEqual([]);
+        const committed = ends.flatMap(([name, end]) => (end === 'committed' ? [name] : []));
+        const serial = ordersOf(committed).map((order) =>
+          playSchedule(
+            postgres(),
+            ROWS,
+            order.flatMap((name) => schedule.filter((line) => line.startsWith(name))),
+          ),
+        );
+        expect(serial.map((one) => seenBy(one, committed))).toContainEqual(seenBy(played, committed));
+      }),
+      { numRuns: 500 },
+    );
+  },
+);

@@ -157,7 +157,7 @@ describe('histories', () => {
     expect(result.verdicts.find(({ check }) => check === keeps)).toMatchObject({ status: 'held' });
   });
 
-  test('recording a run does not change its digest', () => {
+  test('recording a run does not change its digest @slow', () => {
     const setting = { level: postgres('serializable'), rows, work: listTransactions(), faults: FAULTS };
     expect(database(setting, 'x', true).result.digest).toBe(database(setting).result.digest);
   });

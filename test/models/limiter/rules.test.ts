@@ -319,7 +319,7 @@ describe('a limiter with rules', () => {
     expect(count('gate', 'shadowed')).toBe(count('c', 'offered') - 1_000);
   });
 
-  test('works with any policy', () => {
+  test('works with any policy @slow', () => {
     const policyOf = ({ requests, per }: { requests: number; per: number }) =>
       slidingWindowLog({ limit: requests, window: per }) as LimiterPolicy<unknown>;
     const { world, clientOf, count, state } = bench(SHOP, { policyOf });

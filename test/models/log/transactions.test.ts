@@ -288,7 +288,7 @@ describe('processors', () => {
     return shares;
   }
 
-  test('with transactions each input has exactly one output', () => {
+  test('with transactions each input has exactly one output @slow', () => {
     const counts = answers(({ transactions }) => ({ transactions }));
     expect(counts).toEqual({ 1: expect.any(Number) });
     expect(counts[1]).toBeGreaterThan(200);

@@ -71,12 +71,12 @@ describe('[J1c] a burn-rate alert', () => {
     [1, 51.8],
     [0.1, 8.64 * 60],
     [0.02, 43.2 * 60],
-  ])('fires at the published time for an error rate of %d', (errors, expected) => {
+  ])('fires at the published time for an error rate of %d @slow', (errors, expected) => {
     // Allow one evaluation or one failure of difference.
     expect(Math.abs(noticed(errors, page, 3_000).after - expected)).toBeLessThanOrEqual(1 + 1 / errors);
   });
 
-  test('does not fire while the budget lasts for days', () => {
+  test('does not fire while the budget lasts for days @slow', () => {
     expect(noticed(0.01, page, 7_200).after).toBe(Infinity);
   });
 
@@ -94,14 +94,14 @@ describe('[J1c] a burn-rate alert', () => {
     expect(Math.abs(first - 420 - 3.6 * 60)).toBeLessThanOrEqual(1);
   });
 
-  test('without a short window, keeps firing for nearly an hour', () => {
+  test('without a short window, keeps firing for nearly an hour @slow', () => {
     const alone = burnRateAlert({ name: 'budget', objective: 0.999, threshold: 36, long: '1h', short: '1h' });
     const { after, over } = noticed(1, alone, 600);
     expect(Math.abs(after - 2.16 * 60)).toBeLessThanOrEqual(1);
     expect(over / 60).toBeCloseTo(57.8, 1);
   });
 
-  test('clears quickly because of the short window', () => {
+  test('clears quickly because of the short window @slow', () => {
     expect(Math.abs(noticed(1, page, 600).over - 4.93 * 60)).toBeLessThanOrEqual(2);
   });
 });

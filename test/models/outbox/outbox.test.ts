@@ -85,31 +85,34 @@ function orders(reads, faults, relays = ['relay']) {
   return states;
 }
 
-test.each(['table', 'log'])('a relay that reads the %s publishes every event, in order for each aggregate', (reads) => {
-  const crashes = fc.array(
-    fc.record({ node: fc.constantFrom('relay', 'shop', 'store'), at: fc.integer({ min: 500, max: 3500 }) }),
-    {
-      maxLength: 4,
-    },
-  );
-  fc.assert(
-    fc.property(crashes, (drawn) => {
-      const states = orders(
-        reads,
-        drawn.map(({ node, at }) => crash({ node, at: ms(at), for: ms(100) })),
-      );
-      const committed = rowsOf(states, 'store', 'order/');
-      const { seen } = states.reader;
-      expect(committed.length).toBeGreaterThan(50);
-      for (const key of ['k1', 'k2', 'k3']) {
-        const sent = seen.filter(([thing]) => thing === key).map(([, id]) => id);
-        expect([...new Set(sent)]).toEqual(committed.filter(([, thing]) => thing === key).map(([id]) => id));
-      }
-      expect(rowsOf(states, 'store', 'outbox/')).toEqual([]);
-    }),
-    { seed: 7, numRuns: 8 },
-  );
-});
+test.each(['table', 'log'])(
+  'a relay that reads the %s publishes every event, in order for each aggregate @slow',
+  (reads) => {
+    const crashes = fc.array(
+      fc.record({ node: fc.constantFrom('relay', 'shop', 'store'), at: fc.integer({ min: 500, max: 3500 }) }),
+      {
+        maxLength: 4,
+      },
+    );
+    fc.assert(
+      fc.property(crashes, (drawn) => {
+        const states = orders(
+          reads,
+          drawn.map(({ node, at }) => crash({ node, at: ms(at), for: ms(100) })),
+        );
+        const committed = rowsOf(states, 'store', 'order/');
+        const { seen } = states.reader;
+        expect(committed.length).toBeGreaterThan(50);
+        for (const key of ['k1', 'k2', 'k3']) {
+          const sent = seen.filter(([thing]) => thing === key).map(([, id]) => id);
+          expect([...new Set(sent)]).toEqual(committed.filter(([, thing]) => thing === key).map(([id]) => id));
+        }
+        expect(rowsOf(states, 'store', 'outbox/')).toEqual([]);
+      }),
+      { seed: 7, numRuns: 8 },
+    );
+  },
+);
 
 test.each(['table', 'log'])(
   'two concurrent relays that read the %s lose no event and keep the order of each aggregate',
@@ -206,7 +209,7 @@ describe('[C3a] an inbox whose ids expire', () => {
   test.each([
     [ms(1_200), 0.0821],
     [ms(3_000), 0.3679],
-  ])('lets through duplicates that arrive after the window, mean delay %d µs', (mean, share) => {
+  ])('lets through duplicates that arrive after the window, mean delay %d µs @slow', (mean, share) => {
     const count = 1_500;
     const { states, check } = statesAtEnd();
     run(

@@ -118,7 +118,7 @@ storeContract(
 );
 
 describe.each(PAXOS_SHAPES)('random schedules: $name', (shape) => {
-  test('preserve the invariants and linearizability', () => expectPromisesKept(paxosUnderTest(shape), 'paxos'));
+  test('preserve the invariants and linearizability @slow', () => expectPromisesKept(paxosUnderTest(shape), 'paxos'));
 });
 
 test.each(PAXOS_SHAPES.slice(1, 3))('recording part of a run does not change it: $name', (shape) =>

@@ -112,7 +112,7 @@ describe.each(
     expect(result.operations.filter(({ f }) => f === 'process')).toHaveLength(took.length);
   });
 
-  test('a slow and crashing broker loses no acknowledged message, with and without recording', () => {
+  test('a slow and crashing broker loses no acknowledged message, with and without recording @slow', () => {
     const faults = [
       slow({ node: 'broker', at: s(1), for: ms(800), factor: 20 }),
       crash({ node: 'broker', at: s(2.5), for: ms(400) }),

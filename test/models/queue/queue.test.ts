@@ -360,7 +360,7 @@ describe('a queue with producers and consumers', () => {
   );
 
   test.each(['always', 'group'] as const)(
-    'fsync %s: no schedule of crashes, pauses and partitions loses a message',
+    'fsync %s: no schedule of crashes, pauses and partitions loses a message @slow',
     (fsync) => {
       const scenario = queueScenario({ fsync });
       fc.assert(
@@ -461,7 +461,7 @@ describe('a queue with producers and consumers', () => {
     expect(during.filter(({ outcome }) => outcome === 'ok')).toEqual([]);
   });
 
-  test('is the same on the fast and on the recorded path', () => {
+  test('is the same on the fast and on the recorded path @slow', () => {
     const scenario = queueScenario({ fsync: 'group' }, { idempotent: true });
     const faults = [crash({ node: 'broker', at: s(2), for: ms(300) }), crash({ node: 'w1', at: s(3), for: ms(300) })];
     expect(run(scenario, { seed: 'paths', faults, record: true }).digest).toBe(

@@ -75,7 +75,7 @@ test.each([
   expect(copyToWriteFirst({ read, log: () => [], damage: () => [] })).toBe(first);
 });
 
-describe.each(SHAPES)('random schedules: $name', (shape) => {
+describe.each(SHAPES)('random schedules: $name @slow', (shape) => {
   test('preserve the invariants and linearizability', () => expectPromisesKept(underTest(shape), 'raft'));
 
   test('are unchanged when part of the run is recorded', () => expectSameWhilePartlyRecorded(underTest(shape)));

@@ -92,7 +92,7 @@ const shape = (size: number) => ({
 });
 
 describe('under any faults that heal', () => {
-  test.each([3, 5])('fenced failover among %i nodes loses nothing, stays linearizable, and recovers', (size) => {
+  test.each([3, 5])('fenced failover among %i nodes loses nothing, stays linearizable, and recovers @slow', (size) => {
     const scenario = guarded(around(primary({}, size), { cas: 0.3 }, 10), size);
     fc.assert(
       fc.property(faultsFor(shape(size)), fc.string({ minLength: 1, maxLength: 8 }), (faults, seed) => {

@@ -105,7 +105,7 @@ describe.each(table)('%s', (_name, make) => {
     );
   });
 
-  test('in a server, every request ends once and tracing changes nothing, under crashes, pauses and slow nodes', () => {
+  test('in a server, every request ends once and tracing changes nothing, under crashes, pauses and slow nodes @slow', () => {
     const incident = fc.record({
       what: fc.constantFrom<Incident['what']>('crash', 'pause', 'slow'),
       at: fc.integer({ min: 20, max: 300 }),

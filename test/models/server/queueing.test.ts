@@ -32,7 +32,7 @@ describe('queueing theory, short version (the full runs are in queueing.validate
     for (const { littleError } of runs) expect(littleError).toBeLessThan(0.005);
   });
 
-  test('[Q2] M/M/5 at 0.8: probability of waiting and mean queueing time', () => {
+  test('[Q2] M/M/5 at 0.8: probability of waiting and mean queueing time @slow', () => {
     const runs = seedsFor('q2-quick', 10).map((seed) => station({ seed, load: 4, jobs: 9_000, servers: 5 }));
     expectAgreement({ name: 'P(wait)', published: 0.554113, figures: runs.map((run) => run.waits), tolerance: 0.01 });
     expectAgreement({ name: 'Wq', published: 0.554113, figures: runs.map((run) => run.queueing), tolerance: 0.02 });
@@ -45,7 +45,7 @@ describe('queueing theory, short version (the full runs are in queueing.validate
     expectAgreement({ name: 'T', published: 2.56307, figures: runs.map((run) => run.sojourn), tolerance: 0.02 });
   });
 
-  test('[L3] least connections over two servers at 0.7 beats the simpler policies', () => {
+  test('[L3] least connections over two servers at 0.7 beats the simpler policies @slow', () => {
     const seeds = seedsFor('l3-quick', 10);
     const least = seeds.map((seed) => balanced({ seed, load: 1.4, jobs: 2_500 }, leastConnections()));
     const inTurn = seeds.map((seed) => balanced({ seed, load: 1.4, jobs: 2_500 }, roundRobin()));

@@ -161,7 +161,7 @@ describe('the consistency models that each store satisfies', () => {
       ['monotonic reads', ...STRONGER_THAN_SESSIONS],
     ],
     ['no promise', sessions([]), [], [...SESSION_GUARANTEES, ...STRONGER_THAN_SESSIONS]],
-  ])('%s', (_name, place, kept, broken) => {
+  ])('%s @slow', (_name, place, kept, broken) => {
     const runs = histories(place);
     const judged = (model: string): string[] => runs.map((operations) => (MODELS[model] as Judge)(operations).status);
     const refuted = (model: string): number => judged(model).filter((status) => status === 'violated').length;

@@ -215,7 +215,7 @@ const rules = [
 describe('a partitioned group', () => {
   const cells = SHAPES.flatMap(([shape, n, faults]) => rules.map((rule) => [shape, rule, n, faults] as const));
   test.each(cells)(
-    '%s, %s: at most one side survives, and no acknowledged write is lost',
+    '%s, %s: at most one side survives, and no acknowledged write is lost @slow',
     (_shape, rule, nodes, faults) => {
       const result = run(twoSidesMajority, { seed: 'shapes', params: { rule, nodes }, faults });
       const judged = result.verdicts.filter(({ kind }) => kind === 'always' || kind === 'history');
@@ -261,7 +261,7 @@ describe('a partitioned group', () => {
   });
 });
 
-describe('partitions that change during a view change', () => {
+describe('partitions that change during a view change @slow', () => {
   // {n1, n2, n3} form a view. n3 is cut off after agreeing to it, and reaches n4 and n5.
   const windows = [2_500, 2_501, 2_501.5, 2_502, 2_502.5, 2_503.25];
   test.each(rules)(
@@ -383,7 +383,7 @@ function united(reconcile: NonNullable<MemberOptions['reconcile']>, adds: readon
 const KEYS = ['a', 'b'];
 
 describe('sides that reunite', () => {
-  test('keep the larger side’s sets, the most recently changed set per key, or the union', () => {
+  test('keep the larger side’s sets, the most recently changed set per key, or the union @slow', () => {
     const adds = fc.array(
       fc.record({
         side: fc.constantFrom<Add['side']>('two', 'three'),

@@ -334,7 +334,7 @@ describe('under any crashes', () => {
     ['two-phase commit', lostDecisionForced, nodes],
     ['three-phase commit', blockedCommitThreePhase, nodes],
     ['sagas', halfDoneSagaLogged, ['orders', 'payments', 'vouchers', 'stock', 'shipping']],
-  ] as const)('%s keeps its guarantee', (_name, scenario, names) => {
+  ] as const)('%s keeps its guarantee @slow', (_name, scenario, names) => {
     fc.assert(
       fc.property(crashesOf(names), fc.nat(), (plans, seed) => {
         const faults = plans.map(({ node, at, for: length }) => crash({ node, at: ms(at), for: ms(length) }));

@@ -36,7 +36,7 @@ const longer = (world: World, at: number): void =>
   new Injector(world, schedule([linkDelay({ at, extra: '140ms' })])).arm();
 
 describe('a stream', () => {
-  test('delivers everything once and in order under loss, duplication and reordering', () => {
+  test('delivers everything once and in order under loss, duplication and reordering @slow', () => {
     const share = fc.double({ min: 0, max: 0.3, noNaN: true });
     fc.assert(
       fc.property(fc.nat(), share, share, share, fc.integer({ min: 1, max: 80 }), fc.constantFrom(1, 2), (...drawn) => {
@@ -103,7 +103,7 @@ describe('a stream', () => {
     expect(stream()?.timeout).toBeLessThan(ms(310));
   });
 
-  test('[RFC 6298] keeps its doubled timeout until the next measurement, so it adapts to a round trip that exceeds the timeout', () => {
+  test('[RFC 6298] keeps its doubled timeout until the next measurement, so it adapts to a round trip that exceeds the timeout @slow', () => {
     const { world, b, stream } = pair('longer way', ms(20), 0);
     longer(world, s(2));
     drive(world, s(2));

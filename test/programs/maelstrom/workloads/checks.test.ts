@@ -27,7 +27,7 @@ describe.each(CORRECT)('a correct server for %s (%#)', (name, server, options) =
     expect(verdicts.filter(({ status }) => status !== 'held')).toEqual([]);
   });
 
-  test('violates nothing when requests are lost, fail or have an unknown outcome', () => {
+  test('violates nothing when requests are lost, fail or have an unknown outcome @slow', () => {
     const property = fc.property(fc.nat(), fc.constantFrom(0.02, 0.1, 0.5), (seed, trouble) => {
       const { violations, operations } = drive(name, server, { ...options, seed, trouble });
       expect(violations).toEqual([]);
@@ -73,7 +73,7 @@ test.each([
   ['txn-rw-register', 'G1a', txnServer('aborts but writes'), READ_COMMITTED],
   ['txn-rw-register', 'placeholder', txnServer('reads zero'), READ_COMMITTED],
   ['txn-rw-register', expect.anything(), txnServer('isolated nodes'), {}],
-])('%s finds %s (%#)', (name, kind, server, options) => {
+])('%s finds %s (%#) @slow', (name, kind, server, options) => {
   for (const seed of [1, 2, 3]) {
     const { kinds, violations, operations } = drive(name, server, { ...options, seed });
     expect(kinds).toContainEqual(kind);

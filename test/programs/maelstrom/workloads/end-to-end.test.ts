@@ -23,11 +23,11 @@ function runNodes(store) {
   return JSON.parse(execFileSync(process.execPath, [...flags, pathOf('run-nodes.ts'), runs], { encoding: 'utf8' }));
 }
 
-test('nodes that keep their state in lin-kv pass every workload', () => {
+test('nodes that keep their state in lin-kv pass every workload @slow', () => {
   expect(runNodes('lin-kv')).toEqual(CASES.map(() => []));
 });
 
-test('nodes that keep their state in memory, or change the payload, fail every workload', () => {
+test('nodes that keep their state in memory, or change the payload, fail every workload @slow', () => {
   expect(runNodes('memory')).toEqual(
     CASES.map(([, check]) => expect.arrayContaining([expect.objectContaining({ check, status: 'violated' })])),
   );
