@@ -9,15 +9,54 @@ permissions:
   contents: read
 
 jobs:
-  ci:
+  linux:
+    name: ${{ matrix.groups }}
     runs-on: ubuntu-latest
-    timeout-minutes: 90
+    timeout-minutes: 45
+    strategy:
+      fail-fast: false
+      matrix:
+        groups:
+          - lint test start
+          - slow
+          - go-1.24
+          - manual package
+          - fleet compatibility
+          - validate
+          - browser
+          - node-22 node-24
+          - node-26
+          - timed
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
         with:
+          # The oldest supported version.
           node-version: 20
           cache: npm
-      # .ci/run uses micromamba to test on Node 22 and 24.
+      # .ci/run installs Go and the other versions of Node with micromamba.
       - uses: mamba-org/setup-micromamba@v2
-      - run: ./.ci/run
+      - run: ./.ci/run ${{ matrix.groups }}
+
+  # The tests that need no POSIX shell, signals or installed servers.
+  systems:
+    name: ${{ matrix.os }}
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 45
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [macos-latest, windows-latest]
+    defaults:
+      run:
+        shell: bash
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 26
+          cache: npm
+      - run: npm ci
+      - name: Test the simulator, the models and the golden digests
+        run: npm test -- test/base/ test/kernel/ test/random/ test/world/ test/faults/ test/models/ test/scenarios/scenarios
+      - run: npm start
