@@ -8,7 +8,7 @@ import { CALL_CACHE } from '../../design/framework/calls.ts';
 import { withCacheAside } from '../../design/framework/listed-caches.ts';
 import { mean } from '../base/statistics.ts';
 import { percentText } from '../output/values.ts';
-import { callsFrom, type Learned, type LearnedPart, type Step, type Work } from './learned.ts';
+import { callsFrom, type Learned, type LearnedComponent, type Step, type Work } from './learned.ts';
 import type { Matching } from './matching.ts';
 
 /** A cache has one hit rate, so the miss rates of its callers may differ by at most this. */
@@ -21,7 +21,7 @@ interface Site {
 }
 
 /** Returns the site if the first call to the cache is a lookup for the next call, and further ones follow only on a miss. */
-function siteOf(caller: LearnedPart, work: Work, cache: LearnedPart, matching: Matching): Site | undefined {
+function siteOf(caller: LearnedComponent, work: Work, cache: LearnedComponent, matching: Matching): Site | undefined {
   const [lookup, ...fills] = work.calls.filter(({ to }) => to === cache.name) as [Step, ...Step[]];
   const load = work.calls[work.calls.indexOf(lookup) + 1];
   const missRate = percent.parse(load?.fields['share']);
@@ -43,7 +43,7 @@ export function withDesignedCaches(learned: Learned, matching: Matching): Learne
   const parts = [...learned.parts.values()];
   // A cache serves no writes.
   const written = new Set(parts.flatMap((part) => (part.fields['reads'] === '0%' ? callsFrom(part, learned) : [])));
-  const [hitRates, calls] = [new Map<LearnedPart, string>(), new Map<Work, readonly Step[]>()];
+  const [hitRates, calls] = [new Map<LearnedComponent, string>(), new Map<Work, readonly Step[]>()];
   for (const { name, type } of matching.components.values()) {
     const cache = matching.partOf(name);
     if (type.isCache !== true || cache === undefined || cache.fields['hit rate'] !== undefined) continue;

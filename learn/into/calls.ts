@@ -27,7 +27,7 @@ import { fillPolicy, fillRouting, networkDelayOf } from './call-options.ts';
 import { mapOfWork } from './components.ts';
 import { endpointName, fieldNamed, type Context } from './context.ts';
 import { isGuess, remove, textOf, type Draft, type Edit } from './draft.ts';
-import type { LearnedPart, Step, Work } from './learned.ts';
+import type { LearnedComponent, Step, Work } from './learned.ts';
 import { isProxy } from './matching.ts';
 
 /** The options that the recording determines for each call. */
@@ -41,7 +41,7 @@ interface Routed {
   readonly cache: string | undefined;
 }
 
-export const callEdits = (caller: Component, part: LearnedPart, context: Context): readonly Edit[] =>
+export const callEdits = (caller: Component, part: LearnedComponent, context: Context): readonly Edit[] =>
   isProxy(caller) || (caller.calls.length === 0 && part.works.every(({ calls }) => calls.length === 0))
     ? []
     : [
@@ -72,7 +72,7 @@ class CallFiller {
     }
   }
 
-  fill({ works }: LearnedPart): void {
+  fill({ works }: LearnedComponent): void {
     const { caller, draft, map } = this;
     const routed = works.map((work) => this.routed(work));
     const hasEndpoints = works[0]?.endpoint !== undefined;

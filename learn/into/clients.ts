@@ -11,31 +11,31 @@ import { callsIn, optionsOf, writeCalls } from './call-lists.ts';
 import { fillPolicy, fillRouting } from './call-options.ts';
 import { endpointName, fieldNamed, type Context } from './context.ts';
 import { remove, type Draft, type Edit } from './draft.ts';
-import { callsFrom, mixOf, type LearnedPart, type Step } from './learned.ts';
+import { callsFrom, mixOf, type LearnedComponent, type Step } from './learned.ts';
 
 export interface ClientGroup {
-  readonly part: LearnedPart;
+  readonly part: LearnedComponent;
   /** The group of the design that calls the same component. */
   readonly model: Component;
   /** It differs from the name of `model` if another recorded group has taken that one, so that a copy is added. */
   readonly name: string;
   /** The recorded service that the group stands for, such as a load generator that has spans of its own. */
-  readonly generator: LearnedPart | undefined;
+  readonly generator: LearnedComponent | undefined;
 }
 
 const isClosedLoop = (clients: Component): boolean => isSet(clients, fieldNamed(clients, 'users') as Field);
 
-const stepOf = ({ works }: LearnedPart): Step => works[0]?.calls[0] as Step;
+const stepOf = ({ works }: LearnedComponent): Step => works[0]?.calls[0] as Step;
 
 /** Returns the recorded calls of a group with their shares, one for each endpoint. */
-const stepsOf = (part: LearnedPart, { matching }: Context): readonly (readonly [Step, number])[] =>
+const stepsOf = (part: LearnedComponent, { matching }: Context): readonly (readonly [Step, number])[] =>
   mixOf(part).map(([endpoint, share]) => [matching.forwarded({ to: stepOf(part).to, fields: { endpoint } }), share]);
 
 export function clientGroups(context: Context): readonly ClientGroup[] {
   const { learned, matching } = context;
   const existing = [...matching.components.values()].filter(({ type }) => type.clients !== undefined);
   const parts = [...learned.parts.values()].filter(({ type }) => type === 'clients');
-  const candidates = (part: LearnedPart): readonly Component[] =>
+  const candidates = (part: LearnedComponent): readonly Component[] =>
     existing.filter(({ calls }) =>
       calls.some(
         ({ to }) =>
@@ -43,14 +43,14 @@ export function clientGroups(context: Context): readonly ClientGroup[] {
           stepsOf(part, context).every(([step]) => matching.reached(to, step.to)),
       ),
     );
-  const generatorOf = (part: LearnedPart): LearnedPart | undefined => {
+  const generatorOf = (part: LearnedComponent): LearnedComponent | undefined => {
     const { to } = stepOf(part);
     return matching.namesOf(to).length === 0 ? learned.parts.get(to) : undefined;
   };
-  const chosen = new Map<LearnedPart, Component>();
+  const chosen = new Map<LearnedComponent, Component>();
   const rules = [
-    (part: LearnedPart, one: Component) => (generatorOf(part) ?? part).name === one.name,
-    (part: LearnedPart, one: Component) => (part.fields['reads'] === '0%') === (valueOf(one, READS) === 0),
+    (part: LearnedComponent, one: Component) => (generatorOf(part) ?? part).name === one.name,
+    (part: LearnedComponent, one: Component) => (part.fields['reads'] === '0%') === (valueOf(one, READS) === 0),
     () => true,
   ];
   for (const fits of rules) {

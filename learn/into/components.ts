@@ -9,7 +9,7 @@ import { isBuiltIn } from '../../design/language/component-types.ts';
 import { SEVERAL_PUBLISHERS } from '../output/component-text.ts';
 import { endpointName, fieldNamed, type Context } from './context.ts';
 import { isGuess, mapIn, pairAt, remove, textOf, unfold, type Draft, type Edit } from './draft.ts';
-import { overallTime, type LearnedPart, type Work } from './learned.ts';
+import { overallTime, type LearnedComponent, type Work } from './learned.ts';
 import { isProxy } from './matching.ts';
 
 const WORK_FIELDS: readonly string[] = ['service time', 'latency', 'error rate'];
@@ -19,7 +19,7 @@ export function mapOfWork(map: YAMLMap, endpoint: string | undefined): YAMLMap {
   return endpoint === undefined ? map : mapIn(pairAt(unfold(mapIn(pairAt(unfold(map), ENDPOINTS))), endpoint));
 }
 
-export function componentEdits(component: Component, part: LearnedPart, context: Context): readonly Edit[] {
+export function componentEdits(component: Component, part: LearnedComponent, context: Context): readonly Edit[] {
   const edit = (subject: string, apply: (draft: Draft, map: YAMLMap) => void): Edit => ({
     subject: `The ${subject} of "${component.name}"`,
     apply: (draft) => apply(draft, draft.component(component.name)),
@@ -52,7 +52,7 @@ function fillDeduplication(draft: Draft, map: YAMLMap, component: Component, fie
     );
 }
 
-function fillWork(draft: Draft, map: YAMLMap, component: Component, part: LearnedPart, context: Context): void {
+function fillWork(draft: Draft, map: YAMLMap, component: Component, part: LearnedComponent, context: Context): void {
   const fill = (target: YAMLMap, fields: Work['fields'], names: readonly string[]): void => {
     for (const name of names) {
       const field = fieldNamed(component, name);
@@ -96,7 +96,7 @@ function fillWork(draft: Draft, map: YAMLMap, component: Component, part: Learne
 
 const amountOf = (text: string): number => (text === 'unlimited' ? Infinity : Number(text));
 
-function fillConcurrency(draft: Draft, map: YAMLMap, component: Component, part: LearnedPart): void {
+function fillConcurrency(draft: Draft, map: YAMLMap, component: Component, part: LearnedComponent): void {
   for (const name of ['concurrency', 'cores', 'threads']) {
     const [field, value] = [fieldNamed(component, name), part.fields[name]];
     if (field === undefined || value === undefined) continue;
@@ -116,7 +116,7 @@ function fillInstances(
   draft: Draft,
   map: YAMLMap,
   component: Component,
-  part: LearnedPart,
+  part: LearnedComponent,
   { matching }: Context,
 ): void {
   const field = fieldNamed(component, INSTANCES.name);

@@ -22,7 +22,7 @@ export interface Work {
   readonly calls: readonly Step[];
 }
 
-export interface LearnedPart {
+export interface LearnedComponent {
   readonly name: string;
   readonly type: string;
   readonly fields: Fields;
@@ -35,7 +35,7 @@ export interface LearnedPart {
 export interface Learned {
   readonly design: Design;
   /** Callers come before their callees. */
-  readonly parts: ReadonlyMap<string, LearnedPart>;
+  readonly parts: ReadonlyMap<string, LearnedComponent>;
   readonly recorded: Readonly<Record<string, Fields>>;
   readonly network: Fields;
   /** The timeout of the calls for which the recording shows none. */
@@ -58,7 +58,7 @@ export function readLearned(text: string, design: Design): Learned {
     fields: fields ?? {},
     calls: stepsOf(fields?.['calls']),
   });
-  const parts = Object.entries(components).map(([name, fields]): LearnedPart => {
+  const parts = Object.entries(components).map(([name, fields]): LearnedComponent => {
     const type = String(fields['type']);
     const endpoints = Object.entries((type === 'server' && fields['endpoints']) || {});
     const works = endpoints.map(([endpoint, own]) => workOf(endpoint, own as Fields));
@@ -79,11 +79,13 @@ export function readLearned(text: string, design: Design): Learned {
 }
 
 /** Returns the endpoint of a component that a call names. */
-export const workAt = ({ works }: LearnedPart, { fields }: Step): Work | undefined =>
+export const workAt = ({ works }: LearnedComponent, { fields }: Step): Work | undefined =>
   works.find(({ endpoint }) => endpoint === undefined || endpoint === fields['endpoint']);
 
 /** Returns the shares of a client group's endpoints. A group that names none has one entry without a name. */
-export function mixOf({ fields }: LearnedPart): readonly (readonly [endpoint: string | undefined, share: number])[] {
+export function mixOf({
+  fields,
+}: LearnedComponent): readonly (readonly [endpoint: string | undefined, share: number])[] {
   const shares = Object.entries(fields['endpoints'] ?? {}).map(
     ([name, one]) => [name, percent.parse(one) ?? 0] as const,
   );
@@ -91,11 +93,11 @@ export function mixOf({ fields }: LearnedPart): readonly (readonly [endpoint: st
 }
 
 /** Returns the calls that the requests of a client group lead to. */
-export function callsFrom(clients: LearnedPart, { parts }: Learned): readonly Step[] {
+export function callsFrom(clients: LearnedComponent, { parts }: Learned): readonly Step[] {
   const to = clients.works[0]?.calls[0]?.to ?? '';
   const reached = new Set(mixOf(clients).map(([endpoint]): Step => ({ to, fields: { endpoint } })));
   for (const step of reached)
-    for (const next of workAt(parts.get(step.to) as LearnedPart, step)?.calls ?? []) reached.add(next);
+    for (const next of workAt(parts.get(step.to) as LearnedComponent, step)?.calls ?? []) reached.add(next);
   return [...reached];
 }
 
@@ -121,7 +123,7 @@ function endpointRates({ parts, design }: Learned, target: string): ReadonlyMap<
 const SAMPLES = 20_000;
 
 /** Returns one distribution for the service times and latencies of `works`, for a type that has only one. */
-export function overallTime(part: LearnedPart, learned: Learned, works = part.works): unknown {
+export function overallTime(part: LearnedComponent, learned: Learned, works = part.works): unknown {
   const [first, ...others] = works;
   if (others.length === 0 && first?.fields['latency'] === undefined) return first?.fields['service time'];
   const rates = endpointRates(learned, part.name);

@@ -3,7 +3,7 @@ import type { Component } from '../../design/framework/component-type.ts';
 import { CALL_CACHE } from '../../design/framework/calls.ts';
 import { consumedBy } from '../../design/framework/routes.ts';
 import { productIn } from '../../design/import/base/products.ts';
-import { workAt, type Learned, type LearnedPart, type Step } from './learned.ts';
+import { workAt, type Learned, type LearnedComponent, type Step } from './learned.ts';
 
 const SUFFIXES = /(?<=.)(?:services?|svc|server|srv|app|deployment)$/;
 const PROXIES: readonly string[] = ['load balancer', 'dns', 'cdn', 'rate limiter'];
@@ -17,7 +17,7 @@ const baseKey = (name: string): string =>
 export const isProxy = ({ type }: Component): boolean => PROXIES.includes(type.name);
 
 /** The types that a recorded component may have in the design, the likeliest first. Empty for an ordinary service. */
-function backingTypes({ type, name, works }: LearnedPart): readonly string[] {
+function backingTypes({ type, name, works }: LearnedComponent): readonly string[] {
   // A store whose operations differ in cost is learned as a server.
   const product = type === 'server' && works.every(({ calls }) => calls.length === 0) ? productIn(name) : undefined;
   if (type === 'sql database' || product === 'sql') return ['sql database'];
@@ -26,7 +26,7 @@ function backingTypes({ type, name, works }: LearnedPart): readonly string[] {
   return type === 'queue' || product === 'broker' ? ['queue', 'partitioned log', 'stream'] : [];
 }
 
-function isCompatible({ type }: LearnedPart, component: Component): boolean {
+function isCompatible({ type }: LearnedComponent, component: Component): boolean {
   if (component.type.clients !== undefined || type === 'clients') return false;
   if (type === 'queue') return component.type.buffers === true;
   return (type === 'workers') === (component.type.consumes !== undefined && component.type.storesValues !== true);
@@ -35,7 +35,7 @@ function isCompatible({ type }: LearnedPart, component: Component): boolean {
 export class Matching {
   readonly components: ReadonlyMap<string, Component>;
   private readonly learned: Learned;
-  private readonly parts = new Map<string, LearnedPart>();
+  private readonly parts = new Map<string, LearnedComponent>();
 
   constructor(components: readonly Component[], learned: Learned) {
     this.components = new Map(components.map((one) => [one.name, one]));
@@ -54,7 +54,7 @@ export class Matching {
   }
 
   /** Returns the recorded component that a component of the design stands for. */
-  partOf(name: string): LearnedPart | undefined {
+  partOf(name: string): LearnedComponent | undefined {
     return this.parts.get(name);
   }
 
@@ -80,7 +80,7 @@ export class Matching {
   }
 
   /** Returns whether a recorded server only passes requests on, and is a proxy in the design or is not in it. */
-  forwards({ name, type, works }: LearnedPart): boolean {
+  forwards({ name, type, works }: LearnedComponent): boolean {
     const component = this.components.get(this.namesOf(name)[0] ?? '');
     if (component !== undefined) return isProxy(component);
     const isOnce = ({ fields }: Step): boolean => (fields['times'] ?? fields['share'] ?? fields['async']) === undefined;
@@ -100,7 +100,7 @@ export class Matching {
     return name !== undefined && part !== undefined && this.parts.get(name)?.name === part;
   }
 
-  private unmatched(): readonly [readonly LearnedPart[], readonly Component[]] {
+  private unmatched(): readonly [readonly LearnedComponent[], readonly Component[]] {
     const taken = new Set(this.parts.values());
     return [
       [...this.learned.parts.values()].filter((part) => !taken.has(part)),
@@ -109,7 +109,7 @@ export class Matching {
   }
 
   /** Matches the pairs that fit each other and nothing else. */
-  private pair(fits: (part: LearnedPart, component: Component) => boolean): void {
+  private pair(fits: (part: LearnedComponent, component: Component) => boolean): void {
     const [parts, components] = this.unmatched();
     const pairs = parts.flatMap((part) =>
       components.flatMap((one) => (isCompatible(part, one) && fits(part, one) ? [{ part, one }] : [])),
@@ -130,7 +130,7 @@ export class Matching {
   }
 
   /** Returns whether a matched component uses `part` in the recording and `component` in the design. */
-  private sharesNeighbour(part: LearnedPart, component: Component): boolean {
+  private sharesNeighbour(part: LearnedComponent, component: Component): boolean {
     return [...this.parts].some(([name, { works, fields }]) => {
       const user = this.components.get(name) as Component;
       const steps = works.flatMap(({ calls }) => calls);

@@ -66,7 +66,7 @@ function noteFirstAfter(reader: TransactionRecord, committed: number): void {
 }
 
 /** Returns the pivots that must be aborted if `txn` commits now, as the first of the three. */
-export function endangeredBy(state: IsolationState, txn: TransactionRecord): TransactionRecord[] {
+export function atRiskFrom(state: IsolationState, txn: TransactionRecord): TransactionRecord[] {
   return knownOf(state, txn.before).filter(
     (middle) => isActive(middle) && knownOf(state, middle.before).some((x) => x.id === txn.id || isActive(x)),
   );

@@ -9,7 +9,7 @@
  * InnoDB's rollback of only the statement, not the transaction, after a lock timeout.
  */
 import { assert } from '../../sim/index.ts';
-import { dependenciesOf, endangeredBy, noteCommit } from './dependencies.ts';
+import { dependenciesOf, atRiskFrom, noteCommit } from './dependencies.ts';
 import { checkedRules, type IsolationRules } from './levels.ts';
 import { blockersOf, cycleFrom, release, take, weightOf, writerOf } from './row-locks.ts';
 import { checkStatement, dependsOnOld, newValueOf, pageOf, satisfies, typeErrorOf } from './statement.ts';
@@ -385,7 +385,7 @@ export class TransactionTable {
     const rows = [...txn.writes];
     if (rows.length > 0) log?.(rows);
     if (this.rules.watchesDependencies)
-      for (const middle of endangeredBy(state, txn)) this.undo(state, middle, 'could close a cycle', settled);
+      for (const middle of atRiskFrom(state, txn)) this.undo(state, middle, 'could close a cycle', settled);
     const at = ++state.commits;
     for (const [key, value] of rows) {
       const versions = state.rows.get(key);

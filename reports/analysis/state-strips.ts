@@ -74,8 +74,8 @@ export function stateStrips(metrics: MetricsJson, end: Micros): StateStrips {
     );
   });
   const strips = [...marked, ...gateStrips(metrics, end)].filter(({ spans }) => spans.length > 0);
-  const eventful = ({ shares }: StateStrip): number => Math.max(...shares.map(({ state }) => rank(state)));
-  const ranked = strips.toSorted((a, b) => eventful(b) - eventful(a));
+  const activityOf = ({ shares }: StateStrip): number => Math.max(...shares.map(({ state }) => rank(state)));
+  const ranked = strips.toSorted((a, b) => activityOf(b) - activityOf(a));
   const kept = new Set(ranked.slice(0, MOST_STRIPS));
   return { strips: strips.filter((strip) => kept.has(strip)), omitted: strips.length - kept.size };
 }

@@ -33,12 +33,12 @@ export function checksMarkup(outcomes: readonly Outcome[], chosen: number, desig
       <code>latency: p99 &lt;= 250ms</code>.
     </p>`;
   return html`<ul>
-    ${shown.promises.map((kept) => promiseMarkup(kept, { map: shown.map, expects: chosen === 0 }, writtenOf(kept.check, design, text)))}
+    ${shown.promises.map((kept) => checkMarkup(kept, { map: shown.map, expects: chosen === 0 }, writtenOf(kept.check, design, text)))}
   </ul>`;
 }
 
 /** `expects` is true for the first variant, because the design's `expect` section applies only to that one. */
-function promiseMarkup(
+function checkMarkup(
   { status, measured, isExpected, from }: CheckResult,
   { map, expects }: { readonly map: MapData; readonly expects: boolean },
   written: string,

@@ -64,7 +64,7 @@ export class NodeClock {
   private readonly addedDrifts: number[] = [];
   private drift: number;
   /** A wall-clock error that NTP cannot detect. */
-  private misled = 0;
+  private affectedReads = 0;
   private slew = 0;
   private wallFrozen = 0;
   private monotonicFrozen = 0;
@@ -104,7 +104,7 @@ export class NodeClock {
   /** The local wall-clock time, in µs since the start of the run. A step can move it backwards. */
   get wall(): number {
     if (this.wallEffects.length > 0) credit(this.wallEffects);
-    return this.wallSegment.read(this.virtual.now) + this.misled;
+    return this.wallSegment.read(this.virtual.now) + this.affectedReads;
   }
 
   /** The wall clock's offset from true time as NTP measures it, in µs. Actors must not read it. */
@@ -133,7 +133,7 @@ export class NodeClock {
 
   /** Shifts the wall clock by `by` µs in a way that NTP cannot detect, as if its time source were wrong too. */
   mislead(by: number): void {
-    this.misled += by;
+    this.affectedReads += by;
     this.keepTurn();
   }
 
@@ -190,7 +190,7 @@ export class NodeClock {
     if (turns === undefined) return;
     const { now } = this.virtual;
     if (turns.at(-1)?.[0] === now) turns.pop();
-    const wall = wallSegment.read(now) + this.misled;
+    const wall = wallSegment.read(now) + this.affectedReads;
     turns.push([now, monotonicSegment.read(now), wall, monotonicSegment.rate, wallSegment.rate]);
     if (turns.length > MOST_TURNS) for (let i = 1; i < turns.length; i++) turns.splice(i, 1);
   }

@@ -78,7 +78,7 @@ export class Stage {
     this.now = at;
     node.status = 'up';
     node.state = state;
-    return this.tell(id);
+    return this.notify(id);
   }
 
   crash(id: string): this {
@@ -86,7 +86,7 @@ export class Stage {
     this.now += 1_000;
     node.status = 'crashed';
     node.life++;
-    return this.tell(id);
+    return this.notify(id);
   }
 
   /** Records a complete client operation. */
@@ -124,7 +124,7 @@ export class Stage {
     return found;
   }
 
-  private tell(id: string): this {
+  private notify(id: string): this {
     for (const { run, watched } of this.runs) if (watched.includes(id)) run.handled?.(this.node(id));
     return this;
   }

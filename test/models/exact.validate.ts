@@ -12,12 +12,12 @@ import {
 } from '../../models/index.ts';
 import { missesOn } from './cache/cache-runs.ts';
 import { fewestMisses } from './cache/eviction-models.ts';
-import { judge, tell } from './oracle-table.ts';
+import { judge, printLine } from './oracle-table.ts';
 import { ASSIGNMENTS, CRC16_CHECK, JUMP_HASHES, KEY_SLOTS_OF, MAGLEV, PAGE_STRINGS } from './published-vectors.ts';
 
 /** Compares an answer that is a string. */
 function same(name: string, published: string, simulated: string): void {
-  tell(`${name}  ${published}  ${simulated}  ${published === simulated ? 'agrees' : 'OFF BY the text'}`);
+  printLine(`${name}  ${published}  ${simulated}  ${published === simulated ? 'agrees' : 'OFF BY the text'}`);
   expect(simulated).toBe(published);
 }
 

@@ -41,12 +41,12 @@ export function compared({ name, published, figures, tolerance = 0, absolute }: 
 /** Expects that all agree; each is a line of the table. */
 export function judge(cells: readonly Cell[]): void {
   const verdicts = cells.map(compared);
-  for (const { line } of verdicts) tell(line);
+  for (const { line } of verdicts) printLine(line);
   expect(verdicts.filter(({ agrees }) => !agrees).map(({ line }) => line)).toEqual([]);
 }
 
 /** Adds a line to the table for a result that is not a number, such as a shape. */
-export function tell(line: string): void {
+export function printLine(line: string): void {
   const file = process.env['ORRERY_ORACLE_LINES'];
   if (file !== undefined) appendFileSync(file, `${line}\n`);
 }

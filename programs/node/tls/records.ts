@@ -58,7 +58,7 @@ export class RecordWriter {
     const hello = this.#isFirst ? clientHelloIn(real) : undefined;
     this.#isFirst = false;
     const body = hello
-      ? concealHello(hello, id)
+      ? maskHello(hello, id)
       : (PADDING.repeat(ID_START - HEADER) + id).padEnd(this.#bodySize(real), PADDING);
     const standIn = real.toString('latin1', 0, 3) + withLength(body);
     this.#standIns.records.set(id, { real, standIn, sender: this.#sender });
@@ -74,7 +74,7 @@ export class RecordWriter {
 }
 
 /** Returns the message with its random parts replaced. */
-function concealHello({ version, sessionId, algorithms, extensions }: ClientHello, id: string): string {
+function maskHello({ version, sessionId, algorithms, extensions }: ClientHello, id: string): string {
   let list = '';
   for (const [type, real] of extensions) {
     const isTicket = real !== '' && (type === EXTENSION.ticket || type === EXTENSION.preSharedKey);

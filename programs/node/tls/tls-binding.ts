@@ -84,16 +84,14 @@ class TlsHandle extends TlsStream {
     // Node takes the time 0 to mean that there has been no handshake.
     forward('onhandshakestart', () => [Math.floor(this.thread.loop.now / 1_000) + 1]);
     forward('onhandshakedone', () => (this.established(), []));
-    forward('onnewsession', (id: Buffer, session: Buffer) => [this.#conceal(id), this.#sessions.conceal(session)]);
-    forward('onclienthello', (hello: { sessionId: Buffer }) => [
-      { ...hello, sessionId: this.#conceal(hello.sessionId) },
-    ]);
+    forward('onnewsession', (id: Buffer, session: Buffer) => [this.#mask(id), this.#sessions.conceal(session)]);
+    forward('onclienthello', (hello: { sessionId: Buffer }) => [{ ...hello, sessionId: this.#mask(hello.sessionId) }]);
     forward('onerror', (error: Error) => [
       withoutFrames(Object.assign(error, { message: withoutThreadId(error.message) })),
     ]);
     forward('onkeylog', (line: Buffer) => {
-      const conceal = (hex: string): string => this.#standIns.of(Buffer.from(hex, 'hex')).toString('hex');
-      return [Buffer.from(line.toString().replaceAll(/\b[0-9a-f]{16,}\b/g, conceal))];
+      const mask = (hex: string): string => this.#standIns.of(Buffer.from(hex, 'hex')).toString('hex');
+      return [Buffer.from(line.toString().replaceAll(/\b[0-9a-f]{16,}\b/g, mask))];
     });
   }
 
@@ -158,16 +156,16 @@ class TlsHandle extends TlsStream {
     return real && Buffer.concat([real.subarray(0, KEY_NAME_SIZE), this.#standIns.of(real, TICKET_SIZE)]);
   }
   getFinished(): Buffer | undefined {
-    return this.#conceal(this.codec.call('getFinished') as Buffer | undefined);
+    return this.#mask(this.codec.call('getFinished') as Buffer | undefined);
   }
   getPeerFinished(): Buffer | undefined {
-    return this.#conceal(this.codec.call('getPeerFinished') as Buffer | undefined);
+    return this.#mask(this.codec.call('getPeerFinished') as Buffer | undefined);
   }
   exportKeyingMaterial(length: number, label: string, context: unknown): Buffer | undefined {
     const real = this.codec.call('exportKeyingMaterial', 32, label, context) as Buffer | undefined;
     return real && this.#standIns.of(real, length);
   }
-  #conceal(secret: Buffer | undefined): Buffer | undefined {
+  #mask(secret: Buffer | undefined): Buffer | undefined {
     return secret?.length ? this.#standIns.of(secret) : secret;
   }
 

@@ -32,12 +32,12 @@ export function outcomeOf(scenario: Scenario, { title, params }: Choice, report:
     dashboard: dashboardOf(result, { components }),
     users: usersIn(map),
     measurements: measurementsOf(result, components, map),
-    promises: promisesOf(result),
+    promises: checksOf(result),
     isExpected: result.expectation.met,
   };
 }
 
-const promisesOf = ({ verdicts, expectation }: RunResult): readonly CheckResult[] =>
+const checksOf = ({ verdicts, expectation }: RunResult): readonly CheckResult[] =>
   verdicts
     .filter(({ check }) => check !== EJECTIONS && check !== PROGRESS)
     .map(({ check, status, message, witness }) => ({

@@ -138,7 +138,7 @@ export class Injector {
         return isolateNodes(force, [node()]);
       case 'zone-outage':
       case 'region-outage':
-        return this.takeOut(force, nodesInside(fault, world.nodes), fault.mode);
+        return this.takeDown(force, nodesInside(fault, world.nodes), fault.mode);
       case 'correlated':
         return injectCorrelated(fault, force, all(fault.nodes), outages);
       case 'breakdowns':
@@ -184,7 +184,7 @@ export class Injector {
     }
   }
 
-  private takeOut(force: ActiveFault, nodes: readonly Node[], mode: 'crash' | 'isolate'): void {
+  private takeDown(force: ActiveFault, nodes: readonly Node[], mode: 'crash' | 'isolate'): void {
     if (mode === 'isolate') isolateNodes(force, nodes);
     else for (const node of nodes) holdDown(force, node, this.outages);
   }

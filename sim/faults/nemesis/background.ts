@@ -5,7 +5,7 @@
 import type { Micros } from '../../base/time.ts';
 import type { RandomStream } from '../../random/stream.ts';
 import type { Fault } from '../core/fault.ts';
-import type { Setting } from './aim.ts';
+import type { Setting } from './targeted-arena.ts';
 import { Arena, type Window } from './arena.ts';
 import type { FaultFamily } from './family.ts';
 import { generatorFor } from './generators.ts';

@@ -15,7 +15,7 @@ import {
   tornWrite,
 } from '../constructors/index.ts';
 import type { Fault } from '../core/fault.ts';
-import type { TargetedArena } from './aim.ts';
+import type { TargetedArena } from './targeted-arena.ts';
 import type { FaultFamily } from './family.ts';
 import { idsOf } from './generator.ts';
 import { generatorFor } from './generators.ts';

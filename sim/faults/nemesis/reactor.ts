@@ -10,7 +10,7 @@ import type { NodeStep } from '../../world/steps.ts';
 import type { Fault } from '../core/fault.ts';
 import { targetsOf } from '../core/targets.ts';
 import type { LiveFaults } from '../inject/live-faults.ts';
-import { TargetedArena, logUniform, mayEnd, type Setting, type Situation } from './aim.ts';
+import { TargetedArena, logUniform, mayEnd, type Setting, type Situation } from './targeted-arena.ts';
 import { Arena } from './arena.ts';
 import { backgroundFaults } from './background.ts';
 import { allowsKinds } from './limits.ts';

@@ -173,14 +173,14 @@ function effectFailure(one: EffectCase, round: number): string | undefined {
   const at = 1600 + 130 * (round % 5);
   const entry = JSON.parse(JSON.stringify(one.entry(target, `${at}ms`)).replace('$neighbour', neighbour));
   const longer = { ...entry, ...('for' in entry && { at: '1s', for: '2900ms' }) };
-  const harsher = one.name.startsWith('clock') && 'by' in entry ? { ...longer, at: '2s', by: '48h' } : longer;
+  const stronger = one.name.startsWith('clock') && 'by' in entry ? { ...longer, at: '2s', by: '48h' } : longer;
   const endless = { ...entry, for: undefined };
   const attempts = [
     [design, entry],
-    [design, harsher],
-    ...(harsher.by === '48h' ? [[design, { ...harsher, by: '-48h' }]] : []),
-    [{ ...design, faults: [{ clog: `${target} -> *`, at: `${at - 200}ms`, for: '1500ms' }] }, harsher],
-    [{ ...design, faults: [{ pause: others, at: `${at - 200}ms`, for: '1500ms' }] }, harsher],
+    [design, stronger],
+    ...(stronger.by === '48h' ? [[design, { ...stronger, by: '-48h' }]] : []),
+    [{ ...design, faults: [{ clog: `${target} -> *`, at: `${at - 200}ms`, for: '1500ms' }] }, stronger],
+    [{ ...design, faults: [{ pause: others, at: `${at - 200}ms`, for: '1500ms' }] }, stronger],
     [{ ...design, run: '15s', faults: [{ clog: `${target} -> *`, at: '2s', for: '7s' }] }, endless],
     [{ ...design, run: '15s', faults: [{ crash: [others].flat()[0], at: '4s', for: '2s' }] }, endless],
   ];

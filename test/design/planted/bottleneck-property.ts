@@ -41,9 +41,9 @@ function generate(kind: string, random: RandomStream): Case {
   for (const limit of design.limits) {
     const { demand, isRequired, resource } = limit;
     // The limit of a store also has room for what its callers' pools keep.
-    const ample = Math.ceil(3 * demand + 12) * (resource === 'connection limit' ? 2 : 1);
+    const sufficient = Math.ceil(3 * demand + 12) * (resource === 'connection limit' ? 2 : 1);
     if (limit === planted) sizes.set(limit, Math.max(1, Math.floor(demand / random.pick([1.8, 2.5]))));
-    else if (isRequired || random.chance(0.4)) sizes.set(limit, ample);
+    else if (isRequired || random.chance(0.4)) sizes.set(limit, sufficient);
   }
   for (const [limit, size] of sizes) limit.resize(size);
   const { components } = design;

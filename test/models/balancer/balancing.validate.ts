@@ -7,7 +7,7 @@ import { leastConnections, powerOfChoices, randomBackend, roundRobin } from '../
 import type { BalancerPolicy } from '../../../models/index.ts';
 import { mmck } from '../closed-forms.ts';
 import { queuesUnder } from './jump-chain.ts';
-import { judge, seedsFor, tell } from '../oracle-table.ts';
+import { judge, seedsFor, printLine } from '../oracle-table.ts';
 import { balanced } from '../station.ts';
 
 /** Returns the fraction of queues with at least i jobs, for n → ∞ and d choices: λ^((d^i − 1)/(d − 1)). */
@@ -88,7 +88,7 @@ describe('[L3] the ranking of the policies for five servers at 0.8', () => {
     const mean = (policy: BalancerPolicy<unknown>): number => {
       const figures = seeds.map((seed) => balanced({ seed, load: 4, jobs: 10_000, servers: 5 }, policy));
       const value = figures.reduce((sum, x) => sum + x, 0) / figures.length;
-      tell(`[L3] five servers at 0.8, ${policy.name}: T ${value.toFixed(3)}`);
+      printLine(`[L3] five servers at 0.8, ${policy.name}: T ${value.toFixed(3)}`);
       return value;
     };
     const least = mean(leastConnections() as BalancerPolicy<unknown>);

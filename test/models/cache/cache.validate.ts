@@ -7,7 +7,7 @@ import { describe, expect, test } from '@jest/globals';
 import { fifo, lfu, lru, randomEviction, zipf, type EvictionPolicy } from '../../../models/index.ts';
 import { herdPeaks, hitRatio, ttlHitRatio, unflushed, writesOfStore } from './cache-runs.ts';
 import { fifoHitRatio, lfuHitRatio, lruHitRatio } from './hit-ratio-forms.ts';
-import { judge, seedsFor, tell } from '../oracle-table.ts';
+import { judge, seedsFor, printLine } from '../oracle-table.ts';
 
 type Row = readonly [count: number, alpha: number, capacity: number, lru: number, fifo: number, lfu: number];
 
@@ -80,6 +80,8 @@ describe('[C6] write-behind, a flush every second; also λT = 2.5', () => {
 
 test('[C7] leases reduce the peak store load of a stampede at least tenfold', () => {
   const [none, leases] = ['none', 'exclusive'].map((tokens) => herdPeaks(tokens as 'none' | 'exclusive', 'herd'));
-  tell(`[C7] peak reads of the store a second: ${none} without leases, ${leases} with (17,000 and 1,300 at Facebook)`);
+  printLine(
+    `[C7] peak reads of the store a second: ${none} without leases, ${leases} with (17,000 and 1,300 at Facebook)`,
+  );
   expect((none as number) / (leases as number)).toBeGreaterThanOrEqual(10);
 });

@@ -2,7 +2,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { boundedAssignment, hashRing, jump, maglev, modulo, rendezvous, xxhash32 } from '../../../models/index.ts';
 import type { Placement } from '../../../models/index.ts';
-import { judge, tell } from '../oracle-table.ts';
+import { judge, printLine } from '../oracle-table.ts';
 
 const names = (n: number, ring: number): string[] => Array.from({ length: n }, (_, i) => `ring${ring}/node${i}`);
 
@@ -100,7 +100,7 @@ describe('[H2] keys that move from n to n + 1 members, including the unpublished
         moved((members) => maglev({ members, size }), 9, series),
       );
       const mean = figures.reduce((sum, x) => sum + x, 0) / figures.length;
-      tell(`[H2] Maglev ${size} slots, 9 → 10: ${mean.toFixed(4)} of the keys move, at least 0.1`);
+      printLine(`[H2] Maglev ${size} slots, 9 → 10: ${mean.toFixed(4)} of the keys move, at least 0.1`);
       return mean - 0.1;
     });
     expect(excess[2]).toBeLessThan(excess[0] as number);
@@ -126,7 +126,7 @@ describe('bounded loads (Mirrokni, Thorup and Zadimoghaddam): the keys moved per
   };
   test.each([1.1, 1.25, 2])('c = %d', (factor) => {
     const [few, many] = [movesOf(100, factor), movesOf(400, factor)] as const;
-    tell(`[D1] bounded loads, c ${factor}: ${few.toFixed(2)} moves of 100 members, ${many.toFixed(2)} of 400`);
+    printLine(`[D1] bounded loads, c ${factor}: ${few.toFixed(2)} moves of 100 members, ${many.toFixed(2)} of 400`);
     expect(many).toBeLessThan(1.5 * few);
     expect(few).toBeGreaterThan(0.8);
     // The bound is O(1/ε²), with the paper's constant of 2.

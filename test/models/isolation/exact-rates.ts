@@ -64,7 +64,7 @@ const blockers = ({ workers, queue }: System, at: number, row: number): number[]
   );
 };
 
-function goOn(system: System): void {
+function resume(system: System): void {
   for (let place = 0; place < system.queue.length;) {
     const at = system.queue[place] as number;
     const worker = system.workers[at] as Worker;
@@ -98,7 +98,7 @@ function cycleOf(system: System, from: number): readonly number[] | undefined {
 function begins(system: System, at: number): void {
   system.workers[at] = { taken: 0, held: [] };
   system.queue = system.queue.filter((other) => other !== at);
-  goOn(system);
+  resume(system);
 }
 
 /** Makes a worker request a row. */

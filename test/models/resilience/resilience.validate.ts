@@ -28,7 +28,7 @@ import {
   type ServiceProtocol,
 } from '../../../models/index.ts';
 import { optimisticWriters } from './optimistic-writers.ts';
-import { judge, seedsFor, tell } from '../oracle-table.ts';
+import { judge, seedsFor, printLine } from '../oracle-table.ts';
 
 const finish = (world: World, until: number): void =>
   void runUntil(world.queue, until, limitsFrom({ maxEvents: 1e9 }), () => world.dispatch());
@@ -212,7 +212,7 @@ describe('[T4] the tail at scale, qualitatively', () => {
     const hedged = replicated('t4', [hedge()], options);
     const p999 = (world: World): number => world.metrics.histogram('client', 'latency').quantile(0.999);
     const added = hedged.metrics.counter('proxy', 'hedge').value / options.jobs;
-    tell(
+    printLine(
       `[T4] p99.9 ${p999(plain) / 1000} ms → ${p999(hedged) / 1000} ms, ${(100 * added).toFixed(2)} % more requests`,
     );
     expect(added).toBeLessThanOrEqual(0.05);
@@ -235,7 +235,7 @@ describe('[T4] the tail at scale, qualitatively', () => {
       Array.from({ length: 10 }, (_, i) => world.metrics.gauge(`s${i + 1}`, 'cpu.busy').toJSON().mean).reduce(
         (a, b) => a + b,
       );
-    tell(
+    printLine(
       `[T4] tied: p99 ${p99(plain) / 1000} ms → ${p99(tied) / 1000} ms, work × ${(work(tied) / work(plain)).toFixed(3)}`,
     );
     expect(p99(tied)).toBeLessThan(0.63 * p99(plain));
