@@ -12,8 +12,11 @@ async function resultOf(...args: string[]): Promise<RunResult> {
   return (JSON.parse(stdout) as { runs: { result: RunResult }[] }).runs[0]?.result as RunResult;
 }
 
-test('a server and a client talk over the simulated network, and what they print is in the result @slow', async () => {
-  const { output, network } = await resultOf();
+let shared;
+const firstResult = () => (shared ??= resultOf('--seed', '1'));
+
+test('a server and a client talk over the simulated network, and what they print is in the result', async () => {
+  const { output, network } = await firstResult();
   const said = output?.lines.map(({ node, text }) => `${node}: ${text.replace(/\?\S+/, '')}`);
   expect(said).toEqual([
     'server: listening',
@@ -25,7 +28,7 @@ test('a server and a client talk over the simulated network, and what they print
 });
 
 test('the same seed gives the same digest, and another seed a different one @slow', async () => {
-  const [first, again, other] = await Promise.all(['1', '1', '2'].map((seed) => resultOf('--seed', seed)));
+  const [first, again, other] = await Promise.all([firstResult(), resultOf('--seed', '1'), resultOf('--seed', '2')]);
   expect(again?.digest).toBe(first?.digest);
   expect(other?.digest).not.toBe(first?.digest);
 });

@@ -1,6 +1,6 @@
 /** Tests each tidy rule on a violation and on a similar valid case, then applies all rules to the source tree. */
 import { fileURLToPath } from 'node:url';
-import { describe, expect, test } from '@jest/globals';
+import { afterAll, beforeEach, describe, expect, test } from '@jest/globals';
 import { banned } from './banned.ts';
 import { cycles } from './cycles.ts';
 import { deadExports } from './dead-exports.ts';
@@ -408,8 +408,11 @@ test('a syntax error names the file', () => {
   expect(() => parseModule('sim/base/a.ts', 'const = 1')).toThrow('sim/base/a.ts: cannot be parsed');
 });
 
-describe('the tree', () => {
-  const tree = readSourceTree(fileURLToPath(new URL('../../', import.meta.url)));
+describe('the tree @slow', () => {
+  let tree;
+  beforeEach(() => void (tree ??= readSourceTree(fileURLToPath(new URL('../../', import.meta.url)))));
+  // Test files are never unloaded, and the syntax trees would slow down every later garbage collection.
+  afterAll(() => void (tree = undefined));
 
   test('it was read', () => {
     expect(tree.map((module) => module.path)).toEqual(
