@@ -3,7 +3,7 @@ import { CallError, reject, type Context, type Flow, type Micros } from '../../s
 
 export interface Wait {
   readonly signal: string;
-  readonly patience: Micros;
+  readonly maxWait: Micros;
   /** True if the request may still take effect after the wait times out. */
   readonly effect: boolean;
   /**
@@ -16,15 +16,15 @@ export interface Wait {
 const NO_QUORUM = { code: 'no-quorum', what: 'gave up waiting for a quorum' };
 
 /**
- * Waits until `reached` returns true, checking again whenever `signal` is raised. After `patience` it rejects the
+ * Waits until `reached` returns true, checking again whenever `signal` is raised. After `maxWait` it rejects the
  * request, definitely unless `effect` is set. An exception from `reached` ends the wait.
  */
 export function* untilSignalled<S>(
-  { signal, patience, effect, refusal: { code, what } = NO_QUORUM }: Wait,
+  { signal, maxWait, effect, refusal: { code, what } = NO_QUORUM }: Wait,
   ctx: Context<S>,
   reached: (state: S) => boolean,
 ): Flow {
-  const deadline = ctx.clock.monotonic + patience;
+  const deadline = ctx.clock.monotonic + maxWait;
   while (!reached(ctx.state)) {
     const left = deadline - ctx.clock.monotonic;
     if (left <= 0) throw reject(code, `${ctx.self.id} ${what}`, undefined, !effect);

@@ -29,7 +29,7 @@ export function* find(
   requireServing(ctx.state);
   if (level === 'ANY') throw reject('invalid-level', 'ANY is only valid for writes');
   const indexed = indexOf(wanted, settings);
-  const { datacentreOf, patience, placementOf, replicas } = settings;
+  const { datacentreOf, maxWait, placementOf, replicas } = settings;
   const local = datacentreOf(ctx.self.id);
   const shares = placementOf(ctx.state.ring).lists.flatMap((list) =>
     required(level, list.slice(0, replicas), datacentreOf, local),
@@ -37,7 +37,7 @@ export function* find(
   const live = settings.members.filter((node) => isLive(node, ctx));
   if (!isMet(shares, live)) throw reject('unavailable', `${level}: too few replicas are up for some key ranges`);
   const asks = live.map((node) => ({ node, flow: matchesAt(node, wanted, settings, ctx) }));
-  const answers = yield* gather(asks, (nodes) => isMet(shares, nodes), patience, ctx);
+  const answers = yield* gather(asks, (nodes) => isMet(shares, nodes), maxWait, ctx);
   const rows: FoundRow[] = [];
   for (const key of [...new Set(answers.flatMap(({ reply }) => reply))].toSorted()) {
     const { value } = yield* read({ key, level }, settings, ctx);

@@ -34,7 +34,7 @@ export function* read(
   requireServing(ctx.state);
   if (level === 'ANY') throw reject('invalid-level', 'ANY is only valid for writes');
   const began = ctx.clock.monotonic;
-  const { datacentreOf, patience } = settings;
+  const { datacentreOf, maxWait } = settings;
   const replicas = ownersOf(key, ctx.state, settings);
   const shares = required(level, replicas, datacentreOf, datacentreOf(ctx.self.id));
   const asks = shares.flatMap(({ nodes, needed }) => {
@@ -44,9 +44,9 @@ export function* read(
     const spare = near.slice(needed);
     return near.slice(0, needed).map((node) => ({ node, flow: fetchFrom(node, spare, key, settings, ctx) }));
   });
-  const copies = (yield* gather(asks, asks.length, patience, ctx)).map(({ reply }) => reply);
+  const copies = (yield* gather(asks, asks.length, maxWait, ctx)).map(({ reply }) => reply);
   const latest = copies.reduce<RowCell>((cell, copy) => settings.versioning.merge(cell, copy.cell) as RowCell, null);
-  if (ctx.clock.monotonic - began > patience) throw reject('no-quorum', 'the read took longer than maxWait');
+  if (ctx.clock.monotonic - began > maxWait) throw reject('no-quorum', 'the read took longer than maxWait');
   yield* repairRead(key, latest, copies, shares, settings, ctx);
   return { value: latest === null ? null : copyOf(latest.value) };
 }
@@ -95,5 +95,5 @@ function* repairRead(
   ctx.count('read repairs', behind.length);
   const current = copies.filter((copy) => !behind.includes(copy)).map(({ node }) => node);
   const asks = behind.map(({ node }) => ({ node, flow: putCopy(node, { key, cell }, settings, ctx) }));
-  yield* gather(asks, (nodes) => isMet(shares, [...current, ...nodes]), settings.patience, ctx);
+  yield* gather(asks, (nodes) => isMet(shares, [...current, ...nodes]), settings.maxWait, ctx);
 }

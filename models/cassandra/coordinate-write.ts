@@ -36,7 +36,7 @@ export function* write(
   requireServing(ctx.state);
   const { key, value, level } = request;
   const replicas = ownersOf(key, ctx.state, settings);
-  const { datacentreOf, patience } = settings;
+  const { datacentreOf, maxWait } = settings;
   const shares = required(level, replicas, datacentreOf, datacentreOf(ctx.self.id));
   const live = replicas.filter((node) => isLive(node, ctx));
   if (!isMet(shares, live))
@@ -49,8 +49,8 @@ export function* write(
   const asks = live.map((node) => ({ node, flow: storeAt(node, copy, settings, ctx) }));
   if (level === 'ANY') {
     const hints = hinted.slice(0, 1).map((node) => ({ node, flow: durable(settings, ctx) }));
-    yield* gather([...asks, ...hints], 1, patience, ctx);
-  } else yield* gather(asks, (nodes) => isMet(shares, nodes), patience, ctx);
+    yield* gather([...asks, ...hints], 1, maxWait, ctx);
+  } else yield* gather(asks, (nodes) => isMet(shares, nodes), maxWait, ctx);
   return { timestamp: at };
 }
 

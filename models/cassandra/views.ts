@@ -77,7 +77,7 @@ export function* readView(
   const known = settings.views.get(view);
   if (known === undefined) throw reject('no-such-view', `the view ${view} is not defined in cassandra.views`);
   if (level === 'ANY') throw reject('invalid-level', 'ANY is only valid for writes');
-  const { datacentreOf, patience, versioning } = settings;
+  const { datacentreOf, maxWait, versioning } = settings;
   const begins = partitionOf(view, partition);
   const replicas = ownersOf(begins, ctx.state, settings);
   const shares = required(level, replicas, datacentreOf, datacentreOf(ctx.self.id));
@@ -86,7 +86,7 @@ export function* readView(
     throw reject('unavailable', `${level}: only ${live.length} of ${replicas.length} replicas are up`);
   const asks = live.map((node) => ({ node, flow: sectionAt(node, begins, settings, ctx) }));
   const rows = new Map<string, RowCell>();
-  for (const { reply } of yield* gather(asks, (nodes) => isMet(shares, nodes), patience, ctx))
+  for (const { reply } of yield* gather(asks, (nodes) => isMet(shares, nodes), maxWait, ctx))
     for (const { key, cell } of reply) rows.set(key, versioning.merge(rows.get(key) ?? null, cell) as RowCell);
   const there = [...rows].flatMap(([key, cell]): FoundRow[] =>
     cell === null || cell.value === null ? [] : [{ key: key.slice(begins.length), value: copyOf(cell.value) }],

@@ -17,7 +17,7 @@ export function* get(key: string, settings: DynamoSettings, ctx: DynamoContext):
   const asks = targets.map(({ node }) => ({ node, flow: fetchFrom(node, key, settings, ctx) }));
   const needed = Math.min(settings.readQuorum, targets.length);
   const repair = settings.readRepair ? (all: Answers) => readRepair(key, all, settings, ctx) : undefined;
-  const answers = yield* gather(asks, needed, settings.patience, ctx, repair);
+  const answers = yield* gather(asks, needed, settings.maxWait, ctx, repair);
   const { values, context } = settings.versioning.read(together(answers, settings));
   return { values, context };
 }

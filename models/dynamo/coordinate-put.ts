@@ -27,7 +27,7 @@ export function* put(request: PutRequest, settings: DynamoSettings, ctx: DynamoC
     const passedOn: CoordinateRequest = hintFor === undefined ? request : { ...request, hintFor };
     try {
       if (node === ctx.self.id) return yield* coordinate(passedOn, settings, ctx);
-      return yield* callPeer(node, 'coordinate', passedOn, settings, ctx, settings.patience);
+      return yield* callPeer(node, 'coordinate', passedOn, settings, ctx, settings.maxWait);
     } catch (error) {
       if (!(error instanceof CallError)) throw error;
       certain &&= error.definite;
@@ -59,7 +59,7 @@ export function* coordinate(
     flow: storeAt(target, waiting, { key, cell: version }, settings, ctx),
   }));
   const needed = Math.min(settings.writeQuorum, targets.length) - 1;
-  yield* gather(asks, needed, settings.patience, ctx);
+  yield* gather(asks, needed, settings.maxWait, ctx);
   return { version };
 }
 

@@ -197,7 +197,7 @@ export interface DynamoSettings {
   readonly tableRead: Micros;
   readonly attempt: Micros;
   readonly suspectFor: Micros;
-  readonly patience: Micros;
+  readonly maxWait: Micros;
   readonly ranges: number;
   readonly treeDepth: number;
   readonly placementOf: (ring: string) => RangePlacement;
@@ -266,7 +266,7 @@ const timesOf = (options: DynamoOptions) => ({
   tableRead: parseDuration(options.tableRead ?? '100us', 'dynamo.tableRead'),
   attempt: spanOf(options.timeout ?? '100ms', 'timeout'),
   suspectFor: spanOf(options.suspectFor ?? '1s', 'suspectFor'),
-  patience: spanOf(options.maxWait ?? '400ms', 'maxWait'),
+  maxWait: spanOf(options.maxWait ?? '400ms', 'maxWait'),
 });
 
 const spanOf = (value: Duration, field: string): Micros => parsePeriod(value, `dynamo.${field}`);

@@ -338,7 +338,7 @@ class Projector<V> {
     ctx: ProjectionContext<V>,
   ): Flow<{ readonly value: unknown; readonly position: number }> {
     const refusal = { code: 'not-yet', what: `does not have position ${position} yet` };
-    yield* untilSignalled({ signal: 'advanced', patience: wait, effect: false, refusal }, ctx, ({ followed }) =>
+    yield* untilSignalled({ signal: 'advanced', maxWait: wait, effect: false, refusal }, ctx, ({ followed }) =>
       hasFollowed(followed, position),
     );
     const { view, followed } = ctx.state;

@@ -20,7 +20,7 @@ export function* propose(
   settings: SingleDecreeSettings,
   ctx: DecreeContext,
 ): Flow<{ readonly value: string }> {
-  const deadline = ctx.clock.monotonic + settings.patience;
+  const deadline = ctx.clock.monotonic + settings.maxWait;
   for (let attempt = 0; ; attempt++) {
     const chosen = ctx.state.decrees[decree]?.chosen ?? null;
     if (chosen !== null) return { value: chosen };

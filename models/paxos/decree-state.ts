@@ -91,7 +91,7 @@ export const SINGLE_DECREE_OPTIONS: OptionFields<SingleDecreeOptions> = {
 export interface SingleDecreeSettings extends QuorumSizes {
   readonly nodes: readonly NodeRef<SingleDecreeProtocol>[];
   readonly attempt: Micros;
-  readonly patience: Micros;
+  readonly maxWait: Micros;
   readonly backoff: Micros;
   readonly syncs: boolean;
 }
@@ -110,7 +110,7 @@ export function singleDecreeSettings(options: SingleDecreeOptions): SingleDecree
     ...quorumSizes(nodes.length, options, where),
     nodes,
     attempt: parsePeriod(options.attempt ?? ms(200), `${where}.attempt`),
-    patience: parseDuration(options.maxWait ?? '2s', `${where}.maxWait`),
+    maxWait: parseDuration(options.maxWait ?? '2s', `${where}.maxWait`),
     backoff,
     syncs: oneOf(sync, ['before-answering', 'never'], `${where}.sync`) === 'before-answering',
   };

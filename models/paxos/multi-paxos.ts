@@ -43,7 +43,7 @@ import { MULTI_PAXOS_OPTIONS, multiPaxosSettings, type MultiPaxosOptions } from 
 export function multiPaxos(given: MultiPaxosOptions): Actor<MultiPaxosState, MultiPaxosProtocol> {
   const options = checkOptions(given, MULTI_PAXOS_OPTIONS, 'multiPaxos');
   const settings = multiPaxosSettings(options);
-  const byLeader = leaderForwarder(settings.nodes, settings.patience, otherLeader);
+  const byLeader = leaderForwarder(settings.nodes, settings.maxWait, otherLeader);
   return defineActor<MultiPaxosState, MultiPaxosProtocol>({
     role: 'replica',
     init: freshState,

@@ -64,11 +64,11 @@ function* chosen(content: MachineInput, settings: MultiPaxosSettings, ctx: Paxos
  */
 function* until(
   { ballot, effect }: { readonly ballot: number; readonly effect: boolean },
-  { patience }: MultiPaxosSettings,
+  { maxWait }: MultiPaxosSettings,
   ctx: PaxosContext,
   reached: (state: MultiPaxosState) => boolean,
 ): Flow {
-  yield* untilSignalled({ signal: PROGRESS, patience, effect }, ctx, (state) => {
+  yield* untilSignalled({ signal: PROGRESS, maxWait, effect }, ctx, (state) => {
     if (state.role !== 'leader' || state.ballot !== ballot) {
       const what = `${ctx.self.id} is no longer leader in ballot ${ballot}`;
       throw reject('not-leader', what, { primary: state.leader }, !effect);

@@ -98,7 +98,7 @@ export interface MultiPaxosSettings extends QuorumSizes, ElectionTiming {
   readonly snapshotEvery: number;
   readonly keepSlots: number;
   readonly mostSessions: number;
-  readonly patience: Micros;
+  readonly maxWait: Micros;
 }
 
 /**
@@ -120,7 +120,7 @@ export function multiPaxosSettings(options: MultiPaxosOptions): MultiPaxosSettin
     snapshotEvery: wholeNumber(options.snapshotEvery ?? 1_000, `${where}.snapshotEvery`, { max: Infinity }),
     keepSlots: wholeNumber(options.keepSlots ?? 100, `${where}.keepSlots`, { min: 0 }),
     mostSessions: wholeNumber(options.maxSessions ?? 1_000, `${where}.maxSessions`),
-    patience: parseDuration(options.maxWait ?? '1s', `${where}.maxWait`),
+    maxWait: parseDuration(options.maxWait ?? '1s', `${where}.maxWait`),
   };
 }
 

@@ -89,7 +89,7 @@ export function callerIdentification(
     });
     const kept = cacheServer({ capacity: 10_000, policy: lru(), ttl, tokens: 'exclusive', tokenFor: '100ms' });
     const cache = world.node(`cache${i + 1}`, { actor: kept, region });
-    const calls = [{ target: directory as NodeRef, cached: { tier: singleCache(cache), patience: '100ms' } }];
+    const calls = [{ target: directory as NodeRef, cached: { tier: singleCache(cache), maxWait: '100ms' } }];
     const lookUp = world.node(`look-up${i + 1}`, { ...serverNode({ servers: 4, ...BOUNDED, calls }), region });
     return { cache, lookUp };
   });

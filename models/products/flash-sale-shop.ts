@@ -81,7 +81,7 @@ export function flashSaleShop(world: Pick<WorldBuilder, 'node'>, options: FlashS
   });
   const shown = {
     servers: 4,
-    calls: [{ target: stock as NodeRef, cached: { tier: singleCache(cache), patience: '200ms' } }],
+    calls: [{ target: stock as NodeRef, cached: { tier: singleCache(cache), maxWait: '200ms' } }],
   };
   const pages = ['page1', 'page2'].map((name) => world.node(name, serverNode({ role: 'page', ...shown })));
 

@@ -55,7 +55,7 @@ function ask(asked: ComponentRequest, settings: RaftSettings, ctx: RaftContext):
 export function raft(given: RaftOptions): Actor<RaftState, RaftProtocol> {
   const options = checkOptions(given, RAFT_OPTIONS, 'raft');
   const settings = raftSettings(options);
-  const byLeader = leaderForwarder([...settings.nodes.values()], settings.patience, otherLeader);
+  const byLeader = leaderForwarder([...settings.nodes.values()], settings.maxWait, otherLeader);
   return defineActor<RaftState, RaftProtocol>({
     role: 'replica',
     init: () => freshState(settings),

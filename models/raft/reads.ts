@@ -35,7 +35,7 @@ export function* read({ key }: ReadRequest, settings: RaftSettings, ctx: RaftCon
 function* askReadIndex(settings: RaftSettings, ctx: RaftContext): Flow<{ readonly index: number }> {
   const { leader, broken } = ctx.state;
   if (leader === '' || broken !== '') throw reject('not-leader', `${ctx.self.id} knows no leader`, { primary: '' });
-  return yield* ctx.call(nodeNamed(settings, leader), 'readIndex', {}, { timeout: settings.patience });
+  return yield* ctx.call(nodeNamed(settings, leader), 'readIndex', {}, { timeout: settings.maxWait });
 }
 
 /**

@@ -143,7 +143,7 @@ export interface RaftSettings extends ElectionTiming {
   readonly keepEntries: number;
   readonly chunk: number;
   readonly mostSessions: number;
-  readonly patience: Micros;
+  readonly maxWait: Micros;
 }
 
 /**
@@ -194,7 +194,7 @@ export function raftSettings(options: RaftOptions): RaftSettings {
     keepEntries: wholeNumber(options.keepEntries ?? 100, 'raft.keepEntries', { min: 0 }),
     chunk: wholeNumber(options.chunk ?? 4_096, 'raft.chunk'),
     mostSessions: wholeNumber(options.maxSessions ?? 1_000, 'raft.maxSessions'),
-    patience: parseDuration(options.maxWait ?? '1s', 'raft.maxWait'),
+    maxWait: parseDuration(options.maxWait ?? '1s', 'raft.maxWait'),
   };
 }
 

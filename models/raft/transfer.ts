@@ -29,7 +29,7 @@ export function* transfer(
     shipAll(state, settings, ctx);
     return state.term;
   });
-  const transferSettings = { ...settings, patience: settings.electionTimeout };
+  const transferSettings = { ...settings, maxWait: settings.electionTimeout };
   try {
     yield* until(
       { term, effect: false },

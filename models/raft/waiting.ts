@@ -16,11 +16,11 @@ export interface Begun {
 /** Waits until `reached` is true. Rejects the request if leadership ends or the maximum wait is exceeded. */
 export function* until(
   { term, effect }: Begun,
-  { patience }: RaftSettings,
+  { maxWait }: RaftSettings,
   ctx: RaftContext,
   reached: (state: RaftState) => boolean,
 ): Flow {
-  yield* untilSignalled({ signal: PROGRESS, patience, effect }, ctx, (state) => {
+  yield* untilSignalled({ signal: PROGRESS, maxWait, effect }, ctx, (state) => {
     if (term !== null && (state.role !== 'leader' || state.term !== term)) {
       const what = `${ctx.self.id} is no longer leader of term ${term}`;
       throw reject('not-leader', what, { primary: state.leader }, !effect);

@@ -60,7 +60,7 @@ export const LEADER_CALL_OPTIONS: OptionFields<LeaderCallOptions<never>> = {
 export interface LeaderCallSettings<P> {
   readonly nodes: readonly NodeRef<P>[];
   readonly attempt: Micros;
-  readonly patience: Micros;
+  readonly maxWait: Micros;
   readonly pause: Micros;
 }
 
@@ -75,7 +75,7 @@ export function leaderCallSettings<P>(options: LeaderCallOptions<P>, where: stri
   return {
     nodes,
     attempt: parsePeriod(options.timeout ?? ms(400), `${where}.timeout`),
-    patience: parseDuration(options.maxWait ?? '2s', `${where}.maxWait`),
+    maxWait: parseDuration(options.maxWait ?? '2s', `${where}.maxWait`),
     pause: parsePeriod(options.pause ?? ms(20), `${where}.pause`),
   };
 }
@@ -102,12 +102,12 @@ const isSilent = ({ kind }: CallError): boolean => kind === 'timeout' || kind ==
  * with CallError, which is definite only if every attempt failed definitely.
  */
 export function* callLeader<P, T, S extends LeaderTarget>(
-  { nodes, pause, patience, attempt: longest }: LeaderCallSettings<P>,
+  { nodes, pause, maxWait, attempt: longest }: LeaderCallSettings<P>,
   ctx: Context<S>,
   call: (node: NodeRef<P>, deadline: Micros, passing: Forwardable) => Op<T>,
   isFinal: (error: CallError) => boolean = () => false,
 ): Flow<{ readonly reply: T; readonly by: NodeRef }> {
-  const end = ctx.clock.monotonic + patience;
+  const end = ctx.clock.monotonic + maxWait;
   let asked: Set<number> | undefined;
   let definite = true;
   let busy = 0;
@@ -138,7 +138,7 @@ export function* callLeader<P, T, S extends LeaderTarget>(
       const next = known ? named : firstNotIn(asked, nodes.indexOf(node) + 1, nodes.length);
       ctx.update((state) => {
         state.target = next;
-        if (isSilent(error)) state.passOnUntil = ctx.clock.monotonic + patience;
+        if (isSilent(error)) state.passOnUntil = ctx.clock.monotonic + maxWait;
       });
       if (!known) yield* ctx.sleep(pause);
     }

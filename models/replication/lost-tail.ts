@@ -36,7 +36,7 @@ export function* sendTail(
   const since = (tail[0] as LogEntry).index;
   try {
     const request = { since, commands };
-    yield* ctx.call(peerNamed(settings, primary), 'takeBack', request, { timeout: settings.patience });
+    yield* ctx.call(peerNamed(settings, primary), 'takeBack', request, { timeout: settings.maxWait });
     ctx.update((state) => void (state.returned = { index, term }));
     ctx.count('returned', commands.length);
   } catch (error) {

@@ -66,7 +66,7 @@ import { adoptTail } from './tail-adoption.ts';
 export function primaryReplica(given: PrimaryReplicaOptions): Actor<ReplicaState, ReplicaProtocol> {
   const options = checkOptions(given, PRIMARY_REPLICA_OPTIONS, 'primaryReplica');
   const settings = replicaSettings(options);
-  const byPrimary = leaderForwarder(settings.nodes, settings.patience, otherPrimary);
+  const byPrimary = leaderForwarder(settings.nodes, settings.maxWait, otherPrimary);
   const handlers = replicaHandlers(settings);
   const dispatch = requestDispatcher(settings, {
     asPrimary: (asked, ctx) => ask(asked, settings, ctx),

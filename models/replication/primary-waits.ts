@@ -61,7 +61,7 @@ export function* until(
   reached: (state: ReplicaState) => boolean,
 ): Flow {
   const refusal = { code: 'not-replicated', what: 'gave up waiting for its replicas' };
-  yield* untilSignalled({ signal: PROGRESS, patience: settings.patience, effect: begun, refusal }, ctx, (state) => {
+  yield* untilSignalled({ signal: PROGRESS, maxWait: settings.maxWait, effect: begun, refusal }, ctx, (state) => {
     if (state.role !== 'primary' || state.term !== term) {
       const what = `${ctx.self.id} is no longer primary of term ${term}`;
       throw reject('not-primary', what, { primary: state.primary }, !begun);

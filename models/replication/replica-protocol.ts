@@ -260,7 +260,7 @@ export interface ReplicaSettings {
   readonly electionTimeout: Micros;
   readonly heartbeat: Micros;
   readonly lease: Micros;
-  readonly patience: Micros;
+  readonly maxWait: Micros;
   readonly batch: number;
   readonly service: Sampler | undefined;
   readonly lag: Micros;
@@ -321,7 +321,7 @@ export function replicaSettings(options: PrimaryReplicaOptions): ReplicaSettings
     electionTimeout,
     heartbeat,
     lease,
-    patience: parseDuration(options.maxWait ?? '1s', 'primaryReplica.maxWait'),
+    maxWait: parseDuration(options.maxWait ?? '1s', 'primaryReplica.maxWait'),
     batch,
     service: options.serviceTime === undefined ? undefined : compile(options.serviceTime, 'primaryReplica.serviceTime'),
     lag,

@@ -25,8 +25,8 @@ type Handler = (request: RoutedRequest, ctx: ReplicaContext) => Flow<ComponentRe
 
 /** Creates the handler of `ask` for the nodes of a group. */
 export function requestDispatcher(settings: ReplicaSettings, local: LocalHandlers): Handler {
-  const { nodes, patience, readFrom } = settings;
-  const forwarder = leaderForwarder(nodes, patience, otherPrimary);
+  const { nodes, maxWait, readFrom } = settings;
+  const forwarder = leaderForwarder(nodes, maxWait, otherPrimary);
   const onPrimary: Handler = (request, ctx) =>
     forwarder('ask', { ...request, passOn: true }, ctx, (own) => local.asPrimary(own, ctx));
   if (readFrom === undefined) return onPrimary;
@@ -53,7 +53,7 @@ export function requestDispatcher(settings: ReplicaSettings, local: LocalHandler
       const { target, fields } = route as Route;
       const routed = { ...request, ...fields };
       if (target.id === ctx.self.id) return yield* onThisNode(routed, ctx);
-      return (yield* ctx.forward(target, 'ask', routed, { timeout: patience })) as ComponentResponse;
+      return (yield* ctx.forward(target, 'ask', routed, { timeout: maxWait })) as ComponentResponse;
     }
     const scope = { expires: Infinity, attempt: 0, priority: 0, key: '', readOnly: true };
     return chain.run(attempt, scope, ctx, (state) => state.routing as PolicyStates);

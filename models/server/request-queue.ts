@@ -84,11 +84,11 @@ export class RequestQueue {
   }
 
   private maxWait({ expires, cost, payload }: Job, ctx: ServerContext): Micros {
-    const { maxQueueTime, patience } = this.settings;
+    const { maxQueueTime, maxWait } = this.settings;
     const now = ctx.clock.monotonic;
     const needed = this.settings.dropsLateRequests ? Math.round(cost.service.mean + (cost.latency?.mean ?? 0)) : 0;
     let wait = Math.min(maxQueueTime, expires - needed - now, WITHOUT_END);
-    if (patience !== undefined) wait = Math.min(wait, patience.sample(ctx.random));
+    if (maxWait !== undefined) wait = Math.min(wait, maxWait.sample(ctx.random));
     if (this.discipline.patience !== undefined) {
       wait = Math.min(
         wait,

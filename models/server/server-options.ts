@@ -211,7 +211,7 @@ export interface ServerSettings {
   readonly slowdown: ((n: number) => number) | undefined;
   readonly maxInFlight: number;
   readonly maxQueueTime: Micros;
-  readonly patience: Sampler | undefined;
+  readonly maxWait: Sampler | undefined;
   readonly cancellable: boolean;
   /** Whether the queue is kept in the actor's state, because the CPU's queue does not support the options. */
   readonly queuesInState: boolean;
@@ -248,7 +248,7 @@ export function settingsOf(options: ServerOptions): ServerSettings {
     slowdown: options.scalability && slowdownOf(options.scalability),
     maxInFlight: wholeNumber(options.maxInFlight ?? Infinity, 'server.maxInFlight', { max: Infinity }),
     maxQueueTime: maxQueueTime === undefined ? NEVER : parseDuration(maxQueueTime, 'server.maxQueueTime'),
-    patience: maxWait === undefined ? undefined : compile(maxWait, 'server.maxWait'),
+    maxWait: maxWait === undefined ? undefined : compile(maxWait, 'server.maxWait'),
     cancellable,
     queuesInState:
       maxQueueTime !== undefined ||

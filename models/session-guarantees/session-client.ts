@@ -130,7 +130,7 @@ interface Settings extends Pace {
   readonly promises: readonly SessionGuarantee[];
   readonly keys: readonly string[];
   readonly reads: number;
-  readonly patience: number;
+  readonly maxWait: number;
 }
 
 /**
@@ -161,7 +161,7 @@ export function sessionClient(given: SessionClientOptions): Actor<SessionClientS
     reads,
     pause: compile(options.think ?? exponential({ mean: ms(60) })),
     until: until === undefined ? Infinity : parseDuration(until, 'sessionClient.until'),
-    patience: parseDuration(options.maxWait ?? '1s', 'sessionClient.maxWait'),
+    maxWait: parseDuration(options.maxWait ?? '1s', 'sessionClient.maxWait'),
   };
   return defineActor<SessionClientState, Record<never, never>>({
     role: 'client',
@@ -244,12 +244,12 @@ function* write(key: string, settings: Settings, ctx: ClientContext): Flow {
  */
 function* somewhere<T>(
   servers: readonly NodeRef<SessionServerProtocol>[],
-  { patience }: Settings,
+  { maxWait }: Settings,
   ctx: ClientContext,
   repeats: boolean,
   ask: (server: NodeRef<SessionServerProtocol>) => Waitable<T>,
 ): Flow<{ readonly reply: T; readonly by: NodeRef }> {
-  const end = ctx.clock.monotonic + patience;
+  const end = ctx.clock.monotonic + maxWait;
   const first = ctx.random.int(servers.length);
   for (let tried = 0; ; tried++) {
     const server = servers[(first + tried) % servers.length] as NodeRef<SessionServerProtocol>;

@@ -108,7 +108,7 @@ interface Settings {
   readonly servers: ReadonlyMap<string, NodeRef<ShardProtocol>>;
   readonly plan: readonly { readonly step: Reshard; readonly after: Micros }[];
   readonly dropAfter: Micros;
-  readonly patience: Micros;
+  readonly timeout: Micros;
   readonly retryAfter: Micros;
 }
 
@@ -166,7 +166,7 @@ function settingsOf<C>(options: MapServiceOptions<C>): Settings {
     servers,
     plan: plan.map(({ after, ...step }) => ({ step, after: parseDuration(after, 'mapService.plan: after') })),
     dropAfter: parseDuration(options.dropAfter ?? ms(500), 'mapService.dropAfter'),
-    patience: parseDuration(options.timeout ?? ms(1_000), 'mapService.timeout'),
+    timeout: parseDuration(options.timeout ?? ms(1_000), 'mapService.timeout'),
     retryAfter: parseDuration(options.retryAfter ?? ms(50), 'mapService.retryAfter'),
   };
 }
@@ -217,8 +217,8 @@ function* reshard(settings: Settings, ctx: MapContext): Flow {
   }
 }
 
-function* waitForWork({ patience }: Settings, ctx: MapContext): Flow {
-  yield* ctx.wait(WORK, patience);
+function* waitForWork({ timeout }: Settings, ctx: MapContext): Flow {
+  yield* ctx.wait(WORK, timeout);
 }
 
 /** Runs a step. If it fails, waits for `retryAfter` so that the caller can retry. */
@@ -240,7 +240,7 @@ function* advance(work: Work, settings: Settings, ctx: MapContext): Flow {
   else if (phase === 'begun') yield* handOver(work, settings, ctx);
   else {
     const { epoch } = work;
-    const deadline = settings.patience;
+    const deadline = settings.timeout;
     yield* ctx.call(serverNamed(settings, work.to), 'activate', { shard, epoch }, { timeout: deadline });
     yield* ctx.sleep(settings.dropAfter);
     yield* ctx.call(serverNamed(settings, work.from), 'drop', { shard, epoch }, { timeout: deadline });
@@ -287,7 +287,7 @@ function* handOver(work: Work & { readonly kind: 'move' }, settings: Settings, c
   const covers = copyOf(shardNamed(ctx.state.known.map, shard).covers);
   const from = serverNamed(settings, work.from);
   const request = { shard, epoch, covers, from };
-  yield* ctx.call(serverNamed(settings, to), 'take', request, { timeout: settings.patience });
+  yield* ctx.call(serverNamed(settings, to), 'take', request, { timeout: settings.timeout });
   yield* commit(ctx, ({ map, work: [, ...rest] }) => ({
     map: moveShard(map, shard, to),
     work: [{ ...work, phase: 'switched' }, ...rest],
@@ -300,6 +300,6 @@ function* split(work: Work & { readonly kind: 'split' }, settings: Settings, ctx
   const next = splitShard(settings.sharding, ctx.state.known.map, place);
   const parts = copyOf([shardNamed(next, shard).covers, shardNamed(next, into).covers] as const);
   const owner = serverNamed(settings, work.from);
-  yield* ctx.call(owner, 'divide', { shard, epoch, into, parts }, { timeout: settings.patience });
+  yield* ctx.call(owner, 'divide', { shard, epoch, into, parts }, { timeout: settings.timeout });
   yield* commit(ctx, (known) => ({ map: splitShard(settings.sharding, known.map, place), ...isDone(known) }));
 }

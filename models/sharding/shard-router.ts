@@ -83,7 +83,7 @@ interface Settings {
   readonly mapService: NodeRef<MapProtocol>;
   readonly refreshEvery: Micros;
   readonly deadline: Micros;
-  readonly patience: Micros;
+  readonly maxWait: Micros;
   readonly retryAfter: Micros;
 }
 
@@ -131,7 +131,7 @@ function settingsOf<C>(options: ShardRouterOptions<C>): Settings {
     mapService: options.mapService,
     refreshEvery: span('refreshEvery', ms(200)),
     deadline: span('timeout', ms(250)),
-    patience: span('maxWait', ms(1_000)),
+    maxWait: span('maxWait', ms(1_000)),
     retryAfter: span('retryAfter', ms(30)),
   };
 }
@@ -158,7 +158,7 @@ function scanAll({ servers, deadline }: Settings, ctx: RouterContext) {
 }
 
 function* routed<R>(settings: Settings, ctx: RouterContext, ask: () => Op<R>): Flow<R> {
-  const until = ctx.clock.monotonic + settings.patience;
+  const until = ctx.clock.monotonic + settings.maxWait;
   for (;;) {
     try {
       return yield* ask();

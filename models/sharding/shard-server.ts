@@ -65,7 +65,7 @@ const SHARD_SERVER_OPTIONS: OptionFields<ShardServerOptions<never>> = {
 interface Settings {
   readonly sharding: Sharding;
   readonly fencing: boolean;
-  readonly patience: Micros;
+  readonly timeout: Micros;
 }
 
 /**
@@ -76,7 +76,7 @@ export function shardServer<C>(given: ShardServerOptions<C>): Actor<ShardServerS
   const options = checkOptions(given, SHARD_SERVER_OPTIONS, 'shardServer');
   const { map, fencing = true, timeout = ms(300) } = options;
   const sharding = options.sharding as Sharding;
-  const settings: Settings = { sharding, fencing, patience: parseDuration(timeout, 'shardServer.timeout') };
+  const settings: Settings = { sharding, fencing, timeout: parseDuration(timeout, 'shardServer.timeout') };
   return defineActor<ShardServerState, ShardProtocol>({
     role: 'shard',
     init: (ctx) => bootState(ctx, map.shards),
@@ -222,14 +222,14 @@ function changedSince({ entries, changedAt }: HeldShard, since: number): Entries
 
 function* take(
   { shard, epoch, covers, from }: Parameters<ShardProtocol['take']>[0],
-  { sharding, patience }: Settings,
+  { sharding, timeout }: Settings,
   ctx: ServerContext,
 ): Flow<Record<never, never>> {
   const isHere = (state: ShardServerState): boolean => (state.shards[shard]?.epoch ?? 0) >= epoch;
   if (!isHere(ctx.state)) {
-    const copy = yield* ctx.call(from, 'copy', { shard, epoch }, { timeout: patience });
+    const copy = yield* ctx.call(from, 'copy', { shard, epoch }, { timeout });
     const { life, at: since } = copy;
-    const rest = yield* ctx.call(from, 'release', { shard, epoch, life, since }, { timeout: patience });
+    const rest = yield* ctx.call(from, 'release', { shard, epoch, life, since }, { timeout });
     const entries = rest.whole ? rest.entries : byName({ ...copy.entries, ...rest.entries });
     return yield* durably(ctx, (state) => {
       // Another attempt may have finished first, and clients may have written since.
