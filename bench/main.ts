@@ -1,12 +1,9 @@
 /** The entry point of `npm run bench`. See options.ts for its options. */
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { ConfigError } from '../sim/base/errors.ts';
 import { growthTable } from './growth-table.ts';
-import { baselineText, guardText, readBaseline, type RatioCheck } from './guard.ts';
-import { guard, GUARD_SCALE, GUARDED, newBaseline } from './guard-run.ts';
 import { machine, machineText } from './machine.ts';
 import { measureApart, measureHere, RowFailure } from './measure-apart.ts';
-import { HELP, readOptions, rowsNamed, type Options } from './options.ts';
+import { HELP, readOptions, type Options } from './options.ts';
 import { inPackage } from '../cli/host/package-paths.ts';
 import { isMet, type Line, type Measured, type Row, type Scale } from './base/row.ts';
 import { ROWS } from './rows.ts';
@@ -16,7 +13,6 @@ import { summary, table } from './table.ts';
 
 const FULL: Scale = { rounds: 7, size: 1 };
 const QUICK: Scale = { rounds: 3, size: 0.2 };
-const BASELINE = 'bench/baseline.json';
 
 const print = (text: string): void => void process.stderr.write(text);
 
@@ -76,43 +72,11 @@ function measureAndShow(options: Options): string {
   return `${JSON.stringify({ date: began.toISOString(), scale, machine: machine(), rows }, null, 2)}\n`;
 }
 
-/** The pause between measurements, so that they do not all fall into the same disturbance. */
-const PAUSE_MS = 60_000;
-
-function pauseBeforeRetry(slower: readonly RatioCheck[]): void {
-  print(`slower: ${slower.map(({ work }) => work).join('; ')}: once more in ${PAUSE_MS / 1_000} s\n`);
-  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, PAUSE_MS);
-}
-
-function guardAndShow(rows: readonly Row[], { strict }: Options): string {
-  const path = inPackage(BASELINE);
-  const baseline = readBaseline(existsSync(path) ? readFileSync(path, 'utf8') : undefined, BASELINE);
-  const measure = (row: Row): Measured => measured(row, GUARD_SCALE);
-  const ratioChecks = guard(rows, baseline, measure, strict ? pauseBeforeRetry : undefined);
-  if (strict && ratioChecks.some(({ ok }) => !ok)) process.exitCode = 1;
-  return `\n${guardText(ratioChecks)}`;
-}
-
-function writeBaseline(rows: readonly Row[]): string {
-  writeFileSync(inPackage(BASELINE), baselineText(newBaseline(rows, (row) => measured(row, GUARD_SCALE))));
-  return `wrote ${BASELINE}\n`;
-}
-
-function perform(options: Options): string {
-  switch (options.task) {
-    case 'help':
-      return HELP;
-    case 'measure':
-      return measureAndShow(options);
-    case 'guard':
-      return guardAndShow(rowsNamed(GUARDED, ROWS), options);
-    case 'write-baseline':
-      return writeBaseline(rowsNamed(GUARDED, ROWS));
-  }
-}
-
 try {
-  if (!(await measureHere(ROWS))) process.stdout.write(perform(readOptions(process.argv.slice(2), ROWS)));
+  if (!(await measureHere(ROWS))) {
+    const options = readOptions(process.argv.slice(2), ROWS);
+    process.stdout.write(options.help ? HELP : measureAndShow(options));
+  }
 } catch (error) {
   const usage = error instanceof ConfigError;
   if (!usage && !(error instanceof RowFailure)) throw error;

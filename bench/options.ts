@@ -6,14 +6,10 @@ import { ConfigError } from '../sim/base/errors.ts';
 import { ENGINE_BUNDLE, type Row } from './base/row.ts';
 import { SCHEDULES } from './workloads/schedules.ts';
 
-export type Task = 'measure' | 'guard' | 'write-baseline' | 'help';
-
 export interface Options {
-  readonly task: Task;
+  readonly help: boolean;
   readonly quick: boolean;
   readonly json: boolean;
-  /** With the task `guard`: a ratio that is too low makes the command fail. Otherwise it is only reported. */
-  readonly strict: boolean;
   readonly rows: readonly Row[];
   /** The absolute path of the build to compare with. */
   readonly against?: string;
@@ -26,10 +22,6 @@ export const HELP = `npm run bench -- [options]: what the engine takes, each row
   --only <row>       one row by its name; again for another one; \`schedules\` selects the ten searched scenarios
   --against <folder> runs those scenarios in turns with the built Orrery in that folder, and requires equal digests
   --json             measurements and facts about the machine as JSON, on stdout
-  --guard            a quick subset against the ratios of bench/baseline.json, well under 60 s: reports each ratio that
-                     is below 60 % of its baseline, and exits with 0 all the same; with 2 when there is no baseline
-  --strict           with --guard: exits with 1 when a ratio is that low three times in a row, a minute apart
-  --write-baseline   measures that subset three times and writes the medians to bench/baseline.json
   --help             this
 
 Ratios travel from machine to machine, nanoseconds do not. Each row runs in a process of its own, in turns with its reference.
@@ -43,41 +35,21 @@ const FLAG = { type: 'boolean', default: false } as const;
  * @throws ConfigError if an option is invalid.
  */
 export function readOptions(args: readonly string[], rows: readonly Row[]): Options {
-  const values = parsed(args);
-  const tasks: Task[] = [];
-  if (values.help) return { task: 'help', quick: false, json: false, strict: false, rows };
-  if (values.guard) tasks.push('guard');
-  if (values['write-baseline']) tasks.push('write-baseline');
-  const [task = 'measure', second] = tasks;
-  if (second !== undefined) throw new ConfigError(`--${second}`, true, `one of --guard and --write-baseline`);
-  if (values.strict && task !== 'guard') throw new ConfigError('--strict', true, '--guard as well');
-  for (const option of ['quick', 'only', 'json', 'against'] as const) {
-    const given = values[option];
-    if (task !== 'measure' && given !== undefined && given !== false)
-      throw new ConfigError(
-        `--${option}`,
-        given,
-        `nothing else beside --${task}, which has rows and rounds of its own`,
-      );
-  }
-  const { quick, json, strict, only, against } = values;
-  if (against === undefined) return { task, quick, json, strict, rows: rowsNamed(only, rows) };
+  const { help, quick, json, only, against } = parsed(args);
+  if (against === undefined) return { help, quick, json, rows: rowsNamed(only, rows) };
   const chosen = rowsNamed(only ?? [SCHEDULES], rows);
   const other = chosen.find(({ group }) => group !== SCHEDULES);
   if (other !== undefined)
     throw new ConfigError('--only', other.name, `${SCHEDULES} or one of its rows, because only those take --against`);
   if (!existsSync(resolve(against, ENGINE_BUNDLE)))
     throw new ConfigError('--against', against, `a folder that contains ${ENGINE_BUNDLE}; run npm ci there`);
-  return { task, quick, json, strict, rows: chosen, against: resolve(against) };
+  return { help, quick, json, rows: chosen, against: resolve(against) };
 }
 
 function parsed(args: readonly string[]) {
   const options = {
     quick: FLAG,
     json: FLAG,
-    guard: FLAG,
-    strict: FLAG,
-    'write-baseline': FLAG,
     help: { ...FLAG, short: 'h' },
     only: { type: 'string', multiple: true },
     against: { type: 'string' },
@@ -90,7 +62,7 @@ function parsed(args: readonly string[]) {
 }
 
 /** Returns the named rows and groups of rows in the order of the table. */
-export function rowsNamed(names: readonly string[] | undefined, rows: readonly Row[]): readonly Row[] {
+function rowsNamed(names: readonly string[] | undefined, rows: readonly Row[]): readonly Row[] {
   if (names === undefined) return rows;
   const known = [...new Set(rows.flatMap(({ name, group = name }) => [group, name]))];
   for (const name of names)

@@ -14,7 +14,6 @@ import { mm1 } from './workloads/mm1.ts';
 import { postgres } from './workloads/postgres.ts';
 import { programs } from './workloads/programs.ts';
 import { recordings } from './workloads/recording.ts';
-import { references } from './workloads/references.ts';
 import { peers } from './workloads/peers.ts';
 import { rings } from './workloads/ring.ts';
 import { schedules } from './workloads/schedules.ts';
@@ -26,7 +25,6 @@ import { tiers } from './workloads/tiers.ts';
 import { timers } from './workloads/timers.ts';
 
 export const ROWS: readonly Row[] = [
-  ...references,
   timers,
   ...heartbeats,
   ...rings,

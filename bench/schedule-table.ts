@@ -1,13 +1,11 @@
 /** Formats the schedule table: schedules per processor second for each scenario, and the ratio to another build. */
+import { geometricMean } from './base/statistics.ts';
 import { columns } from './columns.ts';
 import type { ScheduleLine } from './base/row.ts';
 
 const HEADER = ['random schedules', 'measured', 'µs per event', 'per CPU second'];
 const COMPARED = ['other build', 'ratio', '(min–max)'];
 const LEFT = new Set([0]);
-
-const geometricMean = (values: readonly number[]): number =>
-  Math.exp(values.reduce((sum, value) => sum + Math.log(value), 0) / values.length);
 
 const comparison = (rate: number, other: number): string[] => [other.toFixed(1), `${(rate / other).toFixed(2)}×`];
 

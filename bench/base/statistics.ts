@@ -37,3 +37,6 @@ export function perRound(
   if (xs.length !== ys.length) throw new RangeError(`${xs.length} rounds of one and ${ys.length} of the other`);
   return xs.map((x, i) => combine(x, ys[i] as number));
 }
+
+export const geometricMean = (values: readonly number[]): number =>
+  Math.exp(values.reduce((sum, value) => sum + Math.log(value), 0) / values.length);

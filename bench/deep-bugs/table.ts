@@ -1,5 +1,5 @@
 /** Formats the results of the benchmark as a Markdown table. */
-import { median } from '../base/statistics.ts';
+import { geometricMean, median } from '../base/statistics.ts';
 
 export interface BugResult {
   readonly bug: string;
@@ -9,9 +9,6 @@ export interface BugResult {
 
 const formatCount = (count: number): string => Math.round(count).toLocaleString('en-US');
 const formatRow = (cells: readonly string[]): string => `| ${cells.join(' | ')} |\n`;
-
-const geometricMean = (values: readonly number[]): number =>
-  Math.exp(values.reduce((sum, value) => sum + Math.log(value), 0) / values.length);
 
 /** Returns the table and its legend. `most` is the limit of each search, and the first strategy is the baseline. */
 export function resultTable(results: readonly BugResult[], strategies: readonly string[], most: number): string {

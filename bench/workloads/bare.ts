@@ -3,7 +3,6 @@
  * event.
  */
 import type { Contestant } from '../base/contest.ts';
-import { ObjectHeap } from '../reference/object-heap.ts';
 import { TypedHeap } from '../reference/typed-heap.ts';
 import { Draws } from './draws.ts';
 import { looped } from './drive.ts';
@@ -20,18 +19,4 @@ export function bareLoop(pending: number, events: number): Contestant {
     () => void heap.push(heap.now + draws.exponential(MEAN), 1, heap.node, 0, undefined),
     Math.round(events),
   );
-}
-
-/** The same loop on the object heap. */
-export function bareObjectLoop(pending: number, events: number): Contestant {
-  const heap = new ObjectHeap();
-  const draws = new Draws();
-  for (let i = 0; i < pending; i++) heap.push(draws.exponential(MEAN), 1, i, 0, undefined);
-  return {
-    run: () =>
-      heap.run(
-        ({ node }) => void heap.push(heap.now + draws.exponential(MEAN), 1, node, 0, undefined),
-        Math.round(events),
-      ),
-  };
 }

@@ -6,6 +6,7 @@
  */
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { sum } from '../../sim/base/collections.ts';
 import { inPackage } from '../../cli/host/package-paths.ts';
 import type * as Engine from '../../sim/index.ts';
 import type { FaultSchedule, NemesisProfile, RunResult, Scenario } from '../../sim/index.ts';
@@ -94,8 +95,6 @@ function round(builds: readonly Searcher[], first: number, events: number, clock
   }
   return done;
 }
-
-const sum = (values: readonly number[]): number => values.reduce((a, b) => a + b, 0);
 
 /**
  * Measures this build, and the other one if there are two. `clock` returns seconds.

@@ -29,8 +29,8 @@ function bench(args: readonly string[], path = '') {
 
 describe('npm run bench', () => {
   test('measures each row in its own process, and describes the machine', () => {
-    const { status, stdout, stderr } = bench(['--quick', '--json', '--only', 'boot-10000', '--only=object-heap-100']);
-    expect(stderr).toMatch(/^object-heap-100 … \d+\.\d s\nboot-10000 … \d+\.\d s\n$/);
+    const { status, stdout, stderr } = bench(['--quick', '--json', '--only', 'boot-10000', '--only=timers']);
+    expect(stderr).toMatch(/^timers … \d+\.\d s\nboot-10000 … \d+\.\d s\n$/);
     expect(status).toBe(0);
     const { date, scale, machine, rows } = JSON.parse(stdout) as {
       date: string;
@@ -40,7 +40,7 @@ describe('npm run bench', () => {
     };
     expect(new Date(date).getTime()).toBeLessThanOrEqual(Date.now());
     expect([scale, machine.node]).toEqual(['quick', process.versions.node]);
-    expect(rows.map(({ row }) => row)).toEqual(['object-heap-100', 'boot-10000']);
+    expect(rows.map(({ row }) => row)).toEqual(['timers', 'boot-10000']);
     expect(rows.every(({ peak }) => peak > 20)).toBe(true);
     expect(rows.flatMap(({ entries }) => entries).every(({ figure }) => figure.median > 0)).toBe(true);
   });
@@ -68,7 +68,6 @@ describe('npm run bench', () => {
   test('prints its usage', () => {
     const { status, stdout } = bench(['--help']);
     expect(status).toBe(0);
-    for (const option of ['--quick', '--only', '--json', '--guard', '--write-baseline'])
-      expect(stdout).toContain(option);
+    for (const option of ['--quick', '--only', '--json', '--against']) expect(stdout).toContain(option);
   });
 });

@@ -60,7 +60,6 @@ test('--against selects the ten scenarios, and rejects other rows and a folder w
     writeFileSync(join(folder, 'dist/sim/index.js'), '');
     expect(readOptions(['--against', folder], rows)).toMatchObject({ rows: schedules, against: folder });
     expect(() => readOptions(['--against', folder, '--only', 'timers'], rows)).toThrow(/^--only: got "timers"/);
-    expect(() => readOptions(['--against', folder, '--guard'], rows)).toThrow(/^--against: /);
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }

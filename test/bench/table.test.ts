@@ -2,7 +2,6 @@ import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { contest } from '../../bench/base/contest.ts';
 import { TypedHeap } from '../../bench/reference/typed-heap.ts';
-import { ObjectHeap } from '../../bench/reference/object-heap.ts';
 import { growthTable } from '../../bench/growth-table.ts';
 import { isMet, type GrowthLine, type Line, type SearchLine } from '../../bench/base/row.ts';
 import { searchTable } from '../../bench/search-table.ts';
@@ -170,35 +169,29 @@ describe('what the engine is measured against', () => {
     fc.constant('pop' as const),
   );
 
-  test('the two reference loops run events in the same order, cancelled ones left out', () => {
+  test('the reference loop runs events in the order of a sorted list, cancelled ones left out', () => {
     fc.assert(
       fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
         const typed = new TypedHeap(64);
-        const objects = new ObjectHeap();
-        const handles: { typed: number; object: ReturnType<ObjectHeap['push']> }[] = [];
-        const order: [number[], number[]] = [[], []];
+        const handles: number[] = [];
+        let pending: { at: number; node: number }[] = [];
         const popBoth = (): void => {
-          if (typed.pop()) order[0].push(typed.node);
-          const event = objects.pop();
-          if (event !== undefined) order[1].push(event.node);
+          const next = pending.sort((a, b) => a.at - b.at).shift();
+          expect(typed.pop() ? typed.node : undefined).toBe(next?.node);
         };
         for (const item of steps) {
           if (item === 'pop') popBoth();
           else if ('push' in item) {
-            const at = typed.now + item.push;
-            const node = handles.length;
-            handles.push({
-              typed: typed.push(at, 1, node, 0, undefined),
-              object: objects.push(at, 1, node, 0, undefined),
-            });
+            const event = { at: typed.now + item.push, node: handles.length };
+            handles.push(typed.push(event.at, 1, event.node, 0, undefined));
+            pending.push(event);
           } else if (handles.length > 0) {
-            const chosen = handles[item.cancel % handles.length] as (typeof handles)[number];
-            typed.cancel(chosen.typed);
-            objects.cancel(chosen.object);
+            const cancelled = item.cancel % handles.length;
+            typed.cancel(handles[cancelled] as number);
+            pending = pending.filter(({ node }) => node !== cancelled);
           }
         }
         for (let i = 0; i < 64; i++) popBoth();
-        expect(order[0]).toEqual(order[1]);
       }),
     );
   });
