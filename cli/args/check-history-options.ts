@@ -1,5 +1,6 @@
 /** The options of `orrery check-history`. */
 import type { Argv } from 'yargs';
+import { flag, stringOption, numberOption } from './shared-options.ts';
 import { HISTORY_FORMATS } from '../../sim/history/read/history-format.ts';
 import { MODEL_NAMES } from '../load/history-models.ts';
 
@@ -12,28 +13,10 @@ export const checkHistoryOptions = <T>(command: Argv<T>) =>
       describe: 'History files, folders of them, or - for stdin',
     })
     .option('model', {
+      ...stringOption(`Consistency model or data type: ${MODEL_NAMES.join(' | ')}`, 'inferred from the operations'),
       alias: 'm',
-      type: 'string',
-      requiresArg: true,
-      describe: `Consistency model or data type: ${MODEL_NAMES.join(' | ')}`,
-      defaultDescription: 'inferred from the operations',
     })
-    .option('format', {
-      type: 'string',
-      requiresArg: true,
-      describe: `File format: ${HISTORY_FORMATS.join(' | ')}`,
-      defaultDescription: 'detected from the first line',
-    })
-    .option('initial', {
-      type: 'string',
-      requiresArg: true,
-      describe: 'Initial value of each object, as JSON',
-      defaultDescription: 'null, "", 0 or []',
-    })
-    .option('budget', {
-      type: 'number',
-      requiresArg: true,
-      describe: 'Maximum search steps before the verdict is undecided',
-      defaultDescription: '2,000,000',
-    })
-    .option('json', { type: 'boolean', default: false, describe: 'Print the result as JSON' });
+    .option('format', stringOption(`File format: ${HISTORY_FORMATS.join(' | ')}`, 'detected from the first line'))
+    .option('initial', stringOption('Initial value of each object, as JSON', 'null, "", 0 or []'))
+    .option('budget', numberOption('Maximum search steps before the verdict is undecided', '2,000,000'))
+    .option('json', flag('Print the result as JSON'));

@@ -1,6 +1,15 @@
 /** The options of `orrery sweep`, `orrery compare` and `orrery capacity`. */
 import type { Argv } from 'yargs';
-import { FAULTS, PARAM, SCENARIO, repeatable } from './shared-options.ts';
+import {
+  FAULTS,
+  flag,
+  numberOption,
+  PARAM,
+  repeatable,
+  SCENARIO,
+  stringOption,
+  type ArgumentsOf,
+} from './shared-options.ts';
 
 export const EXPERIMENT_REPORTERS = ['table', 'json', 'csv', 'html'] as const;
 
@@ -11,35 +20,10 @@ export interface OutputArguments {
   readonly out: string;
 }
 
-export interface ExperimentArguments extends OutputArguments {
-  readonly seed?: string | undefined;
-  readonly param?: readonly string[] | undefined;
-  readonly faults?: string | undefined;
-  readonly replications?: number | undefined;
-  readonly warmUp: string;
-}
-
-export interface SweepArguments extends ExperimentArguments {
-  readonly scenario: string;
-  readonly grid?: readonly string[] | undefined;
-  readonly metric?: readonly string[] | undefined;
-}
-
-export interface CompareArguments extends ExperimentArguments {
-  readonly first: string;
-  readonly second: string;
-  readonly with?: readonly string[] | undefined;
-  readonly metric?: readonly string[] | undefined;
-}
-
-export interface CapacityArguments extends ExperimentArguments {
-  readonly scenario: string;
-  readonly load: string;
-  readonly slo: readonly string[];
-  readonly from?: string | undefined;
-  readonly to?: string | undefined;
-  readonly precision: number;
-}
+export type ExperimentArguments = ArgumentsOf<typeof shared>;
+export type SweepArguments = ArgumentsOf<typeof sweepOptions>;
+export type CompareArguments = ArgumentsOf<typeof compareOptions>;
+export type CapacityArguments = ArgumentsOf<typeof capacityOptions>;
 
 /** `outAliases` is empty for a command in which `-o` names an output file. */
 export const outputOptions = <T>(command: Argv<T>, outAliases: readonly string[] = ['o']) =>
@@ -49,44 +33,27 @@ export const outputOptions = <T>(command: Argv<T>, outAliases: readonly string[]
       ...repeatable(`Output format: ${EXPERIMENT_REPORTERS.join(' | ')}. Use name=path to write a file. Repeatable`),
       defaultDescription: 'table',
     })
-    .option('json', {
-      type: 'boolean',
-      default: false,
-      describe: 'Print the result as JSON (same as --reporter json)',
-    })
-    .option('out', {
-      alias: outAliases,
-      type: 'string',
-      requiresArg: true,
-      default: 'orrery-report',
-      describe: 'Folder for HTML reports',
-    });
+    .option('json', flag('Print the result as JSON (same as --reporter json)'))
+    .option('out', { ...stringOption('Folder for HTML reports'), alias: outAliases, default: 'orrery-report' });
 
 const METRIC = 'Metric to report, such as goodput, ok, latency.p99, */attempts or database/cpu.queue.max. Repeatable';
 
 const shared = <T>(command: Argv<T>) =>
   outputOptions(
     command
-      .option('seed', {
-        type: 'string',
-        requiresArg: true,
-        describe: 'Random seed. Replication k of every configuration uses <seed>/<k>',
-        defaultDescription: 'random, and printed',
-      })
+      .option(
+        'seed',
+        stringOption('Random seed. Replication k of every configuration uses <seed>/<k>', 'random, and printed'),
+      )
       .option('param', PARAM)
       .option('faults', FAULTS)
       .option('replications', {
+        ...numberOption('Independent runs per configuration', '5; capacity uses up to 80 near the limit'),
         alias: 'n',
-        type: 'number',
-        requiresArg: true,
-        describe: 'Independent runs per configuration',
-        defaultDescription: '5; capacity uses up to 80 near the limit',
       })
       .option('warm-up', {
-        type: 'string',
-        requiresArg: true,
+        ...stringOption('Exclude operations that start before this time from the metrics'),
         default: '0s',
-        describe: 'Exclude operations that start before this time from the metrics',
       }),
   );
 
@@ -119,11 +86,10 @@ export const capacityOptions = <T>(command: Argv<T>) =>
   shared(command)
     .positional('scenario', SCENARIO)
     .option('load', {
-      type: 'string',
-      demandOption: true,
-      requiresArg: true,
-      describe:
+      ...stringOption(
         'Parameter that sets the load: a number, or a rate, count or duration in a YAML design, such as users.rate',
+      ),
+      demandOption: true,
     })
     .option('slo', {
       ...repeatable(
@@ -131,21 +97,6 @@ export const capacityOptions = <T>(command: Argv<T>) =>
       ),
       demandOption: true,
     })
-    .option('from', {
-      type: 'string',
-      requiresArg: true,
-      describe: 'Lowest load to try, such as 20/s',
-      defaultDescription: 'the parameter’s minimum, or found by halving',
-    })
-    .option('to', {
-      type: 'string',
-      requiresArg: true,
-      describe: 'Highest load to try',
-      defaultDescription: 'the parameter’s maximum, or found by doubling',
-    })
-    .option('precision', {
-      type: 'number',
-      requiresArg: true,
-      default: 0.02,
-      describe: 'Relative precision of the result',
-    });
+    .option('from', stringOption('Lowest load to try, such as 20/s', 'the parameter’s minimum, or found by halving'))
+    .option('to', stringOption('Highest load to try', 'the parameter’s maximum, or found by doubling'))
+    .option('precision', { ...numberOption('Relative precision of the result'), default: 0.02 });

@@ -1,27 +1,15 @@
 /** The options of `orrery go build`. */
 import type { Argv } from 'yargs';
+import { stringOption, type ArgumentsOf } from './shared-options.ts';
 
-export interface GoArguments {
-  readonly action: string;
-  readonly package: string;
-  readonly output?: string | undefined;
-  readonly tags?: string | undefined;
-}
+export type GoArguments = ArgumentsOf<typeof goOptions>;
 
 export const goOptions = <T>(command: Argv<T>) =>
   command
     .positional('action', { type: 'string', demandOption: true, describe: 'The only action is build' })
     .positional('package', { type: 'string', default: '.', describe: 'Folder of a main package, or a .go file' })
     .option('output', {
+      ...stringOption('Output file, ending in .wasm, or an existing folder', 'the package’s name with .wasm'),
       alias: 'o',
-      type: 'string',
-      requiresArg: true,
-      describe: 'Output file, ending in .wasm, or an existing folder',
-      defaultDescription: 'the package’s name with .wasm',
     })
-    .option('tags', {
-      type: 'string',
-      requiresArg: true,
-      describe: 'Comma-separated build tags',
-      defaultDescription: 'those in GOFLAGS',
-    });
+    .option('tags', stringOption('Comma-separated build tags', 'those in GOFLAGS'));

@@ -3,7 +3,7 @@ import type { ArgumentsCamelCase, Argv, InferredOptionTypes, Options } from 'yar
 import { LATENCY_DISTRIBUTIONS, NEMESES } from '../../programs/maelstrom/options.ts';
 import { TOPOLOGIES } from '../../programs/maelstrom/workloads/topology-names.ts';
 import { REPORTERS } from './run-options.ts';
-import { repeatable, timeoutOption } from './shared-options.ts';
+import { flag, jobsOption, numberOption, repeatable, stringOption, timeoutOption } from './shared-options.ts';
 
 /** The names are listed here because loading the workloads would delay every command. */
 export const WORKLOAD_NAMES = [
@@ -19,53 +19,44 @@ export const WORKLOAD_NAMES = [
   'txn-list-append',
 ] as const;
 
-/** Declares an option whose default is applied by `maelstrom()`, so that the scenario file lists only given options. */
-const text = (describe: string, defaultDescription: string) =>
-  ({ type: 'string', requiresArg: true, describe, defaultDescription }) as const satisfies Options;
-
-const number = (describe: string, usual: string) => ({ ...text(describe, usual), type: 'number' }) as const;
-
-const flag = (describe: string) => ({ type: 'boolean', default: false, describe }) as const satisfies Options;
-
+/** Most defaults are applied by `maelstrom()`, so that the scenario file lists only the given options. */
 const MAELSTROM = {
   workload: { alias: 'w', choices: WORKLOAD_NAMES, default: 'lin-kv', requiresArg: true, describe: 'Workload' },
-  bin: {
-    type: 'string',
-    requiresArg: true,
-    describe: 'The node to test, which is required: a .js, .ts or .wasm file, or a Go package folder or .go file',
-  },
-  'node-count': number('Number of nodes', '5'),
-  nodes: text('Comma-separated node names. Only their number is used', '5 nodes'),
-  'time-limit': number('Virtual seconds for which clients send requests', '60'),
-  rate: number('Approximate requests per second', '5'),
-  concurrency: text('Number of clients, or a multiple of the node count, such as 2n', '1n'),
-  latency: number('Mean network latency, in milliseconds', '0'),
-  'latency-dist': { ...text('Latency distribution', 'constant'), choices: LATENCY_DISTRIBUTIONS },
-  nemesis: text(`Comma-separated faults to inject: ${NEMESES.join(', ')}`, 'none'),
-  'nemesis-interval': number('Mean seconds between the starts and ends of faults', '10'),
-  topology: { ...text('Neighbours that broadcast suggests', 'grid'), choices: TOPOLOGIES },
-  'consistency-models': text('Comma-separated models for transactions', 'strict-serializable'),
-  availability: text('Fraction of requests that must succeed, from 0 to 1, or total', 'no requirement'),
-  'key-count': number('Number of keys in use at a time', 'depends on the workload'),
-  'max-txn-length': number('Maximum reads and writes in a transaction', '4'),
-  'max-writes-per-key': number('Writes after which a key is retired', '16'),
-  'test-count': number('Above 1, the same as --schedules with --bail', '1'),
+  bin: stringOption(
+    'The node to test, which is required: a .js, .ts or .wasm file, or a Go package folder or .go file',
+  ),
+  'node-count': numberOption('Number of nodes', '5'),
+  nodes: stringOption('Comma-separated node names. Only their number is used', '5 nodes'),
+  'time-limit': numberOption('Virtual seconds for which clients send requests', '60'),
+  rate: numberOption('Approximate requests per second', '5'),
+  concurrency: stringOption('Number of clients, or a multiple of the node count, such as 2n', '1n'),
+  latency: numberOption('Mean network latency, in milliseconds', '0'),
+  'latency-dist': { ...stringOption('Latency distribution', 'constant'), choices: LATENCY_DISTRIBUTIONS },
+  nemesis: stringOption(`Comma-separated faults to inject: ${NEMESES.join(', ')}`, 'none'),
+  'nemesis-interval': numberOption('Mean seconds between the starts and ends of faults', '10'),
+  topology: { ...stringOption('Neighbours that broadcast suggests', 'grid'), choices: TOPOLOGIES },
+  'consistency-models': stringOption('Comma-separated models for transactions', 'strict-serializable'),
+  availability: stringOption('Fraction of requests that must succeed, from 0 to 1, or total', 'no requirement'),
+  'key-count': numberOption('Number of keys in use at a time', 'depends on the workload'),
+  'max-txn-length': numberOption('Maximum reads and writes in a transaction', '4'),
+  'max-writes-per-key': numberOption('Writes after which a key is retired', '16'),
+  'test-count': numberOption('Above 1, the same as --schedules with --bail', '1'),
   'log-stderr': flag('Print what the nodes write to stderr'),
   'log-net-send': flag('Print each message when it is sent'),
   'log-net-recv': flag('Print each message when it is received'),
 } as const satisfies Record<string, Options>;
 
 const ORRERY = {
-  'max-msgs-per-op': number('Fail above this many messages between servers per operation', 'no limit'),
-  'max-median-latency': number('Fail above this median stable latency, in milliseconds', 'no limit'),
-  'max-latency': number('Fail above this maximum stable latency, in milliseconds', 'no limit'),
-  'max-messages': number('Messages between servers after which a run stops as a message storm', 'automatic'),
-  seed: text('Random seed', 'random, and printed first'),
-  schedules: number('Search this many seeds and fault schedules, and shrink each failure', 'one run'),
+  'max-msgs-per-op': numberOption('Fail above this many messages between servers per operation', 'no limit'),
+  'max-median-latency': numberOption('Fail above this median stable latency, in milliseconds', 'no limit'),
+  'max-latency': numberOption('Fail above this maximum stable latency, in milliseconds', 'no limit'),
+  'max-messages': numberOption('Messages between servers after which a run stops as a message storm', 'automatic'),
+  seed: stringOption('Random seed', 'random, and printed first'),
+  schedules: numberOption('Search this many seeds and fault schedules, and shrink each failure', 'one run'),
   bail: flag('Stop a search at the first failure'),
   shrink: { type: 'boolean', default: true, describe: 'Shrink each failure of a search; --no-shrink disables this' },
-  budget: { type: 'number', requiresArg: true, default: 300, describe: 'Maximum runs spent on shrinking one failure' },
-  jobs: { alias: 'j', ...number('Number of worker threads. Results do not depend on it', 'one per core') },
+  budget: { ...numberOption('Maximum runs spent on shrinking one failure'), default: 300 },
+  jobs: jobsOption('Number of worker threads. Results do not depend on it'),
   timeout: timeoutOption('10m'),
   reporter: {
     alias: 'r',
@@ -74,11 +65,9 @@ const ORRERY = {
   },
   json: flag('Print the result as JSON (same as --reporter json)'),
   out: {
+    ...stringOption('Folder for the scenario file, HTML reports and repro files'),
     alias: 'o',
-    type: 'string',
-    requiresArg: true,
     default: 'orrery-report',
-    describe: 'Folder for the scenario file, HTML reports and repro files',
   },
 } as const satisfies Record<string, Options>;
 

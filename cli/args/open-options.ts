@@ -1,5 +1,6 @@
 /** The options of `orrery open`. */
 import type { Argv } from 'yargs';
+import { flag, stringOption } from './shared-options.ts';
 
 export const openOptions = <T>(command: Argv<T>) =>
   command
@@ -9,10 +10,5 @@ export const openOptions = <T>(command: Argv<T>) =>
       demandOption: true,
       describe: 'YAML designs. The workbench opens the first and lists the others',
     })
-    .option('out', {
-      type: 'string',
-      requiresArg: true,
-      default: 'orrery-report',
-      describe: 'Folder for the HTML file',
-    })
-    .option('browser', { type: 'boolean', default: false, describe: 'Open the workbench in your browser' });
+    .option('out', { ...stringOption('Folder for the HTML file'), default: 'orrery-report' })
+    .option('browser', flag('Open the workbench in your browser'));

@@ -1,5 +1,6 @@
 /** The options of `orrery search --order`. */
 import type { Argv } from 'yargs';
+import { flag, stringOption, numberOption } from './shared-options.ts';
 import type { ExhaustiveOptions, OrderRules, PctOptions, RandomOrderOptions } from '../../sim/index.ts';
 
 /** The strategy that an order search uses to choose the next event. */
@@ -31,40 +32,25 @@ export const orderOptions = <T>(command: Argv<T>) =>
       describe:
         'Search message and timer orders instead of fault schedules: random, pct (probabilistic concurrency testing) or exhaustive',
     })
-    .option('runs', {
-      type: 'number',
-      requiresArg: true,
-      describe: 'Number of orders to run',
-      defaultDescription: '1000; 100000 for exhaustive',
-    })
-    .option('depth', {
-      type: 'number',
-      requiresArg: true,
-      describe: 'For pct: the bug depth, which is the number of events that must be out of order',
-      defaultDescription: '3',
-    })
-    .option('deviations', {
-      type: 'number',
-      requiresArg: true,
-      describe: 'For exhaustive: maximum deviations from the default order in one run',
-      defaultDescription: 'no limit',
-    })
+    .option('runs', numberOption('Number of orders to run', '1000; 100000 for exhaustive'))
+    .option(
+      'depth',
+      numberOption('For pct: the bug depth, which is the number of events that must be out of order', '3'),
+    )
+    .option(
+      'deviations',
+      numberOption('For exhaustive: maximum deviations from the default order in one run', 'no limit'),
+    )
     .option('prune', {
       type: 'boolean',
       default: true,
       describe: 'For exhaustive: skip states that were already explored; --no-prune disables this',
     })
-    .option('liveness', {
-      type: 'boolean',
-      default: false,
-      describe: 'Evaluate liveness checks, such as recovery of goodput, as well as safety checks',
-    })
-    .option('faults', {
-      type: 'string',
-      requiresArg: true,
-      describe: 'Fault schedule for every run: a JSON file, or an inline JSON array',
-      defaultDescription: 'the scenario’s faults',
-    })
+    .option('liveness', flag('Evaluate liveness checks, such as recovery of goodput, as well as safety checks'))
+    .option(
+      'faults',
+      stringOption('Fault schedule for every run: a JSON file, or an inline JSON array', 'the scenario’s faults'),
+    )
     .group(
       [
         'order',
@@ -86,33 +72,16 @@ export const orderOptions = <T>(command: Argv<T>) =>
 /** Adds the options that bound the set of orders. */
 const boundOptions = <T>(command: Argv<T>) =>
   command
-    .option('choices', {
-      type: 'number',
-      requiresArg: true,
-      describe: 'Maximum scheduling decisions per run; later events use the default order',
-      defaultDescription: '1000',
-    })
-    .option('drops', {
-      type: 'number',
-      requiresArg: true,
-      describe: 'Maximum datagrams dropped per run',
-      defaultDescription: '0',
-    })
-    .option('duplicates', {
-      type: 'number',
-      requiresArg: true,
-      describe: 'Maximum datagrams duplicated per run',
-      defaultDescription: '0',
-    })
+    .option('choices', numberOption('Maximum scheduling decisions per run; later events use the default order', '1000'))
+    .option('drops', numberOption('Maximum datagrams dropped per run', '0'))
+    .option('duplicates', numberOption('Maximum datagrams duplicated per run', '0'))
     .option('timers', {
       choices: ['clock', 'node', 'any'] as const,
       requiresArg: true,
       describe: 'When timers fire. clock: when due; node: a node may be late; any: also in any order within a node',
       defaultDescription: 'clock',
     })
-    .option('latency', {
-      type: 'string',
-      requiresArg: true,
-      describe: 'Bounds on message latency, such as 1ms..50ms, or 1ms.. for no upper bound',
-      defaultDescription: '0ms..',
-    });
+    .option(
+      'latency',
+      stringOption('Bounds on message latency, such as 1ms..50ms, or 1ms.. for no upper bound', '0ms..'),
+    );

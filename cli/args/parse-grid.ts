@@ -1,4 +1,5 @@
 /** Parses `--grid name=v1,v2` and `--grid name=from..to:step`. */
+import { isAccepted } from '../../sim/base/errors.ts';
 import { byName, ConfigError, findParam, type Param, type ParamSpecs } from '../../sim/index.ts';
 import { expandRange } from './parse-range.ts';
 
@@ -56,11 +57,5 @@ function rejoined(items: readonly string[], param: Param<unknown> | undefined): 
 }
 
 function isValid(param: Param<unknown>, text: string): boolean {
-  try {
-    param.parse(text.trim(), '');
-    return true;
-  } catch (error) {
-    if (error instanceof ConfigError) return false;
-    throw error;
-  }
+  return isAccepted(() => param.parse(text.trim(), ''));
 }

@@ -1,5 +1,6 @@
 /** The options of `orrery playground`. */
 import type { Argv } from 'yargs';
+import { stringOption } from './shared-options.ts';
 
 export const playgroundOptions = <T>(command: Argv<T>) =>
   command
@@ -8,12 +9,7 @@ export const playgroundOptions = <T>(command: Argv<T>) =>
       default: 'orrery-playground',
       describe: 'Output folder, created if it does not exist',
     })
-    .option('from', {
-      type: 'string',
-      requiresArg: true,
-      describe: 'Folder of YAML designs',
-      defaultDescription: 'the bundled examples',
-    })
+    .option('from', stringOption('Folder of YAML designs', 'the bundled examples'))
     .option('scenarios', {
       type: 'boolean',
       default: true,

@@ -1,6 +1,6 @@
 /** The options of `orrery run` and `orrery replay`. */
 import type { Argv } from 'yargs';
-import { FAULTS, timeoutOption, PAGES, PARAM } from './shared-options.ts';
+import { FAULTS, flag, jobsOption, PAGES, PARAM, repeatable, stringOption, timeoutOption } from './shared-options.ts';
 
 export const REPORTERS = ['list', 'json', 'junit', 'html', 'github', 'silent'] as const;
 
@@ -8,31 +8,19 @@ export const REPORTERS = ['list', 'json', 'junit', 'html', 'github', 'silent'] a
 const outputs = <T>(command: Argv<T>) =>
   command
     .option('reporter', {
+      ...repeatable(
+        `Output format: ${REPORTERS.join(' | ')}. Use name=path to write a file (a folder for html). Repeatable`,
+      ),
       alias: 'r',
-      type: 'string',
-      array: true,
-      nargs: 1,
-      requiresArg: true,
-      describe: `Output format: ${REPORTERS.join(' | ')}. Use name=path to write a file (a folder for html). Repeatable`,
       defaultDescription: 'list',
     })
-    .option('json', {
-      type: 'boolean',
-      default: false,
-      describe: 'Print the result as JSON (same as --reporter json)',
-    })
+    .option('json', flag('Print the result as JSON (same as --reporter json)'))
     .option('summary', {
       type: 'boolean',
       describe: 'Print latency, errors, utilisation and every check; --no-summary disables this',
       defaultDescription: 'on for a single run',
     })
-    .option('out', {
-      alias: 'o',
-      type: 'string',
-      requiresArg: true,
-      default: 'orrery-report',
-      describe: 'Folder for HTML reports and repro files',
-    })
+    .option('out', { ...stringOption('Folder for HTML reports and repro files'), alias: 'o', default: 'orrery-report' })
     .option('pages', PAGES);
 
 export const runOptions = <T>(command: Argv<T>) =>
@@ -45,22 +33,11 @@ export const runOptions = <T>(command: Argv<T>) =>
       describe: 'Scenario names, patterns or files (.yaml, .ts, .js). file.ts#name selects one scenario in a file',
     }),
   )
-    .option('seed', {
-      type: 'string',
-      requiresArg: true,
-      describe: 'Random seed',
-      defaultDescription: 'each scenario’s seed',
-    })
+    .option('seed', stringOption('Random seed', 'each scenario’s seed'))
     .option('param', PARAM)
     .option('faults', FAULTS)
     .option('timeout', timeoutOption('10m'))
-    .option('jobs', {
-      alias: 'j',
-      type: 'number',
-      requiresArg: true,
-      describe: 'Number of worker threads. Results do not depend on it',
-      defaultDescription: 'one per core',
-    })
+    .option('jobs', jobsOption('Number of worker threads. Results do not depend on it'))
     .option('watch', {
       alias: 'w',
       type: 'boolean',
@@ -76,10 +53,11 @@ export const replayOptions = <T>(command: Argv<T>) =>
       describe: 'Repro file, HTML report, or "last" for the latest repro in --out',
     }),
   )
-    .option('scenario', {
-      type: 'string',
-      requiresArg: true,
-      describe: 'Scenario file or bundled scenario name',
-      defaultDescription: 'the path in the repro, relative to the repro or the current folder',
-    })
+    .option(
+      'scenario',
+      stringOption(
+        'Scenario file or bundled scenario name',
+        'the path in the repro, relative to the repro or the current folder',
+      ),
+    )
     .option('timeout', timeoutOption('10m'));

@@ -2,7 +2,17 @@
 import type { Argv } from 'yargs';
 import { PROFILES } from '../../sim/faults/nemesis/profiles.ts';
 import { SEARCH_STRATEGIES, type SearchStrategy } from '../../sim/search/strategy.ts';
-import { timeoutOption, PAGES, PARAM, type PageKind } from './shared-options.ts';
+import {
+  flag,
+  jobsOption,
+  numberOption,
+  PAGES,
+  PARAM,
+  repeatable,
+  stringOption,
+  timeoutOption,
+  type PageKind,
+} from './shared-options.ts';
 import { orderOptions, type OrderArguments } from './order-options.ts';
 
 export const PROFILE_NAMES = Object.keys(PROFILES);
@@ -32,11 +42,7 @@ export interface SearchArguments extends OrderArguments {
 export const searchOptions = <T>(command: Argv<T>) =>
   orderOptions(amountOptions(scenarioFirst(command)))
     .option('profile', {
-      type: 'string',
-      array: true,
-      nargs: 1,
-      requiresArg: true,
-      describe: `Fault profile: ${PROFILE_NAMES.join(', ')}. Repeatable; profiles take turns`,
+      ...repeatable(`Fault profile: ${PROFILE_NAMES.join(', ')}. Repeatable; profiles take turns`),
       defaultDescription: 'the profiles that the scenario claims to withstand',
     })
     .option('strategy', {
@@ -47,40 +53,28 @@ export const searchOptions = <T>(command: Argv<T>) =>
       defaultDescription: 'alternate',
     })
     .option('param', PARAM)
-    .option('bail', { type: 'boolean', default: false, describe: 'Stop at the first failure' })
+    .option('bail', flag('Stop at the first failure'))
     .option('shrink', {
       alias: ['minimise', 'minimize'],
       type: 'boolean',
       default: true,
       describe: 'Shrink each distinct failure; --no-shrink reports one unshrunk failure per check',
     })
-    .option('budget', {
-      type: 'number',
-      requiresArg: true,
-      default: 300,
-      describe: 'Maximum runs spent on shrinking one failure',
-    })
+    .option('budget', { ...numberOption('Maximum runs spent on shrinking one failure'), default: 300 })
     .option('futures', {
-      type: 'number',
-      requiresArg: true,
-      default: 0,
-      describe:
+      ...numberOption(
         'Find when each failure became inevitable: rerun it this many times with new randomness from each of 9 points in time',
+      ),
+      default: 0,
     })
-    .option('check-determinism', {
-      type: 'boolean',
-      default: false,
-      describe: 'Repeat 5 of the schedules in a fresh worker and compare them event by event',
-    })
+    .option('check-determinism', flag('Repeat 5 of the schedules in a fresh worker and compare them event by event'))
     .option('out', {
+      ...stringOption('Folder for the search file, HTML reports and repro files'),
       alias: 'o',
-      type: 'string',
-      requiresArg: true,
       default: 'orrery-report',
-      describe: 'Folder for the search file, HTML reports and repro files',
     })
     .option('pages', PAGES)
-    .option('json', { type: 'boolean', default: false, describe: 'Print the search file as JSON' });
+    .option('json', flag('Print the search file as JSON'));
 
 /** Help lists groups in order of first mention. Naming the general group here puts it before the order options. */
 const scenarioFirst = <T>(command: Argv<T>) =>
@@ -95,44 +89,34 @@ const scenarioFirst = <T>(command: Argv<T>) =>
 /** Adds the options that size the search and distribute it. */
 const amountOptions = <T>(command: Argv<T>) =>
   command
-    .option('seed', {
-      type: 'string',
-      requiresArg: true,
-      describe: 'Random seed',
-      defaultDescription: 'random, and printed first',
-    })
+    .option('seed', stringOption('Random seed', 'random, and printed first'))
     .option('schedules', {
+      ...numberOption(
+        'Number of fault schedules, each with its own seed',
+        '1000; no limit with --time or --strategy systematic',
+      ),
       alias: 'seeds',
-      type: 'number',
-      requiresArg: true,
-      describe: 'Number of fault schedules, each with its own seed',
-      defaultDescription: '1000; no limit with --time or --strategy systematic',
     })
-    .option('time', {
-      type: 'string',
-      requiresArg: true,
-      describe: 'Stop generating schedules after this long, such as 2m. Failures already found are still shrunk',
-      defaultDescription: 'no limit',
-    })
-    .option('jobs', {
-      alias: 'j',
-      type: 'number',
-      requiresArg: true,
-      describe: 'Number of worker threads. Results do not depend on it',
-      defaultDescription: 'one per core',
-    })
-    .option('fleet', {
-      type: 'boolean',
-      default: false,
-      describe:
+    .option(
+      'time',
+      stringOption(
+        'Stop generating schedules after this long, such as 2m. Failures already found are still shrunk',
+        'no limit',
+      ),
+    )
+    .option('jobs', jobsOption('Number of worker threads. Results do not depend on it'))
+    .option(
+      'fleet',
+      flag(
         'Distribute the search to machines that run orrery worker. --jobs then limits roughly how many of their threads it uses',
-    })
+      ),
+    )
     .option('timeout', timeoutOption('1m'))
     .option('shard', {
-      type: 'string',
-      requiresArg: true,
+      ...stringOption(
+        'Run shard i of n: every nth schedule, starting at the ith. Combine the shards with orrery merge',
+      ),
       default: '1/1',
-      describe: 'Run shard i of n: every nth schedule, starting at the ith. Combine the shards with orrery merge',
     });
 
 export const mergeOptions = <T>(command: Argv<T>) =>
@@ -144,17 +128,12 @@ export const mergeOptions = <T>(command: Argv<T>) =>
       describe: 'Search files written by the shards of one search',
     })
     .option('out', {
+      ...stringOption(
+        'Merged search file. Repros and HTML reports are written next to it',
+        'orrery-report/<scenario>-<seed>.search.json',
+      ),
       alias: 'o',
-      type: 'string',
-      requiresArg: true,
-      describe: 'Merged search file. Repros and HTML reports are written next to it',
-      defaultDescription: 'orrery-report/<scenario>-<seed>.search.json',
     })
-    .option('scenario', {
-      type: 'string',
-      requiresArg: true,
-      describe: 'Scenario file or bundled scenario name',
-      defaultDescription: 'the path in the search files',
-    })
+    .option('scenario', stringOption('Scenario file or bundled scenario name', 'the path in the search files'))
     .option('pages', PAGES)
-    .option('json', { type: 'boolean', default: false, describe: 'Print the merged search file as JSON' });
+    .option('json', flag('Print the merged search file as JSON'));

@@ -1,5 +1,23 @@
 /** Options that several commands share. */
-import type { Options } from 'yargs';
+import type { ArgumentsCamelCase, Argv, Options } from 'yargs';
+
+/** The parsed values of the options that a function declares. */
+export type ArgumentsOf<F> = F extends (command: never) => Argv<infer T> ? Readonly<CamelCased<T>> : never;
+
+/** Omits the index signature of yargs, so that a misspelt option is a type error. */
+type CamelCased<T> = { [K in keyof ArgumentsCamelCase<T> as string extends K ? never : K]: ArgumentsCamelCase<T>[K] };
+
+/** Declares an option that takes a string. The help shows `defaultDescription` as its default. */
+export const stringOption = (describe: string, defaultDescription?: string) =>
+  ({ type: 'string', requiresArg: true, describe, defaultDescription }) as const satisfies Options;
+
+export const numberOption = (describe: string, defaultDescription?: string) =>
+  ({ type: 'number', requiresArg: true, describe, defaultDescription }) as const satisfies Options;
+
+/** Declares a boolean option that is off by default. */
+export const flag = (describe: string) => ({ type: 'boolean', default: false, describe }) as const satisfies Options;
+
+export const jobsOption = (describe: string) => ({ ...numberOption(describe, 'one per core'), alias: 'j' }) as const;
 
 /** Declares a repeatable string option, such as `-p a=1 -p b=2`. */
 export const repeatable = (describe: string) =>
@@ -12,11 +30,9 @@ export const PARAM = {
   ),
 } as const;
 
-export const FAULTS = {
-  type: 'string',
-  requiresArg: true,
-  describe: 'Fault schedule that replaces the scenario’s faults: a JSON file, or an inline JSON array',
-} as const satisfies Options;
+export const FAULTS = stringOption(
+  'Fault schedule that replaces the scenario’s faults: a JSON file, or an inline JSON array',
+);
 
 /**
  * The content of a run's HTML report: the recorded trace, or only the inputs from which the browser repeats the run.
@@ -46,8 +62,4 @@ export const SCENARIO = {
   describe: 'Scenario name or file (.yaml, .ts, .js)',
 } as const satisfies Options;
 
-export const BUNDLED = {
-  type: 'boolean',
-  default: false,
-  describe: 'Use the bundled scenarios instead of your project’s',
-} as const satisfies Options;
+export const BUNDLED = flag('Use the bundled scenarios instead of your project’s');

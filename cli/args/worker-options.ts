@@ -1,5 +1,6 @@
 /** The options of `orrery worker`. */
 import type { Argv } from 'yargs';
+import { jobsOption } from './shared-options.ts';
 
 export const workerOptions = <T>(command: Argv<T>) =>
   command
@@ -9,10 +10,4 @@ export const workerOptions = <T>(command: Argv<T>) =>
       describe: 'Scenarios whose searches to join',
       defaultDescription: 'your project’s and the bundled scenarios',
     })
-    .option('jobs', {
-      alias: 'j',
-      type: 'number',
-      requiresArg: true,
-      describe: 'Number of worker threads',
-      defaultDescription: 'one per core',
-    });
+    .option('jobs', jobsOption('Number of worker threads'));

@@ -1,5 +1,7 @@
 /** `orrery check-history`: checks recorded histories from any source against a consistency model. */
 import { Chalk } from 'chalk';
+import type { checkHistoryOptions } from '../args/check-history-options.ts';
+import type { ArgumentsOf } from '../args/shared-options.ts';
 import { ConfigError, SimulationError } from '../../sim/base/errors.ts';
 import { canonicalJson } from '../../sim/base/json.ts';
 import { autoDetectingReader, HISTORY_FORMATS, type HistoryFormat } from '../../sim/history/read/history-format.ts';
@@ -23,16 +25,7 @@ import {
 import { impliedInitial, retypedValue } from '../load/implied-values.ts';
 import { checkWithKnownOrder, strongestDecidable } from './check-history-order.ts';
 
-export interface CheckHistoryArguments {
-  /** Paths of files and folders, or `-` for stdin. */
-  readonly files: readonly string[];
-  readonly model?: string | undefined;
-  readonly format?: string | undefined;
-  /** The initial value, as JSON. */
-  readonly initial?: string | undefined;
-  readonly budget?: number | undefined;
-  readonly json: boolean;
-}
+export type CheckHistoryArguments = ArgumentsOf<typeof checkHistoryOptions>;
 
 export async function checkHistories(args: CheckHistoryArguments, terminal: Terminal): Promise<ExitCode> {
   const settings = settingsOf(args);

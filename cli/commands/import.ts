@@ -2,6 +2,8 @@
 import { readdirSync, readFileSync, statSync, type Stats } from 'node:fs';
 import { basename, join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
+import type { importOptions } from '../args/import-options.ts';
+import type { ArgumentsOf } from '../args/shared-options.ts';
 import { importDesign, type Entry, type Files } from '../../design/import/index.ts';
 import { ConfigError } from '../../sim/index.ts';
 import { decoded, decodedLeniently } from '../host/decode.ts';
@@ -9,12 +11,7 @@ import { ExitCode } from '../host/exit-codes.ts';
 import { readText, unreadable } from '../host/files.ts';
 import type { Terminal } from '../host/terminal.ts';
 
-interface ImportArguments {
-  readonly files: readonly string[];
-  readonly profile?: readonly string[] | undefined;
-  readonly envFile?: readonly string[] | undefined;
-  readonly source?: readonly string[] | undefined;
-}
+type ImportArguments = ArgumentsOf<typeof importOptions>;
 
 export async function importFiles(
   { files, profile, envFile, source }: ImportArguments,

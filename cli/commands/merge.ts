@@ -1,5 +1,6 @@
 /** `orrery merge`: combines the shards of a search. */
 import { dirname, join } from 'node:path';
+import type { mergeOptions } from '../args/search-options.ts';
 import { printable } from '../../reports/base/markup.ts';
 import { ConfigError } from '../../sim/index.ts';
 import { Exit, type ExitCode } from '../host/exit-codes.ts';
@@ -21,19 +22,12 @@ import { ResultFiles } from '../search/result-files.ts';
 import { compareShards, compareWithLocal } from '../search/shard-code.ts';
 import { isNewNotice } from '../host/node-flags.ts';
 import type { Terminal } from '../host/terminal.ts';
-import type { PageKind } from '../args/shared-options.ts';
+import type { ArgumentsOf } from '../args/shared-options.ts';
 
 /** The wall-clock timeout of one run, in milliseconds. */
 const LIMIT_MS = 60_000;
 
-export interface MergeArguments {
-  readonly files: readonly string[];
-  readonly out?: string | undefined;
-  /** A scenario file or name that overrides the one in the search files. */
-  readonly scenario?: string | undefined;
-  readonly pages: PageKind;
-  readonly json: boolean;
-}
+export type MergeArguments = ArgumentsOf<typeof mergeOptions>;
 
 export async function mergeSearches(args: MergeArguments, terminal: Terminal): Promise<ExitCode> {
   const read = args.files.map((path) => ({ path, file: parseSearchFile(readJson(path, 'search file'), path) }));

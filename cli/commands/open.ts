@@ -2,6 +2,8 @@
 import { spawn } from 'node:child_process';
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import type { openOptions } from '../args/open-options.ts';
+import type { ArgumentsOf } from '../args/shared-options.ts';
 import { ConfigError } from '../../sim/index.ts';
 import { parseDesign } from '../../design/parse.ts';
 import { counted } from '../../reports/base/quantity.ts';
@@ -11,11 +13,7 @@ import { isYamlFile } from '../load/yaml-designs.ts';
 import type { Terminal } from '../host/terminal.ts';
 import { readNamed, renderWorkbench } from '../html/workbench.ts';
 
-interface OpenArguments {
-  readonly designs: readonly string[];
-  readonly out: string;
-  readonly browser: boolean;
-}
+type OpenArguments = ArgumentsOf<typeof openOptions>;
 
 export async function openDesigns({ designs, out, browser }: OpenArguments, terminal: Terminal): Promise<ExitCode> {
   for (const path of designs) {

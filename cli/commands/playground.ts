@@ -4,6 +4,8 @@
  */
 import { readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import type { playgroundOptions } from '../args/playground-options.ts';
+import type { ArgumentsOf } from '../args/shared-options.ts';
 import { ConfigError } from '../../sim/index.ts';
 import type { GallerySection } from '../../reports/workbench/gallery.ts';
 import type { Call } from './registry.ts';
@@ -13,11 +15,7 @@ import { inPackage } from '../host/package-paths.ts';
 import { isYamlFile } from '../load/yaml-designs.ts';
 import { readNamed, renderWorkbench } from '../html/workbench.ts';
 
-interface PlaygroundArguments {
-  readonly folder: string;
-  readonly from?: string | undefined;
-  readonly scenarios: boolean;
-}
+type PlaygroundArguments = ArgumentsOf<typeof playgroundOptions>;
 
 const SCENARIOS = { href: 'scenarios/index.html', text: 'Scenarios' } as const;
 

@@ -1,25 +1,19 @@
 /** `orrery replay`: reruns a repro and reports whether the run is identical. */
 import { dirname, join, relative, resolve } from 'node:path';
+import type { replayOptions } from '../args/run-options.ts';
 import { changedUses } from '../load/uses.ts';
 import { printable } from '../../reports/base/markup.ts';
 import { ExitCode } from '../host/exit-codes.ts';
 import { withPageEngine } from '../html/engine.ts';
 import { readRepro } from '../load/read-repro.ts';
-import { chosenReporters, folderOf, reportAll, reportEntry, type ReporterArguments } from '../run/reporters.ts';
+import { chosenReporters, folderOf, reportAll, reportEntry } from '../run/reporters.ts';
 import { execute } from '../run/run-threads.ts';
 import { scenarioFrom } from '../load/scenario-source.ts';
 import type { Terminal } from '../host/terminal.ts';
 import { parseWallTime } from '../args/parse-values.ts';
-import type { PageKind } from '../args/shared-options.ts';
+import type { ArgumentsOf } from '../args/shared-options.ts';
 
-export interface ReplayArguments extends ReporterArguments {
-  readonly file: string;
-  /** A scenario file or name that overrides the one in the repro. */
-  readonly scenario?: string | undefined;
-  readonly pages: PageKind;
-  /** The wall-clock timeout of the run. */
-  readonly timeout: string;
-}
+export type ReplayArguments = ArgumentsOf<typeof replayOptions>;
 
 export async function replayFile(args: ReplayArguments, terminal: Terminal): Promise<ExitCode> {
   const limit = parseWallTime('--timeout', args.timeout);

@@ -1,6 +1,6 @@
 /** `orrery search --order`: explores the orders of message arrivals and timers under one fault schedule. */
 import { dirname, join } from 'node:path';
-import { Chalk } from 'chalk';
+import { paintFor } from '../run/reporters.ts';
 import { readParams, type OrderFinding } from '../../sim/index.ts';
 import { inOwnTurn } from '../../programs/node/realm/own-turn.ts';
 import { orderText, type OrderEntry } from '../../reports/index.ts';
@@ -55,7 +55,7 @@ async function deliver(
   terminal: Terminal,
 ): Promise<void> {
   const print = (entry: OrderEntry): void =>
-    terminal.out(json ? JSON.stringify(file, null, 2) : orderText(entry, { paint: paintOf(terminal) }));
+    terminal.out(json ? JSON.stringify(file, null, 2) : orderText(entry, { paint: paintFor(terminal.colour) }));
   let entry: OrderEntry;
   try {
     const withEngine = file.findings.length > 0 ? await withPageEngine(one) : one;
@@ -68,11 +68,6 @@ async function deliver(
   terminal.err(`search report: ${path.replace(/\.json$/, '')}.html`);
   terminal.err(`search file: ${path}`);
 }
-
-const paintOf = ({ colour }: Terminal) => {
-  const { green, red, yellow, dim, bold } = new Chalk({ level: colour ? 1 : 0 });
-  return { good: green, bad: red, warn: yellow, dim, strong: bold };
-};
 
 async function planOf(args: SearchArguments, order: StrategyChoice['kind']): Promise<OrderPlan> {
   const strategy = strategyFrom(order, args);

@@ -1,6 +1,8 @@
 /** `orrery worker`: offers this machine's threads to searches started with `--fleet`. */
 import { randomBytes } from 'node:crypto';
 import { availableParallelism } from 'node:os';
+import type { workerOptions } from '../args/worker-options.ts';
+import type { ArgumentsOf } from '../args/shared-options.ts';
 import { Exit, ExitCode } from '../host/exit-codes.ts';
 import { fleetAddress } from '../fleet/address.ts';
 import { openBroker } from '../fleet/broker.ts';
@@ -11,10 +13,7 @@ import { untilSignal } from '../search/interruptible.ts';
 import type { Terminal } from '../host/terminal.ts';
 import { requireInteger } from '../args/parse-values.ts';
 
-export interface WorkerArguments {
-  readonly scenarios?: readonly string[] | undefined;
-  readonly jobs?: number | undefined;
-}
+export type WorkerArguments = ArgumentsOf<typeof workerOptions>;
 
 /** The timeout for a graceful shutdown, in milliseconds. The shutdown cannot complete while the broker is down. */
 const LEAVE_MS = 5_000;

@@ -1,6 +1,7 @@
 /** Writes experiment results: `table`, `json` and `csv` to stdout or a file, and `html` to a file. */
 import { join } from 'node:path';
-import { ConfigError, nearest } from '../../sim/index.ts';
+import { parseReporter } from '../args/parse-reporter.ts';
+import { ConfigError } from '../../sim/index.ts';
 import { EXPERIMENT_REPORTERS as FORMATS, type OutputArguments } from '../args/experiment-options.ts';
 import { writeAtomically } from '../host/files.ts';
 import type { Terminal } from '../host/terminal.ts';
@@ -19,16 +20,9 @@ export interface OutputTarget {
  */
 export function outputTargetsOf({ reporter, json, out }: OutputArguments, pageName: string): readonly OutputTarget[] {
   const chosen = [...(reporter ?? (json ? [] : ['table'])), ...(json ? ['json'] : [])].map((word): OutputTarget => {
-    const [name = '', ...rest] = word.split('=');
-    if (!FORMATS.includes(name as Format)) {
-      const meant = nearest(name, FORMATS);
-      const maybe = meant === undefined ? '' : `; did you mean ${meant}?`;
-      throw new ConfigError('--reporter', name, `one of ${FORMATS.join(', ')}${maybe}`);
-    }
-    const path = rest.join('=');
-    if (rest.length > 0 && path === '') throw new ConfigError('--reporter', word, 'a path after the =');
-    if (name === 'html') return { format: 'html', path: path === '' ? join(out, `${pageName}.html`) : path };
-    return path === '' ? { format: name as Format } : { format: name as Format, path };
+    const { name: format, path } = parseReporter(word, FORMATS);
+    if (path !== undefined) return { format, path };
+    return format === 'html' ? { format, path: join(out, `${pageName}.html`) } : { format };
   });
   const onStdout = chosen.filter(({ path }) => path === undefined).map(({ format }) => format);
   if (onStdout.length > 1)

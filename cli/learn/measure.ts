@@ -1,4 +1,5 @@
 /** Measures a run for a prediction: its client groups, entry endpoints, components and queues. */
+import { sum } from '../../sim/base/collections.ts';
 import { LIMITS } from '../../design/core/limits.ts';
 import type { Design } from '../../design/core/design.ts';
 import { withType } from '../../design/language/component-types.ts';
@@ -7,7 +8,7 @@ import type { Metrics } from '../../learn/predict/prediction.ts';
 import { componentsOf, controlNodes, isControlRole } from '../../reports/base/components.ts';
 import { isRequest } from '../../reports/dashboard/incoming-calls.ts';
 import { qualifiedName } from '../../reports/summary/limited-resources.ts';
-import { greatest, latencySummary, perSecond, sum } from '../../reports/summary/node-metrics.ts';
+import { greatest, latencySummary, perSecond } from '../../reports/summary/node-metrics.ts';
 import { RATE_LIMIT } from '../../reports/summary/rejections.ts';
 import { workShare } from '../../reports/summary/resources.ts';
 import { summariseLoad } from '../../reports/summary/run-summary.ts';

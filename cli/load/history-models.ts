@@ -1,12 +1,13 @@
 /**
  * The consistency models for recorded histories. They are loaded on demand by name, or inferred from the operations.
  */
+import type { LinearizabilityResult } from '../../sim/check/linearizability/per-object.ts';
+import { groupBy } from '../../sim/base/collections.ts';
 import { ConfigError } from '../../sim/base/errors.ts';
 import { nearest } from '../../sim/base/nearest.ts';
-import { groupBy } from '../../sim/check/consistency/group-by.ts';
 import type * as Specifications from '../../sim/check/specification.ts';
 import type { Specification } from '../../sim/check/specification.ts';
-import type { Status, Witness } from '../../sim/check/core/verdict.ts';
+import type { Witness } from '../../sim/check/core/verdict.ts';
 import type { HistoryFormat } from '../../sim/history/read/history-format.ts';
 import type { Operation } from '../../sim/history/operation.ts';
 
@@ -16,12 +17,7 @@ export interface Settings {
   readonly initial?: unknown;
 }
 
-export interface HistoryVerdict {
-  readonly status: Status;
-  readonly message: string;
-  /** The number of search steps, or 0 if no search was needed. */
-  readonly steps: number;
-  readonly key?: string;
+export interface HistoryVerdict extends Omit<LinearizabilityResult, 'witness'> {
   readonly witness?: Witness;
 }
 

@@ -3,7 +3,9 @@
  * folder.
  */
 import { Chalk } from 'chalk';
-import { ConfigError, nearest } from '../../sim/index.ts';
+import type { OutputArguments } from '../args/experiment-options.ts';
+import { parseReporter } from '../args/parse-reporter.ts';
+import { ConfigError } from '../../sim/index.ts';
 // Imported directly, because the reports entry point would make every run load the HTML code.
 import { isBroken, type ReportEntry } from '../../reports/formats/entry.ts';
 import { githubReport } from '../../reports/formats/github.ts';
@@ -29,10 +31,7 @@ export interface Reporter {
   readonly summary?: boolean;
 }
 
-export interface ReporterArguments {
-  readonly reporter?: readonly string[] | undefined;
-  readonly json: boolean;
-  readonly out: string;
+export interface ReporterArguments extends OutputArguments {
   readonly summary?: boolean | undefined;
 }
 
@@ -43,19 +42,8 @@ export interface ReporterArguments {
 export function chosenReporters(args: ReporterArguments, underGithub: boolean): readonly Reporter[] {
   const words = args.reporter ?? (args.json ? [] : ['list']);
   const chosen = words.map((word): Reporter => {
-    const [name = '', ...rest] = word.split('=');
-    if (!REPORTERS.includes(name as ReporterName)) {
-      const meant = nearest(name, REPORTERS);
-      throw new ConfigError(
-        '--reporter',
-        name,
-        `one of ${REPORTERS.join(', ')}${meant === undefined ? '' : `; did you mean ${meant}?`}`,
-      );
-    }
-    const path = rest.join('=');
-    if (rest.length > 0 && path === '') throw new ConfigError('--reporter', word, 'a path after the =');
-    const summary = name === 'list' && args.summary !== undefined ? { summary: args.summary } : {};
-    return { name: name as ReporterName, ...(path === '' ? {} : { path }), ...summary };
+    const reporter = parseReporter(word, REPORTERS);
+    return reporter.name === 'list' && args.summary !== undefined ? { ...reporter, summary: args.summary } : reporter;
   });
   if (args.json) chosen.push({ name: 'json' });
   if (underGithub && !chosen.some(({ name }) => name === 'github' || name === 'silent'))

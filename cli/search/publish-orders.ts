@@ -3,6 +3,7 @@
  * each finding.
  */
 import { basename, dirname, join } from 'node:path';
+import type { Where } from './publish.ts';
 import { replay, type OrderFinding } from '../../sim/index.ts';
 import type { OrderEntry, OrderFindingEntry } from '../../reports/index.ts';
 import { replayCommandFor } from '../load/command-text.ts';
@@ -17,7 +18,7 @@ export function publishOrders(file: OrderFile, path: string, one: LoadedScenario
   const folder = dirname(path);
   const name = basename(path).replace(/\.json$/, '');
   const findings = file.findings.map((finding, i) =>
-    publishFinding(finding, { folder, name: `${name}-${i + 1}`, index: `${name}.html`, one, kind }),
+    publishFinding(finding, `${name}-${i + 1}`, { folder, index: `${name}.html`, one, kind }),
   );
   const entry: OrderEntry = { summary: file, findings };
   writeAtomically(path, `${JSON.stringify(file, null, 2)}\n`);
@@ -25,16 +26,8 @@ export function publishOrders(file: OrderFile, path: string, one: LoadedScenario
   return entry;
 }
 
-interface Where {
-  readonly folder: string;
-  readonly name: string;
-  readonly index: string;
-  readonly one: LoadedScenario;
-  readonly kind: PageKind;
-}
-
 /** A run that threw an error has no result, and therefore no repro or report. */
-function publishFinding(finding: OrderFinding, { folder, name, index, one, kind }: Where): OrderFindingEntry {
+function publishFinding(finding: OrderFinding, name: string, { folder, index, one, kind }: Where): OrderFindingEntry {
   const { repro } = finding;
   if (repro === undefined) return { finding };
   const text = `${JSON.stringify(repro, null, 2)}\n`;

@@ -83,7 +83,7 @@ function entryOf(file: SearchFile, findings: readonly FindingEntry[]): SearchEnt
   };
 }
 
-interface Where {
+export interface Where {
   readonly folder: string;
   /** The URL of the search's report. */
   readonly index: string;

@@ -1,22 +1,7 @@
 /** Grouping and summarising lists of any length. */
+import { groupBy } from '../../sim/base/collections.ts';
 
-/** Returns the value of a key, after creating it if it is missing. */
-export function valueAt<K, V>(map: Map<K, V>, key: K, create: () => V): V {
-  let value = map.get(key);
-  if (value === undefined) map.set(key, (value = create()));
-  return value;
-}
-
-export function groupBy<T, K>(items: Iterable<T>, keyOf: (item: T) => K): Map<K, T[]> {
-  const groups = new Map<K, T[]>();
-  for (const item of items) {
-    const key = keyOf(item);
-    const group = groups.get(key);
-    if (group === undefined) groups.set(key, [item]);
-    else group.push(item);
-  }
-  return groups;
-}
+export { groupBy, valueAt } from '../../sim/base/collections.ts';
 
 /** Returns the groups, the largest first. */
 export const largestGroups = <T, K>(items: Iterable<T>, keyOf: (item: T) => K): [K, T[]][] =>

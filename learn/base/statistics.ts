@@ -26,14 +26,3 @@ export function quantile(sorted: Samples, fraction: number): number {
   const below = sorted[Math.floor(at)] ?? 0;
   return below + ((sorted[Math.ceil(at)] ?? 0) - below) * (at - Math.floor(at));
 }
-
-/** Returns the number of ascending times that are at most `time`. */
-export function countUntil(times: Float64Array, time: number): number {
-  let [low, high] = [0, times.length];
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if ((times[middle] as number) <= time) low = middle + 1;
-    else high = middle;
-  }
-  return low;
-}

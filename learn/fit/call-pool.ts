@@ -4,10 +4,11 @@
  * The wait for it looks like the request's own work. It shows as handoffs: whenever the most calls are in progress and
  * one ends, a request that is already under way begins its call at once.
  */
+import { countAtMost } from '../../sim/base/binary-search.ts';
 import { maths, RandomStream, type Micros } from '../../sim/index.ts';
 import { countOf, groupBy, largestGroups, quantilesOf, sumOf } from '../base/collections.ts';
 import type { Job, Range } from '../base/estimate.ts';
-import { ascending, countUntil, mean } from '../base/statistics.ts';
+import { ascending, mean } from '../base/statistics.ts';
 import { better } from './maximise.ts';
 import type { Interval } from './visits.ts';
 
@@ -77,7 +78,7 @@ function holdsOf(jobs: readonly Job[], scope: Scope, resolution: Micros): Hold[]
   const held = jobs.flatMap((job) => {
     const ends = Float64Array.from(job.waits, ([, to]) => to);
     return scope(job).map(([from, to]) => {
-      const done = countUntil(ends, from);
+      const done = countAtMost(ends, from);
       const isInCall = (job.waits[done]?.[0] ?? from) < from;
       return { job, from, to, lead: isInCall ? 0 : from - (ends[done - 1] ?? job.start) };
     });
@@ -86,7 +87,7 @@ function holdsOf(jobs: readonly Job[], scope: Scope, resolution: Micros): Hold[]
   return held
     .sort((a, b) => a.from - b.from)
     .map(({ job, from, to, lead }, i) => {
-      const ended = countUntil(releases, from + resolution);
+      const ended = countAtMost(releases, from + resolution);
       return {
         job,
         from,
@@ -124,7 +125,7 @@ function queueTimes({ holds, handoffs }: Candidate): ReadonlyMap<Job, readonly {
     return own
       .filter((one) => handoffs.has(one))
       .map(({ job, from, lead }) => {
-        const work = Math.min(lead, leads[Math.floor(random.next() * countUntil(leads, lead))] ?? lead);
+        const work = Math.min(lead, leads[Math.floor(random.next() * countAtMost(leads, lead))] ?? lead);
         return { job, wait: [from - lead + work, from] as const };
       });
   });

@@ -5,6 +5,7 @@
  * sequential callers look the same. There must also be signs of a queue: jobs that were delayed while all slots were
  * taken or, without spans of the callers, as many starts right after a release as a queue would cause.
  */
+import { partitionPoint } from '../../sim/base/binary-search.ts';
 import type { Micros } from '../../sim/index.ts';
 import { groupBy } from '../base/collections.ts';
 import type { Job } from '../base/estimate.ts';
@@ -73,13 +74,8 @@ function fullPeriods({ times, levels }: Timeline, limit: number): Interval[] {
 
 /** Returns whether a time is inside one of the ascending periods. */
 function isInside(periods: readonly Interval[], time: Micros): boolean {
-  let [low, high] = [0, periods.length];
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if ((periods[middle] as Interval)[1] <= time) low = middle + 1;
-    else high = middle;
-  }
-  return (periods[low]?.[0] ?? Infinity) < time;
+  const next = partitionPoint(periods, ([, end]) => end <= time);
+  return (periods[next]?.[0] ?? Infinity) < time;
 }
 
 /** Compares the jobs that show a wait with the number that chance and that a queue would produce. */

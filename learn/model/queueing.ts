@@ -1,14 +1,14 @@
 /** Finds the requests that may have queued before their spans began, whose callers' spans therefore overstate the network. */
+import { countAtMost } from '../../sim/base/binary-search.ts';
 import type { Micros } from '../../sim/index.ts';
 import type { Capacity, Job } from '../base/estimate.ts';
 import { groupBy } from '../base/collections.ts';
-import { countUntil } from '../base/statistics.ts';
 
 /** Returns a function that counts the intervals that contain a time. */
 export function levelOf(intervals: readonly (readonly [Micros, Micros])[]): (time: Micros) => number {
   const starts = Float64Array.from(intervals, ([from]) => from).sort();
   const ends = Float64Array.from(intervals, ([, to]) => to).sort();
-  return (time) => countUntil(starts, time) - countUntil(ends, time);
+  return (time) => countAtMost(starts, time) - countAtMost(ends, time);
 }
 
 /** Returns the jobs that arrived while all cores or threads of their instance were taken, if the recording shows a limit. */

@@ -1,4 +1,5 @@
 /** Combines runs into predicted rows, and compares a replay with the recording. */
+import { groupBy } from '../../sim/base/collections.ts';
 import { maths } from '../../sim/index.ts';
 import type { Design, RecordedValues } from '../../design/core/design.ts';
 import { sumOf } from '../base/collections.ts';
@@ -33,9 +34,8 @@ const MIN_REQUESTS: Metrics = { p50Us: 5, p95Us: 20, p99Us: 100 };
 const keyOf = ({ kind, name }: Subject): string => `${kind} ${name}`;
 
 function bySubject(runs: readonly Measurement[]): ReadonlyMap<string, readonly MeasuredRow[]> {
-  const all = new Map<string, MeasuredRow[]>();
-  for (const row of runs.flatMap(({ rows }) => rows)) all.set(keyOf(row), [...(all.get(keyOf(row)) ?? []), row]);
-  return all;
+  const rows = runs.flatMap((run) => run.rows);
+  return groupBy(rows, keyOf);
 }
 
 function intervalOf(metric: Metric, rows: readonly MeasuredRow[] = [], shortness = 1): Range | undefined {

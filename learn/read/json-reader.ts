@@ -1,4 +1,5 @@
 /** Finds the spans in JSON documents, and recognises the format of each span by its fields. */
+import { appendTo } from '../../sim/base/collections.ts';
 import { ConfigError } from '../../sim/index.ts';
 import { type Draft, type SpanCollector, unknownFormat } from './collector.ts';
 import { jaegerProcess, jaegerSpan } from './jaeger.ts';
@@ -135,8 +136,6 @@ export class JsonReader implements JsonVisitor {
     const trace = this.frames.findLast((frame) => !frame.isArray);
     if (id === undefined || trace === undefined) return;
     trace.waiting ??= new Map();
-    const spans = trace.waiting.get(id) ?? [];
-    spans.push(span);
-    trace.waiting.set(id, spans);
+    appendTo(trace.waiting, id, span);
   }
 }

@@ -4,7 +4,8 @@
  * A percentile of a few samples is mostly noise, so a bucket has percentiles only if it contains at least
  * ENOUGH_OPERATIONS operations. The operations of sparser buckets are plotted as individual points.
  */
-import { userRequests } from '../../sim/history/client-groups.ts';
+import { ratesPerBin, countsIn, completedIn, midpoints, type Bins } from '../base/time-bins.ts';
+import { clientNodeOf, userRequests } from '../../sim/history/client-groups.ts';
 import { NEVER, type Micros } from '../../sim/base/time.ts';
 import { Histogram } from '../../sim/metrics/histogram.ts';
 import type { Operation } from '../../sim/history/operation.ts';
@@ -15,7 +16,6 @@ import { type CountSeries, countSeries } from './count-series.ts';
 import { type LatencyHistogram, latencyHistograms } from './latency-histogram.ts';
 import { niceWidth } from '../base/nice-width.ts';
 import { isQueue } from './queue-growth.ts';
-import { hostOf } from './steps.ts';
 
 /** The minimum number of operations in a bucket for its percentiles to be plotted. */
 const ENOUGH_OPERATIONS = 200;
@@ -106,17 +106,16 @@ export function chartsOf(result: RunResult, options = { requests: true }): Chart
 
 const succeeded = (operations: readonly Operation[]): Operation[] => operations.filter((op) => op.outcome === 'ok');
 
+const binsThrough = (end: Micros, width: Micros): Bins => ({ width, count: Math.ceil((end + 1) / width) });
+
 /**
  * Returns the narrowest bucket width at which most operations fall into dense buckets. If that would leave too few
  * buckets, returns a narrow width anyway.
  */
 function latencyWidth(operations: readonly Operation[], end: Micros): Micros {
+  const times = operations.map((op) => op.completedAt);
   for (let width = niceWidth(end / MOST_BUCKETS); end / width >= FEWEST_BUCKETS; width = niceWidth(width + 1)) {
-    const counts = Array.from({ length: Math.ceil((end + 1) / width) }, () => 0);
-    for (const { completedAt } of operations) {
-      const bucket = Math.floor(completedAt / width);
-      counts[bucket] = (counts[bucket] ?? 0) + 1;
-    }
+    const counts = countsIn(binsThrough(end, width), times);
     const thick = counts.filter((count) => count >= ENOUGH_OPERATIONS).reduce((sum, count) => sum + count, 0);
     if (operations.length > 0 && thick >= operations.length * 0.8) return width;
   }
@@ -126,8 +125,8 @@ function latencyWidth(operations: readonly Operation[], end: Micros): Micros {
 function latencyOf(operations: readonly Operation[], end: Micros): LatencySeries {
   const ok = succeeded(operations);
   const bucketUs = latencyWidth(ok, end);
-  const buckets = Array.from({ length: Math.ceil((end + 1) / bucketUs) }, () => [] as Operation[]);
-  for (const op of ok) buckets[Math.floor(op.completedAt / bucketUs)]?.push(op);
+  const bins = binsThrough(end, bucketUs);
+  const buckets = completedIn(bins, ok);
   const quantiles = buckets.map((bucket) => (bucket.length < ENOUGH_OPERATIONS ? undefined : histogramOf(bucket)));
   const column = (q: number): Column => quantiles.map((histogram) => histogram?.quantile(q) ?? null);
   const thin = buckets.filter((bucket) => bucket.length < ENOUGH_OPERATIONS).flat();
@@ -136,7 +135,7 @@ function latencyOf(operations: readonly Operation[], end: Micros): LatencySeries
   const gaveUp = operations.filter((op) => op.outcome === 'info' && op.completedAt < NEVER);
   return {
     bucketUs,
-    at: buckets.map((_, i) => i * bucketUs + bucketUs / 2),
+    at: midpoints(bins),
     p50: column(0.5),
     p95: column(0.95),
     p99: column(0.99),
@@ -156,19 +155,13 @@ function histogramOf(operations: readonly Operation[]): Histogram {
 function rateOf(operations: readonly Operation[], end: Micros): RateSeries {
   const bucketUs = niceWidth(end / 100);
   // A very short last bucket would turn a single operation into a spike, so it joins the one before.
-  const length = Math.max(1, Math.ceil(end / bucketUs - 0.1));
-  const per = (instants: readonly Micros[]): number[] => {
-    const counts = Array.from({ length }, () => 0);
-    for (const at of instants) {
-      const bucket = Math.min(length - 1, Math.floor(at / bucketUs));
-      counts[bucket] = (counts[bucket] as number) + 1;
-    }
-    return counts.map((count, i) => (count * 1e6) / (i < length - 1 ? bucketUs : end - i * bucketUs));
-  };
+  const bins = { width: bucketUs, count: Math.max(1, Math.ceil(end / bucketUs - 0.1)), end };
+  const clamp = (at: Micros): Micros => Math.min(at, (bins.count - 1) * bucketUs);
+  const per = (times: readonly Micros[]): number[] => ratesPerBin(bins, countsIn(bins, times.map(clamp)));
   const completed = operations.filter((op) => op.completedAt < NEVER);
   return {
     bucketUs,
-    at: Array.from({ length }, (_, i) => i * bucketUs + bucketUs / 2),
+    at: midpoints(bins),
     offered: per(operations.map(latencyStart)),
     good: per(succeeded(completed).map((op) => op.completedAt)),
     failed: per(completed.filter((op) => op.outcome !== 'ok').map((op) => op.completedAt)),
@@ -236,5 +229,5 @@ export function latencyTable(operations: readonly Operation[]): readonly Latency
 /** Counts the client sessions and the nodes that they run on. */
 export const sessionCount = (operations: readonly Operation[]): { clients: number; hosts: number } => {
   const clients = new Set(operations.map((op) => op.client));
-  return { clients: clients.size, hosts: new Set([...clients].map(hostOf)).size };
+  return { clients: clients.size, hosts: new Set(operations.map(clientNodeOf)).size };
 };

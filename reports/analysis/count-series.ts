@@ -1,4 +1,5 @@
 /** Rates of counters such as attempts and retries, summed over all nodes. */
+import { totalsPerBin, ratesPerBin } from '../base/time-bins.ts';
 import type { Micros } from '../../sim/base/time.ts';
 import { niceWidth } from '../base/nice-width.ts';
 import type { MetricsJson } from '../../sim/metrics/metrics.ts';
@@ -25,13 +26,9 @@ export function countSeries({ counters }: MetricsJson, end: Micros): CountSeries
 }
 
 function ratesOf(name: string, counters: MetricsJson['counters'], bucketUs: Micros): number[] {
-  const rates: number[] = [];
-  for (const { name: other, series } of counters) {
-    if (other !== name || series === undefined) continue;
-    for (const [i, count] of series.values.entries()) {
-      const bucket = Math.floor((i * series.bucketUs) / bucketUs);
-      rates[bucket] = (rates[bucket] ?? 0) + (count * 1e6) / bucketUs;
-    }
-  }
-  return Array.from(rates, (rate) => Number((rate ?? 0).toPrecision(4)));
+  const sources = counters.flatMap((counter) => (counter.name === name ? (counter.series ?? []) : []));
+  const end = sources.reduce((latest, one) => Math.max(latest, one.values.length * one.bucketUs), 0);
+  const count = Math.ceil(end / bucketUs);
+  const bins = { width: bucketUs, count, end: count * bucketUs };
+  return ratesPerBin(bins, totalsPerBin(bins, sources)).map((rate) => Number(rate.toPrecision(4)));
 }

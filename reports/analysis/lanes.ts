@@ -1,8 +1,9 @@
 /** Selects and orders the lanes of the space-time diagram. Nodes on the same side of a partition are adjacent. */
+import { clientNodeOf } from '../../sim/history/client-groups.ts';
 import type { Micros } from '../../sim/base/time.ts';
 import type { FaultOutcome, RunResult } from '../../sim/run/result.ts';
 import type { ClockTurn } from '../../sim/world/node-clock.ts';
-import { witnessOperations, hostOf, isActiveAt, type Step } from './steps.ts';
+import { witnessOperations, isActiveAt, type Step } from './steps.ts';
 import { leadingVerdict } from './headline.ts';
 import { idleOptionalNodes } from './maelstrom-run.ts';
 
@@ -19,7 +20,7 @@ export interface Lane {
 const MOST_LANES = 48;
 
 export function lanesOf(result: RunResult, steps: readonly Step[], at: Micros): readonly Lane[] {
-  const clients = new Set(result.operations.map((op) => hostOf(op.client)));
+  const clients = new Set(result.operations.map((op) => clientNodeOf(op)));
   const side = sideOf(result, at);
   const idle = idleOptionalNodes(result);
   const lanes = shown(result, steps)
@@ -87,7 +88,7 @@ function shown(result: RunResult, steps: readonly Step[]): RunResult['nodes'] {
   const concerned = [
     ...steps.map((step) => step.node ?? ''),
     ...(verdict?.witness?.nodes ?? []),
-    ...witnessOperations(verdict, result.operations).flatMap((op) => [hostOf(op.client), op.node ?? '']),
+    ...witnessOperations(verdict, result.operations).flatMap((op) => [clientNodeOf(op), op.node ?? '']),
     ...result.faults.flatMap((fault) => (fault.effects > 0 ? fault.nodes : [])),
     ...result.nodes.map((node) => node.id),
   ];

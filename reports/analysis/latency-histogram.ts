@@ -1,4 +1,5 @@
 /** Latency histograms with buckets of equal width on a logarithmic axis. */
+import { appendTo } from '../../sim/base/collections.ts';
 import type { Micros } from '../../sim/base/time.ts';
 import { Histogram } from '../../sim/metrics/histogram.ts';
 import type { Operation } from '../../sim/history/operation.ts';
@@ -28,9 +29,7 @@ export function latencyHistograms(operations: readonly Operation[]): readonly La
   for (const one of operations) {
     const { f, outcome, completedAt } = one;
     if (outcome !== 'ok') continue;
-    const took = byName.get(f) ?? [];
-    took.push(Math.max(1, completedAt - latencyStart(one)));
-    byName.set(f, took);
+    appendTo(byName, f, Math.max(1, completedAt - latencyStart(one)));
   }
   return [...byName]
     .filter(([, took]) => took.length >= FEWEST)

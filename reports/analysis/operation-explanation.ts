@@ -3,6 +3,7 @@
  * follow it, and the reason. The check supplies the valid prefix. If it does not, only the operations in its witness
  * are shown.
  */
+import { clientNodeOf } from '../../sim/history/client-groups.ts';
 import { NEVER, type Micros } from '../../sim/base/time.ts';
 import type { Loss as Lost } from '../../sim/check/core/loss.ts';
 import type { Verdict, Witness } from '../../sim/check/core/verdict.ts';
@@ -15,7 +16,7 @@ import { valueText } from '../base/value-text.ts';
 import { isMaelstromRun } from './maelstrom-run.ts';
 import { counted, grouped, instant, length, withUnits } from '../base/quantity.ts';
 import { memoize } from '../base/memoize.ts';
-import { witnessOperations, hostOf } from './steps.ts';
+import { witnessOperations } from './steps.ts';
 
 /**
  * The role of an operation in an explanation: `legal` is in the valid prefix, `illegal` cannot follow that prefix,
@@ -229,7 +230,7 @@ function aroundStory({ operations }: RunResult, verdict: Verdict, witness: Witne
   const { at, nodes = [] } = witness;
   if (verdict.kind !== 'always') return undefined;
   const concerns = ({ client, node }: Operation): boolean =>
-    nodes.includes(hostOf(client)) || (node !== undefined && nodes.includes(node));
+    nodes.includes(clientNodeOf({ client })) || (node !== undefined && nodes.includes(node));
   const distance = (op: Operation): number => Math.max(op.invokedAt - at, at - op.completedAt, 0);
   const own = operations.filter(concerns);
   const near = (own.length > 0 ? own : operations)

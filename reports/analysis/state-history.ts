@@ -2,6 +2,7 @@
  * Reconstructs the state of any node at any trace row from the recorded patches. A state is the preceding checkpoint
  * plus the few patches since, and it shares all unchanged objects with that checkpoint.
  */
+import { countAtMost } from '../../sim/base/binary-search.ts';
 import { copyOf } from '../../sim/base/json.ts';
 import type { StatePatch, TraceData } from '../../sim/trace/trace.ts';
 
@@ -36,7 +37,7 @@ export class StateHistory {
   at(node: number, row: number): unknown {
     const history = this.nodes[node];
     if (history === undefined) return undefined;
-    const count = countUpTo(history.rows, row);
+    const count = countAtMost(history.rows, row);
     const checkpoint = Math.floor(count / SPACING);
     this.checkpointsUpTo(history, checkpoint);
     return this.applied(history, checkpoint, count);
@@ -72,7 +73,7 @@ export class StateHistory {
   /** Returns the last row up to `row` that changed the node's state, or 0 if there is none. */
   lastChange(node: number, row: number): number {
     const rows = this.nodes[node]?.rows ?? [];
-    return rows[countUpTo(rows, row) - 1] ?? 0;
+    return rows[countAtMost(rows, row) - 1] ?? 0;
   }
 
   private checkpointsUpTo(history: NodeHistory, checkpoint: number): void {
@@ -92,18 +93,6 @@ export class StateHistory {
     }
     return state;
   }
-}
-
-/** Counts the entries of a sorted list that are at most `row`. */
-function countUpTo(rows: readonly number[], row: number): number {
-  let low = 0;
-  let high = rows.length;
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if ((rows[middle] as number) <= row) low = middle + 1;
-    else high = middle;
-  }
-  return low;
 }
 
 type Step = string | number;

@@ -3,6 +3,7 @@
  * write and the wrong response. Candidate steps come from the faults, the witness and the trace. Each has a weight, and
  * the heaviest are kept in chronological order. Without a trace, the steps still cover faults and operations.
  */
+import { clientNodeOf } from '../../sim/history/client-groups.ts';
 import { isTransient } from '../../sim/base/instantaneous-faults.ts';
 import type { Micros } from '../../sim/base/time.ts';
 import type { Verdict } from '../../sim/check/core/verdict.ts';
@@ -47,14 +48,7 @@ const MOST_STEPS = 7;
 /** A witness without ordering constraints has its operations listed individually only up to this number. */
 const MAX_REPORTED = 3;
 
-interface Candidate {
-  readonly at: Micros;
-  readonly kind: StepKind;
-  readonly text: string;
-  readonly node?: string;
-  readonly row: number;
-  readonly operation?: number;
-  readonly fault?: string;
+interface Candidate extends Omit<Step, 'number'> {
   readonly weight: number;
 }
 
@@ -209,7 +203,7 @@ function phaseSteps(context: StepContext, since: Micros): Candidate[] {
   const { reader, until, result } = context;
   if (reader === undefined) return [];
   const roles = new Set(result.nodes.map((node) => node.role));
-  const hosts = new Set(result.operations.map((op) => hostOf(op.client)));
+  const hosts = new Set(result.operations.map((op) => clientNodeOf(op)));
   const phases = new Map<string, string>();
   const [led, ledAfter, other]: Candidate[][] = [[], [], []];
   for (const change of reader.of('phase')) {
@@ -242,12 +236,6 @@ function phaseStep(change: TraceRow, before: string, phases: ReadonlyMap<string,
 }
 
 // ── The witness ───────────────────────────────────────────────────────────────────────────────────────────────────────
-
-/** Returns the node on which a client session runs. */
-export function hostOf(client: string): string {
-  const slash = client.indexOf('/');
-  return slash < 0 ? client : client.slice(0, slash);
-}
 
 /**
  * Returns the witness's operations in order of completion. The last has the wrong response, and the others contradict
@@ -305,7 +293,7 @@ function operationStep({ reader, until }: StepContext, op: Operation, weight: nu
     at: answered ? op.completedAt : op.invokedAt,
     kind: 'operation',
     text: answered ? answeredText(op) : `${op.client} starts ${formatRequest(op)}`,
-    node: hostOf(op.client),
+    node: clientNodeOf(op),
     row: reader?.operation(op.id, answered ? 'complete' : 'invoke') ?? 0,
     operation: op.id,
     weight,
@@ -329,7 +317,7 @@ function answeredText(op: Operation): string {
 function answerSteps({ reader }: StepContext, op: Operation): Candidate[] {
   const complete = reader?.operation(op.id, 'complete') ?? 0;
   if (reader === undefined || complete === 0 || isUnanswered(op) || (op.output === undefined && !isRead(op))) return [];
-  const host = hostOf(op.client);
+  const host = clientNodeOf(op);
   const sending = reader
     .causes(complete)
     .map((row) => reader.row(row))
@@ -352,7 +340,7 @@ function rowOn(reader: TraceReader | undefined, at: Micros, nodes: readonly stri
 function violationStep({ reader, until }: StepContext, verdict: Verdict, last: Operation | undefined): Candidate {
   const { witness } = verdict;
   const atOperation = last !== undefined && last.completedAt === until;
-  const node = atOperation ? hostOf(last.client) : witness?.nodes?.[0];
+  const node = atOperation ? clientNodeOf(last) : witness?.nodes?.[0];
   const row = atOperation
     ? (reader?.operation(last.id, 'complete') ?? 0)
     : (witness?.events?.at(-1) ?? rowOn(reader, until, witness?.nodes ?? []));
@@ -421,7 +409,7 @@ function unansweredStep({ result, reader, until, verdict }: StepContext, since: 
   const row = reader?.operation(first.id, 'complete') ?? 0;
   // For an SLO, this is the first symptom.
   const weight = verdict?.kind === 'slo' ? 65 : 47;
-  return [{ at: first.completedAt, kind: 'note', text, node: hostOf(first.client), row, operation: first.id, weight }];
+  return [{ at: first.completedAt, kind: 'note', text, node: clientNodeOf(first), row, operation: first.id, weight }];
 }
 
 /** SLO violations are usually caused by a queue, so this reports when one grew far beyond its earlier length. */

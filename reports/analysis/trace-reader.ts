@@ -1,4 +1,5 @@
 /** Reads a recorded trace row by row. Row numbers start at 1. */
+import { countBelow } from '../../sim/base/binary-search.ts';
 import type { Micros } from '../../sim/base/time.ts';
 import type { TraceData, TraceKind } from '../../sim/trace/trace.ts';
 import { memoize } from '../base/memoize.ts';
@@ -90,14 +91,7 @@ export class TraceReader {
   /** Returns the first row at or after `at`, or the last row if there is none. Returns 0 for an empty trace. */
   firstAt(at: Micros): number {
     const times = this.trace.at;
-    let low = 0;
-    let high = times.length;
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if ((times[middle] as number) < at) low = middle + 1;
-      else high = middle;
-    }
-    return Math.min(low + 1, times.length);
+    return Math.min(countBelow(times, at) + 1, times.length);
   }
 }
 

@@ -47,3 +47,5 @@ export function window(at: Micros, until: Micros | undefined, isInstantaneous = 
   if (until !== undefined) return `${seconds(at)}–${seconds(until)} s`;
   return isInstantaneous ? `at ${seconds(at)} s` : `${seconds(at)} s to the end`;
 }
+
+export const roundedPercent = (share: number): string => `${Math.round(share * 100)} %`;

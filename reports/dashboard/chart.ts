@@ -1,4 +1,5 @@
 /** Draws one panel of the dashboard as SVG. */
+import { binEnd, type Series, type TimeBins } from '../base/time-bins.ts';
 import type { Micros } from '../../sim/base/time.ts';
 import { html, type Markup } from '../base/markup.ts';
 import { formatTick, timeTicks } from './axes.ts';
@@ -6,7 +7,6 @@ import type { DashboardData } from './dashboard-data.ts';
 import type { Marker } from './markers.ts';
 import type { Line, Panel } from './panels.ts';
 import type { SloLine } from './slo-lines.ts';
-import { binEnd, type Series, type TimeBins } from './time-bins.ts';
 
 const HEIGHT = 190;
 const TOP = 20;

@@ -2,6 +2,7 @@
  * Builds the data of a dashboard from the result of a run. It is plain data, and its size does not depend on the number
  * of requests.
  */
+import { chooseBins, peakOf, type TimeBins } from '../base/time-bins.ts';
 import { clientGroups, clientNodeOf, userRequests } from '../../sim/history/client-groups.ts';
 import type { Operation } from '../../sim/history/operation.ts';
 import type { RunResult } from '../../sim/run/result.ts';
@@ -14,7 +15,6 @@ import { markersOf, type Marker } from './markers.ts';
 import { countedRequests, recordedRequests, type RequestSeries } from './request-series.ts';
 import { counterSeries, resourceSeries, type NamedSeries, type ResourceSeries } from './resource-series.ts';
 import { mergeSlos, slosOf, type ScopedSlo, type SloLine } from './slo-lines.ts';
-import { chooseBins, peakOf, type TimeBins } from './time-bins.ts';
 
 /** A client group or a component, with its series. */
 export interface Subject extends ResourceSeries {

@@ -1,4 +1,5 @@
 /** The HTML around the dashboard's charts: the lists of client groups, components and markers, and the legends. */
+import { binAt, binEnd, peakOf, type TimeBins } from '../base/time-bins.ts';
 import type { Micros } from '../../sim/base/time.ts';
 import { clipped, html, isolated, type Markup } from '../base/markup.ts';
 import { grouped, length } from '../base/quantity.ts';
@@ -6,7 +7,6 @@ import { formatValue } from './axes.ts';
 import { legendKey, sloStyle } from './chart.ts';
 import { overallErrorRate, peakUtilisation, type DashboardData, type Subject } from './dashboard-data.ts';
 import type { Panel } from './panels.ts';
-import { binAt, binEnd, peakOf, type TimeBins } from './time-bins.ts';
 
 /** A resource is highlighted in the list of components from this peak utilisation. */
 const SATURATED = 0.9;

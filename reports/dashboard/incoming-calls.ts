@@ -1,10 +1,10 @@
 /** Measures the calls that a component receives, as its callers see them. Each retry counts as a call. */
+import type { Bucketed, TimeBins } from '../base/time-bins.ts';
 import type { RunResult } from '../../sim/run/result.ts';
 import type { LinkTraffic } from '../../sim/world/traffic.ts';
 import { controlNodes } from '../base/components.ts';
 import type { ComponentNodes } from '../map/boxes.ts';
 import { countedRequests, timedCalls, type RequestSeries } from './request-series.ts';
-import type { Bucketed, TimeBins } from './time-bins.ts';
 
 /** Health checks are fast and often succeed while requests fail, so they would hide an outage. */
 const PROBES: ReadonlySet<string> = new Set(['health', 'heartbeat', 'ping']);

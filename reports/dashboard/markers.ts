@@ -1,4 +1,5 @@
 /** The events that a dashboard marks on its time axes: faults, rollouts and operator actions. */
+import { appendTo } from '../../sim/base/collections.ts';
 import { isTransient } from '../../sim/base/instantaneous-faults.ts';
 import type { Micros } from '../../sim/base/time.ts';
 import type { FaultOutcome, RunResult } from '../../sim/run/result.ts';
@@ -28,9 +29,7 @@ function faultMarkers({ faults, schedule, nodes, engine }: RunResult): readonly 
   for (const fault of faults) {
     if (fault.effects === 0) continue;
     const key = `${String(kinds.get(fault.id))} ${fault.at} ${fault.until}`;
-    const group = groups.get(key);
-    if (group === undefined) groups.set(key, [fault]);
-    else group.push(fault);
+    appendTo(groups, key, fault);
   }
   return [...groups.values()].map((group) => {
     const { id, at, until } = group[0];

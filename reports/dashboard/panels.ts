@@ -1,11 +1,11 @@
 /** Chooses the charts of a client group or component, with their lines and scales. */
+import { peakOf, type Series } from '../base/time-bins.ts';
 import { counted } from '../base/quantity.ts';
 import { formatValue, linearAxis, logAxis, type Axis, type Unit } from './axes.ts';
 import { overallErrorRate, type Subject } from './dashboard-data.ts';
 import type { LatencySeries, RequestSeries } from './request-series.ts';
 import type { NamedSeries } from './resource-series.ts';
 import type { SloLine } from './slo-lines.ts';
-import { peakOf, type Series } from './time-bins.ts';
 
 export interface Line extends NamedSeries {
   /** The colour's name in the style sheet. */

@@ -1,12 +1,20 @@
 /** Rate, errors and duration of requests over time, from the operation history, traffic statistics or counters. */
+import {
+  binAt,
+  compact,
+  ratesPerBin,
+  totalsPerBin,
+  zeros,
+  type Bucketed,
+  type Series,
+  type TimeBins,
+} from '../base/time-bins.ts';
+import { sum } from '../../sim/base/collections.ts';
 import type { Micros } from '../../sim/base/time.ts';
 import type { Operation } from '../../sim/history/operation.ts';
 import { Histogram } from '../../sim/metrics/histogram.ts';
 import { latencyStart } from '../../sim/metrics/latency-start.ts';
 import type { LinkLatency } from '../../sim/world/traffic-latency.ts';
-import { sum } from '../summary/node-metrics.ts';
-import { binAt, binLength, compact, totalsPerBin, zeros } from './time-bins.ts';
-import type { Bucketed, Series, TimeBins } from './time-bins.ts';
 
 /** Latencies in µs, in the bin in which the requests ended. */
 export interface LatencySeries {
@@ -54,8 +62,7 @@ function errorRates({ offered, successful, failed }: Counts<readonly number[]>):
 }
 
 function fromCounts(bins: TimeBins, { offered, successful, failed }: Counts<readonly number[]>): RequestSeries {
-  const perSecond = (counts: readonly number[]): Series =>
-    counts.map((count, bin) => compact((count * 1e6) / binLength(bins, bin)));
+  const perSecond = (counts: readonly number[]): Series => ratesPerBin(bins, counts).map(compact);
   const total = (counts: readonly number[]): number => Math.round(sum(counts));
   return {
     offered: perSecond(offered),

@@ -1,9 +1,18 @@
 /** The utilisation, queues, cache hit rate and instance count of a component over time. */
+import {
+  compact,
+  meansPerBin,
+  peakOf,
+  ratios,
+  totalsPerBin,
+  type Bucketed,
+  type Series,
+  type TimeBins,
+} from '../base/time-bins.ts';
+import { groupBy } from '../../sim/base/collections.ts';
 import type { NamedGauge, NodeMetrics } from '../summary/node-metrics.ts';
 import { identify, limitedResources, qualifiedName } from '../summary/limited-resources.ts';
 import { queuesOf } from '../summary/resources.ts';
-import { compact, meansPerBin, peakOf, ratios, totalsPerBin } from './time-bins.ts';
-import type { Bucketed, Series, TimeBins } from './time-bins.ts';
 
 export interface NamedSeries {
   readonly name: string;
@@ -64,16 +73,6 @@ const highest = (lines: readonly NamedSeries[]): readonly NamedSeries[] =>
 const labelOf = (name: string, componentOf: Source['componentOf']): string =>
   qualifiedName(identify(name, componentOf)).replace(/^cpu$/, 'CPU');
 
-function groupedBy<T>(items: readonly T[], keyOf: (item: T) => string): readonly (readonly [string, readonly T[]])[] {
-  const groups = new Map<string, T[]>();
-  for (const item of items) {
-    const group = groups.get(keyOf(item));
-    if (group === undefined) groups.set(keyOf(item), [item]);
-    else group.push(item);
-  }
-  return [...groups];
-}
-
 /** The units of one instance's resource that were in use and that were available, in each bin. */
 interface Usage {
   readonly resource: string;
@@ -97,7 +96,7 @@ function usagesOf({ bins, metrics, nodes }: Source): readonly Usage[] {
 }
 
 function utilisationOf(source: Source): readonly NamedSeries[] {
-  const resources = groupedBy(usagesOf(source), ({ resource }) => labelOf(resource, source.componentOf));
+  const resources = [...groupBy(usagesOf(source), ({ resource }) => labelOf(resource, source.componentOf))];
   const lines = highest(resources.map(([name, usages]) => ({ name, values: meanUtilisation(usages) })));
   const [name, usages = []] = resources.find(([label]) => label === lines[0]?.name) ?? [];
   if (usages.length < 2) return lines;
@@ -119,7 +118,9 @@ function queueLengths({ bins, metrics, nodes, componentOf }: Source): readonly N
   const gauges = nodes.flatMap((node) => queuesOf(node, metrics));
   const nameOf = ({ name }: NamedGauge): string =>
     name.endsWith('.queue') ? `waiting for ${labelOf(name.slice(0, -'.queue'.length), componentOf)}` : 'waiting';
-  return highest(groupedBy(gauges, nameOf).map(([name, same]) => ({ name, values: levels(bins, same).map(compact) })));
+  return highest(
+    [...groupBy(gauges, nameOf)].map(([name, same]) => ({ name, values: levels(bins, same).map(compact) })),
+  );
 }
 
 /** Reads the gauges of the component's controller, or those of a pool that scales inside one node. */

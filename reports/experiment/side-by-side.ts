@@ -110,7 +110,7 @@ function panelFigure(
     const width = Math.max(1, x(until) - x(at));
     const box = `x="${x(at)}" y="${TOP}" width="${width}" height="${HEIGHT - TOP - BOTTOM}"`;
     return new Markup(
-      `<rect ${box} class="band hue-fill-${i % FAULT_HUES}"/><text x="${x(at) + 2}" y="${TOP - 3}">${escapeMarkup(id.slice(0, 12))}</text>`,
+      `<rect ${box} class="band hue-${i % FAULT_HUES}"/><text x="${x(at) + 2}" y="${TOP - 3}">${escapeMarkup(id.slice(0, 12))}</text>`,
     );
   });
   const drawn = lines(course).map(

@@ -4,6 +4,7 @@
  */
 import { sha256 } from '@noble/hashes/sha2.js';
 import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
+import { groupBy } from '../../sim/base/collections.ts';
 import { ConfigError } from '../../sim/base/errors.ts';
 import { checkOptions, type OptionFields } from '../../sim/base/options.ts';
 import type { Micros } from '../../sim/base/time.ts';
@@ -71,7 +72,7 @@ export function* otlpParts(result: RunResult, options: OtlpOptions): Generator<s
   const scope = JSON.stringify({ name: 'orrery', version: result.version });
   let separator = '';
   yield '{"resourceSpans":[';
-  for (const [node, list] of byNode(within(spans, conventions, from, to))) {
+  for (const [node, list] of groupBy(within(spans, conventions, from, to), (span) => span.node)) {
     const resource = attributesText({
       'service.name': conventions.services.get(node) ?? node,
       'service.instance.id': node,
@@ -87,16 +88,6 @@ export function* otlpParts(result: RunResult, options: OtlpOptions): Generator<s
     separator = ',';
   }
   yield ']}';
-}
-
-function byNode(spans: readonly RunSpan[]): ReadonlyMap<string, readonly RunSpan[]> {
-  const lists = new Map<string, RunSpan[]>();
-  for (const span of spans) {
-    const list = lists.get(span.node);
-    if (list === undefined) lists.set(span.node, [span]);
-    else list.push(span);
-  }
-  return lists;
 }
 
 /** Returns the spans of the traces that overlap a period. */

@@ -1,4 +1,5 @@
 /** The table of all checks and their verdicts. */
+import { framedTable } from './table.ts';
 import type { Verdict } from '../../sim/check/core/verdict.ts';
 import type { RunResult } from '../../sim/run/result.ts';
 import { html, isolated, type Markup } from '../base/markup.ts';
@@ -18,21 +19,7 @@ export function checksSection(result: RunResult): Markup {
   return html`<section id="checks" aria-labelledby="checks-title">
     <h2 id="checks-title">Checks</h2>
     <p class="quiet remark">${isolated(formatOutcome(result))}</p>
-    <div class="table-frame">
-      <table class="compact">
-        <thead>
-          <tr>
-            <th scope="col">verdict</th>
-            <th scope="col">check</th>
-            <th scope="col">kind</th>
-            <th scope="col">result</th>
-          </tr>
-        </thead>
-        <tbody>
-          ${verdicts.map(row)}
-        </tbody>
-      </table>
-    </div>
+    ${framedTable(['verdict', 'check', 'kind', 'result'], verdicts.map(row), 'compact')}
   </section>`;
 }
 

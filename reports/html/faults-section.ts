@@ -1,4 +1,5 @@
 /** The report section that lists the scheduled faults, their time windows and their effects. */
+import { framedTable, numeric } from './table.ts';
 import type { FaultOutcome, RunResult } from '../../sim/run/result.ts';
 import { faultRole, necessityTitle, roleTitle, withoutLabel } from '../analysis/fault-role.ts';
 import type { NecessityRow } from '../../sim/search/necessity.ts';
@@ -20,24 +21,15 @@ export function faultsSection(result: RunResult, necessity: readonly NecessityRo
   }
   const known: Known | undefined =
     necessity.length === 0 ? undefined : new Map(necessity.map(({ id, without }) => [id, without]));
-  const failure = summary.at === undefined ? '' : html`<th scope="col">${roleTitle(summary)}</th>`;
+  const heads = ['fault', 'window', numeric('effects')];
+  if (summary.at !== undefined) heads.push(roleTitle(summary));
+  if (known !== undefined) heads.push('without it');
+  const rows = faults.map((fault, i) =>
+    faultRow(timed(fault, necessity), i, faultWindow(fault, result), summary, known),
+  );
   return html`<section id="faults" aria-labelledby="faults-title">
     <h2 id="faults-title">${title(result, summary, necessity)}</h2>
-    <div class="table-frame">
-      <table>
-        <thead>
-          <tr>
-            <th scope="col">fault</th>
-            <th scope="col">window</th>
-            <th scope="col" class="number">effects</th>
-            ${failure}${known === undefined ? '' : html`<th scope="col">without it</th>`}
-          </tr>
-        </thead>
-        <tbody>
-          ${faults.map((fault, i) => faultRow(timed(fault, necessity), i, faultWindow(fault, result), summary, known))}
-        </tbody>
-      </table>
-    </div>
+    ${framedTable(heads, rows)}
   </section>`;
 }
 

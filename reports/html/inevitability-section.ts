@@ -1,7 +1,8 @@
 /** The report section that shows the probability of the failure when all randomness after a given time is resampled. */
+import { framedTable, numeric } from './table.ts';
 import type { Inevitability } from '../../sim/search/inevitability.ts';
 import { html, type Markup } from '../base/markup.ts';
-import { counted, instant } from '../base/quantity.ts';
+import { counted, instant, roundedPercent } from '../base/quantity.ts';
 
 /** `able` is true if the report can run the analysis itself. */
 export function inevitabilitySection(found: Inevitability | undefined, able: boolean): Markup | string {
@@ -30,27 +31,14 @@ function summary({ runs, pointOfNoReturn, points }: Inevitability): string {
   return `${counted(runs, 'resampled run')}: ${end}.`;
 }
 
-const table = ({ points }: Inevitability): Markup =>
-  html`<div class="table-frame">
-    <table class="compact">
-      <thead>
-        <tr>
-          <th scope="col" class="number">resampled from</th>
-          <th scope="col" class="number">violated</th>
-          <th scope="col" class="number">95 % CI</th>
-        </tr>
-      </thead>
-      <tbody>
-        ${points.map(
-          ({ at, runs, violated, low, high }) =>
-            html`<tr>
-              <th scope="row" class="number">${instant(at)}</th>
-              <td class="number">${violated} of ${runs}</td>
-              <td class="number">${percent(low)}–${percent(high)}</td>
-            </tr>`,
-        )}
-      </tbody>
-    </table>
-  </div>`;
-
-const percent = (share: number): string => `${Math.round(share * 100)} %`;
+function table({ points }: Inevitability): Markup {
+  const rows = points.map(
+    ({ at, runs, violated, low, high }) =>
+      html`<tr>
+        <th scope="row" class="number">${instant(at)}</th>
+        <td class="number">${violated} of ${runs}</td>
+        <td class="number">${roundedPercent(low)}–${roundedPercent(high)}</td>
+      </tr>`,
+  );
+  return framedTable(['resampled from', 'violated', '95 % CI'].map(numeric), rows, 'compact');
+}

@@ -8,7 +8,9 @@ import { html, isolated, type Markup } from '../base/markup.ts';
 import { nodeMetricRows } from '../analysis/node-metrics-table.ts';
 import { grouped, length } from '../base/quantity.ts';
 import { statesSection } from './states-section.ts';
-import { table } from './table.ts';
+import { framedTable, numeric, table } from './table.ts';
+
+const HEADS = ['operation', ...['ok', 'rejected', 'unknown', 'p50', 'p95', 'p99', 'max'].map(numeric)];
 
 export function metricsSection(result: RunResult): Markup {
   if (result.operations.length === 0) {
@@ -24,20 +26,7 @@ export function metricsSection(result: RunResult): Markup {
     <h2 id="measures-title">Latency and throughput</h2>
     ${statesSection(result)}
     <div id="charts" class="charts"></div>
-    <div class="table-frame" tabindex="0">
-      <table class="compact">
-        <thead>
-          <tr>
-            <th scope="col">operation</th>
-            ${['ok', 'rejected', 'unknown', 'p50', 'p95', 'p99', 'max'].map((name) => html`<th scope="col" class="number">${name}</th>`)}
-          </tr>
-        </thead>
-        <tbody>
-          ${latencyTable(result.operations).map(row)}
-        </tbody>
-      </table>
-    </div>
-    ${figuresTable(result)}
+    ${framedTable(HEADS, latencyTable(result.operations).map(row), 'compact')} ${figuresTable(result)}
   </section>`;
 }
 

@@ -80,7 +80,7 @@ class Figure {
       const [left, right] = [this.x(at), this.x(until)];
       const tall = this.height - TOP - BOTTOM;
       const place = `x="${left}" y="${TOP}" width="${Math.max(1, Math.round(right - left))}" height="${tall}"`;
-      const band = new Markup(`<rect ${place} class="band hue-fill-${i % FAULT_HUES}"/>`);
+      const band = new Markup(`<rect ${place} class="band hue-${i % FAULT_HUES}"/>`);
       return [html`${band}<text x="${left + 3 + (i % 8) * 28}" y="${TOP - 6}">${clipped(id, 12)}</text>`];
     });
   }

@@ -2,6 +2,7 @@
  * The report section that explains a violation with client operations: the valid prefix, the first invalid operation
  * and the reason.
  */
+import { framedTable, numeric } from './table.ts';
 import type { Edge } from '../../sim/check/core/verdict.ts';
 import type { Operation } from '../../sim/history/operation.ts';
 import type { RunResult } from '../../sim/run/result.ts';
@@ -67,26 +68,10 @@ function keysOf({ bars, words }: OperationExplanation): (readonly [name: string,
 function operationsTable({ bars, omitted, words }: OperationExplanation): Markup {
   // Valid operations appear only in the chart.
   const shown = bars.filter(({ standing }) => standing !== 'legal');
-  const table = html`<div class="table-frame">
-    <table class="compact">
-      <thead>
-        <tr>
-          <th scope="col" class="number">id</th>
-          <th scope="col">client</th>
-          <th scope="col">request</th>
-          <th scope="col">response</th>
-          <th scope="col">server</th>
-          <th scope="col" class="number">invoked</th>
-          <th scope="col" class="number">completed</th>
-          <th scope="col">took effect</th>
-          <th scope="col">role</th>
-        </tr>
-      </thead>
-      <tbody>
-        ${shown.map((bar) => operationRow(bar, words))}
-      </tbody>
-    </table>
-  </div>`;
+  const times = ['invoked', 'completed'].map(numeric);
+  const heads = [numeric('id'), 'client', 'request', 'response', 'server', ...times, 'took effect', 'role'];
+  const rows = shown.map((bar) => operationRow(bar, words));
+  const table = framedTable(heads, rows, 'compact');
   const rest = omitted > 0 ? html`<p class="quiet hint">${counted(omitted, 'more operation')} in report.json.</p>` : '';
   if (shown.length <= MOST_UNFOLDED && shown.some(({ standing }) => standing !== 'beside'))
     return html`${table}${rest}`;

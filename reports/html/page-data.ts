@@ -13,20 +13,11 @@ import { isRecorded, recordedWindowOf } from '../analysis/recording.ts';
 import { witnessOperations, type Step, stepsOf } from '../analysis/steps.ts';
 import { readerOf } from '../analysis/trace-reader.ts';
 
-export interface PageFault {
-  readonly id: string;
-  readonly text: string;
-  /** The full description, if `text` abbreviates a list of names. */
-  readonly whole?: string;
-  /** The step that started the fault, if its scenario states one. */
-  readonly timing?: string;
-  readonly at: Micros;
+export interface PageFault extends Pick<FaultOutcome, 'id' | 'text' | 'whole' | 'timing' | 'at' | 'effects'> {
   readonly until: Micros;
   /** The nodes on which the fault's band is drawn. */
   readonly nodes: readonly string[];
   readonly effective: boolean;
-  /** The number of deliveries, timers, reads and lifecycle events that the fault affected. */
-  readonly effects: number;
   /** The fault's role in the failure, such as `active` or `ended`. Empty if the run did not fail. */
   readonly part: string;
   readonly inForce: boolean;

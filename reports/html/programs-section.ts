@@ -1,6 +1,7 @@
 /**
  * The report section with the output of the nodes' programs and the resources that each holds at the end of the run.
  */
+import { framedTable, numeric } from './table.ts';
 import type { RunResult } from '../../sim/run/result.ts';
 import { exitsOf } from '../analysis/program-exits.ts';
 import { html, untabbed, type Markup } from '../base/markup.ts';
@@ -23,30 +24,18 @@ export function programsSection({ output, nodes }: RunResult): Markup | '' {
   </section>`;
 }
 
-const linesTable = (lines: NonNullable<RunResult['output']>['lines']): Markup =>
-  html`<div class="table-frame">
-    <table class="compact">
-      <thead>
-        <tr>
-          <th scope="col" class="number">at</th>
-          <th scope="col">node</th>
-          <th scope="col">stream</th>
-          <th scope="col">line</th>
-        </tr>
-      </thead>
-      <tbody>
-        ${lines.map(
-          ({ at, node, stream, text }) =>
-            html`<tr>
-              <td class="number">${instant(at)}</td>
-              <td>${node}</td>
-              <td>${stream}</td>
-              <td><code>${untabbed(text)}</code></td>
-            </tr>`,
-        )}
-      </tbody>
-    </table>
-  </div>`;
+function linesTable(lines: NonNullable<RunResult['output']>['lines']): Markup {
+  const rows = lines.map(
+    ({ at, node, stream, text }) =>
+      html`<tr>
+        <td class="number">${instant(at)}</td>
+        <td>${node}</td>
+        <td>${stream}</td>
+        <td><code>${untabbed(text)}</code></td>
+      </tr>`,
+  );
+  return framedTable([numeric('at'), 'node', 'stream', 'line'], rows, 'compact');
+}
 
 function inventoryOf(node: RunResult['nodes'][number]): Readonly<Record<string, readonly string[]>> {
   const exits = exitsOf({ nodes: [node] }).map(({ at, text }) => `at ${instant(at)} with ${text}`);

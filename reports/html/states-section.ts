@@ -55,5 +55,5 @@ function stripPart({ name, spans, shares, remark }: StateStrip, { faults, ...res
 function band({ at, until = NEVER, effects }: FaultOutcome, i: number, x: (at: Micros) => number): string {
   if (effects === 0) return '';
   const width = Math.max(1, x(until) - x(at));
-  return `<rect class="band hue-fill-${i % FAULT_HUES}" x="${x(at)}" y="0" width="${width}" height="${HEIGHT}"/>`;
+  return `<rect class="band hue-${i % FAULT_HUES}" x="${x(at)}" y="0" width="${width}" height="${HEIGHT}"/>`;
 }

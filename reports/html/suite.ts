@@ -2,6 +2,7 @@
  * The HTML index of a suite: a gallery of runs by topic, with unexpected results first and each broken design beside
  * its correct variants. Only the search box needs a script. The style sheet implements the outcome filter.
  */
+import { groupBy } from '../../sim/base/collections.ts';
 import { html, isolated, type Markup } from '../base/markup.ts';
 import { counted, grouped } from '../base/quantity.ts';
 import { groupByTopic, type Topic } from '../base/scenario-search.ts';
@@ -184,10 +185,5 @@ function variantGroups(entries: Entries): GroupOf {
 }
 
 function groupVariants(entries: Entries, groupOf: GroupOf): readonly Entries[] {
-  const groups = new Map<string, ReportEntry[]>();
-  for (const entry of entries) {
-    const key = groupOf(entry);
-    groups.set(key, [...(groups.get(key) ?? []), entry]);
-  }
-  return [...groups.values()];
+  return [...groupBy(entries, groupOf).values()];
 }

@@ -1,4 +1,5 @@
 /** The summary of a run: client groups, components, the bottleneck and the warnings. */
+import { framedTable, numeric } from './table.ts';
 import type { RunResult } from '../../sim/run/result.ts';
 import { html, isolated, type Markup } from '../base/markup.ts';
 import { summariseLoad } from '../summary/run-summary.ts';
@@ -32,24 +33,13 @@ export function summarySection(result: RunResult): Markup {
 
 export function summaryTable({ header: [title = '', ...header], rows, notes }: SummaryTable): Markup {
   if (rows.length === 0) return html``;
-  return html`<div class="table-frame" tabindex="0">
-      <table class="compact">
-        <thead>
-          <tr>
-            <th scope="col">${title}</th>
-            ${header.map((name) => html`<th scope="col" class="number">${name}</th>`)}
-          </tr>
-        </thead>
-        <tbody>
-          ${rows.map(
-            ([name = '', ...cells]) =>
-              html`<tr>
-                <th scope="row">${isolated(name)}</th>
-                ${cells.map((cell) => html`<td class="number">${cell}</td>`)}
-              </tr>`,
-          )}
-        </tbody>
-      </table>
-    </div>
+  const body = rows.map(
+    ([name = '', ...cells]) =>
+      html`<tr>
+        <th scope="row">${isolated(name)}</th>
+        ${cells.map((cell) => html`<td class="number">${cell}</td>`)}
+      </tr>`,
+  );
+  return html`${framedTable([title, ...header.map(numeric)], body, 'compact')}
     <div class="quiet notes">${notes.map((note) => html`<p>${isolated(note)}</p>`)}</div>`;
 }

@@ -1,8 +1,9 @@
 /** Text alternatives for the map: a summary line, and a table with the same data as the drawing. */
+import { framedTable } from '../html/table.ts';
+import { windowAt } from './smoothing.ts';
 import type { Micros } from '../../sim/base/time.ts';
 import { html, isolated, type Markup } from '../base/markup.ts';
 import { instant } from '../base/quantity.ts';
-import { windowAt } from './bins.ts';
 import { downNodesAt, faultsAt, linkAt, nodeAt, partAt } from './snapshot.ts';
 import type { MapData, MapPart } from './map-data.ts';
 
@@ -46,27 +47,13 @@ export function mapTable(map: MapData, at: Micros): Markup {
     </tr> `;
   });
   return html`<div class="columns">
-    ${tableOf(['from → to', 'calls and messages', 'errors'], links)}
-    ${tableOf(
+    ${framedTable(['from → to', 'calls and messages', 'errors'], links)}
+    ${framedTable(
       ['component', 'node', 'state'],
       map.parts.map((part) => statesOf(map, part, at)),
     )}
   </div>`;
 }
-
-const tableOf = (names: readonly string[], rows: readonly Markup[]): Markup =>
-  html`<div class="table-frame">
-    <table>
-      <thead>
-        <tr>
-          ${names.map((name) => html`<th scope="col">${name}</th>`)}
-        </tr>
-      </thead>
-      <tbody>
-        ${rows}
-      </tbody>
-    </table>
-  </div>`;
 
 function statesOf(map: MapData, part: MapPart, at: Micros): Markup {
   const whole = html`<tr>

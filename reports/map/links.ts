@@ -1,6 +1,7 @@
 /** Aggregates the traffic between components over time. */
+import { totalsPerBin, type Bins } from '../base/time-bins.ts';
+import { appendTo } from '../../sim/base/collections.ts';
 import type { LinkTraffic, Traffic } from '../../sim/world/traffic.ts';
-import { type Bins, sumsIn } from './bins.ts';
 import type { ComponentNodes } from './boxes.ts';
 
 export interface MapLink {
@@ -28,16 +29,15 @@ export function linksOf({ every, links }: Traffic, bins: Bins, parts: readonly C
     const [from, to] = [partOf.get(link.from), partOf.get(link.to)];
     if (link.from === link.to || from === undefined || to === undefined) continue;
     const key = from * parts.length + to;
-    const known = between.get(key);
-    if (known === undefined) between.set(key, [link]);
-    else known.push(link);
+    appendTo(between, key, link);
   }
   return [...between]
     .toSorted(([a], [b]) => a - b)
     .map(([key, members]) => {
-      const of = (...names: readonly Exclude<keyof LinkTraffic, 'from' | 'to'>[]): number[] => {
+      const of = (...names: readonly Exclude<keyof LinkTraffic, 'from' | 'to'>[]): readonly number[] => {
         const lists = members.flatMap((link) => names.map((name) => link[name] ?? []));
-        return sumsIn(bins, every, lists);
+        const sources = lists.map((values) => ({ bucketUs: every, values }));
+        return totalsPerBin({ ...bins, end: bins.count * bins.width }, sources);
       };
       const calls = sum(members.map((link) => sum(link.calls)));
       const messages = sum(members.map((link) => sum(link.messages)));

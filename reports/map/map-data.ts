@@ -2,6 +2,9 @@
  * The data for the system map: components, the traffic between them, and faults, over time. It is plain data, built
  * from a run whose traffic was counted.
  */
+import { type Bins, countsIn } from '../base/time-bins.ts';
+import { smoothedAt } from './smoothing.ts';
+import { clientNodeOf } from '../../sim/history/client-groups.ts';
 import { isTransient } from '../../sim/base/instantaneous-faults.ts';
 import type { Micros } from '../../sim/base/time.ts';
 import { latencyStart } from '../../sim/metrics/latency-start.ts';
@@ -10,9 +13,7 @@ import type { Traffic } from '../../sim/world/traffic.ts';
 import { faultKind } from '../analysis/fault-window.ts';
 import { bandNodes } from '../analysis/lanes.ts';
 import { idleOptionalNodes } from '../analysis/maelstrom-run.ts';
-import { hostOf } from '../analysis/steps.ts';
 import { componentsWith } from '../base/components.ts';
-import { smoothedAt, type Bins, countsIn } from './bins.ts';
 import { linksOf, type MapLink, withRequests } from './links.ts';
 import { type MapNode, nodesOf, unusedNodes } from './map-nodes.ts';
 import { boxesOf, type ComponentNodes } from './boxes.ts';
@@ -127,7 +128,7 @@ function askedBy(parts: readonly ComponentNodes[], { operations }: RunResult): r
   const partOfNode = new Map(parts.flatMap(({ ids }, part) => ids.map((id) => [id, part] as const)));
   const asked: (Asked | undefined)[] = parts.map(() => undefined);
   for (const op of operations) {
-    const part = partOfNode.get(hostOf(op.client));
+    const part = partOfNode.get(clientNodeOf(op));
     if (part === undefined) continue;
     const own: Asked = (asked[part] ??= { due: [], good: [], pending: [], slowest: 0 });
     const start = latencyStart(op);

@@ -1,10 +1,10 @@
 /** Builds the time series that the map shows for each node of a component. */
+import { type Bins, levelsIn } from '../base/time-bins.ts';
 import { isActivity, phaseRank } from '../../sim/base/phases.ts';
 import type { Micros } from '../../sim/base/time.ts';
 import type { MetricsJson } from '../../sim/metrics/metrics.ts';
 import type { RunResult } from '../../sim/run/result.ts';
 import { isQueue } from '../analysis/queue-growth.ts';
-import { type Bins, levelsIn } from './bins.ts';
 import { ejectionsOf, type Stretch } from './ejections.ts';
 
 export interface MapNode {

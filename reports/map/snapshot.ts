@@ -1,8 +1,8 @@
 /** Computes the values and labels of the map at one point in time. The drawing and its table both use them. */
+import { smoothedAt } from './smoothing.ts';
 import { phaseRank } from '../../sim/base/phases.ts';
 import type { Micros } from '../../sim/base/time.ts';
-import { grouped } from '../base/quantity.ts';
-import { smoothedAt } from './bins.ts';
+import { grouped, roundedPercent } from '../base/quantity.ts';
 import type { MapLink } from './links.ts';
 import type { MapData, MapFault, MapPart } from './map-data.ts';
 import type { MapNode } from './map-nodes.ts';
@@ -36,8 +36,6 @@ export const faultsAt = ({ faults }: MapData, at: Micros): readonly MapFault[] =
 /** Formats a rate: `0.4/s`, `1,250/s`. */
 const perSecond = (rate: number): string => `${rate >= 9.95 ? grouped(Math.round(rate)) : Number(rate.toFixed(1))}/s`;
 
-const percent = (share: number): string => `${Math.round(share * 100)} %`;
-
 /** A rate per second below this is an artefact of smoothing and counts as idle. */
 export const IDLE_RATE = 0.05;
 
@@ -46,7 +44,7 @@ export function linkAt({ bins }: MapData, { sent, ended, bad, word, unit }: MapL
   const over = smoothedAt(bins, ended, at);
   const share = rate < IDLE_RATE || over === 0 ? 0 : Math.min(1, smoothedAt(bins, bad, at) / over);
   const said = unit === undefined ? perSecond(rate) : perSecond(rate).replace('/', ` ${unit}/`);
-  return { rate, share, said, trouble: share < 0.01 ? '' : `${percent(share)} ${word}` };
+  return { rate, share, said, trouble: share < 0.01 ? '' : `${roundedPercent(share)} ${word}` };
 }
 
 /** A queue shorter than this is not highlighted. */
@@ -90,7 +88,7 @@ export function nodeAt(map: MapData, node: MapNode, at: Micros): NodeSnapshot {
   const waiting = Math.round(smoothedAt(map.bins, node.queue ?? [], at));
   if (waiting >= LONG) return { text: [...said, `${grouped(waiting)} queued`].join(', '), tone: 'warn', ...level };
   // The utilisation bar shows this too.
-  if (busy !== undefined && phase === '') said.push(`${percent(busy)} busy`);
+  if (busy !== undefined && phase === '') said.push(`${roundedPercent(busy)} busy`);
   return { text: said.join(', '), tone: rank === 'leading' ? 'lead' : rank === 'changing' ? 'warn' : 'calm', ...level };
 }
 
@@ -157,10 +155,10 @@ export function healthAt(map: MapData, part: MapPart, at: Micros): NodeSnapshot 
   const incoming = map.links.filter(({ to }) => map.parts[to] === part).map((link) => linkAt(map, link, at));
   const failed = incoming.reduce((sum, { rate, share }) => sum + rate * share, 0);
   const share = failed === 0 ? 0 : failed / incoming.reduce((sum, { rate }) => sum + rate, 0);
-  if (share >= FAILING) return { text: `${percent(share)} fail`, tone: 'warn', ...level };
+  if (share >= FAILING) return { text: `${roundedPercent(share)} fail`, tone: 'warn', ...level };
   const degraded = now.filter(({ tone, text }) => tone === 'warn' && !text.endsWith('queued'));
   if (degraded.length > 0) return { text: some(degraded), tone: 'warn', ...level };
-  const state = level.busy === undefined ? part.role : `${percent(level.busy)} busy`;
+  const state = level.busy === undefined ? part.role : `${roundedPercent(level.busy)} busy`;
   return { text: state, tone: 'calm', ...level };
 }
 

@@ -1,11 +1,11 @@
 /** The charts of one client group or component, with a shared time cursor. */
+import { binAt, binEnd } from '../base/time-bins.ts';
 import type { Micros } from '../../sim/base/time.ts';
 import { html } from '../base/markup.ts';
 import { chartSvg, timeAt, xOf } from '../dashboard/chart.ts';
 import type { DashboardData, Subject } from '../dashboard/dashboard-data.ts';
 import { binText, panelFrame, readingsAt } from '../dashboard/dashboard-markup.ts';
 import { panelsOf, type Panel } from '../dashboard/panels.ts';
-import { binAt, binEnd } from '../dashboard/time-bins.ts';
 
 export interface CursorHooks {
   /** The pointer is over a time, or has left the charts. */

@@ -1,4 +1,5 @@
 /** The space-time diagram. It renders from the store, and translates pointer and wheel input into store updates. */
+import { countAtMost } from '../../sim/base/binary-search.ts';
 import { grouped, instant } from '../base/quantity.ts';
 import { type Canvas, drawContradiction, drawFaults, drawGrid, drawLanes } from './draw-lanes.ts';
 import { drawSelection, drawSteps, drawViolation } from './draw-marks.ts';
@@ -201,7 +202,7 @@ export class Diagram {
     const geometry = this.#geometry;
     if (geometry === undefined || event.offsetX < geometry.left) return;
     const { stage, store } = this.#parts;
-    const before = row > 0 ? row : lastBefore(stage.trace.at, geometry.at(event.offsetX));
+    const before = row > 0 ? row : countAtMost(stage.trace.at, geometry.at(event.offsetX));
     if (before > 0) store.select(before);
   }
 
@@ -242,18 +243,6 @@ export function prepare(canvas: HTMLCanvasElement, context2d: CanvasRenderingCon
   }
   context2d.setTransform(ratio, 0, 0, ratio, 0, 0);
   context2d.clearRect(0, 0, canvas.clientWidth, height);
-}
-
-/** Returns the last row at or before `at`, or 0 if there is none. */
-function lastBefore(times: Float64Array, at: number): number {
-  let low = 0;
-  let high = times.length;
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if ((times[middle] as number) <= at) low = middle + 1;
-    else high = middle;
-  }
-  return low;
 }
 
 function distanceTo(

@@ -3,6 +3,7 @@
  * selection. Browsers collapse elements taller than about 17 million px, so the scroll position of a very long list is
  * scaled.
  */
+import { countBelow } from '../../sim/base/binary-search.ts';
 import { grouped, instant } from '../base/quantity.ts';
 import type { PageData } from '../html/page-data.ts';
 import { clipped } from '../base/markup.ts';
@@ -169,14 +170,7 @@ export class EventList {
 
   /** Returns the list index of the first matching row at or after `row`. */
   #placeOf(row: number): number {
-    let low = 0;
-    let high = this.#matching.length;
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if ((this.#matching[middle] as number) < row) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    return countBelow(this.#matching, row);
   }
 
   get #height(): number {

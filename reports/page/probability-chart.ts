@@ -21,7 +21,7 @@ export function probabilityChart(
   chart.setAttribute('aria-label', `Failing runs by the time from which they are resampled: ${summary}`);
   for (const fault of page.faults.filter(({ effective, at }) => effective && at < end)) {
     const width = Math.max(1, x(Math.min(end, fault.until)) - x(fault.at));
-    const box = { x: x(fault.at), y: TOP, width, height: HEIGHT - TOP - BOTTOM, class: `band hue-fill-${fault.hue}` };
+    const box = { x: x(fault.at), y: TOP, width, height: HEIGHT - TOP - BOTTOM, class: `band hue-${fault.hue}` };
     chart.append(shape('rect', box), shapeText(x(fault.at) + 3, HEIGHT - BOTTOM - 4, fault.id, 'start'));
   }
   for (const share of [0, 0.5, 1]) {

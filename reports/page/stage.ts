@@ -1,4 +1,5 @@
 /** Holds the run that the panes display, which is either the original or the edited run. */
+import { countAtMost } from '../../sim/base/binary-search.ts';
 import type { PageData } from '../html/page-data.ts';
 import type { PageTrace } from '../packing/trace-columns.ts';
 import type { RunKind } from './engine/messages.ts';
@@ -37,13 +38,7 @@ export class Stage {
   lastRowAt(at: number): number {
     const { recorded } = this.page;
     if (recorded !== undefined && (at < recorded[0] || at > recorded[1])) return 0;
-    let [low, high] = [0, this.trace.at.length];
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if ((this.trace.at[middle] as number) <= at) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    return countAtMost(this.trace.at, at);
   }
 
   show(which: RunKind, page: PageData, trace: PageTrace | undefined): void {

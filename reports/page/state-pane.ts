@@ -2,6 +2,7 @@
  * Shows each node's state at the selected event, starting with the changes that the event made. The simulator worker
  * computes the states.
  */
+import { countBelow } from '../../sim/base/binary-search.ts';
 import { printable } from '../base/markup.ts';
 import { clockLines, instantField, localClock } from '../analysis/node-clock.ts';
 import { instant } from '../base/quantity.ts';
@@ -48,7 +49,7 @@ export class StatePane {
       this.#scrub.value = String(store.row);
       this.#scrub.disabled = stage.trace.at.length === 0;
     }
-    const since = rowAt(stage.trace.at, store.view.from);
+    const since = countBelow(stage.trace.at, store.view.from);
     const asked = `${stage.version}:${store.row}:${since}`;
     if (this.#busy || asked === this.#asked || store.row === 0) return;
     this.#asked = asked;
@@ -164,16 +165,4 @@ function changesOf(node: string, changes: EngineResponse<'states'>['changes'], e
     list.append(item);
   }
   return event === 0 ? [list] : [makeElement('p', 'quiet', `This is part of event ${event}, which changed:`), list];
-}
-
-/** Returns the last row before `at`, or 0 if there is none. */
-function rowAt(times: Float64Array, at: number): number {
-  let low = 0;
-  let high = times.length;
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if ((times[middle] as number) < at) low = middle + 1;
-    else high = middle;
-  }
-  return low;
 }

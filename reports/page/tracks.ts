@@ -78,7 +78,7 @@ function trackChart(name: string, points: Points, page: PageData): SVGElement {
     const [from, to] = [Math.max(start, fault.at), Math.min(end, fault.until)];
     if (to <= from) continue;
     const box = { x: x(from), y: TOP, width: Math.max(1, x(to) - x(from)), height: HEIGHT - TOP - BOTTOM };
-    chart.append(shape('rect', { ...box, class: `band hue-fill-${fault.hue}` }));
+    chart.append(shape('rect', { ...box, class: `band hue-${fault.hue}` }));
   }
   for (const { text, level } of levels.marks) {
     chart.append(shape('line', { x1: LEFT, x2: WIDTH - RIGHT, y1: y(level), y2: y(level), class: 'grid' }));

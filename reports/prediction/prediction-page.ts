@@ -1,4 +1,5 @@
 /** The HTML report of a prediction or a replay. It contains no scripts, and every chart has a matching table. */
+import type { Cells } from '../experiment/rows.ts';
 import type { Metric, Prediction } from '../../learn/predict/prediction.ts';
 import { html, isolated, printable, type Markup } from '../base/markup.ts';
 import type { ExperimentHeader } from '../experiment/experiment-page.ts';
@@ -17,7 +18,6 @@ import {
   shownRows,
   times,
   uncertainCells,
-  type Cells,
   type View,
 } from './cells.ts';
 import { loadChart } from './load-chart.ts';

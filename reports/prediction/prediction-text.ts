@@ -1,9 +1,10 @@
 /** Formats a prediction for the terminal and as CSV. */
+import type { Cells } from '../experiment/rows.ts';
 import type { Metric, Prediction } from '../../learn/predict/prediction.ts';
 import { csvLine } from '../base/csv.ts';
 import { printable } from '../base/markup.ts';
 import { textTable } from '../experiment/text-table.ts';
-import { bottleneckSentence, legendOf, metricCells, saturationCells, type Cells, type View } from './cells.ts';
+import { bottleneckSentence, legendOf, metricCells, saturationCells, type View } from './cells.ts';
 
 const tableOf = ({ head, rows }: Cells): readonly string[] =>
   rows.length === 0

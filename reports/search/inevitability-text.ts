@@ -1,6 +1,6 @@
 /** Describes when a failure became inevitable, as text and as a sparkline. */
 import type { Inevitability, InevitabilityPoint } from '../../sim/search/inevitability.ts';
-import { instant } from '../base/quantity.ts';
+import { instant, roundedPercent } from '../base/quantity.ts';
 
 const BARS = ['▁', '▂', '▃', '▄', '▅', '▆', '▇', '█'] as const;
 
@@ -30,8 +30,6 @@ export function spanText({ points }: Inevitability): string {
   return `${points.length} points from ${instant(first.at)} to ${instant(last.at)}, ${futures}`;
 }
 
-const percent = (share: number): string => `${Math.round(share * 100)} %`;
-
 /** Returns the table cells for one point: `1.2000 s`, `3 of 20`, `15 % (5 %–36 %)`. */
 export const pointCells = ({
   at,
@@ -43,7 +41,7 @@ export const pointCells = ({
 }: InevitabilityPoint): [string, string, string] => [
   instant(at),
   `${violated} of ${runs}`,
-  `${percent(estimate)} (${percent(low)}–${percent(high)})`,
+  `${roundedPercent(estimate)} (${roundedPercent(low)}–${roundedPercent(high)})`,
 ];
 
 export const POINT_HEADS = ['resampled from', 'failing runs', 'probability (95 % CI)'] as const;

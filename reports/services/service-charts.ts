@@ -1,4 +1,16 @@
 /** Adds the charts of services, such as `postgres()`, to a dashboard. They are measured at the server. */
+import {
+  binAt,
+  binEnd,
+  binLength,
+  chooseBins,
+  compact,
+  ratesPerBin,
+  totalsPerBin,
+  zeros,
+  type Series,
+  type TimeBins,
+} from '../base/time-bins.ts';
 import type { Micros } from '../../sim/base/time.ts';
 import type { RunResult } from '../../sim/run/result.ts';
 import type { RecordedRequest } from '../../sim/trace/service-requests.ts';
@@ -7,8 +19,6 @@ import type { DashboardData, Subject } from '../dashboard/dashboard-data.ts';
 import { markersOf } from '../dashboard/markers.ts';
 import { Collector, countedRequests, type LatencySeries } from '../dashboard/request-series.ts';
 import { counterSeries } from '../dashboard/resource-series.ts';
-import { binAt, binEnd, binLength, chooseBins, compact, totalsPerBin, zeros } from '../dashboard/time-bins.ts';
-import type { Series, TimeBins } from '../dashboard/time-bins.ts';
 import { componentsWith } from '../base/components.ts';
 import { boxesOf, type ComponentNodes } from '../map/boxes.ts';
 import { NodeMetrics } from '../summary/node-metrics.ts';
@@ -51,9 +61,7 @@ function subjectOf(
     failed: [],
   });
   const latency = latencyOf(logged, bins);
-  const errors = totalsPerBin(bins, series('service.errors')).map((n, bin) =>
-    compact((n * 1e6) / binLength(bins, bin)),
-  );
+  const errors = ratesPerBin(bins, totalsPerBin(bins, series('service.errors'))).map(compact);
   const [errorCount, lockWaits] = [metrics.total(ids, 'service.errors'), metrics.total(ids, 'lock.waits')];
   const status = [role, ...(errorCount > 0 ? [counted(errorCount, 'error response')] : [])].join(', ');
   const waiting = { name: 'requests, mean', values: lockQueue(logged, result, bins) };

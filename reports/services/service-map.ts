@@ -1,6 +1,6 @@
 /** Makes the links to services on the map count requests instead of packets. */
+import { countsIn } from '../base/time-bins.ts';
 import type { RunResult } from '../../sim/run/result.ts';
-import { countsIn } from '../map/bins.ts';
 import type { MapLink } from '../map/links.ts';
 import { mapOf, type MapData } from '../map/map-data.ts';
 

@@ -1,4 +1,5 @@
 /** The rows of data that prove a violation, such as the result of a `finalState` query. */
+import type { SummaryTable } from '../summary/tables.ts';
 import { canonicalJson } from '../../sim/base/json.ts';
 import type { Witness } from '../../sim/check/core/verdict.ts';
 import { counted } from '../base/quantity.ts';
@@ -15,13 +16,6 @@ export function witnessRows(witness: Witness | undefined): readonly WitnessRow[]
   return witness?.isFinalState === true && Object.keys(others).length > 0 ? [others] : [];
 }
 
-export interface RowTable {
-  readonly header: readonly string[];
-  readonly rows: readonly (readonly string[])[];
-  /** States how many rows are not shown, if any. */
-  readonly notes: readonly string[];
-}
-
 const MAX_COLUMNS = 12;
 const MAX_CELL = 80;
 
@@ -31,7 +25,7 @@ function cellText(value: unknown): string {
 }
 
 /** Returns the first `max` rows of a witness as a table. */
-export function witnessTable(witness: Witness | undefined, max: number): RowTable {
+export function witnessTable(witness: Witness | undefined, max: number): SummaryTable {
   const all = witnessRows(witness);
   const shown = all.slice(0, max);
   const columns = [...new Set(shown.flatMap((row) => Object.keys(row)))].slice(0, MAX_COLUMNS);

@@ -5,8 +5,9 @@
  * waited for and that was full at the same time, or else the symptom itself. The cause that harmed the most requests is
  * the bottleneck. Harm to background work decides only if the components that clients wait for do little harm.
  */
+import { sum } from '../../sim/base/collections.ts';
 import type { RunResult } from '../../sim/run/result.ts';
-import { greatest, sum, type NodeMetrics } from './node-metrics.ts';
+import { greatest, type NodeMetrics } from './node-metrics.ts';
 import type { ResourceGroup, ResourceOwner } from './resource-groups.ts';
 import { awaitedBy, CONSUMERS, delaysRequests, nestingOf, type Nesting } from './resource-nesting.ts';
 import { timelineOf, windowsOf, type ResourceTimeline } from './resource-timeline.ts';

@@ -1,4 +1,5 @@
 /** Summarises the user requests of each client group. */
+import { sum } from '../../sim/base/collections.ts';
 import type { ClientRecovery } from '../../sim/check/client-recovery.ts';
 import type { UnsentRequests } from '../../sim/check/core/unsent-requests.ts';
 import { clientNodeOf } from '../../sim/history/client-groups.ts';
@@ -9,7 +10,7 @@ import type { OperationTally } from '../../sim/metrics/operation-tally.ts';
 import { worstRecovery } from '../../sim/metrics/recovery-outcome.ts';
 import type { RunResult } from '../../sim/run/result.ts';
 import { componentsWith, splitInferred } from '../base/components.ts';
-import { greatest, latencySummary, perSecond, sum, type NodeMetrics } from './node-metrics.ts';
+import { greatest, latencySummary, perSecond, type NodeMetrics } from './node-metrics.ts';
 import type { ClientSummary, EndpointSummary, OutcomeCounts, RecoverySummary, TimeSpan } from './summary-data.ts';
 import { successesIn, successesOf, talliesByNode } from './tallies.ts';
 

@@ -1,4 +1,5 @@
 /** Summarises each component: throughput, utilisation, queues, cache hit rate, retry amplification and background jobs. */
+import { sum } from '../../sim/base/collections.ts';
 import type { OperationTally } from '../../sim/metrics/operation-tally.ts';
 import type { RunComponent } from '../../sim/run/components.ts';
 import type { RunResult } from '../../sim/run/result.ts';
@@ -7,7 +8,7 @@ import { componentsWith, controllersOf, controlNodes, isController, splitInferre
 import { countOutcomes } from './clients.ts';
 import { lifecycleOf, rolloutOf } from './lifecycle.ts';
 import { qualifiedName } from './limited-resources.ts';
-import { amountDuring, greatest, perSecond, sum, type NodeMetrics } from './node-metrics.ts';
+import { amountDuring, greatest, perSecond, type NodeMetrics } from './node-metrics.ts';
 import { QUEUE_LIMIT, rejectionsOf } from './rejections.ts';
 import { meanQueueLength, rankOf, runningShare, summariseQueues, withoutSpares, workShare } from './resources.ts';
 import type { LoadedRun, MeasuredResource } from './resources.ts';

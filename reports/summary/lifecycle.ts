@@ -1,6 +1,7 @@
 /** Summarises what happened to the instances of a component: kills, scaling and rollouts. */
+import { sum } from '../../sim/base/collections.ts';
 import type { RunResult } from '../../sim/run/result.ts';
-import { sum, type NamedGauge, type NodeMetrics } from './node-metrics.ts';
+import { type NamedGauge, type NodeMetrics } from './node-metrics.ts';
 import type { LoadedRun } from './resources.ts';
 import type { ComponentSummary, InstanceCount, KillSummary, RolloutSummary } from './summary-data.ts';
 

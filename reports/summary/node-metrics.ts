@@ -1,4 +1,5 @@
 /** Looks up the metrics of a run by node and name, and sums their time series over an interval. */
+import { sum } from '../../sim/base/collections.ts';
 import { Histogram } from '../../sim/metrics/histogram.ts';
 import type { MetricsJson } from '../../sim/metrics/metrics.ts';
 import type { LatencySummary, TimeSpan } from './summary-data.ts';
@@ -63,8 +64,6 @@ export class NodeMetrics {
     return calls > 0 ? 1 + this.total(nodes, 'retries', 'retried', 'retry.retries') / calls : undefined;
   }
 }
-
-export const sum = (values: readonly number[]): number => values.reduce((all, value) => all + value, 0);
 
 /** `Math.max(...values)` overflows the stack in a run with very many nodes. Returns 0 for an empty list. */
 export const greatest = (values: readonly number[]): number => values.reduce((all, value) => Math.max(all, value), 0);

@@ -1,7 +1,8 @@
 /** Summarises each limited resource of a component or client group over its instances. */
+import { sum } from '../../sim/base/collections.ts';
 import { Histogram } from '../../sim/metrics/histogram.ts';
 import { qualifiedName, type ResourceName } from './limited-resources.ts';
-import { latencySummary, sum } from './node-metrics.ts';
+import { latencySummary } from './node-metrics.ts';
 import { QUEUE_LIMIT, rejectionsAt, type Rejections } from './rejections.ts';
 import { durationOf, waitsOf, type LoadedRun, type MeasuredResource } from './resources.ts';
 import type { ComponentSummary, ResourceSummary } from './summary-data.ts';

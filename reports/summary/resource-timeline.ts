@@ -1,5 +1,6 @@
 /** Measures, for each second of the load, whether a resource was full and how many requests it delayed or rejected. */
-import { amountDuring, meanDuring, sum, type NamedGauge } from './node-metrics.ts';
+import { sum } from '../../sim/base/collections.ts';
+import { amountDuring, meanDuring, type NamedGauge } from './node-metrics.ts';
 import type { ResourceGroup } from './resource-groups.ts';
 import { CONSUMERS } from './resource-nesting.ts';
 import { durationOf, type LoadedRun } from './resources.ts';

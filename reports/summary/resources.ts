@@ -1,7 +1,8 @@
 /** Measures the limited resources of nodes (CPU, thread pool, worker concurrency, pools, limits) and the queues in front of them. */
+import { sum } from '../../sim/base/collections.ts';
 import type { Histogram } from '../../sim/metrics/histogram.ts';
 import { identify, limitedResources, shareOf } from './limited-resources.ts';
-import { greatest, latencySummary, meanDuring, sum, type NamedGauge, type NodeMetrics } from './node-metrics.ts';
+import { greatest, latencySummary, meanDuring, type NamedGauge, type NodeMetrics } from './node-metrics.ts';
 import { QUEUE_LIMIT } from './rejections.ts';
 import type { QueueSummary, ResourceSummary, ResourceUsage, TimeSpan } from './summary-data.ts';
 

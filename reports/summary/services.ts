@@ -1,7 +1,8 @@
 /** Summarises the services of a run, such as `redis()`: throughput, error responses, latency and lock waits. */
+import { sum } from '../../sim/base/collections.ts';
 import type { RunResult } from '../../sim/run/result.ts';
 import { componentsWith } from '../base/components.ts';
-import { amountDuring, latencySummary, NodeMetrics, perSecond, sum } from './node-metrics.ts';
+import { amountDuring, latencySummary, NodeMetrics, perSecond } from './node-metrics.ts';
 import type { ServiceSummary, TimeSpan } from './summary-data.ts';
 
 export function summariseServices(result: RunResult, load: TimeSpan): readonly ServiceSummary[] {

@@ -1,11 +1,12 @@
 /** Formats a summary as table cells and sentences. The terminal and the HTML report show the same text. */
+import { sum } from '../../sim/base/collections.ts';
 import type { Measurement, Verdict } from '../../sim/check/core/verdict.ts';
 import { className, covers } from '../../sim/history/request-classes.ts';
 import { counted, grouped, length, withUnits } from '../base/quantity.ts';
 import { MAX_COMPONENTS } from './components.ts';
 import { isControlRole } from '../base/components.ts';
 import { qualifiedName } from './limited-resources.ts';
-import { greatest, sum } from './node-metrics.ts';
+import { greatest } from './node-metrics.ts';
 import { QUEUE_LIMIT, RATE_LIMIT } from './rejections.ts';
 import type {
   Bottleneck,

@@ -2,10 +2,10 @@
  * Explains the state of the system at one point in time: the active faults, their impact on users, and the cause of
  * that impact.
  */
+import { smoothedAt } from '../map/smoothing.ts';
 import type { Micros } from '../../sim/base/time.ts';
 import type { Design } from '../../design/core/design.ts';
 import { faultsAt, isRunning, linkAt, nodeAt, IDLE_RATE } from '../map/snapshot.ts';
-import { smoothedAt } from '../map/bins.ts';
 import type { MapLink } from '../map/links.ts';
 import type { MapData, MapFault, MapPart } from '../map/map-data.ts';
 import type { MapNode } from '../map/map-nodes.ts';

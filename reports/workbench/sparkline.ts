@@ -1,6 +1,6 @@
 /** Draws the throughput of a variant as a small area chart. The gap up to the offered load is red. */
+import { smoothedAt } from '../map/smoothing.ts';
 import { html, type Markup } from '../base/markup.ts';
-import { smoothedAt } from '../map/bins.ts';
 import type { Outcome } from './messages.ts';
 
 const WIDTH = 220;

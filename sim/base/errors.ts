@@ -33,6 +33,17 @@ export class ConfigError extends Error {
   }
 }
 
+/** Returns false if `validate` throws a ConfigError. Other errors propagate. */
+export function isAccepted(validate: () => unknown): boolean {
+  try {
+    validate();
+    return true;
+  } catch (error) {
+    if (error instanceof ConfigError) return false;
+    throw error;
+  }
+}
+
 /** Reports that a run cannot continue, because a limit was exceeded, a handler threw or a message has no handler. */
 export class SimulationError extends Error {
   static {

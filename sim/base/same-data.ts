@@ -9,7 +9,7 @@ export function isSameData(a: unknown, b: unknown): boolean {
   return isPlainRecord(a) && isPlainRecord(b) && areSameFields(a, b);
 }
 
-const isPlainRecord = (value: object): value is Record<string, unknown> => {
+export const isPlainRecord = (value: object): value is Record<string, unknown> => {
   const prototype: unknown = Object.getPrototypeOf(value);
   return prototype === Object.prototype || prototype === null;
 };

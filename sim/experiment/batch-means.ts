@@ -2,6 +2,7 @@
  * Batch means of the latency of several replications, and how they vary. Near saturation a queue takes so long to empty that neighbouring
  * batches are correlated: a run then holds few independent observations, its mean is skewed, and its empty start still shows in it.
  */
+import { sum } from '../base/collections.ts';
 import { sqrt } from '../base/maths.ts';
 import { NEVER, type Micros } from '../base/time.ts';
 import type { Operation } from '../history/operation.ts';
@@ -31,8 +32,6 @@ export interface BatchVariation {
   readonly skewness: number;
 }
 
-const total = (values: readonly number[]): number => values.reduce((sum, value) => sum + value, 0);
-
 /** Collects the batch means of successive runs, without keeping the runs. */
 export class BatchMeans {
   readonly #runs: Batches[] = [];
@@ -48,12 +47,12 @@ export class BatchMeans {
       sums[batch] = (sums[batch] as number) + one.completedAt - from;
       counts[batch] = (counts[batch] as number) + 1;
     }
-    if (total(counts) > 0) this.#runs.push({ sums, counts });
+    if (sum(counts) > 0) this.#runs.push({ sums, counts });
   }
 
   /** Returns the mean latency of each run without its first `skipped` batches, or NaN for a run with no later operation. */
   meansAfter(skipped: number): number[] {
-    return this.#runs.map(({ sums, counts }) => total(sums.slice(skipped)) / total(counts.slice(skipped)));
+    return this.#runs.map(({ sums, counts }) => sum(sums.slice(skipped)) / sum(counts.slice(skipped)));
   }
 
   /** Returns undefined if there are fewer than two runs, or if nothing varies. */
@@ -62,13 +61,13 @@ export class BatchMeans {
     // A batch without a response in one of the runs is NaN in all of them, and is left out.
     const residuals = Array.from({ length: BATCHES }, (_, batch) => {
       const means = this.#runs.map(({ sums, counts }) => (sums[batch] as number) / (counts[batch] as number));
-      const usual = total(means) / n;
+      const usual = sum(means) / n;
       return means.map((mean) => mean - usual);
     });
     const averageOf = (term: (residual: number, batch: number, run: number) => number): number => {
-      const sums = residuals.map((ofBatch, batch) => total(ofBatch.map((one, run) => term(one, batch, run))));
+      const sums = residuals.map((ofBatch, batch) => sum(ofBatch.map((one, run) => term(one, batch, run))));
       const known = sums.filter((sum) => !Number.isNaN(sum));
-      return total(known) / known.length;
+      return sum(known) / known.length;
     };
     const squares = averageOf((one) => one * one);
     const products = averageOf((one, batch, run) => one * (residuals[batch - 1]?.[run] ?? NaN));

@@ -1,5 +1,5 @@
 /** The parameter that a capacity search varies: its range, and how an amount becomes its value. */
-import { ConfigError } from '../base/errors.ts';
+import { ConfigError, isAccepted } from '../base/errors.ts';
 import { hint } from '../base/nearest.ts';
 import { findParam, hasOpenParams, readParams, type Param, type ParamScale } from '../run/params.ts';
 import type { Scenario } from '../run/scenario.ts';
@@ -108,14 +108,4 @@ function scaledAxis(scenario: Scenario, name: string, scale: ParamScale, options
     return load;
   };
   return { name, unit: scale.unit, from, to, start, valueAt: scale.valueAt, rounded, towards };
-}
-
-function isAccepted(check: () => unknown): boolean {
-  try {
-    check();
-    return true;
-  } catch (error) {
-    if (error instanceof ConfigError) return false;
-    throw error;
-  }
 }

@@ -7,6 +7,7 @@
  * during the second half of the fault, when a failover has had time to complete. Background jobs are not user requests.
  * Clients, operators and embedded load balancers are never faulted.
  */
+import { countBelow } from '../base/binary-search.ts';
 import { ConfigError } from '../base/errors.ts';
 import { oneOf } from '../base/one-of.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
@@ -222,18 +223,7 @@ export function faultImpact(scenario: Scenario, injected: InjectedFault, baselin
 
 /** Counts the instants in `[from, to)`. */
 const between = (instants: readonly Micros[], from: Micros, to: Micros): number =>
-  placeOf(instants, to) - placeOf(instants, from);
-
-function placeOf(instants: readonly Micros[], instant: Micros): number {
-  let low = 0;
-  let high = instants.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if ((instants[middle] as number) < instant) low = middle + 1;
-    else high = middle;
-  }
-  return low;
-}
+  countBelow(instants, to) - countBelow(instants, from);
 
 function slowestRecovery({ recovery = [] }: RunResult, names: readonly string[]): FaultImpact['backAfter'] {
   const groups = recovery.filter(({ client }) => names.includes(client));

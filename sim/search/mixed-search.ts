@@ -1,4 +1,5 @@
 /** A search under several fault profiles, which take turns. */
+import { valueAt } from '../base/collections.ts';
 import { movesOf, type Move } from '../faults/nemesis/moves.ts';
 import type { NemesisProfile } from '../faults/nemesis/profile.ts';
 import type { Scenario } from '../run/scenario.ts';
@@ -30,9 +31,7 @@ export class MixedSearch {
     const { isReactive, k } = sourceOf(rest.strategy ?? 'alternate', index);
     const turns = isReactive ? this.reactive : profiles;
     const profile = turns[k % turns.length] as NemesisProfile;
-    let space = this.spaces.get(profile);
-    if (space === undefined) this.spaces.set(profile, (space = new SearchSpace(this.scenario, { ...rest, profile })));
-    return space;
+    return valueAt(this.spaces, profile, () => new SearchSpace(this.scenario, { ...rest, profile }));
   }
 
   outcome(index: number, progress?: PilotProgress): SearchOutcome {

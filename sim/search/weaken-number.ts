@@ -1,5 +1,5 @@
 /** Moves the numeric parameters of faults towards their harmless values, and rounds them for readability. */
-import { ConfigError } from '../base/errors.ts';
+import { isAccepted } from '../base/errors.ts';
 import type { DistributionSpec } from '../random/distribution-spec.ts';
 import { toDistribution } from '../random/parse-distribution.ts';
 
@@ -32,17 +32,7 @@ export function weakerNumber(value: number, measure: Measure, by: number): numbe
  */
 export function weakerDistribution(spec: DistributionSpec, by: number): DistributionSpec | undefined {
   const scaled = scale(spec, by);
-  return longest(scaled) < LEAST.duration || !isLaw(scaled) ? undefined : scaled;
-}
-
-function isLaw(spec: DistributionSpec): boolean {
-  try {
-    toDistribution(spec, 'law');
-    return true;
-  } catch (error) {
-    if (error instanceof ConfigError) return false;
-    throw error;
-  }
+  return longest(scaled) < LEAST.duration || !isAccepted(() => toDistribution(scaled, 'law')) ? undefined : scaled;
 }
 
 const twoDigits = (x: number): number => Number(x.toPrecision(2));

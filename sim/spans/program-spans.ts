@@ -4,6 +4,7 @@
  * The steps of a program do not show its asynchronous context, so the parent of a call is inferred. It is certain if the
  * machine has only one request or operation in progress and makes no calls in the background.
  */
+import { valueAt } from '../base/collections.ts';
 import type { Node } from '../world/node.ts';
 import { StepWatcher, type Action, type StepCall } from '../world/steps.ts';
 import type { World } from '../world/world.ts';
@@ -130,8 +131,6 @@ export class ProgramSpans extends StepWatcher {
   }
 
   private machineOf(node: string): Machine {
-    let machine = this.machines.get(node);
-    if (machine === undefined) this.machines.set(node, (machine = { open: new Map(), woken: [] }));
-    return machine;
+    return valueAt(this.machines, node, () => ({ open: new Map(), woken: [] }));
   }
 }

@@ -4,6 +4,7 @@
  * Like the context of a tracing library, the current span belongs to a flow and not to an event. A flow keeps it while
  * it waits, and passes it to the flows that it starts.
  */
+import { valueAt } from '../base/collections.ts';
 import type { Operation } from '../history/operation.ts';
 import { Trace, type TraceKind } from '../trace/trace.ts';
 import type { Flow } from '../world/actor.ts';
@@ -241,8 +242,6 @@ export class SpanTracer extends Tracer {
   }
 
   private openOn(node: string): Set<RunSpan> {
-    let open = this.open.get(node);
-    if (open === undefined) this.open.set(node, (open = new Set()));
-    return open;
+    return valueAt(this.open, node, () => new Set());
   }
 }

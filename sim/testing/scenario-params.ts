@@ -1,6 +1,6 @@
 /** Generates parameter values for a scenario, within its declared bounds. */
 import fc from 'fast-check';
-import { ConfigError } from '../base/errors.ts';
+import { isAccepted } from '../base/errors.ts';
 import { ms } from '../base/time.ts';
 import type { Param } from '../run/params.ts';
 import type { Scenario } from '../run/scenario.ts';
@@ -42,13 +42,7 @@ function values(param: Param<unknown>): fc.Arbitrary<unknown> {
 }
 
 const isUsable = (scenario: Scenario, params: ScenarioParams): boolean => {
-  try {
-    nemesisOf(scenario, params);
-    return true;
-  } catch (error) {
-    if (error instanceof ConfigError) return false;
-    throw error;
-  }
+  return isAccepted(() => nemesisOf(scenario, params));
 };
 
 /**

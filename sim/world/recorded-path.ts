@@ -4,6 +4,7 @@
  * It also enforces rules that unrecorded runs cannot afford to check. A payload must not contain a draft (a part of the
  * state). It is frozen when sent, which catches handlers that mutate a received message.
  */
+import { isPlainRecord } from '../base/same-data.ts';
 import { byName } from '../base/by-name.ts';
 import { enableMapSet, enablePatches, isDraft, produceWithPatches, setAutoFreeze, type Patch } from 'immer';
 import { copyOf } from '../base/json.ts';
@@ -109,14 +110,9 @@ function rejectDrafts(value: unknown, what: string, depth: number): void {
   if (Array.isArray(value)) for (const item of value) rejectDrafts(item, what, depth + 1);
   else if (value instanceof Map) for (const item of value.values()) rejectDrafts(item, what, depth + 1);
   else if (value instanceof Set) for (const item of value) rejectDrafts(item, what, depth + 1);
-  else if (isPlain(value))
+  else if (isPlainRecord(value))
     for (const key of Object.keys(value)) rejectDrafts((value as Record<string, unknown>)[key], what, depth + 1);
 }
-
-const isPlain = (value: object): boolean => {
-  const prototype: unknown = Object.getPrototypeOf(value);
-  return prototype === Object.prototype || prototype === null;
-};
 
 function deepFreeze(value: unknown, depth: number): void {
   if (typeof value !== 'object' || value === null || Object.isFrozen(value)) return;
@@ -127,7 +123,7 @@ function deepFreeze(value: unknown, depth: number): void {
     );
   }
   if (Array.isArray(value)) for (const item of value) deepFreeze(item, depth + 1);
-  else if (isPlain(value))
+  else if (isPlainRecord(value))
     for (const key of Object.keys(value)) deepFreeze((value as Record<string, unknown>)[key], depth + 1);
   else return;
   Object.freeze(value);

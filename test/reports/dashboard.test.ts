@@ -1,12 +1,12 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
+import { binAt, binLength, chooseBins, totalsPerBin, type Series } from '../../reports/base/time-bins.ts';
 import { timeTicks } from '../../reports/dashboard/axes.ts';
 import { chartSvg } from '../../reports/dashboard/chart.ts';
 import { dashboardOf, type DashboardData, type Subject } from '../../reports/dashboard/dashboard-data.ts';
 import { markerList, panelFrame, subjectButtons } from '../../reports/dashboard/dashboard-markup.ts';
 import { panelsOf } from '../../reports/dashboard/panels.ts';
 import { countedRequests } from '../../reports/dashboard/request-series.ts';
-import { binAt, binLength, chooseBins, totalsPerBin, type Series } from '../../reports/dashboard/time-bins.ts';
 import { htmlReport } from '../../reports/index.ts';
 import { scenarios } from '../../scenarios/index.ts';
 import { run, s, type RunResult } from '../../sim/index.ts';

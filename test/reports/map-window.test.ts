@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { smoothedAt, windowAt } from '../../reports/map/bins.ts';
+import { smoothedAt, windowAt } from '../../reports/map/smoothing.ts';
 
 test.each([0, 250, 400, 999])('the window that the map states at %i has exactly the bins that it averages', (at) => {
   const bins = { width: 100, count: 10 };

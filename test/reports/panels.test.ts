@@ -190,7 +190,7 @@ describe('state timelines', () => {
     const page = html`${statesSection({ ...result, metrics: metrics.toJSON() })}`.text;
     expect(page).toContain('&lt;b&gt;open&lt;/b&gt;');
     expect(page).not.toContain('<b>');
-    expect(page.match(/class="band hue-fill-/g)).toHaveLength(1);
+    expect(page.match(/class="band hue-/g)).toHaveLength(1);
     expect(statesSection(result)).toBe('');
   });
 

@@ -50,7 +50,7 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   sim: [],
   models: ['sim/index.ts'],
   design: ['sim/index.ts', 'sim/check/core/slo-windows.ts', 'sim/slo/', 'models/'],
-  learn: ['sim/index.ts', 'sim/experiment/estimate.ts', 'design/'],
+  learn: ['sim/index.ts', 'sim/base/', 'sim/experiment/estimate.ts', 'design/'],
   compat: ['models/', 'design/'],
   scenarios: ['sim/index.ts', 'models/', 'design/index.ts', 'compat/check-ids.ts'],
   reports: [

@@ -1,4 +1,5 @@
 /** The worker that handles a report's requests, one at a time. It is bundled with one scenario. */
+import { valueAt } from '../../../sim/base/collections.ts';
 import {
   livenessStart,
   parseSchedule,
@@ -125,9 +126,7 @@ class RequestHandler {
   }
 
   private historyOf(which: RunKind, trace: TraceData): StateHistory {
-    let history = this.histories.get(which);
-    if (history === undefined) this.histories.set(which, (history = new StateHistory(trace)));
-    return history;
+    return valueAt(this.histories, which, () => new StateHistory(trace));
   }
 
   private scenario(name: string): Scenario {

@@ -1,7 +1,7 @@
 /** Formats the node states at the selected event. */
 import { canonicalJson } from '../../../sim/base/json.ts';
 import type { TraceData } from '../../../sim/trace/trace.ts';
-import { abbreviate } from '../../base/abbreviate.ts';
+import { abbreviate, isRecord } from '../../base/abbreviate.ts';
 import type { StateHistory } from '../../analysis/state-history.ts';
 import type { EngineResponse, NodeState, PlainValue, StateField } from './messages.ts';
 
@@ -90,9 +90,6 @@ function isEqual(a: unknown, b: unknown): boolean {
   }
   return canonicalJson(a) === canonicalJson(b);
 }
-
-const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  typeof value === 'object' && value !== null && Object.getPrototypeOf(value) === Object.prototype;
 
 /** Formats a path, such as `log[12].term`. An empty path is the whole state. */
 const pathText = (path: readonly (string | number)[]): string =>

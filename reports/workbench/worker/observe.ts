@@ -1,12 +1,11 @@
 /** Runs a design and converts the result to the data that the workbench shows. */
+import { totalsPerBin, completedIn, type Bins } from '../../base/time-bins.ts';
 import { clientGroups, latencyStart, run, type Operation, type RunResult, type Scenario } from '../../../sim/index.ts';
 import type { Traffic } from '../../../sim/world/traffic.ts';
 import { dashboardOf } from '../../dashboard/dashboard-data.ts';
 import { counterSeries } from '../../dashboard/resource-series.ts';
-import { totalsPerBin } from '../../dashboard/time-bins.ts';
 import { NodeMetrics } from '../../summary/node-metrics.ts';
 import { EjectionLog } from '../../map/ejections.ts';
-import type { Bins } from '../../map/bins.ts';
 import { componentsOf } from '../../base/components.ts';
 import { boxesOf, type ComponentNodes } from '../../map/boxes.ts';
 import { buildMap, type MapData } from '../../map/map-data.ts';
@@ -88,12 +87,10 @@ function measurementsOf(
 }
 
 /** Computes the p50 latency of the successful operations in each bin. */
-function mediansOf(operations: readonly Operation[], { width, count }: Bins): Measurements['p50'] {
-  const took = Array.from({ length: count }, (): number[] => []);
-  for (const operation of operations) {
-    const { outcome, completedAt } = operation;
-    if (outcome === 'ok') took[Math.floor(completedAt / width)]?.push(completedAt - latencyStart(operation));
-  }
-  for (const all of took) all.sort((a, b) => a - b);
-  return took.map((all) => all[Math.floor(all.length / 2)] ?? null);
+function mediansOf(operations: readonly Operation[], bins: Bins): Measurements['p50'] {
+  const successful = operations.filter(({ outcome }) => outcome === 'ok');
+  return completedIn(bins, successful).map((bin) => {
+    const latencies = bin.map((one) => one.completedAt - latencyStart(one)).sort((a, b) => a - b);
+    return latencies[Math.floor(latencies.length / 2)] ?? null;
+  });
 }

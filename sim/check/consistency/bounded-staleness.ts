@@ -10,6 +10,7 @@
  * writes that completed before the read started count. This takes O(n log n). It is weaker than k-atomicity, which
  * requires a single write order for all reads and has no known fast test.
  */
+import { groupBy } from '../../base/collections.ts';
 import { checkOptions } from '../../base/options.ts';
 import { durationText, instantText, NEVER, type Micros } from '../../base/time.ts';
 import type { Operation } from '../../history/operation.ts';
@@ -18,7 +19,6 @@ import type { Witness } from '../core/verdict.ts';
 import type { ConsistencyResult } from './consistency-witness.ts';
 import { intervalText, observedText, operationText, operationWithInterval } from './format-operation.ts';
 import { CountAbove } from './count-above.ts';
-import { groupBy } from './group-by.ts';
 import { VERSION_OPTIONS, versionedHistory } from './session-versions.ts';
 import type { VersionedStep, VersionOptions } from './session-versions.ts';
 

@@ -1,3 +1,5 @@
+import { countAtMost } from '../../base/binary-search.ts';
+
 /**
  * Counts how many of the numbers added so far exceed a bound. It is a Fenwick tree over a set of numbers that is known
  * in advance.
@@ -15,25 +17,13 @@ export class CountAbove {
   /** Adds a number, which must be one of those passed to the constructor. */
   add(number: number): void {
     this.added++;
-    for (let i = this.upTo(number - 1) + 1; i < this.tree.length; i += i & -i)
+    for (let i = countAtMost(this.sorted, number - 1) + 1; i < this.tree.length; i += i & -i)
       this.tree[i] = (this.tree[i] as number) + 1;
   }
 
   count(bound: number): number {
     let below = 0;
-    for (let i = this.upTo(bound); i > 0; i -= i & -i) below += this.tree[i] as number;
+    for (let i = countAtMost(this.sorted, bound); i > 0; i -= i & -i) below += this.tree[i] as number;
     return this.added - below;
-  }
-
-  /** Returns how many of the constructor's numbers are at most `bound`. */
-  private upTo(bound: number): number {
-    let low = 0;
-    let high = this.sorted.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if ((this.sorted[middle] as number) <= bound) low = middle + 1;
-      else high = middle;
-    }
-    return low;
   }
 }

@@ -2,6 +2,8 @@
  * Indexes the writes of each key by chain, so that binary search finds the last write before a step and the first write
  * after it.
  */
+import { appendTo } from '../../base/collections.ts';
+import { partitionPoint } from '../../base/binary-search.ts';
 import type { PartialOrder } from './partial-order.ts';
 import { INITIAL_WRITER } from './reads-from.ts';
 import type { ReadsFrom } from './reads-from.ts';
@@ -19,9 +21,7 @@ export class KeyWrites {
     for (const step of steps) {
       if (step.to === NONE || happened[step.index] === 0) continue;
       const chains = this.byKey[step.key] as Map<number, number[]>;
-      const list = chains.get(step.chain);
-      if (list === undefined) chains.set(step.chain, [step.index]);
-      else list.push(step.index);
+      appendTo(chains, step.chain, step.index);
     }
   }
 
@@ -54,13 +54,6 @@ export class KeyWrites {
 
   /** Returns the index of the first write that satisfies `holds`. All later writes must satisfy it too. */
   private firstWhere(list: readonly number[], holds: (write: SessionStep) => boolean): number {
-    let low = 0;
-    let high = list.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (holds(this.steps[list[middle] as number] as SessionStep)) high = middle;
-      else low = middle + 1;
-    }
-    return low;
+    return partitionPoint(list, (index) => !holds(this.steps[index] as SessionStep));
   }
 }

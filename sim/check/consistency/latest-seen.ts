@@ -1,4 +1,5 @@
 /** Tracks the newest versions that a session has written or read, as of each of its operations. */
+import { partitionPoint } from '../../base/binary-search.ts';
 import { INITIAL_LINE } from './session-versions.ts';
 import type { Version, VersionedStep } from './session-versions.ts';
 
@@ -42,14 +43,7 @@ export class LatestSeen {
     }
     if (!version.settled) return undefined;
     const entries = this.lines.get(`${key} ${version.line}`) ?? [];
-    let low = 0;
-    let high = entries.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if ((entries[middle] as Entry).rank > version.rank) high = middle;
-      else low = middle + 1;
-    }
-    const found = entries[low]?.step;
+    const found = entries[partitionPoint(entries, ({ rank }) => rank <= version.rank)]?.step;
     return found !== undefined && found.rank < limit ? found : undefined;
   }
 

@@ -19,6 +19,7 @@
  *
  * 7. Move order: the step that completed first is tried first, so histories of correct stores need no backtracking.
  */
+import { partitionPoint } from '../../base/binary-search.ts';
 import type { PartialOrder } from './partial-order.ts';
 import { NONE } from './session-steps.ts';
 import type { Sessions, SessionStep } from './session-steps.ts';
@@ -198,17 +199,7 @@ class MergeSearch {
    * be read.
    */
   private name(): string {
-    const places: number[] = [];
-    for (const chain of this.order.chains) {
-      let low = 0;
-      let high = chain.length;
-      while (low < high) {
-        const middle = (low + high) >>> 1;
-        if (this.placed[chain[middle] as number] === 1) low = middle + 1;
-        else high = middle;
-      }
-      places.push(low);
-    }
+    const places = this.order.chains.map((chain) => partitionPoint(chain, (step) => this.placed[step] === 1));
     for (let key = 0; key < this.values.length; key++) {
       const now = this.values[key] as number;
       places.push(this.mayRead[key * this.size + now] === 0 ? NONE : now);

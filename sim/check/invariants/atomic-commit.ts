@@ -18,11 +18,11 @@ import { durationText, instantText, parseDuration, type Duration, type Micros } 
 import type { Check, NodeView, RunView } from '../core/check.ts';
 import {
   INVARIANT_OPTIONS,
+  InvariantObserver,
   isRunning,
   sharedChecks,
-  type Violations,
-  type StateObserver,
   type InvariantOptions,
+  type Violations,
 } from './shared-observer.ts';
 
 /**
@@ -139,14 +139,11 @@ interface Transaction {
   readonly states: Map<string, { state: ParticipantState; since: Micros }>;
 }
 
-class CommitReading<S> implements StateObserver {
+class CommitReading<S> extends InvariantObserver<AtomicCommitOptions<S>> {
   decided = 0;
   waiting = 'no participant is waiting at the end';
-  private readonly options: AtomicCommitOptions<S>;
   private readonly bound: Micros | undefined;
   private readonly mayBlock: boolean;
-  private readonly view: RunView;
-  private readonly breaches: Violations;
   private readonly transactions = new Map<string, Transaction>();
   private readonly lives = new Map<string, number>();
   private readonly upSince = new Map<string, Micros>();
@@ -158,11 +155,9 @@ class CommitReading<S> implements StateObserver {
     view: RunView,
     breaches: Violations,
   ) {
-    this.options = options;
+    super(options, view, breaches);
     this.bound = bound;
     this.mayBlock = mayBlock;
-    this.view = view;
-    this.breaches = breaches;
   }
 
   handled(node: NodeView): void {

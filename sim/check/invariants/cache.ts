@@ -15,11 +15,11 @@ import { durationText, instantText, parseDuration, type Duration, type Micros } 
 import type { Check, NodeView, RunView } from '../core/check.ts';
 import {
   INVARIANT_OPTIONS,
+  InvariantObserver,
   isRunning,
   sharedChecks,
-  type Violations,
-  type StateObserver,
   type InvariantOptions,
+  type Violations,
 } from './shared-observer.ts';
 
 /** The state of a cache that the checks read. The versions of each key must increase with each write. */
@@ -108,22 +108,17 @@ export function cacheInvariants<S, T = unknown>(options: CacheOptions<S, T>): re
   });
 }
 
-class CacheReading<S, T> implements StateObserver {
+class CacheReading<S, T> extends InvariantObserver<CacheOptions<S, T>> {
   events = 0;
-  private readonly options: CacheOptions<S, T>;
   private readonly bound: Micros | undefined;
-  private readonly view: RunView;
-  private readonly breaches: Violations;
   /** For each node, its incarnation and the last version seen for each key. */
   private readonly caches = new Map<string, { life: number; readonly versions: Map<string, number> }>();
   /** For each key, the versions that the source has had and when each appeared, oldest first. */
   private readonly history = new Map<string, { readonly version: number; readonly at: Micros }[]>();
 
   constructor(options: CacheOptions<S, T>, bound: Micros | undefined, view: RunView, breaches: Violations) {
-    this.options = options;
+    super(options, view, breaches);
     this.bound = bound;
-    this.view = view;
-    this.breaches = breaches;
   }
 
   handled(node: NodeView): void {

@@ -8,13 +8,12 @@
  */
 import { checkOptions, renamedTo, type OptionFields } from '../../base/options.ts';
 import { instantText, type Micros } from '../../base/time.ts';
-import type { Check, NodeView, RunView } from '../core/check.ts';
+import type { Check, NodeView } from '../core/check.ts';
 import {
   INVARIANT_OPTIONS,
+  InvariantObserver,
   isRunning,
   sharedChecks,
-  type Violations,
-  type StateObserver,
   type InvariantOptions,
 } from './shared-observer.ts';
 
@@ -90,11 +89,8 @@ interface Reported {
   readonly offsets: Map<string, number>;
 }
 
-class GroupReading<S> implements StateObserver {
+class GroupReading<S> extends InvariantObserver<ConsumerGroupOptions<S>> {
   commits = 0;
-  private readonly options: ConsumerGroupOptions<S>;
-  private readonly view: RunView;
-  private readonly breaches: Violations;
   private readonly owners = new Map<string, { readonly id: string; readonly at: Micros }>();
   /** For each partition, the highest committed offset, with the member that committed it and its generation. */
   private readonly committed = new Map<
@@ -103,12 +99,6 @@ class GroupReading<S> implements StateObserver {
   >();
   /** For each member, what it reported in each incarnation and generation. */
   private readonly reports = new Map<string, Reported[]>();
-
-  constructor(options: ConsumerGroupOptions<S>, view: RunView, breaches: Violations) {
-    this.options = options;
-    this.view = view;
-    this.breaches = breaches;
-  }
 
   get owned(): number {
     return this.owners.size;

@@ -7,6 +7,7 @@
  * The check reads the history. An id is created between the invocation and the completion of its operation, so an
  * operation that completed before another was invoked has the older id. It takes O(n log n).
  */
+import { groupBy } from '../../base/collections.ts';
 import { checkOptions, renamedTo, type OptionFields } from '../../base/options.ts';
 import { canonicalJson } from '../../base/json.ts';
 import { durationText, instantText, parseDuration, type Duration, type Micros } from '../../base/time.ts';
@@ -148,14 +149,8 @@ function outOfOrder(
 }
 
 function outOfNodeOrder(made: readonly Operation[], compare: (a: unknown, b: unknown) => number): Fault | undefined {
-  const byNode = new Map<string, Operation[]>();
-  for (const op of made) {
-    if (op.node === undefined) continue;
-    const own = byNode.get(op.node);
-    if (own === undefined) byNode.set(op.node, [op]);
-    else own.push(op);
-  }
-  for (const [node, own] of byNode) {
+  for (const [node, own] of groupBy(made, (op) => op.node)) {
+    if (node === undefined) continue;
     const fault = outOfOrder(own, compare, 0, ` by ${node}`);
     if (fault !== undefined) return fault;
   }

@@ -11,10 +11,9 @@ import { durationText } from '../../base/time.ts';
 import type { Check, NodeView } from '../core/check.ts';
 import {
   INVARIANT_OPTIONS,
+  InvariantObserver,
   isRunning,
   sharedChecks,
-  type Violations,
-  type StateObserver,
   type InvariantOptions,
 } from './shared-observer.ts';
 
@@ -50,7 +49,7 @@ export function leaseGrantInvariants<S>(options: LeaseGrantOptions<S>): readonly
   const granted = ({ grants }: GrantReading<S>): string => `${grants} grants`;
   return sharedChecks<GrantReading<S>>({
     ...options,
-    begin: (_view, breaches) => new GrantReading(options, breaches),
+    begin: (view, breaches) => new GrantReading(options, view, breaches),
     properties: [
       {
         name: TOKENS,
@@ -66,16 +65,9 @@ export function leaseGrantInvariants<S>(options: LeaseGrantOptions<S>): readonly
   });
 }
 
-class GrantReading<S> implements StateObserver {
+class GrantReading<S> extends InvariantObserver<LeaseGrantOptions<S>> {
   grants = 0;
-  private readonly options: LeaseGrantOptions<S>;
-  private readonly breaches: Violations;
   private readonly known = new Map<string, { grant: Grant; highest: number }>();
-
-  constructor(options: LeaseGrantOptions<S>, breaches: Violations) {
-    this.options = options;
-    this.breaches = breaches;
-  }
 
   handled(node: NodeView): void {
     if (!isRunning(node)) return;

@@ -11,10 +11,9 @@ import { canonicalJson, copyOf } from '../../base/json.ts';
 import type { Check, NodeView } from '../core/check.ts';
 import {
   INVARIANT_OPTIONS,
+  InvariantObserver,
   isRunning,
   sharedChecks,
-  type Violations,
-  type StateObserver,
   type InvariantOptions,
 } from './shared-observer.ts';
 
@@ -83,7 +82,7 @@ export function mergeInvariants<S, T>(options: MergeOptions<S, T>): readonly Che
   const states = ({ states: count }: MergeReading<S, T>): string => `${count} states`;
   return sharedChecks<MergeReading<S, T>>({
     ...options,
-    begin: (_view, breaches) => new MergeReading(options, breaches),
+    begin: (view, breaches) => new MergeReading(options, view, breaches),
     properties: [
       { name: GROWS, promise: 'each state of a replica contains its previous state', held: states },
       { name: LAWS, promise: 'merging gives the same result in any order and when repeated', held: states },
@@ -91,16 +90,9 @@ export function mergeInvariants<S, T>(options: MergeOptions<S, T>): readonly Che
   });
 }
 
-class MergeReading<S, T> implements StateObserver {
+class MergeReading<S, T> extends InvariantObserver<MergeOptions<S, T>> {
   states = 0;
-  private readonly options: MergeOptions<S, T>;
-  private readonly breaches: Violations;
   private readonly latest = new Map<string, { readonly life: number; readonly state: T; readonly text: string }>();
-
-  constructor(options: MergeOptions<S, T>, breaches: Violations) {
-    this.options = options;
-    this.breaches = breaches;
-  }
 
   handled(node: NodeView): void {
     if (!isRunning(node)) return;

@@ -5,6 +5,7 @@
  * record `publish` operations and consumers `process` operations, each with the message id as input. The check takes
  * O(n log n).
  */
+import { appendTo } from '../../base/collections.ts';
 import { checkOptions, renamedTo, type OptionFields } from '../../base/options.ts';
 import { canonicalJson } from '../../base/json.ts';
 import type { Operation } from '../../history/operation.ts';
@@ -125,9 +126,7 @@ function lanesOf(
     const process = processed.get(idOf(publish));
     const which = lane(publish);
     if (process === undefined || which === undefined) continue;
-    const own = lanes.get(which);
-    if (own === undefined) lanes.set(which, [{ publish, process }]);
-    else own.push({ publish, process });
+    appendTo(lanes, which, { publish, process });
   }
   return lanes;
 }

@@ -19,12 +19,12 @@ import type { Check, NodeView, RunView } from '../core/check.ts';
 import { disjointQuorums } from './quorum-intersection.ts';
 import {
   INVARIANT_OPTIONS,
+  InvariantObserver,
   isRunning,
   selectedNodes,
   sharedChecks,
-  type Violations,
-  type StateObserver,
   type InvariantOptions,
+  type Violations,
 } from './shared-observer.ts';
 
 /**
@@ -153,21 +153,16 @@ interface Acceptor {
   readonly accepted: Map<number, AcceptedValue>;
 }
 
-class PaxosReading<S> implements StateObserver {
+class PaxosReading<S> extends InvariantObserver<PaxosOptions<S>> {
   events = 0;
   chosen = 0;
   readonly sizes: string;
-  private readonly options: PaxosOptions<S>;
-  private readonly view: RunView;
-  private readonly breaches: Violations;
   private readonly quorum: number;
   private readonly acceptors = new Map<string, Acceptor>();
   private readonly ledger = new Map<number, Slot>();
 
   constructor(options: PaxosOptions<S>, view: RunView, breaches: Violations) {
-    this.options = options;
-    this.view = view;
-    this.breaches = breaches;
+    super(options, view, breaches);
     const names = selectedNodes(options, view);
     this.quorum = options.quorum ?? Math.floor(names.length / 2) + 1;
     const prepare = options.prepareQuorum ?? this.quorum;

@@ -11,13 +11,12 @@
  */
 import { checkOptions, type OptionFields } from '../../base/options.ts';
 import { instantText, type Micros } from '../../base/time.ts';
-import type { Check, NodeView, RunView } from '../core/check.ts';
+import type { Check, NodeView } from '../core/check.ts';
 import {
   INVARIANT_OPTIONS,
+  InvariantObserver,
   isRunning,
   sharedChecks,
-  type Violations,
-  type StateObserver,
   type InvariantOptions,
 } from './shared-observer.ts';
 
@@ -79,19 +78,10 @@ export function shardInvariants<S>(options: ShardOptions<S>): readonly Check[] {
   });
 }
 
-class ShardReading<S> implements StateObserver {
-  private readonly options: ShardOptions<S>;
-  private readonly view: RunView;
-  private readonly breaches: Violations;
+class ShardReading<S> extends InvariantObserver<ShardOptions<S>> {
   /** The first owner, by epoch and shard. */
   private readonly owners = new Map<number, Map<string, { readonly id: string; readonly at: Micros }>>();
   private readonly epochs = new Map<string, { readonly life: number; readonly epoch: number }>();
-
-  constructor(options: ShardOptions<S>, view: RunView, breaches: Violations) {
-    this.options = options;
-    this.view = view;
-    this.breaches = breaches;
-  }
 
   get assignments(): number {
     return [...this.owners.values()].reduce((sum, { size }) => sum + size, 0);
@@ -180,7 +170,7 @@ export function ringInvariants<S>(options: RingOptions<S>): readonly Check[] {
   const rings = ({ rings: count }: RingReading<S>): string => `${count} sets of members, ${options.keys.length} keys`;
   return sharedChecks<RingReading<S>>({
     ...options,
-    begin: (_view, breaches) => new RingReading(options, breaches),
+    begin: (view, breaches) => new RingReading(options, view, breaches),
     properties: [
       { name: ALIKE, promise: 'nodes with the same member list map each key to the same owner', held: rings },
       { name: MOVES, promise: 'when one member joins or leaves, all other keys keep their owner', held: rings },
@@ -194,17 +184,10 @@ interface Placed {
   readonly owners: readonly string[];
 }
 
-class RingReading<S> implements StateObserver {
-  private readonly options: RingOptions<S>;
-  private readonly breaches: Violations;
+class RingReading<S> extends InvariantObserver<RingOptions<S>> {
   /** The key placement for each member list. `latest` holds each node's most recent placement. */
   private readonly placed = new Map<string, Placed>();
   private readonly latest = new Map<string, { readonly name: string; readonly placed: Placed }>();
-
-  constructor(options: RingOptions<S>, breaches: Violations) {
-    this.options = options;
-    this.breaches = breaches;
-  }
 
   get rings(): number {
     return this.placed.size;

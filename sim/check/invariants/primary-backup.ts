@@ -13,10 +13,9 @@ import type { Check, NodeView, RunView } from '../core/check.ts';
 import { commandText, TrackedLog, LogTrie, type Entry, type LogView } from './log-trie.ts';
 import {
   INVARIANT_OPTIONS,
+  InvariantObserver,
   isRunning,
   sharedChecks,
-  type Violations,
-  type StateObserver,
   type InvariantOptions,
 } from './shared-observer.ts';
 
@@ -100,22 +99,13 @@ interface Member {
   readonly log: TrackedLog;
 }
 
-class PrimaryReading<S> implements StateObserver {
+class PrimaryReading<S> extends InvariantObserver<PrimaryBackupOptions<S>> {
   acknowledged = 0;
-  private readonly options: PrimaryBackupOptions<S>;
-  private readonly view: RunView;
-  private readonly breaches: Violations;
   private readonly book = new LogTrie();
   private readonly members = new Map<string, Member>();
   private readonly byEpoch = new Map<number, { readonly id: string; readonly since: Micros }>();
   /** For each epoch, the last entry that its primary acknowledged. */
   private readonly last = new Map<number, { readonly entry: Entry; readonly id: string; readonly at: Micros }>();
-
-  constructor(options: PrimaryBackupOptions<S>, view: RunView, breaches: Violations) {
-    this.options = options;
-    this.view = view;
-    this.breaches = breaches;
-  }
 
   get primaries(): number {
     return this.byEpoch.size;
@@ -246,19 +236,10 @@ export function chainInvariants<S>(options: ChainOptions<S>): readonly Check[] {
   });
 }
 
-class ChainReading<S> implements StateObserver {
+class ChainReading<S> extends InvariantObserver<ChainOptions<S>> {
   comparisons = 0;
-  private readonly options: ChainOptions<S>;
-  private readonly view: RunView;
-  private readonly breaches: Violations;
   private readonly book = new LogTrie();
   private readonly logs = new Map<string, { life: number; readonly log: TrackedLog }>();
-
-  constructor(options: ChainOptions<S>, view: RunView, breaches: Violations) {
-    this.options = options;
-    this.view = view;
-    this.breaches = breaches;
-  }
 
   handled(node: NodeView): void {
     if (!isRunning(node)) return;

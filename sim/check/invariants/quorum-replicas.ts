@@ -14,12 +14,12 @@ import type { Operation } from '../../history/operation.ts';
 import type { Check, NodeView, RunView } from '../core/check.ts';
 import {
   INVARIANT_OPTIONS,
+  InvariantObserver,
   isRunning,
   selectedNodes,
   sharedChecks,
-  type Violations,
-  type StateObserver,
   type InvariantOptions,
+  type Violations,
 } from './shared-observer.ts';
 
 export interface QuorumReplicasOptions<S, T> extends InvariantOptions {
@@ -90,10 +90,7 @@ export function quorumReplicaInvariants<S, T>(options: QuorumReplicasOptions<S, 
   });
 }
 
-class QuorumReading<S, T> implements StateObserver {
-  private readonly options: QuorumReplicasOptions<S, T>;
-  private readonly view: RunView;
-  private readonly breaches: Violations;
+class QuorumReading<S, T> extends InvariantObserver<QuorumReplicasOptions<S, T>> {
   private readonly replicas: ReadonlySet<string>;
   private readonly compare: (a: T, b: T) => number;
   /** The latest timestamp, by replica and key. */
@@ -104,9 +101,7 @@ class QuorumReading<S, T> implements StateObserver {
   private acknowledged = 0;
 
   constructor(options: QuorumReplicasOptions<S, T>, view: RunView, breaches: Violations) {
-    this.options = options;
-    this.view = view;
-    this.breaches = breaches;
+    super(options, view, breaches);
     this.replicas = new Set(selectedNodes(options, view));
     this.compare = options.compare ?? ((a, b) => (a as number) - (b as number));
   }

@@ -22,11 +22,11 @@ import { RAFT } from './raft-properties.ts';
 import type { RaftView } from './raft-view.ts';
 import {
   INVARIANT_OPTIONS,
+  InvariantObserver,
   isRunning,
   sharedChecks,
-  type Violations,
-  type StateObserver,
   type InvariantOptions,
+  type Violations,
 } from './shared-observer.ts';
 
 export interface RaftOptions<S> extends InvariantOptions {
@@ -64,19 +64,14 @@ export function raftInvariants<S>(options: RaftOptions<S>): readonly Check[] {
   });
 }
 
-class RaftReading<S> implements StateObserver {
+class RaftReading<S> extends InvariantObserver<RaftOptions<S>> {
   readonly counts = { leaders: 0, entries: 0, committed: 0, events: 0 };
-  private readonly options: RaftOptions<S>;
-  private readonly view: RunView;
-  private readonly breaches: Violations;
   private readonly book = new LogTrie();
   private readonly servers = new Map<string, RaftServer>();
   private readonly commits: RaftCommits;
 
   constructor(options: RaftOptions<S>, view: RunView, breaches: Violations) {
-    this.options = options;
-    this.view = view;
-    this.breaches = breaches;
+    super(options, view, breaches);
     this.commits = new RaftCommits(breaches, this.servers);
   }
 

@@ -14,13 +14,12 @@ import { numberWithin } from '../../base/numbers.ts';
 import { checkOptions, type OptionFields } from '../../base/options.ts';
 import { ordinal } from '../../base/ordinal.ts';
 import { durationText, instantText, parseDuration, s, type Duration, type Micros } from '../../base/time.ts';
-import type { Check, NodeView, RunView } from '../core/check.ts';
+import type { Check, NodeView } from '../core/check.ts';
 import {
   INVARIANT_OPTIONS,
+  InvariantObserver,
   isRunning,
   sharedChecks,
-  type Violations,
-  type StateObserver,
   type InvariantOptions,
 } from './shared-observer.ts';
 
@@ -164,20 +163,11 @@ interface Followed {
   readonly seen: Map<string, { life: number; admitted: number; refused: number }>;
 }
 
-class LimitReading<S> implements StateObserver {
+class LimitReading<S> extends InvariantObserver<RateLimitOptions<S>> {
   admitted = 0;
   refused = 0;
   showsRefusals = false;
-  private readonly options: RateLimitOptions<S>;
-  private readonly view: RunView;
-  private readonly breaches: Violations;
   private readonly followed = new Map<string, Followed>();
-
-  constructor(options: RateLimitOptions<S>, view: RunView, breaches: Violations) {
-    this.options = options;
-    this.view = view;
-    this.breaches = breaches;
-  }
 
   handled(node: NodeView): void {
     if (!isRunning(node)) return;

@@ -79,6 +79,21 @@ export interface StateObserver {
   finish?(): void;
 }
 
+/** The base of an observer that is configured by the options of its invariants. */
+export abstract class InvariantObserver<O> implements StateObserver {
+  protected readonly options: O;
+  protected readonly view: RunView;
+  protected readonly breaches: Violations;
+
+  constructor(options: O, view: RunView, breaches: Violations) {
+    this.options = options;
+    this.view = view;
+    this.breaches = breaches;
+  }
+
+  abstract handled(node: NodeView): void;
+}
+
 export interface Property<R> {
   readonly name: string;
   readonly promise: string;

@@ -17,11 +17,11 @@ import { durationText, instantText, parseDuration, type Duration, type Micros } 
 import type { Check, NodeView, RunView } from '../core/check.ts';
 import {
   INVARIANT_OPTIONS,
+  InvariantObserver,
   isRunning,
   sharedChecks,
-  type Violations,
-  type StateObserver,
   type InvariantOptions,
+  type Violations,
 } from './shared-observer.ts';
 import { Completeness, parseDetectionBound, type DetectionBound, type ProtocolPeriods } from './swim-completeness.ts';
 
@@ -189,25 +189,20 @@ interface Observer {
   readonly opinions: Map<string, MemberOpinion>;
 }
 
-class SwimReading<S> implements StateObserver {
+class SwimReading<S> extends InvariantObserver<SwimOptions<S>> {
   changes = 0;
   mistakes = 0;
   excused = 0;
   readonly completeness: Completeness;
-  private readonly options: SwimOptions<S>;
   private readonly claims: Claims;
   private readonly accuracy: AccuracyWatch;
-  private readonly view: RunView;
-  private readonly breaches: Violations;
   private readonly observers = new Map<string, Observer>();
   /** The highest incarnation number that each member has had. */
   private readonly highest = new Map<string, number>();
 
   constructor(options: SwimOptions<S>, claims: Claims, view: RunView, breaches: Violations) {
-    this.options = options;
+    super(options, view, breaches);
     this.claims = claims;
-    this.view = view;
-    this.breaches = breaches;
     this.accuracy = claims.accuracy.begin(view);
     this.completeness = new Completeness(claims.bound, view, (breach) => breaches.report(COMPLETE, breach));
   }

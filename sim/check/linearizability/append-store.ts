@@ -11,6 +11,7 @@
  * order, and one pass checks it in O(n log n), like Elle's traceability (Kingsbury and Alvaro, VLDB 2020). All values
  * that are not a prefix of any read collapse into one state, UNREAD.
  */
+import { appendTo } from '../../base/collections.ts';
 import { ConfigError } from '../../base/errors.ts';
 import { canonicalJson } from '../../base/json.ts';
 import type { Operation } from '../../history/operation.ts';
@@ -151,9 +152,7 @@ function placesOf({ tree }: Traced, given: ReadonlySet<number>): Map<number, num
   for (let node = 1; node < tree.size; node++) {
     const token = tree.token(node);
     if (given.has(node)) continue;
-    const nodes = places.get(token);
-    if (nodes === undefined) places.set(token, [node]);
-    else nodes.push(node);
+    appendTo(places, token, node);
   }
   return places;
 }

@@ -1,3 +1,5 @@
+import { partitionPoint } from '../../base/binary-search.ts';
+
 /**
  * Orders blocks. A block is a contiguous part of a linearization, such as a write with all reads of its value, or a
  * lock from acquisition to release.
@@ -22,14 +24,7 @@ export function contradictingBlocks<B extends Block>(blocks: readonly B[]): read
   }
   for (const block of blocks) {
     if (block.l < block.r) continue;
-    let low = 0;
-    let high = forward.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if ((forward[middle] as B).l < block.r) low = middle + 1;
-      else high = middle;
-    }
-    const candidate = forward[low - 1];
+    const candidate = forward[partitionPoint(forward, ({ l }) => l < block.r) - 1];
     if (candidate !== undefined && block.l < candidate.r) return [candidate, block];
   }
   return undefined;

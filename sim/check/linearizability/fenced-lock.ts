@@ -12,6 +12,7 @@
  *
  * On fencing, see Kleppmann, "How to do distributed locking", 2016, and Chubby's sequencers in Burrows, OSDI 2006.
  */
+import { issuedTwice } from './issued-ids.ts';
 import { ConfigError } from '../../base/errors.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { Call, ObjectConflict, ObjectModel } from './object-model.ts';
@@ -130,15 +131,6 @@ function conflictIn(spans: readonly Span[]): ObjectConflict | undefined {
   }
   return undefined;
 }
-
-const issuedTwice = (first: Span, second: Span): ObjectConflict => ({
-  kind: 'issued-twice',
-  steps: [first, second],
-  sentence(words) {
-    const [a, b] = first.ret < second.ret ? [first, second] : [second, first];
-    return `${words.subject(b.source)} although ${words.subject(a.source)} too`;
-  },
-});
 
 const neverIssued = (use: Span): ObjectConflict => ({
   kind: 'never-written',

@@ -7,6 +7,7 @@
  * invoked is the best choice. The others may come any time after the last read that lacks the element. Elements that no
  * read contains were added after every read.
  */
+import { appendTo } from '../../base/collections.ts';
 import { ConfigError } from '../../base/errors.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { Decision } from './counterexample.ts';
@@ -110,9 +111,7 @@ function conflictIn(spans: readonly Span[], initial: Elements, keysOfRead: KeysO
       continue;
     }
     const key = valueKey(span.source.input);
-    const same = additions.get(key);
-    if (same === undefined) additions.set(key, [span]);
-    else same.push(span);
+    appendTo(additions, key, span);
   }
   reads.sort((a, b) => a.keys.size - b.keys.size);
   const present = keysOf(initial);

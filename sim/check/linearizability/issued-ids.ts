@@ -51,7 +51,7 @@ function repeated(spans: readonly Span[]): ObjectConflict | undefined {
   return undefined;
 }
 
-const issuedTwice = (first: Span, second: Span): ObjectConflict => ({
+export const issuedTwice = (first: Span, second: Span): ObjectConflict => ({
   kind: 'issued-twice',
   steps: [first, second],
   sentence(words) {

@@ -10,6 +10,7 @@
  * released only its own acquisitions, it is checked like an owned lock. Otherwise an unbalanced window proves a
  * violation (lock-imbalance.ts), or the search decides.
  */
+import { groupBy } from '../../base/collections.ts';
 import { contradictingBlocks, type Block } from './blocks.ts';
 import { unbalancedWindow } from './lock-imbalance.ts';
 import type { Decision } from './counterexample.ts';
@@ -88,13 +89,7 @@ interface Holding extends Block {
  * that any client may release the lock.
  */
 function decideByBlocks(spans: readonly Span[], isUnowned: boolean): Decision<ObjectConflict> | undefined {
-  const owners = new Map<unknown, Span[]>();
-  for (const span of spans) {
-    const owner = ownerOf(span.source);
-    const own = owners.get(owner);
-    if (own === undefined) owners.set(owner, [span]);
-    else own.push(span);
-  }
+  const owners = groupBy(spans, (span) => ownerOf(span.source));
   const blocks: Holding[] = [];
   for (const own of owners.values()) {
     const found = holdingsOf(own, isUnowned);

@@ -2,6 +2,7 @@
  * Checks each object separately. Linearizability is local: a history is linearizable if and only if each object's
  * subhistory is (Herlihy and Wing, 1990).
  */
+import { groupBy } from '../../base/collections.ts';
 import { wholeNumber } from '../../base/numbers.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { Status, Witness } from '../core/verdict.ts';
@@ -50,7 +51,7 @@ export function checkObjects(
   const violated: [string, ObjectResult][] = [];
   let undecided: string | undefined;
   let steps = 0;
-  const objects = objectsOf(operations, partOf);
+  const objects = groupBy(operations, partOf);
   for (const [part, own] of objects) {
     const key = (own[0] as Operation).key;
     // Even with the budget exhausted, an object that needs no search can be decided.
@@ -67,20 +68,6 @@ export function checkObjects(
   const where = key === '' ? '' : ` for ${key}`;
   const message = `${budget} search steps were not enough to decide linearizability${where} (${own.length} operations)`;
   return { status: 'undecided', message, steps, key };
-}
-
-function objectsOf(
-  operations: readonly Operation[],
-  partOf: (operation: Operation) => string,
-): Map<string, Operation[]> {
-  const objects = new Map<string, Operation[]>();
-  for (const operation of operations) {
-    const name = partOf(operation);
-    const part = objects.get(name);
-    if (part === undefined) objects.set(name, [operation]);
-    else part.push(operation);
-  }
-  return objects;
 }
 
 function earliest(violated: readonly [string, ObjectResult][]): Omit<LinearizabilityResult, 'steps'> {

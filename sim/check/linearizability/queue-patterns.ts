@@ -24,6 +24,7 @@
  * before an overtaken value is overtaken too. A different matching might avoid a remaining pattern 5, so `certain` is
  * then false and the caller must search.
  */
+import { partitionPoint } from '../../base/binary-search.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { ObjectConflict } from './object-model.ts';
 import { FOREVER, valueKey, type Span } from './span.ts';
@@ -129,14 +130,7 @@ function firstOfSuffix(byCall: readonly Passage[]): (Passage | undefined)[] {
 
 /** Returns the index of the first passage whose enqueue started after `instant`. */
 function firstAfter(byCall: readonly Passage[], instant: number): number {
-  let low = 0;
-  let high = byCall.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if ((byCall[middle] as Passage).enqueued.call < instant) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return partitionPoint(byCall, ({ enqueued }) => enqueued.call < instant);
 }
 
 /** Finds pattern 5: a dequeue that returned null although the queue was never empty. */

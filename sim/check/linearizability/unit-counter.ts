@@ -11,6 +11,7 @@
  * has no deadline and need not be used. An addition that completed before the window of its slot, or before the last
  * read, is a violation if it is still unused.
  */
+import { partitionPoint } from '../../base/binary-search.ts';
 import { CompletionHeap } from './completion-heap.ts';
 import { FOREVER, type Span } from './span.ts';
 
@@ -91,12 +92,5 @@ function firstCompletions(byUnits: readonly UnitRead[]): Float64Array {
 
 /** Returns the index of the first read that returned `units` or more. */
 function lowerBound(byUnits: readonly UnitRead[], units: number): number {
-  let low = 0;
-  let high = byUnits.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if ((byUnits[middle] as UnitRead).units < units) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return partitionPoint(byUnits, (read) => read.units < units);
 }

@@ -10,19 +10,15 @@
  * A search with an edge budget then finds one short cycle of each kind. It finds a cycle even if the budget is too
  * small to find the shortest.
  */
-import { components, follow, KINDS, maskOf, PathFinder } from './typed-graph.ts';
+import { components, follow, KINDS, maskOf, PathFinder, type GraphEdge } from './typed-graph.ts';
 import type { Kind, TypedGraph, Walk } from './typed-graph.ts';
 
 export type CycleName = 'G0' | 'G1c' | 'G-single' | 'G-nonadjacent' | 'G2-item' | 'G2';
 export type CycleOrder = '' | '-session' | '-realtime';
 
 /** An edge between two transactions, with auxiliary nodes removed. */
-export interface CycleEdge {
-  readonly from: number;
-  readonly to: number;
+export interface CycleEdge extends Omit<GraphEdge, 'kind'> {
   readonly kind: Kind;
-  readonly topic: number;
-  readonly detail: number;
 }
 
 export interface Cycle {

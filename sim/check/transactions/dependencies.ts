@@ -9,7 +9,7 @@
  * Where many transactions precede many others (readers before unread writes, or completions before later invocations),
  * an auxiliary node keeps the number of edges linear.
  */
-import { groupBy } from '../consistency/group-by.ts';
+import { groupBy } from '../../base/collections.ts';
 import type { KeyHistory } from './key-history.ts';
 import type { Observations } from './observations.ts';
 import { nameOfValue } from './transaction.ts';

@@ -6,6 +6,7 @@
  * is correct in most stores. Then, if there are few, all orders are tried that agree with the versions that
  * transactions read before overwriting them.
  */
+import { appendTo } from '../../base/collections.ts';
 import type { KeyHistory } from './key-history.ts';
 import type { Observations } from './observations.ts';
 import { nameOfValue, type Transaction } from './transaction.ts';
@@ -49,9 +50,7 @@ function versionsOf(key: KeyHistory, { transactions, committed }: Observations):
     if (committed[index] !== 1) continue;
     for (const micro of micros) {
       if (micro[0] !== 'w' || String(micro[1]) !== key.name) continue;
-      const own = values.get(index);
-      if (own === undefined) values.set(index, [micro[2]]);
-      else own.push(micro[2]);
+      appendTo(values, index, micro[2]);
     }
   }
   const end = (index: number): number => (transactions[index] as Transaction).op.completed;

@@ -54,10 +54,6 @@ export class TypedGraph {
     this.details.push(detail);
   }
 
-  get edgeCount(): number {
-    return this.sources.length;
-  }
-
   edge(index: number): GraphEdge {
     const at = <T>(list: readonly T[]): T => list[index] as T;
     return {

@@ -1,5 +1,5 @@
 /** Finds the anomalies between two transactions that need no cycle detection: lost updates and fractured reads. */
-import { groupBy } from '../consistency/group-by.ts';
+import { appendTo, groupBy } from '../../base/collections.ts';
 import type { KeyHistory } from './key-history.ts';
 import type { Observations } from './observations.ts';
 import { nameOfValue } from './transaction.ts';
@@ -52,8 +52,8 @@ function fracturedRead(keys: readonly KeyHistory[], committed: Uint8Array): Pair
   const readsOf = new Map<number, { readonly key: KeyHistory; readonly at: number; readonly value: unknown }[]>();
   const wrote = new Map<number, KeyHistory[]>();
   for (const key of keys) {
-    for (const { transaction, at, value } of key.reads) push(readsOf, transaction, { key, at, value });
-    for (const writer of key.finalOf.keys()) push(wrote, writer, key);
+    for (const { transaction, at, value } of key.reads) appendTo(readsOf, transaction, { key, at, value });
+    for (const writer of key.finalOf.keys()) appendTo(wrote, writer, key);
   }
   for (const [reader, reads] of readsOf) {
     for (const { key: through, value } of reads) {
@@ -80,12 +80,6 @@ function fracturedRead(keys: readonly KeyHistory[], committed: Uint8Array): Pair
     }
   }
   return undefined;
-}
-
-function push<K, V>(map: Map<K, V[]>, name: K, item: V): void {
-  const list = map.get(name);
-  if (list === undefined) map.set(name, [item]);
-  else list.push(item);
 }
 
 /** Returns whether the version read is known to be older than the writer's last version. */

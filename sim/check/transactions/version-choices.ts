@@ -7,7 +7,7 @@
  * polygraph (Papadimitriou, 1979). If one alternative would close a cycle, the other is forced. The remaining choices
  * are searched, trying completion order first.
  */
-import { groupBy } from '../consistency/group-by.ts';
+import { groupBy } from '../../base/collections.ts';
 import type { KeyHistory } from './key-history.ts';
 import type { Level } from './levels.ts';
 import type { Observations } from './observations.ts';

@@ -1,10 +1,15 @@
-/** The time axis that all series of a dashboard share, and the resampling of metrics to it. */
+/** Bins requests and metrics over time, for the dashboard, the map and the charts. */
+import type { Operation } from '../../sim/history/operation.ts';
 import type { Micros } from '../../sim/base/time.ts';
 
-/** Equal intervals from time 0. The last one ends at `end`, so it is between half and one and a half times as wide. */
-export interface TimeBins {
+/** Equal intervals from time 0. */
+export interface Bins {
   readonly width: Micros;
   readonly count: number;
+}
+
+/** The last bin ends at `end`, so it can be narrower or wider than the others. */
+export interface TimeBins extends Bins {
   readonly end: Micros;
 }
 
@@ -32,7 +37,7 @@ export function chooseBins(end: Micros, requests: number, minWidth: Micros = 0):
   return { width, count: Math.max(1, Math.round(end / width)), end };
 }
 
-export const binAt = ({ width, count }: TimeBins, at: Micros): number =>
+export const binAt = ({ width, count }: Bins, at: Micros): number =>
   Math.max(0, Math.min(count - 1, Math.floor(at / width)));
 
 export const binEnd = ({ width, count, end }: TimeBins, bin: number): Micros =>
@@ -40,7 +45,30 @@ export const binEnd = ({ width, count, end }: TimeBins, bin: number): Micros =>
 
 export const binLength = (bins: TimeBins, bin: number): Micros => binEnd(bins, bin) - bin * bins.width;
 
-export const zeros = ({ count }: TimeBins): number[] => Array<number>(count).fill(0);
+export const zeros = ({ count }: Bins): number[] => Array<number>(count).fill(0);
+
+export const midpoints = (bins: Bins): Micros[] => zeros(bins).map((_, bin) => (bin + 0.5) * bins.width);
+
+/** Counts the times in each bin. Times after the last bin are left out. */
+export function countsIn(bins: Bins, times: readonly Micros[]): number[] {
+  const counts = zeros(bins);
+  for (const at of times) {
+    const bin = Math.floor(at / bins.width);
+    if (bin < bins.count) counts[bin] = (counts[bin] as number) + 1;
+  }
+  return counts;
+}
+
+/** Returns the operations that completed in each bin. */
+export function completedIn(bins: Bins, operations: readonly Operation[]): Operation[][] {
+  const groups = zeros(bins).map((): Operation[] => []);
+  for (const operation of operations) groups[Math.floor(operation.completedAt / bins.width)]?.push(operation);
+  return groups;
+}
+
+/** Converts the count of each bin to a rate per second. */
+export const ratesPerBin = (bins: TimeBins, counts: readonly number[]): number[] =>
+  counts.map((count, bin) => (count * 1e6) / binLength(bins, bin));
 
 /** Adds up counts. An interval that overlaps several bins is divided between them. */
 export function totalsPerBin(bins: TimeBins, sources: readonly Bucketed[]): readonly number[] {
@@ -65,6 +93,17 @@ export function meansPerBin(bins: TimeBins, sources: readonly Bucketed[]): reado
     values: values.map((level, i) => level * Math.max(0, Math.min(bucketUs, bins.end - i * bucketUs))),
   }));
   return totalsPerBin(bins, areas).map((area, bin) => area / binLength(bins, bin));
+}
+
+/** Resamples a gauge with interval `every` to its mean in each bin. */
+export function levelsIn({ width, count }: Bins, every: Micros, values: readonly number[]): number[] {
+  return Array.from({ length: count }, (_, i) => {
+    const first = Math.floor((i * width) / every);
+    const last = Math.max(first + 1, Math.ceil(((i + 1) * width) / every));
+    const inside = values.slice(first, last);
+    const mean = inside.reduce((sum, value) => sum + value, 0) / Math.max(1, inside.length);
+    return Number(mean.toPrecision(2));
+  });
 }
 
 /** Rounds to three significant digits, which keeps reports small. */
