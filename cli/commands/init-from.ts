@@ -10,8 +10,9 @@ import { ExitCode } from '../host/exit-codes.ts';
 import { checkWritable, readText, writeAtomically } from '../host/files.ts';
 import type { Terminal } from '../host/terminal.ts';
 import { quoted } from '../load/command-text.ts';
-import { installPlan, posix } from '../project/init-plan.ts';
+import { installPlan } from '../project/init-plan.ts';
 import { inputFiles, PROJECT_FILES } from './import.ts';
+import { withSlashes } from '../../programs/os/base/host-paths.ts';
 
 interface InitFromArguments {
   readonly folder: string;
@@ -30,10 +31,10 @@ export function initFromCompose(given: InitFromArguments, terminal: Terminal): E
   if (test !== undefined) throw new ConfigError('--test', test, 'no value together with --from, which writes no test');
   const folder = resolve(given.folder);
   const shown = relative('.', join(folder, 'compose.orrery.ts'));
-  const absolute = (path: string): string => posix(resolve(path));
+  const absolute = (path: string): string => withSlashes(resolve(path));
   const sources = from.flatMap(inputFiles).map((path) => ({ name: absolute(path), text: readText(path, '--from') }));
   const options = { files: PROJECT_FILES, profiles: profile, envFiles: envFile?.map(absolute) };
-  const plan = planOf(readContainers(sources, options), PROJECT_FILES, posix(folder));
+  const plan = planOf(readContainers(sources, options), PROJECT_FILES, withSlashes(folder));
   checkWritable(given.folder, 'folder');
   if (lstatSync(shown, { throwIfNoEntry: false }) !== undefined)
     throw new ConfigError('output', shown, 'a file that does not exist yet; rename it, or name another folder');

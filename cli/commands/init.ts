@@ -8,7 +8,7 @@ import { ConfigError } from '../../sim/index.ts';
 import { quoted } from '../load/command-text.ts';
 import { ExitCode } from '../host/exit-codes.ts';
 import { checkWritable, writeAtomically } from '../host/files.ts';
-import { designPlan, nextCommands, posix, scenarioPlan, type CodePlan, type Plan } from '../project/init-plan.ts';
+import { designPlan, nextCommands, scenarioPlan, type CodePlan, type Plan } from '../project/init-plan.ts';
 import { STARTER_DESIGN } from '../project/templates/design.ts';
 import { starterScenario } from '../project/templates/scenario.ts';
 import { githubWorkflow, gitlabWorkflow } from '../project/templates/ci-workflows.ts';
@@ -16,6 +16,7 @@ import { compilerText, EDITOR, IGNORED, packageText } from '../project/templates
 import { environmentText, testText, type Runner } from '../project/templates/test.ts';
 import type { Terminal } from '../host/terminal.ts';
 import type { CI_SYSTEMS } from '../args/init-options.ts';
+import { pathFrom } from '../../programs/os/base/host-paths.ts';
 
 interface InitArguments {
   readonly folder: string;
@@ -67,7 +68,7 @@ function filesOf(plan: Plan, ci: InitArguments['ci']): readonly File[] {
 /** Returns the starter scenario, its test and the files that they need. */
 function codeFiles({ folder, design, package: packaged }: Plan, code: CodePlan): readonly File[] {
   const { typed, runner, test, environment, hasCompiler } = code;
-  const fromPackage = `./${posix(relative(dirname(packaged.file), join(folder, environment)))}`;
+  const fromPackage = `./${pathFrom(dirname(packaged.file), join(folder, environment))}`;
   const files: File[] = [
     [join(folder, design), starterScenario(typed)],
     [join(folder, test), testText(runner, design, fromPackage)],

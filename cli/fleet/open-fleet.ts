@@ -1,6 +1,6 @@
 /** The coordinator's side of a fleet, which `orrery search --fleet` uses instead of local threads. */
 import { randomBytes } from 'node:crypto';
-import { dirname, relative, sep } from 'node:path';
+import { dirname, relative } from 'node:path';
 import { Exit, ExitCode } from '../host/exit-codes.ts';
 import type { LoadedScenario } from '../load/load-scenario.ts';
 import { differences, differencesText, type Code } from '../search/code-digest.ts';
@@ -14,6 +14,7 @@ import { Journal } from './journal.ts';
 import { ResultCache } from './result-cache.ts';
 import { Signer } from './signature.ts';
 import { TaskQueue } from './task-queue.ts';
+import { withSlashes } from '../../programs/os/base/host-paths.ts';
 
 export interface FleetPlan {
   readonly one: LoadedScenario;
@@ -32,8 +33,6 @@ export interface Fleet {
   /** Deletes the journal. Called when the search is complete and its report is written. */
   forget(): void;
 }
-
-const posix = (path: string): string => path.split(sep).join('/');
 
 /** Describes how the search in a journal's title differs from this one. */
 function changeSince(title: string, code: Code): string {
@@ -61,7 +60,7 @@ export async function openFleet({ one, code, limit, journalPath, most, notify }:
       'the run without faults, which identifies the code for the workers, did not end; use --timeout to allow more time, or search without --fleet',
     );
   const broker = await openBroker(address, notify);
-  const way = one.file === undefined ? '' : posix(relative(dirname(one.file), '.'));
+  const way = one.file === undefined ? '' : withSlashes(relative(dirname(one.file), '.'));
   let journal: Journal | undefined;
   return {
     workersFor(whole) {

@@ -1,7 +1,7 @@
 /** Formats commands that repeat a run, ready to paste into a shell. */
-import { relative } from 'node:path';
 import { byName, durationText, type Scenario } from '../../sim/index.ts';
 import type { LoadedScenario } from './load-scenario.ts';
+import { pathFrom } from '../../programs/os/base/host-paths.ts';
 
 export const quoted = (word: string): string =>
   /^[A-Za-z0-9_./:=@%+,-][A-Za-z0-9_./:=@%+,#-]*$/.test(word) ? word : `'${word.replaceAll("'", String.raw`'\''`)}'`;
@@ -9,7 +9,7 @@ export const quoted = (word: string): string =>
 /** Returns the argument that selects this scenario from the current folder. */
 export function nameOnCommandLine({ scenario, file, isOneOfMany = false }: LoadedScenario): string {
   if (file === undefined) return scenario.name;
-  return `${relative('.', file)}${isOneOfMany ? `#${scenario.name}` : ''}`;
+  return `${pathFrom('.', file)}${isOneOfMany ? `#${scenario.name}` : ''}`;
 }
 
 export function commandFor(

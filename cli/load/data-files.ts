@@ -5,10 +5,11 @@
 import { createHash } from 'node:crypto';
 import * as fs from 'node:fs';
 import { isBuiltin } from 'node:module';
-import { dirname, relative, resolve, sep } from 'node:path';
+import { dirname, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { Plugin } from 'esbuild';
 import type { Scenario, World } from '../../sim/index.ts';
+import { pathFrom } from '../../programs/os/base/host-paths.ts';
 
 /** Placeholders keep a bundle the same in any folder and process. */
 const [READER, PATH, URL_OF] = ['orrery-reader:', 'orrery-path:', 'orrery-url:'];
@@ -44,7 +45,7 @@ export const dataFilesPlugin: Plugin = {
   name: 'orrery-data-files',
   setup(build) {
     const { absWorkingDir: root = '.' } = build.initialOptions;
-    const fromRoot = (path: string): string => relative(root, path).split(sep).join('/');
+    const fromRoot = (path: string): string => pathFrom(root, path);
     build.onResolve(
       { filter: /^(node:)?(fs|fs\/promises|path|url)$/ },
       async ({ path, kind, resolveDir, pluginData }) => {
@@ -143,7 +144,7 @@ export class DataFiles {
 
   private record(path: string, content: string | Buffer): void {
     const digest = createHash('sha256').update(content).digest('hex').slice(0, 16);
-    this.digests.set(relative(this.folder, path).split(sep).join('/') || '.', digest);
+    this.digests.set(pathFrom(this.folder, path), digest);
   }
 
   private functions(): object {

@@ -4,11 +4,12 @@
  * have separate state.
  */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { dirname, join, relative, resolve, sep } from 'node:path';
+import { dirname, join, resolve, sep } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Plugin } from 'esbuild';
 import { nearest } from '../../sim/index.ts';
 import { inPackage } from '../host/package-paths.ts';
+import { pathFrom, withSlashes } from '../../programs/os/base/host-paths.ts';
 
 export interface EntryPoint {
   /** The specifier that users import. */
@@ -67,10 +68,7 @@ export const inFolder = (bundle: string, folder: string): string =>
  * and the copy's root.
  */
 function entryPointAt(file: string): { readonly entry: EntryPoint; readonly root: string } | undefined {
-  const path = file
-    .split(sep)
-    .join('/')
-    .replace(/(\/index)?(\.[cm]?[jt]s)?$/, '/index');
+  const path = withSlashes(file).replace(/(\/index)?(\.[cm]?[jt]s)?$/, '/index');
   const entry = ENTRY_POINTS.find(({ module }) => path.endsWith(`/${module}`));
   return entry && { entry, root: path.slice(0, -entry.module.length).replace(/\/dist\/$/, '/') };
 }
@@ -116,7 +114,7 @@ export const entryPointPlugin: Plugin = {
   setup(build) {
     const { absWorkingDir: root = '.' } = build.initialOptions;
     build.onResolve({ filter: /^orrery\/programs$/ }, ({ resolveDir }) => ({
-      path: relative(root, resolveDir).split(sep).join('/') || '.',
+      path: pathFrom(root, resolveDir),
       namespace: 'programs',
     }));
     build.onLoad({ filter: /.*/, namespace: 'programs' }, ({ path }) => ({ contents: programsSeenFrom(path) }));

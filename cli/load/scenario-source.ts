@@ -3,7 +3,7 @@
  * and also as the user typed it, so that the repro can move alone.
  */
 import { existsSync, statSync } from 'node:fs';
-import { dirname, relative, resolve, sep } from 'node:path';
+import { dirname, relative, resolve } from 'node:path';
 import { printable } from '../../reports/base/markup.ts';
 import { ConfigError, type ReproSource } from '../../sim/index.ts';
 import {
@@ -18,22 +18,21 @@ import {
 import { isNewNotice } from '../host/node-flags.ts';
 import { isYamlFile, readDesign } from './yaml-designs.ts';
 import type { Terminal } from '../host/terminal.ts';
-
-const posix = (path: string): string => path.split(sep).join('/');
+import { pathFrom, withSlashes } from '../../programs/os/base/host-paths.ts';
 
 /** Returns the source fields to store in a file in `folder`. They are empty for a bundled scenario. */
 export function sourceFor({ file, given, code }: LoadedScenario, folder: string): ReproSource {
   if (file === undefined) return {};
   return {
-    file: posix(relative(folder, file)),
-    ...(given === undefined ? {} : { given: posix(given) }),
+    file: pathFrom(folder, file),
+    ...(given === undefined ? {} : { given: withSlashes(given) }),
     ...(code === undefined ? {} : { code }),
   };
 }
 
 /** Adjusts the source path of a file that moves from the folder `from` to the folder `to`. */
 export function movedSource<T extends ReproSource>(source: T, from: string, to: string): T {
-  return source.file === undefined ? source : { ...source, file: posix(relative(to, resolve(from, source.file))) };
+  return source.file === undefined ? source : { ...source, file: pathFrom(to, resolve(from, source.file)) };
 }
 
 export interface StoredScenario extends ReproSource {
@@ -71,7 +70,7 @@ export async function scenarioFrom(
   }
   const bundled = nameIn(wanted.file) === wanted.scenario ? await bundledFallback(wanted.file) : undefined;
   if (bundled !== undefined) return bundled;
-  const shown = places.map((place) => posix(relative('.', place))).join(', ');
+  const shown = places.map((place) => pathFrom('.', place)).join(', ');
   const what = `a file that defines the scenario ${wanted.scenario}: ${others ?? `found none at ${shown}`}`;
   throw new ConfigError(`${path}: file`, wanted.file, `${what}; specify it with --scenario`);
 }

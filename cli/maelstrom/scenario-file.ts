@@ -3,15 +3,16 @@
  * like any scenario.
  */
 import { realpathSync } from 'node:fs';
-import { join, relative, sep } from 'node:path';
+import { join } from 'node:path';
 import { textDigest } from '../../sim/index.ts';
 import { checkWritable, writeAtomically } from '../host/files.ts';
 import type { TestOptions } from './test-options.ts';
+import { pathFrom } from '../../programs/os/base/host-paths.ts';
 
 /** Returns the path. It contains a digest of the options, so that other options leave earlier repros valid. */
 export function writeScenarioFile(given: TestOptions, folder: string): string {
   checkWritable(folder, '--out');
-  const bin = relative(realpathSync(folder), realpathSync(given.bin)).split(sep).join('/') || '.';
+  const bin = pathFrom(realpathSync(folder), realpathSync(given.bin));
   const options = { ...given, bin };
   const text = [
     '// Written by orrery maelstrom test. The repro files in this folder refer to it.',

@@ -1,7 +1,8 @@
 /** Applies .gitignore files as git does: the last matching pattern wins, and a file in a subfolder overrides those above it. */
 import { existsSync, readFileSync } from 'node:fs';
-import { dirname, join, sep } from 'node:path';
+import { join } from 'node:path';
 import ignore, { type Ignore } from 'ignore';
+import { foldersFrom, pathFrom } from '../../programs/os/base/host-paths.ts';
 
 interface IgnoreFile {
   /** The absolute path of the folder that contains the file, with a trailing separator. */
@@ -23,18 +24,13 @@ export function rulesIn(folder: string, above: Rules): Rules {
   } catch {
     return above;
   }
-  return [...above, { folder: join(folder, sep), patterns: matcher().add(text) }];
+  return [...above, { folder, patterns: matcher().add(text) }];
 }
 
 /** Returns the rules of the parent folders, up to the repository root. Outside a repository there are none. */
 export function rulesAbove(folder: string): Rules {
-  const above: string[] = [];
-  let at = folder;
-  while (!existsSync(join(at, '.git'))) {
-    const next = dirname(at);
-    if (next === at) return [];
-    above.unshift((at = next));
-  }
+  const folders = foldersFrom(folder);
+  const above = folders.slice(1, folders.findIndex((one) => existsSync(join(one, '.git'))) + 1).reverse();
   return above.reduce<Rules>((rules, one) => rulesIn(one, rules), []);
 }
 
@@ -44,7 +40,7 @@ export function rulesAbove(folder: string): Rules {
  */
 export function isIgnored(path: string, isFolder: boolean, rules: Rules): boolean {
   for (const { folder, patterns } of rules.toReversed()) {
-    const names = path.slice(folder.length).split(sep);
+    const names = pathFrom(folder, path).split('/');
     // `ignore` would also test the parent folders, but a deeper .gitignore may have included them again.
     const parents = names.slice(1).map((_, depth) => `!/${'*/'.repeat(depth + 1)}`);
     const { ignored, unignored } = matcher()

@@ -3,12 +3,13 @@
  * package manager and repository.
  */
 import { existsSync } from 'node:fs';
-import { dirname, join, relative, resolve, sep } from 'node:path';
+import { dirname, join, relative, resolve } from 'node:path';
 import { quoted } from '../load/command-text.ts';
 import { readJson } from '../host/files.ts';
 import { inPackage } from '../host/package-paths.ts';
 import { findUp } from '../host/find-up.ts';
 import type { Runner } from './templates/test.ts';
+import { isInside, withSlashes } from '../../programs/os/base/host-paths.ts';
 
 export interface Plan {
   readonly folder: string;
@@ -174,9 +175,6 @@ const testDependencies = ({ runner, typed }: CodePlan): Readonly<Record<string, 
   ...(runner === 'node' && typed ? { '@types/node': '@types/node' } : {}),
 });
 
-/** Converts a path to forward slashes, for use in generated files. */
-export const posix = (path: string): string => path.split(sep).join('/');
-
 /** Returns the specifier that this package was installed from, adjusted for a package.json in `folder`. */
 function originFor(folder: string): string {
   const here = resolve(inPackage('.'));
@@ -184,19 +182,19 @@ function originFor(folder: string): string {
     const origin = existsSync(join(at, 'package.json')) ? dependenciesOf(packageAt(at))['orrery'] : undefined;
     if (origin === undefined) continue;
     if (!origin.startsWith('file:')) return origin;
-    return `file:${posix(relative(folder, resolve(at, origin.slice('file:'.length))))}`;
+    return `file:${withSlashes(relative(folder, resolve(at, origin.slice('file:'.length))))}`;
   }
-  return `file:${posix(relative(folder, here))}`;
+  return `file:${withSlashes(relative(folder, here))}`;
 }
 
 function workflowFor({ folder, code, package: packaged }: Omit<Plan, 'recipe'>): WorkflowPlan {
   const { clean, exec } = packaged.tool;
   const root = findUp(folder, ['.git']) ?? dirname(packaged.file);
-  const isNear = root === folder || !relative('.', root).startsWith('..');
+  const isNear = root === folder || isInside(root, '.');
   return {
     root,
     place: isNear ? root : folder,
-    folder: posix(relative(root, folder)),
+    folder: withSlashes(relative(root, folder)),
     commands: [
       ...clean,
       `${exec} orrery run --reporter list --reporter html`,

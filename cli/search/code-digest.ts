@@ -4,11 +4,12 @@
  */
 import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { dirname, join, relative, sep } from 'node:path';
+import { dirname, join } from 'node:path';
 import { installedVersion } from '../host/installed-version.ts';
 import { inPackage } from '../host/package-paths.ts';
 import type { LoadedScenario } from '../load/load-scenario.ts';
 import { changedUses, type Uses } from '../load/uses.ts';
+import { pathFrom } from '../../programs/os/base/host-paths.ts';
 
 export interface Code {
   /** The digest of the user's file and its imports, or '' for a bundled scenario. */
@@ -40,7 +41,7 @@ export const codeOf = ({ code = '', file = '', inputs = [] }: LoadedScenario): C
   sources: Object.fromEntries(
     inputs
       .filter((path) => existsSync(path))
-      .map((path) => [relative(dirname(file), path).split(sep).join('/'), digestOf([readFileSync(path, 'latin1')])]),
+      .map((path) => [pathFrom(dirname(file), path), digestOf([readFileSync(path, 'latin1')])]),
   ),
 });
 

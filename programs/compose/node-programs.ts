@@ -1,6 +1,6 @@
 /** Maps a container that runs Node to programs: its server or worker, and the migrations that precede it. */
 import { existsSync } from 'node:fs';
-import { posix, relative, sep } from 'node:path';
+import { posix } from 'node:path';
 import { at, listAt, textAt, textOf } from '../../design/import/base/data.ts';
 import { folderOf, joinPath } from '../../design/import/base/sources.ts';
 import { buildContext } from '../../design/import/compose/project-files.ts';
@@ -11,6 +11,7 @@ import { sourceOfOutput } from '../node/project/tsconfig.ts';
 import type { Image } from './image.ts';
 import type { Container, Env, Environment } from './model.ts';
 import { StepReader, type Step } from './steps.ts';
+import { pathFrom } from '../os/base/host-paths.ts';
 
 export interface NodeProgram {
   readonly command: string;
@@ -37,8 +38,6 @@ const FRONT_END =
 export const runsNode = (image: Image, steps: readonly Step[]): boolean =>
   /(?:^|\/)node(?:js)?[\w-]*(?:[:@]|$)/.test(image.base) ||
   steps.some(({ words }) => NODE_COMMAND.test(posix.basename(words[0] ?? '')));
-
-export const pathFrom = (folder: string, path: string): string => relative(folder, path).replaceAll(sep, '/') || '.';
 
 export const folderText = (folder: string, path: string): string =>
   pathFrom(folder, path).replace(/^\.$/, "the scenario's folder");

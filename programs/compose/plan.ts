@@ -11,19 +11,12 @@ import { ConfigError } from '../../sim/index.ts';
 import type { ComposeProject } from './containers.ts';
 import { imageOf, type Image } from './image.ts';
 import type { Container, Entry, Env, ScenarioPlan, Environment } from './model.ts';
-import {
-  folderText,
-  manifestIn,
-  nodeProgramsOf,
-  pathFrom,
-  runsNode,
-  supervisorOf,
-  type NodeProgram,
-} from './node-programs.ts';
+import { folderText, manifestIn, nodeProgramsOf, runsNode, supervisorOf, type NodeProgram } from './node-programs.ts';
 import { httpPortOf, loadOptions, portsOf, withPort, withServiceAddresses } from './ports.ts';
 import { addSetup, SECRET_FILE_TEXT, serviceOf } from './services.ts';
 import { commandsOf } from './setup-commands.ts';
 import { StepReader } from './steps.ts';
+import { pathFrom } from '../os/base/host-paths.ts';
 
 const JOB_NAME = /(?:^|-)(?:migrat\w*|seed\w*|init|setup|bootstrap)(?:-|$)/;
 const NOT_SIMULATED = ['network_mode', 'extra_hosts', 'configs', 'volumes_from', 'dns'];

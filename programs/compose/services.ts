@@ -7,10 +7,10 @@ import { wordsOf } from '../node/project/shell.ts';
 import { configProblem } from '../../services/redis/core/config.ts';
 import { filesIn, type Image } from './image.ts';
 import type { Container, Entry, Environment } from './model.ts';
-import { pathFrom } from './node-programs.ts';
 import { portsOf } from './ports.ts';
 import { configuredQueues, withQueues } from './queues.ts';
 import { commandsOf, optionIn, resourcesOf, validNames, type Resources } from './setup-commands.ts';
+import { pathFrom } from '../os/base/host-paths.ts';
 
 /** The content of every file under /run/secrets. The real files are never read. */
 export const SECRET_FILE_TEXT = 'secret';

@@ -1,5 +1,4 @@
 /** A simulated Node process: its threads, its output and the signals that it receives. */
-import { constants } from 'node:os';
 import { inspect } from 'node:util';
 import type { Program } from '../os/base/program.ts';
 import { SourceLines } from './runtime/source-lines.ts';
@@ -8,6 +7,7 @@ import { ExitCause } from '../os/machine/exit-cause.ts';
 import type { MachineProcess, Platform } from '../os/machine/host.ts';
 import { Output } from '../os/machine/output.ts';
 import { INTERRUPT, ProgramThread } from './thread.ts';
+import { SIGNALS } from '../os/base/linux.ts';
 
 /** The signals that do not end a process without a handler. Node ignores SIGPIPE and reserves SIGUSR1. */
 const IGNORED: ReadonlySet<string> = new Set(['SIGCHLD', 'SIGCONT', 'SIGURG', 'SIGWINCH', 'SIGPIPE', 'SIGUSR1']);
@@ -87,7 +87,7 @@ export class ProgramProcess implements MachineProcess, ProcessServices {
 
   signal(name: string): void {
     const { main } = this;
-    const number = constants.signals[name as NodeJS.Signals];
+    const number = SIGNALS[name] as number;
     if (name !== 'SIGKILL' && main.process.listenerCount(name) > 0)
       main.loop.after(0, () => main.process.emit(name, name, number));
     else if (!IGNORED.has(name)) main.terminate(128 + number);

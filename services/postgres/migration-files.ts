@@ -1,10 +1,11 @@
 /** Finds the SQL files that the option `migrations` names, in the order in which they run. */
 import { createHash } from 'node:crypto';
 import { readdirSync } from 'node:fs';
-import { join, relative, resolve, sep } from 'node:path';
+import { join, relative, resolve } from 'node:path';
 import { ConfigError } from '../../sim/index.ts';
 import { hostFiles, withoutBom } from '../../programs/node/project/file-view.ts';
 import type { Migration } from './bridge/migrate.ts';
+import { pathFrom } from '../../programs/os/base/host-paths.ts';
 
 export interface MigrationFile extends Migration {
   readonly digest: string;
@@ -31,7 +32,7 @@ export const migrationFiles = (paths: readonly string[], folder: string, where: 
         `${EXPECTED}, relative to the scenario file`,
       );
     return found.map(({ path, record = '' }) => {
-      const file = relative(folder, path).split(sep).join('/');
+      const file = pathFrom(folder, path);
       const [sql = ''] = withoutBom(hostFiles.read(path)).split(DOWN_SECTION, 1);
       if (sql.includes('\0'))
         throw new ConfigError(where, file, 'SQL text in UTF-8. Create a dump with pg_dump --format=plain');

@@ -105,6 +105,13 @@ describe('the rewriting of the clock', () => {
     ['select n_live_tup from pg_stat_user_tables', true],
     ['explain (analyze, timing off, summary off) select 1', false],
     ["explain select 'pg_stat_database' from pg_stat_activity", false],
+    ["select pg_read_file('postmaster.pid')", true],
+    ['select * from pg_catalog.pg_config', true],
+    ["select pg_config, 'pg_ls_dir()' from tenants", false],
+    ["begin; copy t (a) from '/tmp/t.csv'", true],
+    ["copy (select a from t) to program 'cat'", true],
+    ['copy (select a from "T") to stdout', false],
+    ['select copy from "T"', false],
   ])('knows whether %s depends on the host', (sql, depends) => {
     expect(hostDependence(sql) !== undefined).toBe(depends);
   });

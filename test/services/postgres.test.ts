@@ -165,3 +165,9 @@ withServer(
   },
   TIMEOUT,
 );
+
+withServer(
+  "settings and errors do not show the cluster's folder on the host",
+  async () => expect((await run('settings')).lines('app')).toEqual(Array(6).fill('false true')),
+  TIMEOUT,
+);

@@ -1,5 +1,5 @@
 /** The gRPC load generator. */
-import { relative, resolve, sep } from 'node:path';
+import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { checkOptions, ConfigError, type Invocation, type OptionFields } from '../../../sim/index.ts';
 import { plain, type Ending } from '../../os/base/recorder.ts';
@@ -9,6 +9,7 @@ import { routeTo } from './instances.ts';
 import { checkFunctions, checkTls, generatorFrom, headersOf, LOAD_OPTIONS, mixOf, targetsOf } from './options.ts';
 import type { CallSource, LoadGenerator, LoadOptions, LoadRequests, LoadTlsOptions } from './options.ts';
 import { methodNamed, rawMethod, readProto, type GrpcMethod, type Proto } from './proto.ts';
+import { pathFrom } from '../../os/base/host-paths.ts';
 
 /** A request of `grpcLoad`. */
 export interface GrpcLoadRequest {
@@ -128,7 +129,7 @@ export function grpcLoad(options: GrpcLoadOptions): LoadGenerator {
     // The header allows eight digits.
     const deadline = `${Math.min(99_999_999, Math.ceil(generator.timeout / 1_000))}m`;
     return (thread): CallSource => {
-      if (proto !== undefined) thread.machine.uses(relative(folder, file).split(sep).join('/'), proto.digest);
+      if (proto !== undefined) thread.machine.uses(pathFrom(folder, file), proto.digest);
       const channels: Record<string, Channel> = {};
       return (n, random) => {
         const { call, method, metadata, body } = select(n, random);

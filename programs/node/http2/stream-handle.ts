@@ -1,6 +1,6 @@
 /** The handle of an `Http2Stream`. */
 import { PENDING, StreamHandle, type Completion } from '../network/stream-handle.ts';
-import { uv } from '../../os/network/uv.ts';
+import { uv } from '../../os/base/linux.ts';
 import { makeCallback } from './callbacks.ts';
 import type { Connection } from './connection.ts';
 import { SETTING, TYPE, encodePriority, type Priority } from '../../os/protocols/http2/frames.ts';

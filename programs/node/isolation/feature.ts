@@ -15,8 +15,8 @@ const FRESH = wordList(`
   internal/readline/interface internal/readline/emitKeypressEvents internal/streams/fast-utf8-stream
 `);
 
-/** The exports of `internal/util` that remember their warnings or depend on garbage collection. */
-const STATEFUL = /deprecat|^emitExperimentalWarning$|^WeakReference$/i;
+/** The exports of `internal/util` that remember their warnings, or depend on garbage collection or the system. */
+const STATEFUL = /deprecat|^emitExperimentalWarning$|^WeakReference$|^is(?:Windows|MacOS)$|Signal/i;
 
 /** Symbols and classes stay shared, because the shared modules compare with them. */
 function internalUtil(thread: Thread): Exports {

@@ -1,5 +1,5 @@
 /** Replaces the DNS binding (`cares_wrap`). No query reaches a real name server. */
-import { uv } from '../../os/network/uv.ts';
+import { uv } from '../../os/base/linux.ts';
 import { bindingOf } from '../realm/internals.ts';
 import { addressIn, familyOf, isLoopback, LOOPBACK, parseAddress } from '../../os/network/address.ts';
 import { channelClass } from './dns-channel.ts';
@@ -8,9 +8,6 @@ import { normalizeName, type Names } from '../../os/network/names.ts';
 import type { Sockets } from './socket-handle.ts';
 
 interface CaresWrap {
-  readonly AI_ADDRCONFIG: number;
-  readonly AI_V4MAPPED: number;
-  readonly AI_ALL: number;
   readonly DNS_ORDER_IPV6_FIRST: number;
 }
 
@@ -51,7 +48,8 @@ function addressesOf(names: Names, name: string): readonly string[] {
 
 export function dnsBinding(sockets: Sockets): object {
   const { thread, network } = sockets;
-  const given = bindingOf<CaresWrap>('cares_wrap');
+  // The flags have the values of Linux.
+  const given = { ...bindingOf<CaresWrap>('cares_wrap'), AI_V4MAPPED: 8, AI_ALL: 16, AI_ADDRCONFIG: 32 };
   const later = (request: Request, type: string, ...results: unknown[]): number => {
     request.dispatch(type);
     thread.loop.after(LOOKUP_TIME, () => request.complete(...results));

@@ -3,7 +3,7 @@
  * names without a message. Any other server gets real queries.
  */
 import { domainToASCII } from 'node:url';
-import { uv } from '../../os/network/uv.ts';
+import { uv } from '../../os/base/linux.ts';
 import { canonical, familyOf, parseAddress, type Endpoint, type Family } from '../../os/network/address.ts';
 import { DnsQuery } from '../../os/network/dns-client.ts';
 import { encodeQuery, TYPES, type DnsRecord, type DnsResult, type RecordType } from '../../os/network/dns-message.ts';

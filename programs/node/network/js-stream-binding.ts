@@ -1,5 +1,5 @@
 /** Replaces `js_stream`, the handle that Node puts around any Duplex so that TLS and HTTP/2 can use it. */
-import { uv } from '../../os/network/uv.ts';
+import { uv } from '../../os/base/linux.ts';
 import type { Thread } from '../runtime/thread.ts';
 import { toLatin1 } from '../../os/network/segment.ts';
 import { PENDING, StreamHandle, type Completion } from './stream-handle.ts';

@@ -3,7 +3,7 @@ import { attempt, Errno } from '../../os/files/errno.ts';
 import { systemCallsOf } from '../files/feature.ts';
 import type { Inode } from '../../os/files/inode.ts';
 import { Access, checkAccess } from '../../os/files/paths.ts';
-import { uv } from '../../os/network/uv.ts';
+import { uv } from '../../os/base/linux.ts';
 import { bindingOf } from '../realm/internals.ts';
 import { Request } from './handle.ts';
 import { SocketHandle, type Sockets } from './socket-handle.ts';

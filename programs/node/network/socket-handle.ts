@@ -2,7 +2,7 @@
  * The part of libuv's streams that TCP and Unix sockets share: it moves data between the kernel and Node's library, and
  * queues the writes that do not fit into the send buffer.
  */
-import { uv } from '../../os/network/uv.ts';
+import { uv } from '../../os/base/linux.ts';
 import type { Thread } from '../runtime/thread.ts';
 import type { Request } from './handle.ts';
 import type { Backlog, ByteStream } from '../../os/network/network.ts';

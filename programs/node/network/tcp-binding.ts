@@ -1,5 +1,5 @@
 /** Replaces `tcp_wrap`, the binding of Node's lib/net.js. Names and error numbers follow libuv on Linux. */
-import { uv } from '../../os/network/uv.ts';
+import { uv } from '../../os/base/linux.ts';
 import { bindingOf } from '../realm/internals.ts';
 import { trackWithClasses } from '../realm/patches.ts';
 import { parseAddress, socketName, WILDCARD, type Family, type SocketName } from '../../os/network/address.ts';

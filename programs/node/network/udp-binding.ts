@@ -1,5 +1,5 @@
 /** Replaces `udp_wrap`, the binding of Node's lib/dgram.js. Names and error numbers follow libuv on Linux. */
-import { uv } from '../../os/network/uv.ts';
+import { uv } from '../../os/base/linux.ts';
 import { bindingOf } from '../realm/internals.ts';
 import {
   familyOf,

@@ -7,7 +7,7 @@ import type * as Stream from 'node:stream';
 import { sharedModule } from '../realm/turn.ts';
 import type { Feature, Thread } from '../runtime/thread.ts';
 import { recordedRefusal } from '../runtime/unsupported.ts';
-import { errno } from './node-errors.ts';
+import { uv } from '../../os/base/linux.ts';
 
 interface SpawnOptions {
   readonly file: string;
@@ -45,7 +45,7 @@ function childProcessInternals(thread: Thread): object {
       Object.assign(this, { stdin, stdout, stderr, stdio, spawnfile: options.file, spawnargs: options.args });
       const error = spawnError(options);
       nextTick(() => {
-        this.exitCode = errno('ENOSYS');
+        this.exitCode = uv('ENOSYS');
         for (const output of [stdout, stderr]) output?.end().resume();
         thread.loop.after(1, () => this.emit('close', this.exitCode, null));
         this.emit('error', error);

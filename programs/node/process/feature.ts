@@ -12,6 +12,7 @@ import { installProcess, PROCESS_MODULES } from './process.ts';
 import { timersBinding, type TimerCallbacks } from './timers-binding.ts';
 import { makeV8 } from './v8.ts';
 import { zlibBinding } from './zlib-binding.ts';
+import { linuxFeature } from './linux.ts';
 
 export { makeProcess as processObjectOf } from './process.ts';
 
@@ -62,6 +63,7 @@ const zlibFeature = (thread: Thread): Feature => ({
 export const processFeatures = (thread: Thread): readonly Feature[] =>
   [
     flagsFeature,
+    linuxFeature,
     processFeature,
     timersFeature,
     consoleFeature,

@@ -1,12 +1,12 @@
 /** Replaces `internalBinding('process_methods')` and `internalBinding('credentials')`: the system calls of `process`. */
 import type * as Fs from 'node:fs';
-import { constants } from 'node:os';
 import { isAbsolute, sep } from 'node:path/posix';
-import { getSystemErrorMap, parseEnv } from 'node:util';
+import { parseEnv } from 'node:util';
 import type { ProcessServices, Thread } from '../runtime/thread.ts';
 import { refusal } from '../runtime/unsupported.ts';
-import { errno, systemError } from './node-errors.ts';
+import { systemError } from './node-errors.ts';
 import { MEMORY, USER } from '../../os/base/system.ts';
+import { SIGNALS, UV_ERRORS, uv } from '../../os/base/linux.ts';
 
 /** The state that the threads of a process share. */
 interface ProcessState {
@@ -85,7 +85,7 @@ function enter(thread: Thread, from: string, directory: string): string {
     thread.assertRunning();
     code = (error as NodeJS.ErrnoException).code ?? 'EIO';
   }
-  const message = `${code}: ${getSystemErrorMap().get(errno(code))?.[1]}, chdir '${from}' -> '${directory}'`;
+  const message = `${code}: ${UV_ERRORS.get(uv(code))?.[1]}, chdir '${from}' -> '${directory}'`;
   throw systemError(code, 'chdir', message, { path: from, dest: directory });
 }
 
@@ -93,15 +93,15 @@ function enter(thread: Thread, from: string, directory: string): string {
 function sendSignal(thread: Thread, name: NodeJS.Signals, mayBeHandled: boolean): void {
   thread.assertRunning();
   if (mayBeHandled) thread.owner.signal(name);
-  else thread.terminate(128 + constants.signals[name]);
+  else thread.terminate(128 + (SIGNALS[name] as number));
   thread.assertRunning();
 }
 
 /** kill(2). The only other process is the parent, which belongs to root. */
 export function kill(thread: Thread, pid: number, signal: number): number {
-  const name = Object.entries(constants.signals).find(([, number]) => number === signal)?.[0];
-  if (name === undefined && signal !== 0) return errno('EINVAL');
-  if (pid !== 0 && Math.abs(pid) !== thread.owner.pid) return errno(pid === PARENT_PID ? 'EPERM' : 'ESRCH');
+  const name = Object.entries(SIGNALS).find(([, number]) => number === signal)?.[0];
+  if (name === undefined && signal !== 0) return uv('EINVAL');
+  if (pid !== 0 && Math.abs(pid) !== thread.owner.pid) return uv(pid === PARENT_PID ? 'EPERM' : 'ESRCH');
   if (name !== undefined) sendSignal(thread, name as NodeJS.Signals, true);
   return 0;
 }

@@ -1,6 +1,6 @@
 /** Creates errors and validates arguments as Node does. */
-import { bindingOf } from '../realm/internals.ts';
 import { sharedModule } from '../realm/turn.ts';
+import { uv } from '../../os/base/linux.ts';
 
 type Codes = Readonly<Record<string, new (...args: unknown[]) => Error>>;
 
@@ -10,13 +10,9 @@ export function nodeError(code: string, ...args: readonly unknown[]): Error {
   return new (codes[code] as Codes[string])(...args);
 }
 
-/** Returns libuv's negative number for an error, such as `ESRCH`. */
-export const errno = (code: string): number =>
-  bindingOf<Readonly<Record<string, number>>>('uv')[`UV_${code}`] as number;
-
 /** Creates the error of a failed system call. */
 export const systemError = (code: string, syscall: string, message: string, details: object = {}): Error =>
-  Object.assign(new Error(message), { errno: errno(code), code, syscall }, details);
+  Object.assign(new Error(message), { errno: uv(code), code, syscall }, details);
 
 export function validate(type: 'Boolean' | 'Integer' | 'String', value: unknown, name: string): void {
   const validators = sharedModule('internal/validators') as Record<string, (value: unknown, name: string) => void>;

@@ -1,7 +1,7 @@
 /** Replaces `internalBinding('os')`. */
 import type { Thread } from '../runtime/thread.ts';
-import { errno } from './node-errors.ts';
 import { KERNEL, MEMORY, USER } from '../../os/base/system.ts';
+import { uv } from '../../os/base/linux.ts';
 
 const NO_MAC = '00:00:00:00:00:00';
 const NO_SCOPE = -1;
@@ -22,7 +22,7 @@ export function osBinding(thread: Thread): object {
   const { machine, owner, process } = thread;
   let priority = 0;
   const fail = (context: object, code: string, message: string, syscall: string): undefined =>
-    void Object.assign(context, { errno: errno(code), code, message, syscall });
+    void Object.assign(context, { errno: uv(code), code, message, syscall });
   const isOwn = (pid: number): boolean => pid === 0 || pid === owner.pid;
   return {
     isBigEndian: false,

@@ -3,6 +3,7 @@ import { wordList } from '../../../sim/base/word-list.ts';
 import type { Task } from '../../os/base/event-loop.ts';
 import { bindingOf } from '../realm/internals.ts';
 import { lazyGlobal, type Feature, type Thread } from '../runtime/thread.ts';
+import { timeHistograms } from '../realm/shared-modules.ts';
 
 const PARTS = wordList(`
   utils performance performance_entry observe usertiming resource_timing nodetiming timerify event_loop_delay
@@ -33,18 +34,9 @@ function performanceBinding(thread: Thread, origin: Origin, now: () => number): 
   milestones[given.constants['NODE_PERFORMANCE_MILESTONE_TIME_ORIGIN_TIMESTAMP'] as number] = origin.wall;
   milestones[given.constants['NODE_PERFORMANCE_MILESTONE_LOOP_EXIT'] as number] = -1;
   const ignore = (): void => undefined;
-  class RecordableHistogram extends given.Histogram {
-    #previous: number | undefined;
-
-    recordDelta(): void {
-      const time = thread.readClock();
-      if (time > (this.#previous ?? time)) this.record(Math.ceil((time - (this.#previous as number)) * 1_000));
-      this.#previous = time;
-    }
-  }
   /** Samples the interval of a timer, as Node does. It grows when the process is paused or blocked on the disk. */
   const createELDHistogram = (resolutionMs: number): Histogram => {
-    const histogram = new RecordableHistogram(1_000, Number.MAX_SAFE_INTEGER, 3);
+    const histogram = new given.Histogram(1_000, Number.MAX_SAFE_INTEGER, 3);
     let task: Task | undefined;
     const start = (): void => {
       const since = thread.loop.now;
@@ -59,7 +51,7 @@ function performanceBinding(thread: Thread, origin: Origin, now: () => number): 
     constants: given.constants,
     milestones,
     now,
-    Histogram: RecordableHistogram,
+    Histogram: given.Histogram,
     createELDHistogram,
     observerCounts: new Uint32Array(given.observerCounts.length),
     // Code takes no virtual time, so the loop is always idle.
@@ -97,6 +89,7 @@ export function performanceFeature(thread: Thread): Feature {
     fresh: ['perf_hooks', 'internal/histogram', ...PARTS.map((name) => `internal/perf/${name}`)],
     bindings: { performance: () => performanceBinding(thread, origin, now) },
     loaded: {
+      'internal/histogram': timeHistograms,
       'internal/perf/observe': reportFullBufferOnce,
       // Node's formula would divide zero by zero, or report its rounding errors as activity.
       'internal/perf/event_loop_utilization'(exports) {

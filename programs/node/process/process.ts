@@ -22,8 +22,11 @@ const OF_WORKER = 'internal/bootstrap/switches/does_not_own_process_state';
 
 /** The modules of Node that fill in a `process` object. */
 export const PROCESS_MODULES: readonly string[] = [
-  ...[PER_THREAD, OF_MAIN_THREAD, OF_WORKER],
-  ...['internal/process/warning', 'internal/process/finalization'],
+  PER_THREAD,
+  OF_MAIN_THREAD,
+  OF_WORKER,
+  'internal/process/warning',
+  'internal/process/finalization',
 ];
 
 /** Creates the object with its data. Node's library is not available yet, so `installProcess` adds the methods. */
@@ -160,7 +163,7 @@ function otherMethods(thread: Thread): object {
       validate('Boolean', isEnabled, 'val');
       Object.assign(own, { sourceMapsEnabled: isEnabled });
     },
-    binding: legacyBinding,
+    binding: (name: string) => legacyBinding(thread, name),
     dlopen(): never {
       throw recordedRefusal('a native addon', 'use a JavaScript or WebAssembly version');
     },
@@ -168,8 +171,8 @@ function otherMethods(thread: Thread): object {
 }
 
 /** `process.binding`, for the bindings that hold only data and pure functions. */
-function legacyBinding(name: string): object {
-  if (name === 'constants' || name === 'uv' || name === 'config') return { ...bindingOf(name) };
+function legacyBinding(thread: Thread, name: string): object {
+  if (name === 'constants' || name === 'uv' || name === 'config') return { ...thread.binding(name) };
   if (name === 'natives') return { ...bindingOf<{ readonly natives: object }>('builtins').natives };
   if (name === 'util') return (sharedModule('internal/legacy/processbinding') as { util(): object }).util();
   throw refusal(`process.binding('${name}')`, "use Node's public modules");

@@ -2,7 +2,7 @@
 import type * as Stream from 'node:stream';
 import { StringDecoder } from 'node:string_decoder';
 import type { Thread } from '../runtime/thread.ts';
-import { errno } from './node-errors.ts';
+import { uv } from '../../os/base/linux.ts';
 
 const streamsOf = (thread: Thread): typeof Stream => thread.library('stream') as unknown as typeof Stream;
 
@@ -84,7 +84,7 @@ export function makeOutput(thread: Thread, fd: 1 | 2): Stream.Writable {
 export const ttyBinding = (): object => ({
   isTTY: () => false,
   TTY: function TTY(_fd: number, context: object) {
-    Object.assign(context, { errno: errno('EINVAL'), code: 'EINVAL', message: 'invalid argument' });
+    Object.assign(context, { errno: uv('EINVAL'), code: 'EINVAL', message: 'invalid argument' });
     Object.assign(context, { syscall: 'uv_tty_init' });
   },
 });

@@ -1,4 +1,4 @@
-/** Makes `Intl` and the `toLocale...` methods default to the locale, time zone and clock of the current machine. */
+/** Makes `Intl`, `Temporal` and the `toLocale...` methods default to the locale, time zone and clock of the current machine. */
 import { adjustArguments, replaceMethod } from './replace.ts';
 import { currentEnvironment, currentZone } from './time-zone.ts';
 import { virtualNow } from './virtual-date.ts';
@@ -19,14 +19,15 @@ function tagOf(name: string): string {
 }
 
 /** Appends the machine's locale, so that the host's is never the fallback. */
-function withLocale(requested: unknown): unknown {
+function withLocale(requested: unknown, isConstructor = false): unknown {
   const env = currentEnvironment();
   if (env === undefined) return requested;
   const name = env['LC_ALL'] || env['LC_MESSAGES'] || env['LANG'] || 'C';
   let locale = locales.get(name);
   if (locale === undefined) locales.set(name, (locale = tagOf(name)));
-  // V8 caches formatters only for one locale that is given as a string, or for none.
-  if (locale === ofTheHost) return requested;
+  // V8 caches formatters only for one locale that is given as a string, or for none. An object would show in
+  // `resolvedOptions` whether its locale was the default.
+  if (locale === ofTheHost && !isConstructor) return requested;
   if (requested === undefined && locale === DEFAULT) return locale;
   return [...getCanonicalLocales(requested as string[]), locale, DEFAULT];
 }
@@ -70,5 +71,42 @@ export function localize(global: Pick<typeof globalThis, 'Intl' | 'Date' | 'Numb
   adjust(prototype, 'formatToParts', ([date = virtualNow()]) => [date]);
   for (const name of Object.getOwnPropertyNames(global.Intl))
     if (/^[A-Z]/.test(name) && name !== 'Locale')
-      adjustArguments(global.Intl, name, name === 'DateTimeFormat' ? forDates : forOthers);
+      adjustArguments(global.Intl, name, ([locale, options]) => [
+        withLocale(locale, true),
+        name === 'DateTimeFormat' ? withZone(options) : options,
+      ]);
+
+  const { Temporal } = global as { readonly Temporal?: Temporal };
+  if (Temporal === undefined) return;
+  for (const name of Object.getOwnPropertyNames(Temporal).filter((one) => one !== 'Now'))
+    adjust(
+      (Reflect.get(Temporal, name) as () => void).prototype,
+      'toLocaleString',
+      name === 'Instant' ? forDates : forOthers,
+    );
+  replaceTemporalNow(Temporal);
+}
+
+interface Temporal {
+  readonly Now: object;
+  readonly Instant: {
+    fromEpochMilliseconds(time: number): { toZonedDateTimeISO(zone: unknown): Record<string, () => unknown> };
+  };
+}
+
+function replaceTemporalNow({ Now, Instant }: Temporal): void {
+  const replace = (name: string, read: (zone: unknown) => unknown): void =>
+    replaceMethod(
+      Now,
+      name,
+      (original) =>
+        (zone: unknown = currentZone()?.name) =>
+          (currentZone() ? read : original)(zone),
+    );
+  const instant = (): ReturnType<typeof Instant.fromEpochMilliseconds> => Instant.fromEpochMilliseconds(virtualNow());
+  replace('instant', instant);
+  replace('timeZoneId', () => currentZone()?.name);
+  replace('zonedDateTimeISO', (zone) => instant().toZonedDateTimeISO(zone));
+  for (const part of ['DateTime', 'Date', 'Time'])
+    replace(`plain${part}ISO`, (zone) => instant().toZonedDateTimeISO(zone)[`toPlain${part}`]?.());
 }

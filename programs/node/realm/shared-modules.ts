@@ -3,10 +3,12 @@
  * replacements make them use the current machine's.
  */
 import { Blob } from 'node:buffer';
+import type { RecordableHistogram } from 'node:perf_hooks';
 import { asyncInternals } from './async-state.ts';
 import { bindingOf, nodeRequire } from './internals.ts';
 import { replaceMethod, type Method } from './replace.ts';
 import { currentMachine, currentView } from './turn.ts';
+import { UV_ERRORS } from '../../os/base/linux.ts';
 
 type Members = Record<string, unknown>;
 
@@ -15,6 +17,8 @@ export function redirectSharedModules(): void {
   redirectAllocation();
   redirectDestroyHooks();
   redirectWebApis();
+  redirectErrorNumbers();
+  timeHistograms(nodeRequire('internal/histogram') as Members);
 }
 
 function redirectProcess(): void {
@@ -36,6 +40,50 @@ function redirectProcess(): void {
     else if (!isReportedOnce((args[1] as Members | undefined)?.['type'] ?? args[1]))
       (process['emitWarning'] as Method)(...args);
   });
+}
+
+function redirectErrorNumbers(): void {
+  const uv = bindingOf<{ getErrorMap(): unknown }>('uv');
+  const ofTheHost = uv.getErrorMap();
+  Object.defineProperty(uv, 'errmap', { get: () => (currentMachine() ? UV_ERRORS : ofTheHost), enumerable: false });
+  replaceMethod(
+    uv,
+    'getErrorMap',
+    (original) => () =>
+      currentMachine() ? new Map([...UV_ERRORS].map(([code, texts]) => [code, [...texts]])) : original(),
+  );
+  for (const [i, name] of ['errname', 'getErrorMessage'].entries())
+    replaceMethod(
+      uv,
+      name,
+      (original) => (code: number) => (currentMachine() && UV_ERRORS.get(code)?.[i]) ?? original(code),
+    );
+}
+
+/** Makes `recordDelta` in a copy of `internal/histogram` read the machine's clock. Clones use the host's copy. */
+export function timeHistograms(exports: Members): void {
+  const { prototype } = exports['RecordableHistogram'] as { readonly prototype: object };
+  const times = new WeakMap<object, bigint>();
+  replaceMethod(
+    prototype,
+    'recordDelta',
+    (original) =>
+      function (this: RecordableHistogram) {
+        const now = (currentMachine()?.process as NodeJS.Process | undefined)?.hrtime.bigint();
+        if (now === undefined || !(this instanceof prototype.constructor)) return void original.call(this);
+        if (times.has(this)) this.record(now - (times.get(this) ?? now) || 1n);
+        times.set(this, now);
+      },
+  );
+  replaceMethod(
+    Object.getPrototypeOf(prototype) as object,
+    'reset',
+    (original) =>
+      function (this: object) {
+        times.delete(this);
+        original.call(this);
+      },
+  );
 }
 
 /** The host's pool holds uninitialised memory and the data of other machines. */

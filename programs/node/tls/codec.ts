@@ -4,7 +4,7 @@
  * A native `TLSWrap` reads and writes ciphertext through a native `JSStream`. It acts only within a call from here, and
  * it waits for each write of ciphertext to complete, which is reported as soon as that call has returned.
  */
-import { uv } from '../../os/network/uv.ts';
+import { uv } from '../../os/base/linux.ts';
 import { bindingOf } from '../realm/internals.ts';
 import { createNativePair, type NativeContext, type NativeRequest } from './native.ts';
 import type { NativeStream, NativeStreams, NativeTls } from './native.ts';

@@ -2,7 +2,7 @@
 import { executionAsyncId } from 'node:async_hooks';
 import type { Tap } from '../../os/network/network.ts';
 import { PENDING, StreamHandle, type Completion } from '../network/stream-handle.ts';
-import { uv } from '../../os/network/uv.ts';
+import { uv } from '../../os/base/linux.ts';
 import { nodeRequire } from '../realm/internals.ts';
 import { drainer } from '../realm/turn.ts';
 import type { Thread } from '../runtime/thread.ts';

@@ -66,9 +66,13 @@ export class HostPaths {
     return pathToFileURL(path, { windows: this.path.sep !== '/' }).href;
   }
 
-  /** Returns the path of a stack frame's file, which is a path or a URL. */
-  fileOf(place: string): string {
-    return place.startsWith('file:') ? fileURLToPath(place, { windows: this.path.sep !== '/' }) : place;
+  /** Returns the position in a line of a stack trace, if that is in a file. */
+  frameIn(text: string): { readonly file: string; readonly line: number } | undefined {
+    const [, place, line] =
+      /(?:^|[\s(])((?:file:\/\/|(?:[a-z]:)?[/\\])(?:(?!:\d+:\d).)*):(\d+):\d+\)?\s*$/i.exec(text) ?? [];
+    if (place === undefined) return undefined;
+    const file = place.startsWith('file:') ? fileURLToPath(place, { windows: this.path.sep !== '/' }) : place;
+    return { file, line: Number(line) };
   }
 }
 

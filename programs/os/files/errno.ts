@@ -1,5 +1,5 @@
 /** The errors of system calls. */
-import { getSystemErrorMap } from 'node:util';
+import { uv, UV_ERRORS } from '../base/linux.ts';
 
 export type ErrorCode =
   | 'EACCES'
@@ -31,7 +31,7 @@ export class Errno {
 
   /** libuv's number, which is negative. */
   get errno(): number {
-    return describe(this.code).errno;
+    return uv(this.code);
   }
 }
 
@@ -47,18 +47,6 @@ export function attempt<T>(work: () => T): T | Errno {
     if (error instanceof Errno) return error;
     throw error;
   }
-}
-
-interface Description {
-  readonly errno: number;
-  readonly text: string;
-}
-
-let descriptions: ReadonlyMap<string, Description> | undefined;
-
-function describe(code: ErrorCode): Description {
-  descriptions ??= new Map([...getSystemErrorMap()].map(([errno, [name, text]]) => [name, { errno, text }]));
-  return descriptions.get(code) as Description;
 }
 
 /** A path as Node's library passes it. */
@@ -86,8 +74,8 @@ export function likeNative(functions: object): object {
 }
 
 /** Creates the error that Node's native code throws. */
-export function systemError({ code }: Errno, [syscall, ...given]: Call): Error {
-  const { errno, text } = describe(code);
+export function systemError({ code, errno }: Errno, [syscall, ...given]: Call): Error {
+  const text = UV_ERRORS.get(errno)?.[1];
   const [path, dest] = given.map((one) => (typeof one === 'object' ? Buffer.from(one).toString() : one));
   const places = `${path === undefined ? '' : ` '${path}'`}${dest === undefined ? '' : ` -> '${dest}'`}`;
   return Object.assign(

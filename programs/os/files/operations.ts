@@ -4,8 +4,10 @@ import { attempt, Errno, fail, type Path } from './errno.ts';
 import { Directory, Type } from './inode.ts';
 import { bytesOf, childPath } from './names.ts';
 import type { SystemCalls } from './system-calls.ts';
+import { OPEN_FLAGS } from '../base/linux.ts';
 
-const { COPYFILE_EXCL, COPYFILE_FICLONE_FORCE, O_CREAT, O_EXCL, O_RDONLY, O_WRONLY } = constants;
+const { COPYFILE_EXCL, COPYFILE_FICLONE_FORCE } = constants;
+const { O_CREAT, O_EXCL, O_RDONLY, O_WRONLY } = OPEN_FLAGS;
 
 const asPath = (bytes: string): Path => Buffer.from(bytes, 'latin1');
 

@@ -1,13 +1,13 @@
 /** The system calls that take a path. Each throws an `Errno`, and checks for errors in the same order as Linux. */
-import { constants } from 'node:fs';
 import type { Descriptors } from './descriptors.ts';
 import { fail, type Path } from './errno.ts';
 import { Directory, pathOf, PERMISSION_BITS, Type, USER, type Inode } from './inode.ts';
 import { bytesOf } from './names.ts';
 import { Access, checkAccess, existing, isSpecial, Paths, type Location } from './paths.ts';
 import type { Volume } from './volume.ts';
+import { OPEN_FLAGS } from '../base/linux.ts';
 
-const { O_APPEND, O_CREAT, O_DIRECTORY, O_DSYNC, O_EXCL, O_NOFOLLOW, O_RDONLY, O_SYNC, O_TRUNC, O_WRONLY } = constants;
+const { O_APPEND, O_CREAT, O_DIRECTORY, O_DSYNC, O_EXCL, O_NOFOLLOW, O_RDONLY, O_SYNC, O_TRUNC, O_WRONLY } = OPEN_FLAGS;
 const ACCESS_MODE = 3;
 /** `chown` leaves an id with this value as it is. */
 const UNCHANGED = 0xffffffff;

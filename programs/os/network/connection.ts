@@ -5,7 +5,7 @@
  *
  * Congestion control is not modelled, because links have a fixed bandwidth and no routers.
  */
-import { uv } from './uv.ts';
+import { uv } from '../base/linux.ts';
 import type { Task } from '../base/event-loop.ts';
 import { ByteQueue } from './byte-queue.ts';
 import { KeepAlive, type Probed, type Probing } from './keep-alive.ts';

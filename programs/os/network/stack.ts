@@ -1,5 +1,5 @@
 /** A machine's network stack. It is part of the kernel, so it keeps working when the process has ended. */
-import { uv } from './uv.ts';
+import { uv } from '../base/linux.ts';
 import type { EventLoop } from '../base/event-loop.ts';
 import type { Program } from '../base/program.ts';
 import type { Settings } from '../base/settings.ts';

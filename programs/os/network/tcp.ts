@@ -1,5 +1,5 @@
 /** A machine's TCP stack: its listening ports and its connections. */
-import { uv } from './uv.ts';
+import { uv } from '../base/linux.ts';
 import { covers, isLoopback, isWildcard, overlaps, type Binding, type Endpoint } from './address.ts';
 import { Connection, type ConnectionTable, type Ends } from './connection.ts';
 import type { Backlog, Network } from './network.ts';

@@ -1,5 +1,5 @@
 /** A machine's UDP stack. A datagram is one message for each receiving machine, and can be lost, duplicated or reordered. */
-import { uv } from './uv.ts';
+import { uv } from '../base/linux.ts';
 import {
   covers,
   familyOf,

@@ -1,5 +1,5 @@
 /** One end of a Unix stream socket. A write goes straight into the other end's buffer. */
-import { uv } from './uv.ts';
+import { uv } from '../base/linux.ts';
 import { ByteQueue } from './byte-queue.ts';
 import type { Backlog, ByteStream } from './network.ts';
 

@@ -1,5 +1,4 @@
 /** A WASI process's view of the machine's volume. */
-import { constants } from 'node:fs';
 import { Descriptors, type Devices } from '../../os/files/descriptors.ts';
 import type { Files } from '../../os/files/disk.ts';
 import { fail } from '../../os/files/errno.ts';
@@ -9,6 +8,7 @@ import { SystemCalls } from '../../os/files/system-calls.ts';
 import { ERRNO, FileType } from '../abi.ts';
 import type { Descriptor, WasiContext } from '../descriptor.ts';
 import { FileDescriptor } from './open-file.ts';
+import { OPEN_FLAGS } from '../../os/base/linux.ts';
 
 const UMASK = 0o022;
 const [ACCESSED, ACCESSED_NOW, MODIFIED, MODIFIED_NOW] = [1, 2, 4, 8];
@@ -70,7 +70,8 @@ export class FileSystem {
   /** Returns an open file or directory. For a pipe or socket, it fails with `otherwise`. */
   file(fd: number, otherwise: 'EINVAL' | 'ENOTDIR' | 'ESPIPE'): FileDescriptor {
     const descriptor = this.context.descriptors.get(fd) ?? fail('EBADF');
-    if (descriptor instanceof Preopen) return (descriptor.opened ??= this.open(descriptor.name, constants.O_RDONLY, 0));
+    if (descriptor instanceof Preopen)
+      return (descriptor.opened ??= this.open(descriptor.name, OPEN_FLAGS.O_RDONLY, 0));
     return descriptor instanceof FileDescriptor ? descriptor : fail(otherwise);
   }
 

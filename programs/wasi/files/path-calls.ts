@@ -1,14 +1,14 @@
 /** The calls that take a path, which is relative to an open directory. They can throw an `Errno`. */
-import { constants } from 'node:fs';
 import { statFieldsOf } from '../../os/files/stats.ts';
 import type { Call } from '../descriptor.ts';
 import { Right } from './descriptor-calls.ts';
 import type { FileSystem } from './file-system.ts';
 import { storeStat } from './open-file.ts';
+import { OPEN_FLAGS } from '../../os/base/linux.ts';
 
-const { O_CREAT, O_DIRECTORY, O_EXCL, O_NOFOLLOW, O_RDONLY, O_RDWR, O_TRUNC, O_WRONLY } = constants;
+const { O_CREAT, O_DIRECTORY, O_EXCL, O_NOFOLLOW, O_RDONLY, O_RDWR, O_TRUNC, O_WRONLY } = OPEN_FLAGS;
 /** The flags of `open` for each bit of `oflags`. */
-const OPEN_FLAGS = [O_CREAT, O_DIRECTORY, O_EXCL, O_TRUNC];
+const FLAGS_BY_BIT = [O_CREAT, O_DIRECTORY, O_EXCL, O_TRUNC];
 const FOLLOWS_LINK = 1;
 
 const follows = (lookup: number): boolean => (lookup & FOLLOWS_LINK) !== 0;
@@ -16,7 +16,7 @@ const follows = (lookup: number): boolean => (lookup & FOLLOWS_LINK) !== 0;
 /** The rights that a program asks for stand for the access mode. */
 function openFlagsOf(lookup: number, how: number, rights: bigint): number {
   const wanted = Number(BigInt.asUintN(30, rights));
-  const flags = OPEN_FLAGS.reduce((all, flag, bit) => ((how >> bit) & 1 ? all | flag : all), 0);
+  const flags = FLAGS_BY_BIT.reduce((all, flag, bit) => ((how >> bit) & 1 ? all | flag : all), 0);
   const writes = (wanted & Right.write) !== 0 && (flags & O_DIRECTORY) === 0;
   const access = !writes ? O_RDONLY : (wanted & Right.read) === 0 ? O_WRONLY : O_RDWR;
   return flags | access | (follows(lookup) ? 0 : O_NOFOLLOW);

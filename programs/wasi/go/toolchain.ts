@@ -1,8 +1,9 @@
 /** Finds the user's Go toolchain and runs it for the target wasip1. */
 import { spawnSync } from 'node:child_process';
 import { existsSync, realpathSync, symlinkSync } from 'node:fs';
-import { delimiter, join, sep } from 'node:path';
+import { delimiter, join } from 'node:path';
 import { cachePath, hashOf, touch } from './cache.ts';
+import { isInside } from '../../os/base/host-paths.ts';
 
 /** A build that failed for a reason that the user can fix. The message continues "expected …". */
 export class GoError extends Error {}
@@ -56,7 +57,7 @@ export function toolchainFor(folder: string): Toolchain {
 }
 
 export const isInModuleCache = (path: string, { GOMODCACHE }: Toolchain['settings']): boolean =>
-  Boolean(GOMODCACHE) && path.startsWith(join(GOMODCACHE as string, sep));
+  Boolean(GOMODCACHE) && isInside(path, GOMODCACHE as string);
 
 function linkTo(goroot: string): string {
   const link = cachePath(`goroot-${hashOf(goroot)}`);

@@ -1,6 +1,4 @@
 /** A simulated process that runs a WebAssembly program. */
-import { constants } from 'node:os';
-import { relative, sep } from 'node:path';
 import type { Files } from '../../os/files/disk.ts';
 import type { NetworkStack } from '../../os/network/stack.ts';
 import { EventLoop } from '../../os/base/event-loop.ts';
@@ -10,8 +8,10 @@ import type { Host, MachineProcess, Platform } from '../../os/machine/host.ts';
 import { Output } from '../../os/machine/output.ts';
 import { WasiExitCause } from './exit-cause.ts';
 import { refusalText } from '../../os/base/refusals.ts';
+import { SIGNALS } from '../../os/base/linux.ts';
+import { pathFrom } from '../../os/base/host-paths.ts';
 
-const codeOfSignal = (name: string): number => 128 + (constants.signals[name as NodeJS.Signals] ?? 0);
+const codeOfSignal = (name: string): number => 128 + (SIGNALS[name] ?? 0);
 
 export class WasiProcess implements MachineProcess, Owner {
   readonly machine: Host;
@@ -48,7 +48,7 @@ export class WasiProcess implements MachineProcess, Owner {
 
   start(): void {
     const { origin, binary } = this.wasi;
-    const name = relative(this.program.seenFrom, origin).split(sep).join('/') || '.';
+    const name = pathFrom(this.program.seenFrom, origin);
     this.machine.uses(name, binary.digest);
     // A file can come from another toolchain than the packages of the same run.
     if (binary.goVersion !== undefined)

@@ -1,6 +1,6 @@
 /** What all kinds of socket share. No method waits, and an error is a negated `ERRNO`. */
 import { WILDCARD, type Binding, type Endpoint } from '../../os/network/address.ts';
-import { uv } from '../../os/network/uv.ts';
+import { uv } from '../../os/base/linux.ts';
 import { ERRNO } from '../abi.ts';
 import type { Descriptor, WasiContext } from '../descriptor.ts';
 import { Domain } from './addresses.ts';

@@ -1,6 +1,6 @@
 /** The part that TCP and Unix sockets share: accepting connections and transferring bytes. */
 import type { Backlog, ByteStream, Tap } from '../../os/network/network.ts';
-import { uv } from '../../os/network/uv.ts';
+import { uv } from '../../os/base/linux.ts';
 import { ERRNO, FileType } from '../abi.ts';
 import { responseTap } from './responses.ts';
 import { fromKernel, Socket, type Received } from './socket.ts';

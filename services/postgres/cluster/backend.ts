@@ -1,12 +1,44 @@
 /** A connection to a real backend. */
 import { connect, type Socket } from 'node:net';
 import type { Awaited, Login } from '../engine/engine.ts';
-import { Completion, errorIn, fieldsOf, int32, message, MessageReader, textRows, typeOf } from '../engine/wire.ts';
+import {
+  Completion,
+  errorIn,
+  fieldsOf,
+  int32,
+  message,
+  MessageReader,
+  textRows,
+  typeOf,
+  Cursor,
+  int16,
+} from '../engine/wire.ts';
+import { CLUSTER_FOLDER, SHOWN_FOLDER } from '../sql/settings.ts';
 
 /** The SQLSTATE of the notice with which `orrery_call` announces itself. */
 export const CALL_STATE = 'OR000';
 
 const PROTOCOL_VERSION = 3 << 16;
+
+/** Replaces the cluster's folder where SQL cannot: in errors and in the rows of SHOW. */
+function withShownFolder(one: Buffer): Buffer {
+  const type = typeOf(one);
+  const shown = (text: string): string => text.replace(new RegExp(CLUSTER_FOLDER, 'g'), SHOWN_FOLDER);
+  if (type === 'E' || type === 'N')
+    return message(
+      type,
+      ...one
+        .toString('utf8', 5, one.length - 1)
+        .split('\0')
+        .map(shown),
+    );
+  if (type !== 'D') return one;
+  const values = new Cursor(one).values().map((value) => {
+    const bytes = value && Buffer.from(shown(value.toString('latin1')), 'latin1');
+    return bytes ? Buffer.concat([int32(bytes.length), bytes]) : int32(-1);
+  });
+  return message(type, int16(values.length), ...values);
+}
 
 export class Backend {
   /** The real process id. It is 0 until the login has succeeded. */
@@ -91,7 +123,7 @@ export class Backend {
       this.call = fieldsOf(one)['M'] ?? '';
       return this.#enter('calling');
     }
-    this.#output.push(one);
+    this.#output.push(one.includes('/orrery-pg-') ? withShownFolder(one) : one);
     // After a fatal error, only the end of the connection shows that the locks are released.
     const isFatal = type === 'E' && fieldsOf(one)['V'] !== 'ERROR';
     if (this.isRunning && !isFatal && this.#completion.endsWith(type)) this.#enter('idle');

@@ -3,9 +3,11 @@
  * `orrery_call`, which asks the simulated server, and `orrery_pid`, which translates a process id.
  */
 import { replace } from '../virtual/install.ts';
-import { TIMEOUTS, TRACKED } from './settings.ts';
+import { CLUSTER_FOLDER, SHOWN_FOLDER, TIMEOUTS, TRACKED } from './settings.ts';
 
 const quoted = (names: readonly string[]): string => names.map((name) => `'${name}'`).join();
+
+const shown = (value: string): string => `regexp_replace(${value}, '${CLUSTER_FOLDER}', '${SHOWN_FOLDER}')`;
 
 const SLEEP = `
 ${replace('pg_sleep', 'float8', "void strict language plpgsql as $$ begin perform orrery_call('sleep ' || $1); end $$")}
@@ -18,8 +20,8 @@ create function pg_catalog.orrery_setting(text) returns text immutable return ca
 when lower($1) in (${quoted([...TIMEOUTS, 'max_connections'])}) then regexp_replace($1, '_(?=[^_]*$)', '.') else $1 end;
 create function pg_catalog.orrery_report() returns text
 return orrery_call('settings ' || json_build_array(${TRACKED.map((name) => `current_setting('${name}')`).join()})::text);
-${replace('current_setting', 'text', 'text stable strict return orrery_host_current_setting(orrery_setting($1))')}
-${replace('current_setting', 'text, bool', 'text stable strict return orrery_host_current_setting(orrery_setting($1), $2)')}
+${replace('current_setting', 'text', `text stable strict return ${shown('orrery_host_current_setting(orrery_setting($1))')}`)}
+${replace('current_setting', 'text, bool', `text stable strict return ${shown('orrery_host_current_setting(orrery_setting($1), $2)')}`)}
 ${replace(
   'set_config',
   'text, text, bool',
@@ -42,6 +44,9 @@ end $$`,
 ${replace('pg_reload_conf', '', "bool return orrery_gap('pg_reload_conf() is not supported. Use the option settings of postgres()')::bool")}`;
 
 const VIEWS = `
+create or replace view pg_catalog.pg_settings as select name, ${shown('setting')} as setting, unit, category, short_desc,
+extra_desc, context, vartype, source, min_val, max_val, enumvals, boot_val, ${shown('reset_val')} as reset_val,
+${shown('sourcefile')} as sourcefile, sourceline, pending_restart from pg_show_all_settings();
 alter view pg_catalog.pg_stat_activity rename to orrery_host_activity;
 alter view pg_catalog.pg_locks rename to orrery_host_locks;
 create function pg_catalog.orrery_sessions() returns json

@@ -73,3 +73,7 @@ export const serverSettings = (
   [FLUSH_SETTING]: '-'.repeat(8_200),
   ...withCustomNames(given),
 });
+
+/** Matches the temporary folder of a cluster, in JavaScript and in SQL. Clients see `SHOWN_FOLDER` instead. */
+export const CLUSTER_FOLDER = '/[^"]*/orrery-pg-[0-9A-Za-z]{6}';
+export const SHOWN_FOLDER = '/var/lib/postgresql';

@@ -117,12 +117,29 @@ const isStatement = (sql: string, token: Token): boolean => STATEMENT.test(conte
 const HOST_STATISTICS =
   /^pg_stat(?:io)?_(?:(?:all|user|sys)_\w+|database|bgwriter|checkpointer|wal|io|slru|archiver|statements|file)$/;
 
-/** Returns the reason for a gap if the result of `sql` would show the host's timing, and otherwise undefined. */
+/** The functions and views that show the host's files, installation or memory. */
+const HOST_OBJECT =
+  /\b(?:pg_(?:read_(?:binary_)?file|ls_\w*dir|config|control_(?:system|checkpoint)|(?:get_)?backend_memory_contexts)|lo_(?:im|ex)port)\b/i;
+
+/** Returns the reason for a gap if the result of `sql` would show the host's timing or files, and otherwise undefined. */
 export function hostDependence(sql: string): string | undefined {
-  if (!/pg_stat|explain/i.test(sql)) return undefined;
+  if (!/pg_stat|explain|copy/i.test(sql) && !HOST_OBJECT.test(sql)) return undefined;
   const { words, partners } = sourceOf(sql);
   const view = words.find((word) => HOST_STATISTICS.test(word));
   if (view !== undefined) return `${view} depends on the host's clock. Turn off the code that reads it`;
+  const isUsed = (i: number): boolean =>
+    words[i + 1] === '(' || /^(?:from|join|table)$/.test(words[i - 1] ?? '') || words[i - 2] === 'pg_catalog';
+  const object = words.find((word, i) => HOST_OBJECT.test(word) && isUsed(i));
+  if (object !== undefined) return `${object} depends on the host. Turn off the code that uses it`;
+  const copies = words.flatMap((word, i) =>
+    word === 'copy' && (words[i - 1] ?? ';') === ';' ? (partners.get(i + 1) ?? i) : [],
+  );
+  if (
+    copies.some((start) =>
+      /^(?:program)?$/.test(words[words.findIndex((word, i) => i > start && /^(?:from|to)$/.test(word)) + 1] ?? ';'),
+    )
+  )
+    return 'COPY with a file or a program uses the host. Use STDIN or STDOUT';
   if (words[0] !== 'explain') return undefined;
   const options = words.slice(1, (partners.get(1) ?? 1) + 1).join(' ');
   const isOff = (name: string): boolean => new RegExp(`${name} (?:off|false)`).test(options);

@@ -62,3 +62,5 @@ export const contention = () => ({
   programs: { db: postgres({ migrations: 'schema.sql' }), app: { main: 'transfers.cjs', instances: 2 } },
   checks: ({ db }) => [db.noRows('money is conserved', 'select sum(balance) from accounts having sum(balance) <> 200')],
 });
+
+export const settings = () => ({ programs: { db: postgres(), app: { main: 'settings.cjs' } } });
