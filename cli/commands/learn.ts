@@ -1,6 +1,6 @@
 /** `orrery learn`: writes a YAML design from recorded traces, and replays it at the recorded load. */
 import { fstatSync, statSync, type Stats } from 'node:fs';
-import { dirname, isAbsolute, relative, resolve, sep } from 'node:path';
+import { dirname, isAbsolute, resolve } from 'node:path';
 import type { Design } from '../../design/core/design.ts';
 import { uncertainFields } from '../../design/index.ts';
 import { parseDesign } from '../../design/parse.ts';
@@ -24,6 +24,7 @@ import { readRecordings } from '../learn/recordings.ts';
 import { runPrediction } from '../learn/run-prediction.ts';
 import { quoted } from '../load/command-text.ts';
 import { designName } from '../load/yaml-designs.ts';
+import { pathFrom } from '../../programs/os/base/host-paths.ts';
 
 /** The same recording always gives the same replay. */
 const SEED = '1';
@@ -77,7 +78,7 @@ function parsed(text: string, name: string): Design {
 /** Returns the path by which a design in the folder `to` finds a file that a design in `from` names. */
 function movedPath(path: string, from: string, to: string): string {
   if (isAbsolute(path) || resolve(from) === resolve(to)) return path;
-  const moved = relative(to, resolve(from, path)).replaceAll(sep, '/');
+  const moved = pathFrom(to, resolve(from, path));
   return isAbsolute(moved) || moved.startsWith('../') ? moved : `./${moved}`;
 }
 

@@ -16,7 +16,7 @@ test('histograms and their clones measure virtual time', async () => {
   expect(await linesOf(project({ 'main.js': main }))).toEqual(['70,70,0']);
 });
 
-test("the host's locale, time zone and clock reach no part of Intl or perf_hooks", () => {
+test("the host's locale, time zone and clock reach no part of Intl or perf_hooks @slow", () => {
   const folder = project({
     'main.js': `
       for (const locale of [undefined, [], 'zz']) {

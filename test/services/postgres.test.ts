@@ -167,7 +167,7 @@ withServer(
 );
 
 withServer(
-  "settings and errors do not show the cluster's folder on the host",
+  "settings and errors do not show the cluster's folder on the host @slow",
   async () => expect((await run('settings')).lines('app')).toEqual(Array(6).fill('false true')),
   TIMEOUT,
 );

@@ -1,5 +1,5 @@
 /** A view of files by their paths on a machine. */
-import { dirname, resolve } from 'node:path/posix';
+import { resolve } from 'node:path/posix';
 import { hostPaths } from '../../os/base/host-paths.ts';
 import type { Mounts } from '../../os/base/mounts.ts';
 import { cached, FileView, hostFiles, packageFoldersFrom, type Reader } from './file-view.ts';
@@ -31,7 +31,9 @@ export class MachineView extends FileView {
     return cached(this.packageFolders, folder, () => {
       const { mounts } = this;
       const own = packageFoldersFrom(folder);
-      const ofHost = packageFoldersFrom(this.origin(folder) ?? '/')
+      const origin = this.origin(folder);
+      if (origin === undefined) return own;
+      const ofHost = packageFoldersFrom(origin)
         .filter((one) => hostFiles.kind(one) === 'folder' || own.some((at) => mounts.toHost(at) === one))
         .map((one) => mounts.toMachine(one));
       return ofHost.every((one) => own.includes(one)) ? own : [...new Set([...ofHost, ...own])];
@@ -50,6 +52,6 @@ export class MachineView extends FileView {
   /** Returns the host's folder that a folder comes from. */
   private origin(folder: string): string | undefined {
     const path = this.mounts.toHost(folder);
-    return hostFiles.kind(path) !== undefined && dirname(folder) !== folder ? path : undefined;
+    return hostFiles.kind(path) !== undefined && this.mounts.toMachine(path) === folder ? path : undefined;
   }
 }

@@ -57,9 +57,10 @@ export class HostPaths {
     return ifReadable(() => this.disk.list(folder)) ?? [];
   }
 
-  /** Whether the disk of a real path ignores case, as those of macOS and Windows usually do. */
+  /** Whether the disk of a real path may ignore case, as those of macOS and Windows usually do. */
   ignoresCase(path: string): boolean {
-    return [path.toUpperCase(), path.toLowerCase()].every((other) => this.real(other) === path);
+    const { dir, base } = this.path.parse(path);
+    return [base.toUpperCase(), base.toLowerCase()].every((name) => this.real(this.path.join(dir, name)) !== undefined);
   }
 
   urlOf(path: string): string {

@@ -43,10 +43,13 @@ end $$`,
 )}
 ${replace('pg_reload_conf', '', "bool return orrery_gap('pg_reload_conf() is not supported. Use the option settings of postgres()')::bool")}`;
 
+// A TOASTed rule would take an OID, and so change those of the user's tables, which are part of digests.
 const VIEWS = `
+alter table pg_rewrite alter ev_action set storage main;
 create or replace view pg_catalog.pg_settings as select name, ${shown('setting')} as setting, unit, category, short_desc,
 extra_desc, context, vartype, source, min_val, max_val, enumvals, boot_val, ${shown('reset_val')} as reset_val,
 ${shown('sourcefile')} as sourcefile, sourceline, pending_restart from pg_show_all_settings();
+alter table pg_rewrite alter ev_action set storage extended;
 alter view pg_catalog.pg_stat_activity rename to orrery_host_activity;
 alter view pg_catalog.pg_locks rename to orrery_host_locks;
 create function pg_catalog.orrery_sessions() returns json
