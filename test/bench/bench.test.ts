@@ -28,7 +28,7 @@ function bench(args: readonly string[], path = '') {
 }
 
 describe('npm run bench', () => {
-  test('measures each row in its own process, and describes the machine', () => {
+  test('measures each row in its own process, and describes the machine @slow', () => {
     const { status, stdout, stderr } = bench(['--quick', '--json', '--only', 'boot-10000', '--only=timers']);
     expect(stderr).toMatch(/^timers … \d+\.\d s\nboot-10000 … \d+\.\d s\n$/);
     expect(status).toBe(0);
@@ -45,7 +45,7 @@ describe('npm run bench', () => {
     expect(rows.flatMap(({ entries }) => entries).every(({ figure }) => figure.median > 0)).toBe(true);
   });
 
-  test('reports which other simulators are missing', () => {
+  test('reports which other simulators are missing @slow', () => {
     const { status, stdout } = bench(['--quick', '--only', 'simpy-mm1', '--only', 'ns3-timers', '--only=simpy-tiers']);
     expect(status).toBe(0);
     expect(stdout).toMatch(/^M\/M\/1, against SimPy .*skipped: SimPy is not installed$/m);
@@ -54,7 +54,7 @@ describe('npm run bench', () => {
     expect(stdout).not.toContain('budgets met');
   });
 
-  test('uses the timing that another simulator reports', () => {
+  test('uses the timing that another simulator reports @slow', () => {
     const { stdout } = bench(['--quick', '--only', 'simpy-timers'], folder);
     expect(stdout).toMatch(/^10,000 timers, against SimPy, per timer \(SimPy 4\.1\.1\) +\d+ +2500000 +\d+\.\d\d×/m);
   });

@@ -66,7 +66,7 @@ describe('the survival ledger', () => {
     rmSync(folder, { recursive: true });
   });
 
-  test('gives different designs different code hashes', async () => {
+  test('gives different designs different code hashes @slow', async () => {
     const names = soundDesigns().map(({ name }) => name);
     expect(names).toContain('lease-drift-fenced');
     const [one, again, other] = [

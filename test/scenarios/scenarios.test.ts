@@ -56,7 +56,7 @@ test.each(table.filter(({ name }) => /canary|lease|raft|retry|race/.test(name)))
   },
 );
 
-test('the same seed gives the same run, and a different seed a different one', () => {
+test('the same seed gives the same run, and a different seed a different one @slow', () => {
   for (const { scenario } of table.filter(({ name }) => /canary|lease/.test(name))) {
     expect(run(scenario, { seed: scenario.seed }).digest).toBe(atItsSeed(scenario).digest);
     expect(run(scenario, { seed: 'another' }).digest).not.toBe(atItsSeed(scenario).digest);

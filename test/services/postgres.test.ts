@@ -10,7 +10,7 @@ const run = (name, options) => simulate('test/services/postgres', `scenarios.ts#
 const TIMEOUT = 300_000;
 
 withServer(
-  'timeouts, signals, COPY and notifications take virtual time, the same in every run',
+  'timeouts, signals, COPY and notifications take virtual time, the same in every run @slow',
   async () => {
     const { lines, verdicts, digest } = await run('tour');
     const shown = lines('app')
@@ -96,7 +96,7 @@ for (const [title, fault, output, count] of [
   );
 
 withServer(
-  'two servers have separate data, and a nested run changes neither',
+  'two servers have separate data, and a nested run changes neither @slow',
   async () => {
     expect((await run('two')).verdicts[0].message).toBe('[0,1]');
     expect((await run('nested')).verdicts[0].message).toBe('[1]');
@@ -133,7 +133,7 @@ withServer(
 );
 
 withServer(
-  'lock waits and deadlocks repeat exactly, across a crash',
+  'lock waits and deadlocks repeat exactly, across a crash @slow',
   async () => {
     const options = { duration: '10s', faults: [{ kind: 'crash', node: 'db', at: '700ms', for: '200ms' }] };
     const { digest, verdicts, lines } = await run('contention', options);
@@ -145,7 +145,7 @@ withServer(
 );
 
 withServer(
-  'SIGKILL leaves no files and no processes, not even a stopped backend',
+  'SIGKILL leaves no files and no processes, not even a stopped backend @slow',
   async () => {
     const folder = mkdtempSync('/tmp/abandoned-');
     chmodSync(folder, 0o1777);
