@@ -2,7 +2,7 @@
  * Translates between the host's paths and a machine's, which do not depend on the project's location.
  *
  * - The project is at /app.
- * - The folders above it are merged into the root directory, nearest first. So `../shared` is /shared, and the nearest
+ * - The folders above it are merged into the root directory, nearest first. So `../common` is /common, and the nearest
  *   `node_modules` above the project is /node_modules. If a name is taken, the nth folder above is /mnt/parent-n.
  * - A `node_modules` that is a symbolic link replaces the link. Other distant packages are in /mnt/packages-n.
  */
