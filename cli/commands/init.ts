@@ -4,6 +4,7 @@
  */
 import { existsSync, lstatSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
+import type { ArgumentsOf } from '../args/shared-options.ts';
 import { ConfigError } from '../../sim/index.ts';
 import { quoted } from '../load/command-text.ts';
 import { ExitCode } from '../host/exit-codes.ts';
@@ -13,17 +14,12 @@ import { STARTER_DESIGN } from '../project/templates/design.ts';
 import { starterScenario } from '../project/templates/scenario.ts';
 import { githubWorkflow, gitlabWorkflow } from '../project/templates/ci-workflows.ts';
 import { compilerText, EDITOR, IGNORED, packageText } from '../project/templates/settings.ts';
-import { environmentText, testText, type Runner } from '../project/templates/test.ts';
+import { environmentText, testText } from '../project/templates/test.ts';
 import type { Terminal } from '../host/terminal.ts';
-import type { CI_SYSTEMS } from '../args/init-options.ts';
+import type { initOptions } from '../args/init-options.ts';
 import { pathFrom } from '../../programs/os/base/host-paths.ts';
 
-interface InitArguments {
-  readonly folder: string;
-  readonly ci: (typeof CI_SYSTEMS)[number];
-  readonly typescript: boolean;
-  readonly test?: Runner | undefined;
-}
+type InitArguments = ArgumentsOf<typeof initOptions>;
 
 export function initProject({ folder, ci, typescript, test }: InitArguments, terminal: Terminal): ExitCode {
   if (folder === '') throw new ConfigError('folder', folder, 'a folder, such as designs');

@@ -1,20 +1,15 @@
 /** Finds the user's project and its scenario files. */
 import { findUp } from '../host/find-up.ts';
 import type { Configuration } from './configuration.ts';
-import { findFiles } from './find-files.ts';
+import { findFiles, type Found } from './find-files.ts';
 
 /** The default glob for scenario files. */
 const USUAL = ['**/*.orrery.{ts,mts,js,mjs,yaml,yml}'];
 
-export interface Project {
+export interface Project extends Found {
   readonly root: string;
   /** The globs that select its scenario files. */
   readonly patterns: readonly string[];
-  /** The absolute paths of the matching files. */
-  readonly files: readonly string[];
-  /** The folders in which new scenario files would be found. */
-  readonly folders: readonly string[];
-  readonly isCutShort: boolean;
 }
 
 const projectIn = (root: string, patterns: readonly string[]): Project => ({

@@ -176,3 +176,11 @@ function copyTable(table: Readonly<Record<string, unknown>>, inheritsNothing: bo
   for (const key of Object.keys(table)) copy[key] = copyOf(table[key]);
   return inheritsNothing ? copy : { ...copy };
 }
+
+const LONGEST_VALUE = 40;
+
+/** Formats a value for a message, truncated if it is long. */
+export function valueText(value: unknown): string {
+  const text = canonicalJson(value);
+  return text.length > LONGEST_VALUE ? `${text.slice(0, LONGEST_VALUE - 1)}…` : text;
+}

@@ -82,8 +82,9 @@ async function takeBlocks() {
   return sum(functions.flatMap(({ ranges }) => ranges.map(({ count }) => count)));
 }
 
-/** The allocated bytes are the growth of the heap plus all that was collected, whenever the collector ran. */
+/** The allocated bytes are the growth of the heap plus all that was collected, if the collector ran. */
 function measure(workload, requests) {
+  globalThis.gc();
   const profiler = new GCProfiler();
   profiler.start();
   const before = getHeapStatistics().used_heap_size;

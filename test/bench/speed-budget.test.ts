@@ -24,12 +24,14 @@ const LIMITS = [
 ] as const;
 
 /** Optimised code allocates less, from a moment that depends on other threads. The interpreter is repeatable. */
-const V8_FLAGS = ['--no-opt', '--no-maglev', '--no-sparkplug', '--no-flush-bytecode', '--single-threaded-gc'];
+const V8_FLAGS = ['--no-opt', '--no-maglev', '--no-sparkplug', '--no-flush-bytecode'];
+/** A collection blurs the count of bytes, so each run starts with an empty young generation in which it fits. */
+const HEAP_FLAGS = ['--expose-gc', '--single-threaded-gc', '--min-semi-space-size=64', '--max-semi-space-size=64'];
 
 let costs: typeof BUDGETS;
 
 beforeAll(() => {
-  const args = [...NODE_FLAGS, ...V8_FLAGS, 'test/bench/request-costs.mjs'];
+  const args = [...NODE_FLAGS, ...V8_FLAGS, ...HEAP_FLAGS, 'test/bench/request-costs.mjs'];
   const env = { ...process.env, NODE_OPTIONS: '', NODE_V8_COVERAGE: '', NODE_DISABLE_COMPILE_CACHE: '1' };
   costs = JSON.parse(execFileSync(process.execPath, args, { encoding: 'utf8', env })) as typeof BUDGETS;
 }, 120_000);

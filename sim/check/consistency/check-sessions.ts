@@ -7,13 +7,11 @@ import type { CausalModel } from './causal.ts';
 import { contradictionWitness, exhaustedWitness, unexplainedWitness } from './consistency-witness.ts';
 import type { ConsistencyResult } from './consistency-witness.ts';
 import { readsFromOf } from './reads-from.ts';
-import type { UnexplainedRead } from './reads-from.ts';
 import type { Contradiction } from './saturation.ts';
-import { decideSequential } from './sequential-decision.ts';
+import { decideSequential, type SequentialDecision } from './sequential-decision.ts';
 import { SESSION_OPTIONS, sessionsOf } from './session-steps.ts';
 import type { Sessions, SessionOptions } from './session-steps.ts';
 import { withoutOrphanedReads, shrinkHistory } from './shrink-history.ts';
-import type { Status } from '../core/verdict.ts';
 
 export interface SequentialOptions extends SessionOptions {
   /**
@@ -25,12 +23,8 @@ export interface SequentialOptions extends SessionOptions {
 
 export const SEQUENTIAL_OPTIONS: OptionFields<SequentialOptions> = { ...SESSION_OPTIONS, budget: true };
 
-interface Decision {
-  readonly status: Status;
-  readonly steps: number;
+interface Decision extends SequentialDecision {
   readonly reason?: string;
-  readonly unexplained?: UnexplainedRead;
-  readonly contradiction?: Contradiction;
 }
 
 /**

@@ -10,12 +10,12 @@
  * 2011): two replicas that have received the same set of updates are in the same state, at any time.
  */
 import { groupBy } from '../../base/collections.ts';
-import { canonicalJson } from '../../base/json.ts';
+import { canonicalJson, valueText } from '../../base/json.ts';
 import { instantText, type Micros } from '../../base/time.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { Witness } from '../core/verdict.ts';
 import type { ConsistencyResult } from './consistency-witness.ts';
-import { operationWithInterval, valueText } from './format-operation.ts';
+import { operationWithInterval } from './format-operation.ts';
 
 /** The final state of one replica. */
 export interface ReplicaState {

@@ -1,14 +1,6 @@
 /** Formats operations for witness sentences, with their clients, values and times. */
-import { canonicalJson } from '../../base/json.ts';
+import { valueText } from '../../base/json.ts';
 import type { Operation } from '../../history/operation.ts';
-
-/** Values longer than this number of characters are truncated. */
-const LONGEST_VALUE = 40;
-
-export function valueText(value: unknown): string {
-  const text = canonicalJson(value);
-  return text.length > LONGEST_VALUE ? `${text.slice(0, LONGEST_VALUE - 1)}…` : text;
-}
 
 const seconds = (t: number): string => (t / 1_000_000).toFixed(4);
 

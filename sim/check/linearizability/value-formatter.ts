@@ -1,10 +1,7 @@
 /** Formats values and times for witness sentences. */
-import { canonicalJson } from '../../base/json.ts';
+import { valueText } from '../../base/json.ts';
 import type { Micros } from '../../base/time.ts';
 import type { Operation } from '../../history/operation.ts';
-
-/** Values longer than this number of characters are truncated. */
-const LONGEST_VALUE = 40;
 
 export class ValueFormatter {
   private readonly decimals: number;
@@ -16,8 +13,7 @@ export class ValueFormatter {
   }
 
   value(value: unknown): string {
-    const text = canonicalJson(value);
-    return text.length > LONGEST_VALUE ? `${text.slice(0, LONGEST_VALUE - 1)}…` : text;
+    return valueText(value);
   }
 
   instant(t: Micros): string {
