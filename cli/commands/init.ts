@@ -19,7 +19,7 @@ import type { Terminal } from '../host/terminal.ts';
 import type { initOptions } from '../args/init-options.ts';
 import { pathFrom } from '../../programs/os/base/host-paths.ts';
 
-type InitArguments = ArgumentsOf<typeof initOptions>;
+type InitArguments = Omit<ArgumentsOf<typeof initOptions>, 'from'>;
 
 export function initProject({ folder, ci, typescript, test }: InitArguments, terminal: Terminal): ExitCode {
   if (folder === '') throw new ConfigError('folder', folder, 'a folder, such as designs');

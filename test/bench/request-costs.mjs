@@ -5,7 +5,11 @@
 import { readFileSync } from 'node:fs';
 import { Session } from 'node:inspector/promises';
 import { resolve } from 'node:path';
-import { GCProfiler, getHeapStatistics } from 'node:v8';
+import { GCProfiler, getHeapStatistics, setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
+
+setFlagsFromString('--expose-gc');
+const collectGarbage = runInNewContext('gc');
 
 // V8 counts blocks only in code that it loads after this.
 const session = new Session();
@@ -84,7 +88,7 @@ async function takeBlocks() {
 
 /** The allocated bytes are the growth of the heap plus all that was collected, if the collector ran. */
 function measure(workload, requests) {
-  globalThis.gc();
+  collectGarbage();
   const profiler = new GCProfiler();
   profiler.start();
   const before = getHeapStatistics().used_heap_size;

@@ -26,7 +26,7 @@ const LIMITS = [
 /** Optimised code allocates less, from a moment that depends on other threads. The interpreter is repeatable. */
 const V8_FLAGS = ['--no-opt', '--no-maglev', '--no-sparkplug', '--no-flush-bytecode'];
 /** A collection blurs the count of bytes, so each run starts with an empty young generation in which it fits. */
-const HEAP_FLAGS = ['--expose-gc', '--single-threaded-gc', '--min-semi-space-size=64', '--max-semi-space-size=64'];
+const HEAP_FLAGS = ['--single-threaded-gc', '--min-semi-space-size=64', '--max-semi-space-size=64'];
 
 let costs: typeof BUDGETS;
 
