@@ -14,7 +14,7 @@ afterAll(() => worker?.terminate());
 
 function ask(action, given, options = {}) {
   worker ??= new Worker(
-    `require('node:module').register(${urlOf('../runner/hooks.mjs')}); import(${urlOf('cluster-worker.ts')});`,
+    `import(${urlOf('../runner/register.mjs')}).then(() => import(${urlOf('cluster-worker.ts')}));`,
     { eval: true, execArgv: ['--conditions=orrery-source', ...NODE_FLAGS] },
   );
   return new Promise((resolve, reject) => {

@@ -10,10 +10,10 @@ let last = Promise.resolve();
 
 function ask({ thread = 0, ...request }) {
   if (workers[thread] === undefined) {
-    const hooks = JSON.stringify(new URL('../runner/hooks.mjs', import.meta.url).href);
+    const hooks = JSON.stringify(new URL('../runner/register.mjs', import.meta.url).href);
     const code = JSON.stringify(new URL('simulate-worker.ts', import.meta.url).href);
     const execArgv = ['--conditions=orrery-source', ...NODE_FLAGS];
-    workers[thread] = new Worker(`require('node:module').register(${hooks}); import(${code});`, {
+    workers[thread] = new Worker(`import(${hooks}).then(() => import(${code}));`, {
       eval: true,
       execArgv,
     });

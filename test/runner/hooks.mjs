@@ -3,7 +3,7 @@ import { createHash, randomUUID } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { transform, version } from 'esbuild';
+import { transformSync, version } from 'esbuild';
 
 const GLOBALS = new URL('./globals.mjs', import.meta.url).href;
 const SECOND = '?second-copy';
@@ -17,16 +17,18 @@ function resolveSource(name, parentURL) {
   return existsSync(url) ? { url: url.href, shortCircuit: true } : undefined;
 }
 
-export async function resolve(name, context, next) {
+/** `next` returns a promise if the hooks are registered as asynchronous. */
+export function resolve(name, context, next) {
   if (name === '@jest/globals') return { url: GLOBALS, shortCircuit: true };
-  const found = resolveSource(name, context.parentURL) ?? (await next(name, context));
+  const found = resolveSource(name, context.parentURL) ?? next(name, context);
   // The imports of a duplicated module are duplicated too.
-  const second = context.parentURL?.endsWith(SECOND) && found.url.startsWith('file:') && !found.url.includes('?');
-  return second ? { ...found, url: found.url + SECOND } : found;
+  if (!context.parentURL?.endsWith(SECOND)) return found;
+  const duplicate = (one) => (/^file:[^?]*$/.test(one.url) ? { ...one, url: one.url + SECOND } : one);
+  return found instanceof Promise ? found.then(duplicate) : duplicate(found);
 }
 
 /** Compiles a file, or reads the result from a cache that is keyed by its content and the compiler's options. */
-async function compile(path) {
+function compile(path) {
   const source = readFileSync(path, 'utf8');
   const options = {
     loader: 'ts',
@@ -41,7 +43,7 @@ async function compile(path) {
   const hash = createHash('sha256').update(JSON.stringify([version, options]));
   const cached = join(CACHE, hash.update(source).digest('hex'));
   if (existsSync(cached)) return readFileSync(cached, 'utf8');
-  const { code } = await transform(source, options);
+  const { code } = transformSync(source, options);
   // Other test processes read the cache at the same time, so an entry appears by renaming.
   const temporary = `${cached}.${randomUUID()}`;
   mkdirSync(CACHE, { recursive: true });
@@ -50,7 +52,7 @@ async function compile(path) {
   return code;
 }
 
-export async function load(url, context, next) {
+export function load(url, context, next) {
   if (!/\.ts(\?|$)/.test(url) || url.includes('/node_modules/')) return next(url, context);
-  return { format: 'module', source: await compile(fileURLToPath(url)), shortCircuit: true };
+  return { format: 'module', source: compile(fileURLToPath(url)), shortCircuit: true };
 }

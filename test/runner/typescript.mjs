@@ -1,6 +1,5 @@
 /** Lets Node load this project's TypeScript as it is: `node --import ./test/runner/typescript.mjs`. */
-import { register } from 'node:module';
+import './register.mjs';
 
-register('./hooks.mjs', import.meta.url);
 // Stripping types and comments shifts lines, so stack traces need source maps.
 process.setSourceMapsEnabled(true);

@@ -13,8 +13,7 @@ const MAX_CALL_MINUTES = 10;
 /** It also responds if the thread's code cannot be loaded. */
 const BOOTSTRAP = `
 const { port, flag, entry, hooks } = require('node:worker_threads').workerData;
-if (hooks) require('node:module').register(hooks);
-import(entry).catch((error) => port.on('message', () => {
+Promise.resolve(hooks && import(hooks)).then(() => import(entry)).catch((error) => port.on('message', () => {
   port.postMessage({ error: String(error.stack) });
   Atomics.store(flag, 0, 1);
   Atomics.notify(flag, 0);
@@ -23,7 +22,7 @@ import(entry).catch((error) => port.on('message', () => {
 function codeOfThread(): { readonly entry: string; readonly hooks?: string } {
   const here = import.meta.url;
   if (here.endsWith('.ts'))
-    return { entry: new URL('thread.ts', here).href, hooks: new URL('../../../test/runner/hooks.mjs', here).href };
+    return { entry: new URL('thread.ts', here).href, hooks: new URL('../../../test/runner/register.mjs', here).href };
   return { entry: pathToFileURL(inBuild('services/postgres/bridge/thread.js') ?? '').href };
 }
 
