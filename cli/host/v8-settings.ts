@@ -5,13 +5,14 @@ import { setFlagsFromString } from 'node:v8';
 const [MAJOR = ''] = process.versions.v8.split('.');
 
 /**
- * The flag for each major V8 version: 11 is Node 20, 12 is Node 22 and 13 is Node 24. Other versions get none, because
+ * The flag for each major V8 version: 11 to 14 are Node 20, 22, 24 and 26. Other versions get none, because
  * V8 prints a warning for an unknown flag.
  */
 const LATER: Readonly<Record<string, string>> = {
   11: '--interrupt-budget=300000',
   12: '--invocation-count-for-turbofan=9000',
   13: '--invocation-count-for-turbofan=9000',
+  14: '--invocation-count-for-turbofan=9000',
 };
 
 /**

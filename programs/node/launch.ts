@@ -4,9 +4,11 @@ import { WasiProcess } from '../wasi/host/process.ts';
 import { ProgramProcess } from './process.ts';
 import { restoreGlobals, shareGlobals } from './realm/globals.ts';
 import { assertDrainable } from './realm/turn.ts';
+import { assertTestedNode } from './realm/versions.ts';
 
 export const runtime: Runtime = {
   prepare() {
+    assertTestedNode();
     assertDrainable();
     shareGlobals();
     return [restoreGlobals];

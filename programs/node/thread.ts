@@ -126,6 +126,7 @@ export class ProgramThread implements Thread {
       process.emit('uncaughtExceptionMonitor', error, origin);
       const capture = process.uncaughtExceptionCapture;
       if (capture !== undefined) capture(error);
+      else if (process.auxiliaryCaptures.some((handles) => handles(error) === true)) return;
       else if (!process.emit('uncaughtException', error, origin)) this.end(UNCAUGHT, { error });
     } catch (second) {
       if (second !== EXIT) this.finish(HANDLER_FAILED, { error: second });

@@ -17,7 +17,7 @@ import { signClass, signJob } from './signatures.ts';
 
 /** Matches the jobs whose result depends only on their arguments. A job that a later Node adds is not trusted. */
 const DETERMINISTIC =
-  /^(\w+KeyExport|\w+Bits|AESCipher|ChaCha20Poly1305Cipher|Hash|Hmac|Kmac|HKDF|PBKDF2|Scrypt|Argon2|CheckPrime|KEMDecapsulate|TurboShake|KangarooTwelve)Job$/;
+  /^(\w+KeyExport|\w+Bits|AESCipher|ChaCha20Poly1305Cipher|Hash|Hmac|Kmac|HKDF|PBKDF2|Scrypt|Argon2|CheckPrime|KEMDecapsulate|CShake|TurboShake|KangarooTwelve)Job$/;
 
 const primeJob =
   (source: RandomSource): Job =>

@@ -1,6 +1,8 @@
 /** Node's own `crypto` and Web Crypto, on a deterministic binding. */
-import { bindingOf } from '../realm/internals.ts';
-import { lazyGlobal, type Feature, type Thread } from '../runtime/thread.ts';
+import { bindingOf, modulesBelow } from '../realm/internals.ts';
+import { replaceMethod } from '../realm/replace.ts';
+import { sharedModule } from '../realm/turn.ts';
+import { lazyGlobal, type Exports, type Feature, type Thread } from '../runtime/thread.ts';
 import { refusal } from '../runtime/unsupported.ts';
 import { cryptoBinding, setFips } from './binding.ts';
 
@@ -10,12 +12,9 @@ import { cryptoBinding, setFips } from './binding.ts';
  */
 const SHARED = /\/(keys|x509|util|webidl|hashnames)$/;
 
-let fresh: readonly string[] | undefined;
+const KEYS = 'internal/crypto/keys';
 
-function freshModules(): readonly string[] {
-  const { builtinIds } = bindingOf<{ readonly builtinIds: readonly string[] }>('builtins');
-  return ['crypto', ...builtinIds.filter((id) => id.startsWith('internal/crypto/') && !SHARED.test(id))];
-}
+let fresh: readonly string[] | undefined;
 
 /** The module `crypto` defines a property on its constants, so each thread needs a copy of them. */
 function constantsBinding(): object {
@@ -33,9 +32,22 @@ function setEngine(): never {
   throw refusal('crypto.setEngine', "use OpenSSL's built-in algorithms");
 }
 
+/** OpenSSL would load a key that is given as a URL from the host's files or devices. */
+function keysWithoutStores(): Exports {
+  const keys = { ...(sharedModule(KEYS) as Exports) };
+  const { isURL } = sharedModule('internal/url') as { isURL(value: unknown): boolean };
+  for (const name of ['createPrivateKey', 'preparePrivateKey', 'prepareAsymmetricKey'])
+    replaceMethod(keys, name, (original) => (key: { readonly key?: unknown } | undefined, ...rest: unknown[]) => {
+      if (isURL(key) || isURL(key?.key)) throw refusal('loading a key from a URL', 'read it with fs.readFileSync');
+      return original(key, ...rest);
+    });
+  return keys;
+}
+
 export const cryptoFeature = (thread: Thread): Feature => ({
-  fresh: (fresh ??= freshModules()),
+  fresh: (fresh ??= ['crypto', ...modulesBelow('internal/crypto/').filter((id) => !SHARED.test(id))]),
   bindings: { crypto: () => cryptoBinding(thread), constants: constantsBinding },
+  modules: { [KEYS]: () => ('kKeyFormatStore' in bindingOf('crypto') ? keysWithoutStores() : sharedModule(KEYS)) },
   loaded: { crypto: (exports) => void Object.assign(exports, { setEngine, setFips }) },
   install() {
     for (const name of ['crypto', 'Crypto', 'SubtleCrypto'])

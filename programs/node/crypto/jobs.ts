@@ -5,6 +5,7 @@
 import type { AsyncResource } from 'node:async_hooks';
 import type { Thread } from '../runtime/thread.ts';
 import { native } from './native.ts';
+import { operationError, webCall } from './web-jobs.ts';
 import { asHost } from '../../os/base/as-host.ts';
 
 /** Returns the result of a job, or throws its error. */
@@ -53,24 +54,29 @@ function outcomeOf(work: Work): Outcome {
 export function jobClass(thread: Thread, name: string, job: Job): unknown {
   return class {
     declare ondone: (...outcome: Outcome) => void;
-    readonly #isSync: boolean;
+    readonly #mode: number;
     readonly #work: Work;
 
     constructor(mode: number, ...args: never[]) {
-      this.#isSync = mode === native().kCryptoJobSync;
-      this.#work = job(...args);
+      this.#mode = mode;
+      const web = mode === native().kCryptoJobWebCrypto ? webCall(name, args) : undefined;
+      const work = job(...((web?.args ?? args) as never[]));
+      this.#work = web === undefined ? work : () => web.convert(work() as never);
     }
 
-    run(): Outcome | undefined {
+    run(): Outcome | Promise<unknown> | undefined {
       const outcome = outcomeOf(this.#work);
-      if (this.#isSync) return outcome;
+      if (this.#mode === native().kCryptoJobSync) return outcome;
       const Resource = thread.library('async_hooks')['AsyncResource'] as typeof AsyncResource;
       const resource = new Resource(resourceTypeOf(name), { requireManualDestroy: true });
       thread.loop.after(1, () => {
         resource.runInAsyncScope(() => this.ondone(...outcome));
         resource.emitDestroy();
       });
-      return undefined;
+      if (this.#mode !== native().kCryptoJobWebCrypto) return undefined;
+      return new Promise((resolve, reject) => {
+        this.ondone = (error, result) => (error === undefined ? resolve(result) : reject(operationError(error)));
+      });
     }
   };
 }

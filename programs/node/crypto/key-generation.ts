@@ -8,7 +8,7 @@ import { encode, integer, integerAt, sequence, TAG } from './der.ts';
 import { byteLength, bytesOf, gcd, inverse, power, type Bytes } from './integers.ts';
 import { nativeJob, type Job } from './jobs.ts';
 import { needsPrime, randomExponent } from './key-agreement.ts';
-import { argumentsOf, keyFromParts, keyHandle, native, partsOf, type KeyHandle } from './native.ts';
+import { argumentsOf, ENCODING_ARGUMENTS, keyFromParts, keyHandle, native, partsOf, type KeyHandle } from './native.ts';
 import { diffieHellmanPrime, randomPrime } from './primes.ts';
 import { randomBelow, randomBytes, type RandomSource } from './random.ts';
 
@@ -17,8 +17,6 @@ type Template = (...parameters: readonly unknown[]) => KeyHandle;
 type KeyGenerator = (source: RandomSource, template: Template, ...parameters: never[]) => KeyHandle;
 
 type PrivateEncoding = [format?: number, type?: number, cipher?: string, passphrase?: Bytes];
-/** The arguments of each job end with the encodings of both keys: two values and four values. */
-const ENCODING_ARGUMENTS = 6;
 
 const MIN_MODULUS_BITS = 512;
 const RSA_ALGORITHM = '300d06092a864886f70d0101010500';
@@ -63,7 +61,9 @@ function keyFromPoint(namedCurve: string, point: Buffer, secret: Buffer): KeyHan
   const middle = (point.length + 1) / 2;
   const [x, y, d] = [point.subarray(1, middle), point.subarray(middle), secret].map((n) => n.toString('base64url'));
   const key = new (native().KeyObjectHandle)();
-  key.initJwk({ kty: 'EC', x, y, d }, namedCurve);
+  const jwk = { kty: 'EC', crv: namedCurve, x, y, d };
+  if (key.initJwk !== undefined) key.initJwk(jwk, namedCurve);
+  else key.init(native().kKeyTypePrivate, ...argumentsOf(jwk, native().kKeyFormatJWK));
   return key;
 }
 
@@ -82,9 +82,13 @@ const ec: KeyGenerator = (source, template, name: string, parameterEncoding: num
 };
 
 /** Generates the keys of RFC 8410, whose secret is any string of the right length. */
-const octets: KeyGenerator = (source, template, id: number) => {
+const octets: KeyGenerator = (source, template, id: number | string) => {
   const { EVP_PKEY_ED25519, EVP_PKEY_ED448, EVP_PKEY_X25519, EVP_PKEY_X448 } = native();
-  if (![EVP_PKEY_ED25519, EVP_PKEY_ED448, EVP_PKEY_X25519, EVP_PKEY_X448].includes(id))
+  if (
+    ![EVP_PKEY_ED25519, EVP_PKEY_ED448, EVP_PKEY_X25519, EVP_PKEY_X448, 'Ed25519', 'Ed448', 'X25519', 'X448'].includes(
+      id,
+    )
+  )
     throw refusal('generating a post-quantum key', 'generate it in advance and read it from a file');
   const { algorithm, secret } = partsOf(template(id));
   return keyFromParts(algorithm.encoded, encode(TAG.octetString, randomBytes(source, secret.body.length)));
@@ -114,6 +118,7 @@ const GENERATORS: Readonly<Record<string, KeyGenerator>> = {
   DsaKeyPairGenJob: dsa,
   EcKeyPairGenJob: ec,
   NidKeyPairGenJob: octets,
+  NamedKeyPairGenJob: octets,
   DhKeyPairGenJob: dh,
 };
 

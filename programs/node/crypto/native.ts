@@ -5,7 +5,8 @@ import type { Bytes } from './integers.ts';
 
 export interface KeyHandle {
   init(type: number, ...key: readonly unknown[]): void;
-  initJwk(jwk: object, namedCurve: string): void;
+  /** Newer releases import every format through `init`. */
+  initJwk?(jwk: object, namedCurve: string): void;
   export(format?: number, type?: number, cipher?: string, passphrase?: Bytes): Buffer | string;
   exportJwk(target: object, handleRsaPss: boolean): object;
   equals(other: KeyHandle): boolean;
@@ -25,18 +26,29 @@ export interface KeyHandle {
 }
 
 /** A key as Node's library passes it: a handle, or an encoded key with its format, type and passphrase. */
-export type KeyArguments = readonly [data: unknown, format: unknown, type: unknown, passphrase: unknown];
+export type KeyArguments = readonly unknown[];
 
-export const argumentsOf = (key: KeyHandle): KeyArguments => [key, undefined, undefined, undefined];
+/** Newer releases add the name of a curve. Native code aborts the process if the count is wrong. */
+const keyArgumentCount = (): number => ('initJwk' in native().KeyObjectHandle.prototype ? 4 : 5);
 
-export type RsaOperation = (
-  ...args: [...KeyArguments, data: Bytes, padding: number, oaepHash: string | undefined, label: Bytes | undefined]
-) => Buffer;
+export const argumentsOf = (...key: KeyArguments): KeyArguments =>
+  Array.from({ length: keyArgumentCount() }, (_, i) => key[i]);
+
+/** Separates the key at the start of some arguments from the others. */
+export const splitKey = <Rest extends unknown[]>(args: readonly unknown[]): [KeyArguments, ...Rest] => [
+  args.slice(0, keyArgumentCount()),
+  ...(args.slice(keyArgumentCount()) as Rest),
+];
+
+/** The arguments of a job for a key pair end with the encodings of both keys: two values and four values. */
+export const ENCODING_ARGUMENTS = 6;
+
+export type RsaOperation = (...args: readonly unknown[]) => Buffer;
 
 export interface SignHandle {
   init(algorithm: string): void;
   update(data: string | NodeJS.ArrayBufferView, encoding?: BufferEncoding): void;
-  sign(...args: [...KeyArguments, padding: number | undefined, saltLength: unknown, encoding: number]): Buffer;
+  sign(...args: readonly unknown[]): Buffer;
 }
 
 export interface AgreementHandle {
@@ -55,7 +67,7 @@ type Constant =
   | `kKeyFormat${'DER' | 'PEM' | 'JWK' | 'RawPublic' | 'RawPrivate' | 'RawSeed'}`
   | `kKeyEncoding${'PKCS1' | 'PKCS8'}`
   | `EVP_PKEY_${'ED25519' | 'ED448' | 'X25519' | 'X448'}`
-  | 'kCryptoJobSync'
+  | `kCryptoJob${'Sync' | 'WebCrypto'}`
   | 'kKeyVariantRSA_PSS'
   | 'kSignJobModeSign'
   | 'kSigEncP1363'
@@ -86,7 +98,7 @@ export const privateKeyOf = (key: KeyArguments): KeyHandle =>
   key[0] instanceof native().KeyObjectHandle ? key[0] : keyHandle(native().kKeyTypePrivate, ...key);
 
 export const importPrivateKey = (der: Buffer, encoding: number, passphrase?: Bytes): KeyHandle =>
-  privateKeyOf([der, native().kKeyFormatDER, encoding, passphrase]);
+  privateKeyOf(argumentsOf(der, native().kKeyFormatDER, encoding, passphrase));
 
 /** The two parts of a PKCS #8 private key. */
 export interface KeyParts {

@@ -5,7 +5,7 @@
 import { constants, createHash } from 'node:crypto';
 import { arrayBufferOf, viewOf, type Bytes } from './integers.ts';
 import { nativeJob, type Job } from './jobs.ts';
-import { argumentsOf, importPrivateKey, native, partsOf } from './native.ts';
+import { argumentsOf, importPrivateKey, native, partsOf, splitKey } from './native.ts';
 import type { KeyArguments, KeyHandle, RsaOperation } from './native.ts';
 import { randomBytes, type RandomSource } from './random.ts';
 
@@ -60,12 +60,19 @@ export function resaltPss(
   return raw(native().privateEncrypt, plain, block);
 }
 
-function padOaep(source: RandomSource, message: Buffer, size: number, hash = 'sha1', label?: Bytes): Buffer {
+function padOaep(
+  source: RandomSource,
+  message: Buffer,
+  size: number,
+  hash = 'sha1',
+  label?: Bytes,
+  maskHash = hash,
+): Buffer {
   const labelHash = digestOf(hash, viewOf(label ?? new Uint8Array()));
   const zeros = new Uint8Array(size - message.length - 2 * labelHash.length - 2);
   const seed = randomBytes(source, labelHash.length);
-  const masked = mask(Buffer.concat([labelHash, zeros, Uint8Array.of(1), message]), seed, hash);
-  return Buffer.concat([Uint8Array.of(0), mask(seed, masked, hash), masked]);
+  const masked = mask(Buffer.concat([labelHash, zeros, Uint8Array.of(1), message]), seed, maskHash);
+  return Buffer.concat([Uint8Array.of(0), mask(seed, masked, maskHash), masked]);
 }
 
 function padPkcs1(source: RandomSource, message: Buffer, size: number): Buffer {
@@ -76,12 +83,12 @@ function padPkcs1(source: RandomSource, message: Buffer, size: number): Buffer {
 export const publicEncrypt =
   (source: RandomSource): RsaOperation =>
   (...args) => {
-    const [data, format, type, passphrase, message, padding, hash, label] = args;
+    const [key, message, padding, hash, label, maskHash] = splitKey<[Bytes, number, string?, Bytes?, string?]>(args);
     const encrypted = native().publicEncrypt(...args);
     if (padding === constants.RSA_NO_PADDING) return encrypted;
     const pad = padding === constants.RSA_PKCS1_OAEP_PADDING ? padOaep : padPkcs1;
-    const block = pad(source, viewOf(message), encrypted.length, hash, label);
-    return raw(native().publicEncrypt, [data, format, type, passphrase], block);
+    const block = pad(source, viewOf(message), encrypted.length, hash, label, maskHash);
+    return raw(native().publicEncrypt, key, block);
   };
 
 /** RSA-OAEP for Web Crypto. */

@@ -12,7 +12,7 @@ import { integer, integerAt, sequence } from './der.ts';
 import { arrayBufferOf, bitLength, byteLength, bytesOf, integerOf, inverse, power, viewOf } from './integers.ts';
 import type { Bytes } from './integers.ts';
 import { nativeJob, type Job } from './jobs.ts';
-import { native, partsOf, privateKeyOf, type KeyArguments, type KeyHandle, type SignHandle } from './native.ts';
+import { native, partsOf, privateKeyOf, splitKey, type KeyHandle, type SignHandle } from './native.ts';
 import { randomBytes, SEED_BYTES, type RandomSource } from './random.ts';
 import { digestOf, resaltPss } from './rsa-padding.ts';
 
@@ -90,8 +90,6 @@ function reproducible(source: RandomSource, signing: Signing, signature: Buffer)
 }
 
 type SignArguments = [
-  mode: number,
-  ...key: KeyArguments,
   message: Bytes,
   hash: Signing['hash'],
   saltLength: unknown,
@@ -102,13 +100,13 @@ type SignArguments = [
 /** One-shot signing and verification. */
 export const signJob =
   (source: RandomSource): Job =>
-  (...args: SignArguments) => {
-    const [mode, data, format, type, passphrase, message, hash, , padding, encoding] = args;
-    const work = nativeJob('SignJob', args);
+  (mode: number, ...args: unknown[]) => {
+    const [given, message, hash, , padding, encoding] = splitKey<SignArguments>(args);
+    const work = nativeJob('SignJob', [mode, ...args]);
     if (mode !== native().kSignJobModeSign) return work;
     return () => {
       const signature = viewOf(work() as ArrayBuffer);
-      const key = privateKeyOf([data, format, type, passphrase]);
+      const key = privateKeyOf(given);
       const digest = (name: string): Buffer => digestOf(name, viewOf(message));
       return arrayBufferOf(reproducible(source, { key, hash, digest, padding, encoding }, signature));
     };
@@ -132,9 +130,9 @@ export const signClass = (source: RandomSource): unknown =>
     }
 
     override sign(...args: Parameters<SignHandle['sign']>): Buffer {
-      const [data, format, type, passphrase, padding, , encoding] = args;
+      const [given, padding, , encoding] = splitKey<[Signing['padding'], unknown, number]>(args);
       const signature = super.sign(...args);
-      const key = privateKeyOf([data, format, type, passphrase]);
+      const key = privateKeyOf(given);
       const digest = (): Buffer => (this.#hash as Hash).digest();
       const signing = { key, hash: this.#algorithm, digest, padding, encoding };
       return Buffer.from(arrayBufferOf(reproducible(source, signing, signature)));

@@ -1,4 +1,4 @@
-/** Replaces `internalBinding('fs')`. It includes the functions and argument checks of Node 20, 22 and 24. */
+/** Replaces `internalBinding('fs')`. It includes the functions and argument checks of every supported Node. */
 import type { Thread } from '../runtime/thread.ts';
 import { copyBinding } from './copy-binding.ts';
 import { attempt, Errno, fail, likeNative, type Path } from '../../os/files/errno.ts';
@@ -10,7 +10,9 @@ import { checkAccess } from '../../os/files/paths.ts';
 import { FSReqCallback, Requests, USE_PROMISES, type Request } from './requests.ts';
 import { statFieldsOf } from '../../os/files/stats.ts';
 import type { SystemCalls } from '../../os/files/system-calls.ts';
+import { listTree } from './list-tree.ts';
 import { statWatcherClass } from './watchers.ts';
+import { wholeFileJobs } from './whole-files.ts';
 import { arrayOf, direntTypeOf, fileSystemFieldsOf, STAT_FIELDS } from './stats.ts';
 
 interface Parts {
@@ -32,6 +34,7 @@ export function fsBinding(thread: Thread, calls: SystemCalls): object {
     ...attributes(parts),
     ...entries(parts),
     ...copyBinding(thread),
+    ...wholeFileJobs(thread),
     FSReqCallback,
     StatWatcher: statWatcherClass(thread, calls),
     kFsStatsFieldsNumber: STAT_FIELDS,
@@ -174,6 +177,8 @@ function status({ calls, requests, checkFd }: Parts): object {
       requests.run(request, ['readlink', path], () => encode(calls.readlink(path), encoding)),
     realpath: (path: Path, encoding: unknown, request: Request) =>
       requests.run(request, ['realpath', path], () => encode(calls.realpath(path), encoding)),
+    readdirRecursive: (path: Path, encoding: unknown, withTypes: boolean, request: Request) =>
+      requests.run(request, ['scandir', path], () => listTree(calls, path, encoding, withTypes)),
     readdir: (path: Path, encoding: unknown, withTypes: boolean, request: Request) =>
       requests.run(request, ['scandir', path], () => {
         const listed = calls.opendir(path).sorted();

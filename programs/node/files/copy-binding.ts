@@ -1,4 +1,4 @@
-/** The parts of `fs.cpSync` that are native code since Node 22. They use the thread's own `fs`. */
+/** The parts of `fs.cpSync` and `fs.cp` that are native code in newer releases of Node. They use the thread's own `fs`. */
 import type * as fs from 'node:fs';
 import type * as path from 'node:path';
 import type { Thread } from '../runtime/thread.ts';
@@ -33,6 +33,22 @@ export function copyBinding(thread: Thread): object {
     },
     cpSyncCopyDir: (from: Path, to: Path, ...options: TreeOptions) =>
       copyTree(modules(), String(from), String(to), options),
+    /** With a filter, Node's library copies the tree itself, entry by entry. */
+    CpDirJob: class {
+      declare ondone: (error: unknown) => void;
+      readonly run: () => void;
+
+      constructor(from: string, to: string, ...given: [...TreeOptions, mode: number]) {
+        const [force, dereference, errorOnExist, verbatimSymlinks, preserveTimestamps, mode] = given;
+        const options = { force, dereference, errorOnExist, verbatimSymlinks, preserveTimestamps, mode };
+        const copy = thread.library('internal/fs/cp/cp')['cpFn'] as typeof fs.promises.cp;
+        this.run = () =>
+          void copy(from, to, { ...options, recursive: true, filter: () => true }).then(
+            () => this.ondone(null),
+            this.ondone,
+          );
+      }
+    },
   };
 }
 

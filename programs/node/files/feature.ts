@@ -2,6 +2,7 @@
 import type * as buffer from 'node:buffer';
 import type * as fs from 'node:fs';
 import { wordList } from '../../../sim/base/word-list.ts';
+import { replaceMethod } from '../realm/replace.ts';
 import type { Feature, ProcessServices, Thread } from '../runtime/thread.ts';
 import { fsBinding } from './binding.ts';
 import { Descriptors } from '../../os/files/descriptors.ts';
@@ -51,7 +52,15 @@ export const filesFeature = (thread: Thread, files: Files): Feature => ({
 
 /** Replaces the parts of `fs` that come from modules that all machines share, and would use the host's disk. */
 function replaceHostFunctions(thread: Thread, exports: Record<string, unknown>): void {
-  exports['openAsBlob'] = blobOpener(thread);
+  const open = blobOpener(thread);
+  replaceMethod(
+    exports,
+    'openAsBlob',
+    () =>
+      (...args: Parameters<typeof open>) =>
+        Promise.resolve(open(...args)),
+  );
+  replaceMethod(exports, 'openAsBlobSync', () => open);
   for (const name of ['Dir', 'opendir', 'opendirSync']) {
     const set = (value: unknown): unknown => {
       Object.defineProperty(exports, name, { value, writable: true, enumerable: true, configurable: true });
@@ -63,8 +72,9 @@ function replaceHostFunctions(thread: Thread, exports: Record<string, unknown>):
 }
 
 /** Node's own function would read the host's disk. This one copies the file, so later changes do not show. */
-const blobOpener = (thread: Thread): typeof fs.openAsBlob =>
-  function openAsBlob(path, options = {}) {
+const blobOpener =
+  (thread: Thread) =>
+  (path: fs.PathLike, options: fs.OpenAsBlobOptions = {}): buffer.Blob => {
     const { validateObject, validateString } = thread.library('internal/validators') as Validators;
     validateObject?.(options, 'options');
     const type = options.type || '';
@@ -75,7 +85,7 @@ const blobOpener = (thread: Thread): typeof fs.openAsBlob =>
     if (bytes instanceof Errno)
       throw Object.assign(new TypeError('Unable to open file as blob'), { code: 'ERR_INVALID_ARG_VALUE' });
     const { Blob } = thread.library('buffer') as unknown as typeof buffer;
-    return Promise.resolve(new Blob([bytes], { type }) as Blob);
+    return new Blob([bytes], { type });
   };
 
 type Validators = Readonly<Record<string, (...given: unknown[]) => unknown>>;

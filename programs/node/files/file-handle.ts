@@ -42,6 +42,9 @@ export function fileHandleClass(thread: Thread, descriptors: Descriptors, reques
       const fd = this.releaseFD();
       return requests.run(USE_PROMISES, ['close'], () => descriptors.close(fd));
     }
+    closeSync(): void {
+      requests.now(['close'], () => descriptors.close(this.releaseFD()));
+    }
     releaseFD(): number {
       const { fd } = this;
       if (fd !== CLOSED) this.#resource.emitDestroy();

@@ -19,6 +19,9 @@ export const USE_PROMISES = Symbol('fs_use_promises_symbol');
 /** `process.getActiveResourcesInfo` shows the class names of pending requests. */
 export class FSReqCallback {
   oncomplete: Settle | undefined;
+
+  /** A call takes effect at once, so it is always too late to cancel it. */
+  cancel(): void {}
 }
 
 class FSReqPromise {

@@ -17,7 +17,14 @@ const require: Library = (id) => {
   if (id !== 'internal/buffer') return shared;
   Real = shared['FastBuffer'] as typeof Real;
   const createUnsafeBuffer = (size: number): object => new Real(size);
-  return (internals ??= { ...shared, FastBuffer, createUnsafeBuffer, addBufferPrototypeMethods() {} });
+  return (internals ??= {
+    ...shared,
+    FastBuffer,
+    createUnsafeBuffer,
+    // The padding for an alignment would depend on the host's addresses.
+    createUnsafeAlignedBuffer: createUnsafeBuffer,
+    addBufferPrototypeMethods() {},
+  });
 };
 
 function allocatorsOf(thread: Thread): Replacements {

@@ -27,8 +27,15 @@ function adapt(context: object, isSandbox: boolean): void {
   if (global.Math !== Math && global.Date !== Date) {
     const date = virtualDateOf(global.Date);
     adaptBuiltIns(global, date);
-    for (const [name, value] of Object.entries({ Date: date, WeakRef: KeptRef, FinalizationRegistry: SilentRegistry }))
+    for (const [name, value] of Object.entries({
+      Date: date,
+      WeakRef: KeptRef,
+      FinalizationRegistry: SilentRegistry,
+    })) {
       Reflect.defineProperty(global, name, { value, writable: true, configurable: true });
+      // In newer releases a definition changes only the sandbox.
+      Reflect.set(global, name, value);
+    }
   }
   for (const [i, descriptor] of hiding.entries()) {
     if (descriptor === undefined) Reflect.deleteProperty(context, NAMES[i] as string);

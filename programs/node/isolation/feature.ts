@@ -13,6 +13,7 @@ import { contextsFeature } from './contexts.ts';
 const FRESH = wordList(`
   diagnostics_channel util sys url stream/web internal/webstreams/compression readline readline/promises
   internal/readline/interface internal/readline/emitKeypressEvents internal/streams/fast-utf8-stream
+  internal/util/debounce internal/util/throttle
 `);
 
 /** The exports of `internal/util` that remember their warnings, or depend on garbage collection or the system. */

@@ -28,6 +28,7 @@ const FROM_UNDICI = [
   'WebSocket',
   'MessageEvent',
   'CloseEvent',
+  'ErrorEvent',
   'EventSource',
 ];
 

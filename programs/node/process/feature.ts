@@ -1,4 +1,5 @@
 /** The `process` object, timers, the console, `os`, `perf_hooks`, `v8`, `zlib`, `child_process` and `cluster`. */
+import { modulesBelow } from '../realm/internals.ts';
 import { drainer } from '../realm/turn.ts';
 import { lazyGlobal, type Feature, type Thread } from '../runtime/thread.ts';
 import { ABORT_MODULE, delegateAbortSignalAny } from './abort-signal.ts';
@@ -55,8 +56,11 @@ function timersFeature(thread: Thread): Feature {
   };
 }
 
+let zlibModules: readonly string[] | undefined;
+
 const zlibFeature = (thread: Thread): Feature => ({
-  fresh: ['zlib'],
+  // ZIP archives use files and the clock.
+  fresh: (zlibModules ??= ['zlib', ...modulesBelow('internal/zip')]),
   bindings: { zlib: () => zlibBinding(thread) },
 });
 

@@ -14,7 +14,7 @@ export function nodeError(code: string, ...args: readonly unknown[]): Error {
 export const systemError = (code: string, syscall: string, message: string, details: object = {}): Error =>
   Object.assign(new Error(message), { errno: uv(code), code, syscall }, details);
 
-export function validate(type: 'Boolean' | 'Integer' | 'String', value: unknown, name: string): void {
+export function validate(type: 'Boolean' | 'Function' | 'Integer' | 'String', value: unknown, name: string): void {
   const validators = sharedModule('internal/validators') as Record<string, (value: unknown, name: string) => void>;
   validators[`validate${type}`]?.(value, name);
 }

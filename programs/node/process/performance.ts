@@ -13,6 +13,7 @@ const CLASSES = ['', 'Entry', 'Mark', 'Measure', 'Observer', 'ObserverEntryList'
 
 interface Histogram {
   record(nanoseconds: number): void;
+  add(other: Histogram): void;
 }
 
 interface PerformanceBinding {
@@ -27,6 +28,43 @@ interface Origin {
   readonly monotonic: number;
   readonly wall: number;
 }
+
+type Range = [lowest: number, highest: number, figures: number];
+
+/** Keeps the latest `count` chunks, each of `size` nanoseconds or records. The native class reads the host's clock. */
+const slidingWindowClass = (thread: Thread, given: PerformanceBinding): unknown =>
+  function SlidingWindowHistogram(...args: [...Range, count: number, isTimed: boolean, size: bigint]): object {
+    const [lowest, highest, figures, count, isTimed, size] = args;
+    const create = (): Histogram => new given.Histogram(lowest, highest, figures);
+    const chunks = new Map<number, Histogram>();
+    let [start, records] = [thread.readClock(), 0];
+    const rotate = (): number => {
+      const latest = Math.floor((isTimed ? (thread.readClock() - start) * 1_000 : records - 1) / Number(size));
+      for (const index of chunks.keys()) {
+        if (index > latest - count) break;
+        chunks.delete(index);
+      }
+      return latest;
+    };
+    return {
+      record(value: number) {
+        records++;
+        const latest = rotate();
+        if (!chunks.has(latest)) chunks.set(latest, create());
+        chunks.get(latest)?.record(value);
+      },
+      snapshot() {
+        rotate();
+        const sum = create();
+        for (const chunk of chunks.values()) sum.add(chunk);
+        return sum;
+      },
+      reset() {
+        chunks.clear();
+        [start, records] = [thread.readClock(), 0];
+      },
+    };
+  };
 
 function performanceBinding(thread: Thread, origin: Origin, now: () => number): object {
   const given = bindingOf<PerformanceBinding>('performance');
@@ -52,10 +90,12 @@ function performanceBinding(thread: Thread, origin: Origin, now: () => number): 
     milestones,
     now,
     Histogram: given.Histogram,
+    SlidingWindowHistogram: slidingWindowClass(thread, given),
     createELDHistogram,
     observerCounts: new Uint32Array(given.observerCounts.length),
     // Code takes no virtual time, so the loop is always idle.
     loopIdleTime: now,
+    uvMetricsBuffer: [0, 0, 0],
     uvMetricsInfo: () => [0, 0, 0],
     // Garbage collection is not deterministic, so observers see none.
     installGarbageCollectionTracking: ignore,

@@ -40,6 +40,7 @@ export function makeProcess(thread: Thread): ProcessObject {
   Object.defineProperties(own, {
     [Symbol.toStringTag]: { value: 'process', writable: true },
     uncaughtExceptionCapture: { value: undefined, writable: true },
+    auxiliaryCaptures: { value: [] },
     exitCode: exitCodeProperty(),
   });
   // The process starts now.
@@ -132,6 +133,12 @@ function endingMethods(thread: Thread): object {
       thread.assertRunning();
     },
     _kill: (pid: number | string, signal: number) => kill(thread, Number(pid), signal),
+    ...('addUncaughtExceptionCaptureCallback' in host && {
+      addUncaughtExceptionCaptureCallback(capture: (error: unknown) => unknown): void {
+        validate('Function', capture, 'fn');
+        own.auxiliaryCaptures.unshift(capture);
+      },
+    }),
     hasUncaughtExceptionCaptureCallback: () => own.uncaughtExceptionCapture !== undefined,
     setUncaughtExceptionCaptureCallback(capture: ((error: unknown) => void) | null): void {
       if (capture !== null && typeof capture !== 'function')

@@ -19,7 +19,15 @@ const HEAP: Readonly<Record<string, number>> = {
 /** The share of the heap in each space. */
 const SPACES = { read_only_space: 0, new_space: 0.2, old_space: 0.7, code_space: 0.05, large_object_space: 0.05 };
 
-const PROFILERS = ['writeHeapSnapshot', 'getHeapSnapshot', 'queryObjects', 'getCppHeapStatistics', 'startCpuProfile'];
+const PROFILERS = [
+  'writeHeapSnapshot',
+  'getHeapSnapshot',
+  'queryObjects',
+  'getCppHeapStatistics',
+  'startCpuProfile',
+  'startHeapProfile',
+  'setHeapProfileNearHeapLimit',
+];
 
 /** Keeps the fields of this version of Node, but none of the host's values. */
 const fixed = (statistics: object): object =>

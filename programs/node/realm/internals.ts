@@ -47,5 +47,9 @@ export function hasInternals(): boolean {
 /** Returns a native binding. `T` describes the part that the caller uses. */
 export const bindingOf = <T extends object>(name: string): T => internals().internalBinding(name) as T;
 
+/** Returns the names of Node's modules, including internal ones, that start with `prefix`. */
+export const modulesBelow = (prefix: string): readonly string[] =>
+  bindingOf<{ readonly builtinIds: readonly string[] }>('builtins').builtinIds.filter((id) => id.startsWith(prefix));
+
 /** Returns the copies of the built-ins that Node's library uses instead of globals. */
 export const primordials = (): object => internals().primordials;

@@ -20,6 +20,8 @@ export type ProcessObject = EventEmitter & {
   env: Record<string, string | undefined>;
   /** The function given to `setUncaughtExceptionCaptureCallback`. */
   uncaughtExceptionCapture?: ((error: unknown) => void) | undefined;
+  /** The functions given to `addUncaughtExceptionCaptureCallback`, latest first. */
+  readonly auxiliaryCaptures: ((error: unknown) => unknown)[];
 };
 
 /** The standard input of a process whose program `hasInput`. */

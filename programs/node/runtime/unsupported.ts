@@ -40,6 +40,7 @@ export const addonAdvice = (file: string): string =>
 
 /** These modules can be imported, which many packages do without using them, but their functions throw. */
 export const REFUSED: Readonly<Record<string, string>> = {
+  ffi: NO_ADDON,
   inspector: 'debug the program outside the simulation',
   'inspector/promises': 'debug the program outside the simulation',
   repl: 'run the program outside the simulation',
