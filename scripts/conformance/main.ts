@@ -1,6 +1,6 @@
 /**
- * Measures conformance with Node's own tests: the share of those that pass in plain Node which also pass on a simulated
- * machine. Usage: npm run conformance -- FOLDER [--only PATTERN] [--output] [--json FILE]
+ * Measures conformance with Node's own tests: the share that passes on a simulated machine. A test that fails there is
+ * left out if it fails in plain Node too. Usage: npm run conformance -- FOLDER [--only PATTERN] [--output] [--json FILE]
  *
  * FOLDER is `test/parallel` of a Node checkout. The results of plain Node are cached beside it.
  */
@@ -33,10 +33,9 @@ async function passingInNode(tests: readonly NodeTest[]): Promise<readonly NodeT
 
 const all = testsIn(folder).filter(({ name }) => new RegExp(values.only ?? '').test(name));
 const eligible = all.filter(({ exclusion }) => exclusion === undefined);
-const tests = await passingInNode(eligible);
 const failures: Record<string, string> = {};
 const simulation = new Simulation();
-for (const { name, file } of tests) {
+for (const { name, file } of eligible) {
   const { failure, output } = await simulation.run(file);
   if (failure === undefined) continue;
   failures[name] = failure;
@@ -44,6 +43,8 @@ for (const { name, file } of tests) {
   if (values.output) for (const line of output) console.log(`    ${line}`);
 }
 simulation.end();
+const failed = await passingInNode(eligible.filter(({ name }) => name in failures));
+const tests = eligible.filter((test) => !(test.name in failures) || failed.includes(test));
 
 const passedOf = (some: readonly NodeTest[]): number => some.filter(({ name }) => !(name in failures)).length;
 console.log();
@@ -53,8 +54,17 @@ for (const module of new Set(tests.map((test) => test.module))) {
 }
 for (const reason of new Set(all.flatMap(({ exclusion }) => exclusion ?? [])))
   console.log(`left out: ${all.filter(({ exclusion }) => exclusion === reason).length} (${reason})`);
-console.log(`left out: ${eligible.length - tests.length} (fails or is skipped in plain Node)`);
+console.log(`left out: ${eligible.length - tests.length} (fails or is skipped in plain Node too)`);
+console.log(`fail only in the simulation: ${failed.map(({ name }) => name).join(' ') || 'none'}`);
 const share = passedOf(tests) / Math.max(1, tests.length);
 console.log(`Node ${process.versions.node}: ${passedOf(tests)} of ${tests.length} pass, ${(100 * share).toFixed(1)} %`);
-if (values.json !== undefined) writeFileSync(values.json, `${JSON.stringify(failures, null, 1)}\n`);
+if (values.json !== undefined)
+  writeFileSync(
+    values.json,
+    `${JSON.stringify(
+      failures,
+      failed.map(({ name }) => name),
+      1,
+    )}\n`,
+  );
 process.exitCode = share >= TARGET ? 0 : 1;
