@@ -1,0 +1,74 @@
+// Prints the same in plain Node and on a machine. It skips the functions that the running Node does not have.
+const crypto = require('node:crypto');
+const fs = require('node:fs');
+const { createSlidingWindowHistogram } = require('node:perf_hooks');
+const util = require('node:util');
+const zlib = require('node:zlib');
+
+const { subtle } = crypto;
+const data = Buffer.from('data');
+
+const cases = {
+  async wholeFiles() {
+    await fs.promises.mkdir('tree/ä/deep', { recursive: true });
+    await fs.promises.writeFile('tree/empty', '');
+    await util.promisify(fs.writeFile)('tree/ä/large', Buffer.alloc(600_000));
+    await fs.promises.appendFile('tree/ä/large', 'end');
+    const reads = [fs.promises.readFile, util.promisify(fs.readFile)].flatMap((read) =>
+      ['tree/empty', 'tree/ä/large', 'tree', 'absent'].map((path) => read(path)),
+    );
+    return (await Promise.allSettled(reads)).map(({ value, reason }) => value?.length ?? reason.code);
+  },
+  async trees() {
+    await fs.promises.cp('tree', 'copy', { recursive: true });
+    const entries = await fs.promises.readdir('copy', { recursive: true, withFileTypes: true });
+    return [
+      fs.readdirSync('copy', { recursive: true }),
+      entries.map((one) => [one.parentPath, one.name, one.isFile()]),
+    ];
+  },
+  blob: () => fs.openAsBlobSync?.('tree/ä/large').size,
+  async zip() {
+    if (!zlib.ZipFile) return;
+    await fs.promises.writeFile('a.zip', zlib.createZipArchive([await zlib.ZipEntry.create('name', data)]));
+    const file = await zlib.ZipFile.open('a.zip');
+    const entry = await file.get('name');
+    const result = [String(await entry.content()), Math.abs(entry.modified - Date.now()) < 86_400_000];
+    await file.close();
+    return result;
+  },
+  debounce: () => util.debounce?.((value) => value + 1, 5)(1),
+  throttle: () => util.throttle?.((value) => value + 1, 1, 5)(1),
+  window() {
+    const window = createSlidingWindowHistogram?.({ chunks: 2, recordsPerChunk: 2 });
+    return [1, 2, 3, 4, 5, 6, 7].map((value) => (window?.record(value), window?.snapshot().min));
+  },
+  async webKeys() {
+    const algorithm = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' };
+    const pair = await subtle.generateKey(algorithm, false, ['sign', 'verify']);
+    const signature = await subtle.sign(algorithm, pair.privateKey, data);
+    const attributes = [pair.publicKey, pair.privateKey].map((key) => [key.type, key.extractable, key.usages]);
+    return [attributes, await subtle.verify(algorithm, pair.publicKey, signature, data)];
+  },
+  async webError() {
+    const algorithm = { name: 'AES-GCM', length: 128, iv: Buffer.alloc(12) };
+    const key = await subtle.generateKey(algorithm, true, ['decrypt']);
+    return subtle.decrypt(algorithm, key, Buffer.alloc(32)).catch(String);
+  },
+  maskHash() {
+    const { privateKey: key } = crypto.generateKeyPairSync('rsa', { modulusLength: 768 });
+    const options = { key, oaepHash: 'sha256', mgf1Hash: 'sha1' };
+    return String(crypto.privateDecrypt(options, crypto.publicEncrypt(options, data)));
+  },
+  capture: () =>
+    process.addUncaughtExceptionCaptureCallback &&
+    new Promise((resolve) => {
+      process.addUncaughtExceptionCaptureCallback((error) => (resolve(error.name), true));
+      setImmediate(() => JSON.parse(''));
+    }),
+};
+
+(async () => {
+  for (const [name, run] of Object.entries(cases)) console.log(name, JSON.stringify(await run()));
+  console.log('done');
+})();
