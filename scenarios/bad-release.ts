@@ -102,7 +102,6 @@ export default [
     name: 'bad-release',
     title: 'Bad release that passes readiness checks',
     question: 'Does a version with a 20 % error rate reach every server when the rollout checks only readiness?',
-    with: {},
     expect: violates(BUDGET),
   }),
   // One server in ten receives the new version, serves a few requests and is rolled back. The canary tolerates one

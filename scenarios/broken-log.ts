@@ -60,7 +60,6 @@ export default [
     title: 'Stop on a failed fsync, truncate a torn record',
     question:
       'Does a database keep acknowledged writes when it stops after a failed fsync and truncates a torn WAL record?',
-    with: {},
     expect: holds(),
   }),
 ];

@@ -14,7 +14,7 @@ import {
   type NodeRef,
 } from '../sim/index.ts';
 import { kvClient, type KvStore } from '../models/index.ts';
-import { HEALING_PROFILES, RECOVERABLE_FAULTS } from './worlds/tolerated-faults.ts';
+import { RECOVERABLE_FAULTS, healingNemesis } from './worlds/tolerated-faults.ts';
 import { bundledScenario } from './worlds/variants.ts';
 
 interface ForgetfulState {
@@ -76,5 +76,5 @@ export default bundledScenario({
     ),
   ],
   expect: violates(['no acknowledged write is lost', 'linearizable register']),
-  nemesis: { profiles: HEALING_PROFILES, limits: { roles: { store: RECOVERABLE_FAULTS } } },
+  nemesis: healingNemesis({ roles: { store: RECOVERABLE_FAULTS } }),
 });

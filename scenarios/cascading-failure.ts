@@ -1,8 +1,9 @@
 /** One slow, non-essential service at the end of a call chain exhausts every thread pool upstream. */
-import { count, holds, ms, s, slow, sometimes, span, violates } from '../sim/index.ts';
+import { count, holds, ms, s, slow, span, violates } from '../sim/index.ts';
 import { bulkhead, circuitBreaker, errorRate, fallback, timeoutPolicy } from '../models/index.ts';
 import { defineVariants } from './worlds/variants.ts';
 import { PAGE_SLO, shopChecks, shopGraph, shopNemesis, type ShopOptions } from './worlds/shop-graph.ts';
+import { someCount } from './worlds/stateful-checks.ts';
 
 const design = defineVariants({
   tags: [
@@ -62,11 +63,7 @@ export default [
     // served without reviews.
     checks: (built) => [
       ...shopChecks(built).filter(({ kind }) => kind !== 'sometimes'),
-      sometimes(
-        'a page is served without reviews',
-        ({ metrics }) => metrics.counter(built.shop.id, 'reviews fallback').value > 0,
-        { roles: ['client'] },
-      ),
+      someCount('a page is served without reviews', [built.shop], 'reviews fallback', { roles: ['client'] }),
     ],
     expect: holds(),
   }),

@@ -8,8 +8,9 @@ import {
   trafficCanary,
   trafficSplit,
   versionedServer,
+  type ComponentResponse,
+  type ComponentRequest,
 } from '../models/index.ts';
-import type { ComponentResponse, ComponentRequest } from '../models/index.ts';
 import { RECOVERABLE_FAULTS, CLIENT_FAULTS } from './worlds/tolerated-faults.ts';
 import { defineVariants } from './worlds/variants.ts';
 

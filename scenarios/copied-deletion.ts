@@ -2,7 +2,7 @@
 import { count, diskSlow, holds, ms, s, violates } from '../sim/index.ts';
 import type { PlannedRestore } from '../models/index.ts';
 import { backedUpStore, mistakenDeletion, noWriteMissing, objectives } from './worlds/backed-up-store.ts';
-import { HEALING_PROFILES, RECOVERABLE_FAULTS, EXCEPT_BANDWIDTH } from './worlds/tolerated-faults.ts';
+import { RECOVERABLE_FAULTS, EXCEPT_BANDWIDTH, healingNemesis } from './worlds/tolerated-faults.ts';
 import { defineVariants } from './worlds/variants.ts';
 
 const design = defineVariants({
@@ -28,21 +28,18 @@ const design = defineVariants({
   },
   faults: ({ backup }) => [diskSlow({ node: backup, at: s(5), for: s(2), factor: 10 })],
   checks: (built) => [noWriteMissing(built), ...objectives(built, { loss: 0, away: s(4) })],
-  nemesis: {
-    profiles: HEALING_PROFILES,
-    limits: {
-      // The store has no clock faults, because the restore finds the mistake by the timestamps in the store's log.
-      roles: {
-        store: RECOVERABLE_FAULTS.filter((family) => family !== 'clock'),
-        backup: RECOVERABLE_FAULTS,
-        proxy: [],
-        operator: [],
-      },
-      families: EXCEPT_BANDWIDTH,
-      // A retried deletion, up to three seconds later, must arrive before the mistake is noticed.
-      quietAfter: ms(9_500),
+  nemesis: healingNemesis({
+    // The store has no clock faults, because the restore finds the mistake by the timestamps in the store's log.
+    roles: {
+      store: RECOVERABLE_FAULTS.filter((family) => family !== 'clock'),
+      backup: RECOVERABLE_FAULTS,
+      proxy: [],
+      operator: [],
     },
-  },
+    families: EXCEPT_BANDWIDTH,
+    // A retried deletion, up to three seconds later, must arrive before the mistake is noticed.
+    quietAfter: ms(9_500),
+  }),
 });
 
 export default [
@@ -51,7 +48,6 @@ export default [
     name: 'copied-deletion',
     title: 'Replication is not a backup',
     question: 'Does failing over to a hot standby restore data that was deleted by mistake?',
-    with: {},
     expect: violates('the last acknowledged write is kept'),
   }),
   // The restore loads the latest backup from before the mistake and replays every later change except the deletions.

@@ -1,5 +1,5 @@
 /** A new version is tested with mirrored production traffic, and its side effects are real. */
-import { count, holds, ms, s, sometimes, exactlyOnce, violates, type NodeRef, type RunView } from '../sim/index.ts';
+import { count, holds, ms, s, exactlyOnce, violates, type NodeRef, type RunView } from '../sim/index.ts';
 import {
   requestMix,
   client,
@@ -12,6 +12,7 @@ import {
 } from '../models/index.ts';
 import { RECOVERABLE_FAULTS, CLIENT_FAULTS } from './worlds/tolerated-faults.ts';
 import { defineVariants } from './worlds/variants.ts';
+import { someCount } from './worlds/stateful-checks.ts';
 
 interface Copied {
   readonly ledger: NodeRef;
@@ -60,9 +61,7 @@ const design = defineVariants({
         return charged && [...charged].flatMap(([order, times]) => Array<string>(times).fill(order));
       },
     }),
-    sometimes('a request is mirrored', ({ metrics }) => metrics.counter(split.id, 'mirrored').value > 0, {
-      roles: ['split'],
-    }),
+    someCount('a request is mirrored', [split], 'mirrored', { roles: ['split'] }),
   ],
   nemesis: {
     profiles: ['crashes', 'network', 'load'],

@@ -52,7 +52,6 @@ export default [
     name: 'dead-region-short-answers',
     title: 'DNS failover with a short TTL',
     question: 'Do all clients leave a failed region within 3 s when the DNS TTL is 500 ms?',
-    with: {},
     expect: holds(),
   }),
 ];

@@ -1,5 +1,5 @@
 /** A per-customer label causes a cardinality explosion that exhausts the monitor's memory. */
-import { constant, count, crash, holds, ms, s, sometimes, violates, type NodeRef } from '../sim/index.ts';
+import { constant, count, crash, holds, ms, s, violates, type NodeRef } from '../sim/index.ts';
 import {
   requestMix,
   client,
@@ -10,6 +10,7 @@ import {
 } from '../models/index.ts';
 import { ALERT_FIRES, alertsOnOutage, CUSTOMER_TIMEOUT } from './worlds/outage-alert.ts';
 import { defineVariants } from './worlds/variants.ts';
+import { someOperation } from './worlds/stateful-checks.ts';
 
 interface Watched {
   readonly watch: NodeRef;
@@ -53,9 +54,7 @@ const design = defineVariants({
   faults: () => [crash({ node: 'shop', at: s(8), for: s(3) })],
   checks: ({ watch }) => [
     alertsOnOutage(watch),
-    sometimes('a customer request fails', ({ operations }) => operations.some(({ outcome }) => outcome !== 'ok'), {
-      roles: ['client'],
-    }),
+    someOperation('a customer request fails', ({ outcome }) => outcome !== 'ok', { roles: ['client'] }),
   ],
   nemesis: { profiles: ['crashes'], limits: { families: ['crash'], spare: ['customers', 'watch'] } },
 });
@@ -66,7 +65,6 @@ export default [
     name: 'endless-label',
     title: 'Cardinality explosion',
     question: 'Does an outage trigger an alert when a per-customer label creates one time series for each customer?',
-    with: {},
     expect: violates(ALERT_FIRES),
   }),
   design({

@@ -1,9 +1,10 @@
 /** A health checker cannot reach a region that all clients can reach. */
-import { count, holds, ms, partitionPartial, s, sometimes, violates } from '../sim/index.ts';
+import { count, holds, ms, partitionPartial, s, violates } from '../sim/index.ts';
 import type { Check, RunView, Witness } from '../sim/index.ts';
 import type { NameServerState } from '../models/index.ts';
 import { globalService, type GlobalService } from './worlds/global-service.ts';
 import { defineVariants } from './worlds/variants.ts';
+import { someCount } from './worlds/stateful-checks.ts';
 
 const TAKEN_OUT = 'no healthy region is taken out of rotation';
 
@@ -58,11 +59,7 @@ const staysIn = ({ names, sites }: GlobalService): Check => {
 
 const checks = (built: GlobalService): readonly Check[] => [
   staysIn(built),
-  sometimes(
-    'a health check fails',
-    ({ metrics }) => built.checkers.some(({ id }) => metrics.counter(id, 'failures').value > 0),
-    { roles: ['checker'] },
-  ),
+  someCount('a health check fails', built.checkers, 'failures', { roles: ['checker'] }),
 ];
 
 const design = defineVariants({

@@ -37,7 +37,6 @@ export default [
     name: 'flapping-region',
     title: 'Flapping region',
     question: 'Is the latency SLO met when traffic fails back to a flapping region as soon as it looks healthy?',
-    with: {},
     expect: violates(SERVED),
   }),
   design({

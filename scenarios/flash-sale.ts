@@ -8,12 +8,14 @@ import {
   loss,
   ms,
   s,
-  sometimes,
   exactlyOnce,
   trafficSpike,
   violates,
+  type Check,
+  type Fault,
+  type NodeRef,
+  type RunView,
 } from '../sim/index.ts';
-import type { Check, Fault, Micros, NodeRef, RunView, WorldBuilder } from '../sim/index.ts';
 import {
   requestMix,
   client,
@@ -25,8 +27,9 @@ import {
   type FlashSaleShopOptions,
   type WarehouseState,
 } from '../models/index.ts';
-import { HEALING_PROFILES, RECOVERABLE_FAULTS, CLIENT_FAULTS } from './worlds/tolerated-faults.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { RECOVERABLE_FAULTS, CLIENT_FAULTS, healingNemesis } from './worlds/tolerated-faults.ts';
+import { defineVariants, type BuildContext } from './worlds/variants.ts';
+import { someSuccess } from './worlds/stateful-checks.ts';
 
 const NO_OVERSELL = 'stock is never oversold';
 const PAID_ONCE = 'each successful order is paid exactly once';
@@ -38,9 +41,7 @@ interface Sale extends FlashSaleShop {
   readonly pieces: number;
 }
 
-interface World {
-  readonly world: WorldBuilder;
-  readonly duration: Micros;
+interface World extends BuildContext {
   readonly params: { readonly rate: number; readonly pieces: number };
 }
 
@@ -113,13 +114,7 @@ const checks = (built: Sale): readonly Check[] => [
     causes: (view) => paidOrders(view, built),
     effects: (view) => stockOf(view, built)?.sold,
   }),
-  sometimes(
-    'a purchase succeeds',
-    ({ operations }) => operations.some(({ f, outcome }) => f === 'do' && outcome === 'ok'),
-    {
-      roles: ['client'],
-    },
-  ),
+  someSuccess('a purchase succeeds', 'do', { roles: ['client'] }),
 ];
 
 const design = defineVariants({
@@ -134,25 +129,22 @@ const design = defineVariants({
   build: sale,
   faults: saleSpike,
   checks,
-  nemesis: {
-    profiles: HEALING_PROFILES,
-    limits: {
-      roles: {
-        limiter: RECOVERABLE_FAULTS,
-        'waiting-room': RECOVERABLE_FAULTS,
-        balancer: RECOVERABLE_FAULTS,
-        page: RECOVERABLE_FAULTS,
-        cache: RECOVERABLE_FAULTS,
-        checkout: RECOVERABLE_FAULTS,
-        warehouse: RECOVERABLE_FAULTS,
-        provider: RECOVERABLE_FAULTS,
-        store: RECOVERABLE_FAULTS,
-        packing: RECOVERABLE_FAULTS,
-        carrier: RECOVERABLE_FAULTS,
-        client: CLIENT_FAULTS,
-      },
+  nemesis: healingNemesis({
+    roles: {
+      limiter: RECOVERABLE_FAULTS,
+      'waiting-room': RECOVERABLE_FAULTS,
+      balancer: RECOVERABLE_FAULTS,
+      page: RECOVERABLE_FAULTS,
+      cache: RECOVERABLE_FAULTS,
+      checkout: RECOVERABLE_FAULTS,
+      warehouse: RECOVERABLE_FAULTS,
+      provider: RECOVERABLE_FAULTS,
+      store: RECOVERABLE_FAULTS,
+      packing: RECOVERABLE_FAULTS,
+      carrier: RECOVERABLE_FAULTS,
+      client: CLIENT_FAULTS,
     },
-  },
+  }),
 });
 
 export default [
@@ -178,7 +170,6 @@ export default [
     name: 'flash-sale-reserved',
     title: 'Flash sale with reservations and a waiting room',
     question: 'Do stock, payments and shipments stay consistent in a flash sale with reservations and a waiting room?',
-    with: {},
     expect: holds(),
   }),
 ];

@@ -1,6 +1,6 @@
 /** A lift breaks down between floors on its way to a waiting passenger. */
-import { crash, fullJitter, holds, noAcknowledgedWriteLost, number, s, sometimes, violates } from '../sim/index.ts';
-import type { Check, Fault, Micros, RunView, WorldBuilder } from '../sim/index.ts';
+import { crash, fullJitter, holds, noAcknowledgedWriteLost, number, s, violates } from '../sim/index.ts';
+import type { Check, Fault, RunView } from '../sim/index.ts';
 import {
   requestMix,
   client,
@@ -10,17 +10,16 @@ import {
   type LiftDispatchOptions,
   type QueueState,
 } from '../models/index.ts';
-import { HEALING_PROFILES, RECOVERABLE_FAULTS, CLIENT_FAULTS } from './worlds/tolerated-faults.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { RECOVERABLE_FAULTS, CLIENT_FAULTS, healingNemesis } from './worlds/tolerated-faults.ts';
+import { defineVariants, type BuildContext } from './worlds/variants.ts';
+import { someSuccess } from './worlds/stateful-checks.ts';
 
 const NO_CALL_FORGOTTEN = 'no call is forgotten';
 const FLOORS = 10;
 /** Calls stop this long before the end of the run. By the end, each call has either been served or is still queued. */
 const LAST_CALL = s(15);
 
-interface World {
-  readonly world: WorldBuilder;
-  readonly duration: Micros;
+interface World extends BuildContext {
   readonly params: { readonly rate: number };
 }
 
@@ -50,13 +49,7 @@ function remembered(view: RunView, { calls }: LiftDispatch): readonly unknown[] 
 
 const checks = (built: LiftDispatch): readonly Check[] => [
   noAcknowledgedWriteLost({ name: NO_CALL_FORGOTTEN, f: 'do', survivors: (view) => remembered(view, built) }),
-  sometimes(
-    'a lift arrives',
-    ({ operations }) => operations.some(({ f, outcome }) => f === 'stop' && outcome === 'ok'),
-    {
-      roles: ['lift'],
-    },
-  ),
+  someSuccess('a lift arrives', 'stop', { roles: ['lift'] }),
 ];
 
 const design = defineVariants({
@@ -68,10 +61,7 @@ const design = defineVariants({
   build: building,
   faults: liftsStop,
   checks,
-  nemesis: {
-    profiles: HEALING_PROFILES,
-    limits: { roles: { broker: RECOVERABLE_FAULTS, lift: RECOVERABLE_FAULTS, client: CLIENT_FAULTS } },
-  },
+  nemesis: healingNemesis({ roles: { broker: RECOVERABLE_FAULTS, lift: RECOVERABLE_FAULTS, client: CLIENT_FAULTS } }),
 });
 
 export default [
@@ -88,7 +78,6 @@ export default [
     name: 'forgotten-call-kept',
     title: 'Lift call acknowledged on arrival',
     question: 'Is every call served when it stays in the queue until a lift has arrived?',
-    with: {},
     expect: holds(),
   }),
 ];

@@ -41,7 +41,6 @@ export default [
     name: 'forgotten-order-taken-up',
     title: 'Idempotent event handlers',
     question: 'Is every order shipped or refunded when services act before marking an event, and use idempotency keys?',
-    with: {},
     expect: holds(),
   }),
 ];

@@ -1,7 +1,7 @@
 /** A message arrives between two long polls, when the client has no request open. */
 import { count, crash, holds, ms, s, violates } from '../sim/index.ts';
 import type { DeviceOptions } from '../models/index.ts';
-import { HEALING_PROFILES, RECOVERABLE_FAULTS, EXCEPT_BANDWIDTH } from './worlds/tolerated-faults.ts';
+import { RECOVERABLE_FAULTS, EXCEPT_BANDWIDTH, healingNemesis } from './worlds/tolerated-faults.ts';
 import { RECEIVED_BY_ALL, receivedByAll, liveChannel, messageReceived } from './worlds/live-channel.ts';
 import { defineVariants } from './worlds/variants.ts';
 
@@ -27,14 +27,11 @@ const design = defineVariants({
   checks: (built) => [receivedByAll(built), messageReceived(built)],
   // The guarantee covers faults of the gateways and the feed. A permanently disconnected device cannot receive
   // anything.
-  nemesis: {
-    profiles: HEALING_PROFILES,
-    limits: {
-      roles: { feed: RECOVERABLE_FAULTS, gateway: RECOVERABLE_FAULTS, device: [], client: [] },
-      families: EXCEPT_BANDWIDTH,
-      quietAfter: s(8),
-    },
-  },
+  nemesis: healingNemesis({
+    roles: { feed: RECOVERABLE_FAULTS, gateway: RECOVERABLE_FAULTS, device: [], client: [] },
+    families: EXCEPT_BANDWIDTH,
+    quietAfter: s(8),
+  }),
 });
 
 export default [

@@ -57,7 +57,6 @@ export default [
     title: 'Chat with message IDs and sequence numbers',
     question:
       'Does every member see each message once and in the same order when messages have IDs and sequence numbers?',
-    with: {},
     expect: holds(),
   }),
 ];

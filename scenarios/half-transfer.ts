@@ -83,7 +83,6 @@ export default [
     title: 'Atomic commit with deadlock detection',
     question:
       'Does every transfer commit or abort completely with one WAL record per transaction and a wait-for graph?',
-    with: {},
     expect: holds(),
   }),
 ];

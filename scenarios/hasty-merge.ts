@@ -66,7 +66,6 @@ export default [
     title: 'Safe LSM compaction with write stalls',
     question:
       'Is an LSM tree correct and fast to read when it keeps tables and tombstones as long as needed and stalls writes?',
-    with: {},
     recovery: false,
     // After a long partition, a connection retransmits up to 3 s later.
     checks: (built) => [...checks(built), goodputRecovers({ within: ms(3250) })],

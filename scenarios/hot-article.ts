@@ -12,12 +12,16 @@ import {
   sometimes,
   trafficSpike,
   violates,
+  type Check,
+  type Fault,
+  type NodeRef,
+  type Operation,
+  type RunView,
 } from '../sim/index.ts';
-import type { Check, Fault, NodeRef, Operation, RunView } from '../sim/index.ts';
 import { articleSale, client, openLoop, requestMix } from '../models/index.ts';
 import type { ArticleSale, ArticleSaleOptions, StockTableState } from '../models/index.ts';
 import { finalCheck } from './worlds/final-check.ts';
-import { CLIENT_FAULTS, HEALING_PROFILES, RECOVERABLE_FAULTS } from './worlds/tolerated-faults.ts';
+import { CLIENT_FAULTS, RECOVERABLE_FAULTS, healingNemesis } from './worlds/tolerated-faults.ts';
 import { defineVariants } from './worlds/variants.ts';
 
 const SOLD_ONCE = 'no item is sold twice';
@@ -88,12 +92,9 @@ const design = defineVariants({
   },
   faults: spike,
   checks,
-  nemesis: {
-    profiles: HEALING_PROFILES,
-    limits: {
-      roles: { shop: RECOVERABLE_FAULTS, stock: RECOVERABLE_FAULTS, tokens: RECOVERABLE_FAULTS, client: CLIENT_FAULTS },
-    },
-  },
+  nemesis: healingNemesis({
+    roles: { shop: RECOVERABLE_FAULTS, stock: RECOVERABLE_FAULTS, tokens: RECOVERABLE_FAULTS, client: CLIENT_FAULTS },
+  }),
 });
 
 export default [

@@ -3,7 +3,7 @@
  * many users report it as spam.
  */
 import { converges, count, fullJitter, holds, hotKey, s, sometimes, trafficSpike, violates } from '../sim/index.ts';
-import type { Check, Fault, Micros, NodeRef, WorldBuilder } from '../sim/index.ts';
+import type { Check, Fault, NodeRef } from '../sim/index.ts';
 import {
   requestMix,
   callerIdentification,
@@ -14,8 +14,9 @@ import {
   type MultiPrimaryState,
 } from '../models/index.ts';
 import { acknowledged } from './worlds/acknowledged.ts';
-import { HEALING_PROFILES, RECOVERABLE_FAULTS, EXCEPT_BANDWIDTH, CLIENT_FAULTS } from './worlds/tolerated-faults.ts';
-import { defineVariants } from './worlds/variants.ts';
+import { RECOVERABLE_FAULTS, EXCEPT_BANDWIDTH, CLIENT_FAULTS, healingNemesis } from './worlds/tolerated-faults.ts';
+import { defineVariants, type BuildContext } from './worlds/variants.ts';
+import { someCount } from './worlds/stateful-checks.ts';
 
 const NUMBERS = 1_000;
 /** Reports stop this long before the end of the run, so that they can reach all regions. */
@@ -26,9 +27,7 @@ interface HotNumber extends CallerIdentification {
   readonly phones: NodeRef;
 }
 
-interface World {
-  readonly world: WorldBuilder;
-  readonly duration: Micros;
+interface World extends BuildContext {
   readonly params: { readonly rate: number };
 }
 
@@ -62,11 +61,7 @@ const checks = ({ directories, caches, marksIn }: HotNumber): readonly Check[] =
     elements: { add: 'write', of: (marks) => (marks as ReturnType<typeof marksIn>).map(([, by]) => by) },
   }),
   sometimes('a number is reported as spam', (view) => acknowledged(view, 'write'), { roles: ['client'] }),
-  sometimes(
-    'a lookup is served from a cache',
-    ({ metrics }) => caches.some(({ id }) => metrics.counter(id, 'hits').value > 0),
-    { roles: ['cache'] },
-  ),
+  someCount('a lookup is served from a cache', caches, 'hits', { roles: ['cache'] }),
 ];
 
 const design = defineVariants({
@@ -78,23 +73,20 @@ const design = defineVariants({
   build: calls,
   faults: callSpike,
   checks,
-  nemesis: {
-    profiles: HEALING_PROFILES,
+  nemesis: healingNemesis({
     // Nodes always restart: a directory may hold reports that are not yet replicated, and each region has only one
     // instance of each component.
-    limits: {
-      families: EXCEPT_BANDWIDTH,
-      roles: {
-        balancer: RECOVERABLE_FAULTS,
-        server: RECOVERABLE_FAULTS,
-        cache: RECOVERABLE_FAULTS,
-        directory1: RECOVERABLE_FAULTS,
-        directory2: RECOVERABLE_FAULTS,
-        directory3: RECOVERABLE_FAULTS,
-        client: CLIENT_FAULTS,
-      },
+    families: EXCEPT_BANDWIDTH,
+    roles: {
+      balancer: RECOVERABLE_FAULTS,
+      server: RECOVERABLE_FAULTS,
+      cache: RECOVERABLE_FAULTS,
+      directory1: RECOVERABLE_FAULTS,
+      directory2: RECOVERABLE_FAULTS,
+      directory3: RECOVERABLE_FAULTS,
+      client: CLIENT_FAULTS,
     },
-  },
+  }),
 });
 
 export default [

@@ -1,6 +1,6 @@
 /** A page passes through two tiers of caches, and the second tier restarts its TTL from zero. */
 import { count, holds, s, violates } from '../sim/index.ts';
-import { HEALING_PROFILES, RECOVERABLE_FAULTS, EXCEPT_BANDWIDTH } from './worlds/tolerated-faults.ts';
+import { RECOVERABLE_FAULTS, EXCEPT_BANDWIDTH, healingNemesis } from './worlds/tolerated-faults.ts';
 import { cdnSite, freshnessChecks, CACHE_FAULTS } from './worlds/cdn-site.ts';
 import { defineVariants } from './worlds/variants.ts';
 
@@ -13,20 +13,17 @@ const design = defineVariants({
   build: ({ world, params, duration }, own: { age: boolean }) =>
     cdnSite({ world, duration, rate: params.rate, control: 'max-age=3', shield: true, edge: own }),
   checks: (built) => freshnessChecks(built, s(3)),
-  nemesis: {
-    profiles: HEALING_PROFILES,
-    limits: {
-      roles: {
-        database: RECOVERABLE_FAULTS,
-        origin: RECOVERABLE_FAULTS,
-        edge: CACHE_FAULTS,
-        shield: CACHE_FAULTS,
-        editor: RECOVERABLE_FAULTS,
-      },
-      families: EXCEPT_BANDWIDTH,
-      quietAfter: s(5),
+  nemesis: healingNemesis({
+    roles: {
+      database: RECOVERABLE_FAULTS,
+      origin: RECOVERABLE_FAULTS,
+      edge: CACHE_FAULTS,
+      shield: CACHE_FAULTS,
+      editor: RECOVERABLE_FAULTS,
     },
-  },
+    families: EXCEPT_BANDWIDTH,
+    quietAfter: s(5),
+  }),
 });
 
 export default [

@@ -1,5 +1,5 @@
 /** Two box offices sell the last seat of a show at the same time, as two writers of one event stream. */
-import { constant, holds, linkDelay, ms, s, sometimes, violates, type Check, type NodeRef } from '../sim/index.ts';
+import { constant, holds, linkDelay, ms, s, violates, type Check, type NodeRef } from '../sim/index.ts';
 import {
   client,
   commandServer,
@@ -10,8 +10,9 @@ import {
   type EventStoreState,
 } from '../models/index.ts';
 import { finalCheck } from './worlds/final-check.ts';
-import { HEALING_PROFILES, RECOVERABLE_FAULTS, CLIENT_FAULTS } from './worlds/tolerated-faults.ts';
+import { RECOVERABLE_FAULTS, CLIENT_FAULTS, healingNemesis } from './worlds/tolerated-faults.ts';
 import { defineVariants } from './worlds/variants.ts';
+import { someCount } from './worlds/stateful-checks.ts';
 
 const SOLD_ONCE = 'no seat is sold twice';
 
@@ -52,17 +53,11 @@ const design = defineVariants({
     return { store };
   },
   faults: ({ store }) => [linkDelay({ from: store, to: '*', at: s(2), for: s(2), extra: constant(ms(50)) })],
-  checks: ({ store }) => [
-    soldOnce(store),
-    sometimes('a seat is sold', (view) => view.metrics.counter(store.id, 'appended').value > 0, { roles: ['store'] }),
-  ],
-  nemesis: {
-    profiles: HEALING_PROFILES,
-    limits: {
-      roles: { store: RECOVERABLE_FAULTS, server: RECOVERABLE_FAULTS, client: CLIENT_FAULTS },
-      quietAfter: s(5),
-    },
-  },
+  checks: ({ store }) => [soldOnce(store), someCount('a seat is sold', [store], 'appended', { roles: ['store'] })],
+  nemesis: healingNemesis({
+    roles: { store: RECOVERABLE_FAULTS, server: RECOVERABLE_FAULTS, client: CLIENT_FAULTS },
+    quietAfter: s(5),
+  }),
 });
 
 export default [

@@ -2,12 +2,13 @@
  * An acknowledgement is lost, and the queue redelivers an order after its ID has left the consumer's deduplication
  * window.
  */
-import { holds, loss, s, sometimes, exactlyOnce, violates, type Duration } from '../sim/index.ts';
+import { holds, loss, s, exactlyOnce, violates, type Duration } from '../sim/index.ts';
 import { queuedMessages } from '../design/index.ts';
 import { client, inboxWorker, openLoop, transactionalStore, workQueue, type QueueProtocol } from '../models/index.ts';
 import { BILLED_ONCE, billsIn } from './worlds/billed-orders.ts';
-import { HEALING_PROFILES, RECOVERABLE_FAULTS, CLIENT_FAULTS } from './worlds/tolerated-faults.ts';
+import { RECOVERABLE_FAULTS, CLIENT_FAULTS, healingNemesis } from './worlds/tolerated-faults.ts';
 import { defineVariants } from './worlds/variants.ts';
+import { someOperation } from './worlds/stateful-checks.ts';
 
 const design = defineVariants({
   tags: ['queues and logs', 'deduplication', 'inbox', 'redelivery', 'exactly-once', 'TTL'],
@@ -37,22 +38,17 @@ const design = defineVariants({
       effects: (view) => billsIn(view, bills),
       pending: (view) => queuedMessages(queue)(view)?.queued,
     }),
-    sometimes('an order is placed', ({ operations }) => operations.some(({ outcome }) => outcome === 'ok'), {
-      roles: ['client'],
-    }),
+    someOperation('an order is placed', ({ outcome }) => outcome === 'ok', { roles: ['client'] }),
   ],
-  nemesis: {
-    profiles: HEALING_PROFILES,
-    limits: {
-      roles: {
-        store: RECOVERABLE_FAULTS,
-        broker: RECOVERABLE_FAULTS,
-        worker: RECOVERABLE_FAULTS,
-        client: CLIENT_FAULTS,
-      },
-      quietAfter: '16m',
+  nemesis: healingNemesis({
+    roles: {
+      store: RECOVERABLE_FAULTS,
+      broker: RECOVERABLE_FAULTS,
+      worker: RECOVERABLE_FAULTS,
+      client: CLIENT_FAULTS,
     },
-  },
+    quietAfter: '16m',
+  }),
 });
 
 export default [

@@ -26,7 +26,7 @@ import {
   type TimeSeriesProtocol,
   type TimeSeriesState,
 } from '../models/index.ts';
-import { HEALING_PROFILES, RECOVERABLE_FAULTS, EXCEPT_BANDWIDTH } from './worlds/tolerated-faults.ts';
+import { RECOVERABLE_FAULTS, EXCEPT_BANDWIDTH, healingNemesis } from './worlds/tolerated-faults.ts';
 import { defineVariants } from './worlds/variants.ts';
 
 interface Measured {
@@ -103,10 +103,7 @@ const design = defineVariants({
     m1 === undefined ? [] : [clockStep({ node: m1, at: s(3), for: s(2), by: params.ahead })],
   checks,
   // The store has the only copy of the data, so it always restarts with its disk.
-  nemesis: {
-    profiles: HEALING_PROFILES,
-    limits: { roles: { store: RECOVERABLE_FAULTS }, families: EXCEPT_BANDWIDTH, quietAfter: s(6) },
-  },
+  nemesis: healingNemesis({ roles: { store: RECOVERABLE_FAULTS }, families: EXCEPT_BANDWIDTH, quietAfter: s(6) }),
 });
 
 export default [

@@ -64,7 +64,6 @@ export default [
     name: 'leader-lost-in-sync',
     title: 'Two in-sync replicas with acks=all',
     question: 'Do two in-sync replicas and clean leader election keep every acknowledged message when leaders fail?',
-    with: {},
     expect: holds(),
   }),
 ];

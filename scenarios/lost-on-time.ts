@@ -5,7 +5,7 @@ import { always, count, diskSlow, exponential, holds, loss, ms, s, sometimes, vi
 import type { Check, Fault, WorldBuilder } from '../sim/index.ts';
 import { chessClub, type ChessClub, type ChessClubOptions, type ChessState } from '../models/index.ts';
 import { acknowledged } from './worlds/acknowledged.ts';
-import { HEALING_PROFILES, RECOVERABLE_FAULTS } from './worlds/tolerated-faults.ts';
+import { RECOVERABLE_FAULTS, healingNemesis } from './worlds/tolerated-faults.ts';
 import { defineVariants } from './worlds/variants.ts';
 
 const FAIR_CLOCK = 'no player loses on time while the server holds the move';
@@ -46,7 +46,7 @@ const design = defineVariants({
   build: club,
   faults: reconnectAtTheFlag,
   checks,
-  nemesis: { profiles: HEALING_PROFILES, limits: { roles: { 'chess-server': RECOVERABLE_FAULTS } } },
+  nemesis: healingNemesis({ roles: { 'chess-server': RECOVERABLE_FAULTS } }),
 });
 
 export default [
@@ -64,7 +64,6 @@ export default [
     name: 'lost-on-time-stopped',
     title: 'Chess clock stopped on arrival',
     question: 'Is the game clock fair when it stops as soon as a move arrives?',
-    with: {},
     expect: holds(),
   }),
 ];

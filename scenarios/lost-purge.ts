@@ -1,6 +1,6 @@
 /** A CDN edge misses a purge and keeps serving the old page. */
 import { count, holds, partitionOneWay, s, violates } from '../sim/index.ts';
-import { HEALING_PROFILES, RECOVERABLE_FAULTS, EXCEPT_BANDWIDTH } from './worlds/tolerated-faults.ts';
+import { RECOVERABLE_FAULTS, EXCEPT_BANDWIDTH, healingNemesis } from './worlds/tolerated-faults.ts';
 import { cdnSite, freshnessChecks, CACHE_FAULTS, type CdnSiteOptions } from './worlds/cdn-site.ts';
 import { defineVariants } from './worlds/variants.ts';
 
@@ -14,19 +14,16 @@ const design = defineVariants({
     cdnSite({ world, duration, rate: params.rate, ...own }),
   faults: ({ origins, edges }) => [partitionOneWay({ at: s(3), for: s(2), from: [...origins], to: edges.slice(0, 1) })],
   checks: (built) => freshnessChecks(built, s(2)),
-  nemesis: {
-    profiles: HEALING_PROFILES,
-    limits: {
-      roles: {
-        database: RECOVERABLE_FAULTS,
-        origin: RECOVERABLE_FAULTS,
-        edge: CACHE_FAULTS,
-        editor: RECOVERABLE_FAULTS,
-      },
-      families: EXCEPT_BANDWIDTH,
-      quietAfter: s(5),
+  nemesis: healingNemesis({
+    roles: {
+      database: RECOVERABLE_FAULTS,
+      origin: RECOVERABLE_FAULTS,
+      edge: CACHE_FAULTS,
+      editor: RECOVERABLE_FAULTS,
     },
-  },
+    families: EXCEPT_BANDWIDTH,
+    quietAfter: s(5),
+  }),
 });
 
 export default [

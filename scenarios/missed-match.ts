@@ -55,7 +55,6 @@ export default [
     title: 'Matching with one ordered stream per pair',
     question:
       'Do both users see each match once, and each profile once, when the swipes of a pair are totally ordered?',
-    with: {},
     expect: holds(),
   }),
 ];

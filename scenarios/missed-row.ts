@@ -1,5 +1,5 @@
 /** A client pages through a list while other clients insert and delete rows. */
-import { holds, ms, s, sometimes, violates, type NodeRef } from '../sim/index.ts';
+import { holds, ms, s, violates, type NodeRef } from '../sim/index.ts';
 import {
   pageReader,
   postgres,
@@ -10,8 +10,9 @@ import {
   type Paging,
   type TransactionalStoreProtocol,
 } from '../models/index.ts';
-import { HEALING_PROFILES, RECOVERABLE_FAULTS, CLIENT_FAULTS } from './worlds/tolerated-faults.ts';
+import { RECOVERABLE_FAULTS, CLIENT_FAULTS, healingNemesis } from './worlds/tolerated-faults.ts';
 import { defineVariants } from './worlds/variants.ts';
+import { someSuccess } from './worlds/stateful-checks.ts';
 
 const LIST = 'mail/';
 /** The permanent rows. Each has a neighbour that is repeatedly inserted and deleted. */
@@ -49,18 +50,9 @@ const design = defineVariants({
   },
   checks: () => [
     rowsShownOnce({ name: NAME, stableRows: ROWS }),
-    sometimes(
-      'the list changes',
-      ({ operations }) => operations.some(({ f, outcome }) => f === 'change' && outcome === 'ok'),
-      {
-        roles: ['client'],
-      },
-    ),
+    someSuccess('the list changes', 'change', { roles: ['client'] }),
   ],
-  nemesis: {
-    profiles: HEALING_PROFILES,
-    limits: { roles: { store: RECOVERABLE_FAULTS, client: CLIENT_FAULTS, reader: CLIENT_FAULTS } },
-  },
+  nemesis: healingNemesis({ roles: { store: RECOVERABLE_FAULTS, client: CLIENT_FAULTS, reader: CLIENT_FAULTS } }),
 });
 
 export default [

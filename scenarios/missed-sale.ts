@@ -50,7 +50,6 @@ export default [
     title: 'Projection that tracks gaps',
     question:
       'Does a projection count each sale once when it tracks gaps and stores its position atomically with its data?',
-    with: {},
     expect: holds(),
   }),
 ];

@@ -1,9 +1,8 @@
 /** A page changes while a client downloads it with range requests. */
-import { count, fixedBackoff, holds, ms, s, sometimes, violates, type Check } from '../sim/index.ts';
+import { count, fixedBackoff, holds, ms, s, sometimes, violates, type Check, type NodeRef } from '../sim/index.ts';
 import { requestMix, cdnCache, client, downloader, kvStore, lru, openLoop, webOrigin } from '../models/index.ts';
 import type { ComponentProtocol, CdnCacheProtocol, KvProtocol, KvStoreState } from '../models/index.ts';
-import type { NodeRef } from '../sim/index.ts';
-import { HEALING_PROFILES, RECOVERABLE_FAULTS, EXCEPT_BANDWIDTH } from './worlds/tolerated-faults.ts';
+import { RECOVERABLE_FAULTS, EXCEPT_BANDWIDTH, healingNemesis } from './worlds/tolerated-faults.ts';
 import { defineVariants } from './worlds/variants.ts';
 
 const ONE_PAGE = 'every download is a single version of the page';
@@ -79,19 +78,16 @@ const design = defineVariants({
       roles: ['reader'],
     }),
   ],
-  nemesis: {
-    profiles: HEALING_PROFILES,
-    limits: {
-      roles: {
-        edge: RECOVERABLE_FAULTS,
-        origin: RECOVERABLE_FAULTS,
-        database: RECOVERABLE_FAULTS,
-        reader: [],
-        client: [],
-      },
-      families: EXCEPT_BANDWIDTH,
+  nemesis: healingNemesis({
+    roles: {
+      edge: RECOVERABLE_FAULTS,
+      origin: RECOVERABLE_FAULTS,
+      database: RECOVERABLE_FAULTS,
+      reader: [],
+      client: [],
     },
-  },
+    families: EXCEPT_BANDWIDTH,
+  }),
 });
 
 export default [

@@ -101,7 +101,6 @@ export default [
     title: 'Correct choreographed saga',
     question:
       'Does every order end correctly with retried refunds, idempotent shipping, expiry checks and per-stream ordering?',
-    with: {},
     expect: holds(),
   }),
 ];

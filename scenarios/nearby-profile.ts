@@ -1,10 +1,11 @@
 /** A dating app shows each user the profiles within 10 km, and some users block others. */
-import { holds, linkDelay, ms, number, s, sometimes, uniform, violates } from '../sim/index.ts';
+import { holds, linkDelay, ms, number, s, uniform, violates } from '../sim/index.ts';
 import type { Check, Operation, RunView } from '../sim/index.ts';
 import { matching, type Geography, type MatchingOptions } from '../models/index.ts';
 import { finalCheck } from './worlds/final-check.ts';
 import { LIMIT, matchChecks, matchNemesis, NOT_TWICE } from './worlds/match-group.ts';
 import { defineVariants } from './worlds/variants.ts';
+import { someSuccess } from './worlds/stateful-checks.ts';
 
 const IN_RANGE = 'each user is offered exactly the profiles in range';
 const BLOCKED = 'no profile is shown after a block';
@@ -92,13 +93,7 @@ const design = defineVariants({
     offersAllInRange,
     respectsBlocks,
     ...matchChecks(built).filter(({ name }) => name === NOT_TWICE),
-    sometimes(
-      'a user is blocked',
-      ({ operations }) => operations.some(({ f, outcome }) => f === 'block' && outcome === 'ok'),
-      {
-        roles: ['phone'],
-      },
-    ),
+    someSuccess('a user is blocked', 'block', { roles: ['phone'] }),
   ],
   nemesis: matchNemesis,
 });
@@ -125,7 +120,6 @@ export default [
     title: 'Proximity search with a block check before each profile',
     question:
       'Are distance and blocks respected when neighbouring cells are searched and each profile is checked first?',
-    with: {},
     expect: holds(),
   }),
 ];

@@ -27,7 +27,6 @@ export default [
     name: 'overload-fifo',
     title: 'Overload with a FIFO queue',
     question: 'Does a server with a FIFO queue recover from a 3 s traffic spike?',
-    with: {},
     expect: violates('goodput recovers'),
   }),
   // This is Facebook's queue discipline. While the queue does not drain, requests may wait at most 20 ms and the newest

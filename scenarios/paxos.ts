@@ -43,7 +43,6 @@ export default [
     name: 'paxos-durable-promise',
     title: 'Multi-Paxos with durable acceptors',
     question: 'Does Multi-Paxos stay linearizable and make progress through power failures and a network partition?',
-    with: {},
     recovery: s(2),
     expect: holds(),
   }),

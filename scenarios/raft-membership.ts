@@ -5,7 +5,7 @@
  * a chosen server.
  */
 import { count, crash, holds, s, sometimes, span, type Fault } from '../sim/index.ts';
-import { HEALING_PROFILES } from './worlds/tolerated-faults.ts';
+import { healingNemesis } from './worlds/tolerated-faults.ts';
 import { leads, raftGroup, raftGroupChecks } from './worlds/raft-group.ts';
 import { bundledScenario } from './worlds/variants.ts';
 
@@ -48,5 +48,5 @@ export default bundledScenario({
   ],
   expect: holds(),
   // Only one server is down at a time, because only three of the six are voters.
-  nemesis: { profiles: HEALING_PROFILES, limits: { roles: { operator: [] }, maxConcurrentDown: 1 } },
+  nemesis: healingNemesis({ roles: { operator: [] }, maxConcurrentDown: 1 }),
 });

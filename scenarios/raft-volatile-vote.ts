@@ -5,7 +5,7 @@
  * which mistake each other's entries for their own.
  */
 import { choice, crash, holds, ms, partition, s, span, violates, type Fault } from '../sim/index.ts';
-import { HEALING_PROFILES } from './worlds/tolerated-faults.ts';
+import { healingNemesis } from './worlds/tolerated-faults.ts';
 import { raftGroup, raftGroupChecks, type RaftGroup } from './worlds/raft-group.ts';
 import { bundledScenario } from './worlds/variants.ts';
 
@@ -54,7 +54,7 @@ export default bundledScenario({
             'committed entries are durable on a majority',
           ],
         }),
-  nemesis: { profiles: HEALING_PROFILES, limits: { roles: { operator: [] } } },
+  nemesis: healingNemesis({ roles: { operator: [] } }),
 });
 
 /**

@@ -2,7 +2,7 @@
 import { count, holds, s, violates } from '../sim/index.ts';
 import type { HttpHeaders } from '../models/index.ts';
 import { accountChecks, accountPages, OWN_ACCOUNT } from './worlds/account-pages.ts';
-import { HEALING_PROFILES, RECOVERABLE_FAULTS, EXCEPT_BANDWIDTH } from './worlds/tolerated-faults.ts';
+import { RECOVERABLE_FAULTS, EXCEPT_BANDWIDTH, healingNemesis } from './worlds/tolerated-faults.ts';
 import { defineVariants } from './worlds/variants.ts';
 
 const design = defineVariants({
@@ -14,14 +14,11 @@ const design = defineVariants({
   build: ({ world, params, duration }, own: { headers: HttpHeaders }) =>
     accountPages({ world, duration, rate: params.rate, ...own }),
   checks: accountChecks,
-  nemesis: {
-    profiles: HEALING_PROFILES,
-    limits: {
-      roles: { database: RECOVERABLE_FAULTS, origin: RECOVERABLE_FAULTS, edge: RECOVERABLE_FAULTS },
-      families: EXCEPT_BANDWIDTH,
-      quietAfter: s(5),
-    },
-  },
+  nemesis: healingNemesis({
+    roles: { database: RECOVERABLE_FAULTS, origin: RECOVERABLE_FAULTS, edge: RECOVERABLE_FAULTS },
+    families: EXCEPT_BANDWIDTH,
+    quietAfter: s(5),
+  }),
 });
 
 export default [

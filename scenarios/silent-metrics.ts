@@ -1,8 +1,9 @@
 /** A service crashes, and so stops reporting its errors. */
-import { constant, count, crash, holds, ms, s, sometimes, violates, type NodeRef } from '../sim/index.ts';
+import { constant, count, crash, holds, ms, s, violates, type NodeRef } from '../sim/index.ts';
 import { requestMix, client, openLoop, scrapingMonitor, serverNode } from '../models/index.ts';
 import { ALERT_FIRES, alertsOnOutage, CUSTOMER_TIMEOUT } from './worlds/outage-alert.ts';
 import { defineVariants } from './worlds/variants.ts';
+import { someOperation } from './worlds/stateful-checks.ts';
 
 interface Watched {
   readonly watch: NodeRef;
@@ -44,9 +45,7 @@ const design = defineVariants({
   faults: () => [crash({ node: 'shop', at: s(4), for: s(4) })],
   checks: ({ watch }) => [
     alertsOnOutage(watch),
-    sometimes('a customer request fails', ({ operations }) => operations.some(({ outcome }) => outcome !== 'ok'), {
-      roles: ['client'],
-    }),
+    someOperation('a customer request fails', ({ outcome }) => outcome !== 'ok', { roles: ['client'] }),
   ],
   // Only crashes are injected. A monitor that is partitioned from the service is the subject of unseen-outage.ts.
   nemesis: { profiles: ['crashes'], limits: { families: ['crash'], spare: ['customers', 'watch'] } },

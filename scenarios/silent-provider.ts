@@ -56,7 +56,6 @@ export default [
     name: 'silent-provider-same-payment',
     title: 'Payment retried with the same idempotency key',
     question: 'Do charges, sales and settlement agree when payments are retried with the same idempotency key?',
-    with: {},
     expect: holds(),
   }),
 ];

@@ -12,8 +12,10 @@ import {
   requestMix,
   resolvedName,
   serverNode,
+  type CheckedProtocol,
+  type ComponentProtocol,
+  type ReplicaProtocol,
 } from '../models/index.ts';
-import type { CheckedProtocol, ComponentProtocol, ReplicaProtocol } from '../models/index.ts';
 import { defineVariants } from './worlds/variants.ts';
 
 /** The primary is in the first region. */
@@ -100,7 +102,6 @@ export default [
     name: 'stale-failback',
     title: 'Failback to a lagging region',
     question: 'Are reads at most 2 s old when traffic returns to a region as soon as it passes its health checks?',
-    with: {},
     expect: violates(FRESH),
   }),
   design({

@@ -70,7 +70,6 @@ export default [
     name: 'stale-flag',
     title: 'Stale feature flag',
     question: 'Does a server that cannot reach the flag store keep running a feature that was disabled?',
-    with: {},
     expect: violates(OFF),
   }),
   design({

@@ -9,7 +9,7 @@ import type {
   TimeSeriesProtocol,
   TimeSeriesState,
 } from '../models/index.ts';
-import { HEALING_PROFILES, RECOVERABLE_FAULTS, CLIENT_FAULTS } from './worlds/tolerated-faults.ts';
+import { RECOVERABLE_FAULTS, CLIENT_FAULTS, healingNemesis } from './worlds/tolerated-faults.ts';
 import { defineVariants } from './worlds/variants.ts';
 
 /**
@@ -75,10 +75,7 @@ const design = defineVariants({
   },
   faults: ({ store, machine }) => [loss({ from: store, to: machine, at: s(2), for: s(3), probability: 0.3 })],
   checks,
-  nemesis: {
-    profiles: HEALING_PROFILES,
-    limits: { roles: { store: RECOVERABLE_FAULTS, client: CLIENT_FAULTS }, quietAfter: s(6) },
-  },
+  nemesis: healingNemesis({ roles: { store: RECOVERABLE_FAULTS, client: CLIENT_FAULTS }, quietAfter: s(6) }),
 });
 
 export default [
@@ -104,7 +101,6 @@ export default [
     name: 'surplus-samples-refused',
     title: 'Source timestamps and a series limit',
     question: 'Do source timestamps and a series limit prevent duplicate samples and a cardinality explosion?',
-    with: {},
     expect: holds(),
   }),
 ];

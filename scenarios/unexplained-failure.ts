@@ -1,8 +1,9 @@
 /** A failed request has to be investigated, but the server that handled it has crashed and lost its log. */
-import { count, crash, holds, ms, s, sometimes, violates, type Check, type NodeRef } from '../sim/index.ts';
+import { count, crash, holds, ms, s, violates, type Check, type NodeRef } from '../sim/index.ts';
 import { logCollector, type LogCollectorState } from '../models/index.ts';
 import { rolloutService, RELEASE_LIMITS, type Server } from './worlds/rollout-service.ts';
 import { defineVariants } from './worlds/variants.ts';
+import { someOperation } from './worlds/stateful-checks.ts';
 
 interface Logged {
   readonly servers: readonly Server[];
@@ -54,13 +55,7 @@ const design = defineVariants({
   faults: ({ servers }) => [crash({ node: servers[1] as Server, at: s(5), for: s(3) })],
   checks: (built) => [
     areExplained(built),
-    sometimes(
-      'a request fails',
-      ({ operations }) => operations.some(({ outcome }) => outcome === 'fail' || outcome === 'info'),
-      {
-        roles: ['client'],
-      },
-    ),
+    someOperation('a request fails', ({ outcome }) => outcome === 'fail' || outcome === 'info', { roles: ['client'] }),
   ],
   nemesis: { profiles: ['crashes'], limits: { roles: { ...RELEASE_LIMITS.roles, logs: [] } } },
 });

@@ -1,9 +1,9 @@
 /** A traffic spike briefly exceeds a rate limit, and each rejection says when to retry. */
-import { latencySlo, count, fullJitter, holds, ms, s, sometimes, trafficSpike, violates } from '../sim/index.ts';
-import type { RetryPolicy } from '../sim/index.ts';
+import { latencySlo, count, fullJitter, holds, ms, s, trafficSpike, violates, type RetryPolicy } from '../sim/index.ts';
 import { requestMix, client, fixedWindow, respectRetryAfter, limiter, openLoop, serverNode } from '../models/index.ts';
 import type { ComponentProtocol } from '../models/index.ts';
 import { defineVariants } from './worlds/variants.ts';
+import { someCount } from './worlds/stateful-checks.ts';
 
 const SERVED = 'every request eventually succeeds';
 const BACKOFF = fullJitter({ attempts: 8, base: ms(20), cap: ms(100) });
@@ -41,9 +41,7 @@ const design = defineVariants({
   faults: ({ crowd }) => [trafficSpike({ nodes: [...crowd], at: s(4), for: s(1), factor: 8 })],
   checks: ({ gate }) => [
     latencySlo({ within: s(5), share: 0.999, name: SERVED }),
-    sometimes('a client is rate limited', ({ metrics }) => metrics.counter(gate.id, 'limited').value > 0, {
-      roles: ['client'],
-    }),
+    someCount('a client is rate limited', [gate], 'limited', { roles: ['client'] }),
   ],
   // The load exceeds the limit for one second at most, so that the excess fits into the following seconds.
   nemesis: {

@@ -1,7 +1,7 @@
 /** A store is lost, and its backups turn out to be unreadable. */
 import { count, crash, holds, ms, s, span, violates, type Micros } from '../sim/index.ts';
 import { backedUpStore, drilled, objectives } from './worlds/backed-up-store.ts';
-import { HEALING_PROFILES, RECOVERABLE_FAULTS, EXCEPT_BANDWIDTH } from './worlds/tolerated-faults.ts';
+import { RECOVERABLE_FAULTS, EXCEPT_BANDWIDTH, healingNemesis } from './worlds/tolerated-faults.ts';
 import { defineVariants } from './worlds/variants.ts';
 
 /**
@@ -30,14 +30,11 @@ const design = defineVariants({
     }),
   faults: ({ backup }) => [crash({ node: backup, at: s(11.6), for: ms(200) })],
   checks: (built) => objectives(built, { loss: s(1), away: s(4) }),
-  nemesis: {
-    profiles: HEALING_PROFILES,
-    limits: {
-      roles: { store: RECOVERABLE_FAULTS, backup: WITHIN_REACH, proxy: [] },
-      families: EXCEPT_BANDWIDTH,
-      quietAfter: ms(6_400),
-    },
-  },
+  nemesis: healingNemesis({
+    roles: { store: RECOVERABLE_FAULTS, backup: WITHIN_REACH, proxy: [] },
+    families: EXCEPT_BANDWIDTH,
+    quietAfter: ms(6_400),
+  }),
 });
 
 export default [

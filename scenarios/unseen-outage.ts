@@ -1,20 +1,9 @@
 /** A zone fails or is isolated, together with the shop and possibly the monitor. */
-import {
-  choice,
-  constant,
-  count,
-  holds,
-  ms,
-  s,
-  sometimes,
-  violates,
-  zoneOutage,
-  type Fault,
-  type NodeRef,
-} from '../sim/index.ts';
+import { choice, constant, count, holds, ms, s, violates, zoneOutage, type Fault, type NodeRef } from '../sim/index.ts';
 import { requestMix, client, failingAlert, kvStore, monitor, openLoop } from '../models/index.ts';
 import { ALERT_FIRES, alertsOnOutage, CUSTOMER_TIMEOUT } from './worlds/outage-alert.ts';
 import { defineVariants } from './worlds/variants.ts';
+import { someOperation } from './worlds/stateful-checks.ts';
 
 interface Watched {
   readonly watch: NodeRef;
@@ -43,9 +32,7 @@ const design = defineVariants({
   faults: () => eastGoes('crash'),
   checks: (built) => [
     alertsOnOutage(built.watch),
-    sometimes('a customer request fails', ({ operations }) => operations.some(({ outcome }) => outcome === 'info'), {
-      roles: ['client'],
-    }),
+    someOperation('a customer request fails', ({ outcome }) => outcome === 'info', { roles: ['client'] }),
   ],
   // Faults spare the customers and a monitor in their zone, because an outage that affects the observers is out of
   // scope.

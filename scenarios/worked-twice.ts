@@ -32,7 +32,6 @@ export default [
     name: 'worked-twice',
     title: 'Visibility timeout too short',
     question: 'Is each message processed once when some take longer than the visibility timeout?',
-    with: {},
     expect: violates('no effect happens twice'),
   }),
   // Consumers extend the visibility timeout while they work. A paused consumer cannot do that, so the store also

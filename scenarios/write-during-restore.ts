@@ -2,7 +2,7 @@
 import { choice, count, crash, holds, linearizable, ms, register, s, violates } from '../sim/index.ts';
 import type { PlannedRestore, ProtectedStoreOptions } from '../models/index.ts';
 import { backedUpStore, objectives } from './worlds/backed-up-store.ts';
-import { HEALING_PROFILES, RECOVERABLE_FAULTS, EXCEPT_BANDWIDTH } from './worlds/tolerated-faults.ts';
+import { RECOVERABLE_FAULTS, EXCEPT_BANDWIDTH, healingNemesis } from './worlds/tolerated-faults.ts';
 import { defineVariants } from './worlds/variants.ts';
 
 const design = defineVariants({
@@ -22,14 +22,11 @@ const design = defineVariants({
     backedUpStore({ world, duration, rate, keys: 50, standby, backup: { full: s(4) }, restore: { at: s(8), old } }),
   faults: ({ stores: [store] }) => (store === undefined ? [] : [crash({ node: store, at: s(3), for: ms(500) })]),
   checks: (built) => [linearizable(register()), ...objectives(built, { loss: 0, away: s(4) })],
-  nemesis: {
-    profiles: HEALING_PROFILES,
-    limits: {
-      roles: { store: RECOVERABLE_FAULTS, backup: RECOVERABLE_FAULTS, proxy: [] },
-      families: EXCEPT_BANDWIDTH,
-      quietAfter: s(4),
-    },
-  },
+  nemesis: healingNemesis({
+    roles: { store: RECOVERABLE_FAULTS, backup: RECOVERABLE_FAULTS, proxy: [] },
+    families: EXCEPT_BANDWIDTH,
+    quietAfter: s(4),
+  }),
 });
 
 export default [

@@ -55,7 +55,6 @@ export default [
     name: 'wrong-window-checkpoints',
     title: 'Exactly-once windows with checkpoints',
     question: 'Is each event counted exactly once when results, state and offsets are committed in one checkpoint?',
-    with: {},
     expect: holds(),
   }),
 ];

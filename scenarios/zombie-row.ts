@@ -35,7 +35,6 @@ export default [
     name: 'zombie-row',
     title: 'Deleted rows resurrected',
     question: 'Does a deleted row reappear when a node was down for longer than gc_grace?',
-    with: {},
     expect: violates('a deleted row stays deleted', { also: ['linearizable register'] }),
   }),
   // Repairs run continually, and an expired tombstone is purged only after a repair has seen it on the disks of all

@@ -1,5 +1,6 @@
 /** The contents of a table after each restart of its store. The final contents alone would not show a loss that later writes have covered. */
 import type { Micros } from '../../sim/index.ts';
+import { groupBy } from '../../sim/base/collections.ts';
 import type { StoreWrite } from './store-writes.ts';
 
 export type Rows = Iterable<readonly [key: string, value: unknown]>;
@@ -62,11 +63,7 @@ export class TableHistory {
 }
 
 function observationsAmong(writes: readonly StoreWrite[]): (key: string, snapshot: Snapshot) => Observation {
-  const byRow = new Map<string, StoreWrite[]>();
-  for (const write of writes) {
-    const row = rowText(write.key, write.value);
-    if (byRow.get(row)?.push(write) === undefined) byRow.set(row, [write]);
-  }
+  const byRow = groupBy(writes, ({ key, value }) => rowText(key, value));
   return (key, { at, rows }) => {
     const absent = rowText(key, null);
     const row = rows.get(key) ?? absent;

@@ -48,8 +48,12 @@ export interface ActionHandler {
 }
 
 /** Defines a required field. Setting it to `none` disables the action. */
-const required = <T>(name: string, type: ValueType<T>, description: string, settings: FieldSettings = {}): Field<T> =>
-  field(name, type, description, { isRequired: true, keywords: never(DISABLED), ...settings });
+export const required = <T>(
+  name: string,
+  type: ValueType<T>,
+  description: string,
+  settings: FieldSettings = {},
+): Field<T> => field(name, type, description, { isRequired: true, keywords: never(DISABLED), ...settings });
 
 const action = ([name = '', ...synonyms]: readonly string[], description: string, ...fields: Field[]): ActionType => ({
   ...term(name, { synonyms }),

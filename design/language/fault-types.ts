@@ -1,6 +1,6 @@
 /** The fault types of a YAML design and their fields. They have the same names as the faults of the engine. */
 import type { FaultDesign } from '../core/design.ts';
-import { field, type Field, type FieldSettings } from '../core/field.ts';
+import { field, type Field } from '../core/field.ts';
 import { ABSENT, DISABLED, FOREVER, forever, never, none, unlimited } from '../core/special-values.ts';
 import { term, type Term } from '../core/terms.ts';
 import {
@@ -16,8 +16,8 @@ import {
   signedDuration,
   slowdown,
   yesOrNo,
-  type ValueType,
 } from '../core/value-types.ts';
+import { required } from '../framework/actions.ts';
 import { faultId, step } from './fault-step.ts';
 import { targetType, type FaultTarget } from './fault-target.ts';
 
@@ -42,10 +42,6 @@ function fault(
 }
 
 const instant = (type: FaultType): FaultType => ({ ...type, isInstant: true });
-
-/** Defines a required field. Setting it to `none` disables the fault. */
-const required = <T>(name: string, type: ValueType<T>, description: string, settings: FieldSettings = {}): Field<T> =>
-  field(name, type, description, { isRequired: true, keywords: never(DISABLED), ...settings });
 
 const probability = (description: string): Field => required('probability', percent, description);
 const bandwidth = (description: string): Field =>

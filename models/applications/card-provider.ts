@@ -20,20 +20,18 @@ import {
   renamedTo,
   s,
   checkFraction,
-} from '../../sim/index.ts';
-import type {
-  Actor,
-  Context,
-  Distribution,
-  Duration,
-  Flow,
-  Micros,
-  NodeRef,
-  OptionFields,
-  Sampler,
+  type Actor,
+  type Context,
+  type Duration,
+  type Flow,
+  type Micros,
+  type NodeRef,
+  type OptionFields,
+  type Sampler,
 } from '../../sim/index.ts';
 import { inShare } from '../hashing/hash-sampling.ts';
 import { Journal } from '../storage/journal.ts';
+import type { ServiceTimeOptions } from '../base/service-time.ts';
 
 interface Requested {
   /** The id of the payment. */
@@ -78,7 +76,7 @@ export interface SettlementProtocol {
   settlement(file: SettlementFile): void;
 }
 
-export interface CardProviderOptions {
+export interface CardProviderOptions extends ServiceTimeOptions {
   /**
    * The time until an authorisation expires. Must be positive.
    * @defaultValue 7 days.
@@ -99,13 +97,6 @@ export interface CardProviderOptions {
    * @defaultValue 1 day.
    */
   readonly settleEvery?: Duration;
-  /**
-   * The CPU time per request.
-   * @defaultValue None.
-   */
-  readonly serviceTime?: Distribution;
-  /** @deprecated Use `serviceTime`. */
-  readonly service?: Distribution;
 }
 
 const OPTIONS: OptionFields<CardProviderOptions> = {

@@ -26,8 +26,15 @@ import {
   reject,
   renamedTo,
   type OptionFields,
+  type Actor,
+  type Context,
+  type DiskView,
+  type Distribution,
+  type Duration,
+  type Flow,
+  type Micros,
+  type Sampler,
 } from '../../sim/index.ts';
-import type { Actor, Context, DiskView, Distribution, Duration, Flow, Micros, Sampler } from '../../sim/index.ts';
 import type { ComponentResponse, ComponentRequest, ComponentProtocol } from '../base/component-request.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
 

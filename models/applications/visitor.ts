@@ -13,8 +13,14 @@ import {
   parseDuration,
   renamedTo,
   type OptionFields,
+  type Actor,
+  type Context,
+  type Distribution,
+  type Duration,
+  type Flow,
+  type Micros,
+  type NodeRef,
 } from '../../sim/index.ts';
-import type { Actor, Context, Distribution, Duration, Flow, Micros, NodeRef } from '../../sim/index.ts';
 import type { WebProtocol } from './web-server.ts';
 
 export interface VisitorOptions {

@@ -15,8 +15,12 @@ import {
   reject,
   renamedTo,
   type OptionFields,
+  type Actor,
+  type Context,
+  type Duration,
+  type Flow,
+  type NodeRef,
 } from '../../sim/index.ts';
-import type { Actor, Context, Duration, Flow, NodeRef } from '../../sim/index.ts';
 import type { KvProtocol } from '../storage/kv-protocol.ts';
 
 export interface WebServerOptions {

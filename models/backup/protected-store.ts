@@ -39,6 +39,7 @@ import {
   type Sampler,
 } from '../../sim/index.ts';
 import { logSynced } from '../storage/log-file.ts';
+import { attempt } from '../base/attempt.ts';
 import { effectOf, applyChanges } from './kv-change.ts';
 import {
   firstPosition,
@@ -369,9 +370,5 @@ function* synced(ctx: StoreContext): Flow {
 }
 
 function* orNothing(flow: Flow): Flow {
-  try {
-    yield* flow;
-  } catch (error) {
-    if (!(error instanceof CallError)) throw error;
-  }
+  yield* attempt(flow);
 }

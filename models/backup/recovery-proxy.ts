@@ -32,6 +32,7 @@ import {
 import type { KvProtocol } from '../storage/kv-protocol.ts';
 import { LogFile } from '../storage/log-file.ts';
 import { checkDistinctNodes } from '../base/distinct-nodes.ts';
+import { attempt } from '../base/attempt.ts';
 import type { KvMessage, Point, ProtectedStoreProtocol, SourceProtocol, Target } from './protocol.ts';
 import {
   recordWrite,
@@ -326,13 +327,8 @@ function* isReady(
   timeout: Micros,
   ctx: ProxyContext,
 ): Flow<boolean> {
-  try {
-    const { ready } = yield* ctx.call(store, 'health', news, { timeout });
-    return ready;
-  } catch (error) {
-    if (!(error instanceof CallError)) throw error;
-    return false;
-  }
+  const health = yield* attempt(ctx.call(store, 'health', news, { timeout }));
+  return health?.ready ?? false;
 }
 
 /**

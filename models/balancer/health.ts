@@ -21,8 +21,9 @@ import {
   checkFraction,
   wholeNumber,
   type OptionFields,
+  type Duration,
+  type Micros,
 } from '../../sim/index.ts';
-import type { Duration, Micros } from '../../sim/index.ts';
 import type { BackendIdentity } from './policy.ts';
 
 export interface PassiveHealth {

@@ -1,6 +1,5 @@
 /** The options of a load balancer. */
-import { renamedTo, type OptionFields } from '../../sim/index.ts';
-import type { Duration, NodeRef } from '../../sim/index.ts';
+import { renamedTo, type OptionFields, type Duration, type NodeRef } from '../../sim/index.ts';
 import type { AffinityOptions } from './affinity.ts';
 import type { ActiveHealth, PassiveHealth } from './health.ts';
 import type { BalancerPolicy } from './policy.ts';

@@ -28,9 +28,15 @@ import {
   wholeNumber,
   checkMethods,
   byName,
+  type Actor,
+  type CallOptions,
+  type Context,
+  type Flow,
+  type Micros,
+  type NodeRef,
 } from '../../sim/index.ts';
-import type { Actor, CallOptions, Context, Flow, Micros, NodeRef } from '../../sim/index.ts';
 import { resultOf } from '../base/result-of.ts';
+import { succeeds } from '../base/attempt.ts';
 import { affinity, type Affinity, type StickTable } from './affinity.ts';
 import { activeRules, freshBackend, isUsable, passiveRules } from './health.ts';
 import type { ActiveRules, BackendState, PassiveRules } from './health.ts';
@@ -397,13 +403,9 @@ class BalancerBehaviour<P, S> {
     const { active } = this;
     if (active === undefined) return;
     if (this.options.discovery === true && !ctx.isEndpoint(this.options.backends[index] as NodeRef)) return;
-    let healthy = true;
-    try {
-      yield* ctx.forward(this.options.backends[index] as NodeRef, active.message, {}, { timeout: active.timeout });
-    } catch (error) {
-      if (!(error instanceof CallError)) throw error;
-      healthy = false;
-    }
+    const healthy = yield* succeeds(
+      ctx.forward(this.options.backends[index] as NodeRef, active.message, {}, { timeout: active.timeout }),
+    );
     ctx.count('probes');
     ctx.update((state) => {
       const backend = state.backends[index] as BackendState;

@@ -15,6 +15,7 @@ import {
   type OptionFields,
   type RandomStream,
 } from '../../sim/index.ts';
+import { sum } from '../../sim/base/collections.ts';
 
 export interface PriorityOptions {
   /** The priority level of each backend. Level 0 is preferred. */
@@ -82,8 +83,6 @@ export function priorityLevels(
     },
   };
 }
-
-const sum = (numbers: readonly number[]): number => numbers.reduce((total, one) => total + one, 0);
 
 /** Returns the fraction of the load for each level. The fractions sum to 1 unless no level is healthy. */
 function levelLoads(health: readonly number[]): number[] {

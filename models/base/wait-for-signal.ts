@@ -1,5 +1,5 @@
 /** Helpers that wait for a signal or for the condition that it announces. */
-import { CallError, reject, type Context, type Flow, type Micros } from '../../sim/index.ts';
+import { CallError, reject, type Context, type Duration, type Flow, type Micros } from '../../sim/index.ts';
 
 export interface Wait {
   readonly signal: string;
@@ -34,10 +34,18 @@ export function* untilSignalled<S>(
 }
 
 /** Waits until the signal is raised or `time` has elapsed. */
-export function* signalWithin(signal: string, time: Micros, ctx: Pick<Context, 'wait'>): Flow {
+export function* signalWithin(signal: string, time: Duration, ctx: Pick<Context, 'wait'>): Flow {
   try {
     yield* ctx.wait(signal, time);
   } catch (error) {
     if (!(error instanceof CallError && error.kind === 'timeout')) throw error;
   }
+}
+
+/** Waits for a signal until the deadline. Returns false, without waiting, if the deadline has already passed. */
+export function* signalBefore(signal: string, deadline: Micros, ctx: Pick<Context, 'wait' | 'clock'>): Flow<boolean> {
+  const left = deadline - ctx.clock.monotonic;
+  if (left <= 0) return false;
+  yield* signalWithin(signal, left, ctx);
+  return true;
 }

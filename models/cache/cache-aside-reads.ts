@@ -1,6 +1,5 @@
 /** The read path of cache-aside. */
-import { parseDuration, parsePeriod, reject } from '../../sim/index.ts';
-import type { Flow, Micros, Waitable } from '../../sim/index.ts';
+import { parseDuration, parsePeriod, reject, type Flow, type Micros, type Waitable } from '../../sim/index.ts';
 import type { Inner } from '../base/inner-context.ts';
 import type { KvFound } from '../storage/kv-protocol.ts';
 import type { AsideHost, AsideState } from './cache-aside-core.ts';

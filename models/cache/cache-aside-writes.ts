@@ -1,6 +1,5 @@
 /** The write path of cache-aside. */
-import { CallError } from '../../sim/index.ts';
-import type { Flow, Waitable } from '../../sim/index.ts';
+import { CallError, type Flow, type Waitable } from '../../sim/index.ts';
 import type { Inner } from '../base/inner-context.ts';
 import type { KvValue } from '../storage/kv-protocol.ts';
 import type { AsideHost, AsideState } from './cache-aside-core.ts';

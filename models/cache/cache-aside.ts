@@ -18,11 +18,12 @@
  * values.
  */
 import { checkOptions, compile, defineActor, parseDuration, renamedTo, type OptionFields } from '../../sim/index.ts';
-import type { Actor, Context, Distribution, Duration, Flow, NodeRef, Op, Payload, Sampler } from '../../sim/index.ts';
+import type { Actor, Context, Duration, Flow, NodeRef, Op, Payload, Sampler } from '../../sim/index.ts';
 import type { KvFound, KvProtocol, KvValue } from '../storage/kv-protocol.ts';
+import type { ServiceTimeOptions } from '../base/service-time.ts';
 import { ASIDE_OPTIONS, Aside, type AsideOptions, type AsideState } from './cache-aside-core.ts';
 
-export interface CacheAsideOptions extends AsideOptions {
+export interface CacheAsideOptions extends AsideOptions, ServiceTimeOptions {
   /** The key-value store that holds the data. */
   readonly store: NodeRef<KvProtocol>;
   /**
@@ -32,13 +33,6 @@ export interface CacheAsideOptions extends AsideOptions {
   readonly timeout?: Duration;
   /** @deprecated Use `timeout`. */
   readonly deadline?: Duration;
-  /**
-   * The CPU time per request.
-   * @defaultValue None.
-   */
-  readonly serviceTime?: Distribution;
-  /** @deprecated Use `serviceTime`. */
-  readonly service?: Distribution;
   /**
    * The role of the node.
    * @defaultValue `'application'`

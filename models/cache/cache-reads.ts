@@ -2,6 +2,7 @@
 import { CallError, copyOf } from '../../sim/index.ts';
 import type { Context, Flow, Micros, NodeRef, Sampler } from '../../sim/index.ts';
 import type { KvFound, KvProtocol } from '../storage/kv-protocol.ts';
+import { attempt } from '../base/attempt.ts';
 import type { CacheShape } from './cache-table.ts';
 import type { CacheState } from './cache.ts';
 import type { Expiry } from './expiry.ts';
@@ -109,11 +110,7 @@ export class CacheReads<S> {
   /** Refreshes a key in the background. If the load fails, the next reader tries again. */
   private *loadBehind(key: string, ctx: CacheContext<S>): Flow {
     ctx.count('refreshed');
-    try {
-      yield* this.load(key, ctx);
-    } catch (error) {
-      if (!(error instanceof CallError)) throw error;
-    }
+    yield* attempt(this.load(key, ctx));
   }
 
   *warm(keys: readonly string[], ctx: CacheContext<S>): Flow {

@@ -27,8 +27,14 @@ import {
   parsePeriod,
   renamedTo,
   type OptionFields,
+  type Actor,
+  type Context,
+  type Distribution,
+  type Duration,
+  type Flow,
+  type Micros,
+  type Sampler,
 } from '../../sim/index.ts';
-import type { Actor, Context, Distribution, Duration, Flow, Micros, Sampler } from '../../sim/index.ts';
 import type { ComponentProtocol, ComponentRequest } from '../base/component-request.ts';
 import type { KvFound } from '../storage/kv-protocol.ts';
 import { CacheShape, type CacheTable } from './cache-table.ts';

@@ -4,8 +4,7 @@
  *
  * Expiry is lazy: an expired value stays until it is looked up or evicted.
  */
-import { wholeNumber, checkMethods } from '../../sim/index.ts';
-import type { Micros, RandomStream } from '../../sim/index.ts';
+import { wholeNumber, checkMethods, type Micros, type RandomStream } from '../../sim/index.ts';
 import type { EvictionPolicy } from './policy.ts';
 
 export interface CacheEntry<V> {

@@ -26,9 +26,12 @@ import {
   renamedTo,
   checkMethods,
   type OptionFields,
+  type Actor,
+  type Duration,
+  type NodeRef,
 } from '../../sim/index.ts';
-import type { Actor, Distribution, Duration, NodeRef } from '../../sim/index.ts';
 import type { KvFound, KvProtocol } from '../storage/kv-protocol.ts';
+import type { ServiceTimeOptions } from '../base/service-time.ts';
 import { CacheReads, type Fetched, type Fill } from './cache-reads.ts';
 import { CacheShape, type CacheTable } from './cache-table.ts';
 import { CacheWrites, type OpenWrites } from './cache-writes.ts';
@@ -56,7 +59,7 @@ export interface CacheProtocol extends KvProtocol {
   changes(payload: FeedPosition): Changes;
 }
 
-export interface CacheOptions<S> extends ExpiryOptions {
+export interface CacheOptions<S> extends ExpiryOptions, ServiceTimeOptions {
   /** The key-value store that holds the data. */
   readonly store: NodeRef<KvProtocol>;
   /** The maximum number of keys, at least 1. */
@@ -88,13 +91,6 @@ export interface CacheOptions<S> extends ExpiryOptions {
    * @defaultValue None.
    */
   readonly warm?: readonly string[];
-  /**
-   * The CPU time per request.
-   * @defaultValue None.
-   */
-  readonly serviceTime?: Distribution;
-  /** @deprecated Use `serviceTime`. */
-  readonly service?: Distribution;
   /**
    * The timeout for each call to the store.
    * @defaultValue `'1s'`

@@ -10,8 +10,7 @@
  * A server has a separate warmth for the keys of each other server, starting at 0, so a tier that loses a server loses
  * that share of its hits until the others have loaded it.
  */
-import { checkFraction, ConfigError, wholeNumber, type OptionFields } from '../../sim/index.ts';
-import type { Context } from '../../sim/index.ts';
+import { checkFraction, ConfigError, wholeNumber, type OptionFields, type Context } from '../../sim/index.ts';
 import type { Placement } from '../hashing/placement.ts';
 
 /** The value of a hit for a key that the server has never been given, or has dropped since. */

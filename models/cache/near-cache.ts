@@ -13,7 +13,6 @@
  * cache.
  */
 import {
-  CallError,
   ConfigError,
   checkOptions,
   copyOf,
@@ -22,9 +21,15 @@ import {
   parseDuration,
   renamedTo,
   type OptionFields,
+  type Actor,
+  type Context,
+  type Duration,
+  type Flow,
+  type Micros,
+  type NodeRef,
 } from '../../sim/index.ts';
-import type { Actor, Context, Duration, Flow, Micros, NodeRef } from '../../sim/index.ts';
 import type { KvFound, KvProtocol } from '../storage/kv-protocol.ts';
+import { attempt } from '../base/attempt.ts';
 import { CacheShape, type CacheTable } from './cache-table.ts';
 import type { CacheProtocol } from './cache.ts';
 import { Expiry, type ExpiryOptions } from './expiry.ts';
@@ -214,12 +219,10 @@ class NearCacheBehaviour<S> {
     for (;;) {
       const from = ctx.clock.monotonic;
       const { epoch, heard } = ctx.state;
-      try {
-        const changes = yield* ctx.call(this.remote, 'changes', { epoch, since: heard }, { timeout: this.trust });
-        ctx.update((state) => this.caughtUp(state, changes, from, ctx));
-      } catch (error) {
-        if (!(error instanceof CallError)) throw error;
-      }
+      const changes = yield* attempt(
+        ctx.call(this.remote, 'changes', { epoch, since: heard }, { timeout: this.trust }),
+      );
+      if (changes !== undefined) ctx.update((state) => this.caughtUp(state, changes, from, ctx));
       yield* ctx.sleep(Math.max(1, from + Math.floor(this.trust / 3) - ctx.clock.monotonic));
     }
   }

@@ -3,8 +3,7 @@
  * first reader to see it starts a background load. No reader waits, and each key has one load at a time. In exchange,
  * values can be stale by up to the grace period. If loads fail, the same bound applies, which gives "stale-if-error".
  */
-import { checkOptions, parseDuration, type OptionFields } from '../../sim/index.ts';
-import type { Duration } from '../../sim/index.ts';
+import { checkOptions, parseDuration, type OptionFields, type Duration } from '../../sim/index.ts';
 import type { RefreshPolicy } from './refresh-policy.ts';
 
 export interface StaleWhileRevalidateOptions {

@@ -1,6 +1,5 @@
 /** Passive health tracking of cache servers, based on the results of an application's own calls. */
-import { CallError } from '../../sim/index.ts';
-import type { Flow, Micros, Op } from '../../sim/index.ts';
+import { CallError, type Flow, type Micros, type Op } from '../../sim/index.ts';
 import type { Inner } from '../base/inner-context.ts';
 import type { CacheServerRef, CacheTier } from './cache-tier.ts';
 

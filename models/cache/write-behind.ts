@@ -29,15 +29,23 @@ import {
   renamedTo,
   wholeNumber,
   type OptionFields,
+  type Actor,
+  type Context,
+  type Duration,
+  type Flow,
+  type Micros,
+  type NodeRef,
+  type Sampler,
 } from '../../sim/index.ts';
-import type { Actor, Context, Distribution, Duration, Flow, Micros, NodeRef, Sampler } from '../../sim/index.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
 import type { KvFound, KvProtocol, KvValue } from '../storage/kv-protocol.ts';
+import { attempt } from '../base/attempt.ts';
+import type { ServiceTimeOptions } from '../base/service-time.ts';
 import { CacheShape, type CacheTable } from './cache-table.ts';
 import { DirtyKeys, type Dirty, type DirtyState } from './dirty-keys.ts';
 import type { EvictionPolicy } from './policy.ts';
 
-export interface WriteBehindOptions<S> {
+export interface WriteBehindOptions<S> extends ServiceTimeOptions {
   /** The key-value store that holds the data. */
   readonly store: NodeRef<KvProtocol>;
   /** The maximum number of clean keys, at least 1. Dirty keys do not count towards it. */
@@ -66,13 +74,6 @@ export interface WriteBehindOptions<S> {
   readonly maxDirty?: number;
   /** @deprecated Use `maxDirty`. */
   readonly mostDirty?: number;
-  /**
-   * The CPU time per request.
-   * @defaultValue None.
-   */
-  readonly serviceTime?: Distribution;
-  /** @deprecated Use `serviceTime`. */
-  readonly service?: Distribution;
   /**
    * The timeout for each call to the store, and for a write that waits because of `maxDirty`.
    * @defaultValue `'1s'`
@@ -253,11 +254,7 @@ class WriteBehindBehaviour<S> {
       ctx.update((state) => this.flushSoon(state, ctx));
       const left = until - ctx.clock.monotonic;
       if (left <= 0) throw reject('overloaded', `${ctx.self.id} has ${ctx.state.dirty.size} keys to flush`);
-      try {
-        yield* ctx.wait('flushed', left);
-      } catch (error) {
-        if (!(error instanceof CallError)) throw error;
-      }
+      yield* attempt(ctx.wait('flushed', left));
     }
   }
 

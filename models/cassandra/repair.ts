@@ -12,6 +12,7 @@ import { othersIn } from '../dynamo/background.ts';
 import { ownEntries } from '../storage/cell-tables.ts';
 import { durable } from '../storage/commit-log.ts';
 import { ownersOf } from '../dynamo/dynamo-state.ts';
+import { attempt } from '../base/attempt.ts';
 import type { CassandraProtocol, KeyedVersion } from './cassandra-protocol.ts';
 import type { CassandraSettings } from './cassandra-settings.ts';
 import type { CassandraContext, CassandraState } from './cassandra-state.ts';
@@ -54,12 +55,7 @@ function* ask(
   settings: CassandraSettings,
   ctx: CassandraContext,
 ): Flow<readonly string[]> {
-  try {
-    return yield* ctx.call(nodeOf(peer, settings), 'holds', { versions }, { timeout: settings.attempt });
-  } catch (error) {
-    if (!(error instanceof CallError)) throw error;
-    return [];
-  }
+  return (yield* attempt(ctx.call(nodeOf(peer, settings), 'holds', { versions }, { timeout: settings.attempt }))) ?? [];
 }
 
 /** Returns the keys for which this node has exactly the given version, after making them durable. */

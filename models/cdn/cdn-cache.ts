@@ -11,9 +11,10 @@
  * (Varnish's hit-for-miss). A crash empties the cache.
  */
 import { checkOptions, compile, defineActor, oneOf, reject, renamedTo, s } from '../../sim/index.ts';
-import type { Actor, Context, Distribution, Flow, Micros, OptionFields, Sampler } from '../../sim/index.ts';
+import type { Actor, Context, Flow, Micros, OptionFields, Sampler } from '../../sim/index.ts';
 import type { EvictionPolicy } from '../cache/policy.ts';
 import type { ComponentResponse, ComponentRequest } from '../base/component-request.ts';
+import type { ServiceTimeOptions } from '../base/service-time.ts';
 import { piecesIn } from './byte-ranges.ts';
 import {
   responseForRequest,
@@ -58,7 +59,7 @@ export interface CdnCacheProtocol extends UpstreamProtocol, PurgedProtocol {
   purge(purge: Purge): { readonly met: number };
 }
 
-export interface CdnCacheOptions<S> extends HttpRulesOptions, RequestRulesOptions, UpstreamOptions {
+export interface CdnCacheOptions<S> extends HttpRulesOptions, RequestRulesOptions, UpstreamOptions, ServiceTimeOptions {
   /** The maximum number of URLs, at least 1. */
   readonly capacity: number;
   /** The eviction policy, such as `lru()`. */
@@ -104,13 +105,6 @@ export interface CdnCacheOptions<S> extends HttpRulesOptions, RequestRulesOption
    * @defaultValue Only the purge messages that arrive are applied.
    */
   readonly purges?: PurgeSyncOptions;
-  /**
-   * The CPU time per request.
-   * @defaultValue None.
-   */
-  readonly serviceTime?: Distribution;
-  /** @deprecated Use `serviceTime`. */
-  readonly service?: Distribution;
   /**
    * The role of the node.
    * @defaultValue `'edge'`

@@ -14,17 +14,15 @@ import {
   parsePeriod,
   renamedTo,
   wholeNumber,
-} from '../../sim/index.ts';
-import type {
-  Actor,
-  Context,
-  Distribution,
-  Duration,
-  Flow,
-  Micros,
-  NodeRef,
-  OptionFields,
-  Sampler,
+  type Actor,
+  type Context,
+  type Distribution,
+  type Duration,
+  type Flow,
+  type Micros,
+  type NodeRef,
+  type OptionFields,
+  type Sampler,
 } from '../../sim/index.ts';
 import { strongTag } from './byte-ranges.ts';
 import { lowerCased, type HttpHeaders, type HttpProtocol, type HttpResponse } from './http-message.ts';

@@ -10,16 +10,17 @@
  * serve from its store.
  */
 import {
-  CallError,
   parsePeriod,
+  checkOptions,
   type Context,
   type Duration,
   type Flow,
   type Micros,
   type NodeRef,
+  type OptionFields,
 } from '../../sim/index.ts';
-import { checkOptions, type OptionFields } from '../../sim/index.ts';
 import type { Changes, FeedPosition, FeedProtocol, Invalidated } from '../cache/invalidation-feed.ts';
+import { attempt } from '../base/attempt.ts';
 import type { Purge } from './response-store.ts';
 
 /** The protocol of the node that issues purges. */
@@ -86,12 +87,8 @@ export class PurgeSync<T extends PurgeListener> {
     for (;;) {
       const from = ctx.clock.monotonic;
       const { epoch, since } = ctx.state.heard;
-      try {
-        const changes = yield* ctx.call(this.log, 'changes', { epoch, since }, { timeout: this.trust });
-        ctx.update((state) => this.caughtUp(state, changes, from, ctx));
-      } catch (error) {
-        if (!(error instanceof CallError)) throw error;
-      }
+      const changes = yield* attempt(ctx.call(this.log, 'changes', { epoch, since }, { timeout: this.trust }));
+      if (changes !== undefined) ctx.update((state) => this.caughtUp(state, changes, from, ctx));
       yield* ctx.sleep(Math.max(1, from + Math.floor(this.trust / 3) - ctx.clock.monotonic));
     }
   }

@@ -9,21 +9,12 @@
  * `versioned` needs no purges. `/k1` is then an uncacheable redirect to an immutable URL that contains the version.
  */
 import { CallError, checkOptions, compile, defineActor, parsePeriod, renamedTo, textDigest } from '../../sim/index.ts';
-import type {
-  Actor,
-  Context,
-  Distribution,
-  Duration,
-  Flow,
-  Micros,
-  NodeRef,
-  OptionFields,
-  Sampler,
-} from '../../sim/index.ts';
+import type { Actor, Context, Duration, Flow, Micros, NodeRef, OptionFields, Sampler } from '../../sim/index.ts';
 import { retryUntilResponse } from '../base/retry-until-response.ts';
 import { canonicalJson } from '../../sim/index.ts';
 import { InvalidationFeed, type FeedOptions, type FeedState } from '../cache/invalidation-feed.ts';
 import type { ComponentResponse, ComponentRequest, ComponentProtocol } from '../base/component-request.ts';
+import type { ServiceTimeOptions } from '../base/service-time.ts';
 import { httpDate } from './http-date.ts';
 import { responseForRequest } from './http-conditions.ts';
 import { isSafe, lowerCased, type HttpHeaders, type HttpRequest, type HttpResponse } from './http-message.ts';
@@ -33,7 +24,7 @@ import type { UpstreamProtocol } from './upstreams.ts';
 
 export type WebOriginProtocol = UpstreamProtocol & PurgeLogProtocol;
 
-export interface WebOriginOptions {
+export interface WebOriginOptions extends ServiceTimeOptions {
   /** The component that stores the content. */
   readonly target: NodeRef<ComponentProtocol>;
   /**
@@ -57,13 +48,6 @@ export interface WebOriginOptions {
    * @defaultValue No purges are sent.
    */
   readonly purges?: FeedOptions<Purge>;
-  /**
-   * The CPU time per request.
-   * @defaultValue None.
-   */
-  readonly serviceTime?: Distribution;
-  /** @deprecated Use `serviceTime`. */
-  readonly service?: Distribution;
   /**
    * The timeout for each call to the target. Must be positive.
    * @defaultValue `'1s'`

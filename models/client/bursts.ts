@@ -6,8 +6,7 @@
  *
  * The phases are independent of the arrivals, so traffic spikes and crashes do not move them.
  */
-import { ConfigError, NEVER, compile } from '../../sim/index.ts';
-import type { Distribution, Sampler } from '../../sim/index.ts';
+import { ConfigError, NEVER, compile, type Distribution, type Sampler } from '../../sim/index.ts';
 import { poissonGap, type AnyArrivals, type ArrivalProcess } from './arrivals.ts';
 
 export interface Phase {

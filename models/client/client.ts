@@ -22,8 +22,14 @@ import {
   parseDuration,
   parsePeriod,
   checkMethods,
+  type Actor,
+  type Context,
+  type Flow,
+  type Invocation,
+  type Micros,
+  type NodeRef,
+  type Waitable,
 } from '../../sim/index.ts';
-import type { Actor, Context, Flow, Invocation, Micros, NodeRef, Waitable } from '../../sim/index.ts';
 import { isOp, resultOf } from '../base/result-of.ts';
 import type { ClientState, ScheduledOperation } from './client-state.ts';
 import { ROUTINGS, chooseTarget, learnTarget, PREFERRED, preferringCall } from './routing.ts';

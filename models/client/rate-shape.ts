@@ -14,6 +14,7 @@ import {
   type Micros,
   type OptionFields,
 } from '../../sim/index.ts';
+import { countAtMost } from '../../sim/base/binary-search.ts';
 
 export interface RateShape {
   readonly name: string;
@@ -47,13 +48,7 @@ function pointsOf(points: readonly RatePoint[], field: string): Points {
 
 /** Returns the index of the last point at or before `t`, or −1 if there is none. */
 function lastAt({ at }: Points, t: number): number {
-  let [low, high] = [0, at.length];
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if ((at[middle] as number) > t) high = middle;
-    else low = middle + 1;
-  }
-  return low - 1;
+  return countAtMost(at, t) - 1;
 }
 
 /**

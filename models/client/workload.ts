@@ -20,8 +20,11 @@ import {
   wholeNumber,
   checkMethods,
   type OptionFields,
+  type Distribution,
+  type Duration,
+  type Micros,
+  type RandomSource,
 } from '../../sim/index.ts';
-import type { Distribution, Duration, Micros, RandomSource } from '../../sim/index.ts';
 import { poisson, renewal, thinned, type AnyArrivals } from './arrivals.ts';
 import type { RateShape } from './rate-shape.ts';
 

@@ -13,6 +13,7 @@
  * collection needs to know what every replica has seen, and is not modelled.
  */
 import { ConfigError, byName } from '../../sim/index.ts';
+import { appendTo } from '../../sim/base/collections.ts';
 import type { Crdt } from './crdt.ts';
 
 /** An element of an RGA sequence, identified by `counter` and `replica`. */
@@ -43,11 +44,7 @@ export type SequenceChange<T> =
 /** Returns the identifiers of the elements that are not deleted, in order. */
 function visible<T>({ elements, deleted }: RgaState<T>): string[] {
   const children = new Map<string, string[]>();
-  for (const [id, { after }] of Object.entries(elements)) {
-    const siblings = children.get(after);
-    if (siblings === undefined) children.set(after, [id]);
-    else siblings.push(id);
-  }
+  for (const [id, { after }] of Object.entries(elements)) appendTo(children, after, id);
   // Push the oldest sibling first, so that the newest is popped first.
   const earliestFirst = (a: string, b: string): number => {
     const [one, other] = [elements[a] as RgaElement<T>, elements[b] as RgaElement<T>];

@@ -26,8 +26,13 @@ import {
   renamedTo,
   wholeNumber,
   type OptionFields,
+  type Actor,
+  type Context,
+  type Duration,
+  type Flow,
+  type Micros,
+  type NodeRef,
 } from '../../sim/index.ts';
-import type { Actor, Context, Duration, Flow, Micros, NodeRef } from '../../sim/index.ts';
 import { triggersAction, type AlertNotification } from '../monitoring/monitor.ts';
 import { desiredReplicas } from './desired-replicas.ts';
 

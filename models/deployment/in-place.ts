@@ -8,8 +8,11 @@ import {
   s,
   checkFraction,
   wholeNumber,
+  type Flow,
+  type Micros,
+  type NodeRef,
+  type OptionFields,
 } from '../../sim/index.ts';
-import type { Flow, Micros, NodeRef, OptionFields } from '../../sim/index.ts';
 import { retryUntilResponse } from '../base/retry-until-response.ts';
 import type { AlertRollback } from './alert-rollback.ts';
 import { checkKnown, PAUSE } from './fleet.ts';

@@ -13,8 +13,15 @@ import {
   defineActor,
   parseDuration,
   parsePeriod,
+  type Actor,
+  type Context,
+  type Duration,
+  type Flow,
+  type Micros,
+  type NodeRef,
+  type OptionFields,
 } from '../../sim/index.ts';
-import type { Actor, Context, Duration, Flow, Micros, NodeRef, OptionFields } from '../../sim/index.ts';
+import { groupBy } from '../../sim/base/collections.ts';
 import { readDurable, writeDurableWithRetry } from './durable-value.ts';
 
 /** One call that carries out an action. */
@@ -91,9 +98,10 @@ export function scheduledOperator(
   const actions = options.actions
     .map((action, i) => timedAction(action, `scheduledOperator.actions[${i}]`))
     .toSorted((a, b) => a.at - b.at);
-  const byTarget = new Map<string, TimedOrder[]>();
-  for (const order of actions.flatMap(({ orders }) => orders))
-    byTarget.set(order.target.id, [...(byTarget.get(order.target.id) ?? []), order]);
+  const byTarget = groupBy(
+    actions.flatMap(({ orders }) => orders),
+    (order) => order.target.id,
+  );
   const lanes = [...byTarget.values()];
 
   function* announce(since: Micros, ctx: OperatorContext): Flow {

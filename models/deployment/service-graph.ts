@@ -26,10 +26,11 @@ import {
   oneOf,
   renamedTo,
   wholeNumber,
-  type OptionFields,
   byName,
+  type OptionFields,
+  type NodeRef,
+  type WorldBuilder,
 } from '../../sim/index.ts';
-import type { NodeRef, WorldBuilder } from '../../sim/index.ts';
 import { PROPAGATIONS } from '../server/call-options.ts';
 import { SERVER_OPTIONS, type DownstreamCall, type ServerOptions } from '../server/server-options.ts';
 import { serverNode } from '../server/server.ts';

@@ -21,10 +21,17 @@ import {
   renamedTo,
   s,
   checkMethods,
+  type Actor,
+  type Context,
+  type Duration,
+  type Flow,
+  type Micros,
+  type NodeRef,
+  type OptionFields,
 } from '../../sim/index.ts';
-import type { Actor, Context, Duration, Flow, Micros, NodeRef, OptionFields } from '../../sim/index.ts';
 import { murmur3 } from '../hashing/index.ts';
 import type { ComponentProtocol } from '../base/component-request.ts';
+import { attempt } from '../base/attempt.ts';
 import type { RequestCounts } from './canary-analysis.ts';
 import { writeDurable, readDurable } from './durable-value.ts';
 
@@ -224,11 +231,7 @@ class TrafficSplitBehaviour {
 
   private *mirrored(side: string, message: string, payload: unknown, ctx: SplitContext): Flow {
     ctx.count('mirrored');
-    try {
-      yield* this.ask(side, message, payload, ctx);
-    } catch (error) {
-      if (!(error instanceof CallError)) throw error;
-    }
+    yield* attempt(this.ask(side, message, payload, ctx));
   }
 
   private *ask(side: string, message: string, payload: unknown, ctx: SplitContext): Flow<unknown> {

@@ -10,8 +10,12 @@ import {
   parseDuration,
   parsePeriod,
   renamedTo,
+  type Distribution,
+  type Duration,
+  type Micros,
+  type NodeRef,
+  type OptionFields,
 } from '../../sim/index.ts';
-import type { Distribution, Duration, Micros, NodeRef, OptionFields } from '../../sim/index.ts';
 import type { DownstreamCall, ServerOptions } from '../server/server-options.ts';
 import type { ColumnTableProtocol } from './column-table.ts';
 import type { FlagOptions } from './flag-reader.ts';

@@ -16,8 +16,13 @@ import {
   parsePeriod,
   reject,
   s,
+  type Actor,
+  type Context,
+  type Flow,
+  type Micros,
+  type NodeOptions,
+  type NodeRef,
 } from '../../sim/index.ts';
-import type { Actor, Context, Flow, Micros, NodeOptions, NodeRef } from '../../sim/index.ts';
 import type { ComponentResponse, ComponentRequest, ComponentProtocol } from '../base/component-request.ts';
 import { Downstream } from '../server/downstream.ts';
 import { RequestHandler } from '../server/request-handler.ts';

@@ -13,8 +13,14 @@ import {
   renamedTo,
   s,
   wholeNumber,
+  type Actor,
+  type Context,
+  type Duration,
+  type Flow,
+  type Micros,
+  type NodeRef,
+  type OptionFields,
 } from '../../sim/index.ts';
-import type { Actor, Context, Duration, Flow, Micros, NodeRef, OptionFields } from '../../sim/index.ts';
 import { CatchUp, type CatchUpOptions } from './catch-up.ts';
 import type { CheckedProtocol, NameServerProtocol } from './dns-protocol.ts';
 

@@ -22,8 +22,14 @@ import {
   s,
   checkFraction,
   checkMethods,
+  type Actor,
+  type Context,
+  type Duration,
+  type Micros,
+  type OptionFields,
+  type RandomStream,
 } from '../../sim/index.ts';
-import type { Actor, Context, Duration, Micros, OptionFields, RandomStream } from '../../sim/index.ts';
+import { groupBy } from '../../sim/base/collections.ts';
 import type { HealthReport, NameAnswer, NameQuestion, NameServerProtocol, TrafficOverride } from './dns-protocol.ts';
 import { checkRecord, type AddressRecord, type RoutingPolicy } from './routing-policies.ts';
 import { applyOverride, isDrained, overriddenRouting, recoveredOverrides, setOf } from './traffic-override.ts';
@@ -239,12 +245,7 @@ function chooseSets(
   random: RandomStream,
 ): readonly AddressRecord[] {
   if (records.every(({ set }) => set === undefined)) return routing.choose(records, from, random);
-  const sets = new Map<string, AddressRecord[]>();
-  for (const record of records) {
-    const members = sets.get(setOf(record));
-    if (members === undefined) sets.set(setOf(record), [record]);
-    else members.push(record);
-  }
+  const sets = groupBy(records, setOf);
   const firsts = [...sets.values()].map(([first]) => first as AddressRecord);
   return routing.choose(firsts, from, random).flatMap((first) => sets.get(setOf(first)) ?? []);
 }

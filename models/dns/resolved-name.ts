@@ -19,8 +19,13 @@ import {
   reject,
   s,
   wholeNumber,
+  type Context,
+  type Duration,
+  type Flow,
+  type Micros,
+  type NodeRef,
+  type OptionFields,
 } from '../../sim/index.ts';
-import type { Context, Duration, Flow, Micros, NodeRef, OptionFields } from '../../sim/index.ts';
 import type { ClientState } from '../client/client-state.ts';
 import type { TargetLocator } from '../client/target-locator.ts';
 import type { NameAnswer, ResolverProtocol } from './dns-protocol.ts';

@@ -14,8 +14,14 @@ import {
   reject,
   renamedTo,
   s,
+  type Actor,
+  type Context,
+  type Duration,
+  type Flow,
+  type Micros,
+  type NodeRef,
+  type OptionFields,
 } from '../../sim/index.ts';
-import type { Actor, Context, Duration, Flow, Micros, NodeRef, OptionFields } from '../../sim/index.ts';
 import type { NameAnswer, NameQuestion, ResolverProtocol } from './dns-protocol.ts';
 
 export interface ResolverOptions {

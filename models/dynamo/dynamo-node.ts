@@ -42,6 +42,7 @@ import { handOff } from './hinted-handoff.ts';
 import { changeMember, initialMembers, reconcileMembers, ringOf, type Members } from './membership.ts';
 import { callPeer } from './reachability.ts';
 import { keepSorted } from '../storage/sorted-cells.ts';
+import { recoverLog } from '../base/recover-log.ts';
 
 // Only the last record of these logs is used, so a torn write falls back to the previous record.
 const BOOTS = 'boots';
@@ -88,9 +89,7 @@ export function dynamoNode(given: DynamoOptions): Actor<DynamoState, DynamoProto
 }
 
 function lastOf<T>(file: string, disk: DiskView, ctx: DynamoContext): T | undefined {
-  const records = disk.log<T>(file);
-  ctx.disk.truncate(file, records.length);
-  return records.at(-1);
+  return recoverLog<T>(file, disk, ctx).at(-1);
 }
 
 const stepsOf = (settings: DynamoSettings): NonNullable<Actor<DynamoState, DynamoProtocol>['on']> => ({

@@ -16,6 +16,7 @@ import {
 import { checkDistinctNodes } from '../base/distinct-nodes.ts';
 import { dottedVersionVectors } from '../versioning/dotted-version-vectors.ts';
 import type { Versioning } from '../versioning/versioning.ts';
+import type { CellSettings } from '../storage/cell-state.ts';
 import type { DynamoProtocol } from './dynamo-protocol.ts';
 import { placementsBy, preferenceList, type ListOf, type RangePlacement } from './preference-list.ts';
 
@@ -177,24 +178,17 @@ export const DYNAMO_OPTIONS: OptionFields<DynamoOptions> = {
 };
 
 /** The options after validation, with defaults applied. */
-export interface DynamoSettings {
+export interface DynamoSettings extends CellSettings {
   readonly nodes: Readonly<Record<string, NodeRef<DynamoProtocol>>>;
   readonly members: readonly string[];
   readonly replicas: number;
   readonly readQuorum: number;
   readonly writeQuorum: number;
   readonly sloppy: boolean;
-  readonly versioning: Versioning;
   readonly readRepair: boolean;
   readonly antiEntropyEvery: Micros | undefined;
   readonly handOffEvery: Micros | undefined;
   readonly gossipEvery: Micros;
-  readonly fsync: 'always' | 'group' | 'never';
-  readonly groupEvery: Micros;
-  readonly memoryRecords: number;
-  readonly compactionFanIn: number;
-  readonly bloomBitsPerKey: number;
-  readonly tableRead: Micros;
   readonly attempt: Micros;
   readonly suspectFor: Micros;
   readonly maxWait: Micros;

@@ -3,6 +3,7 @@
  * the background, because their outcomes still matter for follow-up work such as read repair.
  */
 import { CallError, reject, type Flow, type Micros } from '../../sim/index.ts';
+import { signalWithin } from '../base/wait-for-signal.ts';
 import type { DynamoContext } from './dynamo-state.ts';
 
 export interface Answer<T> {
@@ -49,22 +50,13 @@ export function* gather<T>(
     const left = until - ctx.clock.monotonic;
     if (!isEnough(needed, [...answered, ...tally.open]) || left <= 0)
       throw reject('no-quorum', `only ${answered.length} of ${asks.length} nodes responded`, undefined, false);
-    yield* oneMore(signal, left, ctx);
+    yield* signalWithin(signal, left, ctx);
   }
   return tally.answers.slice();
 }
 
 const isEnough = (needed: Enough, nodes: readonly string[]): boolean =>
   typeof needed === 'number' ? nodes.length >= needed : needed(nodes);
-
-function* oneMore(signal: string, left: Micros, ctx: DynamoContext): Flow {
-  try {
-    yield* ctx.wait(signal, left);
-  } catch (error) {
-    // A timeout is detected by the next iteration of the caller's loop.
-    if (!(error instanceof CallError && error.kind === 'timeout')) throw error;
-  }
-}
 
 function* part<T>(
   { node, flow }: Ask<T>,

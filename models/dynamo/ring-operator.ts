@@ -3,7 +3,6 @@
  * accepts it.
  */
 import {
-  CallError,
   ConfigError,
   checkOptions,
   defineActor,
@@ -17,6 +16,7 @@ import {
   type NodeRef,
   type OptionFields,
 } from '../../sim/index.ts';
+import { succeeds } from '../base/attempt.ts';
 import type { DynamoProtocol } from './dynamo-protocol.ts';
 import type { MemberStatus } from './membership.ts';
 
@@ -76,11 +76,5 @@ function* order(
   nodes: readonly NodeRef<DynamoProtocol>[],
   ctx: Context<RingOperatorState>,
 ): Flow<boolean> {
-  try {
-    yield* ctx.call(ctx.random.pick(nodes), 'change', { node, status }, { timeout: ms(500) });
-    return true;
-  } catch (error) {
-    if (!(error instanceof CallError)) throw error;
-    return false;
-  }
+  return yield* succeeds(ctx.call(ctx.random.pick(nodes), 'change', { node, status }, { timeout: ms(500) }));
 }

@@ -13,6 +13,7 @@
  * universal-compaction.ts for `universal`.
  */
 import { checkOptions, type OptionFields } from '../../sim/index.ts';
+import { sum } from '../../sim/base/collections.ts';
 
 /** The compaction strategies of an LSM tree. */
 export type Compaction = 'levelled' | 'tiered' | 'lazy-levelled' | 'universal' | 'time-window' | 'fifo';
@@ -97,8 +98,6 @@ function lazily(merge: Merge, levels: readonly (readonly number[])[], settings: 
 
 /** Computes an integer power by multiplication, which is exact as long as the result is representable. */
 const power = (base: number, exponent: number): number => (exponent <= 0 ? 1 : base * power(base, exponent - 1));
-
-const sum = (rows: readonly number[]): number => rows.reduce((total, n) => total + n, 0);
 
 export interface LevelTargetOptions {
   /** The maximum size of the first level in use, in any unit. */

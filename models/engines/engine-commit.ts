@@ -1,5 +1,6 @@
 /** The commit path of a store: fsync policies, group commit and the handling of failed fsyncs. */
 import { CallError, reject, type Context, type Flow, type Micros } from '../../sim/index.ts';
+import { attempt } from '../base/attempt.ts';
 
 /** The part of a store's state that tracks commits. */
 export interface CommitState {
@@ -111,20 +112,12 @@ export function* flushed(ctx: CommitContext, { afterFailedSync }: Pick<CommitSet
 export function* keepSynced(ctx: CommitContext, settings: CommitSettings): Flow {
   while (!ctx.state.failed) {
     yield* ctx.sleep(settings.every);
-    try {
-      if (ctx.disk.unsynced > 0) yield* flushed(ctx, settings);
-    } catch (error) {
-      if (!(error instanceof CallError)) throw error;
-    }
+    if (ctx.disk.unsynced > 0) yield* attempt(flushed(ctx, settings));
   }
 }
 
 /** Waits for a signal, without a timeout. */
 export function* signalled(ctx: Pick<Context, 'wait'>, signal: string): Flow {
-  try {
-    yield* ctx.wait(signal);
-  } catch (error) {
-    // The caller checks its condition again.
-    if (!(error instanceof CallError)) throw error;
-  }
+  // The caller checks its condition again.
+  yield* attempt(ctx.wait(signal));
 }

@@ -5,6 +5,7 @@
  * are aligned, so each interval belongs to one block of each size.
  */
 import { checkOptions, wholeNumber, type OptionFields } from '../../sim/index.ts';
+import { groupBy } from '../../sim/base/collections.ts';
 import { encodeSamples, type Sample, type SampleChunk } from './time-series-chunk.ts';
 import type { Block, TimeSeriesSettings } from './time-series-state.ts';
 
@@ -83,12 +84,6 @@ export function samplesIn({ series }: Pick<Block, 'series'>): number {
 
 /** Encodes time-ordered samples as one chunk per non-empty interval. */
 export function chunksOf(samples: readonly Sample[], interval: number): readonly SampleChunk[] {
-  const byStart = new Map<number, Sample[]>();
-  for (const sample of samples) {
-    const start = sample[0] - (sample[0] % interval);
-    const others = byStart.get(start);
-    if (others === undefined) byStart.set(start, [sample]);
-    else others.push(sample);
-  }
+  const byStart = groupBy(samples, ([time]) => time - (time % interval));
   return [...byStart].map(([start, some]) => encodeSamples(start, some, interval));
 }

@@ -5,8 +5,7 @@
  * The cipher stands in for one such as AES-GCM: the data is unreadable without the key, and a wrong key is detected. It
  * is not secure against attacks. Each event uses its own key stream.
  */
-import { KeyedRandom } from '../../sim/index.ts';
-import type { Context, Flow, Micros, NodeRef } from '../../sim/index.ts';
+import { KeyedRandom, type Context, type Flow, type Micros, type NodeRef } from '../../sim/index.ts';
 import type { KeyStoreProtocol } from './key-store.ts';
 import type { StoredEvent } from './stored-event.ts';
 

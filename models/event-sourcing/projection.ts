@@ -16,7 +16,6 @@
  * the last record.
  */
 import {
-  CallError,
   checkOptions,
   compile,
   copyOf,
@@ -29,22 +28,21 @@ import {
   s,
   us,
   wholeNumber,
-} from '../../sim/index.ts';
-import type {
-  Actor,
-  Context,
-  DiskView,
-  Distribution,
-  Duration,
-  Flow,
-  Micros,
-  NodeRef,
-  OptionFields,
-  Payload,
-  Sampler,
+  type Actor,
+  type Context,
+  type DiskView,
+  type Distribution,
+  type Duration,
+  type Flow,
+  type Micros,
+  type NodeRef,
+  type OptionFields,
+  type Payload,
+  type Sampler,
 } from '../../sim/index.ts';
 import type { ComponentResponse, ComponentProtocol } from '../base/component-request.ts';
 import { untilSignalled } from '../base/wait-for-signal.ts';
+import { succeeds } from '../base/attempt.ts';
 import { fresh, hasCaughtUp, applyEvents, type TrackedView, type Rebuilt } from './tracked-view.ts';
 import type { Fold } from './fold.ts';
 import { hasFollowed, type SubscriptionPosition } from './subscription-position.ts';
@@ -292,10 +290,7 @@ class Projector<V> {
   }
 
   private *tried(work: Flow, ctx: ProjectionContext<V>): Flow {
-    try {
-      yield* work;
-    } catch (error) {
-      if (!(error instanceof CallError)) throw error;
+    if (!(yield* succeeds(work))) {
       ctx.count('failures');
       yield* ctx.sleep(ms(20));
     }

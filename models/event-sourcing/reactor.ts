@@ -24,6 +24,8 @@ import {
   type NodeRef,
   type OptionFields,
 } from '../../sim/index.ts';
+import { groupBy } from '../../sim/base/collections.ts';
+import { succeeds } from '../base/attempt.ts';
 import { advancePosition, hasFollowed, type SubscriptionPosition } from './subscription-position.ts';
 import { nextEvents } from './next-events.ts';
 import { ReactionTasks, type ReactionTask, type Reaction, type ReactorContext, type ReactorState } from './reaction.ts';
@@ -138,10 +140,7 @@ class EventHandler {
 
   *works(ctx: ReactorContext): Flow {
     for (;;) {
-      try {
-        yield* this.step(ctx);
-      } catch (error) {
-        if (!(error instanceof CallError)) throw error;
+      if (!(yield* succeeds(this.step(ctx)))) {
         ctx.count('failures');
         yield* ctx.sleep(PAUSE);
       }
@@ -210,11 +209,6 @@ class EventHandler {
 }
 
 function byStream(events: readonly StoredEvent[]): StoredEvent[][] {
-  const streams = new Map<string, StoredEvent[]>();
-  for (const event of events) {
-    const those = streams.get(event.stream);
-    if (those === undefined) streams.set(event.stream, [event]);
-    else those.push(event);
-  }
+  const streams = groupBy(events, (event) => event.stream);
   return [...streams.values()];
 }

@@ -11,6 +11,7 @@
  * If two members' points collide, which is rare with 32 bits, the member whose name sorts first wins.
  */
 import { checkOptions, wholeNumber, type OptionFields } from '../../sim/index.ts';
+import { countBelow } from '../../sim/base/binary-search.ts';
 import type { HashFunction } from './hash-function.ts';
 import { murmur3 } from './murmur3.ts';
 import { remaining, weightedMembers, type Members, type Placement, type WeightedMember } from './placement.ts';
@@ -126,13 +127,7 @@ class Ring implements HashRing {
   private first(key: string): number {
     const { points } = this;
     const from = this.hash(key) * OWNERS;
-    let low = 0;
-    let high = points.length;
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if ((points[middle] as number) < from) low = middle + 1;
-      else high = middle;
-    }
-    return low === points.length ? 0 : low;
+    const index = countBelow(points, from);
+    return index === points.length ? 0 : index;
   }
 }

@@ -26,6 +26,7 @@ import {
   type OptionFields,
 } from '../../sim/index.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
+import { recoverLog } from '../base/recover-log.ts';
 import { MACHINES } from './snowflake.ts';
 
 export interface MachineLease {
@@ -101,8 +102,7 @@ export function machineRegistry(
     role: 'registry',
     init: () => ({ machines: new Map(), given: new Map(), broken: false }),
     recover(disk, ctx) {
-      const log = disk.log<LeaseRecord>(LOG);
-      ctx.disk.truncate(LOG, log.length);
+      const log = recoverLog<LeaseRecord>(LOG, disk, ctx);
       const machines = new Map(log.map(({ machine, holder, until }) => [machine, { holder, until }]));
       const given = new Map(
         log.map(({ machine, holder, until }) => [holder, { request: 0, lease: { machine, from: until, until } }]),

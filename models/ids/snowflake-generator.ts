@@ -33,6 +33,8 @@ import {
   type OptionFields,
 } from '../../sim/index.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
+import { recoverLog } from '../base/recover-log.ts';
+import { succeeds } from '../base/attempt.ts';
 import { STARTS_AT, type IdProtocol } from './id-protocol.ts';
 import type { MachineLease, MachineRegistryProtocol } from './machine-registry.ts';
 import {
@@ -138,8 +140,7 @@ export function snowflakeGenerator(given: SnowflakeGeneratorOptions): Actor<Snow
     init: fresh,
     recover(disk, ctx) {
       const state = fresh();
-      const spans = disk.log<number>(SPANS);
-      ctx.disk.truncate(SPANS, spans.length);
+      const spans = recoverLog<number>(SPANS, disk, ctx);
       // Any timestamp in the last range may already have been used.
       if (spans.length > 0) skipTo(state, Math.max(...spans) - 1);
       return state;
@@ -233,12 +234,8 @@ function attempt(
 function* obtainSpan(settings: Settings, left: Micros, ctx: GeneratorContext): Flow {
   if (left <= 0) throw reject('no-lease', `${ctx.self.id} has no reserved timestamps left`);
   if (ctx.state.asking) {
-    try {
-      yield* ctx.wait(SPAN, left);
-    } catch (error) {
-      // The caller's next attempt checks the state again.
-      if (!(error instanceof CallError)) throw error;
-    }
+    // The caller's next attempt checks the state again.
+    yield* succeeds(ctx.wait(SPAN, left));
     return;
   }
   ctx.update((state) => void (state.asking = true));

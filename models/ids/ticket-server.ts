@@ -22,6 +22,7 @@ import {
   type OptionFields,
 } from '../../sim/index.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
+import { recoverLog } from '../base/recover-log.ts';
 import { INCREMENT_OPTIONS, checkedIncrement, nextInSequence, type IncrementOptions } from './auto-increment.ts';
 import type { IdProtocol } from './id-protocol.ts';
 
@@ -70,8 +71,7 @@ export function ticketServer(options: TicketServerOptions = {}): Actor<TicketSer
     role: 'ticket-server',
     init: () => ({ last: 0, taken: 0, broken: false }),
     recover(disk, ctx) {
-      const log = disk.log<number>(LOG);
-      ctx.disk.truncate(LOG, log.length);
+      const log = recoverLog<number>(LOG, disk, ctx);
       const taken = log.reduce((most, one) => Math.max(most, one), 0);
       return { last: taken, taken, broken: false };
     },

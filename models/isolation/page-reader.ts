@@ -17,17 +17,15 @@ import {
   parsePeriod,
   renamedTo,
   wholeNumber,
-} from '../../sim/index.ts';
-import type {
-  Actor,
-  Context,
-  Distribution,
-  Duration,
-  Flow,
-  Micros,
-  NodeRef,
-  OptionFields,
-  Sampler,
+  type Actor,
+  type Context,
+  type Distribution,
+  type Duration,
+  type Flow,
+  type Micros,
+  type NodeRef,
+  type OptionFields,
+  type Sampler,
 } from '../../sim/index.ts';
 import { DatabaseClient, type DatabaseClientState, type DatabaseNodes } from './database-client.ts';
 import type { OpenTransaction } from './open-transaction.ts';

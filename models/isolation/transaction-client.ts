@@ -17,19 +17,17 @@ import {
   parsePeriod,
   renamedTo,
   wholeNumber,
-} from '../../sim/index.ts';
-import type {
-  Actor,
-  Context,
-  Distribution,
-  Duration,
-  Flow,
-  Invocation,
-  Micros,
-  NodeRef,
-  OptionFields,
-  RandomStream,
-  RetryPolicy,
+  type Actor,
+  type Context,
+  type Distribution,
+  type Duration,
+  type Flow,
+  type Invocation,
+  type Micros,
+  type NodeRef,
+  type OptionFields,
+  type RandomStream,
+  type RetryPolicy,
 } from '../../sim/index.ts';
 import { sequentialLoop } from '../base/sequential-loop.ts';
 import { transact, type OpenTransaction } from './open-transaction.ts';

@@ -8,8 +8,13 @@ import {
   reject,
   renamedTo,
   wholeNumber,
+  type Distribution,
+  type Duration,
+  type Flow,
+  type Micros,
+  type OptionFields,
+  type Sampler,
 } from '../../sim/index.ts';
-import type { Distribution, Duration, Flow, Micros, OptionFields, Sampler } from '../../sim/index.ts';
 import type { ComponentResponse, ComponentRequest } from '../base/component-request.ts';
 import { signalWithin } from '../base/wait-for-signal.ts';
 import { deadlineOf, workBefore, type DeadlineOptions } from '../storage/deadline-work.ts';

@@ -9,6 +9,7 @@
  * InnoDB's rollback of only the statement, not the transaction, after a lock timeout.
  */
 import { assert } from '../../sim/index.ts';
+import { appendTo } from '../../sim/base/collections.ts';
 import { dependenciesOf, atRiskFrom, noteCommit } from './dependencies.ts';
 import { checkedRules, type IsolationRules } from './levels.ts';
 import { blockersOf, cycleFrom, release, take, weightOf, writerOf } from './row-locks.ts';
@@ -387,11 +388,7 @@ export class TransactionTable {
     if (this.rules.watchesDependencies)
       for (const middle of atRiskFrom(state, txn)) this.undo(state, middle, 'could close a cycle', settled);
     const at = ++state.commits;
-    for (const [key, value] of rows) {
-      const versions = state.rows.get(key);
-      if (versions === undefined) state.rows.set(key, [{ value, at, by: txn.id }]);
-      else versions.push({ value, at, by: txn.id });
-    }
+    for (const [key, value] of rows) appendTo(state.rows, key, { value, at, by: txn.id });
     release(state, txn);
     txn.committed = at;
     if (this.rules.watchesDependencies) noteCommit(state, txn, at);

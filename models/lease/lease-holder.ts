@@ -27,7 +27,8 @@ import {
   type Sampler,
 } from '../../sim/index.ts';
 import { sequentialLoop, type Pace } from '../base/sequential-loop.ts';
-import type { LeaseGrant, LeaseServiceProtocol } from './lease-service.ts';
+import { attempt } from '../base/attempt.ts';
+import type { LeaseServiceProtocol } from './lease-service.ts';
 import type { ProtectedResourceProtocol } from './protected-resource.ts';
 
 export interface LeaseHolderState {
@@ -133,13 +134,10 @@ export function leaseHolder(given: LeaseHolderOptions): Actor<LeaseHolderState, 
 /** Tries to acquire one lease and works under it. */
 function* tenure(settings: Settings, ctx: HolderContext): Flow {
   const asked = ctx.clock.monotonic;
-  let grant: LeaseGrant;
-  try {
-    grant = yield* ctx.call(settings.service, 'acquire', { holder: ctx.self.id }, { timeout: settings.deadline });
-  } catch (error) {
-    if (!(error instanceof CallError)) throw error;
-    return;
-  }
+  const grant = yield* attempt(
+    ctx.call(settings.service, 'acquire', { holder: ctx.self.id }, { timeout: settings.deadline }),
+  );
+  if (grant === undefined) return;
   const { token, term } = grant;
   ctx.update((state) => {
     state.token = token;
@@ -162,12 +160,8 @@ function* useLease(token: number, settings: Settings, ctx: HolderContext): Flow 
     if (!(yield* change(token, 2 * n + 1, settings, ctx))) return;
   }
   if (!believes(ctx)) return;
-  try {
-    yield* ctx.call(service, 'release', { holder: ctx.self.id, token }, { timeout: deadline });
-  } catch (error) {
-    // If the release fails, the lease simply expires.
-    if (!(error instanceof CallError)) throw error;
-  }
+  // If the release fails, the lease simply expires.
+  yield* attempt(ctx.call(service, 'release', { holder: ctx.self.id, token }, { timeout: deadline }));
 }
 
 /**

@@ -26,6 +26,7 @@ import {
   type OptionFields,
 } from '../../sim/index.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
+import { recoverLog } from '../base/recover-log.ts';
 
 export interface LeaseServiceProtocol {
   /**
@@ -110,8 +111,7 @@ export function leaseService(options: LeaseServiceOptions = {}): Actor<LeaseServ
     role: 'lease-service',
     init: () => ({ holder: '', token: 0, expiresAt: 0, closedUntil: 0, latest: { ...NOT_GRANTED }, broken: false }),
     recover(disk, ctx) {
-      const tokens = disk.log<number>(TOKENS);
-      ctx.disk.truncate(TOKENS, tokens.length);
+      const tokens = recoverLog<number>(TOKENS, disk, ctx);
       return {
         holder: '',
         token: Math.max(0, ...tokens),

@@ -14,6 +14,7 @@ import {
   type Op,
   type OptionFields,
 } from '../../sim/index.ts';
+import { attempt } from '../base/attempt.ts';
 import type { LeaseGrant } from './lease-service.ts';
 import type { LockProtocol } from './lock-server.ts';
 
@@ -72,12 +73,8 @@ export class LockClient {
 
   *giveBack<S>({ token }: HeldLock, ctx: Context<S>): Flow {
     const request = { resource: this.resource, holder: ctx.self.id, token };
-    try {
-      yield* this.ask((node) => ctx.call(node, 'unlock', request, { timeout: this.deadline }));
-    } catch (error) {
-      // If the release fails, the lease simply expires.
-      if (!(error instanceof CallError)) throw error;
-    }
+    // If the release fails, the lease simply expires.
+    yield* attempt(this.ask((node) => ctx.call(node, 'unlock', request, { timeout: this.deadline })));
   }
 
   /** Tries the servers in turn until one responds, or rejects for a reason other than `not-leader`. */

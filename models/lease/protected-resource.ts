@@ -14,6 +14,7 @@
  */
 import { checkOptions, defineActor, reject, type Actor, type Context, type OptionFields } from '../../sim/index.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
+import { recoverLog } from '../base/recover-log.ts';
 
 export interface ProtectedResourceProtocol {
   load(access: Access): { readonly version: number };
@@ -86,8 +87,7 @@ export function protectedResource(
     role: 'resource',
     init: () => stateFrom(NEW),
     recover(disk, ctx) {
-      const records = disk.log<DocumentRecord>(FILE);
-      ctx.disk.truncate(FILE, records.length);
+      const records = recoverLog<DocumentRecord>(FILE, disk, ctx);
       return stateFrom(records.at(-1) ?? NEW);
     },
     flows: {

@@ -18,8 +18,12 @@ import {
   renamedTo,
   checkMethods,
   type OptionFields,
+  type Actor,
+  type Context,
+  type Duration,
+  type Flow,
+  type NodeRef,
 } from '../../sim/index.ts';
-import type { Actor, Context, Duration, Flow, NodeRef } from '../../sim/index.ts';
 import type { Counting } from './counting.ts';
 import { GATE_OPTIONS, Gate, openGate, type Arrival, type Decision, type GateOptions, type GateState } from './gate.ts';
 import type { LimitStoreProtocol } from './limit-store.ts';

@@ -6,8 +6,7 @@
  * It guarantees at most `limit` in each *aligned* window. Windows start at multiples of their length, so a burst across
  * a boundary can use the limit of both. An arbitrary window can therefore see `2 · limit`, all within an instant.
  */
-import { NEVER, checkOptions } from '../../sim/index.ts';
-import type { Micros } from '../../sim/index.ts';
+import { NEVER, checkOptions, type Micros } from '../../sim/index.ts';
 import type { LimiterPolicy } from './policy.ts';
 import { WINDOW_OPTIONS, readWindow, type WindowOptions } from './window-options.ts';
 

@@ -17,8 +17,12 @@ import {
   renamedTo,
   wholeNumber,
   type OptionFields,
+  type Context,
+  type Duration,
+  type Flow,
+  type Micros,
+  type NodeRef,
 } from '../../sim/index.ts';
-import type { Context, Duration, Flow, Micros, NodeRef } from '../../sim/index.ts';
 import { preferringCall } from '../client/routing.ts';
 import type { Admission } from './policy.ts';
 

@@ -14,8 +14,10 @@ import {
   wholeNumber,
   checkMethods,
   type OptionFields,
+  type Actor,
+  type Context,
+  type Micros,
 } from '../../sim/index.ts';
-import type { Actor, Context, Micros } from '../../sim/index.ts';
 import type { Decision } from './gate.ts';
 import type { LimiterPolicy } from './policy.ts';
 

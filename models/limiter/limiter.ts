@@ -21,15 +21,16 @@ import {
   wholeNumber,
   checkMethods,
   type OptionFields,
+  type Actor,
+  type Context,
+  type Micros,
 } from '../../sim/index.ts';
-import type { Actor, Context, Micros } from '../../sim/index.ts';
 import { fixedWindow } from './fixed-window.ts';
 import { GATE_OPTIONS, Gate, openGate, type Arrival, type Decision, type GateOptions, type GateState } from './gate.ts';
 import type { LimiterPolicy } from './policy.ts';
 import { rejectAll } from './reject-all.ts';
 import { RuleUpdates, type RuleUpdateOptions } from './rule-updates.ts';
-import type { Descriptor, LimitRules, RuleLimit } from './rules.ts';
-import { parseLimitRules } from './rules.ts';
+import { parseLimitRules, type Descriptor, type LimitRules, type RuleLimit } from './rules.ts';
 
 interface CommonOptions<P> extends GateOptions<P> {
   /**

@@ -9,6 +9,7 @@
  */
 import { NEVER, checkOptions, durationText, instantText, parsePeriod, type OptionFields } from '../../sim/index.ts';
 import type { Check, Duration, Micros, Operation, RunView, Verdict } from '../../sim/index.ts';
+import { groupBy } from '../../sim/base/collections.ts';
 
 /** An upper bound on the requests in any time interval. */
 export interface RequestBound {
@@ -93,12 +94,10 @@ export function requestsWithin(bound: RequestBound, options: RequestBoundOptions
 
 /** Returns the violation with the largest excess, or the earliest of equal ones. */
 function worstBreach(operations: readonly Operation[], bound: RequestBound): Breach | undefined {
-  const byKey = new Map<string, Operation[]>();
-  for (const op of operations.toSorted((a, b) => a.completed - b.completed)) {
-    const list = byKey.get(op.key);
-    if (list === undefined) byKey.set(op.key, [op]);
-    else list.push(op);
-  }
+  const byKey = groupBy(
+    operations.toSorted((a, b) => a.completed - b.completed),
+    (op) => op.key,
+  );
   let worst: Breach | undefined;
   for (const [key, list] of byKey) worst = worse(breachOf(key, list, bound), worst);
   return worst;

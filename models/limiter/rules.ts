@@ -25,8 +25,7 @@
  *
  * Not supported: units longer than a day (months vary in length), `replaces`, and metrics options.
  */
-import { canonicalJson, hours, minutes, s } from '../../sim/index.ts';
-import type { Micros } from '../../sim/index.ts';
+import { canonicalJson, hours, minutes, s, type Micros } from '../../sim/index.ts';
 import { readRulesText, type DescriptorText, type RuleUnit } from './rules-parser.ts';
 
 export interface RuleLimit {

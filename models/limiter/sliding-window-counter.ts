@@ -11,8 +11,7 @@
  * The comparison is exact, in µs × requests. `rounding: 'down'` truncates the estimate first, which adds 1 to each
  * bound (A. Xu, "System Design Interview", 2020: 3 + 5 · 0.7 = 6.5 admits a seventh request).
  */
-import { NEVER, checkOptions, oneOf, type OptionFields } from '../../sim/index.ts';
-import type { Micros } from '../../sim/index.ts';
+import { NEVER, checkOptions, oneOf, type OptionFields, type Micros } from '../../sim/index.ts';
 import type { LimiterPolicy } from './policy.ts';
 import { WINDOW_OPTIONS, readWindow, type WindowOptions } from './window-options.ts';
 

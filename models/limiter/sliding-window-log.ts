@@ -6,8 +6,8 @@
  * timestamps per key. It corresponds to a Redis sorted set with ZREMRANGEBYSCORE, ZCARD and ZADD. Unlike the variant
  * that adds before it counts, it does not log rejected requests, which would lock out a client that keeps retrying.
  */
-import { NEVER, checkOptions } from '../../sim/index.ts';
-import type { Micros } from '../../sim/index.ts';
+import { NEVER, checkOptions, type Micros } from '../../sim/index.ts';
+import { partitionPoint } from '../../sim/base/binary-search.ts';
 import type { LimiterPolicy } from './policy.ts';
 import { WINDOW_OPTIONS, readWindow, type WindowOptions } from './window-options.ts';
 
@@ -25,14 +25,7 @@ export function slidingWindowLog(options: WindowOptions): LimiterPolicy<SlidingW
   const { limit, window } = readWindow(options, 'slidingWindowLog');
   /** Returns the index of the first entry that is less than one window old. */
   const firstAt = (log: readonly Micros[], now: Micros): number => {
-    let low = 0;
-    let high = log.length;
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if ((log[middle] as Micros) + window <= now) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    return partitionPoint(log, (at) => at + window <= now);
   };
   const resetAfter = (log: readonly Micros[], now: Micros): Micros =>
     Math.max(0, (log.at(-1) ?? -window) + window - now);

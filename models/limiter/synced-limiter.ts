@@ -17,8 +17,13 @@ import {
   parsePeriod,
   renamedTo,
   type OptionFields,
+  type Actor,
+  type Context,
+  type Duration,
+  type Flow,
+  type Micros,
+  type NodeRef,
 } from '../../sim/index.ts';
-import type { Actor, Context, Duration, Flow, Micros, NodeRef } from '../../sim/index.ts';
 import { GATE_OPTIONS, Gate, openGate, type Arrival, type Decision, type GateOptions, type GateState } from './gate.ts';
 import type { LimitStoreProtocol } from './limit-store.ts';
 import { WINDOW_OPTIONS, readWindow, type WindowOptions } from './window-options.ts';

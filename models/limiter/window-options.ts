@@ -1,6 +1,5 @@
 /** The options shared by the three window-based policies. */
-import { NEVER, parsePeriod, wholeNumber, type OptionFields } from '../../sim/index.ts';
-import type { Duration, Micros } from '../../sim/index.ts';
+import { NEVER, parsePeriod, wholeNumber, type OptionFields, type Duration, type Micros } from '../../sim/index.ts';
 
 export interface WindowOptions {
   /** The number of requests of cost 1 allowed per window, as an integer from 1 to 2^52 - 1. */

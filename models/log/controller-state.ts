@@ -6,6 +6,7 @@
  * (storage/journal.ts) or `LogFile` (storage/log-file.ts).
  */
 import { byName, copyOf, type Context, type DiskView } from '../../sim/index.ts';
+import { recoverLog } from '../base/recover-log.ts';
 import type { ClusterMetadata, LiveBrokers, PartitionMetadata } from './cluster-metadata.ts';
 import { reelected, withoutEligible } from './election.ts';
 
@@ -58,8 +59,7 @@ export function recoveredController(
   disk: DiskView,
   ctx: ControllerContext,
 ): LogControllerState {
-  const records = disk.log<MetadataRecord>(METADATA);
-  ctx.disk.truncate(METADATA, records.length);
+  const records = recoverLog<MetadataRecord>(METADATA, disk, ctx);
   const heardAt = ctx.clock.monotonic;
   for (const broker of Object.values(first.brokers)) broker.heardAt = heardAt;
   for (const record of records) {

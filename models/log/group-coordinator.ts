@@ -29,6 +29,7 @@ import {
   byName,
 } from '../../sim/index.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
+import { signalWithin } from '../base/wait-for-signal.ts';
 import type { Assignor } from './assignor.ts';
 import { rangeAssignor } from './range-assignor.ts';
 import {
@@ -304,11 +305,7 @@ function* rebalance(name: string, earliest: number, settings: Settings, ctx: Coo
   for (;;) {
     const left = latest - ctx.clock.monotonic;
     if (left <= 0 || allJoined(groupIn(ctx.state, name))) break;
-    try {
-      yield* ctx.wait(changed(name), left);
-    } catch (error) {
-      if (!(error instanceof CallError && error.kind === 'timeout')) throw error;
-    }
+    yield* signalWithin(changed(name), left, ctx);
   }
   try {
     const generation = ctx.update((state) => assign(groupIn(state, name), name, settings, ctx));

@@ -1,5 +1,6 @@
 /** The client side of a consumer group: joining, heartbeats, reading the assigned partitions and committing offsets. */
 import { CallError, byName, s, type Flow, type Micros, type Sampler } from '../../sim/index.ts';
+import { succeeds } from '../base/attempt.ts';
 import type { CoordinatorRef, Joined, Membership } from './group-coordinator.ts';
 import { RETRY_BACKOFF } from './partition-leaders.ts';
 import {
@@ -148,10 +149,7 @@ export function* committed(
     offsets: { [partition]: offset },
     epochs: { [partition]: epoch },
   };
-  try {
-    yield* ctx.call(coordinator, 'commit', request, { timeout: REQUEST_TIMEOUT });
-  } catch (error) {
-    if (!(error instanceof CallError)) throw error;
+  if (!(yield* succeeds(ctx.call(coordinator, 'commit', request, { timeout: REQUEST_TIMEOUT })))) {
     yield* ctx.sleep(RETRY_BACKOFF);
     return false;
   }

@@ -4,8 +4,8 @@
  * This log layout is frozen: stored repros from release 0.1.0 depend on its digests. New models should use `Journal`
  * (storage/journal.ts) or `LogFile` (storage/log-file.ts).
  */
-import { byName } from '../../sim/index.ts';
-import type { Context, DiskView } from '../../sim/index.ts';
+import { byName, type Context, type DiskView } from '../../sim/index.ts';
+import { recoverLog } from '../base/recover-log.ts';
 import type { TransactionName, TransactionOutcome } from './partition-transactions.ts';
 
 export interface GroupMember {
@@ -107,9 +107,7 @@ export function takeTransaction(group: ConsumerGroup, record: GroupRecord & { re
 /** Recovers generations and offsets. Membership is not stored, so members must rejoin. */
 export function recoveredGroups(disk: DiskView, ctx: CoordinatorContext): GroupCoordinatorState {
   const state: GroupCoordinatorState = { groups: byName(), broken: false };
-  const records = disk.log<GroupRecord>(GROUPS);
-  ctx.disk.truncate(GROUPS, records.length);
-  for (const record of records) {
+  for (const record of recoverLog<GroupRecord>(GROUPS, disk, ctx)) {
     const group = groupIn(state, record.group);
     if (record.kind === 'generation') group.generation = Math.max(group.generation, record.generation);
     else if (record.kind === 'commit') takeOffsets(group, record);

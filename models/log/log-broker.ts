@@ -34,6 +34,7 @@ import {
 } from '../../sim/index.ts';
 import { merged } from '../base/merged.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
+import { attempt } from '../base/attempt.ts';
 import type { ClusterMetadata, PartitionMetadata } from './cluster-metadata.ts';
 import { adopt, shrunk } from './in-sync-replicas.ts';
 import { following } from './log-follower.ts';
@@ -254,11 +255,7 @@ function* session(settings: BrokerSettings, ctx: BrokerContext): Flow {
 }
 
 function* flushed(ctx: BrokerContext): Flow {
-  try {
-    yield* syncOrStop(ctx, (state) => void (state.broken = true));
-  } catch (error) {
-    if (!(error instanceof CallError)) throw error;
-  }
+  yield* attempt(syncOrStop(ctx, (state) => void (state.broken = true)));
 }
 
 /** Applies cluster metadata from the controller. */
@@ -318,9 +315,5 @@ function enterEpoch(
 
 /** Syncs a new leader's own log, which only counts towards the high watermark once it is durable. */
 function* confirming(partition: string, epoch: number, settings: BrokerSettings, ctx: BrokerContext): Flow {
-  try {
-    yield* confirm(partition, epoch, settings, ctx);
-  } catch (error) {
-    if (!(error instanceof CallError)) throw error;
-  }
+  yield* attempt(confirm(partition, epoch, settings, ctx));
 }

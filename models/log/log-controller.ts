@@ -12,7 +12,6 @@
  */
 import {
   byName,
-  CallError,
   ConfigError,
   checkOptions,
   copyOf,
@@ -29,6 +28,7 @@ import {
 } from '../../sim/index.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
 import { unlessDiskFull } from '../base/unless-disk-full.ts';
+import { attempt } from '../base/attempt.ts';
 import type {
   AlterPartition,
   ClusterMetadata,
@@ -213,11 +213,7 @@ function* settle(settings: Settings, ctx: ControllerContext): Flow<ClusterMetada
 }
 
 function* settleUnlessFailed(settings: Settings, ctx: ControllerContext): Flow {
-  try {
-    yield* settle(settings, ctx);
-  } catch (error) {
-    if (!(error instanceof CallError)) throw error;
-  }
+  yield* attempt(settle(settings, ctx));
 }
 
 function announce(news: ClusterMetadata, { brokers }: Settings, ctx: ControllerContext): void {

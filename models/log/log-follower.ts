@@ -6,13 +6,12 @@
  * epoch, it repeats this with the highest epoch that both have (KIP-279). Truncating at the high watermark instead, as
  * Kafka once did, loses acknowledged records, because a follower learns the high watermark one fetch late.
  */
-import { CallError, ms, type Flow } from '../../sim/index.ts';
+import { CallError, ms, type Flow, type NodeRef } from '../../sim/index.ts';
 import { flush } from './log-leader.ts';
 import { epochAt, epochEnd, lastEpoch } from './log-record.ts';
 import { truncate, writeRecord } from './log-storage.ts';
 import type { Fetched, LogBrokerProtocol } from './log-protocol.ts';
 import { hasRole, watermarkOf, type BrokerContext, type BrokerSettings, type Replica } from './replica-state.ts';
-import type { NodeRef } from '../../sim/index.ts';
 
 /** The time beyond `fetchWait` after which a follower retries its fetch. */
 const GRACE = ms(300);

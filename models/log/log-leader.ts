@@ -1,6 +1,7 @@
 /** The behaviour of a partition leader: it appends producers' messages, and serves them to followers and consumers. */
-import { CallError, copyOf, reject, type Flow } from '../../sim/index.ts';
+import { copyOf, reject, type Flow } from '../../sim/index.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
+import { signalBefore } from '../base/wait-for-signal.ts';
 import type { PartitionMetadata } from './cluster-metadata.ts';
 import { advance, changeInSync, grown, noteFetch } from './in-sync-replicas.ts';
 import type { Fetched, FetchRequest, ProduceRequest, ReplicaFetch } from './log-protocol.ts';
@@ -96,7 +97,7 @@ function* replicated(
     if (!hasRole(ctx.state, partition, 'leader', epoch))
       throw reject('not-leader', `${partition} has another leader now`, undefined, false);
     if ((ctx.state.replicas[partition] as Replica).highWatermark > offset) return;
-    if (!(yield* woken(watermarkOf(partition), deadline, ctx)))
+    if (!(yield* signalBefore(watermarkOf(partition), deadline, ctx)))
       throw reject(
         'request-timed-out',
         `offset ${offset} of ${partition} is not on all in-sync replicas`,
@@ -104,18 +105,6 @@ function* replicated(
         false,
       );
   }
-}
-
-/** Waits for a signal until the deadline. Returns false if the deadline has already passed. */
-function* woken(signal: string, deadline: number, ctx: BrokerContext): Flow<boolean> {
-  const left = deadline - ctx.clock.monotonic;
-  if (left <= 0) return false;
-  try {
-    yield* ctx.wait(signal, left);
-  } catch (error) {
-    if (!(error instanceof CallError && error.kind === 'timeout')) throw error;
-  }
-  return true;
 }
 
 /**
@@ -148,7 +137,7 @@ export function* fetch(
       return { records, highWatermark, aborted };
     }
     if (records.length > 0) return { records, highWatermark };
-    if (!(yield* woken(watermarkOf(partition), deadline, ctx))) return { records, highWatermark };
+    if (!(yield* signalBefore(watermarkOf(partition), deadline, ctx))) return { records, highWatermark };
   }
 }
 
@@ -167,7 +156,7 @@ export function* fetchReplica(request: ReplicaFetch, settings: BrokerSettings, c
     const { highWatermark, log } = inEpoch(ctx.state, partition, leaderEpoch);
     const records = copyOf(log.slice(offset, offset + settings.maxRecords));
     if (records.length > 0) return { records, highWatermark };
-    if (!(yield* woken(appendedTo(partition), deadline, ctx))) return { records, highWatermark };
+    if (!(yield* signalBefore(appendedTo(partition), deadline, ctx))) return { records, highWatermark };
   }
 }
 

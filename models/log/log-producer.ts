@@ -34,6 +34,7 @@ import {
 } from '../../sim/index.ts';
 import { nextIncarnation } from '../base/next-incarnation.ts';
 import { murmur3 } from '../hashing/murmur3.ts';
+import { signalWithin } from '../base/wait-for-signal.ts';
 import type { Acks } from './log-protocol.ts';
 import type { LogMessage } from './log-record.ts';
 import {
@@ -209,7 +210,7 @@ function* sending(partition: string, worker: number, settings: Settings, ctx: Pr
       takeNext(state.lanes[partition] as Lane, state.session, idempotent, ctx.clock.monotonic),
     );
     if (next === undefined) {
-      yield* waiting(queuedFor(partition), '30s', ctx);
+      yield* signalWithin(queuedFor(partition), '30s', ctx);
       continue;
     }
     const { order, message, expires } = next;
@@ -224,14 +225,6 @@ function* sending(partition: string, worker: number, settings: Settings, ctx: Pr
     });
     ctx.signal(settledOf(partition));
     ctx.signal(queuedFor(partition));
-  }
-}
-
-function* waiting(signal: string, maxWait: Duration, ctx: ProducerContext): Flow {
-  try {
-    yield* ctx.wait(signal, maxWait);
-  } catch (error) {
-    if (!(error instanceof CallError && error.kind === 'timeout')) throw error;
   }
 }
 
@@ -273,7 +266,7 @@ function* delivered(
         message = { ...message, stamp };
       }
       // The missing predecessor may still be in flight, so wait for it.
-      if (error.code === 'out-of-order-sequence') yield* waiting(settledOf(partition), RETRY_BACKOFF, ctx);
+      if (error.code === 'out-of-order-sequence') yield* signalWithin(settledOf(partition), RETRY_BACKOFF, ctx);
       else yield* ctx.sleep(RETRY_BACKOFF);
     }
   }

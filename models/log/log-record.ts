@@ -1,4 +1,5 @@
 /** The records of a partition and their leader epochs (KIP-101). A log is an array indexed by offset. */
+import { partitionPoint } from '../../sim/base/binary-search.ts';
 import type { TransactionName, TransactionOutcome } from './partition-transactions.ts';
 
 /** A message as a producer sends it. */
@@ -50,12 +51,6 @@ export const epochAt = (log: readonly LogRecord[], offset: number): number => lo
  * O(log n) time.
  */
 export function epochEnd(log: readonly LogRecord[], epoch: number): EpochEnd {
-  let low = 0;
-  let high = log.length;
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if ((log[middle] as LogRecord).epoch <= epoch) low = middle + 1;
-    else high = middle;
-  }
-  return { epoch: log[low - 1]?.epoch ?? 0, endOffset: low };
+  const endOffset = partitionPoint(log, (record) => record.epoch <= epoch);
+  return { epoch: log[endOffset - 1]?.epoch ?? 0, endOffset };
 }

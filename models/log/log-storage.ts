@@ -10,6 +10,7 @@
  * (storage/log-file.ts).
  */
 import type { DiskView } from '../../sim/index.ts';
+import { recoverLog } from '../base/recover-log.ts';
 import { epochAt, type LogRecord } from './log-record.ts';
 import { noteTransaction, rereadTransactions } from './partition-transactions.ts';
 import type { BrokerContext, Replica } from './replica-state.ts';
@@ -39,9 +40,7 @@ export function truncate(replica: Replica, end: number, ctx: BrokerContext): voi
 /** Recovers a partition's log from disk. */
 export function readLog(partition: string, disk: DiskView, ctx: BrokerContext): LogRecord[] {
   const file = fileOf(partition);
-  const records = disk.log<LogRecord>(file);
-  // Truncate a torn record, because records appended after it would be unreadable.
-  ctx.disk.truncate(file, records.length);
+  const records = recoverLog<LogRecord>(file, disk, ctx);
   const log: LogRecord[] = [];
   for (const record of records) {
     const { offset, before } = record;

@@ -1,5 +1,6 @@
 /** A client's cache of partition leaders. The client refreshes it from any broker, like Kafka's metadata request. */
-import { CallError, ms, s, type Context, type Flow, type NodeRef } from '../../sim/index.ts';
+import { ms, s, type Context, type Flow, type NodeRef } from '../../sim/index.ts';
+import { attempt } from '../base/attempt.ts';
 import type { PartitionMetadata } from './cluster-metadata.ts';
 import type { LogBrokerProtocol } from './log-protocol.ts';
 
@@ -74,14 +75,11 @@ export function* askAllForLeaders<S extends LeaderCache>(brokers: Brokers, ctx: 
 
 function* askBroker<S extends LeaderCache>(broker: NodeRef<LogBrokerProtocol>, ctx: Context<S>): Flow {
   ctx.update((state) => void (state.askedAt = ctx.clock.monotonic));
-  try {
-    const answer = yield* ctx.call(broker, 'metadata', undefined, { timeout: ms(200) });
+  const answer = yield* attempt(ctx.call(broker, 'metadata', undefined, { timeout: ms(200) }));
+  if (answer !== undefined)
     ctx.update((state) => {
       for (const news of answer) noteLeader(state.leaders, news);
     });
-  } catch (error) {
-    if (!(error instanceof CallError)) throw error;
-  }
 }
 
 function noteLeader(leaders: PartitionLeaders, { partition, leader, leaderEpoch }: PartitionMetadata): void {

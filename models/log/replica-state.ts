@@ -1,6 +1,5 @@
 /** The state of a broker, which holds a replica of each of its partitions. */
-import { byName } from '../../sim/index.ts';
-import type { Context, Micros, NodeRef } from '../../sim/index.ts';
+import { byName, type Context, type Micros, type NodeRef } from '../../sim/index.ts';
 import type { ControllerRef, LiveBrokers, PartitionMetadata } from './cluster-metadata.ts';
 import type { LogBrokerProtocol } from './log-protocol.ts';
 import { epochAt, type LogRecord } from './log-record.ts';

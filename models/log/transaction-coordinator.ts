@@ -28,6 +28,7 @@ import {
   type OptionFields,
 } from '../../sim/index.ts';
 import { signalWithin } from '../base/wait-for-signal.ts';
+import { unlessDiskFull } from '../base/unless-disk-full.ts';
 import { nameOf, type TransactionName, type TransactionOutcome } from './partition-transactions.ts';
 import { decide, ending, endOf, type MarkerSettings } from './transaction-end.ts';
 import {
@@ -120,21 +121,12 @@ export function transactionCoordinator(
         for (const [id, { phase, begunAt }] of Object.entries(state.ids)) {
           if (phase !== 'open' || ctx.clock.monotonic - begunAt <= timeout) continue;
           ctx.note(`${id}: its transaction timed out`);
-          unlessFull(() => decide(state, id, 'abort', options, ctx));
+          unlessDiskFull(() => decide(state, id, 'abort', options, ctx));
         }
       },
     },
     phase: ({ broken }) => (broken ? 'broken' : 'coordinator'),
   });
-}
-
-/** Runs an action and ignores a full disk. The action is retried later. */
-function unlessFull(act: () => void): void {
-  try {
-    act();
-  } catch (error) {
-    if (!(error instanceof CallError)) throw error;
-  }
 }
 
 const isEnding = (state: TransactionCoordinatorState, id: string): boolean =>

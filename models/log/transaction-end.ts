@@ -3,6 +3,7 @@
  * has acknowledged it.
  */
 import { CallError, ms, type Flow } from '../../sim/index.ts';
+import { succeeds } from '../base/attempt.ts';
 import type { CoordinatorRef } from './group-coordinator.ts';
 import type { LogMessage } from './log-record.ts';
 import { askAllForLeaders, findLeader, RETRY_BACKOFF, type Brokers } from './partition-leaders.ts';
@@ -49,12 +50,7 @@ export function decide(
 
 /** Sends the outcome to all partitions and groups concurrently. */
 export function* ending(id: string, settings: MarkerSettings, ctx: TransactionContext): Flow {
-  try {
-    yield* durable(ctx);
-  } catch (error) {
-    if (!(error instanceof CallError)) throw error;
-    return;
-  }
+  if (!(yield* succeeds(durable(ctx)))) return;
   const { epoch, phase, partitions, groups } = idIn(ctx.state, id);
   const transaction: TransactionName = { transactionalId: id, epoch };
   const outcome = phase as TransactionOutcome;

@@ -11,8 +11,7 @@
  * variants. With feedback and a counter it is about e^(−(k+1)), for a traffic of k + 1 messages per member. To reach
  * every member, combine it with anti-entropy (see epidemic.ts).
  */
-import { checkOptions, oneOf, wholeNumber, type OptionFields } from '../../sim/index.ts';
-import type { RandomStream } from '../../sim/index.ts';
+import { checkOptions, oneOf, wholeNumber, type OptionFields, type RandomStream } from '../../sim/index.ts';
 
 export interface RumourOptions {
   /**

@@ -5,7 +5,6 @@
  * reverse. Its phase lists the firing alerts, so a run shows when each one fired and for how long.
  */
 import {
-  CallError,
   checkOptions,
   ConfigError,
   defineActor,
@@ -22,6 +21,7 @@ import {
   type OptionFields,
 } from '../../sim/index.ts';
 import type { ComponentProtocol } from '../base/component-request.ts';
+import { succeeds } from '../base/attempt.ts';
 import { nextAlertState, type AlertRule, type AlertState } from './alert.ts';
 import { alertMetrics, FIRING, markOf, QUIET, TOLERATED } from './incidents.ts';
 import { failedShare, recordProbe, type ProbeMark } from './probe-record.ts';
@@ -121,13 +121,7 @@ export function monitor(given: MonitorOptions): Actor<MonitorState, Record<never
 
   function* probe(n: number, ctx: Context<MonitorState>): Flow {
     const target = targets[n % targets.length] as NodeRef<ComponentProtocol>;
-    let isFailed = false;
-    try {
-      yield* ctx.call(target, 'ask', { op: 'read', key: 'probe' }, { timeout });
-    } catch (error) {
-      if (!(error instanceof CallError)) throw error;
-      isFailed = true;
-    }
+    const isFailed = !(yield* succeeds(ctx.call(target, 'ask', { op: 'read', key: 'probe' }, { timeout })));
     ctx.count(isFailed ? 'failures' : 'probes');
     const at = ctx.clock.monotonic;
     const changed = ctx.update((state) => {

@@ -1,5 +1,6 @@
 /** Cumulative counts of recent probes and failures, which give the error rate of any window in O(log n). */
 import type { Micros } from '../../sim/index.ts';
+import { partitionPoint } from '../../sim/base/binary-search.ts';
 
 /** The cumulative number of probes and failures at a point in time, as plain data. */
 export interface ProbeMark {
@@ -33,12 +34,5 @@ export function failedShare(marks: readonly ProbeMark[], now: Micros, window: Mi
 
 /** Returns the index of the first entry after `instant`. */
 function placeAfter(marks: readonly ProbeMark[], instant: Micros): number {
-  let low = 0;
-  let high = marks.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if ((marks[middle] as ProbeMark).at <= instant) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return partitionPoint(marks, ({ at }) => at <= instant);
 }

@@ -11,7 +11,6 @@
  * therefore fire later than in Prometheus, and never fires if the monitor restarts more often than `for`.
  */
 import {
-  CallError,
   checkOptions,
   ConfigError,
   copyOf,
@@ -30,6 +29,7 @@ import {
   type NodeRef,
   type OptionFields,
 } from '../../sim/index.ts';
+import { attempt } from '../base/attempt.ts';
 import { scrapedSamples } from './exposition.ts';
 import { dropOld, hasOld, keepSample, markGone, placeOf, seriesIn, type Head, type SeriesPlace } from './head.ts';
 import { alertMetrics, FIRING, markOf, QUIET, TOLERATED } from './incidents.ts';
@@ -251,12 +251,7 @@ class ScrapingMonitor {
   }
 
   private *scrape({ ref }: Target, ctx: MonitorContext): Flow<Measured | undefined> {
-    try {
-      return (yield* ctx.forward(ref, '/metrics', {}, { timeout: this.timeout })) as Measured;
-    } catch (error) {
-      if (!(error instanceof CallError)) throw error;
-      return undefined;
-    }
+    return (yield* attempt(ctx.forward(ref, '/metrics', {}, { timeout: this.timeout }))) as Measured | undefined;
   }
 
   /** Stores the result of a scrape. All samples get the time at which the scrape started. */

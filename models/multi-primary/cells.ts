@@ -8,6 +8,7 @@
 import { copyOf, type Context, type DiskView, byName } from '../../sim/index.ts';
 import { unlessDiskFull } from '../base/unless-disk-full.ts';
 import { advanced, includes, joined, type VersionVector } from '../versioning/version-vector.ts';
+import { recoverLog } from '../base/recover-log.ts';
 import type { ConflictPolicy, SentEdit } from './conflict-policy.ts';
 import type { Cell, MultiPrimarySettings } from './settings.ts';
 
@@ -118,10 +119,7 @@ export function recovered(
 ): MultiPrimaryState {
   const state = freshMultiPrimary(identity);
   const { cells, sessions } = state;
-  const records = disk.log<CellRecord>(FILE);
-  // Truncate the log, because records appended after a torn record would never be readable.
-  ctx.disk.truncate(FILE, records.length);
-  for (const { key, cell, session, seq } of records) {
+  for (const { key, cell, session, seq } of recoverLog<CellRecord>(FILE, disk, ctx)) {
     const known = cells[key];
     cells[key] =
       known === undefined || includes(cell.delivered, known.delivered) ? cell : mergedCell(policyOf(key), known, cell);

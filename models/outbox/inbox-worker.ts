@@ -19,8 +19,15 @@ import {
   parsePeriod,
   renamedTo,
   wholeNumber,
+  type Actor,
+  type Context,
+  type Distribution,
+  type Duration,
+  type Flow,
+  type Micros,
+  type NodeRef,
+  type OptionFields,
 } from '../../sim/index.ts';
-import type { Actor, Context, Distribution, Duration, Flow, Micros, NodeRef, OptionFields } from '../../sim/index.ts';
 import { DatabaseClient, type DatabaseClientState, type DatabaseNodes } from '../isolation/database-client.ts';
 import type { OpenTransaction } from '../isolation/open-transaction.ts';
 import { consume, type ProcessOutcome } from '../queue/consumer-loop.ts';

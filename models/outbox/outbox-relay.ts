@@ -17,8 +17,15 @@ import {
   parsePeriod,
   renamedTo,
   wholeNumber,
+  type Actor,
+  type Context,
+  type Duration,
+  type Flow,
+  type Micros,
+  type NodeRef,
+  type OptionFields,
 } from '../../sim/index.ts';
-import type { Actor, Context, Duration, Flow, Micros, NodeRef, OptionFields } from '../../sim/index.ts';
+import { groupBy } from '../../sim/base/collections.ts';
 import { DatabaseClient, type DatabaseClientState, type DatabaseNodes } from '../isolation/database-client.ts';
 import type { OpenTransaction } from '../isolation/open-transaction.ts';
 import type { CommitRecord } from '../isolation/store-protocol.ts';
@@ -203,11 +210,6 @@ class Relay {
 
 /** Groups events by aggregate, because only the events of one aggregate must stay in order. */
 function byAggregate(events: readonly OutboxEvent[]): readonly (readonly OutboxEvent[])[] {
-  const things = new Map<string, OutboxEvent[]>();
-  for (const event of events) {
-    const those = things.get(event.aggregateid);
-    if (those === undefined) things.set(event.aggregateid, [event]);
-    else those.push(event);
-  }
+  const things = groupBy(events, (event) => event.aggregateid);
   return [...things.values()];
 }

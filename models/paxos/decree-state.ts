@@ -11,8 +11,9 @@ import {
   type Micros,
   type NodeRef,
   type OptionFields,
+  type AcceptedValue,
+  type PaxosView,
 } from '../../sim/index.ts';
-import type { AcceptedValue, PaxosView } from '../../sim/index.ts';
 import { checkDistinctNodes } from '../base/distinct-nodes.ts';
 import { NO_BALLOT } from './ballots.ts';
 import { QUORUM_OPTIONS, quorumSizes, type QuorumOptions, type QuorumSizes } from './quorum-sizes.ts';

@@ -1,6 +1,5 @@
 /** The state of a Multi-Paxos server, which is a proposer, an acceptor and a learner ("Paxos made simple", §2.5). */
-import { byName } from '../../sim/index.ts';
-import type { Context } from '../../sim/index.ts';
+import { byName, type Context } from '../../sim/index.ts';
 import { emptyMachine, type SessionMachine } from '../replication/session-machine.ts';
 import { NO_BALLOT } from './ballots.ts';
 import type { Report } from './multi-paxos-protocol.ts';

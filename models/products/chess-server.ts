@@ -21,8 +21,14 @@ import {
   reject,
   renamedTo,
   wholeNumber,
+  type Actor,
+  type Context,
+  type Distribution,
+  type Duration,
+  type Flow,
+  type Micros,
+  type OptionFields,
 } from '../../sim/index.ts';
-import type { Actor, Context, Distribution, Duration, Flow, Micros, OptionFields } from '../../sim/index.ts';
 import { signalWithin } from '../base/wait-for-signal.ts';
 import { Journal } from '../storage/journal.ts';
 import { unlessDiskFull } from '../base/unless-disk-full.ts';

@@ -18,17 +18,15 @@ import {
   oneOf,
   parseDuration,
   checkFraction,
-} from '../../sim/index.ts';
-import type {
-  Actor,
-  Context,
-  Distribution,
-  Duration,
-  Flow,
-  Micros,
-  NodeRef,
-  OptionFields,
-  Sampler,
+  type Actor,
+  type Context,
+  type Distribution,
+  type Duration,
+  type Flow,
+  type Micros,
+  type NodeRef,
+  type OptionFields,
+  type Sampler,
 } from '../../sim/index.ts';
 import type { CommandProtocol } from '../event-sourcing/command-server.ts';
 import type { ProjectionProtocol } from '../event-sourcing/projection.ts';

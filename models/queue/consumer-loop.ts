@@ -1,6 +1,5 @@
 /** The receive, process and acknowledge loop that all consumers of a work queue share. */
-import { CallError, ms } from '../../sim/index.ts';
-import type { Context, Flow, Micros, NodeRef } from '../../sim/index.ts';
+import { CallError, ms, type Context, type Flow, type Micros, type NodeRef } from '../../sim/index.ts';
 import type { Delivered } from './queue-state.ts';
 import { isStopped, untilStarted } from './scalable-worker.ts';
 import type { QueueProtocol } from './work-queue.ts';

@@ -4,6 +4,7 @@
  */
 import { CallError, copyOf, ms, s, type Flow, type NodeRef } from '../../sim/index.ts';
 import { signalWithin } from '../base/wait-for-signal.ts';
+import { unlessDiskFull } from '../base/unless-disk-full.ts';
 import type { QueueProtocol } from './queue-protocol.ts';
 import { journal, type QueueContext, type QueuedMessage, type QueueState } from './queue-state.ts';
 
@@ -15,12 +16,7 @@ const BATCH = 64;
 
 /** Dead-letters a message. Returns false if the disk is full, and the message is then delivered once more. */
 export function deadLetter(state: QueueState, message: QueuedMessage, ctx: QueueContext): boolean {
-  try {
-    journal(state, { event: 'dead', id: message.id }, ctx);
-  } catch (error) {
-    if (error instanceof CallError) return false;
-    throw error;
-  }
+  if (!unlessDiskFull(() => journal(state, { event: 'dead', id: message.id }, ctx))) return false;
   ctx.note(`${message.id} is dead-lettered after ${message.attempts} deliveries`);
   state.dead.push(message);
   ctx.count('queue.dead-lettered');

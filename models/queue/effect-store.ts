@@ -11,6 +11,7 @@
  */
 import { defineActor, reject, type Actor, type Context, type Flow, byName } from '../../sim/index.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
+import { recoverLog } from '../base/recover-log.ts';
 
 /** A request to apply the side effect of a message. */
 export interface Effect {
@@ -50,9 +51,7 @@ export function effectStore(): Actor<EffectStoreState, EffectStoreProtocol> {
     init: emptyStore,
     recover(disk, ctx) {
       const state = emptyStore();
-      const effects = disk.log<Effect>(EFFECTS);
-      ctx.disk.truncate(EFFECTS, effects.length);
-      for (const effect of effects) note(state, effect);
+      for (const effect of recoverLog<Effect>(EFFECTS, disk, ctx)) note(state, effect);
       return state;
     },
     flows: { apply },

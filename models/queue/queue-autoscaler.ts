@@ -15,6 +15,7 @@ import {
   type Recommendations,
 } from '../deployment/horizontal-autoscaler.ts';
 import type { ControllerProtocol } from '../deployment/service-controller.ts';
+import { succeeds } from '../base/attempt.ts';
 import type { QueueDepthProtocol, QueueProtocol } from './queue-protocol.ts';
 import type { ScalableWorkerProtocol } from './scalable-worker.ts';
 
@@ -138,11 +139,5 @@ function* reconcile(workers: QueueAutoscalerOptions['workers'], ctx: ScalerConte
 
 /** Returns whether the worker responded. */
 function* order(worker: NodeRef<ScalableWorkerProtocol>, running: boolean, ctx: ScalerContext): Flow<boolean> {
-  try {
-    yield* ctx.call(worker, 'setRunning', { running, ifChanged: true }, CALL);
-    return true;
-  } catch (error) {
-    if (!(error instanceof CallError)) throw error;
-    return false;
-  }
+  return yield* succeeds(ctx.call(worker, 'setRunning', { running, ifChanged: true }, CALL));
 }

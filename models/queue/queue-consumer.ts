@@ -34,6 +34,7 @@ import {
 import { inShare } from '../hashing/hash-sampling.ts';
 import { nextIncarnation } from '../base/next-incarnation.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
+import { recoverLog } from '../base/recover-log.ts';
 import { consume, type ProcessOutcome } from './consumer-loop.ts';
 import type { EffectStoreProtocol } from './effect-store.ts';
 import type { Delivered } from './queue-state.ts';
@@ -140,8 +141,7 @@ export function queueConsumer(given: ConsumerOptions): Actor<ConsumerState, Reco
     role: 'consumer',
     init: (ctx) => consumerNamed(ctx.self.id, []),
     recover(disk, ctx) {
-      const done = disk.log<string>(DONE);
-      ctx.disk.truncate(DONE, done.length);
+      const done = recoverLog<string>(DONE, disk, ctx);
       return consumerNamed(nextIncarnation(ctx), done);
     },
     start(_state, ctx) {

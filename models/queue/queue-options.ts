@@ -8,8 +8,13 @@ import {
   parsePeriod,
   renamedTo,
   wholeNumber,
+  type Distribution,
+  type Duration,
+  type Micros,
+  type NodeRef,
+  type OptionFields,
+  type Sampler,
 } from '../../sim/index.ts';
-import type { Distribution, Duration, Micros, NodeRef, OptionFields, Sampler } from '../../sim/index.ts';
 import { QueueDelay } from './queue-delay.ts';
 import type { QueueProtocol } from './queue-protocol.ts';
 

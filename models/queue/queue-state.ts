@@ -4,8 +4,8 @@
  * This log layout is frozen: stored repros from release 0.1.0 depend on its digests. New models should use `Journal`
  * (storage/journal.ts) or `LogFile` (storage/log-file.ts).
  */
-import { byName } from '../../sim/index.ts';
-import type { Context, DiskView } from '../../sim/index.ts';
+import { byName, type Context, type DiskView } from '../../sim/index.ts';
+import { recoverLog } from '../base/recover-log.ts';
 
 /** A message as the broker stores it. */
 export interface QueuedMessage {
@@ -148,8 +148,7 @@ export function finishedWith(state: QueueState, id: string, window: number): voi
  */
 export function recoveredQueue(disk: DiskView, window: number, ctx: QueueContext): QueueState {
   const state = emptyQueue();
-  const records = disk.log<JournalRecord>(JOURNAL);
-  ctx.disk.truncate(JOURNAL, records.length);
+  const records = recoverLog<JournalRecord>(JOURNAL, disk, ctx);
   const open = new Map<string, QueuedMessage>();
   for (const record of records) {
     if (record.event === 'forwarded') {

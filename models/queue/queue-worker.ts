@@ -34,6 +34,7 @@ import { Downstream } from '../server/downstream.ts';
 import type { DownstreamCall } from '../server/server-options.ts';
 import type { Guard } from '../server/server-state.ts';
 import { nextIncarnation } from '../base/next-incarnation.ts';
+import { attempt } from '../base/attempt.ts';
 import { consume, type ProcessOutcome } from './consumer-loop.ts';
 import { JOB_OPTIONS, JobWork, type JobOptions } from './job-work.ts';
 import type { Delivered } from './queue-state.ts';
@@ -283,10 +284,5 @@ class Worker {
 
 /** Acquires the lock. Returns undefined if another worker holds it or the lock service does not respond. */
 function* taken(lock: LockClient, ctx: WorkerContext): Flow<HeldLock | undefined> {
-  try {
-    return yield* lock.take(ctx);
-  } catch (error) {
-    if (!(error instanceof CallError)) throw error;
-    return undefined;
-  }
+  return yield* attempt(lock.take(ctx));
 }

@@ -26,10 +26,11 @@
  * Simplifications: there is one broker with one queue, the journal is never compacted, and a broker crash ends all
  * deliveries in flight.
  */
-import { CallError, copyOf, defineActor, reject, type Actor, type Flow, type Micros } from '../../sim/index.ts';
+import { copyOf, defineActor, reject, type Actor, type Flow } from '../../sim/index.ts';
 import type { ComponentResponse, ComponentRequest } from '../base/component-request.ts';
 import { newIdempotencyKey } from '../replication/component-requests.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
+import { signalBefore } from '../base/wait-for-signal.ts';
 import { deadLetter, forwardDeadLetters } from './dead-letters.ts';
 import { settingsOf, type Settings, type WorkQueueOptions } from './queue-options.ts';
 import type {
@@ -181,7 +182,7 @@ function* accepted(request: PublishRequest, settings: Settings, ctx: QueueContex
   const deadline = ctx.clock.monotonic + settings.fullWait;
   for (;;) {
     if (ctx.update((state) => accept(state, request, settings, ctx))) return;
-    if (yield* woken(ROOM, deadline, ctx)) continue;
+    if (yield* signalBefore(ROOM, deadline, ctx)) continue;
     ctx.count('queue.rejected');
     throw reject('queue-full', 'the queue is full');
   }
@@ -223,19 +224,6 @@ function measureLength(state: QueueState, capacity: number, ctx: QueueContext): 
   if (capacity < Infinity) ctx.resource('queue limit', capacity).setBusy(lengthOf(state));
 }
 
-/** Waits for a signal until the deadline. Returns false if the deadline has already passed. */
-function* woken(signal: string, deadline: Micros, ctx: QueueContext): Flow<boolean> {
-  const left = deadline - ctx.clock.monotonic;
-  if (left <= 0) return false;
-  try {
-    yield* ctx.wait(signal, left);
-  } catch (error) {
-    // On a timeout, the next call returns false.
-    if (!(error instanceof CallError && error.kind === 'timeout')) throw error;
-  }
-  return true;
-}
-
 function* receive(request: ReceiveRequest, settings: Settings, ctx: QueueContext): Flow<Delivered | undefined> {
   const deadline = ctx.clock.monotonic + request.wait;
   let otherwise: 'waits' | 'none' = 'waits';
@@ -247,7 +235,7 @@ function* receive(request: ReceiveRequest, settings: Settings, ctx: QueueContext
       if (settings.delivery === 'at-most-once') yield* durable(settings, ctx);
       return answer;
     }
-    if (!(yield* woken(ARRIVED, deadline, ctx))) otherwise = 'none';
+    if (!(yield* signalBefore(ARRIVED, deadline, ctx))) otherwise = 'none';
   }
 }
 

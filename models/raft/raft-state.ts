@@ -1,6 +1,5 @@
 /** The state of a Raft server (paper figure 2, with the additions of later sections). */
-import { byName } from '../../sim/index.ts';
-import type { Context } from '../../sim/index.ts';
+import { byName, type Context } from '../../sim/index.ts';
 import { emptyMachine, type SessionMachine } from '../replication/session-machine.ts';
 import type { Configuration } from './configuration.ts';
 import type { RaftLog } from './raft-log.ts';

@@ -25,18 +25,16 @@ import {
   s,
   checkFraction,
   renamedTo,
-} from '../../sim/index.ts';
-import type {
-  Actor,
-  Context,
-  DiskView,
-  Distribution,
-  Duration,
-  Flow,
-  Micros,
-  NodeRef,
-  OptionFields,
-  Sampler,
+  type Actor,
+  type Context,
+  type DiskView,
+  type Distribution,
+  type Duration,
+  type Flow,
+  type Micros,
+  type NodeRef,
+  type OptionFields,
+  type Sampler,
 } from '../../sim/index.ts';
 import { signalWithin } from '../base/wait-for-signal.ts';
 import { numberedFile } from '../storage/numbered-log.ts';

@@ -26,17 +26,15 @@ import {
   s,
   wholeNumber,
   renamedTo,
-} from '../../sim/index.ts';
-import type {
-  Actor,
-  Context,
-  Distribution,
-  Duration,
-  Flow,
-  Micros,
-  NodeRef,
-  OptionFields,
-  Sampler,
+  type Actor,
+  type Context,
+  type Distribution,
+  type Duration,
+  type Flow,
+  type Micros,
+  type NodeRef,
+  type OptionFields,
+  type Sampler,
 } from '../../sim/index.ts';
 import { signalWithin } from '../base/wait-for-signal.ts';
 import type { ConnectionDirectoryProtocol } from './directory.ts';

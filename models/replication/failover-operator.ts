@@ -23,7 +23,6 @@
  * (storage/journal.ts) or `LogFile` (storage/log-file.ts).
  */
 import {
-  CallError,
   ConfigError,
   checkOptions,
   copyOf,
@@ -33,6 +32,7 @@ import {
   parseDuration,
   parsePeriod,
   wholeNumber,
+  renamedTo,
   type Actor,
   type Context,
   type DiskView,
@@ -40,12 +40,13 @@ import {
   type Flow,
   type Micros,
   type NodeRef,
-  renamedTo,
   type OptionFields,
   type Waitable,
 } from '../../sim/index.ts';
 import { triggersAction, type AlertProtocol } from '../monitoring/monitor.ts';
 import { checkDistinctNodes } from '../base/distinct-nodes.ts';
+import { attempt } from '../base/attempt.ts';
+import { recoverLog } from '../base/recover-log.ts';
 import { sameMembers, writeQuorum } from './in-sync-members.ts';
 import type { ReplicationMode, ReplicationProtocol, ReplicaStatus } from './replica-protocol.ts';
 import { advanceSwitchover, requestSwitchover, type Switchover, type SwitchoverRequest } from './switchover.ts';
@@ -193,8 +194,7 @@ export function failoverOperator(
     scheduled: 0,
   });
   const recover = (disk: DiskView, ctx: OperatorContext): FailoverOperatorState => {
-    const records = disk.log<GroupRecord>(RECORDS);
-    ctx.disk.truncate(RECORDS, records.length);
+    const records = recoverLog<GroupRecord>(RECORDS, disk, ctx);
     return { ...init(ctx), ...copyOf(records.at(-1)) };
   };
   return defineActor<FailoverOperatorState, FailoverOperatorProtocol>({
@@ -341,10 +341,10 @@ function* recordMembers(primary: ReplicaStatus, settings: Settings, ctx: Operato
   const { nodes, timeout } = settings;
   if (change === undefined && sameMembers(present, ctx.state.members ?? nodes.map((node) => node.id))) return;
   ctx.update((state) => void (state.members = [...(change?.members ?? present)]));
-  const isSaved = yield* orNothing(saveRecord(ctx));
+  const isSaved = yield* attempt(saveRecord(ctx));
   if (isSaved === undefined || change === undefined) return;
   const node = nodes.find((one) => one.id === id) as NodeRef<ReplicationProtocol>;
-  yield* orNothing(ctx.call(node, 'confirmMembers', { term, version: change.version }, { timeout }));
+  yield* attempt(ctx.call(node, 'confirmMembers', { term, version: change.version }, { timeout }));
 }
 
 function* saveRecord(ctx: OperatorContext): Flow<true> {
@@ -364,17 +364,8 @@ function* answersOf<T>(
   ctx: OperatorContext,
   ask: (node: NodeRef<ReplicationProtocol>) => Waitable<T>,
 ): Flow<T[]> {
-  const answers: (T | undefined)[] = yield* ctx.all(nodes.map((node) => orNothing(ask(node))));
+  const answers: (T | undefined)[] = yield* ctx.all(nodes.map((node) => attempt(ask(node))));
   return answers.flatMap((answer) => (answer === undefined ? [] : [answer]));
-}
-
-function* orNothing<T>(asked: Waitable<T>): Flow<T | undefined> {
-  try {
-    return yield* asked;
-  } catch (error) {
-    if (!(error instanceof CallError)) throw error;
-    return undefined;
-  }
 }
 
 /** `target` is the node that wins a tie. If it `isRequired`, no node is promoted without its response. */
@@ -383,7 +374,7 @@ function* failOver(settings: Settings, ctx: OperatorContext, target?: string, is
   // The first node may start term 1 by itself without the operator noticing.
   const least = settings.replication === undefined ? 1 : 2;
   const term = ctx.update((state) => (state.term = Math.max(least, state.term + 1)));
-  if (settings.tracksMembers && (yield* orNothing(saveRecord(ctx))) === undefined) return;
+  if (settings.tracksMembers && (yield* attempt(saveRecord(ctx))) === undefined) return;
   ctx.note(`fences the group for term ${term}`);
   const answered: ReplicaStatus[] = yield* answersOf(settings, ctx, (node) =>
     ctx.call(node, 'fence', { term }, { timeout }),
@@ -407,7 +398,7 @@ function* failOver(settings: Settings, ctx: OperatorContext, target?: string, is
   ctx.update((state) => {
     state.lastPrimary = node.id;
   });
-  const promoted: true | undefined = yield* orNothing(promotion(node, term, timeout, ctx));
+  const promoted: true | undefined = yield* attempt(promotion(node, term, timeout, ctx));
   if (promoted === undefined) return;
   ctx.update((state) => {
     state.promoted++;

@@ -19,6 +19,7 @@ import {
   byName,
 } from '../../sim/index.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
+import { recoverLog } from '../base/recover-log.ts';
 import type { StoredValue } from './command.ts';
 
 /** The logical timestamp of a write, ordered by counter and then by writer. */
@@ -85,10 +86,7 @@ export function registerReplica(
     init: () => ({ cells: byName(), synced: byName(), broken: false }),
     recover(disk, ctx) {
       const cells: Record<string, Stamped> = byName();
-      const records = disk.log<{ key: string } & Stamped>(FILE);
-      // Truncate the log, because records appended after a torn record would never be readable.
-      ctx.disk.truncate(FILE, records.length);
-      for (const { key, stamp, value } of records)
+      for (const { key, stamp, value } of recoverLog<{ key: string } & Stamped>(FILE, disk, ctx))
         if (isLater(stamp, cells[key]?.stamp ?? UNWRITTEN.stamp)) cells[key] = { stamp, value };
       const synced = byName(
         Object.fromEntries(Object.entries(cells).map(([key, { stamp }]) => [key, copyOfStamp(stamp)])),

@@ -4,8 +4,8 @@
  * This log layout is frozen: stored repros from release 0.1.0 depend on its digests. New models should use `Journal`
  * (storage/journal.ts) or `LogFile` (storage/log-file.ts).
  */
-import { byName } from '../../sim/index.ts';
-import type { Context, DiskView } from '../../sim/index.ts';
+import { byName, type Context, type DiskView } from '../../sim/index.ts';
+import { recoverLog } from '../base/recover-log.ts';
 import type { Command, StoredValue } from './command.ts';
 import type { IdempotencyKeys } from './idempotency-keys.ts';
 
@@ -177,8 +177,7 @@ export const freshState = (): ReplicaState => ({
  */
 export function recoveredState(disk: DiskView, ctx: ReplicaContext): ReplicaState {
   const state = freshState();
-  const votes = disk.log<VoteRecord>(VOTES_FILE);
-  ctx.disk.truncate(VOTES_FILE, votes.length);
+  const votes = recoverLog<VoteRecord>(VOTES_FILE, disk, ctx);
   const last = votes.at(-1);
   if (last !== undefined) {
     state.term = last.term;

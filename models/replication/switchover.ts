@@ -10,8 +10,9 @@
  *
  * If no primary has served for 500 ms, only step 3 is taken. That is a manual failover, which can lose updates like any other.
  */
-import { CallError, ms, reject, s, type Context, type Flow, type Micros, type NodeRef } from '../../sim/index.ts';
+import { ms, reject, s, type Context, type Flow, type Micros, type NodeRef } from '../../sim/index.ts';
 import { signalWithin } from '../base/wait-for-signal.ts';
+import { attempt } from '../base/attempt.ts';
 import type { ReplicaStatus, ReplicationProtocol } from './replica-protocol.ts';
 
 export interface SwitchoverRequest {
@@ -91,10 +92,6 @@ export function* advanceSwitchover<S extends SwitchoverState>(
   const ready = primary.isPaused === true ? reaching(primary.last) : undefined;
   if (ready !== undefined) return ready.id;
   const node = nodes.find(({ id }) => id === primary.id) as NodeRef<ReplicationProtocol>;
-  try {
-    yield* ctx.call(node, 'pauseWrites', { term: primary.term, for: 2 * every + 5 * timeout }, { timeout });
-  } catch (error) {
-    if (!(error instanceof CallError)) throw error;
-  }
+  yield* attempt(ctx.call(node, 'pauseWrites', { term: primary.term, for: 2 * every + 5 * timeout }, { timeout }));
   return undefined;
 }

@@ -19,8 +19,8 @@ import {
   numberWithin,
   parseDuration,
   type OptionFields,
+  type Duration,
 } from '../../sim/index.ts';
-import type { Duration } from '../../sim/index.ts';
 import { refused, type Policy } from './policy.ts';
 import { countIn, emptyCounts, turnTo, type WindowCounts } from './window-counts.ts';
 

@@ -3,8 +3,7 @@
  * (AIMDLimit). The limit grows by one after each success while at least half of it is in use. It is multiplied by
  * `backoff` after a call that fails or exceeds `timeout`. Several callers of one callee converge to equal shares.
  */
-import { checkOptions, numberWithin, parseDuration, type OptionFields } from '../../sim/index.ts';
-import type { Duration } from '../../sim/index.ts';
+import { checkOptions, numberWithin, parseDuration, type OptionFields, type Duration } from '../../sim/index.ts';
 import {
   ADAPTIVE_BOUNDS_OPTIONS,
   checkedBounds,

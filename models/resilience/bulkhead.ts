@@ -11,8 +11,12 @@ import {
   wholeNumber,
   checkMethods,
   type OptionFields,
+  type Context,
+  type Duration,
+  type Flow,
+  type Micros,
+  type NodeRef,
 } from '../../sim/index.ts';
-import type { Context, Duration, Flow, Micros, NodeRef } from '../../sim/index.ts';
 import { until } from './chain.ts';
 import { fixedLimit, type ConcurrencyLimit } from './concurrency-limit.ts';
 import { nodeContext, refused, type Policy, type PolicyHost } from './policy.ts';

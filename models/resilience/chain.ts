@@ -1,6 +1,5 @@
 /** Composes several policies around one call, and locates their states. */
-import { ConfigError, NEVER, checkMethods } from '../../sim/index.ts';
-import type { Context, Flow, Micros } from '../../sim/index.ts';
+import { ConfigError, NEVER, checkMethods, type Context, type Flow, type Micros } from '../../sim/index.ts';
 import type { Attempt, CallScope, Policy, PolicyContext, PolicyHost } from './policy.ts';
 
 /** The states of one chain, with one entry per policy. */

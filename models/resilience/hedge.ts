@@ -14,8 +14,11 @@ import {
   parseDuration,
   wholeNumber,
   type OptionFields,
+  type Duration,
+  type Flow,
+  type Micros,
 } from '../../sim/index.ts';
-import type { Duration, Flow, Micros } from '../../sim/index.ts';
+import { attempt } from '../base/attempt.ts';
 import { retryBudget, type RetryBudgetOptions } from './retry-budget.ts';
 import { latencyQuantile, noteLatency, type LatencyBuckets } from './latency-quantile.ts';
 import { expired, type Attempt, type CallScope, type Policy, type PolicyHost } from './policy.ts';
@@ -149,12 +152,8 @@ class HedgedCall<T> {
   *second(delay: Micros): Flow<T> {
     const { ctx, update, named } = this.host;
     if (this.failure === undefined) {
-      try {
-        yield* ctx.wait(this.hurry, Math.min(delay, Math.max(0, this.scope.expires - this.began)));
-      } catch (error) {
-        // The timeout is the expected trigger for the hedge.
-        if (!(error instanceof CallError)) throw error;
-      }
+      // The timeout is the expected trigger for the hedge.
+      yield* attempt(ctx.wait(this.hurry, Math.min(delay, Math.max(0, this.scope.expires - this.began))));
     }
     if (ctx.clock.monotonic >= this.scope.expires) throw expired('no time is left for a hedge');
     if (!update(this.paid)) throw expired('the hedge budget is exhausted');

@@ -15,8 +15,7 @@
  * - read its state again after each wait;
  * - increment `scope.attempt` for each further attempt, so that a caller with several targets moves to the next.
  */
-import { CallError } from '../../sim/index.ts';
-import type { Context, Flow, Micros, NodeRef } from '../../sim/index.ts';
+import { CallError, type Context, type Flow, type Micros, type NodeRef } from '../../sim/index.ts';
 
 /** The context of a call, which is passed through all policies. */
 export interface CallScope {

@@ -6,8 +6,7 @@
  * The second request is sent after `delay`, ideally twice the network latency, so that two idle servers do not both
  * start. The servers must be `cancellable`. Use it only for idempotent requests.
  */
-import { checkOptions, parseDuration, type OptionFields } from '../../sim/index.ts';
-import type { Duration, Flow } from '../../sim/index.ts';
+import { checkOptions, parseDuration, type OptionFields, type Duration, type Flow } from '../../sim/index.ts';
 import { expired, type Attempt, type CallScope, type Policy, type PolicyHost } from './policy.ts';
 
 export interface TiedRequestsOptions {

@@ -4,8 +4,7 @@
  * It cancels nothing. It shortens `scope.expires`, which every inner wait respects. A caller that propagates deadlines
  * sends it on, so downstream servers stop too.
  */
-import { CallError, checkOptions, parsePeriod, type OptionFields } from '../../sim/index.ts';
-import type { Duration } from '../../sim/index.ts';
+import { CallError, checkOptions, parsePeriod, type OptionFields, type Duration } from '../../sim/index.ts';
 import type { Policy } from './policy.ts';
 
 export interface TimeoutPolicyOptions {

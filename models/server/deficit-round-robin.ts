@@ -6,8 +6,7 @@
  * regardless of request sizes. A flow that sends a hundred times more only delays its own requests. Each request takes
  * O(1) if the quantum is at least the largest request.
  */
-import { checkOptions, ms, parsePeriod, type OptionFields } from '../../sim/index.ts';
-import type { Duration, Micros } from '../../sim/index.ts';
+import { checkOptions, ms, parsePeriod, type OptionFields, type Duration, type Micros } from '../../sim/index.ts';
 import { EMPTY_QUEUE, copied, removeTicket, type QueueDiscipline, type QueuedRequest } from './discipline.ts';
 import { weightsOf, type FlowWeights } from './flow-weights.ts';
 

@@ -17,6 +17,7 @@ import type { DownstreamCall } from './call-options.ts';
 import { compileCalls, type Call, type Pool } from './compiled-calls.ts';
 import type { Guard, Guarded } from './server-state.ts';
 import type { ServiceRequest } from '../base/service-protocol.ts';
+import { succeeds } from '../base/attempt.ts';
 
 /** A request whose local work is finished. */
 export interface Served {
@@ -144,12 +145,7 @@ export class Downstream<S extends Guarded> {
 
   /** Makes an asynchronous call, which can outlive its request and so ignores the request's deadline. */
   private *alone(call: Call, served: Served, ctx: Context<S>): Flow {
-    try {
-      yield* this.call(call, { ...served, expires: Infinity }, ctx);
-    } catch (error) {
-      if (!(error instanceof CallError)) throw error;
-      ctx.count('async-failed');
-    }
+    if (!(yield* succeeds(this.call(call, { ...served, expires: Infinity }, ctx)))) ctx.count('async-failed');
   }
 
   private call(call: Call, served: Served, ctx: Context<S>): Waitable<unknown> {

@@ -5,10 +5,8 @@
  * Metrics for the run summary: the gauges `threads.size`, `threads.busy` and `threads.queue`, and the histogram
  * `threads.wait` (µs).
  */
-import { CallError, NEVER, reject } from '../../sim/index.ts';
-import type { Context, Flow, Micros, NodeRef } from '../../sim/index.ts';
-import type { QueueDiscipline, QueuedRequest } from './discipline.ts';
-import { removeTicket } from './discipline.ts';
+import { CallError, NEVER, reject, type Context, type Flow, type Micros, type NodeRef } from '../../sim/index.ts';
+import { removeTicket, type QueueDiscipline, type QueuedRequest } from './discipline.ts';
 import { firstComeFirstServed } from './first-come-first-served.ts';
 import { SharedProcessor } from './shared-processor.ts';
 import type { RequestCost, ServerSettings } from './server-options.ts';

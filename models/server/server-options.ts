@@ -10,8 +10,11 @@ import {
   wholeNumber,
   checkMethods,
   type OptionFields,
+  type Distribution,
+  type Duration,
+  type Micros,
+  type Sampler,
 } from '../../sim/index.ts';
-import type { Distribution, Duration, Micros, Sampler } from '../../sim/index.ts';
 import type { Policy } from '../resilience/policy.ts';
 import type { DownstreamCall } from './call-options.ts';
 import type { QueueDiscipline } from './discipline.ts';

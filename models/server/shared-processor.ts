@@ -3,8 +3,7 @@
  * would finish at its share of the speed. Each arrival or departure interrupts it, and the progress is credited to all
  * requests.
  */
-import { NEVER } from '../../sim/index.ts';
-import type { Context, Flow, Micros } from '../../sim/index.ts';
+import { NEVER, type Context, type Flow, type Micros } from '../../sim/index.ts';
 import { removeTicket } from './discipline.ts';
 import type { ServerState, Share, Shared } from './server-state.ts';
 

@@ -12,7 +12,6 @@
  * (storage/journal.ts) or `LogFile` (storage/log-file.ts).
  */
 import {
-  CallError,
   ConfigError,
   checkOptions,
   copyOf,
@@ -22,9 +21,16 @@ import {
   reject,
   renamedTo,
   type OptionFields,
+  type Actor,
+  type Context,
+  type Duration,
+  type DiskView,
+  type Flow,
+  type Micros,
+  type NodeRef,
 } from '../../sim/index.ts';
-import type { Actor, Context, Duration, DiskView, Flow, Micros, NodeRef } from '../../sim/index.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
+import { succeeds } from '../base/attempt.ts';
 import type { MapProtocol, ShardProtocol } from './shard-protocol.ts';
 import { splitShard, moveShard, shardNamed, type Sharding, type ShardMap } from './sharding.ts';
 
@@ -223,12 +229,7 @@ function* waitForWork({ timeout }: Settings, ctx: MapContext): Flow {
 
 /** Runs a step. If it fails, waits for `retryAfter` so that the caller can retry. */
 function* orLater({ retryAfter }: Settings, ctx: MapContext, step: Flow): Flow {
-  try {
-    yield* step;
-  } catch (error) {
-    if (!(error instanceof CallError)) throw error;
-    yield* ctx.sleep(retryAfter);
-  }
+  if (!(yield* succeeds(step))) yield* ctx.sleep(retryAfter);
 }
 
 const isDone = ({ work, done }: Known): Partial<Known> => ({ work: work.slice(1), done: done + 1 });

@@ -16,8 +16,14 @@ import {
   parseDuration,
   renamedTo,
   type OptionFields,
+  type Actor,
+  type Context,
+  type Duration,
+  type Flow,
+  type Micros,
+  type NodeRef,
+  type Op,
 } from '../../sim/index.ts';
-import type { Actor, Context, Duration, Flow, Micros, NodeRef, Op } from '../../sim/index.ts';
 import { merged } from '../base/merged.ts';
 import type { StoredValue } from '../replication/command.ts';
 import type { Addressed, MapProtocol, RouterProtocol, ShardProtocol } from './shard-protocol.ts';

@@ -23,10 +23,13 @@ import {
   parseDuration,
   reject,
   renamedTo,
-  type OptionFields,
   byName,
+  type OptionFields,
+  type Actor,
+  type Duration,
+  type Flow,
+  type Micros,
 } from '../../sim/index.ts';
-import type { Actor, Duration, Flow, Micros } from '../../sim/index.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
 import { applyChange } from '../replication/apply-change.ts';
 import type { Command, StoredValue } from '../replication/command.ts';

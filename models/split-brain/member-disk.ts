@@ -6,10 +6,10 @@
  * This log layout is frozen: stored repros from release 0.1.0 depend on its digests. New models should use `Journal`
  * (storage/journal.ts) or `LogFile` (storage/log-file.ts).
  */
-import { CallError, copyOf, type DiskView, byName } from '../../sim/index.ts';
+import { CallError, copyOf, byName, type DiskView, type Flow } from '../../sim/index.ts';
 import { copyToWriteFirst, readTwin, writeTwin, type Copies } from '../storage/twin-record.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
-import type { Flow } from '../../sim/index.ts';
+import { unlessDiskFull } from '../base/unless-disk-full.ts';
 import type { MemberContext, MemberState, Sets, View } from './member-state.ts';
 
 const COPIES: Copies = ['view-1', 'view-2'];
@@ -124,9 +124,5 @@ export function readMember(
  * start.
  */
 export function cutDamagedTail(ctx: MemberContext): void {
-  try {
-    ctx.disk.truncate(LOG, ctx.disk.log(LOG).length);
-  } catch (error) {
-    if (!(error instanceof CallError)) throw error;
-  }
+  unlessDiskFull(() => ctx.disk.truncate(LOG, ctx.disk.log(LOG).length));
 }

@@ -1,8 +1,7 @@
 /**
  * The storage state of a node in a Dynamo-style store of versioned cells: its memtable, commit log, SSTables and hints.
  */
-import { byName } from '../../sim/index.ts';
-import type { Context, Micros } from '../../sim/index.ts';
+import { byName, type Context, type Micros } from '../../sim/index.ts';
 import type { Versioning } from '../versioning/versioning.ts';
 import type { SortedTable } from './sorted-table.ts';
 

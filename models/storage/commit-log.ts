@@ -14,6 +14,7 @@ import { CallError, copyOf, reject, type DiskView, type Flow, byName } from '../
 import { syncOrStop } from '../base/sync-or-stop.ts';
 import { lookUp } from './sorted-table.ts';
 import type { Versioning } from '../versioning/versioning.ts';
+import { recoverLog } from '../base/recover-log.ts';
 import type { CellSettings, CellContext, CellState, Entries, Entry, Recovered, Unsynced } from './cell-state.ts';
 import { recoveredSorted } from './manifest.ts';
 
@@ -99,8 +100,7 @@ export function recoveredTables(
   const tables = recoveredSorted(disk, settings, ctx);
   const { cells, deleted, sorted, segments, hints } = tables;
   for (let segment = segments.first; segment <= segments.last; segment++) {
-    const records = recordsOf(segmentFile(segment), disk, ctx);
-    for (const record of records) {
+    for (const record of recoverLog<LogRecord>(segmentFile(segment), disk, ctx)) {
       const { key } = record;
       if (record.event === 'handed-over') {
         delete cells[key];
@@ -114,20 +114,13 @@ export function recoveredTables(
     }
     tables.logged += records.length;
   }
-  for (const record of recordsOf(HINTS, disk, ctx)) {
+  for (const record of recoverLog<LogRecord>(HINTS, disk, ctx)) {
     const table: Entries = (hints[record.owner] ??= byName());
     if (record.event === 'handed-over') delete table[record.key];
     else mergeInto((table[record.key] ??= fresh(record.cell)), record.cell, versioning);
   }
   for (const owner of Object.keys(hints)) if (Object.keys(hints[owner] ?? {}).length === 0) delete hints[owner];
   return tables;
-}
-
-function recordsOf(file: string, disk: DiskView, ctx: CellContext): readonly LogRecord[] {
-  const records = disk.log<LogRecord>(file);
-  // Truncate a torn record, because records appended after it would be unreadable.
-  ctx.disk.truncate(file, records.length);
-  return records;
 }
 
 const fresh = (cell: unknown): Entry => ({ cell: copyOf(cell), record: 0, durable: cell, actor: '' });

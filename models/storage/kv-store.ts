@@ -32,8 +32,13 @@ import {
   renamedTo,
   wholeNumber,
   type OptionFields,
+  type Actor,
+  type Context,
+  type DiskView,
+  type Distribution,
+  type Flow,
+  type Sampler,
 } from '../../sim/index.ts';
-import type { Actor, Context, DiskView, Distribution, Flow, Sampler } from '../../sim/index.ts';
 import type { ComponentResponse, ComponentRequest, ComponentProtocol } from '../base/component-request.ts';
 import { deadlineOf, workBefore, type DeadlineOptions } from './deadline-work.ts';
 import { isNew, memoryFrom, rememberRequest, recordOf, type Memory, type MemoryRecord } from './request-memory.ts';

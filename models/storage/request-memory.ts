@@ -1,6 +1,5 @@
 /** A store's memory of recent idempotency keys and of the highest fencing token for each key. */
-import { reject } from '../../sim/index.ts';
-import type { Context } from '../../sim/index.ts';
+import { reject, type Context } from '../../sim/index.ts';
 import type { ComponentRequest } from '../base/component-request.ts';
 
 export interface Memory {

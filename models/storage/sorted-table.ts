@@ -4,6 +4,7 @@
  * deleted key. Tables of similar size and adjacent age are merged into one (size-tiered compaction).
  */
 import { checkOptions } from '../../sim/index.ts';
+import { partitionPoint } from '../../sim/base/binary-search.ts';
 import {
   BLOOM_FILTER_OPTIONS,
   bloomFilter,
@@ -37,14 +38,8 @@ export function sortedTable<V>(
 
 /** Looks a key up in one SSTable. Returns null for a tombstone, and undefined if the table does not contain the key. */
 export function valueIn<V>({ keys, values }: SortedTable<V>, key: string): V | null | undefined {
-  let low = 0;
-  let high = keys.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if ((keys[middle] as string) < key) low = middle + 1;
-    else high = middle;
-  }
-  return keys[low] === key ? values[low] : undefined;
+  const index = partitionPoint(keys, (other) => other < key);
+  return keys[index] === key ? values[index] : undefined;
 }
 
 /** The result of `lookUp`. */

@@ -11,6 +11,7 @@
  */
 import { checkOptions, ConfigError, parsePeriod } from '../../sim/index.ts';
 import type { Duration, Micros, OptionFields } from '../../sim/index.ts';
+import { appendTo } from '../../sim/base/collections.ts';
 import type { TimedEvent } from './timed-event.ts';
 
 /** Returns whether an event satisfies a step, given the events that matched the earlier steps. */
@@ -66,9 +67,7 @@ export const emptyPatternState = (): PatternState => ({ watermark: 0, waiting: n
 /** Buffers an event for pattern matching. Returns false if the event is older than the watermark and was dropped. */
 export function addToPattern(state: PatternState, event: TimedEvent): boolean {
   if (event.time < state.watermark) return false;
-  const waiting = state.waiting.get(event.key);
-  if (waiting === undefined) state.waiting.set(event.key, [event]);
-  else waiting.push(event);
+  appendTo(state.waiting, event.key, event);
   return true;
 }
 

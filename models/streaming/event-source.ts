@@ -14,8 +14,13 @@ import {
   parseDuration,
   parsePeriod,
   reject,
+  type Actor,
+  type Context,
+  type Duration,
+  type Flow,
+  type Micros,
+  type OptionFields,
 } from '../../sim/index.ts';
-import type { Actor, Context, Duration, Flow, Micros, OptionFields } from '../../sim/index.ts';
 import type { ComponentResponse, ComponentRequest } from '../base/component-request.ts';
 import { newIdempotencyKey } from '../replication/component-requests.ts';
 import { Journal, type JournalledState } from '../storage/journal.ts';

@@ -27,20 +27,19 @@ import {
   renamedTo,
   us,
   wholeNumber,
-} from '../../sim/index.ts';
-import type {
-  Actor,
-  Context,
-  Distribution,
-  Duration,
-  Flow,
-  Micros,
-  NodeRef,
-  OptionFields,
-  Sampler,
+  type Actor,
+  type Context,
+  type Distribution,
+  type Duration,
+  type Flow,
+  type Micros,
+  type NodeRef,
+  type OptionFields,
+  type Sampler,
 } from '../../sim/index.ts';
 import { fnv1a } from '../hashing/fnv1a.ts';
 import { nextIncarnation } from '../base/next-incarnation.ts';
+import { attempt, succeeds } from '../base/attempt.ts';
 import {
   matchPattern,
   emptyPatternState,
@@ -280,11 +279,8 @@ class Worker {
     const { position, barrier } = ctx.state.inputs[i] as Input;
     if (barrier > ctx.state.checkpoint) return 0;
     const source = this.options.sources[i] as NodeRef<EventSourceProtocol>;
-    let entries: readonly StreamEntry[];
-    try {
-      entries = yield* ctx.call(source, 'read', { from: position, most: MOST }, { timeout: ms(100) });
-    } catch (error) {
-      if (!(error instanceof CallError)) throw error;
+    const entries = yield* attempt(ctx.call(source, 'read', { from: position, most: MOST }, { timeout: ms(100) }));
+    if (entries === undefined) {
       ctx.count('failures');
       return 0;
     }
@@ -334,15 +330,9 @@ class Worker {
   private *deliver(batch: number, life: string | undefined, ctx: WorkerContext): Flow {
     const { answers, missed } = copyOf({ answers: ctx.state.answers, missed: ctx.state.missed });
     const delivery = { worker: ctx.self.id, batch, answers, missed, ...(life === undefined ? {} : { life }) };
-    for (;;) {
-      try {
-        yield* ctx.call(this.options.sink, 'deliver', delivery, { timeout: ms(200) });
-        break;
-      } catch (error) {
-        if (!(error instanceof CallError)) throw error;
-        ctx.count('failures');
-        yield* ctx.sleep(PAUSE);
-      }
+    while (!(yield* succeeds(ctx.call(this.options.sink, 'deliver', delivery, { timeout: ms(200) })))) {
+      ctx.count('failures');
+      yield* ctx.sleep(PAUSE);
     }
     ctx.update((state) => {
       state.answers = [];

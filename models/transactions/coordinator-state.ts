@@ -15,6 +15,7 @@ import {
 } from '../../sim/index.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
 import { unlessDiskFull } from '../base/unless-disk-full.ts';
+import { recoverLog } from '../base/recover-log.ts';
 import type { AccountChange, CommitOutcome } from './commit-protocol.ts';
 import { recordRecent, type RecentTransaction } from './recent-transactions.ts';
 import { DECISIONS } from './participant-state.ts';
@@ -70,9 +71,7 @@ export const stopCoordinator = (state: CommitCoordinatorState): void => {
 
 /** Reads the log, and truncates it at the first damaged record. */
 export function coordinatorLog(disk: DiskView, ctx: CoordinatorContext): readonly CoordinatorRecord[] {
-  const log = disk.log<CoordinatorRecord>(COORDINATOR_LOG);
-  ctx.disk.truncate(COORDINATOR_LOG, log.length);
-  return log;
+  return recoverLog<CoordinatorRecord>(COORDINATOR_LOG, disk, ctx);
 }
 
 /** Appends a record. Returns false if the disk is full. */

@@ -1,6 +1,6 @@
 /** The voting phase and the abort path, which the coordinators of two-phase and three-phase commit share. */
 import { reject, type Flow, type Micros, type NodeRef } from '../../sim/index.ts';
-import { attempt } from './attempt.ts';
+import { attempt } from '../base/attempt.ts';
 import type { AccountChange, VoterProtocol } from './commit-protocol.ts';
 import type { Begun, CoordinatorContext } from './coordinator-state.ts';
 

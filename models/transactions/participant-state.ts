@@ -15,6 +15,7 @@ import {
   type ParticipantState,
   byName,
 } from '../../sim/index.ts';
+import { recoverLog } from '../base/recover-log.ts';
 import { apply, lock, obstacle, unlock, type AccountTable } from './account-table.ts';
 import { recordRecent, type RecentTransaction } from './recent-transactions.ts';
 import type { AccountChange, CommitOutcome, Proposal } from './commit-protocol.ts';
@@ -154,8 +155,7 @@ export function recoveredParticipant(
   ctx: ParticipantContext,
 ): CommitParticipantState {
   const state = emptyParticipant(balances);
-  const log = disk.log<ParticipantRecord>(PARTICIPANT_LOG);
-  ctx.disk.truncate(PARTICIPANT_LOG, log.length);
+  const log = recoverLog<ParticipantRecord>(PARTICIPANT_LOG, disk, ctx);
   const since = ctx.clock.monotonic;
   for (const record of log) {
     if (record.event === 'prepared') {

@@ -36,7 +36,8 @@ import {
 } from '../../sim/index.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
 import { unlessDiskFull } from '../base/unless-disk-full.ts';
-import { attempt } from './attempt.ts';
+import { attempt } from '../base/attempt.ts';
+import { recoverLog } from '../base/recover-log.ts';
 import type { SagaStepProtocol } from './saga-participant.ts';
 
 /** A step of a saga: its name, and the service that performs and compensates it. */
@@ -133,8 +134,7 @@ export function sagaOrchestrator(given: SagaOrchestratorOptions): Actor<SagaOrch
     role: 'orchestrator',
     init: () => ({ sagas: new Map(), broken: false }),
     recover(disk, ctx) {
-      const log = disk.log<SagaRecord>(LOG);
-      ctx.disk.truncate(LOG, log.length);
+      const log = recoverLog<SagaRecord>(LOG, disk, ctx);
       const state: SagaOrchestratorState = { sagas: new Map(), broken: false };
       for (const record of log) replay(state, record);
       return state;

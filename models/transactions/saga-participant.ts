@@ -20,6 +20,7 @@ import {
   type OptionFields,
 } from '../../sim/index.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
+import { recoverLog } from '../base/recover-log.ts';
 
 /** The messages that an orchestrator sends to a saga participant. */
 export interface SagaStepProtocol {
@@ -81,9 +82,7 @@ export function sagaParticipant(options: SagaParticipantOptions = {}): Actor<Sag
     init: empty,
     recover(disk, ctx) {
       const state = empty();
-      const log = disk.log<StepRecord>(LOG);
-      ctx.disk.truncate(LOG, log.length);
-      for (const record of log) take(state, record);
+      for (const record of recoverLog<StepRecord>(LOG, disk, ctx)) take(state, record);
       return state;
     },
     flows: {

@@ -20,7 +20,7 @@ import {
   renamedTo,
 } from '../../sim/index.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
-import { attempt } from './attempt.ts';
+import { attempt } from '../base/attempt.ts';
 import type {
   AccountChange,
   Committed,

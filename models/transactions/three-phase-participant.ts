@@ -29,8 +29,8 @@ import {
   renamedTo,
 } from '../../sim/index.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
+import { attempt } from '../base/attempt.ts';
 import type { CommitOutcome, Standing, StandingProtocol, ThreePhaseProtocol } from './commit-protocol.ts';
-import { attempt } from './attempt.ts';
 import {
   COMMIT_PARTICIPANT_OPTIONS,
   commitParticipant,

@@ -12,22 +12,22 @@
  * request never revives a transaction that was presumed aborted. A commit costs 4 messages per participant.
  */
 import {
-  CallError,
   checkOptions,
   defineActor,
   ms,
   oneOf,
   parseDuration,
   reject,
+  renamedTo,
   type Actor,
   type Duration,
   type Flow,
   type Micros,
   type NodeRef,
   type OptionFields,
-  renamedTo,
 } from '../../sim/index.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
+import { succeeds } from '../base/attempt.ts';
 import type { AccountChange, Committed, CoordinatorProtocol, ParticipantProtocol } from './commit-protocol.ts';
 import {
   beginTransaction,
@@ -170,12 +170,5 @@ function ended(state: CommitCoordinatorState, id: string, ctx: CoordinatorContex
 }
 
 function* notify(ref: NodeRef<ParticipantProtocol>, id: string, timeout: Micros, ctx: CoordinatorContext): Flow {
-  for (;;) {
-    try {
-      return yield* ctx.call(ref, 'commit', { id }, { timeout });
-    } catch (error) {
-      if (!(error instanceof CallError)) throw error;
-      yield* ctx.sleep(ms(50));
-    }
-  }
+  while (!(yield* succeeds(ctx.call(ref, 'commit', { id }, { timeout })))) yield* ctx.sleep(ms(50));
 }

@@ -25,8 +25,8 @@ import {
   type OptionFields,
   renamedTo,
 } from '../../sim/index.ts';
+import { attempt } from '../base/attempt.ts';
 import type { InquiryProtocol, CommitOutcome, ParticipantProtocol } from './commit-protocol.ts';
-import { attempt } from './attempt.ts';
 import {
   COMMIT_PARTICIPANT_OPTIONS,
   commitParticipant,

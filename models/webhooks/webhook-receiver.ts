@@ -16,8 +16,15 @@ import {
   reject,
   renamedTo,
   s,
+  type Actor,
+  type Context,
+  type Distribution,
+  type Duration,
+  type Flow,
+  type Micros,
+  type OptionFields,
+  type Sampler,
 } from '../../sim/index.ts';
-import type { Actor, Context, Distribution, Duration, Flow, Micros, OptionFields, Sampler } from '../../sim/index.ts';
 import { newIdempotencyKey } from '../replication/component-requests.ts';
 import { Journal } from '../storage/journal.ts';
 import type { WebhookCall, WebhookProtocol } from './webhook-protocol.ts';

@@ -2,8 +2,7 @@
  * Users read their account page through a CDN edge. All users share one URL but get different pages. Variants differ in
  * the origin's cache headers.
  */
-import { KeyedRandom, ms, s } from '../../sim/index.ts';
-import type { Check, Micros, NodeRef, WorldBuilder } from '../../sim/index.ts';
+import { KeyedRandom, ms, s, type Check, type NodeRef } from '../../sim/index.ts';
 import { cdnCache, client, kvStore, lru, openLoop, webOrigin } from '../../models/index.ts';
 import type {
   ComponentProtocol,
@@ -13,14 +12,13 @@ import type {
   HttpResponse,
 } from '../../models/index.ts';
 import { someOperation } from './stateful-checks.ts';
+import type { BuildContext } from './variants.ts';
 
 export interface AccountPages {
   readonly edge: NodeRef<CdnCacheProtocol>;
 }
 
-interface AccountPagesOptions {
-  readonly world: WorldBuilder;
-  readonly duration: Micros;
+interface AccountPagesOptions extends BuildContext {
   /** The total number of requests per second. */
   readonly rate: number;
   /** The headers that the origin adds to every response. */

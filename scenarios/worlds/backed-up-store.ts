@@ -33,6 +33,7 @@ import {
   type ProxyState,
   type RecoveryProxyProtocol,
 } from '../../models/index.ts';
+import type { BuildContext } from './variants.ts';
 
 export interface BackedUpStore {
   readonly proxy: NodeRef<RecoveryProxyProtocol>;
@@ -40,9 +41,7 @@ export interface BackedUpStore {
   readonly stores: readonly NodeRef<ProtectedStoreProtocol>[];
 }
 
-export interface BackedUpStoreOptions extends Pick<ProtectedStoreOptions, 'standby'> {
-  readonly world: WorldBuilder;
-  readonly duration: Micros;
+export interface BackedUpStoreOptions extends Pick<ProtectedStoreOptions, 'standby'>, BuildContext {
   /** The total number of operations per second. */
   readonly rate: number;
   readonly keys: number;

@@ -4,9 +4,10 @@
  * how clients handle a dead load balancer.
  */
 import { always, latencySlo, exponential, fixedBackoff, ms, noRequestLost, s, sometimes } from '../../sim/index.ts';
-import type { Actor, Check, Micros, NemesisLimits, NodeRef, RunView, WorldBuilder } from '../../sim/index.ts';
+import type { Actor, Check, Micros, NemesisLimits, NodeRef, RunView } from '../../sim/index.ts';
 import { client, loadBalancer, openLoop, serverNode, virtualAddress } from '../../models/index.ts';
 import type { BalancerPolicy, LoadBalancerOptions, LoadBalancerState, ServiceProtocol } from '../../models/index.ts';
+import type { BuildContext } from './variants.ts';
 
 type Options = LoadBalancerOptions<ServiceProtocol, unknown>;
 export type Policy = BalancerPolicy<unknown>;
@@ -17,9 +18,7 @@ export interface BalancedService {
   readonly servers: readonly NodeRef<ServiceProtocol>[];
 }
 
-export interface BalancedServiceOptions {
-  readonly world: WorldBuilder;
-  readonly duration: Micros;
+export interface BalancedServiceOptions extends BuildContext {
   /** The total number of requests per second. */
   readonly rate: number;
   readonly balancer: Omit<Options, 'backends' | 'vrrp'>;

@@ -1,6 +1,6 @@
 /** A shop takes orders and notifies a billing service through a queue. Each has its own database. */
 import { crash, defineActor, eachHasOne, fullJitter, linkDelay, ms, reject, s } from '../../sim/index.ts';
-import type { Actor, Check, Context, Fault, Flow, Micros, NodeRef, RunView, WorldBuilder } from '../../sim/index.ts';
+import type { Actor, Check, Context, Fault, Flow, Micros, NodeRef, RunView } from '../../sim/index.ts';
 import { queuedMessages } from '../../design/index.ts';
 import {
   outboxService,
@@ -19,8 +19,9 @@ import {
   type TransactionalStoreState,
 } from '../../models/index.ts';
 import { billStopwatch } from './bill-stopwatch.ts';
-import { HEALING_PROFILES, RECOVERABLE_FAULTS, CLIENT_FAULTS } from './tolerated-faults.ts';
-import { someOperation } from './stateful-checks.ts';
+import { RECOVERABLE_FAULTS, CLIENT_FAULTS, healingNemesis } from './tolerated-faults.ts';
+import { someSuccess } from './stateful-checks.ts';
+import type { BuildContext } from './variants.ts';
 
 export interface BilledOrders {
   readonly shop: NodeRef<ComponentProtocol>;
@@ -30,9 +31,7 @@ export interface BilledOrders {
   readonly billing: NodeRef;
 }
 
-export interface BilledOrdersOptions {
-  readonly world: WorldBuilder;
-  readonly duration: Micros;
+export interface BilledOrdersOptions extends BuildContext {
   /** The number of orders per second. */
   readonly rate: number;
   readonly announce: PublishMode;
@@ -192,22 +191,17 @@ export const billedOrdersChecks = ({ orders, bills, queue }: BilledOrders): read
     effects: (view) => billsIn(view, bills),
     pending: (view) => pendingOrders(view, orders, queue),
   }),
-  someOperation('an order is placed', ({ f, outcome }) => f === 'do' && outcome === 'ok', {
-    roles: ['client'],
-  }),
+  someSuccess('an order is placed', 'do', { roles: ['client'] }),
 ];
 
 /** No node is replicated, so each must restart with its disk. */
-export const billedOrdersNemesis = {
-  profiles: HEALING_PROFILES,
-  limits: {
-    roles: {
-      store: RECOVERABLE_FAULTS,
-      broker: RECOVERABLE_FAULTS,
-      server: RECOVERABLE_FAULTS,
-      relay: RECOVERABLE_FAULTS,
-      worker: RECOVERABLE_FAULTS,
-      client: CLIENT_FAULTS,
-    },
+export const billedOrdersNemesis = healingNemesis({
+  roles: {
+    store: RECOVERABLE_FAULTS,
+    broker: RECOVERABLE_FAULTS,
+    server: RECOVERABLE_FAULTS,
+    relay: RECOVERABLE_FAULTS,
+    worker: RECOVERABLE_FAULTS,
+    client: CLIENT_FAULTS,
   },
-} as const;
+});

@@ -2,19 +2,7 @@
  * Two application servers use cache-aside with one cache and one database. a1 is the shop, whose clients read, and a2
  * is the back office, whose clients mostly write. Variants differ only in whether a cache fill needs a lease.
  */
-import {
-  boundedStaleness,
-  clog,
-  ms,
-  s,
-  sometimes,
-  type Check,
-  type Fault,
-  type Micros,
-  type NemesisLimits,
-  type NodeRef,
-  type WorldBuilder,
-} from '../../sim/index.ts';
+import { boundedStaleness, clog, ms, s, type Check, type Fault, type NodeRef } from '../../sim/index.ts';
 import {
   cacheAside,
   cacheServer,
@@ -29,7 +17,9 @@ import {
   type KvProtocol,
 } from '../../models/index.ts';
 import { cacheChecks } from './cache-checks.ts';
-import { HEALING_PROFILES, RECOVERABLE_FAULTS, EXCEPT_BANDWIDTH } from './tolerated-faults.ts';
+import { RECOVERABLE_FAULTS, EXCEPT_BANDWIDTH, healingNemesis } from './tolerated-faults.ts';
+import { someCount } from './stateful-checks.ts';
+import type { BuildContext } from './variants.ts';
 
 export interface CachedStore {
   readonly clients: readonly NodeRef[];
@@ -38,9 +28,7 @@ export interface CachedStore {
   readonly database: NodeRef<KvProtocol>;
 }
 
-export interface CachedStoreOptions {
-  readonly world: WorldBuilder;
-  readonly duration: Micros;
+export interface CachedStoreOptions extends BuildContext {
   /** The total number of operations per second. */
   readonly rate: number;
   /** Whether fills need a lease, and applications fail rather than read a possibly stale value. */
@@ -95,17 +83,13 @@ export function cachedStoreChecks({ cache }: CachedStore): readonly Check[] {
   return [
     boundedStaleness({ within: STALE_FOR }),
     ...cacheChecks('cache', CAPACITY),
-    sometimes('a read is served from the cache', (view) => view.metrics.counter(cache.id, 'hits').value > 0, {
-      roles: ['cache'],
-    }),
+    someCount('a read is served from the cache', [cache], 'hits', { roles: ['cache'] }),
   ];
 }
 
 /** No node is replicated and the data is on the database's disk, so each node must restart with its disk. */
-const limits: NemesisLimits = {
+export const cachedStoreNemesis = healingNemesis({
   roles: { database: RECOVERABLE_FAULTS, cache: RECOVERABLE_FAULTS, application: RECOVERABLE_FAULTS },
   families: EXCEPT_BANDWIDTH,
   quietAfter: s(5),
-};
-
-export const cachedStoreNemesis = { profiles: HEALING_PROFILES, limits };
+});

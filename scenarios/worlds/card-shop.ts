@@ -3,7 +3,7 @@
  * handles a timeout.
  */
 import { always, crash, eachHasOne, loss, ms, s } from '../../sim/index.ts';
-import type { Check, Fault, Micros, NodeRef, RunView, WorldBuilder } from '../../sim/index.ts';
+import type { Check, Fault, Micros, NodeRef, RunView } from '../../sim/index.ts';
 import {
   requestMix,
   cardMerchant,
@@ -16,20 +16,17 @@ import {
   type CardMerchantState,
   type CardProviderState,
 } from '../../models/index.ts';
-import { HEALING_PROFILES, RECOVERABLE_FAULTS, EXCEPT_BANDWIDTH, CLIENT_FAULTS } from './tolerated-faults.ts';
+import { RECOVERABLE_FAULTS, EXCEPT_BANDWIDTH, CLIENT_FAULTS, healingNemesis } from './tolerated-faults.ts';
 import { someOperation } from './stateful-checks.ts';
+import type { BuildContext } from './variants.ts';
 
 export interface CardShop {
   readonly merchant: NodeRef<CardMerchantProtocol>;
   readonly provider: NodeRef;
 }
 
-export interface CardShopOptions extends Pick<
-  CardMerchantOptions,
-  'onTimeout' | 'files' | 'capturesAfter' | 'soldWhen'
-> {
-  readonly world: WorldBuilder;
-  readonly duration: Micros;
+export interface CardShopOptions
+  extends Pick<CardMerchantOptions, 'onTimeout' | 'files' | 'capturesAfter' | 'soldWhen'>, BuildContext {
   /** The number of orders per second. */
   readonly rate: number;
   /**
@@ -124,10 +121,7 @@ export const cardShopChecks = (built: CardShop): readonly Check[] => [
 ];
 
 /** Neither the provider nor the shop is replicated, so each must restart with its disk. */
-export const cardShopNemesis = {
-  profiles: HEALING_PROFILES,
-  limits: {
-    roles: { provider: RECOVERABLE_FAULTS, merchant: RECOVERABLE_FAULTS, client: CLIENT_FAULTS },
-    families: EXCEPT_BANDWIDTH,
-  },
-} as const;
+export const cardShopNemesis = healingNemesis({
+  roles: { provider: RECOVERABLE_FAULTS, merchant: RECOVERABLE_FAULTS, client: CLIENT_FAULTS },
+  families: EXCEPT_BANDWIDTH,
+});

@@ -20,7 +20,6 @@ import {
   type NemesisLimits,
   type NodeRef,
   type Operation,
-  type WorldBuilder,
 } from '../../sim/index.ts';
 import {
   cassandraNode,
@@ -35,6 +34,7 @@ import {
 import { acknowledged } from './acknowledged.ts';
 import { HEALING_PROFILES, RECOVERABLE_FAULTS } from './tolerated-faults.ts';
 import { restartRecoversData } from './durable-cells.ts';
+import type { BuildContext } from './variants.ts';
 
 export interface CassandraGroup {
   readonly nodes: readonly NodeRef<CassandraProtocol>[];
@@ -44,9 +44,7 @@ export interface CassandraGroup {
 type Levels = Pick<RowClientOptions, 'readLevel' | 'writeLevel'>;
 
 export interface CassandraGroupOptions
-  extends Levels, Pick<CassandraOptions, 'hintWindow' | 'gcGrace' | 'purge' | 'repairEvery'> {
-  readonly world: WorldBuilder;
-  readonly duration: Micros;
+  extends Levels, Pick<CassandraOptions, 'hintWindow' | 'gcGrace' | 'purge' | 'repairEvery'>, BuildContext {
   readonly timestamps?: 'client' | 'coordinator';
   /**
    * Whether clients delete rows after writing them. If so, more rows are used.

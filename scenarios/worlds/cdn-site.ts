@@ -2,8 +2,8 @@
  * Readers use three CDN edges in front of an origin with a database, and editors write to the origin. Variants differ
  * in the cache headers and in how the caches treat them.
  */
-import { boundedStaleness, exponential, fixedBackoff, ms, s, sometimes } from '../../sim/index.ts';
-import type { Check, Distribution, Duration, Micros, NodeRef, WorldBuilder } from '../../sim/index.ts';
+import { boundedStaleness, exponential, fixedBackoff, ms, s } from '../../sim/index.ts';
+import type { Check, Distribution, Duration, NodeRef } from '../../sim/index.ts';
 import { requestMix, cdnCache, client, kvStore, lru, openLoop, ramp, webOrigin } from '../../models/index.ts';
 import type {
   ComponentProtocol,
@@ -16,15 +16,15 @@ import type {
   WebOriginProtocol,
 } from '../../models/index.ts';
 import { RECOVERABLE_FAULTS } from './tolerated-faults.ts';
+import { someCount } from './stateful-checks.ts';
+import type { BuildContext } from './variants.ts';
 
 export interface CdnSite {
   readonly edges: readonly NodeRef<CdnCacheProtocol>[];
   readonly origins: readonly NodeRef<WebOriginProtocol>[];
 }
 
-export interface CdnSiteOptions {
-  readonly world: WorldBuilder;
-  readonly duration: Micros;
+export interface CdnSiteOptions extends BuildContext {
   /** The total number of reads per second. */
   readonly rate: number;
   /** The origin's `Cache-Control` header. */
@@ -161,13 +161,7 @@ export const freshnessChecks = ({ edges }: CdnSite, within: Duration): readonly 
 ];
 
 export const servesFromCache = (edges: CdnSite['edges']): Check =>
-  sometimes(
-    'an edge serves a page from its cache',
-    (view) => edges.some(({ id }) => view.metrics.counter(id, 'hits').value > 0),
-    {
-      roles: ['edge'],
-    },
-  );
+  someCount('an edge serves a page from its cache', edges, 'hits', { roles: ['edge'] });
 
 /** Caches get no clock faults, because a TTL cannot hold on a slow clock. */
 export const CACHE_FAULTS = RECOVERABLE_FAULTS.filter((family) => family !== 'clock');

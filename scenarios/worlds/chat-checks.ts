@@ -1,6 +1,5 @@
 /** The guarantees of the chat application. */
-import { always, eachHasOne, s } from '../../sim/index.ts';
-import type { Check, Operation, RunView } from '../../sim/index.ts';
+import { always, eachHasOne, s, type Check, type Operation, type RunView } from '../../sim/index.ts';
 import {
   CHATS,
   eventsOf,
@@ -18,7 +17,7 @@ import {
 } from '../../models/index.ts';
 import { finalCheck, type FinalCheckResult } from './final-check.ts';
 import { unhandledEvents } from './backlog.ts';
-import { someOperation } from './stateful-checks.ts';
+import { someSuccess } from './stateful-checks.ts';
 
 export const NOTHING_LOST = 'each message reaches exactly the members at send time';
 export const NOTHING_TWICE = 'no message is shown twice';
@@ -240,5 +239,5 @@ export const chatChecks = (built: Chat): readonly Check[] => [
   ticksAreTrue(built),
   hasPicture(built),
   notifiedByPush(built),
-  someOperation('a message is sent', ({ f, outcome }) => f === 'say' && outcome === 'ok', { roles: ['client'] }),
+  someSuccess('a message is sent', 'say', { roles: ['client'] }),
 ];

@@ -2,8 +2,7 @@
  * Four users in three chats: a private chat, a group in which one member leaves and rejoins and one is offline, and a
  * club that its members follow as a channel.
  */
-import { clockStep, crash, exponential, fullJitter, linkDelay, ms, s } from '../../sim/index.ts';
-import type { Fault, Micros, WorldBuilder } from '../../sim/index.ts';
+import { clockStep, crash, exponential, fullJitter, linkDelay, ms, s, type Fault } from '../../sim/index.ts';
 import {
   chat,
   client,
@@ -14,7 +13,8 @@ import {
   type ChatOptions,
   type CommandProtocol,
 } from '../../models/index.ts';
-import { HEALING_PROFILES, RECOVERABLE_FAULTS, EXCEPT_BANDWIDTH, CLIENT_FAULTS } from './tolerated-faults.ts';
+import { RECOVERABLE_FAULTS, EXCEPT_BANDWIDTH, CLIENT_FAULTS, healingNemesis } from './tolerated-faults.ts';
+import type { BuildContext } from './variants.ts';
 
 const MEMBERS = {
   'ann+bob': ['ann', 'bob'],
@@ -25,9 +25,7 @@ const MEMBERS = {
 const USERS = { ann: 2, bob: 2, cy: 1, dan: 0 };
 const DEVICES = ['ann1', 'ann2', 'bob1', 'bob2', 'cy1'];
 
-export interface ChatGroupOptions extends Omit<ChatOptions, 'users' | 'followed'> {
-  readonly world: WorldBuilder;
-  readonly duration: Micros;
+export interface ChatGroupOptions extends Omit<ChatOptions, 'users' | 'followed'>, BuildContext {
   /** The number of messages per second. */
   readonly rate: number;
 }
@@ -97,25 +95,22 @@ export const chatFaults = ({ chats, store, devices }: Chat): readonly Fault[] =>
 const WAITS = RECOVERABLE_FAULTS.filter((family) => family !== 'clock');
 
 /** No service is replicated, so each must restart with its disk. */
-export const chatGroupNemesis = {
-  profiles: HEALING_PROFILES,
-  limits: {
-    roles: {
-      store: RECOVERABLE_FAULTS,
-      chats: RECOVERABLE_FAULTS,
-      projection: RECOVERABLE_FAULTS,
-      pictures: WAITS,
-      uploads: WAITS,
-      inboxes: WAITS,
-      delivery: WAITS,
-      push: WAITS,
-      notices: WAITS,
-      marks: WAITS,
-      gateway: WAITS,
-      ...Object.fromEntries(DEVICES.map((device) => [device, WAITS])),
-      client: CLIENT_FAULTS,
-    },
-    families: EXCEPT_BANDWIDTH,
-    quietAfter: s(9),
+export const chatGroupNemesis = healingNemesis({
+  roles: {
+    store: RECOVERABLE_FAULTS,
+    chats: RECOVERABLE_FAULTS,
+    projection: RECOVERABLE_FAULTS,
+    pictures: WAITS,
+    uploads: WAITS,
+    inboxes: WAITS,
+    delivery: WAITS,
+    push: WAITS,
+    notices: WAITS,
+    marks: WAITS,
+    gateway: WAITS,
+    ...Object.fromEntries(DEVICES.map((device) => [device, WAITS])),
+    client: CLIENT_FAULTS,
   },
-} as const;
+  families: EXCEPT_BANDWIDTH,
+  quietAfter: s(9),
+});

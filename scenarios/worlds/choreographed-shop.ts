@@ -3,8 +3,8 @@
  * reserved, paid for, packed and shipped, and the customer is notified of the outcome. Each order has an event stream
  * that records its history.
  */
-import { CallError, constant, crash, eachHasOne, fullJitter, ms, s, slow } from '../../sim/index.ts';
-import type { Check, Distribution, Fault, Flow, Micros, NodeRef, RunView, WorldBuilder } from '../../sim/index.ts';
+import { constant, crash, eachHasOne, fullJitter, ms, s, slow } from '../../sim/index.ts';
+import type { Check, Distribution, Fault, Flow, Micros, NodeRef, RunView } from '../../sim/index.ts';
 import {
   cardProvider,
   client,
@@ -31,10 +31,12 @@ import {
   type WarehouseProtocol,
   type WarehouseState,
 } from '../../models/index.ts';
+import { succeeds } from '../../models/base/attempt.ts';
 import { unhandledEvents } from './backlog.ts';
-import { HEALING_PROFILES, RECOVERABLE_FAULTS, CLIENT_FAULTS } from './tolerated-faults.ts';
+import { RECOVERABLE_FAULTS, CLIENT_FAULTS, healingNemesis } from './tolerated-faults.ts';
 import { stockIsConserved } from './stock-conservation.ts';
 import { someOperation } from './stateful-checks.ts';
+import type { BuildContext } from './variants.ts';
 
 export interface ChoreographedShop {
   readonly pieces: number;
@@ -52,9 +54,7 @@ export interface ChoreographedShop {
 /** A bug in one of the services. */
 export type Shortcut = 'refund-tried-once' | 'parcel-for-each-delivery' | 'reservation-trusted';
 
-export interface ChoreographedShopOptions extends Pick<ReactorOptions, 'checkpoint' | 'concurrency'> {
-  readonly world: WorldBuilder;
-  readonly duration: Micros;
+export interface ChoreographedShopOptions extends Pick<ReactorOptions, 'checkpoint' | 'concurrency'>, BuildContext {
   /** The number of orders per second. */
   readonly rate: number;
   /**
@@ -103,12 +103,8 @@ const asked = <P, M extends keyof P & string>(
 
 /** Requests a refund once, and continues whether or not it succeeded. */
 function* refundOnce(ctx: ReactorContext, cards: NodeRef<CardProtocol>, refund: AmountRequest): Flow {
-  try {
-    yield* ctx.call(cards, 'refund', refund, { timeout: TIMEOUT });
-  } catch (error) {
-    if (!(error instanceof CallError)) throw error;
+  if (!(yield* succeeds(ctx.call(cards, 'refund', refund, { timeout: TIMEOUT }))))
     ctx.note(`the refund of ${refund.payment} has failed`);
-  }
 }
 
 /** Returns the event handlers of every service, which together are the shop's whole business logic. */
@@ -281,21 +277,18 @@ export const choreographedShopChecks = (built: ChoreographedShop): readonly Chec
 ];
 
 /** No node is replicated, so each must restart with its disk. */
-export const choreographedShopNemesis = {
-  profiles: HEALING_PROFILES,
-  limits: {
-    roles: {
-      store: RECOVERABLE_FAULTS,
-      warehouse: RECOVERABLE_FAULTS,
-      provider: RECOVERABLE_FAULTS,
-      carrier: RECOVERABLE_FAULTS,
-      post: RECOVERABLE_FAULTS,
-      warehousing: RECOVERABLE_FAULTS,
-      billing: RECOVERABLE_FAULTS,
-      shipping: RECOVERABLE_FAULTS,
-      notices: RECOVERABLE_FAULTS,
-      server: RECOVERABLE_FAULTS,
-      client: CLIENT_FAULTS,
-    },
+export const choreographedShopNemesis = healingNemesis({
+  roles: {
+    store: RECOVERABLE_FAULTS,
+    warehouse: RECOVERABLE_FAULTS,
+    provider: RECOVERABLE_FAULTS,
+    carrier: RECOVERABLE_FAULTS,
+    post: RECOVERABLE_FAULTS,
+    warehousing: RECOVERABLE_FAULTS,
+    billing: RECOVERABLE_FAULTS,
+    shipping: RECOVERABLE_FAULTS,
+    notices: RECOVERABLE_FAULTS,
+    server: RECOVERABLE_FAULTS,
+    client: CLIENT_FAULTS,
   },
-} as const;
+});

@@ -10,12 +10,10 @@ import {
   uniform,
   type Check,
   type Fault,
-  type Micros,
   type NemesisLimits,
   type NodeRef,
   type RandomSource,
   type RunView,
-  type WorldBuilder,
 } from '../../sim/index.ts';
 import {
   client,
@@ -34,7 +32,8 @@ import {
   type TransactionProtocol,
 } from '../../models/index.ts';
 import { HEALING_PROFILES, RECOVERABLE_FAULTS, EXCEPT_BANDWIDTH } from './tolerated-faults.ts';
-import { someOperation } from './stateful-checks.ts';
+import { someSuccess } from './stateful-checks.ts';
+import type { BuildContext } from './variants.ts';
 
 export interface CommitGroup {
   readonly coordinator: NodeRef<TransactionProtocol>;
@@ -42,13 +41,11 @@ export interface CommitGroup {
   readonly clients: readonly NodeRef[];
 }
 
-export interface CommitGroupOptions {
-  readonly world: WorldBuilder;
+export interface CommitGroupOptions extends BuildContext {
   /** The commit protocol. `lazy` is two-phase commit without forcing the decision to disk. */
   readonly protocol: 'two-phase' | 'lazy' | 'three-phase';
   /** The number of transfers per second. */
   readonly rate: number;
-  readonly duration: Micros;
 }
 
 const ACCOUNTS = 40;
@@ -123,9 +120,7 @@ function commitChecks({ participants }: CommitGroup, options: { readonly mayBloc
     }),
     locksHeld(participants),
     noMoneyLost(participants),
-    someOperation('a transfer is committed', ({ f, outcome }) => f === 'transfer' && outcome === 'ok', {
-      roles: ['client'],
-    }),
+    someSuccess('a transfer is committed', 'transfer', { roles: ['client'] }),
   ];
 }
 

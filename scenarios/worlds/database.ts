@@ -10,7 +10,7 @@ import {
   type NextTransaction,
   type TransactionalStoreProtocol,
 } from '../../models/index.ts';
-import { HEALING_PROFILES, RECOVERABLE_FAULTS, CLIENT_FAULTS } from './tolerated-faults.ts';
+import { RECOVERABLE_FAULTS, CLIENT_FAULTS, healingNemesis } from './tolerated-faults.ts';
 import { someOperation } from './stateful-checks.ts';
 
 export interface Database {
@@ -53,10 +53,11 @@ export function database(
  * The store is not replicated, so it must restart with its disk. Clients need fault-free time before and after the
  * faults so that recovery can be measured.
  */
-export const databaseNemesis = {
-  profiles: HEALING_PROFILES,
-  limits: { roles: { store: RECOVERABLE_FAULTS, client: CLIENT_FAULTS }, quietBefore: s(1), quietAfter: s(5) },
-} as const;
+export const databaseNemesis = healingNemesis({
+  roles: { store: RECOVERABLE_FAULTS, client: CLIENT_FAULTS },
+  quietBefore: s(1),
+  quietAfter: s(5),
+});
 
 /** Checks that a transaction of kind `f` commits, because a run without commits proves nothing. */
 export const somethingCommitted = (f: string): Check =>

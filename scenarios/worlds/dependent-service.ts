@@ -4,11 +4,11 @@
  * shed load.
  */
 import { always, exponential, goodputRecovers, ms, s } from '../../sim/index.ts';
-import type { Check, Micros, NemesisLimits, NodeRef, RetryPolicy, RunView, WorldBuilder } from '../../sim/index.ts';
-import { client, openLoop, serverNode } from '../../models/index.ts';
-import type { RetryBudgetOptions, ServiceProtocol } from '../../models/index.ts';
-import { HEALING_PROFILES, RECOVERABLE_FAULTS } from './tolerated-faults.ts';
+import type { Check, NodeRef, RetryPolicy, RunView } from '../../sim/index.ts';
+import { client, openLoop, serverNode, type RetryBudgetOptions, type ServiceProtocol } from '../../models/index.ts';
+import { RECOVERABLE_FAULTS, healingNemesis } from './tolerated-faults.ts';
 import { perRun, someCount } from './stateful-checks.ts';
+import type { BuildContext } from './variants.ts';
 
 export interface DependentService {
   readonly clients: readonly NodeRef[];
@@ -17,11 +17,9 @@ export interface DependentService {
   readonly budget: RetryBudgetOptions | undefined;
 }
 
-export interface DependentServiceOptions {
-  readonly world: WorldBuilder;
+export interface DependentServiceOptions extends BuildContext {
   /** The total number of requests per second. */
   readonly rate: number;
-  readonly duration: Micros;
   /** The clients' retry policy. */
   readonly retry: RetryPolicy;
   readonly budget?: RetryBudgetOptions;
@@ -92,6 +90,6 @@ export const dependentServiceChecks = ({ clients, budget }: DependentService): r
 ];
 
 /** The service and the database are not replicated, so both must restart. */
-const limits: NemesisLimits = { roles: { service: RECOVERABLE_FAULTS, database: RECOVERABLE_FAULTS } };
-
-export const dependentServiceNemesis = { profiles: HEALING_PROFILES, limits };
+export const dependentServiceNemesis = healingNemesis({
+  roles: { service: RECOVERABLE_FAULTS, database: RECOVERABLE_FAULTS },
+});

@@ -13,7 +13,6 @@ import {
   type Micros,
   type NemesisLimits,
   type NodeRef,
-  type WorldBuilder,
 } from '../../sim/index.ts';
 import {
   dynamoNode,
@@ -27,6 +26,7 @@ import {
   type Versioning,
 } from '../../models/index.ts';
 import { CLIENT_FAULTS } from './tolerated-faults.ts';
+import type { BuildContext } from './variants.ts';
 
 const REPLICAS = 3;
 const RANGES = 16;
@@ -46,9 +46,7 @@ export interface DynamoGroup {
   readonly goneForGood: string | undefined;
 }
 
-export interface DynamoGroupOptions extends Pick<DynamoOptions, 'readQuorum' | 'writeQuorum' | 'fsync'> {
-  readonly world: WorldBuilder;
-  readonly duration: Micros;
+export interface DynamoGroupOptions extends Pick<DynamoOptions, 'readQuorum' | 'writeQuorum' | 'fsync'>, BuildContext {
   readonly versioning: Versioning;
   /**
    * The number of nodes.

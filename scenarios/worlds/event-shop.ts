@@ -1,6 +1,6 @@
 /** A shop that records each sale as an event, and a sales report that is a projection of those events. */
 import { crash, fullJitter, ms, s, viewMatchesLog } from '../../sim/index.ts';
-import type { Check, Fault, Micros, NodeRef, RunView, WorldBuilder } from '../../sim/index.ts';
+import type { Check, Fault, NodeRef, RunView } from '../../sim/index.ts';
 import {
   requestMix,
   client,
@@ -15,8 +15,9 @@ import {
   type ProjectionOptions,
   type ProjectionState,
 } from '../../models/index.ts';
-import { HEALING_PROFILES, RECOVERABLE_FAULTS, CLIENT_FAULTS } from './tolerated-faults.ts';
+import { RECOVERABLE_FAULTS, CLIENT_FAULTS, healingNemesis } from './tolerated-faults.ts';
 import { someOperation } from './stateful-checks.ts';
+import type { BuildContext } from './variants.ts';
 
 /** The number of items sold, by product. */
 type Sales = Map<string, number>;
@@ -31,9 +32,7 @@ export interface EventShop {
   readonly report: NodeRef;
 }
 
-export interface EventShopOptions extends Pick<ProjectionOptions<Sales>, 'gaps' | 'checkpoint'> {
-  readonly world: WorldBuilder;
-  readonly duration: Micros;
+export interface EventShopOptions extends Pick<ProjectionOptions<Sales>, 'gaps' | 'checkpoint'>, BuildContext {
   /** The number of sales per second. */
   readonly rate: number;
 }
@@ -85,14 +84,11 @@ export const eventShopChecks = ({ store, report }: EventShop): readonly Check[] 
   }),
 ];
 
-export const eventShopNemesis = {
-  profiles: HEALING_PROFILES,
-  limits: {
-    roles: {
-      store: RECOVERABLE_FAULTS,
-      server: RECOVERABLE_FAULTS,
-      projection: RECOVERABLE_FAULTS,
-      client: CLIENT_FAULTS,
-    },
+export const eventShopNemesis = healingNemesis({
+  roles: {
+    store: RECOVERABLE_FAULTS,
+    server: RECOVERABLE_FAULTS,
+    projection: RECOVERABLE_FAULTS,
+    client: CLIENT_FAULTS,
   },
-} as const;
+});

@@ -3,7 +3,7 @@
  * before payment.
  */
 import { always, constant, crash, eachHasOne, ms, s, slow } from '../../sim/index.ts';
-import type { Check, Fault, Micros, NodeRef, RunView, WorldBuilder } from '../../sim/index.ts';
+import type { Check, Fault, NodeRef, RunView } from '../../sim/index.ts';
 import {
   requestMix,
   cardProvider,
@@ -15,9 +15,10 @@ import {
   type CheckoutOptions,
   type WarehouseState,
 } from '../../models/index.ts';
-import { HEALING_PROFILES, RECOVERABLE_FAULTS, EXCEPT_BANDWIDTH, CLIENT_FAULTS } from './tolerated-faults.ts';
+import { RECOVERABLE_FAULTS, EXCEPT_BANDWIDTH, CLIENT_FAULTS, healingNemesis } from './tolerated-faults.ts';
 import { stockIsConserved } from './stock-conservation.ts';
 import { someOperation } from './stateful-checks.ts';
+import type { BuildContext } from './variants.ts';
 
 export interface FlashSale {
   readonly stock: NodeRef;
@@ -26,9 +27,7 @@ export interface FlashSale {
   readonly pieces: number;
 }
 
-export interface FlashSaleOptions extends Pick<CheckoutOptions, 'goods'> {
-  readonly world: WorldBuilder;
-  readonly duration: Micros;
+export interface FlashSaleOptions extends Pick<CheckoutOptions, 'goods'>, BuildContext {
   /** The number of orders per second. */
   readonly rate: number;
   /** The number of items in stock. */
@@ -83,17 +82,14 @@ export const flashSaleChecks = (built: FlashSale): readonly Check[] => [
 ];
 
 /** None of the three services is replicated, so each must restart with its disk. */
-export const flashSaleNemesis = {
-  profiles: HEALING_PROFILES,
-  limits: {
-    roles: {
-      warehouse: RECOVERABLE_FAULTS,
-      provider: RECOVERABLE_FAULTS,
-      checkout: RECOVERABLE_FAULTS,
-      client: CLIENT_FAULTS,
-    },
-    families: EXCEPT_BANDWIDTH,
-    quietBefore: s(1.2),
-    quietAfter: s(9),
+export const flashSaleNemesis = healingNemesis({
+  roles: {
+    warehouse: RECOVERABLE_FAULTS,
+    provider: RECOVERABLE_FAULTS,
+    checkout: RECOVERABLE_FAULTS,
+    client: CLIENT_FAULTS,
   },
-} as const;
+  families: EXCEPT_BANDWIDTH,
+  quietBefore: s(1.2),
+  quietAfter: s(9),
+});

@@ -2,8 +2,8 @@
  * A service runs in two regions under one DNS name, and each region's users are routed to the nearest healthy site.
  * Variants differ in how long stale routes last, how health is determined, and how much capacity a site has.
  */
-import { defineActor, erlang, fixedBackoff, ms, parseDuration, s, sometimes } from '../../sim/index.ts';
-import type { Check, Duration, Flow, Micros, NodeRef, WorldBuilder } from '../../sim/index.ts';
+import { defineActor, erlang, fixedBackoff, ms, parseDuration, s } from '../../sim/index.ts';
+import type { Check, Duration, Flow, NodeRef } from '../../sim/index.ts';
 import {
   requestMix,
   client,
@@ -15,15 +15,15 @@ import {
   openLoop,
   resolver,
   serverNode,
+  type ComponentResponse,
+  type ComponentProtocol,
+  type CheckedProtocol,
+  type FailBackOptions,
+  type NameServerProtocol,
+  type ResolverProtocol,
 } from '../../models/index.ts';
-import type {
-  ComponentResponse,
-  ComponentProtocol,
-  CheckedProtocol,
-  FailBackOptions,
-  NameServerProtocol,
-  ResolverProtocol,
-} from '../../models/index.ts';
+import { someCount } from './stateful-checks.ts';
+import type { BuildContext } from './variants.ts';
 
 export interface GlobalService {
   readonly sites: readonly NodeRef<CheckedProtocol>[];
@@ -31,9 +31,7 @@ export interface GlobalService {
   readonly checkers: readonly NodeRef[];
 }
 
-export interface GlobalServiceOptions {
-  readonly world: WorldBuilder;
-  readonly duration: Micros;
+export interface GlobalServiceOptions extends BuildContext {
   /** The total number of requests per second. One worker can handle 50. */
   readonly rate: number;
   /**
@@ -166,6 +164,4 @@ const drainer = (
   });
 
 export const siteMarkedUnhealthy = ({ names }: GlobalService): Check =>
-  sometimes('a site is marked unhealthy', ({ metrics }) => metrics.counter(names.id, 'changes').value > 0, {
-    roles: ['name-server'],
-  });
+  someCount('a site is marked unhealthy', [names], 'changes', { roles: ['name-server'] });

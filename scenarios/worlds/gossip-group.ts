@@ -18,7 +18,6 @@ import {
   type Fault,
   type MemberOpinion,
   type Micros,
-  type NemesisLimits,
   type NodeView,
   type RunView,
   type SwimView,
@@ -34,7 +33,7 @@ import {
   type GossipRef,
   type GossipState,
 } from '../../models/index.ts';
-import { HEALING_PROFILES } from './tolerated-faults.ts';
+import { healingNemesis } from './tolerated-faults.ts';
 import { majorityAgrees } from './membership-agreement.ts';
 
 /** The parameters shared by all variants. */
@@ -169,6 +168,4 @@ class Misses implements AccuracyWatch {
   }
 }
 
-const limits: NemesisLimits = { quietAfter: s(5), maxDuration: s(4) };
-
-export const gossipGroupNemesis = { profiles: HEALING_PROFILES, limits };
+export const gossipGroupNemesis = healingNemesis({ quietAfter: s(5), maxDuration: s(4) });

@@ -11,10 +11,7 @@ import {
   sometimes,
   type Check,
   type Fault,
-  type Micros,
-  type NemesisLimits,
   type NodeRef,
-  type WorldBuilder,
 } from '../../sim/index.ts';
 import {
   cache,
@@ -31,7 +28,8 @@ import {
   type RefreshPolicy,
 } from '../../models/index.ts';
 import { cacheChecks } from './cache-checks.ts';
-import { HEALING_PROFILES, RECOVERABLE_FAULTS, EXCEPT_BANDWIDTH } from './tolerated-faults.ts';
+import { RECOVERABLE_FAULTS, EXCEPT_BANDWIDTH, healingNemesis } from './tolerated-faults.ts';
+import type { BuildContext } from './variants.ts';
 
 export interface HotKeys {
   readonly clients: readonly NodeRef[];
@@ -39,9 +37,7 @@ export interface HotKeys {
   readonly database: NodeRef<KvProtocol>;
 }
 
-export interface HotKeysOptions {
-  readonly world: WorldBuilder;
-  readonly duration: Micros;
+export interface HotKeysOptions extends BuildContext {
   /** The total number of reads per second. */
   readonly rate: number;
   readonly refresh: RefreshPolicy;
@@ -90,10 +86,8 @@ export const hotKeyChecks = ({ cache: front }: HotKeys): readonly Check[] => [
   }),
 ];
 
-const limits: NemesisLimits = {
+export const hotKeyNemesis = healingNemesis({
   roles: { database: RECOVERABLE_FAULTS, cache: RECOVERABLE_FAULTS },
   families: EXCEPT_BANDWIDTH,
   quietAfter: s(5),
-};
-
-export const hotKeyNemesis = { profiles: HEALING_PROFILES, limits };
+});

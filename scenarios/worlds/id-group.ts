@@ -18,7 +18,6 @@ import {
   type NemesisLimits,
   type NodeRef,
   type RunView,
-  type WorldBuilder,
 } from '../../sim/index.ts';
 import {
   client,
@@ -36,15 +35,14 @@ import {
   type TicketServerState,
 } from '../../models/index.ts';
 import { HEALING_PROFILES, RECOVERABLE_FAULTS } from './tolerated-faults.ts';
+import type { BuildContext } from './variants.ts';
 
 export interface IdGroup {
   readonly generators: readonly NodeRef<IdProtocol>[];
   readonly clients: readonly NodeRef[];
 }
 
-interface IdGroupOptions {
-  readonly world: WorldBuilder;
-  readonly duration: Micros;
+interface IdGroupOptions extends BuildContext {
   /** The number of IDs requested per second. */
   readonly rate: number;
 }

@@ -12,10 +12,8 @@ import {
   type Fault,
   type Grant,
   type Micros,
-  type NemesisLimits,
   type NodeRef,
   type RunView,
-  type WorldBuilder,
 } from '../../sim/index.ts';
 import {
   leaseHolder,
@@ -27,7 +25,8 @@ import {
   type ProtectedResourceProtocol,
   type ProtectedResourceState,
 } from '../../models/index.ts';
-import { HEALING_PROFILES, RECOVERABLE_FAULTS } from './tolerated-faults.ts';
+import { RECOVERABLE_FAULTS, healingNemesis } from './tolerated-faults.ts';
+import type { BuildContext } from './variants.ts';
 
 export interface LeaseGroup {
   readonly service: NodeRef<LeaseServiceProtocol>;
@@ -35,12 +34,10 @@ export interface LeaseGroup {
   readonly holders: readonly NodeRef[];
 }
 
-export interface LeaseGroupOptions {
-  readonly world: WorldBuilder;
+export interface LeaseGroupOptions extends BuildContext {
   readonly fencing: boolean;
   readonly term: Micros;
   readonly margin: Micros;
-  readonly duration: Micros;
 }
 
 /** Adds `lease`, `document` and the holders h1 and h2. */
@@ -85,8 +82,6 @@ export const staleTokenRefused = (group: LeaseGroup): Check =>
   });
 
 /** The lease service and the document are not replicated, so destroying either or its disk would prove nothing. */
-const limits: NemesisLimits = {
+export const leaseGroupNemesis = healingNemesis({
   roles: { 'lease-service': RECOVERABLE_FAULTS, resource: RECOVERABLE_FAULTS, holder: RECOVERABLE_FAULTS },
-};
-
-export const leaseGroupNemesis = { profiles: HEALING_PROFILES, limits };
+});

@@ -3,16 +3,7 @@
  * limit is under test. Tenants normally stay below it. Variants differ in how the gateways count.
  */
 import { ms, rateLimitInvariants, s, sometimes } from '../../sim/index.ts';
-import type {
-  Actor,
-  Check,
-  Micros,
-  NemesisLimits,
-  NodeRef,
-  RateLimitOptions,
-  RunView,
-  WorldBuilder,
-} from '../../sim/index.ts';
+import type { Actor, Check, NodeRef, RateLimitOptions, RunView } from '../../sim/index.ts';
 import {
   centralLimiter,
   client,
@@ -22,18 +13,17 @@ import {
   requestsWithin,
   serverNode,
   slidingWindowLog,
+  type Counting,
+  type LimiterPolicy,
+  type LimiterState,
+  type LimitStoreProtocol,
+  type RequestBound,
+  type ServiceProtocol,
+  type SlidingWindowLogState,
 } from '../../models/index.ts';
-import type {
-  Counting,
-  LimiterPolicy,
-  LimiterState,
-  LimitStoreProtocol,
-  RequestBound,
-  ServiceProtocol,
-  SlidingWindowLogState,
-} from '../../models/index.ts';
-import { HEALING_PROFILES, RECOVERABLE_FAULTS } from './tolerated-faults.ts';
+import { RECOVERABLE_FAULTS, healingNemesis } from './tolerated-faults.ts';
 import { isNamed } from './check-ids.ts';
+import type { BuildContext } from './variants.ts';
 
 export interface LimitedService {
   readonly clients: readonly NodeRef[];
@@ -43,9 +33,7 @@ export interface LimitedService {
   readonly service: NodeRef<ServiceProtocol>;
 }
 
-export interface LimitedServiceOptions<G, S> {
-  readonly world: WorldBuilder;
-  readonly duration: Micros;
+export interface LimitedServiceOptions<G, S> extends BuildContext {
   /** The number of requests per second from each tenant. */
   readonly rate: number;
   /**
@@ -158,6 +146,4 @@ const refused = (view: RunView, gateways: readonly NodeRef[]): number =>
  */
 const ON_TIME = RECOVERABLE_FAULTS.filter((family) => family !== 'clock');
 const NOT_SLOWED = RECOVERABLE_FAULTS.filter((family) => family !== 'slow');
-const limits: NemesisLimits = { roles: { server: NOT_SLOWED, limiter: ON_TIME, 'limit-store': ON_TIME } };
-
-export const limitNemesis = { profiles: HEALING_PROFILES, limits };
+export const limitNemesis = healingNemesis({ roles: { server: NOT_SLOWED, limiter: ON_TIME, 'limit-store': ON_TIME } });

@@ -2,8 +2,7 @@
  * A message channel, two gateways, and devices that must receive every message promptly. Variants differ in how devices
  * listen and how they reconnect.
  */
-import { fixedBackoff, ms, s, sometimes } from '../../sim/index.ts';
-import type { Check, Duration, Micros, NodeRef, WorldBuilder } from '../../sim/index.ts';
+import { fixedBackoff, ms, s, type Check, type Duration, type NodeRef } from '../../sim/index.ts';
 import {
   requestMix,
   client,
@@ -12,24 +11,22 @@ import {
   messageFeed,
   openLoop,
   pushGateway,
+  type ConnectionDirectoryOptions,
+  type DeviceOptions,
+  type DeviceProtocol,
+  type DeviceState,
+  type PushGatewayOptions,
+  type PushGatewayProtocol,
 } from '../../models/index.ts';
-import type {
-  ConnectionDirectoryOptions,
-  DeviceOptions,
-  DeviceProtocol,
-  DeviceState,
-  PushGatewayOptions,
-  PushGatewayProtocol,
-} from '../../models/index.ts';
+import { someCount } from './stateful-checks.ts';
+import type { BuildContext } from './variants.ts';
 
 export interface LiveChannel {
   readonly devices: readonly NodeRef[];
   readonly gateways: readonly NodeRef[];
 }
 
-export interface LiveChannelOptions {
-  readonly world: WorldBuilder;
-  readonly duration: Micros;
+export interface LiveChannelOptions extends BuildContext {
   /** The number of messages per second. */
   readonly rate: number;
   readonly devices: number;
@@ -124,10 +121,4 @@ export const receivedByAll = ({ devices }: LiveChannel): Check => {
 };
 
 export const messageReceived = ({ devices }: LiveChannel): Check =>
-  sometimes(
-    'a message is received',
-    ({ metrics }) => devices.some(({ id }) => metrics.counter(id, 'messages').value > 0),
-    {
-      roles: ['device'],
-    },
-  );
+  someCount('a message is received', devices, 'messages', { roles: ['device'] });

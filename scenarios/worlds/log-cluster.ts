@@ -15,13 +15,11 @@ import {
   type Check,
   type ConsumerView,
   type Fault,
-  type Micros,
   type NemesisLimits,
   type NodeRef,
   type PrimaryBackupView,
   type QueueContents,
   type RunView,
-  type WorldBuilder,
 } from '../../sim/index.ts';
 import {
   groupCoordinator,
@@ -44,7 +42,8 @@ import {
 } from '../../models/index.ts';
 import { strandsBroker } from './stranded-broker.ts';
 import { HEALING_PROFILES, RECOVERABLE_FAULTS } from './tolerated-faults.ts';
-import { someOperation } from './stateful-checks.ts';
+import { someSuccess } from './stateful-checks.ts';
+import type { BuildContext } from './variants.ts';
 
 type Nothing = Record<never, never>;
 
@@ -58,8 +57,7 @@ export interface LogCluster {
   readonly groups: Readonly<Record<string, readonly NodeRef[]>>;
 }
 
-export interface LogClusterOptions {
-  readonly world: WorldBuilder;
+export interface LogClusterOptions extends BuildContext {
   /**
    * The acknowledgements that producers wait for.
    * @defaultValue `'all'`
@@ -75,7 +73,6 @@ export interface LogClusterOptions {
    * @defaultValue `false`
    */
   readonly uncleanElection?: boolean;
-  readonly duration: Micros;
   /**
    * The total number of messages per second from both producers.
    * @defaultValue `40`
@@ -191,9 +188,7 @@ export function logClusterChecks(cluster: LogCluster): readonly Check[] {
     ...Object.entries(groups).flatMap(([group, nodes]) =>
       consumerGroupInvariants<LogConsumerState>({ view: asMember, nodes, group, lateConfirmations: true }),
     ),
-    someOperation('a message is processed', ({ f, outcome }) => f === 'process' && outcome === 'ok', {
-      roles: ['consumer'],
-    }),
+    someSuccess('a message is processed', 'process', { roles: ['consumer'] }),
   ];
 }
 

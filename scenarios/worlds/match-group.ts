@@ -3,7 +3,7 @@
  * which read model phones trust.
  */
 import { crash, eachHasOne, linkDelay, ms, partition, s, uniform } from '../../sim/index.ts';
-import type { Check, Fault, Micros, Operation, RunView, WorldBuilder } from '../../sim/index.ts';
+import type { Check, Fault, Operation, RunView } from '../../sim/index.ts';
 import {
   eventsOf,
   matching,
@@ -17,16 +17,16 @@ import {
   type SwiperOptions,
 } from '../../models/index.ts';
 import { finalCheck } from './final-check.ts';
-import { HEALING_PROFILES, RECOVERABLE_FAULTS, EXCEPT_BANDWIDTH, CLIENT_FAULTS } from './tolerated-faults.ts';
+import { RECOVERABLE_FAULTS, EXCEPT_BANDWIDTH, CLIENT_FAULTS, healingNemesis } from './tolerated-faults.ts';
 import { someOperation } from './stateful-checks.ts';
+import type { BuildContext } from './variants.ts';
 
 const PEOPLE = ['ann', 'bob', 'cy', 'dan', 'eve', 'flo', 'gus', 'hal', 'ida', 'jo'];
 /** The number of swipes that a user may make in a second. */
 export const LIMIT = 2;
 
-export interface MatchGroupOptions extends Pick<MatchingOptions, 'decides' | 'remembers'>, Pick<SwiperOptions, 'asks'> {
-  readonly world: WorldBuilder;
-  readonly duration: Micros;
+export interface MatchGroupOptions
+  extends Pick<MatchingOptions, 'decides' | 'remembers'>, Pick<SwiperOptions, 'asks'>, BuildContext {
   /** The fraction of profiles that a user likes. */
   readonly likes: number;
 }
@@ -133,15 +133,12 @@ const ALONE = [
  * No service is replicated, so each must restart with its disk. The limiter gets no clock faults, because a fast clock
  * admits more.
  */
-export const matchNemesis = {
-  profiles: HEALING_PROFILES,
-  limits: {
-    roles: {
-      ...Object.fromEntries(ALONE.map((role) => [role, RECOVERABLE_FAULTS])),
-      limiter: RECOVERABLE_FAULTS.filter((family) => family !== 'clock'),
-      phone: CLIENT_FAULTS,
-    },
-    families: EXCEPT_BANDWIDTH,
-    quietAfter: s(9),
+export const matchNemesis = healingNemesis({
+  roles: {
+    ...Object.fromEntries(ALONE.map((role) => [role, RECOVERABLE_FAULTS])),
+    limiter: RECOVERABLE_FAULTS.filter((family) => family !== 'clock'),
+    phone: CLIENT_FAULTS,
   },
-} as const;
+  families: EXCEPT_BANDWIDTH,
+  quietAfter: s(9),
+});

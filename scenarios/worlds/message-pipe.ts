@@ -13,10 +13,8 @@ import {
   type Check,
   type Fault,
   type Micros,
-  type NemesisLimits,
   type Operation,
   type RunView,
-  type WorldBuilder,
 } from '../../sim/index.ts';
 import {
   messageReceiver,
@@ -25,17 +23,16 @@ import {
   type MessageReceiverState,
   type MessageRef,
 } from '../../models/index.ts';
-import { HEALING_PROFILES, RECOVERABLE_FAULTS, EXCEPT_BANDWIDTH } from './tolerated-faults.ts';
+import { RECOVERABLE_FAULTS, EXCEPT_BANDWIDTH, healingNemesis } from './tolerated-faults.ts';
+import type { BuildContext } from './variants.ts';
 
 export interface MessagePipe {
   readonly receiver: MessageRef;
   readonly senders: readonly MessageRef[];
 }
 
-export interface MessagePipeOptions {
-  readonly world: WorldBuilder;
+export interface MessagePipeOptions extends BuildContext {
   readonly transport: 'stream' | 'datagram';
-  readonly duration: Micros;
 }
 
 /** Adds the receiver `r` and the senders s1 and s2. */
@@ -86,11 +83,9 @@ const isFresh = (view: RunView): boolean => {
   return last !== undefined && last.invokedAt > (view.healedAt ?? 0);
 };
 
-const limits: NemesisLimits = {
+/** Bandwidth limits are excluded, because their backlog would arrive long after the end of the run. */
+export const messagePipeNemesis = healingNemesis({
   families: EXCEPT_BANDWIDTH,
   roles: { receiver: RECOVERABLE_FAULTS, sender: RECOVERABLE_FAULTS },
   quietAfter: s(5),
-};
-
-/** Bandwidth limits are excluded, because their backlog would arrive long after the end of the run. */
-export const messagePipeNemesis = { profiles: HEALING_PROFILES, limits };
+});

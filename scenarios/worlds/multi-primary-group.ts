@@ -38,7 +38,7 @@ import {
   type StoredValue,
 } from '../../models/index.ts';
 import { acknowledged } from './acknowledged.ts';
-import { HEALING_PROFILES, CLIENT_FAULTS } from './tolerated-faults.ts';
+import { CLIENT_FAULTS, healingNemesis } from './tolerated-faults.ts';
 
 export const BASKET_EDITS_SURVIVE = 'every acknowledged basket edit survives';
 export const VISITORS_COUNTED = 'every acknowledged visitor is counted';
@@ -104,10 +104,7 @@ function nextEdit(key: string, value: string, known: StoredValue | null, { rando
 }
 
 /** Clients get no clock faults: with a frozen clock they would write until the end, leaving no time to converge. */
-export const multiPrimaryNemesis = {
-  profiles: HEALING_PROFILES,
-  limits: { roles: { client: CLIENT_FAULTS } },
-} as const;
+export const multiPrimaryNemesis = healingNemesis({ roles: { client: CLIENT_FAULTS } });
 
 /** Isolates the first node and its client, and sets the node's clock back. */
 export const cutOffAndBehind = (

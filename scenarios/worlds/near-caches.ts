@@ -6,13 +6,10 @@ import {
   boundedStaleness,
   partitionOneWay,
   s,
-  sometimes,
   type Check,
   type Fault,
   type Micros,
-  type NemesisLimits,
   type NodeRef,
-  type WorldBuilder,
 } from '../../sim/index.ts';
 import {
   cache,
@@ -32,7 +29,9 @@ import {
   type NearCacheState,
 } from '../../models/index.ts';
 import { cacheChecks } from './cache-checks.ts';
-import { HEALING_PROFILES, RECOVERABLE_FAULTS, EXCEPT_BANDWIDTH } from './tolerated-faults.ts';
+import { RECOVERABLE_FAULTS, EXCEPT_BANDWIDTH, healingNemesis } from './tolerated-faults.ts';
+import { someCount } from './stateful-checks.ts';
+import type { BuildContext } from './variants.ts';
 
 export interface NearCaches {
   readonly clients: readonly NodeRef[];
@@ -41,9 +40,7 @@ export interface NearCaches {
   readonly database: NodeRef<KvProtocol>;
 }
 
-export interface NearCachesOptions {
-  readonly world: WorldBuilder;
-  readonly duration: Micros;
+export interface NearCachesOptions extends BuildContext {
   /** The total number of operations per second. */
   readonly rate: number;
   readonly coherence: NonNullable<NearCacheOptions<unknown>['coherence']>;
@@ -107,19 +104,13 @@ const STALE_FOR = s(1);
 export const nearCacheChecks = ({ near }: NearCaches): readonly Check[] => [
   boundedStaleness({ within: STALE_FOR }),
   ...cacheChecks('near-cache', CAPACITY),
-  sometimes(
-    'a near cache invalidates an entry',
-    (view) => near.some(({ id }) => view.metrics.counter(id, 'invalidated').value > 0),
-    { roles: ['near-cache'] },
-  ),
+  someCount('a near cache invalidates an entry', near, 'invalidated', { roles: ['near-cache'] }),
 ];
 
 /** Near caches get no clock faults, because they measure the staleness bound by their own clocks. */
 const ON_TIME = RECOVERABLE_FAULTS.filter((family) => family !== 'clock');
-const limits: NemesisLimits = {
+export const nearCacheNemesis = healingNemesis({
   roles: { database: RECOVERABLE_FAULTS, 'shared-cache': RECOVERABLE_FAULTS, 'near-cache': ON_TIME },
   families: EXCEPT_BANDWIDTH,
   quietAfter: s(5),
-};
-
-export const nearCacheNemesis = { profiles: HEALING_PROFILES, limits };
+});

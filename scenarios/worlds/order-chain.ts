@@ -2,20 +2,19 @@
  * Clients with a 300 ms timeout call an API, which calls an order service, which calls a database. The database runs at
  * 50 % utilisation until it becomes four times slower. Variants differ in whether deadlines are propagated.
  */
-import { exponential, ms, s, sometimes } from '../../sim/index.ts';
-import type { Check, Micros, NemesisLimits, NodeRef, RunView, Verdict, WorldBuilder } from '../../sim/index.ts';
-import { client, lastComeFirstServed, openLoop, serviceGraph } from '../../models/index.ts';
-import type { ServiceProtocol } from '../../models/index.ts';
+import { exponential, ms, s } from '../../sim/index.ts';
+import type { Check, NemesisLimits, NodeRef, RunView, Verdict } from '../../sim/index.ts';
+import { client, lastComeFirstServed, openLoop, serviceGraph, type ServiceProtocol } from '../../models/index.ts';
 import { RECOVERABLE_FAULTS } from './tolerated-faults.ts';
+import { someCount } from './stateful-checks.ts';
+import type { BuildContext } from './variants.ts';
 
 export interface OrderChain {
   readonly clients: readonly NodeRef[];
   readonly database: NodeRef<ServiceProtocol>;
 }
 
-export interface OrderChainOptions {
-  readonly world: WorldBuilder;
-  readonly duration: Micros;
+export interface OrderChainOptions extends BuildContext {
   /** The number of orders per second. */
   readonly rate: number;
   /** Whether every request carries its caller's remaining time, and the database serves the newest request first. */
@@ -73,11 +72,7 @@ function workIsWanted({ clients, database }: OrderChain): Check {
 
 export const orderChainChecks = (built: OrderChain): readonly Check[] => [
   workIsWanted(built),
-  sometimes(
-    'an order times out',
-    (view) => built.clients.some(({ id }) => view.metrics.counter(id, 'info').value > 0),
-    { roles: ['client'] },
-  ),
+  someCount('an order times out', built.clients, 'info', { roles: ['client'] }),
 ];
 
 /**

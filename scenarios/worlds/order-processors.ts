@@ -12,10 +12,8 @@ import {
   sometimes,
   type Check,
   type Fault,
-  type Micros,
   type NemesisLimits,
   type NodeRef,
-  type WorldBuilder,
 } from '../../sim/index.ts';
 import {
   logProcessor,
@@ -28,15 +26,14 @@ import {
 } from '../../models/index.ts';
 import { HEALING_PROFILES, RECOVERABLE_FAULTS } from './tolerated-faults.ts';
 import { CUTS_OFF_CLIENTS, logCluster, logClusterLimits, replicaChecks, type LogCluster } from './log-cluster.ts';
+import type { BuildContext } from './variants.ts';
 
 export interface OrderProcessors extends LogCluster {
   readonly bills: readonly string[];
   readonly processors: readonly NodeRef[];
 }
 
-export interface OrderProcessorsOptions {
-  readonly world: WorldBuilder;
-  readonly duration: Micros;
+export interface OrderProcessorsOptions extends BuildContext {
   /** The number of orders per second. */
   readonly rate: number;
   /** Whether the processors commit their offsets before writing the bills, after it, or in the same transaction. */

@@ -12,13 +12,11 @@ import {
   type Check,
   type Fault,
   type FaultFamily,
-  type Micros,
   type NemesisLimits,
   type NodeRef,
   type RunView,
   type Saga,
   type SagaEffect,
-  type WorldBuilder,
 } from '../../sim/index.ts';
 import {
   client,
@@ -32,6 +30,7 @@ import {
 } from '../../models/index.ts';
 import { HEALING_PROFILES, RECOVERABLE_FAULTS } from './tolerated-faults.ts';
 import { someOperation } from './stateful-checks.ts';
+import type { BuildContext } from './variants.ts';
 
 export interface OrderSaga {
   readonly orchestrator: NodeRef<SagaProtocol>;
@@ -39,14 +38,12 @@ export interface OrderSaga {
   readonly clients: readonly NodeRef[];
 }
 
-export interface OrderSagaOptions {
-  readonly world: WorldBuilder;
+export interface OrderSagaOptions extends BuildContext {
   readonly log: 'durable' | 'none';
   /** The number of orders per second. */
   readonly rate: number;
   /** The number of items in stock. Further orders are rejected, and their completed steps are compensated. */
   readonly stock: number;
-  readonly duration: Micros;
 }
 
 /** The steps of the saga in order, each with its service. */

@@ -2,11 +2,10 @@
  * A server runs at 85 % utilisation, its clients time out after 500 ms and never retry, and traffic quadruples for
  * three seconds. Variants differ in the server's queue discipline.
  */
-import { exponential, ms, s, sometimes } from '../../sim/index.ts';
-import type { Check, Micros, NemesisLimits, NodeRef, RunView, WorldBuilder } from '../../sim/index.ts';
-import { client, openLoop, serverNode } from '../../models/index.ts';
-import type { QueueDiscipline, ServiceProtocol } from '../../models/index.ts';
-import { HEALING_PROFILES, RECOVERABLE_FAULTS } from './tolerated-faults.ts';
+import { exponential, ms, s, sometimes, type Check, type NodeRef, type RunView } from '../../sim/index.ts';
+import { client, openLoop, serverNode, type QueueDiscipline, type ServiceProtocol } from '../../models/index.ts';
+import { RECOVERABLE_FAULTS, healingNemesis } from './tolerated-faults.ts';
+import type { BuildContext } from './variants.ts';
 
 export interface OverloadedServer {
   readonly clients: readonly NodeRef[];
@@ -16,9 +15,7 @@ export interface OverloadedServer {
 const CLIENTS = 5;
 const SERVERS = 2;
 
-export interface OverloadedServerOptions {
-  readonly world: WorldBuilder;
-  readonly duration: Micros;
+export interface OverloadedServerOptions extends BuildContext {
   /** The total number of requests per second. The server can handle 100. */
   readonly rate: number;
   /**
@@ -54,6 +51,4 @@ export const overloadedServerChecks = ({ clients }: OverloadedServer): readonly 
 ];
 
 /** The server is not replicated, so it must restart. */
-const limits: NemesisLimits = { roles: { server: RECOVERABLE_FAULTS } };
-
-export const overloadedServerNemesis = { profiles: HEALING_PROFILES, limits };
+export const overloadedServerNemesis = healingNemesis({ roles: { server: RECOVERABLE_FAULTS } });

@@ -24,7 +24,7 @@ import {
   type MultiPaxosProtocol,
   type MultiPaxosState,
 } from '../../models/index.ts';
-import { someOperation } from './stateful-checks.ts';
+import { someSuccess } from './stateful-checks.ts';
 
 export interface PaxosGroup {
   readonly nodes: readonly NodeRef<MultiPaxosProtocol>[];
@@ -69,7 +69,7 @@ export function paxosGroupChecks({ nodes, quorum, prepareQuorum }: PaxosGroup): 
   return [
     linearizable(register()),
     ...paxosInvariants<MultiPaxosState>({ view: multiPaxosView, roles, quorum, prepareQuorum }),
-    someOperation('a write is acknowledged', (op) => op.f === 'write' && op.outcome === 'ok', { roles: ['client'] }),
+    someSuccess('a write is acknowledged', 'write', { roles: ['client'] }),
     sometimes(
       "a new leader resumes its predecessor's log",
       (view) =>

@@ -2,21 +2,19 @@
  * Customers make payments and retry when they get no response. Variants differ in whether the server can tell a retry
  * from a new payment.
  */
-import { fullJitter, ms, s, exactlyOnce } from '../../sim/index.ts';
-import type { Check, Micros, NemesisLimits, NodeRef, WorldBuilder } from '../../sim/index.ts';
+import { fullJitter, ms, s, exactlyOnce, type Check, type NemesisLimits, type NodeRef } from '../../sim/index.ts';
 import { client, openLoop, payments } from '../../models/index.ts';
 import type { PaymentsOptions, PaymentsProtocol, PaymentsState } from '../../models/index.ts';
 import { HEALING_PROFILES, RECOVERABLE_FAULTS } from './tolerated-faults.ts';
 import { someCount } from './stateful-checks.ts';
+import type { BuildContext } from './variants.ts';
 
 export interface PaymentService {
   readonly customers: readonly NodeRef[];
   readonly server: NodeRef<PaymentsProtocol>;
 }
 
-export interface PaymentServiceOptions {
-  readonly world: WorldBuilder;
-  readonly duration: Micros;
+export interface PaymentServiceOptions extends BuildContext {
   /** The number of payments per second. */
   readonly rate: number;
   readonly keys: NonNullable<PaymentsOptions['keys']>;

@@ -34,8 +34,8 @@ import {
   type ReplicaState,
   type ReplicationMode,
 } from '../../models/index.ts';
-import { HEALING_PROFILES, EXCEPT_BANDWIDTH } from './tolerated-faults.ts';
-import { someOperation } from './stateful-checks.ts';
+import { EXCEPT_BANDWIDTH, healingNemesis } from './tolerated-faults.ts';
+import { someSuccess } from './stateful-checks.ts';
 
 export interface PromotedGroup {
   readonly nodes: readonly NodeRef<ReplicaProtocol>[];
@@ -83,13 +83,10 @@ export function cutThenCrash(
  * primary keeps its role if its links are narrow or if one client cannot reach it, so service to that client is not
  * claimed.
  */
-export const promotedNemesis = {
-  profiles: HEALING_PROFILES,
-  limits: {
-    families: EXCEPT_BANDWIDTH,
-    roles: { operator: ['partition', 'loss', 'duplicate', 'reorder', 'delay', 'clog'] },
-  },
-} as const;
+export const promotedNemesis = healingNemesis({
+  families: EXCEPT_BANDWIDTH,
+  roles: { operator: ['partition', 'loss', 'duplicate', 'reorder', 'delay', 'clog'] },
+});
 
 /**
  * Returns the writes in the log of the latest term's primary or, if there is no primary, of the node that would be
@@ -123,9 +120,7 @@ export function promotedGroupChecks(group: PromotedGroup): readonly Check[] {
     noAcknowledgedWriteLost({ survivors: (view) => survivingWrites(view, group) }),
     ...primaryBackupInvariants<ReplicaState>({ view: asPrimaryBackup, roles: ['replica'] }),
     eventually('the operator reaches a working primary', (view) => heard(view) !== '', { within: s(2) }),
-    someOperation('a write is acknowledged', ({ f, outcome }) => f === 'write' && outcome === 'ok', {
-      roles: ['client'],
-    }),
+    someSuccess('a write is acknowledged', 'write', { roles: ['client'] }),
     sometimes('a replica is promoted', (view) => promoted(view) > 0, { roles: ['operator'] }),
   ];
 }

@@ -10,10 +10,7 @@ import {
   sometimes,
   type Check,
   type Fault,
-  type Micros,
-  type NemesisLimits,
   type NodeRef,
-  type WorldBuilder,
 } from '../../sim/index.ts';
 import {
   queueConsumer,
@@ -25,8 +22,10 @@ import {
   type QueueState,
   type WorkQueueOptions,
 } from '../../models/index.ts';
-import { HEALING_PROFILES, RECOVERABLE_FAULTS } from './tolerated-faults.ts';
-import { someOperation } from './stateful-checks.ts';
+import { queuedMessages } from '../../design/index.ts';
+import { RECOVERABLE_FAULTS, healingNemesis } from './tolerated-faults.ts';
+import { someSuccess } from './stateful-checks.ts';
+import type { BuildContext } from './variants.ts';
 
 export interface QueueGroup {
   readonly broker: NodeRef<QueueProtocol>;
@@ -34,12 +33,10 @@ export interface QueueGroup {
   readonly consumers: readonly NodeRef[];
 }
 
-export interface QueueGroupOptions {
-  readonly world: WorldBuilder;
+export interface QueueGroupOptions extends BuildContext {
   readonly fsync: NonNullable<WorkQueueOptions['fsync']>;
   readonly producers: number;
   readonly consumers: number;
-  readonly duration: Micros;
 }
 
 /** Adds `broker`, producers p1… and consumers w1…. Producers stop four seconds before the end. */
@@ -69,23 +66,14 @@ export function queueGroupFaults({ broker, consumers }: QueueGroup): Fault[] {
 }
 
 export const queueGroupChecks = ({ broker }: QueueGroup): readonly Check[] => [
-  messageQueueDelivery({
-    contents(view) {
-      const state = view.state<QueueState>(broker);
-      if (state === undefined) return undefined;
-      return {
-        queued: [...state.ready.map(({ id }) => id), ...Object.keys(state.inFlight)],
-        dead: state.dead.map(({ id }) => id),
-      };
-    },
-  }),
+  messageQueueDelivery({ contents: queuedMessages(broker) }),
   sometimes('a backlog builds up', (view) => (view.state<QueueState>(broker)?.ready.length ?? 0) >= 10, {
     roles: ['broker'],
   }),
-  someOperation('a message is processed', (op) => op.f === 'process' && op.outcome === 'ok', { roles: ['consumer'] }),
+  someSuccess('a message is processed', 'process', { roles: ['consumer'] }),
 ];
 
-const limits: NemesisLimits = {
+export const queueGroupNemesis = healingNemesis({
   roles: {
     // All messages are on the broker's only disk, so the broker must restart and its disk must honour fsync.
     broker: RECOVERABLE_FAULTS,
@@ -97,6 +85,4 @@ const limits: NemesisLimits = {
   // Consumers that were down since the first fault need this long. They process only 40 % faster than messages arrive,
   // and a message sent over a broken link is redelivered only after its visibility timeout.
   quietAfter: s(7),
-};
-
-export const queueGroupNemesis = { profiles: HEALING_PROFILES, limits };
+});

@@ -19,7 +19,6 @@ import {
   type NodeRef,
   type Operation,
   type RunView,
-  type WorldBuilder,
 } from '../../sim/index.ts';
 import {
   isLater,
@@ -32,7 +31,8 @@ import {
   type RegisterReplicaState,
   type Stamp,
 } from '../../models/index.ts';
-import { someOperation } from './stateful-checks.ts';
+import { someSuccess } from './stateful-checks.ts';
+import type { BuildContext } from './variants.ts';
 
 export interface QuorumGroup {
   readonly replicas: readonly NodeRef<RegisterReplicaProtocol>[];
@@ -41,10 +41,8 @@ export interface QuorumGroup {
   readonly writeQuorum: number;
 }
 
-export interface QuorumGroupOptions extends Pick<QuorumStoreOptions, 'readQuorum' | 'writeQuorum' | 'readRepair'> {
-  readonly world: WorldBuilder;
-  readonly duration: Micros;
-}
+export interface QuorumGroupOptions
+  extends Pick<QuorumStoreOptions, 'readQuorum' | 'writeQuorum' | 'readRepair'>, BuildContext {}
 
 /** Adds replicas n1…n3 and the clients. */
 export function quorumGroup({ world, duration, ...quorums }: QuorumGroupOptions): QuorumGroup {
@@ -109,9 +107,7 @@ export function quorumGroupChecks({ clients, writeQuorum }: QuorumGroup): readon
       w: writeQuorum,
       written,
     }),
-    someOperation('a write is acknowledged', ({ f, outcome }) => f === 'write' && outcome === 'ok', {
-      roles: ['client'],
-    }),
-    someOperation('a read succeeds', ({ f, outcome }) => f === 'read' && outcome === 'ok', { roles: ['client'] }),
+    someSuccess('a write is acknowledged', 'write', { roles: ['client'] }),
+    someSuccess('a read succeeds', 'read', { roles: ['client'] }),
   ];
 }

@@ -27,7 +27,7 @@ import {
   type RaftProtocol,
   type RaftState,
 } from '../../models/index.ts';
-import { someOperation } from './stateful-checks.ts';
+import { someSuccess } from './stateful-checks.ts';
 
 export interface RaftGroup {
   readonly nodes: readonly NodeRef<RaftProtocol>[];
@@ -88,7 +88,7 @@ export function raftGroupChecks(group: RaftGroup): readonly Check[] {
   return [
     linearizable(register()),
     ...raftInvariants<RaftState>({ view: raftView, voters: raftVoters, roles }),
-    someOperation('a write is acknowledged', (op) => op.f === 'write' && op.outcome === 'ok', { roles: ['client'] }),
+    someSuccess('a write is acknowledged', 'write', { roles: ['client'] }),
     sometimes('a second leader is elected', (view) => leads(view, group, (state) => state.term > 1), { roles }),
   ];
 }

@@ -1,20 +1,11 @@
 /** A Raft group led by n1 that serves lease reads, and the faults that test the lease. */
-import {
-  clockDrift,
-  FAULT_FAMILIES,
-  partition,
-  s,
-  type Fault,
-  type Micros,
-  type WorldBuilder,
-} from '../../sim/index.ts';
+import { clockDrift, FAULT_FAMILIES, partition, s, type Fault } from '../../sim/index.ts';
 import { HEALING_PROFILES } from './tolerated-faults.ts';
 import { raftGroup, type RaftGroup } from './raft-group.ts';
+import type { BuildContext } from './variants.ts';
 
-export interface RaftLeaseOptions {
-  readonly world: WorldBuilder;
+export interface RaftLeaseOptions extends BuildContext {
   readonly driftBoundPpm: number;
-  readonly duration: Micros;
 }
 
 /** Adds five servers, six clients of which two only read, and an operator that transfers leadership to n1. */

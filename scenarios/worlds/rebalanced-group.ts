@@ -12,10 +12,8 @@ import {
   sometimes,
   type Check,
   type Fault,
-  type Micros,
   type NemesisLimits,
   type NodeRef,
-  type WorldBuilder,
 } from '../../sim/index.ts';
 import {
   effectStore,
@@ -26,15 +24,13 @@ import {
 } from '../../models/index.ts';
 import { HEALING_PROFILES, RECOVERABLE_FAULTS } from './tolerated-faults.ts';
 import { CUTS_OFF_CLIENTS, logCluster, logClusterChecks, logClusterLimits, type LogCluster } from './log-cluster.ts';
+import type { BuildContext } from './variants.ts';
 
 export interface RebalancedGroup extends LogCluster {
   readonly store: NodeRef<EffectStoreProtocol>;
 }
 
-export interface RebalancedGroupOptions extends Pick<LogConsumerOptions, 'commit' | 'idempotent'> {
-  readonly world: WorldBuilder;
-  readonly duration: Micros;
-}
+export interface RebalancedGroupOptions extends Pick<LogConsumerOptions, 'commit' | 'idempotent'>, BuildContext {}
 
 /** Adds a correctly configured log (log-cluster.ts) and the consumers billing1 and billing2, which write to `store`. */
 export function rebalancedGroup({ world, duration, ...consuming }: RebalancedGroupOptions): RebalancedGroup {

@@ -27,7 +27,7 @@ import {
   type ReplicaState,
 } from '../../models/index.ts';
 import { HEALING_PROFILES } from './tolerated-faults.ts';
-import { someOperation } from './stateful-checks.ts';
+import { someSuccess } from './stateful-checks.ts';
 
 export interface ReplicatedGroup {
   readonly nodes: readonly NodeRef<ReplicaProtocol>[];
@@ -125,7 +125,7 @@ export function replicatedGroupChecks(group: ReplicatedGroup): readonly Check[] 
     noAcknowledgedWriteLost({ survivors: (view) => survivingWrites(view, group) }),
     linearizable(register(), group.failover === 'fenced' ? { order: (view) => committedUpdates(view, group) } : {}),
     ...(group.failover === 'fenced' ? raft(group, roles) : [oneLeader(roles)]),
-    someOperation('a write is acknowledged', (op) => op.f === 'write' && op.outcome === 'ok', { roles: ['client'] }),
+    someSuccess('a write is acknowledged', 'write', { roles: ['client'] }),
     sometimes('a failover', (view) => primaryTerm(view, group) > 1, { roles }),
   ];
 }

@@ -3,18 +3,16 @@
  * checks do not notice. Variants differ in what the proxy does when a response is late.
  */
 import { latencySlo, exponential, ms, s, sometimes } from '../../sim/index.ts';
-import type { Check, Micros, NemesisLimits, NodeRef, RunView, WorldBuilder } from '../../sim/index.ts';
-import { client, openLoop, serverNode, sidecar } from '../../models/index.ts';
-import type { Policy, ServiceProtocol } from '../../models/index.ts';
+import type { Check, NemesisLimits, NodeRef, RunView } from '../../sim/index.ts';
+import { client, openLoop, serverNode, sidecar, type Policy, type ServiceProtocol } from '../../models/index.ts';
+import type { BuildContext } from './variants.ts';
 
 export interface ReplicatedService {
   readonly proxy: NodeRef<ServiceProtocol>;
   readonly replicas: readonly NodeRef<ServiceProtocol>[];
 }
 
-export interface ReplicatedServiceOptions {
-  readonly world: WorldBuilder;
-  readonly duration: Micros;
+export interface ReplicatedServiceOptions extends BuildContext {
   /** The number of requests per second. */
   readonly rate: number;
   /** The resilience policies that the proxy applies to each request. */

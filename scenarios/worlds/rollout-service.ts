@@ -1,6 +1,5 @@
 /** Customers call several servers through a load balancer while a new version is rolled out. */
-import { ms, s, sometimes } from '../../sim/index.ts';
-import type { Check, Duration, Micros, NemesisLimits, NodeRef, WorldBuilder } from '../../sim/index.ts';
+import { ms, s, sometimes, type Check, type Duration, type NemesisLimits, type NodeRef } from '../../sim/index.ts';
 import {
   requestMix,
   client,
@@ -10,22 +9,19 @@ import {
   roundRobin,
   tokenBucket,
   versionedServer,
-} from '../../models/index.ts';
-import type {
-  ComponentProtocol,
-  RequestMixOptions,
-  BalancerPolicy,
-  DeployProtocol,
-  VersionedServerOptions,
-  VersionedServerState,
+  type ComponentProtocol,
+  type RequestMixOptions,
+  type BalancerPolicy,
+  type DeployProtocol,
+  type VersionedServerOptions,
+  type VersionedServerState,
 } from '../../models/index.ts';
 import { RECOVERABLE_FAULTS, CLIENT_FAULTS } from './tolerated-faults.ts';
+import type { BuildContext } from './variants.ts';
 
 export type Server = NodeRef<ComponentProtocol & DeployProtocol>;
 
-export interface RolloutServiceOptions {
-  readonly world: WorldBuilder;
-  readonly duration: Micros;
+export interface RolloutServiceOptions extends BuildContext {
   readonly servers: number;
   /**
    * The number of those servers that start idle.

@@ -3,21 +3,18 @@
  * the autoscaler evaluates, and in its target utilisation.
  */
 import { latencySlo, exponential, immediateRetry, ms, s, sometimes } from '../../sim/index.ts';
-import type { Check, Micros, NemesisLimits, NodeRef, WorldBuilder } from '../../sim/index.ts';
+import type { Check, NemesisLimits, NodeRef } from '../../sim/index.ts';
 import { autoscaledPool, client, openLoop, serverNode } from '../../models/index.ts';
 import type { AutoscaledPoolOptions, AutoscaledPoolState, ServiceProtocol } from '../../models/index.ts';
+import type { BuildContext } from './variants.ts';
 
 export interface ScaledService {
   readonly pool: NodeRef<ServiceProtocol>;
   readonly min: number;
 }
 
-export interface ScaledServiceOptions extends Pick<
-  AutoscaledPoolOptions<ServiceProtocol>,
-  'target' | 'every' | 'startUp'
-> {
-  readonly world: WorldBuilder;
-  readonly duration: Micros;
+export interface ScaledServiceOptions
+  extends Pick<AutoscaledPoolOptions<ServiceProtocol>, 'target' | 'every' | 'startUp'>, BuildContext {
   /** The number of requests per second before the step. One replica can handle 100. */
   readonly rate: number;
   readonly min: number;

@@ -29,7 +29,7 @@ import {
   type SessionServerState,
 } from '../../models/index.ts';
 import { acknowledged } from './acknowledged.ts';
-import { HEALING_PROFILES, CLIENT_FAULTS } from './tolerated-faults.ts';
+import { CLIENT_FAULTS, healingNemesis } from './tolerated-faults.ts';
 
 export interface SessionGroup {
   readonly servers: readonly NodeRef<SessionServerProtocol>[];
@@ -67,10 +67,7 @@ export const serversApart = (
  * A session may have to wait for the only server that has its data, so every server has its own role and must restart.
  * Clients get no clock faults, because with a frozen clock they would run until the end.
  */
-export const sessionNemesis = {
-  profiles: HEALING_PROFILES,
-  limits: { roles: { client: CLIENT_FAULTS } },
-} as const;
+export const sessionNemesis = healingNemesis({ roles: { client: CLIENT_FAULTS } });
 
 export function sessionGroupChecks({ servers }: SessionGroup): readonly Check[] {
   const working = (view: RunView): { replica: string; state: unknown }[] =>

@@ -18,7 +18,6 @@ import {
   type Check,
   type Fault,
   type Micros,
-  type NemesisLimits,
   type NodeRef,
   type RunView,
   type WorldBuilder,
@@ -40,8 +39,8 @@ import {
   type ShardProtocol,
   type ShardServerState,
 } from '../../models/index.ts';
-import { HEALING_PROFILES, RECOVERABLE_FAULTS } from './tolerated-faults.ts';
-import { someOperation } from './stateful-checks.ts';
+import { RECOVERABLE_FAULTS, healingNemesis } from './tolerated-faults.ts';
+import { someSuccess } from './stateful-checks.ts';
 
 export interface ShardGroup {
   readonly shards: readonly NodeRef<ShardProtocol>[];
@@ -104,12 +103,10 @@ export const shardGroupFaults = ({ shards: [s1], routers: [r1], map }: ShardGrou
   ...(s1 === undefined ? [] : [crash({ at: ms(3_300), for: ms(200), node: s1 })]),
 ];
 
-const limits: NemesisLimits = {
-  roles: { shard: RECOVERABLE_FAULTS, map: RECOVERABLE_FAULTS, router: RECOVERABLE_FAULTS },
-};
-
 /** Each range is on a single disk, so every server must restart and keep its data. */
-export const shardGroupNemesis = { profiles: HEALING_PROFILES, limits };
+export const shardGroupNemesis = healingNemesis({
+  roles: { shard: RECOVERABLE_FAULTS, map: RECOVERABLE_FAULTS, router: RECOVERABLE_FAULTS },
+});
 
 function serversOf(view: RunView, { shards }: ShardGroup) {
   const servers: { readonly id: string; readonly state: ShardServerState }[] = [];
@@ -178,6 +175,6 @@ export function shardGroupChecks(group: ShardGroup): readonly Check[] {
     }),
     eventually('every key has an owner that serves it', (view) => isServed(view, group), { within: s(2) }),
     sometimes('a shard has moved', (view) => done(view) > 0, { roles: ['map'] }),
-    someOperation('an add is acknowledged', ({ f, outcome }) => f === 'add' && outcome === 'ok', { roles: ['client'] }),
+    someSuccess('an add is acknowledged', 'add', { roles: ['client'] }),
   ];
 }

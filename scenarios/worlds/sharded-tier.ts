@@ -8,13 +8,10 @@ import {
   ms,
   rateLimitInvariants,
   s,
-  sometimes,
   type Check,
   type Fault,
-  type Micros,
   type NemesisLimits,
   type NodeRef,
-  type WorldBuilder,
 } from '../../sim/index.ts';
 import {
   cacheAside,
@@ -34,6 +31,8 @@ import {
   type Placement,
 } from '../../models/index.ts';
 import { cacheChecks } from './cache-checks.ts';
+import { someCount } from './stateful-checks.ts';
+import type { BuildContext } from './variants.ts';
 
 export interface ShardedTier {
   readonly caches: readonly NodeRef<CacheServerProtocol>[];
@@ -41,9 +40,7 @@ export interface ShardedTier {
   readonly database: NodeRef<KvProtocol>;
 }
 
-export interface ShardedTierOptions {
-  readonly world: WorldBuilder;
-  readonly duration: Micros;
+export interface ShardedTierOptions extends BuildContext {
   /** The total number of reads per second. */
   readonly rate: number;
   readonly placement: (members: readonly string[]) => Placement;
@@ -103,11 +100,7 @@ export const shardedTierChecks = ({ caches }: ShardedTier): readonly Check[] => 
     group: 'reads of the database',
   }).slice(0, 1),
   ...cacheChecks('cache', KEYS),
-  sometimes(
-    'a read is served from a cache',
-    (view) => caches.some(({ id }) => view.metrics.counter(id, 'hits').value > 0),
-    { roles: ['cache'] },
-  ),
+  someCount('a read is served from a cache', caches, 'hits', { roles: ['cache'] }),
 ];
 
 /** The ID of the check that limits the applications' database reads. */

@@ -4,9 +4,10 @@
  * are slow.
  */
 import { latencySlo, exponential, ms, s, sometimes } from '../../sim/index.ts';
-import type { Check, Micros, NemesisLimits, NodeRef, WorldBuilder } from '../../sim/index.ts';
+import type { Check, NemesisLimits, NodeRef } from '../../sim/index.ts';
 import { client, openLoop, serviceGraph } from '../../models/index.ts';
 import type { ServerState, ServiceCall, ServiceProtocol } from '../../models/index.ts';
+import type { BuildContext } from './variants.ts';
 
 export interface Shop {
   readonly clients: readonly NodeRef[];
@@ -15,9 +16,7 @@ export interface Shop {
   readonly ratings: NodeRef<ServiceProtocol>;
 }
 
-export interface ShopOptions {
-  readonly world: WorldBuilder;
-  readonly duration: Micros;
+export interface ShopOptions extends BuildContext {
   /** The number of page requests per second. */
   readonly rate: number;
   /** The options of the shop's call to the reviews service. */

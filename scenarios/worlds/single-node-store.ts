@@ -1,17 +1,5 @@
 /** Clients read and write a single-node store, so only its storage engine protects their data. */
-import {
-  linearizable,
-  register,
-  s,
-  sometimes,
-  type Actor,
-  type Check,
-  type CpuOptions,
-  type Micros,
-  type NemesisLimits,
-  type NodeRef,
-  type WorldBuilder,
-} from '../../sim/index.ts';
+import { linearizable, register, s, type Actor, type Check, type CpuOptions, type NodeRef } from '../../sim/index.ts';
 import {
   btree,
   client,
@@ -31,16 +19,17 @@ import {
   type ScanProtocol,
   type StorageEngine,
 } from '../../models/index.ts';
-import { HEALING_PROFILES, RECOVERABLE_FAULTS, EXCEPT_BANDWIDTH } from './tolerated-faults.ts';
+import { RECOVERABLE_FAULTS, EXCEPT_BANDWIDTH, healingNemesis } from './tolerated-faults.ts';
+import { someCount } from './stateful-checks.ts';
+import type { BuildContext } from './variants.ts';
 
 export interface SingleNodeStore {
   readonly clients: readonly NodeRef[];
   readonly store: NodeRef<KvProtocol>;
 }
 
-export interface SingleNodeStoreOptions extends Pick<EngineStoreOptions<EngineState>, 'afterFailedSync' | 'fsync'> {
-  readonly world: WorldBuilder;
-  readonly duration: Micros;
+export interface SingleNodeStoreOptions
+  extends Pick<EngineStoreOptions<EngineState>, 'afterFailedSync' | 'fsync'>, BuildContext {
   /** The total number of operations per second. */
   readonly rate: number;
   readonly engine: 'btree' | 'lsm';
@@ -124,12 +113,12 @@ function loader(target: NodeRef<KvProtocol>, keys: number): Actor<ClientState, N
 
 export const singleNodeStoreChecks = ({ store }: SingleNodeStore): readonly Check[] => [
   linearizable(register()),
-  sometimes('a write waits for fsync', (view) => view.metrics.counter(store.id, 'syncs waited for').value > 0, {
-    roles: ['store'],
-  }),
+  someCount('a write waits for fsync', [store], 'syncs waited for', { roles: ['store'] }),
 ];
 
 /** The store has the only copy of the data, so it must restart with its disk. */
-const limits: NemesisLimits = { roles: { store: RECOVERABLE_FAULTS }, families: EXCEPT_BANDWIDTH, quietAfter: s(6) };
-
-export const singleNodeStoreNemesis = { profiles: HEALING_PROFILES, limits };
+export const singleNodeStoreNemesis = healingNemesis({
+  roles: { store: RECOVERABLE_FAULTS },
+  families: EXCEPT_BANDWIDTH,
+  quietAfter: s(6),
+});

@@ -3,7 +3,7 @@
  * syncs, compactions and splits.
  */
 import { always, constant, crashLoop, ms, s } from '../../sim/index.ts';
-import type { Check, DiskOptions, Fault, Micros, NodeRef, WorldBuilder } from '../../sim/index.ts';
+import type { Check, DiskOptions, Fault, Micros, NodeRef } from '../../sim/index.ts';
 import {
   client,
   engineStore,
@@ -15,15 +15,14 @@ import {
   type KvProtocol,
 } from '../../models/index.ts';
 import { singleNodeStoreChecks, type SingleNodeStore } from './single-node-store.ts';
+import type { BuildContext } from './variants.ts';
 
 /** The nodes of the world. `store` is the first of `stores`. */
 export interface SlowDisks extends SingleNodeStore {
   readonly stores: readonly NodeRef[];
 }
 
-interface SlowDisksOptions<S extends EngineState> extends Pick<DiskOptions, 'crashKeeps'> {
-  readonly world: WorldBuilder;
-  readonly duration: Micros;
+interface SlowDisksOptions<S extends EngineState> extends Pick<DiskOptions, 'crashKeeps'>, BuildContext {
   readonly store: EngineStoreOptions<S>;
   /**
    * The number of stores.

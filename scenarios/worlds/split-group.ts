@@ -29,7 +29,7 @@ import {
   type MemberProtocol,
   type SplitBrainResolver,
 } from '../../models/index.ts';
-import { HEALING_PROFILES, RECOVERABLE_FAULTS } from './tolerated-faults.ts';
+import { RECOVERABLE_FAULTS, healingNemesis } from './tolerated-faults.ts';
 
 export interface SplitGroup {
   readonly nodes: readonly NodeRef<MemberProtocol>[];
@@ -177,4 +177,4 @@ export function splitGroupChecks(): readonly Check[] {
  * before the others have rejoined. Corruption and permanent disk loss are excluded: a member that has lost its data can
  * rejoin, but not all members at once.
  */
-export const splitGroupNemesis = { profiles: HEALING_PROFILES, limits: { families: RECOVERABLE_FAULTS } };
+export const splitGroupNemesis = healingNemesis({ families: RECOVERABLE_FAULTS });

@@ -32,6 +32,10 @@ export const someOperation = (
     );
   });
 
+/** Checks that some operation named `f` succeeds. */
+export const someSuccess = (name: string, f: string, options?: StateCheckOptions): Check =>
+  someOperation(name, (operation) => operation.f === f && operation.outcome === 'ok', options);
+
 /** Checks that one of `nodes` increments the counter named `counter`. The counters are looked up once in each run. */
 export const someCount = (
   name: string,

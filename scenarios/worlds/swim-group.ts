@@ -14,13 +14,12 @@ import {
   type Check,
   type Fault,
   type Micros,
-  type NemesisLimits,
   type MemberOpinion,
   type SwimView,
   type WorldBuilder,
 } from '../../sim/index.ts';
 import { swim, type SwimOptions, type SwimProtocol, type SwimRef, type SwimState } from '../../models/index.ts';
-import { HEALING_PROFILES } from './tolerated-faults.ts';
+import { healingNemesis } from './tolerated-faults.ts';
 import { reachabilityAccuracy } from './swim-accuracy.ts';
 import { majorityAgrees } from './membership-agreement.ts';
 
@@ -89,6 +88,4 @@ export function swimGroupChecks({ members }: SwimGroup): readonly Check[] {
   ];
 }
 
-const limits: NemesisLimits = { quietAfter: s(5), maxDuration: s(4) };
-
-export const swimGroupNemesis = { profiles: HEALING_PROFILES, limits };
+export const swimGroupNemesis = healingNemesis({ quietAfter: s(5), maxDuration: s(4) });

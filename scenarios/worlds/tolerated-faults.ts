@@ -2,7 +2,7 @@
  * The fault profiles and families that the bundled designs claim to tolerate. A broken design is tested against the
  * same claims as its correct counterpart.
  */
-import { FAULT_FAMILIES, type FaultFamily } from '../../sim/index.ts';
+import { FAULT_FAMILIES, type FaultFamily, type NemesisLimits } from '../../sim/index.ts';
 
 /** Every profile whose faults heal and leave a majority of each role running. */
 export const HEALING_PROFILES = [
@@ -15,6 +15,14 @@ export const HEALING_PROFILES = [
   'load',
   'mixed',
 ] as const;
+
+interface Nemesis {
+  readonly profiles: typeof HEALING_PROFILES;
+  readonly limits: NemesisLimits;
+}
+
+/** Returns the `nemesis` of a design that claims to tolerate every healing profile within `limits`. */
+export const healingNemesis = (limits: NemesisLimits): Nemesis => ({ profiles: HEALING_PROFILES, limits });
 
 /**
  * The fault families for a node that is not replicated, or whose loss would prove nothing. It may crash, but always

@@ -30,6 +30,12 @@ export function bundledScenario<D extends ParamSpecs, T>(spec: BundledSpec<D, T>
   return { ...scenario, checks: (built) => withStableIds(scenario.checks(built)) };
 }
 
+/** The world to add nodes to, and the duration of the run. */
+export interface BuildContext {
+  readonly world: WorldBuilder;
+  readonly duration: Micros;
+}
+
 type Built<T, D> = T & { readonly params: ParamsOf<D>; readonly duration: Micros };
 
 interface Shared<D extends ParamSpecs, O extends object, T> {
@@ -40,7 +46,7 @@ interface Shared<D extends ParamSpecs, O extends object, T> {
   readonly duration: Duration;
   readonly recovery?: Duration | false;
   /** Builds the world. `own` is the variant's `with` value. */
-  build(context: { readonly world: WorldBuilder; readonly params: ParamsOf<D>; readonly duration: Micros }, own: O): T;
+  build(context: BuildContext & { readonly params: ParamsOf<D> }, own: O): T;
   faults?(built: Built<T, D>): readonly Fault[];
   checks?(built: Built<T, D>): readonly Check[];
   readonly nemesis: NonNullable<ScenarioSpec<D, T>['nemesis']>;
@@ -52,7 +58,7 @@ interface Design<D extends ParamSpecs, P extends ParamSpecs, O extends object, T
   readonly title: string;
   readonly question: string;
   readonly params?: P;
-  readonly with: O | ((params: ParamsOf<D & P>) => O);
+  readonly with?: O | ((params: ParamsOf<D & P>) => O);
   readonly recovery?: Duration | false;
   faults?(built: Built<T, D & P>): readonly Fault[];
   checks?(built: Built<T, D & P>): readonly Check[];
@@ -61,10 +67,13 @@ interface Design<D extends ParamSpecs, P extends ParamSpecs, O extends object, T
 
 type None = Record<never, never>;
 
+/** A variant may omit `with` only if all of its options are optional. */
+type RequiredWith<O> = None extends O ? unknown : { readonly with: unknown };
+
 /** Takes the shared setup, and returns a function that creates a scenario from each variant. */
 export const defineVariants =
   <O extends object, T, D extends ParamSpecs = None>(shared: Shared<D, O, T>) =>
-  <P extends ParamSpecs = None>({ with: own, ...design }: Design<D, P, O, T>): Scenario =>
+  <P extends ParamSpecs = None>({ with: own = {} as O, ...design }: Design<D, P, O, T> & RequiredWith<O>): Scenario =>
     bundledScenario({
       ...shared,
       ...design,

@@ -1,18 +1,15 @@
 /** Visitors use a website with three servers. Variants differ in where the servers keep sessions. */
-import { s } from '../../sim/index.ts';
-import type { Check, Micros, NemesisLimits, NodeRef, RunView, Verdict, WorldBuilder } from '../../sim/index.ts';
-import { kvStore, visitor, webServer } from '../../models/index.ts';
-import type { KvProtocol, WebProtocol } from '../../models/index.ts';
-import { HEALING_PROFILES, RECOVERABLE_FAULTS } from './tolerated-faults.ts';
-import { someOperation } from './stateful-checks.ts';
+import { s, type Check, type NodeRef, type RunView, type Verdict } from '../../sim/index.ts';
+import { kvStore, visitor, webServer, type KvProtocol, type WebProtocol } from '../../models/index.ts';
+import { RECOVERABLE_FAULTS, healingNemesis } from './tolerated-faults.ts';
+import { someSuccess } from './stateful-checks.ts';
+import type { BuildContext } from './variants.ts';
 
 export interface WebTier {
   readonly servers: readonly NodeRef<WebProtocol>[];
 }
 
-export interface WebTierOptions {
-  readonly world: WorldBuilder;
-  readonly duration: Micros;
+export interface WebTierOptions extends BuildContext {
   readonly visitors: number;
   /** Whether sessions are in a store that all servers share. */
   readonly shared: boolean;
@@ -51,17 +48,13 @@ function staysLoggedIn(): Check {
 
 export const webTierChecks = (): readonly Check[] => [
   staysLoggedIn(),
-  someOperation('a page is served', ({ f, outcome }) => f === 'page' && outcome === 'ok', {
-    roles: ['client'],
-  }),
+  someSuccess('a page is served', 'page', { roles: ['client'] }),
 ];
 
 /**
  * The only store must restart with its disk. Disk faults are excluded, because it stops after a failed fsync until it
  * is restarted.
  */
-const limits: NemesisLimits = {
+export const webTierNemesis = healingNemesis({
   roles: { store: RECOVERABLE_FAULTS.filter((family) => family !== 'disk'), web: RECOVERABLE_FAULTS },
-};
-
-export const webTierNemesis = { profiles: HEALING_PROFILES, limits };
+});

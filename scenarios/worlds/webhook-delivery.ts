@@ -2,7 +2,7 @@
  * A parcel service notifies a shop by webhook. Variants differ in how long it retries, and in when the shop responds.
  */
 import { constant, crash, equalJitter, ms, s, exactlyOnce } from '../../sim/index.ts';
-import type { Check, Fault, Micros, NodeRef, RunView, WorldBuilder } from '../../sim/index.ts';
+import type { Check, Fault, NodeRef, RunView } from '../../sim/index.ts';
 import {
   requestMix,
   client,
@@ -13,17 +13,16 @@ import {
   type WebhookReceiverState,
   type WebhookSenderState,
 } from '../../models/index.ts';
-import { HEALING_PROFILES, RECOVERABLE_FAULTS, CLIENT_FAULTS } from './tolerated-faults.ts';
+import { RECOVERABLE_FAULTS, CLIENT_FAULTS, healingNemesis } from './tolerated-faults.ts';
 import { someOperation } from './stateful-checks.ts';
+import type { BuildContext } from './variants.ts';
 
 export interface WebhookDelivery {
   readonly shop: NodeRef;
   readonly sender: NodeRef;
 }
 
-export interface WebhookDeliveryOptions extends Pick<WebhookReceiverOptions, 'stores' | 'idempotent'> {
-  readonly world: WorldBuilder;
-  readonly duration: Micros;
+export interface WebhookDeliveryOptions extends Pick<WebhookReceiverOptions, 'stores' | 'idempotent'>, BuildContext {
   /** The number of events per second. */
   readonly rate: number;
   /** The maximum number of delivery attempts per event. */
@@ -71,7 +70,6 @@ export const webhookDeliveryChecks = (built: WebhookDelivery): readonly Check[] 
 ];
 
 /** Neither the sender nor the shop is replicated, so each must restart with its disk. */
-export const webhookDeliveryNemesis = {
-  profiles: HEALING_PROFILES,
-  limits: { roles: { sender: RECOVERABLE_FAULTS, endpoint: RECOVERABLE_FAULTS, client: CLIENT_FAULTS } },
-} as const;
+export const webhookDeliveryNemesis = healingNemesis({
+  roles: { sender: RECOVERABLE_FAULTS, endpoint: RECOVERABLE_FAULTS, client: CLIENT_FAULTS },
+});

@@ -3,7 +3,7 @@
  * partway through.
  */
 import { crash, fullJitter, ms, s, sometimes } from '../../sim/index.ts';
-import type { Check, Duration, Fault, Micros, NodeRef, RunView, WorldBuilder } from '../../sim/index.ts';
+import type { Check, Duration, Fault, NodeRef, RunView } from '../../sim/index.ts';
 import {
   checkpointCoordinator,
   client,
@@ -19,7 +19,8 @@ import {
   type ResultSinkState,
   type WindowWorkerOptions,
 } from '../../models/index.ts';
-import { HEALING_PROFILES, RECOVERABLE_FAULTS, CLIENT_FAULTS } from './tolerated-faults.ts';
+import { RECOVERABLE_FAULTS, CLIENT_FAULTS, healingNemesis } from './tolerated-faults.ts';
+import type { BuildContext } from './variants.ts';
 
 export interface WindowedSums {
   readonly sources: readonly NodeRef<EventSourceProtocol>[];
@@ -29,9 +30,7 @@ export interface WindowedSums {
   readonly lateness: Duration;
 }
 
-export interface WindowedSumsOptions extends Pick<WindowWorkerOptions, 'emit' | 'positions'> {
-  readonly world: WorldBuilder;
-  readonly duration: Micros;
+export interface WindowedSumsOptions extends Pick<WindowWorkerOptions, 'emit' | 'positions'>, BuildContext {
   /** Events per second from each device. */
   readonly rate: number;
   /**
@@ -106,15 +105,12 @@ export const windowedSumsChecks = (built: WindowedSums): readonly Check[] => [
 const KEEPS_TIME = RECOVERABLE_FAULTS.filter((family) => family !== 'clock');
 
 /** No node is replicated, so each must restart with its disk. */
-export const windowedSumsNemesis = {
-  profiles: HEALING_PROFILES,
-  limits: {
-    roles: {
-      source: KEEPS_TIME,
-      worker: RECOVERABLE_FAULTS,
-      sink: RECOVERABLE_FAULTS,
-      coordinator: RECOVERABLE_FAULTS,
-      client: CLIENT_FAULTS,
-    },
+export const windowedSumsNemesis = healingNemesis({
+  roles: {
+    source: KEEPS_TIME,
+    worker: RECOVERABLE_FAULTS,
+    sink: RECOVERABLE_FAULTS,
+    coordinator: RECOVERABLE_FAULTS,
+    client: CLIENT_FAULTS,
   },
-} as const;
+});

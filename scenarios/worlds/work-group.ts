@@ -11,10 +11,7 @@ import {
   uniform,
   type Check,
   type Fault,
-  type Micros,
-  type NemesisLimits,
   type NodeRef,
-  type WorldBuilder,
 } from '../../sim/index.ts';
 import {
   effectStore,
@@ -31,8 +28,10 @@ import {
   type QueueState,
   type WorkQueueOptions,
 } from '../../models/index.ts';
-import { HEALING_PROFILES, RECOVERABLE_FAULTS } from './tolerated-faults.ts';
-import { someOperation } from './stateful-checks.ts';
+import { queuedMessages } from '../../design/index.ts';
+import { RECOVERABLE_FAULTS, healingNemesis } from './tolerated-faults.ts';
+import { someSuccess } from './stateful-checks.ts';
+import type { BuildContext } from './variants.ts';
 
 type Nothing = Record<never, never>;
 
@@ -42,9 +41,7 @@ export interface WorkGroup {
   readonly consumers: readonly NodeRef[];
 }
 
-export interface WorkGroupOptions {
-  readonly world: WorldBuilder;
-  readonly duration: Micros;
+export interface WorkGroupOptions extends BuildContext {
   readonly queue: WorkQueueOptions;
   readonly producer?: Partial<ProducerOptions>;
   readonly consumer: Partial<ConsumerOptions>;
@@ -87,17 +84,7 @@ export const workGroupChecks = (group: WorkGroup): readonly Check[] => [
 ];
 
 const delivered = ({ broker }: WorkGroup, late: 'open' | 'allowed'): Check =>
-  messageQueueDelivery({
-    late,
-    contents(view) {
-      const state = view.state<QueueState>(broker);
-      if (state === undefined) return undefined;
-      return {
-        queued: [...state.ready.map(({ id }) => id), ...Object.keys(state.inFlight)],
-        dead: state.dead.map(({ id }) => id),
-      };
-    },
-  });
+  messageQueueDelivery({ late, contents: queuedMessages(broker) });
 
 const effectChecks = ({ store }: WorkGroup): readonly Check[] => [
   always(
@@ -108,9 +95,7 @@ const effectChecks = ({ store }: WorkGroup): readonly Check[] => [
     },
     { roles: ['store'] },
   ),
-  someOperation('a message is processed', ({ f, outcome }) => f === 'process' && outcome === 'ok', {
-    roles: ['consumer'],
-  }),
+  someSuccess('a message is processed', 'process', { roles: ['consumer'] }),
 ];
 
 /** Checks that each message group makes progress and is processed in order. */
@@ -130,7 +115,7 @@ export const orderedGroupChecks = (group: WorkGroup): readonly Check[] => [
   ),
 ];
 
-const limits: NemesisLimits = {
+export const workGroupNemesis = healingNemesis({
   roles: {
     broker: RECOVERABLE_FAULTS,
     store: RECOVERABLE_FAULTS,
@@ -139,6 +124,4 @@ const limits: NemesisLimits = {
     producer: RECOVERABLE_FAULTS.filter((family) => family !== 'clock'),
   },
   quietAfter: s(8),
-};
-
-export const workGroupNemesis = { profiles: HEALING_PROFILES, limits };
+});

@@ -14,11 +14,9 @@ import {
   type Context,
   type Fault,
   type Micros,
-  type NemesisLimits,
   type NodeRef,
   type RandomSource,
   type RunView,
-  type WorldBuilder,
 } from '../../sim/index.ts';
 import {
   client,
@@ -35,7 +33,8 @@ import {
   type WriteBehindState,
 } from '../../models/index.ts';
 import { cacheChecks } from './cache-checks.ts';
-import { HEALING_PROFILES, RECOVERABLE_FAULTS, EXCEPT_BANDWIDTH } from './tolerated-faults.ts';
+import { RECOVERABLE_FAULTS, EXCEPT_BANDWIDTH, healingNemesis } from './tolerated-faults.ts';
+import type { BuildContext } from './variants.ts';
 
 export interface WriteBehindOrders {
   readonly clients: readonly NodeRef[];
@@ -43,9 +42,7 @@ export interface WriteBehindOrders {
   readonly database: NodeRef<KvProtocol>;
 }
 
-export interface WriteBehindOrdersOptions {
-  readonly world: WorldBuilder;
-  readonly duration: Micros;
+export interface WriteBehindOrdersOptions extends BuildContext {
   /** The total number of operations per second. */
   readonly rate: number;
   /** The interval between flushes. */
@@ -115,11 +112,9 @@ const orderCount = (view: RunView, { cache }: WriteBehindOrders): number | undef
   view.state<WriteBehindState<KeyOrder>>(cache)?.dirty.size;
 
 /** The cache and the database each hold the only copy of some data, so both must restart with their disks. */
-const limits: NemesisLimits = {
+export const writeBehindNemesis = healingNemesis({
   roles: { database: RECOVERABLE_FAULTS, cache: RECOVERABLE_FAULTS },
   families: EXCEPT_BANDWIDTH,
   // Goodput is measured from three seconds after the last fault, and clients stop two seconds before the end.
   quietAfter: s(6),
-};
-
-export const writeBehindNemesis = { profiles: HEALING_PROFILES, limits };
+});

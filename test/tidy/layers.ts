@@ -45,11 +45,14 @@ export const ENTRY_POINTS: readonly string[] = [
   'programs/index.ts',
 ];
 
+/** Pure functions on lists and maps, which give no access to the engine. */
+const LIST_HELPERS = ['sim/base/binary-search.ts', 'sim/base/collections.ts'];
+
 /** The path prefixes that each folder may import besides itself. SIM_LAYERS covers sim/. */
 export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   sim: [],
-  models: ['sim/index.ts'],
-  design: ['sim/index.ts', 'sim/check/core/slo-windows.ts', 'sim/slo/', 'models/'],
+  models: ['sim/index.ts', ...LIST_HELPERS],
+  design: ['sim/index.ts', ...LIST_HELPERS, 'sim/check/core/slo-windows.ts', 'sim/slo/', 'models/'],
   learn: ['sim/index.ts', 'sim/base/', 'sim/experiment/estimate.ts', 'design/'],
   compat: ['models/', 'design/'],
   scenarios: ['sim/index.ts', 'models/', 'design/index.ts', 'compat/check-ids.ts'],
@@ -86,6 +89,7 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'reports/base/markup.ts',
   ],
   services: [
+    ...LIST_HELPERS,
     'sim/index.ts',
     'sim/base/word-list.ts',
     'programs/os/',

@@ -1,9 +1,9 @@
 /** PromQL aggregation operators, which combine the samples of each label group into one. */
+import { sum } from '../../../sim/base/collections.ts';
 import type { Expression, Aggregator } from './expression.ts';
 import { keyOf, NAME, onlyLabels, withoutLabels, type Labels } from './labels.ts';
 import type { Sample } from './sample.ts';
 
-const sum = (values: readonly number[]): number => values.reduce((all, value) => all + value, 0);
 /** Builds a minimum or maximum function that ignores NaN unless all values are NaN. */
 export const outermost =
   (isFurther: (a: number, b: number) => boolean) =>

@@ -1,5 +1,6 @@
 /** Evaluates an expression at one instant. */
 import { unreachable, type Micros } from '../../../sim/index.ts';
+import { sum } from '../../../sim/base/collections.ts';
 import { aggregate, outermost } from './aggregate.ts';
 import { binary, applyOperator } from './binary.ts';
 import { bucketQuantile, type Bucket } from './bucket-quantile.ts';
@@ -102,8 +103,6 @@ const ofAll =
   (compute: (values: readonly number[]) => number): OverTime =>
   ({ values }) =>
     values.length === 0 ? undefined : compute(values);
-
-const sum = (values: readonly number[]): number => values.reduce((all, value) => all + value, 0);
 
 const OVER_TIME: Readonly<Record<Exclude<Call['name'], 'histogram_quantile' | 'absent'>, OverTime>> = {
   increase: increaseOf,

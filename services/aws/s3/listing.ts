@@ -1,10 +1,12 @@
 /** Lists the objects, versions and uploads of a bucket, by prefix and delimiter, a page at a time. */
+import { partitionPoint } from '../../../sim/base/binary-search.ts';
+import { appendTo } from '../../../sim/base/collections.ts';
 import { plural, type ApiResponse } from '../http/api.ts';
 import type { XmlFields } from '../http/xml.ts';
 import { s3Error } from './errors.ts';
 import { integerIn, isoTime, OWNER, percentEncoded, xmlResponse, type S3Request } from './operation.ts';
 import { storageClassOf } from './properties.ts';
-import { compareKeys, firstIndex, serialOf, type Bucket, type Upload, type Version } from './store.ts';
+import { compareKeys, serialOf, type Bucket, type Upload, type Version } from './store.ts';
 
 const MAX_PAGE = 1_000;
 
@@ -36,7 +38,7 @@ export function pageOf<T extends Item>(
 ): Page<T> {
   const [items, prefixes]: [T[], string[]] = [[], []];
   let last: Page<T>['next'];
-  let at = firstIndex(keys, (key) => compareKeys(key, prefix) >= 0 && compareKeys(key, after) >= 0);
+  let at = partitionPoint(keys, (key) => compareKeys(key, prefix) < 0 || compareKeys(key, after) < 0);
   while (keys[at]?.startsWith(prefix) === true) {
     const key = keys[at++] as string;
     const found = itemsOf(key);
@@ -48,7 +50,7 @@ export function pageOf<T extends Item>(
       }
     } else if (found.length > 0) {
       const common = key.slice(0, cut + delimiter.length);
-      at = firstIndex(keys, (other) => compareKeys(other, common) > 0 && !other.startsWith(common));
+      at = partitionPoint(keys, (other) => compareKeys(other, common) <= 0 || other.startsWith(common));
       if (compareKeys(common, after) <= 0) continue;
       if (items.length + prefixes.length === most) return { items, prefixes, next: last };
       prefixes.push(common);
@@ -161,8 +163,7 @@ export function listUploads(request: S3Request, bucket: Bucket): ApiResponse {
   const byKey = new Map<string, Upload[]>();
   for (const upload of bucket.uploads.values()) {
     if (upload.key === after && (marker === '' || upload.id <= marker)) continue;
-    if (!byKey.has(upload.key)) byKey.set(upload.key, []);
-    byKey.get(upload.key)?.push(upload);
+    appendTo(byKey, upload.key, upload);
   }
   const keys = [...byKey.keys()].sort(compareKeys);
   const { items, next, encode, respond } = list(request, 'Uploads', after, keys, (key) => byKey.get(key) ?? []);

@@ -1,4 +1,5 @@
 /** The data of S3. It models the replicated storage of a managed service, so it outlives every fault of the machine. */
+import { partitionPoint } from '../../../sim/base/binary-search.ts';
 import { md5, type HeaderValues } from '../http/api.ts';
 import type { Checksum } from './checksums.ts';
 import { s3Error } from './errors.ts';
@@ -66,17 +67,6 @@ export function compareKeys(a: string, b: string): number {
   return (a.codePointAt(at) ?? -1) - (b.codePointAt(at) ?? -1);
 }
 
-/** Returns the first index from which `isReached` holds. */
-export function firstIndex(keys: readonly string[], isReached: (key: string) => boolean): number {
-  let [low, high] = [0, keys.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (isReached(keys[middle] as string)) high = middle;
-    else low = middle + 1;
-  }
-  return low;
-}
-
 /** The ids of versions and uploads start with their serial number, so a listing can continue after a deleted one. */
 export const serialOf = (id: string): number => Number.parseInt(id.slice(0, 8), 16);
 
@@ -140,7 +130,7 @@ export class Bucket {
   }
 
   private indexOf(key: string): number {
-    return firstIndex(this.keys, (other) => compareKeys(other, key) >= 0);
+    return partitionPoint(this.keys, (other) => compareKeys(other, key) < 0);
   }
 }
 

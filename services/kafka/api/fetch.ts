@@ -1,7 +1,7 @@
 /** Serves records and offsets to consumers. */
+import { partitionPoint } from '../../../sim/base/binary-search.ts';
 import type { Partition } from '../broker/partition.ts';
 import { isInternal } from '../cluster/metadata.ts';
-import { firstIndex } from '../log/log.ts';
 import type { Request, Response } from '../protocol/apis.ts';
 import { recordsOf, type Batch } from '../protocol/batch.ts';
 import type { ErrorName } from '../protocol/errors.ts';
@@ -99,7 +99,7 @@ function read({ topics, isolation, maxBytes }: Request<'Fetch'>, call: Call): Re
     size += records.length;
     const end = batches.at(-1)?.end ?? offset;
     const all = log.producers.aborted;
-    const later = end === offset ? [] : all.slice(firstIndex(all, ({ last }) => last >= offset));
+    const later = end === offset ? [] : all.slice(partitionPoint(all, ({ last }) => last < offset));
     const aborted = isolation === READ_COMMITTED ? later.filter(({ first }) => first < end) : null;
     return {
       index,

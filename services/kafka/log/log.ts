@@ -1,5 +1,6 @@
 /** The log of one replica, in memory and on the broker's disk. */
 import type { Context } from '../../../sim/index.ts';
+import { partitionPoint } from '../../../sim/base/binary-search.ts';
 import { parseBatch, type Batch } from '../protocol/batch.ts';
 import { Producers } from './producers.ts';
 
@@ -10,17 +11,6 @@ type Entry = readonly [previousEpoch: number, highWatermark: number, batch: stri
 
 export const batchToText = ({ bytes }: Batch): string => bytes.toString('base64');
 export const batchFromText = (text: string): Batch => parseBatch(Buffer.from(text, 'base64'));
-
-/** Returns the index of the first item that `isAfter` accepts. It must accept all later items too. */
-export function firstIndex<T>(items: readonly T[], isAfter: (item: T) => boolean): number {
-  let low = 0;
-  for (let high = items.length; low < high;) {
-    const middle = (low + high) >>> 1;
-    if (isAfter(items[middle] as T)) high = middle;
-    else low = middle + 1;
-  }
-  return low;
-}
 
 /** Reads a log up to its first lost or damaged batch, as Kafka's recovery does. */
 export function recoverLog(disk: Disk, file: string): { readonly batches: Batch[]; readonly highWatermark: number } {
@@ -78,7 +68,7 @@ export class Log {
 
   /** Returns the index of the batch that contains `offset`, or the number of batches. */
   indexOf(offset: number): number {
-    return firstIndex(this.batches, ({ end }) => end > offset);
+    return partitionPoint(this.batches, ({ end }) => end <= offset);
   }
 
   /** Returns the batches from `offset` to `limit` that fit into `maxBytes`. With `atLeastOne`, the first one always fits. */
@@ -96,7 +86,7 @@ export class Log {
 
   /** Returns the latest epoch up to `epoch` that the log has, and the offset at which it ends (KIP-101, KIP-279). */
   endOfEpoch(epoch: number): { readonly epoch: number; readonly end: number } {
-    const last = this.batches[firstIndex(this.batches, (batch) => batch.epoch > epoch) - 1];
+    const last = this.batches[partitionPoint(this.batches, (batch) => batch.epoch <= epoch) - 1];
     return { epoch: last?.epoch ?? -1, end: last?.end ?? 0 };
   }
 }

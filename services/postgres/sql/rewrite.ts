@@ -1,14 +1,8 @@
 /** Rewrites a client's SQL so that it uses virtual time and virtual timeouts. */
 import { contentOf, type Token } from '../virtual/lexer.ts';
-import { virtualEdits } from '../virtual/rewrite.ts';
+import { virtualEdits, type Edit } from '../virtual/rewrite.ts';
 import { customName, FLUSH_SETTING, isTimeout, normalTimeout, TIMEOUTS, TRACKED, type Timeout } from './settings.ts';
 import { statementsOf, type Statement } from './statements.ts';
-
-interface Edit {
-  readonly start: number;
-  readonly end: number;
-  readonly text: string;
-}
 
 export interface Rewritten {
   readonly sql: string;
