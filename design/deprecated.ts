@@ -6,30 +6,28 @@ export {
 export {
   /** @deprecated Use `defineComponent`. */
   defineComponent as definePart,
+  /** @deprecated Use `CustomComponent`. */
+  type CustomComponent as OwnPart,
+  /** @deprecated Use `CustomComponentContext`. */
+  type CustomComponentContext as OwnPartSite,
 } from './framework/custom-component.ts';
 export {
   /** @deprecated Use `parseDesign`. */
   parseDesign as readDocument,
+  /** @deprecated Use `ParsedDesign`. */
+  type ParsedDesign as DocumentReading,
 } from './public-design.ts';
 export {
   /** @deprecated Use `designSchema`. */
   designSchema as documentSchema,
 } from './language/schema.ts';
 export type {
-  /** @deprecated Use `CustomComponent`. */
-  CustomComponent as OwnPart,
-} from './framework/custom-component.ts';
-export type {
-  /** @deprecated Use `CustomComponentContext`. */
-  CustomComponentContext as OwnPartSite,
-} from './framework/custom-component.ts';
-export type {
   /** @deprecated Use `ComponentDesign`. */
   ComponentDesign as PartDesign,
-} from './core/design.ts';
-export type {
   /** @deprecated Use `CheckDesign`. */
   CheckDesign as PromiseDesign,
+  /** @deprecated Use `SourceLocation`. */
+  SourceLocation as DocumentPlace,
 } from './core/design.ts';
 export type {
   /** @deprecated Use `ComponentMachines`. */
@@ -38,12 +36,8 @@ export type {
 export {
   /** @deprecated Use `receivedWebhooks`. */
   receivedWebhooks as heardEvents,
-} from './checks/state-readers.ts';
-export {
   /** @deprecated Use `processorOutputs`. */
   processorOutputs as loggedAnswers,
-} from './checks/state-readers.ts';
-export {
   /** @deprecated Use `courierDeliveries`. */
   courierDeliveries as thingsSent,
 } from './checks/state-readers.ts';
@@ -54,16 +48,6 @@ export {
 export {
   /** @deprecated Use `noStaleLockWrites`. */
   noStaleLockWrites as noLateWriter,
-} from './checks/stale-lock-writes.ts';
-export type {
   /** @deprecated Use `StaleLockWritesOptions`. */
-  StaleLockWritesOptions as LateWriterOptions,
+  type StaleLockWritesOptions as LateWriterOptions,
 } from './checks/stale-lock-writes.ts';
-export type {
-  /** @deprecated Use `SourceLocation`. */
-  SourceLocation as DocumentPlace,
-} from './core/design.ts';
-export type {
-  /** @deprecated Use `ParsedDesign`. */
-  ParsedDesign as DocumentReading,
-} from './public-design.ts';

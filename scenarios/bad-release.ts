@@ -14,6 +14,7 @@ import {
   type RolloutOptions,
   type VersionedServerState,
 } from '../models/index.ts';
+import { endCheck, held, violated } from '../models/base/end-check.ts';
 import { RECOVERABLE_FAULTS, CLIENT_FAULTS } from './worlds/tolerated-faults.ts';
 import { defineVariants } from './worlds/variants.ts';
 
@@ -25,21 +26,19 @@ const MOST = 0.01;
 const BUDGET = 'a bad version fails at most 1 % of requests';
 
 /** Checks the error rate over all requests of the run. */
-const withinBudget = ({ servers }: Released): Check => ({
-  name: BUDGET,
-  kind: 'slo',
-  promise: 'errors of the new version stay within the budget',
-  begin: ({ metrics }) => ({
-    finish() {
+const withinBudget = ({ servers }: Released): Check =>
+  endCheck({
+    name: BUDGET,
+    kind: 'slo',
+    promise: 'errors of the new version stay within the budget',
+    evaluate({ metrics }) {
       const sum = (name: string): number => servers.reduce((all, { id }) => all + metrics.counter(id, name).value, 0);
       const [errors, served] = [sum('errors'), sum('served')];
-      const common = { check: BUDGET, kind: 'slo' } as const;
       const message = `the deployed versions failed ${errors} of ${errors + served} requests`;
-      if (errors <= MOST * (errors + served)) return { ...common, status: 'held', message };
-      return { ...common, status: 'violated', message, witness: { sentence: message, at: 0, operations: [] } };
+      if (errors <= MOST * (errors + served)) return held(message);
+      return violated(message, { at: 0, operations: [] });
     },
-  }),
-});
+  });
 
 const design = defineVariants({
   tags: ['deployment', 'canary release', 'rolling deployment', 'error budget', 'rollback'],

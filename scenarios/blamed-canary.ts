@@ -1,6 +1,7 @@
 /** A good version is slow while it warms up, like any server that has just started, and canary analysis rejects it. */
 import { count, holds, ms, s, violates, type Check, type NodeRef } from '../sim/index.ts';
 import { rollout, steppedCanary, type RolloutState } from '../models/index.ts';
+import { endCheck, held, violated } from '../models/base/end-check.ts';
 import { isReleased, rolloutService, RELEASE_LIMITS, type Server } from './worlds/rollout-service.ts';
 import { defineVariants } from './worlds/variants.ts';
 
@@ -15,27 +16,20 @@ interface Own {
 
 const REACHES = 'a good version reaches every server';
 
-const reachesAll = ({ release }: Released): Check => ({
-  name: REACHES,
-  kind: 'slo',
-  promise: 'the version is not rolled back',
-  begin: (view) => ({
-    finish() {
-      const common = { check: REACHES, kind: 'slo' } as const;
+const reachesAll = ({ release }: Released): Check =>
+  endCheck({
+    name: REACHES,
+    kind: 'slo',
+    promise: 'the version is not rolled back',
+    evaluate(view) {
       const { stage, given } = view.state<RolloutState>(release) ?? {};
       if (stage === undefined)
-        return { ...common, status: 'undecided', message: 'the rollout controller is down at the end of the run' };
+        return { status: 'undecided', message: 'the rollout controller is down at the end of the run' };
       const message = `the rollout is ${stage}, and ${given} servers have the new version`;
-      if (stage === 'done') return { ...common, status: 'held', message };
-      return {
-        ...common,
-        status: 'violated',
-        message,
-        witness: { sentence: message, at: view.now, operations: [], nodes: [release.id] },
-      };
+      if (stage === 'done') return held(message);
+      return violated(message, { at: view.now, operations: [], nodes: [release.id] });
     },
-  }),
-});
+  });
 
 const design = defineVariants({
   tags: ['deployment', 'canary release', 'canary analysis', 'cold start', 'rollback'],

@@ -11,6 +11,7 @@ import {
   type ComponentResponse,
   type ComponentRequest,
 } from '../models/index.ts';
+import { endCheck, held, violated } from '../models/base/end-check.ts';
 import { RECOVERABLE_FAULTS, CLIENT_FAULTS } from './worlds/tolerated-faults.ts';
 import { defineVariants } from './worlds/variants.ts';
 
@@ -22,33 +23,28 @@ const personOf = (operation: string): string => operation.slice(0, operation.las
 const answeredBy = ({ output }: Operation, side: string): boolean => output === side;
 
 /** Checks that no user returns to the old version during the trial, which lasts until the end of the run. */
-const staysOnItsSide: Check = {
+const staysOnItsSide: Check = endCheck({
   name: STAYS,
   kind: 'history',
   promise: "after the new version has served a user, the old version serves none of that user's later requests",
-  begin: ({ operations }) => ({
-    finish() {
-      const common = { check: STAYS, kind: 'history' } as const;
-      const since = new Map<string, Operation>();
-      for (const one of operations) {
-        const person = personOf(String(one.input));
-        const first = since.get(person);
-        if (answeredBy(one, 'next') && one.completedAt < (first?.completedAt ?? Infinity)) since.set(person, one);
-      }
-      const back = operations.find((one) => {
-        const first = since.get(personOf(String(one.input)));
-        return answeredBy(one, 'live') && first !== undefined && first.completedAt < one.invokedAt;
-      });
-      if (back === undefined)
-        return { ...common, status: 'held', message: `${since.size} users have seen the new version` };
-      const person = personOf(String(back.input));
-      const message = `${person} was served by the new version, and then by the old one again`;
-      const operationsOf = [since.get(person) as Operation, back].map(({ id }) => id);
-      const witness = { sentence: message, at: back.invokedAt, operations: operationsOf };
-      return { ...common, status: 'violated', message, witness };
-    },
-  }),
-};
+  evaluate({ operations }) {
+    const since = new Map<string, Operation>();
+    for (const one of operations) {
+      const person = personOf(String(one.input));
+      const first = since.get(person);
+      if (answeredBy(one, 'next') && one.completedAt < (first?.completedAt ?? Infinity)) since.set(person, one);
+    }
+    const back = operations.find((one) => {
+      const first = since.get(personOf(String(one.input)));
+      return answeredBy(one, 'live') && first !== undefined && first.completedAt < one.invokedAt;
+    });
+    if (back === undefined) return held(`${since.size} users have seen the new version`);
+    const person = personOf(String(back.input));
+    const message = `${person} was served by the new version, and then by the old one again`;
+    const operationsOf = [since.get(person) as Operation, back].map(({ id }) => id);
+    return violated(message, { at: back.invokedAt, operations: operationsOf });
+  },
+});
 
 const design = defineVariants({
   tags: ['deployment', 'canary release', 'traffic splitting', 'sticky sessions', 'A/B testing'],

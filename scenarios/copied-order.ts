@@ -10,7 +10,7 @@ import {
   type ComponentRequest,
   type PaymentsState,
 } from '../models/index.ts';
-import { RECOVERABLE_FAULTS, CLIENT_FAULTS } from './worlds/tolerated-faults.ts';
+import { CLIENT_FAULTS, recoverable } from './worlds/tolerated-faults.ts';
 import { defineVariants } from './worlds/variants.ts';
 import { someCount } from './worlds/stateful-checks.ts';
 
@@ -66,12 +66,7 @@ const design = defineVariants({
   nemesis: {
     profiles: ['crashes', 'network', 'load'],
     limits: {
-      roles: {
-        payments: RECOVERABLE_FAULTS,
-        server: RECOVERABLE_FAULTS,
-        split: RECOVERABLE_FAULTS,
-        client: CLIENT_FAULTS,
-      },
+      roles: { ...recoverable('payments', 'server', 'split'), client: CLIENT_FAULTS },
     },
   },
 });

@@ -27,7 +27,7 @@ import {
   type FlashSaleShopOptions,
   type WarehouseState,
 } from '../models/index.ts';
-import { RECOVERABLE_FAULTS, CLIENT_FAULTS, healingNemesis } from './worlds/tolerated-faults.ts';
+import { CLIENT_FAULTS, healingNemesis, recoverable } from './worlds/tolerated-faults.ts';
 import { defineVariants, type BuildContext } from './worlds/variants.ts';
 import { someSuccess } from './worlds/stateful-checks.ts';
 
@@ -131,17 +131,19 @@ const design = defineVariants({
   checks,
   nemesis: healingNemesis({
     roles: {
-      limiter: RECOVERABLE_FAULTS,
-      'waiting-room': RECOVERABLE_FAULTS,
-      balancer: RECOVERABLE_FAULTS,
-      page: RECOVERABLE_FAULTS,
-      cache: RECOVERABLE_FAULTS,
-      checkout: RECOVERABLE_FAULTS,
-      warehouse: RECOVERABLE_FAULTS,
-      provider: RECOVERABLE_FAULTS,
-      store: RECOVERABLE_FAULTS,
-      packing: RECOVERABLE_FAULTS,
-      carrier: RECOVERABLE_FAULTS,
+      ...recoverable(
+        'limiter',
+        'waiting-room',
+        'balancer',
+        'page',
+        'cache',
+        'checkout',
+        'warehouse',
+        'provider',
+        'store',
+        'packing',
+        'carrier',
+      ),
       client: CLIENT_FAULTS,
     },
   }),

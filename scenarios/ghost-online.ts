@@ -1,6 +1,7 @@
 /** A user who has disconnected is still shown as online. */
 import { count, crash, holds, hours, ms, s, violates, type Check } from '../sim/index.ts';
 import { connectionsOf, type ConnectionDirectoryState, type DeviceState } from '../models/index.ts';
+import { endCheck, held, violated } from '../models/base/end-check.ts';
 import { RECOVERABLE_FAULTS } from './worlds/tolerated-faults.ts';
 import { liveChannel, messageReceived, type LiveChannel } from './worlds/live-channel.ts';
 import { defineVariants } from './worlds/variants.ts';
@@ -8,33 +9,25 @@ import { defineVariants } from './worlds/variants.ts';
 const PRESENCE = 'the presence directory matches the open connections';
 
 const presence = ({ devices, gateways }: LiveChannel): Check => {
-  const base = { check: PRESENCE, kind: 'eventually' } as const;
-  return {
+  return endCheck({
     name: PRESENCE,
     kind: 'eventually',
     promise: 'eventually the directory lists each connected device at its gateway, and no other device',
-    begin: (view) => ({
-      finish() {
-        const directory = view.state<ConnectionDirectoryState>('directory');
-        if (directory === undefined) return { ...base, status: 'undecided', message: 'the directory is down' };
-        for (const { id } of devices) {
-          const device = view.state<DeviceState>(id);
-          if (device === undefined) continue;
-          const truth = device.isConnected ? (gateways[device.gateway]?.id ?? 'nowhere') : 'nowhere';
-          const shown = connectionsOf(directory, id, view.now)[0]?.gateway.id ?? 'nowhere';
-          if (shown === truth) continue;
-          const sentence = `${id} is connected to ${truth}, but the directory shows ${shown}`;
-          return {
-            ...base,
-            status: 'violated',
-            message: sentence,
-            witness: { sentence, at: view.end, operations: [] },
-          };
-        }
-        return { ...base, status: 'held', message: `the directory is correct for all ${devices.length} devices` };
-      },
-    }),
-  };
+    evaluate(view) {
+      const directory = view.state<ConnectionDirectoryState>('directory');
+      if (directory === undefined) return { status: 'undecided', message: 'the directory is down' };
+      for (const { id } of devices) {
+        const device = view.state<DeviceState>(id);
+        if (device === undefined) continue;
+        const truth = device.isConnected ? (gateways[device.gateway]?.id ?? 'nowhere') : 'nowhere';
+        const shown = connectionsOf(directory, id, view.now)[0]?.gateway.id ?? 'nowhere';
+        if (shown === truth) continue;
+        const sentence = `${id} is connected to ${truth}, but the directory shows ${shown}`;
+        return violated(sentence, { at: view.end, operations: [] });
+      }
+      return held(`the directory is correct for all ${devices.length} devices`);
+    },
+  });
 };
 
 const design = defineVariants({

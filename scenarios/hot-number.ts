@@ -2,7 +2,7 @@
  * A caller ID service gets a hot key: one number calls half the country within a second, every phone looks it up, and
  * many users report it as spam.
  */
-import { converges, count, fullJitter, holds, hotKey, s, sometimes, trafficSpike, violates } from '../sim/index.ts';
+import { converges, count, fullJitter, holds, hotKey, s, trafficSpike, violates } from '../sim/index.ts';
 import type { Check, Fault, NodeRef } from '../sim/index.ts';
 import {
   requestMix,
@@ -13,10 +13,9 @@ import {
   type CallerIdentificationOptions,
   type MultiPrimaryState,
 } from '../models/index.ts';
-import { acknowledged } from './worlds/acknowledged.ts';
-import { RECOVERABLE_FAULTS, EXCEPT_BANDWIDTH, CLIENT_FAULTS, healingNemesis } from './worlds/tolerated-faults.ts';
+import { EXCEPT_BANDWIDTH, CLIENT_FAULTS, healingNemesis, recoverable } from './worlds/tolerated-faults.ts';
 import { defineVariants, type BuildContext } from './worlds/variants.ts';
-import { someCount } from './worlds/stateful-checks.ts';
+import { someCount, someSuccess } from './worlds/stateful-checks.ts';
 
 const NUMBERS = 1_000;
 /** Reports stop this long before the end of the run, so that they can reach all regions. */
@@ -60,7 +59,7 @@ const checks = ({ directories, caches, marksIn }: HotNumber): readonly Check[] =
       }),
     elements: { add: 'write', of: (marks) => (marks as ReturnType<typeof marksIn>).map(([, by]) => by) },
   }),
-  sometimes('a number is reported as spam', (view) => acknowledged(view, 'write'), { roles: ['client'] }),
+  someSuccess('a number is reported as spam', 'write', { roles: ['client'] }),
   someCount('a lookup is served from a cache', caches, 'hits', { roles: ['cache'] }),
 ];
 
@@ -78,12 +77,7 @@ const design = defineVariants({
     // instance of each component.
     families: EXCEPT_BANDWIDTH,
     roles: {
-      balancer: RECOVERABLE_FAULTS,
-      server: RECOVERABLE_FAULTS,
-      cache: RECOVERABLE_FAULTS,
-      directory1: RECOVERABLE_FAULTS,
-      directory2: RECOVERABLE_FAULTS,
-      directory3: RECOVERABLE_FAULTS,
+      ...recoverable('balancer', 'server', 'cache', 'directory1', 'directory2', 'directory3'),
       client: CLIENT_FAULTS,
     },
   }),

@@ -6,7 +6,7 @@ import { holds, loss, s, exactlyOnce, violates, type Duration } from '../sim/ind
 import { queuedMessages } from '../design/index.ts';
 import { client, inboxWorker, openLoop, transactionalStore, workQueue, type QueueProtocol } from '../models/index.ts';
 import { BILLED_ONCE, billsIn } from './worlds/billed-orders.ts';
-import { RECOVERABLE_FAULTS, CLIENT_FAULTS, healingNemesis } from './worlds/tolerated-faults.ts';
+import { CLIENT_FAULTS, healingNemesis, recoverable } from './worlds/tolerated-faults.ts';
 import { defineVariants } from './worlds/variants.ts';
 import { someOperation } from './worlds/stateful-checks.ts';
 
@@ -41,12 +41,7 @@ const design = defineVariants({
     someOperation('an order is placed', ({ outcome }) => outcome === 'ok', { roles: ['client'] }),
   ],
   nemesis: healingNemesis({
-    roles: {
-      store: RECOVERABLE_FAULTS,
-      broker: RECOVERABLE_FAULTS,
-      worker: RECOVERABLE_FAULTS,
-      client: CLIENT_FAULTS,
-    },
+    roles: { ...recoverable('store', 'broker', 'worker'), client: CLIENT_FAULTS },
     quietAfter: '16m',
   }),
 });

@@ -1,12 +1,12 @@
 /**
  * A chess player's connection drops with little time left, while a slow server is processing the player's last move.
  */
-import { always, count, diskSlow, exponential, holds, loss, ms, s, sometimes, violates } from '../sim/index.ts';
+import { always, count, diskSlow, exponential, holds, loss, ms, s, violates } from '../sim/index.ts';
 import type { Check, Fault, WorldBuilder } from '../sim/index.ts';
 import { chessClub, type ChessClub, type ChessClubOptions, type ChessState } from '../models/index.ts';
-import { acknowledged } from './worlds/acknowledged.ts';
 import { RECOVERABLE_FAULTS, healingNemesis } from './worlds/tolerated-faults.ts';
 import { defineVariants } from './worlds/variants.ts';
+import { someSuccess } from './worlds/stateful-checks.ts';
 
 const FAIR_CLOCK = 'no player loses on time while the server holds the move';
 
@@ -34,7 +34,7 @@ const checks = ({ server }: ChessClub): readonly Check[] => [
     },
     { roles: ['chess-server'] },
   ),
-  sometimes('a move is made', (view) => acknowledged(view, 'move'), { roles: ['client'] }),
+  someSuccess('a move is made', 'move', { roles: ['client'] }),
 ];
 
 const design = defineVariants({

@@ -1,30 +1,28 @@
 /** Two transactions read the same counter, and each writes back the value plus one. */
 import { holds, s, violates, type Check } from '../sim/index.ts';
 import { increments, postgres, type IncrementBy, type TransactionalStoreState } from '../models/index.ts';
+import { endCheck, held, violated } from '../models/base/end-check.ts';
 import { database, databaseNemesis, somethingCommitted, type Database } from './worlds/database.ts';
 import { defineVariants } from './worlds/variants.ts';
 
 const NAME = 'every acknowledged increment counts';
 
 /** Checks at the end of the run that the counter is at least the number of acknowledged increments. */
-const everyIncrementCounts = ({ store }: Database): Check => ({
-  name: NAME,
-  kind: 'history',
-  promise: 'the counter is at least as high as the number of acknowledged increments',
-  begin: (view) => ({
-    finish() {
-      const common = { check: NAME, kind: 'history' } as const;
+const everyIncrementCounts = ({ store }: Database): Check =>
+  endCheck({
+    name: NAME,
+    kind: 'history',
+    promise: 'the counter is at least as high as the number of acknowledged increments',
+    evaluate(view) {
       const done = view.operations.filter(({ f, outcome }) => f === 'increment' && outcome === 'ok');
       const rows = view.state<TransactionalStoreState>(store)?.table.rows;
-      if (rows === undefined) return { ...common, status: 'undecided', message: `${store.id} is down at the end` };
+      if (rows === undefined) return { status: 'undecided', message: `${store.id} is down at the end` };
       const counter = Number(rows.get('counter')?.at(-1)?.value);
       const message = `${done.length} increments were acknowledged, and the counter is ${counter}`;
-      if (counter >= done.length) return { ...common, status: 'held', message };
-      const witness = { sentence: message, at: view.now, operations: [] };
-      return { ...common, status: 'violated', message, witness };
+      if (counter >= done.length) return held(message);
+      return violated(message, { at: view.now, operations: [] });
     },
-  }),
-});
+  });
 
 const design = defineVariants({
   tags: ['transactions', 'isolation level', 'read committed', 'SELECT FOR UPDATE', 'compare-and-set', 'MVCC'],

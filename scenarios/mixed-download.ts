@@ -2,31 +2,27 @@
 import { count, fixedBackoff, holds, ms, s, sometimes, violates, type Check, type NodeRef } from '../sim/index.ts';
 import { requestMix, cdnCache, client, downloader, kvStore, lru, openLoop, webOrigin } from '../models/index.ts';
 import type { ComponentProtocol, CdnCacheProtocol, KvProtocol, KvStoreState } from '../models/index.ts';
-import { RECOVERABLE_FAULTS, EXCEPT_BANDWIDTH, healingNemesis } from './worlds/tolerated-faults.ts';
+import { endCheck, held, violated } from '../models/base/end-check.ts';
+import { EXCEPT_BANDWIDTH, healingNemesis, recoverable } from './worlds/tolerated-faults.ts';
 import { defineVariants } from './worlds/variants.ts';
 
 const ONE_PAGE = 'every download is a single version of the page';
 const PAGES = ['k1', 'k2', 'k3'];
 
-const onePage: Check = {
+const onePage: Check = endCheck({
   name: ONE_PAGE,
   kind: 'history',
   promise: 'every page that was downloaded in ranges equals a version that was written',
-  begin: (view) => ({
-    finish() {
-      const base = { check: ONE_PAGE, kind: 'history' } as const;
-      const written = new Set(view.operations.filter(({ f }) => f === 'write').map(({ input }) => input));
-      const loaded = view.operations.filter(({ f, outcome }) => f === 'download' && outcome === 'ok');
-      if (loaded.length === 0)
-        return { ...base, status: 'undecided', unjudged: true, message: 'nothing was downloaded' };
-      const mixed = loaded.find(({ output }) => !written.has(output));
-      if (mixed === undefined) return { ...base, status: 'held', message: `${loaded.length} pages were downloaded` };
-      const sentence = `${mixed.client} downloaded “${String(mixed.output)}”, which was never written`;
-      const witness = { sentence, at: mixed.completedAt, operations: [mixed.id] };
-      return { ...base, status: 'violated', message: sentence, witness };
-    },
-  }),
-};
+  evaluate(view) {
+    const written = new Set(view.operations.filter(({ f }) => f === 'write').map(({ input }) => input));
+    const loaded = view.operations.filter(({ f, outcome }) => f === 'download' && outcome === 'ok');
+    if (loaded.length === 0) return { status: 'undecided', unjudged: true, message: 'nothing was downloaded' };
+    const mixed = loaded.find(({ output }) => !written.has(output));
+    if (mixed === undefined) return held(`${loaded.length} pages were downloaded`);
+    const sentence = `${mixed.client} downloaded “${String(mixed.output)}”, which was never written`;
+    return violated(sentence, { at: mixed.completedAt, operations: [mixed.id] });
+  },
+});
 
 const design = defineVariants({
   tags: ['CDN', 'HTTP caching', 'range request', 'If-Range', 'ETag'],
@@ -80,9 +76,7 @@ const design = defineVariants({
   ],
   nemesis: healingNemesis({
     roles: {
-      edge: RECOVERABLE_FAULTS,
-      origin: RECOVERABLE_FAULTS,
-      database: RECOVERABLE_FAULTS,
+      ...recoverable('edge', 'origin', 'database'),
       reader: [],
       client: [],
     },

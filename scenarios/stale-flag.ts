@@ -12,6 +12,7 @@ import {
   type Operation,
 } from '../sim/index.ts';
 import { flagStore, type FlagOptions } from '../models/index.ts';
+import { endCheck, held, violated } from '../models/base/end-check.ts';
 import { rolloutService, RELEASE_LIMITS, type Server } from './worlds/rollout-service.ts';
 import { defineVariants } from './worlds/variants.ts';
 
@@ -26,23 +27,18 @@ const OFF = 'a disabled feature is off everywhere within 2 s';
 /** The feature is the only source of this error. */
 const isHit = ({ error }: Operation): boolean => error === 'error';
 
-const offEverywhere: Check = {
+const offEverywhere: Check = endCheck({
   name: OFF,
   kind: 'slo',
   promise: 'the feature fails no later request',
-  begin: ({ operations }) => ({
-    finish() {
-      const common = { check: OFF, kind: 'slo' } as const;
-      const late = operations.filter((one) => isHit(one) && one.invokedAt > OFF_AT + WITHIN);
-      const [first] = late;
-      if (first === undefined)
-        return { ...common, status: 'held', message: 'the feature failed no request after the deadline' };
-      const message = `the feature failed ${late.length} requests after the deadline, the first at ${instantText(first.invokedAt)}`;
-      const witness = { sentence: message, at: first.invokedAt, operations: [first.id] };
-      return { ...common, status: 'violated', message, witness };
-    },
-  }),
-};
+  evaluate({ operations }) {
+    const late = operations.filter((one) => isHit(one) && one.invokedAt > OFF_AT + WITHIN);
+    const [first] = late;
+    if (first === undefined) return held('the feature failed no request after the deadline');
+    const message = `the feature failed ${late.length} requests after the deadline, the first at ${instantText(first.invokedAt)}`;
+    return violated(message, { at: first.invokedAt, operations: [first.id] });
+  },
+});
 
 const design = defineVariants({
   tags: ['deployment', 'feature flag', 'kill switch', 'TTL', 'network partition'],

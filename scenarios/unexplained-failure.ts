@@ -1,6 +1,7 @@
 /** A failed request has to be investigated, but the server that handled it has crashed and lost its log. */
 import { count, crash, holds, ms, s, violates, type Check, type NodeRef } from '../sim/index.ts';
 import { logCollector, type LogCollectorState } from '../models/index.ts';
+import { endCheck, held, violated } from '../models/base/end-check.ts';
 import { rolloutService, RELEASE_LIMITS, type Server } from './worlds/rollout-service.ts';
 import { defineVariants } from './worlds/variants.ts';
 import { someOperation } from './worlds/stateful-checks.ts';
@@ -14,15 +15,14 @@ const EXPLAINED = 'the logs record the outcome of every failed request';
 /** The time allowed for log lines to reach the collector, which fetches them every second. */
 const LATE = s(3);
 
-const areExplained = ({ logs }: Logged): Check => ({
-  name: EXPLAINED,
-  kind: 'history',
-  promise: 'the logs show how each failed request ended, even if only that its response was late',
-  begin: (view) => ({
-    finish() {
-      const common = { check: EXPLAINED, kind: 'history' } as const;
+const areExplained = ({ logs }: Logged): Check =>
+  endCheck({
+    name: EXPLAINED,
+    kind: 'history',
+    promise: 'the logs show how each failed request ended, even if only that its response was late',
+    evaluate(view) {
       const lines = view.state<LogCollectorState>(logs)?.lines;
-      if (lines === undefined) return { ...common, status: 'undecided', message: 'the collector is down at the end' };
+      if (lines === undefined) return { status: 'undecided', message: 'the collector is down at the end' };
       const known = new Set(
         lines.flatMap(({ operation, text }) => (/answered|refused|failed/.test(text) ? [operation] : [])),
       );
@@ -31,14 +31,11 @@ const areExplained = ({ logs }: Logged): Check => ({
       );
       const dark = failed.filter(({ input }) => !known.has(String(input)));
       const [first] = dark;
-      if (first === undefined)
-        return { ...common, status: 'held', message: `all ${failed.length} failed requests are in the logs` };
+      if (first === undefined) return held(`all ${failed.length} failed requests are in the logs`);
       const message = `the logs do not record the outcome of ${String(first.input)} (${dark.length} such requests)`;
-      const witness = { sentence: message, at: first.invokedAt, operations: [first.id], nodes: [logs.id] };
-      return { ...common, status: 'violated', message, witness };
+      return violated(message, { at: first.invokedAt, operations: [first.id], nodes: [logs.id] });
     },
-  }),
-});
+  });
 
 const design = defineVariants({
   tags: ['observability', 'logging', 'distributed tracing', 'correlation ID', 'request ID'],

@@ -12,6 +12,7 @@ import {
   type NodeRef,
 } from '../sim/index.ts';
 import { rolling, rollout, scrapingMonitor, type AlertProtocol } from '../models/index.ts';
+import { endCheck, held, violated } from '../models/base/end-check.ts';
 import { RECOVERABLE_FAULTS } from './worlds/tolerated-faults.ts';
 import { isReleased, rolloutService, RELEASE_LIMITS, type Server } from './worlds/rollout-service.ts';
 import { defineVariants } from './worlds/variants.ts';
@@ -34,24 +35,19 @@ groups:
 const LAST = s(3);
 const GONE = 'a version that triggers an alert is rolled back';
 
-const isGone: Check = {
+const isGone: Check = endCheck({
   name: GONE,
   kind: 'slo',
   promise: 'the version fails no request at the end of the run',
-  begin: ({ operations }) => ({
-    finish() {
-      const common = { check: GONE, kind: 'slo' } as const;
-      const end = Math.max(...operations.map(({ invokedAt }) => invokedAt));
-      const late = operations.filter(({ error, invokedAt }) => error === 'error' && invokedAt > end - LAST);
-      const [first] = late;
-      if (first === undefined)
-        return { ...common, status: 'held', message: 'the version failed no request at the end of the run' };
-      const message = `the version failed ${late.length} requests in the last ${durationText(LAST)}`;
-      const witness = { sentence: message, at: first.invokedAt, operations: [first.id] };
-      return { ...common, status: 'violated', message, witness };
-    },
-  }),
-};
+  evaluate({ operations }) {
+    const end = Math.max(...operations.map(({ invokedAt }) => invokedAt));
+    const late = operations.filter(({ error, invokedAt }) => error === 'error' && invokedAt > end - LAST);
+    const [first] = late;
+    if (first === undefined) return held('the version failed no request at the end of the run');
+    const message = `the version failed ${late.length} requests in the last ${durationText(LAST)}`;
+    return violated(message, { at: first.invokedAt, operations: [first.id] });
+  },
+});
 
 const design = defineVariants({
   tags: ['deployment', 'automatic rollback', 'alerting', 'monitoring', 'bake time'],

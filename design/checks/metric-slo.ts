@@ -1,6 +1,7 @@
 /** A limit on any metric of a run, measured as a capacity search measures it. */
 import { durationText, nearest, runMetrics, type Check, type RunView, type Verdict } from '../../sim/index.ts';
 import { isDuration, isRatio, isWithin, objectiveText, type Objective } from '../../sim/slo/metric-limit.ts';
+import { unevaluated } from '../../models/base/end-check.ts';
 
 /** Checks that a metric of the whole run is within a limit. It is undecided if the run does not produce the metric. */
 export const metricSlo = (name: string, objective: Objective): Check => ({
@@ -19,11 +20,7 @@ function evaluate(objective: Objective, view: RunView): Omit<Verdict, 'check' | 
   if (Number.isNaN(value)) {
     const similar = metrics.has(figure) ? undefined : nearest(figure, [...metrics.keys()]);
     const advice = similar === undefined ? '' : `; did you mean "${similar}"?`;
-    return {
-      status: 'undecided',
-      unjudged: true,
-      message: `not evaluated: the run has no value for "${figure}"${advice}`,
-    };
+    return unevaluated(`the run has no value for "${figure}"${advice}`);
   }
   const unit = isDuration(figure) ? 'us' : isRatio(figure) ? 'ratio' : 'count';
   const measured = {

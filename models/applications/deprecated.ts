@@ -6,10 +6,8 @@ export {
 export {
   /** @deprecated Use `localSessions`. */
   localSessions as ownSessions,
-} from './local-sessions.ts';
-export type {
   /** @deprecated Use `LocalSessionsOptions`. */
-  LocalSessionsOptions as OwnSessionsOptions,
+  type LocalSessionsOptions as OwnSessionsOptions,
 } from './local-sessions.ts';
 export type {
   /** @deprecated Use `Shipment`. */

@@ -15,8 +15,8 @@ import {
   type NodeRef,
   type OptionFields,
   type RunView,
-  type Verdict,
 } from '../../sim/index.ts';
+import { endCheck, held, violated, unevaluated, type CheckOutcome } from '../base/end-check.ts';
 import type { ProxyState } from './proxy-state.ts';
 
 /** The default name of `meetsRpo`. A scenario uses it to expect a violation. */
@@ -69,22 +69,6 @@ const RTO_OPTIONS: OptionFields<MeetsRtoOptions> = {
 /** Formats a duration, rounded to milliseconds. */
 const about = (time: Micros): string => durationText(ms(Math.round(time / ms(1))));
 
-const unevaluated = (check: string, why: string): Verdict => ({
-  check,
-  kind: 'slo',
-  status: 'undecided',
-  unjudged: true,
-  message: `not evaluated: ${why}`,
-});
-
-const violated = (check: string, sentence: string, at: Micros, facts: Readonly<Record<string, unknown>>): Verdict => ({
-  check,
-  kind: 'slo',
-  status: 'violated',
-  message: sentence,
-  witness: { sentence, at, operations: [], facts },
-});
-
 /**
  * Checks the recovery point objective (RPO): at each failover, the lost acknowledged writes span no more than
  * `objective`. The verdict is undecided if no store was replaced.
@@ -93,40 +77,30 @@ export function meetsRpo(options: MeetsRpoOptions): Check {
   checkOptions(options, RPO_OPTIONS, 'meetsRpo');
   const { proxy, name = MEETS_RPO } = options;
   const objective = parseDuration(options.objective, 'meetsRpo.objective');
-  const verdict = (view: RunView): Verdict => {
+  const evaluate = (view: RunView): CheckOutcome => {
     const state = view.state<ProxyState>(proxy);
-    if (state === undefined) return unevaluated(name, `${proxy.id} is down at the end of the run`);
+    if (state === undefined) return unevaluated(`${proxy.id} is down at the end of the run`);
     const { losses } = state;
-    if (losses.length === 0) return unevaluated(name, 'no store was replaced');
+    if (losses.length === 0) return unevaluated('no store was replaced');
     const worst = losses.reduce((most, loss) => (loss.time > most.time ? loss : most));
     const { operations, time, at } = worst;
     const description = `${operations} acknowledged writes spanning ${about(time)} were lost in the failover at ${instantText(at)}`;
     if (time > objective)
-      return violated(name, `${description}; the objective is ${durationText(objective)}`, at, {
-        operations,
-        time,
-        objective,
+      return violated(`${description}; the objective is ${durationText(objective)}`, {
+        at,
+        operations: [],
+        facts: { operations, time, objective },
       });
     if (losses.some(({ complete }) => !complete))
-      return {
-        check: name,
-        kind: 'slo',
-        status: 'undecided',
-        message: `${proxy.id} crashed and lost its record of acknowledged writes`,
-      };
-    return {
-      check: name,
-      kind: 'slo',
-      status: 'held',
-      message: operations === 0 ? 'no acknowledged write was lost' : description,
-    };
+      return { status: 'undecided', message: `${proxy.id} crashed and lost its record of acknowledged writes` };
+    return held(operations === 0 ? 'no acknowledged write was lost' : description);
   };
-  return {
+  return endCheck({
     name,
     kind: 'slo',
     promise: `a failover loses at most the last ${durationText(objective)} of acknowledged writes (RPO)`,
-    begin: (view) => ({ finish: () => verdict(view) }),
-  };
+    evaluate,
+  });
 }
 
 /**
@@ -138,11 +112,11 @@ export function meetsRto(options: MeetsRtoOptions): Check {
   const { proxy, excuse, name = MEETS_RTO } = options;
   if (excuse !== undefined) oneOf(excuse, ['faults'], 'meetsRto.excuse');
   const objective = parseDuration(options.objective, 'meetsRto.objective');
-  const verdict = (view: RunView): Verdict => {
+  const evaluate = (view: RunView): CheckOutcome => {
     const state = view.state<ProxyState>(proxy);
-    if (state === undefined) return unevaluated(name, `${proxy.id} is down at the end of the run`);
+    if (state === undefined) return unevaluated(`${proxy.id} is down at the end of the run`);
     const { waitsSince, outages } = state;
-    if (!view.operations.some(({ outcome }) => outcome === 'ok')) return unevaluated(name, 'no request succeeded');
+    if (!view.operations.some(({ outcome }) => outcome === 'ok')) return unevaluated('no request succeeded');
     const all = waitsSince === undefined ? outages : [...outages, { from: waitsSince, to: view.end }];
     const evaluated = all.map(({ from, to }) => {
       const disturbed =
@@ -160,19 +134,14 @@ export function meetsRto(options: MeetsRtoOptions): Check {
     if (length > objective) {
       const end = to === view.end ? 'and had not recovered by the end of the run' : `until ${instantText(to)}`;
       const sentence = `${description} from ${instantText(from)}, ${end}; the objective is ${durationText(objective)}`;
-      return violated(name, sentence, from, { away: length, objective });
+      return violated(sentence, { at: from, operations: [], facts: { away: length, objective } });
     }
-    return {
-      check: name,
-      kind: 'slo',
-      status: 'held',
-      message: evaluated.length === 0 ? 'the service had no outage' : `${description} at most`,
-    };
+    return held(evaluated.length === 0 ? 'the service had no outage' : `${description} at most`);
   };
-  return {
+  return endCheck({
     name,
     kind: 'slo',
     promise: `the service recovers within ${durationText(objective)} (RTO)`,
-    begin: (view) => ({ finish: () => verdict(view) }),
-  };
+    evaluate,
+  });
 }

@@ -287,7 +287,7 @@ class ReplicaStore {
     if (isOff) yield* ctx.sleep(this.startTime);
     const { until } = request;
     const isLatest = targetText(request) === '';
-    if (this.standby === 'hot' && isLatest) yield* orNothing(this.stream(ctx));
+    if (this.standby === 'hot' && isLatest) yield* attempt(this.stream(ctx));
     const { position, followed, target } = ctx.state;
     const isThere = isLatest && followed && target === '' && until !== undefined && position >= until;
     if (!isThere) {
@@ -367,8 +367,4 @@ function* synced(ctx: StoreContext): Flow {
   ctx.update((state) => {
     if (state.timeline === timeline) state.synced = Math.max(state.synced, position);
   });
-}
-
-function* orNothing(flow: Flow): Flow {
-  yield* attempt(flow);
 }

@@ -2,8 +2,6 @@
 export type {
   /** @deprecated Use `PickContext`. */
   PickContext as Placing,
-} from './policy.ts';
-export type {
   /** @deprecated Use `AttemptOutcome`. */
   AttemptOutcome as Ending,
 } from './policy.ts';

@@ -2,23 +2,17 @@
 export {
   /** @deprecated Use `requestMix`. */
   requestMix as asks,
-} from './request-mix.ts';
-export type {
   /** @deprecated Use `RequestMixOptions`. */
-  RequestMixOptions as AsksOptions,
+  type RequestMixOptions as AsksOptions,
+  /** @deprecated Use `RequestMix`. */
+  type RequestMix as Asks,
 } from './request-mix.ts';
 export {
   /** @deprecated Use `replayTrace`. */
   replayTrace as replayed,
-} from './trace-replay.ts';
-export type {
   /** @deprecated Use `RecordedRequest`. */
-  RecordedRequest as Recorded,
+  type RecordedRequest as Recorded,
 } from './trace-replay.ts';
-export type {
-  /** @deprecated Use `RequestMix`. */
-  RequestMix as Asks,
-} from './request-mix.ts';
 export type {
   /** @deprecated Use `ArrivalContext`. */
   ArrivalContext as Arriving,

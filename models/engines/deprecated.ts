@@ -2,12 +2,8 @@
 export {
   /** @deprecated Use `optimalBitsPerKey`. */
   optimalBitsPerKey as sharedBits,
-} from './filter-bits.ts';
-export {
   /** @deprecated Use `falsePositivesUniform`. */
   falsePositivesUniform as falseReadsEven,
-} from './filter-bits.ts';
-export {
   /** @deprecated Use `falsePositivesOptimal`. */
   falsePositivesOptimal as falseReadsShared,
 } from './filter-bits.ts';

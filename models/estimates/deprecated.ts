@@ -2,12 +2,8 @@
 export {
   /** @deprecated Use `serialAvailability`. */
   serialAvailability as inSeries,
-} from './availability.ts';
-export {
   /** @deprecated Use `redundantAvailability`. */
   redundantAvailability as redundant,
-} from './availability.ts';
-export {
   /** @deprecated Use `downtimePerYear`. */
   downtimePerYear as downtimeAYear,
 } from './availability.ts';

@@ -1,13 +1,6 @@
 /** Checks that pagination (page-reader.ts) shows each row that exists throughout exactly once. */
-import {
-  checkOptions,
-  type Check,
-  type NodeRef,
-  type OptionFields,
-  renamedTo,
-  type RunView,
-  type Verdict,
-} from '../../sim/index.ts';
+import { checkOptions, renamedTo, type Check, type NodeRef, type OptionFields, type RunView } from '../../sim/index.ts';
+import { endCheck, held, violated, type CheckOutcome } from '../base/end-check.ts';
 
 export interface RowsShownOnceOptions {
   /** The name of the check. */
@@ -41,16 +34,15 @@ const OPTIONS: OptionFields<RowsShownOnceOptions> = {
  */
 export function rowsShownOnce(given: RowsShownOnceOptions): Check {
   const options = checkOptions(given, OPTIONS, 'rowsShownOnce');
-  return {
+  return endCheck({
     name: options.name,
     kind: 'history',
     promise: 'pagination shows each row that exists throughout exactly once',
-    begin: (view) => ({ finish: () => verdictOf(view, options) }),
-  };
+    evaluate: (view) => verdictOf(view, options),
+  });
 }
 
-function verdictOf({ operations }: RunView, { name, reader, stableRows }: RowsShownOnceOptions): Verdict {
-  const common = { check: name, kind: 'history' } as const;
+function verdictOf({ operations }: RunView, { reader, stableRows }: RowsShownOnceOptions): CheckOutcome {
   const lists = operations.filter(
     ({ f, outcome, client }) =>
       f === 'browse' && outcome === 'ok' && (reader === undefined || `${client}/`.startsWith(`${reader.id}/`)),
@@ -67,14 +59,8 @@ function verdictOf({ operations }: RunView, { name, reader, stableRows }: RowsSh
     const wrong = owed.find((key) => shown.get(key) !== 1);
     if (wrong === undefined) continue;
     const message = `${client} was shown ${wrong} ${shown.get(wrong) ?? 0} times, although the row existed throughout`;
-    return {
-      ...common,
-      status: 'violated',
-      message,
-      witness: { sentence: message, at: completedAt, operations: [id] },
-    };
+    return violated(message, { at: completedAt, operations: [id] });
   }
-  if (evaluated === 0)
-    return { ...common, status: 'undecided', unjudged: true, message: 'no reader finished a non-empty list' };
-  return { ...common, status: 'held', message: `all ${evaluated} passes showed every stable row exactly once` };
+  if (evaluated === 0) return { status: 'undecided', unjudged: true, message: 'no reader finished a non-empty list' };
+  return held(`all ${evaluated} passes showed every stable row exactly once`);
 }

@@ -8,8 +8,9 @@
  * Intervals are measured in true time, so the check catches a limiter whose fast clock shortens its windows.
  */
 import { NEVER, checkOptions, durationText, instantText, parsePeriod, type OptionFields } from '../../sim/index.ts';
-import type { Check, Duration, Micros, Operation, RunView, Verdict } from '../../sim/index.ts';
+import type { Check, Duration, Micros, Operation, RunView } from '../../sim/index.ts';
 import { groupBy } from '../../sim/base/collections.ts';
+import { endCheck, held, violated, type CheckOutcome } from '../base/end-check.ts';
 
 /** An upper bound on the requests in any time interval. */
 export interface RequestBound {
@@ -70,26 +71,24 @@ interface Breach {
 export function requestsWithin(bound: RequestBound, options: RequestBoundOptions = {}): Check {
   checkOptions(options, REQUEST_BOUND_OPTIONS, 'requestsWithin');
   const { name = 'requests stay within the limit', counts = () => true } = options;
-  const verdict = (view: RunView): Verdict => {
-    const base = { check: name, kind: 'history' } as const;
+  const evaluate = (view: RunView): CheckOutcome => {
     const passed = view.operations.filter((op) => op.outcome === 'ok' && counts(op));
     const breach = worstBreach(passed, bound);
-    if (breach === undefined) return { ...base, status: 'held', message: `${passed.length} admitted, ${bound.text}` };
+    if (breach === undefined) return held(`${passed.length} admitted, ${bound.text}`);
     const { key, from, to, operations } = breach;
     const sentence =
       `${operations.length} requests${key === '' ? '' : ` for ${key}`} were admitted between ${instantText(from)} and ` +
       `${instantText(to)}; ${bound.most(to - from)} are allowed in ${durationText(to - from)} (${bound.text})`;
     const ids = operations.map(({ id }) => id).toSorted((a, b) => a - b);
     const facts = { key, from, to, letThrough: ids.length, allowed: bound.most(to - from) };
-    const witness = { sentence, at: to, operations: ids, mandatory: ids, facts };
-    return { ...base, status: 'violated', message: sentence, witness };
+    return violated(sentence, { at: to, operations: ids, mandatory: ids, facts });
   };
-  return {
+  return endCheck({
     name,
     kind: 'history',
     promise: `requests admitted per key: ${bound.text}`,
-    begin: (view) => ({ finish: () => verdict(view) }),
-  };
+    evaluate,
+  });
 }
 
 /** Returns the violation with the largest excess, or the earliest of equal ones. */

@@ -24,9 +24,7 @@ export function slidingWindowLog(options: WindowOptions): LimiterPolicy<SlidingW
   checkOptions(options, WINDOW_OPTIONS, 'slidingWindowLog');
   const { limit, window } = readWindow(options, 'slidingWindowLog');
   /** Returns the index of the first entry that is less than one window old. */
-  const firstAt = (log: readonly Micros[], now: Micros): number => {
-    return partitionPoint(log, (at) => at + window <= now);
-  };
+  const firstAt = (log: readonly Micros[], now: Micros): number => partitionPoint(log, (at) => at + window <= now);
   const resetAfter = (log: readonly Micros[], now: Micros): Micros =>
     Math.max(0, (log.at(-1) ?? -window) + window - now);
   return {

@@ -310,10 +310,6 @@ function enterEpoch(
     };
     replica.followers[id] = unknown;
   }
-  ctx.spawn(confirming(partition, leaderEpoch, settings, ctx));
-}
-
-/** Syncs a new leader's own log, which only counts towards the high watermark once it is durable. */
-function* confirming(partition: string, epoch: number, settings: BrokerSettings, ctx: BrokerContext): Flow {
-  yield* attempt(confirm(partition, epoch, settings, ctx));
+  // A new leader's own log only counts towards the high watermark once it is durable.
+  ctx.spawn(attempt(confirm(partition, leaderEpoch, settings, ctx)));
 }

@@ -134,7 +134,7 @@ export function logController(options: LogControllerOptions): Actor<LogControlle
           if (!alive || ctx.clock.monotonic - heardAt <= sessionTimeout) continue;
           unlessDiskFull(() => fence(state, id, unclean, ctx));
         }
-        if (ctx.disk.unsynced > 0) ctx.spawn(settleUnlessFailed(settings, ctx));
+        if (ctx.disk.unsynced > 0) ctx.spawn(attempt(settle(settings, ctx)));
       },
     },
     phase: (state) => (state.broken ? 'broken' : 'controller'),
@@ -210,10 +210,6 @@ function* settle(settings: Settings, ctx: ControllerContext): Flow<ClusterMetada
   });
   if (news !== undefined) announce(news, settings, ctx);
   return news ?? publishedMetadata(ctx.state);
-}
-
-function* settleUnlessFailed(settings: Settings, ctx: ControllerContext): Flow {
-  yield* attempt(settle(settings, ctx));
 }
 
 function announce(news: ClusterMetadata, { brokers }: Settings, ctx: ControllerContext): void {

@@ -10,8 +10,6 @@ export {
 export {
   /** @deprecated Use `linesForOperation`. */
   linesForOperation as linesOf,
-} from './log-collector.ts';
-export {
   /** @deprecated Use `auditTrail`. */
   auditTrail as trailOf,
 } from './log-collector.ts';

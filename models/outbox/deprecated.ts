@@ -2,16 +2,10 @@
 export {
   /** @deprecated Use `outboxService`. */
   outboxService as announcingServer,
-} from './outbox-service.ts';
-export type {
   /** @deprecated Use `PublishMode`. */
-  PublishMode as Announcing,
-} from './outbox-service.ts';
-export type {
+  type PublishMode as Announcing,
   /** @deprecated Use `OutboxServiceOptions`. */
-  OutboxServiceOptions as AnnouncingServerOptions,
-} from './outbox-service.ts';
-export type {
+  type OutboxServiceOptions as AnnouncingServerOptions,
   /** @deprecated Use `OutboxServiceState`. */
-  OutboxServiceState as AnnouncingServerState,
+  type OutboxServiceState as AnnouncingServerState,
 } from './outbox-service.ts';

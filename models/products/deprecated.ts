@@ -6,10 +6,8 @@ export {
 export {
   /** @deprecated Use `receiptKey`. */
   receiptKey as markOf,
-} from './chat-events.ts';
-export type {
   /** @deprecated Use `ChatMessage`. */
-  ChatMessage as Said,
+  type ChatMessage as Said,
 } from './chat-events.ts';
 export {
   /** @deprecated Use `deliveryStatus`. */

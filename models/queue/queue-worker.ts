@@ -212,7 +212,7 @@ class Worker {
       yield* this.perform(this.ownJob(ctx), undefined, lane, ctx);
       return;
     }
-    const held = yield* taken(lock, ctx);
+    const held = yield* attempt(lock.take(ctx));
     if (held === undefined) return;
     while (ctx.clock.monotonic < Math.min(held.giveBackAt, this.until))
       if (!(yield* this.perform(this.ownJob(ctx), held, lane, ctx))) break;
@@ -280,9 +280,4 @@ class Worker {
     yield* this.work.run(job.id, ctx);
     yield* this.call({ op: 'write', key, value: job.id, operation: job.body.operation ?? job.id, token }, ctx);
   }
-}
-
-/** Acquires the lock. Returns undefined if another worker holds it or the lock service does not respond. */
-function* taken(lock: LockClient, ctx: WorkerContext): Flow<HeldLock | undefined> {
-  return yield* attempt(lock.take(ctx));
 }

@@ -2,27 +2,21 @@
 export {
   /** @deprecated Use `retryPolicy`. */
   retryPolicy as retryAround,
+  /** @deprecated Use `RetryPolicyOptions`. */
+  type RetryPolicyOptions as RetryAroundOptions,
 } from './retry-policy.ts';
 export {
   /** @deprecated Use `timeoutPolicy`. */
   timeoutPolicy as timeLimit,
+  /** @deprecated Use `TimeoutPolicyOptions`. */
+  type TimeoutPolicyOptions as TimeLimitOptions,
 } from './timeout-policy.ts';
 export {
   /** @deprecated Use `lastGoodResponse`. */
   lastGoodResponse as lastGoodAnswer,
-} from './last-good-response.ts';
-export type {
   /** @deprecated Use `LastGoodResponseOptions`. */
-  LastGoodResponseOptions as LastGoodAnswerOptions,
+  type LastGoodResponseOptions as LastGoodAnswerOptions,
 } from './last-good-response.ts';
-export type {
-  /** @deprecated Use `RetryPolicyOptions`. */
-  RetryPolicyOptions as RetryAroundOptions,
-} from './retry-policy.ts';
-export type {
-  /** @deprecated Use `TimeoutPolicyOptions`. */
-  TimeoutPolicyOptions as TimeLimitOptions,
-} from './timeout-policy.ts';
 export type {
   /** @deprecated Use `ProbeResults`. */
   ProbeResults as Probed,

@@ -2,8 +2,6 @@
 export type {
   /** @deprecated Use `QueuedRequest`. */
   QueuedRequest as Waiting,
-} from './discipline.ts';
-export type {
   /** @deprecated Use `DequeueResult`. */
   DequeueResult as Next,
 } from './discipline.ts';

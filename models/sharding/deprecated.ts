@@ -2,12 +2,8 @@
 export {
   /** @deprecated Use `moveShard`. */
   moveShard as moved,
-} from './sharding.ts';
-export {
   /** @deprecated Use `splitShard`. */
   splitShard as divided,
-} from './sharding.ts';
-export type {
   /** @deprecated Use `ShardPlacement`. */
-  ShardPlacement as Placed,
+  type ShardPlacement as Placed,
 } from './sharding.ts';

@@ -100,7 +100,8 @@ export function recoveredTables(
   const tables = recoveredSorted(disk, settings, ctx);
   const { cells, deleted, sorted, segments, hints } = tables;
   for (let segment = segments.first; segment <= segments.last; segment++) {
-    for (const record of recoverLog<LogRecord>(segmentFile(segment), disk, ctx)) {
+    const records = recoverLog<LogRecord>(segmentFile(segment), disk, ctx);
+    for (const record of records) {
       const { key } = record;
       if (record.event === 'handed-over') {
         delete cells[key];

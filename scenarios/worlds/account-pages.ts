@@ -11,6 +11,7 @@ import type {
   HttpProtocol,
   HttpResponse,
 } from '../../models/index.ts';
+import { endCheck, held, violated } from '../../models/base/end-check.ts';
 import { someOperation } from './stateful-checks.ts';
 import type { BuildContext } from './variants.ts';
 
@@ -63,24 +64,19 @@ export function accountPages({ world, duration, rate, headers }: AccountPagesOpt
 /** The title of the check that users see only their own accounts. */
 export const OWN_ACCOUNT = "no user sees another user's account";
 
-const sawAnother: Check = {
+const sawAnother: Check = endCheck({
   name: OWN_ACCOUNT,
   kind: 'history',
   promise: "every account page that a user receives is that user's own",
-  begin: (view) => ({
-    finish() {
-      const base = { check: OWN_ACCOUNT, kind: 'history' } as const;
-      const pages = view.operations.filter(({ f, output }) => f === 'read' && typeof output === 'string');
-      const wrong = pages.find(({ outcome, output, key }) => outcome === 'ok' && !String(output).startsWith(`${key},`));
-      if (pages.length === 0) return { ...base, status: 'undecided', message: 'no account page was read' };
-      if (wrong === undefined)
-        return { ...base, status: 'held', message: `all ${pages.length} pages went to the right user` };
-      const sentence = `${wrong.client} was shown “${String(wrong.output)}”`;
-      const witness = { sentence, at: wrong.completedAt, operations: [wrong.id] };
-      return { ...base, status: 'violated', message: sentence, witness };
-    },
-  }),
-};
+  evaluate(view) {
+    const pages = view.operations.filter(({ f, output }) => f === 'read' && typeof output === 'string');
+    const wrong = pages.find(({ outcome, output, key }) => outcome === 'ok' && !String(output).startsWith(`${key},`));
+    if (pages.length === 0) return { status: 'undecided', message: 'no account page was read' };
+    if (wrong === undefined) return held(`all ${pages.length} pages went to the right user`);
+    const sentence = `${wrong.client} was shown “${String(wrong.output)}”`;
+    return violated(sentence, { at: wrong.completedAt, operations: [wrong.id] });
+  },
+});
 
 export const accountChecks = (): readonly Check[] => [
   sawAnother,

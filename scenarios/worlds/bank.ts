@@ -1,6 +1,7 @@
 /** Bank accounts in a database, and the check that their sum never changes. */
 import type { Check } from '../../sim/index.ts';
 import type { TransactionalStoreState } from '../../models/index.ts';
+import { endCheck, held, violated } from '../../models/base/end-check.ts';
 import type { Database } from './database.ts';
 
 /** The opening balance of each account. */
@@ -13,29 +14,26 @@ export const openedAccounts = (length: number): Readonly<Record<string, number>>
 export const SUM_STAYS = 'the sum of all accounts never changes';
 
 /** Checks the total in every report that was read, and the sum of the stored accounts at the end of the run. */
-export const sumNeverChanges = ({ store }: Database, accounts: number): Check => ({
-  name: SUM_STAYS,
-  kind: 'history',
-  promise: 'every report of all accounts shows the opening total, and so do the accounts at the end',
-  begin: (view) => ({
-    finish() {
+export const sumNeverChanges = ({ store }: Database, accounts: number): Check =>
+  endCheck({
+    name: SUM_STAYS,
+    kind: 'history',
+    promise: 'every report of all accounts shows the opening total, and so do the accounts at the end',
+    evaluate(view) {
       const sum = accounts * BALANCE;
-      const common = { check: SUM_STAYS, kind: 'history' } as const;
       const reports = view.operations.filter(({ f, outcome }) => f === 'total' && outcome === 'ok');
       const wrong = reports.filter(({ output }) => output !== sum);
       const [first] = wrong;
       if (first !== undefined) {
         const message = `${first.client} read a total of ${first.output} instead of ${sum}; ${wrong.length} of ${reports.length} reports are wrong`;
-        const witness = { sentence: message, at: first.completedAt ?? view.now, operations: [first.id] };
-        return { ...common, status: 'violated', message, witness };
+        return violated(message, { at: first.completedAt ?? view.now, operations: [first.id] });
       }
       const rows = view.state<TransactionalStoreState>(store)?.table.rows;
-      if (rows === undefined) return { ...common, status: 'undecided', message: `${store.id} is down at the end` };
-      let held = 0;
-      for (const versions of rows.values()) held += Number(versions.at(-1)?.value);
-      const message = `${reports.length} reports show ${sum}, and the accounts hold ${held}`;
-      if (held === sum) return { ...common, status: 'held', message };
-      return { ...common, status: 'violated', message, witness: { sentence: message, at: view.now, operations: [] } };
+      if (rows === undefined) return { status: 'undecided', message: `${store.id} is down at the end` };
+      let balance = 0;
+      for (const versions of rows.values()) balance += Number(versions.at(-1)?.value);
+      const message = `${reports.length} reports show ${sum}, and the accounts hold ${balance}`;
+      if (balance === sum) return held(message);
+      return violated(message, { at: view.now, operations: [] });
     },
-  }),
-});
+  });

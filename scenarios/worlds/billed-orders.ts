@@ -19,7 +19,7 @@ import {
   type TransactionalStoreState,
 } from '../../models/index.ts';
 import { billStopwatch } from './bill-stopwatch.ts';
-import { RECOVERABLE_FAULTS, CLIENT_FAULTS, healingNemesis } from './tolerated-faults.ts';
+import { CLIENT_FAULTS, healingNemesis, recoverable } from './tolerated-faults.ts';
 import { someSuccess } from './stateful-checks.ts';
 import type { BuildContext } from './variants.ts';
 
@@ -196,12 +196,5 @@ export const billedOrdersChecks = ({ orders, bills, queue }: BilledOrders): read
 
 /** No node is replicated, so each must restart with its disk. */
 export const billedOrdersNemesis = healingNemesis({
-  roles: {
-    store: RECOVERABLE_FAULTS,
-    broker: RECOVERABLE_FAULTS,
-    server: RECOVERABLE_FAULTS,
-    relay: RECOVERABLE_FAULTS,
-    worker: RECOVERABLE_FAULTS,
-    client: CLIENT_FAULTS,
-  },
+  roles: { ...recoverable('store', 'broker', 'server', 'relay', 'worker'), client: CLIENT_FAULTS },
 });

@@ -16,6 +16,7 @@ import {
   type CardMerchantState,
   type CardProviderState,
 } from '../../models/index.ts';
+import { endCheck, held, violated } from '../../models/base/end-check.ts';
 import { RECOVERABLE_FAULTS, EXCEPT_BANDWIDTH, CLIENT_FAULTS, healingNemesis } from './tolerated-faults.ts';
 import { someOperation } from './stateful-checks.ts';
 import type { BuildContext } from './variants.ts';
@@ -96,25 +97,22 @@ export const cardShopChecks = (built: CardShop): readonly Check[] => [
         captured > 0 ? [payment.replace(/#.*/, '')] : [],
       ),
   }),
-  {
+  endCheck({
     name: SETTLED,
     kind: 'history',
     promise: "after settlement, the shop's receivable balance is zero",
-    begin: (view) => ({
-      finish() {
-        const common = { check: SETTLED, kind: 'history' } as const;
-        const [shop, provider] = [shopOf(view, built), providerOf(view, built)];
-        if (shop === undefined || provider === undefined)
-          return { ...common, status: 'undecided', message: 'the shop or the provider is down at the end' };
-        if (provider.lines.length + provider.files.length > 0)
-          return { ...common, status: 'undecided', message: 'payments of the last orders are not settled yet' };
-        const owed = shop.ledger.balances.get('receivable') ?? 0;
-        const message = `${provider.closed} settlement files were received, and ${owed} is still receivable`;
-        if (owed === 0) return { ...common, status: 'held', message };
-        return { ...common, status: 'violated', message, witness: { sentence: message, at: view.end, operations: [] } };
-      },
-    }),
-  },
+    evaluate(view) {
+      const [shop, provider] = [shopOf(view, built), providerOf(view, built)];
+      if (shop === undefined || provider === undefined)
+        return { status: 'undecided', message: 'the shop or the provider is down at the end' };
+      if (provider.lines.length + provider.files.length > 0)
+        return { status: 'undecided', message: 'payments of the last orders are not settled yet' };
+      const owed = shop.ledger.balances.get('receivable') ?? 0;
+      const message = `${provider.closed} settlement files were received, and ${owed} is still receivable`;
+      if (owed === 0) return held(message);
+      return violated(message, { at: view.end, operations: [] });
+    },
+  }),
   someOperation('an order is paid', ({ outcome }) => outcome === 'ok', {
     roles: ['client'],
   }),

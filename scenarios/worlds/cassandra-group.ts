@@ -31,10 +31,10 @@ import {
   type RowClientOptions,
   type Versioning,
 } from '../../models/index.ts';
-import { acknowledged } from './acknowledged.ts';
 import { HEALING_PROFILES, RECOVERABLE_FAULTS } from './tolerated-faults.ts';
 import { restartRecoversData } from './durable-cells.ts';
 import type { BuildContext } from './variants.ts';
+import { someSuccess } from './stateful-checks.ts';
 
 export interface CassandraGroup {
   readonly nodes: readonly NodeRef<CassandraProtocol>[];
@@ -142,8 +142,8 @@ export const rowsStayDeleted: { readonly profiles: readonly string[]; readonly l
 export const cassandraGroupChecks = ({ nodes }: CassandraGroup): readonly Check[] => [
   linearizable(register()),
   restartRecoversData(nodes, rowVersions() as Versioning),
-  sometimes('a write is acknowledged', (view) => acknowledged(view, 'write'), { roles: ['client'] }),
-  sometimes('a read succeeds', (view) => acknowledged(view, 'read'), { roles: ['client'] }),
+  someSuccess('a write is acknowledged', 'write', { roles: ['client'] }),
+  someSuccess('a read succeeds', 'read', { roles: ['client'] }),
 ];
 
 export const deletionChecks = (group: CassandraGroup): readonly Check[] => [

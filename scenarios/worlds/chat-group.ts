@@ -15,6 +15,7 @@ import {
 } from '../../models/index.ts';
 import { RECOVERABLE_FAULTS, EXCEPT_BANDWIDTH, CLIENT_FAULTS, healingNemesis } from './tolerated-faults.ts';
 import type { BuildContext } from './variants.ts';
+import { recoverable } from './tolerated-faults.ts';
 
 const MEMBERS = {
   'ann+bob': ['ann', 'bob'],
@@ -97,9 +98,7 @@ const WAITS = RECOVERABLE_FAULTS.filter((family) => family !== 'clock');
 /** No service is replicated, so each must restart with its disk. */
 export const chatGroupNemesis = healingNemesis({
   roles: {
-    store: RECOVERABLE_FAULTS,
-    chats: RECOVERABLE_FAULTS,
-    projection: RECOVERABLE_FAULTS,
+    ...recoverable('store', 'chats', 'projection'),
     pictures: WAITS,
     uploads: WAITS,
     inboxes: WAITS,

@@ -33,7 +33,7 @@ import {
 } from '../../models/index.ts';
 import { succeeds } from '../../models/base/attempt.ts';
 import { unhandledEvents } from './backlog.ts';
-import { RECOVERABLE_FAULTS, CLIENT_FAULTS, healingNemesis } from './tolerated-faults.ts';
+import { CLIENT_FAULTS, healingNemesis, recoverable } from './tolerated-faults.ts';
 import { stockIsConserved } from './stock-conservation.ts';
 import { someOperation } from './stateful-checks.ts';
 import type { BuildContext } from './variants.ts';
@@ -279,16 +279,18 @@ export const choreographedShopChecks = (built: ChoreographedShop): readonly Chec
 /** No node is replicated, so each must restart with its disk. */
 export const choreographedShopNemesis = healingNemesis({
   roles: {
-    store: RECOVERABLE_FAULTS,
-    warehouse: RECOVERABLE_FAULTS,
-    provider: RECOVERABLE_FAULTS,
-    carrier: RECOVERABLE_FAULTS,
-    post: RECOVERABLE_FAULTS,
-    warehousing: RECOVERABLE_FAULTS,
-    billing: RECOVERABLE_FAULTS,
-    shipping: RECOVERABLE_FAULTS,
-    notices: RECOVERABLE_FAULTS,
-    server: RECOVERABLE_FAULTS,
+    ...recoverable(
+      'store',
+      'warehouse',
+      'provider',
+      'carrier',
+      'post',
+      'warehousing',
+      'billing',
+      'shipping',
+      'notices',
+      'server',
+    ),
     client: CLIENT_FAULTS,
   },
 });

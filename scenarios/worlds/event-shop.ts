@@ -15,7 +15,7 @@ import {
   type ProjectionOptions,
   type ProjectionState,
 } from '../../models/index.ts';
-import { RECOVERABLE_FAULTS, CLIENT_FAULTS, healingNemesis } from './tolerated-faults.ts';
+import { CLIENT_FAULTS, healingNemesis, recoverable } from './tolerated-faults.ts';
 import { someOperation } from './stateful-checks.ts';
 import type { BuildContext } from './variants.ts';
 
@@ -85,10 +85,5 @@ export const eventShopChecks = ({ store, report }: EventShop): readonly Check[] 
 ];
 
 export const eventShopNemesis = healingNemesis({
-  roles: {
-    store: RECOVERABLE_FAULTS,
-    server: RECOVERABLE_FAULTS,
-    projection: RECOVERABLE_FAULTS,
-    client: CLIENT_FAULTS,
-  },
+  roles: { ...recoverable('store', 'server', 'projection'), client: CLIENT_FAULTS },
 });

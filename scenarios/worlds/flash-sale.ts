@@ -15,7 +15,7 @@ import {
   type CheckoutOptions,
   type WarehouseState,
 } from '../../models/index.ts';
-import { RECOVERABLE_FAULTS, EXCEPT_BANDWIDTH, CLIENT_FAULTS, healingNemesis } from './tolerated-faults.ts';
+import { EXCEPT_BANDWIDTH, CLIENT_FAULTS, healingNemesis, recoverable } from './tolerated-faults.ts';
 import { stockIsConserved } from './stock-conservation.ts';
 import { someOperation } from './stateful-checks.ts';
 import type { BuildContext } from './variants.ts';
@@ -83,12 +83,7 @@ export const flashSaleChecks = (built: FlashSale): readonly Check[] => [
 
 /** None of the three services is replicated, so each must restart with its disk. */
 export const flashSaleNemesis = healingNemesis({
-  roles: {
-    warehouse: RECOVERABLE_FAULTS,
-    provider: RECOVERABLE_FAULTS,
-    checkout: RECOVERABLE_FAULTS,
-    client: CLIENT_FAULTS,
-  },
+  roles: { ...recoverable('warehouse', 'provider', 'checkout'), client: CLIENT_FAULTS },
   families: EXCEPT_BANDWIDTH,
   quietBefore: s(1.2),
   quietAfter: s(9),

@@ -18,6 +18,7 @@ import {
   type PushGatewayOptions,
   type PushGatewayProtocol,
 } from '../../models/index.ts';
+import { endCheck, held, violated } from '../../models/base/end-check.ts';
 import { someCount } from './stateful-checks.ts';
 import type { BuildContext } from './variants.ts';
 
@@ -80,44 +81,37 @@ export function liveChannel({ world, duration, rate, quiet, ...options }: LiveCh
 export const RECEIVED_BY_ALL = 'every device receives each message once, in order';
 
 export const receivedByAll = ({ devices }: LiveChannel): Check => {
-  const base = { check: RECEIVED_BY_ALL, kind: 'history' } as const;
-  return {
+  return endCheck({
     name: RECEIVED_BY_ALL,
     kind: 'history',
     promise: 'every device receives each posted message exactly once, and all in the same order',
-    begin: (view) => ({
-      finish() {
-        const posted = view.operations.filter(({ f, outcome }) => f === 'do' && outcome === 'ok');
-        const listeners = devices.flatMap(({ id }) => {
-          const heard = view.state<DeviceState>(id)?.heard;
-          return heard === undefined ? [] : [{ id, heard }];
-        });
-        const [first] = listeners;
-        if (first === undefined || posted.length === 0)
-          return { ...base, status: 'undecided', message: 'no message was posted, or no device is up' };
-        for (const { id, heard } of listeners) {
-          const known = new Set(heard);
-          const missed = posted.find(({ input }) => !known.has(String(input)));
-          const sentence =
-            missed !== undefined
-              ? `${id} never received ${String(missed.input)}`
-              : known.size < heard.length
-                ? `${id} received a message twice`
-                : heard.some((message, i) => message !== first.heard[i])
-                  ? `${id} received messages in a different order than ${first.id}`
-                  : undefined;
-          if (sentence === undefined) continue;
-          const operations = missed === undefined ? [] : [missed.id];
-          return { ...base, status: 'violated', message: sentence, witness: { sentence, at: view.end, operations } };
-        }
-        return {
-          ...base,
-          status: 'held',
-          message: `${listeners.length} devices received all ${posted.length} messages`,
-        };
-      },
-    }),
-  };
+    evaluate(view) {
+      const posted = view.operations.filter(({ f, outcome }) => f === 'do' && outcome === 'ok');
+      const listeners = devices.flatMap(({ id }) => {
+        const heard = view.state<DeviceState>(id)?.heard;
+        return heard === undefined ? [] : [{ id, heard }];
+      });
+      const [first] = listeners;
+      if (first === undefined || posted.length === 0)
+        return { status: 'undecided', message: 'no message was posted, or no device is up' };
+      for (const { id, heard } of listeners) {
+        const known = new Set(heard);
+        const missed = posted.find(({ input }) => !known.has(String(input)));
+        const sentence =
+          missed !== undefined
+            ? `${id} never received ${String(missed.input)}`
+            : known.size < heard.length
+              ? `${id} received a message twice`
+              : heard.some((message, i) => message !== first.heard[i])
+                ? `${id} received messages in a different order than ${first.id}`
+                : undefined;
+        if (sentence === undefined) continue;
+        const operations = missed === undefined ? [] : [missed.id];
+        return violated(sentence, { at: view.end, operations });
+      }
+      return held(`${listeners.length} devices received all ${posted.length} messages`);
+    },
+  });
 };
 
 export const messageReceived = ({ devices }: LiveChannel): Check =>

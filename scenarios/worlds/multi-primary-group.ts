@@ -13,7 +13,6 @@ import {
   ms,
   partition,
   s,
-  sometimes,
   span,
   type Check,
   type Fault,
@@ -21,7 +20,6 @@ import {
   type NodeRef,
   type Operation,
   type RunView,
-  type Verdict,
   type WorldBuilder,
 } from '../../sim/index.ts';
 import {
@@ -37,8 +35,9 @@ import {
   type MultiPrimaryState,
   type StoredValue,
 } from '../../models/index.ts';
-import { acknowledged } from './acknowledged.ts';
+import { endCheck, held, violated } from '../../models/base/end-check.ts';
 import { CLIENT_FAULTS, healingNemesis } from './tolerated-faults.ts';
+import { someSuccess } from './stateful-checks.ts';
 
 export const BASKET_EDITS_SURVIVE = 'every acknowledged basket edit survives';
 export const VISITORS_COUNTED = 'every acknowledged visitor is counted';
@@ -160,32 +159,29 @@ export function multiPrimaryGroupChecks(group: MultiPrimaryGroup): readonly Chec
     always('no change is replicated back to its origin', (view) => !group.nodes.some((node) => returned(view, node)), {
       roles: group.nodes.map(({ id }) => `shop ${id}`),
     }),
-    sometimes('an item is added to a basket', (view) => acknowledged(view, 'add'), { roles: ['client'] }),
-    sometimes('an item is removed from a basket', (view) => acknowledged(view, 'remove'), { roles: ['client'] }),
-    sometimes('a visitor is counted', (view) => acknowledged(view, 'increment'), { roles: ['client'] }),
+    someSuccess('an item is added to a basket', 'add', { roles: ['client'] }),
+    someSuccess('an item is removed from a basket', 'remove', { roles: ['client'] }),
+    someSuccess('a visitor is counted', 'increment', { roles: ['client'] }),
   ];
 }
 
 /**
  * Checks that the final count includes all acknowledged increments, plus any number of those with an unknown outcome.
  */
-const visitorsCounted = (total: (view: RunView) => number | undefined): Check => ({
-  name: VISITORS_COUNTED,
-  kind: 'history',
-  promise: 'the visitor count includes every acknowledged increment, and possibly some with an unknown outcome',
-  begin: (view) => ({
-    finish(): Verdict {
-      const base = { check: VISITORS_COUNTED, kind: 'history' } as const;
+const visitorsCounted = (total: (view: RunView) => number | undefined): Check =>
+  endCheck({
+    name: VISITORS_COUNTED,
+    kind: 'history',
+    promise: 'the visitor count includes every acknowledged increment, and possibly some with an unknown outcome',
+    evaluate(view) {
       const found = total(view);
-      if (found === undefined) return { ...base, status: 'undecided', message: 'no node is up to report the count' };
+      if (found === undefined) return { status: 'undecided', message: 'no node is up to report the count' };
       const counts = view.operations.filter(({ f }) => f === 'increment');
       const number = (counted: (op: Operation) => boolean): number => counts.filter(counted).length;
       const sure = number(({ outcome }) => outcome === 'ok');
       const unknown = number(({ outcome }) => outcome === 'info' || outcome === 'pending');
       const message = `${found} counted; ${sure} acknowledged, ${unknown} of unknown outcome`;
-      if (found >= sure && found <= sure + unknown) return { ...base, status: 'held', message };
-      const witness = { sentence: message, at: view.end, operations: [], facts: { found, sure, unknown } };
-      return { ...base, status: 'violated', message, witness };
+      if (found >= sure && found <= sure + unknown) return held(message);
+      return violated(message, { at: view.end, operations: [], facts: { found, sure, unknown } });
     },
-  }),
-});
+  });

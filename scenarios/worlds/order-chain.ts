@@ -2,9 +2,9 @@
  * Clients with a 300 ms timeout call an API, which calls an order service, which calls a database. The database runs at
  * 50 % utilisation until it becomes four times slower. Variants differ in whether deadlines are propagated.
  */
-import { exponential, ms, s } from '../../sim/index.ts';
-import type { Check, NemesisLimits, NodeRef, RunView, Verdict } from '../../sim/index.ts';
+import { exponential, ms, s, type Check, type NemesisLimits, type NodeRef, type RunView } from '../../sim/index.ts';
 import { client, lastComeFirstServed, openLoop, serviceGraph, type ServiceProtocol } from '../../models/index.ts';
+import { endCheck, held, violated, type CheckOutcome } from '../../models/base/end-check.ts';
 import { RECOVERABLE_FAULTS } from './tolerated-faults.ts';
 import { someCount } from './stateful-checks.ts';
 import type { BuildContext } from './variants.ts';
@@ -53,21 +53,19 @@ const WASTED = 0.1;
 function workIsWanted({ clients, database }: OrderChain): Check {
   const total = (view: RunView, counter: string): number =>
     clients.reduce((sum, { id }) => sum + view.metrics.counter(id, counter).value, 0);
-  const verdict = (view: RunView): Verdict => {
-    const base = { check: LITTLE_WASTED_WORK, kind: 'slo' } as const;
+  const evaluate = (view: RunView): CheckOutcome => {
     const orders = total(view, 'offered');
     const wasted = view.metrics.counter(database.id, 'served').value - total(view, 'ok');
     const message = `the database processed ${wasted} of ${orders} orders for clients that had timed out`;
-    if (wasted <= WASTED * orders) return { ...base, status: 'held', message };
-    const witness = { sentence: message, at: view.end, operations: [], facts: { wasted, orders } };
-    return { ...base, status: 'violated', message, witness };
+    if (wasted <= WASTED * orders) return held(message);
+    return violated(message, { at: view.end, operations: [], facts: { wasted, orders } });
   };
-  return {
+  return endCheck({
     name: LITTLE_WASTED_WORK,
     kind: 'slo',
     promise: `at most ${100 * WASTED} % of orders are processed after their clients have timed out`,
-    begin: (view) => ({ finish: () => verdict(view) }),
-  };
+    evaluate,
+  });
 }
 
 export const orderChainChecks = (built: OrderChain): readonly Check[] => [

@@ -1,5 +1,6 @@
 /** A check that an alert fires while customers get no responses. */
 import { ms, s, type Check, type NodeRef, type RunView } from '../../sim/index.ts';
+import { endCheck, held, violated } from '../../models/base/end-check.ts';
 
 /** The customers' request timeout. */
 export const CUSTOMER_TIMEOUT = ms(300);
@@ -34,13 +35,12 @@ function outagesOf({ operations, now }: Pick<RunView, 'operations' | 'now'>): St
 }
 
 /** Creates the check. `watch` may be any kind of monitor. */
-export const alertsOnOutage = (watch: NodeRef): Check => ({
-  name: ALERT_FIRES,
-  kind: 'history',
-  promise: 'an alert fires while customers get no responses',
-  begin: (view) => ({
-    finish() {
-      const common = { check: ALERT_FIRES, kind: 'history' } as const;
+export const alertsOnOutage = (watch: NodeRef): Check =>
+  endCheck({
+    name: ALERT_FIRES,
+    kind: 'history',
+    promise: 'an alert fires while customers get no responses',
+    evaluate(view) {
       const outages = outagesOf(view);
       const reported = view.state<NotifierState>(watch)?.told ?? [];
       const alerts = reported.flatMap(({ at, name, isFiring }, i) =>
@@ -51,16 +51,9 @@ export const alertsOnOutage = (watch: NodeRef): Check => ({
         return alerts.some(({ from, to }) => from <= latest && to > outage.from);
       };
       const missed = outages.find((outage) => !isNoticed(outage));
-      if (missed === undefined)
-        return { ...common, status: 'held', message: `${outages.length} outages, each with an alert` };
+      if (missed === undefined) return held(`${outages.length} outages, each with an alert`);
       const length = ((missed.to - missed.from) / s(1)).toFixed(1);
       const message = `customers got no response for ${length} s from ${(missed.from / s(1)).toFixed(1)} s, and no alert fired`;
-      return {
-        ...common,
-        status: 'violated',
-        message,
-        witness: { sentence: message, at: missed.from, operations: [] },
-      };
+      return violated(message, { at: missed.from, operations: [] });
     },
-  }),
-});
+  });

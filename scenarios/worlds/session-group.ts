@@ -11,7 +11,6 @@ import {
   partition,
   readYourWrites,
   s,
-  sometimes,
   writesFollowReads,
   type Check,
   type Fault,
@@ -28,8 +27,8 @@ import {
   type SessionServerProtocol,
   type SessionServerState,
 } from '../../models/index.ts';
-import { acknowledged } from './acknowledged.ts';
 import { CLIENT_FAULTS, healingNemesis } from './tolerated-faults.ts';
+import { someSuccess } from './stateful-checks.ts';
 
 export interface SessionGroup {
   readonly servers: readonly NodeRef<SessionServerProtocol>[];
@@ -82,8 +81,8 @@ export function sessionGroupChecks({ servers }: SessionGroup): readonly Check[] 
     writesFollowReads(),
     causal(),
     converges({ within: s(1), states: working }),
-    sometimes('a write is acknowledged', (view) => acknowledged(view, 'write'), { roles: ['client'] }),
-    sometimes('a read succeeds', (view) => acknowledged(view, 'read'), { roles: ['client'] }),
+    someSuccess('a write is acknowledged', 'write', { roles: ['client'] }),
+    someSuccess('a read succeeds', 'read', { roles: ['client'] }),
   ];
 }
 

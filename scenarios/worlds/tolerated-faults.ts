@@ -32,6 +32,10 @@ export const RECOVERABLE_FAULTS: readonly FaultFamily[] = FAULT_FAMILIES.filter(
   (family) => family !== 'corruption' && family !== 'permanent',
 );
 
+/** Gives each of the roles `RECOVERABLE_FAULTS`. */
+export const recoverable = (...roles: readonly string[]): Record<string, readonly FaultFamily[]> =>
+  Object.fromEntries(roles.map((role) => [role, RECOVERABLE_FAULTS]));
+
 /**
  * The fault families for a client that must finish before the end of the run. It never crashes, and its clock is
  * correct so that it stops on time.

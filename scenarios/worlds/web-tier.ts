@@ -1,6 +1,7 @@
 /** Visitors use a website with three servers. Variants differ in where the servers keep sessions. */
-import { s, type Check, type NodeRef, type RunView, type Verdict } from '../../sim/index.ts';
+import { s, type Check, type NodeRef, type RunView } from '../../sim/index.ts';
 import { kvStore, visitor, webServer, type KvProtocol, type WebProtocol } from '../../models/index.ts';
+import { endCheck, held, violated, type CheckOutcome } from '../../models/base/end-check.ts';
 import { RECOVERABLE_FAULTS, healingNemesis } from './tolerated-faults.ts';
 import { someSuccess } from './stateful-checks.ts';
 import type { BuildContext } from './variants.ts';
@@ -27,23 +28,21 @@ export function webTier({ world, duration, visitors, shared }: WebTierOptions): 
 export const STAYS_LOGGED_IN = 'a logged-in visitor stays logged in';
 
 function staysLoggedIn(): Check {
-  const verdict = (view: RunView): Verdict => {
-    const base = { check: STAYS_LOGGED_IN, kind: 'history' } as const;
+  const evaluate = (view: RunView): CheckOutcome => {
     const pages = view.operations.filter(({ f }) => f === 'page');
     const unknown = pages.find(({ error }) => error === 'no-session');
-    if (unknown === undefined) return { ...base, status: 'held', message: `${pages.length} pages` };
+    if (unknown === undefined) return held(`${pages.length} pages`);
     const login = view.operations.findLast(({ id, f, key }) => f === 'login' && key === unknown.key && id < unknown.id);
     const sentence = `${unknown.key} was logged in, but the session was lost`;
     const operations = login === undefined ? [unknown.id] : [login.id, unknown.id];
-    const witness = { sentence, at: unknown.completedAt, operations };
-    return { ...base, status: 'violated', message: sentence, witness };
+    return violated(sentence, { at: unknown.completedAt, operations });
   };
-  return {
+  return endCheck({
     name: STAYS_LOGGED_IN,
     kind: 'history',
     promise: 'no page request is rejected because of a missing session',
-    begin: (view) => ({ finish: () => verdict(view) }),
-  };
+    evaluate,
+  });
 }
 
 export const webTierChecks = (): readonly Check[] => [

@@ -19,7 +19,7 @@ import {
   type ResultSinkState,
   type WindowWorkerOptions,
 } from '../../models/index.ts';
-import { RECOVERABLE_FAULTS, CLIENT_FAULTS, healingNemesis } from './tolerated-faults.ts';
+import { RECOVERABLE_FAULTS, CLIENT_FAULTS, healingNemesis, recoverable } from './tolerated-faults.ts';
 import type { BuildContext } from './variants.ts';
 
 export interface WindowedSums {
@@ -108,9 +108,7 @@ const KEEPS_TIME = RECOVERABLE_FAULTS.filter((family) => family !== 'clock');
 export const windowedSumsNemesis = healingNemesis({
   roles: {
     source: KEEPS_TIME,
-    worker: RECOVERABLE_FAULTS,
-    sink: RECOVERABLE_FAULTS,
-    coordinator: RECOVERABLE_FAULTS,
+    ...recoverable('worker', 'sink', 'coordinator'),
     client: CLIENT_FAULTS,
   },
 });

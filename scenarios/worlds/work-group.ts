@@ -29,7 +29,7 @@ import {
   type WorkQueueOptions,
 } from '../../models/index.ts';
 import { queuedMessages } from '../../design/index.ts';
-import { RECOVERABLE_FAULTS, healingNemesis } from './tolerated-faults.ts';
+import { RECOVERABLE_FAULTS, healingNemesis, recoverable } from './tolerated-faults.ts';
 import { someSuccess } from './stateful-checks.ts';
 import type { BuildContext } from './variants.ts';
 
@@ -117,9 +117,7 @@ export const orderedGroupChecks = (group: WorkGroup): readonly Check[] => [
 
 export const workGroupNemesis = healingNemesis({
   roles: {
-    broker: RECOVERABLE_FAULTS,
-    store: RECOVERABLE_FAULTS,
-    consumer: RECOVERABLE_FAULTS,
+    ...recoverable('broker', 'store', 'consumer'),
     // Producers stop by their own clocks.
     producer: RECOVERABLE_FAULTS.filter((family) => family !== 'clock'),
   },
