@@ -51,8 +51,8 @@ export const QUEUE_MUTANTS: readonly Mutant[] = [
     name: 'journal-not-cut-behind-a-torn-record',
     bug: 'Recovery appends after a torn record, where later recoveries will not read.',
     file: STATE,
-    find: '  ctx.disk.truncate(JOURNAL, records.length);\n',
-    replace: '',
+    find: 'recoverLog<JournalRecord>(JOURNAL, disk, ctx)',
+    replace: 'disk.log<JournalRecord>(JOURNAL)',
     profile: 'disks',
   },
   {

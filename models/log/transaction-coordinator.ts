@@ -14,7 +14,6 @@
  * the replicated `__transaction_state` topic, and ids never expire.
  */
 import {
-  CallError,
   checkOptions,
   ConfigError,
   defineActor,
@@ -22,6 +21,7 @@ import {
   parsePeriod,
   reject,
   type Actor,
+  type CallError,
   type Duration,
   type Flow,
   type NodeRef,
