@@ -19,6 +19,7 @@ import {
   type RolloutStrategy,
   type TrafficOptions,
 } from '../models/index.ts';
+import { violated } from '../models/base/end-check.ts';
 import { isReleased, RELEASE_LIMITS, type Server } from './worlds/rollout-service.ts';
 import { defineVariants } from './worlds/variants.ts';
 
@@ -66,12 +67,7 @@ const wayBack = ({ release }: Released): Check => ({
         const [first] = late;
         if (first === undefined) return { ...common, status: 'held', message: `detected at ${instantText(noticedAt)}` };
         const message = `detected at ${instantText(noticedAt)}, and ${late.length} requests failed more than 1 s later`;
-        return {
-          ...common,
-          status: 'violated',
-          message,
-          witness: { sentence: message, at: until, operations: [first.id], nodes: [release.id] },
-        };
+        return { ...common, ...violated(message, { at: until, operations: [first.id], nodes: [release.id] }) };
       },
     };
   },

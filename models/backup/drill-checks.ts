@@ -11,6 +11,7 @@ import {
   type RunView,
   type Verdict,
 } from '../../sim/index.ts';
+import { valueAt } from '../../sim/base/collections.ts';
 import type { BackupServerState, Drill } from './backup-server.ts';
 import type { Point } from './protocol.ts';
 import type { ProxyState } from './proxy-state.ts';
@@ -207,8 +208,7 @@ class WrittenAt {
   note(store: string, { timeline, position, drained }: ProtectedStoreState, at: Micros): void {
     if (!this.begun.has(timeline)) this.begun.set(timeline, at);
     if (drained) return;
-    let reached = this.stores.get(store);
-    if (reached === undefined) this.stores.set(store, (reached = []));
+    const reached = valueAt(this.stores, store, () => []);
     // A crash discarded the unsynced changes, so no backup contains them.
     while ((reached.at(-1)?.position ?? -1) > position) reached.pop();
     if (reached.at(-1)?.position !== position) reached.push({ timeline, position, at });

@@ -209,6 +209,5 @@ class EventHandler {
 }
 
 function byStream(events: readonly StoredEvent[]): StoredEvent[][] {
-  const streams = groupBy(events, (event) => event.stream);
-  return [...streams.values()];
+  return [...groupBy(events, (event) => event.stream).values()];
 }

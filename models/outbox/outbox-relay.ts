@@ -210,6 +210,5 @@ class Relay {
 
 /** Groups events by aggregate, because only the events of one aggregate must stay in order. */
 function byAggregate(events: readonly OutboxEvent[]): readonly (readonly OutboxEvent[])[] {
-  const things = groupBy(events, (event) => event.aggregateid);
-  return [...things.values()];
+  return [...groupBy(events, (event) => event.aggregateid).values()];
 }

@@ -1,4 +1,5 @@
-import { removeTicket, shifted, type QueueDiscipline, type QueuedRequest } from './discipline.ts';
+import type { QueueDiscipline, QueuedRequest } from './discipline.ts';
+import { firstComeFirstServed } from './first-come-first-served.ts';
 
 /**
  * Creates a processor sharing discipline: all requests are served at once, each with an equal share of the workers and
@@ -10,11 +11,7 @@ import { removeTicket, shifted, type QueueDiscipline, type QueuedRequest } from 
  * CPU, which shows one busy worker. A slow or paused node therefore slows it too.
  */
 export const processorSharing = (): QueueDiscipline<QueuedRequest[]> => ({
+  ...firstComeFirstServed(),
   name: 'processor-sharing',
-  init: () => [],
-  enter: (queue, item) => void queue.push(item),
-  next: (queue) => shifted(queue),
-  leave: removeTicket,
-  length: (queue) => queue.length,
   shares: true,
 });

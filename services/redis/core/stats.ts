@@ -1,4 +1,5 @@
 /** The counters of INFO. */
+import { valueAt } from '../../../sim/base/collections.ts';
 import type { RedisError } from '../protocol/reply.ts';
 import type { Command } from './command.ts';
 
@@ -19,8 +20,7 @@ export class Stats {
   readonly errors = new Map<string, number>();
 
   count({ name }: Command, outcome: Outcome): void {
-    let counts = this.commands.get(name);
-    if (counts === undefined) this.commands.set(name, (counts = { calls: 0, rejected: 0, failed: 0 }));
+    const counts = valueAt(this.commands, name, () => ({ calls: 0, rejected: 0, failed: 0 }));
     counts[outcome]++;
     if (outcome === 'calls') this.processed++;
   }
