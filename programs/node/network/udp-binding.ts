@@ -18,7 +18,7 @@ import { UDP_BUFFER, UdpSocket } from '../../os/network/udp.ts';
 /** The flags of `bind`. */
 const IPV6_ONLY = 1;
 const REUSE_ADDRESS = 4;
-const REUSE_PORT = 256;
+const REUSE_PORT = 64;
 const READS_PER_POLL = 32;
 /** The smallest buffers that Linux grants. */
 const MIN_BUFFER = { receive: 2304, send: 4608 };

@@ -88,8 +88,12 @@ export class Image {
     return isRelated ? posix.relative(this.home, path) : path;
   }
 
-  /** See `Mounts.redirect`. */
-  readonly redirect = (path: string): string => converted(this.mounts.redirect(converted(path, textOf)), bytesOf);
+  /** See `Mounts.redirect`. Other paths keep their bytes, which need not be UTF-8. */
+  readonly redirect = (path: string): string => {
+    const text = converted(path, textOf);
+    const target = this.mounts.redirect(text);
+    return target === text ? path : converted(target, bytesOf);
+  };
 
   private at(path: string): Inode | undefined {
     if (!this.inodes.has(path)) this.inodes.set(path, this.read(path));
