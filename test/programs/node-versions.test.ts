@@ -59,6 +59,22 @@ testIf(perfHooks.createSlidingWindowHistogram)('a sliding window moves in virtua
   expect(lines()).toEqual(['1', '0']);
 });
 
+test('an absolute path keeps bytes that are not UTF-8', async () => {
+  const { lines } = await runCode(`
+    import fs from 'node:fs';
+    fs.mkdirSync(Buffer.from('/tmp/names/é', 'latin1'), { recursive: true });
+    console.log(fs.readdirSync('/tmp/names', 'hex').join());`);
+  expect(lines()).toEqual(['e9']);
+});
+
+testIf(Number.parseInt(process.versions.node, 10) >= 22)('UDP sockets share a port with reusePort', async () => {
+  const { lines } = await runCode(`
+    import { createSocket } from 'node:dgram';
+    for (const reusePort of [true, true, false])
+      createSocket({ type: 'udp4', reusePort }).on('error', ({ code }) => console.log(code)).bind(5000, () => console.log('bound'));`);
+  expect(lines()).toEqual(['bound', 'bound', 'EADDRINUSE']);
+});
+
 testIf(isBuiltin('node:ffi'))('native libraries are rejected', async () => {
   const { lines } = await runCode(`
     import ffi from 'node:ffi';

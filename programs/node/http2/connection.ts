@@ -1,6 +1,7 @@
 /** Reports the events of a session to Node's library, and applies the limits that Node adds to those of nghttp2. */
 import type { AsyncResource } from 'node:async_hooks';
 import { asyncResource } from '../network/handle.ts';
+import { NODE_MAJOR } from '../realm/versions.ts';
 import type { Thread } from '../runtime/thread.ts';
 import { native, type Buffers, type Options } from './buffers.ts';
 import { makeCallback, type Callback, type Callbacks } from './callbacks.ts';
@@ -29,6 +30,9 @@ export type Acknowledgement = (isAcknowledged: boolean, payload?: Buffer) => voi
 
 /** The approximate size of a native stream, which counts towards `maxSessionMemory`. */
 const STREAM_MEMORY = 500;
+
+/** Whether the GOAWAY for a violation keeps its error code, and always ends the session with an error. */
+const REPORTS_AFTER_GOAWAY = NODE_MAJOR >= 26;
 
 /** Returns a copy with memory of its own, so that a program cannot see other bytes through its `buffer`. */
 const copyOf = (bytes: Buffer): Buffer => Buffer.from(new Uint8Array(bytes).buffer);
@@ -62,7 +66,7 @@ export class Connection implements SessionListener {
     this.owner = owner;
     this.options = buffers.readOptions(isServer);
     this.session = new Session(this.options, this);
-    this.transport = new Transport(thread, this.session, () => this.checkGracefulClose());
+    this.transport = new Transport(thread, this.session, () => this.checkClose());
     this.statistics = new SessionStatistics(thread);
     this.limitAt(native().kSessionMaxInvalidFrames)[0] = 1000;
     this.limitAt(native().kSessionMaxRejectedStreams)[0] = 100;
@@ -98,7 +102,9 @@ export class Connection implements SessionListener {
     return this.queuedBytes + this.streams.size * STREAM_MEMORY + bytes <= this.options.maxMemory;
   }
 
-  private checkGracefulClose(): void {
+  private checkClose(): void {
+    const isTerminated = this.session.phase !== 'open' && !this.transport.isClosing && !this.isClosingGracefully;
+    if (REPORTS_AFTER_GOAWAY && isTerminated && !this.hasPendingData) this.onError(ERROR.protocol);
     if (this.isClosingGracefully && !this.hasPendingData) this.call(this.owner.ongracefulclosecomplete);
   }
 
@@ -183,7 +189,10 @@ export class Connection implements SessionListener {
     if (this.invalidFrames++ > limit) {
       this.session.ignoresInput = true;
       this.call(this.callbacks.error, ERROR.callbackFailure, 'ERR_HTTP2_TOO_MANY_INVALID_FRAMES');
-    } else if (error !== undefined) this.onError(error);
+    } else if (error !== undefined) {
+      if (REPORTS_AFTER_GOAWAY) this.session.terminate(error === ERROR.protocol ? CODE.protocol : CODE.streamClosed);
+      this.onError(error);
+    }
   }
 
   onError(error: number): void {

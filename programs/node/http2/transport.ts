@@ -147,6 +147,10 @@ export class Transport {
 
   // Closing.
 
+  get isClosing(): boolean {
+    return this.onClosed !== undefined;
+  }
+
   /** Sends a final GOAWAY if the socket is open, and calls `done` when no write is in progress. */
   close(code: number, isSocketClosed: boolean, done: () => void): void {
     this.onClosed = done;

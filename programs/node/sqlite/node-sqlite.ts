@@ -1,5 +1,7 @@
 /** Implements `node:sqlite`, whose real version is native and writes to the host's disk. */
+import { isAnyArrayBuffer } from 'node:util/types';
 import { fileURLToPath } from '../../os/base/file-urls.ts';
+import { NODE_MAJOR } from '../realm/versions.ts';
 import { refusal } from '../runtime/unsupported.ts';
 import { descriptionOf, OPEN } from './codes.ts';
 import { Connection, expandedSql, openFlags, Statement, type FunctionOptions } from './connection.ts';
@@ -56,14 +58,23 @@ function fromValue(value: Value, asBigInt = false): unknown {
 const withoutPrototype = (entries: readonly (readonly [string, unknown])[]): object =>
   Object.setPrototypeOf(Object.fromEntries(entries), null) as object;
 
+/** Converts the types that only newer versions of Node can bind. */
+function toParameter(value: unknown): unknown {
+  if (NODE_MAJOR < 26) return value;
+  if (typeof value === 'boolean') return BigInt(value);
+  return isAnyArrayBuffer(value) ? new Uint8Array(value) : (value ?? null);
+}
+
 /** An object with named parameters can come first. The other arguments fill the remaining parameters. */
 function valuesFor(statement: Statement, args: readonly unknown[], options: StatementOptions): (Value | undefined)[] {
   const { parameters } = statement;
   const values: (Value | undefined)[] = [];
   const set = (i: number, value: unknown): void => {
-    values[i] = toValue(value, () => invalidType(`Provided value cannot be bound to SQLite parameter ${i + 1}.`));
+    values[i] = toValue(toParameter(value), () =>
+      invalidType(`Provided value cannot be bound to SQLite parameter ${i + 1}.`),
+    );
   };
-  const [first] = args;
+  const first = toParameter(args[0]);
   const hasNamed = typeof first === 'object' && first !== null && !ArrayBuffer.isView(first);
   for (const [key, value] of Object.entries(hasNamed ? first : {})) {
     let i = parameters.indexOf(key);
@@ -82,12 +93,32 @@ function valuesFor(statement: Statement, args: readonly unknown[], options: Stat
 /** The connections that are open. */
 const live = new WeakSet<Connection>();
 
+function refuseCounters(): never {
+  throw refusal('the counters of a SQLite statement', 'profile the query outside the simulation');
+}
+
 class StatementSync {
   readonly #connection: Connection;
   readonly #statement: Statement;
   readonly #sql: string;
   readonly #options: StatementOptions;
   #values: readonly (Value | undefined)[] = [];
+  #isClosed = false;
+
+  static {
+    const newer = {
+      close(this: StatementSync): void {
+        this.#assertLive();
+        this.#close();
+      },
+      [Symbol.dispose](this: StatementSync): void {
+        this.#close();
+      },
+      stat: refuseCounters,
+      resetStats: refuseCounters,
+    };
+    if (NODE_MAJOR >= 26) Object.assign(this.prototype, newer);
+  }
 
   constructor(connection: Connection, sql: string, options: StatementOptions) {
     if (!live.has(connection)) throw withCode(new TypeError('Illegal constructor'), 'ERR_ILLEGAL_CONSTRUCTOR');
@@ -153,8 +184,13 @@ class StatementSync {
     this.#options.allowUnknownNamedParameters = checked('enabled', enabled, 'boolean');
   }
 
+  #close(): void {
+    if (live.has(this.#connection)) this.#statement.reset();
+    this.#isClosed = true;
+  }
+
   #assertLive(): void {
-    if (!live.has(this.#connection)) throw invalidState('statement has been finalized');
+    if (this.#isClosed || !live.has(this.#connection)) throw invalidState('statement has been finalized');
   }
 
   #start(args: readonly unknown[]): Statement {

@@ -118,9 +118,14 @@ export class Codec {
   /** Sends the closing alert after all writes. */
   shutdown(done: WriteCallback): void {
     this.#enqueue(done, () => {
-      this.native.shutdown(new this.#streams.ShutdownWrap());
-      this.#finishOperation();
-      done(0);
+      const finish = (): void => {
+        if (!this.isOpen) return;
+        this.#finishOperation();
+        done(0);
+      };
+      // Within a callback of OpenSSL, newer releases only accept the request, and act when the callback has returned.
+      if (this.native.shutdown(new this.#streams.ShutdownWrap()) === 0) this.defer(finish);
+      else finish();
     });
   }
 

@@ -2,8 +2,11 @@
 const crypto = require('node:crypto');
 const fs = require('node:fs');
 const { createSlidingWindowHistogram } = require('node:perf_hooks');
+const tls = require('node:tls');
 const util = require('node:util');
 const zlib = require('node:zlib');
+
+process.removeAllListeners('warning');
 
 const { subtle } = crypto;
 const data = Buffer.from('data');
@@ -60,6 +63,26 @@ const cases = {
     const options = { key, oaepHash: 'sha256', mgf1Hash: 'sha1' };
     return String(crypto.privateDecrypt(options, crypto.publicEncrypt(options, data)));
   },
+  sqlite() {
+    const sqlite = process.getBuiltinModule('node:sqlite');
+    if (!sqlite?.StatementSync.prototype.close) return;
+    const statement = new sqlite.DatabaseSync(':memory:').prepare('SELECT typeof(?)');
+    const rows = [false, undefined, new ArrayBuffer(2)].map((value) => statement.get(value));
+    statement.close();
+    return Promise.try(() => statement.get(1)).catch(({ code }) => [rows, code]);
+  },
+  endWithinHandshake: () =>
+    new Promise((resolve) => {
+      const psk = Buffer.alloc(32, 1);
+      const ciphers = 'TLS_AES_128_GCM_SHA256';
+      const server = tls.createServer({ ciphers, pskCallback: () => psk }, () =>
+        server.close(() => resolve('accepted')),
+      );
+      server.listen(0, '127.0.0.1', () => {
+        const options = { ciphers, pskCallback: () => ({ psk, identity: 'client' }), rejectUnauthorized: false };
+        const client = tls.connect(server.address().port, '127.0.0.1', options, () => client.end());
+      });
+    }),
   capture: () =>
     process.addUncaughtExceptionCaptureCallback &&
     new Promise((resolve) => {
