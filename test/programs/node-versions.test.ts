@@ -7,6 +7,7 @@ import perfHooks from 'node:perf_hooks';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { describe, expect, test } from '@jest/globals';
 import { NODE_FLAGS } from '../../programs/node/realm/internals.ts';
+import { NODE_MAJOR } from '../../programs/node/realm/versions.ts';
 import { wordList } from '../../sim/base/word-list.ts';
 import { KNOWN } from './node-versions/known-members.ts';
 import { temporaryProjects } from './project.ts';
@@ -15,7 +16,6 @@ import { inPlainNode, simulate } from './simulate.ts';
 const project = temporaryProjects();
 const pathOf = (name) => fileURLToPath(new URL(name, import.meta.url));
 const runCode = (code) => simulate(project({ 'main.mjs': code }), { app: { main: 'main.mjs' } });
-const testIf = (condition) => (condition ? test : test.skip);
 
 test('the running Node has no unknown module, and no unknown member in a replaced binding', () => {
   const hooks = new URL('../runner/register.mjs', import.meta.url).href;
@@ -50,13 +50,13 @@ test('the functions that differ between versions give the results of plain Node'
   expect(lines.at(-1)).toBe('done');
 });
 
-testIf(perfHooks.createSlidingWindowHistogram)('a sliding window moves in virtual time', async () => {
+test('a sliding window moves in virtual time', async () => {
   const { lines } = await runCode(`
-    import { createSlidingWindowHistogram } from 'node:perf_hooks';
-    const window = createSlidingWindowHistogram({ chunks: 2, chunkDuration: 400 });
-    window.record(1);
-    for (const delay of [790, 810]) setTimeout(() => console.log(window.snapshot().count), delay);`);
-  expect(lines()).toEqual(['1', '0']);
+    import hooks from 'node:perf_hooks';
+    const window = hooks.createSlidingWindowHistogram?.({ chunks: 2, chunkDuration: 400 });
+    window?.record(1);
+    for (const delay of [790, 810]) setTimeout(() => console.log(window?.snapshot().count), delay);`);
+  expect(lines()).toEqual(perfHooks.createSlidingWindowHistogram ? ['1', '0'] : ['undefined', 'undefined']);
 });
 
 test('an absolute path keeps bytes that are not UTF-8', async () => {
@@ -67,19 +67,19 @@ test('an absolute path keeps bytes that are not UTF-8', async () => {
   expect(lines()).toEqual(['e9']);
 });
 
-testIf(Number.parseInt(process.versions.node, 10) >= 22)('UDP sockets share a port with reusePort', async () => {
+test('UDP sockets share a port with reusePort, which Node 20 ignores', async () => {
   const { lines } = await runCode(`
     import { createSocket } from 'node:dgram';
     for (const reusePort of [true, true, false])
       createSocket({ type: 'udp4', reusePort }).on('error', ({ code }) => console.log(code)).bind(5000, () => console.log('bound'));`);
-  expect(lines()).toEqual(['bound', 'bound', 'EADDRINUSE']);
+  expect(lines()).toEqual(['bound', NODE_MAJOR > 20 ? 'bound' : 'EADDRINUSE', 'EADDRINUSE']);
 });
 
-testIf(isBuiltin('node:ffi'))('native libraries are rejected', async () => {
+test('native libraries are rejected', async () => {
   const { lines } = await runCode(`
-    import ffi from 'node:ffi';
-    try { ffi.dlopen('./absent.so'); } catch (error) { console.log(error.code); }`);
-  expect(lines()).toEqual(['ERR_ORRERY_UNSUPPORTED']);
+    const ffi = process.getBuiltinModule('node:ffi');
+    try { ffi?.dlopen('./absent.so'); } catch (error) { console.log(error.code); }`);
+  expect(lines()).toEqual(isBuiltin('node:ffi') ? ['ERR_ORRERY_UNSUPPORTED'] : []);
 });
 
 test("a key is not loaded from the host's disk", async () => {
