@@ -2,7 +2,7 @@
 import type { Argv } from 'yargs';
 import { repeatable } from './shared-options.ts';
 
-export const CI_SYSTEMS = ['github', 'gitlab', 'none'] as const;
+const CI_SYSTEMS = ['github', 'gitlab', 'none'] as const;
 export const RUNNERS = ['node', 'vitest', 'jest'] as const;
 
 export const initOptions = <T>(command: Argv<T>) =>

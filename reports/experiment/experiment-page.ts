@@ -11,7 +11,7 @@ import { documentOf } from '../html/document.ts';
 import type { PageAssets } from '../html/report.ts';
 import { html, isolated, printable, type Markup } from '../base/markup.ts';
 import { counted } from '../base/quantity.ts';
-import { table } from '../html/table.ts';
+import { table } from '../base/html-table.ts';
 import { capacityConclusion } from './capacity-text.ts';
 import { chartAxis, type ChartAxis } from './chart-axis.ts';
 import { formatVerdictCounts, formatMetric, paramText } from './metric-text.ts';

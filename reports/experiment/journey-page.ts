@@ -1,6 +1,6 @@
 /** The HTML report of a journey. It contains no scripts. */
 import { documentOf } from '../html/document.ts';
-import { table } from '../html/table.ts';
+import { table } from '../base/html-table.ts';
 import type { PageAssets } from '../html/report.ts';
 import { frameOf } from '../map/frame.ts';
 import { mapSvg } from '../map/svg.ts';

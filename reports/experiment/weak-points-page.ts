@@ -3,7 +3,7 @@ import { groupBy } from '../../sim/base/collections.ts';
 import type { InjectedFaultKind } from '../../sim/experiment/injected-faults.ts';
 import type { FaultImpact } from '../../sim/experiment/weak-points.ts';
 import { documentOf } from '../html/document.ts';
-import { table } from '../html/table.ts';
+import { table } from '../base/html-table.ts';
 import type { PageAssets } from '../html/report.ts';
 import { html, isolated, printable, type Markup } from '../base/markup.ts';
 import type { ExperimentHeader } from './experiment-page.ts';

@@ -1,5 +1,5 @@
 /** The table of all checks and their verdicts. */
-import { framedTable } from './table.ts';
+import { framedTable } from '../base/html-table.ts';
 import type { Verdict } from '../../sim/check/core/verdict.ts';
 import type { RunResult } from '../../sim/run/result.ts';
 import { html, isolated, type Markup } from '../base/markup.ts';

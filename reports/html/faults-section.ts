@@ -1,5 +1,5 @@
 /** The report section that lists the scheduled faults, their time windows and their effects. */
-import { framedTable, numeric } from './table.ts';
+import { framedTable, numeric } from '../base/html-table.ts';
 import type { FaultOutcome, RunResult } from '../../sim/run/result.ts';
 import { faultRole, necessityTitle, roleTitle, withoutLabel } from '../analysis/fault-role.ts';
 import type { NecessityRow } from '../../sim/search/necessity.ts';

@@ -4,7 +4,7 @@ import type { PrintedLine } from '../../sim/world/output.ts';
 import { maelstromMetrics } from '../analysis/maelstrom-metrics.ts';
 import { clipped, html, untabbed, type Markup } from '../base/markup.ts';
 import { counted, instant } from '../base/quantity.ts';
-import { table } from './table.ts';
+import { table } from '../base/html-table.ts';
 
 export function maelstromSection(result: RunResult): Markup | '' {
   const rows = maelstromMetrics(result).map(({ name, value, meaning }) => [

@@ -8,7 +8,7 @@ import { html, isolated, type Markup } from '../base/markup.ts';
 import { nodeMetricRows } from '../analysis/node-metrics-table.ts';
 import { grouped, length } from '../base/quantity.ts';
 import { statesSection } from './states-section.ts';
-import { framedTable, numeric, table } from './table.ts';
+import { framedTable, numeric, table } from '../base/html-table.ts';
 
 const HEADS = ['operation', ...['ok', 'rejected', 'unknown', 'p50', 'p95', 'p99', 'max'].map(numeric)];
 

@@ -2,7 +2,7 @@
  * The report section that explains a violation with client operations: the valid prefix, the first invalid operation
  * and the reason.
  */
-import { framedTable, numeric } from './table.ts';
+import { framedTable, numeric } from '../base/html-table.ts';
 import type { Edge } from '../../sim/check/core/verdict.ts';
 import type { Operation } from '../../sim/history/operation.ts';
 import type { RunResult } from '../../sim/run/result.ts';

@@ -1,7 +1,7 @@
 /**
  * The report section with the output of the nodes' programs and the resources that each holds at the end of the run.
  */
-import { framedTable, numeric } from './table.ts';
+import { framedTable, numeric } from '../base/html-table.ts';
 import type { RunResult } from '../../sim/run/result.ts';
 import { exitsOf } from '../analysis/program-exits.ts';
 import { html, untabbed, type Markup } from '../base/markup.ts';

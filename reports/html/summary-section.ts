@@ -1,5 +1,5 @@
 /** The summary of a run: client groups, components, the bottleneck and the warnings. */
-import { framedTable, numeric } from './table.ts';
+import { framedTable, numeric } from '../base/html-table.ts';
 import type { RunResult } from '../../sim/run/result.ts';
 import { html, isolated, type Markup } from '../base/markup.ts';
 import { summariseLoad } from '../summary/run-summary.ts';

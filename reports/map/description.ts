@@ -1,5 +1,5 @@
 /** Text alternatives for the map: a summary line, and a table with the same data as the drawing. */
-import { framedTable } from '../html/table.ts';
+import { framedTable } from '../base/html-table.ts';
 import { windowAt } from './smoothing.ts';
 import type { Micros } from '../../sim/base/time.ts';
 import { html, isolated, type Markup } from '../base/markup.ts';

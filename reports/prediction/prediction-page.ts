@@ -5,7 +5,7 @@ import { html, isolated, printable, type Markup } from '../base/markup.ts';
 import type { ExperimentHeader } from '../experiment/experiment-page.ts';
 import { documentOf } from '../html/document.ts';
 import type { PageAssets } from '../html/report.ts';
-import { table } from '../html/table.ts';
+import { table } from '../base/html-table.ts';
 import {
   bottleneckSentence,
   legendOf,

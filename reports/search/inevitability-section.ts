@@ -2,7 +2,7 @@
 import type { Inevitability } from '../../sim/search/inevitability.ts';
 import { html, type Markup } from '../base/markup.ts';
 import { noReturnText, POINT_HEADS, pointCells, spanText } from './inevitability-text.ts';
-import { table } from '../html/table.ts';
+import { table } from '../base/html-table.ts';
 
 const WIDTH = 480;
 const HEIGHT = 120;

@@ -19,7 +19,7 @@ import {
   shareText,
 } from './order-description.ts';
 import { noVerdictTexts } from './finding-text.ts';
-import { table } from '../html/table.ts';
+import { table } from '../base/html-table.ts';
 import { findingTitle } from './finding-title.ts';
 
 /** Returns the HTML report of an exploration of event orders. */

@@ -33,7 +33,7 @@ import { regressionOf } from './regression-text.ts';
 import { RESTRICTIONS_TITLE, restrictionTexts } from './restriction-texts.ts';
 import type { FindingEntry, SearchEntry } from './search-entry.ts';
 import { statusMark } from '../html/status-mark.ts';
-import { table } from '../html/table.ts';
+import { table } from '../base/html-table.ts';
 import { findingTitle } from './finding-title.ts';
 
 /** Returns the HTML report of a fault search. */

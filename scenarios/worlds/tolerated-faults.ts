@@ -16,7 +16,7 @@ export const HEALING_PROFILES = [
   'mixed',
 ] as const;
 
-interface Nemesis {
+export interface Nemesis {
   readonly profiles: typeof HEALING_PROFILES;
   readonly limits: NemesisLimits;
 }

@@ -1,4 +1,4 @@
-import { html, type Markup } from '../base/markup.ts';
+import { html, type Markup } from './markup.ts';
 
 /** The title of a column, or its heading cell. */
 type Heading = string | Markup;
