@@ -33,7 +33,8 @@ export class RequiredRecovery {
     if (recovery === false || healed === undefined || healed === 0) return;
     const recoveryId = titleAndId(GOODPUT_RECOVERS).id;
     const missing = healed + recovery + SHORTEST_AFTERMATH - end;
-    if (missing > 0) this.unjudged = `the run would have to last ${durationText(missing)} longer`;
+    if (missing > 0)
+      this.unjudged = `the run would have to last ${durationText(Math.ceil(missing / 1_000) * 1_000)} longer`;
     else if (![...names, ...ids].some((name) => name === GOODPUT_RECOVERS || name === recoveryId)) {
       this.checks = [...checks, goodputRecovers({ within: recovery })];
       this.from = healed + recovery;
