@@ -158,14 +158,9 @@ describe('a search', () => {
   test('writes a repro whose replay times out and names the scenario @slow', async () => {
     await attempt(['run', join(folder, 'sound.ts'), '--faults', CRASH, '--out', join(folder, 'replayed')]);
     const replayed = join(folder, 'replayed', 'last.repro.json');
-    const { code, err } = await attempt([
-      'replay',
-      replayed,
-      '--scenario',
-      join(folder, 'unbuilt.ts'),
-      '--timeout',
-      '1s',
-    ]);
+    // Only a main thread can inspect its workers, and tests run in threads.
+    const args = [BIN, 'replay', replayed, '--scenario', 'unbuilt.ts', '--timeout', '1s'];
+    const { status: code, stderr: err } = spawnSync(process.execPath, args, { cwd: folder, encoding: 'utf8', env });
     expect(code).toBe(2);
     expect(err).toMatch(/beats: the run did not end within 1s: .*unbuilt\.ts:\d+/);
   });
