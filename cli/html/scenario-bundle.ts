@@ -79,6 +79,8 @@ async function engineAsOneModule(): Promise<string> {
   const { outputFiles } = await bundler().build({
     ...FOR_BROWSERS,
     entryPoints: ['sim/index.ts'],
+    // The bundle of each scenario resolves this, because an installed package does not include it.
+    external: ['valibot'],
     format: 'esm',
     plugins: [offeredModules()],
   });
