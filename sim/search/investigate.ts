@@ -6,7 +6,7 @@ import { parseSchedule, scheduleJson, type FaultSchedule } from '../faults/core/
 import { reproOf } from '../run/repro.ts';
 import { topologyOf } from '../run/topology-of.ts';
 import { evenlySpacedInstants, inevitability, type Inevitability } from './inevitability.ts';
-import { minimise, type Minimised } from './minimise.ts';
+import { shrink, type Minimised } from './minimise.ts';
 import type { NecessityRow } from './necessity.ts';
 import { RegressionTests } from './regression.ts';
 import { removeUnnecessaryFaults } from './unnecessary-faults.ts';
@@ -41,6 +41,12 @@ export interface InvestigateOptions {
    * @defaultValue The error's message.
    */
   readonly errorText?: ErrorText | undefined;
+  /**
+   * Receives the finding as soon as a run has confirmed it, and again whenever shrinking improves it. Each has a repro,
+   * but no necessity table, and its `minimising.ended` is `stopped`.
+   * @defaultValue Only the final finding is returned.
+   */
+  readonly progress?: ((best: Finding) => void) | undefined;
 }
 
 const INVESTIGATE_OPTIONS: OptionFields<InvestigateOptions> = {
@@ -48,6 +54,7 @@ const INVESTIGATE_OPTIONS: OptionFields<InvestigateOptions> = {
   futures: true,
   stop: true,
   errorText: true,
+  progress: true,
 };
 
 /** The result of `investigate`. */
@@ -78,11 +85,18 @@ export function investigate(
   const fullLoad = new FullLoadRuns(scenario);
   const drawn = { seed: outcome.seed, params: space.params, faults: parseSchedule(outcome.schedule) };
   const staysDown = outcome.ways[outcome.violated.indexOf(property)] === NOT_RECOVERED;
-  const found = minimise(scenario, staysDown && !keepsAll() ? withoutBystanders(drawn, property, fullLoad) : drawn, {
-    ...evaluation,
-    ...(stop === undefined ? {} : { stop }),
-    ...(minimiseRuns === undefined ? {} : { budget: minimiseRuns }),
-  });
+  const found = shrink(
+    scenario,
+    staysDown && !keepsAll() ? withoutBystanders(drawn, property, fullLoad) : drawn,
+    {
+      ...evaluation,
+      ...(stop === undefined ? {} : { stop }),
+      ...(minimiseRuns === undefined ? {} : { budget: minimiseRuns }),
+    },
+    [],
+    (minimised) =>
+      options.progress?.(describe(space, outcome, property, { minimised, table: [], future: undefined, errorText })),
+  );
   if (found === undefined) return { runs: 0 };
   const way = found.result && violationKind(found.result, property);
   const { minimised, table } = removeUnnecessaryFaults(scenario, found, { ...evaluation, way }, keepsAll);

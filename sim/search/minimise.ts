@@ -77,11 +77,12 @@ export function minimise(scenario: Scenario, trial: Trial, options: MinimiseOpti
 export const minimiseFaultsOnly = (scenario: Scenario, trial: Trial, options: MinimiseOptions): Minimised | undefined =>
   shrink(scenario, trial, options, ['seed', 'operations', 'nodes', 'noise']);
 
-function shrink(
+export function shrink(
   scenario: Scenario,
   trial: Trial,
   options: MinimiseOptions,
   fixed: readonly Axis[],
+  progress?: (best: Minimised) => void,
 ): Minimised | undefined {
   const { property, safetyOnly = false, budget = DEFAULT_BUDGET } = options;
   const shown = attempt(scenario, trial);
@@ -93,6 +94,9 @@ function shrink(
   const oracle = new Oracle(scenario, { ...options, way, budget });
   const isTargeted = !isSlo && trial.faults.some(({ at }) => mayBeTargeted(at));
   const m = new Minimiser(oracle, trial, isTargeted ? new Reanchoring(oracle, trial) : undefined, fixed);
+  oracle.onFailure = (best, outcome) =>
+    progress?.({ trial: best, ...outcome, runs: oracle.runs + 1, steps: { ...m.kept }, ended: 'stopped' });
+  oracle.onFailure(trial, shown);
   for (let round = 0; round < ROUNDS && oracle.ended === undefined; round++) {
     const before = m.trial;
     if (isSlo) softenFaults(m, round === 0);

@@ -59,6 +59,8 @@ export class Oracle {
   runs = 0;
   /** The reason why the oracle accepts no more trials. */
   ended: 'budget' | 'stopped' | undefined = undefined;
+  /** Called with each trial that runs and has the same failure. */
+  onFailure: ((trial: Trial, outcome: Attempt) => void) | undefined;
   private readonly budget: number;
   private readonly stop: () => boolean;
   private readonly known = new Map<string, OracleAnswer>();
@@ -93,7 +95,10 @@ export class Oracle {
 
   private answer(trial: Trial): OracleAnswer {
     try {
-      return answerOf(attempt(this.scenario, trial), this.property, this.safetyOnly, this.way);
+      const outcome = attempt(this.scenario, trial);
+      const answer = answerOf(outcome, this.property, this.safetyOnly, this.way);
+      if (answer === 'same') this.onFailure?.(trial, outcome);
+      return answer;
     } catch (error) {
       if (error instanceof ConfigError) return 'impossible';
       throw error;
