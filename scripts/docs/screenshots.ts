@@ -1,5 +1,8 @@
-/** Takes the pictures of the manual, by running its example and opening the results in Chromium: `npm run docs:screenshots`. */
-import { spawnSync } from 'node:child_process';
+/**
+ * Takes the pictures of the manual, by running its example and opening the results in Chromium:
+ * `npm run docs:screenshots`. It needs pngquant.
+ */
+import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
@@ -45,7 +48,9 @@ try {
     await page.goto(pathToFileURL(file).href);
     // The report and the workbench run the simulation after they have loaded.
     await page.waitForTimeout(8000);
-    await page.screenshot({ path: `docs/images/${name}.png` });
+    // The manual ships in the package, and a palette makes a picture a third of its size.
+    const picture = execFileSync('pngquant', ['--nofs', '-'], { input: await page.screenshot() });
+    writeFileSync(`docs/images/${name}.png`, picture);
   }
 } finally {
   await browser?.close();
