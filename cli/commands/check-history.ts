@@ -151,6 +151,8 @@ async function withInitialValueHint(
   const implied =
     settings.initial === undefined && assumedInitial(model) !== undefined ? impliedInitial(operations) : undefined;
   if (implied === undefined) return found;
+  const value = canonicalJson(implied.value);
+  if (value === assumedInitial(model)) return found;
   let other: HistoryVerdict;
   try {
     other = await check({ ...settings, initial: implied.value });
@@ -159,7 +161,6 @@ async function withInitialValueHint(
     throw error;
   }
   if (implied.isCertain ? other.message === found.message : other.status !== 'held') return found;
-  const value = canonicalJson(implied.value);
   const option = `--initial ${typeof implied.value === 'number' ? value : `'${value}'`}`;
   const message = `${found.message}. The initial value was assumed to be ${assumedInitial(model)}; if it was ${value}, as the reads suggest, pass ${option}`;
   return { ...found, message };

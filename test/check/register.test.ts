@@ -196,6 +196,16 @@ describe('the witness', () => {
     }));
     expect(checkRegister([...late, ...early])).toMatchObject({ status: 'violated', key: 'y' });
   });
+
+  test('the violation of several generated registers is the earliest of their separate violations', () => {
+    const eventOf = (operations) => Number(checkRegister(operations).witness?.facts?.['failingEvent'] ?? Infinity);
+    for (let seed = 0; seed < 60; seed++) {
+      const parts = Array.from({ length: 8 }, (_, k) =>
+        smallHistory(8 * seed + k).map((op) => ({ ...op, id: op.id + 100 * k, key: `k${k}` })),
+      );
+      expect(eventOf(parts.flat())).toBe(Math.min(...parts.map(eventOf)));
+    }
+  });
 });
 
 describe('observations', () => {

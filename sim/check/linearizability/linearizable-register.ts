@@ -45,6 +45,6 @@ export function checkRegister(operations: readonly Operation[], options: Registe
     const steps = registerSteps(part, values, options.failedCasObserves ?? false);
     const decision = decideRegister(steps, values.size, budget);
     const witness = () => registerWitness({ key, operations: part, steps, values, decision });
-    return { status: decision.status, steps: decision.steps, witness };
+    return { ...decision, witness };
   });
 }

@@ -24,6 +24,8 @@ export interface LinearizabilityResult {
 export interface ObjectResult {
   readonly status: Status;
   readonly steps: number;
+  /** A lower bound for the event at which the object is violated, if one is known. */
+  readonly reached?: number;
   witness(): Witness;
 }
 
@@ -70,10 +72,12 @@ export function checkObjects(
   return { status: 'undecided', message, steps, key };
 }
 
+/** A witness costs far more than a verdict, so none is computed for an object that cannot be the first to fail. */
 function earliest(violated: readonly [string, ObjectResult][]): Omit<LinearizabilityResult, 'steps'> {
   let key = '';
   let first: Witness | undefined;
-  for (const [name, object] of violated) {
+  for (const [name, object] of violated.toSorted(([, a], [, b]) => boundOf(a) - boundOf(b))) {
+    if (first !== undefined && boundOf(object) > eventOf(first)) break;
     const witness = object.witness();
     if (first !== undefined && eventOf(witness) >= eventOf(first)) continue;
     key = name;
@@ -83,6 +87,7 @@ function earliest(violated: readonly [string, ObjectResult][]): Omit<Linearizabi
   return { status: 'violated', message: witness.sentence, key, witness };
 }
 
+const boundOf = ({ reached = 0 }: ObjectResult): number => reached;
 const eventOf = (witness: Witness): number => witness.facts?.['failingEvent'] as number;
 
 const summary = (operations: number, noun: string, objects: number): string =>
