@@ -16,6 +16,7 @@ import type { PrintedLines } from '../world/output.ts';
 import type { Traffic } from '../world/traffic.ts';
 import type { OperationLimits } from '../world/operation-limits.ts';
 import type { RunComponent } from './components.ts';
+import type { Evidence } from './evidence.ts';
 import type { ScenarioNeeds } from './scenario-needs.ts';
 
 /** The version of the result's schema. It is incremented when a field changes its meaning. */
@@ -140,6 +141,8 @@ export interface RunResult {
    * the size. Absent unless the run was recorded and had some.
    */
   readonly serviceRequests?: { readonly requests: readonly RecordedRequest[]; readonly omitted: number };
+  /** The events that explain the violation in a run of programs. The command line adds them. */
+  readonly evidence?: Evidence;
   readonly metrics: MetricsJson;
   readonly network: NetworkTotals;
   readonly engine: EngineStatistics;
