@@ -30,6 +30,15 @@ test('an exit is a step if it precedes the failure, and is listed otherwise', as
   expect(text).not.toContain('\\t');
 });
 
+test.each([
+  [`console.log('  2 tests failed')`, /^code 3: 2 tests failed$/],
+  [`console.error('no disk'); console.log('bye')`, /^code 3: no disk$/],
+  ['', /^code 3: no message .*3 s earlier: old warning/],
+])('an old warning does not explain an exit after %j', async (last, cause) => {
+  const result = await run(`console.error('old warning'); setTimeout(() => { ${last}; process.exit(3); }, 3000);`);
+  expect(exitsOf(result)[0].text).toMatch(cause);
+});
+
 test('exit code 0 is unexpected only for a server that got no signal', async () => {
   const faults = [{ kind: 'terminate', node: 'a', at: '1s', grace: '1s' }];
   expect(exitsOf(await run(`${SERVER} setTimeout(() => server.close(), 1500);`))).toMatchObject([{ code: 0 }]);

@@ -49,7 +49,7 @@ export interface MachineProcess {
   /** Whether an uncaught error, a panic or a trap has ended it. */
   readonly hasCrashed: boolean;
   /** Its `error` is the message that best explains a failure. */
-  readonly cause: { readonly error: string | undefined };
+  readonly cause: { readonly error: string | undefined; explain(now: number): string | undefined };
   /** Whether the main module is still in a top-level `await`. */
   readonly isEvaluating: boolean;
   /** Maps the positions in a stack trace from compiled code to its source. */

@@ -42,6 +42,10 @@ export class WasiExitCause {
     return panic.frame === undefined ? panic.text : `${panic.text} (${panic.frame})`;
   }
 
+  explain(now: number): string | undefined {
+    return this.hasPanicked ? this.error : this.output.explain(now);
+  }
+
   get hasPanicked(): boolean {
     return this.panic !== undefined;
   }
