@@ -13,7 +13,6 @@ import {
   run,
   SimulationError,
   s,
-  replayOptionsOf,
   type Inevitability,
   type NecessityRow,
   type RunOptions,
@@ -45,6 +44,7 @@ import type { PageKind } from '../args/shared-options.ts';
 import { writeAtomically } from '../host/files.ts';
 import { inPackage } from '../host/package-paths.ts';
 import type { LoadedScenario } from '../load/load-scenario.ts';
+import { repeatRecorded } from '../run/service-requests.ts';
 import { sharedEngine } from './engine.ts';
 import { safeFileName } from './file-names.ts';
 import { sourceFor } from '../load/scenario-source.ts';
@@ -106,13 +106,11 @@ const kindFor = ({ pageScript }: LoadedScenario, kind: PageKind = 'recorded'): P
 
 /** Repeats a run with the recording that its report needs. */
 export const repeatForPage = (one: LoadedScenario, result: RunResult, kind: PageKind): RunResult =>
-  run(one.scenario, {
-    ...replayOptionsOf(reproOf(result)),
-    seed: result.seed,
-    params: result.params,
-    faults: parseSchedule(result.schedule),
-    ...(kindFor(one, kind) === 'quick' ? { traffic: true } : { record: recordingOf(result), traffic: TIMED }),
-  });
+  repeatRecorded(
+    result,
+    one.scenario,
+    kindFor(one, kind) === 'quick' ? { traffic: true } : { record: recordingOf(result), traffic: TIMED },
+  );
 
 interface Found {
   /** The name of the check. */

@@ -21,7 +21,7 @@ export function sparseList(kept: readonly Operation[], length: number): readonly
  */
 export function abridged(entry: ReportEntry): ReportEntry {
   if (isBroken(entry) || !entry.result.expectation.met) return entry;
-  const { excerpt: _excerpt, serviceRequests: _requests, ...result } = entry.result;
+  const { excerpt: _excerpt, serviceRequests: _requests, callLog: _calls, ...result } = entry.result;
   const operations = sparseList([], result.operations.length);
   const metrics = { ...result.metrics, counters: [], gauges: [], histograms: [] };
   return { ...entry, result: { ...result, operations, metrics } };

@@ -8,6 +8,7 @@ import type { EngineStatistics } from '../kernel/engine.ts';
 import type { UnsentRequests } from '../check/core/unsent-requests.ts';
 import type { MetricsJson } from '../metrics/metrics.ts';
 import type { OperationTally } from '../metrics/operation-tally.ts';
+import type { CallLog } from '../trace/call-log.ts';
 import type { RecordedRequest } from '../trace/service-requests.ts';
 import type { TraceData } from '../trace/trace.ts';
 import type { ChosenOrder } from '../world/director.ts';
@@ -143,6 +144,8 @@ export interface RunResult {
   readonly serviceRequests?: { readonly requests: readonly RecordedRequest[]; readonly omitted: number };
   /** The events that explain the violation in a run of programs. The command line adds them. */
   readonly evidence?: Evidence;
+  /** The calls and exits of programs, with their causes and source lines. The command line adds it to a run that has failed. */
+  readonly callLog?: CallLog;
   readonly metrics: MetricsJson;
   readonly network: NetworkTotals;
   readonly engine: EngineStatistics;

@@ -116,6 +116,8 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
 /** Additional path prefixes that a folder may import with `import type`. */
 export const MAY_IMPORT_TYPES: Readonly<Record<string, readonly string[]>> = {
   reports: ['sim/', 'learn/predict/prediction.ts'],
+  'programs/os': ['sim/trace/call-log.ts'],
+  programs: ['sim/trace/call-log.ts'],
   'reports/page': ['sim/'],
   'reports/workbench': ['sim/'],
 };

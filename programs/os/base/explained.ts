@@ -1,0 +1,26 @@
+/** Asks the programs of a run to record their calls. The command line loads this module for every scenario. */
+import type { RunResult, Scenario, World } from '../../../sim/index.ts';
+import type { CallLog } from '../../../sim/trace/call-log.ts';
+
+/** `machines` sets `log` if it finds its world here. */
+interface CallLogRequest {
+  log?: { finish(result: RunResult): CallLog };
+}
+
+export const callLogRequests: WeakMap<object, CallLogRequest> = new WeakMap();
+
+/**
+ * Adds `callLog` to the result of a scenario of programs. `play` must run the scenario that it gets with the option
+ * `record`, which distinguishes its run from the pilot and baseline runs that it may need.
+ */
+export function withCallLog(scenario: Scenario, play: (scenario: Scenario) => RunResult): RunResult {
+  let request: CallLogRequest = {};
+  const result = play({
+    ...scenario,
+    build(context) {
+      if ((context.world as World).keepsTrace) callLogRequests.set(context.world, (request = {}));
+      return scenario.build(context);
+    },
+  });
+  return request.log === undefined ? result : { ...result, callLog: request.log.finish(result) };
+}
