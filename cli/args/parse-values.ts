@@ -1,5 +1,5 @@
 /** Parsers for argument values that several commands share. Each throws ConfigError for an invalid value. */
-import { ConfigError, parseDuration } from '../../sim/index.ts';
+import { ConfigError, parseDuration, type TraceOptions } from '../../sim/index.ts';
 import { nameOnCommandLine } from '../load/command-text.ts';
 import { resolveScenarios, type LoadedScenario } from '../load/load-scenario.ts';
 
@@ -15,6 +15,19 @@ export async function oneScenario(word: string): Promise<LoadedScenario> {
 export function seedFrom(given: string | undefined): string {
   if (given === '') throw new ConfigError('--seed', given, 'a non-empty string');
   return given ?? crypto.randomUUID().slice(0, 8);
+}
+
+/** Parses `--from` and `--to` into a window of virtual time. */
+export function parseWindow({
+  from,
+  to,
+}: Readonly<Record<'from' | 'to', string | undefined>>): Pick<TraceOptions, 'from' | 'to'> {
+  const at = (word: string | undefined, option: string): number | undefined =>
+    word === undefined ? undefined : parseDuration(word, option);
+  const [begin, end] = [at(from, '--from'), at(to, '--to')];
+  if (begin !== undefined && end !== undefined && begin >= end)
+    throw new ConfigError('--to', to, 'a time later than --from');
+  return { ...(begin === undefined ? {} : { from: begin }), ...(end === undefined ? {} : { to: end }) };
 }
 
 /** Parses `--time` into milliseconds of wall-clock time. */

@@ -17,6 +17,10 @@ export const EXAMPLES: Readonly<Record<string, readonly Example[]>> = {
     ['orrery run -r list -r html', 'Run the project and write HTML reports'],
   ],
   replay: [['orrery replay last -r html', 'Write an HTML report of the latest failure']],
+  logs: [
+    ['orrery logs last --machine worker --from 5s --to 6s', 'Show one second of one machine'],
+    ['orrery logs last --grep "commit|fault"', 'Show the lines that match'],
+  ],
   export: [
     ['orrery export split-brain --format perfetto', 'Print a trace for ui.perfetto.dev'],
     ['orrery export retry-storm --format otlp --to 5s --file spans.json', 'Write spans for Jaeger'],

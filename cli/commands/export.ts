@@ -1,7 +1,6 @@
 /** `orrery export`: writes a run in another tool's format. */
 import {
   ConfigError,
-  parseDuration,
   parseSchedule,
   run,
   runWithSpans,
@@ -23,7 +22,7 @@ import { readRepro } from '../load/read-repro.ts';
 import { scenarioFrom } from '../load/scenario-source.ts';
 import type { Terminal } from '../host/terminal.ts';
 import type { ExportArguments } from '../args/export-options.ts';
-import { oneScenario } from '../args/parse-values.ts';
+import { oneScenario, parseWindow } from '../args/parse-values.ts';
 
 /** The last year of `--start`. */
 const LAST_YEAR = 2099;
@@ -42,7 +41,7 @@ export async function exportRun(args: ExportArguments, terminal: Terminal): Prom
     if (given !== undefined && format !== 'otlp')
       throw new ConfigError(`--${option}`, given, 'this option only with --format otlp');
   }
-  const window = format === 'csv' ? {} : windowOf(args);
+  const window = format === 'csv' ? {} : parseWindow(args);
   const start = startOf(args.start);
   // CSV contains only metrics and needs no trace.
   const runner: Runner =
@@ -89,15 +88,6 @@ function* endingInNewline(parts: Iterable<string>): Generator<string> {
   let last = '';
   for (last of parts) yield last;
   if (!last.endsWith('\n')) yield '\n';
-}
-
-function windowOf({ from, to }: ExportArguments): TraceOptions {
-  const at = (word: string | undefined, option: string): number | undefined =>
-    word === undefined ? undefined : parseDuration(word, option);
-  const [begin, end] = [at(from, '--from'), at(to, '--to')];
-  if (begin !== undefined && end !== undefined && begin >= end)
-    throw new ConfigError('--to', to, 'a time later than --from');
-  return { ...(begin === undefined ? {} : { from: begin }), ...(end === undefined ? {} : { to: end }) };
 }
 
 /** A date without a time zone is in UTC, so that it means the same on every machine. */

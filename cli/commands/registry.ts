@@ -11,6 +11,7 @@ import { estimateOptions } from '../args/estimate-options.ts';
 import { exportOptions } from '../args/export-options.ts';
 import { goOptions } from '../args/go-options.ts';
 import { learnOptions, predictOptions } from '../args/learn-options.ts';
+import { logsOptions } from '../args/logs-options.ts';
 import { MODEL_NAMES } from '../load/history-models.ts';
 import { journeyOptions } from '../args/journey-options.ts';
 import { maelstromOptions } from '../args/maelstrom-options.ts';
@@ -127,6 +128,15 @@ export const COMMAND_GROUPS: Readonly<Record<string, readonly Command[]>> = {
       },
       replayOptions,
       async (args, { terminal }) => (await import('./replay.ts')).replayFile(args, terminal),
+    ),
+    command(
+      {
+        usage: 'logs <file>',
+        describe: 'Print the output, requests, faults and exits of a repro as one log',
+        takes: ['last'],
+      },
+      logsOptions,
+      async (args, { terminal }) => (await import('./logs.ts')).printLog(args, terminal),
     ),
     command(
       {

@@ -1,9 +1,10 @@
 /** The jobs of a run thread, and its messages. Plans and results are plain data, so that they can cross threads. */
 import type { LoadedScenario } from '../load/load-scenario.ts';
 import { logLines } from './log-lines.ts';
+import { replayLog } from './replay-log.ts';
 import { replayForEntry, runForEntry, type Write } from './run-one.ts';
 
-const JOBS = { run: runForEntry, replay: replayForEntry, log: logLines };
+const JOBS = { run: runForEntry, replay: replayForEntry, log: logLines, replayLog };
 
 export type Job = keyof typeof JOBS;
 /** `limit` is the wall-clock timeout of one run, in milliseconds. */

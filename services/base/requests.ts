@@ -19,7 +19,7 @@ type Draft<T> = { -readonly [K in keyof T]: T[K] };
 
 const MAX_TEXT = 1_000;
 const MAX_RESULT = 500;
-const MAX_NOTE = 200;
+const MAX_REASON = 200;
 const MAX_WAITS = 8;
 const MAX_HOLDERS = 8;
 const MAX_REQUESTS = 50_000;
@@ -107,9 +107,9 @@ class LoggedRequest {
   constructor(ctx: Ctx, recording: Recording, session: string, describe: () => string) {
     this.#ctx = ctx;
     this.#recording = recording;
-    const { log, note } = recording;
+    const { log, note, isStreamed } = recording;
     const text = decoded(describe, MAX_TEXT);
-    const row = note(`${session} ${truncated(text, MAX_NOTE)}`);
+    const row = note(`${session} ${isStreamed ? decoded(describe, Infinity) : text}`, 'request');
     this.#entry = { at: ctx.trueTime, node: ctx.self.id, session, text, row };
     log.requests.push(this.#entry);
     log.characters += text.length;
@@ -118,11 +118,11 @@ class LoggedRequest {
 
   waits(why: string, sessions: readonly string[], isLock: boolean): void {
     const { note } = this.#recording;
-    const [reason, holders] = [truncated(why, MAX_NOTE), sessions.slice(0, MAX_HOLDERS)];
+    const [reason, holders] = [truncated(why, MAX_REASON), sessions.slice(0, MAX_HOLDERS)];
     const isHeld = holders.length > 0;
     this.#wait = { at: this.#ctx.trueTime, reason, ...(isLock && { isLock }), ...(isHeld && { holders }) };
     this.#entry.waits = [...(this.#entry.waits ?? []).slice(0, MAX_WAITS - 1), this.#wait];
-    note(`${this.#entry.session} waits for ${reason}${isHeld ? ` held by ${holders.join(', ')}` : ''}`);
+    note(`${this.#entry.session} waits for ${reason}${isHeld ? ` held by ${holders.join(', ')}` : ''}`, 'wait');
   }
 
   resumes(): void {
@@ -130,11 +130,11 @@ class LoggedRequest {
   }
 
   ends(describe: () => string, isError: boolean): void {
-    const { log, note } = this.#recording;
+    const { log, note, isStreamed } = this.#recording;
     const result = decoded(describe, MAX_RESULT);
     Object.assign(this.#entry, { endedAt: this.#ctx.trueTime, result }, isError && { isError });
     log.characters += result.length;
-    note(`${this.#entry.session} → ${truncated(result, MAX_NOTE)}`);
+    note(`${this.#entry.session} → ${isStreamed ? decoded(describe, Infinity) : result}`, 'response');
   }
 }
 

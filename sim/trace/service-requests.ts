@@ -47,6 +47,8 @@ export interface RequestLog {
 /** The access of a service to the recording of a run. */
 export interface RequestRecording {
   readonly log: RequestLog;
+  /** Whether notes go to a listener. They then need no limit on their length. */
+  readonly isStreamed?: boolean;
   /** Adds a note to the trace and returns its row, or 0 if the trace does not keep it. */
-  note(text: string): number;
+  note(text: string, stage?: 'request' | 'wait' | 'response'): number;
 }

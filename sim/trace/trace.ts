@@ -55,6 +55,11 @@ export interface TraceOptions {
    * @defaultValue The end of the run.
    */
   to?: Micros;
+  /**
+   * Receives every row of the time window as it happens, including those beyond `maxRows`.
+   * @internal
+   */
+  listener?: (kind: TraceKind, at: Micros, node: number, peer: number, label: string, detail?: string) => void;
 }
 
 /** One change to a node's state, as an immer patch. */
@@ -96,6 +101,7 @@ export class Trace {
   private readonly maxRows: number;
   readonly from: Micros;
   readonly to: Micros;
+  readonly listener: TraceOptions['listener'];
   private size = 0;
   private omitted = 0;
   private readonly stringNumbers = new Map<string, number>();
@@ -113,6 +119,7 @@ export class Trace {
 
   constructor(options: TraceOptions = {}) {
     this.maxRows = options.maxRows ?? 250_000;
+    this.listener = options.listener;
     this.from = options.from ?? 0;
     this.to = options.to ?? Number.MAX_SAFE_INTEGER;
   }
@@ -142,6 +149,7 @@ export class Trace {
     detail?: string,
   ): number {
     if (at < this.from || at > this.to) return 0;
+    this.listener?.(kind, at, node, peer, label, detail);
     if (this.size >= this.maxRows) {
       this.omitted++;
       return 0;

@@ -413,8 +413,9 @@ export class Context<S = unknown> {
   get recording(): RequestRecording | undefined {
     const world = this.#world;
     if (!world.keepsTrace) return undefined;
-    const note = (text: string): number => world.trace?.at('note', this.#node, text, world.queue.currentCause) ?? 0;
-    return { log: world.output.requestLog, note };
+    const note = (text: string, stage?: string): number =>
+      world.trace?.at('note', this.#node, text, world.queue.currentCause, stage) ?? 0;
+    return { log: world.output.requestLog, note, isStreamed: world.trace?.trace.listener !== undefined };
   }
 
   /**
