@@ -39,7 +39,7 @@ export async function replayLog({ scenario }: LoadedScenario, plan: LogPlan): Pr
     ...scenario,
     build(context) {
       const built = scenario.build(context);
-      ({ world } = context);
+      world = context.world as World;
       if (machines.length > 0) chosen = nodesNamed(machines, world);
       return built;
     },
