@@ -144,10 +144,10 @@ export function eventually(name: string, predicate: (view: RunView) => boolean, 
     watches: watchedBy(name, options),
     begin(view): CheckRun {
       let met: Micros | undefined;
-      const deadline = view.healedAt === undefined ? undefined : view.healedAt + within;
       const evaluate = (): void => {
-        if (met !== undefined || deadline === undefined || view.now < (view.healedAt ?? 0) || view.now > deadline)
-          return;
+        if (met !== undefined || view.expectsFaults?.() === true) return;
+        const { now, healedAt } = view;
+        if (healedAt === undefined || now < healedAt || now > healedAt + within) return;
         if (requireSynchronous(predicate(view), name)) met = view.now;
       };
       return {
@@ -156,8 +156,9 @@ export function eventually(name: string, predicate: (view: RunView) => boolean, 
         disturbed: evaluate,
         finish(): Verdict {
           const base = { check: name, kind: 'eventually' } as const;
-          if (deadline === undefined)
+          if (view.healedAt === undefined)
             return { ...base, status: 'undecided', message: 'a fault never heals, so liveness is not required' };
+          const deadline = view.healedAt + within;
           evaluate();
           if (met !== undefined) return { ...base, status: 'held', message: `at ${instantText(met)}` };
           if (view.end < deadline) {

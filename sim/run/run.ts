@@ -18,7 +18,7 @@ import {
   withoutUnmetCoverage,
   withoutVacuousPasses,
 } from '../check/core/applicability.ts';
-import type { FaultlessRun } from '../check/core/check.ts';
+import type { Check, FaultlessRun } from '../check/core/check.ts';
 import { undecidedIfFaultsMissed } from '../check/core/not-evaluated.ts';
 import type { Verdict } from '../check/core/verdict.ts';
 import { validateChecks } from '../check/core/validation.ts';
@@ -239,6 +239,21 @@ function simulate(
   guarded('the nodes, booting', () => world.start());
   injector.arm();
   const { engine, order } = played(world, options, end, limits);
+  const ended = { params, planned, injector, healed, recovery, readers, isBaseline, engine, order, trace };
+  return evaluate(scenario, world, options, { ...ended, declared, checks, board, known });
+}
+
+/** A run that has handled its last event. */
+interface Ended extends Omit<Finished, 'faults' | 'verdicts' | 'notApplicable'> {
+  readonly declared: readonly Check[];
+  readonly checks: readonly Check[];
+  readonly board: CheckRunner;
+  readonly known?: Resolved | undefined;
+}
+
+/** Finishes the checks of a run, and returns its result. */
+export function evaluate(scenario: Scenario, world: World, options: RunOptions, ended: Ended): RunResult {
+  const { planned, injector, recovery, readers, isBaseline, engine, declared, checks, board, known } = ended;
   world.history.close();
   const requests = readers.totals();
   const faults = planned.map((fault) => faultOutcome(fault, injector, world, known?.timings.get(fault.id)));
@@ -252,14 +267,8 @@ function simulate(
     planned[0]?.at,
   );
   return conclude(scenario, world, options, {
-    params,
-    planned,
+    ...ended,
     faults,
-    injector,
-    healed,
-    recovery,
-    readers,
-    isBaseline,
     notApplicable: skippedChecks(declared, verdicts),
     verdicts: undecidedAfterGaps(
       [
@@ -269,13 +278,10 @@ function simulate(
       ],
       world,
     ),
-    engine,
-    order,
-    trace,
   });
 }
 
-function spanOf(planned: FaultSchedule, end: Micros, owedFrom: Micros | undefined): RunSpan {
+export function spanOf(planned: FaultSchedule, end: Micros, owedFrom?: Micros): RunSpan {
   const healed = healedAt(planned, end);
   return {
     end,
@@ -351,8 +357,8 @@ interface Finished {
   readonly notApplicable: NonNullable<RunResult['notApplicable']>;
   readonly verdicts: readonly Verdict[];
   readonly engine: EngineStatistics;
-  readonly order: ChosenOrder | undefined;
-  readonly trace: Trace | undefined;
+  readonly order?: ChosenOrder | undefined;
+  readonly trace?: Trace | undefined;
 }
 
 function conclude(
@@ -385,7 +391,7 @@ function conclude(
     schedule: scheduleJson(planned),
     faults,
     ...(healed === undefined ? {} : { healedAt: healed }),
-    ...answerOf(scenario, run),
+    ...answerOf(scenario, world, run),
     nodes: world.nodes.map(nodeOutcome),
     components: listComponents(world.nodes),
     phases: injector.sightings.all,
@@ -414,16 +420,17 @@ function conclude(
             engine.reached,
           ),
         }),
-    digest: digestOf(world),
+    digest: world.isScreening ? '' : digestOf(world),
   };
 }
 
 /** Returns the fields of a result that say what the checks found and whether the scenario expected it. */
 function answerOf(
   scenario: Scenario,
+  world: World,
   { params, verdicts, readers, isBaseline, notApplicable }: Finished,
 ): Pick<RunResult, 'recovery' | 'baseline' | 'notApplicable' | 'status' | 'verdicts' | 'expectation'> {
-  const recoveries = readers.recoveries();
+  const recoveries = world.isScreening ? [] : readers.recoveries();
   const expected = isBaseline ? holds() : guarded('expect', () => scenario.expect(params));
   return {
     ...(recoveries.length === 0 ? {} : { recovery: recoveries }),

@@ -95,6 +95,11 @@ export class World {
   trace: Tracer | undefined = undefined;
   /** Present while the steps of nodes are watched. */
   steps: StepWatcher | undefined = undefined;
+  /**
+   * Whether only the verdicts and the coverage of the run are needed. Its result then has no digest and no recovery times.
+   * @internal
+   */
+  isScreening = false;
   readonly observers: Observer[] = [];
   /** The run's inputs other than the scenario's code, each with its version or digest. */
   readonly uses = new Map<string, string>();
@@ -472,7 +477,7 @@ export class World {
     node.openOperations.delete(id);
     const operation = this.history.complete(id, this.now, outcome, output, answeredBy);
     this.digest.fold(id * 4 + (outcome === 'ok' ? 1 : outcome === 'fail' ? 2 : 3));
-    if (output !== undefined) foldOutput(this.digest, output);
+    if (output !== undefined && !this.isScreening) foldOutput(this.digest, output);
     this.trace?.at(
       'complete',
       node,

@@ -17,8 +17,8 @@ import { notEvaluated } from './not-evaluated.ts';
 import type { Verdict } from './verdict.ts';
 import { beginCheck, validateVerdict } from './validation.ts';
 
-/** The facts about a run that are known before it starts. */
-export type RunSpan = Pick<RunView, 'end' | 'healedAt' | 'recoveryFrom' | 'firstFaultAt' | 'faults'>;
+/** The facts about a run that follow from its duration and its faults. */
+export type RunSpan = Pick<RunView, 'end' | 'healedAt' | 'recoveryFrom' | 'firstFaultAt' | 'faults' | 'expectsFaults'>;
 
 function followerOf(history: History): RunView['follow'] {
   return (read) => {
@@ -42,33 +42,43 @@ function addedObserver({ callObserver: earlier, actor }: Node, observer: CallObs
   };
 }
 
+/** They are read on demand, because a pilot run knows them late. They are own properties, so a copy of a view has them. */
+const SPAN_FIELDS: PropertyDescriptorMap = Object.fromEntries(
+  (['healedAt', 'recoveryFrom', 'firstFaultAt', 'faults'] as const).map((field) => [
+    field,
+    {
+      enumerable: true,
+      get(this: WorldView) {
+        return this.span[field];
+      },
+    },
+  ]),
+);
+
 /**
  * Do not assign function literals to fields here. V8 allocates them in the old generation, where they keep the world of
  * a finished run alive until a full collection.
  */
 class WorldView implements RunView {
-  readonly healedAt: Micros | undefined;
-  readonly recoveryFrom: Micros | undefined;
-  readonly firstFaultAt: Micros | undefined;
-  readonly faults: RunSpan['faults'];
+  declare readonly healedAt: RunSpan['healedAt'];
+  declare readonly recoveryFrom: RunSpan['recoveryFrom'];
+  declare readonly firstFaultAt: RunSpan['firstFaultAt'];
+  declare readonly faults: RunSpan['faults'];
   readonly follow: RunView['follow'];
   readonly cite: RunView['cite'];
   private readonly world: World;
-  private readonly latestEnd: Micros;
+  readonly span: RunSpan;
 
   constructor(world: World, span: RunSpan) {
     this.world = world;
-    this.latestEnd = span.end;
-    this.healedAt = span.healedAt;
-    this.recoveryFrom = span.recoveryFrom;
-    this.firstFaultAt = span.firstFaultAt;
-    this.faults = span.faults;
+    this.span = span;
+    Object.defineProperties(this, SPAN_FIELDS);
     this.follow = followerOf(world.history);
     this.cite = citerOf(world.history);
   }
 
   get end(): Micros {
-    return this.world.queue.isClosed ? this.world.now : this.latestEnd;
+    return this.world.queue.isClosed ? this.world.now : this.span.end;
   }
 
   get now(): Micros {
@@ -85,6 +95,10 @@ class WorldView implements RunView {
 
   get metrics(): RunView['metrics'] {
     return this.world.metrics;
+  }
+
+  expectsFaults(): boolean {
+    return this.span.expectsFaults?.() === true;
   }
 
   neverBegun(longest: Micros, among = this.operations): readonly UnsentRequests[] {
@@ -126,7 +140,7 @@ export class CheckRunner implements Observer {
   readonly view: RunView;
   private readonly world: World;
   private readonly disruptions: DisruptionRecorder | undefined;
-  private readonly checks: readonly Check[];
+  private readonly checks: Check[];
   private readonly runs: CheckRun[];
   /** For each node index, the checks that watch the node. */
   private readonly watchers: CheckRun[][] = [];
@@ -138,7 +152,7 @@ export class CheckRunner implements Observer {
       : undefined;
     const view = new WorldView(world, span);
     this.view = view;
-    this.checks = checks;
+    this.checks = [...checks];
     this.runs = checks.map((check) => {
       const run = beginCheck(check, view);
       if (run.handled !== undefined) {
@@ -151,6 +165,12 @@ export class CheckRunner implements Observer {
       return run;
     });
     world.observers.push(this);
+  }
+
+  /** Adds a check that reads only the stored history, and so can begin at any time. */
+  add(check: Check): void {
+    this.checks.push(check);
+    this.runs.push(beginCheck(check, this.view));
   }
 
   handled(node: Node): void {

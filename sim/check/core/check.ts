@@ -33,6 +33,11 @@ export interface RunView {
   /** The time at which the last fault heals. It is 0 without faults, and undefined if a fault never heals. */
   readonly healedAt: Micros | undefined;
   /**
+   * Returns true if `healedAt` is still to come and not yet known, as in a pilot run. Reading it then costs a second run.
+   * @internal
+   */
+  expectsFaults?(): boolean;
+  /**
    * The time from which recovery is measured: the end of the last fault, where a permanent fault counts from its start.
    * Undefined if a fault ends after the run does.
    */

@@ -19,18 +19,18 @@ export function foldRequests<S extends RequestSink>(
   view: RunView,
   create: (isStreamed: boolean) => S,
 ): () => Folded<S> {
-  const streamed = create(true);
+  let streamed: S | undefined;
   let [hasJobs, hasRequests] = [false, false];
   const wasStreamed = view.follow?.((operation) => {
     if (operation.background === true) hasJobs = true;
     else {
       hasRequests = true;
-      streamed.add(operation);
+      (streamed ??= create(true)).add(operation);
     }
   });
   return () => {
     const isComplete = wasStreamed?.() === true && (hasRequests || !hasJobs);
-    if (isComplete) return { sink: streamed, requests: undefined };
+    if (isComplete) return { sink: (streamed ??= create(true)), requests: undefined };
     const [sink, requests] = [create(false), userRequests(view.operations)];
     for (const request of requests) sink.add(request);
     return { sink, requests };

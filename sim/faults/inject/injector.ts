@@ -46,7 +46,7 @@ export interface Ending {
 export class Injector {
   private readonly world: World;
   private readonly planned: FaultSchedule;
-  private readonly counts: readonly Counted[];
+  private readonly counts: Counted[];
   readonly outages: Outages;
   readonly cpus = new Factors<Cpu>();
   readonly disks = new Factors<Disk>();
@@ -94,6 +94,16 @@ export class Injector {
       const effect = this.counts[i] as Counted;
       if (fault.at < NEVER) this.world.at(fault.at, { fire: () => void this.begin(fault, effect) });
     }
+  }
+
+  /**
+   * Returns a new counter for the effects of a fault that is not in the schedule.
+   * @internal
+   */
+  counterFor({ id }: Fault): Effect {
+    const effect = { id, count: 0 };
+    this.counts.push(effect);
+    return effect;
   }
 
   /** Starts a fault now, and returns the event that ends it, if any. */

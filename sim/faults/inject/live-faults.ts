@@ -21,7 +21,7 @@ export class LiveFaults {
   /** The faults so far, in the order in which they were added. */
   readonly faults: Fault[] = [];
   private readonly world: World;
-  private readonly injector: Injector;
+  readonly injector: Injector;
   private readonly changed: ((faults: readonly Fault[]) => void) | undefined;
   private readonly bootSequence: number;
   private readonly endings = new Map<string, Ending>();
@@ -40,7 +40,7 @@ export class LiveFaults {
   add(fault: Fault): void {
     this.faults.push(fault);
     const fire = (): void => {
-      const ending = this.injector.begin(fault, { id: fault.id, count: 0 });
+      const ending = this.injector.begin(fault, this.injector.counterFor(fault));
       if (ending !== undefined) this.endings.set(fault.id, ending);
     };
     this.wait({ at: fault.at, sequence: this.bootSequence, fire });
@@ -58,8 +58,8 @@ export class LiveFaults {
 
   /** If a start or an early end comes before all queued events, makes it the popped event and returns true. */
   popUntil(until: Micros): boolean {
-    const [next] = this.due;
-    if (next === undefined || next.at > until) return false;
+    const next = this.due[0];
+    if (next === undefined || next.at > until || this.world.queue.isClosed) return false;
     const { queue } = this.world;
     const first = queue.peekTime();
     if (first < next.at || (first === next.at && queue.peekSequence() <= next.sequence)) return false;
