@@ -24,6 +24,8 @@ export interface SearchArguments extends OrderArguments {
   readonly time?: string | undefined;
   readonly jobs?: number | undefined;
   readonly fleet: boolean;
+  /** It is absent for a command that cannot resume. */
+  readonly resume?: boolean;
   readonly bail: boolean;
   readonly profile?: readonly string[] | undefined;
   readonly strategy?: SearchStrategy | undefined;
@@ -101,7 +103,13 @@ const amountOptions = <T>(command: Argv<T>) =>
       'time',
       stringOption(
         'Stop generating schedules after this long, such as 2m. Failures already found are still shrunk',
-        'no limit',
+        '5m for programs, unless --schedules or --strategy systematic is given; otherwise no limit',
+      ),
+    )
+    .option(
+      'resume',
+      flag(
+        'Continue the search with this --seed from its checkpoint in --out. --schedules is the new total, and --time is additional',
       ),
     )
     .option('jobs', jobsOption('Number of worker threads. Results do not depend on it'))

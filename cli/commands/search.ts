@@ -6,13 +6,16 @@ import {
   nemesisOf,
   profileNamed,
   readParams,
+  type Finding,
   type NemesisProfile,
   type Scenario,
 } from '../../sim/index.ts';
+import { durationText, ms } from '../../sim/base/time.ts';
+import { counted } from '../../reports/base/quantity.ts';
 import { printable } from '../../reports/base/markup.ts';
-import { changedParams } from '../load/command-text.ts';
+import { changedParams, quoted } from '../load/command-text.ts';
 import { Exit, ExitCode } from '../host/exit-codes.ts';
-import { checkWritable } from '../host/files.ts';
+import { checkWritable, writeAtomically } from '../host/files.ts';
 import type { Fleet } from '../fleet/open-fleet.ts';
 import { parseParamArguments } from '../args/parse-params.ts';
 import { nameOfSearch } from '../html/file-names.ts';
@@ -21,12 +24,14 @@ import { checkSample, type DeterminismReport } from '../search/determinism-guard
 import { runToEnd } from '../search/interruptible.ts';
 import { deliverSearch, searchExitCode, type Outputs } from '../search/report-search.ts';
 import { withRepros, type SearchFile } from '../search/search-file.ts';
-import type { Code } from '../search/code-digest.ts';
+import { readCheckpoint, type Checkpoint } from '../search/checkpoint.ts';
+import { EarlyReport } from '../search/early-report.ts';
+import { codeOf, type Code } from '../search/code-digest.ts';
 import { identifyCode, poolFor } from '../search/identify-code.ts';
 import { MAX_WARNINGS } from '../search/run-observer.ts';
-import { shareOf, type SearchPlan, type Shard } from '../search/search-plan.ts';
+import { runsPrograms, shareOf, type SearchPlan, type Shard } from '../search/search-plan.ts';
 import { SearchRun, type Observer } from '../search/search-run.ts';
-import { ResultFiles } from '../search/result-files.ts';
+import { ResultFiles, runCommand } from '../search/result-files.ts';
 import type { Terminal } from '../host/terminal.ts';
 import { SearchPool } from '../search/search-pool.ts';
 import { rejectOrderOptions } from '../args/parse-order.ts';
@@ -43,6 +48,8 @@ import {
 import { printScenarioWarnings } from '../experiment/scenario-warnings.ts';
 
 const DEFAULT_SCHEDULES = 1_000;
+/** The default time limit of a search of programs, which suits a pull request. */
+const PROGRAMS_TIME = '5m';
 
 /** `reporters` replaces the output that `json` selects. */
 type Arguments = SearchArguments & Pick<Outputs, 'reporters'>;
@@ -50,6 +57,10 @@ type Arguments = SearchArguments & Pick<Outputs, 'reporters'>;
 export async function searchScenario(args: Arguments, terminal: Terminal): Promise<ExitCode> {
   if (args.order !== undefined && args.fleet)
     throw new Exit(ExitCode.usage, '--fleet cannot be combined with --order: an order search runs on one machine');
+  if (args.resume && args.order !== undefined)
+    throw new Exit(ExitCode.usage, '--resume cannot be combined with --order: an order search has no checkpoint');
+  if (args.resume && args.seed === undefined)
+    throw new Exit(ExitCode.usage, '--resume needs the --seed of the earlier search, which is in its first line');
   if (args.order !== undefined) return searchEventOrders(args, args.order, terminal);
   rejectOrderOptions(args);
   const one = await oneScenario(args.scenario);
@@ -71,19 +82,39 @@ export async function searchScenario(args: Arguments, terminal: Terminal): Promi
   }
 }
 
-async function searchFaults(local: SearchPlan, args: Arguments, terminal: Terminal): Promise<ExitCode> {
+async function searchFaults(given: SearchPlan, args: Arguments, terminal: Terminal): Promise<ExitCode> {
   checkWritable(args.out, '--out');
+  const path = join(args.out, fileName(given));
+  const earlier = args.resume ? readCheckpoint(`${path}.checkpoint`, given) : undefined;
+  const local = earlier === undefined ? given : extended(given, earlier, args);
   terminal.err(openingLine(local, args.fleet));
+  if (earlier !== undefined) terminal.err(`resuming after ${counted(earlier.schedules, 'schedule')}`);
   printScenarioWarnings(local.one.scenario, [local.params], terminal);
-  const path = join(args.out, fileName(local));
   const code = args.fleet || local.shard.of > 1 ? await identifyCode(local.one, local, local.limit) : undefined;
   const fleet =
     args.fleet && code ? await fleetFor({ ...local, code }, `${path}.fleet`, args.jobs, terminal) : undefined;
   const plan = { ...local, code, workersFor: fleet?.workersFor ?? local.workersFor };
   const files = new ResultFiles(`${path}.search.json`, plan.one);
   const { name } = plan.one.scenario;
+  const soFar = (): SearchFile => fileOf(search, plan, args.out, { isOver: false });
+  const early = new EarlyReport(terminal, (finding) => saveRepro(finding, soFar(), plan, files));
+  const ownCode = code ?? codeOf(plan.one);
+  const checkpoint = (file: SearchFile): void => {
+    if (args.resume === undefined) return;
+    const { record, ...state } = search.state;
+    const whole: Checkpoint = { ...file, findings: [], ...state, record: { ...record, code: ownCode } };
+    writeAtomically(`${path}.checkpoint`, JSON.stringify(whole));
+  };
   const observer: Observer = {
-    keep: () => keep(search, plan, files, terminal),
+    keep: () =>
+      tryToSave(terminal, () => {
+        const file = soFar();
+        files.write(file);
+        checkpoint(file);
+      }),
+    expect: (failure) => files.reserve(searchName(plan), failure),
+    note: (failure, note) => early.note(failure, note),
+    settle: (finding) => early.settle(finding),
     lose: ({ index, seed, message }) => terminal.err(`${name}, schedule ${index} (seed ${seed}): ${message}`),
     warn: warningPrinter(terminal),
   };
@@ -91,11 +122,13 @@ async function searchFaults(local: SearchPlan, args: Arguments, terminal: Termin
   try {
     if (!search.hasTargets && !searchesWorkload(plan))
       throw new Exit(ExitCode.nothingMatched, `no fault in the profile ${namesOf(plan)} applies to ${args.scenario}`);
+    if (earlier !== undefined) await search.resume(earlier);
     const { determinism, broken } = await searchThrough(search, args, terminal);
     // Release the workers first, so that other searches can use them while the reports are written.
     await search.end();
     const isOver = broken === undefined && !search.interrupted;
     const file = fileOf(search, plan, args.out, { determinism, isOver });
+    if (broken === undefined) tryToSave(terminal, () => checkpoint(file));
     if (broken === undefined || file.schedules > 0)
       await deliverSearch(
         file,
@@ -103,10 +136,42 @@ async function searchFaults(local: SearchPlan, args: Arguments, terminal: Termin
         terminal,
       );
     if (broken !== undefined) throw broken.error;
+    printEarlyEnd(search, plan, args, terminal);
     if (isOver) fleet?.forget();
     return search.interrupted ? ExitCode.interrupted : searchExitCode(file);
   } finally {
     await search.end();
+  }
+}
+
+/** Returns the plan for a resumed search. If the default number of schedules has run, it adds that many again. */
+function extended(plan: SearchPlan, { schedules: done, parts, unexamined }: Checkpoint, args: Arguments): SearchPlan {
+  let { schedules } = plan;
+  const least = parts[0]?.interrupted === true || unexamined > 0 ? done : done + 1;
+  if (args.schedules === undefined) while (shareOf(plan.shard, schedules) < least) schedules += DEFAULT_SCHEDULES;
+  if (shareOf(plan.shard, schedules) >= done) return { ...plan, schedules };
+  throw new ConfigError('--schedules', schedules, `a total that includes the ${done} schedules that have run`);
+}
+
+/** Prints why the search has left work undone, and how to continue it. */
+function printEarlyEnd(search: SearchRun, plan: SearchPlan, { resume }: Arguments, { err }: Terminal): void {
+  const hasRest = search.tally.schedules < shareOf(plan.shard, plan.schedules) || search.findings.unexamined > 0;
+  if (resume === undefined || !(search.interrupted || (search.isOutOfTime && hasRest))) return;
+  const reason = search.interrupted ? '' : `reached the ${timeLimitText(plan)} (--time); `;
+  err(`${reason}to continue, repeat the command with --seed ${quoted(plan.seed)} --resume`);
+}
+
+const timeLimitText = ({ time = 0 }: SearchPlan): string =>
+  `time limit ${time % 60_000 === 0 ? `${time / 60_000}m` : durationText(ms(time))}`;
+
+/** Writes a repro and returns its replay command. If that fails, the command has the unshrunk faults inline. */
+function saveRepro(finding: Finding, file: SearchFile, { one }: SearchPlan, files: ResultFiles): string {
+  const repro = finding.repro && { ...finding.repro, ...sourceFor(one, dirname(files.path)) };
+  try {
+    return files.announce({ ...finding, ...(repro && { repro }) }, file);
+  } catch (error) {
+    if (!(error instanceof ConfigError)) throw error;
+    return runCommand(finding, JSON.stringify(finding.broken ? finding.schedule : finding.drawn), one, file);
   }
 }
 
@@ -131,10 +196,10 @@ async function fleetFor(
   return openFleet({ one, code, limit, journalPath, most, notify: err });
 }
 
-/** Saves the findings so far. A failed write is only a warning here; the final write reports it as an error. */
-function keep(search: SearchRun, plan: SearchPlan, files: ResultFiles, terminal: Terminal): void {
+/** A failed write is only a warning here; the final write reports it as an error. */
+function tryToSave(terminal: Terminal, save: () => void): void {
   try {
-    files.write(fileOf(search, plan, dirname(files.path), { isOver: false }));
+    save();
   } catch (error) {
     terminal.err(`warning: could not save intermediate results: ${(error as Error).message}`);
   }
@@ -173,7 +238,8 @@ function planOf(
   args: SearchArguments,
   { one, params, limit }: Pick<SearchPlan, 'one' | 'params' | 'limit'>,
 ): SearchPlan {
-  const { seed, time } = args;
+  const isUnsized = args.schedules === undefined && args.strategy !== 'systematic';
+  const { seed, time = isUnsized && runsPrograms(one) ? PROGRAMS_TIME : undefined } = args;
   const schedules = schedulesFrom(args);
   const shard = shardOf(args.shard);
   return {
@@ -239,6 +305,7 @@ function openingLine(plan: SearchPlan, isForFleet: boolean): string {
     ...(searchesWorkload(plan) ? [] : [namesOf(plan)]),
     `strategy ${strategy}`,
     ...(schedules === Infinity ? [] : [`${schedules} ${schedules === 1 ? 'schedule' : 'schedules'}`]),
+    ...(plan.time === undefined ? [] : [timeLimitText(plan)]),
     ...(shard.of === 1 ? [] : [`shard ${shard.number}/${shard.of}`]),
     isForFleet ? 'fleet' : `${jobs} ${jobs === 1 ? 'worker' : 'workers'}`,
   ];

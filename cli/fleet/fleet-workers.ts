@@ -9,6 +9,7 @@ import type { Repeated } from '../search/double-run.ts';
 import { SearchPool } from '../search/search-pool.ts';
 import {
   Stop,
+  type InvestigationListener,
   type InvestigationRequest,
   type Investigation,
   type Observed,
@@ -60,7 +61,7 @@ export class FleetWorkers implements Workers {
   /** The difference in the code of each rejected worker. */
   private readonly rejected: Record<string, string> = {};
   private hasStaleResults = false;
-  /** A local thread, started only to verify code or after the search is interrupted. */
+  /** A local thread, started only to verify code, to confirm a failure, or after the search is interrupted. */
   private own: SearchPool | undefined;
 
   constructor(options: FleetWorkersOptions) {
@@ -101,7 +102,20 @@ export class FleetWorkers implements Workers {
     };
   }
 
-  async investigate(inquiry: InvestigationRequest, timeout: TimeoutSource): Promise<Investigation> {
+  /** The fleet sends no intermediate results, so a local thread confirms a failure while the fleet shrinks it. */
+  async investigate(
+    inquiry: InvestigationRequest,
+    timeout: TimeoutSource,
+    listener?: InvestigationListener,
+  ): Promise<Investigation> {
+    let isPending = true;
+    if (listener?.isReported === true && inquiry.minimiseRuns > 0) {
+      const note: typeof listener.note = ({ runs: _, ...news }) => isPending && listener.note(news);
+      // The fleet's investigation reports any error.
+      this.here()
+        .investigate({ ...inquiry, minimiseRuns: 0, futures: 0 }, timeout, { ...listener, note })
+        .catch(() => undefined);
+    }
     const task: FleetTask = { kind: 'investigate', inquiry, patience: timeout() };
     try {
       return await this.ask<Investigation>(task, (stop) => {
@@ -110,6 +124,8 @@ export class FleetWorkers implements Workers {
       });
     } catch (error) {
       throw error instanceof PoisonTask ? new LostWorker(error.message, 1) : error;
+    } finally {
+      isPending = false;
     }
   }
 

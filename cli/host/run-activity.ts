@@ -66,6 +66,9 @@ function sample(): Sample {
   return { stack: program?.sourceStack(stack) ?? stack, node: program?.name ?? node?.id, at: instantText(now) };
 }
 
+/** Sends an intermediate result of the current task. */
+export const postNote = (note: unknown): void => parentPort?.postMessage({ note });
+
 /** Answers each task with the result of `work`. The buffers that it adds to `transfer` are moved instead of copied. */
 export function serve<T>(work: (task: T, pulse: Heartbeat, transfer: TransferListItem[]) => Promise<unknown>): void {
   Object.defineProperty(globalThis, Symbol.for(SAMPLE), { value: sample });

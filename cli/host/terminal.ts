@@ -30,6 +30,7 @@ interface Host {
 interface Output {
   /** Node omits this for files and pipes. */
   readonly isTTY?: boolean;
+  readonly columns?: number;
   write(text: string): unknown;
 }
 
@@ -41,13 +42,20 @@ export function terminalOf({ stdout, stderr, env }: Host, argv: readonly string[
   const errColour = supportsColour(stderr.isTTY === true, env, argv);
   // Output to a file or a pipe is not sanitised.
   const data = (text: string): void => void stdout.write(stdout.isTTY === true ? sanitise(text, colour) : text);
+  let hasStatus = false;
+  const live = (text: string): void => {
+    hasStatus = text !== '';
+    // Only the last row of a wrapped line could be erased.
+    stderr.write(`${RENEW}${sanitise(text, errColour).slice(0, (stderr.columns || Infinity) - 1)}`);
+  };
   return {
     out: (text) => data(`${text}\n`),
     part: data,
-    err: (text) => void stderr.write(`${sanitise(text, errColour)}\n`),
-    ...(stderr.isTTY === true
-      ? { live: (text: string) => void stderr.write(`${RENEW}${sanitise(text, errColour)}`) }
-      : {}),
+    err(text) {
+      if (hasStatus) live('');
+      stderr.write(`${sanitise(text, errColour)}\n`);
+    },
+    ...(stderr.isTTY === true ? { live } : {}),
     colour,
     errColour,
   };

@@ -18,11 +18,15 @@ export class WatchedThread {
   readonly #pulse = new Heartbeat();
   #death: Error | undefined;
   #settle: ((response: Response | Error) => void) | undefined;
+  /** Receives the values that the worker passes to `postNote` during a task. */
+  onNote: ((note: never) => void) | undefined;
 
   /** The worker must call `serve`. */
   constructor(worker: Worker) {
     this.#worker = worker
-      .on('message', (response: Response) => this.#settle?.(response))
+      .on('message', (message: Response | { readonly note: never }) =>
+        'note' in message ? this.onNote?.(message.note) : this.#settle?.(message),
+      )
       .on('exit', (code) => this.#die('ended its process', `a worker exited with code ${code}`))
       .on('error', (error: NodeJS.ErrnoException) => {
         const isFull = error.code === 'ERR_WORKER_OUT_OF_MEMORY';

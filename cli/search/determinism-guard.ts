@@ -25,7 +25,7 @@ export async function checkSample(search: SearchRun): Promise<DeterminismReport 
   const reached = new Set<string>();
   let checked = 0;
   for (const position of positions) {
-    const index = search.indexOf(position);
+    const index = search.indexOf(search.tally.schedules - digests.length + position);
     // A repeat has no watchdog, so it would never end.
     if (search.lostIndices.has(index)) continue;
     const repeated = await Promise.race([search.workers.repeat(index), search.untilInterrupted]);

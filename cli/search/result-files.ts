@@ -5,11 +5,13 @@
 import { rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { Finding } from '../../sim/index.ts';
+import type { Wanted } from '../../sim/search/findings.ts';
 import { strategyOf } from '../../sim/search/summary.ts';
 import { changedParams, commandFor, nameOnCommandLine, quoted, replayCommandFor } from '../load/command-text.ts';
 import { writeAtomically } from '../host/files.ts';
 import type { LoadedScenario } from '../load/load-scenario.ts';
 import { nameIn, type SearchFile } from './search-file.ts';
+import { failureKey } from './search-task.ts';
 
 export interface KeptFinding {
   readonly finding: Finding;
@@ -24,6 +26,10 @@ export class ResultFiles {
   private readonly one: LoadedScenario | undefined;
   /** The content already written, by path. */
   private readonly written = new Map<string, string>();
+  /** The base names that cannot change, by `failureKey`. */
+  private readonly reserved = new Map<string, string>();
+  /** The paths that have been printed, which are never deleted. */
+  private readonly announced = new Set<string>();
 
   /** `one` is undefined if the scenario is not available. */
   constructor(path: string, one: LoadedScenario | undefined) {
@@ -31,34 +37,53 @@ export class ResultFiles {
     this.one = one;
   }
 
+  /** Fixes the base name of a failure's files. `name` is the search's. */
+  reserve(name: string, failure: Wanted): string {
+    const key = failureKey(failure);
+    const base = this.reserved.get(key) ?? freeName(`${name}_${failure.index}`, new Set(this.reserved.values()));
+    this.reserved.set(key, base);
+    return base;
+  }
+
+  /** Writes one repro, and returns a replay command that stays valid even if a smaller example replaces the finding. */
+  announce(finding: Finding, file: SearchFile): string {
+    return this.writeFinding(finding, this.reserve(nameIn(file), finding), file, this.announced).replayCommand;
+  }
+
   /** Writes the files that changed, and deletes those of examples that were replaced. */
   write(file: SearchFile): readonly KeptFinding[] {
-    const folder = dirname(this.path);
-    const taken = new Set<string>();
-    const current = new Set([this.path]);
-    const keep = (path: string, value: unknown): void => {
-      const text = `${JSON.stringify(value, null, 2)}\n`;
-      current.add(path);
-      if (this.written.get(path) === text) return;
-      writeAtomically(path, text);
-      this.written.set(path, text);
-    };
-    const kept = file.findings.map((finding): KeptFinding => {
-      const base = freeName(`${nameIn(file)}_${finding.index}`, taken);
-      const { repro, schedule } = finding;
-      const path = join(folder, `${base}.${repro === undefined ? 'faults' : 'repro'}.json`);
-      keep(path, repro ?? schedule);
-      if (repro === undefined) return { finding, base, replayCommand: runCommand(finding, path, this.one, file) };
-      keep(join(folder, 'last.repro.json'), repro);
-      return { finding, base, replayCommand: replayCommandFor(path) };
+    const taken = new Set(this.reserved.values());
+    const current = new Set(this.announced);
+    const kept = file.findings.map((finding) => {
+      const base = this.reserved.get(failureKey(finding)) ?? freeName(`${nameIn(file)}_${finding.index}`, taken);
+      return this.writeFinding(finding, base, file, current);
     });
-    keep(this.path, file);
+    this.keep(this.path, file, current);
     for (const path of this.written.keys()) {
       if (current.has(path)) continue;
       rmSync(path, { force: true });
       this.written.delete(path);
     }
     return kept;
+  }
+
+  private writeFinding(finding: Finding, base: string, file: SearchFile, paths: Set<string>): KeptFinding {
+    const folder = dirname(this.path);
+    const { repro, schedule } = finding;
+    const path = join(folder, `${base}.${repro === undefined ? 'faults' : 'repro'}.json`);
+    this.keep(path, repro ?? schedule, paths);
+    if (repro === undefined) return { finding, base, replayCommand: runCommand(finding, path, this.one, file) };
+    this.keep(join(folder, 'last.repro.json'), repro, paths);
+    return { finding, base, replayCommand: replayCommandFor(path) };
+  }
+
+  /** Writes a file if it has changed, and adds it to `paths`. */
+  private keep(path: string, value: unknown, paths: Set<string>): void {
+    const text = `${JSON.stringify(value, null, 2)}\n`;
+    paths.add(path);
+    if (this.written.get(path) === text) return;
+    writeAtomically(path, text);
+    this.written.set(path, text);
   }
 }
 

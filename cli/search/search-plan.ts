@@ -1,5 +1,6 @@
 /** The settings of one fault search. */
 import type { NemesisProfile, SearchStrategy } from '../../sim/index.ts';
+import { hasPrograms } from '../load/entry-points.ts';
 import type { LoadedScenario } from '../load/load-scenario.ts';
 import type { Code } from './code-digest.ts';
 import type { SearchSetting } from './search-task.ts';
@@ -13,6 +14,8 @@ export interface Shard {
 /** Returns the number of a search's schedules that belong to the shard. */
 export const shareOf = ({ number, of }: Shard, schedules: number): number =>
   Math.max(0, Math.ceil((schedules - (number - 1)) / of));
+
+export const runsPrograms = ({ bundle = '' }: Pick<LoadedScenario, 'bundle'>): boolean => hasPrograms(bundle);
 
 export interface SearchPlan {
   readonly one: LoadedScenario;

@@ -5,6 +5,7 @@ import { WatchedThread } from '../host/watched-thread.ts';
 import { disableHelperThreads } from '../host/worker-threads.ts';
 import { compareRecordings, type Repeated } from './double-run.ts';
 import type {
+  InvestigationListener,
   InvestigationRequest,
   Investigation,
   Observed,
@@ -19,6 +20,8 @@ import type {
 import { LostWorker, type TimeoutSource } from '../host/watchdog.ts';
 import type { Workers } from './workers.ts';
 
+type Waiter = (thread: WatchedThread | undefined) => void;
+
 export class SearchPool implements Workers {
   readonly size: number;
   readonly portion = { time: 200, schedules: 64 };
@@ -26,7 +29,8 @@ export class SearchPool implements Workers {
   private readonly threads = new Set<WatchedThread>();
   /** The free places of the pool. A place gets a thread when a task needs one. */
   private readonly free: (WatchedThread | undefined)[];
-  private readonly waiting: ((thread: WatchedThread | undefined) => void)[] = [];
+  /** The tasks that wait for a place. Investigations go first, so that a failure is reported at once. */
+  private readonly waiting = { investigations: [] as Waiter[], others: [] as Waiter[] };
   private hasEnded = false;
 
   /** The pool takes over the threads of `built`, which have only built the same scenario. */
@@ -52,8 +56,12 @@ export class SearchPool implements Workers {
     return this.ask({ kind: 'schedules', indices, again }, timeout);
   }
 
-  investigate(inquiry: InvestigationRequest, timeout: TimeoutSource): Promise<Investigation> {
-    return this.ask({ kind: 'investigate', ...inquiry }, timeout);
+  investigate(
+    inquiry: InvestigationRequest,
+    timeout: TimeoutSource,
+    listener?: InvestigationListener,
+  ): Promise<Investigation> {
+    return this.ask({ kind: 'investigate', ...inquiry, explains: listener?.explains ?? false }, timeout, listener);
   }
 
   /**
@@ -67,7 +75,9 @@ export class SearchPool implements Workers {
   async repeat(index: number): Promise<Repeated> {
     const reused = await this.ask<Recording>({ kind: 'record', index });
     // A pilot run would change the state of the fresh worker, and could hide a difference.
-    const again = await this.ask<Recording>({ kind: 'record', index, schedule: reused.schedule }, undefined, true);
+    const again = await this.ask<Recording>({ kind: 'record', index, schedule: reused.schedule }, undefined, {
+      isFresh: true,
+    });
     return compareRecordings(reused, again);
   }
 
@@ -98,15 +108,17 @@ export class SearchPool implements Workers {
   private async ask<T extends object>(
     task: SearchTask,
     timeout: TimeoutSource = () => Infinity,
-    isFresh = false,
+    { isFresh = false, note }: Partial<InvestigationListener> & { readonly isFresh?: boolean } = {},
   ): Promise<T> {
+    const queue = this.waiting[task.kind === 'investigate' ? 'investigations' : 'others'];
     let kept =
       this.free.length > 0
         ? this.free.pop()
-        : await new Promise<WatchedThread | undefined>((take) => void this.waiting.push(take));
+        : await new Promise<WatchedThread | undefined>((take) => void queue.push(take));
     let thread: WatchedThread | undefined;
     try {
       thread = isFresh ? this.start() : (kept ??= this.start());
+      thread.onNote = note;
       const answer = await thread.run<T | WorkerError>([this.setting, task], timeout, this.setting.base);
       if ('refused' in answer) throw new Exit(ExitCode.usage, answer.refused);
       return answer;
@@ -114,8 +126,15 @@ export class SearchPool implements Workers {
       if (isFresh) await thread?.end();
       if (thread?.isDead === true) this.threads.delete(thread);
       if (kept?.isDead === true) kept = undefined;
-      if (this.waiting.length > 0) this.waiting.shift()?.(kept);
-      else this.free.push(kept);
+      // The caller sees the result before the next batch starts, because it may stop the search or investigate.
+      if (this.waiting.others.length > 0) setImmediate(() => this.release(kept));
+      else this.release(kept);
     }
+  }
+
+  private release(place: WatchedThread | undefined): void {
+    const take = this.waiting.investigations.shift() ?? this.waiting.others.shift();
+    if (take === undefined) this.free.push(place);
+    else take(place);
   }
 }

@@ -6,17 +6,21 @@
  * speed of the workers. If the search stops early, batches that come after a gap are discarded.
  */
 import { topologyOf, type Finding, type SearchOutcome, type SearchSummary } from '../../sim/index.ts';
-import { Findings, type Wanted } from '../../sim/search/findings.ts';
+import { Findings, type FailedSchedule, type Wanted } from '../../sim/search/findings.ts';
+import type { Investigated } from '../../sim/search/investigate.ts';
+import { groupFindings } from '../../sim/search/summary.ts';
 import { MixedSearch } from '../../sim/search/mixed-search.ts';
 import { emptySummary, Tally } from '../../sim/search/tally.ts';
 import type { SearchProgressInfo } from '../../reports/index.ts';
+import { verifyProbes, type Checkpoint, type SearchState } from './checkpoint.ts';
+import { Investigations } from './investigations.ts';
 import type { Interruptible } from './interruptible.ts';
 import { lostSchedule, notMinimised, slowSchedule, unshrunkFinding } from './lost-schedule.ts';
-import { shareOf, type SearchPlan } from './search-plan.ts';
+import { runsPrograms, shareOf, type SearchPlan } from './search-plan.ts';
 import { SearchPool } from './search-pool.ts';
-import { FailureLog, type ShardRecord } from './shard-record.ts';
+import { FailureLog, failuresIn, type ShardRecord } from './shard-record.ts';
 import { withoutSparedRoles } from './spared-roles.ts';
-import { Stop, type ScheduleJson, type SearchSetting } from './search-task.ts';
+import { failureKey, Stop, type InvestigationNote, type ScheduleJson, type SearchSetting } from './search-task.ts';
 import { LostWorker } from '../host/watchdog.ts';
 import type { Workers } from './workers.ts';
 
@@ -26,7 +30,12 @@ export interface Observer {
   /** Called when a schedule has killed or hung its worker. */
   lose(finding: Finding): void;
   /** Called for each warning of a batch of runs about the scenario's set-up. */
-  warn?(message: string): void;
+  warn(message: string): void;
+  /** Called in schedule order for the first failure of each check. `note` then receives its news. */
+  expect(failure: Wanted): void;
+  note(failure: Wanted, note: InvestigationNote): void;
+  /** Called in schedule order for each investigated failure. */
+  settle(finding: Finding): void;
 }
 
 /** A run counts as hung once it takes this many times as long as the others, but never before LEAST_LIMIT_MS. */
@@ -39,19 +48,25 @@ const GRACE_MS = 10_000;
 /** The interval between saves of intermediate results, in milliseconds. */
 const KEEP_MS = 10_000;
 
+/** The number of digests that a checkpoint keeps. */
+const KEPT_DIGESTS = 5;
+
 export class SearchRun implements Interruptible {
   readonly setting: SearchSetting;
   readonly tally = new Tally();
   readonly findings: Findings;
-  /** The shard's failures, recorded for `orrery merge`. */
+  /** The failures, recorded for `orrery merge` and `--resume`. */
   private readonly failures = new FailureLog();
-  /** The digest of each schedule's run, by position in this shard. */
+  /** The digests of the schedules' runs, in order. A resumed search lacks the earliest. */
   readonly digests: string[] = [];
   /** The indices of the schedules that killed or hung their worker. */
   readonly lostIndices = new Set<number>();
   /** The files and versions that the runs have used. */
   private readonly uses: Record<string, string> = {};
+  private readonly probes = new Map<number, string>();
   interrupted = false;
+  /** Whether the time limit has been reached. */
+  isOutOfTime = false;
   /** Whether a systematic search has reached the end of its schedules. */
   isExhausted = false;
   private readonly plan: SearchPlan;
@@ -67,8 +82,9 @@ export class SearchRun implements Interruptible {
   private readonly stopFlag: Int32Array<SharedArrayBuffer>;
   private readonly busy = new Set<Promise<void>>();
   private readonly arrived = new Map<number, SearchOutcome>();
-  /** The keys of the failures under investigation, each made of an index and a check name. */
-  private readonly underInvestigation = new Set<string>();
+  private readonly investigations = new Investigations();
+  /** The number of investigated failures that the observer has received. */
+  private settled = 0;
   /** Resolves `untilInterrupted`. */
   private notifyInterrupted: () => void = () => undefined;
   /** The first error. */
@@ -95,7 +111,7 @@ export class SearchRun implements Interruptible {
   });
 
   /** @throws ConfigError if the parameters or other settings are invalid for the scenario. */
-  constructor(plan: SearchPlan, observer: Observer = { keep: () => undefined, lose: () => undefined }) {
+  constructor(plan: SearchPlan, observer: Observer) {
     const { scenario, file, bundle } = plan.one;
     const { seed, params, profiles, strategy } = plan;
     this.plan = plan;
@@ -127,26 +143,58 @@ export class SearchRun implements Interruptible {
 
   get progress(): Omit<SearchProgressInfo, 'elapsedMs'> {
     const { schedules, virtualTime } = this.tally;
-    const shrinking = this.plan.minimiseRuns === 0 || this.isAborted ? 0 : this.underInvestigation.size;
-    return { schedules, virtualTime, findings: this.findings.found.length, shrinking };
+    const shrinking = this.plan.minimiseRuns === 0 || this.isAborted ? {} : this.investigations.progress;
+    return { schedules, virtualTime, findings: this.found.length, ...shrinking };
   }
 
   get summary(): SearchSummary {
-    return this.tally.summary(withoutSparedRoles(this.empty, this.nodes), this.findings);
+    return { ...this.tally.summary(withoutSparedRoles(this.empty, this.nodes), this.findings), findings: this.found };
+  }
+
+  /** The findings, including the confirmed failures that are still being shrunk. */
+  private get found(): readonly Finding[] {
+    return groupFindings([...this.findings.found, ...this.investigations.unsettled]);
   }
 
   /** The data that `orrery merge` needs, or undefined for an unsharded search. */
   get record(): ShardRecord | undefined {
-    const { shard, minimiseRuns, futures, code } = this.plan;
-    if (shard.of === 1) return undefined;
+    return this.plan.shard.of === 1 ? undefined : { ...this.state.record, examined: this.findings.examined };
+  }
+
+  get state(): SearchState {
+    const { minimiseRuns, futures, code } = this.plan;
+    const examined = [...this.investigations.complete.values()];
     return {
-      minimiseRuns,
-      futures,
-      failures: this.failures.failures,
-      examined: this.findings.examined,
-      code,
-      uses: this.uses,
+      record: { minimiseRuns, futures, failures: this.failures.failures, examined, code, uses: this.uses },
+      probes: [...this.probes],
+      digests: this.digests.slice(-KEPT_DIGESTS),
+      lost: [...this.lostIndices],
     };
+  }
+
+  /**
+   * Continues an earlier search. Call it before `run`.
+   * @throws Exit if the programs have changed.
+   */
+  async resume(checkpoint: Checkpoint): Promise<void> {
+    await verifyProbes(checkpoint, this.pool, this.plan.limit);
+    const { record, probes, digests, lost, schedules } = checkpoint;
+    this.tally.restore(checkpoint);
+    this.next = schedules;
+    this.digests.push(...digests);
+    Object.assign(this.uses, record.uses);
+    for (const [index, digest] of probes) this.probes.set(index, digest);
+    for (const index of lost) this.lostIndices.add(index);
+    const { complete } = this.investigations;
+    for (const one of record.examined) complete.set(failureKey(one), one);
+    for (const failed of failuresIn(record)) {
+      this.findings.addFailed(failed);
+      this.addFailure(failed);
+      for (const property of failed.violated) {
+        const known = complete.get(failureKey({ index: failed.index, property }));
+        if (known !== undefined) this.answer(known, known);
+      }
+    }
   }
 
   indexOf(position: number): number {
@@ -160,7 +208,11 @@ export class SearchRun implements Interruptible {
    */
   async run(): Promise<void> {
     const { time } = this.plan;
-    const timer = time === undefined ? undefined : setTimeout(() => this.windDown(Stop.schedules), time);
+    const timeUp = (): void => {
+      this.isOutOfTime = !this.complete && !this.isExhausted;
+      this.windDown(Stop.schedules);
+    };
+    const timer = time === undefined ? undefined : setTimeout(timeUp, time);
     const keeping = setInterval(() => this.observer.keep(), KEEP_MS);
     try {
       for (;;) {
@@ -206,6 +258,7 @@ export class SearchRun implements Interruptible {
   private windDown(stop: number): void {
     this.stop(stop);
     this.findings.expedite();
+    this.reportSettled();
   }
 
   /** Aborts the search on the first error, because an error in the user's code would recur. */
@@ -216,13 +269,14 @@ export class SearchRun implements Interruptible {
 
   private dispatch(): void {
     const { size } = this.pool;
+    const { running } = this.investigations;
     const wanted = this.investigationsStopped ? [] : this.findings.wanted(size, this.closed || this.left() <= 0);
     for (const one of wanted) {
-      const key = `${one.index} ${one.property}`;
-      if (this.underInvestigation.has(key)) continue;
-      this.underInvestigation.add(key);
+      const key = failureKey(one);
+      if (running.has(key)) continue;
+      running.set(key, {});
       const schedule = this.findings.scheduleOf(one);
-      this.follow(this.investigate(one, schedule).finally(() => this.underInvestigation.delete(key)));
+      this.follow(this.investigate(one, schedule).finally(() => running.delete(key)));
     }
     while (!this.closed && this.batches < size * 2 && this.left() > 0) this.follow(this.runBatch());
   }
@@ -271,8 +325,10 @@ export class SearchRun implements Interruptible {
       } = await this.pool.schedules(indices, again, () =>
         this.isAborted ? Math.min(GRACE_MS, this.timeout) : this.timeout,
       );
+      if (Object.keys(uses ?? {}).some((name) => !Object.hasOwn(this.uses, name)) || this.probes.size === 0)
+        for (const { index, digest } of outcomes) this.probes.set(index, digest);
       Object.assign(this.uses, uses);
-      for (const message of warnings) this.observer.warn?.(message);
+      for (const message of warnings) this.observer.warn(message);
       if (outcomes.length > 0) this.msPerSchedule = Math.max(0.1, took / outcomes.length);
       this.measured.ms += took;
       this.measured.schedules += outcomes.length;
@@ -312,23 +368,57 @@ export class SearchRun implements Interruptible {
   /** Processes the results that have arrived, in schedule order. */
   private processResults(): void {
     while (!this.complete) {
-      const position = this.digests.length;
+      const position = this.tally.schedules;
       const outcome = this.arrived.get(position);
       if (outcome === undefined) return;
       this.arrived.delete(position);
       this.digests.push(outcome.digest);
       this.tally.add(outcome);
       const failed = this.findings.add(outcome);
-      if (failed !== undefined && this.plan.shard.of > 1) this.failures.add(failed);
+      if (failed !== undefined) this.addFailure(failed);
       this.explainLost(outcome);
-      if (!this.plan.bail || outcome.violated.length === 0) continue;
-      this.stop(Stop.schedules);
-      this.complete = true;
     }
   }
 
+  private addFailure(failed: FailedSchedule): void {
+    this.failures.add(failed);
+    for (const first of this.investigations.add(failed)) this.observer.expect(first);
+    if (!this.plan.bail) return;
+    this.stop(Stop.schedules);
+    this.complete = true;
+  }
+
+  private note(failure: Wanted, note: InvestigationNote): void {
+    this.investigations.note(failure, note);
+    if (!this.investigations.isFirst(failure)) return;
+    if (note.best !== undefined) this.keepFindings();
+    this.observer.note(failure, note);
+  }
+
+  private answer(failure: Wanted, answer: Investigated): void {
+    const { investigations } = this;
+    if (!this.isAborted) investigations.complete.set(failureKey(failure), { ...failure, ...answer });
+    if (answer.finding !== undefined && investigations.isFirst(failure)) {
+      investigations.note(failure, { best: answer.finding });
+      this.observer.note(failure, { best: answer.finding });
+    }
+    this.findings.answer(failure, answer);
+    this.reportSettled();
+  }
+
+  private reportSettled(): void {
+    const { examined } = this.findings;
+    for (const one of examined.slice(this.settled)) {
+      this.investigations.settle(one);
+      if (one.finding !== undefined) this.observer.settle(one.finding);
+    }
+    this.settled = examined.length;
+  }
+
   private keepFindings(): void {
-    const found = this.findings.found.map(({ signature, index }) => `${index} ${signature}`).join('\n');
+    const found = this.found
+      .map(({ signature, index, minimising }) => `${index} ${minimising.ended} ${signature}`)
+      .join('\n');
     if (found === this.kept) return;
     this.kept = found;
     this.observer.keep();
@@ -338,29 +428,36 @@ export class SearchRun implements Interruptible {
     const finding = this.lost.get(index);
     if (finding === undefined) return;
     this.lost.delete(index);
-    this.findings.answer({ index, property }, { finding, runs: 0 });
+    this.answer({ index, property }, { finding, runs: 0 });
     this.keepFindings();
   }
 
   private async investigate(wanted: Wanted, schedule: ScheduleJson | undefined, isLast = false): Promise<void> {
     const isUrgent = isLast || this.isAborted;
     const { minimiseRuns, futures } = isUrgent ? { minimiseRuns: 0, futures: 0 } : this.plan;
+    const isReported = this.investigations.isFirst(wanted);
+    // Without shrinking, the final report of a search that has stopped follows at once.
+    const isEarly = !isUrgent && (minimiseRuns > 0 || !this.closed);
+    const explains = isEarly && runsPrograms(this.plan.one) && this.investigations.leadsSchedule(wanted);
     try {
       const {
         uses: _,
         warnings: __,
         ...answer
-      } = await this.pool.investigate({ ...wanted, schedule, minimiseRuns, futures }, () =>
-        minimiseRuns === 0 ? this.plan.limit : this.timeout,
+      } = await this.pool.investigate(
+        { ...wanted, schedule, minimiseRuns, futures },
+        () => (minimiseRuns === 0 ? this.plan.limit : this.timeout),
+        { isReported, explains, note: (note) => this.note(wanted, note) },
       );
-      if (answer.begun)
-        this.findings.answer(wanted, isUrgent && this.plan.minimiseRuns > 0 ? notMinimised(answer) : answer);
+      if (answer.begun) this.answer(wanted, isUrgent && this.plan.minimiseRuns > 0 ? notMinimised(answer) : answer);
       this.keepFindings();
     } catch (error) {
       if (error instanceof LostWorker) {
+        const { best, runs = 0 } = this.investigations.running.get(failureKey(wanted)) ?? {};
+        if (this.isAborted && best !== undefined) return this.answer(wanted, { finding: best, runs });
         if (!isUrgent) return this.investigate(wanted, schedule, true);
         const finding = unshrunkFinding(this.mixed.spaceAt(wanted.index), wanted, { message: error.message, schedule });
-        this.findings.answer(wanted, { finding, runs: 0 });
+        this.answer(wanted, { finding, runs: 0 });
         return this.keepFindings();
       }
       this.investigationsStopped ||= this.broken !== undefined;

@@ -8,6 +8,8 @@ import type {
   SearchOutcome,
   SearchStrategy,
 } from '../../sim/index.ts';
+import type { Wanted } from '../../sim/search/findings.ts';
+import type { FindingEntry } from '../../reports/index.ts';
 import type { StrategyChoice } from '../args/order-options.ts';
 import type { Uses } from '../load/uses.ts';
 
@@ -45,7 +47,7 @@ export const Stop = {
 export type SearchTask =
   /** Runs these schedules in order, or fewer if the search stops or has no more. */
   | ({ readonly kind: 'schedules' } & Batch)
-  | ({ readonly kind: 'investigate' } & InvestigationRequest)
+  | ({ readonly kind: 'investigate'; readonly explains: boolean } & InvestigationRequest)
   /** Runs this schedule with tracing. Its faults are generated unless they are given. */
   | { readonly kind: 'record'; readonly index: number; readonly schedule?: ScheduleJson | undefined }
   /** Runs the scenario without faults. */
@@ -72,6 +74,23 @@ export interface InvestigationRequest {
   readonly minimiseRuns: number;
   /** The number of re-randomised runs at each point of the inevitability curve. 0 disables the curve. */
   readonly futures: number;
+}
+
+export const failureKey = ({ index, property }: Wanted): string => `${index} ${property}`;
+
+/** News from an investigation in progress. */
+export interface InvestigationNote extends Pick<FindingEntry, 'evidence'> {
+  /** The smallest example so far. */
+  readonly best?: Finding;
+  /** The number of runs so far. */
+  readonly runs?: number;
+}
+
+export interface InvestigationListener {
+  /** Whether the failure is reported before it is shrunk. With `explains`, a further run provides its evidence. */
+  readonly isReported: boolean;
+  readonly explains: boolean;
+  readonly note: (note: InvestigationNote) => void;
 }
 
 /** What the runs of a task have shown besides their verdicts. Empty fields are absent. */

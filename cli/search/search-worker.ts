@@ -8,6 +8,7 @@ import {
   run,
   scheduleJson,
   SimulationError,
+  type Finding,
   type Scenario,
   type SearchSpace,
   type Trial,
@@ -22,7 +23,7 @@ import { attempt, optionsOf } from '../../sim/search/trial.ts';
 import { messageOf } from '../host/error-location.ts';
 import { Exit } from '../host/exit-codes.ts';
 import { withHostGuard } from '../host/host-guard.ts';
-import { serve, watched } from '../host/run-activity.ts';
+import { postNote, serve, watched } from '../host/run-activity.ts';
 import { loadWorkerScenario } from '../load/worker-scenario.ts';
 import { runOrderSearch } from './order-worker.ts';
 import { RunObserver } from './run-observer.ts';
@@ -31,6 +32,7 @@ import {
   type Batch,
   type InvestigationRequest,
   type Investigation,
+  type InvestigationNote,
   type Observed,
   type OrderResult,
   type Recording,
@@ -61,12 +63,21 @@ let scenario: Promise<Scenario> | undefined;
 let observer = new RunObserver();
 /** The fault search, created by its first task. */
 let search: MixedSearch | undefined;
+/** The number of runs of the current investigation, or undefined in other tasks. */
+let runs: number | undefined;
+/** Explains the failure of the current task, until it has been called. Its code is loaded on demand. */
+let explain: ((loaded: Scenario, finding: Finding) => InvestigationNote) | undefined;
+
+const post: (note: InvestigationNote) => void = postNote;
 
 // User errors are returned, and only internal errors are thrown.
 serve<[SearchSetting, SearchTask]>(async ([given, task], heartbeat): Promise<Answer | WorkerError> => {
   [setting, pulse, stopFlag] = [given, heartbeat, new Int32Array(given.stop)];
   try {
     const loaded = await (scenario ??= loadWorkerScenario(setting).then(observed));
+    const isInvestigation = task.kind === 'investigate';
+    runs = isInvestigation ? 0 : undefined;
+    explain = isInvestigation && task.explains ? (await import('./early-evidence.ts')).earlyEvidence : undefined;
     return await inOwnTurn(() => withHostGuard(() => answer(loaded, task)));
   } catch (error) {
     if (error instanceof ConfigError || error instanceof SimulationError || error instanceof Exit)
@@ -102,7 +113,12 @@ const observed = (loaded: Scenario): Scenario =>
   watched({
     ...loaded,
     build(context) {
-      observer.follow(context.world as World);
+      const world = context.world as World;
+      observer.follow(world);
+      // A world that is only built for its topology does not advance.
+      world.cleanUps.push(() => {
+        if (runs !== undefined && world.now > 0) post({ runs: ++runs });
+      });
       return loaded.build(context);
     },
   });
@@ -132,6 +148,12 @@ function runSchedules(loaded: Scenario, { indices, again = false }: Batch): Sche
   return { outcomes, took: performance.now() - began };
 }
 
+function reportBest(loaded: Scenario, best: Finding): void {
+  post({ best });
+  if (explain !== undefined && !stopped()) post(explain(loaded, best));
+  explain = undefined;
+}
+
 function lookInto(loaded: Scenario, inquiry: InvestigationRequest): Investigation {
   const { index, property, schedule, minimiseRuns, futures } = inquiry;
   const stop = (): boolean => stopped() && minimiseRuns > 0;
@@ -144,7 +166,13 @@ function lookInto(loaded: Scenario, inquiry: InvestigationRequest): Investigatio
   if (!outcome.violated.includes(property)) return { begun: true, runs: 0 };
   return {
     begun: true,
-    ...investigate(space, outcome, property, { minimiseRuns, futures, stop, errorText: textOf }),
+    ...investigate(space, outcome, property, {
+      minimiseRuns,
+      futures,
+      stop,
+      errorText: textOf,
+      progress: (best) => reportBest(loaded, best),
+    }),
   };
 }
 

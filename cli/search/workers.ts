@@ -3,7 +3,7 @@
  * (../fleet/fleet-workers.ts).
  */
 import type { Repeated } from './double-run.ts';
-import type { InvestigationRequest, Investigation, Schedules } from './search-task.ts';
+import type { InvestigationListener, InvestigationRequest, Investigation, Schedules } from './search-task.ts';
 import type { TimeoutSource } from '../host/watchdog.ts';
 
 /** The target size of one batch. */
@@ -26,7 +26,11 @@ export interface Workers {
    * Reproduces and shrinks a failure.
    * @throws LostWorker if the worker dies or hangs.
    */
-  investigate(inquiry: InvestigationRequest, timeout: TimeoutSource): Promise<Investigation>;
+  investigate(
+    inquiry: InvestigationRequest,
+    timeout: TimeoutSource,
+    listener?: InvestigationListener,
+  ): Promise<Investigation>;
   /** Runs a schedule twice: in a used worker and in a fresh one. */
   repeat(index: number): Promise<Repeated>;
   /** Called whenever the stop flag changes. */

@@ -186,6 +186,11 @@ export interface SearchProgressInfo {
    * @defaultValue `0`
    */
   readonly shrinking?: number;
+  /**
+   * The progress of the first of them: its original and current number of faults, and the runs so far.
+   * @defaultValue Not shown.
+   */
+  readonly shrunk?: { readonly from: number; readonly to: number; readonly runs: number };
   /** The elapsed wall-clock time, in milliseconds. */
   readonly elapsedMs: number;
 }
@@ -197,6 +202,7 @@ export function searchProgress({
   virtualTime,
   findings,
   shrinking = 0,
+  shrunk,
   elapsedMs,
 }: SearchProgressInfo): string {
   const seconds = Math.floor(elapsedMs / 1_000);
@@ -204,6 +210,7 @@ export function searchProgress({
   const rate = `${perSecond < 10 ? perSecond.toFixed(1) : Math.round(perSecond)}/s`;
   const clock = `${Math.floor(seconds / 60)}:${String(seconds % 60).padStart(2, '0')}`;
   const parts = [counted(schedules, unit), rate, `${length(virtualTime)} virtual`, counted(findings, 'finding')];
-  if (shrinking > 0) parts.push(`shrinking ${counted(shrinking, 'failure')}`);
+  const detail = shrunk && ` (${shrunk.from} → ${counted(shrunk.to, 'fault')}, ${counted(shrunk.runs, 'run')})`;
+  if (shrinking > 0) parts.push(`shrinking ${counted(shrinking, 'failure')}${detail ?? ''}`);
   return `  ${parts.join('  ')}  ${clock}`;
 }

@@ -29,6 +29,14 @@ export class Tally {
     this.coverage = mergeCoverage(this.coverage, coverage);
   }
 
+  /** Continues from the totals of an earlier summary. */
+  restore({ held, violated, undecided, unjudged, broke, virtualTime, events, coverage }: SearchSummary): void {
+    Object.assign(this.counts, { held, violated, undecided, unjudged, broke });
+    this.virtualTime = virtualTime;
+    this.events = events;
+    this.coverage = coverage;
+  }
+
   /** Returns the summary so far. `empty` is the result of `emptySummary`. */
   summary(empty: SearchSummary, findings: Findings): SearchSummary {
     return {

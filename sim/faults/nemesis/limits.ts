@@ -3,7 +3,7 @@ import { byName } from '../../base/by-name.ts';
 import { ConfigError } from '../../base/errors.ts';
 import { rejectUnknownFields } from '../../base/known-fields.ts';
 import { oneOf } from '../../base/one-of.ts';
-import { ms, parseDuration, type Duration, type Micros } from '../../base/time.ts';
+import { durationText, ms, parseDuration, type Duration, type Micros } from '../../base/time.ts';
 import { FAULT_KINDS, type Fault, type FaultKind } from '../core/fault.ts';
 import { FAULT_FAMILIES, type FaultFamily } from './family.ts';
 import type { NemesisTopology } from './topology.ts';
@@ -195,11 +195,22 @@ export function resolveLimits(
   const heal = end - (unrestricted ? 0 : span(limits.quietAfter, 'quietAfter', Math.ceil(end / 4)));
   const minDuration = Math.max(1, span(limits.minDuration, 'minDuration', Math.min(ms(50), Math.floor(end / 100))));
   if (begin + minDuration > heal) {
-    throw new ConfigError('limits', limits, `at least ${minDuration} µs between quietBefore and quietAfter`);
+    const stated = (field: keyof NemesisLimits, value: Micros): string =>
+      `${field} ${limits[field] === undefined ? 'defaults to' : 'is'} ${durationText(value)}`;
+    const quiet = `${stated('quietBefore', begin)}${unrestricted ? '' : `, ${stated('quietAfter', end - heal)}`}`;
+    throw new ConfigError(
+      'limits',
+      limits,
+      `time for a fault in a run of ${durationText(end)}, but ${quiet} and ${stated('minDuration', minDuration)}. Shorten one of them, or lengthen the run`,
+    );
   }
   const maxDuration = Math.min(heal - begin, span(limits.maxDuration, 'maxDuration', heal - begin));
   if (maxDuration < minDuration) {
-    throw new ConfigError('limits.maxDuration', limits.maxDuration, `at least minDuration, ${minDuration} µs`);
+    throw new ConfigError(
+      'limits.maxDuration',
+      limits.maxDuration,
+      `at least minDuration, which ${limits.minDuration === undefined ? 'defaults to' : 'is'} ${durationText(minDuration)}`,
+    );
   }
   return {
     roles: byName({ ...DEFAULT_ROLES, ...limits.roles }),

@@ -1,0 +1,52 @@
+/** Formats the notices that a search prints while it runs. A bar in the margin sets them apart from its final report. */
+import type { Finding } from '../../sim/search/summary.ts';
+import { printable } from '../base/markup.ts';
+import { counted } from '../base/quantity.ts';
+import type { Paint } from '../formats/text.ts';
+import { headingText, momentText } from './finding-text.ts';
+import type { FindingEntry } from './search-entry.ts';
+import { row } from './text-rows.ts';
+
+const withBar = (lines: readonly string[], paint: Paint): string =>
+  lines.map((line) => `${paint.dim('│')} ${line}`).join('\n');
+
+const titleOf = (finding: Finding, paint: Paint): string =>
+  `${paint.strong(printable(headingText(finding)))}  seed ${printable(finding.seed)}`;
+
+/** Announces the first failure of a check. */
+export function foundText({ finding, replayCommand }: FindingEntry, paint: Paint): string {
+  const faults = finding.faultsUnknown ? '' : `  with ${counted(finding.schedule.length, 'fault')}`;
+  return withBar(
+    [
+      `${paint.bad('✗ found')} ${titleOf(finding, paint)}  ${momentText(finding)}${faults}`,
+      `    ${printable(finding.message)}`,
+      row('replay', printable(replayCommand), paint),
+    ],
+    paint,
+  );
+}
+
+/** Announces another distinct failure of a check. */
+export const alsoFoundText = ({ finding, replayCommand }: FindingEntry, paint: Paint): string =>
+  withBar([`${paint.bad('✗ also')} ${titleOf(finding, paint)}  ${printable(replayCommand)}`], paint);
+
+/** `finding` is given if the evidence does not directly follow its announcement. */
+export const earlyEvidenceText = (
+  evidence: NonNullable<FindingEntry['evidence']>,
+  finding: Finding | undefined,
+  paint: Paint,
+): string =>
+  withBar(
+    [
+      ...(finding === undefined ? [] : [`evidence for ${titleOf(finding, paint)}`]),
+      ...evidence.map(([label, text]) => row(label, text, paint)),
+    ],
+    paint,
+  );
+
+/** Reports that shrinking has removed faults. */
+export const shrunkText = (finding: Finding, paint: Paint): string =>
+  withBar(
+    [`shrunk ${titleOf(finding, paint)}  ${finding.drawn.length} → ${counted(finding.schedule.length, 'fault')}`],
+    paint,
+  );
