@@ -110,7 +110,7 @@ export class FleetWorkers implements Workers {
   ): Promise<Investigation> {
     let isPending = true;
     if (listener?.isReported === true && inquiry.minimiseRuns > 0) {
-      const note: typeof listener.note = ({ runs: _, ...news }) => isPending && listener.note(news);
+      const note: typeof listener.note = (news) => isPending && news.runs === undefined && listener.note(news);
       // The fleet's investigation reports any error.
       this.here()
         .investigate({ ...inquiry, minimiseRuns: 0, futures: 0 }, timeout, { ...listener, note })

@@ -62,13 +62,12 @@ const search = (design: string, schedules: number): string[] => [
 
 const SLEEP = 'Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0)';
 
-/** Returns the files that a search wrote, by path. */
+/** Returns the files that a search wrote, by path. Its checkpoint depends on how the work was divided. */
 const written = (cwd: string): Record<string, string> =>
   Object.fromEntries(
-    readdirSync(join(cwd, 'orrery-report')).map((name) => [
-      name,
-      readFileSync(join(cwd, 'orrery-report', name), 'utf8'),
-    ]),
+    readdirSync(join(cwd, 'orrery-report'))
+      .filter((name) => !name.endsWith('.checkpoint'))
+      .map((name) => [name, readFileSync(join(cwd, 'orrery-report', name), 'utf8')]),
   );
 
 describe('two searches that share a fleet', () => {
