@@ -1,6 +1,7 @@
 /** Explains a failure before it is shrunk. This runs in the worker that has confirmed it, whose code is already compiled. */
-import { parseSchedule, replayOptionsOf, run, type Finding, type Scenario } from '../../sim/index.ts';
+import { parseSchedule, replayOptionsOf, type Finding, type Scenario } from '../../sim/index.ts';
 import { evidenceLines } from '../../reports/services/evidence.ts';
+import { runExplained } from '../run/service-requests.ts';
 import type { InvestigationNote } from './search-task.ts';
 
 export function earlyEvidence(scenario: Scenario, { repro, property, schedule }: Finding): InvestigationNote {
@@ -8,7 +9,7 @@ export function earlyEvidence(scenario: Scenario, { repro, property, schedule }:
   const { seed, params } = repro;
   try {
     const faults = parseSchedule(schedule);
-    const result = run(scenario, { ...replayOptionsOf(repro), seed, params, faults, record: { maxRows: 0 } });
+    const result = runExplained(scenario, { ...replayOptionsOf(repro), seed, params, faults });
     if (result.digest !== repro.digest) return {};
     return {
       evidence: evidenceLines(
