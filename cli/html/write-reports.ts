@@ -227,7 +227,10 @@ export function writeRunReport(folder: string, one: LoadedScenario, entry: RunEn
     ...(script === undefined ? {} : { engine: { shared: sharedEngine(), script, record } }),
   });
   write(join(folder, `${name}.html`), page);
-  write(join(folder, `${name}.md`), markdownReport({ ...entry, ...known, result: recorded }));
+  write(
+    join(folder, `${name}.md`),
+    markdownReport({ ...entry, ...known, repro: reproOf(result, sourceFor(one, '.')), result: recorded }),
+  );
   write(join(folder, `${name}.json`), [...jsonReportParts([{ ...entry, ...known }], { indent: 0 }), '\n']);
   return `${name}.html`;
 }

@@ -10,6 +10,10 @@ export { isTransient };
 export const faultKind = ({ id }: FaultOutcome, { schedule }: RunResult): unknown =>
   (schedule as readonly { readonly id?: unknown; readonly kind?: unknown }[]).find((one) => one.id === id)?.kind;
 
+/** Returns the end of a fault, which for an instantaneous one is its start. */
+export const faultEnd = (fault: FaultOutcome, result: RunResult): number =>
+  fault.until ?? (isTransient(faultKind(fault, result)) ? fault.at : result.engine.reached);
+
 /** Formats when a fault applies: `4.800–8.200 s`, `4.800 s to the end`, or `at 4.800 s`. */
 export const faultWindow = (fault: FaultOutcome, result: RunResult): string =>
   window(fault.at, fault.until, isTransient(faultKind(fault, result)));

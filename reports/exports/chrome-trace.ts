@@ -8,6 +8,7 @@
 import { wordList } from '../../sim/base/word-list.ts';
 import type { RunResult } from '../../sim/run/result.ts';
 import { NEVER } from '../../sim/base/time.ts';
+import { faultEnd } from '../analysis/fault-window.ts';
 import { formatResponse, formatRequest } from '../analysis/operation-text.ts';
 import { recordedTrace } from './recorded-trace.ts';
 import { TraceReader, type TraceRow } from '../analysis/trace-reader.ts';
@@ -135,9 +136,10 @@ function* phaseEvents(result: RunResult, reader: TraceReader): Generator<TraceEv
   }
 }
 
-function* faultEvents({ faults, engine }: RunResult): Generator<TraceEvent> {
-  for (const [tid, { id, text, at, until, effects }] of faults.entries()) {
-    const dur = (until ?? engine.reached) - at;
+function* faultEvents(result: RunResult): Generator<TraceEvent> {
+  for (const [tid, fault] of result.faults.entries()) {
+    const { id, text, at, effects } = fault;
+    const dur = faultEnd(fault, result) - at;
     yield { name: `${id} ${text}`, ph: 'X', pid: PROCESS.faults, tid, ts: at, dur, args: { effects } };
   }
 }

@@ -1,5 +1,6 @@
 /** The input of every reporter: the result of a run, or the error that prevented it. */
 import type { NecessityRow } from '../../sim/search/necessity.ts';
+import type { Repro } from '../../sim/run/repro.ts';
 import type { RunResult } from '../../sim/run/result.ts';
 import type { RegressionText } from '../base/regression-block.ts';
 import type { RunSummary } from '../summary/summary-data.ts';
@@ -35,6 +36,8 @@ export interface RunEntry extends ScenarioLabels {
   readonly necessity?: readonly NecessityRow[];
   /** The regression test, if a search found the run. The Markdown report shows it. */
   readonly regression?: RegressionText;
+  /** The repro. The Markdown report includes it, so that a reader needs no attachment. */
+  readonly repro?: Repro;
   /** The path of the run's HTML report, relative to the index. */
   readonly page?: string;
   /**

@@ -5,17 +5,20 @@ import type { RunEntry } from './entry.ts';
 import { failureInstants, headline, isActiveAtFailure } from '../analysis/headline.ts';
 import { explainOperations } from '../analysis/operation-explanation.ts';
 import { formatResponse, formatRequest } from '../analysis/operation-text.ts';
-import { printable } from '../base/markup.ts';
+import { clipped, inScript, printable } from '../base/markup.ts';
 import { formatOutcome, outcomeOf } from '../analysis/outcome.ts';
 import { faultWindow, withTiming } from '../analysis/fault-window.ts';
 import { counted, instant, length } from '../base/quantity.ts';
-import { md } from '../base/markdown-text.ts';
+import { codeBlock, md } from '../base/markdown-text.ts';
 import { regressionMarkdown } from '../base/regression-block.ts';
 import { isRecorded, recordedWindowOf } from '../analysis/recording.ts';
 import { witnessOperations, stepsOf } from '../analysis/steps.ts';
 import { rowText } from '../analysis/row-text.ts';
 import { versionsText } from '../analysis/versions.ts';
 import { evidenceLines } from '../services/evidence.ts';
+import { excerptsOf } from '../evidence/excerpts.ts';
+import { logLine } from '../log/log-entries.ts';
+import { hasPrograms, recordedLog } from '../log/recorded-log.ts';
 import { checkFacts } from '../summary/tables.ts';
 import { readerOf } from '../analysis/trace-reader.ts';
 
@@ -28,17 +31,22 @@ function code(text: string): string {
 }
 
 const EVENTS_AROUND = 24;
+/** These keep a report within the 65,536 characters of a GitHub issue. */
+const MAX_EXCERPTS = 6;
+const MAX_LINE = 300;
 
 /** Returns the Markdown report of one run. */
-export function markdownReport({ result, replayCommand, necessity, regression }: RunEntry): string {
+export function markdownReport({ result, replayCommand, necessity, regression, repro }: RunEntry): string {
   const parts = [
     verdictPart(result, replayCommand),
     stepsPart(result),
     evidencePart(result),
+    codePart(result),
     faultsPart(result, necessity),
     regression === undefined ? '' : `## Regression test\n\n${regressionMarkdown(regression)}`,
     operationsPart(result),
-    eventsPart(result),
+    (hasPrograms(result) && logPart(result)) || eventsPart(result),
+    reproPart(repro),
   ];
   return parts.filter((part) => part !== '').join('\n\n');
 }
@@ -77,6 +85,38 @@ function evidencePart(result: RunResult): string {
     ([label, text]) => `    ${label.padEnd(8)} ${text}`,
   );
   return lines.length === 0 ? '' : ['## Evidence', '', ...lines].join('\n');
+}
+
+function codePart({ evidence }: RunResult): string {
+  const excerpts = evidence === undefined ? [] : excerptsOf(evidence).slice(0, MAX_EXCERPTS);
+  const blocks = excerpts.flatMap(({ location, lines }) => [
+    code(location),
+    codeBlock(
+      lines.map(({ number, text, isMarked }) => `${isMarked ? '>' : ' '}${String(number).padStart(5)} | ${text}`),
+    ),
+  ]);
+  return blocks.length === 0 ? '' : ['## Code', ...blocks].join('\n\n');
+}
+
+/** A check of the final state fails long after its cause, so the log centres on the first thing that went wrong. */
+function logPart(result: RunResult): string {
+  const entries = recordedLog(result);
+  if (entries.length === 0) return '';
+  const events = result.evidence?.events ?? [];
+  const first = events.find(({ kind }) => kind === 'exit') ?? events.find(({ isBad }) => isBad) ?? events.at(-1);
+  const at = first?.at ?? headline(result).at ?? result.engine.reached;
+  const middle = entries.findLastIndex((entry) => entry.at < at) + 1;
+  const shown = entries.slice(Math.max(0, middle - EVENTS_AROUND), middle + EVENTS_AROUND);
+  const width = Math.max(...shown.map(({ machine = '' }) => machine.length));
+  const block = codeBlock(shown.map((entry) => clipped(logLine(entry, width), MAX_LINE)));
+  return `## Log nearest to ${instant(at)}\n\n\`orrery logs\` prints the whole log.\n\n${block}`;
+}
+
+function reproPart(repro: RunEntry['repro']): string {
+  if (repro === undefined) return '';
+  const usage =
+    'Save this as `repro.json` in the project, and run `orrery replay repro.json` or `orrery logs repro.json`.';
+  return `## Repro\n\n${usage}\n\n${codeBlock([inScript(JSON.stringify(repro))], 'json')}`;
 }
 
 function faultsPart(result: RunResult, necessity: RunEntry['necessity'] = []): string {

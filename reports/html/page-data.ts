@@ -4,6 +4,7 @@ import type { FaultOutcome, RunResult } from '../../sim/run/result.ts';
 import { type Charts, chartsOf } from '../analysis/charts.ts';
 import { isService } from '../analysis/report-focus.ts';
 import { type DashboardData, dashboardOf } from '../dashboard/dashboard-data.ts';
+import { faultEnd } from '../analysis/fault-window.ts';
 import { faultRole } from '../analysis/fault-role.ts';
 import { headline, type Headline } from '../analysis/headline.ts';
 import { bandNodes, type Lane, lanesOf } from '../analysis/lanes.ts';
@@ -61,7 +62,7 @@ function faultOf(fault: FaultOutcome, i: number, result: RunResult, reported: He
     ...(fault.whole === undefined ? {} : { whole: fault.whole }),
     ...(fault.timing === undefined ? {} : { timing: fault.timing }),
     at: fault.at,
-    until: fault.until ?? result.engine.reached,
+    until: faultEnd(fault, result),
     nodes: bandNodes(fault, result),
     effective: fault.effects > 0,
     effects: fault.effects,
@@ -158,7 +159,7 @@ function defaultWindow(result: RunResult): readonly [Micros, Micros] {
   const from = Math.min(...effective.map((fault) => fault.at));
   // The reaction to the faults is more informative than their full duration.
   const reported = stepsOf(result).filter((step) => step.kind === 'phase' && step.at >= from);
-  const healed = Math.max(...effective.map((fault) => fault.until ?? reached));
+  const healed = Math.max(...effective.map((fault) => faultEnd(fault, result)));
   const until = reported.length > 0 ? Math.max(...reported.map((step) => step.at)) : healed;
   const margin = Math.max(1_000, (until - from) * 0.15);
   return [Math.max(0, Math.floor(from - margin)), Math.min(reached, Math.ceil(until + margin))];

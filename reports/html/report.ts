@@ -14,6 +14,8 @@ import { isMaelstromRun } from '../analysis/maelstrom-run.ts';
 import { isOrderingFailure, isService } from '../analysis/report-focus.ts';
 import { componentsSection, dashboardSection } from './dashboard-sections.ts';
 import { documentOf } from './document.ts';
+import { evidenceSection } from './evidence-section.ts';
+import { hasPrograms } from '../log/recorded-log.ts';
 import { maelstromSection, stderrSection } from './maelstrom-sections.ts';
 import { isMapFirst, mapSection } from './map-section.ts';
 import { inevitabilitySection } from './inevitability-section.ts';
@@ -42,7 +44,7 @@ export interface PageAssets {
   /** @deprecated This is ignored. `seedReport` uses `loader`. */
   readonly seedLoader?: string;
   /**
-   * The script and style sheet that only the report of a run with services embeds.
+   * The script and style sheet that only the report of a run with programs or services embeds.
    * @defaultValue The table of requests is static and has no filters.
    */
   readonly services?: { readonly script: string; readonly style: string };
@@ -105,7 +107,7 @@ export function htmlReport(result: RunResult, options: HtmlOptions): string {
 
 function assetsFor(result: RunResult, assets: PageAssets): PageAssets {
   const { script, style, services } = assets;
-  if (services === undefined || !hasServices(result)) return assets;
+  if (services === undefined || !(hasServices(result) || hasPrograms(result) || result.evidence)) return assets;
   return { ...assets, script: `${services.script}\n${script}`, style: `${style}\n${services.style}` };
 }
 
@@ -179,7 +181,7 @@ function bodyOf(result: RunResult, options: HtmlOptions, writing: Writing): Mark
   const { worker, trace, parts } = writing;
   return html`${verdictHeader(result, options)} ${rerunBar(worker, result.uses !== undefined)}
     <main>
-      ${leadingSections(result, options, writing)}
+      ${evidenceSection(result.evidence)} ${leadingSections(result, options, writing)}
       ${(trace || worker) && !isMaelstromRun(result) ? stateSection(worker) : ''}
       ${isMaelstromRun(result) ? '' : programsSection(result)}
       ${result.status === 'violated' ? inevitabilitySection(options.inevitability, worker) : ''}

@@ -3,7 +3,7 @@ import type { RunResult } from '../../sim/run/result.ts';
 import { failureInstants, headline } from '../analysis/headline.ts';
 import { versionsOf } from '../analysis/versions.ts';
 import type { HtmlOptions } from './report.ts';
-import { html, isolated, type Markup } from '../base/markup.ts';
+import { clipped, html, isolated, type Markup } from '../base/markup.ts';
 import { counted, instant, withUnits } from '../base/quantity.ts';
 import { witnessTable } from '../services/witness-rows.ts';
 import { outcomeMark, statusMark } from './status-mark.ts';
@@ -27,7 +27,9 @@ export function verdictHeader(result: RunResult, { replayCommand, index }: HtmlO
       <h1>${mark} <span class="scenario">${isolated(result.scenario)}</span>${property}</h1>
       <p class="expectation">${back}${description} <span class="quiet">expected: ${isolated(expected)}</span></p>
     </div>
-    <p class="sentence">${isolated(withUnits(sentence))}</p>
+    <p class="sentence" title="${clipped(withUnits(verdict?.witness?.sentence ?? sentence))}">
+      ${isolated(withUnits(sentence))}
+    </p>
     ${summaryTable(witnessTable(verdict?.witness, MAX_ROWS))}
     <div class="row">
       <dl class="identity">

@@ -38,7 +38,7 @@ export function line(context2d: CanvasRenderingContext2D, x1: number, y1: number
   context2d.stroke();
 }
 
-/** Draws a band on each lane that a fault targets, and a labelled bar above the lanes. */
+/** Draws a band on each lane that a fault targets, and a labelled bar above the lanes. An instant is a line. */
 export function drawFaults({ context2d, palette, geometry }: Canvas, page: PageData, strips: readonly Strip[]): void {
   const lanes = new Map(page.lanes.map(({ node }, lane) => [node, lane]));
   for (const { fault, row } of strips) {
@@ -46,7 +46,8 @@ export function drawFaults({ context2d, palette, geometry }: Canvas, page: PageD
     const to = Math.min(geometry.right, Math.max(from + 2, geometry.x(fault.until)));
     const colour = palette[hueOf(fault.hue)];
     context2d.fillStyle = colour;
-    context2d.globalAlpha = 0.13;
+    const isInstant = fault.until === fault.at;
+    context2d.globalAlpha = isInstant ? 1 : 0.13;
     for (const node of fault.nodes) {
       const lane = lanes.get(node);
       if (lane !== undefined)
@@ -54,7 +55,7 @@ export function drawFaults({ context2d, palette, geometry }: Canvas, page: PageD
     }
     context2d.globalAlpha = 1;
     const y = stripY(row);
-    context2d.fillRect(from, y, to - from, 2);
+    context2d.fillRect(from, y, to - from, isInstant ? 8 : 2);
     context2d.font = `600 12px ${SANS}`;
     context2d.textAlign = 'left';
     context2d.textBaseline = 'bottom';

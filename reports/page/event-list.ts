@@ -23,6 +23,8 @@ const LONGEST_TRAIL = 8;
 const shortened = (text: string): string => (text.length > 34 ? `${text.slice(0, 33)}…` : text);
 
 export class EventList {
+  /** Texts that replace those of raw rows. */
+  readonly decoded: Map<number, string> = new Map();
   readonly #stage: Stage;
   readonly #store: Store;
   readonly #list = element('event-list', HTMLElement) as HTMLElement;
@@ -73,17 +75,21 @@ export class EventList {
 
   /** Returns the text of a row. */
   text(row: number): string {
+    return this.decoded.get(row) ?? rowText(this.fields(row));
+  }
+
+  fields(row: number): Parameters<typeof rowText>[0] {
     const trace = this.#trace;
     const i = row - 1;
     const name = (column: Int32Array): string => this.#page.nodes[column[i] as number] ?? '';
-    return rowText({
+    return {
       at: trace.at[i] as number,
       kind: (trace.kinds[trace.kind[i] as number] ?? 'none') as TraceKind,
       node: name(trace.node),
       peer: name(trace.peer),
       label: trace.strings[trace.label[i] as number] ?? '',
       detail: trace.detail.get(row),
-    });
+    };
   }
 
   /** Selects a row and reveals it in all panes. */
@@ -91,6 +97,12 @@ export class EventList {
     if (row < 1 || row > this.#trace.at.length) return;
     this.#store.select(row);
     this.#store.reveal(this.#trace.at[row - 1] as number);
+  }
+
+  /** Selects the first listed row at or after `at`, or reports that the trace does not cover it. */
+  goToTime(at: number): void {
+    const [from, to] = this.#page.recorded ?? [at, at];
+    this.#store.goTo(at, at < from || at > to ? 0 : (this.#matching[this.#placeOf(this.#rowAt(at))] ?? 0));
   }
 
   /** The rows that match the search, or undefined if the search is empty. */

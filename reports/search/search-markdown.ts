@@ -21,7 +21,7 @@ import {
   workTexts,
 } from './finding-text.ts';
 import { barsOf, noReturnText, POINT_HEADS, pointCells, spanText } from './inevitability-text.ts';
-import { code, md } from '../base/markdown-text.ts';
+import { code, codeBlock, md } from '../base/markdown-text.ts';
 import { regressionOf } from './regression-text.ts';
 import { RESTRICTIONS_TITLE, restrictionTexts } from './restriction-texts.ts';
 import type { FindingEntry, SearchEntry } from './search-entry.ts';
@@ -53,7 +53,7 @@ export function searchMarkdown(entry: SearchEntry): string {
   return `${parts.filter((part) => part !== '').join('\n\n')}\n`;
 }
 
-function findingPart({ finding, replayCommand, page, isDesign }: FindingEntry): string {
+function findingPart({ finding, replayCommand, page, isDesign, evidence = [] }: FindingEntry): string {
   const test = regressionOf(finding, isDesign);
   const note = endedText(finding);
   const recovery = recoveryText(finding);
@@ -72,6 +72,7 @@ function findingPart({ finding, replayCommand, page, isDesign }: FindingEntry): 
     ...(note === undefined ? [] : [`- ${note}`]),
     `- replay: ${code(replayCommand)}`,
     ...(page === undefined ? [] : [`- report: ${code(page)}`]),
+    ...(evidence.length === 0 ? [] : ['', codeBlock(evidence.map(([label, text]) => `${label.padEnd(8)} ${text}`))]),
     ...futureLines(finding),
     ...(rows.length === 0 ? [] : ['', '| id | fault | when | without it |', '| --- | --- | --- | --- |', ...rows]),
     ...(test === undefined ? [] : ['', regressionMarkdown(test)]),

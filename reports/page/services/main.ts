@@ -1,22 +1,27 @@
-/** The additional script of a report with services. It runs before the main script, which passes it the panes. */
+/** The additional script of a report with programs or services. It runs before the main script, which passes it the panes. */
 import type { RequestsData } from '../../services/request-rows.ts';
 import { oneLine } from '../../services/request-text.ts';
 import { readJson } from '../decode.ts';
 import { element, makeElement } from '../elements.ts';
 import type { Panes } from '../panes.ts';
 import type { Extension } from '../extension.ts';
+import { printable } from '../../base/markup.ts';
+import { LogReader } from '../../log/log-entries.ts';
+import { linkEvidence } from './evidence-links.ts';
 import { RequestTable } from './request-table.ts';
 
-/** Hides the events that the decoded requests stand for, and adds a checkbox that shows them again. */
-function foldSegments({ stage: { page, trace }, list }: Panes, { requests }: RequestsData): void {
-  const servers = new Set(requests.map(({ node }) => page.nodes.indexOf(node)));
-  const isRaw = (row: number): boolean => {
-    const kind = trace.kinds[trace.kind[row - 1] as number];
-    const label = trace.strings[trace.label[row - 1] as number];
-    if (kind !== 'send' && kind !== 'deliver') return kind === 'timer' && label === 'event loop';
-    const isToServer = servers.has(trace.node[row - 1] as number) || servers.has(trace.peer[row - 1] as number);
-    return label === 'ack' || (label === 'data' && isToServer);
-  };
+/** Reduces the event list to the lines of `orrery logs`, and adds a checkbox that shows the other events again. */
+function foldSegments({ stage: { page, trace }, list }: Panes, requests: RequestsData['requests']): void {
+  const servers = new Set(requests.map(({ node }) => node));
+  const log = new LogReader((node) => servers.has(node));
+  const logged = new Set(page.steps.map(({ row }) => row));
+  for (let row = 1; row <= trace.at.length; row++) {
+    const entry = log.entry(list.fields(row));
+    if (entry !== undefined) logged.add(row);
+    if (entry?.kind === 'send' && entry.text.startsWith(':'))
+      list.decoded.set(row, printable(entry.machine + entry.text));
+  }
+  const isRaw = (row: number): boolean => !logged.has(row);
   const box = Object.assign(makeElement('input', ''), { type: 'checkbox', id: 'show-segments' });
   const label = makeElement('label', 'segments quiet');
   label.append(box, ' show raw TCP segments and timers');
@@ -42,10 +47,9 @@ function labelMessages({ stage: { trace, scene }, store }: Panes, { requests }: 
 
 (globalThis as Extension).extendReport = async (panes) => {
   const data = await readJson<RequestsData>('requests-data');
+  linkEvidence(panes);
+  if (panes !== undefined) foldSegments(panes, data?.requests ?? []);
   if (data === undefined) return;
-  if (panes !== undefined) {
-    foldSegments(panes, data);
-    labelMessages(panes, data);
-  }
+  if (panes !== undefined) labelMessages(panes, data);
   new RequestTable(data, panes).show();
 };

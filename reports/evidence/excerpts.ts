@@ -1,0 +1,37 @@
+/** Selects and orders the source code that the HTML and Markdown reports show with the evidence. */
+import type { Evidence, EvidenceFrame } from '../../sim/run/evidence.ts';
+import { untabbed } from '../base/markup.ts';
+
+export interface Excerpt {
+  readonly location: string;
+  readonly lines: readonly { readonly number: number; readonly text: string; readonly isMarked: boolean }[];
+}
+
+export const locationOf = ({ file, line, package: name }: EvidenceFrame): string =>
+  `${file}:${line}${name === undefined ? '' : ` (${name})`}`;
+
+/** Returns each location once: first those of uncaught errors, then of failed calls, then of the difference. */
+export function excerptsOf({ events, difference }: Evidence): readonly Excerpt[] {
+  const sources = [
+    ...events.filter(({ kind }) => kind === 'error' || kind === 'exit'),
+    ...events.filter(({ isBad }) => isBad),
+    difference,
+    ...events.toReversed(),
+  ];
+  const frames = sources.flatMap((source) => source?.frames ?? []).filter(({ code }) => code !== undefined);
+  return [...new Map(frames.map((frame) => [locationOf(frame), frame])).values()].map(excerptOf);
+}
+
+function excerptOf(frame: EvidenceFrame): Excerpt {
+  const { first = 0, lines = [] } = frame.code ?? {};
+  const texts = lines.map((text) => untabbed(text).trimEnd());
+  const indent = Math.min(...texts.filter((text) => text !== '').map((text) => text.search(/\S/)));
+  return {
+    location: locationOf(frame),
+    lines: texts.map((text, i) => ({
+      number: first + i,
+      text: text.slice(indent),
+      isMarked: first + i === frame.line,
+    })),
+  };
+}

@@ -1,0 +1,73 @@
+/** The evidence of a violation in programs: the events in time order, their source lines, and what a passing run does. */
+import type { Evidence, EvidenceDifference, EvidenceEvent, EvidenceFrame } from '../../sim/run/evidence.ts';
+import { html, isolated, untabbed, type Markup } from '../base/markup.ts';
+import { counted, instant } from '../base/quantity.ts';
+import { excerptsOf, locationOf, type Excerpt } from '../evidence/excerpts.ts';
+
+/** The number of excerpts that are expanded at first. */
+const EXPANDED = 2;
+
+export function evidenceSection(evidence: Evidence | undefined): Markup | '' {
+  if (evidence === undefined || evidence.events.length === 0) return '';
+  const { events, omitted, difference } = evidence;
+  const excerpts = excerptsOf(evidence);
+  return html`<section id="evidence" aria-labelledby="evidence-title">
+    <div>
+      <h2 id="evidence-title">Evidence</h2>
+      <ol>
+        ${events.map(eventItem)}
+      </ol>
+      ${omitted > 0 && html`<p class="quiet">The event list has ${counted(omitted, 'more related event')}.</p>`}
+    </div>
+    ${
+      (difference !== undefined || excerpts.length > 0) &&
+      html`<div>
+        ${difference && differencePart(difference)} ${excerpts.length > 0 && html`<h2>Code</h2>`}
+        ${excerpts.map(excerptPart)}
+      </div>`
+    }
+  </section>`;
+}
+
+function frameLink(frame: EvidenceFrame): Markup {
+  const location = locationOf(frame);
+  return frame.code === undefined
+    ? html` <span class="frame">${isolated(location)}</span>`
+    : html` <button type="button" class="plain frame" data-frame="${location}">${isolated(location)}</button>`;
+}
+
+const eventItem = ({ at, kind, where, text, outcome, isBad, notes = [], frames = [] }: EvidenceEvent): Markup =>
+  html`<li class="is-${kind}${isBad && ' is-bad'}">
+    <button type="button" class="plain" data-at="${at}">${instant(at)}</button>
+    <span class="quiet">${isolated(where || kind)}</span>
+    <div>
+      <span class="what">${isolated(untabbed(text))}</span>
+      ${outcome !== undefined && html`<span class="result">→ ${isolated(outcome)}</span>`}
+      ${notes.map((note) => html`<p class="quiet">${isolated(note)}</p>`)} ${frames.map(frameLink)}
+    </div>
+  </li>`;
+
+function differencePart({ title, shared, normally, here, frames = [] }: EvidenceDifference): Markup {
+  const course = (steps: readonly string[]): Markup =>
+    html`${shared.map((step) => html`<span class="quiet">${isolated(step)} → </span>`)}
+      <strong>${isolated(steps.join(' → ') || 'nothing more')}</strong>`;
+  return html`<h2>Difference from a passing run</h2>
+    <p class="question">${isolated(title)}</p>
+    <dl id="difference">
+      <dt>normally</dt>
+      <dd>${course(normally)}${frames.map(frameLink)}</dd>
+      <dt>here</dt>
+      <dd>${course(here)}</dd>
+    </dl>`;
+}
+
+const excerptPart = ({ location, lines }: Excerpt, index: number): Markup =>
+  html`<details data-location="${location}" ${index < EXPANDED && html`open`}>
+    <summary>${isolated(location)}</summary>
+    <div class="source">
+      ${lines.map(
+        ({ number, text, isMarked }) =>
+          html`<div data-line="${number}" ${isMarked && html`aria-current="true"`}><code>${text}</code></div>`,
+      )}
+    </div>
+  </details>`;

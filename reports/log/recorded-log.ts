@@ -1,0 +1,14 @@
+/** Reads the merged log from the trace of a result. */
+import type { RunResult } from '../../sim/run/result.ts';
+import { readerOf } from '../analysis/trace-reader.ts';
+import { LogReader, type LogEntry } from './log-entries.ts';
+
+export const hasPrograms = ({ nodes, uses }: RunResult): boolean =>
+  uses !== undefined && nodes.some(({ role, service }) => role === 'program' || service !== undefined);
+
+export function recordedLog({ trace, nodes }: RunResult): readonly LogEntry[] {
+  if (trace === undefined) return [];
+  const services = new Set(nodes.filter(({ service }) => service !== undefined).map(({ id }) => id));
+  const [log, rows] = [new LogReader((node) => services.has(node)), readerOf(trace)];
+  return trace.at.flatMap((_, i) => log.entry(rows.row(i + 1)) ?? []);
+}
