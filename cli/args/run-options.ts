@@ -1,6 +1,16 @@
 /** The options of `orrery run` and `orrery replay`. */
 import type { Argv } from 'yargs';
-import { FAULTS, flag, jobsOption, PAGES, PARAM, repeatable, stringOption, timeoutOption } from './shared-options.ts';
+import {
+  FAULTS,
+  flag,
+  jobsOption,
+  numberOption,
+  PAGES,
+  PARAM,
+  repeatable,
+  stringOption,
+  timeoutOption,
+} from './shared-options.ts';
 
 export const REPORTERS = ['list', 'json', 'junit', 'html', 'github', 'silent'] as const;
 
@@ -60,4 +70,7 @@ export const replayOptions = <T>(command: Argv<T>) =>
         'the path in the repro, relative to the repro or the current folder',
       ),
     )
+    .option('inspect', flag('Wait for a debugger, and stop just before the failure'))
+    .option('at', stringOption('With --inspect, the virtual time to stop at, such as 2.5s', 'just before the failure'))
+    .option('inspect-port', numberOption('With --inspect, the port on 127.0.0.1; 0 picks a free one', '9229'))
     .option('timeout', timeoutOption('10m'));

@@ -1,12 +1,17 @@
 /** `orrery replay`: reruns a repro and reports whether the run is identical. */
 import { dirname, join, relative, resolve } from 'node:path';
+import { ConfigError, instantText, parseDuration, type Micros, type Repro } from '../../sim/index.ts';
+import { readParams } from '../../sim/run/params.ts';
 import type { replayOptions } from '../args/run-options.ts';
 import { changedUses } from '../load/uses.ts';
 import { printable } from '../../reports/base/markup.ts';
-import { ExitCode } from '../host/exit-codes.ts';
+import { Exit, ExitCode } from '../host/exit-codes.ts';
 import { withPageEngine } from '../html/engine.ts';
 import { readRepro } from '../load/read-repro.ts';
 import { chosenReporters, folderOf, reportAll, reportEntry } from '../run/reporters.ts';
+import { debugReplay, failureTime } from '../run/debug-replay.ts';
+import { messageOf } from '../host/error-location.ts';
+import type { LoadedScenario } from '../load/load-scenario.ts';
 import { execute } from '../run/run-threads.ts';
 import { scenarioFrom } from '../load/scenario-source.ts';
 import type { Terminal } from '../host/terminal.ts';
@@ -14,6 +19,27 @@ import { parseWallTime } from '../args/parse-values.ts';
 import type { ArgumentsOf } from '../args/shared-options.ts';
 
 export type ReplayArguments = ArgumentsOf<typeof replayOptions>;
+
+/** With `--inspect`, returns the function that repeats the replay under a debugger and returns its digest. */
+function debuggerFor(
+  { inspect, at, inspectPort }: ReplayArguments,
+  { scenario }: LoadedScenario,
+  repro: Repro,
+  terminal: Terminal,
+): ((failedAt: Micros) => Promise<string>) | undefined {
+  if (!inspect) {
+    if (at === undefined && inspectPort === undefined) return undefined;
+    throw new Exit(ExitCode.usage, `${at === undefined ? '--inspect-port' : '--at'} needs --inspect`);
+  }
+  const port = inspectPort ?? 9229;
+  if (!Number.isInteger(port) || port < 0 || port > 65_535)
+    throw new ConfigError('--inspect-port', port, 'an integer from 0 to 65535');
+  const time = at === undefined ? undefined : parseDuration(at, '--at');
+  const end = scenario.duration(readParams(scenario.params, repro.params));
+  if (time !== undefined && time > end)
+    throw new ConfigError('--at', at, `a time within the run, which ends at ${instantText(end)}`);
+  return (failedAt) => debugReplay(scenario, repro, { at: time ?? failedAt, port }, terminal);
+}
 
 export async function replayFile(args: ReplayArguments, terminal: Terminal): Promise<ExitCode> {
   const limit = parseWallTime('--timeout', args.timeout);
@@ -30,9 +56,21 @@ export async function replayFile(args: ReplayArguments, terminal: Terminal): Pro
   terminal.err(
     `seed ${repro.seed} · ${repro.scenario} · ${repro.schedule.length} ${repro.schedule.length === 1 ? 'fault' : 'faults'}`,
   );
+  const debug = debuggerFor(args, one, repro, terminal);
   const pages = folderOf(reporters, args.out);
   const withEngine = pages === undefined ? one : await withPageEngine(one);
-  const { outcome, ...entry } = await execute('replay', withEngine, { repro, path, pages, kind: args.pages, limit });
+  const { outcome, ...entry } = await execute('replay', withEngine, {
+    repro,
+    path,
+    pages,
+    kind: args.pages,
+    limit,
+  }).catch(async (error: Error) => {
+    if (debug === undefined || error instanceof ConfigError) throw error;
+    terminal.err(printable(messageOf(error)));
+    await debug(0);
+    throw error;
+  });
   const { result } = entry;
   reportEntry(entry, reporters, terminal);
   reportAll(
@@ -47,6 +85,11 @@ export async function replayFile(args: ReplayArguments, terminal: Terminal): Pro
   }
   const changed = changedUses(repro.uses, result.uses);
   if (changed.length > 0) terminal.err(printable(`changed since the repro was written: ${changed.join(', ')}`));
+  const debugged = (await debug?.(failureTime(result))) ?? result.digest;
+  if (debugged !== result.digest) {
+    terminal.err(`replay: the run changed under the debugger (digest ${debugged}, without it ${result.digest})`);
+    return ExitCode.diverged;
+  }
   const hasGap = result.status === 'undecided' && result.verdicts.some(({ gap }) => gap !== undefined);
   const line = `replay: ${hasGap ? 'no verdict, because the simulation has a gap' : outcome} (digest ${result.digest}, recorded ${repro.digest})`;
   if (reporters.some(({ name, path: to }) => name === 'json' && to === undefined)) terminal.err(line);

@@ -53,7 +53,11 @@ export async function ensureNodeFlags(): Promise<void> {
   // The child takes over the debugger's address, even if its port was chosen at random.
   const url = inspector()?.url();
   const inspect = url === undefined ? [] : [`--inspect=${new URL(url).host}`];
-  if (url !== undefined) inspector()?.close();
+  if (url !== undefined) {
+    const advice = `attach the debugger again, or start Node with ${NODE_FLAGS.slice(0, 2).join(' ')}`;
+    process.stderr.write(`orrery: restarting with the Node flags that programs need; ${advice}\n`);
+    inspector()?.close();
+  }
   const child = spawn(process.execPath, [...process.execArgv, ...inspect, ...NODE_FLAGS, ...process.argv.slice(1)], {
     stdio: 'inherit',
     env: { ...process.env, [NOTICES]: notices.join('\n'), [PARENT]: String(process.pid) },

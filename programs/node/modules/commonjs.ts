@@ -6,6 +6,7 @@ import { withoutBom } from '../project/file-view.ts';
 import { conditionsFor } from '../project/resolver.ts';
 import { watchAssignments } from '../realm/assignments.ts';
 import { addonRefusal } from '../runtime/unsupported.ts';
+import { forDebugger } from './debugger-maps.ts';
 import { importFromCurrent } from './dynamic-import.ts';
 import { textOf, type Loaded } from './hooks.ts';
 import type { Loading } from './loading.ts';
@@ -50,7 +51,7 @@ export function addEvaluation(Class: ModuleClass, loading: Loading): void {
   Object.assign(Class, { wrap, wrapper: [...WRAPPER], _extensions: extensionsOf(loading) });
   const compile = (text: string, file: string): Wrapper =>
     Class.wrap === wrap && Class.wrapper[0] === WRAPPER[0] && Class.wrapper[1] === WRAPPER[1]
-      ? wrapperOf(text, file, sources.cacheKey(file))
+      ? wrapperOf(forDebugger(text, file, sources), file, sources.cacheKey(file))
       : (runInThisContext(Class.wrap(text.replace(/^#!.*/, '')), optionsFor(file)) as Wrapper);
   Class.prototype.load = function load(this: Module, file) {
     this.filename = file;

@@ -4,6 +4,7 @@ import { pathToFileURL } from '../../os/base/file-urls.ts';
 import { nodeError, withoutBom } from '../project/file-view.ts';
 import { isTypeScript } from '../project/tsconfig.ts';
 import { watchAssignments } from '../realm/assignments.ts';
+import { forDebugger } from './debugger-maps.ts';
 import { importFromCurrent } from './dynamic-import.ts';
 import { exportNamesOf } from './export-names.ts';
 import { textOf, type HookContext, type Loaded, type Resolved } from './hooks.ts';
@@ -119,7 +120,7 @@ function esModule(
     initializeImportMeta: (meta: object) => void Object.assign(meta, paths, { main: isMain, resolve, url }),
   };
   try {
-    return sourceModule(withoutBom(text), url, options, key);
+    return sourceModule(forDebugger(withoutBom(text), file, sources), url, options, key);
   } catch (error) {
     // V8 does not say which module it could not parse.
     if (error instanceof SyntaxError) error.stack = `${error.name}: ${error.message}\n    at ${url}`;
