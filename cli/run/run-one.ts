@@ -18,6 +18,7 @@ import type { ReportEntry, RunEntry } from '../../reports/index.ts';
 import { summariseRun } from '../../reports/summary/run-summary.ts';
 import { runWarnings } from '../../reports/summary/warnings.ts';
 import { abridged } from './abridge.ts';
+import { withCauses } from './causes.ts';
 import { limitHeapGrowth } from './heap-growth.ts';
 import { runForList } from './listed-run.ts';
 import { withServiceRequests } from './service-requests.ts';
@@ -75,7 +76,7 @@ function runOne(
   // The summary and the warnings need the traffic between nodes. Counting it does not change the run.
   const counted = recorded ?? (plan.needsHistory ? run : runForList)(one.scenario, { ...options, traffic: true });
   const paged = recorded ?? pages?.repeatForPage(one, counted, kind);
-  const result = withServiceRequests(unrecorded(counted), one.scenario, paged);
+  const result = withServiceRequests(withCauses(unrecorded(counted), one.scenario), one.scenario, paged);
   const name = nameOfRun(result, Object.keys(params).length > 0 || faults !== undefined);
   let replayCommand = commandOf(one, plan);
   if (!result.expectation.met || (result.status === 'violated' && pages !== undefined)) {
@@ -146,7 +147,10 @@ export async function replayForEntry(
   const { outcome, result } = await inOwnTurn(() => withHostGuard(() => replay(one.scenario, repro)));
   return inOwnTurn(() => {
     const recorded = html?.repeatForPage(one, result, kind);
-    const bare = { result: withServiceRequests(result, one.scenario, recorded), replayCommand: replayCommandFor(path) };
+    const bare = {
+      result: withServiceRequests(withCauses(result, one.scenario), one.scenario, recorded),
+      replayCommand: replayCommandFor(path),
+    };
     const page = recorded && html?.writeRunReport(pages as string, one, bare, { kind, recorded, write });
     return { ...bare, outcome, ...(page !== undefined && { page }) };
   });

@@ -107,7 +107,8 @@ function violation(check: string, writes: readonly LostWrite[], acknowledged: nu
   const operations = [...new Set(lost.flatMap((one) => causes.of(one.id)?.id ?? []))].slice(0, SHOWN);
   const witness = {
     sentence,
-    at,
+    // Reports date the loss of a client's operation by its cause.
+    at: cause?.outcome === 'ok' ? at : missingAt,
     operations,
     nodes: [node],
     facts: { kind: 'lost', acknowledged, lost: count },

@@ -47,7 +47,10 @@ function lossOf(result: RunResult, lost: Operation, cause: LossCause): Loss {
     ({ id, kind }) => id === crash?.id && kind === 'destroy',
   );
   const kept = isDestroyed ? 'replicated' : why === '' ? 'synced' : `persisted${why}`;
-  const text = `${named}: ${node} loses the data that it had not ${kept}, ${among}`;
+  const text =
+    cause.kind === 'removal'
+      ? `${crash === undefined ? `After an event on ${node},` : `${named}:`} ${formatRequest(lost)} is no longer stored`
+      : `${named}: ${node} loses the data that it had not ${kept}, ${among}`;
   return { at, node, text, row: rowOf(result, 'crash', cause), ...(crash === undefined ? {} : { fault: crash.id }) };
 }
 

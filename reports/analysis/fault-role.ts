@@ -6,7 +6,7 @@ import type { NecessityRow } from '../../sim/search/necessity.ts';
 export interface FaultRole {
   readonly inForce: boolean;
   /**
-   * One of `active`, `caused the loss`, `ended` or `not started`. Empty if the run did not fail or the fault had no
+   * One of `active`, `caused the loss`, `not needed`, `ended` or `not started`. Empty if the run did not fail or the fault had no
    * effect.
    */
   readonly text: string;
@@ -15,6 +15,7 @@ export interface FaultRole {
 export function faultRole(fault: FaultOutcome, reported: Headline): FaultRole {
   const { at, loss } = reported;
   if (at === undefined) return { inForce: false, text: '' };
+  if (fault.unneeded) return { inForce: false, text: 'not needed' };
   if (isActiveAtFailure(fault, reported))
     return { inForce: true, text: loss?.fault === fault.id ? 'caused the loss' : 'active' };
   return { inForce: false, text: fault.at > at ? 'not started' : fault.effects === 0 ? '' : 'ended' };

@@ -112,7 +112,7 @@ function chosen(candidates: readonly Candidate[]): Candidate[] {
 /** Appends the number of omitted faults to the last fault step. */
 function withOtherFaults(kept: readonly Candidate[], { result, until }: StepContext): Candidate[] {
   const named = new Set(kept.map((candidate) => candidate.fault));
-  const others = result.faults.filter((fault) => fault.effects > 0 && !named.has(fault.id));
+  const others = result.faults.filter((fault) => matters(fault) && !named.has(fault.id));
   const last = kept.filter((candidate) => candidate.kind === 'fault').toSorted((a, b) => b.at - a.at)[0];
   if (others.length === 0) return [...kept];
   const late = others.every((fault) => fault.at > until) ? ' after the failure' : '';
@@ -129,6 +129,8 @@ function numbered(candidates: readonly Candidate[]): Step[] {
 
 // ── Faults ────────────────────────────────────────────────────────────────────────────────────────────────────────────
 
+const matters = (fault: FaultOutcome): boolean => fault.effects > 0 && !fault.unneeded;
+
 export const isActiveAt = (fault: FaultOutcome, at: Micros): boolean =>
   fault.at <= at && (fault.until === undefined || fault.until >= at);
 
@@ -139,7 +141,7 @@ export const isActiveAt = (fault: FaultOutcome, at: Micros): boolean =>
 function faultSteps(context: StepContext): Candidate[] {
   const { result, until } = context;
   // The loss step already names the fault that caused it.
-  const effective = result.faults.filter((fault) => fault.effects > 0 && fault.id !== context.loss?.fault);
+  const effective = result.faults.filter((fault) => matters(fault) && fault.id !== context.loss?.fault);
   const byRelevance = effective
     .filter((fault) => fault.at <= until)
     .toSorted((a, b) => Number(isActiveAt(b, until)) - Number(isActiveAt(a, until)) || b.at - a.at);
@@ -179,14 +181,17 @@ function faultRow(reader: TraceReader, fault: FaultOutcome): number {
 
 function healSteps(context: StepContext): Candidate[] {
   const { result, reader, until } = context;
-  const at = result.healedAt;
-  if (at === undefined || at === 0 || !result.faults.some((fault) => fault.effects > 0)) return [];
+  const last = result.faults.some(({ unneeded }) => unneeded)
+    ? result.faults.filter(matters).toSorted((a, b) => (b.until ?? 0) - (a.until ?? 0))[0]
+    : undefined;
+  const at = last === undefined ? result.healedAt : last.until;
+  if (at === undefined || at === 0 || !result.faults.some(matters)) return [];
   if (result.faults.some((fault) => fault.at === at && isTransient(faultKind(fault, result)))) return [];
   return [
     {
       at,
       kind: 'heal',
-      text: 'The last fault ends',
+      text: `${last?.id ?? 'The last fault'} ends`,
       row: reader?.firstAt(at) ?? 0,
       weight: at <= until ? 70 : looksBack(context) ? 54 : 20,
     },
@@ -272,13 +277,11 @@ function witnessSteps(context: StepContext): Candidate[] {
   ];
 }
 
-/** Returns the acknowledgement and the cause of the loss, or only the acknowledgement if the cause is unknown. */
+/** Returns the acknowledgement and the cause of the loss, or the time at which it was noticed if the cause is unknown. */
 function lossSteps(context: StepContext, { check, witness }: Verdict, acknowledged: Operation): Candidate[] {
-  const { loss } = context;
-  const step = operationStep(context, acknowledged, loss === undefined ? 100 : 95);
+  const { loss = { at: context.until, row: 0, text: `${formatRequest(acknowledged)} is missing` } } = context;
+  const step = operationStep(context, { ...acknowledged, output: acknowledged.output ?? undefined }, 95);
   const violated = `“${check}” is violated`;
-  if (loss === undefined)
-    return [{ ...step, kind: 'violation', text: `${step.text}, but it is missing at the end: ${violated}` }];
   const lost = witness?.lost?.count ?? 1;
   const among = lost > 1 ? `, the first of ${counted(lost, 'lost operation')}` : '';
   return [

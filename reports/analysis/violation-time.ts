@@ -4,11 +4,18 @@ import type { Verdict } from '../../sim/check/core/verdict.ts';
 import { latencyStart } from '../../sim/metrics/latency-start.ts';
 import type { RunResult } from '../../sim/run/result.ts';
 
-/** Returns the time at which the first request failed or became late for an SLO, and otherwise that of the witness. */
+/**
+ * Returns the time at which the first request failed or became late for an SLO, the time at which data was lost or else
+ * found missing, and otherwise that of the witness.
+ */
 export function violationTime(
   { kind, witness, measured }: Verdict,
   { operations, engine }: Pick<RunResult, 'operations' | 'engine'>,
 ): Micros | undefined {
+  if (witness?.lost !== undefined) {
+    const { by, operation } = witness.lost;
+    return by?.at ?? (witness.at > (operations[operation]?.completedAt ?? 0) ? witness.at : engine.reached);
+  }
   if (witness === undefined || kind !== 'slo') return witness?.at;
   const requests = witness.operations.flatMap((id) => operations[id] ?? []);
   if (requests[0]?.invokedAt !== witness.at) return witness.at;

@@ -134,7 +134,7 @@ function runRows(entry: RunEntry, paint: Paint): Row[] {
     const effect = fault.effects === 0 ? paint.warn('had no effect') : `affected ${counted(fault.effects, 'event')}`;
     rows.push([
       'fault',
-      `${printable(fault.id)}  ${printable(withTiming(fault))}  ${paint.dim(faultWindow(fault, result))}  ${effect}`,
+      `${printable(fault.id)}  ${printable(withTiming(fault))}  ${paint.dim(faultWindow(fault, result))}  ${effect}${fault.unneeded ? '; fails without it too' : ''}`,
     ]);
   }
   rows.push(...otherExitRows(result), ...stderrRows(result, paint));

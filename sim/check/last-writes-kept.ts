@@ -9,7 +9,8 @@ import { checkOptions, type OptionFields } from '../base/options.ts';
 import { instantText } from '../base/time.ts';
 import type { Operation } from '../history/operation.ts';
 import { titleAndId } from './core/built-in-ids.ts';
-import type { Check, RunView } from './core/check.ts';
+import type { Check, CheckRun, RunView } from './core/check.ts';
+import type { LossProbe } from './core/loss.ts';
 import { noneSucceeded, notEvaluated } from './core/not-evaluated.ts';
 import type { Verdict } from './core/verdict.ts';
 
@@ -83,6 +84,7 @@ export function lastWritesKept(options: LastWritesOptions): Check {
         at: first.completedAt,
         operations,
         facts: { kind: 'lost', keys: last.size, lost: lost.length },
+        lost: { operation: first.id, count: lost.length, acknowledged: last.size },
       },
     };
   };
@@ -90,7 +92,10 @@ export function lastWritesKept(options: LastWritesOptions): Check {
     ...titleAndId(name),
     kind: 'history',
     promise: `at the end, each key holds its last acknowledged ${f} or a later one`,
-    begin: (view) => ({ finish: () => verdict(view) }),
+    begin: (view): CheckRun & LossProbe => ({
+      finish: () => verdict(view),
+      isStored: ({ key, input }) => canonicalJson(values(view)?.get(key as string) ?? null) === canonicalJson(input),
+    }),
   };
 }
 

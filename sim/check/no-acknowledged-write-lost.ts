@@ -9,7 +9,8 @@ import { checkOptions, type OptionFields } from '../base/options.ts';
 import { canonicalJson } from '../base/json.ts';
 import { instantText } from '../base/time.ts';
 import type { Operation } from '../history/operation.ts';
-import type { Check, RunView } from './core/check.ts';
+import type { Check, CheckRun, RunView } from './core/check.ts';
+import type { LossProbe } from './core/loss.ts';
 import { noneSucceeded, notEvaluated } from './core/not-evaluated.ts';
 import type { Verdict, Witness } from './core/verdict.ts';
 
@@ -86,7 +87,11 @@ export function noAcknowledgedWriteLost(options: AcknowledgedWritesOptions): Che
     kind: 'history',
     findsLosses: true,
     promise: `every acknowledged ${f} is present at the end`,
-    begin: (view) => ({ finish: () => verdict(view) }),
+    begin: (view): CheckRun & LossProbe => ({
+      finish: () => verdict(view),
+      isStored: ({ input }) =>
+        Array.from(survivors(view) ?? [], (value) => canonicalJson(value)).includes(canonicalJson(input)),
+    }),
   };
 }
 

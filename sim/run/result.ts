@@ -42,6 +42,8 @@ export interface FaultOutcome {
    * The number of deliveries, timers, reads and lifecycle events that the fault changed. 0 means that it had no effect.
    */
   readonly effects: number;
+  /** Set by the command line if the leading violation is the same in a run without the faults that have this mark. */
+  readonly unneeded?: true;
   /** The nodes on which the fault discarded writes that a program had not synced. Absent if there are none. */
   readonly lostWritesOn?: readonly string[];
   /** The distinct roles and phases of the targets when the fault started and ended. */

@@ -74,9 +74,9 @@ describe('data loss', () => {
     );
   });
 
-  test('with an unknown cause is reported at the acknowledgement, and its window extends to the end', () => {
+  test('with an unknown cause is reported at the end of the run', () => {
     const run = lossRun(undefined);
-    expect(stepsOf(run).find((step) => step.kind === 'violation')?.text).toContain('missing at the end');
+    expect(stepsOf(run).find((step) => step.kind === 'violation')).toMatchObject({ at: result.engine.reached });
     expect(markdownReport({ result: run, replayCommand: 'x' })).toContain('- lost: by the end of the run');
   });
 

@@ -20,7 +20,13 @@ export interface Loss {
   readonly by?: LossCause;
 }
 
-/** The event on the acknowledging node that caused a loss. */
+/** A running check that can read its store between events. The command line uses it to date a loss. */
+export interface LossProbe {
+  /** Returns whether the store has this write now. It is false while the store cannot be read. */
+  isStored(write: Operation): boolean;
+}
+
+/** The event that caused a loss. */
 export type LossCause = {
   readonly at: Micros;
   readonly node: string;
@@ -33,9 +39,9 @@ export type LossCause = {
   | {
       /**
        * `crash`: the data was only in memory or not synced. `disk`: a disk fault destroyed the data, and a crash
-       * revealed it.
+       * revealed it. `removal`: the data was readable until this event, such as a deletion or the crash of several nodes.
        */
-      readonly kind: 'crash' | 'disk';
+      readonly kind: 'crash' | 'disk' | 'removal';
     }
   | {
       /** The node lost leadership, and with it the data that it had not replicated. */
