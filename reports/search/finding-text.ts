@@ -2,6 +2,7 @@
 import { withoutLabel } from '../analysis/fault-role.ts';
 import type { Divergence } from '../../sim/search/determinism.ts';
 import type { NecessityRow } from '../../sim/search/necessity.ts';
+import { FULL_BUDGET } from '../../sim/search/shrink-budget.ts';
 import type { Finding, SearchSummary } from '../../sim/search/summary.ts';
 import type { UndecidedReason } from '../../sim/search/undecided-reasons.ts';
 import type { SearchEntry } from './search-entry.ts';
@@ -54,21 +55,30 @@ export const withoutText = ({ without }: NecessityRow): string =>
 /** Formats the time of the violation, or notes that the run ended with an error. */
 export const momentText = ({ at }: Finding): string => (at === undefined ? 'ended with an error' : `at ${instant(at)}`);
 
-/**
- * The runs that `minimising.runs` counts in addition to shrinking: one to reproduce the failure and two to verify the
- * result.
- */
+/** The most runs that `minimising.runs` counts for a failure that was only reproduced and verified. */
 const BESIDE = 3;
 
-/** Explains why shrinking stopped early. Returns undefined if it finished or was not requested. */
-export function endedText({ minimising: { ended, runs } }: Finding): string | undefined {
-  if (ended === 'done') return undefined;
-  if (runs <= BESIDE && ended === 'stopped')
-    return 'not shrunk, because of an interruption or a timeout: the schedule may not be minimal';
-  if (runs <= BESIDE) return undefined;
+/** Says what shrinking left undone, and whether it reduced the load. Returns undefined if there is nothing to note. */
+export function endedText({ minimising }: Finding): string | undefined {
+  const { load } = minimising;
+  const reduced = load && `shrinking reduced the load from ${counted(load.from, 'operation')} to ${load.to}`;
+  return [effortText(minimising), reduced].filter((text) => text !== undefined).join('; ') || undefined;
+}
+
+function effortText({ ended, runs, steps = {}, budget, onlyRemoves }: Finding['minimising']): string | undefined {
+  const caveat = 'the schedule may not be minimal';
   if (ended === 'stopped')
-    return `shrinking was interrupted after ${counted(runs, 'run')}: the schedule may not be minimal`;
-  return `shrinking used up its budget (${counted(runs, 'run')}, including verification): the schedule may not be minimal`;
+    return runs <= BESIDE && Object.keys(steps).length === 0
+      ? `not shrunk, because of an interruption or a timeout: ${caveat}`
+      : `shrinking was interrupted after ${counted(runs, 'run')}: ${caveat}`;
+  if (ended === 'done')
+    return (
+      onlyRemoves &&
+      `with a budget of ${counted(budget ?? runs, 'run')}, shrinking only removes faults; --budget ${FULL_BUDGET} also shrinks durations and the load`
+    );
+  if (budget === undefined ? runs <= BESIDE : budget === 0) return undefined;
+  const size = budget === undefined ? '' : ` of ${budget}`;
+  return `shrinking used up its budget${size} (${counted(runs, 'run')}, including verification): ${caveat}`;
 }
 
 /** Formats the counts of verdicts: `20 schedules: 11 held, 9 violated`. */

@@ -85,6 +85,7 @@ export function atMostOneActingHolder<S>(options: ActingHolderOptions<S>): Check
           if (witness === undefined && (node.status === 'up' || node.status === 'paused'))
             evaluate(node, accepted(node.state as S));
         },
+        isViolated: () => witness !== undefined,
         finish(): Verdict {
           if (witness !== undefined)
             return { check: name, kind: 'always', status: 'violated', message: witness.sentence, witness };

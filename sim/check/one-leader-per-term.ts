@@ -56,6 +56,7 @@ export function oneLeaderPerTerm<S>(options: OneLeaderOptions<S>): Check {
             witness = { sentence, at: view.now, operations: [], nodes: [known.id, node.id], facts: { term } };
           }
         },
+        isViolated: () => witness !== undefined,
         finish(): Verdict {
           if (witness !== undefined)
             return { check: name, kind: 'always', status: 'violated', message: witness.sentence, witness };

@@ -71,6 +71,7 @@ export function always(
       };
       return {
         handled: evaluate,
+        isViolated: () => witness !== undefined,
         finish(): Verdict {
           if (evaluations === 0) evaluate();
           if (witness === undefined) {

@@ -11,7 +11,7 @@ import { emptySummary, Tally } from './tally.ts';
 export interface ExploreOptions extends SearchOptions {
   /**
    * The maximum number of runs for shrinking one failure.
-   * @defaultValue `300`
+   * @defaultValue `300`, or `30` for programs, whose fault times and load only a larger budget shrinks.
    */
   readonly minimiseRuns?: number;
   /**

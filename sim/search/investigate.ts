@@ -8,21 +8,24 @@ import { topologyOf } from '../run/topology-of.ts';
 import { evenlySpacedInstants, inevitability, type Inevitability } from './inevitability.ts';
 import { shrink, type Minimised } from './minimise.ts';
 import type { NecessityRow } from './necessity.ts';
+import { answerOf } from './oracle.ts';
 import { RegressionTests } from './regression.ts';
 import { removeUnnecessaryFaults } from './unnecessary-faults.ts';
 import type { SearchOutcome, SearchSpace } from './search.ts';
+import { defaultBudget, onlyRemovesFaults } from './shrink-budget.ts';
 import { causesOf, signatureOf } from './signature.ts';
 import { describeSloFailure, FullLoadRuns, hasSlo, recoveryOf, withoutBystanders } from './slo-finding.ts';
 import type { Finding } from './summary.ts';
 import { Timing } from './timing.ts';
-import type { ErrorText } from './trial.ts';
+import { TrialRuns, type RecentRuns } from './trial-runs.ts';
+import { isProgress, type ErrorText, type Trial } from './trial.ts';
 import { NOT_RECOVERED, violationKind } from './violation-kind.ts';
 
 /** The options of `investigate`. */
 export interface InvestigateOptions {
   /**
    * The maximum number of runs for shrinking. 0 disables shrinking.
-   * @defaultValue `300`
+   * @defaultValue `300`, or `30` for programs, whose fault times and load only a larger budget shrinks.
    */
   readonly minimiseRuns?: number | undefined;
   /**
@@ -67,6 +70,17 @@ export interface Investigated {
 
 const INSTANTS = 9;
 
+/** The runs of the schedule that was investigated last. Its other violations need many of the same ones. */
+const lastRuns = new WeakMap<SearchSpace, { readonly seed: string; readonly recent: RecentRuns }>();
+
+/** Returns a runner that shares its results with the investigations of the schedule that has this seed. */
+export function sharedRuns(space: SearchSpace, seed: string): TrialRuns {
+  const last = lastRuns.get(space);
+  const recent: RecentRuns = last?.seed === seed ? last.recent : new Map();
+  lastRuns.set(space, { seed, recent });
+  return new TrialRuns(space.scenario, recent);
+}
+
 /**
  * Shrinks a failing schedule while it still violates `property`, and determines which faults are necessary. The result
  * does not depend on other checks that the run violates, or on earlier findings.
@@ -78,47 +92,54 @@ export function investigate(
   options: InvestigateOptions = {},
 ): Investigated {
   checkOptions(options, INVESTIGATE_OPTIONS, 'investigate');
-  const { minimiseRuns, futures = 0, stop, errorText = ({ message }) => message } = options;
-  const { scenario, safetyOnly } = space;
-  const evaluation = { property, safetyOnly };
-  const keepsAll = (): boolean => minimiseRuns === 0 || stop?.() === true;
-  const fullLoad = new FullLoadRuns(scenario);
+  const { scenario, safetyOnly, nemesis } = space;
+  const { minimiseRuns: budget = defaultBudget(nemesis.topology), futures = 0, stop = () => false } = options;
+  const { errorText = ({ message }) => message, progress } = options;
+  const isQuick = budget > 0 && onlyRemovesFaults(nemesis.topology, budget);
+  const limits = { budget, ...(isQuick && { onlyRemoves: true as const }) };
+  const keepsAll = (): boolean => budget === 0 || stop();
+  const runs = sharedRuns(space, outcome.seed);
+  const fullLoad = new FullLoadRuns(runs);
   const drawn = { seed: outcome.seed, params: space.params, faults: parseSchedule(outcome.schedule) };
+  const operations = runs.of(drawn).result?.operations.length ?? 0;
+  const findingOf = (minimised: Minimised, table: readonly NecessityRow[] = [], future?: Inevitability): Finding =>
+    describe(space, outcome, property, { minimised, table, future, errorText, limits, operations });
   const staysDown = outcome.ways[outcome.violated.indexOf(property)] === NOT_RECOVERED;
-  const found = shrink(
-    scenario,
-    staysDown && !keepsAll() ? withoutBystanders(drawn, property, fullLoad) : drawn,
-    {
-      ...evaluation,
-      ...(stop === undefined ? {} : { stop }),
-      ...(minimiseRuns === undefined ? {} : { budget: minimiseRuns }),
-    },
-    [],
-    (minimised) =>
-      options.progress?.(describe(space, outcome, property, { minimised, table: [], future: undefined, errorText })),
-  );
+  const start = staysDown && !keepsAll() ? withoutBystanders(drawn, property, fullLoad) : drawn;
+  const report = (best: Minimised): void => progress?.(findingOf(best));
+  const found =
+    budget === 0
+      ? unshrunk(runs, drawn, property, safetyOnly)
+      : shrink(runs, start, { property, safetyOnly, stop, ...limits, progress: report });
   if (found === undefined) return { runs: 0 };
-  const way = found.result && violationKind(found.result, property);
-  const { minimised, table } = removeUnnecessaryFaults(scenario, found, { ...evaluation, way }, keepsAll);
-  const { trial, result, runs } = minimised;
+  if (budget === 0) report({ ...found, ended: 'stopped' });
+  const evaluation = { property, safetyOnly, way: found.result && violationKind(found.result, property) };
+  const ignoresHealing = isQuick && found.result?.verdicts.some(({ kind }) => isProgress(kind)) === false;
+  const { minimised, table } = removeUnnecessaryFaults(runs, found, { ...evaluation, ignoresHealing }, keepsAll);
+  const { trial, result } = minimised;
   const verdict = result?.verdicts.find((one) => isCheckNamed(one, property));
   // An SLO failure has been shrunk to its threshold, where any change can remove it.
-  const timing =
-    keepsAll() || verdict?.kind === 'slo' ? undefined : new Timing(scenario, trial, { ...evaluation, way });
-  const tests = new RegressionTests(scenario, { ...evaluation, way });
+  const timing = keepsAll() || verdict?.kind === 'slo' ? undefined : new Timing(scenario, trial, evaluation, runs);
+  const tests = new RegressionTests(runs, evaluation);
   const regression =
-    minimiseRuns === 0 ? 'shrinking is turned off' : tests.find({ drawn, shrunk: trial, timing }, keepsAll);
+    budget === 0 ? 'shrinking is turned off' : tests.find({ drawn, shrunk: trial, timing, isQuick }, stop);
   const at = verdict?.witness?.at;
-  const until = at === undefined || at <= 0 ? space.nemesis.topology.end : at;
-  const instants = evenlySpacedInstants(until, INSTANTS);
-  const redrawn = { ...evaluation, instants, samples: futures, ...(stop === undefined ? {} : { stop }) };
+  const instants = evenlySpacedInstants(at === undefined || at <= 0 ? nemesis.topology.end : at, INSTANTS);
+  const redrawn = { property, safetyOnly, instants, samples: futures, stop };
   const future = futures === 0 ? undefined : inevitability(scenario, trial, redrawn);
   const finding = {
-    ...describe(space, outcome, property, { minimised, table: timing?.explained(table) ?? table, future, errorText }),
+    ...findingOf(minimised, timing?.explained(table) ?? table, future),
     ...(typeof regression === 'string' ? { noRegression: regression } : { regression }),
     ...serviceImpact(space, outcome, property, { minimised, fullLoad, isThorough: !keepsAll() }),
   };
-  return { finding, runs: runs + fullLoad.count + (timing?.runs ?? 0) + tests.runs + (future?.runs ?? 0) };
+  // Without shrinking, the run that yields the repro is no analysis.
+  return { finding, runs: runs.count - Number(budget === 0) + (future?.runs ?? 0) };
+}
+
+function unshrunk(runs: TrialRuns, trial: Trial, property: string, safetyOnly: boolean): Minimised | undefined {
+  const shown = runs.of(trial);
+  if (answerOf(shown, property, safetyOnly) !== 'same') return undefined;
+  return { trial, ...shown, runs: runs.count, steps: {}, ended: 'budget' };
 }
 
 /** Returns the faults that remain after shrinking, as they were generated. */
@@ -158,18 +179,23 @@ interface Evidence {
   readonly table: readonly NecessityRow[];
   readonly future: Inevitability | undefined;
   readonly errorText: ErrorText;
+  readonly limits: Pick<Finding['minimising'], 'budget' | 'onlyRemoves'>;
+  /** The number of client operations before shrinking. */
+  readonly operations: number;
 }
 
 function describe(
   { scenario, nemesis }: SearchSpace,
   outcome: SearchOutcome,
   property: string,
-  { minimised, table, future, errorText }: Evidence,
+  { minimised, table, future, errorText, limits, operations }: Evidence,
 ): Finding {
   const { trial, result, thrown, runs, steps, ended } = minimised;
   const way = result && violationKind(result, property);
   const verdict: Verdict | undefined = result?.verdicts.find((one) => isCheckNamed(one, property));
   const at = verdict?.witness?.at;
+  const load = { from: operations, to: result?.operations.length ?? operations };
+  const isReduced = (trial.limited !== undefined || steps.nodes !== undefined) && load.to < load.from;
   return {
     property,
     ...(way === undefined || way === '' ? {} : { way }),
@@ -188,7 +214,7 @@ function describe(
     schedule: scheduleJson(trial.faults),
     causes: causesOf(remainingOf(outcome, minimised), nemesis.topology.nodes),
     ...(result === undefined ? { broken: { seed: trial.seed, params: trial.params } } : {}),
-    minimising: { runs, steps, ended },
+    minimising: { runs, steps, ended, ...limits, ...(isReduced && { load }) },
     necessity: table,
     ...(future === undefined ? {} : { inevitability: future }),
     ...(result === undefined ? {} : { repro: reproOf(result) }),

@@ -6,7 +6,7 @@
 import { ms, type Micros } from '../base/time.ts';
 import type { Fault } from '../faults/core/fault.ts';
 import { isInstantaneous } from '../base/instantaneous-faults.ts';
-import { removeFaults, roundTimes, weakenFaults } from './minimise-faults.ts';
+import { roundTimes, weakenFaults } from './minimise-faults.ts';
 import type { Minimiser } from './minimiser.ts';
 import { tryOtherSeeds } from './other-seeds.ts';
 import { fewerTargets, slightlyWeakerThan } from './weaken.ts';
@@ -15,9 +15,8 @@ const SHORTEST = ms(1);
 /** A fault is short enough if this fraction of its length no longer causes the failure. */
 const PRECISION = 0.9;
 
-/** Makes one pass over all steps. */
+/** Makes one pass over the steps that follow the removal of faults. */
 export function softenFaults(m: Minimiser, isFirst: boolean): void {
-  removeFaults(m);
   tryOtherSeeds(m);
   weakenFaults(m, fewerTargets);
   // Rounding can lengthen a fault, so it comes before the search for the shortest one.

@@ -4,8 +4,8 @@
  * It removes faults (with another seed if that helps), weakens, shortens and delays them, removes client operations and
  * nodes, and removes latency jitter. A step is kept only if the run still violates the same check in the same way.
  * Faults keep their ids and therefore their random streams, so removing one does not change any other random value. The
- * result is a local minimum: none of the attempted steps makes it smaller. Finally the trial runs twice more, and is
- * returned only if it fails both times with the same digest.
+ * result is a local minimum: none of the attempted steps makes it smaller. Finally the trial runs again, and is
+ * returned only if it fails with the same digest.
  *
  * A fault that starts right after a step follows that step when a change shifts it (reanchor.ts).
  *
@@ -23,13 +23,18 @@ import { Minimiser, type Axis } from './minimiser.ts';
 import { answerOf, Oracle, type OracleOptions } from './oracle.ts';
 import { tryOtherSeeds } from './other-seeds.ts';
 import { Reanchoring } from './reanchor.ts';
-import { attempt, type Attempt, type Trial } from './trial.ts';
+import { FULL_BUDGET, hasPrograms } from './shrink-budget.ts';
+import { keepSuspects } from './suspects.ts';
+import { TrialRuns } from './trial-runs.ts';
+import type { Attempt, Trial } from './trial.ts';
+import { untilViolated } from './until-violated.ts';
 import { violationKind } from './violation-kind.ts';
+import { fewerTargets } from './weaken.ts';
 
 /** The options of `minimise`. */
 export interface MinimiseOptions extends Omit<OracleOptions, 'budget'> {
   /**
-   * The maximum number of runs, excluding the two that verify the result.
+   * The maximum number of runs, excluding those that reproduce the failure and verify the result.
    * @defaultValue `300`
    */
   readonly budget?: number;
@@ -52,7 +57,7 @@ export interface Minimised {
   /** The message of the error that ends the run, if any. */
   readonly error?: string;
   readonly thrown?: Error;
-  /** The number of runs used, including the two for verification. */
+  /** The number of runs used, including those for verification. */
   readonly runs: number;
   /** The number of successful shrinking steps of each kind. */
   readonly steps: Readonly<Partial<Record<Axis, number>>>;
@@ -60,7 +65,8 @@ export interface Minimised {
   readonly ended: 'done' | 'budget' | 'stopped';
 }
 
-const DEFAULT_BUDGET = 300;
+/** From this number of events, a run of models counts as expensive. */
+const MANY_EVENTS = 500_000;
 /** The maximum number of rounds over all shrinking steps. More than two rarely help. */
 const ROUNDS = 4;
 
@@ -70,35 +76,69 @@ const ROUNDS = 4;
  */
 export function minimise(scenario: Scenario, trial: Trial, options: MinimiseOptions): Minimised | undefined {
   checkOptions(options, MINIMISE_OPTIONS, 'minimise');
-  return shrink(scenario, trial, options, []);
+  return shrink(new TrialRuns(scenario), trial, options);
 }
 
 /** Like `minimise`, but keeps the seed, the operations, the nodes and the jitter, so that the faults alone reproduce the failure. */
 export const minimiseFaultsOnly = (scenario: Scenario, trial: Trial, options: MinimiseOptions): Minimised | undefined =>
-  shrink(scenario, trial, options, ['seed', 'operations', 'nodes', 'noise']);
+  shrink(new TrialRuns(scenario), trial, { ...options, fixed: ['seed', 'operations', 'nodes', 'noise'] });
 
-export function shrink(
-  scenario: Scenario,
-  trial: Trial,
-  options: MinimiseOptions,
-  fixed: readonly Axis[],
-  progress?: (best: Minimised) => void,
-): Minimised | undefined {
-  const { property, safetyOnly = false, budget = DEFAULT_BUDGET } = options;
-  const shown = attempt(scenario, trial);
+interface ShrinkOptions extends MinimiseOptions {
+  /** The aspects that must not change. */
+  readonly fixed?: readonly Axis[];
+  /** Whether to leave the times, severities and load as they are. */
+  readonly onlyRemoves?: boolean;
+  /** Receives the trial once a run has confirmed its failure, and then each smaller one that had a complete run. */
+  readonly progress?: (best: Minimised) => void;
+}
+
+export function shrink(runs: TrialRuns, trial: Trial, options: ShrinkOptions): Minimised | undefined {
+  const { property, safetyOnly = false, budget = FULL_BUDGET, onlyRemoves = false } = options;
+  const shown = runs.of(trial);
   if (answerOf(shown, property, safetyOnly, options.way) !== 'same') return undefined;
-  const isSlo = shown.result?.verdicts.find((one) => isCheckNamed(one, property))?.kind === 'slo';
-  const kind = shown.result && violationKind(shown.result, property);
+  const { result } = shown;
+  const verdict = result?.verdicts.find((one) => isCheckNamed(one, property));
+  const isSlo = verdict?.kind === 'slo';
+  const kind = result && violationKind(result, property);
   // A milder fault from which the system does not recover is a better example of an SLO failure, not a different one.
   const way = options.way ?? (isSlo && kind === '' ? undefined : kind);
-  const oracle = new Oracle(scenario, { ...options, way, budget });
+  const oracle = new Oracle(runs, { ...options, way, budget });
   const isTargeted = !isSlo && trial.faults.some(({ at }) => mayBeTargeted(at));
-  const m = new Minimiser(oracle, trial, isTargeted ? new Reanchoring(oracle, trial) : undefined, fixed);
-  oracle.onFailure = (best, outcome) =>
-    progress?.({ trial: best, ...outcome, runs: oracle.runs + 1, steps: { ...m.kept }, ended: 'stopped' });
-  oracle.onFailure(trial, shown);
-  for (let round = 0; round < ROUNDS && oracle.ended === undefined; round++) {
-    const before = m.trial;
+  const m = new Minimiser(oracle, trial, isTargeted ? new Reanchoring(oracle, trial) : undefined, options.fixed);
+  const first: Minimised = { trial, ...shown, runs: runs.count, steps: {}, ended: 'stopped' };
+  let best = first;
+  const improve = (): boolean => {
+    if (!oracle.fails(m.trial)) return false;
+    best = { trial: m.trial, ...runs.of(m.trial), runs: runs.count, steps: { ...m.kept }, ended: 'stopped' };
+    options.progress?.(best);
+    return true;
+  };
+  options.progress?.(first);
+  m.onStep = (): void => void (oracle.shortened === undefined && improve());
+  if (result !== undefined && (hasPrograms(m.topology) || result.engine.events >= MANY_EVENTS)) keepSuspects(m, result);
+  removeFaults(m);
+  if (onlyRemoves) {
+    tryOtherSeeds(m);
+    weakenFaults(m, (fault, nodes) => (fault.kind === 'correlated' ? fewerTargets(fault, nodes) : []));
+  } else {
+    if (verdict?.kind === 'always' && verdict.witness?.isFinalState !== true)
+      oracle.shortened = untilViolated(runs.scenario, verdict.check);
+    polish(m, trial, shown, isSlo);
+    // The rest of a run can overturn its violation, for example by ending with an error.
+    if (m.trial !== best.trial && !improve()) {
+      oracle.distrustShortened();
+      m.restore(best.trial, best.steps);
+      polish(m, trial, shown, isSlo);
+    }
+  }
+  const verified = [...new Set([best, first])].find((one) => runs.repeats(one.trial, one));
+  return verified && { ...verified, runs: runs.count, ended: oracle.ended ?? 'done' };
+}
+
+/** Applies all steps until none makes the trial smaller. `shown` is the run of `drawn`, from which shrinking started. */
+function polish(m: Minimiser, drawn: Trial, shown: Attempt, isSlo: boolean): void {
+  for (let round = 0, before = drawn; round < ROUNDS && m.oracle.ended === undefined; round++, before = m.trial) {
+    if (round > 0) removeFaults(m);
     if (isSlo) softenFaults(m, round === 0);
     else oneRound(m, shown);
     if (m.trial === before) break;
@@ -106,18 +146,9 @@ export function shrink(
   if (!isSlo) roundTimes(m);
   // The last changes may have made another fault unnecessary.
   dropOneByOne(m);
-  for (const [i, found] of [m.trial, trial].entries()) {
-    const verified = verify(oracle, found);
-    if (verified === undefined) continue;
-    const runs = oracle.runs + 3 + 2 * i;
-    const steps = i === 0 ? m.kept : {};
-    return { trial: found, ...verified, runs, steps, ended: oracle.ended ?? 'done' };
-  }
-  return undefined;
 }
 
 function oneRound(m: Minimiser, { result }: Attempt): void {
-  removeFaults(m);
   tryOtherSeeds(m);
   // A withheld operation can leave a wrong final state by itself, such as fewer rows than the check expects.
   const { witness } = result?.verdicts.find((one) => isCheckNamed(one, m.oracle.property)) ?? {};
@@ -128,12 +159,4 @@ function oneRound(m: Minimiser, { result }: Attempt): void {
   shortenFaults(m);
   // A run that ends with an error is reported as a command line, which has no flag for removing jitter.
   if (result !== undefined) flattenNoise(m);
-}
-
-/** Runs a trial twice, and returns the attempt if both runs have the same failure and digest. */
-function verify({ scenario, property, safetyOnly, way }: Oracle, trial: Trial): Attempt | undefined {
-  const [first, second] = [attempt(scenario, trial), attempt(scenario, trial)];
-  const both = [first, second].every((one) => answerOf(one, property, safetyOnly, way) === 'same');
-  const alike = first.result?.digest === second.result?.digest && first.error === second.error;
-  return both && alike ? first : undefined;
 }

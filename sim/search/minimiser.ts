@@ -30,7 +30,9 @@ export class Minimiser {
   trial: Trial;
   topology: NemesisTopology;
   /** The number of accepted steps for each axis. */
-  readonly kept: Partial<Record<Axis, number>> = {};
+  kept: Partial<Record<Axis, number>> = {};
+  /** Called after each accepted step. */
+  onStep: (() => void) | undefined = undefined;
   private readonly limits: NemesisLimits;
   private readonly reanchoring: Reanchoring | undefined;
   /** The aspects that must not change. */
@@ -69,7 +71,15 @@ export class Minimiser {
     if (next.params !== this.trial.params) this.topology = topologyOf(this.scenario, next.params);
     this.trial = kept;
     this.kept[axis] = (this.kept[axis] ?? 0) + 1;
+    this.onStep?.();
     return true;
+  }
+
+  /** Goes back to an earlier trial, with the steps that led to it. */
+  restore(trial: Trial, steps: Minimiser['kept']): void {
+    this.trial = trial;
+    this.kept = { ...steps };
+    this.topology = topologyOf(this.scenario, trial.params);
   }
 
   acceptFaults(axis: Axis, faults: FaultSchedule): boolean {

@@ -5,7 +5,8 @@ import { faultJson } from '../faults/core/fault-json.ts';
 import type { Scenario } from '../run/scenario.ts';
 import { answerOf } from './oracle.ts';
 import { livenessStart } from './liveness-start.ts';
-import { attempt, type Trial } from './trial.ts';
+import { TrialRuns } from './trial-runs.ts';
+import type { Trial } from './trial.ts';
 
 /** One fault of a failing trial, and the outcome without it. */
 export interface NecessityRow {
@@ -60,17 +61,35 @@ const WITHOUT = {
  */
 export function necessity(scenario: Scenario, trial: Trial, options: NecessityOptions): readonly NecessityRow[] {
   checkOptions(options, NECESSITY_OPTIONS, 'necessity');
-  const { property, safetyOnly = false, way } = options;
+  return necessityOf(new TrialRuns(scenario), trial, options);
+}
+
+export interface TableOptions extends NecessityOptions {
+  /** Set if no check depends on the time at which faults heal, so that the shrinker's runs can be reused. */
+  readonly ignoresHealing?: boolean;
+}
+
+/** Like `necessity`. The table is empty if `stop` returns true before it is complete. */
+export function necessityOf(
+  runs: TrialRuns,
+  trial: Trial,
+  options: TableOptions,
+  stop = (): boolean => false,
+): readonly NecessityRow[] {
+  const { property, safetyOnly = false, way, ignoresHealing = false } = options;
   // Keep the time from which liveness is required. Otherwise a harmless fault looks necessary only because it heals
   // last.
-  const evaluation = livenessStart(scenario, trial);
+  const evaluation = ignoresHealing ? {} : livenessStart(runs.scenario, trial);
   const answerTo = (without: Trial): NecessityRow['without'] =>
-    WITHOUT[answerOf(attempt(scenario, without, evaluation), property, safetyOnly, way)];
+    WITHOUT[answerOf(runs.of({ ...without, ...evaluation }), property, safetyOnly, way)];
   const { limited, ...unlimited } = trial;
-  return trial.faults.map((fault) => {
+  const rows: NecessityRow[] = [];
+  for (const fault of trial.faults) {
+    if (stop()) return [];
     const faults = withoutFault(trial.faults, fault.id);
     const left = answerTo({ ...trial, faults });
     const without = left === 'undecided' && limited !== undefined ? answerTo({ ...unlimited, faults }) : left;
-    return { id: fault.id, text: faultText(fault), fault: faultJson(fault), without };
-  });
+    rows.push({ id: fault.id, text: faultText(fault), fault: faultJson(fault), without });
+  }
+  return rows;
 }

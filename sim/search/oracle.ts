@@ -5,6 +5,7 @@ import { ConfigError } from '../base/errors.ts';
 import { isCheckNamed } from '../check/core/check-id.ts';
 import type { Scenario } from '../run/scenario.ts';
 import { attempt, ENDS_WITHOUT_ERROR, failuresOf, keyOf, undecidedIn, type Attempt, type Trial } from './trial.ts';
+import type { TrialRuns } from './trial-runs.ts';
 import { violationKind } from './violation-kind.ts';
 
 /**
@@ -59,14 +60,16 @@ export class Oracle {
   runs = 0;
   /** The reason why the oracle accepts no more trials. */
   ended: 'budget' | 'stopped' | undefined = undefined;
-  /** Called with each trial that runs and has the same failure. */
-  onFailure: ((trial: Trial, outcome: Attempt) => void) | undefined;
+  /** If set, trials run in this form of the scenario, which ends at the violation. */
+  shortened: Scenario | undefined = undefined;
+  private readonly trials: TrialRuns;
   private readonly budget: number;
   private readonly stop: () => boolean;
   private readonly known = new Map<string, OracleAnswer>();
 
-  constructor(scenario: Scenario, { property, safetyOnly = false, way, budget, stop = () => false }: OracleOptions) {
-    this.scenario = scenario;
+  constructor(trials: TrialRuns, { property, safetyOnly = false, way, budget, stop = () => false }: OracleOptions) {
+    this.trials = trials;
+    this.scenario = trials.scenario;
     this.property = property;
     this.safetyOnly = safetyOnly;
     this.way = way;
@@ -79,26 +82,51 @@ export class Oracle {
     const key = keyOf(trial);
     const known = this.known.get(key);
     if (known !== undefined) return known;
-    if (!this.spend()) return undefined;
+    if (!this.admit()) return undefined;
     const answer = this.answer(trial);
     this.known.set(key, answer);
     return answer;
   }
 
-  /** Counts one run. Returns false if the budget is used up or `stop` returned true. */
+  /** Counts one pilot run. Returns false if the budget is used up or `stop` returned true. */
   spend(): boolean {
+    const isAdmitted = this.admit();
+    if (isAdmitted) this.trials.count++;
+    return isAdmitted;
+  }
+
+  /** Returns whether a complete run of the trial has the same failure, whatever the budget. */
+  fails(trial: Trial): boolean {
+    return answerOf(this.trials.of(trial), this.property, this.safetyOnly, this.way) === 'same';
+  }
+
+  /** Forgets the answers of shortened runs, and uses complete runs from now on. */
+  distrustShortened(): void {
+    this.shortened = undefined;
+    this.known.clear();
+  }
+
+  private admit(): boolean {
     if (this.runs >= this.budget) this.ended ??= 'budget';
     else if (this.stop()) this.ended ??= 'stopped';
     if (this.ended === undefined) this.runs++;
     return this.ended === undefined;
   }
 
+  private shortenedRun(trial: Trial): Attempt | undefined {
+    if (this.shortened === undefined) return undefined;
+    this.trials.count++;
+    const outcome = attempt(this.shortened, trial);
+    if (outcome.result !== undefined) return outcome;
+    // Another check may throw on the state of an unfinished run.
+    this.shortened = undefined;
+    return undefined;
+  }
+
   private answer(trial: Trial): OracleAnswer {
     try {
-      const outcome = attempt(this.scenario, trial);
-      const answer = answerOf(outcome, this.property, this.safetyOnly, this.way);
-      if (answer === 'same') this.onFailure?.(trial, outcome);
-      return answer;
+      const outcome = this.shortenedRun(trial) ?? this.trials.of(trial);
+      return answerOf(outcome, this.property, this.safetyOnly, this.way);
     } catch (error) {
       if (error instanceof ConfigError) return 'impossible';
       throw error;

@@ -3,11 +3,13 @@ import { canonicalJson } from '../base/json.ts';
 import { scheduleJson, type FaultSchedule } from '../faults/core/schedule.ts';
 import { isStatedByStep } from '../run/resolve-steps.ts';
 import type { Scenario } from '../run/scenario.ts';
+import type { Form } from './anchors.ts';
 import { FaultBounds } from './fault-bounds.ts';
 import type { NecessityOptions } from './necessity.ts';
 import { answerOf } from './oracle.ts';
 import type { Timing } from './timing.ts';
-import { attempt, undecidedIn, type Trial } from './trial.ts';
+import type { TrialRuns } from './trial-runs.ts';
+import { undecidedIn, type Trial } from './trial.ts';
 
 /** Faults that a run has shown to violate the check of a finding. */
 export interface RegressionTest {
@@ -26,17 +28,19 @@ interface Failure {
   readonly drawn: Trial;
   readonly shrunk: Trial;
   readonly timing: Timing | undefined;
+  /** Whether to save runs by trying only the finding's seed, and fewer forms. */
+  readonly isQuick: boolean;
 }
 
 export class RegressionTests {
-  /** The number of runs so far. */
-  runs = 0;
+  private readonly runs: TrialRuns;
   private readonly scenario: Scenario;
   private readonly evaluation: NecessityOptions;
   private isUndecided = false;
 
-  constructor(scenario: Scenario, evaluation: NecessityOptions) {
-    this.scenario = scenario;
+  constructor(runs: TrialRuns, evaluation: NecessityOptions) {
+    this.runs = runs;
+    this.scenario = runs.scenario;
     this.evaluation = evaluation;
   }
 
@@ -60,7 +64,7 @@ export class RegressionTests {
         faults,
       };
       const isTimed = !faults.some(isStatedByStep);
-      if (!isTimed) this.runs++;
+      if (!isTimed) this.runs.count++;
       const resolved = isTimed ? trial : bounds.resolve(trial, shrunk.faults);
       if (resolved !== undefined && this.fails(resolved)) return test;
     }
@@ -70,17 +74,22 @@ export class RegressionTests {
   }
 
   /** Steps survive changes in timing, so they come first. Shrunk instants can depend on the reduced workload. */
-  private *candidates({ drawn, shrunk, timing }: Failure, bounds: FaultBounds): Generator<[FaultSchedule, Setting]> {
+  private *candidates(
+    { drawn, shrunk, timing, isQuick }: Failure,
+    bounds: FaultBounds,
+  ): Generator<[FaultSchedule, Setting]> {
     const seedOf = ({ seed }: Trial): Setting => (seed === this.scenario.seed ? {} : { seed });
     const params = Object.entries(shrunk.params).filter(
       ([name, value]) => value !== drawn.params[name] && typeof value === 'number',
     );
     const settings: readonly Setting[] = [
-      {},
+      ...(isQuick ? [] : [{}]),
       seedOf(shrunk),
       ...(params.length === 0 ? [] : [{ seed: shrunk.seed, params: Object.fromEntries(params) }]),
     ];
-    for (const faults of timing?.forms(bounds.earliest) ?? []) for (const setting of settings) yield [faults, setting];
+    const forms: readonly Form[] = isQuick ? ['first', 'role', 'exact'] : ['first', 'cause', 'role', 'exact'];
+    for (const faults of timing?.forms(bounds.earliest, forms) ?? [])
+      for (const setting of settings) yield [faults, setting];
     for (const setting of settings) yield [shrunk.faults, setting];
     yield [drawn.faults.filter(({ id }) => shrunk.faults.some((fault) => fault.id === id)), seedOf(drawn)];
     yield [drawn.faults, seedOf(drawn)];
@@ -89,8 +98,7 @@ export class RegressionTests {
   /** No other check may be undecided, because the run would then not pass after a fix. */
   private fails(trial: Trial): boolean {
     const { property, safetyOnly = false, way } = this.evaluation;
-    this.runs++;
-    const outcome = attempt(this.scenario, trial);
+    const outcome = this.runs.of(trial);
     if (answerOf(outcome, property, safetyOnly, way) !== 'same') return false;
     const isDecided = undecidedIn(outcome, safetyOnly).length === 0;
     this.isUndecided ||= !isDecided;

@@ -6,29 +6,25 @@ import { faultText, scheduleJson, type FaultSchedule } from '../faults/core/sche
 import type { NemesisTopology } from '../faults/nemesis/topology.ts';
 import { aftermathOf, finalSuccessRate, isOverloaded, type Aftermath } from '../run/aftermath.ts';
 import type { RunResult } from '../run/result.ts';
-import type { Scenario } from '../run/scenario.ts';
 import { affectedNodes, componentCauses, componentOf } from './signature.ts';
 import { singlePointOf } from './single-point.ts';
 import type { FaultSeverity, Finding, Trigger } from './summary.ts';
-import { attempt, failuresOf, keyOf, type Attempt, type Trial } from './trial.ts';
+import type { TrialRuns } from './trial-runs.ts';
+import { failuresOf, keyOf, type Attempt, type Trial } from './trial.ts';
 import { NOT_RECOVERED } from './violation-kind.ts';
 
 /** Runs trials at the scenario's full load, each at most once. */
 export class FullLoadRuns {
-  private readonly scenario: Scenario;
+  private readonly runs: TrialRuns;
   private readonly known = new Map<string, Attempt>();
 
-  constructor(scenario: Scenario) {
-    this.scenario = scenario;
-  }
-
-  get count(): number {
-    return this.known.size;
+  constructor(runs: TrialRuns) {
+    this.runs = runs;
   }
 
   of({ seed, params }: Pick<Trial, 'seed' | 'params'>, faults: FaultSchedule): Attempt {
     const trial = { seed, params, faults };
-    const outcome = this.known.get(keyOf(trial)) ?? attempt(this.scenario, trial);
+    const outcome = this.known.get(keyOf(trial)) ?? this.runs.of(trial);
     this.known.set(keyOf(trial), outcome);
     return outcome;
   }

@@ -72,7 +72,14 @@ export interface Finding {
   readonly causes: readonly string[];
   /** The seed and parameters of the shrunk run, if it ends with an error and therefore has no repro. */
   readonly broken?: Pick<Trial, 'seed' | 'params'>;
-  readonly minimising: Pick<Minimised, 'runs' | 'steps' | 'ended'>;
+  readonly minimising: Pick<Minimised, 'runs' | 'steps' | 'ended'> & {
+    /** The maximum number of runs for shrinking: 0 if it was turned off. Absent before release 0.4.0. */
+    readonly budget?: number;
+    /** Set if shrinking only removed faults, and left their times and the load as generated. */
+    readonly onlyRemoves?: true;
+    /** The number of client operations before and after shrinking, if it has reduced the load. */
+    readonly load?: { readonly from: number; readonly to: number };
+  };
   readonly necessity: readonly NecessityRow[];
   /** The faults as a test that a run has verified. They are stated by steps if their timing matters. */
   readonly regression?: RegressionTest;

@@ -7,7 +7,8 @@ import type { Scenario } from '../run/scenario.ts';
 import { Anchors, mayBeTargeted, type Anchor, type Form } from './anchors.ts';
 import type { NecessityOptions, NecessityRow } from './necessity.ts';
 import { answerOf } from './oracle.ts';
-import { attempt, type Trial } from './trial.ts';
+import { TrialRuns } from './trial-runs.ts';
+import type { Trial } from './trial.ts';
 
 /** The kinds of fault for which it matters whether writes are durable. */
 const LOSES_WRITES: ReadonlySet<string> = new Set([
@@ -20,22 +21,20 @@ const LOSES_WRITES: ReadonlySet<string> = new Set([
 ]);
 
 export class Timing {
-  /** The number of runs so far. */
-  runs = 0;
-  private readonly scenario: Scenario;
+  private readonly runs: TrialRuns;
   private readonly trial: Trial;
   private readonly evaluation: NecessityOptions;
   private readonly anchors: Anchors | undefined;
   private readonly texts = new Map<string, string>();
 
   /** The timing of a fault matters if the failure is gone when the fault starts just before its step. */
-  constructor(scenario: Scenario, trial: Trial, evaluation: NecessityOptions) {
-    this.scenario = scenario;
+  constructor(scenario: Scenario, trial: Trial, evaluation: NecessityOptions, runs = new TrialRuns(scenario)) {
+    this.runs = runs;
     this.trial = trial;
     this.evaluation = evaluation;
     if (trial.faults.length === 0) return;
     const anchors = (this.anchors = new Anchors(scenario, trial));
-    this.runs++;
+    runs.count++;
     for (const fault of trial.faults) {
       const anchor = anchors.start(fault);
       if (anchor === undefined) continue;
@@ -51,18 +50,17 @@ export class Timing {
     return table.map((row) => (this.texts.has(row.id) ? { ...row, timing: this.texts.get(row.id) as string } : row));
   }
 
-  /** Yields the faults stated by steps, the most general form first. It yields nothing if no timing matters. */
-  *forms(earliest: Micros): Generator<FaultSchedule> {
+  /** Yields the faults stated by steps, in each of the forms. It yields nothing if no timing matters. */
+  *forms(earliest: Micros, forms: readonly Form[]): Generator<FaultSchedule> {
     const { trial, anchors } = this;
     if (anchors === undefined || this.texts.size === 0) return;
-    for (const form of ['first', 'cause', 'role', 'exact'] satisfies Form[])
+    for (const form of forms)
       yield anchors.stated(trial.faults, form, earliest, ({ id, at }) => this.texts.has(id) || mayBeTargeted(at));
   }
 
   private fails(trial: Trial): boolean {
     const { property, safetyOnly = false, way } = this.evaluation;
-    this.runs++;
-    return answerOf(attempt(this.scenario, trial), property, safetyOnly, way) === 'same';
+    return answerOf(this.runs.of(trial), property, safetyOnly, way) === 'same';
   }
 }
 

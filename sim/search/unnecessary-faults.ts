@@ -3,10 +3,10 @@
  * of budget.
  */
 import { withoutFault } from '../faults/core/schedule.ts';
-import type { Scenario } from '../run/scenario.ts';
-import { minimise, type Minimised } from './minimise.ts';
-import { necessity, type NecessityOptions, type NecessityRow } from './necessity.ts';
+import { shrink, type Minimised } from './minimise.ts';
+import { necessityOf, type NecessityRow, type TableOptions } from './necessity.ts';
 import { livenessStart } from './liveness-start.ts';
+import type { TrialRuns } from './trial-runs.ts';
 
 export interface Needed {
   readonly minimised: Minimised;
@@ -18,14 +18,13 @@ export interface Needed {
  * runs.
  */
 export function removeUnnecessaryFaults(
-  scenario: Scenario,
+  runs: TrialRuns,
   given: Minimised,
-  evaluated: NecessityOptions,
+  evaluated: TableOptions,
   stop: () => boolean,
 ): Needed {
   let minimised = given;
-  let table = necessity(scenario, minimised.trial, evaluated);
-  let runs = given.runs + table.length;
+  let table = necessityOf(runs, minimised.trial, evaluated, stop);
   // The faults that turn out to be necessary after all, for example for this kind of violation.
   const kept = new Set<string>();
   for (;;) {
@@ -34,8 +33,8 @@ export function removeUnnecessaryFaults(
     const { trial, steps, ended } = minimised;
     const { limited, ...unlimited } = trial;
     const faults = withoutFault(trial.faults, needless.id);
-    const again = (all: typeof trial): Minimised | undefined => minimise(scenario, all, { ...evaluated, budget: 0 });
-    const owed = livenessStart(scenario, trial);
+    const again = (all: typeof trial): Minimised | undefined => shrink(runs, all, { ...evaluated, budget: 0 });
+    const owed = livenessStart(runs.scenario, trial);
     const fewer =
       again({ ...trial, faults }) ??
       (limited === undefined ? undefined : again({ ...unlimited, faults })) ??
@@ -46,8 +45,7 @@ export function removeUnnecessaryFaults(
       continue;
     }
     minimised = { ...fewer, ended, steps: { ...steps, faults: (steps.faults ?? 0) + 1 } };
-    table = necessity(scenario, minimised.trial, evaluated);
-    runs += fewer.runs + table.length;
+    table = necessityOf(runs, minimised.trial, evaluated, stop);
   }
-  return { minimised: { ...minimised, runs }, table };
+  return { minimised: { ...minimised, runs: runs.count }, table };
 }

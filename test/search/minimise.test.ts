@@ -39,6 +39,7 @@ import {
   type Scenario,
   type Trial,
 } from '../../sim/index.ts';
+import { TrialRuns } from '../../sim/search/trial-runs.ts';
 import { removeUnnecessaryFaults } from '../../sim/search/unnecessary-faults.ts';
 import { ALONE, BOTH_DOWN, pair, unlucky } from './toy-designs.ts';
 
@@ -226,7 +227,7 @@ test('a finding drops a fault that only delayed the start of liveness', () => {
   ]);
   const judgedBy = { property: 'n1 is young' };
   const small = minimise(youth, trialOf(faults), judgedBy) as Minimised;
-  const { minimised, table } = removeUnnecessaryFaults(youth, small, judgedBy, () => false);
+  const { minimised, table } = removeUnnecessaryFaults(new TrialRuns(youth), small, judgedBy, () => false);
   expect(table).toEqual([]);
   expect(minimised.trial.faults).toEqual([]);
   expect(minimised.trial.owedFrom).toBeGreaterThan(s(2));

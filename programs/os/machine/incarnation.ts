@@ -59,7 +59,6 @@ export class Incarnation implements Host {
   readonly watcher: TrafficWatcher | undefined;
   readonly recorder: Recorder;
   readonly api: object;
-  readonly endsWhenIdle: boolean;
   readonly keepsCompiledLines: boolean;
   readonly machine: Machine;
   /** Shared by all incarnations of this node. */
@@ -96,7 +95,6 @@ export class Incarnation implements Host {
     this.runtime = cluster.runtime;
     this.run = cluster.world;
     this.settings = cluster.settings;
-    this.endsWhenIdle = !cluster.world.legacyPrograms;
     this.keepsCompiledLines = cluster.world.legacyPrograms;
     const { addresses, nodes, programs } = cluster;
     this.addresses = addresses;
@@ -305,6 +303,11 @@ export class Incarnation implements Host {
   responded(isSuccess: boolean): void {
     this.unknownHosts.responded(isSuccess, this.now());
   }
+  /** An operation that shrinking has removed stays pending, so a top-level `await` of it does not end the process. */
+  get endsWhenIdle(): boolean {
+    const isWaiting = this.sessions.hasWithheld && this.machine.process?.isEvaluating === true;
+    return !isWaiting && !this.cluster.world.legacyPrograms;
+  }
   lookupFailed(name: string): void {
     this.unknownHosts.lookedUp(name);
   }
@@ -320,7 +323,7 @@ export class Incarnation implements Host {
     });
     this.sessions.close();
     const signal = this.arriving;
-    const reason = process?.isEvaluating === true ? exitReason(code, this.sessions.hasWithheld) : '';
+    const reason = process?.isEvaluating === true ? exitReason(code) : '';
     // A repro of 0.2.0 keeps its verdict.
     if (signal === undefined && !this.cluster.world.legacyPrograms) this.gap ??= this.gapOfExit(code);
     // A server is expected to run until a signal stops it.

@@ -7,12 +7,8 @@ import type { ProgramState } from './state.ts';
 export const UNSETTLED_AWAIT = 13;
 
 /** Explains the exit code of a process whose entry module has not finished, as a suffix. */
-export function exitReason(code: number, hasWithheld: boolean): string {
-  if (code !== UNSETTLED_AWAIT) return '';
-  return hasWithheld
-    ? ', because its top-level await waits for an operation that shrinking has removed'
-    : ', because a top-level await never settled';
-}
+export const exitReason = (code: number): string =>
+  code === UNSETTLED_AWAIT ? ', because a top-level await never settled' : '';
 
 export class Sessions implements Recorder {
   /** Whether the process has completed an operation. */

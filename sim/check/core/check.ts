@@ -89,6 +89,8 @@ export interface CheckRun {
   disturbed?(): void;
   /** Returns whether a coverage check has been met so far. Reactive search aims faults at the step that meets it. */
   isMet?(): boolean;
+  /** Returns whether an invariant has been violated so far. Shrinking then ends the run. */
+  isViolated?(): boolean;
   /** Called when the run ends. Returns the verdict. */
   finish(): Verdict;
   /**
