@@ -1,5 +1,6 @@
 /** Parsers for argument values that several commands share. Each throws ConfigError for an invalid value. */
 import { ConfigError, parseDuration, type TraceOptions } from '../../sim/index.ts';
+import { FULL_BUDGET } from '../../sim/search/shrink-budget.ts';
 import { nameOnCommandLine } from '../load/command-text.ts';
 import { resolveScenarios, type LoadedScenario } from '../load/load-scenario.ts';
 
@@ -45,8 +46,11 @@ export function parseWallTime(option: string, word: string): number {
 const LONGEST = 2 ** 31;
 
 /** Returns the number of runs to spend on shrinking one failure, or 0 if shrinking is off. */
-export function minimiseRunsFrom({ shrink, budget }: { readonly shrink: boolean; readonly budget: number }): number {
-  const runs = requireInteger('--budget', budget);
+export function minimiseRunsFrom(
+  { shrink, budget }: { readonly shrink: boolean; readonly budget?: number | undefined },
+  usual = FULL_BUDGET,
+): number {
+  const runs = requireInteger('--budget', budget ?? usual);
   return shrink ? runs : 0;
 }
 

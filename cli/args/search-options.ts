@@ -36,7 +36,7 @@ export interface SearchArguments extends OrderArguments {
   readonly json: boolean;
   readonly checkDeterminism: boolean;
   readonly shrink: boolean;
-  readonly budget: number;
+  readonly budget?: number | undefined;
   readonly futures: number;
   readonly timeout: string;
 }
@@ -62,7 +62,13 @@ export const searchOptions = <T>(command: Argv<T>) =>
       default: true,
       describe: 'Shrink each distinct failure; --no-shrink reports one unshrunk failure per check',
     })
-    .option('budget', { ...numberOption('Maximum runs spent on shrinking one failure'), default: 300 })
+    .option(
+      'budget',
+      numberOption(
+        'Maximum runs spent on shrinking one failure. Programs need more than 30 to shrink durations and the load too',
+        '300; 30 for programs',
+      ),
+    )
     .option('futures', {
       ...numberOption(
         'Find when each failure became inevitable: rerun it this many times with new randomness from each of 9 points in time',

@@ -131,6 +131,8 @@ export function shrink(runs: TrialRuns, trial: Trial, options: ShrinkOptions): M
       polish(m, trial, shown, isSlo);
     }
   }
+  // The caller already has this trial, and is waiting to exit.
+  if (options.progress !== undefined && options.stop?.() === true) return { ...best, runs: runs.count };
   const verified = [...new Set([best, first])].find((one) => runs.repeats(one.trial, one));
   return verified && { ...verified, runs: runs.count, ended: oracle.ended ?? 'done' };
 }

@@ -12,3 +12,16 @@ test('a trace names the file of a write, and the cause of exit code 13', async (
   expect(JSON.stringify(trace)).toContain('"wal-0001.log"');
   expect(JSON.stringify(trace)).toMatch(/exit code 13.*top-level await/);
 });
+
+test('a client whose awaited operation is withheld keeps waiting', async () => {
+  const folder = project({
+    'main.mjs': `for (const input of [1, 2]) await orrery.operation({ f: 'write', input }, async () => input);`,
+  });
+  const exitWith = async (app) => {
+    const options = { operations: { perClient: { app } }, duration: '1s' };
+    const { states, operations } = await simulate(folder, { app: { main: 'main.mjs' } }, options);
+    expect(operations).toHaveLength(app);
+    return states.app.exitCode ?? 'running';
+  };
+  expect([await exitWith(1), await exitWith(2)]).toEqual(['running', 0]);
+});

@@ -1,0 +1,125 @@
+import { describe, expect, test } from '@jest/globals';
+import { endedText } from '../../reports/search/finding-text.ts';
+import {
+  always,
+  crash,
+  defineActor,
+  defineScenario,
+  holds,
+  investigate,
+  pause,
+  profileNamed,
+  replay,
+  s,
+  schedule,
+  scheduleJson,
+  SearchSpace,
+} from '../../sim/index.ts';
+
+const FAULTS = [
+  pause({ node: 'b', at: '1s', for: '1s' }),
+  pause({ node: 'b', at: '2.5s', for: '300ms' }),
+  crash({ node: 'a', at: '3.05s', for: '2s' }),
+  ...['6s', '7s', '8s'].map((at) => crash({ node: 'b', at, for: '500ms' })),
+];
+
+/** Two nodes that record an operation every 100 ms. A restart of `a` violates both checks. */
+function system({ isProgram = true, needsLoad = false } = {}) {
+  /** The time that each run has reached. */
+  const ends = [];
+  const actor = defineActor({
+    role: 'server',
+    init: () => ({}),
+    ...(isProgram && { process: {} }),
+    start: (_state, ctx) => ctx.setTimer('tick', '100ms'),
+    timers: {
+      tick(_state, ctx) {
+        ctx.setTimer('tick', '100ms');
+        ctx.completed(ctx.invoked({ f: 'tick' }), 'ok');
+      },
+    },
+  });
+  const scenario = defineScenario({
+    name: 'restarts',
+    question: 'Does a node restart?',
+    duration: '10s',
+    recovery: false,
+    build({ world }) {
+      world.cleanUps.push(() => ends.push(world.now));
+      world.at(s(9), {
+        fire() {
+          if (needsLoad && world.history.operations.length === 0) throw new Error('idle');
+        },
+      });
+      return { a: world.add('a', actor), b: world.add('b', actor) };
+    },
+    checks: () =>
+      ['one', 'two'].map((name) => {
+        let life;
+        return always(name, (view) => view.node('a').life === (life ??= view.node('a').life) || 'restarted');
+      }),
+    expect: holds(),
+  });
+  const space = new SearchSpace(scenario, { seed: 's', profile: profileNamed('mixed') });
+  const outcome = { index: 0, seed: 's', schedule: scheduleJson(schedule(FAULTS)), violated: ['one', 'two'], ways: [] };
+  return { scenario, ends, look: (options = {}, check = 'one') => investigate(space, outcome, check, options) };
+}
+
+describe('a failure of programs', () => {
+  test('is shrunk to its one fault in a few runs, and states its budget', () => {
+    const { look, ends } = system();
+    const { finding, runs } = look();
+    expect(finding.necessity).toMatchObject([{ fault: { kind: 'crash', node: 'a' }, without: 'passes' }]);
+    expect(finding.regression.faults).toHaveLength(1);
+    expect(runs).toBe(ends.length);
+    expect(runs).toBeLessThanOrEqual(5);
+    expect(endedText(finding)).toMatch(/30 runs.*--budget/);
+    expect(finding.minimising.load).toBeUndefined();
+  });
+
+  test('shares runs with another check of its schedule, without a change in the result', () => {
+    const { look, ends } = system();
+    look();
+    ends.length = 0;
+    expect(look({}, 'two')).toEqual(system().look({}, 'two'));
+    expect(ends.length).toBeLessThanOrEqual(2);
+  });
+
+  test('takes one run and has no note without shrinking', () => {
+    const { look, ends } = system();
+    const { finding, runs } = look({ minimiseRuns: 0 });
+    expect([ends.length, runs, endedText(finding)]).toEqual([1, 0, undefined]);
+  });
+
+  test('is passed on after its first run, and a stop keeps the best so far', () => {
+    const { look, ends, scenario } = system();
+    const seen = [];
+    const progress = (best) => seen.push({ faults: best.schedule.length, runs: ends.length });
+    const { finding } = look({ progress, stop: () => seen.length > 1 });
+    expect(seen).toEqual([
+      { faults: 6, runs: 1 },
+      { faults: 1, runs: ends.length },
+    ]);
+    expect(finding.schedule).toHaveLength(1);
+    expect(replay(scenario, finding.repro).outcome).toBe('identical');
+  });
+});
+
+test.each([
+  ['models', false, undefined],
+  ['programs with a raised budget', true, 300],
+])('the load of %s is reduced, in runs that end at the violation', (_name, isProgram, minimiseRuns) => {
+  const { look, ends, scenario } = system({ isProgram });
+  const { finding } = look({ minimiseRuns });
+  expect(ends.filter((end) => end < s(6)).length).toBeGreaterThan(5);
+  expect(endedText(finding)).toMatch(/load from \d+ operations to 0/);
+  expect(replay(scenario, finding.repro).outcome).toBe('identical');
+});
+
+test('a step is undone if the rest of its run ends with an error', () => {
+  const { look, scenario } = system({ isProgram: false, needsLoad: true });
+  const { finding } = look();
+  expect(finding.schedule).toHaveLength(1);
+  expect(finding.minimising.load.to).toBeGreaterThan(0);
+  expect(replay(scenario, finding.repro).outcome).toBe('identical');
+});
