@@ -1,6 +1,6 @@
 /**
- * A pilot run chooses faults while it watches the steps of nodes. Its only result is an ordinary fault schedule, with
- * which `run` repeats it exactly and evaluates the checks.
+ * A pilot run chooses faults while it watches the steps of nodes. Its result is an ordinary fault schedule, with
+ * which `run` repeats it exactly.
  */
 import type { Micros } from '../base/time.ts';
 import { CheckRunner } from '../check/core/check-runner.ts';
@@ -8,7 +8,7 @@ import type { Check } from '../check/core/check.ts';
 import type { Fault } from '../faults/core/fault.ts';
 import { LiveFaults } from '../faults/inject/live-faults.ts';
 import { runUntil } from '../kernel/engine.ts';
-import { limitsFrom } from '../kernel/limits.ts';
+import { limitsFrom, type Limits } from '../kernel/limits.ts';
 import { StepWatcher, type NodeStep } from '../world/steps.ts';
 import type { World } from '../world/world.ts';
 import { worldOf } from './world-of.ts';
@@ -28,11 +28,21 @@ export interface Pilot {
   beforeFault?(world: World): void;
 }
 
+interface Evaluation {
+  /** Called before each event. */
+  count(): void;
+  /** Called when the pilot is done, while the world can still run. */
+  finish(live: LiveFaults, limits: Limits): void;
+}
+
+/** Begins the checks of a pilot run, before boot. */
+export type PilotChecks = (world: World, checks: readonly Check[], end: Micros) => Evaluation | undefined;
+
 /** Thrown to leave the event loop. */
 const DONE = new Error('the pilot is done');
 
 /**
- * Runs a scenario without verdicts, and returns the faults that the pilot has added. If the simulated system throws,
+ * Runs a scenario, and returns the faults that the pilot has added. If the simulated system throws,
  * it returns the faults so far, so that the run with them reports the error.
  */
 export function pilotRun(
@@ -40,6 +50,7 @@ export function pilotRun(
   options: Omit<RunOptions, 'faults'>,
   pilot: Pilot,
   changed?: (faults: readonly Fault[]) => void,
+  beginChecks: PilotChecks = watchCoverage,
 ): readonly Fault[] {
   const limits = limitsFrom({ ...scenario.limits, ...options.limits });
   const params = readParams(scenario.params, options.params);
@@ -52,17 +63,21 @@ export function pilotRun(
     const end = scenario.duration(params);
     const built = scenario.build({ world, params, duration: end });
     const checks = scenario.checks({ ...(built as object), params, duration: end });
-    watchCoverage(world, checks, end);
+    const evaluation = beginChecks(world, checks, end);
     const { redraw } = options;
     if (redraw !== undefined) world.at(redraw.at, { fire: () => world.redraw(redraw.salt) });
     world.start();
     const faults = (live = new LiveFaults(world, changed));
     const until = Math.min(end, pilot.until);
-    const dispatch = options.operations === undefined ? () => world.dispatch() : () => world.dispatchWithholding();
+    const dispatch = (): void => {
+      evaluation?.count();
+      if (options.operations === undefined) world.dispatch();
+      else world.dispatchWithholding();
+    };
     const react = (): void => {
       for (;;) {
         isPilotActing = true;
-        for (const step of steps.splice(0)) pilot.step(step, faults);
+        while (steps.length > 0) pilot.step(steps.shift() as NodeStep, faults);
         isPilotActing = false;
         if (pilot.isDone === true) throw DONE;
         if (!faults.popUntil(until)) return;
@@ -72,11 +87,16 @@ export function pilotRun(
     };
     isPilotActing = true;
     pilot.begin?.(faults, world);
-    react();
-    runUntil(world.queue, until, limits, () => {
-      dispatch();
+    try {
       react();
-    });
+      runUntil(world.queue, until, limits, () => {
+        dispatch();
+        react();
+      });
+    } catch (error) {
+      if (error !== DONE) throw error;
+    }
+    evaluation?.finish(faults, limits);
   } catch (error) {
     if (isPilotActing) throw error;
   } finally {
@@ -85,24 +105,36 @@ export function pilotRun(
   return live?.faults ?? [];
 }
 
-/** Evaluates the `sometimes` checks, and reports the step in which each is first met. */
-function watchCoverage(world: World, checks: readonly Check[], end: Micros): void {
-  const reporting = (check: Check): Check => ({
-    ...check,
-    begin(view) {
-      const run = check.begin(view);
-      let isMet = false;
-      return {
-        finish: () => run.finish(),
-        handled(node): void {
-          if (isMet) return;
+/** Evaluates only the `sometimes` checks. */
+const watchCoverage: PilotChecks = (world, checks, end) => {
+  const span = { end, healedAt: undefined, recoveryFrom: undefined, firstFaultAt: undefined, faults: [] };
+  const coverage = checks.filter(({ kind }) => kind === 'sometimes');
+  void new CheckRunner(
+    world,
+    span,
+    coverage.map((check) => reportingCoverage(world, check)),
+  );
+  return undefined;
+};
+
+/** Makes a `sometimes` check report the step in which it is first met. Until then, it is evaluated inside `around`. */
+export const reportingCoverage = (world: World, check: Check, around = (act: () => void): void => act()): Check => ({
+  ...check,
+  begin(view) {
+    const run = check.begin(view);
+    let isMet = false;
+    return {
+      finish: () => run.finish(),
+      disturbed: () => around(() => run.disturbed?.()),
+      ...(run.withoutFaults && { withoutFaults: run.withoutFaults.bind(run) }),
+      handled(node): void {
+        if (isMet || world.steps === undefined) return run.handled?.(node);
+        around(() => {
           run.handled?.(node);
           isMet = run.isMet?.() === true;
-          if (isMet) world.steps?.note(world.named(node.id), 'reaches', check.name);
-        },
-      };
-    },
-  });
-  const span = { end, healedAt: undefined, recoveryFrom: undefined, firstFaultAt: undefined, faults: [] };
-  void new CheckRunner(world, span, checks.filter(({ kind }) => kind === 'sometimes').map(reporting));
-}
+        });
+        if (isMet) world.steps.note(world.named(node.id), 'reaches', check.name);
+      },
+    };
+  },
+});

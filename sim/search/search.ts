@@ -8,17 +8,22 @@
 import { wholeNumber } from '../base/numbers.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import { ConfigError } from '../base/errors.ts';
+import { canonicalJson } from '../base/json.ts';
 import { oneOf } from '../base/one-of.ts';
 import type { Micros } from '../base/time.ts';
-import { scheduleJson, type FaultSchedule } from '../faults/core/schedule.ts';
+import { schedule, scheduleJson, type FaultSchedule } from '../faults/core/schedule.ts';
 import type { NemesisProfile } from '../faults/nemesis/profile.ts';
+import type { Reactor } from '../faults/nemesis/reactor.ts';
 import { readParams } from '../run/params.ts';
+import { evaluatedPilotRun } from '../run/pilot-verdicts.ts';
+import { pilotRun } from '../run/pilot.ts';
 import { RandomStream } from '../random/stream.ts';
 import type { Scenario } from '../run/scenario.ts';
 import { nemesisOf, type NemesisOf } from '../run/topology-of.ts';
+import type { World } from '../world/world.ts';
 import { coverageOf, NO_COVERAGE, type Coverage } from './coverage.ts';
 import { freezeOutsideCore } from './quorum-core.ts';
-import { reactiveSchedule, type PilotProgress } from './reactive.ts';
+import { reactorOf, type PilotProgress } from './reactive.ts';
 import { runSeedOf, SEARCH_STRATEGIES, sourceOf, type SearchStrategy } from './strategy.ts';
 import { SystematicPlan } from './systematic.ts';
 import { attempt, failuresOf, undecidedIn, unevaluatedIn, type Attempt, type Trial } from './trial.ts';
@@ -110,6 +115,25 @@ export interface SearchOutcome {
 /** The share of reactive schedules that may get permanent faults. It is small, because their bugs tend to need recoveries. */
 const REACTIVE_FREEZES = 0.25;
 
+/** One in this many schedules takes no shortcut. It is a prime, so that the sample covers all profiles that take turns. */
+const SAMPLE_PERIOD = 53;
+
+interface Evaluating {
+  readonly progress?: PilotProgress | undefined;
+  /** If false, only the outcomes of the sample have a digest. */
+  readonly needsDigest: boolean;
+  /** Called if a pilot run and its rerun differ. The outcome is the rerun's. */
+  readonly diverged?: () => void;
+}
+
+const screening = (scenario: Scenario): Scenario => ({
+  ...scenario,
+  build(context) {
+    (context.world as World).isScreening = true;
+    return scenario.build(context);
+  },
+});
+
 /** Generates the trials of a search. */
 export class SearchSpace {
   readonly scenario: Scenario;
@@ -150,7 +174,7 @@ export class SearchSpace {
    * @throws ConfigError if the index is not below `size`.
    */
   trial(index: number, progress?: PilotProgress): Trial {
-    const { seed, profile, strategy = 'alternate' } = this.options;
+    const { seed, strategy = 'alternate' } = this.options;
     const { isReactive, k } = sourceOf(strategy, index);
     const run = { seed: this.seedAt(index), params: this.params };
     if (this.plan !== undefined) {
@@ -160,24 +184,50 @@ export class SearchSpace {
       return { ...run, faults };
     }
     if (!isReactive) return { ...run, faults: this.drawn(seed, k) };
-    const random = new RandomStream(seed, `reactive/${profile.name}/${k}`);
-    const target = reactiveSchedule(this, profile, run, random, progress);
-    // Some families, such as zone outages, have no aimed moves, and some systems take no steps.
-    if (target.length === 0) return { ...run, faults: this.drawn(`${seed}/r`, k) };
-    if (!random.chance(REACTIVE_FREEZES)) return { ...run, faults: target };
-    // A fault that ends before another one starts must keep its length, or the later one would miss its step.
-    const lastStart = target.at(-1)?.at ?? 0;
-    const open = target.filter((fault) => fault.at + (fault.for ?? 0) > lastStart);
-    const frozen = this.frozen(open, random);
-    return { ...run, faults: target.map((fault) => frozen[open.indexOf(fault)] ?? fault) };
+    const { reactor, complete } = this.reactive(k);
+    return { ...run, faults: complete(reactor ? schedule(pilotRun(this.scenario, run, reactor, progress)) : []) };
   }
 
   /** Runs the schedule with this index. `progress` receives the faults of its pilot run, and then the final ones. */
   outcome(index: number, progress?: PilotProgress): SearchOutcome {
-    const trial = this.trial(index, progress);
+    return this.evaluate(index, { progress, needsDigest: true });
+  }
+
+  /**
+   * Like `outcome`. The verdicts of a reactive schedule come from its pilot run, unless it fails or is in the sample.
+   * @internal
+   */
+  evaluate(index: number, { progress, needsDigest, diverged }: Evaluating): SearchOutcome {
+    const { isReactive, k } = sourceOf(this.options.strategy ?? 'alternate', index);
+    const isSampled = k % SAMPLE_PERIOD === 0;
+    const scenario = needsDigest || isSampled ? this.scenario : screening(this.scenario);
+    const run = { seed: this.seedAt(index), params: this.params };
+    const pilot = isReactive ? this.reactive(k) : undefined;
+    const piloted = pilot?.reactor && evaluatedPilotRun(scenario, run, pilot.reactor, pilot.complete, progress);
+    const trial = piloted === undefined ? this.trial(index, progress) : { ...run, faults: piloted.faults };
     progress?.(trial.faults);
-    const outcome = outcomeFrom(index, trial, attempt(this.scenario, trial), this.safetyOnly);
+    const first = piloted?.result && outcomeFrom(index, trial, piloted, this.safetyOnly);
+    if (first !== undefined && first.status !== 'violated' && !isSampled) return first;
+    const outcome = outcomeFrom(index, trial, attempt(scenario, trial), this.safetyOnly);
+    if (first !== undefined && canonicalJson(first) !== canonicalJson(outcome)) diverged?.();
     return this.plan?.complete(outcome) ?? outcome;
+  }
+
+  /** Returns the pilot of reactive schedule k, and the function that turns its faults into that schedule. */
+  private reactive(k: number): { reactor: Reactor | undefined; complete: (target: FaultSchedule) => FaultSchedule } {
+    const { seed, profile } = this.options;
+    const random = new RandomStream(seed, `reactive/${profile.name}/${k}`);
+    const complete = (target: FaultSchedule): FaultSchedule => {
+      // Some families, such as zone outages, have no aimed moves, and some systems take no steps.
+      if (target.length === 0) return this.drawn(`${seed}/r`, k);
+      if (!random.chance(REACTIVE_FREEZES)) return target;
+      // A fault that ends before another one starts must keep its length, or the later one would miss its step.
+      const lastStart = target.at(-1)?.at ?? 0;
+      const open = target.filter((fault) => fault.at + (fault.for ?? 0) > lastStart);
+      const frozen = this.frozen(open, random);
+      return target.map((fault) => frozen[open.indexOf(fault)] ?? fault);
+    };
+    return { reactor: reactorOf(this.nemesis, profile, random), complete };
   }
 
   private get plan(): SystematicPlan | undefined {

@@ -55,7 +55,7 @@ export class Conversation implements Messages {
     const [outgoing, incoming] = isClient ? [this.requests, this.responses] : [this.responses, this.requests];
     return {
       wrote: (bytes) => {
-        if (bytes === '') return;
+        if (bytes === '' || outgoing.from.world.steps === undefined) return;
         outgoing.written += bytes.length;
         // Decoding must not use the program's pool of buffers.
         asHost(() => this.decode(isClient, bytes));

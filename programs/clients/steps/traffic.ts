@@ -11,11 +11,10 @@ export function trafficWatchers(world: World, addresses: Addresses): ProgramWorl
   /** The connections that their servers have not seen yet, by the client's machine and tag. */
   const opening = new Map<string, Conversation>();
   return (machine, out) => {
-    const { steps } = world;
-    if (steps === undefined) return undefined;
+    if (world.steps === undefined) return undefined;
     const node = world.named(machine);
     const nodes = new Map(Object.entries(addresses).map(([name, address]) => [address, world.named(name)]));
-    const report = (action: Action): void => out(() => steps.report(node, action));
+    const report = (action: Action): void => out(() => world.steps?.report(node, action));
     return {
       tap({ peer, peerPort, tag, peerTag }) {
         const other = nodes.get(peer);

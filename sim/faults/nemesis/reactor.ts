@@ -34,11 +34,12 @@ export function possibleMoves({ topology, profile, limits }: Setting): Move[] {
 export class Reactor {
   /** The latest time of a step after which a fault still fits into the run. */
   readonly until: Micros;
+  /** With this many faults, it adds no more. */
+  readonly most: number;
   isDone = false;
   private readonly setting: Setting;
   private readonly random: RandomStream;
   private readonly tactics: Tactics;
-  private readonly most: number;
   private readonly kinds = new StepKinds();
   /** The last move after each kind of step. */
   private readonly lastMoves = new Map<StepKind, Move>();
