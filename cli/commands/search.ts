@@ -253,6 +253,7 @@ function planOf(
     time: timeFrom(time),
     jobs: jobsFrom(args.jobs, shareOf(shard, schedules)),
     bail: args.bail,
+    needsDigests: args.checkDeterminism,
     minimiseRuns: minimiseRunsFrom(args),
     futures: requireInteger('--futures', args.futures, 0),
     limit,

@@ -82,6 +82,7 @@ const announcement = v.strictObject({
     profiles: v.pipe(texts, v.minLength(1)),
     // Earlier versions announce none. Their searches are skipped for their different code, with that reason.
     strategy: v.optional(v.picklist(SEARCH_STRATEGIES)),
+    needsDigests: v.optional(v.boolean()),
   }),
   way: v.string(),
   limit: v.optional(v.number()),

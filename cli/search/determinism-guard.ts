@@ -4,7 +4,7 @@
  */
 import type { Divergence } from '../../sim/index.ts';
 import type { Repeated } from './double-run.ts';
-import type { SearchRun } from './search-run.ts';
+import { NO_DIGEST, type SearchRun } from './search-run.ts';
 
 /** The maximum sample size. The sample includes the last schedule, which ran in the most heavily used worker. */
 const SAMPLE = 5;
@@ -41,4 +41,4 @@ export async function checkSample(search: SearchRun): Promise<DeterminismReport 
 
 /** Compares the digest of the search's untraced run with that of the fresh worker's run. */
 const compareDigests = (first: string, { digest: second }: Repeated): Divergence | undefined =>
-  first === second ? undefined : { kind: 'outcome', part: 'digest', first, second };
+  first === second || first === NO_DIGEST ? undefined : { kind: 'outcome', part: 'digest', first, second };

@@ -12,8 +12,12 @@ export class RunObserver {
   follow(world: World): void {
     world.cleanUps.push(() => {
       for (const [name, version] of world.uses) this.uses.set(name, version);
-      for (const warning of setUpWarnings(world)) if (this.warnings.size < MAX_WARNINGS) this.warnings.add(warning);
+      for (const warning of setUpWarnings(world)) this.warn(warning);
     });
+  }
+
+  warn(warning: string): void {
+    if (this.warnings.size < MAX_WARNINGS) this.warnings.add(warning);
   }
 
   get observed(): Observed {

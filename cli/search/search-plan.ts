@@ -24,6 +24,8 @@ export interface SearchPlan {
   readonly params: Readonly<Record<string, unknown>>;
   readonly profiles: readonly NemesisProfile[];
   readonly strategy: SearchStrategy;
+  /** Whether the determinism check follows, which needs the digests of the runs. */
+  readonly needsDigests?: boolean;
   /** The number of schedules across all shards, or Infinity. */
   readonly schedules: number;
   /** The shard to run: schedule `number` − 1, and then every `of`th. */

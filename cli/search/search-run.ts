@@ -50,6 +50,8 @@ const KEEP_MS = 10_000;
 
 /** The number of digests that a checkpoint keeps. */
 const KEPT_DIGESTS = 5;
+/** Stands for the digest of a schedule that ran without hashing. */
+export const NO_DIGEST = '-';
 
 export class SearchRun implements Interruptible {
   readonly setting: SearchSetting;
@@ -131,6 +133,7 @@ export class SearchRun implements Interruptible {
       params,
       profiles: profiles.map(({ name }) => name),
       strategy,
+      ...(plan.needsDigests === true && { needsDigests: true }),
       stop: this.stopFlag.buffer,
     };
     this.pool = plan.workersFor?.(this.setting) ?? new SearchPool(this.setting, plan.jobs);
@@ -372,7 +375,7 @@ export class SearchRun implements Interruptible {
       const outcome = this.arrived.get(position);
       if (outcome === undefined) return;
       this.arrived.delete(position);
-      this.digests.push(outcome.digest);
+      this.digests.push(this.plan.needsDigests === true ? outcome.digest : NO_DIGEST);
       this.tally.add(outcome);
       const failed = this.findings.add(outcome);
       if (failed !== undefined) this.addFailure(failed);

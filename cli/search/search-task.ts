@@ -32,6 +32,8 @@ export interface SearchSetting {
   /** The names of one or more profiles, which take turns (see MixedSearch). */
   readonly profiles: readonly string[];
   readonly strategy: SearchStrategy;
+  /** Whether every outcome needs its digest. Hashing takes time, so by default only a sample has one. */
+  readonly needsDigests?: boolean | undefined;
   /** A shared integer that holds the stop level (see Stop). */
   readonly stop: SharedArrayBuffer;
 }

@@ -137,13 +137,18 @@ function trialAt(space: SearchSpace, index: number, known: ScheduleJson | undefi
   return { seed: space.seedAt(index), params: space.params, faults: parseSchedule(known) };
 }
 
+const NOT_REPEATABLE =
+  'a schedule gave different results in two runs, so the scenario may not be deterministic. Use --check-determinism to find the cause';
+
 function runSchedules(loaded: Scenario, { indices, again = false }: Batch): Schedules {
   const began = performance.now();
+  const diverged = (): void => observer.warn(NOT_REPEATABLE);
+  const evaluating = { progress: publish, needsDigest: setting.needsDigests === true, diverged };
   const outcomes = indices.flatMap((index) => {
     if (!again && schedulesStopped()) return [];
     pulse.beginSchedule();
     const space = searchOf(loaded).spaceAt(index);
-    return index < space.size ? [space.outcome(index, publish)] : [];
+    return index < space.size ? [space.evaluate(index, evaluating)] : [];
   });
   return { outcomes, took: performance.now() - began };
 }
