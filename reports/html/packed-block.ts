@@ -4,6 +4,7 @@
  */
 import { inScript, Markup, scriptJson } from '../base/markup.ts';
 import { septetText } from '../packing/septets.ts';
+import { encodeWords } from '../packing/word-codes.ts';
 
 /** A gzip function, or undefined if the host has none. */
 export type Compress = ((bytes: Uint8Array) => Uint8Array) | undefined;
@@ -17,6 +18,14 @@ export const bytesBlock = (id: string, bytes: Uint8Array, compress: Compress): M
   compress === undefined
     ? block(id, 'septets', septetText(bytes))
     : block(id, 'gzip-septets', septetText(compress(bytes)));
+
+/** Embeds a long script in fewer bytes than `bytesBlock`, and takes longer. */
+export function scriptBlock(id: string, script: string, compress: Compress): Markup {
+  const coded = compress && encodeWords(script);
+  return compress && coded
+    ? block(id, 'gzip-words-septets', septetText(compress(coded)))
+    : bytesBlock(id, utf8(script), compress);
+}
 
 export const textBlock = (id: string, json: string, compress: Compress): Markup =>
   compress === undefined ? block(id, 'text', inScript(json)) : bytesBlock(id, utf8(json), compress);

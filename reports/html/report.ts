@@ -19,7 +19,7 @@ import { hasPrograms } from '../log/recorded-log.ts';
 import { maelstromSection, stderrSection } from './maelstrom-sections.ts';
 import { isMapFirst, mapSection } from './map-section.ts';
 import { inevitabilitySection } from './inevitability-section.ts';
-import { bytesBlock, type Compress, jsonBlock, textBlock, utf8 } from './packed-block.ts';
+import { bytesBlock, type Compress, jsonBlock, scriptBlock, textBlock, utf8 } from './packed-block.ts';
 import { programsSection } from './programs-section.ts';
 import { rerunBar } from './rerun-bar.ts';
 import { hasServices, requestsData, requestsSection, servicesSection, withServices } from './services-section.ts';
@@ -248,4 +248,6 @@ const sharedBlock = memoizeLast((shared: string, compress: Compress) =>
 );
 
 const scriptBlocks = ({ shared, script }: PageEngine, compress: Compress): Markup =>
-  html`${shared === undefined ? '' : sharedBlock(shared, compress)}${bytesBlock('engine', utf8(script), compress)}`;
+  shared === undefined
+    ? scriptBlock('engine', script, compress)
+    : html`${sharedBlock(shared, compress)}${bytesBlock('engine', utf8(script), compress)}`;

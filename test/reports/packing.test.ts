@@ -1,6 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { septetBytes, septetText } from '../../reports/packing/septets.ts';
+import { decodeWords, encodeWords } from '../../reports/packing/word-codes.ts';
 
 /** Generates arbitrary bytes, and arrays with many bytes that need escaping. */
 const anyBytes = fc.oneof(
@@ -29,4 +30,12 @@ describe('the septet encoding', () => {
       { numRuns: 1_000 },
     );
   });
+});
+
+test('word codes round-trip any text that their dictionary can hold', () => {
+  const distinct = (length) => Array.from({ length }, (_, i) => String.fromCodePoint(0x4e00 + i)).join(' ');
+  const texts = fc.sample(fc.string({ unit: 'binary' }), 100).map((text) => `${text}someName\n`.repeat(7));
+  for (const text of [...texts, '', '\ufeff', distinct(2_160)]) expect(decodeWords(encodeWords(text))).toBe(text);
+  expect(encodeWords('function '.repeat(100)).length).toBe(209);
+  expect(encodeWords(distinct(2_161))).toBeUndefined();
 });
