@@ -14,6 +14,12 @@ export const faultKind = ({ id }: FaultOutcome, { schedule }: RunResult): unknow
 export const faultEnd = (fault: FaultOutcome, result: RunResult): number =>
   fault.until ?? (isTransient(faultKind(fault, result)) ? fault.at : result.engine.reached);
 
+/** Returns the fault with its end, so that an instantaneous one does not count as active afterwards. */
+export const withEnd = (fault: FaultOutcome, result: RunResult): FaultOutcome => ({
+  ...fault,
+  until: faultEnd(fault, result),
+});
+
 /** Formats when a fault applies: `4.800–8.200 s`, `4.800 s to the end`, or `at 4.800 s`. */
 export const faultWindow = (fault: FaultOutcome, result: RunResult): string =>
   window(fault.at, fault.until, isTransient(faultKind(fault, result)));

@@ -1,13 +1,13 @@
 /** Writes the Markdown report of one run: the verdict, the steps, the faults and the events around the failure. */
-import { withoutLabel } from '../analysis/fault-role.ts';
+import { faultRole, withoutLabel } from '../analysis/fault-role.ts';
 import type { RunResult } from '../../sim/run/result.ts';
 import type { RunEntry } from './entry.ts';
-import { failureInstants, headline, isActiveAtFailure } from '../analysis/headline.ts';
+import { failureInstants, headline } from '../analysis/headline.ts';
 import { explainOperations } from '../analysis/operation-explanation.ts';
 import { formatResponse, formatRequest } from '../analysis/operation-text.ts';
 import { clipped, inScript, printable } from '../base/markup.ts';
 import { formatOutcome, outcomeOf } from '../analysis/outcome.ts';
-import { faultWindow, withTiming } from '../analysis/fault-window.ts';
+import { faultWindow, withEnd, withTiming } from '../analysis/fault-window.ts';
 import { counted, instant, length } from '../base/quantity.ts';
 import { codeBlock, md } from '../base/markdown-text.ts';
 import { regressionMarkdown } from '../base/regression-block.ts';
@@ -126,8 +126,8 @@ function faultsPart(result: RunResult, necessity: RunEntry['necessity'] = []): s
   const last = (text: string): string => (without.size === 0 ? '' : ` ${text} |`);
   const rows = result.faults.map((fault) => {
     const effect = fault.effects === 0 ? 'had no effect' : counted(fault.effects, 'effect');
-    const force =
-      summary.loss?.fault === fault.id ? 'caused the loss' : isActiveAtFailure(fault, summary) ? 'active' : '';
+    const role = faultRole(withEnd(fault, result), summary);
+    const force = role.inForce || fault.unneeded ? role.text : '';
     const text = withTiming({
       text: fault.text,
       timing: fault.timing ?? necessity.find(({ id }) => id === fault.id)?.timing,

@@ -3,10 +3,10 @@ import { framedTable, numeric } from '../base/html-table.ts';
 import type { FaultOutcome, RunResult } from '../../sim/run/result.ts';
 import { faultRole, necessityTitle, roleTitle, withoutLabel } from '../analysis/fault-role.ts';
 import type { NecessityRow } from '../../sim/search/necessity.ts';
-import { headline, isActiveAtFailure, type Headline } from '../analysis/headline.ts';
+import { headline, type Headline } from '../analysis/headline.ts';
 import { html, isolated, type Markup } from '../base/markup.ts';
 import { FAULT_HUES } from './page-data.ts';
-import { faultWindow, withTiming } from '../analysis/fault-window.ts';
+import { faultWindow, withEnd, withTiming } from '../analysis/fault-window.ts';
 import { grouped } from '../base/quantity.ts';
 
 /** Renders the fault table. `necessity` gives the outcome of the run without each fault, if it is known. */
@@ -25,7 +25,7 @@ export function faultsSection(result: RunResult, necessity: readonly NecessityRo
   if (summary.at !== undefined) heads.push(roleTitle(summary));
   if (known !== undefined) heads.push('without it');
   const rows = faults.map((fault, i) =>
-    faultRow(timed(fault, necessity), i, faultWindow(fault, result), summary, known),
+    faultRow(timed(withEnd(fault, result), necessity), i, faultWindow(fault, result), summary, known),
   );
   return html`<section id="faults" aria-labelledby="faults-title">
     <h2 id="faults-title">${title(result, summary, necessity)}</h2>
@@ -44,7 +44,7 @@ function title(result: RunResult, summary: Headline, necessity: readonly Necessi
   const effective = result.faults.length - idle;
   const count = `of ${result.faults.length}`;
   if (summary.at === undefined) return `Faults: ${effective} ${count} had an effect`;
-  const inForce = result.faults.filter((fault) => isActiveAtFailure(fault, summary)).length;
+  const inForce = result.faults.filter((fault) => faultRole(withEnd(fault, result), summary).inForce).length;
   return `Faults: ${inForce} ${count} active ${roleTitle(summary)}`;
 }
 

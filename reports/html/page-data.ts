@@ -4,7 +4,7 @@ import type { FaultOutcome, RunResult } from '../../sim/run/result.ts';
 import { type Charts, chartsOf } from '../analysis/charts.ts';
 import { isService } from '../analysis/report-focus.ts';
 import { type DashboardData, dashboardOf } from '../dashboard/dashboard-data.ts';
-import { faultEnd } from '../analysis/fault-window.ts';
+import { faultEnd, withEnd } from '../analysis/fault-window.ts';
 import { faultRole } from '../analysis/fault-role.ts';
 import { headline, type Headline } from '../analysis/headline.ts';
 import { bandNodes, type Lane, lanesOf } from '../analysis/lanes.ts';
@@ -55,7 +55,7 @@ export interface PageData {
 }
 
 function faultOf(fault: FaultOutcome, i: number, result: RunResult, reported: Headline): PageFault {
-  const { inForce, text: part } = faultRole(fault, reported);
+  const { inForce, text: part } = faultRole(withEnd(fault, result), reported);
   return {
     id: fault.id,
     text: fault.text,

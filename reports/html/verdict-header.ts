@@ -27,9 +27,9 @@ export function verdictHeader(result: RunResult, { replayCommand, index }: HtmlO
       <h1>${mark} <span class="scenario">${isolated(result.scenario)}</span>${property}</h1>
       <p class="expectation">${back}${description} <span class="quiet">expected: ${isolated(expected)}</span></p>
     </div>
-    <p class="sentence" title="${clipped(withUnits(verdict?.witness?.sentence ?? sentence))}">
-      ${isolated(withUnits(sentence))}
-    </p>
+    <div title="${clipped(withUnits(verdict?.witness?.sentence ?? sentence))}">
+      <p class="sentence">${isolated(withUnits(sentence))}</p>
+    </div>
     ${summaryTable(witnessTable(verdict?.witness, MAX_ROWS))}
     <div class="row">
       <dl class="identity">

@@ -22,7 +22,7 @@ require('http').createServer((request, response) => {
 setInterval(() => {}, 100);`,
   'user.cjs': `
 for (let i = 0; i < 4500; i++) console.log('line ' + i);
-console.error('\\x1b[2J\\x9b\\u202e');
+console.error('\\x07\\u202e\\x9b\\x1b');
 setTimeout(() => require('http').get('http://api-1/visit', () => process.exit(3)), 1000);`,
   'ticks.ts': `
 import { always, defineScenario, holds, s } from 'orrery';
@@ -54,7 +54,7 @@ describe('orrery logs @slow', () => {
     const { stdout, stderr, status } = orrery('logs', 'last');
     expect([status, stderr.includes('differs')]).toEqual([0, false]);
     expect(stdout.match(/stdout +line \d+$/gm)).toHaveLength(4_500);
-    expect(stdout).toContain('\\u{1b}[2J\\u{9b}\\u{202e}');
+    expect(stdout).toContain('\\u{7}\\u{202e}\\u{9b}\\u{1b}');
     expect(stdout).toMatch(/GET \/visit.*INCR visits.*→ 1\n.*größe.*exit code 3.*restart api-2.*violated/s);
     const times = stdout
       .trimEnd()
