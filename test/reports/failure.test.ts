@@ -76,7 +76,7 @@ describe('data loss', () => {
 
   test('with an unknown cause is reported at the end of the run', () => {
     const run = lossRun(undefined);
-    expect(stepsOf(run).find((step) => step.kind === 'violation')).toMatchObject({ at: result.engine.reached });
+    expect(stepsOf(run).find((step) => step.kind === 'violation')).toMatchObject({ at: run.engine.reached });
     expect(markdownReport({ result: run, replayCommand: 'x' })).toContain('- lost: by the end of the run');
   });
 
