@@ -51,7 +51,7 @@ function system({ isProgram = true, needsLoad = false } = {}) {
           if (needsLoad && world.history.operations.length === 0) throw new Error('idle');
         },
       });
-      return { a: world.add('a', actor), b: world.add('b', actor) };
+      return { a: world.node('a', { actor }), b: world.node('b', { actor }) };
     },
     checks: () =>
       ['one', 'two'].map((name) => {
