@@ -31,6 +31,7 @@ export {
   type ProgramOptions,
 } from './machines.ts';
 export type { MachinesOptions } from './machines-options.ts';
+export type { SetupOptions } from './setup/options.ts';
 export type { MaelstromOptions } from './maelstrom/options.ts';
 export { maelstrom, maelstromIn } from './maelstrom/scenario.ts';
 export type { ProgramProtocol, ProgramState } from './os/machine/state.ts';

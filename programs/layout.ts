@@ -2,13 +2,22 @@
 import { ConfigError, type NodeRef, type World } from '../sim/index.ts';
 import type { ProgramState } from './os/machine/state.ts';
 import type { KnownMachines } from './os/network/options.ts';
-import { isService, type ServiceMachine, type ServicePlace } from '../services/base/service.ts';
+import { isService, type Deployment, type ServiceMachine, type ServicePlace } from '../services/base/service.ts';
 
 export type Entry<P> =
   | { readonly key: string; readonly program: P }
   | { readonly key: string; readonly server: ServiceMachine; readonly place: ServicePlace; readonly product: string };
 
+/** The point from which the machines start. */
+export interface Origin extends Pick<ServicePlace, 'folder' | 'epoch' | 'isSetup'> {
+  /** The state that set-up steps have left in each service. */
+  readonly saved?: ReadonlyMap<string, unknown>;
+}
+
 export interface Layout<P> {
+  readonly origin: Origin;
+  /** Returns the state of each service after a set-up step. */
+  readonly save: () => ReadonlyMap<string, unknown>;
   /** What runs on each machine, by host name. */
   readonly machines: ReadonlyMap<string, Entry<P>>;
   readonly known: KnownMachines;
@@ -23,12 +32,13 @@ const MAX_INSTANCES = 250;
 export function layoutOf<P extends object>(
   given: Readonly<Record<string, P>>,
   world: World,
-  { folder, epoch }: Pick<ServicePlace, 'folder' | 'epoch'>,
+  origin: Origin,
 ): Layout<P> {
   const machines = new Map<string, Entry<P>>();
   const known = new Map<string, readonly string[]>();
   const names: Record<string, string | readonly string[]> = {};
   const results = new Map<string, (refOf: (name: string) => NodeRef) => unknown>();
+  const deployments = new Map<string, Deployment<object>>();
   const reserve = (name: string, key: string, members: readonly string[]): void => {
     if (known.has(name))
       throw new ConfigError(
@@ -44,8 +54,15 @@ export function layoutOf<P extends object>(
   };
   for (const [key, one] of Object.entries(given)) {
     if (isService(one)) {
-      const place = { name: key, folder, epoch, now: () => world.now, isRunning: (id: string) => isRunning(world, id) };
+      const place = {
+        ...origin,
+        name: key,
+        saved: origin.saved?.get(key),
+        now: () => world.now,
+        isRunning: (id: string) => isRunning(world, id),
+      };
       const deployment = one.deploy(place);
+      deployments.set(key, deployment);
       for (const [name, server] of Object.entries(deployment.machines))
         add(name, { key, server, place, product: one.product });
       Object.assign(names, deployment.names);
@@ -61,6 +78,8 @@ export function layoutOf<P extends object>(
     results.set(key, (refOf) => instances?.map(refOf) ?? refOf(key));
   }
   return {
+    origin,
+    save: () => new Map([...deployments].map(([key, deployment]) => [key, deployment.save?.()])),
     machines,
     known,
     names,

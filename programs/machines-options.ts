@@ -3,10 +3,12 @@ import { checkOptions, ConfigError, type Duration, type OptionFields } from '../
 import { idleTimeoutsFrom, namesFrom, type DnsNameOptions, type KnownMachines } from './os/network/options.ts';
 import { parseIsoDate } from './os/base/iso-date.ts';
 import type { Settings } from './os/base/settings.ts';
+import type { SetupOptions } from './setup/options.ts';
 
 export interface MachinesOptions {
   /**
-   * The date and time at which the run starts, in ISO 8601 format. Without an offset it is UTC.
+   * The date and time at which the run starts, in ISO 8601 format. Without an offset it is UTC. With `setup`, the
+   * first step starts then, and the run follows the last one.
    * @defaultValue `'2030-01-01'`
    */
   readonly startDate?: string;
@@ -24,9 +26,15 @@ export interface MachinesOptions {
    * @defaultValue Idle connections are never dropped.
    */
   readonly idleTimeout?: Duration | Readonly<Record<string, Duration>>;
+  /**
+   * Programs that prepare the services, such as `{ command: 'npm run migrate', env }`. They run once, in order and without
+   * faults. Every run starts with the state that they leave in the services, which is cached until their inputs change.
+   * @defaultValue `[]`
+   */
+  readonly setup?: SetupOptions | readonly SetupOptions[];
 }
 
-const OPTIONS: OptionFields<MachinesOptions> = { startDate: true, names: true, idleTimeout: true };
+const OPTIONS: OptionFields<MachinesOptions> = { startDate: true, names: true, idleTimeout: true, setup: true };
 
 /** @throws ConfigError if an option is invalid. */
 export const epochFrom = (given: MachinesOptions): number =>
@@ -40,10 +48,11 @@ export function settingsFrom(
   given: MachinesOptions,
   machines: KnownMachines,
   builtIn: Readonly<Record<string, string | readonly string[]>>,
+  epoch: number = epochFrom(given),
 ): Settings {
   const { names = {}, idleTimeout } = given;
   return {
-    epoch: epochFrom(given),
+    epoch,
     names: new Map([
       ...namesFrom(builtIn, 'machines', machines),
       ...namesFrom(names, 'machines.options.names', machines),

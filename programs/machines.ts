@@ -13,16 +13,24 @@ import {
 import type { Recording } from './os/base/recorder.ts';
 import { layoutOf, type Entry, type Layout } from './layout.ts';
 import type { LoadGenerator } from './clients/load/options.ts';
-import { isLoadGenerator, placeGenerator, placeServer, type Placement } from './clients/load/placement.ts';
+import {
+  builtInProgram,
+  isLoadGenerator,
+  placeGenerator,
+  placeServer,
+  type Placement,
+} from './clients/load/placement.ts';
 import { programActor } from './os/machine/actor.ts';
 import type { ProgramWorld } from './os/machine/incarnation.ts';
 import type { ProgramProtocol, ProgramState } from './os/machine/state.ts';
-import { epochFrom, settingsFrom, type MachinesOptions } from './machines-options.ts';
+import { settingsFrom, type MachinesOptions } from './machines-options.ts';
 import { startOf, type StartOptions } from './node/project/program.ts';
 import { activityListeners } from './os/base/activity.ts';
 import type { Program } from './os/base/program.ts';
 import { placeService } from '../services/base/placement.ts';
 import type { Service } from '../services/base/service.ts';
+import { START } from './setup/options.ts';
+import { prepareServices } from './setup/prepare.ts';
 import { inStartOrder } from './start-order.ts';
 import { maskedPath } from './os/protocols/masks.ts';
 import { trafficWatchers } from './clients/steps/traffic.ts';
@@ -55,14 +63,7 @@ export interface ProgramOptions extends StartOptions {
 }
 
 const PROGRAM: OptionFields<ProgramOptions> = {
-  main: true,
-  command: true,
-  args: true,
-  execArgv: true,
-  env: true,
-  cwd: true,
-  files: true,
-  alias: true,
+  ...START,
   instances: true,
   startAfter: true,
   records: true,
@@ -103,34 +104,51 @@ export const machinesIn =
     checkPrograms(programs);
     // Preparing a service, such as running its migrations, can be slow.
     activityListeners.get(world)?.begins('simulator');
-    const epoch = epochFrom(options);
-    const layout = layoutOf<object>(programs, world as World, { folder, epoch });
-    const names = [...layout.machines.keys()];
-    const nodes = Object.fromEntries(names.map((name) => [name, world.ref<ProgramProtocol>(name)]));
-    const placed = placementsOf(layout, folder);
-    const addresses = Object.fromEntries(names.map((name, i) => [name, addressOf(i)]));
-    const cluster: ProgramWorld = {
-      world: world as World,
-      programs: Object.fromEntries(placed.map(({ name, program }) => [name, program])),
-      addresses,
-      nodes,
-      settings: { ...settingsFrom(options, layout.known, layout.names), successorOf: successorsIn(layout) },
-      runtime,
-      running: new Map(),
-      watcherOf: trafficWatchers(world as World, addresses),
-    };
-    const refOf = (name: string): NodeRef<ProgramProtocol> => nodes[name] as NodeRef<ProgramProtocol>;
-    const groupOf = groupsIn(layout);
-    for (const { name, node, adapt } of placed) {
-      const own = inStartOrder(adapt(programActor(cluster, name)), name, layout, world as World);
-      world.node(refOf(name), { ...componentOf(name, layout), ...node, actor: { ...own, ...groupOf(name) } });
-      (world as World).named(name).nameOfFile = (log, isExact) => {
-        const path = cluster.running.get(name)?.storage.paths?.get(log);
-        return isExact === true && path !== undefined ? path : maskedPath(path ?? log);
-      };
-    }
-    return layout.results(refOf) as never;
+    const origin = prepareServices(world as World, {
+      programs,
+      options,
+      folder,
+      place: (own, layout, name, step) => addMachines(own, layout, setupPlacementsOf(layout, name, step), options),
+    });
+    const layout = layoutOf<object>(programs, world as World, origin);
+    return addMachines(world as World, layout, placementsOf(layout, layout.machines), options) as never;
   };
+
+function addMachines(
+  world: World,
+  layout: Layout<object>,
+  placed: readonly Placed[],
+  options: MachinesOptions,
+): object {
+  const names = [...layout.machines.keys()];
+  const nodes = Object.fromEntries(names.map((name) => [name, world.ref<ProgramProtocol>(name)]));
+  const addresses = Object.fromEntries(names.map((name, i) => [name, addressOf(i)]));
+  const cluster: ProgramWorld = {
+    world,
+    programs: Object.fromEntries(placed.map(({ name, program }) => [name, program])),
+    addresses,
+    nodes,
+    settings: {
+      ...settingsFrom(options, layout.known, layout.names, layout.origin.epoch),
+      successorOf: successorsIn(layout),
+    },
+    runtime,
+    running: new Map(),
+    watcherOf: trafficWatchers(world, addresses),
+  };
+  const refOf = (name: string): NodeRef<ProgramProtocol> => nodes[name] as NodeRef<ProgramProtocol>;
+  const groupOf = groupsIn(layout);
+  for (const { name, node, adapt } of placed) {
+    const actor = adapt(programActor(cluster, name));
+    const own = layout.origin.isSetup === true ? actor : inStartOrder(actor, name, layout, world);
+    world.node(refOf(name), { ...componentOf(name, layout), ...node, actor: { ...own, ...groupOf(name) } });
+    world.named(name).nameOfFile = (log, isExact) => {
+      const path = cluster.running.get(name)?.storage.paths?.get(log);
+      return isExact === true && path !== undefined ? path : maskedPath(path ?? log);
+    };
+  }
+  return layout.results(refOf);
+}
 
 /**
  * The instances of a program form one component, and further machines of a service, such as its replicas, are parts of it.
@@ -171,10 +189,27 @@ function groupsIn({ machines: entries }: Layout<object>): (name: string) => obje
 
 type Placed = Placement & { readonly name: string; readonly node: ProgramOptions['node'] | undefined };
 
-function placementsOf({ machines: entries }: Layout<object>, folder: string): readonly Placed[] {
+/**
+ * During a set-up step, the machines of the other programs keep their names and addresses, but refuse connections. All
+ * machines have the default settings.
+ */
+function setupPlacementsOf(layout: Layout<object>, machine: string, step: Placement): readonly Placed[] {
+  const idle: Placement = { program: builtInProgram(layout.origin.folder, 'idle', () => {}), adapt: (actor) => actor };
+  const services = placementsOf(layout, new Map([...layout.machines].filter(([, entry]) => 'server' in entry)));
+  return [...layout.machines.keys()].map((name) => ({
+    ...(name === machine ? step : (services.find((one) => one.name === name) ?? idle)),
+    name,
+    node: undefined,
+  }));
+}
+
+function placementsOf(
+  { machines: entries, origin: { folder } }: Layout<object>,
+  chosen: Layout<object>['machines'],
+): readonly Placed[] {
   const byAddress = new Map([...entries.keys()].map((name, i) => [addressOf(i), name]));
   const hasLoad = [...entries.values()].some((entry) => 'program' in entry && isLoadGenerator(entry.program));
-  return [...entries].map(([name, entry]): Placed => {
+  return [...chosen].map(([name, entry]): Placed => {
     if ('server' in entry)
       return {
         name,

@@ -40,7 +40,9 @@ export function initFromCompose(given: InitFromArguments, terminal: Terminal): E
     throw new ConfigError('output', shown, 'a file that does not exist yet; rename it, or name another folder');
   writeAtomically(shown, scenarioText(plan));
   terminal.out(`created  ${shown}`);
-  const width = Math.max(...plan.entries.map(({ name }) => name.length));
+  const width = Math.max(...[...plan.setup, ...plan.entries].map(({ name }) => name.length));
+  for (const { name, options: own } of plan.setup)
+    terminal.out(`  ${name.padEnd(width)}  ${noteText(own['command'] as string)}, as a set-up step`);
   for (const { name, factory, options: own } of plan.entries) {
     const instances = own['instances'] === undefined ? '' : `, ${own['instances'] as number} instances`;
     const what = factory === undefined ? `${own['command'] as string}${instances}` : `${factory}()`;

@@ -36,7 +36,9 @@ export interface ScenarioPlan {
   readonly name: string;
   readonly entries: readonly Entry[];
   readonly names: Readonly<Record<string, string | readonly string[]>>;
-  /** The programs that run once, such as migrations. */
+  /** The programs that prepare the services before the run, in order. */
+  readonly setup: readonly Entry[];
+  /** The other programs that run once. */
   readonly jobs: readonly string[];
   readonly notes: readonly string[];
 }

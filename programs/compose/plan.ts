@@ -15,6 +15,7 @@ import { folderText, manifestIn, nodeProgramsOf, runsNode, supervisorOf, type No
 import { httpPortOf, loadOptions, portsOf, withPort, withServiceAddresses } from './ports.ts';
 import { addSetup, SECRET_FILE_TEXT, serviceOf } from './services.ts';
 import { commandsOf } from './setup-commands.ts';
+import { takeSetupSteps } from './setup-steps.ts';
 import { StepReader } from './steps.ts';
 import { pathFrom } from '../os/base/host-paths.ts';
 
@@ -40,7 +41,8 @@ export function planOf(project: ComposeProject, files: Files, folder: string): S
     .replaceAll(/[^a-z\d-]|^-+|-+$/g, '')
     .slice(0, 40);
   const { entries, jobs } = planner;
-  return { name: /^[a-z]/.test(name) ? name : 'compose', entries, jobs, names: planner.names(), notes };
+  const setup = takeSetupSteps(entries, jobs, (job) => planner.usesOnlyServices(job));
+  return { name: /^[a-z]/.test(name) ? name : 'compose', entries, setup, jobs, names: planner.names(setup), notes };
 }
 
 class Planner implements Environment {
@@ -317,14 +319,23 @@ class Planner implements Environment {
       this.note(container.name, `it uses ${formatList(missing)}, which it cannot reach in the scenario.`);
   }
 
-  names(): ScenarioPlan['names'] {
+  /** Whether a job needs no machine of the scenario but services. */
+  usesOnlyServices(job: Entry): boolean {
+    const [container] = [...this.programs].find(([, entries]) => entries.includes(job)) as [Container, unknown];
+    const isOther = (name: string): boolean =>
+      name !== container.name && this.entries.some((one) => one.name === name && one.factory === undefined);
+    return !this.usedBy(container).some(isOther);
+  }
+
+  names(setup: readonly Entry[]): ScenarioPlan['names'] {
     // Brokers advertise their own names, so an alias must not redirect one.
     const brokers = this.entries.flatMap(({ name, options }) =>
       Array.from({ length: Number(options['brokers'] ?? 0) }, (_, i) => `${name}-${i + 1}`),
     );
     const taken = new Set([...this.entries.map(({ name }) => name), ...brokers].map((name) => name.toLowerCase()));
     const isFree = (alias: string): boolean => !taken.has(alias.toLowerCase());
-    const groups = groupBy(this.aliases, ([alias]) => (HOST_NAME.test(alias) && isFree(alias) ? [alias] : []));
+    const aliases = this.aliases.filter(([, machine]) => !setup.some(({ name }) => name === machine));
+    const groups = groupBy(aliases, ([alias]) => (HOST_NAME.test(alias) && isFree(alias) ? [alias] : []));
     return Object.fromEntries(
       [...groups].map(([alias, all]) => [
         alias,

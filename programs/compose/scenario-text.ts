@@ -40,11 +40,15 @@ function entryText({ name, factory, options }: Entry, indent: string): string {
 /** Returns a note as one line without control characters. */
 export const noteText = (note: string): string => printable(note.replaceAll(/\s+/g, ' ').replace(/^(.{500}).+/, '$1…'));
 
-function buildText({ entries, names }: ScenarioPlan): string {
-  if (Object.keys(names).length === 0)
+function buildText({ entries, names, setup }: ScenarioPlan): string {
+  const settings = {
+    ...(Object.keys(names).length > 0 && { names }),
+    ...(setup.length > 0 && { setup: setup.map((step) => step.options) }),
+  };
+  if (Object.keys(settings).length === 0)
     return ['    machines(world, {', ...entries.map((one) => entryText(one, ' '.repeat(6))), '    }),'].join('\n');
   const lines = entries.map((one) => entryText(one, ' '.repeat(8)));
-  const options = valueText({ names }, ' '.repeat(6), 6);
+  const options = valueText(settings, ' '.repeat(6), 6);
   return ['    machines(', '      world,', '      {', ...lines, '      },', `      ${options},`, '    ),'].join('\n');
 }
 

@@ -9,6 +9,7 @@ import { listen } from './http/server.ts';
 import { s3Api } from './s3/api.ts';
 import { s3Handle, type S3Handle } from './s3/handle.ts';
 import { S3_SETTINGS, storeFactory, type S3Settings } from './s3/options.ts';
+import { restoreState, saveState } from './saved-state.ts';
 import { sqsApi } from './sqs/api.ts';
 import { sqsHandle, type SqsHandle } from './sqs/handle.ts';
 import { brokerFactory, SQS_SETTINGS, type SqsSettings } from './sqs/options.ts';
@@ -63,10 +64,14 @@ function service<H extends object>(
   const createBroker = apis.includes('sqs') ? brokerFactory(options, product) : undefined;
   return {
     product,
+    inputs: () => ({ ...options, node: undefined }),
     deploy(place) {
       const { name, epoch } = place;
       const now = (): number => epoch + place.now();
-      const [store, broker] = [createStore?.(epoch), createBroker?.(epoch)];
+      const [store, broker] =
+        place.saved === undefined
+          ? [createStore?.(epoch), createBroker?.(epoch)]
+          : restoreState(place.saved as Uint8Array);
       const domains = [name, ...hosts].map(normalizeName).sort((a, b) => b.length - a.length);
       const start = (host: ServiceHost): void => {
         for (const api of apis) host.thread.machine.uses(api, `API ${APIS[api].version}`);
@@ -81,6 +86,7 @@ function service<H extends object>(
       return {
         machines: { [name]: { start, node: { throttles: true, ...node } } },
         names: Object.fromEntries(names.map((one) => [one, name])),
+        save: () => saveState([store, broker]),
         handle: { ...(store && s3Handle(store, name)), ...(broker && sqsHandle(broker, name, now)) } as H,
       };
     },

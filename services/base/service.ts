@@ -12,6 +12,11 @@ export interface Service<H extends object = object> {
   readonly product: string;
   /** Called once per run, so all state of a run belongs in the result. */
   readonly deploy: (place: ServicePlace) => Deployment<H>;
+  /**
+   * Returns the options and versions on which the state after a set-up step depends, as JSON data.
+   * @internal
+   */
+  readonly inputs?: (place: Pick<ServicePlace, 'name' | 'folder'>) => unknown;
 }
 
 export interface ServicePlace {
@@ -21,6 +26,10 @@ export interface ServicePlace {
   readonly folder: string;
   /** The wall-clock time at which the run starts, in microseconds since 1970. */
   readonly epoch: number;
+  /** Whether the run is a set-up step, after which `save` is called. */
+  readonly isSetup?: boolean;
+  /** The result of `save` after the last set-up step. Runs share it, so it must not be changed. */
+  readonly saved?: unknown;
   /** Returns the time of the run in microseconds. */
   now(): number;
   /** Whether one of the service's machines is up and its process is running. */
@@ -34,6 +43,8 @@ export interface Deployment<H extends object> {
   readonly names?: Readonly<Record<string, string | readonly string[]>>;
   /** A plain object of functions. They run outside any machine, and must not change the course of the run. */
   readonly handle: H;
+  /** Returns the state after a set-up step, as data that `structuredClone` can copy. */
+  save?(): unknown;
 }
 
 export interface ServiceMachine {

@@ -9,6 +9,7 @@ import { handleOf, type KafkaHandle, type ReadReplica } from './handle.ts';
 import { recoverLog, type Disk } from './log/log.ts';
 import { planFrom, type KafkaOptions, type Plan } from './options.ts';
 import { SECOND } from './runtime/scheduler.ts';
+import { restoreState, saveState, withSavedLogs, type SavedState } from './saved-state.ts';
 import { startBroker, startController } from './servers.ts';
 
 /** The release whose protocol and defaults the brokers have. */
@@ -24,7 +25,7 @@ const RESTART_DELAY = 5 * SECOND;
  */
 export function kafka(options: KafkaOptions = {}): Service<KafkaHandle> {
   const plan = planFrom(options);
-  return { product: 'kafka', deploy: (place) => deploy(plan, place, options.node) };
+  return { product: 'kafka', inputs: () => plan, deploy: (place) => deploy(plan, place, options.node) };
 }
 
 /** The latest incarnation of a broker, and the disk of its machine. */
@@ -33,7 +34,9 @@ interface Slot {
   disk?: Disk;
 }
 
-function deploy(plan: Plan, { name, isRunning }: ServicePlace, node: KafkaOptions['node']): Deployment<KafkaHandle> {
+function deploy(plan: Plan, place: ServicePlace, node: KafkaOptions['node']): Deployment<KafkaHandle> {
+  const { name, isRunning } = place;
+  const saved = place.saved as SavedState | undefined;
   const { port } = plan;
   const peerPort = port + 1;
   const slots = Array.from({ length: plan.brokers }, (): Slot => ({}));
@@ -42,10 +45,11 @@ function deploy(plan: Plan, { name, isRunning }: ServicePlace, node: KafkaOption
   // With several brokers, the service's name stands for all of them, so the first one advertises another name.
   const brokers = slots.map((_, i) => ({ host: controller ? `${name}-${i + 1}` : name, port, peerPort }));
   const cluster = newCluster({ ...plan.settings, brokers, controller }, plan.topics);
+  if (saved !== undefined) restoreState(cluster, saved);
   const machines: Record<string, ServiceMachine> = Object.fromEntries(
     slots.map((slot, i) => [
       machineOf(i + 1),
-      { node, start: (host: ServiceHost) => runBroker(host, cluster, i + 1, slot) },
+      { node, start: (host: ServiceHost) => runBroker(host, cluster, i + 1, slot, saved) },
     ]),
   );
   const names = controller ? { [name]: Object.keys(machines), [`${name}-1`]: name } : {};
@@ -56,17 +60,17 @@ function deploy(plan: Plan, { name, isRunning }: ServicePlace, node: KafkaOption
     const log = isRunning(machineOf(id)) && !broker?.scheduler.isStopped ? broker?.partitions.get(key)?.log : undefined;
     return { batches: (log ?? (disk && recoverLog(disk, key)))?.batches ?? [], isServing: log !== undefined };
   };
-  return { machines, names, handle: handleOf(name, cluster, replica) };
+  return { machines, names, handle: handleOf(name, cluster, replica), save: () => saveState(cluster, replica) };
 }
 
-function runBroker(host: ServiceHost, cluster: Cluster, id: number, slot: Slot): void {
+function runBroker(host: ServiceHost, cluster: Cluster, id: number, slot: Slot, saved: SavedState | undefined): void {
   const { thread, ctx } = host;
   let isTerminating = false;
   const exit = (): void => void host.after(0, () => thread.exit(0));
   const start = (): void => void (slot.broker = startBroker(machine, cluster, id));
   const machine: BrokerMachine = {
     host,
-    disk: (slot.disk = ctx.disk),
+    disk: (slot.disk = saved === undefined ? ctx.disk : withSavedLogs(ctx.disk, saved)),
     sync(files) {
       const { storage } = systemCallsOf(thread).volume;
       const { op, fails } = deviceOf(storage).fsyncFiles(files, true);

@@ -1,17 +1,29 @@
 /** PostgreSQL as a service for `machines()`. */
 import { join, resolve } from 'node:path';
+import { serialize } from 'node:v8';
+import { hashOf } from '../../programs/os/base/host-cache.ts';
 import { ConfigError } from '../../sim/index.ts';
-import { findOptional } from '../base/packages.ts';
+import { findOptional, packageVersion } from '../base/packages.ts';
 import type { Service, ServicePlace } from '../base/service.ts';
 import { EngineFailure } from './bridge/bridge.ts';
+import type { JournalEntry } from './bridge/journal.ts';
 import { prepareEngine, type EngineOrder } from './bridge/pool.ts';
-import { findBinaries, isSupported, OLDEST_VERSION } from './cluster/binaries.ts';
+import { findBinaries, isSupported, OLDEST_VERSION, versionIn } from './cluster/binaries.ts';
 import type { EngineConfig } from './engine/engine.ts';
 import { handleOf, type PostgresHandle } from './handle/handle.ts';
 import { migrationFiles } from './migration-files.ts';
 import { checkPostgresOptions, type PostgresOptions } from './options.ts';
 import { Database } from './server/database.ts';
 import { Server } from './server/server.ts';
+
+/** The state after a set-up step. */
+interface SavedState {
+  readonly journal: readonly JournalEntry[];
+  readonly digest: string;
+  /** The time at which the migrations ran. */
+  readonly epoch: number;
+  readonly hasListenerFunctions: boolean;
+}
 
 /**
  * A PostgreSQL server on port 5432. A real PostgreSQL executes the SQL, while time, timeouts, random numbers and process
@@ -22,19 +34,30 @@ export function postgres(options: PostgresOptions = {}): Service<PostgresHandle>
   const checked = checkPostgresOptions(options);
   return {
     product: 'postgres',
+    inputs(place) {
+      const { kind, path } = chooseEngine(options, place);
+      const migrations = migrationFiles(checked.migrations, place.folder, `machines.${place.name}.migrations`);
+      const version = kind === 'server' ? versionIn(path) : packageVersion(path);
+      return [checked.config, path, version, migrations];
+    },
     deploy(place) {
-      const { name, folder, epoch } = place;
+      const { name, folder } = place;
+      const saved = place.saved as SavedState | undefined;
+      const { epoch } = saved ?? place;
       const config = { ...checked.config, ...chooseEngine(options, place) };
       const migrations = migrationFiles(checked.migrations, folder, `machines.${name}.migrations`);
       const key = JSON.stringify([
         name,
         config,
         epoch,
+        saved?.digest,
         migrations.map(({ file, digest, sql }) => [file, digest, sql.length]),
       ]);
-      const order = { name, key, blueprint: { config, migrations, epoch } };
+      const recording = place.isSetup === true ? [...(saved?.journal ?? [])] : undefined;
+      const order = { name, key, recording, blueprint: { config, migrations, epoch, journal: saved?.journal } };
       if (migrations.length > 0 || options.settings !== undefined) tryOut(order, options);
       const database = new Database(order);
+      database.hasListenerFunctions ||= saved?.hasListenerFunctions === true;
       return {
         machines: {
           [name]: {
@@ -46,6 +69,12 @@ export function postgres(options: PostgresOptions = {}): Service<PostgresHandle>
           },
         },
         handle: handleOf(database, place),
+        save: (): SavedState => ({
+          journal: recording ?? [],
+          digest: hashOf(serialize(recording)),
+          epoch,
+          hasListenerFunctions: database.hasListenerFunctions,
+        }),
       };
     },
   };
@@ -67,7 +96,7 @@ const INSTALL_PGLITE = 'npm install --save-dev @electric-sql/pglite@0.6';
 
 function chooseEngine(
   { binaries, engine }: PostgresOptions,
-  { name, folder }: ServicePlace,
+  { name, folder }: Pick<ServicePlace, 'name' | 'folder'>,
 ): Pick<EngineConfig, 'kind' | 'path'> {
   if (binaries !== undefined) {
     const path = [resolve(folder, binaries), join(resolve(folder, binaries), 'bin')].find(isSupported);

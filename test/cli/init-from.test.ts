@@ -96,7 +96,7 @@ test('a built service gets the command, folder and variables of its stage, and i
 });
 
 test('migrations in an entry script or a service of their own run first, and only once', () => {
-  const { entries, spare } = init(
+  const { entries, setup, spare } = init(
     `x-node: &node { image: 'node:22', volumes: ['.:/code'], working_dir: /code, restart: on-failure }
 services:
   db: { image: postgres }
@@ -114,11 +114,25 @@ services:
   );
   expect(entries).toEqual({
     db: { postgres: { migrations: ['prisma/migrations/1_init/migration.sql'] } },
-    schema: { command: 'npm run migrate', cwd: '.' },
-    'api-step1': { command: 'node migrate.js', cwd: '.', env: { A: 'b' }, startAfter: ['schema'] },
-    api: { command: 'npm start', cwd: '.', env: { A: 'b' }, startAfter: ['api-step1'], node: expect.any(Object) },
+    api: { command: 'npm start', cwd: '.', env: { A: 'b' }, node: expect.any(Object) },
   });
-  expect(spare).toEqual(['schema', 'api-step1']);
+  expect(setup).toEqual([
+    { command: 'npm run migrate', cwd: '.' },
+    { command: 'node migrate.js', cwd: '.', env: { A: 'b' } },
+  ]);
+  expect(spare).toBeUndefined();
+});
+
+test.each([
+  ['a server does not wait for it', '', 'worker: { build: . }'],
+  ['it calls a program', ', environment: { API_URL: "http://api:3000" }', ''],
+])('a migration stays a machine if %s', (_, more, other) => {
+  const { entries, setup } = init(`services:
+  db: { image: postgres }
+  migrate: { build: ., command: npm run migrate${more} }
+  api: { build: ., depends_on: { migrate: { condition: service_completed_successfully } } }
+  ${other}`);
+  expect([setup, entries.api.startAfter]).toEqual([undefined, ['migrate']]);
 });
 
 test('a server does not wait for a worker in the background', () => {
@@ -336,7 +350,7 @@ test('any text of the project stays data @slow', () => {
   });
   const property = fc.property(text, text, (key, value) => {
     const entries = [{ name: key, options: { env: { [key]: value } } }];
-    const written = scenarioText({ name: 'a', entries, names: {}, jobs: [], notes: [`${value}\nthrow 1`] });
+    const written = scenarioText({ name: 'a', entries, setup: [], names: {}, jobs: [], notes: [`${value}\nthrow 1`] });
     expect(argumentsIn(written).entries).toEqual({ [key]: { env: { [key]: value } } });
   });
   fc.assert(property, { seed: 1, numRuns: 30 });

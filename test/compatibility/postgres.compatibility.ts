@@ -88,3 +88,13 @@ test(
   },
   TIMEOUT,
 );
+
+test.each(['migratedServer', 'migratedPglite'])(
+  'drizzle: migrates in a set-up step (%s)',
+  async (name) => {
+    const result = await simulate(FOLDER, `scenarios.ts#${name}`, { duration: '1s' });
+    expect(statusesOf(result)).toEqual(['held']);
+    expect(result.lines()).toContainEqual(expect.stringMatching(/^ok /));
+  },
+  TIMEOUT,
+);

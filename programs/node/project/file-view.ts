@@ -88,6 +88,15 @@ export class FileView {
     return cached(this.digests, file, () => createHash('sha256').update(this.read(file)).digest('hex').slice(0, 16));
   }
 
+  /** Returns everything that the view has read so far, with the method that gives each result. */
+  results(): (readonly ['kind' | 'real' | 'digest', path: string, result: string | undefined])[] {
+    return [
+      ...[...this.kinds].map((entry) => ['kind', ...entry] as const),
+      ...[...this.realPaths].map((entry) => ['real', ...entry] as const),
+      ...[...this.texts.keys()].map((file) => ['digest', file, this.digest(file)] as const),
+    ];
+  }
+
   /** Returns the package.json in a folder. */
   manifest(folder: string): Manifest | undefined {
     return cached(this.manifests, folder, () => {

@@ -4,7 +4,8 @@
  */
 import { createRequire } from 'node:module';
 import { dirname } from 'node:path';
-import { cached } from './file-view.ts';
+import { isInPackages } from '../../os/base/host-paths.ts';
+import { cached, hostFiles } from './file-view.ts';
 import type { Tsconfig } from './tsconfig.ts';
 
 type Options = Readonly<Record<string, unknown>>;
@@ -96,7 +97,12 @@ export class ProjectCompiler {
     const parsed = new Map<string, unknown>();
     this.host = {
       ...host,
-      getSourceFile: (file, ...rest) => cached(parsed, file, () => host.getSourceFile(file, ...rest)),
+      getSourceFile: (file, ...rest) =>
+        cached(parsed, file, () => {
+          // A file with only types can change the output, so it is an input of a set-up step.
+          if (!isInPackages(file) && hostFiles.isFile(file)) hostFiles.read(file);
+          return host.getSourceFile(file, ...rest);
+        }),
     };
   }
 

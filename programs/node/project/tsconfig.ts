@@ -7,6 +7,8 @@ import { asHost } from '../../os/base/as-host.ts';
 
 export interface Tsconfig {
   readonly path: string;
+  /** The whole configuration, merged with the files that it extends. */
+  readonly json: string;
   /** The compiler options, including those of the files that it extends. */
   readonly options: NonNullable<TsConfigJsonResolved['compilerOptions']>;
   /** The absolute paths of the referenced projects. */
@@ -20,8 +22,11 @@ export const isTypeScript = (file: string): boolean => /\.(?:[cm]?ts|tsx)$/.test
 
 const parsed = new Map<string, Tsconfig>();
 
+export const parsedTsconfigs = (): Tsconfig[] => [...parsed.values()];
+
 function read(path: string): Tsconfig {
   const config = parseTsconfig(path);
+  const json = JSON.stringify(config);
   const [matchPaths, matchFile] = [createPathsMatcher({ path, config }), createFilesMatcher({ path, config }, true)];
   const references = (config.references ?? [])
     .map((reference) => resolve(dirname(path), reference.path))
@@ -29,6 +34,7 @@ function read(path: string): Tsconfig {
     .filter((target) => hostFiles.isFile(target));
   return {
     path,
+    json,
     options: config.compilerOptions ?? {},
     references,
     includes: (file) => matchFile(file) !== undefined,

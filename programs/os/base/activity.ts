@@ -12,6 +12,8 @@ export interface RunningProgram {
 
 export interface ActivityListener {
   begins(activity: Activity, program?: RunningProgram): void;
+  /** Restarts the timeout, because a set-up step has made progress. Its time is not the run's. */
+  progresses?(): void;
 }
 
 /** The listener of each run, by its world. */

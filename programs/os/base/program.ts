@@ -23,6 +23,9 @@ export interface WasiProgram {
   readonly origin: string;
 }
 
+/** A lookup of a name, a listing of a folder, or a read of a file. */
+export type HostRead = 'entry' | 'listing' | 'content';
+
 /** Paths are the machine's, except for `seenFrom` and the `main` of a WASI program. */
 export interface Program {
   /** The absolute path of the entry file. A worker's can also be a `data:` URL. */
@@ -55,6 +58,8 @@ export interface Program {
   readonly isAbandoned?: () => boolean;
   /** Code of the simulator, such as a load generator, that runs in a Node thread instead of `main`. */
   builtIn?(thread: object): void;
+  /** Called with the host's path before the machine's file system reads from the host. */
+  readonly onHostRead?: (read: HostRead, path: string) => void;
   /** Called for each response of the program's HTTP and gRPC servers. */
   readonly onResponse?: (isError: boolean) => void;
 }

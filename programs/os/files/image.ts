@@ -13,7 +13,7 @@ import type { Program } from '../base/program.ts';
 import { SYSTEM_FOLDERS, TEMPORARY_FOLDERS } from '../base/system.ts';
 import { asHost } from '../base/as-host.ts';
 
-export type Project = Pick<Program, 'root' | 'cwd' | 'files' | 'mounts'>;
+export type Project = Pick<Program, 'root' | 'cwd' | 'files' | 'mounts' | 'onHostRead'>;
 
 /** The time of every file: 1 January 2000, in microseconds. */
 const BUILT = 946_684_800_000_000;
@@ -40,7 +40,7 @@ const CONFIGURATION: Readonly<Record<string, string>> = {
 };
 
 /** The command line writes to this folder between runs. */
-const REPORTS = 'orrery-report';
+export const REPORTS = 'orrery-report';
 
 /**
  * A boot can look up thousands of paths, so lookups avoid `asHost`, which swaps all of the program's globals twice. They
@@ -60,6 +60,7 @@ export class Image {
   readonly home: string;
   readonly root: Directory;
   private readonly mounts: Project['mounts'];
+  private readonly onHostRead: Project['onHostRead'];
   private readonly folders: readonly string[];
   /** The paths that exist, with all directories above them, whatever the host has. */
   private readonly fixed: readonly string[];
@@ -70,6 +71,7 @@ export class Image {
   constructor(project: Project) {
     this.home = bytesOf(project.root);
     this.mounts = project.mounts;
+    this.onHostRead = project.onHostRead;
     this.folders = project.mounts.folders.map(bytesOf);
     const files = { ...CONFIGURATION, ...project.files };
     this.given = new Map(Object.entries(files).map(([path, text]) => [bytesOf(path), text]));
@@ -123,12 +125,23 @@ export class Image {
     const node = newInode(key, (hashOf(`${key}/`) % 0xffff) * 2 ** 32 + 2 ** 32 + hashOf(key), mode, BUILT);
     if (path !== '/') node.links = [{ parent: this.at(posix.dirname(path)) as Directory, name: posix.basename(path) }];
     if (path === '/dev' || node.type === Type.device) node.uid = node.gid = 0;
+    const { onHostRead } = this;
+    if (onHostRead !== undefined && node instanceof Directory && this.isOfProject(path))
+      node.onRead = (name) =>
+        name === undefined
+          ? onHostRead('listing', this.onHost(path))
+          : onHostRead('entry', this.onHost(childPath(path, name)));
     if (node instanceof Directory) node.list = () => this.list(path);
     else if (node.type === Type.device) node.target = posix.basename(path);
     else if (node.type === Type.link) node.target = this.targetOf(path);
-    else if (stats !== undefined) node.content = new Content(stats.size, () => contentOf(this.onHost(path)));
+    else if (stats !== undefined) node.content = new Content(stats.size, () => this.contentOf(this.onHost(path)));
     else node.content.write(Buffer.from(this.given.get(path) ?? ''), 0);
     return node;
+  }
+
+  private contentOf(file: string): Uint8Array {
+    this.onHostRead?.('content', file);
+    return asHost(() => ifReadable(() => readFileSync(file))) ?? fail('EIO');
   }
 
   private fixedMode(path: string): number | undefined {
@@ -162,5 +175,3 @@ function modeOf(stats: Stats): number | undefined {
   if (type === Type.file) return type | ((stats.mode & 0o100) === 0 ? 0o644 : 0o755);
   return type === undefined ? undefined : type | (type === Type.link ? 0o777 : 0o755);
 }
-
-const contentOf = (path: string): Uint8Array => asHost(() => ifReadable(() => readFileSync(path))) ?? fail('EIO');

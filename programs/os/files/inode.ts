@@ -71,6 +71,8 @@ export interface Unread {
 export class Directory extends Inode {
   /** Lists the entries that the image has. */
   list: (() => Map<string, Inode | Unread>) | undefined;
+  /** Called for each lookup of a name, and without a name for each listing. */
+  onRead: ((name?: string) => void) | undefined;
   private listed: Map<string, Inode | Unread> | undefined;
 
   get entries(): Map<string, Inode | Unread> {
@@ -83,6 +85,7 @@ export class Directory extends Inode {
   }
 
   get(name: string): Inode | undefined {
+    this.onRead?.(name);
     const found = this.entries.get(name);
     if (found === undefined || found instanceof Inode) return found;
     const node = found.read();
@@ -92,6 +95,7 @@ export class Directory extends Inode {
 
   /** Returns the names and types of the entries, sorted by name. */
   sorted(): (readonly [name: string, type: number])[] {
+    this.onRead?.();
     return [...this.entries].map(([name, { type }]) => [name, type] as const).sort(([a], [b]) => (a < b ? -1 : 1));
   }
 

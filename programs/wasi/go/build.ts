@@ -12,7 +12,8 @@ import {
 import { basename, dirname, join } from 'node:path';
 import { ConfigError } from '../../../sim/index.ts';
 import { ADDITIONS } from './additions.ts';
-import { cachePath, hashOf, pruneCache, touch, withLock, writeAtomically } from './cache.ts';
+import { hashOf, touch, writeAtomically } from '../../os/base/host-cache.ts';
+import { cachePath, pruneCache, withLock } from './cache.ts';
 import { dependencyOverlay, type Overlay } from './dependencies.ts';
 import { diagnose, notAProgram } from './diagnosis.ts';
 import { areUnchanged, inputsOf, type Input } from './inputs.ts';

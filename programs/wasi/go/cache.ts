@@ -1,100 +1,17 @@
-/** The folder of built binaries, which all projects, processes and threads of a user share. */
-import { createHash, randomUUID } from 'node:crypto';
-import * as fs from 'node:fs';
-import { homedir, tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+/** The folder of built binaries. */
+import { HostCache } from '../../os/base/host-cache.ts';
 
-const MAX_BYTES = 512 * 2 ** 20;
-const MINUTE = 60_000;
-const MAX_AGE = 30 * 24 * 60 * MINUTE;
-/** An entry that was used this recently may be about to be read, so it stays even if the cache is too large. */
-const MIN_AGE = 10 * MINUTE;
-const LOCK_TIMEOUT = 5 * MINUTE;
+const cache = new HostCache('go');
 
-export const hashOf = (data: string | Uint8Array): string =>
-  createHash('sha256').update(data).digest('hex').slice(0, 24);
+export const cachePath = (name: string): string => cache.path(name);
 
-function userCache(): string {
-  const { XDG_CACHE_HOME, LOCALAPPDATA } = process.env;
-  if (XDG_CACHE_HOME) return XDG_CACHE_HOME;
-  if (process.platform === 'win32') return LOCALAPPDATA ?? tmpdir();
-  return join(homedir(), process.platform === 'darwin' ? 'Library/Caches' : '.cache');
-}
+export const pruneCache = (): void => cache.prune();
 
-/** Returns the path of an entry, and creates the cache's folder. */
-export function cachePath(name: string): string {
-  const folder = resolve(userCache(), 'orrery', 'go');
-  fs.mkdirSync(folder, { recursive: true });
-  return join(folder, name);
-}
-
-/** Marks an entry as used, and returns whether it exists. It does so rarely, because the host rereads a changed file. */
-export function touch(path: string): boolean {
-  const now = new Date();
-  try {
-    if (now.getTime() - fs.lstatSync(path).mtimeMs > MIN_AGE / 2) fs.lutimesSync(path, now, now);
-    return true;
-  } catch {
-    return fs.existsSync(path);
-  }
-}
-
-/** Replaces a file in one step, so that no reader sees a part of it. */
-export function writeAtomically(path: string, data: string | Uint8Array): void {
-  const partial = `${path}.${randomUUID()}.partial`;
-  try {
-    fs.writeFileSync(partial, data);
-    fs.renameSync(partial, path);
-  } finally {
-    fs.rmSync(partial, { force: true });
-  }
-}
-
-/** Removes the entries that were not used for a month, and the least recently used ones beyond the size limit. */
-export function pruneCache(): void {
-  const folder = cachePath('');
-  const entries = fs.readdirSync(folder).flatMap((name) => {
-    const stats = fs.lstatSync(join(folder, name), { throwIfNoEntry: false });
-    return stats === undefined ? [] : [{ name, size: stats.size, age: Date.now() - stats.mtimeMs }];
-  });
-  let total = 0;
-  for (const { name, size, age } of entries.toSorted((a, b) => a.age - b.age)) {
-    total += size;
-    if (age > MAX_AGE || (total > MAX_BYTES && age > MIN_AGE))
-      fs.rmSync(join(folder, name), { recursive: true, force: true });
-  }
-}
-
-/** Waits until no other thread or process does the same work. This only saves time: concurrent builds are safe. */
 export function withLock<T>(name: string, work: () => T): T {
-  const lock = cachePath(`${name}.lock`);
-  while (!tryLock(lock)) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 100);
+  const lock = cache.lock(name);
   try {
     return work();
   } finally {
-    fs.rmSync(lock, { force: true });
-  }
-}
-
-function tryLock(lock: string): boolean {
-  try {
-    fs.writeFileSync(lock, String(process.pid), { flag: 'wx' });
-    return true;
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error;
-  }
-  if (isAbandoned(lock)) fs.rmSync(lock, { force: true });
-  return false;
-}
-
-function isAbandoned(lock: string): boolean {
-  try {
-    const owner = Number(fs.readFileSync(lock, 'utf8'));
-    // A lock is empty for a moment while its owner writes it.
-    if (Date.now() - fs.statSync(lock).mtimeMs > (owner > 0 ? LOCK_TIMEOUT : 1_000)) return true;
-    if (owner > 0) process.kill(owner, 0);
-    return false;
-  } catch (error) {
-    return (error as NodeJS.ErrnoException).code === 'ESRCH';
+    lock.release();
   }
 }

@@ -2,7 +2,8 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, realpathSync, symlinkSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
-import { cachePath, hashOf, touch } from './cache.ts';
+import { hashOf, touch } from '../../os/base/host-cache.ts';
+import { cachePath } from './cache.ts';
 import { isInside } from '../../os/base/host-paths.ts';
 
 /** A build that failed for a reason that the user can fix. The message continues "expected …". */

@@ -48,7 +48,7 @@ interface Group {
 }
 
 /** Remembers values for five minutes. */
-class Recent<T> {
+export class Recent<T> {
   private readonly entries = new Map<string, readonly [at: number, value: T]>();
 
   get(key: string, now: number): T | undefined {

@@ -7,7 +7,7 @@ import { Producers } from './producers.ts';
 export type Disk = Pick<Context['disk'], 'read' | 'write' | 'log' | 'append' | 'truncate' | 'remove'>;
 
 /** One batch on disk. The epoch of its predecessor reveals a truncation that a crash has undone. */
-type Entry = readonly [previousEpoch: number, highWatermark: number, batch: string];
+export type Entry = readonly [previousEpoch: number, highWatermark: number, batch: string];
 
 export const batchToText = ({ bytes }: Batch): string => bytes.toString('base64');
 export const batchFromText = (text: string): Batch => parseBatch(Buffer.from(text, 'base64'));

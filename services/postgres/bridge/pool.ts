@@ -2,6 +2,7 @@
 import { ConfigError } from '../../../sim/index.ts';
 import type { Engine } from '../engine/engine.ts';
 import { callEngine, EngineFailure } from './bridge.ts';
+import { entryOf, type JournalEntry } from './journal.ts';
 import type { MigrationFailure } from './migrate.ts';
 import type { Blueprint } from './protocol.ts';
 
@@ -24,6 +25,8 @@ export interface EngineOrder {
   /** Equal keys stand for equal blueprints. */
   readonly key: string;
   readonly blueprint: Blueprint;
+  /** Receives the calls of a set-up step. */
+  readonly recording?: JournalEntry[] | undefined;
 }
 
 function dispose(engine: Pooled): void {
@@ -63,6 +66,7 @@ export const prepareEngine = (order: EngineOrder): void => put(take(order));
 export class Lease {
   readonly #engine: Pooled;
   readonly #isServer: boolean;
+  readonly #recording: JournalEntry[] | undefined;
   /** The pool must not keep the run alive. */
   readonly #token = {};
   #hasFailed = false;
@@ -71,6 +75,7 @@ export class Lease {
   constructor(order: EngineOrder) {
     this.#engine = take(order);
     this.#engine.user = this.#token;
+    this.#recording = order.recording;
     this.#isServer = order.blueprint.config.kind === 'server';
   }
 
@@ -79,7 +84,9 @@ export class Lease {
     const engine = this.#engine;
     if (engine.user !== this.#token) throw new EngineFailure('the database has failed, or a later run has reset it');
     try {
-      return callEngine({ id: engine.id, method, args }) as Awaited<ReturnType<Engine[K]>>;
+      const result = callEngine({ id: engine.id, method, args });
+      this.#recording?.push(entryOf(method, args, result));
+      return result as Awaited<ReturnType<Engine[K]>>;
     } catch (error) {
       this.#hasFailed = true;
       throw error;
@@ -88,6 +95,8 @@ export class Lease {
 
   /** The data stays readable until another run takes the engine. */
   release(): void {
+    // No run needs the state before a set-up step.
+    if (this.#recording !== undefined) return dispose(this.#engine);
     // The embedded engine fails by design where sessions overlap, and a reset repairs it.
     if (this.#hasFailed && this.#isServer) dispose(this.#engine);
     else put(this.#engine);

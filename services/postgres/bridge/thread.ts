@@ -2,6 +2,7 @@
 import { workerData } from 'node:worker_threads';
 import { createServerEngine } from '../cluster/engine.ts';
 import type { Engine, EngineConfig } from '../engine/engine.ts';
+import { replayJournal } from './journal.ts';
 import { migrate, type MigrationFailure } from './migrate.ts';
 import type { Blueprint, EngineRequest, EngineResponse, ThreadData } from './protocol.ts';
 
@@ -13,12 +14,17 @@ async function engineFor(config: EngineConfig): Promise<Engine> {
   return (await import('../pglite/engine.ts')).createPgliteEngine(config);
 }
 
-async function create(id: number, { config, migrations, epoch }: Blueprint): Promise<MigrationFailure | undefined> {
+async function create(
+  id: number,
+  { config, migrations, epoch, journal }: Blueprint,
+): Promise<MigrationFailure | undefined> {
   const engine = await engineFor(config);
   engines.set(id, engine);
   const failure = await migrate(engine, config, migrations, epoch);
-  if (failure === undefined) await engine.snapshot();
-  return failure;
+  if (failure !== undefined) return failure;
+  if (journal !== undefined) await replayJournal(engine, journal);
+  await engine.snapshot();
+  return undefined;
 }
 
 async function perform(request: EngineRequest): Promise<unknown> {

@@ -44,6 +44,8 @@ export class RedisDeployment implements Deployment<RedisHandle> {
   private readonly sentinelUsers = new Set<string>();
   /** The machines that have stored the initial data. It counts as saved before the run, so early faults cannot lose it. */
   private readonly seeded = new Set<string>();
+  /** The primary during a set-up step. */
+  private firstProcess: RedisProcess | undefined;
   private hasBeenWritten = false;
   /** The data of a stopped server, for all reads at one time. */
   private recovery: { readonly at: number; readonly server: RedisServer } | undefined;
@@ -71,6 +73,11 @@ export class RedisDeployment implements Deployment<RedisHandle> {
     this.handle = { ...db(0), db, primary: () => this.primary };
   }
 
+  save(): Pick<RedisSettings, 'config' | 'data'> {
+    const process = this.firstProcess as RedisProcess;
+    return { config: process.changedConfig(), data: process.dump() };
+  }
+
   private startServer(host: ServiceHost): void {
     const { name, folder } = this.place;
     const { thread } = host;
@@ -86,6 +93,7 @@ export class RedisDeployment implements Deployment<RedisHandle> {
       uses: (used, version) => thread.machine.uses(used, version),
       exit: (code) => thread.exit(code),
     });
+    if (this.place.isSetup === true && host.name === name) this.firstProcess = process;
     const { server } = process;
     thread.machine.uses('redis', server.version);
     for (const signal of ['SIGTERM', 'SIGINT']) thread.process.on(signal, () => server.turn(() => process.terminate()));

@@ -2,6 +2,7 @@
 import type { ServerHost } from '../../base/host.ts';
 import { createServer } from '../commands/all.ts';
 import { NO_KEYS } from '../core/command.ts';
+import { dumpDataset } from '../core/dump.ts';
 import type { RedisServer, ServerOptions } from '../core/server.ts';
 import { LuaEngine, type LuaOptions } from '../lua/engine.ts';
 import { Libraries } from '../lua/functions.ts';
@@ -39,6 +40,7 @@ export class RedisProcess {
   readonly server: RedisServer;
   readonly replication: Replication;
   private readonly persistence: Persistence;
+  private readonly libraries: Libraries;
   private readonly exit: ProcessOptions['exit'];
 
   /** The server has recovered its data, and does not listen yet. */
@@ -48,7 +50,7 @@ export class RedisProcess {
     const stored = (isFresh ? undefined : folder.readJson<StoredConfig>(CONFIG_FILE)) ?? options;
     const server = (this.server = createServer(host, { ...options, config: stored.config }));
     const engine = new LuaEngine(server, options);
-    const libraries = new Libraries(engine);
+    const libraries = (this.libraries = new Libraries(engine));
     const position = (): Replication['position'] => this.replication.position;
     this.exit = exit;
     this.persistence = new Persistence(server, { folder, exit, position, libraries: () => libraries.dump() });
@@ -87,6 +89,21 @@ export class RedisProcess {
     poll();
   }
 
+  /** Returns the commands that rebuild the server's functions and keys. */
+  dump(): (readonly string[])[] {
+    const keys = dumpDataset(this.server).flatMap(({ db, words }, i, all) =>
+      db === all[i - 1]?.db ? [words] : [['SELECT', String(db)], words],
+    );
+    return [...this.libraries.dump(), ...keys];
+  }
+
+  /** Returns the settings that differ from their defaults. */
+  changedConfig(): Record<string, string> {
+    const { config } = this.server;
+    const changed = config.names().filter((name) => config.get(name) !== config.find(name)?.value);
+    return Object.fromEntries(changed.map((name) => [name, config.get(name)]));
+  }
+
   private seed({ data = [], streamId, primary, onSeeded }: ProcessOptions): void {
     const { server, persistence } = this;
     const client = server.createClient('replay');
@@ -105,10 +122,8 @@ export class RedisProcess {
   }
 
   private rewriteConfig(folder: DataFolder): Reply {
-    const { config } = this.server;
-    const changed = config.names().filter((name) => config.get(name) !== config.find(name)?.value);
     const stored: StoredConfig = {
-      config: Object.fromEntries(changed.map((name) => [name, config.get(name)])),
+      config: this.changedConfig(),
       primary: this.replication.upstream?.primary,
     };
     const error = folder.replaceJson(CONFIG_FILE, stored);

@@ -1,5 +1,7 @@
 /** The Redis service. */
+import { findOptional, packageVersion } from '../../base/packages.ts';
 import type { Service } from '../../base/service.ts';
+import { LUA_PACKAGE } from '../lua/binary.ts';
 import { RedisDeployment } from './deployment.ts';
 import type { RedisHandle } from './handle.ts';
 import { settingsOf, type RedisOptions } from './options.ts';
@@ -12,5 +14,9 @@ import { settingsOf, type RedisOptions } from './options.ts';
  */
 export function redis(options: RedisOptions = {}): Service<RedisHandle> {
   const settings = settingsOf(options);
-  return { product: 'redis', deploy: (place) => new RedisDeployment(place, settings) };
+  return {
+    product: 'redis',
+    inputs: ({ folder }) => [{ ...settings, node: undefined }, packageVersion(findOptional(LUA_PACKAGE, folder))],
+    deploy: (place) => new RedisDeployment(place, { ...settings, ...(place.saved as object | undefined) }),
+  };
 }

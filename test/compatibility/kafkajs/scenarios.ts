@@ -47,3 +47,13 @@ export const idempotent = writing(REPLICATED, { idempotent: true });
 export const clean = writing({ ...FAST, brokers: 2 }, {});
 export const unclean = writing({ ...FAST, brokers: 2, uncleanLeaderElection: true }, {});
 export const acls = scenario(FAST, { app: { main: 'acls.cjs' } });
+
+const prepared = (options) => () => ({
+  ...scenario(
+    { ...options, node: LOSES_CACHE },
+    { source: producer({ idempotent: true }), sink: { main: 'consumer.cjs', args: ['orders'], node } },
+  )(),
+  settings: { setup: { main: 'seed.cjs' } },
+});
+export const preparedOne = prepared({ ...FAST, fsync: true });
+export const preparedThree = prepared(REPLICATED);

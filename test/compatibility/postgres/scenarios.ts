@@ -34,3 +34,10 @@ export const cached = () => ({
     }),
   ],
 });
+
+const migrated = (engine) => () => ({
+  ...bank({ main: 'autocommit.js' }, { engine }),
+  settings: { setup: { main: 'drizzle-migrate.js' } },
+});
+export const migratedServer = migrated('server');
+export const migratedPglite = migrated('pglite');

@@ -1,0 +1,31 @@
+/**
+ * The saved state of a database after a set-up step: the calls that the step made to the engine. An engine's results
+ * depend only on its calls, so a new engine of either kind repeats them once, after its migrations and before its snapshot.
+ */
+import { errorIn, messagesOf } from '../engine/wire.ts';
+import type { Engine, Step } from '../engine/engine.ts';
+
+export type JournalEntry = readonly [method: keyof Engine, args: readonly unknown[], outcome: string | undefined];
+
+const SHUTDOWN: JournalEntry = ['restart', ['shutdown'], undefined];
+
+function outcomeOf(result: unknown): string | undefined {
+  const step = result as Step | undefined;
+  return step?.state && `${step.state} ${errorIn(messagesOf(step.output))?.['C'] ?? 'without an error'}`;
+}
+
+/** A step starts with a reset, which must keep the data of the earlier steps when it is repeated. */
+export function entryOf(method: keyof Engine, args: readonly unknown[], result: unknown): JournalEntry {
+  if (method === 'restart') return SHUTDOWN;
+  return [method, args.map((one) => (one instanceof Uint8Array ? new Uint8Array(one) : one)), outcomeOf(result)];
+}
+
+export async function replayJournal(engine: Engine, journal: readonly JournalEntry[]): Promise<void> {
+  for (const [method, args, expected] of [...journal, SHUTDOWN]) {
+    const outcome = outcomeOf(await Reflect.apply(engine[method], engine, args));
+    if (outcome !== expected)
+      throw new Error(
+        `the SQL of the set-up step is not repeatable: a statement ended ${expected}, and now ${outcome}`,
+      );
+  }
+}
