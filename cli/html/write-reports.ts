@@ -193,8 +193,13 @@ export function writeRunReport(folder: string, one: LoadedScenario, entry: RunEn
   const record = recordingOf(result);
   const script = one.pageScript;
   const kind = kindFor(one, place.kind);
-  // A repeated run has only the instants of the faults, and not the steps that started them.
-  const recorded = { ...(place.recorded ?? repeatForPage(one, result, kind)), faults: result.faults };
+  // A repeated run has only the instants of the faults, and not the steps that started them, nor any analysis.
+  const recorded = {
+    ...(place.recorded ?? repeatForPage(one, result, kind)),
+    faults: result.faults,
+    verdicts: result.verdicts,
+    ...(result.evidence && { evidence: result.evidence }),
+  };
   if (recorded.digest !== result.digest) {
     const why =
       'Check whether an actor uses Math.random, Date or state outside its own, or mutates a message that it received';
