@@ -11,6 +11,7 @@ import { evidenceLines } from '../../reports/services/evidence.ts';
 import type { LoadedScenario } from '../load/load-scenario.ts';
 import type { PageKind } from '../args/shared-options.ts';
 import { repeatForPage, writeRunReport, writeSearch } from '../html/write-reports.ts';
+import { withEvidence } from '../run/evidence.ts';
 import { withServiceRequests } from '../run/service-requests.ts';
 import type { SearchFile } from './search-file.ts';
 import { runCommand, type KeptFinding, type ResultFiles } from './result-files.ts';
@@ -99,7 +100,7 @@ function withPage({ finding, base, replayCommand }: KeptFinding, { folder, index
   const recorded = repeatForPage(one, result, kind);
   const regression = regressionOf(finding, isDesign(one));
   const entry = {
-    result: withServiceRequests(result, one.scenario, recorded),
+    result: withEvidence(withServiceRequests(result, one.scenario, recorded), one.scenario, finding),
     replayCommand,
     ...(regression && { regression }),
   };
@@ -109,7 +110,7 @@ function withPage({ finding, base, replayCommand }: KeptFinding, { folder, index
   return {
     finding: at === undefined ? finding : { ...finding, at },
     replayCommand,
-    evidence: evidenceLines(recorded, verdict),
+    evidence: evidenceLines(entry.result, verdict),
     page,
     pagePath: join(folder, page),
   };

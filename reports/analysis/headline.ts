@@ -46,6 +46,15 @@ export function leadingVerdict(result: RunResult): Verdict | undefined {
   )[0];
 }
 
+/** Two lines of a terminal or a report. */
+const MAX_SENTENCE = 190;
+
+/** Shortens a check's message if evidence follows it. A custom check can return a whole stack trace. */
+export const brief = (sentence: string, hasEvidence: boolean): string =>
+  hasEvidence && sentence.length > MAX_SENTENCE
+    ? `${sentence.slice(0, MAX_SENTENCE).replace(/\s+\S*$/, '')} …`
+    : sentence;
+
 /** Returns the leading verdict of a run and one sentence that explains it. */
 export const headline = memoize((result: RunResult): Headline => {
   const verdict = leadingVerdict(result);
@@ -61,7 +70,7 @@ export const headline = memoize((result: RunResult): Headline => {
   return {
     status: result.status,
     verdict,
-    sentence: witness?.sentence ?? verdict.message,
+    sentence: brief(witness?.sentence ?? verdict.message, result.evidence !== undefined),
     ...(witness === undefined ? {} : { at: loss?.at ?? violationTime(verdict, result) ?? witness.at }),
     ...(acknowledged === undefined ? {} : { acknowledged }),
     ...(loss === undefined ? {} : { loss }),

@@ -9,7 +9,7 @@ import { readerOf } from '../analysis/trace-reader.ts';
 import { html, isolated, type Markup } from '../base/markup.ts';
 import { memoize } from '../base/memoize.ts';
 import { counted, grouped } from '../base/quantity.ts';
-import { keyRequests, relatedRequests } from '../services/related-requests.ts';
+import { evidenceOf } from '../evidence/select.ts';
 import { PAGE_ROWS, requestRow, type RequestsData } from '../services/request-rows.ts';
 import { hasLockWait } from '../services/request-text.ts';
 import { withServiceCharts } from '../services/service-charts.ts';
@@ -23,27 +23,25 @@ import { summaryTable } from './summary-section.ts';
 export const hasServices = ({ nodes, serviceRequests }: RunResult): boolean =>
   serviceRequests !== undefined || nodes.some(({ service }) => service !== undefined);
 
-const selectionsOf = memoize((result: RunResult) => relatedRequests(result, headline(result).verdict));
-
 export const requestsData = memoize((result: RunResult): RequestsData => {
   const { requests = [] } = result.serviceRequests ?? {};
-  const indexOf = new Map(requests.map((request, index) => [request, index]));
-  const selections = selectionsOf(result).map((one) => one.requests.map((request) => indexOf.get(request) as number));
-  return { requests, selections };
+  const related = new Set(evidenceOf(result)?.events.flatMap(({ request }) => request ?? []));
+  return { requests, selections: related.size === 0 ? [] : [[...related].sort((a, b) => a - b)] };
 });
 
-/** The number of related requests that the diagram emphasises. */
-const EMPHASISED = 12;
+function relatedRequests(result: RunResult): readonly RecordedRequest[] {
+  const { requests, selections } = requestsData(result);
+  return selections.flat().flatMap((index) => requests[index] ?? []);
+}
 
 /** Adds the services to the map and the dashboard. For a wrong final state, the diagram opens at the related requests. */
 export function withServices(page: PageData, result: RunResult): PageData {
   if (!hasServices(result)) return page;
   const [map, dashboard] = [mapWithServices(result), withServiceCharts(page.dashboard, result)];
   const extended = { ...page, ...(map && { map }), ...(dashboard && { dashboard }) };
-  const [selection] = selectionsOf(result);
   const { trace } = result;
-  if (selection === undefined || trace === undefined) return extended;
-  const key = keyRequests(selection, result, EMPHASISED).filter(({ row }) => row > 0);
+  if (trace === undefined) return extended;
+  const key = relatedRequests(result).filter(({ row }) => row > 0);
   const highlighted = [...page.highlighted, ...key.flatMap(({ row }) => readerOf(trace).causes(row, 3))];
   const [first, last] = [key[0], key.at(-1)];
   if (first === undefined || last === undefined || headline(result).verdict?.witness?.isFinalState !== true)
@@ -85,8 +83,8 @@ function filters(result: RunResult, requests: readonly RecordedRequest[]): Marku
     ['errors', 'with an error', requests.filter(({ isError }) => isError)],
     ['open', 'that never ended', requests.filter(({ endedAt }) => endedAt === undefined)],
   ] as const;
-  const related = selectionsOf(result).map((one, i) => [String(i), one.title, one.requests] as const);
-  const choices = [...related, ...kinds].filter(([, , found]) => found.length > 0);
+  const related = ['0', 'in the evidence', relatedRequests(result)] as const;
+  const choices = [related, ...kinds].filter(([, , found]) => found.length > 0);
   const nodes = [...new Set(requests.map(({ node }) => node))];
   return html`<div class="request-filters">
     <select id="request-kind" aria-label="Requests to show" autocomplete="off">

@@ -2,6 +2,7 @@
  * Formats a fault search for the terminal: each distinct failure with its faults and replay command, followed by the
  * coverage.
  */
+import { brief } from '../analysis/headline.ts';
 import { printable } from '../base/markup.ts';
 import { counted, length } from '../base/quantity.ts';
 import { PLAIN, type Paint, type TextOptions } from '../formats/text.ts';
@@ -77,7 +78,7 @@ function findingLines(
     momentText(finding),
   ];
   const lines = [`${paint.bad('✗')} ${head.join('  ')}  ${paint.dim(`in ${counted(count, 'schedule')}`)}`];
-  lines.push(`    ${printable(message)}`);
+  lines.push(`    ${printable(brief(message, evidence.length > 0))}`);
   const width = Math.max(0, ...necessity.map(({ id, text }) => printable(`${id} ${text}`).length));
   const shrink = shrinkText(finding);
   for (const [i, fault] of necessity.entries()) {

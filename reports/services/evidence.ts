@@ -1,27 +1,32 @@
-/** The evidence of a violation in a run with services, for reports in plain text: offending rows and related requests. */
+/** Formats the evidence of a violation for the terminal: offending rows, events, source lines and the passing run. */
 import type { Verdict } from '../../sim/check/core/verdict.ts';
+import type { Evidence, EvidenceDifference, EvidenceEvent, EvidenceFrame } from '../../sim/run/evidence.ts';
 import type { RunResult } from '../../sim/run/result.ts';
-import type { RecordedRequest } from '../../sim/trace/service-requests.ts';
-import { printable } from '../base/markup.ts';
-import { grouped, instant } from '../base/quantity.ts';
-import { patternOf, type Clue } from './clues.ts';
-import { keyRequests, relatedRequests } from './related-requests.ts';
-import { NEVER_ENDED, oneLine, waitText } from './request-text.ts';
+import { printable, untabbed } from '../base/markup.ts';
+import { counted, instant } from '../base/quantity.ts';
+import { selectEvidence } from '../evidence/select.ts';
 import { witnessTable } from './witness-rows.ts';
 
 /** A line of printable text. Only the first line of a block has a label. */
 export type EvidenceLine = readonly [label: string, text: string];
 
 const MAX_ROWS = 5;
-const MAX_REQUESTS = 12;
-const TEXT_WIDTH = 110;
-const RESULT_WIDTH = 60;
+const TEXT_WIDTH = 100;
+const OUTCOME_WIDTH = 70;
+const CODE_WIDTH = 120;
+/** The number of lines of code on each side of the most relevant one. */
+const CONTEXT = 3;
 
-/** Returns the witness's rows and, if the run was recorded, the few requests that are most relevant to the verdict. */
-export const evidenceLines = (result: RunResult, verdict: Verdict | undefined): readonly EvidenceLine[] => [
-  ...labelled('rows', rowLines(verdict)),
-  ...labelled('requests', requestLines(result, verdict)),
-];
+export function evidenceLines(result: RunResult, verdict: Verdict | undefined): readonly EvidenceLine[] {
+  const evidence = result.evidence ?? selectEvidence(result, verdict);
+  const printed = new Set<string>();
+  return [
+    ...labelled('rows', rowLines(verdict)),
+    ...labelled('evidence', evidence ? eventLines(evidence, printed) : []),
+    ...labelled('differs', evidence?.difference ? differenceLines(evidence.difference, printed) : []),
+    ...labelled('source', evidence?.focus ? sourceLines(evidence.focus) : []),
+  ];
+}
 
 const labelled = (label: string, lines: readonly string[]): EvidenceLine[] =>
   lines.map((line, i) => [i === 0 ? label : '', printable(line)]);
@@ -35,35 +40,69 @@ function rowLines(verdict: Verdict | undefined): readonly string[] {
   return [...lines.map((line) => line.trimEnd()), ...notes];
 }
 
-function requestLines(result: RunResult, verdict: Verdict | undefined): readonly string[] {
-  const [selection] = relatedRequests(result, verdict);
-  if (selection === undefined) return [];
-  const { title, clues, requests } = selection;
-  const shown = keyRequests(selection, result, MAX_REQUESTS);
-  const share = shown.length < requests.length ? ` (${shown.length} of ${grouped(requests.length)})` : '';
-  const width = Math.max(...shown.map((request) => routeOf(request).length));
-  const lines = shown.flatMap((request) => {
-    const { at, text, result: response = NEVER_ENDED, isError, waits = [] } = request;
-    const outcome = `${isError ? '✗' : '→'} ${excerpt(response, clues, RESULT_WIDTH)}`;
-    const head = `${instant(at).padStart(12)}  ${routeOf(request).padEnd(width)}  `;
-    const held = waits.map((wait) => waitText(wait) + (wait.holders ? ` held by ${wait.holders.join(', ')}` : ''));
-    return [
-      `${head}${excerpt(text, clues, TEXT_WIDTH)}  ${outcome}`,
-      ...held.map((line) => ' '.repeat(head.length + 2) + line),
-    ];
-  });
-  return [title + share, ...lines];
+/** Cuts out the middle, because a statement ends with its parameters. */
+function shorten(text: string, width: number): string {
+  const tail = Math.floor(width / 3);
+  return text.length <= width ? text : `${text.slice(0, width - tail - 1)}…${text.slice(-tail)}`;
 }
 
-const routeOf = ({ session, node }: RecordedRequest): string => `${session} → ${node}`;
+const placeOf = (frame: EvidenceFrame): string =>
+  `${frame.file}:${frame.line}${frame.package === undefined ? '' : ` (${frame.package})`}`;
 
-/** Shortens a text so that its start and the first clue stay visible. */
-function excerpt(whole: string, clues: readonly Clue[], width: number): string {
-  const text = oneLine(whole);
-  if (text.length <= width) return text;
-  const half = Math.floor(width / 2);
-  const found = clues.map((clue) => text.search(patternOf(clue))).find((at) => at >= 0) ?? 0;
-  if (found < width - half / 2) return `${text.slice(0, width - 1)}…`;
-  const from = Math.min(found - Math.floor(half / 2), text.length - half);
-  return `${text.slice(0, half)}…${text.slice(from, from + half)}${from + half < text.length ? '…' : ''}`;
+/** Returns a line with the code of each frame that is not yet in `printed`, and adds it there. */
+const frameLines = (frames: readonly EvidenceFrame[], printed: Set<string>): string[] =>
+  frames.flatMap((frame) => {
+    const place = placeOf(frame);
+    if (printed.has(place)) return [];
+    printed.add(place);
+    const code = frame.code?.lines[frame.line - frame.code.first] ?? '';
+    return `at ${place}  ${shorten(untabbed(code).trim(), CODE_WIDTH)}`.trimEnd();
+  });
+
+function eventText({ kind, text, outcome, isBad }: EvidenceEvent): string {
+  if (outcome !== undefined)
+    return `${shorten(text, TEXT_WIDTH)}  ${isBad ? '✗' : '→'} ${shorten(outcome, OUTCOME_WIDTH)}`;
+  return (kind === 'output' ? 'prints: ' : '') + shorten(text, TEXT_WIDTH + OUTCOME_WIDTH);
+}
+
+function eventLines({ events, omitted }: Evidence, printed: Set<string>): readonly string[] {
+  const timeWidth = Math.max(...events.map(({ at }) => instant(at).length));
+  const width = Math.max(...events.map(({ where, kind }) => (where || kind).length));
+  const lines = events.flatMap((event) => {
+    const { at, where, kind, notes = [], frames = [] } = event;
+    const known = frames
+      .slice(0, 1)
+      .map(placeOf)
+      .filter((place) => printed.has(place));
+    const cells = [instant(at).padStart(timeWidth), (where || kind).padEnd(width), eventText(event)];
+    const details = [...(notes.length === 0 ? [] : [notes.join('; ')]), ...frameLines(frames, printed)];
+    return [
+      [...cells, ...known.map((place) => `at ${place}`)].join('  '),
+      ...details.map((line) => ' '.repeat(timeWidth + 4) + line),
+    ];
+  });
+  return omitted === 0 ? lines : [...lines, `and ${counted(omitted, 'more related call')}`];
+}
+
+function differenceLines(difference: EvidenceDifference, printed: Set<string>): readonly string[] {
+  const { title, shared, normally, here, frames = [] } = difference;
+  const list = (steps: readonly string[]): string =>
+    [...shared, ...(steps.length > 0 ? steps : ['nothing more'])].join(', ');
+  const places = frameLines(frames, printed).map((line) => `${normally[0]} is ${line}`);
+  return [title, `normally  ${list(normally)}`, `here      ${list(here)}`, ...places];
+}
+
+function sourceLines(frame: EvidenceFrame): readonly string[] {
+  const { first = 1, lines = [] } = frame.code ?? {};
+  const near = lines
+    .map((text, i) => ({ text: untabbed(text).trimEnd(), line: first + i }))
+    .filter(({ text, line }) => text !== '' && Math.abs(line - frame.line) <= CONTEXT);
+  if (near.length < 2) return [];
+  const indent = Math.min(...near.map(({ text }) => text.search(/\S/)));
+  const width = String(frame.line + CONTEXT).length;
+  const numbered = near.map(
+    ({ text, line }) =>
+      `${line === frame.line ? '>' : ' '} ${String(line).padStart(width)} | ${shorten(text.slice(indent), CODE_WIDTH)}`,
+  );
+  return [placeOf(frame), ...numbered];
 }

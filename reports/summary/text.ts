@@ -1,4 +1,5 @@
 /** Lays out the summary of a run for the terminal. Every line is indented and at most 120 columns wide. */
+import { brief } from '../analysis/headline.ts';
 import { wrap } from '../base/wrap.ts';
 import type { RunResult } from '../../sim/run/result.ts';
 import { printable } from '../base/markup.ts';
@@ -73,7 +74,7 @@ function shorten(name: string, width: number): string {
 }
 
 /** Lists each check with its measured value, and explains every check that did not hold. */
-export function checkLines({ verdicts, notApplicable = [] }: RunResult, paint: Paint): readonly string[] {
+export function checkLines({ verdicts, notApplicable = [], evidence }: RunResult, paint: Paint): readonly string[] {
   const lengths = [...verdicts, ...notApplicable].map(({ check }) => printable(check).length);
   const nameWidth = Math.max(0, ...lengths.filter((length) => length <= MAX_CHECK_WIDTH));
   const margin = ' '.repeat(INDENT.length + nameWidth + 4);
@@ -85,7 +86,10 @@ export function checkLines({ verdicts, notApplicable = [] }: RunResult, paint: P
   const evaluated = verdicts.flatMap((verdict) => {
     const { check, status, message, witness, measured, scopes } = verdict;
     // The message covers every scope, and the witness only one.
-    const reason = scopes === undefined ? (witness?.sentence ?? message) : message;
+    const reason =
+      scopes === undefined
+        ? brief(witness?.sentence ?? message, evidence !== undefined && status === 'violated')
+        : message;
     const explanation = status === 'held' && measured !== undefined ? '' : withUnits(reason);
     // A message may already give the pending count.
     const facts = checkFacts(/\d+ .*pending/.test(explanation) ? { ...verdict, pending: 0 } : verdict);

@@ -25,7 +25,7 @@ let reads: Read[] | undefined;
 
 /**
  * A handle calls this for each read. `whyEmpty` says why the read proves nothing, such as `no client has written to
- * cache`. A check whose reads all prove nothing does not hold. Reports show the requests that mention `key`.
+ * cache`. A check whose reads all prove nothing does not hold. Reports show the last writes to `key`.
  */
 export const reportRead = (whyEmpty?: string, key?: string): void => void reads?.push({ whyEmpty, key });
 

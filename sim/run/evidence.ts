@@ -48,5 +48,7 @@ export interface Evidence {
   readonly events: readonly EvidenceEvent[];
   /** The number of related events that did not fit. */
   readonly omitted: number;
+  /** The line that is most likely to be near the cause. */
+  readonly focus?: EvidenceFrame;
   readonly difference?: EvidenceDifference;
 }

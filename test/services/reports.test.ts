@@ -3,7 +3,6 @@ import { finalState, reportRead } from '../../services/base/final-state.ts';
 import { reportRequest } from '../../services/base/requests.ts';
 import { htmlReport, runWarnings, searchText, summariseRun, textReport } from '../../reports/index.ts';
 import { headline } from '../../reports/analysis/headline.ts';
-import { relatedRequests } from '../../reports/services/related-requests.ts';
 import { mapWithServices } from '../../reports/services/service-map.ts';
 import { defineActor, defineScenario, holds, pause, profileNamed, run, SIMULATION_GAP } from '../../sim/index.ts';
 import { explore, minimise } from '../../sim/search/index.ts';
@@ -52,11 +51,11 @@ describe('a run with a service', () => {
     expect(links.map(({ unit, sent, bad }) => [unit, total(sent), total(bad)])).toEqual([['requests', 11, 0]]);
   });
 
-  test('explains offending rows with the requests that mention them', () => {
+  test('explains offending rows with the write that arrived twice', () => {
     expect(plain.verdicts[0].witness.facts).toEqual({ rows: [{ order_id: 2, n: '2' }], rowCount: 1 });
     const text = listed(recorded);
     expect(occurrences(text, 'charge order:2')).toBe(2);
-    expect(text).not.toContain('order:12');
+    expect(text).toContain('repeats the write');
     expect(text).toContain('Ledger 1.2');
   });
 
@@ -70,28 +69,6 @@ describe('a run with a service', () => {
     const result = await ledger('gap');
     expect([result.status, headline(result).verdict.gap]).toEqual(['undecided', 'VACUUM is not implemented']);
     expect(occurrences(listed(result, summary), 'VACUUM is not implemented')).toBe(1);
-  });
-});
-
-describe('the requests that are related to a violation', () => {
-  const related = (witness, ...lines) => {
-    const requests = lines.map((line, at) => ({ at, endedAt: at, node: 'db', session: line[0], text: line.slice(2) }));
-    const verdict = { kind: 'always', witness: { at: 99, operations: [], sentence: '', ...witness } };
-    const [selection] = relatedRequests({ serviceRequests: { requests }, operations: [] }, verdict);
-    return selection.requests.map(({ at }) => at);
-  };
-
-  test('match whole values, and include the end of their transaction', () => {
-    const rows = [{ count: 7, order_id: 1 }];
-    const lines = ['a BEGIN', 'a INSERT INTO orders VALUES ($1) [1]', 'b COMMIT', 'b UPDATE orders SET n = $1 [17]'];
-    expect(related({ facts: { rows } }, ...lines, 'b SELECT 1', 'a COMMIT', 'a COMMIT')).toEqual([1, 5]);
-  });
-
-  test('come from the sentence, or else from the keys that the check read', () => {
-    const lines = ['a GET job:4', 'a SET stock 2', 'a SET job:40 2'];
-    expect(related({ sentence: 'job 4 ran 2 times' }, ...lines)).toEqual([0]);
-    expect(related({ sentence: 'it is 2', facts: { keysRead: ['stock'] } }, ...lines)).toEqual([1]);
-    expect(related({ sentence: 'wrong' }, ...lines)).toEqual([0, 1, 2]);
   });
 });
 

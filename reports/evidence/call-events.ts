@@ -1,0 +1,69 @@
+/** Describes calls as events of the evidence. */
+import type { EvidenceEvent, EvidenceFrame } from '../../sim/run/evidence.ts';
+import type { Origin, ProgramCall } from '../../sim/trace/call-log.ts';
+import { instant, length } from '../base/quantity.ts';
+import { oneLine, waitText } from '../services/request-text.ts';
+import { endOf, hasFailed, textOf, type CallGraph } from './call-graph.ts';
+import { SLOW } from './suspects.ts';
+
+/** With `depth`, that many frames of the stack are added. */
+export function framesOf({ result }: CallGraph, origin: Origin, depth = 0): readonly EvidenceFrame[] {
+  const { userFrame, packageFrame, stack = [] } = origin;
+  return [...new Set([userFrame, packageFrame, ...stack.slice(0, depth)])].flatMap((index) => {
+    const frame = result.callLog?.frames[index ?? -1];
+    if (frame === undefined) return [];
+    const { file, line, excerpt } = frame;
+    return {
+      file,
+      line,
+      ...(frame.package !== undefined && { package: frame.package }),
+      ...(excerpt && { code: { first: excerpt.firstLine, lines: excerpt.lines } }),
+    };
+  });
+}
+
+/** Returns in a few words why a call has failed. */
+export function failureOf({ outcome, reason, kind }: ProgramCall): string {
+  if (outcome === 'unanswered') return 'never answered';
+  if (outcome === 'abandoned') return reason === 'closed' ? 'the caller gave up' : `cut off by the caller's ${reason}`;
+  if (outcome === 'error') return 'error';
+  return kind === 'connect' ? (reason ?? 'failed') : `connection lost${reason === undefined ? '' : `: ${reason}`}`;
+}
+
+function outcomeOf(call: ProgramCall, { result }: CallGraph): string {
+  const elapsed = Math.min(endOf(call), result.engine.reached) - call.at;
+  if (call.outcome === 'unanswered') return `never answered, still waiting after ${length(elapsed)}`;
+  const response = call.outcome === 'answered' ? call.result || 'ok' : call.outcome === 'error' && call.result;
+  return oneLine(response || failureOf(call)) + (elapsed >= SLOW ? ` after ${length(elapsed)}` : '');
+}
+
+export function callEvent(graph: CallGraph, call: ProgramCall, remarks: readonly string[]): EvidenceEvent {
+  const { at, from, to, outcome, repliedAt } = call;
+  const request = graph.requestOf(call);
+  const locks = (request?.waits ?? []).filter(({ isLock }) => isLock);
+  const isLost = hasFailed(call) && outcome !== 'error' && repliedAt !== undefined;
+  const notes = [
+    ...(isLost ? [`${to} handled it at ${instant(repliedAt)}, but ${from} did not get the response`] : []),
+    ...locks.map((wait) => waitText(wait) + (wait.holders ? ` held by ${wait.holders.join(', ')}` : '')),
+    ...remarks,
+  ];
+  return {
+    at,
+    kind: 'call',
+    where: from === to ? from : `${from} → ${to}`,
+    text: oneLine(textOf(call)),
+    outcome: outcomeOf(call, graph),
+    ...(hasFailed(call) && { isBad: true }),
+    notes,
+    frames: framesOf(graph, call),
+    ...(request && { request: graph.result.serviceRequests?.requests.indexOf(request) as number }),
+  };
+}
+
+/** Returns the response of a program, whose place among the handler's calls shows an early acknowledgement. */
+export function replyEvent(graph: CallGraph, call: ProgramCall): EvidenceEvent | undefined {
+  const { repliedAt: at, replyFrame: userFrame, to, name, result } = call;
+  if (at === undefined || userFrame === undefined) return undefined;
+  const text = `responds to ${name}${result ? ` with ${oneLine(result)}` : ''}`;
+  return { at, kind: 'call', where: to, text, frames: framesOf(graph, { userFrame }) };
+}

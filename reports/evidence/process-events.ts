@@ -1,0 +1,73 @@
+/** Selects the uncaught errors, exits, restarts and error output that belong to the evidence. */
+import type { Micros } from '../../sim/base/time.ts';
+import type { EvidenceEvent } from '../../sim/run/evidence.ts';
+import { exitsOf } from '../analysis/program-exits.ts';
+import { errorLinesIn } from '../analysis/stderr-excerpt.ts';
+import { untabbed } from '../base/markup.ts';
+import { counted, instant } from '../base/quantity.ts';
+import { oneLine } from '../services/request-text.ts';
+import { framesOf } from './call-events.ts';
+import { indexBy } from './call-graph.ts';
+import { SLOW, type Scope } from './suspects.ts';
+
+/** The maximum number of events of each kind. */
+const MAX_EVENTS = 3;
+
+/** Keeps the first of equal events, as in a crash loop, and counts the others. */
+const distinct = (events: readonly EvidenceEvent[]): EvidenceEvent[] =>
+  [...indexBy(events, ({ where, text }) => `${where} ${text.replace(/\d+/g, '')}`).values()].map(([first, ...rest]) =>
+    rest.length === 0
+      ? first
+      : { ...first, notes: [...(first.notes ?? []), `and ${counted(rest.length, 'more time')}`] },
+  );
+
+/** Keeps the first events and the last one. */
+const few = (events: readonly EvidenceEvent[]): EvidenceEvent[] =>
+  distinct(events).filter((_, i, all) => i < MAX_EVENTS - 1 || i === all.length - 1);
+
+export function processEvents({ graph, until, faults }: Scope): readonly EvidenceEvent[] {
+  const logged = (graph.result.callLog?.events ?? []).filter(({ at }) => at <= until);
+  const errors = logged.flatMap((event): EvidenceEvent[] => {
+    const { kind, at, node, message = '', failedCall } = event;
+    if (kind === 'start' || kind === 'exit') return [];
+    const [call, what] = [graph.get(failedCall), kind === 'unhandledRejection' ? 'rejection' : 'error'];
+    const text = `nothing handled the ${what}: ${oneLine(message)}`;
+    const notes = call === undefined ? [] : [`from ${call.name}, sent at ${instant(call.at)}`];
+    return [{ at, kind: 'error', where: node, text, isBad: true, notes, frames: framesOf(graph, event, 3) }];
+  });
+  const exits = exitsOf(graph.result).flatMap(({ at, node, code, text }): EvidenceEvent[] => {
+    if (at > until) return [];
+    const isExplained = errors.some((error) => error.at === at && error.where === node);
+    const origin = logged.find((event) => event.kind === 'exit' && event.at === at && event.node === node);
+    const frames = isExplained ? [] : framesOf(graph, origin ?? {});
+    return [
+      { at, kind: 'exit', where: node, text: `exits with ${isExplained ? `code ${code}` : text}`, isBad: true, frames },
+    ];
+  });
+  const affected = new Set([...exits.map(({ where }) => where), ...faults.flatMap(({ nodes }) => nodes)]);
+  const starts = indexBy(logged, ({ kind, node }) => (kind === 'start' && affected.has(node) ? node : undefined));
+  const restarts = [...starts.values()].flatMap((own) =>
+    own.slice(1).map(({ at, node }): EvidenceEvent => ({ at, kind: 'restart', where: node, text: 'restarts' })),
+  );
+  return [errors, exits, restarts].flatMap(few);
+}
+
+/** Returns the error output nearest to `times`, unless one of `events` already has it. */
+export function outputNear(
+  { graph, until }: Scope,
+  times: readonly Micros[],
+  events: readonly EvidenceEvent[],
+): EvidenceEvent[] {
+  const distance = ({ at }: { readonly at: Micros }): number => Math.min(...times.map((time) => Math.abs(time - at)));
+  const endings = events.filter(({ kind }) => kind === 'error' || kind === 'exit');
+  const logged = graph.result.output?.lines.filter(
+    ({ stream, text }) => stream === 'stdout' && /error|fatal|fail/i.test(text),
+  );
+  const lines = [...errorLinesIn(graph.result), ...(logged ?? [])]
+    .filter((line) => line.at <= until && distance(line) <= SLOW && /^[^\s}\]]/.test(line.text))
+    .filter(({ text }) => !endings.some((event) => event.text.includes(untabbed(text).replace(/^Uncaught /, ''))))
+    .map(({ at, node, text }): EvidenceEvent => ({ at, kind: 'output', where: node, text: untabbed(text) }));
+  return distinct(lines)
+    .sort((a, b) => distance(a) - distance(b))
+    .slice(0, MAX_EVENTS);
+}

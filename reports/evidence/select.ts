@@ -1,0 +1,146 @@
+/** Selects the events that explain a violation in a run of programs, so that they fit on a screen. */
+import { NEVER } from '../../sim/base/time.ts';
+import type { Verdict, Witness } from '../../sim/check/core/verdict.ts';
+import type { Operation } from '../../sim/history/operation.ts';
+import type { Evidence, EvidenceDifference, EvidenceEvent } from '../../sim/run/evidence.ts';
+import type { RunResult } from '../../sim/run/result.ts';
+import type { ProgramCall } from '../../sim/trace/call-log.ts';
+import { faultLine, lossesOf } from '../analysis/data-loss.ts';
+import { leadingVerdict } from '../analysis/headline.ts';
+import { formatRequest, formatResponse } from '../analysis/operation-text.ts';
+import { memoize } from '../base/memoize.ts';
+import { instant } from '../base/quantity.ts';
+import { callEvent, framesOf, replyEvent } from './call-events.ts';
+import { CallGraph, endOf, hasFailed } from './call-graph.ts';
+import { differenceAt } from './difference.ts';
+import { outputNear, processEvents } from './process-events.ts';
+import { SLOW, suspectsOf, type Scope, type Suspect } from './suspects.ts';
+
+/** A run of the same scenario and seed in which the check holds. */
+export interface PassingRun {
+  readonly result: RunResult;
+  /** Such as `the run without f1`. */
+  readonly name: string;
+}
+
+const MAX_CALLS = 9;
+const MAX_OPERATIONS = 3;
+const MAX_FAULTS = 5;
+/** Calls that are this much lighter than the heaviest are left out, even if there is room. */
+const WEIGHT_RANGE = 32;
+/** The order of simultaneous events, with causes first. */
+const ORDER: readonly EvidenceEvent['kind'][] = ['operation', 'call', 'fault', 'output', 'error', 'exit', 'restart'];
+
+/** Returns the evidence that the result carries, or else that of its leading verdict. */
+export const evidenceOf = memoize(
+  (result: RunResult): Evidence | undefined => result.evidence ?? selectEvidence(result, leadingVerdict(result)),
+);
+
+/** Returns undefined if no call, exit or output is related. `runPassing` is called only if there is a call to compare. */
+export function selectEvidence(
+  result: RunResult,
+  verdict: Verdict | undefined,
+  runPassing?: () => PassingRun | undefined,
+): Evidence | undefined {
+  if (verdict === undefined || (verdict.status !== 'violated' && verdict.gap === undefined)) return undefined;
+  const scope = scopeOf(result, verdict);
+  const { graph } = scope;
+  const suspects = suspectsOf(scope);
+  const related = withFlows(suspects, graph);
+  const shown = related.slice(0, MAX_CALLS).sort((a, b) => a.id - b.id);
+  const notesOf = (call: ProgramCall): string[] =>
+    suspects.flatMap((suspect) => (suspect.call === call ? (suspect.note ?? []) : [])).slice(0, 1);
+  const processes = verdict.gap === undefined ? processEvents(scope) : [];
+  if (shown.length + processes.length === 0) return undefined;
+  const events = [
+    ...scope.operations.map((operation) => operationEvent(operation, verdict.witness)),
+    ...shown.map((call) => callEvent(graph, call, notesOf(call))),
+    ...shown.flatMap((call) => replyEvent(graph, call) ?? []),
+    ...faultEvents(scope),
+    ...processes,
+  ];
+  const times = [...[...processes, ...scope.faults].map(({ at }) => at), ...shown.filter(hasFailed).map(endOf)];
+  events.push(...outputNear(scope, [...times, scope.until], events));
+  events.sort((a, b) => a.at - b.at || ORDER.indexOf(a.kind) - ORDER.indexOf(b.kind));
+  const compared = related.slice(0, MAX_CALLS);
+  const difference = firstDifference(compared, scope, compared.length > 0 ? runPassing?.() : undefined);
+  const [focus] = [
+    ...processes.flatMap(({ frames = [] }) => frames),
+    ...compared.flatMap((call) => framesOf(graph, call)),
+  ];
+  return { events, omitted: related.length - shown.length, ...(difference && { difference }), ...(focus && { focus }) };
+}
+
+function scopeOf(result: RunResult, verdict: Verdict): Scope {
+  const { witness, kind } = verdict;
+  const graph = new CallGraph(result);
+  const named = (witness?.lost === undefined ? (witness?.operations ?? []) : [witness.lost.operation])
+    .slice(...(kind === 'history' ? [-MAX_OPERATIONS] : [0, 1]))
+    .flatMap((id) => result.operations[id] ?? result.excerpt?.operations.find((one) => one.id === id) ?? []);
+  const isDated = witness !== undefined && witness.lost === undefined && kind !== 'slo' && kind !== 'eventually';
+  const until = isDated ? Math.max(witness.at, ...named.map(({ completedAt }) => completedAt)) : NEVER;
+  const faults = result.faults.filter(({ at, effects, unneeded }) => effects > 0 && at <= until && unneeded !== true);
+  const calls = graph.calls.filter(({ at }) => at <= until);
+  return { graph, verdict, until, calls, faults: faults.slice(-MAX_FAULTS), operations: named };
+}
+
+/** Adds the calls that led to each suspect and those that followed from it. Returns all, heaviest first. */
+function withFlows(suspects: readonly Suspect[], graph: CallGraph): readonly ProgramCall[] {
+  const weighted = suspects.flatMap(({ call, weight }) => {
+    const parent = graph.get(call.parent);
+    const isNear = (other: ProgramCall): boolean =>
+      call.parent !== undefined || (call.at - endOf(other) < SLOW && other.at - endOf(call) < 4 * SLOW);
+    const sides = [graph.before(call).toReversed(), graph.after(call), graph.causedBy(call).toReversed()];
+    const neighbours = sides.flatMap((side) =>
+      side
+        .filter(isNear)
+        .map((other, i) => ({
+          call: other,
+          weight: weight - (other.userFrame === undefined ? 22 + 6 * i : 10 + 2 * i),
+        })),
+    );
+    return [{ call, weight }, ...(parent === undefined ? [] : [{ call: parent, weight: weight - 9 }]), ...neighbours];
+  });
+  const least = (suspects[0]?.weight ?? 0) - WEIGHT_RANGE;
+  const heavy = weighted.filter(({ weight }) => weight >= least).sort((a, b) => b.weight - a.weight);
+  return [...new Set(heavy.map(({ call }) => call))];
+}
+
+const operationEvent = (operation: Operation, witness: Witness | undefined): EvidenceEvent => ({
+  at: operation.invokedAt,
+  kind: 'operation',
+  where: operation.client,
+  text: formatRequest(operation),
+  outcome: witness?.lost === undefined ? formatResponse(operation) : 'acknowledged, and later lost',
+  ...(operation.outcome !== 'ok' && { isBad: true }),
+});
+
+function faultEvents({ faults, graph, verdict }: Scope): EvidenceEvent[] {
+  const loss = lossesOf(graph.result).get(verdict);
+  return faults.map((fault) => ({
+    at: fault.at,
+    kind: 'fault',
+    where: '',
+    text: faultLine(fault) + ((fault.until ?? fault.at) > fault.at ? `, until ${instant(fault.until as number)}` : ''),
+    notes: [
+      ...(fault.lostWritesOn === undefined ? [] : [`discards unsynced writes on ${fault.lostWritesOn.join(', ')}`]),
+      ...(loss?.fault === fault.id ? [`the write is lost at ${instant(loss.at)}`] : []),
+    ],
+  }));
+}
+
+function firstDifference(
+  calls: readonly ProgramCall[],
+  scope: Scope,
+  passing: PassingRun | undefined,
+): EvidenceDifference | undefined {
+  if (passing === undefined) return undefined;
+  const graph = new CallGraph(passing.result);
+  // A handler's own calls say more than the failure that its caller sees.
+  const depth = (call: ProgramCall): number => Math.sign(scope.graph.causedBy(call).length);
+  for (const call of calls.toSorted((a, b) => depth(a) - depth(b))) {
+    const difference = differenceAt(call, scope, graph, passing.name);
+    if (difference !== undefined) return difference;
+  }
+  return undefined;
+}

@@ -1,0 +1,198 @@
+/** Finds the calls that can have caused a violation. No rule reads the check's message or the values in its rows. */
+import { NEVER, type Micros } from '../../sim/base/time.ts';
+import type { Verdict } from '../../sim/check/core/verdict.ts';
+import type { Operation } from '../../sim/history/operation.ts';
+import type { FaultOutcome } from '../../sim/run/result.ts';
+import type { ProgramCall } from '../../sim/trace/call-log.ts';
+import { faultKind, isTransient } from '../analysis/fault-window.ts';
+import { counted, instant } from '../base/quantity.ts';
+import { hasLockWait, isStuck } from '../services/request-text.ts';
+import { endOf, indexBy, hasFailed, isRead, isWrite, objectOf, siteOf, textOf, type CallGraph } from './call-graph.ts';
+
+export interface Scope {
+  readonly graph: CallGraph;
+  readonly verdict: Verdict;
+  /** Later events cannot have caused the violation. */
+  readonly until: Micros;
+  /** The calls and the effective faults up to `until`. */
+  readonly calls: readonly ProgramCall[];
+  readonly faults: readonly FaultOutcome[];
+  /** The operations that the check names. */
+  readonly operations: readonly Operation[];
+}
+
+export interface Suspect {
+  readonly call: ProgramCall;
+  /** From 0 to 100. The heaviest events are shown. */
+  readonly weight: number;
+  readonly note?: string;
+}
+
+/** A call that takes longer, in µs, is slow. */
+export const SLOW = 500_000;
+/** The number of statements that one rule can report. */
+const MAX_SITES = 4;
+/** The number of recent writes of one statement with which a write is compared. */
+const MAX_RIVALS = 8;
+
+/** Returns the suspects, heaviest first. A call can occur several times. */
+export function suspectsOf(scope: Scope): readonly Suspect[] {
+  const { graph, verdict, calls, until } = scope;
+  if (verdict.gap !== undefined) {
+    const received = calls.filter(({ to }) => verdict.witness?.nodes?.includes(to));
+    return received.slice(-1).map((call) => ({ call, weight: 90 }));
+  }
+  const errors = (graph.result.callLog?.events ?? []).filter(({ at, message }) => at <= until && message !== undefined);
+  const fatal = errors.flatMap(({ failedCall, previous, parent }) => graph.get(failedCall ?? previous ?? parent) ?? []);
+  // An invariant that fails at an uncaught error, and an SLO, are not about data.
+  const isAboutData = verdict.kind !== 'slo' && errors.at(-1)?.at !== until;
+  const found = [
+    ...perSite([...new Set(fatal)], 92),
+    ...ofOperations(scope),
+    ...perSite(unanswered(scope), 88),
+    ...scope.faults.flatMap((fault) => hitBy(fault, scope)),
+    ...(isAboutData ? [...repeatedWrites(scope), ...racingWrites(scope), ...writesOfCheckedKeys(scope)] : []),
+  ];
+  if (found.length === 0 && isAboutData) found.push(...lastResort(scope));
+  return found.sort((a, b) => b.weight - a.weight);
+}
+
+/** Calls of the user's code weigh more than a package's housekeeping. */
+const bonus = ({ userFrame, parent, operation }: ProgramCall): number =>
+  (userFrame === undefined ? 0 : 4) + ((parent ?? operation) === undefined ? 0 : 2);
+
+/** Keeps the first call of each statement and outcome, and counts the others. */
+function perSite(calls: readonly ProgramCall[], weight: number): Suspect[] {
+  return [...indexBy(calls, (call) => `${siteOf(call)} ${call.outcome}`).values()]
+    .map(([call, ...others]) => ({
+      call,
+      weight: weight + bonus(call) - (call.kind === 'connect' ? 8 : 0),
+      ...(others.length > 0 && hasFailed(call) && { note: `and ${counted(others.length, 'similar call')}` }),
+    }))
+    .sort((a, b) => b.weight - a.weight)
+    .slice(0, MAX_SITES)
+    .map((suspect, rank) => ({ ...suspect, weight: suspect.weight - 3 * rank }));
+}
+
+/** Returns the calls that the named operations caused, and the writes that their reads saw. */
+function ofOperations({ graph, operations, verdict }: Scope): Suspect[] {
+  return operations.flatMap(({ id }) => {
+    const own = graph.calls.filter(({ operation }) => operation === id);
+    const reads = verdict.kind === 'history' ? own.filter((call) => isRead(call) && !hasFailed(call)).slice(-2) : [];
+    const sources = reads.flatMap((read) => {
+      const object = objectOf(read);
+      const isSource = (call: ProgramCall): boolean =>
+        call.at < read.at && call.to === read.to && isWrite(call) && objectOf(call) === object;
+      const call = object === undefined ? undefined : graph.calls.findLast(isSource);
+      return call === undefined
+        ? []
+        : { call, weight: 84, note: `the last write before the read at ${instant(read.at)}` };
+    });
+    return [...perSite(own.filter(hasFailed), 87), ...perSite(own, 80), ...sources];
+  });
+}
+
+const touches = ({ nodes }: FaultOutcome, { from, to }: ProgramCall): boolean =>
+  nodes.length === 0 || nodes.includes(from) || nodes.includes(to);
+
+/** Leaves out the calls that the end of the run cut short, and long polls that no fault has disturbed. */
+const unanswered = ({ graph, calls, faults }: Scope): readonly ProgramCall[] =>
+  calls.filter((call) => {
+    if (call.outcome !== 'unanswered' || graph.result.engine.reached - call.at < SLOW) return false;
+    if (faults.some((fault) => touches(fault, call) && call.at <= (fault.until ?? fault.at))) return true;
+    const request = graph.requestOf(call);
+    return request === undefined || isStuck(request);
+  });
+
+/** Returns the calls that a fault broke or delayed, and the last ones of its machines before it. */
+function hitBy(fault: FaultOutcome, { graph, calls }: Scope): Suspect[] {
+  const end = fault.until ?? (isTransient(faultKind(fault, graph.result)) ? fault.at : NEVER);
+  const own = calls.filter((call) => touches(fault, call));
+  const during = own.filter((call) => endOf(call) >= fault.at && call.at - SLOW <= end);
+  const broken = during.filter(hasFailed);
+  const delayed = during.filter((call) => !hasFailed(call) && call.at <= end && endOf(call) - call.at > SLOW);
+  const recent = own.filter((call) => endOf(call) <= fault.at && fault.at - endOf(call) < 2 * SLOW).reverse();
+  // The caller cannot know whether such a call took effect.
+  const inDoubt = broken.filter(({ receivedAt, outcome }) => receivedAt !== undefined && outcome !== 'error');
+  // The handler has done only a part of its work.
+  const partial = broken.filter((call) => call.parent !== undefined && graph.before(call).some(isWrite));
+  const cutShort = recent.filter(
+    (call) => fault.nodes.includes(call.from) && graph.after(call).every(({ at }) => at > fault.at),
+  );
+  return [
+    ...perSite(partial, 78),
+    ...perSite(inDoubt, 72),
+    ...perSite(broken, 66),
+    ...perSite(delayed, 58),
+    ...perSite(cutShort, 70).slice(0, 2),
+    ...perSite(recent.filter(isWrite).slice(0, 1), 54),
+  ];
+}
+
+/** Writes that reached their server. A package's own writes are left out, because polls and heartbeats repeat. */
+const ownWrites = ({ calls, graph }: Scope): readonly ProgramCall[] =>
+  calls.filter(
+    (call) =>
+      isWrite(call) &&
+      call.outcome !== 'error' &&
+      (call.receivedAt !== undefined || call.kind === 'file') &&
+      (call.userFrame !== undefined || !graph.result.callLog?.frames.length),
+  );
+
+/** Finds a write that arrived twice from a statement whose writes usually differ. */
+function repeatedWrites(scope: Scope): Suspect[] {
+  const pairs = [...indexBy(ownWrites(scope), siteOf).values()].flatMap((writes) => {
+    const groups = [...indexBy(writes, (call) => call.text && `${call.to} ${call.text}`).values()];
+    const repeated = groups.filter(({ length }) => length > 1);
+    const isBoot = groups.length === 1 && writes[0].at < SLOW && !writes.some(hasFailed);
+    if (isBoot || writes.length > 3 * groups.length) return [];
+    const [first, second] = repeated.find(([a, b]) => a.result === b?.result) ?? repeated[0] ?? [];
+    return first === undefined || second === undefined ? [] : { first, second };
+  });
+  const weight = scope.operations.length === 0 ? 86 : 48;
+  return pairs.slice(0, 2).flatMap(({ first, second }) => [
+    { call: first, weight },
+    { call: second, weight: weight - 8, note: `repeats the write of ${instant(first.at)}` },
+  ]);
+}
+
+/** Finds two flows that both read the same value, and then both wrote. */
+function racingWrites(scope: Scope): Suspect[] {
+  const { graph } = scope;
+  const weight = scope.operations.length === 0 ? 90 : 74;
+  const updates = ownWrites(scope).flatMap((write) => {
+    const read = graph.before(write).findLast((call) => isRead(call) && objectOf(call) === objectOf(write));
+    return read === undefined || hasFailed(read) ? [] : { read, write };
+  });
+  for (const group of indexBy(updates, ({ read }) => `${read.to} ${textOf(read)} ${read.result}`).values()) {
+    for (const [i, second] of group.entries()) {
+      const first = group.slice(Math.max(0, i - MAX_RIVALS), i).find(({ read, write }) => {
+        const last = graph.after(write).find(({ name }) => /^(commit|rollback)/i.test(name)) ?? write;
+        return (
+          read !== second.read && !hasFailed(last) && !/^rollback/i.test(last.name) && second.read.at < endOf(last)
+        );
+      });
+      if (first === undefined) continue;
+      const note = `follows its read of ${instant(second.read.at)}, which did not see the write of ${instant(first.write.at)}`;
+      const others = [second.read, first.read, first.write].map((call) => ({ call, weight }));
+      return [...others, { call: second.write, weight, note }];
+    }
+  }
+  return [];
+}
+
+function writesOfCheckedKeys({ verdict, calls }: Scope): Suspect[] {
+  const keys = verdict.witness?.facts?.['keysRead'];
+  if (!Array.isArray(keys)) return [];
+  const writes = calls.filter((call) => isWrite(call) && keys.includes(objectOf(call))).reverse();
+  return perSite(writes, 60).map((suspect) => ({ ...suspect, note: 'writes a key that the check read' }));
+}
+
+/** Returns failed calls, lock waits and the last write of each statement. */
+function lastResort(scope: Scope): Suspect[] {
+  const { graph, calls } = scope;
+  const wait = graph.result.serviceRequests?.requests.find(hasLockWait);
+  const blocked = calls.filter((call) => wait && call.session === wait.session && call.at <= wait.at).slice(-1);
+  const failed = calls.filter((call) => hasFailed(call) && call.outcome !== 'unanswered');
+  return [...perSite([...failed, ...blocked], 70), ...perSite(ownWrites(scope).toReversed(), 68)];
+}
