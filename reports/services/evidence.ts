@@ -46,13 +46,13 @@ function shorten(text: string, width: number): string {
   return text.length <= width ? text : `${text.slice(0, width - tail - 1)}…${text.slice(-tail)}`;
 }
 
-const placeOf = (frame: EvidenceFrame): string =>
+const locationOf = (frame: EvidenceFrame): string =>
   `${frame.file}:${frame.line}${frame.package === undefined ? '' : ` (${frame.package})`}`;
 
 /** Returns a line with the code of each frame that is not yet in `printed`, and adds it there. */
 const frameLines = (frames: readonly EvidenceFrame[], printed: Set<string>): string[] =>
   frames.flatMap((frame) => {
-    const place = placeOf(frame);
+    const place = locationOf(frame);
     if (printed.has(place)) return [];
     printed.add(place);
     const code = frame.code?.lines[frame.line - frame.code.first] ?? '';
@@ -72,7 +72,7 @@ function eventLines({ events, omitted }: Evidence, printed: Set<string>): readon
     const { at, where, kind, notes = [], frames = [] } = event;
     const known = frames
       .slice(0, 1)
-      .map(placeOf)
+      .map(locationOf)
       .filter((place) => printed.has(place));
     const cells = [instant(at).padStart(timeWidth), (where || kind).padEnd(width), eventText(event)];
     const details = [...(notes.length === 0 ? [] : [notes.join('; ')]), ...frameLines(frames, printed)];
@@ -104,5 +104,5 @@ function sourceLines(frame: EvidenceFrame): readonly string[] {
     ({ text, line }) =>
       `${line === frame.line ? '>' : ' '} ${String(line).padStart(width)} | ${shorten(text.slice(indent), CODE_WIDTH)}`,
   );
-  return [placeOf(frame), ...numbered];
+  return [locationOf(frame), ...numbered];
 }
