@@ -19,6 +19,7 @@ import { summariseRun } from '../../reports/summary/run-summary.ts';
 import { runWarnings } from '../../reports/summary/warnings.ts';
 import { abridged } from './abridge.ts';
 import { withCauses } from './causes.ts';
+import { withEvidence } from './evidence.ts';
 import { limitHeapGrowth } from './heap-growth.ts';
 import { runForList } from './listed-run.ts';
 import { withServiceRequests } from './service-requests.ts';
@@ -76,7 +77,7 @@ function runOne(
   // The summary and the warnings need the traffic between nodes. Counting it does not change the run.
   const counted = recorded ?? (plan.needsHistory ? run : runForList)(one.scenario, { ...options, traffic: true });
   const paged = recorded ?? pages?.repeatForPage(one, counted, kind);
-  const result = withServiceRequests(withCauses(unrecorded(counted), one.scenario), one.scenario, paged);
+  const result = explain(unrecorded(counted), one, paged);
   const name = nameOfRun(result, Object.keys(params).length > 0 || faults !== undefined);
   let replayCommand = commandOf(one, plan);
   if (!result.expectation.met || (result.status === 'violated' && pages !== undefined)) {
@@ -95,6 +96,9 @@ function runOne(
         page: pages.writeRunReport(pages.folder, one, entry, { name, kind, write, ...(paged && { recorded: paged }) }),
       };
 }
+
+const explain = (result: RunResult, { scenario }: LoadedScenario, recorded: RunResult | undefined): RunResult =>
+  withEvidence(withServiceRequests(withCauses(result, scenario), scenario, recorded), scenario);
 
 /** Returns the result as it would be without tracing. */
 const unrecorded = ({ trace: _trace, traffic: _traffic, ...result }: RunResult): RunResult => result;
@@ -148,7 +152,7 @@ export async function replayForEntry(
   return inOwnTurn(() => {
     const recorded = html?.repeatForPage(one, result, kind);
     const bare = {
-      result: withServiceRequests(withCauses(result, one.scenario), one.scenario, recorded),
+      result: explain(result, one, recorded),
       replayCommand: replayCommandFor(path),
     };
     const page = recorded && html?.writeRunReport(pages as string, one, bare, { kind, recorded, write });

@@ -70,7 +70,10 @@ export const headline = memoize((result: RunResult): Headline => {
   return {
     status: result.status,
     verdict,
-    sentence: brief(witness?.sentence ?? verdict.message, result.evidence !== undefined),
+    sentence: brief(
+      witness?.sentence ?? verdict.message,
+      result.evidence !== undefined && verdict.status === 'violated',
+    ),
     ...(witness === undefined ? {} : { at: loss?.at ?? violationTime(verdict, result) ?? witness.at }),
     ...(acknowledged === undefined ? {} : { acknowledged }),
     ...(loss === undefined ? {} : { loss }),

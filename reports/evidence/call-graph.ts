@@ -37,27 +37,21 @@ export function indexBy<T, K>(items: readonly T[], keyOf: (item: T) => K | undef
   return groups;
 }
 
-/** Without a call log, the order of each connection stands in for the causes. */
+/** A recorded run without a call log has only the services' side of each call, without its causes. */
 function callsOfServices(requests: readonly RecordedRequest[]): ProgramCall[] {
-  const last = new Map<string, number>();
-  return requests.map(({ at, node, session, text, endedAt, result, isError }, id) => {
-    const previous = last.get(session);
-    last.set(session, id);
-    return {
-      id,
-      kind: 'request',
-      at,
-      receivedAt: at,
-      from: session.replace(/:\d+$/, ''),
-      to: node,
-      session,
-      name: /\S+/.exec(text)?.[0] ?? '',
-      text,
-      outcome: endedAt === undefined ? 'unanswered' : isError ? 'error' : 'answered',
-      ...(endedAt !== undefined && { endedAt, result: result ?? '' }),
-      ...(previous !== undefined && { previous }),
-    };
-  });
+  return requests.map(({ at, node, session, text, endedAt, result, isError }, id) => ({
+    id,
+    kind: 'request',
+    at,
+    receivedAt: at,
+    from: session.replace(/:\d+$/, ''),
+    to: node,
+    session,
+    name: /\S+/.exec(text)?.[0] ?? '',
+    text,
+    outcome: endedAt === undefined ? 'unanswered' : isError ? 'error' : 'answered',
+    ...(endedAt !== undefined && { endedAt, result: result ?? '' }),
+  }));
 }
 
 export class CallGraph {

@@ -10,9 +10,10 @@ export interface Excerpt {
 export const locationOf = ({ file, line, package: name }: EvidenceFrame): string =>
   `${file}:${line}${name === undefined ? '' : ` (${name})`}`;
 
-/** Returns each location once: first those of uncaught errors, then of failed calls, then of the difference. */
-export function excerptsOf({ events, difference }: Evidence): readonly Excerpt[] {
+/** Returns each location once: first the focus, then those of uncaught errors, then of failed calls, then of the difference. */
+export function excerptsOf({ events, difference, focus }: Evidence): readonly Excerpt[] {
   const sources = [
+    focus && { frames: [focus] },
     ...events.filter(({ kind }) => kind === 'error' || kind === 'exit'),
     ...events.filter(({ isBad }) => isBad),
     difference,
@@ -22,7 +23,7 @@ export function excerptsOf({ events, difference }: Evidence): readonly Excerpt[]
   return [...new Map(frames.map((frame) => [locationOf(frame), frame])).values()].map(excerptOf);
 }
 
-function excerptOf(frame: EvidenceFrame): Excerpt {
+export function excerptOf(frame: EvidenceFrame): Excerpt {
   const { first = 0, lines = [] } = frame.code ?? {};
   const texts = lines.map((text) => untabbed(text).trimEnd());
   const indent = Math.min(...texts.filter((text) => text !== '').map((text) => text.search(/\S/)));

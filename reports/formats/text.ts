@@ -4,7 +4,7 @@
  */
 import { printable, untabbed } from '../base/markup.ts';
 import { type BrokenEntry, isAsExpected, isBroken, nameOf, type ReportEntry, type RunEntry } from './entry.ts';
-import { failureText, headline } from '../analysis/headline.ts';
+import { brief, failureText, headline } from '../analysis/headline.ts';
 import { maelstromMetrics } from '../analysis/maelstrom-metrics.ts';
 import { nodeMetricRows } from '../analysis/node-metrics-table.ts';
 import { outcomeDetail, outcomeOf } from '../analysis/outcome.ts';
@@ -118,7 +118,17 @@ function checkRows({ result }: RunEntry, paint: Paint): Row[] {
     const at = verdict === reported.verdict && reported.at !== undefined ? ` ${failureText(reported)}` : '';
     return [
       [verdict.status, paint.strong(printable(verdict.check)) + at],
-      ['', paint.strong(printable(verdict.witness?.sentence ?? verdict.message))],
+      [
+        '',
+        paint.strong(
+          printable(
+            brief(
+              verdict.witness?.sentence ?? verdict.message,
+              result.evidence !== undefined && verdict.status === 'violated',
+            ),
+          ),
+        ),
+      ],
       ...checkFacts(verdict).map((fact): Row => ['', printable(fact)]),
     ];
   });
@@ -137,7 +147,9 @@ function runRows(entry: RunEntry, paint: Paint): Row[] {
       `${printable(fault.id)}  ${printable(withTiming(fault))}  ${paint.dim(faultWindow(fault, result))}  ${effect}${fault.unneeded ? '; fails without it too' : ''}`,
     ]);
   }
-  rows.push(...otherExitRows(result), ...stderrRows(result, paint));
+  rows.push(...otherExitRows(result));
+  if (!result.evidence?.events.some(({ kind }) => kind === 'output' || kind === 'exit'))
+    rows.push(...stderrRows(result, paint));
   if (result.nodes.some(({ service }) => service !== undefined) || usesGo(result))
     rows.push(['versions', printable(versionsText(result))]);
   rows.push(['seed', printable(result.seed)], ['replay', printable(entry.replayCommand)]);

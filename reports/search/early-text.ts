@@ -1,5 +1,6 @@
 /** Formats the notices that a search prints while it runs. A bar in the margin sets them apart from its final report. */
 import type { Finding } from '../../sim/search/summary.ts';
+import { brief } from '../analysis/headline.ts';
 import { printable } from '../base/markup.ts';
 import { counted } from '../base/quantity.ts';
 import type { Paint } from '../formats/text.ts';
@@ -19,7 +20,7 @@ export function foundText({ finding, replayCommand }: FindingEntry, paint: Paint
   return withBar(
     [
       `${paint.bad('✗ found')} ${titleOf(finding, paint)}  ${momentText(finding)}${faults}`,
-      `    ${printable(finding.message)}`,
+      `    ${printable(brief(finding.message, true))}`,
       row('replay', printable(replayCommand), paint),
     ],
     paint,

@@ -4,6 +4,7 @@ import type { Evidence, EvidenceDifference, EvidenceEvent, EvidenceFrame } from 
 import type { RunResult } from '../../sim/run/result.ts';
 import { printable, untabbed } from '../base/markup.ts';
 import { counted, instant } from '../base/quantity.ts';
+import { excerptOf, locationOf } from '../evidence/excerpts.ts';
 import { selectEvidence } from '../evidence/select.ts';
 import { witnessTable } from './witness-rows.ts';
 
@@ -45,9 +46,6 @@ function shorten(text: string, width: number): string {
   const tail = Math.floor(width / 3);
   return text.length <= width ? text : `${text.slice(0, width - tail - 1)}…${text.slice(-tail)}`;
 }
-
-const locationOf = (frame: EvidenceFrame): string =>
-  `${frame.file}:${frame.line}${frame.package === undefined ? '' : ` (${frame.package})`}`;
 
 /** Returns a line with the code of each frame that is not yet in `printed`, and adds it there. */
 const frameLines = (frames: readonly EvidenceFrame[], printed: Set<string>): string[] =>
@@ -93,16 +91,13 @@ function differenceLines(difference: EvidenceDifference, printed: Set<string>): 
 }
 
 function sourceLines(frame: EvidenceFrame): readonly string[] {
-  const { first = 1, lines = [] } = frame.code ?? {};
-  const near = lines
-    .map((text, i) => ({ text: untabbed(text).trimEnd(), line: first + i }))
-    .filter(({ text, line }) => text !== '' && Math.abs(line - frame.line) <= CONTEXT);
-  if (near.length < 2) return [];
-  const indent = Math.min(...near.map(({ text }) => text.search(/\S/)));
+  const { location, lines } = excerptOf(frame);
   const width = String(frame.line + CONTEXT).length;
-  const numbered = near.map(
-    ({ text, line }) =>
-      `${line === frame.line ? '>' : ' '} ${String(line).padStart(width)} | ${shorten(text.slice(indent), CODE_WIDTH)}`,
-  );
-  return [locationOf(frame), ...numbered];
+  const near = lines
+    .filter(({ text, number }) => text !== '' && Math.abs(number - frame.line) <= CONTEXT)
+    .map(
+      ({ text, number, isMarked }) =>
+        `${isMarked ? '>' : ' '} ${String(number).padStart(width)} | ${shorten(text, CODE_WIDTH)}`,
+    );
+  return near.length < 2 ? [] : [location, ...near];
 }

@@ -55,7 +55,7 @@ describe('a run with a service', () => {
     expect(plain.verdicts[0].witness.facts).toEqual({ rows: [{ order_id: 2, n: '2' }], rowCount: 1 });
     const text = listed(recorded);
     expect(occurrences(text, 'charge order:2')).toBe(2);
-    expect(text).toContain('repeats the write');
+    expect(text).not.toContain('order:12');
     expect(text).toContain('Ledger 1.2');
   });
 
