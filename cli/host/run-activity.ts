@@ -14,6 +14,7 @@ let world: World | undefined;
 let program: RunningProgram | undefined;
 
 const listener: ActivityListener = {
+  progresses: () => pulse.beat(),
   begins(activity, running) {
     program = running;
     pulse.begins(activity);
