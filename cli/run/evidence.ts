@@ -13,6 +13,7 @@ import { livenessStart } from '../../sim/search/liveness-start.ts';
 import type { NecessityRow } from '../../sim/search/necessity.ts';
 import { leadingVerdict } from '../../reports/analysis/headline.ts';
 import { selectEvidence, type PassingRun } from '../../reports/evidence/select.ts';
+import { isDebugged } from '../host/run-thread.ts';
 import { runExplained } from './service-requests.ts';
 
 /** `result` has the call log. Without a finding's necessity table, it is compared with the run without any fault. */
@@ -24,8 +25,11 @@ export function withEvidence(
   const verdict = result.verdicts.find(({ check }) => check === finding?.property) ?? leadingVerdict(result);
   if (verdict === undefined) return result;
   const needed = finding?.necessity.findLast(({ without }) => without === 'passes')?.id;
+  // Under a debugger, another run would hit the breakpoints with other faults.
   const canDiffer =
-    verdict.status === 'violated' && result.faults.some(({ effects, unneeded }) => effects > 0 && unneeded !== true);
+    !isDebugged() &&
+    verdict.status === 'violated' &&
+    result.faults.some(({ effects, unneeded }) => effects > 0 && unneeded !== true);
   const evidence = selectEvidence(result, verdict, () =>
     canDiffer ? runWithout(needed, result, scenario, verdict.check) : undefined,
   );

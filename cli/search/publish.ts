@@ -11,6 +11,7 @@ import { evidenceLines } from '../../reports/services/evidence.ts';
 import type { LoadedScenario } from '../load/load-scenario.ts';
 import type { PageKind } from '../args/shared-options.ts';
 import { repeatForPage, writeRunReport, writeSearch } from '../html/write-reports.ts';
+import { withDatedLoss } from '../run/date-loss.ts';
 import { withEvidence } from '../run/evidence.ts';
 import { withServiceRequests } from '../run/service-requests.ts';
 import type { SearchFile } from './search-file.ts';
@@ -96,7 +97,12 @@ export interface Where {
 function withPage({ finding, base, replayCommand }: KeptFinding, { folder, index, one, kind }: Where): FindingEntry {
   const { repro } = finding;
   if (repro === undefined) return { finding, replayCommand };
-  const { result } = replay(one.scenario, repro);
+  const { result: replayed } = replay(one.scenario, repro);
+  const result = withDatedLoss(
+    replayed,
+    one.scenario,
+    replayed.verdicts.find(({ check }) => check === finding.property),
+  );
   const recorded = repeatForPage(one, result, kind);
   const regression = regressionOf(finding, isDesign(one));
   const entry = {

@@ -107,7 +107,7 @@ export const failureText = (reported: Headline): string =>
  * acknowledgement to the loss, or to the end of the run if the time of the loss is unknown.
  */
 export function isActiveAtFailure(fault: FaultOutcome, { at, acknowledged, loss }: Headline): boolean {
-  if (at === undefined || fault.effects === 0) return false;
+  if (at === undefined || fault.effects === 0 || fault.unneeded) return false;
   const to = acknowledged === undefined ? at : (loss?.at ?? NEVER);
   return fault.at <= to && (fault.until ?? NEVER) >= (acknowledged?.completedAt ?? at);
 }
