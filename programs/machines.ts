@@ -34,6 +34,7 @@ import { prepareServices } from './setup/prepare.ts';
 import { inStartOrder } from './start-order.ts';
 import { maskedPath } from './os/protocols/masks.ts';
 import { trafficWatchers } from './clients/steps/traffic.ts';
+import { callLogWatchers } from './explain/run-log.ts';
 import { runtime } from './node/launch.ts';
 
 export interface ProgramOptions extends StartOptions {
@@ -134,7 +135,7 @@ function addMachines(
     },
     runtime,
     running: new Map(),
-    watcherOf: trafficWatchers(world, addresses),
+    watcherOf: callLogWatchers(world as World, addresses) ?? trafficWatchers(world, addresses),
   };
   const refOf = (name: string): NodeRef<ProgramProtocol> => nodes[name] as NodeRef<ProgramProtocol>;
   const groupOf = groupsIn(layout);

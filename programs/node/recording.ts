@@ -1,7 +1,11 @@
-/** Attaches a program's recorders to `http` and `fetch`. */
+/** Attaches a program's recorders to `http` and `fetch`, and the thread's observer to its sockets. */
 import type { Feature, Thread } from './runtime/thread.ts';
 
 export const recordingFeature = (thread: Thread): Feature => ({
+  loaded: {
+    net: (exports) => thread.observer?.loaded('net', exports),
+    _http_agent: (exports) => thread.observer?.loaded('_http_agent', exports),
+  },
   install() {
     const { globals, machine, program } = thread;
     for (const { http, fetch: watch } of program.records) {

@@ -33,6 +33,7 @@ export class ProgramThread implements Thread {
   readonly library: Library;
   readonly builtin: (request: string) => unknown;
   readonly binding: (name: string) => object;
+  observer: Thread['observer'];
   hasLoaded = false;
   hasEnded = false;
   isEvaluating = false;
@@ -67,6 +68,7 @@ export class ProgramThread implements Thread {
 
   /** Installs the features and runs the entry file. Call it inside a turn. */
   boot(): void {
+    this.observer = this.machine.observer?.observe(this);
     for (const feature of this.features) feature.install?.();
   }
 
@@ -78,6 +80,7 @@ export class ProgramThread implements Thread {
     if (current !== undefined || viewOf(this).isSuspended) return void this.loop.soon(act);
     this.clockReads = 0;
     turn(this, act);
+    this.observer?.turnEnded();
     if (this.deferredExit !== undefined) this.resumeExit(this.deferredExit);
     if (this.broken !== undefined) throw this.broken;
     this.platform.network.settle();
@@ -122,6 +125,7 @@ export class ProgramThread implements Thread {
     }
     const { process } = this;
     try {
+      if (origin === 'uncaughtException') this.observer?.uncaught(error);
       this.start.uncaught?.(error);
       process.emit('uncaughtExceptionMonitor', error, origin);
       const capture = process.uncaughtExceptionCapture;
@@ -135,6 +139,7 @@ export class ProgramThread implements Thread {
 
   rejected(reason: unknown, promise: Promise<unknown>): void {
     if (this.hasEnded || reason === EXIT || reason === INTERRUPT || isWithheld(reason)) return;
+    this.observer?.uncaught(reason, promise);
     this.start.uncaught?.(reason);
     if (!this.process.emit('unhandledRejection', reason, promise)) this.uncaught(reason, 'unhandledRejection');
   }
@@ -142,6 +147,7 @@ export class ProgramThread implements Thread {
   // The end.
 
   exit(code: number): never {
+    this.observer?.exiting();
     this.process.exitCode = code;
     if (this.hasEnded || this.isExiting || !unwindsBeforeExit(this)) this.end(code);
     else {

@@ -9,6 +9,10 @@ const [VERSION, SPECIAL] = [3, 1234];
 export const isPostgresStartUp = (bytes: string): boolean =>
   integerAt(bytes, 0, 4) === bytes.length && [VERSION, SPECIAL].includes(integerAt(bytes, 4, 2));
 
+type Statement = SqlName & { readonly statement?: string };
+
+const statementOf = (statement: string): Statement => ({ ...sqlName(statement), statement });
+
 /** Splits one direction into messages. The first messages of a client have no type. */
 class MessageReader {
   readonly unread = new Unread();
@@ -31,8 +35,8 @@ export class PostgresDecoder implements Decoder {
   private readonly messages: Messages;
   private readonly requests = new MessageReader();
   private readonly responses = new MessageReader();
-  private readonly statements = new Map<string, SqlName>();
-  private readonly portals = new Map<string, SqlName | undefined>();
+  private readonly statements = new Map<string, Statement>();
+  private readonly portals = new Map<string, Statement | undefined>();
   /** The calls that each ReadyForQuery will end, and those since the last Sync. */
   private readonly synced: Call[][] = [];
   private unsynced: Call[] = [];
@@ -75,14 +79,14 @@ export class PostgresDecoder implements Decoder {
 
   private read(type: string, cursor: Cursor): void {
     const first = cursor.string();
-    if (type === 'P') this.statements.set(first, sqlName(cursor.string()));
+    if (type === 'P') this.statements.set(first, statementOf(cursor.string()));
     else if (type === 'B') this.portals.set(first, this.statements.get(cursor.string()));
-    else this.execute(type === 'Q' ? sqlName(first) : this.portals.get(first));
+    else this.execute(type === 'Q' ? statementOf(first) : this.portals.get(first));
   }
 
-  private execute({ name, column, isChange }: SqlName = { name: 'EXECUTE', isChange: false }): void {
+  private execute({ name, column, isChange, statement }: Statement = { name: 'EXECUTE', isChange: false }): void {
     const detail = name === 'COMMIT' ? this.change && `after ${this.change}` : column && `SET ${column}`;
-    this.unsynced.push(this.messages.request(name, detail));
+    this.unsynced.push(this.messages.request(name, detail, { statement }));
     if (isChange) this.change = name;
     else if (/^(BEGIN|COMMIT|ROLLBACK)($|;)/.test(name)) this.change = undefined;
   }

@@ -55,7 +55,10 @@ export class RedisDecoder implements Decoder {
     for (let words; (words = this.requests.next()) !== undefined;) {
       const command = words[0]?.toLowerCase() ?? '';
       const name = this.callName(command, words);
-      this.pending.push({ command, call: name === undefined ? undefined : this.messages.request(name) });
+      this.pending.push({
+        command,
+        call: name === undefined ? undefined : this.messages.request(name, undefined, { words }),
+      });
       this.hasSubscribed ||= command.endsWith('subscribe');
       if (/^(p?sync|monitor)$/.test(command)) return this.messages.upgraded();
     }

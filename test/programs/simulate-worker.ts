@@ -2,11 +2,23 @@
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { parentPort } from 'node:worker_threads';
+import { runExplained } from '../../cli/run/service-requests.ts';
 import { inOwnTurn, machinesIn } from '../../programs/index.ts';
 import { defineScenario, holds, profileNamed, run, runWithSpans, schedule, SearchSpace } from '../../sim/index.ts';
 import { pilotRun } from '../../sim/run/pilot.ts';
 
-function simulate({ folder, programs, settings, checks = [], duration = '5s', generated, watch, spans, ...options }) {
+function simulate({
+  folder,
+  programs,
+  settings,
+  checks = [],
+  duration = '5s',
+  generated,
+  watch,
+  spans,
+  explain,
+  ...options
+}) {
   let nodes = [];
   let built;
   const scenario = defineScenario({
@@ -31,7 +43,11 @@ function simulate({ folder, programs, settings, checks = [], duration = '5s', ge
       freeze: false,
     });
   const pilot = watch && watched(scenario, options);
-  const result = (spans ? runWithSpans : run)(scenario, { seed: '1', ...space?.trial(generated.index), ...options });
+  const result = (spans ? runWithSpans : explain ? runExplained : run)(scenario, {
+    seed: '1',
+    ...space?.trial(generated.index),
+    ...options,
+  });
   return {
     ...result,
     pilot,

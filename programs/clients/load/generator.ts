@@ -130,7 +130,9 @@ export class Generator {
       done('info', 'timeout');
       abandon();
     });
+    const observed = thread.machine.observer?.beganOperation(id);
     const abandon = guarded(thread, () => call.send(done));
+    observed?.detach();
   }
 
   private complete(id: number, ending: Ending, output: unknown): void {

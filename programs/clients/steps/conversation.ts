@@ -5,7 +5,7 @@
 import type { World } from '../../../sim/index.ts';
 import { PREFACE } from '../../os/protocols/http2/frames.ts';
 import type { Tap } from '../../os/network/network.ts';
-import { OpaqueDecoder, type Call, type Decoder, type Messages } from '../../os/protocols/decoder.ts';
+import { OpaqueDecoder, type Call, type CallContent, type Decoder, type Messages } from '../../os/protocols/decoder.ts';
 import { HTTP_REQUEST, httpDecoder } from '../../os/protocols/http.ts';
 import { http2Decoder } from '../../os/protocols/http2.ts';
 import { maskedRoute } from '../../os/protocols/masks.ts';
@@ -36,6 +36,8 @@ interface Direction {
 const directionOf = (from: Node, to: Node): Direction => ({ from, to, written: 0, read: 0, unread: [] });
 
 export class Conversation implements Messages {
+  /** Whether calls have the values of their requests. */
+  keepsContent = false;
   private readonly port: number;
   private readonly requests: Direction;
   private readonly responses: Direction;
@@ -78,8 +80,8 @@ export class Conversation implements Messages {
     };
   }
 
-  request(name: string, detail?: string): Call {
-    const call = { name, detail, connection: this.connection };
+  request(name: string, detail?: string, content?: CallContent): Call {
+    const call = { name, detail, connection: this.connection, ...(this.keepsContent && content) };
     this.decoded.push({ verb: 'sends', name, call });
     return call;
   }

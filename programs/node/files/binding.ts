@@ -55,14 +55,18 @@ function opening({ thread, calls, requests, checkFd }: Parts): object {
   const sync = (syscall: string) => (fd: number, request: Request) => {
     checkFd(fd);
     const toSync = (): Inode => descriptors.syncable(fd);
-    return requests.run(request, [syscall], () => undefined, toSync);
+    return requests.run(request, [syscall], () => requests.changed(syscall, fd), toSync);
   };
   return {
     FileHandle,
     open: (path: Path, flags: number, mode: number, request: Request) =>
-      requests.run(request, ['open', path], () => calls.open(path, flags, mode)),
+      requests.run(request, ['open', path], () => requests.opened(calls.open(path, flags, mode), path, flags)),
     openFileHandle: (path: Path, flags: number, mode: number, request: Request) =>
-      requests.run(request, ['open', path], () => new FileHandle(calls.open(path, flags, mode))),
+      requests.run(
+        request,
+        ['open', path],
+        () => new FileHandle(requests.opened(calls.open(path, flags, mode), path, flags)),
+      ),
     close(fd: number, request: Request) {
       checkFd(fd);
       return requests.run(request, ['close'], () => descriptors.close(fd));
@@ -75,6 +79,7 @@ function opening({ thread, calls, requests, checkFd }: Parts): object {
       using(file, flags, mode, 'write', (fd) => {
         if (text === '') return;
         descriptors.write(fd, Buffer.from(text));
+        requests.changed('write', file);
         if (descriptors.get(fd).syncs) volume.syncNow(descriptors.syncable(fd));
       }),
   };
@@ -89,7 +94,11 @@ const positionOf = (given: unknown): number =>
 function transfers({ calls: { descriptors }, requests, checkFd }: Parts): object {
   const write = (fd: number, bytes: Uint8Array, position: unknown, request: Request): unknown => {
     checkFd(fd);
-    const work = (): number => descriptors.write(fd, bytes, typeof position === 'number' ? positionOf(position) : -1);
+    const work = (): number => {
+      const size = descriptors.write(fd, bytes, typeof position === 'number' ? positionOf(position) : -1);
+      requests.changed('write', fd);
+      return size;
+    };
     return requests.run(request, ['write'], work, () =>
       descriptors.get(fd).syncs ? descriptors.syncable(fd) : undefined,
     );
@@ -228,11 +237,18 @@ function entries({ thread, calls, requests }: Parts): object {
         ),
       ),
     rmdir: (path: Path, request: Request) => requests.run(request, ['rmdir', path], () => calls.rmdir(path)),
-    unlink: (path: Path, request: Request) => requests.run(request, ['unlink', path], () => calls.unlink(path)),
+    unlink: (path: Path, request: Request) =>
+      requests.run(request, ['unlink', path], () => {
+        calls.unlink(path);
+        requests.changed('unlink', path);
+      }),
     rmSync: (path: Path, _retries: number, isRecursive: boolean) =>
       requests.now(['rm', path], () => removeTree(calls, path, isRecursive)),
     rename: (from: Path, to: Path, request: Request) =>
-      requests.run(request, ['rename', from, to], () => calls.rename(from, to)),
+      requests.run(request, ['rename', from, to], () => {
+        calls.rename(from, to);
+        requests.changed('rename', from, to);
+      }),
     link: (from: Path, to: Path, request: Request) =>
       requests.run(request, ['link', from, to], () => calls.link(from, to)),
     symlink: (target: Path, path: Path, _type: unknown, request: Request) =>

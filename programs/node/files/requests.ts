@@ -4,7 +4,8 @@
  */
 import { AsyncResource } from 'node:async_hooks';
 import type { Thread } from '../runtime/thread.ts';
-import { attempt, Errno, systemError, type Call } from '../../os/files/errno.ts';
+import { attempt, Errno, systemError, type Call, type Path } from '../../os/files/errno.ts';
+import { OPEN_FLAGS } from '../../os/base/linux.ts';
 import type { Inode } from '../../os/files/inode.ts';
 import type { Volume } from '../../os/files/volume.ts';
 
@@ -35,6 +36,7 @@ type Settle = (error: Error | null, result?: unknown) => void;
 export class Requests {
   private readonly thread: Thread;
   private readonly volume: Volume;
+  private readonly paths = new Map<number, Path>();
 
   constructor(thread: Thread, volume: Volume) {
     this.thread = thread;
@@ -66,6 +68,22 @@ export class Requests {
     return new Promise((resolve, reject) =>
       start(new FSReqPromise(), (error, value) => (error === null ? resolve(value) : reject(error))),
     );
+  }
+
+  /** Notes the path of a new descriptor for the machine's observer, and returns the descriptor. */
+  opened(fd: number, path: Path, flags: number): number {
+    if (this.thread.observer === undefined) return fd;
+    this.paths.set(fd, path);
+    if ((flags & OPEN_FLAGS.O_TRUNC) !== 0) this.changed('truncate', fd);
+    return fd;
+  }
+
+  /** Reports a successful change to the machine's observer. */
+  changed(syscall: string, ...files: readonly (Path | number)[]): void {
+    const { observer } = this.thread.machine;
+    if (observer === undefined) return;
+    const paths = files.map((file) => (typeof file === 'number' ? this.paths.get(file) : file));
+    if (!paths.includes(undefined)) observer.changedFile(syscall, paths.map(String));
   }
 
   /** Runs a synchronous call. */

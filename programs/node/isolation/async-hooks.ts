@@ -21,7 +21,7 @@ function asyncWrapBinding(thread: Thread): object {
     setPromiseHooks(...hooks: unknown[]) {
       if (currentMachine() !== thread) return;
       viewOf(thread).async.useHooks();
-      wrap.setPromiseHooks(...hooks);
+      viewOf(thread).async.setPromiseHooks(hooks);
     },
   };
   return Object.create(wrap, Object.getOwnPropertyDescriptors(replaced)) as object;

@@ -60,6 +60,7 @@ export function addEvaluation(Class: ModuleClass, loading: Loading): void {
     sources.uses(file);
     Class._extensions[extensionOf(file, Class)]?.(this, file);
     this.loaded = true;
+    thread.observer?.loaded(file, this.exports);
     for (const recording of thread.program.records) recording.module?.(file, this.exports, thread.machine.recorder);
   };
   Class.prototype._compile = function _compile(this: Module, text, file, format) {

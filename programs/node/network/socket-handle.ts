@@ -229,6 +229,7 @@ export abstract class SocketHandle<S extends ByteStream> extends StreamHandle {
     this.release();
     // Even without a callback, a closing handle keeps the event loop alive for this iteration.
     this.thread.loop.close(() => {
+      this.#stream?.tap?.released?.();
       for (const request of cancelled) request.done(uv('ECANCELED'));
       if (done !== undefined) this.within(done);
     });

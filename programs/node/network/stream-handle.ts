@@ -128,7 +128,7 @@ export abstract class StreamHandle extends Handle {
   }
 
   protected tapWrite(tap: Tap, bytes: string): void {
-    tap.wrote(bytes);
+    tap.wrote(bytes, this);
   }
 
   /** The most that one read can take, if the program reads into its own buffer. */

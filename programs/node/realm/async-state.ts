@@ -15,10 +15,19 @@ export interface HookEmitters {
   readonly after: (id: number) => void;
 }
 
+type PromiseHook = (promise: object, parent?: object) => void;
+
+/** Follows the async resources and promises of a thread, unseen by the thread's own hooks. */
+export interface AsyncTracker {
+  created(type: string, resource: object): void;
+  readonly promiseHooks: readonly [init: PromiseHook, before: PromiseHook, after: PromiseHook, settled: PromiseHook];
+}
+
 type Count = 'kInit' | 'kBefore' | 'kAfter' | 'kDestroy' | 'kPromiseResolve' | 'kTotals' | 'kCheck';
 
 interface AsyncWrap {
   readonly async_hook_fields: Uint32Array;
+  readonly execution_async_resources: readonly (object | undefined)[];
   readonly async_id_fields: Float64Array;
   readonly constants: Readonly<Record<Count | 'kStackLength' | 'kAsyncIdCounter' | 'kExecutionAsyncId', number>>;
   getPromiseHooks(): unknown[];
@@ -26,7 +35,9 @@ interface AsyncWrap {
 }
 
 interface InternalHooks {
-  readonly symbols: Readonly<Record<`${'init' | 'before' | 'after' | 'async_id' | 'trigger_async_id'}_symbol`, symbol>>;
+  readonly symbols: Readonly<
+    Record<`${'init' | 'before' | 'after' | 'async_id' | 'trigger_async_id' | 'owner'}_symbol`, symbol>
+  >;
   getHookArrays(): [object[]];
   executionAsyncId(): number;
   pushAsyncContext(id: number, trigger: number, resource: object): void;
@@ -82,6 +93,7 @@ export class AsyncState {
   private counts: number[] = COUNTS.map((name) => (name === 'kCheck' ? 1 : 0));
   private promiseHooks: unknown[] = [];
   private hooks: object[] | undefined;
+  private tracker: AsyncTracker | undefined;
   private hasHooks = false;
   private isSwapped = false;
 
@@ -104,6 +116,28 @@ export class AsyncState {
     if (!this.isSwapped) this.swapIn();
   }
 
+  /** Call it in the thread's first turn. */
+  track(tracker: AsyncTracker): void {
+    this.useHooks();
+    this.countObserver(-1);
+    this.tracker = tracker;
+    this.countObserver(1);
+    this.setPromiseHooks([]);
+  }
+
+  /** Sets the promise hooks of the running thread. */
+  setPromiseHooks(hooks: readonly unknown[]): void {
+    const combined = this.tracker?.promiseHooks.map((tracking, i): PromiseHook => {
+      const own = hooks[i];
+      if (typeof own !== 'function') return tracking;
+      return (...args) => {
+        own(...args);
+        tracking(...args);
+      };
+    });
+    this.wrap.setPromiseHooks(...(combined ?? hooks));
+  }
+
   private swapIn(): void {
     this.isSwapped = true;
     this.exchangeHooks();
@@ -112,7 +146,8 @@ export class AsyncState {
 
   private countObserver(change: number): void {
     const { kInit } = this.wrap.constants;
-    if (observer !== undefined) this.fields[kInit] = (this.fields[kInit] as number) + change;
+    if (observer !== undefined || this.tracker !== undefined)
+      this.fields[kInit] = (this.fields[kInit] as number) + change;
   }
 
   private exchangeIds(): void {
@@ -143,6 +178,7 @@ export class AsyncState {
       (id, type, trigger, resource) => {
         if (name === 'init') observer?.(id, type, trigger, resource);
         try {
+          if (name === 'init') this.tracker?.created(type, resource);
           if (name === 'init') this.emitters?.init(id, type, trigger, resource);
           else this.emitters?.[name](id);
         } catch {

@@ -50,17 +50,63 @@ export function callingFile(): string | undefined {
   return undefined;
 }
 
+const NativeError = Error;
+/** While this is set, the stack of an error is its list of frames. */
+let wantsSites = false;
+
+/** The name of a function that calls a queued callback, to which the frames below it do not belong. */
+export const RESUMER = 'resumeQueuedCallback';
+
+function startsCallback(site: Site): boolean {
+  const name = site.getFunctionName();
+  return name === 'processTicksAndRejections' || name === RESUMER || (name === runCallback.name && isOwn(site));
+}
+
+/** Captures the stack. The result reads the frames of this turn, which costs much more than capturing them. */
+export function captureSites(limit: number): () => { readonly sites: readonly Site[]; readonly isComplete: boolean } {
+  const { stackTraceLimit } = NativeError;
+  NativeError.stackTraceLimit = limit;
+  const error = new NativeError();
+  NativeError.stackTraceLimit = stackTraceLimit;
+  return () => {
+    wantsSites = true;
+    const stack: unknown = error.stack;
+    wantsSites = false;
+    const sites = Array.isArray(stack) ? (stack as Site[]) : [];
+    const start = sites.findIndex(startsCallback);
+    return start < 0 ? { sites, isComplete: false } : { sites: sites.slice(0, start), isComplete: true };
+  };
+}
+
+type Position = readonly [file: string, line: number, column: number, functionName: string | null];
+
+/** The positions in the stack traces of observed threads. The text of a trace is unreliable, because programs can format it. */
+const positions = new WeakMap<object, readonly Position[]>();
+
+const positionOf = (site: Site): Position => [
+  site.getFileName() ?? '',
+  site.getLineNumber() ?? 0,
+  site.getColumnNumber() ?? 0,
+  site.getFunctionName(),
+];
+
+/** Returns the stack of an error of an observed thread. Reading `stack` makes V8 provide it. */
+export const sitesOfError = (error: unknown): readonly Position[] =>
+  error instanceof NativeError && error.stack !== undefined ? (positions.get(error) ?? []) : [];
+
 export function filterStackTraces(): void {
   const errors = nodeRequire('internal/errors') as {
     prepareStackTraceCallback: Prepare;
     ErrorPrepareStackTrace: unknown;
   };
   const { prepareStackTraceCallback: prepare, ErrorPrepareStackTrace: usual } = errors;
-  const HostError = Error;
   bindingOf<{ setPrepareStackTraceCallback(prepare: Prepare): void }>('errors').setPrepareStackTraceCallback(
     (global, error, sites) => {
-      if (currentMachine() === undefined) return prepare(global, error, sites);
-      const custom = HostError.prepareStackTrace;
+      if (wantsSites) return sites;
+      const machine = currentMachine();
+      if (machine === undefined) return prepare(global, error, sites);
+      if (machine.observer !== undefined) positions.set(error, sites.map(positionOf));
+      const custom = NativeError.prepareStackTrace;
       return prepare(global, error, framesOfMachine(sites, typeof custom === 'function' && custom !== usual));
     },
   );

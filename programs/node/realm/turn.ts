@@ -18,6 +18,8 @@ export interface RealmMachine {
   readonly globals: Record<string, unknown>;
   readonly process: object;
   readonly hasEnded: boolean;
+  /** Present in the run that explains a failure. */
+  readonly observer?: object | undefined;
   /** Set when a module has been evaluated, because it may have changed globals or prototypes. */
   hasLoaded: boolean;
   /** Returns the machine's wall clock, in milliseconds since 1970. */

@@ -17,6 +17,18 @@ export class SourceLines {
     for (const name of [file, pathToFileURL(file).href]) this.maps.set(name, () => (map ??= mapOf()));
   }
 
+  /** Returns the source position, or undefined for code that the compiler has added. */
+  original(file: string, line: number, column: number): [line: number, column: number] | undefined {
+    const entry: Partial<SourceMapping> =
+      this.maps
+        .get(file)?.()
+        .findEntry(line - 1, column - 1) ?? {};
+    const { generatedLine, originalLine, originalColumn = 0 } = entry;
+    return originalLine === undefined || generatedLine !== line - 1
+      ? undefined
+      : [originalLine + 1, originalColumn + 1];
+  }
+
   restore(text: string): string {
     if (this.maps.size === 0) return text;
     return text.replaceAll(POSITION, (position, line: string, column: string, end: number) => {

@@ -5,6 +5,7 @@
 import type { EventEmitter } from 'node:events';
 import type { EventLoop } from '../../os/base/event-loop.ts';
 import type { RealmMachine } from '../realm/turn.ts';
+import type { ThreadObserver } from '../../os/base/observer.ts';
 import type { Program } from '../../os/base/program.ts';
 import type { SourceLines } from './source-lines.ts';
 import type { MachineServices } from '../../os/base/machine-services.ts';
@@ -64,6 +65,7 @@ export interface Thread extends RealmMachine {
   readonly owner: ProcessServices;
   readonly program: Program;
   readonly isMain: boolean;
+  readonly observer: ThreadObserver | undefined;
   readonly loop: EventLoop;
   readonly process: ProcessObject;
   readonly library: Library;

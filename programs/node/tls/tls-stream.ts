@@ -165,8 +165,8 @@ export class TlsStream extends StreamHandle {
   }
 
   protected override tapWrite(tap: Tap, bytes: string): void {
-    if (this.#writer.isEstablished) tap.wrote(bytes);
-    else this.#untapped.push(() => tap.wrote(bytes));
+    if (this.#writer.isEstablished) tap.wrote(bytes, this);
+    else this.#untapped.push(() => tap.wrote(bytes, this));
   }
 
   protected doShutdown(done: Completion): number {

@@ -1,4 +1,5 @@
 /** What every runtime can use of its machine. */
+import type { MachineObserver } from './observer.ts';
 import type { Recorder } from './recorder.ts';
 import type { Settings } from './settings.ts';
 
@@ -11,6 +12,7 @@ export interface MachineServices {
   readonly run: object;
   readonly settings: Settings;
   readonly recorder: Recorder;
+  readonly observer?: MachineObserver | undefined;
   /** The clocks in microseconds: `monotonic` since boot, and `wall` since 1970. */
   monotonic(): number;
   wall(): number;

@@ -8,6 +8,8 @@ import type { Invocation } from '../../../sim/index.ts';
 export type Ending = 'ok' | 'fail' | 'info';
 
 export interface OpenOperation {
+  /** Reports that the operation has been started, so that a report does not attribute the caller's next calls to it. */
+  readonly detach?: (() => void) | undefined;
   end(ending: Ending, output?: unknown): void;
 }
 
@@ -62,7 +64,9 @@ export async function recorded<T>(
   const operation = recorder.begin(invocation);
   if (operation === undefined) return silence();
   try {
-    const result = await work();
+    const started = work();
+    operation.detach?.();
+    const result = await started;
     operation.end('ok', plain(output(result)));
     return result;
   } catch (error) {

@@ -57,6 +57,7 @@ export class Incarnation implements Host {
   readonly settings: Settings;
   readonly storage: Storage;
   readonly watcher: TrafficWatcher | undefined;
+  readonly observer: Host['observer'];
   readonly recorder: Recorder;
   readonly api: object;
   readonly keepsCompiledLines: boolean;
@@ -115,6 +116,7 @@ export class Incarnation implements Host {
       () => this.refusals.beganOperation(),
     );
     this.watcher = cluster.watcherOf(this.name, (act) => this.out(act));
+    this.observer = this.sessions.observer = this.watcher?.observer;
     this.storage = {
       disk: ctx.disk,
       paths: new Map(),
@@ -146,6 +148,7 @@ export class Incarnation implements Host {
   start(state: ProgramState): void {
     this.startUps.booted(this.now());
     this.refusals.started();
+    this.observer?.started();
     state.exitCode = null;
     delete state.signal;
     state.facts = {};
@@ -322,6 +325,7 @@ export class Incarnation implements Host {
       isInitialising,
     });
     this.sessions.close();
+    this.observer?.exited(code, process?.hasCrashed === true);
     const signal = this.arriving;
     const reason = process?.isEvaluating === true ? exitReason(code) : '';
     // A repro of 0.2.0 keeps its verdict.

@@ -1,5 +1,6 @@
 /** Records a process's operations in the history. Those of one session must be sequential, so concurrent ones use separate sessions. */
 import type { Context, Invocation } from '../../../sim/index.ts';
+import type { MachineObserver } from '../base/observer.ts';
 import type { OpenOperation, Recorder } from '../base/recorder.ts';
 import type { ProgramState } from './state.ts';
 
@@ -15,6 +16,7 @@ export class Sessions implements Recorder {
   hasCompleted = false;
   /** Whether a shrunk run has withheld an operation of the process. */
   hasWithheld = false;
+  observer: MachineObserver | undefined;
   private readonly ctx: Context<ProgramState>;
   private readonly out: (act: () => void) => void;
   private readonly onBegin: () => void;
@@ -52,8 +54,11 @@ export class Sessions implements Recorder {
     this.hasWithheld ||= id === undefined;
     if (id === undefined) return undefined;
     this.busy[session] = id;
+    const observed = this.observer?.beganOperation(id);
     return {
+      detach: observed?.detach,
       end: (ending, output) => {
+        observed?.end();
         this.hasCompleted = true;
         this.complete(session, id, ending, output);
       },

@@ -131,7 +131,11 @@ export class Connection implements Ends, ByteStream, Probed {
 
   /** As on Linux, data that arrived before a reset can still be read. */
   read(limit: number): string | number {
-    if (this.inbox.size === 0) return (this.peerEnded ? 0 : this.takeError()) || uv('EOF');
+    if (this.inbox.size === 0) {
+      const error = (this.peerEnded ? 0 : this.takeError()) || uv('EOF');
+      this.tap?.failed?.(error);
+      return error;
+    }
     const bytes = this.inbox.take(limit);
     const announced = this.receiveLimit - this.expected;
     const growth = RECEIVE_BUFFER - this.inbox.size - announced;
@@ -151,6 +155,7 @@ export class Connection implements Ends, ByteStream, Probed {
   takeError(): number {
     const { error } = this;
     this.error = 0;
+    if (error !== 0) this.tap?.failed?.(error);
     return error;
   }
 
@@ -199,6 +204,7 @@ export class Connection implements Ends, ByteStream, Probed {
     if (this.state !== 'open') {
       this.state = 'open';
       this.peerTag = segment.tag;
+      this.tap?.opened?.();
       this.stopTimer();
     }
     this.unanswered = 0;

@@ -1,5 +1,6 @@
 /** The services that a machine provides to its sockets. */
 import type { EventLoop } from '../base/event-loop.ts';
+import type { MachineObserver } from '../base/observer.ts';
 import type { Segment } from './segment.ts';
 
 /** The addresses at the two ends of a path. */
@@ -10,10 +11,17 @@ export interface Route {
 
 /** Watches the cleartext at one end of a connection, in order to name the steps of a program. */
 export interface Tap {
-  wrote(bytes: string): void;
+  /** `handle` is given by a Node program. */
+  wrote(bytes: string, handle?: object): void;
   read(bytes: string): void;
   /** The program has closed or reset its end. */
   closed(): void;
+  /** The program is about to learn that its attempt to connect has succeeded. */
+  opened?(): void;
+  /** The program is about to get this libuv error number, which can be EOF. */
+  failed?(error: number): void;
+  /** The program is about to learn that its socket has been closed. */
+  released?(): void;
 }
 
 /** One end of a TCP connection. `peerTag` is known from the start only at the server. */
@@ -27,6 +35,7 @@ export interface TappedEnd {
 
 /** Watches the traffic between a machine and the others. */
 export interface TrafficWatcher {
+  readonly observer?: MachineObserver;
   tap(end: TappedEnd): Tap | undefined;
   datagram(verb: 'sends' | 'receives', peer: string, segment: Segment): void;
 }

@@ -1,7 +1,13 @@
 /** The interface of the decoders that name the messages of a connection. Bytes are latin1 strings. */
 
+/** The values of a request, for reports: the words of a Redis command, or an SQL statement. */
+export interface CallContent {
+  readonly words?: readonly string[];
+  readonly statement?: string | undefined;
+}
+
 /** A request. Its response refers to the same object. */
-export interface Call {
+export interface Call extends CallContent {
   readonly name: string;
   /** Distinguishes calls of the same name. */
   readonly detail?: string | undefined;
@@ -9,7 +15,7 @@ export interface Call {
 
 /** Receives the messages that a write has completed. */
 export interface Messages {
-  request(name: string, detail?: string): Call;
+  request(name: string, detail?: string, content?: CallContent): Call;
   /** `isServerError` is given for HTTP: whether the status is 5xx, or a gRPC status that corresponds to it. */
   response(call: Call, isError: boolean, isServerError?: boolean): void;
   /** Reports a message that gets no response. */

@@ -1,0 +1,173 @@
+/**
+ * Follows causes through the promises, timers and callbacks of one thread. Unlike with `AsyncLocalStorage`, a socket's
+ * callbacks do not belong to the code that opened it, but to the calls that it has just read. All state is in weak maps,
+ * where the program cannot see it.
+ */
+import { asyncInternals, type AsyncTracker } from '../node/realm/async-state.ts';
+import { AsyncStack } from './async-stack.ts';
+import type { LoggedCall } from './call-book.ts';
+import type { SourceFrames } from './source-frames.ts';
+
+/** One execution of a callback, and the one that scheduled it. Ids increase. */
+export interface Activation {
+  readonly id: number;
+  readonly scheduler: Activation | undefined;
+}
+
+export interface OperationScope {
+  readonly id: number;
+  /** Whether the scope covers exactly the operation's code. Otherwise it is valid for one request. */
+  isExact: boolean;
+  isUsed: boolean;
+}
+
+export interface Context {
+  readonly operation?: OperationScope | undefined;
+  readonly parent?: LoggedCall | undefined;
+  /** The calls whose end resumed this code. One read can end several. */
+  readonly previous?: readonly LoggedCall[] | undefined;
+  readonly stack?: AsyncStack | undefined;
+  readonly activation?: Activation | undefined;
+  /** Set while a response is handled, when a library may also send the queued requests of others. */
+  readonly isTentative?: boolean;
+}
+
+interface PromiseState {
+  readonly created: Context;
+  readonly at: number;
+  awaited: PromiseState | undefined;
+  /** Whether it has been settled, or resolved with another promise. */
+  isResolved: boolean;
+  settledBy: readonly LoggedCall[] | undefined;
+}
+
+/** The resources whose callbacks serve many callers. */
+const SHARED =
+  /^(?:(?:TCP|TLS|PIPE|UDP|WRITE|SHUTDOWN|SIGNAL|FSEVENT)(?:SERVER|CONNECT)?WRAP$|HTTP|JSSTREAM|MESSAGEPORT|WORKER)/;
+const MAX_ANCESTORS = 1_000;
+
+/** Whether the code that created a promise went on to make a call. A pool also settles promises after the calls of others. */
+function hasMade({ activation, parent, operation }: Context, { cause }: LoggedCall): boolean {
+  if (activation === undefined || cause.parent !== parent) return false;
+  if (operation?.isExact === true && cause.operation !== operation) return false;
+  let ancestor = cause.activation;
+  for (let i = 0; i < MAX_ANCESTORS && ancestor !== undefined && ancestor.id > activation.id; i++)
+    ancestor = ancestor.scheduler;
+  return ancestor === activation;
+}
+
+export class AsyncContext implements AsyncTracker {
+  private readonly sources: SourceFrames | undefined;
+  private readonly now: () => number;
+  private readonly wrap = asyncInternals().wrap;
+  private readonly resources = new WeakMap<object, Context>();
+  private readonly promises = new WeakMap<object, PromiseState>();
+  /** The contexts of this turn's callbacks, by resource. The key of the turn's own callback is `this`. */
+  private readonly running = new Map<object, Context>();
+  private job: { context: Context; readonly depth: number } | undefined;
+  private activations = 0;
+
+  /** Without `sources`, no stacks are captured. */
+  constructor(sources: SourceFrames | undefined, now: () => number) {
+    this.sources = sources;
+    this.now = now;
+  }
+
+  get current(): Context {
+    if (this.job?.depth === this.depth) return this.job.context;
+    const { resource } = this;
+    let context = this.running.get(resource);
+    if (context === undefined)
+      this.running.set(resource, (context = this.activate(this.resources.get(resource) ?? {})));
+    return context;
+  }
+
+  /** Replaces the context for the rest of the running callback. */
+  set current(context: Context) {
+    if (this.job?.depth === this.depth) this.job.context = context;
+    else this.running.set(this.resource, context);
+  }
+
+  /** Returns the current context with the current stack. */
+  capture(): Context {
+    const { current, sources } = this;
+    return sources === undefined ? current : { ...current, stack: new AsyncStack(sources, current.stack) };
+  }
+
+  /** Sets the context of the socket callbacks in this turn, or in the next if none is running. */
+  deliver(context: Context): void {
+    this.running.set(this, this.activate(context));
+  }
+
+  /** Continues a captured context, and returns the function that restores the current one. */
+  resume(context: Context): () => void {
+    const outer = this.current;
+    const own = outer.previous?.filter((call) => call.data.kind === 'connect' && hasMade(context, call));
+    this.current = this.activate(context, own?.length ? own : undefined);
+    return () => void (this.current = outer);
+  }
+
+  turnEnded(): void {
+    this.running.clear();
+    this.job = undefined;
+  }
+
+  stateOf(promise: unknown): PromiseState | undefined {
+    return this.promises.get(promise as object);
+  }
+
+  created(type: string, resource: object): void {
+    if (SHARED.test(type)) return;
+    if (type !== 'Timeout') this.resources.set(resource, this.capture());
+    // An interval outlives the request that happened to start it, and a library's timer serves many callers.
+    else if (!Reflect.get(resource, '_repeat'))
+      this.resources.set(resource, { ...this.current, stack: undefined, isTentative: true });
+  }
+
+  readonly promiseHooks: AsyncTracker['promiseHooks'] = [
+    (promise, parent) => {
+      const awaited = this.stateOf(parent);
+      this.promises.set(promise, {
+        created: this.capture(),
+        at: this.now(),
+        awaited,
+        isResolved: false,
+        settledBy: undefined,
+      });
+    },
+    (promise) => {
+      const state = this.stateOf(promise);
+      // A cached promise may have been settled long ago.
+      const previous = state?.awaited?.settledBy?.filter(
+        ({ noticedAt }) => noticedAt !== undefined && noticedAt >= state.at,
+      );
+      this.job = {
+        context: this.activate(state?.created ?? {}, previous?.length ? previous : undefined),
+        depth: this.depth,
+      };
+      if (state !== undefined) state.awaited = undefined;
+    },
+    () => void (this.job = undefined),
+    (promise) => {
+      const state = this.stateOf(promise);
+      if (state === undefined) return;
+      const own = this.current.previous?.filter((call) => hasMade(state.created, call)) ?? [];
+      // V8 also calls this hook when a promise is resolved with another that is still pending.
+      if (own.length > 0 && (state.isResolved || state.settledBy === undefined)) state.settledBy = own;
+      state.isResolved = true;
+    },
+  ];
+
+  private activate(context: Context, previous = context.previous): Context {
+    return { ...context, previous, activation: { id: ++this.activations, scheduler: context.activation } };
+  }
+
+  private get depth(): number {
+    return this.wrap.async_hook_fields[this.wrap.constants.kStackLength] as number;
+  }
+
+  private get resource(): object {
+    const resource = this.wrap.execution_async_resources[this.depth - 1];
+    return resource !== undefined && this.resources.has(resource) ? resource : this;
+  }
+}

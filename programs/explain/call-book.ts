@@ -1,0 +1,123 @@
+/** Collects the calls and process events of a run, and turns them into plain data. */
+import type { RecordedRequest, RunResult } from '../../sim/index.ts';
+import type { CallLog, Origin, ProcessEvent, ProgramCall, SourceFrame } from '../../sim/trace/call-log.ts';
+import { cached } from '../node/project/file-view.ts';
+import type { Context } from './async-context.ts';
+
+type Draft<T> = { -readonly [K in keyof T]: T[K] };
+
+export interface LoggedCall {
+  readonly data: Draft<ProgramCall>;
+  readonly cause: Pick<Context, 'operation' | 'parent' | 'activation'>;
+  /** The last time at which the caller read a part of the response, or learned of a failure. */
+  noticedAt?: number;
+}
+
+const MAX_CALLS = 50_000;
+const MAX_EVENTS = 5_000;
+const MAX_TEXT = 500;
+
+/** Copies the characters, because a slice would keep the whole string in memory. */
+export const shortened = (text: string): string =>
+  text.length <= MAX_TEXT ? text : [...text.slice(0, MAX_TEXT), '…'].join('');
+
+export const isUsers = (frame: SourceFrame): boolean => frame.package === undefined;
+
+export const onlyOf = <T>(list: readonly T[] | undefined): T | undefined => (list?.length === 1 ? list[0] : undefined);
+
+export class CallBook {
+  private calls: Draft<ProgramCall>[] = [];
+  private readonly events: { readonly event: ProcessEvent; readonly suspect: LoggedCall | undefined }[] = [];
+  private readonly frames: SourceFrame[] = [];
+  private readonly indices = new Map<string, number>();
+  private lastId = 0;
+  private omitted = 0;
+
+  indexOf(frame: SourceFrame): number {
+    const key = `${frame.package}:${frame.file}:${frame.line}:${frame.column}`;
+    return cached(this.indices, key, () => this.frames.push(frame) - 1);
+  }
+
+  originOf(context: Context, frames: readonly SourceFrame[] = context.stack?.frames ?? []): Origin {
+    const { operation, parent } = causeOf(context, frames);
+    const [user, [first]] = [frames.find(isUsers), frames];
+    const previous = frames.length === 0 ? undefined : onlyOf(context.previous)?.data;
+    const origin = {
+      userFrame: user && this.indexOf(user),
+      packageFrame: first && first !== user ? this.indexOf(first) : undefined,
+      stack: first && frames.map((frame) => this.indexOf(frame)),
+      operation: operation?.id ?? parent?.data.operation,
+      parent: parent?.data.id,
+      previous: previous && (isRoutine(previous) ? previous.previous : previous.id),
+    };
+    return Object.fromEntries(Object.entries(origin).filter(([, value]) => value !== undefined));
+  }
+
+  /** Creates a call, which is part of the log once it has been passed to `add`. */
+  draft(fields: Omit<ProgramCall, 'id' | 'outcome'>, context: Context): LoggedCall {
+    const data = { id: ++this.lastId, ...fields, outcome: 'unanswered' as const, ...this.originOf(context) };
+    const cause = causeOf(context, context.stack?.frames ?? []);
+    if (cause.operation !== undefined && fields.kind === 'request') cause.operation.isUsed = true;
+    return { data, cause };
+  }
+
+  /** When the log is full, the oldest calls are dropped, and failed ones last. */
+  add({ data }: LoggedCall): void {
+    if (this.calls.push(data) <= MAX_CALLS) return;
+    const kept = this.calls
+      .filter(({ outcome }, i) => outcome !== 'answered' || i > MAX_CALLS / 4)
+      .slice(-0.8 * MAX_CALLS);
+    this.omitted += this.calls.length - kept.length;
+    this.calls = kept;
+  }
+
+  /** `suspect` is the cause of the event, unless it turns out to have succeeded. */
+  addEvent(event: ProcessEvent, suspect?: LoggedCall): void {
+    if (this.events.length < MAX_EVENTS || event.message === undefined || event.kind === 'exit')
+      this.events.push({ event, suspect });
+  }
+
+  finish({ serviceRequests }: RunResult): CallLog {
+    const calls = this.calls.filter((call) => !isRoutine(call));
+    addServiceTexts(calls, serviceRequests?.requests ?? []);
+    const events = this.events.map(({ event, suspect }) =>
+      suspect === undefined || suspect.data.outcome === 'answered' ? event : { ...event, failedCall: suspect.data.id },
+    );
+    return { calls, omitted: this.omitted, events, frames: this.frames };
+  }
+}
+
+const isRoutine = ({ kind, outcome }: ProgramCall): boolean => kind === 'connect' && outcome === 'answered';
+
+function causeOf(
+  { operation, parent, activation, isTentative }: Context,
+  frames: readonly SourceFrame[],
+): LoggedCall['cause'] {
+  if (isTentative === true && !frames.some(isUsers)) return { activation };
+  return {
+    operation: operation?.isExact === true || operation?.isUsed === false ? operation : undefined,
+    parent,
+    activation,
+  };
+}
+
+const verbOf = (text: string | undefined): string | undefined => /\w+/.exec(text ?? '')?.[0].toLowerCase();
+
+/** A service describes its requests better than the bytes do. It handles those of one connection in order. */
+function addServiceTexts(calls: readonly Draft<ProgramCall>[], requests: readonly RecordedRequest[]): void {
+  const sessions = new Map<string, RecordedRequest[]>();
+  for (const request of requests.toReversed())
+    cached(sessions, `${request.node} ${request.session}`, () => []).push(request);
+  for (const call of calls) {
+    const { receivedAt, repliedAt = Infinity, name, text } = call;
+    const left = sessions.get(`${call.to} ${call.session}`);
+    if (left === undefined || receivedAt === undefined || name.includes(';')) continue;
+    while (left.length > 0 && (left.at(-1) as RecordedRequest).at <= repliedAt) {
+      const request = left.pop() as RecordedRequest;
+      if (request.at < receivedAt || ![verbOf(name), verbOf(text)].includes(verbOf(request.text))) continue;
+      call.text = name.startsWith('EXEC ') ? name : request.text;
+      if (request.result !== undefined) call.result = request.result;
+      break;
+    }
+  }
+}

@@ -1,0 +1,161 @@
+/** Logs the calls on one TCP connection, and tells the threads at both ends which calls they are reading. */
+import { Conversation, type Action } from '../clients/steps/conversation.ts';
+import { UV_ERRORS } from '../os/base/linux.ts';
+import type { Tap, TappedEnd } from '../os/network/network.ts';
+import type { Call } from '../os/protocols/decoder.ts';
+import { isUsers, onlyOf, shortened, type LoggedCall } from './call-book.ts';
+import type { MachineLog } from './machine-log.ts';
+import type { ThreadLog } from './thread-log.ts';
+
+const MAX_BYTES = 4_096;
+const utf8 = new TextDecoder();
+
+/** Returns the text of a message without its HTTP headers, or undefined if it is binary. */
+function readable(bytes: string): string | undefined {
+  const [, line, headers = '', body = bytes] = /^(.*HTTP\/1\.[01].*)((?:\r\n.+)*)\r\n\r\n([^]*)/.exec(bytes) ?? [];
+  const content = /chunked/i.test(headers) ? body.replace(/(?:^|\r\n)[\da-f]+\r\n/gi, '') : body;
+  const text = /[^\t\n\r -\xff]/.test(content) ? '' : utf8.decode(Uint8Array.from(content, (one) => one.charCodeAt(0)));
+  return shortened(`${line?.replace(/HTTP\/1\.[01]/, '') ?? ''} ${text}`.replace(/\s+/g, ' ').trim()) || undefined;
+}
+
+const appended = (bytes: string, more: string): string => bytes + more.slice(0, MAX_BYTES - bytes.length);
+
+export class ConnectionLog {
+  private readonly client: MachineLog;
+  private readonly thread: ThreadLog | undefined;
+  private readonly conversation: Conversation;
+  private readonly place: { readonly to: string; readonly session: string };
+  private readonly connect: LoggedCall;
+  private readonly calls = new WeakMap<object, LoggedCall>();
+  /** The calls whose responses the client has not read, and those that the server has not read. */
+  private readonly pending = new Set<LoggedCall>();
+  private readonly unread = new Set<LoggedCall>();
+  private readonly rejected = new WeakSet<LoggedCall>();
+  private failed: readonly LoggedCall[] = [];
+
+  constructor(client: MachineLog, server: MachineLog['node'], { port, peerPort }: TappedEnd) {
+    this.client = client;
+    this.thread = client.running;
+    this.conversation = new Conversation(client.node, server, peerPort);
+    this.conversation.keepsContent = true;
+    this.place = { to: server.id, session: `${client.node.id}:${port}` };
+    const name = `connect ${server.id}:${peerPort}`;
+    this.connect = client.begin({ kind: 'connect', ...this.place, name }, this.thread?.async.capture() ?? {});
+    this.pending.add(this.connect);
+  }
+
+  clientTap(): Tap {
+    const actions: Action[] = [];
+    const tap = this.conversation.tap(true, (action) => actions.push(action));
+    let written = '';
+    return {
+      opened: () => this.resume([this.answer(this.connect)]),
+      wrote: (bytes, handle) => {
+        tap.wrote(bytes);
+        written = appended(written, bytes);
+        for (const { call } of actions)
+          if (call !== undefined) this.send(call as Call, handle, actions.length > 1 ? '' : written);
+        if (actions.splice(0).length > 0) written = '';
+      },
+      read: (bytes) => {
+        tap.read(bytes);
+        const isPartial = actions.length === 0 && this.pending.size === 1;
+        this.resume(isPartial ? [...this.pending] : this.take(actions).map((call) => this.answer(call)));
+      },
+      failed: (error) => {
+        this.fail('reset', UV_ERRORS.get(error)?.[0]);
+        if (this.client.running === undefined || this.failed[0] === this.connect) this.resume(this.failed);
+      },
+      closed: () => this.fail('abandoned', this.thread?.thread.hasEnded === true ? 'exit' : 'closed'),
+      released: () => this.resume(this.failed),
+    };
+  }
+
+  serverTap(server: MachineLog): Tap {
+    const actions: Action[] = [];
+    const tap = this.conversation.tap(false, (action) => actions.push(action));
+    let written = '';
+    return {
+      wrote: (bytes) => {
+        tap.wrote(bytes);
+        if (!server.isService) written = appended(written, bytes);
+        for (const action of actions) this.reply(server, action, actions.length > 1 ? '' : written);
+        if (actions.splice(0).length > 0) written = '';
+      },
+      read: (bytes) => {
+        tap.read(bytes);
+        const calls = this.take(actions);
+        // A handler starts when the headers have arrived.
+        const parent = onlyOf(calls.length === 0 && this.unread.size === 1 ? [...this.unread] : calls);
+        for (const call of calls) {
+          call.data.receivedAt = server.now;
+          this.unread.delete(call);
+        }
+        server.main?.async.deliver({ parent });
+      },
+      closed: () => tap.closed(),
+    };
+  }
+
+  private take(actions: Action[]): LoggedCall[] {
+    return actions.splice(0).flatMap(({ call }) => (call && this.calls.get(call)) ?? []);
+  }
+
+  private send(decoded: Call, handle: object | undefined, bytes: string): void {
+    const { name, words, statement } = decoded;
+    const { running } = this.client;
+    const { context = {}, promise } = running?.drivers.requesterOf(handle, words) ?? {};
+    const text =
+      statement === undefined
+        ? readable(words?.reduce((all, word) => appended(all, ` ${word}`), '') ?? bytes)
+        : shortened(statement.replace(/\s+/g, ' ').trim());
+    const call = this.client.begin(
+      { kind: 'request', ...this.place, name, ...(text !== undefined && { text }) },
+      context,
+    );
+    const state = running?.async.stateOf(promise);
+    if (state !== undefined) state.settledBy = [call];
+    this.calls.set(decoded, call);
+    this.pending.add(call);
+    this.unread.add(call);
+  }
+
+  private reply(server: MachineLog, { call: decoded, verb }: Action, bytes: string): void {
+    const call = decoded && this.calls.get(decoded);
+    if (call === undefined) return;
+    if (verb === 'rejects') this.rejected.add(call);
+    const context = server.running?.async.capture();
+    const frame = context?.stack?.directFrames.find(isUsers);
+    const result = readable(bytes);
+    server.out(() =>
+      Object.assign(
+        call.data,
+        { repliedAt: server.now },
+        frame && { replyFrame: server.book.indexOf(frame) },
+        result && { result },
+      ),
+    );
+  }
+
+  private answer(call: LoggedCall): LoggedCall {
+    // In an unknown protocol, a request can take several writes.
+    for (const one of call.data.name.startsWith('TCP ') ? this.pending : [call]) {
+      if (one.data.id > call.data.id) break;
+      this.pending.delete(one);
+      this.client.end(one, this.rejected.has(one) ? 'error' : 'answered');
+    }
+    return call;
+  }
+
+  private fail(outcome: 'reset' | 'abandoned', reason: string | undefined): void {
+    if (this.pending.size === 0) return;
+    this.failed = [...this.pending];
+    this.pending.clear();
+    for (const call of this.failed) this.client.end(call, outcome, reason);
+  }
+
+  private resume(previous: readonly LoggedCall[]): void {
+    for (const call of previous) call.noticedAt = this.client.now;
+    this.thread?.async.deliver({ ...onlyOf(previous)?.cause, previous, isTentative: true });
+  }
+}

@@ -1,0 +1,90 @@
+/** Observes one machine, from its boot to its crash. */
+import { SERVICE_NAME, type World } from '../../sim/index.ts';
+import type { ProgramCall } from '../../sim/trace/call-log.ts';
+import { currentMachine } from '../node/realm/turn.ts';
+import type { Thread } from '../node/runtime/thread.ts';
+import type { MachineObserver, ObservedOperation } from '../os/base/observer.ts';
+import { maskedPath } from '../os/protocols/masks.ts';
+import type { Context } from './async-context.ts';
+import type { CallBook, LoggedCall } from './call-book.ts';
+import { ThreadLog } from './thread-log.ts';
+
+type Node = ReturnType<World['named']>;
+
+export class MachineLog implements MachineObserver {
+  readonly node: Node;
+  readonly book: CallBook;
+  readonly isService: boolean;
+  /** Runs an action once the process is not blocked. */
+  readonly out: (act: () => void) => void;
+  /** The calls that have not ended. */
+  readonly open: Set<LoggedCall> = new Set();
+  /** Absent for a service and for a WASI program. */
+  main: ThreadLog | undefined;
+  private readonly threads = new WeakMap<object, ThreadLog>();
+
+  constructor(node: Node, book: CallBook, out: MachineLog['out']) {
+    this.node = node;
+    this.book = book;
+    this.out = out;
+    this.isService = SERVICE_NAME in node.actor.spec;
+  }
+
+  get now(): number {
+    return this.node.world.now;
+  }
+
+  /** The thread whose code is running. */
+  get running(): ThreadLog | undefined {
+    return this.threads.get(currentMachine() ?? this);
+  }
+
+  observe(thread: Thread): ThreadLog | undefined {
+    if (this.isService) return undefined;
+    const log = new ThreadLog(thread, this.book, () => this.now);
+    this.threads.set(thread, log);
+    if (thread.isMain) this.main = log;
+    return log;
+  }
+
+  started(): void {
+    this.book.addEvent({ kind: 'start', at: this.now, node: this.node.id });
+  }
+
+  exited(code: number, hasCrashed: boolean): void {
+    const incident = hasCrashed ? this.main?.lastError : this.main?.exit;
+    this.out(() => {
+      for (const call of this.open) this.end(call, 'abandoned', 'exit');
+      this.book.addEvent(
+        { ...incident?.event, kind: 'exit', at: this.now, node: this.node.id, code },
+        incident?.suspect,
+      );
+    });
+  }
+
+  beganOperation(id: number): ObservedOperation | undefined {
+    return this.running?.beganOperation(id);
+  }
+
+  changedFile(syscall: string, paths: readonly string[]): void {
+    const context = this.running?.async.capture();
+    if (context === undefined) return;
+    const name = `${syscall} ${maskedPath(paths.at(-1) ?? '')}`;
+    const call = this.begin({ kind: 'file', to: this.node.id, name, text: [syscall, ...paths].join(' ') }, context);
+    this.out(() => this.end(call, 'answered'));
+  }
+
+  begin(fields: Omit<ProgramCall, 'id' | 'outcome' | 'at' | 'from'>, context: Context): LoggedCall {
+    const call = this.book.draft({ at: this.now, from: this.node.id, ...fields }, context);
+    this.open.add(call);
+    this.out(() => {
+      call.data.at = this.now;
+      this.book.add(call);
+    });
+    return call;
+  }
+
+  end(call: LoggedCall, outcome: ProgramCall['outcome'], reason?: string, endedAt: number = this.now): void {
+    if (this.open.delete(call)) Object.assign(call.data, { outcome, endedAt }, reason !== undefined && { reason });
+  }
+}

@@ -1,0 +1,127 @@
+/** Observes one Node thread, and finds the origins of its uncaught errors and of its exit. */
+import { types } from 'node:util';
+import type { ProcessEvent, SourceFrame } from '../../sim/trace/call-log.ts';
+import { viewOf } from '../node/realm/turn.ts';
+import { sitesOfError } from '../node/realm/stack-traces.ts';
+import type { Thread } from '../node/runtime/thread.ts';
+import type { ObservedOperation, ThreadObserver } from '../os/base/observer.ts';
+import { AsyncContext, type Context } from './async-context.ts';
+import { isUsers, onlyOf, shortened, type CallBook, type LoggedCall } from './call-book.ts';
+import { Drivers } from './drivers.ts';
+import { SourceFrames } from './source-frames.ts';
+
+interface Incident {
+  readonly event: ProcessEvent;
+  readonly suspect: LoggedCall | undefined;
+}
+
+/** Whether a frame is the start of an async function, or returns the result of its call. */
+const passesPromiseOn = ({ excerpt, line, column }: SourceFrame): boolean => {
+  const text = excerpt?.lines[line - excerpt.firstLine] ?? '';
+  return (
+    /^async\b/.test(text.slice(column - 1)) || /(?:\b(?:return|async)\b|=>)[^;{}]*$/.test(text.slice(0, column - 1))
+  );
+};
+
+function messageOf(error: unknown): string {
+  if (error instanceof Error || types.isNativeError(error))
+    return `${error.name}: ${error.message || (Reflect.get(error, 'code') ?? '')}`;
+  return Object(error) === error ? 'an object that is not an Error' : String(error);
+}
+
+export class ThreadLog implements ThreadObserver {
+  readonly thread: Thread;
+  readonly async: AsyncContext;
+  readonly drivers: Drivers;
+  lastError: Incident | undefined;
+  exit: Incident | undefined;
+  private readonly book: CallBook;
+  private readonly sources: SourceFrames;
+  private readonly now: () => number;
+
+  constructor(thread: Thread, book: CallBook, now: () => number) {
+    this.thread = thread;
+    this.book = book;
+    this.now = now;
+    this.sources = new SourceFrames(thread);
+    this.async = new AsyncContext(thread.program.builtIn === undefined ? this.sources : undefined, now);
+    this.drivers = new Drivers(thread, this.async);
+    viewOf(thread).async.track(this.async);
+  }
+
+  loaded(file: string, exports: unknown): void {
+    this.drivers.loaded(file, exports);
+  }
+
+  turnEnded(): void {
+    this.async.turnEnded();
+  }
+
+  beganOperation(id: number): ObservedOperation {
+    const { async } = this;
+    const outer = async.current;
+    const operation = { id, isExact: false, isUsed: false };
+    async.current = { ...outer, operation, isTentative: false };
+    return {
+      detach() {
+        operation.isExact = true;
+        async.current = outer;
+      },
+      end: () => void (operation.isUsed = true),
+    };
+  }
+
+  uncaught(error: unknown, promise?: object): void {
+    const state = this.async.stateOf(promise);
+    const context = promise === undefined ? this.async.current : { ...state?.created, previous: state?.settledBy };
+    const thrown = sitesOfError(error).flatMap((site) => this.sources.at(...site) ?? []);
+    const suspect = this.suspectOf(context, error);
+    const created = state?.created.stack;
+    const dropped =
+      created?.frames.slice(
+        Math.max(
+          0,
+          created.directFrames.findIndex((frame) => !passesPromiseOn(frame)),
+        ),
+      ) ?? [];
+    // The user's own line says most. Within a package, the mistake is the line that dropped the promise.
+    const isAtThrow =
+      dropped.length === 0 ||
+      (thrown[0] !== undefined && (isUsers(thrown[0]) || (suspect?.data.outcome ?? 'answered') === 'answered'));
+    const frames = isAtThrow ? [...new Set([...thrown, ...dropped])] : dropped;
+    const kind = promise === undefined ? 'uncaughtException' : 'unhandledRejection';
+    const event = { ...this.eventOf(kind, context, frames), message: shortened(messageOf(error)) };
+    const { packageFrame } = event;
+    if (
+      !isAtThrow &&
+      packageFrame !== undefined &&
+      suspect?.data.packageFrame !== undefined &&
+      suspect.data.stack?.includes(packageFrame)
+    )
+      suspect.data.packageFrame = packageFrame;
+    this.lastError = { event, suspect };
+    this.book.addEvent(event, suspect);
+  }
+
+  exiting(): void {
+    const context = this.async.capture();
+    const handled = this.lastError?.event.at === this.now() ? this.lastError : undefined;
+    this.exit ??= {
+      event: this.eventOf('exit', context, context.stack?.frames ?? []),
+      suspect: handled === undefined ? this.suspectOf(context) : handled.suspect,
+    };
+  }
+
+  private eventOf(kind: ProcessEvent['kind'], context: Context, frames: readonly SourceFrame[]): ProcessEvent {
+    return { kind, at: this.now(), node: this.thread.machine.name, ...this.book.originOf(context, frames) };
+  }
+
+  /** A call that failed some time ago is the cause only if the error names its failure. */
+  private suspectOf({ previous }: Context, error?: unknown): LoggedCall | undefined {
+    const call = onlyOf(previous);
+    const reason = call?.data.reason;
+    return call?.noticedAt === this.now() || (reason?.startsWith('E') && messageOf(error).includes(reason))
+      ? call
+      : undefined;
+  }
+}

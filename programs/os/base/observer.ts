@@ -1,0 +1,26 @@
+/** What a machine reports in the run that explains a failure. Other runs have no observer. Observing never changes a run. */
+
+export interface ObservedOperation {
+  /** Reports that the code that follows is not part of the operation. Without this, only the next request is. */
+  detach(): void;
+  end(): void;
+}
+
+export interface ThreadObserver {
+  /** Called after a module of Node, or a CommonJS file, has been evaluated. */
+  loaded(file: string, exports: unknown): void;
+  turnEnded(): void;
+  /** `promise` is given for an unhandled rejection. */
+  uncaught(error: unknown, promise?: object): void;
+  /** Called by `process.exit`. */
+  exiting(): void;
+}
+
+export interface MachineObserver {
+  started(): void;
+  exited(code: number, hasCrashed: boolean): void;
+  beganOperation(id: number): ObservedOperation | undefined;
+  changedFile(syscall: string, paths: readonly string[]): void;
+  /** Call it in the first turn of a Node thread. */
+  observe(thread: object): ThreadObserver | undefined;
+}

@@ -1,0 +1,9 @@
+require('node:http')
+  .createServer((request, response) => {
+    if (request.url === '/reset') request.socket.resetAndDestroy();
+    else if (request.url !== '/hang') response.end('ok');
+  })
+  .listen(80);
+require('node:net')
+  .createServer((socket) => socket.pipe(socket))
+  .listen(7);

@@ -1,0 +1,11 @@
+import { postgres, redis } from '../../../programs/index.ts';
+
+export const drivers = () => ({
+  programs: {
+    db: postgres(),
+    cache: redis(),
+    echo: { main: 'echo.cjs' },
+    api: { main: 'api.mts' },
+    client: { main: 'client.mjs' },
+  },
+});
