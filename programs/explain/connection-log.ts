@@ -37,7 +37,7 @@ export class ConnectionLog {
     this.client = client;
     this.thread = client.running;
     this.conversation = new Conversation(client.node, server, peerPort);
-    this.conversation.keepsContent = true;
+    this.conversation.isLogged = true;
     this.place = { to: server.id, session: `${client.node.id}:${port}` };
     const name = `connect ${server.id}:${peerPort}`;
     this.connect = client.begin({ kind: 'connect', ...this.place, name }, this.thread?.async.capture() ?? {});

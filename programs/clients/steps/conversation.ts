@@ -36,8 +36,8 @@ interface Direction {
 const directionOf = (from: Node, to: Node): Direction => ({ from, to, written: 0, read: 0, unread: [] });
 
 export class Conversation implements Messages {
-  /** Whether calls have the values of their requests. */
-  keepsContent = false;
+  /** Whether the calls go to the call log, which needs their values, instead of becoming steps. */
+  isLogged = false;
   private readonly port: number;
   private readonly requests: Direction;
   private readonly responses: Direction;
@@ -57,7 +57,7 @@ export class Conversation implements Messages {
     const [outgoing, incoming] = isClient ? [this.requests, this.responses] : [this.responses, this.requests];
     return {
       wrote: (bytes) => {
-        if (bytes === '' || outgoing.from.world.steps === undefined) return;
+        if (bytes === '' || (!this.isLogged && outgoing.from.world.steps === undefined)) return;
         outgoing.written += bytes.length;
         // Decoding must not use the program's pool of buffers.
         asHost(() => this.decode(isClient, bytes));
@@ -81,7 +81,7 @@ export class Conversation implements Messages {
   }
 
   request(name: string, detail?: string, content?: CallContent): Call {
-    const call = { name, detail, connection: this.connection, ...(this.keepsContent && content) };
+    const call = { name, detail, connection: this.connection, ...(this.isLogged && content) };
     this.decoded.push({ verb: 'sends', name, call });
     return call;
   }
