@@ -10,6 +10,7 @@ import {
   type NemesisProfile,
   type Scenario,
 } from '../../sim/index.ts';
+import { defaultBudget } from '../../sim/search/shrink-budget.ts';
 import { durationText, ms } from '../../sim/base/time.ts';
 import { counted } from '../../reports/base/quantity.ts';
 import { printable } from '../../reports/base/markup.ts';
@@ -242,11 +243,12 @@ function planOf(
   const { seed, time = isUnsized && runsPrograms(one) ? PROGRAMS_TIME : undefined } = args;
   const schedules = schedulesFrom(args);
   const shard = shardOf(args.shard);
+  const { profiles, topology } = nemesisOf(one.scenario, params);
   return {
     one,
     seed: seedFrom(seed),
     params,
-    profiles: profilesOf(one.scenario, nemesisOf(one.scenario, params).profiles, args.profile),
+    profiles: profilesOf(one.scenario, profiles, args.profile),
     strategy: args.strategy ?? 'alternate',
     schedules,
     shard,
@@ -254,7 +256,7 @@ function planOf(
     jobs: jobsFrom(args.jobs, shareOf(shard, schedules)),
     bail: args.bail,
     needsDigests: args.checkDeterminism,
-    minimiseRuns: minimiseRunsFrom(args),
+    minimiseRuns: minimiseRunsFrom(args, defaultBudget(topology)),
     futures: requireInteger('--futures', args.futures, 0),
     limit,
   };

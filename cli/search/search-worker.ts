@@ -16,6 +16,7 @@ import {
 } from '../../sim/index.ts';
 import { inOwnTurn } from '../../programs/node/realm/own-turn.ts';
 import { reachingTheHost } from '../../programs/node/realm/host-resources.ts';
+import { sharedRuns } from '../../sim/search/investigate.ts';
 import { MixedSearch } from '../../sim/search/mixed-search.ts';
 import type { PilotProgress } from '../../sim/search/reactive.ts';
 import { outcomeFrom } from '../../sim/search/search.ts';
@@ -167,7 +168,7 @@ function lookInto(loaded: Scenario, inquiry: InvestigationRequest): Investigatio
   const space = searchOf(loaded).spaceAt(index);
   const trial = trialAt(space, index, schedule);
   publish(trial.faults);
-  const outcome = outcomeFrom(index, trial, attempt(loaded, trial), space.safetyOnly);
+  const outcome = outcomeFrom(index, trial, sharedRuns(space, trial.seed).of(trial), space.safetyOnly);
   if (!outcome.violated.includes(property)) return { begun: true, runs: 0 };
   return {
     begun: true,
