@@ -19,6 +19,9 @@ export const isRead = ({ name }: ProgramCall): boolean => READ.test(name);
 export const isWrite = (call: ProgramCall): boolean =>
   call.kind !== 'connect' && !isRead(call) && !CONTROL.test(call.name);
 
+/** Drivers probe for features when they connect, and expect errors. */
+const isProbe = ({ name, outcome }: ProgramCall): boolean => outcome === 'error' && /^(CLIENT|HELLO)\b/.test(name);
+
 /** Returns the table, key, path or URL that a call accesses. */
 export const objectOf = (call: ProgramCall): string | undefined =>
   TABLE.exec(call.name)?.[1] ?? textOf(call).split(' ', 2)[1];
@@ -65,7 +68,7 @@ export class CallGraph {
   constructor(result: RunResult) {
     const requests = result.serviceRequests?.requests ?? [];
     this.result = result;
-    this.calls = result.callLog?.calls.length ? result.callLog.calls : callsOfServices(requests);
+    this.calls = result.callLog?.calls.length ? result.callLog.calls.filter((call) => !isProbe(call)) : callsOfServices(requests);
     this.byId = new Map(this.calls.map((call) => [call.id, call]));
     this.children = indexBy(this.calls, ({ parent }) => parent);
     this.successors = indexBy(this.calls, ({ previous }) => previous);

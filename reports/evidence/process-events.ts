@@ -45,6 +45,8 @@ export function processEvents({ graph, until, faults }: Scope): readonly Evidenc
     ];
   });
   const affected = new Set([...exits.map(({ where }) => where), ...faults.flatMap(({ nodes }) => nodes)]);
+  // The end of its fault already shows when a service returns.
+  for (const { id, service } of graph.result.nodes) if (service !== undefined) affected.delete(id);
   const starts = indexBy(logged, ({ kind, node }) => (kind === 'start' && affected.has(node) ? node : undefined));
   const restarts = [...starts.values()].flatMap((own) =>
     own.slice(1).map(({ at, node }): EvidenceEvent => ({ at, kind: 'restart', where: node, text: 'restarts' })),

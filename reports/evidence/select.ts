@@ -111,7 +111,7 @@ const operationEvent = (operation: Operation, witness: Witness | undefined): Evi
   kind: 'operation',
   where: operation.client,
   text: formatRequest(operation),
-  outcome: witness?.lost === undefined ? formatResponse(operation) : 'acknowledged, and later lost',
+  outcome: witness?.lost === undefined ? formatResponse(operation) : 'acknowledged, but missing at the end',
   ...(operation.outcome !== 'ok' && { isBad: true }),
 });
 

@@ -2,6 +2,7 @@
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { parentPort } from 'node:worker_threads';
+import { withEvidence } from '../../cli/run/evidence.ts';
 import { runExplained } from '../../cli/run/service-requests.ts';
 import { inOwnTurn, machinesIn } from '../../programs/index.ts';
 import { defineScenario, holds, profileNamed, run, runWithSpans, schedule, SearchSpace } from '../../sim/index.ts';
@@ -17,6 +18,7 @@ function simulate({
   watch,
   spans,
   explain,
+  evidence,
   ...options
 }) {
   let nodes = [];
@@ -49,7 +51,7 @@ function simulate({
     ...options,
   });
   return {
-    ...result,
+    ...(evidence ? withEvidence(result, scenario) : result),
     pilot,
     trail: trailOf(built),
     states: Object.fromEntries(nodes.map(({ id, state }) => [id, state])),
