@@ -13,8 +13,8 @@ import { PAGES } from './support/manual-pages.ts';
 const EXAMPLE = /<!-- example: (\S+) -->\n```(?:ts|js|json|yaml)\n([\s\S]*?)```/g;
 const CONSOLE = /(<!-- console(?: in (\S+))? -->)\n```console\n([\s\S]*?)```/g;
 const COMMAND = /^\$ (npx )?orrery /;
-/** Matches a search's progress line, which contains the elapsed time. */
-const PROGRESS = /^ +[\d,]+ schedules? .* \d+:\d\d$/;
+/** Matches a search's progress line, which contains the elapsed time, and its early notices, whose order can vary. */
+const PROGRESS = /^ +[\d,]+ schedules? .* \d+:\d\d$|^│ (✗ found|✗ also|shrunk|evidence for|   ) /;
 
 /** Returns the example folder of each of a page's console blocks, or '' for a block that has none. */
 const foldersOf = (page: string): string[] =>

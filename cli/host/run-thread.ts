@@ -4,6 +4,7 @@
  */
 import type * as Inspector from 'node:inspector';
 import { pathToFileURL } from 'node:url';
+import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { Worker, type WorkerOptions } from 'node:worker_threads';
 import { inPackage } from './package-paths.ts';
 import { disableHelperThreads } from './worker-threads.ts';
@@ -36,6 +37,16 @@ export const startDesignThread = (): Worker =>
     workerData: FOR_DESIGN,
     resourceLimits: { ...STACK, maxYoungGenerationSizeMb: YOUNG_GENERATION },
   });
+
+/**
+ * Starts a thread that runs programs many times. A booted application lives for a whole run, so a small heap copies it
+ * repeatedly. The heap stays as it is if the host or the user limits it to less than 2 GB.
+ */
+export function startProgramsThread(entry: string): Worker {
+  if (getHeapStatistics().heap_size_limit < 2 ** 31) return startThread(entry);
+  setFlagsFromString('--initial-old-space-size=256');
+  return startThread(entry, { resourceLimits: { ...STACK, maxYoungGenerationSizeMb: 192 } });
+}
 
 let early: Worker | undefined;
 

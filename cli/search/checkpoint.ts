@@ -18,8 +18,8 @@ import type { Workers } from './workers.ts';
 
 export interface SearchState {
   readonly record: ShardRecord;
-  /** The index and digest of a few schedules that together use every file in `record.uses`. */
-  readonly probes: readonly (readonly [index: number, digest: string])[];
+  /** The index and number of events of a few schedules that together use every file in `record.uses`. */
+  readonly probes: readonly (readonly [index: number, events: number])[];
   /** The digests of the last schedules, for the determinism check. */
   readonly digests: readonly string[];
   /** The indices of the schedules that killed or hung their worker. */
@@ -30,7 +30,7 @@ export type Checkpoint = SearchFile & SearchState;
 
 const state = v.object({
   record: v.object({ code: v.object({}) }),
-  probes: v.array(v.tuple([count, v.string()])),
+  probes: v.array(v.tuple([count, count])),
   digests: v.array(v.string()),
   lost: v.array(count),
 });
@@ -82,6 +82,6 @@ export async function verifyProbes(
       throw error instanceof LostWorker ? error.toExit(scenario) : error;
     });
   rejectChanges(conflictingUses(record.uses, uses));
-  const diverged = probes.find(([, digest], i) => outcomes[i]?.digest !== digest);
+  const diverged = probes.find(([, events], i) => outcomes[i]?.events !== events);
   if (diverged !== undefined) rejectChanges([`events in schedule ${diverged[0]}`]);
 }

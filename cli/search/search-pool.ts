@@ -1,9 +1,10 @@
 /** A pool of local threads that implements `Workers`. */
 import { Exit, ExitCode } from '../host/exit-codes.ts';
-import { startThread } from '../host/run-thread.ts';
+import { startProgramsThread, startThread } from '../host/run-thread.ts';
 import { WatchedThread } from '../host/watched-thread.ts';
 import { disableHelperThreads } from '../host/worker-threads.ts';
 import { compareRecordings, type Repeated } from './double-run.ts';
+import { runsPrograms } from './search-plan.ts';
 import type {
   InvestigationListener,
   InvestigationRequest,
@@ -99,7 +100,8 @@ export class SearchPool implements Workers {
 
   private start(): WatchedThread {
     if (this.hasEnded) throw new Error('the pool has ended');
-    const thread = new WatchedThread(startThread('search/search-worker'));
+    const start = runsPrograms(this.setting.source ?? {}) ? startProgramsThread : startThread;
+    const thread = new WatchedThread(start('search/search-worker'));
     this.threads.add(thread);
     return thread;
   }

@@ -65,7 +65,7 @@ export class SearchRun implements Interruptible {
   readonly lostIndices = new Set<number>();
   /** The files and versions that the runs have used. */
   private readonly uses: Record<string, string> = {};
-  private readonly probes = new Map<number, string>();
+  private readonly probes = new Map<number, number>();
   interrupted = false;
   /** Whether the time limit has been reached. */
   isOutOfTime = false;
@@ -186,7 +186,7 @@ export class SearchRun implements Interruptible {
     this.next = schedules;
     this.digests.push(...digests);
     Object.assign(this.uses, record.uses);
-    for (const [index, digest] of probes) this.probes.set(index, digest);
+    for (const [index, events] of probes) this.probes.set(index, events);
     for (const index of lost) this.lostIndices.add(index);
     const { complete } = this.investigations;
     for (const one of record.examined) complete.set(failureKey(one), one);
@@ -233,6 +233,8 @@ export class SearchRun implements Interruptible {
   interrupt(): void {
     this.interrupted = true;
     this.windDown(Stop.everything);
+    // A second signal may end the process before the workers have stopped.
+    this.observer.keep();
     this.notifyInterrupted();
   }
 
@@ -329,7 +331,7 @@ export class SearchRun implements Interruptible {
         this.isAborted ? Math.min(GRACE_MS, this.timeout) : this.timeout,
       );
       if (Object.keys(uses ?? {}).some((name) => !Object.hasOwn(this.uses, name)) || this.probes.size === 0)
-        for (const { index, digest } of outcomes) this.probes.set(index, digest);
+        for (const { index, events } of outcomes) this.probes.set(index, events);
       Object.assign(this.uses, uses);
       for (const message of warnings) this.observer.warn(message);
       if (outcomes.length > 0) this.msPerSchedule = Math.max(0.1, took / outcomes.length);

@@ -17,6 +17,14 @@ function open({ stdout = true, stderr = true, env = {}, argv = [] }: Setting): T
   return { ...terminalOf({ stdout: output(stdout), stderr: output(stderr), env }, argv), written };
 }
 
+test('a message erases the status line first', () => {
+  const { live, err, written } = open({});
+  live?.('status');
+  err('one');
+  err('two');
+  expect(written.slice(1).join('')).toBe('\r\u001b[2Kone\ntwo\n');
+});
+
 describe('colour', () => {
   test.each<[string, Setting, boolean]>([
     ['is there on a terminal', { env: { TERM: 'xterm' } }, true],

@@ -1,0 +1,119 @@
+import { spawn } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { afterAll, expect, test } from '@jest/globals';
+import type { SearchFile } from '../../cli/search/search-file.ts';
+import { endedText } from '../../reports/search/finding-text.ts';
+import { attempt } from '../support/attempt-command.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'orrery-resume-'));
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const write = (name: string, text: string): void => writeFileSync(join(folder, name), text);
+
+// DELAY makes each run take that many milliseconds of host time, so that a signal arrives during shrinking.
+write(
+  'idle.ts',
+  `import { always, defineScenario, holds } from 'orrery';
+const delay = Number(process.env.DELAY);
+export default defineScenario({
+  name: 'idle', question: 'Do the nodes stay up?', duration: '4s', recovery: false, expect: holds(),
+  build({ world }) {
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, delay);
+    for (const ref of world.refs('n', 5)) world.node(ref, { actor: { role: 'server', init: () => ({}) } });
+    return {};
+  },
+  checks: () => ['n1', 'n2'].map((id) => always(id + ' is up', (view) => !['crashed', 'paused'].includes(view.node(id).status))),
+});`,
+);
+write(
+  'app.ts',
+  `import { always, defineScenario, holds } from 'orrery';
+import { machines } from 'orrery/programs';
+export default defineScenario({
+  name: 'app', question: 'Does it exit?', duration: '10s', recovery: false, expect: holds(),
+  build: ({ world }) => machines(world, { app: { main: 'app.cjs' } }),
+  checks: () => [always('no exit', ({ nodes }) => nodes.every(({ state }) => !state?.exitCode))],
+});`,
+);
+const APP = `setTimeout(() => { throw new Error('out of tea'); }, 500);`;
+
+/** With `signal`, it is sent as soon as shrinking has removed a fault. */
+async function search(line: string, signal?: NodeJS.Signals) {
+  const args = `search ${line} --seed x --profile crashes --strategy random --json --pages quick`.split(' ');
+  const env = { ...process.env, DELAY: signal === undefined ? '0' : '200' };
+  const child = spawn(process.execPath, [resolve('dist/cli/orrery.js'), ...args], { cwd: folder, env });
+  let [out, err] = ['', ''];
+  child.stdout.setEncoding('utf8').on('data', (text: string) => void (out += text));
+  child.stderr.setEncoding('utf8').on('data', (text: string) => {
+    err += text;
+    if (signal !== undefined && !child.killed && err.includes('│ shrunk')) child.kill(signal);
+  });
+  const code = await new Promise((done) => child.on('close', done));
+  return { code, err, file: JSON.parse(out || '{}') as SearchFile };
+}
+
+let uninterrupted: ReturnType<typeof search> | undefined;
+const whole = async () => (await (uninterrupted ??= search('idle.ts --schedules 20 --jobs 1 --out whole'))).file;
+
+test.each(['SIGINT', 'SIGKILL'] as const)(
+  '%s during shrinking keeps the best repro, and resuming gives the uninterrupted result @slow',
+  async (signal) => {
+    const line = `idle.ts --schedules 20 --jobs 1 --out ${signal}`;
+    const { code, err } = await search(line, signal);
+    expect(code).toBe(signal === 'SIGINT' ? 130 : null);
+    const [, drawn, path = ''] = /with (\d+) faults\n.*\n.*orrery replay (\S+)/.exec(err) ?? [];
+    const repro = JSON.parse(readFileSync(join(folder, path), 'utf8')) as { schedule: unknown[] };
+    expect(repro.schedule.length).toBeLessThan(Number(drawn));
+    expect((await search(`${line} --resume`)).file).toEqual(await whole());
+  },
+  120_000,
+);
+
+test('an extended search equals a longer one, with any number of workers @slow', async () => {
+  await search('idle.ts --schedules 7 --jobs 1 --out more');
+  const { err, file } = await search('idle.ts --schedules 20 --jobs 2 --out more --resume');
+  expect(err).toContain('resuming after 7 schedules');
+  expect(err).not.toContain('time limit');
+  expect(file).toEqual(await whole());
+  for (const [flags, name] of [
+    ['--schedules 5', '--schedules'],
+    ['--budget 7', '--budget'],
+  ] as const)
+    expect(await search(`idle.ts --out more --resume ${flags}`)).toMatchObject({
+      code: 2,
+      err: expect.stringContaining(name),
+    });
+}, 120_000);
+
+test('a search of programs has a time limit, only confirms with --no-shrink, and resumes only the same code @slow', async () => {
+  write('app.cjs', APP);
+  const line = 'app.ts --bail --no-shrink --jobs 1 --out app';
+  const { err, file } = await search(line);
+  expect(err).toContain('time limit 5m');
+  expect(file.extraRuns).toBe(0);
+  expect(file.findings.map(endedText)).toEqual([undefined]);
+  expect((await search(`${line} --resume`)).file).toEqual(file);
+  write('app.cjs', APP.replace('tea', 'milk'));
+  expect(await search(`${line} --resume`)).toMatchObject({
+    code: 2,
+    err: expect.stringContaining('different app.cjs'),
+  });
+}, 120_000);
+
+test('the evidence of a program’s failure is printed before it is shrunk @slow', async () => {
+  write('app.cjs', APP);
+  const { err } = await search('app.ts --bail --jobs 1 --out early');
+  expect(err).toMatch(/orrery replay [^]*out of tea[^]*│ shrunk/);
+}, 120_000);
+
+test.each([
+  [[], '--seed'],
+  [['--seed', '1', '--order', 'pct'], '--order'],
+  [['--seed', '1'], 'split-brain-1.checkpoint does not exist'],
+  [['--seed', 'bad'], 'split-brain-bad.checkpoint: '],
+])('--resume with %j is rejected', async (args, message) => {
+  write('split-brain-bad.checkpoint', '{}');
+  const result = await attempt(['search', 'split-brain', '--resume', '--out', folder, ...args]);
+  expect(result).toMatchObject({ code: 2, err: expect.stringContaining(message) });
+});
