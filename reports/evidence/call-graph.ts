@@ -7,7 +7,7 @@ import type { RecordedRequest } from '../../sim/trace/service-requests.ts';
 /** How far a flow is followed in each direction. */
 const REACH = 6;
 const READ =
-  /^(select|show|[hm]?get|list|head|h?exists|fetch|smembers|sismember|[lzx]range|[sz]card|[lxh]len|zscore|p?ttl)/i;
+  /^(select|show|[hm]?get|list|head|h?exists|fetch|smembers|sismember|[lzx]range|[sz]card|[lxh]len|zscore|b[lrz]|xread|receive|p?ttl)/i;
 const CONTROL =
   /^(begin|start|commit|rollback|multi|exec|discard|(un)?watch|ping|info|hello|auth|client|connect|listen)\b/i;
 const TABLE = /^(?:SELECT|INSERT|UPDATE|DELETE) ([^/\s]\S*)/;
@@ -68,7 +68,9 @@ export class CallGraph {
   constructor(result: RunResult) {
     const requests = result.serviceRequests?.requests ?? [];
     this.result = result;
-    this.calls = result.callLog?.calls.length ? result.callLog.calls.filter((call) => !isProbe(call)) : callsOfServices(requests);
+    this.calls = result.callLog?.calls.length
+      ? result.callLog.calls.filter((call) => !isProbe(call))
+      : callsOfServices(requests);
     this.byId = new Map(this.calls.map((call) => [call.id, call]));
     this.children = indexBy(this.calls, ({ parent }) => parent);
     this.successors = indexBy(this.calls, ({ previous }) => previous);

@@ -62,13 +62,20 @@ export function selectEvidence(
   const times = [...[...processes, ...scope.faults].map(({ at }) => at), ...shown.filter(hasFailed).map(endOf)];
   events.push(...outputNear(scope, [...times, scope.until], events));
   events.sort((a, b) => a.at - b.at || ORDER.indexOf(a.kind) - ORDER.indexOf(b.kind));
-  const compared = related.slice(0, MAX_CALLS);
+  const compared = causesAmong(related.slice(0, MAX_CALLS), scope);
   const difference = firstDifference(compared, scope, compared.length > 0 ? runPassing?.() : undefined);
   const [focus] = [
     ...processes.flatMap(({ frames = [] }) => frames),
     ...compared.flatMap((call) => framesOf(graph, call)),
   ];
   return { events, omitted: related.length - shown.length, ...(difference && { difference }), ...(focus && { focus }) };
+}
+
+/** Leaves out calls after a loss. A handler's own calls come first, because they say more than its caller's. */
+function causesAmong(calls: readonly ProgramCall[], { graph, verdict }: Scope): readonly ProgramCall[] {
+  const lostAt = lossesOf(graph.result).get(verdict)?.at ?? NEVER;
+  const rank = (call: ProgramCall): number => Math.sign(graph.causedBy(call).length);
+  return calls.filter(({ at }) => at <= lostAt).sort((a, b) => rank(a) - rank(b));
 }
 
 function scopeOf(result: RunResult, verdict: Verdict): Scope {
@@ -92,12 +99,10 @@ function withFlows(suspects: readonly Suspect[], graph: CallGraph): readonly Pro
       call.parent !== undefined || (call.at - endOf(other) < SLOW && other.at - endOf(call) < 4 * SLOW);
     const sides = [graph.before(call).toReversed(), graph.after(call), graph.causedBy(call).toReversed()];
     const neighbours = sides.flatMap((side) =>
-      side
-        .filter(isNear)
-        .map((other, i) => ({
-          call: other,
-          weight: weight - (other.userFrame === undefined ? 22 + 6 * i : 10 + 2 * i),
-        })),
+      side.filter(isNear).map((other, i) => ({
+        call: other,
+        weight: weight - (other.userFrame === undefined ? 22 + 6 * i : 10 + 2 * i),
+      })),
     );
     return [{ call, weight }, ...(parent === undefined ? [] : [{ call: parent, weight: weight - 9 }]), ...neighbours];
   });
@@ -136,9 +141,7 @@ function firstDifference(
 ): EvidenceDifference | undefined {
   if (passing === undefined) return undefined;
   const graph = new CallGraph(passing.result);
-  // A handler's own calls say more than the failure that its caller sees.
-  const depth = (call: ProgramCall): number => Math.sign(scope.graph.causedBy(call).length);
-  for (const call of calls.toSorted((a, b) => depth(a) - depth(b))) {
+  for (const call of calls) {
     const difference = differenceAt(call, scope, graph, passing.name);
     if (difference !== undefined) return difference;
   }

@@ -1,0 +1,52 @@
+// Each argument selects a small program with one bug. The tests find lines by their trailing comments.
+const { createServer } = require('node:http');
+const { connect } = require('node:net');
+const { setTimeout: sleep } = require('node:timers/promises');
+const Redis = require('ioredis');
+
+const redis = new Redis('redis://cache', { maxRetriesPerRequest: 0 }).on('error', () => {});
+
+const programs = {
+  async unhandled() {
+    for (let n = 0; ; n++) {
+      await sleep(300);
+      void redis.set('progress', n); // unhandled
+    }
+  },
+  async consumer() {
+    for (;;) {
+      await redis.blpop('tasks', 1); // poll
+      await redis.incr('polls');
+    }
+  },
+  async adder() {
+    await redis.set('warm-up', 1);
+    for (let n = 1; n < 5; n++) {
+      await sleep(400);
+      await orrery.operation({ f: 'write', input: n }, () => redis.sadd('seen', n)).catch(() => {}); // add
+    }
+  },
+  async counter() {
+    await sleep(Number(process.argv[3]));
+    const hits = await redis.get('hits'); // read
+    await sleep(50);
+    await redis.set('hits', Number(hits) + 1); // write
+  },
+  signup() {
+    createServer(async (request, response) => {
+      await redis.sadd('users', request.url); // save
+      await sleep(200);
+      await redis.lpush('mail', request.url); // mail
+      response.end();
+    }).listen(80);
+  },
+  async visitor() {
+    await sleep(1000);
+    await fetch('http://app/ann').catch(() => {});
+  },
+  listener() {
+    connect(6379, 'cache').setKeepAlive(true, 1000).resume(); // connect
+  },
+};
+
+void programs[process.argv[2]]();

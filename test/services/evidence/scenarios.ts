@@ -1,0 +1,37 @@
+/** Programs and checks whose violations need evidence. */
+import { finalState, redis } from '../../../programs/index.ts';
+import { noAcknowledgedWriteLost } from '../../../sim/index.ts';
+
+const app = (...args) => ({ main: 'app.cjs', args });
+const scenario =
+  (programs, check, persistence = 'aof-always') =>
+  () => ({
+    programs: { cache: redis({ persistence }), ...programs },
+    checks: ({ cache }) => [check(cache)],
+  });
+const final = (holds) => (cache) =>
+  finalState('the state is right', (view) => holds(cache, view) || 'wrong '.repeat(100));
+const staysUp = final((_, view) => !view.state('app').exitCode);
+
+export const unhandled = scenario({ app: app('unhandled') }, staysUp);
+export const listener = scenario({ app: app('listener') }, staysUp);
+export const consumer = scenario(
+  { app: app('consumer') },
+  final((cache) => Number(cache.get('polls')) > 2),
+);
+export const adder = scenario(
+  { app: app('adder') },
+  (cache) => noAcknowledgedWriteLost({ survivors: () => cache.members('seen').map(Number) }),
+  'none',
+);
+export const signup = scenario(
+  { app: app('signup'), user: app('visitor') },
+  final((cache) => cache.members('users').length === cache.list('mail').length),
+);
+const counters = (delay) =>
+  scenario(
+    { a: app('counter', '700'), b: app('counter', delay), idle: app('consumer') },
+    final((cache) => cache.get('hits') === '3'),
+  );
+export const racing = counters('710');
+export const serial = counters('900');
