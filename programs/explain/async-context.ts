@@ -44,6 +44,8 @@ interface PromiseState {
 /** The resources whose callbacks serve many callers. */
 const SHARED =
   /^(?:(?:TCP|TLS|PIPE|UDP|WRITE|SHUTDOWN|SIGNAL|FSEVENT)(?:SERVER|CONNECT)?WRAP$|HTTP|JSSTREAM|MESSAGEPORT|WORKER)/;
+/** Each promise that a read settles is compared with each of its responses. */
+const MAX_BATCH = 100;
 const MAX_ANCESTORS = 1_000;
 
 /** Whether the code that created a promise went on to make a call. A pool also settles promises after the calls of others. */
@@ -96,7 +98,8 @@ export class AsyncContext implements AsyncTracker {
 
   /** Sets the context of the socket callbacks in this turn, or in the next if none is running. */
   deliver(context: Context): void {
-    this.running.set(this, this.activate(context));
+    const isTooMany = (context.previous?.length ?? 0) > MAX_BATCH;
+    this.running.set(this, this.activate(isTooMany ? {} : context));
   }
 
   /** Continues a captured context, and returns the function that restores the current one. */
@@ -151,7 +154,11 @@ export class AsyncContext implements AsyncTracker {
     (promise) => {
       const state = this.stateOf(promise);
       if (state === undefined) return;
-      const own = this.current.previous?.filter((call) => hasMade(state.created, call)) ?? [];
+      const ownOf = (context?: Context): readonly LoggedCall[] =>
+        context?.previous?.filter((call) => hasMade(state.created, call)) ?? [];
+      const [direct, read] = [ownOf(this.current), ownOf(this.running.get(this))];
+      // The responses to a batch are handed out by the callback of the last one.
+      const own = read.length === 0 || direct.some((call) => read.includes(call)) ? direct : read;
       // V8 also calls this hook when a promise is resolved with another that is still pending.
       if (own.length > 0 && (state.isResolved || state.settledBy === undefined)) state.settledBy = own;
       state.isResolved = true;

@@ -8,13 +8,14 @@ import type { MachineLog } from './machine-log.ts';
 import type { ThreadLog } from './thread-log.ts';
 
 const MAX_BYTES = 4_096;
+const BINARY = /[^\t\n\r -\xff]/;
 const utf8 = new TextDecoder();
 
 /** Returns the text of a message without its HTTP headers, or undefined if it is binary. */
 function readable(bytes: string): string | undefined {
   const [, line, headers = '', body = bytes] = /^(.*HTTP\/1\.[01].*)((?:\r\n.+)*)\r\n\r\n([^]*)/.exec(bytes) ?? [];
   const content = /chunked/i.test(headers) ? body.replace(/(?:^|\r\n)[\da-f]+\r\n/gi, '') : body;
-  const text = /[^\t\n\r -\xff]/.test(content) ? '' : utf8.decode(Uint8Array.from(content, (one) => one.charCodeAt(0)));
+  const text = BINARY.test(content) ? '' : utf8.decode(Uint8Array.from(content, (one) => one.charCodeAt(0)));
   return shortened(`${line?.replace(/HTTP\/1\.[01]/, '') ?? ''} ${text}`.replace(/\s+/g, ' ').trim()) || undefined;
 }
 
@@ -107,7 +108,9 @@ export class ConnectionLog {
     const { context = {}, promise } = running?.drivers.requesterOf(handle, words) ?? {};
     const text =
       statement === undefined
-        ? readable(words?.reduce((all, word) => appended(all, ` ${word}`), '') ?? bytes)
+        ? readable(
+            words?.reduce((all, word) => appended(all, BINARY.test(word) ? ' (binary)' : ` ${word}`), '') ?? bytes,
+          )
         : shortened(statement.replace(/\s+/g, ' ').trim());
     const call = this.client.begin(
       { kind: 'request', ...this.place, name, ...(text !== undefined && { text }) },
