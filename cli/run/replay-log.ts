@@ -11,6 +11,7 @@ import {
 } from '../../sim/index.ts';
 import { oneOf } from '../../sim/base/one-of.ts';
 import { inOwnTurn } from '../../programs/node/realm/own-turn.ts';
+import { withCallLog } from '../../programs/os/base/explained.ts';
 import { violationTime } from '../../reports/analysis/violation-time.ts';
 import { entryText, LogReader, type LogEntry } from '../../reports/log/log-entries.ts';
 import { messageOf } from '../host/error-location.ts';
@@ -55,7 +56,13 @@ export async function replayLog({ scenario }: LoadedScenario, plan: LogPlan): Pr
     add(reader.entry({ kind, at, node: nameOf(node), peer: nameOf(peer), label, detail }));
   try {
     const record = { maxRows: 0, to, listener };
-    const { outcome, result } = await inOwnTurn(() => withHostGuard(() => replay(observed, repro, { record })));
+    let outcome = '';
+    const play = (explained: Scenario): RunResult => {
+      const replayed = replay(explained, repro, { record });
+      ({ outcome } = replayed);
+      return replayed.result;
+    };
+    const result = await inOwnTurn(() => withHostGuard(() => withCallLog(observed, play)));
     violations(result).forEach(add);
     const elsewhere = result.faults.filter(
       ({ nodes }) => chosen && nodes.length > 0 && !nodes.some((id) => chosen?.has(id)),

@@ -38,6 +38,10 @@ export class CallBook {
     return cached(this.indices, key, () => this.frames.push(frame) - 1);
   }
 
+  nearestFrame({ userFrame, packageFrame }: Origin): SourceFrame | undefined {
+    return this.frames[userFrame ?? packageFrame ?? -1];
+  }
+
   originOf(context: Context, frames: readonly SourceFrame[] = context.stack?.frames ?? []): Origin {
     const { operation, parent } = causeOf(context, frames);
     const [user, [first]] = [frames.find(isUsers), frames];

@@ -7,6 +7,7 @@ import type { MachineObserver, ObservedOperation } from '../os/base/observer.ts'
 import { maskedPath } from '../os/protocols/masks.ts';
 import type { Context } from './async-context.ts';
 import type { CallBook, LoggedCall } from './call-book.ts';
+import { noteCall, noteEnd } from './call-notes.ts';
 import { ThreadLog } from './thread-log.ts';
 
 type Node = ReturnType<World['named']>;
@@ -80,11 +81,15 @@ export class MachineLog implements MachineObserver {
     this.out(() => {
       call.data.at = this.now;
       this.book.add(call);
+      noteCall(this.node, call.data, this.book.nearestFrame(call.data));
     });
     return call;
   }
 
   end(call: LoggedCall, outcome: ProgramCall['outcome'], reason?: string, endedAt: number = this.now): void {
-    if (this.open.delete(call)) Object.assign(call.data, { outcome, endedAt }, reason !== undefined && { reason });
+    if (!this.open.delete(call)) return;
+    Object.assign(call.data, { outcome, endedAt }, reason !== undefined && { reason });
+    // The calls of a crashed machine are ended after the run.
+    if (reason !== 'crash') noteEnd(this.node, call.data);
   }
 }

@@ -83,9 +83,9 @@ export class LogReader {
 
 const withDetail = (label: string, detail = 'null'): string => (detail === 'null' ? label : `${label} ${detail}`);
 
-/** A note about a request has a `stage`, and starts with the client's session, such as `api:33012`. */
+/** A note about a request has a `stage`, and starts with the other end: `api:33012`, or `→ db`. */
 function noteContent(text: string, stage: string | undefined): Content {
-  if (stage !== undefined) return { kind: stage, peer: text.replace(/(:\d+)? .*/s, ''), text };
+  if (stage !== undefined) return { kind: stage, peer: text.replace(/^[→←✗] /, '').replace(/(:\d+)? .*/s, ''), text };
   const [prefix, stream] = OUTPUT.exec(text) ?? [''];
   return { kind: stream ?? (EXIT.test(text) ? 'exit' : 'note'), text: text.slice(prefix.length) };
 }

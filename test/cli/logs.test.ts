@@ -56,6 +56,7 @@ describe('orrery logs @slow', () => {
     expect(stdout.match(/stdout +line \d+$/gm)).toHaveLength(4_500);
     expect(stdout).toContain('\\u{7}\\u{202e}\\u{9b}\\u{1b}');
     expect(stdout).toMatch(/GET \/visit.*INCR visits.*→ 1\n.*größe.*exit code 3.*restart api-2.*violated/s);
+    expect(stdout).toMatch(/api-1 +call +→ cache INCR.* at api.cjs:3$/m);
     const times = stdout
       .trimEnd()
       .split('\n')
@@ -64,7 +65,8 @@ describe('orrery logs @slow', () => {
   });
 
   test('filters by machine, including its requests, by pattern and by time', () => {
-    const kinds = (...args) => entries('last', '--grep', 'incr|begins|exit code', ...args).map(({ kind }) => kind);
+    const kinds = (...args) =>
+      entries('last', '--grep', 'request .*incr|begins|exit code', ...args).map(({ kind }) => kind);
     expect(kinds('--machine', 'api', '--from', '1s', '--to', '2s')).toEqual(['request', 'fault']);
     expect(kinds('--machine', 'api-1', '--machine', 'user')).toEqual(['request', 'exit']);
     expect(entries('last', '-o', 'ticks', '--grep', 'tick$', '--from', '1ms', '--to', '500ms')).toEqual([
