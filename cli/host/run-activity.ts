@@ -61,7 +61,8 @@ function sample(): Sample {
     lastAwait = new Error('sample');
     stop();
   });
-  if (world?.running !== true) return { stack };
+  // A set-up step runs while the world is being built.
+  if (world?.running !== true) return { stack: program?.sourceStack(stack) ?? stack };
   const { queue, nodes, booting, now } = world;
   const node = booting ?? (pulse.activity === 0 || queue.kind === EventKind.control ? undefined : nodes[queue.node]);
   return { stack: program?.sourceStack(stack) ?? stack, node: program?.name ?? node?.id, at: instantText(now) };

@@ -97,9 +97,9 @@ test('kafkajs: copies each record exactly once with transactions under random fa
 test.each(['preparedOne', 'preparedThree'])(
   'kafkajs: the records of a set-up step survive a crash at the start (%s)',
   async (name) => {
-    const result = await run(name, [crash('kafka', '1ms')]);
+    const result = await run(name, [crash('kafka', '1us')]);
     expect(stateOf(result)).toMatchObject({ values: [...upTo(20), ...upTo(20)], lag: 0 });
-    expect((await run(name, [crash('kafka', '1ms')])).digest).toBe(result.digest);
+    expect((await run(name, [crash('kafka', '1us')])).digest).toBe(result.digest);
   },
   180_000,
 );
