@@ -28,6 +28,8 @@ export interface Context {
   readonly previous?: readonly LoggedCall[] | undefined;
   readonly stack?: AsyncStack | undefined;
   readonly activation?: Activation | undefined;
+  /** The stack that opened the socket whose event is being handled. */
+  readonly opener?: AsyncStack | undefined;
   /** Set while a response is handled, when a library may also send the queued requests of others. */
   readonly isTentative?: boolean;
 }

@@ -54,7 +54,7 @@ export class CallBook {
       parent: parent?.data.id,
       previous: previous && (isRoutine(previous) ? previous.previous : previous.id),
     };
-    return Object.fromEntries(Object.entries(origin).filter(([, value]) => value !== undefined));
+    return known(origin);
   }
 
   /** Creates a call, which is part of the log once it has been passed to `add`. */
@@ -84,12 +84,18 @@ export class CallBook {
   finish({ serviceRequests }: RunResult): CallLog {
     const calls = this.calls.filter((call) => !isRoutine(call));
     addServiceTexts(calls, serviceRequests?.requests ?? []);
-    const events = this.events.map(({ event, suspect }) =>
-      suspect === undefined || suspect.data.outcome === 'answered' ? event : { ...event, failedCall: suspect.data.id },
-    );
+    const events = this.events.map(({ event, suspect }): ProcessEvent => {
+      if (suspect === undefined || suspect.data.outcome === 'answered') return event;
+      const { id, userFrame, packageFrame, stack } = suspect.data;
+      // A network error has no frames of the program, so it gets those of its call.
+      return { ...event, failedCall: id, ...(event.stack === undefined && known({ userFrame, packageFrame, stack })) };
+    });
     return { calls, omitted: this.omitted, events, frames: this.frames };
   }
 }
+
+const known = (origin: { readonly [K in keyof Origin]?: Origin[K] | undefined }): Origin =>
+  Object.fromEntries(Object.entries(origin).filter(([, value]) => value !== undefined));
 
 const isRoutine = ({ kind, outcome }: ProgramCall): boolean => kind === 'connect' && outcome === 'answered';
 

@@ -3,6 +3,7 @@ import { Conversation, type Action } from '../clients/steps/conversation.ts';
 import { UV_ERRORS } from '../os/base/linux.ts';
 import type { Tap, TappedEnd } from '../os/network/network.ts';
 import type { Call } from '../os/protocols/decoder.ts';
+import type { AsyncStack } from './async-stack.ts';
 import { isUsers, onlyOf, shortened, type LoggedCall } from './call-book.ts';
 import type { MachineLog } from './machine-log.ts';
 import type { ThreadLog } from './thread-log.ts';
@@ -26,6 +27,7 @@ export class ConnectionLog {
   private readonly thread: ThreadLog | undefined;
   private readonly conversation: Conversation;
   private readonly place: { readonly to: string; readonly session: string };
+  private readonly opener: AsyncStack | undefined;
   private readonly connect: LoggedCall;
   private readonly calls = new WeakMap<object, LoggedCall>();
   /** The calls whose responses the client has not read, and those that the server has not read. */
@@ -41,7 +43,9 @@ export class ConnectionLog {
     this.conversation.isLogged = true;
     this.place = { to: server.id, session: `${client.node.id}:${port}` };
     const name = `connect ${server.id}:${peerPort}`;
-    this.connect = client.begin({ kind: 'connect', ...this.place, name }, this.thread?.async.capture() ?? {});
+    const context = this.thread?.async.capture() ?? {};
+    this.opener = context.stack;
+    this.connect = client.begin({ kind: 'connect', ...this.place, name }, context);
     this.pending.add(this.connect);
   }
 
@@ -159,6 +163,6 @@ export class ConnectionLog {
 
   private resume(previous: readonly LoggedCall[]): void {
     for (const call of previous) call.noticedAt = this.client.now;
-    this.thread?.async.deliver({ ...onlyOf(previous)?.cause, previous, isTentative: true });
+    this.thread?.async.deliver({ ...onlyOf(previous)?.cause, previous, opener: this.opener, isTentative: true });
   }
 }

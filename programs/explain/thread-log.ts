@@ -23,6 +23,14 @@ const passesPromiseOn = ({ excerpt, line, column }: SourceFrame): boolean => {
   );
 };
 
+/** The error of an idle socket belongs to the line that connected it, but not to a request that made a pool do so. */
+function connectingFrames({ opener }: Context): readonly SourceFrame[] {
+  const frames = opener?.frames ?? [];
+  const [first] = frames;
+  const text = first?.excerpt?.lines[first.line - first.excerpt.firstLine] ?? '';
+  return /(?<!pool\.)\b(?:connect|createConnection)\(/i.test(text) ? frames : [];
+}
+
 function messageOf(error: unknown): string {
   if (error instanceof Error || types.isNativeError(error))
     return `${error.name}: ${error.message || (Reflect.get(error, 'code') ?? '')}`;
@@ -88,6 +96,8 @@ export class ThreadLog implements ThreadObserver {
     const isAtThrow =
       dropped.length === 0 ||
       (thrown[0] !== undefined && (isUsers(thrown[0]) || (suspect?.data.outcome ?? 'answered') === 'answered'));
+    const isIdle = promise === undefined && thrown.length === 0 && context.previous?.length === 0;
+    if (isIdle) thrown.push(...connectingFrames(context));
     const frames = isAtThrow ? [...new Set([...thrown, ...dropped])] : dropped;
     const kind = promise === undefined ? 'uncaughtException' : 'unhandledRejection';
     const event = { ...this.eventOf(kind, context, frames), message: shortened(messageOf(error)) };

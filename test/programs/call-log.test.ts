@@ -38,6 +38,7 @@ test('an exit has its line, and the failed call only if that caused it @slow', a
     {
       echo,
       awaits: { main: 'top-level.mjs' },
+      idles: failing('idles'),
       drops: failing('drops'),
       exits: failing('exits'),
       throws: failing('throws'),
@@ -51,6 +52,7 @@ test('an exit has its line, and the failed call only if that caused it @slow', a
     Object.fromEntries(exits.map((one) => [one.node, [code(one.userFrame), call(one.failedCall)?.reason]])),
   ).toEqual({
     awaits: ["await fetch('http://echo/reset');", 'ECONNRESET'],
+    idles: [expect.stringContaining('connect(8'), undefined],
     drops: ['save();', 'ECONNRESET'],
     exits: [expect.stringContaining('process.exit(3)'), 'ECONNREFUSED'],
     throws: ["throw new Error('unrelated');", undefined],

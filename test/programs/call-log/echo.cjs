@@ -7,3 +7,6 @@ require('node:http')
 require('node:net')
   .createServer((socket) => socket.pipe(socket))
   .listen(7);
+require('node:net')
+  .createServer((socket) => setTimeout(() => socket.resetAndDestroy(), 100))
+  .listen(8);

@@ -21,6 +21,7 @@ const mistakes = {
       throw new Error('unrelated');
     }, 100);
   },
+  idles: () => require('node:net').connect(8, 'echo').resume(),
   waits: () => get('/hang'),
 };
 setTimeout(mistakes[process.argv[2]], 100);
