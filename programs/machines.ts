@@ -30,7 +30,7 @@ import type { Program } from './os/base/program.ts';
 import { placeService } from '../services/base/placement.ts';
 import type { Service } from '../services/base/service.ts';
 import { START } from './setup/options.ts';
-import { prepareServices } from './setup/prepare.ts';
+import { prepareServices } from './prepare-services.ts';
 import { inStartOrder } from './start-order.ts';
 import { maskedPath } from './os/protocols/masks.ts';
 import { trafficWatchers } from './clients/steps/traffic.ts';

@@ -5,18 +5,18 @@
 import { statSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { deserialize } from 'node:v8';
-import { ConfigError, VERSION, type World } from '../../sim/index.ts';
-import { isService } from '../../services/base/service.ts';
-import type { Placement } from '../clients/load/placement.ts';
-import { layoutOf, type Layout, type Origin } from '../layout.ts';
-import { epochFrom, type MachinesOptions } from '../machines-options.ts';
-import { assertDrainable } from '../node/realm/turn.ts';
-import { activityListeners } from '../os/base/activity.ts';
-import { hashOf } from '../os/base/host-cache.ts';
-import { isProjectData, isUnchanged } from './inputs.ts';
-import { stepsFrom, type SetupStep } from './options.ts';
-import { runStep, type PlaceStep, type StepResult } from './run-step.ts';
-import { storedResult } from './store.ts';
+import { ConfigError, VERSION, type World } from '../sim/index.ts';
+import { isService } from '../services/base/service.ts';
+import type { Placement } from './clients/load/placement.ts';
+import { layoutOf, type Layout, type Origin } from './layout.ts';
+import { epochFrom, type MachinesOptions } from './machines-options.ts';
+import { assertDrainable } from './node/realm/turn.ts';
+import { activityListeners } from './os/base/activity.ts';
+import { hashOf } from './os/base/host-cache.ts';
+import { isProjectData, isUnchanged } from './setup/inputs.ts';
+import { stepsFrom, type SetupStep } from './setup/options.ts';
+import { runStep, type PlaceStep, type StepResult } from './setup/run-step.ts';
+import { storedResult } from './setup/store.ts';
 
 export interface MachinesCall {
   readonly programs: Readonly<Record<string, object>>;
