@@ -6,6 +6,8 @@ import { oneLine, waitText } from '../services/request-text.ts';
 import { endOf, hasFailed, textOf, type CallGraph } from './call-graph.ts';
 import { SLOW } from './suspects.ts';
 
+const LONG_TEXT = 200;
+
 /** With `depth`, that many frames of the stack are added. */
 export function framesOf({ result }: CallGraph, origin: Origin, depth = 0): readonly EvidenceFrame[] {
   const { userFrame, packageFrame, stack = [] } = origin;
@@ -37,6 +39,12 @@ function outcomeOf(call: ProgramCall, { result }: CallGraph): string {
   return oneLine(response || failureOf(call)) + (elapsed >= SLOW ? ` after ${length(elapsed)}` : '');
 }
 
+/** The start of a script or of a long `WITH` query does not show what it does, so its name comes first. */
+function requestText(call: ProgramCall): string {
+  const text = oneLine(textOf(call));
+  return /^(with|eval)\b/i.test(text) && text.length > LONG_TEXT ? `${call.name}: ${text}` : text;
+}
+
 export function callEvent(graph: CallGraph, call: ProgramCall, remarks: readonly string[]): EvidenceEvent {
   const { at, from, to, outcome, repliedAt } = call;
   const request = graph.requestOf(call);
@@ -51,7 +59,7 @@ export function callEvent(graph: CallGraph, call: ProgramCall, remarks: readonly
     at,
     kind: 'call',
     where: from === to ? from : `${from} → ${to}`,
-    text: oneLine(textOf(call)),
+    text: requestText(call),
     outcome: outcomeOf(call, graph),
     ...(hasFailed(call) && { isBad: true }),
     notes,

@@ -3,7 +3,7 @@ import { NEVER } from '../../sim/base/time.ts';
 import type { Verdict, Witness } from '../../sim/check/core/verdict.ts';
 import type { Operation } from '../../sim/history/operation.ts';
 import type { Evidence, EvidenceDifference, EvidenceEvent } from '../../sim/run/evidence.ts';
-import type { RunResult } from '../../sim/run/result.ts';
+import type { FaultOutcome, RunResult } from '../../sim/run/result.ts';
 import type { ProgramCall } from '../../sim/trace/call-log.ts';
 import { faultLine, lossesOf } from '../analysis/data-loss.ts';
 import { leadingVerdict } from '../analysis/headline.ts';
@@ -56,7 +56,7 @@ export function selectEvidence(
     ...scope.operations.map((operation) => operationEvent(operation, verdict.witness)),
     ...shown.map((call) => callEvent(graph, call, notesOf(call))),
     ...shown.flatMap((call) => replyEvent(graph, call) ?? []),
-    ...faultEvents(scope),
+    ...faultEvents(scope, shown),
     ...processes,
   ];
   const times = [...[...processes, ...scope.faults].map(({ at }) => at), ...shown.filter(hasFailed).map(endOf)];
@@ -88,7 +88,7 @@ function scopeOf(result: RunResult, verdict: Verdict): Scope {
   const until = isDated ? Math.max(witness.at, ...named.map(({ completedAt }) => completedAt)) : NEVER;
   const faults = result.faults.filter(({ at, effects, unneeded }) => effects > 0 && at <= until && unneeded !== true);
   const calls = graph.calls.filter(({ at }) => at <= until);
-  return { graph, verdict, until, calls, faults: faults.slice(-MAX_FAULTS), operations: named };
+  return { graph, verdict, until, calls, faults, operations: named };
 }
 
 /** Adds the calls that led to each suspect and those that followed from it. Returns all, heaviest first. */
@@ -120,18 +120,26 @@ const operationEvent = (operation: Operation, witness: Witness | undefined): Evi
   ...(operation.outcome !== 'ok' && { isBad: true }),
 });
 
-function faultEvents({ faults, graph, verdict }: Scope): EvidenceEvent[] {
-  const loss = lossesOf(graph.result).get(verdict);
-  return faults.map((fault) => ({
-    at: fault.at,
-    kind: 'fault',
-    where: '',
-    text: faultLine(fault) + ((fault.until ?? fault.at) > fault.at ? `, until ${instant(fault.until as number)}` : ''),
-    notes: [
-      ...(fault.lostWritesOn === undefined ? [] : [`discards unsynced writes on ${fault.lostWritesOn.join(', ')}`]),
-      ...(loss?.fault === fault.id ? [`the write is lost at ${instant(loss.at)}`] : []),
-    ],
-  }));
+/** Of many faults, those nearest to the calls are shown. */
+function faultEvents({ faults, graph: { result }, verdict }: Scope, calls: readonly ProgramCall[]): EvidenceEvent[] {
+  const loss = lossesOf(result).get(verdict);
+  const distance = ({ id, at }: FaultOutcome): number =>
+    id === loss?.fault ? 0 : Math.min(NEVER - at, ...calls.map((call) => Math.abs(call.at - at)));
+  const nearest = faults.toSorted((a, b) => distance(a) - distance(b)).slice(0, MAX_FAULTS);
+  return nearest.map((fault) => {
+    const { id, at, until = at, lostWritesOn = [] } = fault;
+    // A database always has unsynced writes, and most are harmless.
+    const programs = result.nodes.filter((node) => node.service === undefined && lostWritesOn.includes(node.id));
+    const notes = programs.map((node) => `discards unsynced writes on ${node.id}`);
+    if (loss?.fault === id) notes.push(`the write is lost at ${instant(loss.at)}`);
+    return {
+      at,
+      kind: 'fault',
+      where: '',
+      text: faultLine(fault) + (until > at ? `, until ${instant(until)}` : ''),
+      notes,
+    };
+  });
 }
 
 function firstDifference(

@@ -76,7 +76,7 @@ function perSite(calls: readonly ProgramCall[], weight: number): Suspect[] {
 
 /** Returns the calls that the named operations caused, and the writes that their reads saw. */
 function ofOperations({ graph, operations, verdict }: Scope): Suspect[] {
-  return operations.flatMap(({ id }) => {
+  return operations.flatMap(({ id, outcome }) => {
     const own = graph.calls.filter(({ operation }) => operation === id);
     const reads = verdict.kind === 'history' ? own.filter((call) => isRead(call) && !hasFailed(call)).slice(-2) : [];
     const sources = reads.flatMap((read) => {
@@ -88,7 +88,8 @@ function ofOperations({ graph, operations, verdict }: Scope): Suspect[] {
         ? []
         : { call, weight: 84, note: `the last write before the read at ${instant(read.at)}` };
     });
-    return [...perSite(own.filter(hasFailed), 87), ...perSite(own, 80), ...sources];
+    // An operation that succeeded has overcome its failed calls, or has ignored them.
+    return [...perSite(own.filter(hasFailed), outcome === 'ok' ? 81 : 87), ...perSite(own, 80), ...sources];
   });
 }
 

@@ -13,8 +13,10 @@ export type EvidenceLine = readonly [label: string, text: string];
 
 const MAX_ROWS = 5;
 const TEXT_WIDTH = 100;
+/** The user's own statement can be the bug, so its first occurrence gets more room. */
+const OWN_TEXT_WIDTH = 200;
 const OUTCOME_WIDTH = 70;
-const CODE_WIDTH = 120;
+const CODE_WIDTH = 150;
 /** The number of lines of code on each side of the most relevant one. */
 const CONTEXT = 3;
 
@@ -57,9 +59,8 @@ const frameLines = (frames: readonly EvidenceFrame[], printed: Set<string>): str
     return `at ${place}  ${shorten(untabbed(code).trim(), CODE_WIDTH)}`.trimEnd();
   });
 
-function eventText({ kind, text, outcome, isBad }: EvidenceEvent): string {
-  if (outcome !== undefined)
-    return `${shorten(text, TEXT_WIDTH)}  ${isBad ? '✗' : '→'} ${shorten(outcome, OUTCOME_WIDTH)}`;
+function eventText({ kind, text, outcome, isBad }: EvidenceEvent, width: number): string {
+  if (outcome !== undefined) return `${shorten(text, width)}  ${isBad ? '✗' : '→'} ${shorten(outcome, OUTCOME_WIDTH)}`;
   return (kind === 'output' ? 'prints: ' : '') + shorten(text, TEXT_WIDTH + OUTCOME_WIDTH);
 }
 
@@ -72,7 +73,12 @@ function eventLines({ events, omitted }: Evidence, printed: Set<string>): readon
       .slice(0, 1)
       .map(locationOf)
       .filter((place) => printed.has(place));
-    const cells = [instant(at).padStart(timeWidth), (where || kind).padEnd(width), eventText(event)];
+    const isOwn = known.length === 0 && frames.length === 1 && frames[0]?.package === undefined;
+    const cells = [
+      instant(at).padStart(timeWidth),
+      (where || kind).padEnd(width),
+      eventText(event, isOwn ? OWN_TEXT_WIDTH : TEXT_WIDTH),
+    ];
     const details = [...(notes.length === 0 ? [] : [notes.join('; ')]), ...frameLines(frames, printed)];
     return [
       [...cells, ...known.map((place) => `at ${place}`)].join('  '),
