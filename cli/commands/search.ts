@@ -12,6 +12,7 @@ import {
 } from '../../sim/index.ts';
 import { defaultBudget } from '../../sim/search/shrink-budget.ts';
 import { durationText, ms } from '../../sim/base/time.ts';
+import { asValidated } from '../../programs/os/base/validated.ts';
 import { counted } from '../../reports/base/quantity.ts';
 import { printable } from '../../reports/base/markup.ts';
 import { changedParams, quoted } from '../load/command-text.ts';
@@ -70,9 +71,10 @@ export async function searchScenario(args: Arguments, terminal: Terminal): Promi
   const first = poolFor(one, params);
   try {
     // Planning builds the user's world on this thread, which has no watchdog.
-    if (one.bundle !== undefined) await first.build(limit);
+    const isBuilt = one.bundle !== undefined && (await first.build(limit));
+    const scenario = isBuilt && runsPrograms(one) ? asValidated(one.scenario) : one.scenario;
     if (args.fleet) await first.end();
-    const plan = planOf(args, { one, params, limit });
+    const plan = planOf(args, { one: { ...one, scenario }, params, limit });
     return await searchFaults(
       { ...plan, workersFor: (setting) => new SearchPool(setting, plan.jobs, first) },
       args,
@@ -130,6 +132,8 @@ async function searchFaults(given: SearchPlan, args: Arguments, terminal: Termin
     const isOver = broken === undefined && !search.interrupted;
     const file = fileOf(search, plan, args.out, { determinism, isOver });
     if (broken === undefined) tryToSave(terminal, () => checkpoint(file));
+    printEarlyEnd(search, plan, args, terminal);
+    if (search.interrupted && file.findings.length > 0) terminal.err('the repros are saved; writing their reports');
     if (broken === undefined || file.schedules > 0)
       await deliverSearch(
         file,
@@ -137,7 +141,6 @@ async function searchFaults(given: SearchPlan, args: Arguments, terminal: Termin
         terminal,
       );
     if (broken !== undefined) throw broken.error;
-    printEarlyEnd(search, plan, args, terminal);
     if (isOver) fleet?.forget();
     return search.interrupted ? ExitCode.interrupted : searchExitCode(file);
   } finally {

@@ -45,12 +45,17 @@ export class SearchPool implements Workers {
 
   /**
    * Builds the scenario's world. If that ends here, it also ends on the main thread, which then reports any error.
+   * Returns whether it succeeded.
    * @throws Exit if the worker dies or hangs.
    */
-  async build(limit: number): Promise<void> {
-    await this.ask({ kind: 'build' }, () => limit).catch((error: unknown) => {
-      if (error instanceof LostWorker) throw error.toExit(this.setting.scenario);
-    });
+  async build(limit: number): Promise<boolean> {
+    return this.ask({ kind: 'build' }, () => limit).then(
+      () => true,
+      (error: unknown) => {
+        if (error instanceof LostWorker) throw error.toExit(this.setting.scenario);
+        return false;
+      },
+    );
   }
 
   schedules(indices: readonly number[], again = false, timeout: TimeoutSource = () => Infinity): Promise<Schedules> {

@@ -20,7 +20,7 @@ import { sharedRuns } from '../../sim/search/investigate.ts';
 import { MixedSearch } from '../../sim/search/mixed-search.ts';
 import type { PilotProgress } from '../../sim/search/reactive.ts';
 import { outcomeFrom } from '../../sim/search/search.ts';
-import { attempt, optionsOf } from '../../sim/search/trial.ts';
+import { attempt, optionsOf, type Attempt } from '../../sim/search/trial.ts';
 import { messageOf } from '../host/error-location.ts';
 import { Exit } from '../host/exit-codes.ts';
 import { withHostGuard } from '../host/host-guard.ts';
@@ -149,7 +149,8 @@ function runSchedules(loaded: Scenario, { indices, again = false }: Batch): Sche
     if (!again && schedulesStopped()) return [];
     pulse.beginSchedule();
     const space = searchOf(loaded).spaceAt(index);
-    return index < space.size ? [space.evaluate(index, evaluating)] : [];
+    const confirm = (trial: Trial): Attempt => sharedRuns(space, trial.seed).of(trial);
+    return index < space.size ? [space.evaluate(index, { ...evaluating, confirm })] : [];
   });
   return { outcomes, took: performance.now() - began };
 }

@@ -5,6 +5,7 @@ import { hashOf } from '../../programs/os/base/host-cache.ts';
 import { ConfigError } from '../../sim/index.ts';
 import { findOptional, packageVersion } from '../base/packages.ts';
 import type { Service, ServicePlace } from '../base/service.ts';
+import { isValidated } from '../../programs/os/base/validated.ts';
 import { EngineFailure } from './bridge/bridge.ts';
 import type { JournalEntry } from './bridge/journal.ts';
 import { prepareEngine, type EngineOrder } from './bridge/pool.ts';
@@ -55,7 +56,7 @@ export function postgres(options: PostgresOptions = {}): Service<PostgresHandle>
       ]);
       const recording = place.isSetup === true ? [...(saved?.journal ?? [])] : undefined;
       const order = { name, key, recording, blueprint: { config, migrations, epoch, journal: saved?.journal } };
-      if (migrations.length > 0 || options.settings !== undefined) tryOut(order, options);
+      if ((migrations.length > 0 || options.settings !== undefined) && !isValidated()) tryOut(order, options);
       const database = new Database(order);
       database.hasListenerFunctions ||= saved?.hasListenerFunctions === true;
       return {

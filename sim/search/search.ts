@@ -124,6 +124,8 @@ interface Evaluating {
   readonly needsDigest: boolean;
   /** Called if a pilot run and its rerun differ. The outcome is the rerun's. */
   readonly diverged?: () => void;
+  /** Reruns a failed pilot run with a digest, so that the caller can keep the result for its investigation. */
+  readonly confirm?: (trial: Trial) => Attempt;
 }
 
 const screening = (scenario: Scenario): Scenario => ({
@@ -197,7 +199,7 @@ export class SearchSpace {
    * Like `outcome`. The verdicts of a reactive schedule come from its pilot run, unless it fails or is in the sample.
    * @internal
    */
-  evaluate(index: number, { progress, needsDigest, diverged }: Evaluating): SearchOutcome {
+  evaluate(index: number, { progress, needsDigest, diverged, confirm }: Evaluating): SearchOutcome {
     const { isReactive, k } = sourceOf(this.options.strategy ?? 'alternate', index);
     const isSampled = k % SAMPLE_PERIOD === 0;
     const scenario = needsDigest || isSampled ? this.scenario : screening(this.scenario);
@@ -208,7 +210,9 @@ export class SearchSpace {
     progress?.(trial.faults);
     const first = piloted?.result && outcomeFrom(index, trial, piloted, this.safetyOnly);
     if (first !== undefined && first.status !== 'violated' && !isSampled) return first;
-    const outcome = outcomeFrom(index, trial, attempt(scenario, trial), this.safetyOnly);
+    const rerun = (first?.status === 'violated' && confirm?.(trial)) || attempt(scenario, trial);
+    const second = outcomeFrom(index, trial, rerun, this.safetyOnly);
+    const outcome = first === undefined || scenario === this.scenario ? second : { ...second, digest: first.digest };
     if (first !== undefined && canonicalJson(first) !== canonicalJson(outcome)) diverged?.();
     return this.plan?.complete(outcome) ?? outcome;
   }
