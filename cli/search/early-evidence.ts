@@ -1,8 +1,24 @@
 /** Explains a failure before it is shrunk. This runs in the worker that has confirmed it, whose code is already compiled. */
-import { parseSchedule, replayOptionsOf, type Finding, type Scenario } from '../../sim/index.ts';
+import { parseSchedule, replayOptionsOf, type Finding, type RunResult, type Scenario } from '../../sim/index.ts';
+import { selectEvidence } from '../../reports/evidence/select.ts';
 import { evidenceLines } from '../../reports/services/evidence.ts';
 import { runExplained } from '../run/service-requests.ts';
 import type { InvestigationNote } from './search-task.ts';
+
+type Evidence = NonNullable<RunResult['evidence']>;
+
+const MOST_EVENTS = 5;
+
+/** Keeps the events around the likeliest cause. The final report has all events of the shrunk run. */
+function excerptOf({ events, focus }: Evidence): Evidence {
+  const rest = events.length <= MOST_EVENTS ? events : events.filter(({ kind }) => kind !== 'output');
+  const inFocus = rest.filter(({ frames }) =>
+    frames?.some(({ file, line }) => file === focus?.file && line === focus.line),
+  );
+  const centre = inFocus.find(({ isBad }) => isBad) ?? inFocus.at(-1) ?? rest.find(({ isBad }) => isBad);
+  const start = Math.max(0, Math.min(centre ? rest.indexOf(centre) - 1 : 0, rest.length - MOST_EVENTS));
+  return { events: rest.slice(start, start + MOST_EVENTS), omitted: 0 };
+}
 
 export function earlyEvidence(scenario: Scenario, { repro, property, schedule }: Finding): InvestigationNote {
   if (repro === undefined) return {};
@@ -11,11 +27,12 @@ export function earlyEvidence(scenario: Scenario, { repro, property, schedule }:
     const faults = parseSchedule(schedule);
     const result = runExplained(scenario, { ...replayOptionsOf(repro), seed, params, faults });
     if (result.digest !== repro.digest) return {};
+    const verdict = result.verdicts.find(({ check }) => check === property);
+    const whole = selectEvidence(result, verdict);
+    if (whole === undefined) return { evidence: evidenceLines(result, verdict) };
+    const lines = evidenceLines({ ...result, evidence: excerptOf(whole) }, verdict);
     return {
-      evidence: evidenceLines(
-        result,
-        result.verdicts.find(({ check }) => check === property),
-      ),
+      evidence: whole.events.length > MOST_EVENTS ? [...lines, ['', 'the final report has the full evidence']] : lines,
     };
   } catch {
     // Shrinking must continue. The replay for the final report has the same error, and reports it.
