@@ -24,7 +24,7 @@ import { answerOf, Oracle, type OracleOptions } from './oracle.ts';
 import { tryOtherSeeds } from './other-seeds.ts';
 import { Reanchoring } from './reanchor.ts';
 import { FULL_BUDGET, hasPrograms } from './shrink-budget.ts';
-import { keepSuspects } from './suspects.ts';
+import { keepSuspects, trimFaults } from './suspects.ts';
 import { TrialRuns } from './trial-runs.ts';
 import type { Attempt, Trial } from './trial.ts';
 import { untilViolated } from './until-violated.ts';
@@ -116,11 +116,12 @@ export function shrink(runs: TrialRuns, trial: Trial, options: ShrinkOptions): M
   options.progress?.(first);
   m.onStep = (): void => void (oracle.shortened === undefined && improve());
   if (result !== undefined && (hasPrograms(m.topology) || result.engine.events >= MANY_EVENTS)) keepSuspects(m, result);
-  removeFaults(m);
   if (onlyRemoves) {
+    trimFaults(m);
     tryOtherSeeds(m);
     weakenFaults(m, (fault, nodes) => (fault.kind === 'correlated' ? fewerTargets(fault, nodes) : []));
   } else {
+    removeFaults(m);
     if (verdict?.kind === 'always' && verdict.witness?.isFinalState !== true)
       oracle.shortened = untilViolated(runs.scenario, verdict.check);
     polish(m, trial, shown, isSlo);

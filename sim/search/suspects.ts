@@ -1,9 +1,14 @@
-/** A shrinking step that guesses the necessary faults from the failing run. A run confirms each guess. */
+/** Shrinking steps that remove faults in few runs, by guessing from the failing run. A run confirms each guess. */
+import type { Micros } from '../base/time.ts';
 import { isCheckNamed } from '../check/core/check-id.ts';
+import type { Witness } from '../check/core/verdict.ts';
 import type { Fault } from '../faults/core/fault.ts';
 import type { FaultFamily } from '../faults/nemesis/family.ts';
 import type { RunResult } from '../run/result.ts';
+import { mayBeTargeted } from './anchors.ts';
+import { smallestAccepted } from './bisect.ts';
 import { familyOf } from './families.ts';
+import { dropOneByOne } from './minimise-faults.ts';
 import type { Minimiser } from './minimiser.ts';
 
 /** Faults that destroy state cause more failures than those that cut connections, and those more than slowdowns. */
@@ -18,7 +23,7 @@ const WEIGHTS: Readonly<Partial<Record<FaultFamily, number>>> = {
   pause: 1,
 };
 
-/** The number of faults that are tried alone. Beyond that, delta debugging needs fewer runs. */
+/** The number of faults that are tried alone. */
 const SINGLES = 3;
 
 /**
@@ -26,8 +31,8 @@ const SINGLES = 3;
  * `shown` is the run of the current trial.
  */
 export function keepSuspects(m: Minimiser, shown: RunResult): void {
-  const { at = Infinity, nodes = [] } =
-    shown.verdicts.find((one) => isCheckNamed(one, m.oracle.property))?.witness ?? {};
+  const witness = shown.verdicts.find((one) => isCheckNamed(one, m.oracle.property))?.witness;
+  const [at, nodes] = [violatedBy(witness, shown), witness?.nodes ?? []];
   const outcomes = new Map(shown.faults.map((outcome) => [outcome.id, outcome]));
   const suspects = m.trial.faults.filter((fault) => fault.at <= at && outcomes.get(fault.id)?.effects !== 0);
   const weightOf = (fault: Fault): number => {
@@ -35,9 +40,53 @@ export function keepSuspects(m: Minimiser, shown: RunResult): void {
     const isNamed = outcome?.nodes.some((node) => nodes.includes(node)) === true;
     return (WEIGHTS[familyOf(fault)] ?? 0) + Number(isNamed) + Number(outcome?.lostWritesOn !== undefined);
   };
-  const likeliest = suspects.toSorted((a, b) => weightOf(b) - weightOf(a) || b.at - a.at).slice(0, SINGLES);
-  for (const faults of [[], ...likeliest.map((fault) => [fault]), suspects]) {
-    // Asking first saves the runs that would move a wrong guess to its step.
-    if (m.oracle.ask({ ...m.trial, faults }) === 'same' && m.acceptFaults('faults', faults)) return;
+  const ranked = (faults: readonly Fault[]): Fault[] =>
+    faults.toSorted((a, b) => weightOf(b) - weightOf(a) || b.at - a.at);
+  const singles = [...ranked(suspects).slice(0, SINGLES), ...atFirstStep(suspects[0], ranked(m.trial.faults))];
+  for (const faults of [[], ...singles.map((fault) => [fault]), suspects]) if (acceptAsIs(m, faults)) return;
+}
+
+/** A loss is dated at its write, before its cause. The violation of an invariant after that is the best guess. */
+function violatedBy(witness: Witness | undefined, { verdicts }: RunResult): Micros {
+  if (witness?.lost === undefined) return witness?.at ?? Infinity;
+  const times = verdicts.flatMap((one) =>
+    one.kind === 'always' && one.status === 'violated' ? (one.witness?.at ?? []) : [],
+  );
+  return witness.lost.by?.at ?? Math.min(...times.filter((at) => at >= witness.at));
+}
+
+/**
+ * Moves the two likeliest outages to the start of the first fault, if that was aimed at a step. One outage from there
+ * often does the work of a chain of short faults.
+ */
+function atFirstStep(first: Fault | undefined, ranked: readonly Fault[]): Fault[] {
+  if (first === undefined || !mayBeTargeted(first.at)) return [];
+  const outages = ranked.filter(
+    (fault) => fault.at > first.at && fault.for !== undefined && fault.kind !== 'torn-write',
+  );
+  return outages.slice(0, 2).map((fault) => ({ ...fault, at: first.at }));
+}
+
+/** Tries the faults in one run, without moving them to their steps if they pass. */
+const acceptAsIs = (m: Minimiser, faults: readonly Fault[]): boolean =>
+  faults.length < m.trial.faults.length &&
+  m.oracle.ask({ ...m.trial, faults }) === 'same' &&
+  m.acceptFaults('faults', faults);
+
+/**
+ * Removes the last faults by bisection, which shifts no step, and then single ones. Delta debugging would spend several
+ * runs on moving each subset to its steps.
+ */
+export function trimFaults(m: Minimiser): void {
+  const { faults } = m.trial;
+  smallestAccepted(1, faults.length, (n) => acceptAsIs(m, faults.slice(0, n)), { tries: faults.length });
+  for (const last of m.trial.faults.toReversed())
+    acceptAsIs(
+      m,
+      m.trial.faults.filter(({ id }) => id !== last.id),
+    );
+  for (let before = Infinity; m.trial.faults.length < before;) {
+    before = m.trial.faults.length;
+    dropOneByOne(m);
   }
 }
