@@ -214,7 +214,9 @@ export function writeRunReport(folder: string, one: LoadedScenario, entry: RunEn
     write = writeAtomically,
   } = place;
   const found = place.found?.property === headline(result).verdict?.check ? place.found : undefined;
-  const needed = found?.necessity ?? (kind === 'quick' ? undefined : necessityOf(one, result));
+  const needed =
+    found?.necessity?.filter(({ without }) => without !== 'not tested') ??
+    (kind === 'quick' ? undefined : necessityOf(one, result));
   const known = needed === undefined ? {} : { necessity: needed };
   if (kind === 'seed' && script === undefined) {
     const expected = `recorded, because ${result.scenario} uses Node-only APIs and cannot run in a browser`;

@@ -55,7 +55,7 @@ export const finding = v.looseObject({
       id: v.string(),
       text: v.string(),
       fault: recordOf(v.unknown()),
-      without: v.picklist(['passes', 'still fails', 'other failure', 'undecided']),
+      without: v.picklist(['passes', 'still fails', 'other failure', 'undecided', 'not tested']),
       timing: v.optional(v.string()),
     }),
   ),

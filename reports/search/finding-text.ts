@@ -50,7 +50,9 @@ export const seedText = ({ seed, repro }: Finding): string =>
 export const shrinkText = ({ drawn, schedule }: Finding): string => `${drawn.length} → ${schedule.length}`;
 
 export const withoutText = ({ without }: NecessityRow): string =>
-  `without it, the run ${without === 'undecided' ? 'has no verdict' : withoutLabel(without)}`;
+  without === 'not tested'
+    ? 'may not be needed'
+    : `without it, the run ${without === 'undecided' ? 'has no verdict' : withoutLabel(without)}`;
 
 /** Formats the time of the violation, or notes that the run ended with an error. */
 export const momentText = ({ at }: Finding): string => (at === undefined ? 'ended with an error' : `at ${instant(at)}`);

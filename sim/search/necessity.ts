@@ -17,9 +17,9 @@ export interface NecessityRow {
   readonly fault: Readonly<Record<string, unknown>>;
   /**
    * The outcome of the run without this fault. If the shrunk workload is inconclusive, it is the outcome with all
-   * operations.
+   * operations. It is `not tested` if shrinking was turned off or interrupted.
    */
-  readonly without: 'passes' | 'still fails' | 'other failure' | 'undecided';
+  readonly without: 'passes' | 'still fails' | 'other failure' | 'undecided' | 'not tested';
   /** The step that the fault must follow, if the failure needs it: `right after it sent “vote” and before its fsync`. */
   readonly timing?: string;
 }
@@ -69,7 +69,7 @@ export interface TableOptions extends NecessityOptions {
   readonly ignoresHealing?: boolean;
 }
 
-/** Like `necessity`. The table is empty if `stop` returns true before it is complete. */
+/** Like `necessity`. Once `stop` returns true, the remaining faults are not tested. */
 export function necessityOf(
   runs: TrialRuns,
   trial: Trial,
@@ -83,13 +83,10 @@ export function necessityOf(
   const answerTo = (without: Trial): NecessityRow['without'] =>
     WITHOUT[answerOf(runs.of({ ...without, ...evaluation }), property, safetyOnly, way)];
   const { limited, ...unlimited } = trial;
-  const rows: NecessityRow[] = [];
-  for (const fault of trial.faults) {
-    if (stop()) return [];
+  return trial.faults.map((fault) => {
     const faults = withoutFault(trial.faults, fault.id);
-    const left = answerTo({ ...trial, faults });
+    const left = stop() ? 'not tested' : answerTo({ ...trial, faults });
     const without = left === 'undecided' && limited !== undefined ? answerTo({ ...unlimited, faults }) : left;
-    rows.push({ id: fault.id, text: faultText(fault), fault: faultJson(fault), without });
-  }
-  return rows;
+    return { id: fault.id, text: faultText(fault), fault: faultJson(fault), without };
+  });
 }

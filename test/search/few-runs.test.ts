@@ -89,6 +89,7 @@ describe('a failure of programs', () => {
     const { look, ends } = system();
     const { finding, runs } = look({ minimiseRuns: 0 });
     expect([ends.length, runs, endedText(finding)]).toEqual([1, 0, undefined]);
+    expect(finding.necessity.map(({ without }) => without)).toEqual(FAULTS.map(() => 'not tested'));
   });
 
   test('is passed on after its first run, and a stop keeps the best so far', () => {
