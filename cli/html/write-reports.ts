@@ -44,7 +44,7 @@ import type { PageKind } from '../args/shared-options.ts';
 import { writeAtomically } from '../host/files.ts';
 import { inPackage } from '../host/package-paths.ts';
 import type { LoadedScenario } from '../load/load-scenario.ts';
-import { repeatRecorded } from '../run/service-requests.ts';
+import { repeatRecorded } from './repeat-run.ts';
 import { sharedEngine } from './engine.ts';
 import { safeFileName } from './file-names.ts';
 import { sourceFor } from '../load/scenario-source.ts';

@@ -23,6 +23,10 @@ export const shortened = (text: string): string =>
 
 export const isUsers = (frame: SourceFrame): boolean => frame.package === undefined;
 
+/** Whether a line only passes on a call whose name is in a variable, as in `return client[name](args)`. */
+const isForwarding = ({ excerpt, line }: SourceFrame): boolean =>
+  /\breturn [\w.]+(?:\[\w+\]\(|\(\w*[nN]ame\w*, (?:\.{3})?args\))/.test(excerpt?.lines[line - excerpt.firstLine] ?? '');
+
 export const onlyOf = <T>(list: readonly T[] | undefined): T | undefined => (list?.length === 1 ? list[0] : undefined);
 
 export class CallBook {
@@ -44,7 +48,8 @@ export class CallBook {
 
   originOf(context: Context, frames: readonly SourceFrame[] = context.stack?.frames ?? []): Origin {
     const { operation, parent } = causeOf(context, frames);
-    const [user, [first]] = [frames.find(isUsers), frames];
+    const user = frames.find(isUsers);
+    const first = frames.find((frame) => frame === user || !isForwarding(frame)) ?? frames[0];
     const previous = frames.length === 0 ? undefined : onlyOf(context.previous)?.data;
     const origin = {
       userFrame: user && this.indexOf(user),

@@ -109,7 +109,7 @@ export class ConnectionLog {
   private send(decoded: Call, handle: object | undefined, bytes: string): void {
     const { name, words, statement } = decoded;
     const { running } = this.client;
-    const { context = {}, promise } = running?.drivers.requesterOf(handle, words) ?? {};
+    const { context = {}, promise } = running?.drivers.requesterOf(handle, decoded) ?? {};
     const text =
       statement === undefined
         ? readable(

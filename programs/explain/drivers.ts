@@ -7,6 +7,7 @@ import { cached } from '../node/project/file-view.ts';
 import { asyncInternals } from '../node/realm/async-state.ts';
 import { RESUMER } from '../node/realm/stack-traces.ts';
 import type { Thread } from '../node/runtime/thread.ts';
+import type { CallContent } from '../os/protocols/decoder.ts';
 import type { AsyncContext, Context } from './async-context.ts';
 
 type Method = (this: object, ...args: unknown[]) => unknown;
@@ -75,6 +76,8 @@ export class Drivers {
   private readonly sockets = new WeakMap<object, () => object | undefined>();
   /** The Redis commands that have not been written yet. */
   private readonly commands = new Map<string, Requester[]>();
+  /** The HTTP/2 streams whose requests have not been written yet. */
+  private readonly streams = new Map<object, Context>();
   /** The callbacks that have written a request for code that is not on their stack. */
   private readonly flushes = new WeakSet<object>();
 
@@ -89,6 +92,7 @@ export class Drivers {
 
   loaded(file: string, exports: unknown): void {
     if (file === '_http_agent') watch(get(exports, 'Agent'), 'addRequest', (_, [request]) => this.remember(request));
+    else if (file === 'internal/http2/core') this.watchHttp2(get(exports, 'Http2Session'));
     else if (file === 'net') watchLookup(get(exports, 'Socket'), '_writeGeneric', (socket) => this.buffered(socket));
     else if (file.endsWith('/pg/lib/client.js'))
       watchLookup(exports, '_pulseQueryQueue', (client) => this.queried(client));
@@ -107,7 +111,8 @@ export class Drivers {
   }
 
   /** Returns the code that asked for the request that `handle` is writing. */
-  requesterOf(handle: object | undefined, words: readonly string[] = []): Requester {
+  requesterOf(handle: object | undefined, { words = [], stream }: CallContent): Requester {
+    if (stream !== undefined) return { context: this.contextOfStream(handle, stream) };
     const key = this.commands.size === 0 ? '' : keyOf(words);
     const waiting = this.commands.get(key) ?? [];
     let command = waiting.shift();
@@ -159,6 +164,29 @@ export class Drivers {
     const context = async.capture();
     const bound = watched(callback as Method, () => async.resume(context));
     Reflect.set(holder as object, key, Object.defineProperty(bound, 'name', { value: RESUMER }));
+  }
+
+  /** Node does not export the class of a client's session, so it is taken from the first one, which adds listeners to itself. */
+  private watchHttp2(Session: unknown): void {
+    let isWatched = false;
+    watchLookup(Session, 'on', (session) => {
+      if (isWatched || !('request' in session)) return;
+      isWatched = true;
+      watch(session.constructor, 'request', () => (stream) => {
+        if (stream) this.streams.set(stream, this.async.capture());
+      });
+    });
+  }
+
+  private contextOfStream(handle: object | undefined, id: number): Context {
+    for (const [stream, context] of this.streams) {
+      if (get(stream, 'destroyed')) this.streams.delete(stream);
+      else if (Reflect.get(stream, 'id') === id && get(stream, 'session', 'socket', '_handle') === handle) {
+        this.streams.delete(stream);
+        return context;
+      }
+    }
+    return {};
   }
 
   private watchIoredis(Command: unknown): void {

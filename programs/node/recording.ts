@@ -1,11 +1,10 @@
 /** Attaches a program's recorders to `http` and `fetch`, and the thread's observer to its sockets. */
 import type { Feature, Thread } from './runtime/thread.ts';
 
+const OBSERVED = ['net', '_http_agent', 'internal/http2/core'];
+
 export const recordingFeature = (thread: Thread): Feature => ({
-  loaded: {
-    net: (exports) => thread.observer?.loaded('net', exports),
-    _http_agent: (exports) => thread.observer?.loaded('_http_agent', exports),
-  },
+  loaded: Object.fromEntries(OBSERVED.map((id) => [id, (exports: unknown) => thread.observer?.loaded(id, exports)])),
   install() {
     const { globals, machine, program } = thread;
     for (const { http, fetch: watch } of program.records) {

@@ -4,9 +4,9 @@ import { transformSync } from 'esbuild';
 import { crash } from '../../sim/index.ts';
 import { simulate } from './simulate.ts';
 
-async function explained(programs, options = {}) {
-  const plain = await simulate('test/programs/call-log', programs, options);
-  const result = await simulate('test/programs/call-log', programs, { ...options, explain: true });
+async function explained(programs, options = {}, folder = 'test/programs/call-log') {
+  const plain = await simulate(folder, programs, options);
+  const result = await simulate(folder, programs, { ...options, explain: true });
   expect(plain.callLog).toBeUndefined();
   expect(result.digest).toBe(plain.digest);
   const { calls, frames } = result.callLog;
@@ -89,4 +89,13 @@ test('compiled code is shown as its source, and a package by the line that dropp
   expect(frames[failed.userFrame]).toMatchObject({ file: expect.stringMatching(/main\.ts$/), line: 4 });
   expect(code(failed.userFrame)).toBe('jobs.work();');
   expect(frames[call(failed.previous).packageFrame].line).toBe(5);
+}, 120_000);
+
+test('TLS and HTTP/2 requests have their lines @slow', async () => {
+  const { calls, code } = await explained('setup.ts#protocols', {}, 'test/programs/steps');
+  expect(Object.fromEntries(calls.map(({ name, userFrame }) => [name, code(userFrame)]))).toMatchObject({
+    'GET /v1/users/:id': expect.stringContaining('/v1/users/'),
+    'GET /items/:id': expect.stringContaining('/items/7'),
+    'POST /shop.v1.Stock/Take2': expect.stringContaining('request(grpc)'),
+  });
 }, 120_000);

@@ -76,7 +76,8 @@ test('a fault can follow a step of a program', async () => {
 function decoded(writes, size, role = 'program') {
   const actions = [];
   const report = ({ verb, name, call }) => actions.push([verb, name, call?.detail].filter(Boolean).join(' | '));
-  const conversation = new Conversation({ id: 'client' }, { id: 'server', role }, 9000);
+  const world = { steps: {} };
+  const conversation = new Conversation({ id: 'client', world }, { id: 'server', role, world }, 9000);
   const taps = { '>': conversation.tap(true, report), '<': conversation.tap(false, report) };
   for (const [i, write] of writes.entries())
     for (let at = 1, step = i === 0 ? Infinity : size; at < write.length; at += step)

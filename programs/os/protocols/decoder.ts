@@ -1,7 +1,8 @@
 /** The interface of the decoders that name the messages of a connection. Bytes are latin1 strings. */
 
-/** The values of a request, for reports: the words of a Redis command, or an SQL statement. */
+/** The values of a request, for reports: the words of a Redis command, an SQL statement, or the id of an HTTP/2 stream. */
 export interface CallContent {
+  readonly stream?: number;
   readonly words?: readonly string[];
   readonly statement?: string | undefined;
 }

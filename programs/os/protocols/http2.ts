@@ -86,7 +86,8 @@ export function http2Decoder(messages: Messages): Decoder {
         const stream = streams.get(id);
         if (stream === undefined) continue;
         const isMessage = stream.isGrpc && hasData;
-        if (stream.call === undefined && (isLast || isMessage)) stream.call = messages.request(stream.name);
+        if (stream.call === undefined && (isLast || isMessage))
+          stream.call = messages.request(stream.name, undefined, { stream: id });
         else if (isMessage) messages.message(stream.name);
       }
     },

@@ -1,0 +1,31 @@
+/** Repeats a run with the recording that its reports need. */
+import {
+  parseSchedule,
+  replayOptionsOf,
+  reproOf,
+  run,
+  type RunOptions,
+  type RunResult,
+  type Scenario,
+} from '../../sim/index.ts';
+import { withCallLog } from '../../programs/os/base/explained.ts';
+
+/** If the run has failed, the recording includes the call log. */
+export function repeatRecorded(
+  result: RunResult,
+  scenario: Scenario,
+  recording: Pick<RunOptions, 'record' | 'traffic'> = { record: { maxRows: 0 } },
+): RunResult {
+  const options = (): RunOptions => ({
+    ...replayOptionsOf(reproOf(result)),
+    seed: result.seed,
+    params: result.params,
+    faults: parseSchedule(result.schedule),
+    record: false,
+    ...recording,
+  });
+  if (result.expectation.met && result.status !== 'violated') return run(scenario, options());
+  const explained = withCallLog(scenario, (watched) => run(watched, options()));
+  // A program that inspects Node's internals can notice the recording. The log would then describe another run.
+  return explained.callLog === undefined || explained.digest === result.digest ? explained : run(scenario, options());
+}
