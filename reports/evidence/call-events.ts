@@ -8,10 +8,11 @@ import { SLOW } from './suspects.ts';
 
 const LONG_TEXT = 200;
 
-/** With `depth`, that many frames of the stack are added. */
+/** Includes the caller of the user's frame, which can be in a mere wrapper, and the first `depth` frames of the stack. */
 export function framesOf({ result }: CallGraph, origin: Origin, depth = 0): readonly EvidenceFrame[] {
   const { userFrame, packageFrame, stack = [] } = origin;
-  return [...new Set([userFrame, packageFrame, ...stack.slice(0, depth)])].flatMap((index) => {
+  const caller = stack.find((index) => index !== userFrame && result.callLog?.frames[index]?.package === undefined);
+  return [...new Set([userFrame, caller, packageFrame, ...stack.slice(0, depth)])].flatMap((index) => {
     const frame = result.callLog?.frames[index ?? -1];
     if (frame === undefined) return [];
     const { file, line, excerpt } = frame;

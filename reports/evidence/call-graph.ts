@@ -10,7 +10,7 @@ const READ =
   /^(select|show|[hm]?get|list|head|h?exists|fetch|smembers|sismember|[lzx]range|[sz]card|[lxh]len|zscore|b[lrz]|xread|receive|p?ttl)/i;
 const CONTROL =
   /^(begin|start|commit|rollback|multi|exec|discard|(un)?watch|ping|info|hello|auth|client|connect|listen)\b/i;
-const TABLE = /^(?:SELECT|INSERT|UPDATE|DELETE) ([^/\s]\S*)/;
+const TABLE = /^(?:SELECT FROM|INSERT INTO|UPDATE|DELETE FROM) ([^\s,]+)/;
 
 export const textOf = ({ text, name }: ProgramCall): string => text ?? name;
 export const endOf = ({ endedAt }: ProgramCall): Micros => endedAt ?? NEVER;

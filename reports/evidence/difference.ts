@@ -57,6 +57,9 @@ export function differenceAt(
   const earlier = graph.before(anchor);
   if (index < 0) return undefined;
   const parent = graph.get(anchor.parent);
+  const skipped = normal
+    .slice(index, index + MAX_STEPS)
+    .find((step) => own.slice(index).every((one) => one.name !== step.name));
   const rest = here.slice(index);
   return {
     title: `${parent === undefined ? '' : `${parent.name} on `}${anchor.from} at ${instant(anchor.at)}, against ${name}`,
@@ -69,6 +72,6 @@ export function differenceAt(
       ...(rest.length > MAX_STEPS ? ['…'] : []),
       ...endingAfter(own.at(-1) ?? anchor, scope),
     ],
-    frames: framesOf(passing, normal[index] ?? {}),
+    ...(skipped && { skipped: skipped.name, frames: framesOf(passing, skipped) }),
   };
 }

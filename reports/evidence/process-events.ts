@@ -33,7 +33,7 @@ export function processEvents({ graph, until, faults }: Scope): readonly Evidenc
     const [call, what] = [graph.get(failedCall), kind === 'unhandledRejection' ? 'rejection' : 'error'];
     const text = `nothing handled the ${what}: ${oneLine(message)}`;
     const notes = call === undefined ? [] : [`from ${call.name}, sent at ${instant(call.at)}`];
-    return [{ at, kind: 'error', where: node, text, isBad: true, notes, frames: framesOf(graph, event, 3) }];
+    return [{ at, kind: 'error', where: node, text, isBad: true, notes, frames: framesOf(graph, event, 2) }];
   });
   const exits = exitsOf(graph.result).flatMap(({ at, node, code, text }): EvidenceEvent[] => {
     if (at > until) return [];

@@ -28,6 +28,8 @@ const MAX_OPERATIONS = 3;
 const MAX_FAULTS = 5;
 /** Calls that are this much lighter than the heaviest are left out, even if there is room. */
 const WEIGHT_RANGE = 32;
+/** The same for the comparison with a passing run, because a fault also changes flows that do not matter. */
+const COMPARED_RANGE = 10;
 /** The order of simultaneous events, with causes first. */
 const ORDER: readonly EvidenceEvent['kind'][] = ['operation', 'call', 'fault', 'output', 'error', 'exit', 'restart'];
 
@@ -46,7 +48,7 @@ export function selectEvidence(
   const scope = scopeOf(result, verdict);
   const { graph } = scope;
   const suspects = suspectsOf(scope);
-  const related = withFlows(suspects, graph);
+  const related = withFlows(suspects, graph, WEIGHT_RANGE);
   const shown = related.slice(0, MAX_CALLS).sort((a, b) => a.id - b.id);
   const notesOf = (call: ProgramCall): string[] =>
     suspects.flatMap((suspect) => (suspect.call === call ? (suspect.note ?? []) : [])).slice(0, 1);
@@ -62,7 +64,7 @@ export function selectEvidence(
   const times = [...[...processes, ...scope.faults].map(({ at }) => at), ...shown.filter(hasFailed).map(endOf)];
   events.push(...outputNear(scope, [...times, scope.until], events));
   events.sort((a, b) => a.at - b.at || ORDER.indexOf(a.kind) - ORDER.indexOf(b.kind));
-  const compared = causesAmong(related.slice(0, MAX_CALLS), scope);
+  const compared = causesAmong(withFlows(suspects, graph, COMPARED_RANGE).slice(0, MAX_CALLS), scope);
   const difference = firstDifference(compared, scope, compared.length > 0 ? runPassing?.() : undefined);
   const [focus] = [
     ...processes.flatMap(({ frames = [] }) => frames),
@@ -92,7 +94,7 @@ function scopeOf(result: RunResult, verdict: Verdict): Scope {
 }
 
 /** Adds the calls that led to each suspect and those that followed from it. Returns all, heaviest first. */
-function withFlows(suspects: readonly Suspect[], graph: CallGraph): readonly ProgramCall[] {
+function withFlows(suspects: readonly Suspect[], graph: CallGraph, range: number): readonly ProgramCall[] {
   const weighted = suspects.flatMap(({ call, weight }) => {
     const parent = graph.get(call.parent);
     const isNear = (other: ProgramCall): boolean =>
@@ -106,7 +108,7 @@ function withFlows(suspects: readonly Suspect[], graph: CallGraph): readonly Pro
     );
     return [{ call, weight }, ...(parent === undefined ? [] : [{ call: parent, weight: weight - 9 }]), ...neighbours];
   });
-  const least = (suspects[0]?.weight ?? 0) - WEIGHT_RANGE;
+  const least = (suspects[0]?.weight ?? 0) - range;
   const heavy = weighted.filter(({ weight }) => weight >= least).sort((a, b) => b.weight - a.weight);
   return [...new Set(heavy.map(({ call }) => call))];
 }

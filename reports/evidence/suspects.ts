@@ -120,13 +120,14 @@ function hitBy(fault: FaultOutcome, { graph, calls }: Scope): Suspect[] {
   const cutShort = recent.filter(
     (call) => fault.nodes.includes(call.from) && graph.after(call).every(({ at }) => at > fault.at),
   );
+  const isOpen = ({ parent }: ProgramCall): boolean => (graph.get(parent)?.repliedAt ?? NEVER) > fault.at;
   return [
     ...perSite(partial, 78),
     ...perSite(inDoubt, 72),
     ...perSite(broken, 66),
     ...perSite(delayed, 58),
-    ...perSite(cutShort, 70).slice(0, 2),
-    ...perSite(recent.filter(isWrite).slice(0, 1), 54),
+    ...perSite(cutShort.filter(isOpen), 70).slice(0, 2),
+    ...perSite(recent.filter(isWrite).slice(0, 1), broken.length === 0 ? 60 : 50),
   ];
 }
 

@@ -22,11 +22,10 @@ const CONTEXT = 3;
 
 export function evidenceLines(result: RunResult, verdict: Verdict | undefined): readonly EvidenceLine[] {
   const evidence = result.evidence ?? selectEvidence(result, verdict);
-  const printed = new Set<string>();
   return [
     ...labelled('rows', rowLines(verdict)),
-    ...labelled('evidence', evidence ? eventLines(evidence, printed) : []),
-    ...labelled('differs', evidence?.difference ? differenceLines(evidence.difference, printed) : []),
+    ...labelled('evidence', evidence ? eventLines(evidence) : []),
+    ...labelled('differs', evidence?.difference ? differenceLines(evidence.difference) : []),
     ...labelled('source', evidence?.focus ? sourceLines(evidence.focus) : []),
   ];
 }
@@ -64,7 +63,8 @@ function eventText({ kind, text, outcome, isBad }: EvidenceEvent, width: number)
   return (kind === 'output' ? 'prints: ' : '') + shorten(text, TEXT_WIDTH + OUTCOME_WIDTH);
 }
 
-function eventLines({ events, omitted }: Evidence, printed: Set<string>): readonly string[] {
+function eventLines({ events, omitted }: Evidence): readonly string[] {
+  const printed = new Set<string>();
   const timeWidth = Math.max(...events.map(({ at }) => instant(at).length));
   const width = Math.max(...events.map(({ where, kind }) => (where || kind).length));
   const lines = events.flatMap((event) => {
@@ -73,7 +73,7 @@ function eventLines({ events, omitted }: Evidence, printed: Set<string>): readon
       .slice(0, 1)
       .map(locationOf)
       .filter((place) => printed.has(place));
-    const isOwn = known.length === 0 && frames.length === 1 && frames[0]?.package === undefined;
+    const isOwn = known.length === 0 && frames.length > 0 && frames.every((frame) => frame.package === undefined);
     const cells = [
       instant(at).padStart(timeWidth),
       (where || kind).padEnd(width),
@@ -88,11 +88,14 @@ function eventLines({ events, omitted }: Evidence, printed: Set<string>): readon
   return omitted === 0 ? lines : [...lines, `and ${counted(omitted, 'more related call')}`];
 }
 
-function differenceLines(difference: EvidenceDifference, printed: Set<string>): readonly string[] {
-  const { title, shared, normally, here, frames = [] } = difference;
+function differenceLines(difference: EvidenceDifference): readonly string[] {
+  const { title, shared, normally, here, skipped, frames = [] } = difference;
   const list = (steps: readonly string[]): string =>
     [...shared, ...(steps.length > 0 ? steps : ['nothing more'])].join(', ');
-  const places = frameLines(frames, printed).map((line) => `${normally[0]} is ${line}`);
+  const places =
+    skipped === undefined || frames.length === 0
+      ? []
+      : [`not sent  ${skipped}`, ...frameLines(frames.slice(0, 2), new Set()).map((line) => `  ${line}`)];
   return [title, `normally  ${list(normally)}`, `here      ${list(here)}`, ...places];
 }
 

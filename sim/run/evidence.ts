@@ -23,7 +23,7 @@ export interface EvidenceEvent {
   readonly isBad?: true;
   /** Further facts, such as lock waits and the number of repetitions. */
   readonly notes?: readonly string[];
-  /** The nearest frame in the project's own files, then frames in packages. */
+  /** The nearest frames in the project's own files, then frames in packages. */
   readonly frames?: readonly EvidenceFrame[];
   /** The index of a call in `serviceRequests.requests`. */
   readonly request?: number;
@@ -39,7 +39,9 @@ export interface EvidenceDifference {
   readonly normally: readonly string[];
   /** The next steps in this run. */
   readonly here: readonly string[];
-  /** The source of the first step of `normally`. */
+  /** The first step of `normally` that this run did not attempt. */
+  readonly skipped?: string;
+  /** The source of `skipped`. */
   readonly frames?: readonly EvidenceFrame[];
 }
 
