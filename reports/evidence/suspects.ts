@@ -30,6 +30,7 @@ export interface Suspect {
 
 /** A call that takes longer, in µs, is slow. */
 export const SLOW = 500_000;
+const INSTANT = 10_000;
 /** The number of statements that one rule can report. */
 const MAX_SITES = 4;
 /** The number of recent writes of one statement with which a write is compared. */
@@ -143,19 +144,35 @@ const ownWrites = ({ calls, graph }: Scope): readonly ProgramCall[] =>
 
 /** Finds a write that arrived twice from a statement whose writes usually differ. */
 function repeatedWrites(scope: Scope): Suspect[] {
-  const pairs = [...indexBy(ownWrites(scope), siteOf).values()].flatMap((writes) => {
+  const repeats = [...indexBy(ownWrites(scope), siteOf).values()].flatMap((writes) => {
     const groups = [...indexBy(writes, (call) => call.text && `${call.to} ${call.text}`).values()];
-    const repeated = groups.filter(({ length }) => length > 1);
     const isBoot = groups.length === 1 && writes[0].at < SLOW && !writes.some(hasFailed);
     if (isBoot || writes.length > 3 * groups.length) return [];
-    const [first, second] = repeated.find(([a, b]) => a.result === b?.result) ?? repeated[0] ?? [];
-    return first === undefined || second === undefined ? [] : { first, second };
+    const pairs = groups.flatMap(([first, second]) =>
+      second ? { first, second, weight: repeatWeight(first, second, scope) } : [],
+    );
+    return pairs
+      .filter(({ weight }) => weight > 0)
+      .sort((a, b) => b.weight - a.weight)
+      .slice(0, 1);
   });
-  const weight = scope.operations.length === 0 ? 86 : 48;
-  return pairs.slice(0, 2).flatMap(({ first, second }) => [
-    { call: first, weight },
-    { call: second, weight: weight - 8, note: `repeats the write of ${instant(first.at)}` },
-  ]);
+  return repeats
+    .sort((a, b) => b.weight - a.weight)
+    .slice(0, 2)
+    .flatMap(({ first, second, weight }) => [
+      { call: first, weight },
+      { call: second, weight: weight - 8, note: `repeats the write of ${instant(first.at)}` },
+    ]);
+}
+
+function repeatWeight(first: ProgramCall, second: ProgramCall, { faults, operations }: Scope): number {
+  // The polls of a package differ only in a timestamp, so those of one instant are equal.
+  const isPoll = first.packageFrame !== undefined && first.parent === undefined && second.at - first.at < INSTANT;
+  if (isPoll && !hasFailed(first)) return 0;
+  const spansFault = faults.some(({ at, until = NEVER }) => first.at <= until && second.at >= at);
+  // Another result suggests that the server recognised the repetition.
+  const isRecognised = !hasFailed(first) && first.result !== second.result;
+  return (faults.length === 0 || spansFault ? 86 : 64) - (isRecognised ? 6 : 0) - (operations.length > 0 ? 16 : 0);
 }
 
 /** Finds two flows that both read the same value, and then both wrote. */

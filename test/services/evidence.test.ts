@@ -49,7 +49,12 @@ describe('evidence @slow', () => {
   test('names the step that a crash prevented, for a check without operations', async () => {
     const { difference, from } = await explain('signup', crash('app', '1.1s'));
     expect(from('save')).toHaveLength(1);
-    expect(difference).toMatchObject({ shared: ['SADD users'], normally: ['LPUSH mail'], here: ['crash'] });
+    expect(difference).toMatchObject({
+      shared: ['SADD users'],
+      normally: ['LPUSH mail'],
+      here: ['crash'],
+      skipped: 'LPUSH mail',
+    });
     expect(difference.frames[0]).toMatchObject(frameOf('mail'));
   });
 
