@@ -13,10 +13,12 @@ import { oneOf } from '../../sim/base/one-of.ts';
 import { inOwnTurn } from '../../programs/node/realm/own-turn.ts';
 import { withCallLog } from '../../programs/os/base/explained.ts';
 import { violationTime } from '../../reports/analysis/violation-time.ts';
+import { instant } from '../../reports/base/quantity.ts';
 import { entryText, LogReader, type LogEntry } from '../../reports/log/log-entries.ts';
 import { messageOf } from '../host/error-location.ts';
 import { withHostGuard } from '../host/host-guard.ts';
 import type { LoadedScenario } from '../load/load-scenario.ts';
+import { withDatedLoss } from './date-loss.ts';
 
 interface LogPlan extends Pick<TraceOptions, 'from' | 'to'> {
   readonly repro: Repro;
@@ -63,7 +65,8 @@ export async function replayLog({ scenario }: LoadedScenario, plan: LogPlan): Pr
       return replayed.result;
     };
     const result = await inOwnTurn(() => withHostGuard(() => withCallLog(observed, play)));
-    violations(result).forEach(add);
+    const dated = await inOwnTurn(() => withHostGuard(() => withDatedLoss(result, scenario)));
+    [...pendingCalls(result), ...violations(dated)].forEach(add);
     const elsewhere = result.faults.filter(
       ({ nodes }) => chosen && nodes.length > 0 && !nodes.some((id) => chosen?.has(id)),
     );
@@ -86,6 +89,17 @@ function nodesNamed(names: readonly string[], { nodes }: World): Set<string> {
   for (const name of names) oneOf(name, known, '--machine');
   return new Set(nodes.filter((node) => namesOf(node).some((name) => names.includes(name))).map(({ id }) => id));
 }
+
+const pendingCalls = ({ callLog, engine }: RunResult): LogEntry[] =>
+  (callLog?.calls ?? [])
+    .filter(({ outcome }) => outcome === 'unanswered')
+    .map(({ at, from, to, name, text = name }) => ({
+      at: engine.reached,
+      machine: from,
+      kind: 'pending',
+      peer: to,
+      text: `→ ${to} ${text}: no response since ${instant(at)}`,
+    }));
 
 const violations = (result: RunResult): LogEntry[] =>
   result.verdicts

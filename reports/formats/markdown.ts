@@ -81,9 +81,10 @@ function stepsPart(result: RunResult): string {
 }
 
 function evidencePart(result: RunResult): string {
-  const lines = evidenceLines(result, headline(result).verdict).map(
-    ([label, text]) => `    ${label.padEnd(8)} ${text}`,
-  );
+  const rows = evidenceLines(result, headline(result).verdict);
+  // The next part shows the code.
+  const end = result.evidence === undefined ? -1 : rows.findIndex(([label]) => label === 'source');
+  const lines = (end < 0 ? rows : rows.slice(0, end)).map(([label, text]) => `    ${label.padEnd(8)} ${text}`);
   return lines.length === 0 ? '' : ['## Evidence', '', ...lines].join('\n');
 }
 

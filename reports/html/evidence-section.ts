@@ -23,10 +23,23 @@ export function evidenceSection(evidence: Evidence | undefined): Markup | '' {
       (difference !== undefined || excerpts.length > 0) &&
       html`<div>
         ${difference && differencePart(difference)} ${excerpts.length > 0 && html`<h2>Code</h2>`}
-        ${excerpts.map(excerptPart)}
+        ${excerpts.map((one, i) => excerptPart(one, i, captionOf(one.location, events)))}
       </div>`
     }
   </section>`;
+}
+
+/** Cuts out the middle of a long text, because a statement ends with its parameters. The title has all of it. */
+const abridged = (text: string, width: number): Markup =>
+  text.length <= width
+    ? isolated(text)
+    : html`<bdi title="${text}">${text.slice(0, width * 0.7)}…${text.slice(-width * 0.3)}</bdi>`;
+
+/** Describes what went wrong at a location, if anything did. */
+function captionOf(location: string, events: readonly EvidenceEvent[]): string | undefined {
+  const here = events.filter(({ isBad, frames = [] }) => isBad && frames[0] && locationOf(frames[0]) === location);
+  const event = here.find(({ kind }) => kind === 'error') ?? here.at(-1);
+  return event && `${instant(event.at)}: ${event.outcome ?? event.text}`;
 }
 
 function frameLink(frame: EvidenceFrame): Markup {
@@ -41,9 +54,10 @@ const eventItem = ({ at, kind, where, text, outcome, isBad, notes = [], frames =
     <button type="button" class="plain" data-at="${at}">${instant(at)}</button>
     <span class="quiet">${isolated(where || kind)}</span>
     <div>
-      <span class="what">${isolated(untabbed(text))}</span>
-      ${outcome !== undefined && html`<span class="result">→ ${isolated(outcome)}</span>`}
-      ${notes.map((note) => html`<p class="quiet">${isolated(note)}</p>`)} ${frames.map(frameLink)}
+      ${kind === 'output' && html`<span class="quiet">prints</span>`}
+      <span class="what">${abridged(untabbed(text), kind === 'call' ? 72 : 200)}</span>
+      ${outcome !== undefined && html`<span class="result">→ ${abridged(outcome, isBad ? 120 : 36)}</span>`}
+      ${notes.map((note) => html` <span class="quiet">(${isolated(note)})</span>`)} ${frames.map(frameLink)}
     </div>
   </li>`;
 
@@ -61,9 +75,10 @@ function differencePart({ title, shared, normally, here, frames = [] }: Evidence
     </dl>`;
 }
 
-const excerptPart = ({ location, lines }: Excerpt, index: number): Markup =>
+const excerptPart = ({ location, lines }: Excerpt, index: number, caption: string | undefined): Markup =>
   html`<details data-location="${location}" ${index < EXPANDED && html`open`}>
     <summary>${isolated(location)}</summary>
+    ${caption && html`<p class="caption">${abridged(caption, 200)}</p>`}
     <div class="source">
       ${lines.map(
         ({ number, text, isMarked }) =>

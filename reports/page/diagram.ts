@@ -48,7 +48,9 @@ export class Diagram {
   /** Sets the lane height to fill the available screen space. */
   fit(): void {
     const top = this.#canvas.getBoundingClientRect().top + window.scrollY;
-    const space = window.innerHeight - top - BELOW - 24 - 22 - 34;
+    // The evidence takes the first screen, so the diagram is seen only after scrolling.
+    const height = document.getElementById('evidence') === null ? window.innerHeight - top : window.innerHeight / 2;
+    const space = height - BELOW - 24 - 22 - 34;
     const fair = Math.floor(space / Math.max(1, this.#parts.stage.page.lanes.length));
     this.#laneHeight = Math.min(LARGEST_LANE, Math.max(SMALLEST_LANE, fair));
   }

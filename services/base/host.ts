@@ -9,7 +9,7 @@ export interface ServiceRequest {
   waits(reason: string, holders?: readonly string[]): void;
   /** Reports that the request is no longer blocked. `ends` implies it. */
   resumes(): void;
-  ends(result: () => string, isError?: boolean): void;
+  ends(result: Description, isError?: boolean): void;
 }
 
 /** The part of a host that a real machine also has, so that a server can be compared with the original on a real port. */
@@ -29,7 +29,7 @@ export interface ServerHost {
   /** Returns the name of a client's session in reports, such as `api-1:33012`, for the peer of a socket. */
   sessionOf(peer: { readonly remoteAddress?: string | undefined; readonly remotePort?: number | undefined }): string;
   /** Reports the start of a request. */
-  request(session: string, text: () => string): ServiceRequest;
+  request(session: string, text: Description): ServiceRequest;
   /** Adds a line to the machine's output. */
   log(line: string): void;
   /**
@@ -44,3 +44,6 @@ export interface ServiceHost extends ServerHost {
   /** The node's context, for its metrics and its disk. */
   readonly ctx: Context<ProgramState>;
 }
+
+/** Formats a request or a response. It may abbreviate long values, unless `isWhole` is set. */
+export type Description = (isWhole?: boolean) => string;

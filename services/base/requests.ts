@@ -11,7 +11,7 @@ import {
 } from '../../sim/index.ts';
 import type { ProgramState } from '../../programs/os/machine/state.ts';
 import type { ErrorWatch } from './error-watch.ts';
-import type { ServiceRequest } from './host.ts';
+import type { Description, ServiceRequest } from './host.ts';
 
 type Ctx = Context<ProgramState>;
 type Recording = NonNullable<Ctx['recording']>;
@@ -33,13 +33,13 @@ export const serviceIdentity = (product: string, service: string) => ({
     exitCode === null && signal === undefined ? product : 'ended',
 });
 
-export function reportRequest(ctx: Ctx, session: string, text: () => string): ServiceRequest {
+export function reportRequest(ctx: Ctx, session: string, text: Description): ServiceRequest {
   const { recording } = ctx;
   return new MeasuredRequest(ctx, recording && new LoggedRequest(ctx, recording, session, text));
 }
 
 /** Passes a request's response to `watch` as well. */
-export function watchedRequest(request: ServiceRequest, text: () => string, watch: ErrorWatch): ServiceRequest {
+export function watchedRequest(request: ServiceRequest, text: Description, watch: ErrorWatch): ServiceRequest {
   if (watch.hasSucceeded) return request;
   return {
     waits: (reason, holders) => request.waits(reason, holders),
@@ -85,7 +85,7 @@ class MeasuredRequest implements ServiceRequest {
     this.#logged?.resumes();
   }
 
-  ends(result: () => string, isError = false): void {
+  ends(result: Description, isError = false): void {
     if (this.#hasEnded) return;
     this.resumes();
     this.#hasEnded = true;
@@ -104,7 +104,7 @@ class LoggedRequest {
   readonly #entry: Draft<RecordedRequest>;
   #wait: Draft<RequestWait> | undefined;
 
-  constructor(ctx: Ctx, recording: Recording, session: string, describe: () => string) {
+  constructor(ctx: Ctx, recording: Recording, session: string, describe: Description) {
     this.#ctx = ctx;
     this.#recording = recording;
     const { log, note, isStreamed } = recording;
@@ -129,7 +129,7 @@ class LoggedRequest {
     if (this.#wait !== undefined) this.#wait.until = this.#ctx.trueTime;
   }
 
-  ends(describe: () => string, isError: boolean): void {
+  ends(describe: Description, isError: boolean): void {
     const { log, note, isStreamed } = this.#recording;
     const result = decoded(describe, MAX_RESULT);
     Object.assign(this.#entry, { endedAt: this.#ctx.trueTime, result }, isError && { isError });
@@ -139,9 +139,9 @@ class LoggedRequest {
 }
 
 /** A formatter that throws must not make a recorded run differ from an unrecorded one. */
-function decoded(describe: () => string, max: number): string {
+function decoded(describe: Description, max: number): string {
   try {
-    return truncated(describe(), max);
+    return truncated(describe(max === Infinity), max);
   } catch (error) {
     return truncated(`(not decoded: ${String(error)})`, max);
   }

@@ -17,9 +17,10 @@ export default defineScenario({
 });`,
   'api.cjs': `
 require('http').createServer((request, response) => {
-  require('net').connect(6379, 'cache').on('data', () => response.end('größe')).write('INCR visits\\r\\n');
+  require('net').connect(6379, 'cache').on('data', () => response.end('größe')).write('INCR visits' + 's'.repeat(2000) + '\\r\\n');
 }).listen(80);
-setInterval(() => {}, 100);`,
+setInterval(() => {}, 100);
+require('net').connect(6379, 'cache').write('BLPOP jobs 0\\r\\n');`,
   'user.cjs': `
 for (let i = 0; i < 4500; i++) console.log('line ' + i);
 console.error('\\x07\\u202e\\x9b\\x1b');
@@ -55,8 +56,9 @@ describe('orrery logs @slow', () => {
     expect([status, stderr.includes('differs')]).toEqual([0, false]);
     expect(stdout.match(/stdout +line \d+$/gm)).toHaveLength(4_500);
     expect(stdout).toContain('\\u{7}\\u{202e}\\u{9b}\\u{1b}');
-    expect(stdout).toMatch(/GET \/visit.*INCR visits.*→ 1\n.*größe.*exit code 3.*restart api-2.*violated/s);
-    expect(stdout).toMatch(/api-1 +call +→ cache INCR.* at api.cjs:3$/m);
+    expect(stdout).toMatch(/GET \/visit.*INCR visits{2001}\n.*→ 1\n.*größe.*exit code 3.*restart api-2.*violated/s);
+    expect(stdout).toMatch(/api-1 +call +→ cache .* at api.cjs:3$/m);
+    expect(stdout).toMatch(/api-1 +pending +→ cache BLPOP/);
     const times = stdout
       .trimEnd()
       .split('\n')

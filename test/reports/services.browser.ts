@@ -19,6 +19,20 @@ describeInBrowser('the report of a run with a service', (browser) => {
     const result = await simulate('test/services/reports', 'ledger.ts#twice', { record: true });
     const options = { assets: pageAssets(), replayCommand: 'replay', compress: gzipSync };
     writeFileSync(join(folder, 'report.html'), htmlReport(result, options));
+    const frames = [1, 2, 3].map((line) => ({
+      file: '<img>.js',
+      line,
+      code: { first: 1, lines: ['a', 'b', '<img>'] },
+    }));
+    const { at } = result.serviceRequests.requests.find(({ text }) => text === 'unlock');
+    const events = [
+      { at, kind: 'call', where: 'app-1 → db', text: '"><img>'.repeat(50), outcome: 'reset', isBad: true, frames },
+    ];
+    const difference = { title: '<img>', shared: ['COMMIT'], normally: ['mail'], here: ['crash'] };
+    writeFileSync(
+      join(folder, 'evidence.html'),
+      htmlReport({ ...result, evidence: { events, omitted: 0, difference } }, options),
+    );
   });
   afterAll(() => rmSync(folder, { recursive: true }));
 
@@ -46,6 +60,18 @@ describeInBrowser('the report of a run with a service', (browser) => {
     // The holder's requests, and the request that it blocks.
     expect(sessions.map((session) => session.split(':')[0])).toEqual([...Array(4).fill('app-2'), 'app-1']);
     expect(complaints).toEqual([]);
+    await close();
+  });
+
+  test('starts with the evidence, which links to the code and the events', async () => {
+    const { page, close } = await visit(browser(), new URL('evidence.html', url()).href, { bypassCSP: true });
+    expect(await page.locator('main > :first-child').innerText()).toMatch(/COMMIT → mail.*COMMIT → crash/s);
+    expect(await page.locator('#evidence img').count()).toBe(0);
+    await page.locator('#evidence [data-frame]').last().click();
+    expect(await page.locator('#evidence [open] [aria-current]').innerText()).toBe('<img>');
+    await page.locator('#evidence [data-at]').click();
+    await page.locator('#event-detail pre', { hasText: 'unlock' }).waitFor();
+    expect(await accessibilityViolations(page)).toEqual([]);
     await close();
   });
 

@@ -5,15 +5,16 @@ import { Cursor, fieldsOf, typeOf } from '../engine/wire.ts';
 const MAX_VALUE = 120;
 const SHOWN_ROWS = 3;
 
-function valueText(value: Buffer | null, isBinary: boolean): string {
+function valueText(value: Buffer | null, isBinary: boolean, isWhole: boolean): string {
   if (value === null) return 'NULL';
-  const text = isBinary ? `\\x${value.toString('hex', 0, MAX_VALUE / 2)}` : value.toString('utf8', 0, MAX_VALUE);
-  const clipped = value.length > (isBinary ? MAX_VALUE / 2 : MAX_VALUE) ? `${text}…` : text;
+  const max = isWhole ? value.length : isBinary ? MAX_VALUE / 2 : MAX_VALUE;
+  const text = isBinary ? `\\x${value.toString('hex', 0, max)}` : value.toString('utf8', 0, max);
+  const clipped = value.length > max ? `${text}…` : text;
   return /^-?\d+(\.\d+)?$/.test(clipped) ? clipped : `'${clipped.replaceAll("'", "''")}'`;
 }
 
 /** Returns the SQL on one line, followed by the parameters of a Bind message. */
-export function queryText(sql: string, bind: Buffer | undefined): string {
+export function queryText(sql: string, bind: Buffer | undefined, isWhole = false): string {
   const line = sql.replace(/\s+/g, ' ').trim();
   if (bind === undefined) return line;
   try {
@@ -23,9 +24,11 @@ export function queryText(sql: string, bind: Buffer | undefined): string {
     const formats = cursor.list(() => cursor.uint16());
     const values = cursor
       .values()
-      .map((value, i) => `$${i + 1} = ${valueText(value, (formats[i] ?? formats[0]) === 1)}`);
+      .map((value, i) => `$${i + 1} = ${valueText(value, (formats[i] ?? formats[0]) === 1, isWhole)}`);
     // Reports clip long texts, and the values matter more than the end of the SQL.
-    return values.length === 0 ? line : `${line.length > 600 ? `${line.slice(0, 600)}…` : line} [${values.join(', ')}]`;
+    return values.length === 0
+      ? line
+      : `${!isWhole && line.length > 600 ? `${line.slice(0, 600)}…` : line} [${values.join(', ')}]`;
   } catch {
     return line;
   }
@@ -49,7 +52,7 @@ export class Outcome {
     else if (type === 'D' && this.#rowCount++ < SHOWN_ROWS) this.#rows.push(one);
   }
 
-  text(): string {
+  text(isWhole = false): string {
     if (this.#error !== undefined) {
       const { S, C, M } = fieldsOf(this.#error);
       return `${S} ${C}: ${M}`;
@@ -60,7 +63,7 @@ export class Outcome {
       (row) =>
         `(${new Cursor(row)
           .values()
-          .map((value) => valueText(value, isBinary(value)))
+          .map((value) => valueText(value, isBinary(value), isWhole))
           .join(', ')})`,
     );
     return rows.length === 0 ? tag : `${tag}: ${rows.join(', ')}${this.#rowCount > SHOWN_ROWS ? ', …' : ''}`;

@@ -414,7 +414,7 @@ export class Session {
       const { outcome } = running;
       this.#running = undefined;
       if (running.request !== undefined || outcome.isError)
-        this.#request(running).ends(() => outcome.text(), outcome.isError);
+        this.#request(running).ends((isWhole) => outcome.text(isWhole), outcome.isError);
       this.#becomeIdle(running.flushes || this.#isClosed);
     };
     if (running.needsSync !== true) return finish();
@@ -466,8 +466,8 @@ export class Session {
 
   #request(running: Running): ServiceRequest {
     const { query } = running;
-    return (running.request ??= this.#server.host.request(this.name, () =>
-      query ? queryText(query.sql, query.bind) : 'Sync',
+    return (running.request ??= this.#server.host.request(this.name, (isWhole) =>
+      query ? queryText(query.sql, query.bind, isWhole) : 'Sync',
     ));
   }
 

@@ -86,7 +86,7 @@ export class Client {
         return this.closeAfterReply();
       }
       if (this.isReported && this.kind === 'normal' && this.postponed === undefined)
-        this.request = this.server.host.request(this.session, () => formatCommand(words));
+        this.request = this.server.host.request(this.session, (isWhole) => formatCommand(words, isWhole));
       if (this.server.isPaused(this, words)) {
         if (this.postponed === undefined) this.request?.waits('the end of CLIENT PAUSE');
         this.postponed = words;
@@ -108,7 +108,7 @@ export class Client {
   }
 
   private reply(reply: Reply): void {
-    this.request?.ends(() => formatReply(reply), reply instanceof RedisError);
+    this.request?.ends((isWhole) => formatReply(reply, isWhole), reply instanceof RedisError);
     this.request = undefined;
     // CLIENT REPLY does not suppress the confirmations of subscriptions, which are pushes.
     const isSent = this.replies === 'on' || (reply instanceof Aggregate && reply.kind === 'sequence');

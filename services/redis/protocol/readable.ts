@@ -13,42 +13,47 @@ export function quote(bytes: string): string {
   return `"${bytes.replace(/[^ -~]|["\\]/g, escape)}"`;
 }
 
-function formatWord(bytes: string, isQuoted: boolean): string {
-  const start = bytes.slice(0, MAX_WORD);
-  const rest = bytes.length > MAX_WORD ? `… (${bytes.length} bytes)` : '';
+function formatWord(bytes: string, isQuoted: boolean, isWhole = false): string {
+  const start = isWhole ? bytes : bytes.slice(0, MAX_WORD);
+  const rest = bytes.length > start.length ? `… (${bytes.length} bytes)` : '';
   if (!isQuoted && /^[!-~]+$/.test(start)) return start + rest;
   const decoded = Buffer.from(start, 'latin1').toString();
   const text = rest === '' ? decoded : decoded.replace(/\ufffd$/, '');
   return (/[\ufffd\p{Cc}]/u.test(text.replace(/[\n\r\t]/g, '')) ? quote(start) : JSON.stringify(text)) + rest;
 }
 
-function formatList<T>(items: readonly T[], separator: string, format: (item: T, index: number) => string): string {
+function formatList<T>(
+  items: readonly T[],
+  separator: string,
+  isWhole: boolean,
+  format: (item: T, index: number) => string,
+): string {
   let line = '';
   for (const [index, item] of items.entries()) {
-    if (line.length > MAX_LINE) return `${line}${separator}… (${items.length - index} more)`;
+    if (!isWhole && line.length > MAX_LINE) return `${line}${separator}… (${items.length - index} more)`;
     line += (index === 0 ? '' : separator) + format(item, index);
   }
   return line;
 }
 
-/** Passwords are left out. */
-export function formatCommand(words: readonly string[]): string {
+/** Passwords are left out, and the script of an EVAL is always abbreviated. */
+export function formatCommand(words: readonly string[], isWhole = false): string {
   const name = (words[0] ?? '').toUpperCase();
   const auth = name === 'HELLO' ? words.findIndex((word) => word.toUpperCase() === 'AUTH') : -1;
   const secret = name === 'AUTH' ? words.length - 1 : auth < 0 ? -1 : auth + 2;
-  return formatList(words, ' ', (word, index) => {
+  return formatList(words, ' ', isWhole, (word, index) => {
     if (index === 0) return formatWord(/^[!-~]+$/.test(word) ? name : word, false);
-    return index === secret ? '(redacted)' : formatWord(word, false);
+    return index === secret ? '(redacted)' : formatWord(word, false, isWhole && !(name === 'EVAL' && index === 1));
   });
 }
 
-export function formatReply(reply: Reply): string {
+export function formatReply(reply: Reply, isWhole = false): string {
   if (reply === null || reply === NIL_ARRAY) return '(nil)';
   if (reply === NO_REPLY) return '(no reply)';
-  if (typeof reply === 'string') return formatWord(reply, true);
+  if (typeof reply === 'string') return formatWord(reply, true, isWhole);
   if (typeof reply !== 'object') return String(reply);
   if (reply instanceof RedisError) return Buffer.from(reply.message.slice(0, MAX_LINE), 'latin1').toString();
-  if (reply instanceof Aggregate) return formatReply(reply.items);
+  if (reply instanceof Aggregate) return formatReply(reply.items, isWhole);
   if ('text' in reply) return formatWord(reply.text, !(reply instanceof Status) && reply.text.length > MAX_WORD);
-  return `[${formatList(reply, ', ', formatReply)}]`;
+  return `[${formatList(reply, ', ', isWhole, (item) => formatReply(item, isWhole))}]`;
 }
