@@ -5,7 +5,6 @@ import type { Witness } from '../check/core/verdict.ts';
 import type { Fault } from '../faults/core/fault.ts';
 import type { FaultFamily } from '../faults/nemesis/family.ts';
 import type { RunResult } from '../run/result.ts';
-import { mayBeTargeted } from './anchors.ts';
 import { smallestAccepted } from './bisect.ts';
 import { familyOf } from './families.ts';
 import { dropOneByOne } from './minimise-faults.ts';
@@ -40,10 +39,10 @@ export function keepSuspects(m: Minimiser, shown: RunResult): void {
     const isNamed = outcome?.nodes.some((node) => nodes.includes(node)) === true;
     return (WEIGHTS[familyOf(fault)] ?? 0) + Number(isNamed) + Number(outcome?.lostWritesOn !== undefined);
   };
-  const ranked = (faults: readonly Fault[]): Fault[] =>
-    faults.toSorted((a, b) => weightOf(b) - weightOf(a) || b.at - a.at);
-  const singles = [...ranked(suspects).slice(0, SINGLES), ...atFirstStep(suspects[0], ranked(m.trial.faults))];
-  for (const faults of [[], ...singles.map((fault) => [fault]), suspects]) if (acceptAsIs(m, faults)) return;
+  const likeliest = suspects.toSorted((a, b) => weightOf(b) - weightOf(a) || b.at - a.at).slice(0, SINGLES);
+  if ([[], ...likeliest.map((fault) => [fault])].some((faults) => acceptAsIs(m, faults))) return;
+  // The last fault of a chain can be enough if it follows its step, which the others have only shifted.
+  if (!m.acceptFaults('faults', suspects.slice(-1))) acceptAsIs(m, suspects);
 }
 
 /** A loss is dated at its write, before its cause. The violation of an invariant after that is the best guess. */
@@ -53,18 +52,6 @@ function violatedBy(witness: Witness | undefined, { verdicts }: RunResult): Micr
     one.kind === 'always' && one.status === 'violated' ? (one.witness?.at ?? []) : [],
   );
   return witness.lost.by?.at ?? Math.min(...times.filter((at) => at >= witness.at));
-}
-
-/**
- * Moves the two likeliest outages to the start of the first fault, if that was aimed at a step. One outage from there
- * often does the work of a chain of short faults.
- */
-function atFirstStep(first: Fault | undefined, ranked: readonly Fault[]): Fault[] {
-  if (first === undefined || !mayBeTargeted(first.at)) return [];
-  const outages = ranked.filter(
-    (fault) => fault.at > first.at && fault.for !== undefined && fault.kind !== 'torn-write',
-  );
-  return outages.slice(0, 2).map((fault) => ({ ...fault, at: first.at }));
 }
 
 /** Tries the faults in one run, without moving them to their steps if they pass. */
