@@ -56,7 +56,14 @@ export const unshrunkFinding = (space: SearchSpace, wanted: Wanted, { message, s
 export const notMinimised = ({ finding, ...rest }: Investigation): Investigation =>
   finding === undefined
     ? rest
-    : { ...rest, finding: { ...finding, minimising: { ...finding.minimising, ended: 'stopped' } } };
+    : {
+        ...rest,
+        finding: {
+          ...finding,
+          minimising: { ...finding.minimising, ended: 'stopped' },
+          noRegression: 'the failure was not shrunk',
+        },
+      };
 
 interface LostTrial extends Trial {
   readonly faultsUnknown?: true;

@@ -1,9 +1,10 @@
 /** Writes and prints the findings of a search, and determines its exit code. */
+import { SimulationError } from '../../sim/index.ts';
 import { inOwnTurn } from '../../programs/node/realm/own-turn.ts';
 import { searchText, type SearchEntry } from '../../reports/index.ts';
 import { searchJunit } from '../../reports/search/search-junit.ts';
 import type { PageKind } from '../args/shared-options.ts';
-import { ExitCode } from '../host/exit-codes.ts';
+import { Exit, ExitCode } from '../host/exit-codes.ts';
 import { writeAtomically } from '../host/files.ts';
 import type { LoadedScenario } from '../load/load-scenario.ts';
 import { withPageEngine } from '../html/engine.ts';
@@ -41,6 +42,9 @@ export async function deliverSearch(
     entry = await inOwnTurn(() => publish(file, files, withEngine, pages));
   } catch (error) {
     printSearch(unpublished(file, one), file, reporters, terminal);
+    // The replays for its report are the first runs whose digests an unshrunk finding compares.
+    if (error instanceof SimulationError && error.rule === 'determinism')
+      throw new Exit(ExitCode.diverged, error.message);
     throw error;
   }
   printSearch(entry, file, reporters, terminal);
