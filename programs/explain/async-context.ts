@@ -163,9 +163,20 @@ export class AsyncContext implements AsyncTracker {
       const own = read.length === 0 || direct.some((call) => read.includes(call)) ? direct : read;
       // V8 also calls this hook when a promise is resolved with another that is still pending.
       if (own.length > 0 && (state.isResolved || state.settledBy === undefined)) state.settledBy = own;
+      state.settledBy ??= this.handedOver(state.created);
       state.isResolved = true;
     },
   ];
+
+  /** A job queue fetches a job in one task, and hands it to another of its own through a promise. */
+  private handedOver({ parent, operation, stack }: Context): readonly LoggedCall[] | undefined {
+    const { previous } = this.current;
+    const call = previous?.length === 1 ? previous[0] : undefined;
+    if (call?.issuer === undefined || call.noticedAt !== this.now() || call.data.outcome !== 'answered')
+      return undefined;
+    if ((parent ?? operation ?? call.cause.parent ?? call.cause.operation) !== undefined) return undefined;
+    return stack?.frames[0]?.package === call.issuer ? previous : undefined;
+  }
 
   private activate(context: Context, previous = context.previous): Context {
     return { ...context, previous, activation: { id: ++this.activations, scheduler: context.activation } };

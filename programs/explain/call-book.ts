@@ -9,6 +9,8 @@ type Draft<T> = { -readonly [K in keyof T]: T[K] };
 export interface LoggedCall {
   readonly data: Draft<ProgramCall>;
   readonly cause: Pick<Context, 'operation' | 'parent' | 'activation'>;
+  /** The package that made the call. */
+  readonly issuer: string | undefined;
   /** The last time at which the caller read a part of the response, or learned of a failure. */
   noticedAt?: number;
 }
@@ -67,7 +69,7 @@ export class CallBook {
     const data = { id: ++this.lastId, ...fields, outcome: 'unanswered' as const, ...this.originOf(context) };
     const cause = causeOf(context, context.stack?.frames ?? []);
     if (cause.operation !== undefined && fields.kind === 'request') cause.operation.isUsed = true;
-    return { data, cause };
+    return { data, cause, issuer: context.stack?.frames[0]?.package };
   }
 
   /** When the log is full, the oldest calls are dropped, and failed ones last. */
