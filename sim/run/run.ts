@@ -46,7 +46,7 @@ import { RESULT_SCHEMA_VERSION, type FaultOutcome, type RunResult } from './resu
 import type { Streams } from '../random/seed-key.ts';
 import { holds, type Scenario } from './scenario.ts';
 import { SERVICE_NAME } from '../trace/service-requests.ts';
-import { StateDigest } from '../trace/state-digest.ts';
+import { digestOf } from './digest-of.ts';
 import { Trace, type TraceOptions } from '../trace/trace.ts';
 import { VERSION } from './version.ts';
 import { assertConserved } from '../world/conservation.ts';
@@ -491,15 +491,4 @@ function faultOutcome(fault: Fault, injector: Injector, world: World, timing: st
     ...(lostWritesOn === undefined ? {} : { lostWritesOn: [...lostWritesOn] }),
     struck: injector.sightings.of(fault.id),
   };
-}
-
-/** Returns the run's digest, which covers every handled event and then the final state and disk of each node. */
-function digestOf(world: World): string {
-  const states = new StateDigest(world.digest);
-  for (const node of world.nodes) {
-    states.fold(node.state);
-    const { disk } = node.used;
-    if (disk !== undefined) states.fold(disk.snapshot());
-  }
-  return world.digest.hex();
 }

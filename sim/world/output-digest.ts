@@ -1,8 +1,10 @@
-/** Adds the outputs of client operations to the digest of a run. */
+/** Adds the outcomes and outputs of client operations to the digest of a run. */
 import type { Digest } from '../trace/digest.ts';
 import { CallError } from './call-error.ts';
 
-export function foldOutput(digest: Digest, output: unknown): void {
+export function foldCompletion(digest: Digest, id: number, outcome: 'ok' | 'fail' | 'info', output: unknown): void {
+  digest.fold(id * 4 + (outcome === 'ok' ? 1 : outcome === 'fail' ? 2 : 3));
+  if (output === undefined) return;
   if (typeof output === 'number') digest.fold(output);
   else if (typeof output === 'string') digest.foldText(output);
   else if (output instanceof CallError) digest.foldText(output.code);

@@ -39,7 +39,7 @@ import { Topology, type NetworkOptions } from './topology.ts';
 import { Tracer } from './tracer.ts';
 import { trafficCounts, type TrafficCounts } from './traffic.ts';
 import { Output, type PrintedLine } from './output.ts';
-import { foldOutput } from './output-digest.ts';
+import { foldCompletion } from './output-digest.ts';
 import { OperationWithheld, Withholding } from './operation-limits.ts';
 import type { WorldOptions } from './world-options.ts';
 
@@ -95,10 +95,7 @@ export class World {
   trace: Tracer | undefined = undefined;
   /** Present while the steps of nodes are watched. */
   steps: StepWatcher | undefined = undefined;
-  /**
-   * Whether only the verdicts and the coverage of the run are needed. Its result then has no digest and no recovery times.
-   * @internal
-   */
+  /** @internal Set if only verdicts and coverage are needed. The result then has no digest and no recovery times. */
   isScreening = false;
   readonly observers: Observer[] = [];
   /** The run's inputs other than the scenario's code, each with its version or digest. */
@@ -476,8 +473,7 @@ export class World {
   ): Operation {
     node.openOperations.delete(id);
     const operation = this.history.complete(id, this.now, outcome, output, answeredBy);
-    this.digest.fold(id * 4 + (outcome === 'ok' ? 1 : outcome === 'fail' ? 2 : 3));
-    if (output !== undefined && !this.isScreening) foldOutput(this.digest, output);
+    if (!this.isScreening) foldCompletion(this.digest, id, outcome, output);
     this.trace?.at(
       'complete',
       node,

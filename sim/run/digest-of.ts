@@ -1,0 +1,14 @@
+/** The digest of a finished run. */
+import { StateDigest } from '../trace/state-digest.ts';
+import type { World } from '../world/world.ts';
+
+/** Returns the run's digest, which covers every handled event and then the final state and disk of each node. */
+export function digestOf(world: World): string {
+  const states = new StateDigest(world.digest);
+  for (const node of world.nodes) {
+    states.fold(node.state);
+    const { disk } = node.used;
+    if (disk !== undefined) states.fold(disk.snapshot());
+  }
+  return world.digest.hex();
+}
