@@ -1,7 +1,7 @@
 /** Explains a failure before it is shrunk. This runs in the worker that has confirmed it, whose code is already compiled. */
 import { parseSchedule, replayOptionsOf, type Finding, type RunResult, type Scenario } from '../../sim/index.ts';
 import { selectEvidence } from '../../reports/evidence/select.ts';
-import { evidenceLines } from '../../reports/services/evidence.ts';
+import { evidenceLines } from '../../reports/evidence/text.ts';
 import { runExplained } from '../run/service-requests.ts';
 import type { InvestigationNote } from './search-task.ts';
 

@@ -7,7 +7,7 @@ import { replay } from '../../sim/index.ts';
 import type { FindingEntry, SearchEntry } from '../../reports/index.ts';
 import { violationTime } from '../../reports/analysis/violation-time.ts';
 import { regressionOf } from '../../reports/search/regression-text.ts';
-import { evidenceLines } from '../../reports/services/evidence.ts';
+import { evidenceLines } from '../../reports/evidence/text.ts';
 import type { LoadedScenario } from '../load/load-scenario.ts';
 import type { PageKind } from '../args/shared-options.ts';
 import { repeatForPage, writeRunReport, writeSearch } from '../html/write-reports.ts';

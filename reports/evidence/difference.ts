@@ -48,6 +48,17 @@ export function differenceAt(
   const anchor = [...graph.before(call), call].findLast((one) => counterpartOf(one, passing) !== undefined);
   const other = anchor && counterpartOf(anchor, passing);
   if (anchor === undefined || other === undefined) return undefined;
+  const [first, ...others] = passing.causedBy(other);
+  // The handler has not made even its first call.
+  if (first !== undefined && anchor.receivedAt !== undefined && graph.causedBy(anchor).length === 0)
+    return {
+      title: `${anchor.name} on ${anchor.to} at ${instant(anchor.receivedAt)}, against ${name}`,
+      shared: [anchor.name],
+      normally: [first, ...others].slice(0, MAX_STEPS).map(stepOf),
+      here: endingAfter({ ...anchor, from: anchor.to }, scope),
+      skipped: first.name,
+      frames: framesOf(passing, first),
+    };
   const [own, normal] = [
     [anchor, ...graph.after(anchor)],
     [other, ...passing.after(other)],

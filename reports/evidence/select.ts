@@ -31,7 +31,7 @@ const WEIGHT_RANGE = 32;
 /** The same for the comparison with a passing run, because a fault also changes flows that do not matter. */
 const COMPARED_RANGE = 10;
 /** The order of simultaneous events, with causes first. */
-const ORDER: readonly EvidenceEvent['kind'][] = ['operation', 'call', 'fault', 'output', 'error', 'exit', 'restart'];
+const ORDER: readonly EvidenceEvent['kind'][] = ['restart', 'operation', 'call', 'fault', 'output', 'error', 'exit'];
 
 /** Returns the evidence that the result carries, or else that of its leading verdict. */
 export const evidenceOf = memoize(

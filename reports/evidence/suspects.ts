@@ -58,9 +58,11 @@ export function suspectsOf(scope: Scope): readonly Suspect[] {
   return found.sort((a, b) => b.weight - a.weight);
 }
 
-/** Calls of the user's code weigh more than a package's housekeeping. */
-const bonus = ({ userFrame, parent, operation }: ProgramCall): number =>
-  (userFrame === undefined ? 0 : 4) + ((parent ?? operation) === undefined ? 0 : 2);
+/** Calls of the user's code weigh more than a package's housekeeping. Generated load that never arrived is a mere symptom. */
+function bonus({ userFrame, packageFrame, parent, operation, receivedAt }: ProgramCall): number {
+  if (operation !== undefined && (userFrame ?? packageFrame ?? parent ?? receivedAt) === undefined) return -16;
+  return (userFrame === undefined ? 0 : 4) + ((parent ?? operation) === undefined ? 0 : 2);
+}
 
 /** Keeps the first call of each statement and outcome, and counts the others. */
 function perSite(calls: readonly ProgramCall[], weight: number): Suspect[] {
@@ -121,8 +123,13 @@ function hitBy(fault: FaultOutcome, { graph, calls }: Scope): Suspect[] {
   const cutShort = recent.filter(
     (call) => fault.nodes.includes(call.from) && graph.after(call).every(({ at }) => at > fault.at),
   );
+  const files = own.filter(
+    ({ kind, at, from }) => kind === 'file' && at <= fault.at && fault.lostWritesOn?.includes(from),
+  );
   const isOpen = ({ parent }: ProgramCall): boolean => (graph.get(parent)?.repliedAt ?? NEVER) > fault.at;
   return [
+    ...perSite(files.reverse(), 78),
+    ...unfinishedHandlers(fault, own, graph),
     ...perSite(partial, 78),
     ...perSite(inDoubt, 72),
     ...perSite(broken, 66),
@@ -130,6 +137,18 @@ function hitBy(fault: FaultOutcome, { graph, calls }: Scope): Suspect[] {
     ...perSite(cutShort.filter(isOpen), 70).slice(0, 2),
     ...perSite(recent.filter(isWrite).slice(0, 1), broken.length === 0 ? 60 : 50),
   ];
+}
+
+/** Finds a request that was answered before a fault, but lacks the calls that such requests make after their response. */
+function unfinishedHandlers(fault: FaultOutcome, calls: readonly ProgramCall[], graph: CallGraph): Suspect[] {
+  const answered = calls.filter((call) => fault.nodes.includes(call.to) && !hasFailed(call));
+  const continues = (call: ProgramCall): boolean =>
+    graph.causedBy(call).some(({ at }) => at >= (call.repliedAt ?? NEVER));
+  const names = new Set(answered.filter(continues).map(({ name }) => name));
+  const last = answered.findLast(({ at, name }) => at <= fault.at && names.has(name));
+  return last === undefined || continues(last)
+    ? []
+    : [{ call: last, weight: 84, note: 'the work that usually follows the response is missing' }];
 }
 
 /** Writes that reached their server. A package's own writes are left out, because polls and heartbeats repeat. */

@@ -15,7 +15,7 @@ import { isRecorded, recordedWindowOf } from '../analysis/recording.ts';
 import { witnessOperations, stepsOf } from '../analysis/steps.ts';
 import { rowText } from '../analysis/row-text.ts';
 import { versionsText } from '../analysis/versions.ts';
-import { evidenceLines } from '../services/evidence.ts';
+import { evidenceLines } from '../evidence/text.ts';
 import { excerptsOf } from '../evidence/excerpts.ts';
 import { logLine } from '../log/log-entries.ts';
 import { hasPrograms, recordedLog } from '../log/recorded-log.ts';

@@ -15,7 +15,7 @@ import { exitsOf, type ProgramExit } from '../analysis/program-exits.ts';
 import { errorLinesIn, stderrExcerpt } from '../analysis/stderr-excerpt.ts';
 import { stepsOf } from '../analysis/steps.ts';
 import { usesGo, versionsText } from '../analysis/versions.ts';
-import { evidenceLines } from '../services/evidence.ts';
+import { evidenceLines } from '../evidence/text.ts';
 import { summariseRun } from '../summary/run-summary.ts';
 import { checkFacts } from '../summary/tables.ts';
 import { checkLines, summaryBlocks } from '../summary/text.ts';

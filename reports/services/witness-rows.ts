@@ -4,13 +4,13 @@ import { canonicalJson } from '../../sim/base/json.ts';
 import type { Witness } from '../../sim/check/core/verdict.ts';
 import { counted } from '../base/quantity.ts';
 
-export type WitnessRow = Readonly<Record<string, unknown>>;
+type WitnessRow = Readonly<Record<string, unknown>>;
 
 const isRow = (value: unknown): value is WitnessRow =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 
 /** Returns `facts.rows`. The other facts about a final state count as one row. */
-export function witnessRows(witness: Witness | undefined): readonly WitnessRow[] {
+function witnessRows(witness: Witness | undefined): readonly WitnessRow[] {
   const { rows, kind: _kind, keysRead: _keysRead, ...others } = witness?.facts ?? {};
   if (Array.isArray(rows)) return rows.map((row: unknown) => (isRow(row) ? row : { value: row }));
   return witness?.isFinalState === true && Object.keys(others).length > 0 ? [others] : [];

@@ -58,6 +58,16 @@ describe('evidence @slow', () => {
     expect(difference.frames[0]).toMatchObject(frameOf('mail'));
   });
 
+  test('names the write that should have followed a response', async () => {
+    const { difference } = await explain('early', crash('app', '1.1s'));
+    expect(difference).toMatchObject({ here: ['crash'], skipped: 'SADD users' });
+    expect(difference.frames[0]).toMatchObject(frameOf('late'));
+  });
+
+  test('shows an unsynced write from long before the crash', async () => {
+    expect((await explain('snapshot', crash('app', '3s'))).from('unsynced')).not.toEqual([]);
+  });
+
   test('reports a race only if the flows overlap, and leaves out a healthy poll', async () => {
     const [racing, serial] = [await explain('racing'), await explain('serial')];
     expect(['read', 'write', 'poll'].map((mark) => racing.from(mark).length)).toEqual([2, 2, 0]);

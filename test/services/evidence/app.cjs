@@ -1,4 +1,5 @@
 // Each argument selects a small program with one bug. The tests find lines by their trailing comments.
+const fs = require('node:fs');
 const { createServer } = require('node:http');
 const { connect } = require('node:net');
 const { setTimeout: sleep } = require('node:timers/promises');
@@ -40,9 +41,21 @@ const programs = {
       response.end();
     }).listen(80);
   },
+  early() {
+    createServer(async (request, response) => {
+      response.end();
+      await sleep(200);
+      await redis.sadd('users', request.url); // late
+    }).listen(80);
+  },
+  snapshot() {
+    if (fs.existsSync('/tmp/state')) JSON.parse(fs.readFileSync('/tmp/state', 'utf8'));
+    fs.writeFileSync('/tmp/state', '{}'); // unsynced
+    fs.fsyncSync(fs.openSync('/tmp', 'r'));
+  },
   async visitor() {
-    await sleep(1000);
-    await fetch('http://app/ann').catch(() => {});
+    await sleep(Number(process.argv[3] ?? 1000));
+    await fetch(`http://app/ann?${process.argv[3]}`).catch(() => {});
   },
   listener() {
     connect(6379, 'cache').setKeepAlive(true, 1000).resume(); // connect

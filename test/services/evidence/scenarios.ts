@@ -35,3 +35,8 @@ const counters = (delay) =>
   );
 export const racing = counters('710');
 export const serial = counters('900');
+export const early = scenario(
+  { app: app('early'), a: app('visitor', '300'), b: app('visitor') },
+  final((cache) => cache.members('users').length === 2),
+);
+export const snapshot = scenario({ app: { ...app('snapshot'), node: { disk: { crashKeeps: 'nothing' } } } }, staysUp);

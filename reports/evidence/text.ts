@@ -4,9 +4,9 @@ import type { Evidence, EvidenceDifference, EvidenceEvent, EvidenceFrame } from 
 import type { RunResult } from '../../sim/run/result.ts';
 import { printable, untabbed } from '../base/markup.ts';
 import { counted, instant } from '../base/quantity.ts';
-import { excerptOf, locationOf } from '../evidence/excerpts.ts';
-import { selectEvidence } from '../evidence/select.ts';
-import { witnessTable } from './witness-rows.ts';
+import { excerptOf, locationOf } from './excerpts.ts';
+import { selectEvidence } from './select.ts';
+import { witnessTable } from '../services/witness-rows.ts';
 
 /** A line of printable text. Only the first line of a block has a label. */
 export type EvidenceLine = readonly [label: string, text: string];
