@@ -132,13 +132,13 @@ export function investigate(
     ...(typeof regression === 'string' ? { noRegression: regression } : { regression }),
     ...serviceImpact(space, outcome, property, { minimised, fullLoad, isThorough: !keepsAll() }),
   };
-  // Without shrinking, the run that yields the repro is no analysis.
-  return { finding, runs: runs.count - Number(budget === 0) + (future?.runs ?? 0) };
+  // Without shrinking, the runs only produce and verify the repro.
+  return { finding, runs: (budget === 0 ? 0 : runs.count) + (future?.runs ?? 0) };
 }
 
 function unshrunk(runs: TrialRuns, trial: Trial, property: string, safetyOnly: boolean): Minimised | undefined {
   const shown = runs.of(trial);
-  if (answerOf(shown, property, safetyOnly) !== 'same') return undefined;
+  if (answerOf(shown, property, safetyOnly) !== 'same' || !runs.repeats(trial, shown)) return undefined;
   return { trial, ...shown, runs: runs.count, steps: {}, ended: 'budget' };
 }
 

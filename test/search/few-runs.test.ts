@@ -85,10 +85,10 @@ describe('a failure of programs', () => {
     expect(ends.length).toBeLessThanOrEqual(2);
   });
 
-  test('takes one run and has no note without shrinking', () => {
+  test('is only reproduced and verified, and has no note, without shrinking', () => {
     const { look, ends } = system();
     const { finding, runs } = look({ minimiseRuns: 0 });
-    expect([ends.length, runs, endedText(finding)]).toEqual([1, 0, undefined]);
+    expect([ends.length, runs, endedText(finding)]).toEqual([2, 0, undefined]);
     expect(finding.necessity.map(({ without }) => without)).toEqual(FAULTS.map(() => 'not tested'));
   });
 
