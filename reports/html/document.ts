@@ -2,7 +2,7 @@ import { contentSecurityPolicy } from './csp.ts';
 import type { PageAssets } from './report.ts';
 import { escapeMarkup, type Markup } from '../base/markup.ts';
 import { memoizeLast } from '../base/memoize.ts';
-import { bytesBlock, type Compress, utf8 } from './packed-block.ts';
+import { bytesBlock, type Compress, scriptBlock, utf8 } from './packed-block.ts';
 
 export interface DocumentParts {
   readonly title: string;
@@ -29,10 +29,10 @@ export function documentOf({
 }: DocumentParts): string {
   const { script, style, loader } = assets;
   if (packStyle && script !== undefined && loader !== undefined && compress !== undefined) {
-    const { admitted, ...scripts } = scriptOf(script, loader, compress);
-    const policy = contentSecurityPolicy(admitted, [FALLBACK_STYLE, style], { worker });
+    const packed = scriptBlock('page-script', script, compress).text;
+    const policy = contentSecurityPolicy([loader, script], [FALLBACK_STYLE, style], { worker });
     const packedStyle = bytesBlock('page-style', utf8(style), compress).text;
-    return frame({ title, policy, style: FALLBACK_STYLE, body: body.text + packedStyle, ...scripts });
+    return frame({ title, policy, style: FALLBACK_STYLE, body: body.text + packedStyle, packed, script: loader });
   }
   return frame({ title, style, body: body.text, ...ownScripts(script, style, loader, worker, compress) });
 }
