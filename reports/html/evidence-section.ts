@@ -42,6 +42,11 @@ function captionOf(location: string, events: readonly EvidenceEvent[]): string |
   return event && `${instant(event.at)}: ${event.outcome ?? event.text}`;
 }
 
+/** Nested functions on one line have the same location. */
+const frameLinks = (frames: readonly EvidenceFrame[]): Markup[] => [
+  ...new Map(frames.map((frame) => [locationOf(frame), frameLink(frame)])).values(),
+];
+
 function frameLink(frame: EvidenceFrame): Markup {
   const location = locationOf(frame);
   return frame.code === undefined
@@ -57,7 +62,7 @@ const eventItem = ({ at, kind, where, text, outcome, isBad, notes = [], frames =
       ${kind === 'output' && html`<span class="quiet">prints</span>`}
       <span class="what">${abridged(untabbed(text), kind === 'call' ? 72 : 200)}</span>
       ${outcome !== undefined && html`<span class="result">→ ${abridged(outcome, isBad ? 120 : 36)}</span>`}
-      ${notes.map((note) => html` <span class="quiet">(${isolated(note)})</span>`)} ${frames.map(frameLink)}
+      ${notes.map((note) => html` <span class="quiet">(${isolated(note)})</span>`)} ${frameLinks(frames)}
     </div>
   </li>`;
 
@@ -69,7 +74,7 @@ function differencePart({ title, shared, normally, here, frames = [] }: Evidence
     <p class="question">${isolated(title)}</p>
     <dl id="difference">
       <dt>normally</dt>
-      <dd>${course(normally)}${frames.map(frameLink)}</dd>
+      <dd>${course(normally)}${frameLinks(frames)}</dd>
       <dt>here</dt>
       <dd>${course(here)}</dd>
     </dl>`;
