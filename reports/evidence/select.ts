@@ -69,6 +69,7 @@ export function selectEvidence(
   const [focus] = [
     ...processes.flatMap(({ frames = [] }) => frames),
     ...compared.flatMap((call) => framesOf(graph, call)),
+    ...(difference?.frames ?? []),
   ];
   return { events, omitted: related.length - shown.length, ...(difference && { difference }), ...(focus && { focus }) };
 }

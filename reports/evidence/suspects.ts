@@ -105,7 +105,7 @@ const unanswered = ({ graph, calls, faults }: Scope): readonly ProgramCall[] =>
     if (call.outcome !== 'unanswered' || graph.result.engine.reached - call.at < SLOW) return false;
     if (faults.some((fault) => touches(fault, call) && call.at <= (fault.until ?? fault.at))) return true;
     const request = graph.requestOf(call);
-    return request === undefined || isStuck(request);
+    return request === undefined ? graph.result.engine.reached - call.at > 4 * SLOW : isStuck(request);
   });
 
 /** Returns the calls that a fault broke or delayed, and the last ones of its machines before it. */
@@ -165,7 +165,7 @@ const ownWrites = ({ calls, graph }: Scope): readonly ProgramCall[] =>
 function repeatedWrites(scope: Scope): Suspect[] {
   const repeats = [...indexBy(ownWrites(scope), siteOf).values()].flatMap((writes) => {
     const groups = [...indexBy(writes, (call) => call.text && `${call.to} ${call.text}`).values()];
-    const isBoot = groups.length === 1 && writes[0].at < SLOW && !writes.some(hasFailed);
+    const isBoot = groups.length === 1 && writes[0].at < SLOW && !hasFailed(writes[0]);
     if (isBoot || writes.length > 3 * groups.length) return [];
     const pairs = groups.flatMap(([first, second]) =>
       second ? { first, second, weight: repeatWeight(first, second, scope) } : [],
@@ -191,6 +191,8 @@ function repeatWeight(first: ProgramCall, second: ProgramCall, { faults, operati
   const spansFault = faults.some(({ at, until = NEVER }) => first.at <= until && second.at >= at);
   // Another result suggests that the server recognised the repetition.
   const isRecognised = !hasFailed(first) && first.result !== second.result;
+  // Truncated texts can differ in the part that was cut.
+  if (isRecognised && textOf(first).includes('…')) return 0;
   return (faults.length === 0 || spansFault ? 86 : 64) - (isRecognised ? 6 : 0) - (operations.length > 0 ? 16 : 0);
 }
 
