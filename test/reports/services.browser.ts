@@ -40,10 +40,10 @@ describeInBrowser('the report of a run with a service', (browser) => {
     const { page, complaints, close } = await visit(browser(), url());
     const requests = () => page.locator('#request-rows td:nth-child(4) > code').allInnerTexts();
     expect(await page.locator('header table').innerText()).toMatch(/order_id\s+n\s+2\s+2/);
-    expect(await requests()).toEqual(['lock', 'charge order:2', 'lock', 'charge order:2', 'lock']);
+    expect(await requests()).toEqual(['charge order:2', 'charge order:2', 'lock']);
     await page.locator('#request-rows tr[aria-current]:last-child').waitFor();
 
-    await page.locator('#request-rows td:nth-child(4)').nth(1).click();
+    await page.locator('#request-rows td:nth-child(4)').first().click();
     await page.locator('#event-detail pre', { hasText: /app-1:\d+ charge order:2/ }).waitFor();
     expect(await page.locator('#event-rows').innerText()).not.toMatch(/ (data|ack)\b/);
     await page.locator('#show-segments').check();
