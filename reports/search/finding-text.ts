@@ -2,7 +2,6 @@
 import { withoutLabel } from '../analysis/fault-role.ts';
 import type { Divergence } from '../../sim/search/determinism.ts';
 import type { NecessityRow } from '../../sim/search/necessity.ts';
-import { FULL_BUDGET } from '../../sim/search/shrink-budget.ts';
 import type { Finding, SearchSummary } from '../../sim/search/summary.ts';
 import type { UndecidedReason } from '../../sim/search/undecided-reasons.ts';
 import type { SearchEntry } from './search-entry.ts';
@@ -76,7 +75,7 @@ function effortText({ ended, runs, steps = {}, budget, onlyRemoves }: Finding['m
   if (ended === 'done')
     return (
       onlyRemoves &&
-      `with a budget of ${counted(budget ?? runs, 'run')}, shrinking only removes faults; --budget ${FULL_BUDGET} also shrinks durations and the load`
+      `with a budget of ${counted(budget ?? runs, 'run')}, shrinking only removes faults; --budget 300 also shrinks durations and the load`
     );
   if (budget === undefined ? runs <= BESIDE : budget === 0) return undefined;
   const size = budget === undefined ? '' : ` of ${budget}`;
