@@ -9,6 +9,9 @@ import type { RunResult } from '../run/result.ts';
 /** Witness kinds that a single bug can produce, depending on which client reads when. */
 const ALIKE: readonly string[] = ['stale-read', 'new-old-inversion', 'unexplained', 'exhausted', 'order'];
 
+/** A longer message quotes data, such as a log, after its first colon or line. That part differs from run to run. */
+const MAX_DESCRIPTION = 300;
+
 /** The kind of an SLO violation after which the system stays down although all faults have healed. */
 export const NOT_RECOVERED = 'not recovered';
 
@@ -26,7 +29,8 @@ export function violationKind(result: RunResult, property: string): string {
   // The sentence about a final state consists of the user's data, which differs from run to run.
   if (verdict.kind !== 'always' || reported !== '' || witness.isFinalState)
     return [reported, by].filter((part) => part !== '').join(' by ');
-  return patternOf(witness.sentence, nodes);
+  const pattern = patternOf(witness.sentence, nodes);
+  return pattern.length > MAX_DESCRIPTION ? (pattern.split(/: |\n/, 1)[0] as string) : pattern;
 }
 
 /** Masks the numbers, values and node names in a sentence, leaving only the description of the problem. */

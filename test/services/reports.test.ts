@@ -4,7 +4,16 @@ import { reportRequest } from '../../services/base/requests.ts';
 import { htmlReport, runWarnings, searchText, summariseRun, textReport } from '../../reports/index.ts';
 import { headline } from '../../reports/analysis/headline.ts';
 import { mapWithServices } from '../../reports/services/service-map.ts';
-import { defineActor, defineScenario, holds, pause, profileNamed, run, SIMULATION_GAP } from '../../sim/index.ts';
+import {
+  always,
+  defineActor,
+  defineScenario,
+  holds,
+  pause,
+  profileNamed,
+  run,
+  SIMULATION_GAP,
+} from '../../sim/index.ts';
 import { explore, minimise } from '../../sim/search/index.ts';
 import { mergeReasons } from '../../sim/search/undecided-reasons.ts';
 import { violationKind } from '../../sim/search/violation-kind.ts';
@@ -119,6 +128,14 @@ describe('finalState', () => {
       );
     expect(new Set([[{ name: 'ann' }], ['bob', 'eve'], 'zoe is missing'].map(kindOf)).size).toBe(1);
     expect(kindOf({ sentence: 'lost', facts: { kind: 'lost' } })).toBe('lost');
+  });
+
+  test('ignores a long log that a message quotes, but not a short reason', () => {
+    const kindOf = (message) => violationKind(run(scenarioWith([always('c', () => message)]), { seed: '1' }), 'c');
+    const [first, second] = ['connection reset | ', 'timed out | '].map((line) => line.repeat(30));
+    expect(kindOf(`exited: ${first}`)).toBe(kindOf(`exited: ${second}`));
+    expect(kindOf(`exited: ${first}`)).not.toBe(kindOf(`hangs: ${first}`));
+    expect(kindOf('order: lost')).not.toBe(kindOf('order: duplicated'));
   });
 
   test('is not shrunk by withholding operations, which would violate it without any fault', () => {
