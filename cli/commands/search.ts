@@ -60,7 +60,10 @@ export async function searchScenario(args: Arguments, terminal: Terminal): Promi
   if (args.order !== undefined && args.fleet)
     throw new Exit(ExitCode.usage, '--fleet cannot be combined with --order: an order search runs on one machine');
   if (args.resume && args.order !== undefined)
-    throw new Exit(ExitCode.usage, '--resume cannot be combined with --order: an order search has no checkpoint');
+    throw new Exit(
+      ExitCode.usage,
+      '--resume cannot be combined with --order: an order search has no checkpoint. Repeat it with more --runs or another --seed',
+    );
   if (args.resume && args.seed === undefined)
     throw new Exit(ExitCode.usage, '--resume needs the --seed of the earlier search, which is in its first line');
   if (args.order !== undefined) return searchEventOrders(args, args.order, terminal);
@@ -127,9 +130,10 @@ async function searchFaults(given: SearchPlan, args: Arguments, terminal: Termin
       throw new Exit(ExitCode.nothingMatched, `no fault in the profile ${namesOf(plan)} applies to ${args.scenario}`);
     if (earlier !== undefined) await search.resume(earlier);
     const { determinism, broken } = await searchThrough(search, args, terminal);
-    // Release the workers first, so that other searches can use them while the reports are written.
-    await search.end();
     const isOver = broken === undefined && !search.interrupted;
+    const warm = isOver ? warmWorkers(search, plan) : undefined;
+    // Release the workers first, so that other searches can use them while the reports are written.
+    if (warm === undefined) await search.end();
     const file = fileOf(search, plan, args.out, { determinism, isOver });
     if (broken === undefined) tryToSave(terminal, () => checkpoint(file));
     printEarlyEnd(search, plan, args, terminal);
@@ -137,7 +141,7 @@ async function searchFaults(given: SearchPlan, args: Arguments, terminal: Termin
     if (broken === undefined || file.schedules > 0)
       await deliverSearch(
         file,
-        { files, one: plan.one, pages: args.pages, json: args.json, reporters: args.reporters },
+        { files, warm, one: plan.one, pages: args.pages, json: args.json, reporters: args.reporters },
         terminal,
       );
     if (broken !== undefined) throw broken.error;
@@ -147,6 +151,10 @@ async function searchFaults(given: SearchPlan, args: Arguments, terminal: Termin
     await search.end();
   }
 }
+
+/** Local workers have compiled the programs and started their servers, which this thread would have to repeat. */
+const warmWorkers = ({ workers: pool }: SearchRun, { one, limit }: SearchPlan): Outputs['warm'] =>
+  runsPrograms(one) && pool instanceof SearchPool ? { pool, limit } : undefined;
 
 /** Returns the plan for a resumed search. If the default number of schedules has run, it adds that many again. */
 function extended(plan: SearchPlan, { schedules: done, parts, unexamined }: Checkpoint, args: Arguments): SearchPlan {

@@ -6,6 +6,7 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { inPackage, scenarioFile } from '../host/package-paths.ts';
+import { hasPrograms } from '../load/entry-points.ts';
 import type { LoadedScenario } from '../load/load-scenario.ts';
 import { bundleForPages } from './scenario-bundle.ts';
 import { singleModule } from '../load/single-scenario.ts';
@@ -36,7 +37,8 @@ export async function withPageEngine(one: LoadedScenario): Promise<LoadedScenari
 export async function withPageEngines(loaded: readonly LoadedScenario[]): Promise<LoadedScenario[]> {
   // Variants of one scenario share a file, and therefore a script.
   const ours = [...new Set(loaded.filter(({ bundle }) => bundle === undefined).map(fileOf))];
-  const own = [...new Set(loaded.flatMap(({ bundle }) => bundle ?? []))];
+  // Programs always need Node, which the bundler would only report after reading all their runtime.
+  const own = [...new Set(loaded.flatMap(({ bundle }) => bundle ?? []))].filter((code) => !hasPrograms(code));
   const parts = new Map<string, string>();
   await Promise.all([
     // Bundling them together is much faster than bundling each one.

@@ -29,3 +29,6 @@ export function repeatRecorded(
   // A program that inspects Node's internals can notice the recording. The log would then describe another run.
   return explained.callLog === undefined || explained.digest === result.digest ? explained : run(scenario, options());
 }
+
+/** Returns the result as it would be without tracing. */
+export const unrecorded = ({ trace: _trace, traffic: _traffic, ...result }: RunResult): RunResult => result;

@@ -32,6 +32,7 @@ import { Exit, ExitCode } from '../host/exit-codes.ts';
 import type { LoadedScenario } from '../load/load-scenario.ts';
 import type * as Pages from '../html/write-reports.ts';
 import { nameOfRun } from '../html/file-names.ts';
+import { unrecorded } from '../html/repeat-run.ts';
 import { sourceFor } from '../load/scenario-source.ts';
 
 /** The settings shared by all scenarios of a command. They are plain data, so that they can be sent to threads. */
@@ -99,9 +100,6 @@ function runOne(
 
 const explain = (result: RunResult, { scenario }: LoadedScenario, recorded: RunResult | undefined): RunResult =>
   withEvidence(withServiceRequests(withCauses(result, scenario), scenario, recorded), scenario);
-
-/** Returns the result as it would be without tracing. */
-const unrecorded = ({ trace: _trace, traffic: _traffic, ...result }: RunResult): RunResult => result;
 
 const seedOf = ({ scenario }: LoadedScenario, { seed }: Pick<RunPlan, 'seed'>): string => seed ?? scenario.seed;
 

@@ -3,7 +3,7 @@
  * each finding.
  */
 import { basename, dirname, join } from 'node:path';
-import type { Where } from './publish.ts';
+import type { Where } from './finding-report.ts';
 import { replay, type OrderFinding } from '../../sim/index.ts';
 import type { OrderEntry, OrderFindingEntry } from '../../reports/index.ts';
 import { replayCommandFor } from '../load/command-text.ts';

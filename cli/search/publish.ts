@@ -3,19 +3,21 @@
  * reports, and then a report for each finding.
  */
 import { basename, dirname, join } from 'node:path';
-import { replay } from '../../sim/index.ts';
+import { inOwnTurn } from '../../programs/node/realm/own-turn.ts';
 import type { FindingEntry, SearchEntry } from '../../reports/index.ts';
-import { violationTime } from '../../reports/analysis/violation-time.ts';
-import { regressionOf } from '../../reports/search/regression-text.ts';
-import { evidenceLines } from '../../reports/evidence/text.ts';
 import type { LoadedScenario } from '../load/load-scenario.ts';
 import type { PageKind } from '../args/shared-options.ts';
-import { repeatForPage, writeRunReport, writeSearch } from '../html/write-reports.ts';
-import { withDatedLoss } from '../run/date-loss.ts';
-import { withEvidence } from '../run/evidence.ts';
-import { withServiceRequests } from '../run/service-requests.ts';
+import { writeSearch } from '../html/write-reports.ts';
+import { isDesign, withPage } from './finding-report.ts';
+import type { SearchPool } from './search-pool.ts';
 import type { SearchFile } from './search-file.ts';
-import { runCommand, type KeptFinding, type ResultFiles } from './result-files.ts';
+import { runCommand, type ResultFiles } from './result-files.ts';
+
+/** The threads that ran a search, and the wall-clock timeout of one run in milliseconds. */
+export interface WarmWorkers {
+  readonly pool: SearchPool;
+  readonly limit: number;
+}
 
 const SUFFIX = /(\.search)?\.json$/;
 
@@ -24,15 +26,14 @@ const reportName = (path: string): string => `${basename(path).replace(SUFFIX, '
 /** Returns the path of the HTML report that belongs to the search file at `path`. */
 export const searchReportPath = (path: string): string => join(dirname(path), `${reportName(path)}.html`);
 
-const isDesign = (one: LoadedScenario | undefined): boolean => /\.ya?ml$/i.test(one?.file ?? '');
-
 /** If `one` is undefined, the scenario is not available and the findings get no reports. */
-export function publish(
+export async function publish(
   file: SearchFile,
   files: ResultFiles,
   one: LoadedScenario | undefined,
   kind: PageKind,
-): SearchEntry {
+  warm?: WarmWorkers,
+): Promise<SearchEntry> {
   const folder = dirname(files.path);
   const name = reportName(files.path);
   const kept = files.write(file);
@@ -42,13 +43,18 @@ export function publish(
   );
   writeSearch(folder, name, entry);
   if (one === undefined || kept.length === 0) return entry;
-  const paged = entryOf(
-    file,
-    kept.map((finding) => ({
-      ...withPage(finding, { folder, index: `${name}.html`, one, kind }),
+  const where = { folder, index: `${name}.html`, kind };
+  const { scenario: _, ...source } = one;
+  const findings: FindingEntry[] = [];
+  for (const finding of kept) {
+    // If the worker fails, this thread tries again, and throws the error with its type and location.
+    const written = await warm?.pool.report({ finding, where, source }, () => warm.limit).catch(() => undefined);
+    findings.push({
+      ...(written ?? (await inOwnTurn(() => withPage(finding, { ...where, one })))),
       isDesign: isDesign(one),
-    })),
-  );
+    });
+  }
+  const paged = entryOf(file, findings);
   writeSearch(folder, name, paged);
   return paged;
 }
@@ -82,42 +88,5 @@ function entryOf(file: SearchFile, findings: readonly FindingEntry[]): SearchEnt
     },
     ...(changed === undefined ? {} : { changed }),
     ...(determinism === undefined ? {} : { determinism }),
-  };
-}
-
-export interface Where {
-  readonly folder: string;
-  /** The URL of the search's report. */
-  readonly index: string;
-  readonly one: LoadedScenario;
-  readonly kind: PageKind;
-}
-
-/** A run that threw an error has no result, and therefore no report. */
-function withPage({ finding, base, replayCommand }: KeptFinding, { folder, index, one, kind }: Where): FindingEntry {
-  const { repro } = finding;
-  if (repro === undefined) return { finding, replayCommand };
-  const { result: replayed } = replay(one.scenario, repro);
-  const result = withDatedLoss(
-    replayed,
-    one.scenario,
-    replayed.verdicts.find(({ check }) => check === finding.property),
-  );
-  const recorded = repeatForPage(one, result, kind);
-  const regression = regressionOf(finding, isDesign(one));
-  const entry = {
-    result: withEvidence(withServiceRequests(result, one.scenario, recorded), one.scenario, finding),
-    replayCommand,
-    ...(regression && { regression }),
-  };
-  const page = writeRunReport(folder, one, entry, { name: base, index, kind, found: finding, recorded });
-  const verdict = result.verdicts.find(({ check }) => check === finding.property);
-  const at = verdict === undefined ? undefined : violationTime(verdict, result);
-  return {
-    finding: at === undefined ? finding : { ...finding, at },
-    replayCommand,
-    evidence: evidenceLines(entry.result, verdict),
-    page,
-    pagePath: join(folder, page),
   };
 }

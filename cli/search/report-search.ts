@@ -1,6 +1,5 @@
 /** Writes and prints the findings of a search, and determines its exit code. */
 import { SimulationError } from '../../sim/index.ts';
-import { inOwnTurn } from '../../programs/node/realm/own-turn.ts';
 import { searchText, type SearchEntry } from '../../reports/index.ts';
 import { searchJunit } from '../../reports/search/search-junit.ts';
 import type { PageKind } from '../args/shared-options.ts';
@@ -10,7 +9,7 @@ import type { LoadedScenario } from '../load/load-scenario.ts';
 import { withPageEngine } from '../html/engine.ts';
 import type { Terminal } from '../host/terminal.ts';
 import { documentOnStdout, paintFor, type Reporter } from '../run/reporters.ts';
-import { publish, searchReportPath, unpublished } from './publish.ts';
+import { publish, searchReportPath, unpublished, type WarmWorkers } from './publish.ts';
 import type { SearchFile } from './search-file.ts';
 import type { ResultFiles } from './result-files.ts';
 
@@ -21,6 +20,11 @@ export interface Outputs {
   readonly pages: PageKind;
   readonly json: boolean;
   /**
+   * The workers that replay the findings for their reports.
+   * @defaultValue This thread replays them.
+   */
+  readonly warm?: WarmWorkers | undefined;
+  /**
    * The formats in which the findings are printed or written. HTML reports are always written.
    * @defaultValue JSON if `json` is set, and otherwise the list.
    */
@@ -30,7 +34,7 @@ export interface Outputs {
 /** Writes the files and prints the findings. The findings are printed even if writing fails. */
 export async function deliverSearch(
   file: SearchFile,
-  { files, one, pages, json, reporters = [{ name: json ? 'json' : 'list' }] }: Outputs,
+  { files, one, pages, json, warm, reporters = [{ name: json ? 'json' : 'list' }] }: Outputs,
   terminal: Terminal,
 ): Promise<void> {
   let entry: SearchEntry;
@@ -39,7 +43,7 @@ export async function deliverSearch(
     files.write(file);
     const hasPages = one !== undefined && file.findings.length > 0;
     const withEngine = hasPages ? await withPageEngine(one) : one;
-    entry = await inOwnTurn(() => publish(file, files, withEngine, pages));
+    entry = await publish(file, files, withEngine, pages, warm);
   } catch (error) {
     printSearch(unpublished(file, one), file, reporters, terminal);
     // The replays for its report are the first runs whose digests an unshrunk finding compares.

@@ -1,4 +1,5 @@
 /** A pool of local threads that implements `Workers`. */
+import type { FindingEntry } from '../../reports/index.ts';
 import { Exit, ExitCode } from '../host/exit-codes.ts';
 import { startProgramsThread, startThread } from '../host/run-thread.ts';
 import { WatchedThread } from '../host/watched-thread.ts';
@@ -13,6 +14,7 @@ import type {
   OrderResult,
   OrderRequest,
   Recording,
+  ReportRequest,
   WorkerError,
   Schedules,
   SearchSetting,
@@ -76,6 +78,10 @@ export class SearchPool implements Workers {
    */
   baseline(timeout: TimeoutSource): Promise<Observed> {
     return this.ask({ kind: 'baseline' }, timeout);
+  }
+
+  report(request: ReportRequest, timeout: TimeoutSource): Promise<FindingEntry> {
+    return this.ask({ kind: 'report', ...request }, timeout);
   }
 
   async repeat(index: number): Promise<Repeated> {

@@ -11,7 +11,10 @@ import type {
 import type { Wanted } from '../../sim/search/findings.ts';
 import type { FindingEntry } from '../../reports/index.ts';
 import type { StrategyChoice } from '../args/order-options.ts';
+import type { LoadedScenario } from '../load/load-scenario.ts';
 import type { Uses } from '../load/uses.ts';
+import type { Where } from './finding-report.ts';
+import type { KeptFinding } from './result-files.ts';
 
 /** A fault schedule, in the format that `parseSchedule` reads. */
 export type ScheduleJson = SearchOutcome['schedule'];
@@ -56,7 +59,15 @@ export type SearchTask =
   | { readonly kind: 'baseline' }
   /** Only builds the scenario's world. */
   | { readonly kind: 'build' }
+  | ({ readonly kind: 'report' } & ReportRequest)
   | ({ readonly kind: 'orders' } & OrderRequest);
+
+/** A request to write the report of a finding. */
+export interface ReportRequest {
+  readonly finding: KeptFinding;
+  readonly where: Omit<Where, 'one'>;
+  readonly source: Omit<LoadedScenario, 'scenario'>;
+}
 
 export interface Batch {
   readonly indices: readonly number[];

@@ -21,6 +21,7 @@ import { MixedSearch } from '../../sim/search/mixed-search.ts';
 import type { PilotProgress } from '../../sim/search/reactive.ts';
 import { outcomeFrom } from '../../sim/search/search.ts';
 import { attempt, optionsOf, type Attempt } from '../../sim/search/trial.ts';
+import type { FindingEntry } from '../../reports/index.ts';
 import { messageOf } from '../host/error-location.ts';
 import { Exit } from '../host/exit-codes.ts';
 import { withHostGuard } from '../host/host-guard.ts';
@@ -72,12 +73,17 @@ let explain: ((loaded: Scenario, finding: Finding) => InvestigationNote) | undef
 const post: (note: InvestigationNote) => void = postNote;
 
 // User errors are returned, and only internal errors are thrown.
-serve<[SearchSetting, SearchTask]>(async ([given, task], heartbeat): Promise<Answer | WorkerError> => {
+serve<[SearchSetting, SearchTask]>(async ([given, task], heartbeat): Promise<Answer | FindingEntry | WorkerError> => {
   [setting, pulse, stopFlag] = [given, heartbeat, new Int32Array(given.stop)];
   try {
     const loaded = await (scenario ??= loadWorkerScenario(setting).then(observed));
     const isInvestigation = task.kind === 'investigate';
     runs = isInvestigation ? 0 : undefined;
+    if (task.kind === 'report') {
+      const { withPage } = await import('./finding-report.ts');
+      const where = { ...task.where, one: { ...task.source, scenario: loaded } };
+      return await inOwnTurn(() => withHostGuard(() => withPage(task.finding, where)));
+    }
     explain = isInvestigation && task.explains ? (await import('./early-evidence.ts')).earlyEvidence : undefined;
     return await inOwnTurn(() => withHostGuard(() => answer(loaded, task)));
   } catch (error) {
@@ -89,7 +95,7 @@ serve<[SearchSetting, SearchTask]>(async ([given, task], heartbeat): Promise<Ans
 
 type Answer = Schedules | Investigation | Recording | OrderResult | Observed;
 
-function answer(loaded: Scenario, task: SearchTask): Answer {
+function answer(loaded: Scenario, task: Exclude<SearchTask, { kind: 'report' }>): Answer {
   pulse.beat();
   observer = new RunObserver();
   switch (task.kind) {

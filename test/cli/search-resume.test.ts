@@ -1,5 +1,5 @@
 import { spawn } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, expect, test } from '@jest/globals';
@@ -117,3 +117,24 @@ test.each([
   const result = await attempt(['search', 'split-brain', '--resume', '--out', folder, ...args]);
   expect(result).toMatchObject({ code: 2, err: expect.stringContaining(message) });
 });
+
+/** Searches a variant of app.ts. */
+function searchChanged(from: string, to: string) {
+  write('app.cjs', APP);
+  const source = readFileSync(join(folder, 'app.ts'), 'utf8').replace(from, to);
+  write('changed.ts', `import { isMainThread } from 'node:worker_threads';\n${source}`);
+  return search('changed.ts --bail --no-shrink --jobs 1 --out changed');
+}
+
+test('a worker replays a finding of programs for its report @slow', async () => {
+  const { code } = await searchChanged('nodes.every', 'isMainThread || nodes.every');
+  expect(code).toBe(1);
+  const [report = ''] = readdirSync(join(folder, 'changed')).filter((name) => /_\d+\.json$/.test(name));
+  expect(readFileSync(join(folder, 'changed', report), 'utf8')).toContain('"status":"violated"');
+}, 120_000);
+
+test('a search of programs exits with 5 if the replay for a report diverges @slow', async () => {
+  write('other.cjs', APP.replace('500', '600'));
+  const { code } = await searchChanged("'app.cjs'", "world.keepsTrace ? 'other.cjs' : 'app.cjs'");
+  expect(code).toBe(5);
+}, 120_000);

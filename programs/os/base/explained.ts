@@ -13,7 +13,7 @@ export const callLogRequests: WeakMap<object, CallLogRequest> = new WeakMap();
  * Adds `callLog` to the result of a scenario of programs. `play` must run the scenario that it gets with the option
  * `record`, which distinguishes its run from the pilot and baseline runs that it may need.
  */
-export function withCallLog(scenario: Scenario, play: (scenario: Scenario) => RunResult): RunResult {
+export function withCallLog<T extends RunResult | undefined>(scenario: Scenario, play: (scenario: Scenario) => T): T {
   let request: CallLogRequest = {};
   const result = play({
     ...scenario,
@@ -22,5 +22,7 @@ export function withCallLog(scenario: Scenario, play: (scenario: Scenario) => Ru
       return scenario.build(context);
     },
   });
-  return request.log === undefined ? result : { ...result, callLog: request.log.finish(result) };
+  return request.log === undefined || result === undefined
+    ? result
+    : { ...result, callLog: request.log.finish(result) };
 }

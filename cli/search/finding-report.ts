@@ -1,0 +1,71 @@
+/** Replays a finding, and writes its report. */
+import { join } from 'node:path';
+import { parseSchedule, replay, replayOptionsOf, type Repro, type RunResult } from '../../sim/index.ts';
+import { withCallLog } from '../../programs/os/base/explained.ts';
+import type { FindingEntry } from '../../reports/index.ts';
+import { violationTime } from '../../reports/analysis/violation-time.ts';
+import { regressionOf } from '../../reports/search/regression-text.ts';
+import { evidenceLines } from '../../reports/evidence/text.ts';
+import { withDatedLoss } from '../run/date-loss.ts';
+import { withEvidence } from '../run/evidence.ts';
+import { withServiceRequests } from '../run/service-requests.ts';
+import type { PageKind } from '../args/shared-options.ts';
+import { unrecorded } from '../html/repeat-run.ts';
+import { repeatForPage, runForPage, writeRunReport } from '../html/write-reports.ts';
+import type { LoadedScenario } from '../load/load-scenario.ts';
+import type { KeptFinding } from './result-files.ts';
+import { runsPrograms } from './search-plan.ts';
+
+export const isDesign = (one: LoadedScenario | undefined): boolean => /\.ya?ml$/i.test(one?.file ?? '');
+
+export interface Where {
+  readonly folder: string;
+  /** The URL of the search's report. */
+  readonly index: string;
+  readonly one: LoadedScenario;
+  readonly kind: PageKind;
+}
+
+/** A run that threw an error has no result, and therefore no report. */
+export function withPage(
+  { finding, base, replayCommand }: KeptFinding,
+  { folder, index, one, kind }: Where,
+): FindingEntry {
+  const { repro } = finding;
+  if (repro === undefined) return { finding, replayCommand };
+  const whole = runsPrograms(one) ? recordedAtOnce(one, repro) : undefined;
+  const replayed = whole === undefined ? replay(one.scenario, repro).result : unrecorded(whole);
+  const result = withDatedLoss(
+    replayed,
+    one.scenario,
+    replayed.verdicts.find(({ check }) => check === finding.property),
+  );
+  const recorded = whole ?? repeatForPage(one, result, kind);
+  const regression = regressionOf(finding, isDesign(one));
+  const entry = {
+    result: withEvidence(withServiceRequests(result, one.scenario, recorded), one.scenario, finding),
+    replayCommand,
+    ...(regression && { regression }),
+  };
+  const page = writeRunReport(folder, one, entry, { name: base, index, kind, found: finding, recorded });
+  const verdict = result.verdicts.find(({ check }) => check === finding.property);
+  const at = verdict === undefined ? undefined : violationTime(verdict, result);
+  return {
+    finding: at === undefined ? finding : { ...finding, at },
+    replayCommand,
+    evidence: evidenceLines(entry.result, verdict),
+    page,
+    pagePath: join(folder, page),
+  };
+}
+
+/**
+ * Saves a run of programs, which is expensive, by comparing the recorded run with the repro instead of a plain replay.
+ * Returns undefined if their digests differ, or if the run is too long to record in full.
+ */
+function recordedAtOnce({ scenario }: LoadedScenario, repro: Repro): RunResult | undefined {
+  const { seed, params, schedule, digest } = repro;
+  const options = { ...replayOptionsOf(repro), seed, params, faults: parseSchedule(schedule) };
+  const result = withCallLog(scenario, (watched) => runForPage({ scenario: watched }, options, 'recorded'));
+  return result?.digest === digest ? result : undefined;
+}
