@@ -122,12 +122,13 @@ test.each([
 function searchChanged(from: string, to: string) {
   write('app.cjs', APP);
   const source = readFileSync(join(folder, 'app.ts'), 'utf8').replace(from, to);
-  write('changed.ts', `import { isMainThread } from 'node:worker_threads';\n${source}`);
+  write('changed.ts', source);
   return search('changed.ts --bail --no-shrink --jobs 1 --out changed');
 }
 
 test('a worker replays a finding of programs for its report @slow', async () => {
-  const { code } = await searchChanged('nodes.every', 'isMainThread || nodes.every');
+  // Node disables chdir in workers, so this check holds on the main thread.
+  const { code } = await searchChanged('nodes.every', '!process.chdir.disabled || nodes.every');
   expect(code).toBe(1);
   const [report = ''] = readdirSync(join(folder, 'changed')).filter((name) => /_\d+\.json$/.test(name));
   expect(readFileSync(join(folder, 'changed', report), 'utf8')).toContain('"status":"violated"');
