@@ -55,11 +55,13 @@ export function pilotRun(
   const limits = limitsFrom({ ...scenario.limits, ...options.limits });
   const params = readParams(scenario.params, options.params);
   const world = worldOf({ ...options, traffic: false }, undefined, limits);
+  // Emptying the array after each event would free its storage.
   const steps: NodeStep[] = [];
+  let waiting = 0;
   let live: LiveFaults | undefined;
   let isPilotActing = false;
   try {
-    world.steps = new StepWatcher(world, (step) => void steps.push(step));
+    world.steps = new StepWatcher(world, (step) => void (steps[waiting++] = step));
     const end = scenario.duration(params);
     const built = scenario.build({ world, params, duration: end });
     const checks = scenario.checks({ ...(built as object), params, duration: end });
@@ -77,7 +79,8 @@ export function pilotRun(
     const react = (): void => {
       for (;;) {
         isPilotActing = true;
-        while (steps.length > 0) pilot.step(steps.shift() as NodeStep, faults);
+        for (let i = 0; i < waiting; i++) pilot.step(steps[i] as NodeStep, faults);
+        waiting = 0;
         isPilotActing = false;
         if (pilot.isDone === true) throw DONE;
         if (!faults.popUntil(until)) return;

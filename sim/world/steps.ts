@@ -65,9 +65,11 @@ export interface NodeStep {
   readonly actions: readonly Action[];
 }
 
-interface OpenStep {
-  readonly node: Node;
-  readonly actions: Action[];
+/** A step of the current event. Most events have one step, so a linked list saves an array for each. */
+interface OpenStep extends NodeStep {
+  from: string;
+  actions: Action[];
+  next: OpenStep | undefined;
 }
 
 const callOf = (kind: number, payload: unknown): CallOp | undefined =>
@@ -82,7 +84,8 @@ export class StepWatcher {
   private readonly world: World;
   private readonly listener: (step: NodeStep) => void;
   private readonly phases: string[] = [];
-  private open: OpenStep[] = [];
+  private open: OpenStep | undefined = undefined;
+  private last!: OpenStep;
 
   constructor(world: World, listener: (step: NodeStep) => void) {
     this.world = world;
@@ -96,18 +99,24 @@ export class StepWatcher {
 
   /** Adds an action that a node with `nameOfFile` has named itself. */
   report(node: Node, action: Action): void {
-    this.actionsOf(node).push(action);
+    const step = this.stepOf(node);
+    const { actions } = step;
+    // Most steps have one or two actions, and `push` would reserve room for 17.
+    if (actions.length === 0) step.actions = [action];
+    else if (actions.length === 1) step.actions = [actions[0] as Action, action];
+    else actions.push(action);
   }
 
   /** Makes a change of the node's phase in this event a step, even without another action. */
   touch(node: Node): void {
-    this.actionsOf(node);
+    this.stepOf(node);
   }
 
   sent(from: number, to: number, kind: number, message: number, payload: unknown): void {
     const verb = kind !== EventKind.response ? 'sends' : (payload as Response).succeeded ? 'replies' : 'rejects';
     const { nodes } = this.world;
-    const [name, call] = [this.nameOf(kind, message, payload), callOf(kind, payload)];
+    const name = this.nameOf(kind, message, payload);
+    const call = callOf(kind, payload);
     const body = kind === EventKind.response ? (payload as Response).value : undefined;
     this.observe(nodes[from] as Node, { verb, name, peer: nodes[to], call, body });
   }
@@ -116,32 +125,33 @@ export class StepWatcher {
   received(): void {
     const { queue, nodes } = this.world;
     const verb = queue.kind === EventKind.response ? 'resumes' : 'receives';
-    const [name, call] = [this.nameOf(queue.kind, queue.a, queue.payload), callOf(queue.kind, queue.payload)];
+    const name = this.nameOf(queue.kind, queue.a, queue.payload);
+    const call = callOf(queue.kind, queue.payload);
     this.observe(nodes[queue.node] as Node, { verb, name, peer: nodes[queue.b], call });
   }
 
   /** Reports the steps of the event that has just ended. A machine that answers for a dead process takes no step. */
   flush(): void {
     const { open, phases } = this;
-    if (open.length === 0) return;
-    this.open = [];
-    for (const { node, actions } of open) {
+    this.open = undefined;
+    for (let step = open; step !== undefined; step = step.next) {
+      const { node, actions } = step;
       if (node.status !== 'up' && node.status !== 'paused') continue;
       const { phase, index } = node;
-      const from = phases[index] ?? '';
-      if (phase !== from) actions.push({ verb: 'becomes', name: phase, peer: undefined });
+      step.from = phases[index] ?? '';
+      if (phase !== step.from) actions.push({ verb: 'becomes', name: phase, peer: undefined });
       phases[index] = phase;
-      if (actions.length > 0) this.listener({ at: this.world.now, node, from, actions });
+      if (actions.length > 0) this.listener(step);
     }
   }
 
   /** The messages and timers of a program are TCP segments and ticks of its event loop, so they are left out. */
   private observe(node: Node, action: Action): void {
-    const actions = this.actionsOf(node);
     const { nameOfFile } = node;
+    if (nameOfFile === undefined) return this.report(node, action);
+    const { actions } = this.stepOf(node);
     const { verb, peer } = action;
-    if (nameOfFile === undefined) actions.push(action);
-    else if (verb === 'writes' || verb === 'syncs') {
+    if (verb === 'writes' || verb === 'syncs') {
       // One system call can write many records.
       const name = nameOfFile(action.name);
       const last = actions.at(-1);
@@ -149,11 +159,13 @@ export class StepWatcher {
     } else if (peer === undefined && verb !== 'fires') actions.push(action);
   }
 
-  private actionsOf(node: Node): Action[] {
-    const last = this.open.at(-1);
-    let step = last?.node === node ? last : this.open.find((one) => one.node === node);
-    if (step === undefined) this.open.push((step = { node, actions: [] }));
-    return step.actions;
+  private stepOf(node: Node): OpenStep {
+    if (this.open !== undefined && this.last.node === node) return this.last;
+    for (let step = this.open; step !== undefined; step = step.next) if (step.node === node) return step;
+    const step: OpenStep = { at: this.world.now, node, from: '', actions: [], next: undefined };
+    if (this.open === undefined) this.open = step;
+    else this.last.next = step;
+    return (this.last = step);
   }
 
   private nameOf(kind: number, message: number, payload: unknown): string {

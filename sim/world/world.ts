@@ -232,7 +232,7 @@ export class World {
     const { kind, node: index } = queue;
     if (this.tracer !== undefined) this.record();
     if (this.traffic !== undefined) this.traffic.tick();
-    this.digest.foldEvent(queue.at, kind, index, queue.a);
+    if (!this.isScreening) this.digest.foldEvent(queue.at, kind, index, queue.a);
     if (kind === EventKind.control) {
       (queue.payload as Control).fire();
       if (this.deferred.length > 0) this.drain();
@@ -453,7 +453,7 @@ export class World {
     const late = intended === undefined ? 0 : Math.round(node.clock.monotonic - intended);
     const id = this.history.invoke(client, this.now, invocation, late);
     node.openOperations.add(id);
-    this.digest.fold(id);
+    if (!this.isScreening) this.digest.fold(id);
     this.trace?.at(
       'invoke',
       node,

@@ -21,18 +21,30 @@ export interface StepKind {
   readonly isProgram: boolean;
 }
 
+/** The hashes of the actions with one name, as a linked list. */
+interface ActionHash {
+  readonly verb: StepVerb;
+  readonly hash: number;
+  readonly next: ActionHash | undefined;
+}
+
 export class StepKinds {
   private readonly kinds = new Map<number, StepKind>();
   private readonly names = new Map<string, number>();
+  private readonly actions = new Map<string, ActionHash>();
+  /** The hash of each node's role and latest phase. */
+  private readonly starts: { readonly from: string; readonly hash: number }[] = [];
 
   /** Counts a step, and returns its kind. */
   count(step: NodeStep): StepKind {
     const { node, from, actions } = step;
-    let hash = mix(mix(this.numberOf(node.role)) + this.numberOf(from));
+    let start = this.starts[node.index];
+    if (start?.from !== from)
+      this.starts[node.index] = start = { from, hash: mix(mix(this.numberOf(node.role)) + this.numberOf(from)) };
+    let { hash } = start;
     let last = 0;
     for (const { verb, name, call } of actions) {
-      const action =
-        mix(this.numberOf(verb)) ^ this.numberOf(call?.detail === undefined ? name : `${name} ${call.detail}`);
+      const action = this.hashOf(verb, call?.detail === undefined ? name : `${name} ${call.detail}`);
       // A broadcast is the same kind of step for any number of receivers.
       if (action !== last) hash = mix(hash + action);
       last = action;
@@ -55,6 +67,14 @@ export class StepKinds {
   pick(random: RandomStream): StepKind {
     const all = [...this.kinds.values()];
     return all[weightedIndex(random, all, ({ weight }) => weight)] as StepKind;
+  }
+
+  private hashOf(verb: StepVerb, name: string): number {
+    const next = this.actions.get(name);
+    for (let known = next; known !== undefined; known = known.next) if (known.verb === verb) return known.hash;
+    const hash = mix(this.numberOf(verb)) ^ this.numberOf(name);
+    this.actions.set(name, { verb, hash, next });
+    return hash;
   }
 
   /** Numbers names. Those that differ only in their digits, such as the files of a log, get the same number. */
