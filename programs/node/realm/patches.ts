@@ -43,6 +43,15 @@ function write(target: object, key: PropertyKey, slot: Slot): void {
   if (!isDone) set(target, key, slot?.value);
 }
 
+/** An assignment through this object meets no setter or trap, and defines the property on its receiver. */
+const EMPTY = Object.create(null) as object;
+
+/** Writes a property that is absent. With the default attributes, an assignment takes half the time of a definition. */
+function add(target: object, key: PropertyKey, slot: Slot): void {
+  const isPlain = slot?.writable === true && slot.enumerable === true && slot.configurable === true;
+  if (!isPlain || !set(EMPTY, key, slot.value, target)) write(target, key, slot);
+}
+
 function holds(target: object, key: PropertyKey, slot: Slot): boolean {
   if (slot === undefined) return !hasOwn(target, key);
   if (slot.writable !== undefined) return is((target as Record<PropertyKey, unknown>)[key], slot.value);
@@ -138,6 +147,7 @@ export class Patches {
       if (!holds(target, key, claim.host)) claim.host = read(target, key);
       if (claim.own === claim.host) continue;
       if (!claim.isRedefined && holds(target, key, claim.own)) claim.own = claim.host;
+      else if (claim.host === undefined) add(target, key, claim.own);
       else write(target, key, claim.own);
     }
   }

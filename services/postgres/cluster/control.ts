@@ -12,7 +12,11 @@ export interface RealWait extends LockWait {
 }
 
 const PREPARE = `
+set plan_cache_mode = force_generic_plan;
 prepare last_commit as select xid from pg_last_committed_xact();
+prepare is_blocked(int) as select 1 where cardinality(pg_blocking_pids($1)) > 0 or cardinality(pg_safe_snapshot_blocking_pids($1)) > 0`;
+
+const PREPARE_WAITS = `
 prepare waits(int[]) as
 with locks as materialized (select pid, locktype, mode, granted, waitstart, case locktype
 when 'transactionid' then 'transaction ' || transactionid
@@ -64,6 +68,7 @@ function waitOf([pid, type, mode, target, since, blockers, held]: Row): RealWait
 export class Control {
   readonly #backend: Backend;
   #lastCommit: unknown;
+  #hasPreparedWaits = false;
 
   private constructor(backend: Backend) {
     this.#backend = backend;
@@ -78,8 +83,16 @@ export class Control {
     return control;
   }
 
+  /** A backend that is slow to respond is usually just busy, which is much cheaper to find out than its locks. */
+  async waitOf(pid: number): Promise<RealWait | undefined> {
+    if (pid === 0 || (await this.#backend.query(`execute is_blocked(${pid})`)).length === 0) return undefined;
+    return (await this.waits([pid]))[0];
+  }
+
   async waits(pids: readonly number[]): Promise<RealWait[]> {
     if (pids.length === 0) return [];
+    if (!this.#hasPreparedWaits) await this.#backend.query(PREPARE_WAITS);
+    this.#hasPreparedWaits = true;
     const rows = await this.#backend.query(`execute waits('{${pids.join()}}')`);
     return rows.map(([json]) => waitOf(JSON.parse(json as string) as Row));
   }

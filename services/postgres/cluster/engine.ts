@@ -200,7 +200,7 @@ class ServerEngine implements Engine {
         throw new Error(
           `a statement ran for ${MAX_STATEMENT_SECONDS} s of real time without waiting for a lock. Use less data`,
         );
-      const [wait] = await this.#control.waits(backend.pid === 0 ? [] : [backend.pid]);
+      const wait = await this.#control.waitOf(backend.pid);
       if (wait === undefined || wait.since === cancelled || !backend.isRunning) continue;
       // An idle backend that processes a signal can hold a lock for a moment. Prepared transactions have the pid 0.
       const holdsForLong = (pid: number): boolean => pid === 0 || this.#virtualPids.has(pid);
