@@ -7,19 +7,21 @@ import type { ProgramCall, SourceFrame } from '../../sim/trace/call-log.ts';
 
 type Node = ReturnType<World['named']>;
 
-/** A service adds the values and the response itself. */
+const MAX_TEXT = 4_096;
+
+/** A service adds the response itself. */
 const isToService = ({ world }: Node, { to }: ProgramCall): boolean => SERVICE_NAME in world.named(to).actor.spec;
 
-function note(node: Node, stage: string, text: string): void {
+export function note(node: Node, stage: string | undefined, text: string): void {
   node.world.trace?.at('note', node, text, node.world.queue.currentCause, stage);
 }
 
-export function noteCall(node: Node, call: ProgramCall, frame: SourceFrame | undefined): void {
+export function noteCall(node: Node, call: ProgramCall, frame: SourceFrame | undefined, whole?: string): void {
   const { kind, to, name, text = name } = call;
   if (kind !== 'request') return;
   const owner = frame?.package === undefined ? '' : ` (${frame.package})`;
   const place = frame === undefined ? '' : ` at ${frame.file}:${frame.line}${owner}`;
-  note(node, 'call', `→ ${to} ${isToService(node, call) ? name : text}${place}`);
+  note(node, 'call', `→ ${to} ${whole?.slice(0, MAX_TEXT) ?? text}${place}`);
 }
 
 export function noteEnd(node: Node, call: ProgramCall): void {

@@ -119,6 +119,7 @@ export class ConnectionLog {
     const call = this.client.begin(
       { kind: 'request', ...this.place, name, ...(text !== undefined && { text }) },
       context,
+      decoded.describe?.(),
     );
     const state = running?.async.stateOf(promise);
     if (state !== undefined) state.settledBy = [call];

@@ -7,7 +7,7 @@ import type { MachineObserver, ObservedOperation } from '../os/base/observer.ts'
 import { maskedPath } from '../os/protocols/masks.ts';
 import type { Context } from './async-context.ts';
 import type { CallBook, LoggedCall } from './call-book.ts';
-import { noteCall, noteEnd } from './call-notes.ts';
+import { note, noteCall, noteEnd } from './call-notes.ts';
 import { ThreadLog } from './thread-log.ts';
 
 type Node = ReturnType<World['named']>;
@@ -52,15 +52,29 @@ export class MachineLog implements MachineObserver {
     this.book.addEvent({ kind: 'start', at: this.now, node: this.node.id });
   }
 
-  exited(code: number, hasCrashed: boolean): void {
+  exited(code: number, hasCrashed: boolean, signal: string | undefined): void {
     const incident = hasCrashed ? this.main?.lastError : this.main?.exit;
     this.out(() => {
       for (const call of this.open) this.end(call, 'abandoned', 'exit');
       this.book.addEvent(
-        { ...incident?.event, kind: 'exit', at: this.now, node: this.node.id, code },
+        {
+          ...incident?.event,
+          kind: 'exit',
+          at: this.now,
+          node: this.node.id,
+          code,
+          ...(signal !== undefined && { signal }),
+        },
         incident?.suspect,
       );
     });
+  }
+
+  foundDamage(path: string, isTorn: boolean): void {
+    if (this.isService) return;
+    const text = `${path} has ${isTorn ? 'a torn write: only its first bytes reached the disk' : 'a flipped bit'}`;
+    this.book.addEvent({ kind: 'damage', at: this.now, node: this.node.id, damage: { path, text } });
+    note(this.node, undefined, text);
   }
 
   beganOperation(id: number): ObservedOperation | undefined {
@@ -75,13 +89,14 @@ export class MachineLog implements MachineObserver {
     this.out(() => this.end(call, 'answered'));
   }
 
-  begin(fields: Omit<ProgramCall, 'id' | 'outcome' | 'at' | 'from'>, context: Context): LoggedCall {
+  /** `whole` is the request with all its values, for the log. */
+  begin(fields: Omit<ProgramCall, 'id' | 'outcome' | 'at' | 'from'>, context: Context, whole?: string): LoggedCall {
     const call = this.book.draft({ at: this.now, from: this.node.id, ...fields }, context);
     this.open.add(call);
     this.out(() => {
       call.data.at = this.now;
       this.book.add(call);
-      noteCall(this.node, call.data, this.book.nearestFrame(call.data));
+      noteCall(this.node, call.data, this.book.nearestFrame(call.data), whole);
     });
     return call;
   }

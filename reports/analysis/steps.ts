@@ -404,7 +404,8 @@ function noteSteps({ reader, until, verdict, result }: StepContext, since: Micro
 function unansweredStep({ result, reader, until, verdict }: StepContext, since: Micros): Candidate[] {
   const gaveUp = failedOperationsIn(result.operations, since, until);
   const first = gaveUp[0];
-  if (first === undefined) return [];
+  // The evidence has the failures that are related to the violation.
+  if (first === undefined || (result.evidence && verdict?.kind !== 'slo')) return [];
   // The violation step already describes this operation.
   if (first.completedAt === until && verdict?.witness?.operations.includes(first.id) === true) return [];
   const others = gaveUp.length === 1 ? '' : `, the first of ${counted(gaveUp.length, 'failed operation')}`;

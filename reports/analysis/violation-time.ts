@@ -3,6 +3,7 @@ import { NEVER, parseDuration, type Micros } from '../../sim/base/time.ts';
 import type { Verdict } from '../../sim/check/core/verdict.ts';
 import { latencyStart } from '../../sim/metrics/latency-start.ts';
 import type { RunResult } from '../../sim/run/result.ts';
+import { witnessTime } from '../../sim/base/witness-time.ts';
 
 /**
  * Returns the time at which the first request failed or became late for an SLO, the time at which data was lost or else
@@ -12,11 +13,7 @@ export function violationTime(
   { kind, witness, measured }: Verdict,
   { operations, engine }: Pick<RunResult, 'operations' | 'engine'>,
 ): Micros | undefined {
-  if (witness?.lost !== undefined) {
-    const { by, operation } = witness.lost;
-    return by?.at ?? (witness.at > (operations[operation]?.completedAt ?? 0) ? witness.at : engine.reached);
-  }
-  if (witness === undefined || kind !== 'slo') return witness?.at;
+  if (witness === undefined || kind !== 'slo') return witness && witnessTime(witness, { operations, engine });
   const requests = witness.operations.flatMap((id) => operations[id] ?? []);
   if (requests[0]?.invokedAt !== witness.at) return witness.at;
   // A verdict has the limit of a latency SLO only in the name of its metric.

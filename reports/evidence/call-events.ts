@@ -1,12 +1,15 @@
 /** Describes calls as events of the evidence. */
 import type { EvidenceEvent, EvidenceFrame } from '../../sim/run/evidence.ts';
 import type { Origin, ProgramCall } from '../../sim/trace/call-log.ts';
+import type { RecordedRequest } from '../../sim/trace/service-requests.ts';
+import { clipped } from '../base/markup.ts';
 import { instant, length } from '../base/quantity.ts';
 import { oneLine, waitText } from '../services/request-text.ts';
-import { endOf, hasFailed, textOf, type CallGraph } from './call-graph.ts';
+import { endOf, hasFailed, isRead, textOf, type CallGraph } from './call-graph.ts';
 import { SLOW } from './suspects.ts';
 
 const LONG_TEXT = 200;
+const RESPONSE_WIDTH = 60;
 
 /** Includes the caller of the user's frame, which can be in a mere wrapper, and the first `depth` frames of the stack. */
 export function framesOf({ result }: CallGraph, origin: Origin, depth = 0): readonly EvidenceFrame[] {
@@ -46,13 +49,23 @@ function requestText(call: ProgramCall): string {
   return /^(with|eval)\b/i.test(text) && text.length > LONG_TEXT ? `${call.name}: ${text}` : text;
 }
 
+/** Says how far the server got with a call without a response. A service can finish it after the connection is gone. */
+function serverNotes(call: ProgramCall, request: RecordedRequest | undefined): readonly string[] {
+  const { from, to, outcome, receivedAt, repliedAt, result } = call;
+  if (outcome === 'answered' || outcome === 'error') return [];
+  const at = repliedAt ?? (request?.isError ? undefined : request?.endedAt);
+  const doubt = request?.isError || isRead(call) ? '' : ', so it may have taken effect';
+  if (at === undefined) return receivedAt === undefined ? [] : [`${to} received it at ${instant(receivedAt)}${doubt}`];
+  const response = result ? `: ${clipped(oneLine(result), RESPONSE_WIDTH)}` : '';
+  return [`${to} handled it at ${instant(at)}, but ${from} did not get the response${response}`];
+}
+
 export function callEvent(graph: CallGraph, call: ProgramCall, remarks: readonly string[]): EvidenceEvent {
-  const { at, from, to, outcome, repliedAt } = call;
+  const { at, from, to } = call;
   const request = graph.requestOf(call);
   const locks = (request?.waits ?? []).filter(({ isLock }) => isLock);
-  const isLost = hasFailed(call) && outcome !== 'error' && repliedAt !== undefined;
   const notes = [
-    ...(isLost ? [`${to} handled it at ${instant(repliedAt)}, but ${from} did not get the response`] : []),
+    ...serverNotes(call, request),
     ...locks.map((wait) => waitText(wait) + (wait.holders ? ` held by ${wait.holders.join(', ')}` : '')),
     ...remarks,
   ];

@@ -89,7 +89,8 @@ export class CallGraph {
   /** Returns the service's own record of a call, which has its waits. */
   requestOf(call: ProgramCall): RecordedRequest | undefined {
     if (call.receivedAt === undefined) return undefined;
-    const during = this.sessions.get(call.session)?.filter(({ at }) => at >= call.at && at <= endOf(call));
+    const end = Math.max(endOf(call), call.receivedAt);
+    const during = this.sessions.get(call.session)?.filter(({ at }) => at >= call.at && at <= end);
     return during?.find(({ text }) => text.startsWith(textOf(call).slice(0, -1))) ?? during?.[0];
   }
 

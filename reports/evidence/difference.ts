@@ -14,7 +14,7 @@ const STOPS: readonly unknown[] = ['crash', 'kill', 'terminate'];
 const stepOf = (call: ProgramCall): string => (hasFailed(call) ? `${call.name} (${failureOf(call)})` : call.name);
 
 /** Both runs are equal up to the fault. After it, the counterpart is the nearest call with the same text, or else name. */
-function counterpartOf(call: ProgramCall, { calls }: CallGraph): ProgramCall | undefined {
+export function counterpartOf(call: ProgramCall, { calls }: CallGraph): ProgramCall | undefined {
   const named = calls.filter(({ name, to }) => name === call.name && to === call.to);
   const equal = named.filter(({ text }) => text === call.text);
   const distance = ({ at, from }: ProgramCall): number => Math.abs(at - call.at) + (from === call.from ? 0 : SLOW);
@@ -28,6 +28,9 @@ function endingAfter(last: ProgramCall, { graph: { result }, faults }: Scope): r
     ...faults
       .map((fault) => ({ ...fault, name: String(faultKind(fault, result)) }))
       .filter(({ name }) => STOPS.includes(name)),
+    ...(result.callLog?.events ?? []).flatMap(({ kind, at, node, signal }) =>
+      kind === 'exit' && signal !== undefined ? { at, nodes: [node], name: signal } : [],
+    ),
   ];
   return endings
     .filter(({ at, nodes }) => nodes.includes(last.from) && at >= last.at && at - 4 * SLOW <= endOf(last))

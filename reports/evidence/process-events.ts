@@ -30,6 +30,7 @@ export function processEvents({ graph, until, faults }: Scope): readonly Evidenc
   const errors = logged.flatMap((event): EvidenceEvent[] => {
     const { kind, at, node, message = '', failedCall } = event;
     if (kind === 'start' || kind === 'exit') return [];
+    if (event.damage) return [{ at, kind: 'error', where: node, text: event.damage.text, isBad: true }];
     const [call, what] = [graph.get(failedCall), kind === 'unhandledRejection' ? 'rejection' : 'error'];
     const text = `nothing handled the ${what}: ${oneLine(message)}`;
     const notes = call === undefined ? [] : [`from ${call.name}, sent at ${instant(call.at)}`];
@@ -37,7 +38,9 @@ export function processEvents({ graph, until, faults }: Scope): readonly Evidenc
   });
   const exits = exitsOf(graph.result).flatMap(({ at, node, code, text }): EvidenceEvent[] => {
     if (at > until) return [];
-    const isExplained = errors.some((error) => error.at === at && error.where === node);
+    const isExplained = logged.some(
+      (event) => event.at === at && event.node === node && event.kind !== 'exit' && event.message !== undefined,
+    );
     const origin = logged.find((event) => event.kind === 'exit' && event.at === at && event.node === node);
     const frames = isExplained ? [] : framesOf(graph, origin ?? {});
     return [
@@ -51,7 +54,14 @@ export function processEvents({ graph, until, faults }: Scope): readonly Evidenc
   const restarts = [...starts.values()].flatMap((own) =>
     own.slice(1).map(({ at, node }): EvidenceEvent => ({ at, kind: 'restart', where: node, text: 'restarts' })),
   );
-  return [errors, exits, restarts].flatMap(few);
+  // These exits are no errors, but they cut work short.
+  const stops = logged.flatMap(({ kind, at, node, code, signal }): EvidenceEvent[] => {
+    if (kind !== 'exit' || !affected.has(node) || exits.some((exit) => exit.at === at && exit.where === node))
+      return [];
+    if (signal === undefined && (code !== 0 || at > (starts.get(node)?.at(-1)?.at ?? 0))) return [];
+    return [{ at, kind, where: node, text: `exits with ${signal ?? 'code 0'}`, isKey: true }];
+  });
+  return [errors, exits, stops, restarts].flatMap(few);
 }
 
 /** Returns the error output nearest to `times`, unless one of `events` already has it. */

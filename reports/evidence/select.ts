@@ -13,6 +13,7 @@ import { instant } from '../base/quantity.ts';
 import { callEvent, framesOf, replyEvent } from './call-events.ts';
 import { CallGraph, endOf, hasFailed } from './call-graph.ts';
 import { differenceAt } from './difference.ts';
+import { lastingEffect } from './lasting-effect.ts';
 import { outputNear, processEvents } from './process-events.ts';
 import { SLOW, suspectsOf, type Scope, type Suspect } from './suspects.ts';
 
@@ -31,7 +32,7 @@ const WEIGHT_RANGE = 32;
 /** The same for the comparison with a passing run, because a fault also changes flows that do not matter. */
 const COMPARED_RANGE = 10;
 /** The order of simultaneous events, with causes first. */
-const ORDER: readonly EvidenceEvent['kind'][] = ['restart', 'operation', 'call', 'fault', 'output', 'error', 'exit'];
+const ORDER: readonly EvidenceEvent['kind'][] = ['fault', 'restart', 'operation', 'call', 'output', 'error', 'exit'];
 
 /** Returns the evidence that the result carries, or else that of its leading verdict. */
 export const evidenceOf = memoize(
@@ -48,15 +49,24 @@ export function selectEvidence(
   const scope = scopeOf(result, verdict);
   const { graph } = scope;
   const suspects = suspectsOf(scope);
-  const related = withFlows(suspects, graph, WEIGHT_RANGE);
+  const compared = causesAmong(withFlows(suspects, graph, COMPARED_RANGE).slice(0, MAX_CALLS), scope);
+  const { difference, effect } = compare(compared, scope, compared.length > 0 ? runPassing?.() : undefined);
+  const cause = suspects.find(({ isCause }) => isCause)?.call;
+  const key = cause ?? effect?.cause ?? compared.find((call) => framesOf(graph, call).length > 0);
+  const related = [
+    ...new Set([...(effect ? [effect.cause, effect.call] : []), ...withFlows(suspects, graph, WEIGHT_RANGE)]),
+  ];
   const shown = related.slice(0, MAX_CALLS).sort((a, b) => a.id - b.id);
   const notesOf = (call: ProgramCall): string[] =>
-    suspects.flatMap((suspect) => (suspect.call === call ? (suspect.note ?? []) : [])).slice(0, 1);
+    [effect, ...suspects].flatMap((suspect) => (suspect?.call === call ? (suspect.note ?? []) : [])).slice(0, 1);
   const processes = verdict.gap === undefined ? processEvents(scope) : [];
   if (shown.length + processes.length === 0) return undefined;
   const events = [
     ...scope.operations.map((operation) => operationEvent(operation, verdict.witness)),
-    ...shown.map((call) => callEvent(graph, call, notesOf(call))),
+    ...shown.map((call) => ({
+      ...callEvent(graph, call, notesOf(call)),
+      ...(call === key && { isKey: true as const }),
+    })),
     ...shown.flatMap((call) => replyEvent(graph, call) ?? []),
     ...faultEvents(scope, shown),
     ...processes,
@@ -64,21 +74,22 @@ export function selectEvidence(
   const times = [...[...processes, ...scope.faults].map(({ at }) => at), ...shown.filter(hasFailed).map(endOf)];
   events.push(...outputNear(scope, [...times, scope.until], events));
   events.sort((a, b) => a.at - b.at || ORDER.indexOf(a.kind) - ORDER.indexOf(b.kind));
-  const compared = causesAmong(withFlows(suspects, graph, COMPARED_RANGE).slice(0, MAX_CALLS), scope);
-  const difference = firstDifference(compared, scope, compared.length > 0 ? runPassing?.() : undefined);
   const [focus] = [
+    ...framesOf(graph, cause ?? {}),
     ...processes.flatMap(({ frames = [] }) => frames),
-    ...compared.flatMap((call) => framesOf(graph, call)),
+    ...framesOf(graph, key ?? {}),
     ...(difference?.frames ?? []),
   ];
   return { events, omitted: related.length - shown.length, ...(difference && { difference }), ...(focus && { focus }) };
 }
 
-/** Leaves out calls after a loss. A handler's own calls come first, because they say more than its caller's. */
-function causesAmong(calls: readonly ProgramCall[], { graph, verdict }: Scope): readonly ProgramCall[] {
+/** Leaves out calls after a loss, and those that only ran into an outage. A handler's own calls come first, because they say more than its caller's. */
+function causesAmong(calls: readonly ProgramCall[], { graph, verdict, operations }: Scope): readonly ProgramCall[] {
   const lostAt = lossesOf(graph.result).get(verdict)?.at ?? NEVER;
   const rank = (call: ProgramCall): number => Math.sign(graph.causedBy(call).length);
-  return calls.filter(({ at }) => at <= lostAt).sort((a, b) => rank(a) - rank(b));
+  const isBystander = ({ operation, stack, receivedAt }: ProgramCall): boolean =>
+    operation !== undefined && (stack ?? receivedAt) === undefined && operations.every(({ id }) => id !== operation);
+  return calls.filter((call) => call.at <= lostAt && !isBystander(call)).sort((a, b) => rank(a) - rank(b));
 }
 
 function scopeOf(result: RunResult, verdict: Verdict): Scope {
@@ -145,16 +156,17 @@ function faultEvents({ faults, graph: { result }, verdict }: Scope, calls: reado
   });
 }
 
-function firstDifference(
+function compare(
   calls: readonly ProgramCall[],
   scope: Scope,
   passing: PassingRun | undefined,
-): EvidenceDifference | undefined {
-  if (passing === undefined) return undefined;
+): { readonly difference?: EvidenceDifference; readonly effect?: ReturnType<typeof lastingEffect> } {
+  if (passing === undefined) return {};
   const graph = new CallGraph(passing.result);
+  const effect = lastingEffect(calls, scope, graph, passing.name);
   for (const call of calls) {
     const difference = differenceAt(call, scope, graph, passing.name);
-    if (difference !== undefined) return difference;
+    if (difference !== undefined) return { difference, effect };
   }
-  return undefined;
+  return { effect };
 }

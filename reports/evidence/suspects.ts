@@ -26,6 +26,8 @@ export interface Suspect {
   /** From 0 to 100. The heaviest events are shown. */
   readonly weight: number;
   readonly note?: string;
+  /** Set if the call is nearer to the cause than an error that follows from it. */
+  readonly isCause?: true;
 }
 
 /** A call that takes longer, in µs, is slow. */
@@ -49,6 +51,7 @@ export function suspectsOf(scope: Scope): readonly Suspect[] {
   const isAboutData = verdict.kind !== 'slo' && errors.at(-1)?.at !== until;
   const found = [
     ...perSite([...new Set(fatal)], 92),
+    ...damagedWrites(scope),
     ...ofOperations(scope),
     ...perSite(unanswered(scope), 88),
     ...scope.faults.flatMap((fault) => hitBy(fault, scope)),
@@ -96,6 +99,25 @@ function ofOperations({ graph, operations, verdict }: Scope): Suspect[] {
   });
 }
 
+/** Returns the last write to each damaged file. A program can name the file by a relative path. */
+function damagedWrites({ graph, calls, until }: Scope): Suspect[] {
+  const events = (graph.result.callLog?.events ?? []).filter(({ at, damage }) => damage && at <= until);
+  return events.slice(0, MAX_SITES).flatMap(({ at, node, damage }) => {
+    const isOfFile = (call: ProgramCall): boolean =>
+      `/${damage?.path}`.endsWith(`/${textOf(call).split(/[ /]/).at(-1)}`);
+    const call = calls.findLast((one) => one.kind === 'file' && one.from === node && one.at < at && isOfFile(one));
+    const isFatal = graph.result.callLog?.events.some(
+      (event) =>
+        event.node === node &&
+        event.message !== undefined &&
+        event.failedCall === undefined &&
+        event.at >= at &&
+        event.at - at < SLOW,
+    );
+    return call === undefined ? [] : { call, weight: isFatal ? 96 : 82, ...(isFatal && { isCause: true as const }) };
+  });
+}
+
 const touches = ({ nodes }: FaultOutcome, { from, to }: ProgramCall): boolean =>
   nodes.length === 0 || nodes.includes(from) || nodes.includes(to);
 
@@ -109,7 +131,7 @@ const unanswered = ({ graph, calls, faults }: Scope): readonly ProgramCall[] =>
   });
 
 /** Returns the calls that a fault broke or delayed, and the last ones of its machines before it. */
-function hitBy(fault: FaultOutcome, { graph, calls }: Scope): Suspect[] {
+function hitBy(fault: FaultOutcome, { graph, calls, verdict, operations }: Scope): Suspect[] {
   const end = fault.until ?? (isTransient(faultKind(fault, graph.result)) ? fault.at : NEVER);
   const own = calls.filter((call) => touches(fault, call));
   const during = own.filter((call) => endOf(call) >= fault.at && call.at - SLOW <= end);
@@ -118,6 +140,10 @@ function hitBy(fault: FaultOutcome, { graph, calls }: Scope): Suspect[] {
   const recent = own.filter((call) => endOf(call) <= fault.at && fault.at - endOf(call) < 2 * SLOW).reverse();
   // The caller cannot know whether such a call took effect.
   const inDoubt = broken.filter(({ receivedAt, outcome }) => receivedAt !== undefined && outcome !== 'error');
+  // If no event removed a missing write, the work that should have followed it has failed.
+  const lost = verdict.witness?.lost;
+  const since = lost === undefined || lost.by !== undefined ? NEVER : (operations[0]?.invokedAt ?? NEVER);
+  const followUps = inDoubt.filter((call) => call.at >= since && call.operation === undefined);
   // The handler has done only a part of its work.
   const partial = broken.filter((call) => call.parent !== undefined && graph.before(call).some(isWrite));
   const cutShort = recent.filter(
@@ -126,16 +152,18 @@ function hitBy(fault: FaultOutcome, { graph, calls }: Scope): Suspect[] {
   const files = own.filter(
     ({ kind, at, from }) => kind === 'file' && at <= fault.at && fault.lostWritesOn?.includes(from),
   );
+  const onlyDelays = broken.length === 0 && delayed.length > 0;
   const isOpen = ({ parent }: ProgramCall): boolean => (graph.get(parent)?.repliedAt ?? NEVER) > fault.at;
   return [
     ...perSite(files.reverse(), 78),
     ...unfinishedHandlers(fault, own, graph),
+    ...perSite(followUps, 88),
     ...perSite(partial, 78),
     ...perSite(inDoubt, 72),
     ...perSite(broken, 66),
     ...perSite(delayed, 58),
     ...perSite(cutShort.filter(isOpen), 70).slice(0, 2),
-    ...perSite(recent.filter(isWrite).slice(0, 1), broken.length === 0 ? 60 : 50),
+    ...perSite(onlyDelays ? [] : recent.filter(isWrite).slice(0, 1), broken.length === 0 ? 60 : 50),
   ];
 }
 
@@ -167,8 +195,8 @@ function repeatedWrites(scope: Scope): Suspect[] {
     const groups = [...indexBy(writes, (call) => call.text && `${call.to} ${call.text}`).values()];
     const isBoot = groups.length === 1 && writes[0].at < SLOW && !hasFailed(writes[0]);
     if (isBoot || writes.length > 3 * groups.length) return [];
-    const pairs = groups.flatMap(([first, second]) =>
-      second ? { first, second, weight: repeatWeight(first, second, scope) } : [],
+    const pairs = groups.flatMap(([first, second, ...rest]) =>
+      second ? { first, second, rest, weight: repeatWeight(first, second, scope) } : [],
     );
     return pairs
       .filter(({ weight }) => weight > 0)
@@ -178,9 +206,13 @@ function repeatedWrites(scope: Scope): Suspect[] {
   return repeats
     .sort((a, b) => b.weight - a.weight)
     .slice(0, 2)
-    .flatMap(({ first, second, weight }) => [
+    .flatMap(({ first, second, rest, weight }) => [
       { call: first, weight },
-      { call: second, weight: weight - 8, note: `repeats the write of ${instant(first.at)}` },
+      {
+        call: second,
+        weight: weight - 8,
+        note: `repeats the write of ${instant(first.at)}${rest.length === 0 ? '' : `, and ${counted(rest.length, 'more time')} after this`}`,
+      },
     ]);
 }
 
@@ -224,7 +256,11 @@ function racingWrites(scope: Scope): Suspect[] {
 function writesOfCheckedKeys({ verdict, calls }: Scope): Suspect[] {
   const keys = verdict.witness?.facts?.['keysRead'];
   if (!Array.isArray(keys)) return [];
-  const writes = calls.filter((call) => isWrite(call) && keys.includes(objectOf(call))).reverse();
+  // If a statement writes a key for each item and the check reads several keys, most of those items are healthy.
+  const writes = [...indexBy(calls.filter(isWrite).reverse(), siteOf).values()].flatMap((own) => {
+    const isSpecific = keys.length === 1 || new Set(own.map(objectOf)).size === 1;
+    return own.filter((call) => keys.includes(objectOf(call)) && (isSpecific || hasFailed(call)));
+  });
   return perSite(writes, 60).map((suspect) => ({ ...suspect, note: 'writes a key that the check read' }));
 }
 

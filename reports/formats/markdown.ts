@@ -76,7 +76,15 @@ function verdictPart(result: RunResult, replayCommand: string): string {
 }
 
 function stepsPart(result: RunResult): string {
-  const steps = stepsOf(result).map((step) => `${step.number}. ${instant(step.at)}: ${md(step.text)}`);
+  const causes = (result.evidence?.events ?? [])
+    .filter(({ isKey }) => isKey)
+    .map(({ at, where, text, outcome }) => ({
+      at,
+      text: `${where} ${clipped(text, MAX_LINE)}${outcome === undefined ? '' : `: ${clipped(outcome, MAX_LINE)}`}`,
+    }));
+  const steps = [...stepsOf(result), ...causes]
+    .sort((a, b) => a.at - b.at)
+    .map(({ at, text }, i) => `${i + 1}. ${instant(at)}: ${md(text)}`);
   return ['## What happened', '', ...steps].join('\n');
 }
 
@@ -104,7 +112,11 @@ function logPart(result: RunResult): string {
   const entries = recordedLog(result);
   if (entries.length === 0) return '';
   const events = result.evidence?.events ?? [];
-  const first = events.find(({ kind }) => kind === 'exit') ?? events.find(({ isBad }) => isBad) ?? events.at(-1);
+  const first =
+    events.find(({ kind, isBad }) => kind === 'exit' && isBad) ??
+    events.find(({ kind, isKey }) => kind === 'call' && isKey) ??
+    events.find(({ kind, isBad }) => kind === 'fault' || isBad) ??
+    events.at(-1);
   const at = first?.at ?? headline(result).at ?? result.engine.reached;
   const middle = entries.findLastIndex((entry) => entry.at < at) + 1;
   const shown = entries.slice(Math.max(0, middle - EVENTS_AROUND), middle + EVENTS_AROUND);

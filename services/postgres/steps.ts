@@ -1,6 +1,7 @@
 /** Names the statements in PostgreSQL's protocol. The login, and the preparation of a statement, are not steps. */
 import { Cursor } from './engine/wire.ts';
 import { integerAt, Unread, type Call, type Decoder, type Messages } from '../../programs/os/protocols/decoder.ts';
+import { queryText } from './server/report.ts';
 import { sqlName, type SqlName } from './statement-names.ts';
 
 /** The first half of the code in a StartupMessage, and in a request for encryption or cancellation. */
@@ -9,16 +10,19 @@ const [VERSION, SPECIAL] = [3, 1234];
 export const isPostgresStartUp = (bytes: string): boolean =>
   integerAt(bytes, 0, 4) === bytes.length && [VERSION, SPECIAL].includes(integerAt(bytes, 4, 2));
 
-type Statement = SqlName & { readonly statement?: string };
+type Statement = SqlName & Pick<Call, 'statement' | 'describe'>;
 
 const statementOf = (statement: string): Statement => ({ ...sqlName(statement), statement });
+
+const bound = (prepared: Statement | undefined, bind: Buffer): Statement | undefined =>
+  prepared && { ...prepared, describe: () => queryText(prepared.statement ?? '', bind, true) };
 
 /** Splits one direction into messages. The first messages of a client have no type. */
 class MessageReader {
   readonly unread = new Unread();
   private header: string | undefined;
 
-  next(hasType: boolean): { readonly type: string; readonly body: string } | undefined {
+  next(hasType: boolean): { readonly type: string; readonly header: string; readonly body: string } | undefined {
     const header = (this.header ??= this.unread.take(hasType ? 5 : 4));
     if (header === undefined) return undefined;
     const length = integerAt(header, header.length - 4, 4);
@@ -26,7 +30,7 @@ class MessageReader {
     const body = this.unread.take(length - 4);
     if (body === undefined) return undefined;
     this.header = undefined;
-    return { type: header.slice(0, -4), body };
+    return { type: header.slice(0, -4), header, body };
   }
 }
 
@@ -54,12 +58,12 @@ export class PostgresDecoder implements Decoder {
   fromClient(bytes: string): void {
     this.requests.unread.text += bytes;
     for (let message; (message = this.requests.next(this.hasStarted)) !== undefined;) {
-      const { type, body } = message;
+      const { type, header, body } = message;
       if (type === '') {
         this.isNegotiating = integerAt(body, 0, 2) === SPECIAL;
         this.hasStarted = !this.isNegotiating;
         if (this.hasStarted) this.sync();
-      } else if ('QPBE'.includes(type)) this.read(type, new Cursor(Buffer.from(body, 'latin1'), 0));
+      } else if ('QPBE'.includes(type)) this.read(type, Buffer.from(header + body, 'latin1'));
       if (type === 'Q' || type === 'S') this.sync();
     }
   }
@@ -77,16 +81,19 @@ export class PostgresDecoder implements Decoder {
     }
   }
 
-  private read(type: string, cursor: Cursor): void {
+  private read(type: string, message: Buffer): void {
+    const cursor = new Cursor(message);
     const first = cursor.string();
     if (type === 'P') this.statements.set(first, statementOf(cursor.string()));
-    else if (type === 'B') this.portals.set(first, this.statements.get(cursor.string()));
+    else if (type === 'B') this.portals.set(first, bound(this.statements.get(cursor.string()), message));
     else this.execute(type === 'Q' ? statementOf(first) : this.portals.get(first));
   }
 
-  private execute({ name, column, isChange, statement }: Statement = { name: 'EXECUTE', isChange: false }): void {
+  private execute(
+    { name, column, isChange, statement, describe }: Statement = { name: 'EXECUTE', isChange: false },
+  ): void {
     const detail = name === 'COMMIT' ? this.change && `after ${this.change}` : column && `SET ${column}`;
-    this.unsynced.push(this.messages.request(name, detail, { statement }));
+    this.unsynced.push(this.messages.request(name, detail, { statement, describe }));
     if (isChange) this.change = name;
     else if (/^(BEGIN|COMMIT|ROLLBACK)($|;)/.test(name)) this.change = undefined;
   }

@@ -43,7 +43,7 @@ export class RedisDecoder implements Decoder {
   private readonly requests = new RequestParser();
   private readonly replies = new ReplyParser();
   private readonly pending: Pending[] = [];
-  private queued: string[] | undefined;
+  private queued: (readonly string[])[] | undefined;
   private hasSubscribed = false;
 
   constructor(messages: Messages) {
@@ -54,10 +54,12 @@ export class RedisDecoder implements Decoder {
     this.requests.add(bytes);
     for (let words; (words = this.requests.next()) !== undefined;) {
       const command = words[0]?.toLowerCase() ?? '';
+      const { queued } = this;
+      const describe = queued && (() => `${command.toUpperCase()} ${queued.map((one) => one.join(' ')).join(', ')}`);
       const name = this.callName(command, words);
       this.pending.push({
         command,
-        call: name === undefined ? undefined : this.messages.request(name, undefined, { words }),
+        call: name === undefined ? undefined : this.messages.request(name, undefined, { words, describe }),
       });
       this.hasSubscribed ||= command.endsWith('subscribe');
       if (/^(p?sync|monitor)$/.test(command)) return this.messages.upgraded();
@@ -80,9 +82,9 @@ export class RedisDecoder implements Decoder {
     const { queued } = this;
     if (command === 'multi') return void (this.queued = []);
     if (queued === undefined) return nameOf(words);
-    if (command !== 'exec' && command !== 'discard') return void queued.push(nameOf(words));
+    if (command !== 'exec' && command !== 'discard') return void queued.push(words);
     this.queued = undefined;
-    return `${command.toUpperCase()} ${listed(queued)}`.trimEnd();
+    return `${command.toUpperCase()} ${listed(queued.map(nameOf))}`.trimEnd();
   }
 
   /** Returns the kind and the channel of a message that the server sends by itself, and nothing for other replies. */

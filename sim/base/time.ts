@@ -46,11 +46,9 @@ export function parseDuration(value: unknown, field: string): Micros {
     throw new ConfigError(field, value, `${expected}: an integer number of microseconds from 0 to 2^52`);
   }
   if (typeof value !== 'string') throw new ConfigError(field, value, expected);
-  // A numeric string has no unit, and the user may have meant any.
-  if (/^\s*\d+(\.\d+)?\s*$/.test(value))
-    throw new ConfigError(field, value, 'a duration with its unit, such as "250ms", "1.5s" or "2m"');
   const match = /^(\d+(?:\.\d+)?)\s*(us|µs|ms|s|min|m|h)$/.exec(value.trim());
-  if (match === null) throw new ConfigError(field, value, expected);
+  // A string needs a unit, so the error does not suggest a bare number.
+  if (match === null) throw new ConfigError(field, value, 'a duration with its unit, such as "250ms", "1.5s" or "2m"');
   const exact = Number(match[1]) * (UNITS[match[2] as string] as number);
   const whole = Math.round(exact);
   if (Math.abs(exact - whole) > 1e-6 * Math.max(1, exact) || whole > NEVER) {

@@ -21,6 +21,8 @@ export interface EvidenceEvent {
   readonly outcome?: string;
   /** Set for an error, a missing response or an exit. */
   readonly isBad?: true;
+  /** Set for the likeliest cause and for the signals that ended programs. Summaries list these events. */
+  readonly isKey?: true;
   /** Further facts, such as lock waits and the number of repetitions. */
   readonly notes?: readonly string[];
   /** The nearest frames in the project's own files, then frames in packages. */

@@ -118,6 +118,8 @@ export function unexercised(coverage: Coverage, reach: FaultReach): readonly Une
     for (const [role, phases] of Object.entries(roles)) {
       for (const [phase, cell] of Object.entries(phases)) {
         if (cell.felt > 0) felt.add(`${familyOf({ kind } as never)}\n${role}\n${phase}`);
+        // A torn write is drawn with a crash, but it affects the disk.
+        if (cell.felt > 0 && kind === 'torn-write') felt.add(`disk\n${role}\n${phase}`);
       }
     }
   }

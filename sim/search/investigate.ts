@@ -1,6 +1,7 @@
 /** Shrinks and explains one violation of one schedule, to produce the finding that a search reports. */
 import { isCheckNamed } from '../check/core/check-id.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
+import { witnessTime } from '../base/witness-time.ts';
 import type { Verdict } from '../check/core/verdict.ts';
 import { parseSchedule, scheduleJson, type FaultSchedule } from '../faults/core/schedule.ts';
 import { reproOf } from '../run/repro.ts';
@@ -193,7 +194,7 @@ function describe(
   const { trial, result, thrown, runs, steps, ended } = minimised;
   const way = result && violationKind(result, property);
   const verdict: Verdict | undefined = result?.verdicts.find((one) => isCheckNamed(one, property));
-  const at = verdict?.witness?.at;
+  const at = result && verdict?.witness && witnessTime(verdict.witness, result);
   const load = { from: operations, to: result?.operations.length ?? operations };
   const isReduced = (trial.limited !== undefined || steps.nodes !== undefined) && load.to < load.from;
   return {

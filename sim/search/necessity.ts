@@ -20,7 +20,7 @@ export interface NecessityRow {
    * operations. It is `not tested` if shrinking was turned off or interrupted.
    */
   readonly without: 'passes' | 'still fails' | 'other failure' | 'undecided' | 'not tested';
-  /** The step that the fault must follow, if the failure needs it: `right after it sent “vote” and before its fsync`. */
+  /** The step that the fault must follow, if the failure needs it: `right after it sent “vote”, while it had unsynced writes`. */
   readonly timing?: string;
 }
 

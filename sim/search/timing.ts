@@ -68,9 +68,8 @@ function timingText(fault: Fault, { step, action }: Anchor, anchors: Anchors): s
   const { verb, name, peer } = action;
   const isOwn = 'node' in fault && fault.node === step.node.id;
   const text = `right after ${isOwn ? 'it' : step.node.id} ${actionText(verb, name, peer?.id)}`;
-  const fsync = verb === 'syncs' ? 'next fsync' : 'fsync';
   if (LOSES_WRITES.has(fault.kind) && anchors.unsynced.has(fault.id))
-    return `${text} and before ${isOwn ? `its ${fsync}` : `the ${fsync} of ${anchors.targetsOf(fault)[0]}`}`;
+    return `${text}, while ${isOwn ? 'it' : anchors.targetsOf(fault)[0]} had unsynced writes`;
   const arrival = verb === 'sends' ? 'receives' : verb === 'replies' || verb === 'rejects' ? 'resumes' : undefined;
   if (arrival === undefined || peer === undefined || !anchors.targetsOf(fault).includes(peer.id)) return text;
   const hasArrived = anchors.steps.some(

@@ -67,14 +67,17 @@ export interface ProgramCall extends Origin {
   readonly reason?: string;
 }
 
-/** The start or the end of a process, or an error that no code caught. */
+/** The start or the end of a process, an error that no code caught, or a file that is damaged after a boot. */
 export interface ProcessEvent extends Origin {
-  readonly kind: 'start' | 'exit' | 'uncaughtException' | 'unhandledRejection';
+  readonly kind: 'start' | 'exit' | 'uncaughtException' | 'unhandledRejection' | 'damage';
   readonly at: Micros;
   readonly node: string;
   /** The error, without its stack trace. An exit has it if an uncaught error ended the process. */
   readonly message?: string;
   readonly code?: number;
+  /** The signal that ended the process. */
+  readonly signal?: string;
+  readonly damage?: { readonly path: string; readonly text: string };
   /** The id of the call whose failure caused it. */
   readonly failedCall?: number;
 }

@@ -88,6 +88,10 @@ describe('orrery logs @slow', () => {
     expect([stdout.includes('tick'), stderr.includes('oops'), status > 0]).toEqual([true, true, true]);
   });
 
+  test('suggests only times that it accepts', () => {
+    expect(orrery('logs', 'last', '--from', 'abc').stderr).not.toMatch(/\b\d+ /);
+  });
+
   test.each(
     [
       ['--machine', 'm'],

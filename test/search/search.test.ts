@@ -191,6 +191,10 @@ describe('a whole search', () => {
     expect(summary.coverage.phases['server']).toMatchObject({ young: expect.any(Number), old: expect.any(Number) });
     const cells = unexercised({ ...summary.coverage, cells: {} }, { server: ['zone', 'disk'] });
     expect(cells).toContainEqual({ family: 'disk', role: 'server', phase: 'old' });
+    const torn = { 'torn-write': { server: { old: { planned: 1, felt: 1 } } } };
+    expect(
+      unexercised({ ...summary.coverage, cells: torn }, { server: ['disk'] }).map(({ phase }) => phase),
+    ).not.toContain('old');
     expect(summary.gaps.cells).not.toContainEqual({ family: 'zone', role: 'server', phase: 'old' });
     expect(
       neverFired({ ...NO_COVERAGE, sometimes: { never: { runs: 3, held: 0 }, once: { runs: 3, held: 1 } } }),

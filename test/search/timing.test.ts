@@ -7,6 +7,7 @@ import { regressionOf, regressionText } from '../../reports/search/regression-te
 import { markdownReport } from '../../reports/index.ts';
 import { rowText } from '../../reports/analysis/row-text.ts';
 import { readerOf } from '../../reports/analysis/trace-reader.ts';
+import earlyAnswer from '../../scenarios/early-answer.ts';
 import * as orrery from '../../sim/index.ts';
 import { FaultBounds } from '../../sim/search/fault-bounds.ts';
 
@@ -25,6 +26,13 @@ function findingOf(scenario, faults, options) {
   throw new Error('no seed fails');
 }
 
+test('a finding is dated at its loss, not at the write', () => {
+  const { at, schedule: faults } = findingOf(earlyAnswer[0], [crash({ node: 'store', at: '2.1s', for: '100ms' })], {
+    minimiseRuns: 1,
+  });
+  expect(at).toBeGreaterThanOrEqual(parseSchedule(faults)[0].at);
+});
+
 describe('a finding whose fault must follow a step', () => {
   // The pause shifts the acknowledgement, so it cannot be removed while the crash stays at its instant.
   const finding = findingOf(earlyAck, [
@@ -36,8 +44,8 @@ describe('a finding whose fault must follow a step', () => {
     expect(finding.schedule.map(({ id }) => id)).toEqual(['F2']);
   });
 
-  test('names the step and the pending fsync', () => {
-    expect(finding.necessity[0].timing).toMatch(/decide.*fsync/);
+  test('names the step and the unsynced writes', () => {
+    expect(finding.necessity[0].timing).toMatch(/decide.*unsynced/);
   });
 
   test('has a trace that shows the write without its fsync', () => {

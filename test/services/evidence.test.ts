@@ -2,6 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
 import { headline } from '../../reports/analysis/headline.ts';
+import { markdownReport } from '../../reports/formats/markdown.ts';
+import { recordedLog } from '../../reports/log/recorded-log.ts';
 import { textReport } from '../../reports/formats/text.ts';
 import { simulate } from '../programs/simulate.ts';
 
@@ -10,8 +12,18 @@ const SOURCE = readFileSync(`${FOLDER}/app.cjs`, 'utf8').split('\n');
 const frameOf = (mark) => ({ file: 'app.cjs', line: SOURCE.findIndex((line) => line.endsWith(`// ${mark}`)) + 1 });
 const crash = (node, at) => ({ kind: 'crash', node, at, for: '500ms' });
 
+const logOf = (result, kind) =>
+  recordedLog(result)
+    .flatMap((entry) => (entry.kind === kind ? entry.text : []))
+    .join('\n');
+
 async function explain(name, ...faults) {
-  const result = await simulate(FOLDER, `scenarios.ts#${name}`, { faults, explain: true, evidence: true });
+  const result = await simulate(FOLDER, `scenarios.ts#${name}`, {
+    faults,
+    record: true,
+    explain: true,
+    evidence: true,
+  });
   const from = (mark) => result.evidence.events.filter(({ frames }) => frames?.[0]?.line === frameOf(mark).line);
   const text = textReport([{ result, replayCommand: '' }]);
   return { ...result.evidence, result, from, text };
@@ -66,6 +78,58 @@ describe('evidence @slow', () => {
 
   test('shows an unsynced write from long before the crash', async () => {
     expect((await explain('snapshot', crash('app', '3s'))).from('unsynced')).not.toEqual([]);
+  });
+
+  test('names a torn file and its write', async () => {
+    const { events, focus, result } = await explain(
+      'snapshot',
+      { ...crash('app', '2.9s'), kind: 'torn-write' },
+      crash('app', '3s'),
+    );
+    expect(events.find(({ kind }) => kind === 'error').text).toContain('/tmp/state');
+    expect(logOf(result, 'note')).toContain('/tmp/state');
+    expect(focus).toMatchObject(frameOf('unsynced'));
+  });
+
+  test('blames a lock that is never released', async () => {
+    const { from, focus } = await explain('locker', crash('app', '1.1s'));
+    expect(focus).toMatchObject(frameOf('lock'));
+    expect(from('lock').at(-1)).toMatchObject({ outcome: '(nil)', notes: [expect.stringContaining('OK')] });
+  });
+
+  test('shows the signal that cut an item short, and does not mark healthy items', async () => {
+    const { events, from, result } = await explain('mover', { ...crash('app', '1s'), kind: 'terminate' });
+    expect(events.find(({ kind }) => kind === 'exit').text).toContain('SIGTERM');
+    expect(from('finish').flatMap(({ notes }) => notes)).toEqual([]);
+    expect(markdownReport({ result, replayCommand: '' })).toMatch(
+      /INCR ticket.*SIGTERM.*## Evidence.*nearest to (0\.8|8\d\d)/s,
+    );
+    expect(logOf(result, 'call')).toMatch(/setnx ticket 0 at app.*done:1 yes at app/is);
+  });
+
+  test('counts repeated writes, and leaves out a healthy one before a pause', async () => {
+    const { text } = await explain('retrier', { kind: 'pause', node: 'cache', at: '900ms', for: '1s' });
+    expect(text).toContain('1 more time');
+    expect(text).not.toContain('name healthy');
+  });
+
+  test('lists a fault before its immediate effects', async () => {
+    const { events } = await explain('proxy', { kind: 'connection-reset', from: ['cache'], to: ['app'], at: '2s' });
+    expect(events.filter(({ at }) => at === 2e6).slice(0, 2)).toMatchObject([{ kind: 'fault' }, { kind: 'call' }]);
+  });
+
+  test('blames a statement that took effect after its connection was lost', async () => {
+    const after = { node: 'db', receives: 'UPDATE tasks' };
+    const { from, focus, difference, result } = await explain('claimer', {
+      kind: 'connection-reset',
+      from: ['db'],
+      to: ['app'],
+      after,
+    });
+    expect(focus).toMatchObject(frameOf('claim'));
+    expect(from('claim')[0].notes[0]).toContain('UPDATE 1');
+    expect(difference.skipped).toBe('SADD seen');
+    expect(logOf(result, 'call')).toMatch(/'ann'.* at app/);
   });
 
   test('reports a race only if the flows overlap, and leaves out a healthy poll', async () => {

@@ -18,7 +18,8 @@ export interface ThreadObserver {
 
 export interface MachineObserver {
   started(): void;
-  exited(code: number, hasCrashed: boolean): void;
+  exited(code: number, hasCrashed: boolean, signal: string | undefined): void;
+  foundDamage(path: string, isTorn: boolean): void;
   beganOperation(id: number): ObservedOperation | undefined;
   changedFile(syscall: string, paths: readonly string[]): void;
   /** Call it in the first turn of a Node thread. */

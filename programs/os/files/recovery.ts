@@ -24,6 +24,8 @@ export interface Recovered {
   readonly changes: readonly EntryRecord[];
   /** The inodes that differ from the image. */
   readonly changed: ReadonlySet<Inode>;
+  /** The files whose contents include a torn or corrupt write. */
+  readonly damaged: ReadonlyMap<Inode, StoredRecord['condition']>;
   /** No record mentions a higher id. */
   readonly lastId: number;
 }
@@ -42,6 +44,7 @@ export function recover(device: Device, image: Image, touched: (entry: Entry) =>
   }
   const { changes, inodes } = replay(records, image, touched);
   const changed = new Set(inodes.values());
+  const damaged = new Map<Inode, StoredRecord['condition']>();
   for (const [key, log] of logs) {
     const number = numberOfKey(key);
     lastId = Math.max(lastId, number ?? 0);
@@ -49,9 +52,15 @@ export function recover(device: Device, image: Image, touched: (entry: Entry) =>
     if (node === undefined) continue;
     changed.add(node);
     if (!(node instanceof Directory)) node.links.forEach(touched);
-    for (const record of log.map(readable)) if (record !== undefined) applyRecord(node, record);
+    for (const stored of log) {
+      const record = readable(stored);
+      if (record === undefined) continue;
+      if ('size' in record && record.size === 0) damaged.delete(node);
+      applyRecord(node, record);
+      if (stored.condition !== 'intact') damaged.set(node, stored.condition);
+    }
   }
-  return { changes, changed, lastId };
+  return { changes, changed, damaged, lastId };
 }
 
 function replay(

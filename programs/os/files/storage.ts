@@ -5,6 +5,8 @@ export interface Storage {
   readonly disk: Context['disk'];
   /** The path that each log of the disk stands for, which names it in steps and traces. */
   readonly paths?: Map<string, string> | undefined;
+  /** Called for each file that is recovered with a torn write or a flipped bit. */
+  foundDamage?(path: string, isTorn: boolean): void;
   /** Whether old data reaches the disk without a sync. */
   readonly writesBack: boolean;
   /** Calls `done`, outside any turn, when `op` has settled. */

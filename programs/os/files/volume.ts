@@ -61,7 +61,11 @@ export class Volume {
     this.now = () => Math.floor(wall());
     this.portable = (path) => image.portable(path);
     this.sizes = new Sizes(this.portable);
-    const { changes, changed, lastId } = recover(this.device, image, (entry) => this.touched.add(pathOf(entry)));
+    const { changes, changed, damaged, lastId } = recover(this.device, image, (entry) =>
+      this.touched.add(pathOf(entry)),
+    );
+    for (const [{ links }, condition] of damaged)
+      for (const entry of links) storage.foundDamage?.(textOf(this.portable(pathOf(entry))), condition === 'torn');
     this.nextId = Math.max(FIRST_ID, lastId + 1);
     for (const node of changed) this.sizes.touch(node);
     // If the node restarted without losing its page cache, any of these changes may still need a sync.

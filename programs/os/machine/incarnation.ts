@@ -120,6 +120,7 @@ export class Incarnation implements Host {
     this.storage = {
       disk: ctx.disk,
       paths: new Map(),
+      foundDamage: (path, isTorn) => this.observer?.foundDamage(path, isTorn),
       writesBack: !cluster.world.legacyPrograms,
       wait: (op, done) => this.wait(op, done),
       block: (op, done) => this.block(op, done),
@@ -325,7 +326,7 @@ export class Incarnation implements Host {
       isInitialising,
     });
     this.sessions.close();
-    this.observer?.exited(code, process?.hasCrashed === true);
+    this.observer?.exited(code, process?.hasCrashed === true, this.arriving);
     const signal = this.arriving;
     const reason = process?.isEvaluating === true ? exitReason(code) : '';
     // A repro of 0.2.0 keeps its verdict.

@@ -5,6 +5,8 @@ export interface CallContent {
   readonly stream?: number;
   readonly words?: readonly string[];
   readonly statement?: string | undefined;
+  /** Formats the request with the values that earlier messages have carried, such as the parameters of a statement. */
+  readonly describe?: (() => string) | undefined;
 }
 
 /** A request. Its response refers to the same object. */

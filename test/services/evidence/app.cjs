@@ -57,6 +57,46 @@ const programs = {
     await sleep(Number(process.argv[3] ?? 1000));
     await fetch(`http://app/ann?${process.argv[3]}`).catch(() => {});
   },
+  async locker() {
+    for (;;) {
+      await sleep(100);
+      const isMine = await redis.set('mutex', Date.now(), 'NX'); // lock
+      if (!isMine) continue;
+      await redis.incr('rounds');
+      await sleep(300);
+      await redis.del('mutex');
+    }
+  },
+  async mover() {
+    await redis.multi().setnx('ticket', 0).exec();
+    for (;;) {
+      const n = await redis.incr('ticket'); // take
+      await sleep(400);
+      await redis.set(`done:${n}`, 'yes'); // finish
+    }
+  },
+  async retrier() {
+    for (const name of ['healthy', 'slow']) {
+      await sleep(500);
+      for (let i = 0; i < 3; i++) if (await Promise.race([redis.set('name', name), sleep(100)])) break; // retry
+    }
+  },
+  proxy() {
+    createServer((request, response) => {
+      connect(6379, 'cache')
+        .on('error', () => response.end(() => process.exit(1)))
+        .write('BLPOP tasks 0\r\n');
+    }).listen(80);
+  },
+  async claimer() {
+    const pool = new (require('pg').Pool)({ host: 'db', user: 'postgres' }).on('error', () => {});
+    await redis.set('warm-up', 1);
+    await pool.query('create table tasks (id int, owner text)');
+    await orrery.operation({ f: 'write', input: 1 }, () => pool.query('insert into tasks values (1)').then(() => 1));
+    await sleep(1000);
+    const claim = await pool.query('update tasks set owner = $1', ['ann']).catch(() => {}); // claim
+    if (claim) await redis.sadd('seen', 1);
+  },
   listener() {
     connect(6379, 'cache').setKeepAlive(true, 1000).resume(); // connect
   },

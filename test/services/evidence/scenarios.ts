@@ -1,5 +1,5 @@
 /** Programs and checks whose violations need evidence. */
-import { finalState, redis } from '../../../programs/index.ts';
+import { finalState, postgres, redis } from '../../../programs/index.ts';
 import { noAcknowledgedWriteLost } from '../../../sim/index.ts';
 
 const app = (...args) => ({ main: 'app.cjs', args });
@@ -33,6 +33,22 @@ const counters = (delay) =>
     { a: app('counter', '700'), b: app('counter', delay), idle: app('consumer') },
     final((cache) => cache.get('hits') === '3'),
   );
+export const locker = scenario(
+  { app: app('locker') },
+  final((cache) => Number(cache.get('rounds')) > 5),
+);
+export const mover = scenario(
+  { app: app('mover') },
+  final((cache) => [1, 2, 3].every((n) => cache.get(`done:${n}`))),
+);
+export const retrier = scenario(
+  { app: app('retrier') },
+  final(() => false),
+);
+export const proxy = scenario({ app: app('proxy'), user: app('visitor') }, staysUp);
+export const claimer = scenario({ db: postgres(), app: app('claimer') }, (cache) =>
+  noAcknowledgedWriteLost({ survivors: () => cache.members('seen').map(Number) }),
+);
 export const racing = counters('710');
 export const serial = counters('900');
 export const early = scenario(
