@@ -65,7 +65,7 @@ export class HistoryReaders {
   get fields(): Pick<RunResult, 'operations' | 'tallies' | 'excerpt' | 'neverBegun'> {
     const { history } = this.world;
     const operations = history.isDropped ? [] : history.operations;
-    const missing = unsentInOutages(this.world, operations);
+    const missing = this.world.isScreening ? [] : unsentInOutages(this.world, operations);
     const excerpt = { operations: [...history.excerpt], failuresUntil: this.failuresUntil };
     return {
       operations,

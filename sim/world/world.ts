@@ -95,7 +95,7 @@ export class World {
   trace: Tracer | undefined = undefined;
   /** Present while the steps of nodes are watched. */
   steps: StepWatcher | undefined = undefined;
-  /** @internal Set if only verdicts and coverage are needed. The result then has no digest and no recovery times. */
+  /** @internal Set if only verdicts and coverage are needed. The result then has no digest, recovery times or unsent requests. */
   isScreening = false;
   readonly observers: Observer[] = [];
   /** The run's inputs other than the scenario's code, each with its version or digest. */

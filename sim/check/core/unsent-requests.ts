@@ -76,6 +76,8 @@ export function unsentRequests({
   }
   for (const [client, own] of byClient) {
     if (own === null) continue;
+    // The interval takes a sort to find, and can only raise the limit.
+    if (own.every((one) => one.completedAt - latencyStart(one) <= longest(0, one.outcome === 'ok'))) continue;
     const every = usualInterval(own);
     if (every === undefined) continue;
     for (let i = 0; i < own.length; i++) {
