@@ -132,6 +132,7 @@ function addMachines(
     settings: {
       ...settingsFrom(options, layout.known, layout.names, layout.origin.epoch),
       successorOf: successorsIn(layout),
+      legacyTiming: world.legacyTiming,
     },
     runtime,
     running: new Map(),

@@ -13,7 +13,10 @@ import { checkOptions, ConfigError, type OptionFields, type RunOptions, type Run
 import { inBuild } from './os/base/in-build.ts';
 import { NODE_FLAGS } from './node/realm/internals.ts';
 
-export interface RunFileOptions extends Pick<RunOptions, 'params' | 'faults' | 'noise' | 'record' | 'legacyPrograms'> {
+export interface RunFileOptions extends Pick<
+  RunOptions,
+  'params' | 'faults' | 'noise' | 'record' | 'legacyPrograms' | 'legacyTiming'
+> {
   /**
    * The seed of the run.
    * @defaultValue The scenario's own seed.
@@ -34,6 +37,7 @@ const OPTIONS: OptionFields<RunFileOptions> = {
   noise: true,
   record: true,
   legacyPrograms: true,
+  legacyTiming: true,
 };
 
 /** The response of the worker thread (cli/run/file-worker.ts). */

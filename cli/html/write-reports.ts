@@ -157,7 +157,8 @@ const NECESSITY_EVENTS = 150_000;
 /** Reruns a failing run without each of its faults in turn, to find which are necessary. */
 function necessityOf({ scenario }: LoadedScenario, result: RunResult): readonly NecessityRow[] | undefined {
   const { verdict } = headline(result);
-  const { seed, params, noise, streams, legacyPrograms, limited, owedFrom, order, schedule, engine } = result;
+  const { seed, params, noise, streams, legacyPrograms, legacyTiming, limited, owedFrom, order, schedule, engine } =
+    result;
   const cost = engine.events * schedule.length;
   if (result.status !== 'violated' || verdict === undefined || order !== undefined) return undefined;
   if (cost === 0 || cost > NECESSITY_EVENTS) return undefined;
@@ -170,6 +171,7 @@ function necessityOf({ scenario }: LoadedScenario, result: RunResult): readonly 
     ...(noise === undefined ? {} : { noise }),
     ...(streams === undefined ? {} : { streams }),
     ...(legacyPrograms && { legacyPrograms }),
+    ...(legacyTiming && { legacyTiming }),
     ...(limited === undefined ? {} : { limited }),
     ...(owedFrom === undefined ? {} : { owedFrom }),
   };

@@ -16,6 +16,8 @@ export interface ServiceRequest {
 export interface ServerHost {
   /** The machine's host name. */
   readonly name: string;
+  /** Whether the run repeats one of version 0.3.0 or earlier, whose timing and random choices must not change. */
+  readonly legacyTiming?: boolean | undefined;
   /** Returns the machine's own version of one of Node's modules, such as `net`, `fs` or `http`. */
   require<T>(id: string): T;
   /** Returns the machine's wall clock, in microseconds since 1970. */

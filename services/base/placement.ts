@@ -58,6 +58,7 @@ const hostOf = (
   watch: ErrorWatch,
   nameOf: (address: string) => string | undefined,
 ): ServiceHost => ({
+  legacyTiming: thread.machine.settings.legacyTiming,
   thread,
   ctx,
   gap,

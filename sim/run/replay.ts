@@ -25,6 +25,7 @@ const schema = v.strictObject({
   seed: text,
   streams: v.optional(v.picklist([1, 2])),
   legacyPrograms: v.optional(v.literal(true)),
+  legacyTiming: v.optional(v.literal(true)),
   schedule: v.array(v.unknown()),
   noise: v.optional(v.literal('nominal')),
   limited: v.optional(
@@ -67,8 +68,12 @@ function expectedBy(issue: v.BaseIssue<unknown>): string {
 const streamsOf = ({ schemaVersion, streams }: Pick<Repro, 'schemaVersion' | 'streams'>): Streams =>
   streams ?? (schemaVersion === 1 ? 1 : 2);
 
-const legacyOf = ({ legacyPrograms, engine, uses }: Repro): { legacyPrograms?: true } =>
-  legacyPrograms === true || (engine === '0.2.0' && uses?.['Node'] !== undefined) ? { legacyPrograms: true } : {};
+/** Returns the options that the engine version of a repro of programs implies. */
+function legacyOf({ engine, uses }: Repro): { legacyPrograms?: true; legacyTiming?: true } {
+  if (uses?.['Node'] === undefined) return {};
+  if (engine === '0.2.0') return { legacyPrograms: true };
+  return engine === '0.3.0' ? { legacyTiming: true } : {};
+}
 
 /**
  * Parses a repro of any schema version and upgrades it to the current one.

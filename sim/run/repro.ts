@@ -31,6 +31,8 @@ export type Repro = {
   streams?: Streams | undefined;
   /** Set if Node programs run as version 0.2.0 documented. A repro of engine 0.2.0 implies it. */
   legacyPrograms?: true | undefined;
+  /** Set if programs and services have the timing of version 0.3.0. A repro of engine 0.3.0 implies it. */
+  legacyTiming?: true | undefined;
   /** The fault schedule, as JSON. */
   schedule: unknown[];
   /** Set if network latencies were fixed at their means. */
@@ -101,6 +103,7 @@ export function reproOf(result: RunResult, source: ReproSource = {}): Repro {
     seed: result.seed,
     streams: result.streams ?? 2,
     ...(result.legacyPrograms && { legacyPrograms: true }),
+    ...(result.legacyTiming && { legacyTiming: true }),
     schedule: [...result.schedule],
     ...(result.noise === undefined ? {} : { noise: result.noise }),
     ...(result.limited === undefined ? {} : { limited: result.limited }),
@@ -124,12 +127,13 @@ export function replayOptionsOf({
   noise,
   streams,
   legacyPrograms,
+  legacyTiming,
   limited,
   owedFrom,
   order,
-}: Pick<Repro, 'noise' | 'streams' | 'legacyPrograms' | 'limited' | 'owedFrom' | 'order'>): Pick<
+}: Pick<Repro, 'noise' | 'streams' | 'legacyPrograms' | 'legacyTiming' | 'limited' | 'owedFrom' | 'order'>): Pick<
   RunOptions,
-  'noise' | 'streams' | 'legacyPrograms' | 'operations' | 'owedFrom' | 'director'
+  'noise' | 'streams' | 'legacyPrograms' | 'legacyTiming' | 'operations' | 'owedFrom' | 'director'
 > {
   const operations: OperationLimits | undefined = limited && {
     ...(limited.before === undefined ? {} : { before: limited.before }),
@@ -139,6 +143,7 @@ export function replayOptionsOf({
     ...(noise === undefined ? {} : { noise }),
     ...(streams === undefined ? {} : { streams }),
     ...(legacyPrograms && { legacyPrograms }),
+    ...(legacyTiming && { legacyTiming }),
     ...(operations === undefined ? {} : { operations }),
     ...(owedFrom === undefined ? {} : { owedFrom }),
     ...(order === undefined ? {} : { director: directorOf(order) }),

@@ -75,6 +75,8 @@ export interface RunResult {
   readonly streams?: 1;
   /** Present if Node programs ran as version 0.2.0 documented. */
   readonly legacyPrograms?: true;
+  /** Present if programs and services had the timing of version 0.3.0. */
+  readonly legacyTiming?: true;
   /** Present if network latencies were fixed at their means. */
   readonly noise?: 'nominal';
   /** The limits on client operations, if any. */

@@ -140,6 +140,12 @@ export interface RunOptions {
    * @defaultValue `false`
    */
   readonly legacyPrograms?: boolean;
+  /**
+   * Gives programs and services the timing and random choices of Orrery 0.3.0, to repeat runs that it recorded. For
+   * example, TCP has no Nagle's algorithm or fast retransmit. `legacyPrograms` implies it.
+   * @defaultValue `false`
+   */
+  readonly legacyTiming?: boolean;
 }
 
 const RUN_OPTIONS: OptionFields<RunOptions> = {
@@ -158,6 +164,7 @@ const RUN_OPTIONS: OptionFields<RunOptions> = {
   owedFrom: true,
   streams: true,
   legacyPrograms: true,
+  legacyTiming: true,
 };
 
 /**
@@ -383,7 +390,7 @@ function conclude(
     durations: Object.keys(scenario.params).filter((name) => scenario.params[name]?.kind === 'duration'),
     seed,
     ...(streams === 1 ? { streams } : {}),
-    ...(world.legacyPrograms ? { legacyPrograms: true } : {}),
+    ...(world.legacyPrograms ? { legacyPrograms: true } : world.legacyTiming && { legacyTiming: true }),
     ...(noise === 'nominal' ? { noise } : {}),
     ...(operations === undefined ? {} : { limited: operations }),
     ...(owedFrom === undefined || owedFrom === healed ? {} : { owedFrom }),

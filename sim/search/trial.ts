@@ -20,6 +20,8 @@ export interface Trial {
   readonly streams?: 1;
   /** Set if Node programs run as version 0.2.0 documented. */
   readonly legacyPrograms?: true;
+  /** Set if programs and services have the timing of version 0.3.0. */
+  readonly legacyTiming?: true;
   /** The limits on client operations, if any. */
   readonly limited?: OperationLimits;
   /** The time from which liveness is required, in µs. If absent, it is the time at which the last fault heals. */
@@ -66,6 +68,7 @@ export const optionsOf = ({
   noise,
   streams,
   legacyPrograms,
+  legacyTiming,
   limited,
   owedFrom,
 }: Trial): RunOptions => ({
@@ -75,6 +78,7 @@ export const optionsOf = ({
   ...(noise === undefined ? {} : { noise }),
   ...(streams === undefined ? {} : { streams }),
   ...(legacyPrograms && { legacyPrograms }),
+  ...(legacyTiming && { legacyTiming }),
   ...(limited === undefined ? {} : { operations: limited }),
   ...(owedFrom === undefined ? {} : { owedFrom }),
 });

@@ -36,4 +36,9 @@ export interface WorldOptions {
    * @defaultValue `false`
    */
   readonly legacyPrograms?: boolean | undefined;
+  /**
+   * Gives programs and services the timing and random choices of version 0.3.0. `legacyPrograms` implies it.
+   * @defaultValue `false`
+   */
+  readonly legacyTiming?: boolean | undefined;
 }

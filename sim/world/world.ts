@@ -108,6 +108,7 @@ export class World {
   /** The background flows that ended with an unhandled failure. */
   readonly unhandled: { count: number; first: string | undefined } = { count: 0, first: undefined };
   readonly legacyPrograms: boolean;
+  readonly legacyTiming: boolean;
   /** The functions that free host resources when the run ends. */
   readonly cleanUps: (() => void)[] = [];
   private started = false;
@@ -123,6 +124,7 @@ export class World {
   constructor(options: WorldOptions) {
     this.seed = options.seed;
     this.legacyPrograms = options.legacyPrograms === true;
+    this.legacyTiming = this.legacyPrograms || options.legacyTiming === true;
     this.queue = new EventQueue(options.maxPending === undefined ? {} : { maxPending: options.maxPending });
     this.metrics = new Metrics(this.queue);
     const nominal = options.noise === 'nominal' ? nominalLatencies() : undefined;
