@@ -17,6 +17,8 @@ const SUITES = {
   validate: { passWithNoTests: true, reporters: ['default', '<rootDir>/test/support/one-table.js'] },
   compatibility: { globalSetup: '<rootDir>/test/compatibility/install.mjs' },
   fleet: { maxWorkers: 1 },
+  // The list of tests shows which ones this machine cannot run.
+  real: { verbose: true, maxWorkers: 1 },
   package: { setupFiles: SETUP, maxWorkers: 1 },
   // One file at a time, so that the measurements do not disturb each other.
   timed: { passWithNoTests: true, setupFiles: SETUP, maxWorkers: 1 },
