@@ -106,7 +106,8 @@ export abstract class SocketHandle<S extends ByteStream> extends StreamHandle {
   /** A segment from another machine is handled at once, so that a response can carry its acknowledgement. */
   #notify(isLocal: boolean): void {
     if (!isLocal) this.#handleEvents();
-    else if (this.#backlog !== undefined || this.#queue.length > 0 || this.#canRead()) this.#schedule();
+    else if ((this.#backlog ?? this.#connecting) !== undefined || this.#queue.length > 0 || this.#canRead())
+      this.#schedule();
   }
 
   #schedule(): void {

@@ -26,6 +26,7 @@ class TCP extends SocketHandle<Connection> {
   /** libuv reports EADDRINUSE from the call that follows `bind`. */
   #delayedError = 0;
   #keepsAlive = false;
+  #noDelay = false;
   #typeOfService = 0;
 
   constructor(sockets: Sockets, type: number) {
@@ -63,12 +64,12 @@ class TCP extends SocketHandle<Connection> {
     return 0;
   }
 
-  listen(): number {
+  listen(limit: number): number {
     this.thread.assertRunning();
     if (this.stream !== undefined) return uv('EINVAL');
     if (this.#binding === undefined && this.#delayedError === 0) this.bind(WILDCARD[4], 0);
     if (this.#binding === undefined || this.#listener !== undefined) return this.#delayedError;
-    const listener = { ...this.#binding, ...this.startAccepting() };
+    const listener = { ...this.#binding, ...this.startAccepting(), limit };
     const status = this.network.tcp.listen(listener);
     if (status === 0) this.#listener = listener;
     return status;
@@ -91,6 +92,7 @@ class TCP extends SocketHandle<Connection> {
     const connection = this.network.tcp.connect(local, { address, port: port & 0xffff });
     if (typeof connection === 'number') return connection;
     if (this.#keepsAlive) connection.setKeepAlive(true, EARLY_KEEP_ALIVE);
+    connection.setNoDelay(this.#noDelay);
     return this.startConnecting(request, 'TCPCONNECTWRAP', connection);
   }
 
@@ -126,8 +128,9 @@ class TCP extends SocketHandle<Connection> {
     this.stream?.setKeepAlive(this.#keepsAlive, seconds);
     return 0;
   }
-  /** Nagle's algorithm is not modelled. */
-  setNoDelay(): number {
+  setNoDelay(isEnabled: boolean): number {
+    this.#noDelay = isEnabled;
+    this.stream?.setNoDelay(isEnabled);
     return 0;
   }
   setTypeOfService(value: number): number {

@@ -1,19 +1,23 @@
 /**
  * One end of a TCP connection, with Linux's default values: sequence numbers, acknowledgements, flow control,
- * retransmission with exponential backoff, keep-alive and resets. Segments can be lost, duplicated, delayed or reordered
- * like any simulated message.
+ * Nagle's algorithm, retransmission with exponential backoff, keep-alive and resets. Segments can be lost, duplicated,
+ * delayed or reordered like any simulated message.
  *
  * Congestion control is not modelled, because links have a fixed bandwidth and no routers.
  */
 import { uv } from '../base/linux.ts';
 import type { Task } from '../base/event-loop.ts';
 import { ByteQueue } from './byte-queue.ts';
+import { DelayedAck } from './delayed-ack.ts';
 import { KeepAlive, type Probed, type Probing } from './keep-alive.ts';
+import { LossRecovery, type Piece, type Sender } from './loss-recovery.ts';
 import type { ByteStream, Network, Tap } from './network.ts';
-import type { Draft, Segment, SegmentKind } from './segment.ts';
+import { MSS, type Draft, type Segment, type SegmentKind } from './segment.ts';
 
 /** The maximum segment size, as with segmentation offload. */
 const MAX_SEGMENT = 64 * 1024;
+/** Half of the initial window limits the size of a packet on the loopback device. */
+const LOOPBACK_MSS = 32 * 1024;
 const SEND_BUFFER = 4 * 1024 * 1024;
 const RECEIVE_BUFFER = 6 * 1024 * 1024;
 /** This fixed limit replaces congestion control. */
@@ -27,12 +31,6 @@ const ORPHANED = { first: 200_000, retries: 8 };
 const LONGEST_WAIT = 120_000_000;
 /** tcp_fin_timeout: how long a closed socket waits for the peer's FIN. */
 const FIN_WAIT = 60_000_000;
-
-/** An unacknowledged segment. If `data` is undefined it is the FIN, which counts as one byte. */
-interface Piece {
-  readonly seq: number;
-  readonly data: string | undefined;
-}
 
 const lengthOf = (data: string | undefined): number => data?.length ?? 1;
 
@@ -52,7 +50,7 @@ export interface ConnectionTable {
   remove(connection: Connection, lastAck?: number): void;
 }
 
-export class Connection implements Ends, ByteStream, Probed {
+export class Connection implements Ends, ByteStream, Probed, Sender {
   readonly address: string;
   readonly port: number;
   readonly peer: string;
@@ -64,6 +62,8 @@ export class Connection implements Ends, ByteStream, Probed {
   peerTag: number | undefined;
   state: 'connecting' | 'accepting' | 'open' | 'closed';
   onReady: (() => void) | undefined;
+  userTimeout = 0;
+  readonly flying: Piece[] = [];
 
   private readonly network: Network;
   private readonly table: ConnectionTable;
@@ -76,16 +76,21 @@ export class Connection implements Ends, ByteStream, Probed {
   /** The number of times that the timer has expired since the last progress, and since the last segment. */
   private backoff = 0;
   private unanswered = 0;
+  /** When the timer was last started without backoff. */
+  private waitingSince = 0;
+  private readonly recovery: LossRecovery | undefined;
 
   private readonly unsent = new ByteQueue();
-  private readonly flying: Piece[] = [];
   private fin: 'no' | 'queued' | 'sent' = 'no';
   private nextSeq = 0;
   private ackedSeq = 0;
   /** The end of the peer's window. It never moves back, so reordering does not affect it. */
   private sendLimit = RECEIVE_BUFFER;
-  /** The end of the data that was in flight at the last retransmission timeout. */
+  /** The end of the data that was in flight at the last retransmission timeout, if there is no `recovery`. */
   private recoverySeq = 0;
+  private usesNagle: boolean;
+  /** The end of the last packet that was not full. */
+  private partialSeq = 0;
 
   private expected = 0;
   private readonly early = new Map<number, Segment>();
@@ -93,6 +98,10 @@ export class Connection implements Ends, ByteStream, Probed {
   /** The end of the window that was last announced to the peer. */
   private receiveLimit = RECEIVE_BUFFER;
   private peerEnded = false;
+  private delayedAck: DelayedAck | undefined;
+  /** The fields of the same names for the next segment. */
+  private sack: number | undefined;
+  private echo: number | undefined;
 
   /** Sends the first segment: the response to a connection request if `peerTag` is given, and otherwise a request. */
   constructor(table: ConnectionTable, ends: Ends, tag: number, peerTag?: number) {
@@ -107,6 +116,8 @@ export class Connection implements Ends, ByteStream, Probed {
     this.peerTag = peerTag;
     this.tap = this.isLocal ? undefined : this.network.watcher?.tap(this);
     this.state = peerTag === undefined ? 'connecting' : 'accepting';
+    if (!this.isLocal && !this.network.legacyTiming) this.recovery = new LossRecovery(this.network.loop, this);
+    this.usesNagle = !this.network.legacyTiming;
     this.retransmit();
     this.startTimer();
   }
@@ -193,6 +204,19 @@ export class Connection implements Ends, ByteStream, Probed {
     else this.keepAlive?.stop();
   }
 
+  /** TCP_NODELAY. Enabling it sends the data that is held back. */
+  setNoDelay(isEnabled: boolean): void {
+    this.usesNagle = !isEnabled && !this.network.legacyTiming;
+    if (this.unsent.size === 0) return;
+    this.pump();
+    this.network.flush();
+  }
+
+  /** TCP_USER_TIMEOUT: how long data may stay unacknowledged or unsent, in microseconds. 0 restores the default. */
+  setUserTimeout(timeout: number): void {
+    this.userTimeout = timeout;
+  }
+
   // Segments from the peer.
 
   receive(segment: Segment): void {
@@ -205,10 +229,12 @@ export class Connection implements Ends, ByteStream, Probed {
       this.state = 'open';
       this.peerTag = segment.tag;
       this.tap?.opened?.();
+      if (this.backoff === 0) this.recovery?.measure(this.waitingSince);
       this.stopTimer();
     }
     this.unanswered = 0;
     this.keepAlive?.heard();
+    this.echo = segment.stamp ?? this.echo;
     if (kind === 'accept' || segment.isProbe) this.table.owing.add(this);
     if (kind === 'data' || kind === 'end') this.take(segment);
     this.acknowledge(segment);
@@ -223,7 +249,8 @@ export class Connection implements Ends, ByteStream, Probed {
     else this.fail(uv(this.peerEnded ? 'EPIPE' : 'ECONNRESET'));
   }
 
-  private acknowledge({ ack = 0, window = 0 }: Segment): void {
+  private acknowledge(segment: Segment): void {
+    const { ack = 0, window = 0 } = segment;
     if (this.state === 'closed') return;
     const { flying } = this;
     const limit = Math.max(this.sendLimit, ack + window);
@@ -231,18 +258,22 @@ export class Connection implements Ends, ByteStream, Probed {
     this.sendLimit = limit;
     if (ack > this.ackedSeq) {
       this.ackedSeq = ack;
+      const oldest = flying[0] as Piece;
       while (flying[0] !== undefined && flying[0].seq + lengthOf(flying[0].data) <= ack) flying.shift();
+      this.recovery?.advanced(oldest);
       // After a timeout, a partial acknowledgement shows that the next segment was lost as well (RFC 6582).
       if (ack < this.recoverySeq) this.retransmit();
     }
+    this.recovery?.heard(segment);
     this.pump();
   }
 
   private take(segment: Segment): void {
     const { kind, seq = 0 } = segment;
     if (this.isOrphan && kind === 'data' && seq >= this.expected) return this.reset();
-    this.table.owing.add(this);
+    if (!this.delaysAck(segment)) this.table.owing.add(this);
     if (seq < this.expected) return;
+    if (seq > this.expected && this.recovery !== undefined) this.sack = seq;
     if (seq > this.expected) return void this.early.set(seq, segment);
     for (let next: Segment | undefined = segment; next !== undefined; next = this.early.get(this.expected)) {
       this.early.delete(this.expected);
@@ -252,7 +283,18 @@ export class Connection implements Ends, ByteStream, Probed {
     }
   }
 
+  /** Only a single packet that arrives in order can wait for its acknowledgement. */
+  private delaysAck({ usesNagle, seq, data = '' }: Segment): boolean {
+    if (usesNagle !== true) return false;
+    this.delayedAck ??= new DelayedAck(this.network.loop, () => this.send('ack'));
+    return this.delayedAck.delays(seq === this.expected && this.early.size === 0 && data.length <= this.mss);
+  }
+
   // Sending.
+
+  private get mss(): number {
+    return this.isLocal ? LOOPBACK_MSS : MSS;
+  }
 
   /** At the end of a turn, sends an acknowledgement unless another segment has carried it. */
   settle(): void {
@@ -263,11 +305,12 @@ export class Connection implements Ends, ByteStream, Probed {
     return this.state === 'open' && this.flying.length === 0 && this.unsent.size === 0;
   }
 
-  probe(): void {
-    this.send('ack', undefined, true);
+  probe(stamp?: number): void {
+    this.send('ack', undefined, stamp, true);
   }
 
-  private send(kind: SegmentKind, piece?: Piece, isProbe = false): void {
+  private send(kind: SegmentKind, piece?: Pick<Piece, 'seq' | 'data'>, stamp?: number, isProbe = false): void {
+    this.delayedAck?.sent(kind === 'data');
     this.table.owing.delete(this);
     const { address: source, port: from, peerPort: to, expected: ack, tag } = this;
     const window = RECEIVE_BUFFER - this.inbox.size;
@@ -278,15 +321,28 @@ export class Connection implements Ends, ByteStream, Probed {
     if (piece?.data !== undefined) segment.data = piece.data;
     if (this.isLocal) segment.target = this.peer;
     if (isProbe) segment.isProbe = true;
+    if (kind === 'data' && this.usesNagle) segment.usesNagle = true;
+    if (stamp !== undefined) segment.stamp = stamp;
+    if (this.sack !== undefined) segment.sack = this.sack;
+    if (this.echo !== undefined) segment.echo = this.echo;
+    this.sack = this.echo = undefined;
     this.network.transmit(this.peer, segment);
   }
 
   private pump(): void {
     if (this.state !== 'open') return;
+    // After a timeout, Linux sends nothing new until the retransmission is acknowledged.
+    if (this.backoff > 0 && this.flying.length > 0 && this.recovery !== undefined) return;
     const { unsent } = this;
     const limit = Math.min(this.sendLimit, this.ackedSeq + MAX_IN_FLIGHT);
-    while (unsent.size > 0 && this.nextSeq + Math.min(unsent.size, MAX_SEGMENT) <= limit)
-      this.launch(unsent.take(MAX_SEGMENT));
+    while (unsent.size > 0 && this.nextSeq + Math.min(unsent.size, MAX_SEGMENT) <= limit) {
+      const partial = unsent.size > MAX_SEGMENT ? 0 : unsent.size % this.mss;
+      // Nagle's algorithm, in Minshall's variant: at most one partial packet is unacknowledged.
+      const held = this.usesNagle && this.partialSeq > this.ackedSeq && this.fin === 'no' ? partial : 0;
+      if (held === unsent.size) break;
+      this.launch(unsent.take(Math.min(unsent.size - held, MAX_SEGMENT)));
+      if (partial > held) this.partialSeq = this.nextSeq;
+    }
     if (this.fin === 'queued' && unsent.size === 0) {
       this.fin = 'sent';
       this.launch(undefined);
@@ -295,10 +351,25 @@ export class Connection implements Ends, ByteStream, Probed {
   }
 
   private launch(data: string | undefined): void {
-    const piece = { data, seq: this.nextSeq };
+    const stamp = this.recovery?.nextStamp() ?? 0;
+    const piece = {
+      data,
+      seq: this.nextSeq,
+      sentAt: this.network.loop.now,
+      firstStamp: stamp,
+      stamp,
+      hasArrived: false,
+    };
     this.nextSeq += lengthOf(data);
     this.flying.push(piece);
     this.send(data === undefined ? 'end' : 'data', piece);
+    this.recovery?.scheduleProbe();
+  }
+
+  resend(piece: Piece): void {
+    const stamp = this.recovery?.nextStamp();
+    piece.stamp = stamp ?? 0;
+    this.send(piece.data === undefined ? 'end' : 'data', piece, stamp);
   }
 
   /** Repeats the oldest unacknowledged segment. If there is none, the peer's window is closed and gets a probe. */
@@ -306,7 +377,7 @@ export class Connection implements Ends, ByteStream, Probed {
     const [piece] = this.flying;
     if (this.state !== 'open') this.send(this.state === 'connecting' ? 'connect' : 'accept');
     else if (piece === undefined) this.probe();
-    else this.send(piece.data === undefined ? 'end' : 'data', piece);
+    else this.resend(piece);
   }
 
   // Timers.
@@ -318,14 +389,21 @@ export class Connection implements Ends, ByteStream, Probed {
       if (this.isOrphan) this.timer = loop.after(FIN_WAIT, () => this.remove());
       return;
     }
-    // Segments within a machine are never lost.
-    if (this.isLocal) return;
+    // Within a machine, only a full backlog drops segments.
+    if (this.isLocal && !this.isConnecting) return;
     const { first, retries } = this.state !== 'open' ? OPENING : this.isOrphan ? ORPHANED : OPEN;
-    this.timer = loop.after(Math.min(LONGEST_WAIT, first * 2 ** this.backoff), () => {
+    const { now } = loop;
+    if (this.backoff === 0) this.waitingSince = now;
+    const left = this.userTimeout === 0 ? Infinity : Math.max(0, this.waitingSince + this.userTimeout - now);
+    const wait = Math.min(LONGEST_WAIT, first * 2 ** this.backoff, left);
+    this.timer = loop.after(wait, () => {
       this.timer = undefined;
-      this.backoff++;
-      if (++this.unanswered > retries) return this.timeOut();
-      this.recoverySeq = this.nextSeq;
+      // A tail loss probe does not count as a timeout.
+      if (this.flying.length === 0 || this.recovery?.takeProbe() !== true) {
+        this.backoff++;
+        if (left === Infinity ? ++this.unanswered > retries : wait === left) return this.fail(uv('ETIMEDOUT'));
+      }
+      if (this.recovery === undefined) this.recoverySeq = this.nextSeq;
       this.retransmit();
       this.startTimer();
     });
@@ -339,7 +417,9 @@ export class Connection implements Ends, ByteStream, Probed {
 
   // Closing.
 
-  timeOut(): void {
+  /** Ends a connection whose keep-alive probes get no response. */
+  abort(): void {
+    if (!this.network.legacyTiming) this.send('reset');
     this.fail(uv('ETIMEDOUT'));
   }
 
@@ -366,6 +446,8 @@ export class Connection implements Ends, ByteStream, Probed {
     if (this.state === 'closed') return;
     this.state = 'closed';
     this.stopTimer();
+    this.recovery?.stop();
+    this.delayedAck?.stop();
     this.keepAlive?.stop();
     this.table.owing.delete(this);
     this.table.remove(this, lastAck);

@@ -13,8 +13,10 @@ export type Probing = typeof LIBUV;
 export interface Probed {
   /** Whether all data is acknowledged. Otherwise retransmission detects a dead peer. */
   readonly isIdle: boolean;
+  /** TCP_USER_TIMEOUT in microseconds. Unless it is 0, it replaces the number of probes. */
+  readonly userTimeout: number;
   probe(): void;
-  timeOut(): void;
+  abort(): void;
 }
 
 export class KeepAlive {
@@ -58,7 +60,13 @@ export class KeepAlive {
     if (!this.connection.isIdle) return this.wait(idle);
     const left = this.lastHeard + idle - this.loop.now;
     if (left > 0) return this.wait(left);
-    if (this.unanswered++ >= probes) return this.connection.timeOut();
+    const { userTimeout } = this.connection;
+    const isDead =
+      userTimeout === 0
+        ? this.unanswered >= probes
+        : this.unanswered > 0 && this.loop.now - this.lastHeard >= userTimeout;
+    if (isDead) return this.connection.abort();
+    this.unanswered++;
     this.connection.probe();
     this.wait(interval);
   }

@@ -47,6 +47,8 @@ export interface Network {
   readonly address: string;
   /** Present only while the steps of the run are watched. */
   readonly watcher: TrafficWatcher | undefined;
+  /** Whether TCP has the timing of version 0.3.0: no Nagle's algorithm, fast loss recovery or listen backlog. */
+  readonly legacyTiming: boolean;
   /** The addresses of all other machines. */
   readonly others: readonly string[];
   /** Returns the time of the run in microseconds, which can differ from the machine's clock. */

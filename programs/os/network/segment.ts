@@ -12,6 +12,13 @@ export interface Segment {
   readonly seq?: number;
   /** The next sequence number that the sender expects. */
   readonly ack?: number;
+  /** The sequence number of a segment that has arrived out of order: a selective acknowledgement. */
+  readonly sack?: number;
+  /** Like a TCP timestamp, it identifies a retransmission or a tail loss probe. The response returns it as `echo`. */
+  readonly stamp?: number;
+  readonly echo?: number;
+  /** Whether the sender uses Nagle's algorithm. Only such a sender gets delayed acknowledgements. */
+  readonly usesNagle?: boolean;
   /** The sender's receive window, in bytes. */
   readonly window?: number;
   /**
@@ -37,6 +44,8 @@ export type SegmentKind = (typeof SEGMENT_KINDS)[number];
 
 /** The combined size of the Ethernet, IP and TCP headers. */
 const HEADERS = 66;
+/** The data that fits into one Ethernet packet. */
+export const MSS = 1448;
 
 export const sizeOf = ({ data }: Segment): number => HEADERS + (data?.length ?? 0);
 

@@ -38,6 +38,7 @@ export class NetworkStack implements Network {
   readonly loop: EventLoop;
   readonly address: string;
   readonly watcher: TrafficWatcher | undefined;
+  readonly legacyTiming: boolean;
   readonly tcp: Tcp;
   readonly udp: Udp;
   readonly unix: UnixListeners = new Map();
@@ -54,6 +55,7 @@ export class NetworkStack implements Network {
     this.loop = card.loop;
     this.address = card.address;
     this.watcher = card.watcher;
+    this.legacyTiming = card.settings.legacyTiming === true;
     this.tcp = new Tcp(this);
     this.udp = new Udp(this);
     const position = Object.values(card.addresses).indexOf(card.address);

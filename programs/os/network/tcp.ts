@@ -11,7 +11,13 @@ export interface TcpBinding extends Binding {
   readonly isShared: boolean;
 }
 
-export interface Listener extends TcpBinding, Backlog<Connection> {}
+export interface Listener extends TcpBinding, Backlog<Connection> {
+  /** The backlog argument of `listen`. Linux queues one connection more than this. */
+  readonly limit?: number;
+}
+
+/** net.core.somaxconn */
+const MAX_BACKLOG = 4096;
 
 /** How long the last acknowledgement of a closed connection can be repeated. */
 const TIME_WAIT = 60_000_000;
@@ -127,6 +133,7 @@ export class Tcp implements ConnectionTable {
     if (segment.kind !== 'connect') {
       const tagged = this.byTag.get(segment.peerTag ?? 0);
       const isCurrent = tagged !== undefined && areSame(tagged, ends) && (tagged.peerTag ?? tag) === tag;
+      if (isCurrent && tagged.state === 'accepting' && segment.kind !== 'reset' && this.isFull(ends)) return;
       return isCurrent ? tagged.receive(segment) : this.reject(segment);
     }
     const known = this.all.get(keyOf(ends));
@@ -140,6 +147,7 @@ export class Tcp implements ConnectionTable {
       this.warnOfLoopback(ends);
       return this.reject(segment);
     }
+    if (this.isFull(ends)) return;
     const connection = this.add(ends, tag);
     connection.onReady = () => this.enqueue(connection);
   }
@@ -147,6 +155,12 @@ export class Tcp implements ConnectionTable {
   private listenerFor({ address, port, peerPort }: Ends): Listener | undefined {
     const matching = this.listeners.get(port)?.filter((listener) => covers(listener, address)) ?? [];
     return matching[peerPort % matching.length];
+  }
+
+  /** While a backlog is full, the segments of a handshake are dropped silently. */
+  private isFull(ends: Ends): boolean {
+    const { waiting = [], limit = MAX_BACKLOG } = this.listenerFor(ends) ?? {};
+    return waiting.length > Math.min(limit >>> 0, MAX_BACKLOG) && !this.network.legacyTiming;
   }
 
   /** Many servers listen on localhost by default, and the client's ECONNREFUSED does not reveal that. */

@@ -53,6 +53,7 @@ export class TcpSocket extends StreamSocket<Connection> {
     if (typeof connection === 'number') return fromKernel(connection);
     this.stream = connection;
     this.applyKeepAlive();
+    this.applySending();
     return -ERRNO.EINPROGRESS;
   }
 
@@ -63,7 +64,13 @@ export class TcpSocket extends StreamSocket<Connection> {
   override setOption(option: number, value: number): number {
     super.setOption(option, value);
     if (KEEP_ALIVE.includes(option)) this.applyKeepAlive();
+    else this.applySending();
     return 0;
+  }
+
+  private applySending(): void {
+    this.stream?.setNoDelay(this.option(Option.noDelay) !== 0);
+    this.stream?.setUserTimeout(this.option(Option.userTimeout) * 1_000);
   }
 
   private applyKeepAlive(): void {
