@@ -60,6 +60,7 @@ export function layoutOf<P extends object>(
         saved: origin.saved?.get(key),
         now: () => world.now,
         isRunning: (id: string) => isRunning(world, id),
+        isResponsive: (id: string) => isResponsive(world, id),
       };
       const deployment = one.deploy(place);
       deployments.set(key, deployment);
@@ -98,6 +99,18 @@ function isRunning({ nodes }: World, machine: string): boolean {
   const node = nodes.find(({ id }) => id === machine);
   const state = node?.state as ProgramState | undefined;
   return (node?.status === 'up' || node?.status === 'paused') && state?.exitCode === null && state.signal === undefined;
+}
+
+function isResponsive(world: World, machine: string): boolean {
+  const node = world.named(machine);
+  if (node.status !== 'up' || !isRunning(world, machine)) return false;
+  const cuts = world.network.conditions.filter(({ disturbance: { kind } }) => kind === 'drop' || kind === 'hold');
+  const others = world.nodes.filter((other) => other !== node);
+  const lost = others.filter((other) => cuts.some((cut) => cut.applies(node, other) || cut.applies(other, node)));
+  if (2 * lost.length <= others.length) return true;
+  for (const cut of cuts)
+    if (lost.some((other) => cut.applies(node, other) || cut.applies(other, node))) cut.effect.count++;
+  return false;
 }
 
 /** The methods are not enumerable, so the result is still plain data in a fault. */

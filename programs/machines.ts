@@ -27,6 +27,7 @@ import { settingsFrom, type MachinesOptions } from './machines-options.ts';
 import { startOf, type StartOptions } from './node/project/program.ts';
 import { activityListeners } from './os/base/activity.ts';
 import type { Program } from './os/base/program.ts';
+import type { Successor } from './os/base/settings.ts';
 import { placeService } from '../services/base/placement.ts';
 import type { Service } from '../services/base/service.ts';
 import { START } from './setup/options.ts';
@@ -172,9 +173,10 @@ function componentOf(machine: string, { machines: entries }: Layout<object>): { 
 
 const successorsIn =
   ({ machines: entries }: Layout<object>) =>
-  (machine: string): string | undefined => {
+  (machine: string): Successor | undefined => {
     const entry = entries.get(machine);
-    return entry !== undefined && 'server' in entry ? entry.server.successor?.() : undefined;
+    const { successor, ttl } = entry !== undefined && 'server' in entry ? entry.server : {};
+    return successor && { machine: successor(), ttl: ttl?.() };
   };
 
 /**

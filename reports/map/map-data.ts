@@ -174,6 +174,7 @@ const WORDS: Readonly<Record<string, string>> = {
   restart: 'restarted',
   wipe: 'wiped',
   kill: 'killed',
+  failover: 'failed over',
   terminate: 'terminated',
   'rolling-restart': 'restarted',
   pause: 'paused',

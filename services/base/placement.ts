@@ -7,6 +7,7 @@ import {
   SET_UP_PROBLEMS,
   type ReportsSetUp,
 } from '../../sim/index.ts';
+import { REPLICATED } from '../../sim/faults/core/replicated.ts';
 import { builtInProgram, withContext, type Placement } from '../../programs/clients/load/placement.ts';
 import type { ProgramState } from '../../programs/os/machine/state.ts';
 import type { Thread } from '../../programs/node/runtime/thread.ts';
@@ -20,7 +21,7 @@ const watches = new WeakMap<ServicePlace, ErrorWatch>();
 
 /** `nameOf` returns the name of the machine that has an address. */
 export function placeService(
-  { start }: ServiceMachine,
+  { start, replicated }: ServiceMachine,
   product: string,
   place: ServicePlace,
   nameOf: (address: string) => string | undefined,
@@ -47,6 +48,7 @@ export function placeService(
       ...withContext(actor, (own) => (ctx = own)),
       ...serviceIdentity(product, place.name),
       ...reports,
+      [REPLICATED]: replicated,
     }),
   };
 }

@@ -1,5 +1,6 @@
 /** The interface between `machines()` and a service, such as `redis()`, which consists of one or more machines. */
 import type { NodeOptions } from '../../sim/index.ts';
+import type { Replicated } from '../../sim/faults/core/replicated.ts';
 import type { ProgramProtocol, ProgramState } from '../../programs/os/machine/state.ts';
 import type { ServiceHost } from './host.ts';
 
@@ -34,6 +35,8 @@ export interface ServicePlace {
   now(): number;
   /** Whether one of the service's machines is up and its process is running. */
   isRunning(machine: string): boolean;
+  /** Whether it also passes a health check: it is neither paused nor cut off from most of the other machines. */
+  isResponsive(machine: string): boolean;
 }
 
 export interface Deployment<H extends object> {
@@ -54,6 +57,10 @@ export interface ServiceMachine {
   readonly part?: string | undefined;
   /** Returns the machine whose address DNS gives in place of this one's, such as the primary after a failover. */
   readonly successor?: (() => string) | undefined;
+  /** Returns the microseconds for which a client may cache that address. */
+  readonly ttl?: (() => number) | undefined;
+  /** Lets a `failover` fault find the service's primary. */
+  readonly replicated?: Replicated | undefined;
   readonly node?: ServiceNodeOptions | undefined;
 }
 

@@ -1,8 +1,9 @@
 /** The options of `postgres()`. */
-import { checkOptions, ConfigError, type OptionFields } from '../../sim/index.ts';
+import { checkOptions, ConfigError, parseDuration, type Duration, type OptionFields } from '../../sim/index.ts';
 import type { ServiceNodeOptions } from '../base/service.ts';
 import { ADMIN, RESERVED_SETTINGS } from './cluster/configuration.ts';
 import type { EngineConfig } from './engine/engine.ts';
+import type { FailoverTimes } from './server/failover.ts';
 import { isTimeout, normalTimeout, serverSettings } from './sql/settings.ts';
 
 export interface PostgresOptions {
@@ -48,6 +49,24 @@ export interface PostgresOptions {
    * @defaultValue `'server'` if one is installed, and otherwise `'pglite'`.
    */
   readonly engine?: 'server' | 'pglite';
+  /**
+   * Adds a hot standby on a second machine, such as `db-standby`, which is promoted when the primary fails.
+   * @defaultValue `false`
+   */
+  readonly standby?:
+    | boolean
+    | {
+        /**
+         * How long the primary must be down, paused or cut off before the standby is promoted.
+         * @defaultValue `'1s'`
+         */
+        readonly downAfter?: Duration;
+        /**
+         * How long the service's name still resolves to the old primary after a promotion.
+         * @defaultValue `'2s'`
+         */
+        readonly dnsTtl?: Duration;
+      };
   /** The clock, disk, zone and other settings of the machine. */
   readonly node?: ServiceNodeOptions;
 }
@@ -61,6 +80,7 @@ const OPTIONS: OptionFields<PostgresOptions> = {
   settings: true,
   binaries: true,
   engine: true,
+  standby: true,
   node: true,
 };
 
@@ -69,6 +89,7 @@ const MAX_CONNECTIONS = 10_000;
 export interface CheckedOptions {
   readonly config: Omit<EngineConfig, 'kind' | 'path'>;
   readonly migrations: readonly string[];
+  readonly standby: FailoverTimes | undefined;
 }
 
 const isText = (value: unknown): value is string => typeof value === 'string' && value !== '' && !value.includes('\0');
@@ -118,7 +139,23 @@ export function checkPostgresOptions(options: PostgresOptions): CheckedOptions {
     "no value, because the engine is 'pglite'",
   );
   const settings = serverSettings(checkSettings(options.settings ?? {}), maxConnections);
-  return { config: { user, password, database, maxConnections, settings }, migrations: paths as string[] };
+  return {
+    config: { user, password, database, maxConnections, settings },
+    migrations: paths as string[],
+    standby: checkStandby(options),
+  };
+}
+
+function checkStandby({ standby = false }: PostgresOptions): FailoverTimes | undefined {
+  if (standby === false) return undefined;
+  const given = standby === true ? {} : standby;
+  const isObject = typeof given === 'object' && given !== null && !Array.isArray(given);
+  expect('standby', standby, isObject, "true, or an object such as { dnsTtl: '5s' }");
+  checkOptions(given, { downAfter: true, dnsTtl: true }, 'postgres.standby');
+  return {
+    downAfter: parseDuration(given.downAfter ?? '1s', 'postgres.standby.downAfter'),
+    dnsTtl: parseDuration(given.dnsTtl ?? '2s', 'postgres.standby.dnsTtl'),
+  };
 }
 
 function checkSettings(given: NonNullable<PostgresOptions['settings']>): Record<string, string> {

@@ -4,7 +4,7 @@ import { serialize } from 'node:v8';
 import { hashOf } from '../../programs/os/base/host-cache.ts';
 import { ConfigError } from '../../sim/index.ts';
 import { findOptional, packageVersion } from '../base/packages.ts';
-import type { Service, ServicePlace } from '../base/service.ts';
+import type { Service, ServiceMachine, ServicePlace } from '../base/service.ts';
 import { isValidated } from '../../programs/os/base/validated.ts';
 import { EngineFailure } from './bridge/bridge.ts';
 import type { JournalEntry } from './bridge/journal.ts';
@@ -15,7 +15,9 @@ import { handleOf, type PostgresHandle } from './handle/handle.ts';
 import { migrationFiles } from './migration-files.ts';
 import { checkPostgresOptions, type PostgresOptions } from './options.ts';
 import { Database } from './server/database.ts';
+import { Failover } from './server/failover.ts';
 import { Server } from './server/server.ts';
+import { STANDBY_SQL } from './sql/standby.ts';
 
 /** The state after a set-up step. */
 interface SavedState {
@@ -39,14 +41,16 @@ export function postgres(options: PostgresOptions = {}): Service<PostgresHandle>
       const { kind, path } = chooseEngine(options, place);
       const migrations = migrationFiles(checked.migrations, place.folder, `machines.${place.name}.migrations`);
       const version = kind === 'server' ? versionIn(path) : packageVersion(path);
-      return [checked.config, path, version, migrations];
+      return [checked.config, path, version, migrations, checked.standby];
     },
     deploy(place) {
       const { name, folder } = place;
       const saved = place.saved as SavedState | undefined;
       const { epoch } = saved ?? place;
       const config = { ...checked.config, ...chooseEngine(options, place) };
-      const migrations = migrationFiles(checked.migrations, folder, `machines.${name}.migrations`);
+      const files = migrationFiles(checked.migrations, folder, `machines.${name}.migrations`);
+      const failover = checked.standby && new Failover(place, checked.standby);
+      const migrations = failover ? [{ file: 'standby', digest: '', sql: STANDBY_SQL }, ...files] : files;
       const key = JSON.stringify([
         name,
         config,
@@ -57,18 +61,18 @@ export function postgres(options: PostgresOptions = {}): Service<PostgresHandle>
       const recording = place.isSetup === true ? [...(saved?.journal ?? [])] : undefined;
       const order = { name, key, recording, blueprint: { config, migrations, epoch, journal: saved?.journal } };
       if ((migrations.length > 0 || options.settings !== undefined) && !isValidated()) tryOut(order, options);
-      const database = new Database(order);
+      const database = new Database(order, place, failover);
       database.hasListenerFunctions ||= saved?.hasListenerFunctions === true;
-      return {
-        machines: {
-          [name]: {
-            node: options.node,
-            start(host) {
-              for (const { file, digest } of migrations) host.thread.machine.uses(file, digest);
-              new Server(host, database).start();
-            },
-          },
+      const machine: ServiceMachine = {
+        node: options.node,
+        replicated: failover,
+        start(host) {
+          for (const { file, digest } of files) host.thread.machine.uses(file, digest);
+          new Server(host, database).start();
         },
+      };
+      return {
+        machines: failover ? withStandby(machine, failover) : { [name]: machine },
         handle: handleOf(database, place),
         save: (): SavedState => ({
           journal: recording ?? [],
@@ -80,6 +84,11 @@ export function postgres(options: PostgresOptions = {}): Service<PostgresHandle>
     },
   };
 }
+
+const withStandby = (machine: ServiceMachine, failover: Failover): Record<string, ServiceMachine> => ({
+  [failover.primary]: { ...machine, successor: () => failover.named(), ttl: () => failover.ttl() },
+  [failover.standby]: { ...machine, part: 'standby' },
+});
 
 /** Only the engine can find mistakes in migrations and settings. Its other failures become gaps when the run starts. */
 function tryOut(order: EngineOrder, { settings }: PostgresOptions): void {

@@ -8,6 +8,7 @@ import type { NemesisLimits } from '../faults/nemesis/limits.ts';
 import type { NemesisProfile } from '../faults/nemesis/profile.ts';
 import { profileNamed, USUAL_PROFILES } from '../faults/nemesis/profiles.ts';
 import { REPLICA_GROUP, type NemesisTopology } from '../faults/nemesis/topology.ts';
+import { replicatedOf } from '../faults/core/replicated.ts';
 import type { FaultSchedule } from '../faults/core/schedule.ts';
 import { readParams } from './params.ts';
 import type { Scenario } from './scenario.ts';
@@ -46,6 +47,7 @@ export function nemesisOf(scenario: Scenario, given?: Readonly<Record<string, un
     nodes: world.nodes.map(({ id, role, zone, region, actor, component, throttles }) => {
       const { versions, process } = actor.spec;
       const group = (actor.spec as { readonly [REPLICA_GROUP]?: string })[REPLICA_GROUP];
+      const members = replicatedOf({ actor })?.members;
       return {
         id,
         role,
@@ -55,6 +57,7 @@ export function nemesisOf(scenario: Scenario, given?: Readonly<Record<string, un
         ...(versions === undefined ? {} : { versions }),
         ...(process && { hasProcess: true as const }),
         ...(group === undefined ? {} : { group }),
+        ...(members && { members }),
         ...(throttles && { throttles }),
       };
     }),

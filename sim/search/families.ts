@@ -8,6 +8,7 @@ const FAMILIES: Readonly<Record<FaultKind, FaultFamily>> = {
   'crash-loop': 'crash',
   'torn-write': 'crash',
   breakdowns: 'crash',
+  failover: 'crash',
   kill: 'crash',
   terminate: 'shutdown',
   'rolling-restart': 'shutdown',

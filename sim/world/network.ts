@@ -56,7 +56,7 @@ function queueFor(wire: Wire, now: Micros, sizeBytes: number): Micros {
 export class Network {
   private readonly world: World;
   private readonly lawBetween: (from: Node, to: Node) => LinkSettings;
-  private conditions: Condition[] = [];
+  conditions: Condition[] = [];
   private version = 0;
   private readonly keys: PairKeys;
   private readonly table: LinkTable;

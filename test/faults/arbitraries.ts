@@ -71,6 +71,7 @@ const SHAPES: Record<FaultKind, Shape> = {
   restart: { required: { node }, instant: true },
   'crash-loop': { required: { node, every: micros(2_000_000), down: micros(1_000, 1_999_999) } },
   kill: { required: { node } },
+  failover: { required: { node }, optional: { mode: fc.constantFrom('crash', 'terminate', 'pause') } },
   terminate: { required: { node }, optional: { grace: span(1) } },
   'rolling-restart': { required: { nodes: nodeList }, optional: { grace: span(1), stagger: span(0) }, instant: true },
   pause: { required: { node } },

@@ -5,6 +5,7 @@ import { ms } from '../../sim/base/time.ts';
 import { Injector } from '../../sim/faults/inject/injector.ts';
 import type { Fault } from '../../sim/faults/core/fault.ts';
 import { schedule } from '../../sim/faults/core/schedule.ts';
+import { REPLICATED } from '../../sim/faults/core/replicated.ts';
 import { defineActor, type Flow, type NodeRef } from '../../sim/world/actor.ts';
 import { CallError } from '../../sim/world/call-error.ts';
 import type { Context } from '../../sim/world/context.ts';
@@ -50,7 +51,7 @@ export function busyWorld({ idle = false, calls = true, seed = 'busy', links = {
   const actor = busyActor(world, peers, { idle, calls });
   for (const [i, ref] of peers.entries()) {
     world.node(ref, {
-      actor,
+      actor: { ...actor, [REPLICATED]: { members: ['a'], primary: 'a', failOver() {} } },
       zone: i < 2 ? 'z1' : 'z2',
       bootTime: ms(5),
       disk: { fsync: { kind: 'constant', value: ms(1) } },

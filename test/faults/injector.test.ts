@@ -32,7 +32,7 @@ describe('the effect of a fault', () => {
   });
 
   const idle: FaultKind[] = FAULT_KINDS.filter(
-    (kind) => !/crash|kill|terminate|wipe|pause|restart|destroy|outage|correlated|breakdowns|ntp/.test(kind),
+    (kind) => !/crash|failover|kill|terminate|wipe|pause|restart|destroy|outage|correlated|breakdowns|ntp/.test(kind),
   );
   test.each(idle)('is 0 while the nodes are idle: %s', (kind) => {
     expect(runUnder([{ ...OBSERVABLE_FAULTS[kind], id: 'it' }], { idle: true }).counts['it']).toBe(0);

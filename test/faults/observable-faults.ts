@@ -17,6 +17,7 @@ export const OBSERVABLE_FAULTS: Record<FaultKind, Fault> = {
   restart: plan.restart({ at, node: 'a' }),
   'crash-loop': plan.crashLoop({ ...lasts, node: 'a', every: '40ms', down: '10ms' }),
   kill: plan.kill({ ...lasts, node: 'a' }),
+  failover: plan.failover({ ...lasts, node: 'a' }),
   terminate: plan.terminate({ ...lasts, node: 'a' }),
   'rolling-restart': plan.rollingRestart({ at, nodes: ['a', 'b'], stagger: '10ms' }),
   pause: plan.pause({ ...lasts, node: 'a' }),

@@ -7,7 +7,7 @@ export interface Settings {
   /** The additional DNS names, in lower case. */
   readonly names: ReadonlyMap<string, DnsName>;
   /** Returns the machine whose address DNS gives in place of a machine's, if a service has moved its name. */
-  readonly successorOf?: (machine: string) => string | undefined;
+  readonly successorOf?: (machine: string) => Successor | undefined;
   /** The time after which a middlebox drops an idle connection of a machine, in microseconds, by machine. */
   readonly idleTimeouts: ReadonlyMap<string, number>;
 }
@@ -20,4 +20,11 @@ export interface DnsName {
   readonly port?: number | undefined;
   /** Whether it stands for the instances of a program. Each lookup then starts with the next address. */
   readonly rotates: boolean;
+}
+
+/** The machine to which a service has moved its name. */
+export interface Successor {
+  readonly machine: string;
+  /** The microseconds for which a client may cache its address, if the service limits them. */
+  readonly ttl: number | undefined;
 }

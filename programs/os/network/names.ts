@@ -87,14 +87,16 @@ export class Names {
     const key = normalizeName(text);
     const withAddress = (name: string): Resolution['machines'][number] => ({
       name,
-      address: this.addresses[this.successorOf?.(name) ?? name] as string,
+      address: this.addresses[this.successorOf?.(name)?.machine ?? name] as string,
     });
+    const ttlOf = (name: string, otherwise: number): number =>
+      Math.ceil((this.successorOf?.(name)?.ttl ?? otherwise * SECOND) / SECOND);
     let entry = this.configured.get(key);
     if (entry === undefined) {
       const name = Object.hasOwn(this.addresses, text)
         ? text
         : Object.keys(this.addresses).find((one) => normalizeName(one) === key);
-      if (name !== undefined) return { machines: [withAddress(name)], ttl: MACHINE_TTL };
+      if (name !== undefined) return { machines: [withAddress(name)], ttl: ttlOf(name, MACHINE_TTL) };
       const labels = key.split('.');
       const pattern = this.patterns.find((one) => matches(one, labels));
       if (pattern === undefined) return undefined;
@@ -105,7 +107,10 @@ export class Names {
     const fetched = now < last + entry.ttl ? last : now;
     this.fetched.set(key, fetched);
     const machines = entry.versions.findLast(({ at }) => at <= fetched)?.machines.map(withAddress) ?? [];
-    const ttl = Math.ceil((fetched + entry.ttl - now) / SECOND);
+    const ttl = Math.min(
+      Math.ceil((fetched + entry.ttl - now) / SECOND),
+      ...machines.map(({ name }) => ttlOf(name, Infinity)),
+    );
     return machines.length === 0 ? undefined : { machines, ttl, port: entry.port, rotates: entry.rotates };
   }
 }

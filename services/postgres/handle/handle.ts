@@ -77,7 +77,7 @@ function read(database: Database, place: ServicePlace, sql: string, values: read
   const { user, password, database: name } = database.config;
   const now = place.epoch + place.now();
   try {
-    if (!place.isRunning(place.name)) database.recover();
+    if (!database.isRunning) database.recover();
     const input = Buffer.concat([
       statementMessages(seedSql(0)),
       statementMessages("select set_config('orrery.sessions', $1, true)", [database.sessions()]),

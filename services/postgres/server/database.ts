@@ -1,8 +1,10 @@
 /** The state of one run's database that outlives the server's processes. */
 import type { ServiceHost } from '../../base/host.ts';
+import type { ServicePlace } from '../../base/service.ts';
 import { deviceOf, type Storage } from '../../../programs/os/files/storage.ts';
 import { Lease, type EngineOrder } from '../bridge/pool.ts';
 import type { EngineConfig } from '../engine/engine.ts';
+import type { Failover } from './failover.ts';
 
 const FIRST_PID = 60;
 
@@ -10,10 +12,23 @@ const FIRST_PID = 60;
 export const definesListener = (sql: string): boolean =>
   /\blisten\b/i.test(sql) && /\bcreate\s+(or\s+replace\s+)?(function|procedure)\b/i.test(sql);
 
+/** The state of one machine of the service. */
+export interface Member {
+  /** Its latest process. */
+  readonly host: ServiceHost;
+  /** The number of commits that were synced to its simulated disk. */
+  durableCommits: number;
+  /** The process ids of its backends in the engine. */
+  readonly backends: Set<number>;
+}
+
+const isWiped = ({ host }: Member): boolean => deviceOf({ disk: host.ctx.disk } as Storage).scan().length === 0;
+
 export class Database {
   readonly config: EngineConfig;
-  /** The number of commits that were synced to the simulated disk. */
-  durableCommits = 0;
+  readonly failover: Failover | undefined;
+  /** Counts the restarts of the engine. Each ends the sessions of both the primary and the standby. */
+  generation = 0;
   /** Whether a crash could lose a commit with `synchronous_commit = off`. */
   hasUnsafeCommits = false;
   /** Whether clients have committed anything, and whether they have run DDL. */
@@ -28,10 +43,14 @@ export class Database {
   /** The latest process. It is undefined until an engine has started. */
   host: ServiceHost | undefined;
   readonly #order: EngineOrder;
+  readonly #place: ServicePlace;
+  readonly #members = new Map<string, Member>();
   #lease: Lease | undefined;
   #nextPid = FIRST_PID;
 
-  constructor(order: EngineOrder) {
+  constructor(order: EngineOrder, place: ServicePlace, failover: Failover | undefined) {
+    this.#place = place;
+    this.failover = failover;
     this.#order = order;
     this.config = order.blueprint.config;
     this.hasListenerFunctions = order.blueprint.migrations.some(({ sql }) => definesListener(sql));
@@ -39,6 +58,14 @@ export class Database {
 
   get engine(): Lease {
     return this.#lease as Lease;
+  }
+
+  get isRunning(): boolean {
+    return [...this.#members.keys()].some((name) => this.#place.isRunning(name));
+  }
+
+  memberOf({ name }: ServiceHost): Member {
+    return this.#members.get(name) as Member;
   }
 
   newPid(): number {
@@ -53,21 +80,47 @@ export class Database {
       host.thread.machine.uses(...lease.call('version'));
     }
     this.host = host;
+    const member = { durableCommits: 0, backends: new Set<number>(), ...this.#members.get(host.name), host };
+    this.#members.set(host.name, member);
+    if (isWiped(member)) member.durableCommits = 0;
+    if (this.failover?.standby !== host.name || this.#hasLostData()) this.takeOver();
+    else this.#endBackends(member);
+  }
+
+  /** Restarts the engine for a primary that starts or is promoted. */
+  takeOver(): void {
     this.recover();
     this.restart = 'crash';
+    this.generation++;
+  }
+
+  /** Releases the locks of a standby that has stopped. */
+  releaseStandby(): void {
+    const member = this.failover && this.#members.get(this.failover.standby);
+    if (member !== undefined && !this.#place.isRunning(member.host.name)) this.#endBackends(member);
   }
 
   /** Gives the engine the data that a new process would find. */
   recover(): void {
-    const isWiped = deviceOf({ disk: this.host?.ctx.disk } as Storage).scan().length === 0;
-    if (isWiped) {
+    if (this.#hasLostData()) {
       this.restart = 'reset';
-      this.durableCommits = 0;
       this.hasUnsafeCommits = false;
       this.hasCommits = false;
     }
     if (this.restart !== undefined) this.engine.call('restart', this.restart);
     this.restart = undefined;
     this.sessions = () => '[]';
+    for (const { backends } of this.#members.values()) backends.clear();
+  }
+
+  /** A machine with an empty disk copies the data of the other one. */
+  #hasLostData(): boolean {
+    return [...this.#members.values()].every(isWiped);
+  }
+
+  #endBackends({ backends }: Member): void {
+    const now = this.#place.epoch + this.#place.now();
+    for (const pid of backends) this.engine.call('terminate', pid, { transaction: now, statement: now, now });
+    backends.clear();
   }
 }

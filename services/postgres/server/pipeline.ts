@@ -2,6 +2,7 @@
 import type { Awaited } from '../engine/engine.ts';
 import { Cursor, FLUSH, message, ProtocolError, typeOf } from '../engine/wire.ts';
 import { rewrite, type Rewritten } from '../sql/rewrite.ts';
+import { standbySql } from '../sql/standby.ts';
 
 export interface Query {
   /** The client's own text. */
@@ -35,6 +36,11 @@ export class Pipeline {
   #query: Query | undefined;
   readonly #statements = new Map<string, Query>();
   readonly #portals = new Map<string, Query>();
+  readonly #isStandby: boolean;
+
+  constructor(isStandby = false) {
+    this.#isStandby = isStandby;
+  }
 
   push(one: Buffer): void {
     this.#queue.push(one);
@@ -91,7 +97,10 @@ export class Pipeline {
     if (type === 'Q' || type === 'P') {
       const name = type === 'P' ? [cursor.string()] : [];
       const sql = cursor.string();
-      const { rewritten } = (this.#query = { sql, rewritten: rewrite(sql, type === 'Q' ? probes : 'never') });
+      const { rewritten } = (this.#query = {
+        sql,
+        rewritten: rewrite(this.#isStandby ? standbySql(sql) : sql, type === 'Q' ? probes : 'never'),
+      });
       if (name[0] !== undefined) this.#statements.set(name[0], this.#query);
       return rewritten.sql === sql ? one : message(type, ...name, rewritten.sql, cursor.bytes());
     }

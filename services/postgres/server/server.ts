@@ -5,9 +5,11 @@ import { EngineFailure } from '../bridge/bridge.ts';
 import { ADMIN } from '../cluster/configuration.ts';
 import type { LockWait, Login, Step } from '../engine/engine.ts';
 import { fatalMessage, messagesOf, statementMessages, SYNC, textRows, type Fields } from '../engine/wire.ts';
+import { standbyLogin } from '../sql/standby.ts';
 import type { Database } from './database.ts';
 import { describeCycle, findDeadlock } from './deadlock.ts';
 import { CANCELED, DEADLOCK, fatal, TERMINATED, TOO_MANY_CLIENTS } from './errors.ts';
+import { HEALTH_CHECK_INTERVAL, type Failover } from './failover.ts';
 import { Session, type Postmaster } from './session.ts';
 import { Connection, type Listener } from './startup.ts';
 import { Wal } from './wal.ts';
@@ -40,6 +42,9 @@ export class Server implements Postmaster, Listener {
   #mayHaveNotifications = false;
   #unavailable: Fields | undefined;
   #hasFailed = false;
+  #isStandby = false;
+  /** The generation of the engine to which the sessions belong. It is undefined until the server has started. */
+  #generation: number | undefined;
   #cancelWalWriter: (() => void) | undefined;
 
   constructor(host: ServiceHost, database: Database) {
@@ -63,17 +68,57 @@ export class Server implements Postmaster, Listener {
       database.boot(host);
       if (database.config.kind === 'pglite')
         host.log('PGlite has one session. Install PostgreSQL to test concurrent transactions');
-      if (database.hasUnsafeCommits)
-        host.gap('the crash could have lost commits with synchronous_commit = off, which is not simulated. Turn it on');
-      this.#wal = new Wal(host, database);
+      this.#assumeRole();
+      this.#wal = new Wal(host, database.memberOf(host));
       this.#recover();
+      if (database.failover !== undefined) this.#watch(database.failover);
     })();
+  }
+
+  #assumeRole(): void {
+    const { host, database } = this;
+    const wasStandby = this.#isStandby;
+    this.#generation = database.generation;
+    this.#isStandby = database.failover?.standby === host.name;
+    if (this.#isStandby) {
+      if (!wasStandby && database.failover?.hasHappened)
+        host.log(`failover: ${host.name} is back as a read-only standby`);
+      return;
+    }
+    database.sessions = () => this.activity();
+    if (database.hasUnsafeCommits)
+      host.gap('the crash could have lost commits with synchronous_commit = off, which is not simulated. Turn it on');
+  }
+
+  #watch(failover: Failover): void {
+    const check = (): void => {
+      failover.checkHealth(this.host);
+      this.#follow(failover);
+      this.#watch(failover);
+    };
+    this.host.after(HEALTH_CHECK_INTERVAL, this.event(check));
+  }
+
+  /** Applies a promotion, and drops the sessions that the other machine has ended by taking over. */
+  #follow(failover: Failover): void {
+    const { host, database } = this;
+    if (failover.isPromoted(host.name) && (this.#isStandby || this.#generation !== database.generation)) {
+      database.takeOver();
+      host.log(failover.promotionText());
+    }
+    database.releaseStandby();
+    if (this.#generation === database.generation) return;
+    for (const session of this.sessions.values()) session.abort();
+    this.#waits = [];
+    this.#assumeRole();
   }
 
   event(act: () => void): () => void {
     return () => {
       if (this.#hasFailed) return;
       try {
+        if (this.database.failover !== undefined && this.#generation !== undefined)
+          this.#follow(this.database.failover);
         act();
         this.#runSessions();
       } catch (error) {
@@ -130,7 +175,8 @@ export class Server implements Postmaster, Listener {
     this.host.log('received fast shutdown request');
     for (const session of this.sessions.values()) session.close(TERMINATED);
     this.#wal.commit((error) => {
-      if (error === null) [this.database.restart, this.database.hasUnsafeCommits] = ['shutdown', false];
+      const isPrimary = !this.#isStandby && this.#generation === this.database.generation;
+      if (error === null && isPrimary) [this.database.restart, this.database.hasUnsafeCommits] = ['shutdown', false];
       this.host.after(0, exit);
     });
   }
@@ -141,7 +187,8 @@ export class Server implements Postmaster, Listener {
     this.host.log(`PANIC: could not write to the WAL: ${error.message}`);
     for (const session of this.sessions.values()) session.abort();
     this.#waits = [];
-    this.database.engine.call('restart', 'crash');
+    if (!this.#isStandby) this.database.takeOver();
+    this.#generation = this.database.generation;
     if (this.#unavailable === SHUTTING_DOWN) return;
     this.#unavailable = RECOVERING;
     this.host.after(
@@ -151,7 +198,7 @@ export class Server implements Postmaster, Listener {
   }
 
   #recover(): void {
-    this.database.sessions = () => JSON.stringify([...this.sessions.values()].map((session) => session.activity()));
+    if (!this.#isStandby) this.database.sessions = () => this.activity();
     this.#unavailable = this.#wal.open() === undefined ? undefined : RECOVERING;
     if (this.#unavailable === undefined) this.host.log('database system is ready to accept connections');
     else
@@ -184,19 +231,45 @@ export class Server implements Postmaster, Listener {
     if (replicates) this.host.gap('replication connections are not supported. Poll a table, or use LISTEN and NOTIFY');
     if (replicates || user === ADMIN)
       return void socket.end(fatalMessage('28000', `role "${user}" is not permitted to log in`));
-    const session = new Session(this, socket, login);
+    const name = this.database.config.database;
+    const session = new Session(this, socket, this.#isStandby ? standbyLogin(login) : login);
+    this.database.memberOf(this.host).backends.add(session.pid);
     this.sessions.set(session.pid, session);
     const isReserved = this.sessions.size > this.database.config.maxConnections - RESERVED_CONNECTIONS;
     const isOpen = session.open((isSuperuser) => (isReserved && !isSuperuser ? RESERVED : undefined));
+    if (isOpen && this.#isStandby && login.parameters['database'] !== name)
+      this.host.gap(
+        `the standby serves only the database ${name}. Name the application's database in the option database`,
+      );
     return isOpen ? (messages) => session.receive(messages) : undefined;
   }
 
   // The Postmaster interface.
 
+  activity(): string {
+    return JSON.stringify([...this.sessions.values()].map((session) => session.activity()));
+  }
+
   observe(step: Step): Step {
     this.#waits = step.waits;
+    if (this.database.failover !== undefined) this.#checkSeparation(step);
     if (step.hasCommitted) this.#mayHaveNotifications = this.database.hasCommits = true;
     return step;
+  }
+
+  /** Reports a gap where it shows that both machines use one engine. */
+  #checkSeparation({ waits, hasCommitted }: Step): void {
+    const { sessions, host } = this;
+    if (
+      waits.some(({ pid, holders, ahead }) =>
+        [...holders, ...ahead].some((one) => sessions.has(one) !== sessions.has(pid)),
+      )
+    )
+      host.gap(
+        'lock conflicts between the primary and the standby are not simulated. Run DDL in migrations or set-up steps',
+      );
+    if (hasCommitted && this.#isStandby)
+      host.gap('a session on the standby has left read-only mode unnoticed. Change that mode only with SET or BEGIN');
   }
 
   syncCommit(done: (isDurable: boolean) => void): void {
@@ -241,6 +314,7 @@ export class Server implements Postmaster, Listener {
 
   remove(session: Session): void {
     this.sessions.delete(session.pid);
+    this.database.memberOf(this.host).backends.delete(session.pid);
     this.#blocked.delete(session);
   }
 }

@@ -20,6 +20,7 @@ import {
 } from '../engine/wire.ts';
 import { PROBE_RESULTS } from '../sql/rewrite.ts';
 import { TIMEOUTS, TRACKED, withCustomNames } from '../sql/settings.ts';
+import { isStandbyLogin, replicationUse, standbyStatus } from '../sql/standby.ts';
 import { seedSql } from '../virtual/install.ts';
 import { hostDependence } from '../virtual/rewrite.ts';
 import { definesListener, type Database } from './database.ts';
@@ -45,6 +46,8 @@ export interface Postmaster {
   readonly sessions: ReadonlyMap<number, Session>;
   /** Returns a function that runs `act` as an event, after which the sessions continue as far as they can. */
   event(act: () => void): () => void;
+  /** Returns the rows of pg_stat_activity as JSON. */
+  activity(): string;
   /** Takes note of the locks and commits of a step, and returns it. */
   observe(step: Step): Step;
   /** Calls `done` when a commit is durable, or the disk has failed. */
@@ -85,7 +88,7 @@ export class Session {
   lastSql = '';
   readonly #server: Postmaster;
   readonly #socket: Socket;
-  readonly #pipeline = new Pipeline();
+  readonly #pipeline: Pipeline;
   readonly #timers: Timers;
   /** The wall-clock times of the login, the transaction, the statement and the last change of state. */
   readonly #times: { started: number; began: number | undefined; asked: number; changed: number };
@@ -104,6 +107,7 @@ export class Session {
     this.#server = server;
     this.#socket = socket;
     this.login = login;
+    this.#pipeline = new Pipeline(isStandbyLogin(login));
     this.pid = database.newPid();
     this.key = Math.floor(host.random() * 2 ** 31);
     this.name = host.sessionOf(socket);
@@ -130,6 +134,7 @@ export class Session {
       return false;
     }
     this.#output = messages.map((one) => (typeOf(one) === 'K' ? message('K', int32(this.pid), int32(this.key)) : one));
+    if (isStandbyLogin(this.login)) this.#output = this.#output.map((one) => standbyStatus(one, this.login));
     this.#probe(statementMessages(seedSql(host.random())));
     this.#becomeIdle(true);
     return true;
@@ -162,6 +167,7 @@ export class Session {
 
   /** Continues after a lock wait, a sleep or another call. */
   resume(reply = ''): void {
+    if (this.#isClosed) return;
     if (this.phase === 'blocked' || this.phase === 'sleeping') this.#running?.request?.resumes();
     this.#follow(this.#server.database.engine.call('resume', this.pid, reply, this.#clock()));
   }
@@ -254,7 +260,7 @@ export class Session {
     this.#mayHaveNewSettings ||= rewritten.changesSettings;
     this.#listens ||= /\blisten\b/i.test(sql);
     this.#server.database.hasListenerFunctions ||= definesListener(sql);
-    const gap = hostDependence(sql);
+    const gap = hostDependence(sql) ?? (this.#server.database.failover && replicationUse(sql));
     if (gap !== undefined) this.#server.host.gap(gap);
   }
 
@@ -377,7 +383,7 @@ export class Session {
     const server = this.#server;
     const [action = ''] = call.split(' ', 1);
     const argument = call.slice(action.length + 1);
-    if (action === 'sessions') return server.database.sessions();
+    if (action === 'sessions') return server.activity();
     if (action === 'gap') server.host.gap(argument);
     else if (action === 'settings')
       [this.#timers.values, this.#mayHaveNewSettings] = [JSON.parse(argument) as string[], true];

@@ -4,22 +4,22 @@
  */
 import type * as Fs from 'node:fs';
 import type { ServiceHost } from '../../base/host.ts';
-import type { Database } from './database.ts';
+import type { Member } from './database.ts';
 
 const FILE = '/tmp/pg_wal';
 const RECORD = 'c';
 
 export class Wal {
   readonly #fs: typeof Fs;
-  readonly #database: Database;
+  readonly #member: Member;
   #fd: number | undefined;
   #length: number;
   #hasFailed = false;
 
-  constructor(host: ServiceHost, database: Database) {
+  constructor(host: ServiceHost, member: Member) {
     const fs = (this.#fs = host.require<typeof Fs>('fs'));
-    const count = (this.#length = database.durableCommits);
-    this.#database = database;
+    const count = (this.#length = member.durableCommits);
+    this.#member = member;
     if (count > 0 && !(fs.existsSync(FILE) && fs.readFileSync(FILE, 'latin1').startsWith(RECORD.repeat(count))))
       host.gap(
         'the disk has lost or damaged synced data, which is not simulated for PostgreSQL. Spare this machine from lost-writes and bit-rot',
@@ -32,7 +32,7 @@ export class Wal {
       const { constants, fsyncSync, openSync, writeSync } = this.#fs;
       this.#fd ??= openSync(FILE, constants.O_WRONLY | constants.O_CREAT);
       // Data whose sync has failed becomes durable only if it is written again.
-      const from = this.#database.durableCommits;
+      const from = this.#member.durableCommits;
       writeSync(this.#fd, RECORD.repeat(++this.#length - from), from);
       fsyncSync(this.#fd);
       this.#hasFailed = false;
@@ -52,7 +52,7 @@ export class Wal {
     }
     this.#fs.fdatasync(this.#fd as number, (error) => {
       this.#hasFailed ||= error !== null;
-      if (!this.#hasFailed) this.#database.durableCommits = Math.max(this.#database.durableCommits, length);
+      if (!this.#hasFailed) this.#member.durableCommits = Math.max(this.#member.durableCommits, length);
       done(error);
     });
   }

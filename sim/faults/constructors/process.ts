@@ -50,3 +50,19 @@ export interface RollingRestartOptions extends Instant {
  */
 export const rollingRestart = (fault: RollingRestartOptions): FaultOf<'rolling-restart'> =>
   plan('rolling-restart', fault);
+
+export interface FailoverFaultOptions extends TimedOnNode {
+  /**
+   * The fault that stops the primary. Its connections hang in a `crash` or a `pause`, and `terminate` closes them.
+   * @defaultValue `'crash'`
+   */
+  readonly mode?: 'crash' | 'terminate' | 'pause';
+}
+
+/**
+ * Stops the current primary of a service and promotes its standby: `failover({ node: db, at: '4s', for: '1s' })`.
+ *
+ * `node` is a service such as `postgres({ standby: true })`. After `for`, the old primary returns as the standby. If the
+ * standby is down, the primary only stops.
+ */
+export const failover = (fault: FailoverFaultOptions): FaultOf<'failover'> => plan('failover', fault);

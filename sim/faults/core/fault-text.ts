@@ -143,6 +143,8 @@ type LinkFault = {
 /** Describes process, clock, disk, multi-node, load and release faults. */
 function localText(fault: Local, { set, some }: Names): string {
   switch (fault.kind) {
+    case 'failover':
+      return `failover of ${fault.node} (${fault.mode} the primary)`;
     case 'kill':
       return `SIGKILL to ${fault.node}`;
     case 'terminate':

@@ -16,6 +16,7 @@ import type { Effect } from '../../world/effect.ts';
 import type { Node } from '../../world/node.ts';
 import type { World } from '../../world/world.ts';
 import type { Fault } from '../core/fault.ts';
+import { replicatedOf } from '../core/replicated.ts';
 import { ActiveFault } from './active-fault.ts';
 import { injectClockFault } from './clock.ts';
 import { injectDiskFault } from './disk.ts';
@@ -72,6 +73,8 @@ export class Injector {
       if (fault.kind === 'zone-outage' && nodesInside(fault, world.nodes).length === 0) {
         throw new ConfigError(`faults[${i}].zone`, fault.zone, `a zone of region ${fault.region}`);
       }
+      if (fault.kind === 'failover' && replicatedOf(world.named(fault.node)) === undefined)
+        throw new ConfigError(`faults[${i}].node`, fault.node, 'a service such as postgres({ standby: true })');
       if (fault.kind === 'bad-version') checkVersion(fault, `faults[${i}]`, world.nodes);
     }
   }
@@ -140,6 +143,7 @@ export class Injector {
       case 'slow':
       case 'destroy':
         return injectNodeFault(fault, force, node(), outages, this.cpus);
+      case 'failover':
       case 'kill':
       case 'terminate':
       case 'rolling-restart':

@@ -69,7 +69,7 @@ function crashInLoop(fault: FaultOf<'crash-loop'>, force: ActiveFault, node: Nod
   force.atEnd(() => outages.releaseHold(node, force.effect));
 }
 
-function pauseNode(force: ActiveFault, node: Node, outages: Outages): void {
+export function pauseNode(force: ActiveFault, node: Node, outages: Outages): void {
   outages.pause(node, force.effect);
   force.atEnd(() => outages.resume(node, force.effect));
 }

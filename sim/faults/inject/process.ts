@@ -1,13 +1,28 @@
-/** Injects faults that stop a process and leave its machine running. */
+/** Injects faults that stop a process and leave its machine running, and failovers. */
 import type { Micros } from '../../base/time.ts';
 import type { Node } from '../../world/node.ts';
 import { signal } from '../../world/process.ts';
+import { replicatedOf, type Replicated } from '../core/replicated.ts';
 import type { ProcessFault } from '../kinds/process.ts';
+import { USUAL_GRACE } from '../schemas/process.ts';
 import type { ActiveFault } from './active-fault.ts';
+import { holdDown, pauseNode } from './node.ts';
 import type { Outages } from './outages.ts';
 
 export function injectProcessFault(fault: ProcessFault, force: ActiveFault, outages: Outages): void {
   const { world } = force;
+  if (fault.kind === 'failover') {
+    const service = replicatedOf(world.named(fault.node)) as Replicated;
+    const { primary } = service;
+    service.failOver();
+    if (service.primary !== primary) force.effect.count++;
+    if (fault.mode === 'terminate')
+      injectProcessFault({ ...fault, kind: fault.mode, node: primary, grace: USUAL_GRACE }, force, outages);
+    else if (fault.mode === 'pause') pauseNode(force, world.named(primary), outages);
+    else if (fault.for === undefined) outages.leave(world.named(primary), force.effect);
+    else holdDown(force, world.named(primary), outages);
+    return;
+  }
   if (fault.kind === 'rolling-restart') {
     for (const [i, name] of fault.nodes.entries()) {
       const node = world.named(name);

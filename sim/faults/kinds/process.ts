@@ -24,4 +24,12 @@ export type RollingRestartFault = Momentary & {
   readonly grace: Micros;
 };
 
-export type ProcessFault = KillFault | TerminateFault | RollingRestartFault;
+/** The data of a `failover` fault. */
+export type FailoverFault = Lasting &
+  OnNode & {
+    readonly kind: 'failover';
+    /** How the primary stops. */
+    readonly mode: 'crash' | 'terminate' | 'pause';
+  };
+
+export type ProcessFault = FailoverFault | KillFault | TerminateFault | RollingRestartFault;

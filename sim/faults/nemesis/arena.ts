@@ -43,6 +43,15 @@ export class Arena {
     return this.nodes.filter((node) => this.allows(node, family));
   }
 
+  /** Returns the services that may fail over. Any member can be the primary, so the limits must allow crashes of all. */
+  failoverTargets(): readonly NemesisNode[] {
+    if (this.limits.families?.includes('crash') === false) return [];
+    return this.nodes.filter(
+      ({ id, members }) =>
+        members?.[0] === id && this.nodes.every((node) => !members.includes(node.id) || this.allows(node, 'crash')),
+    );
+  }
+
   /** Returns whether the limits allow a family, on at least one node. */
   offers(family: FaultFamily): boolean {
     return (this.limits.families?.includes(family) ?? true) && this.targets(family).length > 0;

@@ -4,7 +4,7 @@
  * The fault families that the nemesis can generate.
  *
  * - `crash`: a node loses its volatile state and restarts (once, in a loop, or with a torn last write); a program
- *   may also be killed or shut down
+ *   may also be killed or shut down, and a service with a standby may fail over
  * - `pause`: a node is suspended for a while
  * - `slow`: a node works slowly
  * - `partition`: nodes cannot reach each other (uniform, one isolated, by size, one-way, partial or flapping)

@@ -9,6 +9,7 @@ import {
   destroy,
   diskFull,
   diskSlow,
+  failover,
   fsyncFail,
   kill,
   lostWrites,
@@ -45,8 +46,20 @@ function pickTarget(
   return { node, hit, window };
 }
 
+/** Replaces some crashes with a failover. Many are short, so that the old primary returns while clients still use its address. */
+export function sometimesFailover({ arena, random, severity }: Omit<GeneratorContext, 'room'>): Fault[] | undefined {
+  const services = arena.failoverTargets();
+  if (services.length === 0 || !random.chance(0.4)) return undefined;
+  const node = random.pick(services);
+  const window = arena.window(random, random.pick([0, severity]));
+  if (window === undefined || !arena.claim([node], window)) return undefined;
+  return [failover({ ...window, node: node.id, mode: random.pick(['crash', 'terminate', 'pause'] as const) })];
+}
+
 export const generateCrash: FaultGenerator = (draw) => {
   const { arena, random } = draw;
+  const instead = sometimesFailover(draw);
+  if (instead !== undefined) return instead;
   const loops = random.chance(0.25);
   const target = pickTarget(draw, 'crash', { down: true, least: loops ? ms(20) : 1 });
   if (target === undefined) return [];

@@ -17,6 +17,7 @@ import {
 import type { Fault } from '../core/fault.ts';
 import type { TargetedArena } from './targeted-arena.ts';
 import type { FaultFamily } from './family.ts';
+import { sometimesFailover } from './generate-nodes.ts';
 import { idsOf } from './generator.ts';
 import { generatorFor } from './generators.ts';
 import type { NemesisProfile } from './profile.ts';
@@ -90,7 +91,8 @@ const MOVES = {
     family: 'crash',
     weight: 4,
     suitability: ({ hasUnsynced }) => (hasUnsynced ? 3 : 1),
-    make: (arena) => down(arena, arena.node, 'crash'),
+    make: (arena) =>
+      sometimesFailover({ arena, random: arena.random, severity: 1 }) ?? down(arena, arena.node, 'crash'),
   },
   crashPeer: { family: 'crash', weight: 2, make: (arena) => down(arena, arena.peer, 'crash') },
   pause: { family: 'pause', weight: 2, make: (arena) => down(arena, arena.node, 'pause') },

@@ -15,6 +15,8 @@ export interface NemesisNode {
   readonly hasProcess?: true;
   /** The nodes that can stand in for this one, if they are not all those of its role. */
   readonly group?: string;
+  /** The machines of the node's service, if it can fail over. The first one has the service's name. */
+  readonly members?: readonly string[];
   /** Set if the node has the option `throttles`. */
   readonly throttles?: true;
 }

@@ -3,8 +3,9 @@ import * as v from 'valibot';
 import { s } from '../../base/time.ts';
 import { duration, lasting, named, node, nodeList, timed } from './fields.ts';
 
-/** The default is Kubernetes' `terminationGracePeriodSeconds`. */
-const grace = v.optional(lasting, s(30));
+/** Kubernetes' default of `terminationGracePeriodSeconds`. */
+export const USUAL_GRACE: number = s(30);
+const grace = v.optional(lasting, USUAL_GRACE);
 
 const kill = v.strictObject({ kind: v.literal('kill'), ...timed, node });
 
@@ -18,4 +19,11 @@ const rollingRestart = v.strictObject({
   grace,
 });
 
-export const processFaults = [kill, terminate, rollingRestart] as const;
+const failover = v.strictObject({
+  kind: v.literal('failover'),
+  ...timed,
+  node,
+  mode: v.optional(v.picklist(['crash', 'terminate', 'pause'], '"crash", "terminate" or "pause"'), 'crash'),
+});
+
+export const processFaults = [kill, terminate, rollingRestart, failover] as const;
