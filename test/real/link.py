@@ -2,7 +2,7 @@
 import ctypes, fcntl, os, random, select, struct, subprocess
 
 CLONE_NEWNET, TUNSETIFF, TUN_WITHOUT_HEADER = 0x40000000, 0x400454CA, 0x1001
-devices, loss = {}, {}
+devices, loss, drops = {}, {}, {}
 random.seed(1)
 
 
@@ -23,7 +23,11 @@ while True:
         if device in ready:
             packet = os.read(device, 65536)
             target = devices.get('.'.join(map(str, packet[16:20])))
-            if packet[0] >> 4 == 4 and target and random.random() >= loss.get(source, 0):
+            if packet[0] >> 4 != 4 or target is None:
+                continue
+            if len(packet) > 100 and drops.get(source):
+                drops[source] -= 1
+            elif random.random() >= loss.get(source, 0):
                 os.write(target, packet)
     if 0 in ready:
         lines = os.read(0, 65536).decode().splitlines()
@@ -32,4 +36,6 @@ while True:
         for verb, address, *values in map(str.split, lines):
             if verb == 'loss':
                 loss[address] = float(values[0])
+            elif verb == 'drop':
+                drops[address] = int(values[0])
             print(boot(address) if verb == 'boot' else 'ok', flush=True)

@@ -46,6 +46,11 @@ export class TwoHosts {
     await Promise.all((from ? [from] : HOSTS).map((host) => this.#request(`loss ${ADDRESSES[host]} ${probability}`)));
   }
 
+  /** Drops a host's next packets of more than 100 bytes, which excludes bare acknowledgements. */
+  async dropNext(count: number, from: Host): Promise<void> {
+    await this.#request(`drop ${ADDRESSES[from]} ${count}`);
+  }
+
   /** Ends a host's processes and connections without notifying the other host, as a power failure does. */
   async reboot(host: Host): Promise<void> {
     this.#namespaces.set(host, await this.#request(`boot ${ADDRESSES[host]}`));
