@@ -57,10 +57,15 @@ const WEIGHTS = field(
   'The share of each callee or region, for the `weighted` policy. Those with no share are used only if no other is healthy.',
   { absent: 'equal' },
 );
-const TTL = field('ttl', period, 'The time for which resolvers cache an answer. The default is that of Route 53.', {
-  default: '60s',
-  keywords: forever(FOREVER),
-});
+const TTL = field(
+  'ttl',
+  period,
+  'The time for which resolvers cache an answer. The default is that of AWS load balancers.',
+  {
+    default: '60s',
+    keywords: forever(FOREVER),
+  },
+);
 const RESOLVERS = field('resolvers', count, 'The number of resolvers of each client group. Each has its own cache.', {
   default: '100',
   limit: upTo(10_000),

@@ -3,6 +3,9 @@
  * resolvers cache longer (`minTtl`), so their clients keep using a dead address long after others have left it.
  *
  * With Poisson queries, a of them per TTL T, the fraction answered with data from s ago is a/(1 + a) · (1 − s/T).
+ *
+ * Stale answers follow RFC 8767, except that a query waits for every name server's timeout instead of 1.8 s. There is no
+ * negative caching (RFC 2308) and no maximum TTL.
  */
 import {
   CallError,
@@ -36,6 +39,7 @@ export interface ResolverOptions {
   readonly holds?: Duration;
   /**
    * How long expired answers are served while no name server responds (RFC 8767). Many resolvers use a day.
+   * After a failed query, they are served at once for 30 s before the name servers are tried again.
    * @defaultValue `0`
    */
   readonly staleFor?: Duration;
@@ -63,9 +67,17 @@ const OPTIONS: OptionFields<ResolverOptions> = {
   role: true,
 };
 
+/** RFC 8767 recommends this time both as the TTL of a stale answer and as the pause after a failed query. */
+const STALE_PERIOD = s(30);
+
 export interface ResolverState {
   /** The cached answers, by name and client region. */
-  answers: Map<string, NameAnswer & { readonly expires: Micros }>;
+  answers: Map<string, NameAnswer & { readonly expires: Micros; recheckAt?: Micros }>;
+}
+
+function serveStale({ addresses }: NameAnswer, ctx: Context<ResolverState>): NameAnswer {
+  ctx.count('stale');
+  return { addresses, ttl: STALE_PERIOD };
 }
 
 /**
@@ -101,6 +113,7 @@ export function resolver(given: ResolverOptions): Actor<ResolverState, ResolverP
       ctx.count('hits');
       return { addresses: known.addresses, ttl: known.expires - now };
     }
+    if (known?.recheckAt !== undefined && now < known.recheckAt) return serveStale(known, ctx);
     ctx.count('misses');
     try {
       const answer = yield* asked(question, ctx);
@@ -110,8 +123,17 @@ export function resolver(given: ResolverOptions): Actor<ResolverState, ResolverP
       return { addresses: answer.addresses, ttl };
     } catch (error) {
       if (!(error instanceof CallError) || known === undefined || now >= known.expires + staleFor) throw error;
-      ctx.count('stale');
-      return { addresses: known.addresses, ttl: 0 };
+      if (error.code === 'no-such-name') {
+        ctx.update(({ answers }) => void answers.delete(key));
+        throw error;
+      }
+      const recheckAt = Math.min(ctx.clock.monotonic + STALE_PERIOD, known.expires + staleFor);
+      ctx.update(({ answers }) => {
+        const cached = answers.get(key);
+        // A concurrent query may have refreshed the answer.
+        if (cached?.expires === known.expires) cached.recheckAt = recheckAt;
+      });
+      return serveStale(known, ctx);
     }
   }
 

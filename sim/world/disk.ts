@@ -223,6 +223,11 @@ export class Disk implements DiskView {
     this.put({ op: 'journal', file, at: this.now, serial: this.serial++, value: copyOf(value) });
   }
 
+  /** Appends file data for which the file system has found space, even on a full disk. */
+  appendAllocated(file: string, value: unknown): void {
+    this.put({ op: 'append', file, at: this.now, serial: this.serial++, value: copyOf(value) }, false);
+  }
+
   /**
    * Like `fsync`, but only for the writes to `files`. A caller that `blocks` continues before the flush has ended, as if
    * it had waited. Therefore `fails` reports the outcome at once, and a crash during the flush loses all later writes.
@@ -254,8 +259,8 @@ export class Disk implements DiskView {
     return this.node.world.now;
   }
 
-  private put(write: Write): void {
-    if ((write.op === 'write' || write.op === 'append') && this.isFull()) {
+  private put(write: Write, needsSpace = write.op === 'write' || write.op === 'append'): void {
+    if (needsSpace && this.isFull()) {
       throw new CallError('disk', 'disk-full', `no space left on the disk of ${this.node.id}`, true);
     }
     applyWrite(this.cached, write, 'intact');

@@ -209,10 +209,10 @@ describe('disk faults', () => {
   };
   const load = ({ read }) => read('file');
 
-  test('a full disk rejects writes and new files, but not removals', async () => {
+  test('a full disk rejects new pages and directories, but not removals', async () => {
     const use = async ({ fs, sleep, codeOf }) => {
       await sleep(150);
-      const tries = [() => fs.appendFileSync('shipped.txt', 'x'), () => fs.promises.mkdir('new')];
+      const tries = [() => fs.appendFileSync('shipped.txt', 'x'.repeat(4096)), () => fs.promises.mkdir('new')];
       return [...(await Promise.all(tries.map(codeOf))), fs.statfsSync('.').bfree, fs.unlinkSync('shipped.txt')];
     };
     expect((await perform(use, undefined, during('disk-full'))).first).toEqual(['ENOSPC', 'ENOSPC', 0, null]);
@@ -239,6 +239,24 @@ describe('disk faults', () => {
       ['EIO', 'EIO'],
       ['', 'x'],
     ]);
+  });
+
+  // Linux: Documentation/filesystems/vfs.rst, "Handling errors during writeback".
+  test('a failed fsync is reported once to each descriptor that had the file open', async () => {
+    const use = async ({ fs, sleep, codeOf, read }) => {
+      const [writer, other, unrelated] = ['log', 'log', 'unrelated'].map((name) => fs.openSync(name, 'a'));
+      const handle = await fs.promises.open('log');
+      const syncs = (...fds) => Promise.all(fds.map((fd) => codeOf(() => fs.fsyncSync(fd))));
+      await sleep(150);
+      fs.writeSync(writer, 'cached');
+      const failed = await syncs(writer);
+      await sleep(100);
+      failed.push(...(await syncs(other)), await codeOf(() => handle.datasync()));
+      const later = await syncs(writer, other, handle.fd, unrelated, fs.openSync('log'));
+      return [failed, later.includes('EIO'), read('log')];
+    };
+    const { first } = await perform(use, undefined, during('fsync-fail'));
+    expect(first).toEqual([['EIO', 'EIO', 'EIO'], false, 'cached']);
   });
 
   test('lost writes and a wipe lose synced data', async () => {

@@ -43,12 +43,12 @@ test('a torn transaction is dropped whole, and the AOF stays usable', async () =
 
 test('a full disk makes everysec reject writes, and always exit before it replies', async () => {
   const full = [{ kind: 'disk-full', node: 'cache', at: '2s', for: '1s' }];
-  expect((await run('everysec', full)).replies.slice(1)).toEqual([
+  expect((await run('largeEverysec', full)).replies.slice(1)).toEqual([
     '2.1: +OK',
     expect.stringContaining('-MISCONF'),
     '4: 2',
   ]);
-  const { replies, states, read } = await run('always', full);
+  const { replies, states, read } = await run('largeAlways', full);
   expect(replies).not.toContain('2.1: +OK');
   expect([states.cache.exitCode, read]).toEqual([1, '1']);
 });

@@ -10,6 +10,7 @@ import { checkAccess } from '../../os/files/paths.ts';
 import { FSReqCallback, Requests, USE_PROMISES, type Request } from './requests.ts';
 import { statFieldsOf } from '../../os/files/stats.ts';
 import type { SystemCalls } from '../../os/files/system-calls.ts';
+import type { Syncable } from '../../os/files/volume.ts';
 import { listTree } from './list-tree.ts';
 import { statWatcherClass } from './watchers.ts';
 import { wholeFileJobs } from './whole-files.ts';
@@ -54,7 +55,7 @@ function opening({ thread, calls, requests, checkFd }: Parts): object {
   };
   const sync = (syscall: string) => (fd: number, request: Request) => {
     checkFd(fd);
-    const toSync = (): Inode => descriptors.syncable(fd);
+    const toSync = (): Syncable => descriptors.syncable(fd);
     return requests.run(request, [syscall], () => requests.changed(syscall, fd), toSync);
   };
   return {
@@ -78,7 +79,7 @@ function opening({ thread, calls, requests, checkFd }: Parts): object {
     writeFileUtf8: (file: Path | number, text: string, flags: number, mode: number) =>
       using(file, flags, mode, 'write', (fd) => {
         if (text === '') return;
-        descriptors.write(fd, Buffer.from(text));
+        descriptors.writeAll(fd, Buffer.from(text));
         requests.changed('write', file);
         if (descriptors.get(fd).syncs) volume.syncNow(descriptors.syncable(fd));
       }),

@@ -6,8 +6,7 @@ import { AsyncResource } from 'node:async_hooks';
 import type { Thread } from '../runtime/thread.ts';
 import { attempt, Errno, systemError, type Call, type Path } from '../../os/files/errno.ts';
 import { OPEN_FLAGS } from '../../os/base/linux.ts';
-import type { Inode } from '../../os/files/inode.ts';
-import type { Volume } from '../../os/files/volume.ts';
+import type { Syncable, Volume } from '../../os/files/volume.ts';
 
 /**
  * The time of a trip through the thread pool, in microseconds. It is short, so that a server that reads its files at
@@ -43,22 +42,22 @@ export class Requests {
     this.volume = volume;
   }
 
-  /** `toSync` is called after `work`. If it returns an inode, the call includes an fsync of it. */
-  run(request: Request, call: Call, work: () => unknown, toSync?: () => Inode | undefined): unknown {
+  /** `toSync` is called after `work`. If it returns a file, the call includes an fsync of it. */
+  run(request: Request, call: Call, work: () => unknown, toSync?: () => Syncable | undefined): unknown {
     this.thread.assertRunning();
     if (request === undefined) {
       return this.now(call, () => {
         const result = work();
-        const node = toSync?.();
-        if (node !== undefined) this.volume.syncNow(node);
+        const file = toSync?.();
+        if (file !== undefined) this.volume.syncNow(file);
         return result;
       });
     }
     const result = attempt(work);
-    const node = result instanceof Errno ? undefined : attempt(() => toSync?.());
-    const outcome = node instanceof Errno ? node : result;
+    const file = result instanceof Errno ? undefined : attempt(() => toSync?.());
+    const outcome = file instanceof Errno ? file : result;
     const start = (pending: FSReqCallback | FSReqPromise, settle: Settle): void =>
-      this.complete(pending, node instanceof Errno ? undefined : node, (isDurable) => {
+      this.complete(pending, file instanceof Errno ? undefined : file, (isDurable) => {
         const failure = isDurable ? outcome : new Errno('EIO');
         if (failure instanceof Errno) settle(withoutFrames(systemError(failure, call)));
         else if (result === undefined) settle(null);
@@ -94,7 +93,7 @@ export class Requests {
     return result;
   }
 
-  private complete(pending: object, toSync: Inode | undefined, done: (isDurable: boolean) => void): void {
+  private complete(pending: object, toSync: Syncable | undefined, done: (isDurable: boolean) => void): void {
     const { loop } = this.thread;
     const type = pending instanceof FSReqPromise ? 'FSREQPROMISE' : 'FSREQCALLBACK';
     const resource = new AsyncResource(type, { requireManualDestroy: true });

@@ -40,8 +40,13 @@ export function wholeFileJobs(thread: Thread): object {
     constructor(path: Path, flags: number, mode: number, data: ArrayBufferView) {
       super(path, flags, mode, (fd, done) => {
         const close: Done = (error) => call('close', [fd], (closeError) => done(error ?? closeError));
-        if (data.byteLength === 0) close(null);
-        else call('writeBuffers', [fd, [data], null], close);
+        const writeFrom = (at: number): void => {
+          if (at === data.byteLength) return close(null);
+          call('writeBuffer', [fd, data, at, null, null], (error, count) =>
+            error ? close(error) : writeFrom(at + Number(count)),
+          );
+        };
+        writeFrom(0);
       });
     }
   }

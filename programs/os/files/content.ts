@@ -9,6 +9,8 @@ export class Content {
   private readonly pages = new Map<number, Uint8Array>();
   /** The bytes of the image, which are read on first use. They show through where no page has been written. */
   private original: Uint8Array | (() => Uint8Array);
+  /** The ranges of pages for which `fallocate` has reserved space. */
+  private reserved: [first: number, end: number][] = [];
 
   constructor(size = 0, load?: () => Uint8Array) {
     this.size = size;
@@ -18,6 +20,20 @@ export class Content {
   /** The number of pages that take up space. */
   get allocated(): number {
     return Math.max(this.pages.size, this.original === NOTHING ? 0 : Math.ceil(this.size / PAGE));
+  }
+
+  /** Returns how many of the `length` bytes from position `at` can be written before a new page is needed. */
+  spaceAt(at: number, length: number): number {
+    let index = Math.floor(at / PAGE);
+    while (index * PAGE < at + length && this.isAllocated(index)) index++;
+    return Math.max(0, Math.min(length, index * PAGE - at));
+  }
+
+  reserve(at: number, length: number): void {
+    const [first, end] = [Math.floor(at / PAGE), Math.ceil((at + length) / PAGE)];
+    const last = this.reserved.at(-1);
+    if (last !== undefined && last[0] <= first && first <= last[1]) last[1] = Math.max(last[1], end);
+    else this.reserved.push([first, end]);
   }
 
   /** Fills `target` from position `at`, and returns the number of bytes read. */
@@ -48,8 +64,14 @@ export class Content {
       this.original = size === 0 || this.original === NOTHING ? NOTHING : this.loaded().subarray(0, size);
       for (const index of this.pages.keys()) if (index * PAGE >= size) this.pages.delete(index);
       this.pages.get(Math.floor(size / PAGE))?.fill(0, size % PAGE);
+      this.reserved = this.reserved.map(([first, end]) => [first, Math.min(end, Math.ceil(size / PAGE))]);
     }
     this.size = size;
+  }
+
+  private isAllocated(index: number): boolean {
+    if (this.pages.has(index) || index * PAGE < this.loaded().length) return true;
+    return this.reserved.some(([first, end]) => first <= index && index < end);
   }
 
   private loaded(): Uint8Array {

@@ -2,7 +2,7 @@
 import { StringDecoder } from 'node:string_decoder';
 import { fail } from './errno.ts';
 import { Directory, Inode, Type } from './inode.ts';
-import type { Volume } from './volume.ts';
+import type { Syncable, Volume } from './volume.ts';
 
 /** What the devices need of a process. */
 export interface Devices {
@@ -12,8 +12,7 @@ export interface Devices {
   readonly random: () => number;
 }
 
-export interface OpenFile {
-  readonly node: Inode;
+export interface OpenFile extends Syncable {
   readonly isReadable: boolean;
   readonly isWritable: boolean;
   readonly appends: boolean;
@@ -43,13 +42,14 @@ export class Descriptors {
     for (const [fd, target] of ['stdin', 'stdout', 'stderr'].entries()) {
       const node = new Inode(target, fd + 1, fd === 0 ? Type.device | 0o666 : Type.pipe | 0o600, volume.now());
       node.target = target;
-      this.open.set(fd, { node, isReadable: fd === 0, isWritable: fd > 0, appends: false, syncs: false, position: 0 });
+      const access = { isReadable: fd === 0, isWritable: fd > 0, appends: false, syncs: false };
+      this.open.set(fd, { node, ...access, position: 0, seenErrors: 0 });
     }
   }
 
-  add(file: OpenFile): number {
+  add(file: Omit<OpenFile, 'seenErrors'>): number {
     while (this.open.has(this.lowest)) this.lowest++;
-    this.open.set(this.lowest, file);
+    this.open.set(this.lowest, { ...file, seenErrors: file.node.syncErrors });
     return this.lowest;
   }
 
@@ -75,7 +75,7 @@ export class Descriptors {
     return count;
   }
 
-  /** Writes all bytes. The caller performs the fsync if the file `syncs`. */
+  /** Returns the number of bytes written, which a full disk can reduce. The caller performs the fsync if the file `syncs`. */
   write(fd: number, bytes: Uint8Array, position = -1): number {
     const file = this.get(fd);
     const { node } = file;
@@ -85,10 +85,16 @@ export class Descriptors {
     else if (bytes.length > 0) {
       const at = file.appends ? node.content.size : position < 0 ? file.position : position;
       if (at + bytes.length > MAX_SIZE) fail('EFBIG');
-      this.volume.write(node, bytes, at);
-      if (position < 0) file.position = at + bytes.length;
+      const count = this.volume.write(node, bytes, at);
+      if (position < 0) file.position = at + count;
+      return count;
     }
     return bytes.length;
+  }
+
+  /** Continues after a short write, until all bytes are written or a write fails. */
+  writeAll(fd: number, bytes: Uint8Array): void {
+    for (let done = 0; done < bytes.length;) done += this.write(fd, bytes.subarray(done));
   }
 
   /** Reads from the descriptor's position to the end. */
@@ -106,10 +112,18 @@ export class Descriptors {
     this.volume.truncate(node, size);
   }
 
-  /** Returns the inode for an fsync, which pipes and devices do not support. */
-  syncable(fd: number): Inode {
-    const { node } = this.get(fd);
-    return node.type === Type.file || node instanceof Directory ? node : fail('EINVAL');
+  allocate(fd: number, at: number, length: number): void {
+    const { node, isWritable } = this.get(fd);
+    if (!isWritable) fail('EBADF');
+    if (node.type !== Type.file) fail('EINVAL');
+    if (at + length > MAX_SIZE) fail('EFBIG');
+    this.volume.allocate(node, at, length);
+  }
+
+  /** Returns the file for an fsync, which pipes and devices do not support. */
+  syncable(fd: number): Syncable {
+    const file = this.get(fd);
+    return file.node.type === Type.file || file.node instanceof Directory ? file : fail('EINVAL');
   }
 
   private readDevice(name: string, target: Uint8Array): number {

@@ -44,6 +44,8 @@ export class Inode {
   content = new Content();
   /** The target of a symbolic link, or the name of a device. */
   target = '';
+  /** The number of failed fsyncs since the mount. */
+  syncErrors = 0;
   watchers: Set<Watcher> | undefined;
 
   constructor(key: string, number: number, mode: number, time: number) {

@@ -50,7 +50,7 @@ export function copyFile(calls: SystemCalls, from: Path, to: Path, flags: number
         if (copy.content.size > 0) descriptors.truncate(target, 0);
         if (copy.type === Type.file) calls.chmod(copy, node.mode);
         if ((flags & COPYFILE_FICLONE_FORCE) !== 0) fail('ENOTSUP');
-        if (node.type !== Type.device) descriptors.write(target, descriptors.readAll(source));
+        if (node.type !== Type.device) descriptors.writeAll(target, descriptors.readAll(source));
       });
       if (!(failure instanceof Errno)) return;
       attempt(() => calls.unlink(to));

@@ -27,7 +27,7 @@ export type Attributes = Partial<Pick<Inode, 'mode' | 'uid' | 'gid' | 'atime' | 
 /** `data` is latin1 text and lies within one page. */
 export type InodeRecord = { readonly time: number } & (
   | { readonly at: number; readonly data: string }
-  | { readonly size: number }
+  | { readonly size: number; readonly reserves?: readonly [at: number, length: number] }
   | { readonly attributes: Attributes }
 );
 
@@ -43,6 +43,7 @@ export function applyRecord(node: Inode, record: InodeRecord): void {
   node.ctime = record.time;
   if ('attributes' in record) return void Object.assign(node, record.attributes);
   node.mtime = record.time;
-  if ('size' in record) node.content.truncate(record.size);
-  else node.content.write(Buffer.from(record.data, 'latin1'), record.at);
+  if ('data' in record) return node.content.write(Buffer.from(record.data, 'latin1'), record.at);
+  node.content.truncate(record.size);
+  if (record.reserves !== undefined) node.content.reserve(...record.reserves);
 }

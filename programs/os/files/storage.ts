@@ -9,6 +9,8 @@ export interface Storage {
   foundDamage?(path: string, isTorn: boolean): void;
   /** Whether old data reaches the disk without a sync. */
   readonly writesBack: boolean;
+  /** For repros of 0.3.0: a full disk rejects every write and new entry, and only its caller sees a failed fsync. */
+  readonly legacyErrors?: boolean | undefined;
   /** Calls `done`, outside any turn, when `op` has settled. */
   wait(op: Op<unknown>, done: (succeeded: boolean) => void): void;
   /**
@@ -26,6 +28,7 @@ export interface StoredRecord {
 /** A node's disk with the operations that are not part of the public interface. sim/world/disk.ts documents them. */
 export type Device = Context['disk'] & {
   writesBackAfter: number;
+  appendAllocated(file: string, value: unknown): void;
   journal(file: string, value: unknown): void;
   fsyncFiles(files: readonly string[], blocks: boolean): { readonly op: Op<void>; readonly fails: boolean };
   scan(): readonly (readonly [file: string, records: readonly StoredRecord[]])[];

@@ -33,6 +33,16 @@ export interface Mount {
   readonly wall: () => number;
 }
 
+/** An open file as the subject of an fsync. Linux reports a failure once to each one that was open at the time. */
+export interface Syncable {
+  readonly node: Inode;
+  /** The inode's `syncErrors` when the file was opened or last synced. */
+  seenErrors: number;
+}
+
+/** ext4 stores a shorter target of a symbolic link in the inode. */
+const INLINE_TARGET = 60;
+
 /** The numbers below this one belong to the pipes of a process. */
 const FIRST_ID = 16;
 
@@ -85,7 +95,8 @@ export class Volume {
 
   /** Links `node` at `to`, unlinks it at `from`, or both. */
   move(node: Inode, from: Entry | undefined, to: Entry | undefined): void {
-    if (from === undefined && this.isFull()) fail('ENOSPC');
+    const needsPage = node instanceof Directory || node.target.length >= INLINE_TARGET || this.storage.legacyErrors;
+    if (from === undefined && needsPage && this.isFull()) fail('ENOSPC');
     const { key, mode } = node;
     const removed = to === undefined ? node : to.parent.get(to.name);
     const target = isWithin(node.target, this.home) ? `\0${node.target.slice(this.home.length)}` : node.target;
@@ -102,9 +113,12 @@ export class Volume {
     notifyOfMove(node, from, to, removed);
   }
 
-  write(node: Inode, bytes: Uint8Array, at: number): void {
-    if (bytes.length === 0) return;
-    if (this.isFull()) fail('ENOSPC');
+  /** Returns the number of bytes written. On a full disk, the write ends at the first page that the file does not have. */
+  write(node: Inode, given: Uint8Array, at: number): number {
+    if (given.length === 0) return 0;
+    const space = this.storage.legacyErrors ? 0 : node.content.spaceAt(at, given.length);
+    const bytes = space < given.length && this.isFull() ? given.subarray(0, space) : given;
+    if (bytes.length === 0) fail('ENOSPC');
     const time = this.now();
     const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
     node.content.write(bytes, at);
@@ -113,9 +127,19 @@ export class Volume {
     // Pages reach the disk independently of each other.
     forEachPage(at, bytes.length, (_index, _offset, done, count) => {
       const record: InodeRecord = { time, at: at + done, data: buffer.toString('latin1', done, done + count) };
-      this.device.append(INODE_LOG + node.key, record);
+      this.device.appendAllocated(INODE_LOG + node.key, record);
     });
     this.changed(node);
+    return bytes.length;
+  }
+
+  /** Reserves space for a range and extends the file to its end, like `fallocate`. */
+  allocate(node: Inode, at: number, length: number): void {
+    const size = Math.max(node.content.size, at + length);
+    const hasSpace = node.content.spaceAt(at, length) === length;
+    if (hasSpace && size === node.content.size) return;
+    if (!hasSpace && this.isFull()) fail('ENOSPC');
+    this.update(node, { time: this.now(), size, reserves: [at, length] });
   }
 
   truncate(node: Inode, size: number): void {
@@ -127,21 +151,31 @@ export class Volume {
   }
 
   /** Calls `done`, outside any turn, when the flush has ended. */
-  sync(node: Inode, done: (succeeded: boolean) => void): void {
+  sync(file: Syncable, done: (succeeded: boolean) => void): void {
+    const { node } = file;
     const ids = this.dependencies.coveredBy(node.key);
     this.storage.wait(this.device.fsyncFiles(logsOf(node, ids), false).op, (succeeded) => {
       if (succeeded) this.dependencies.markDurable(ids);
-      done(succeeded);
+      done(this.settleSync(file, succeeded));
     });
   }
 
   /** Blocks the process for the flush. It fails if the fault `fsync-fail` is active at the call. */
-  syncNow(node: Inode): void {
+  syncNow(file: Syncable): void {
+    const { node } = file;
     const ids = this.dependencies.coveredBy(node.key);
     const { op, fails } = this.device.fsyncFiles(logsOf(node, ids), true);
     this.storage.block(op);
-    if (fails) fail('EIO');
-    this.dependencies.markDurable(ids);
+    if (!fails) this.dependencies.markDurable(ids);
+    if (!this.settleSync(file, !fails)) fail('EIO');
+  }
+
+  /** Returns whether the fsync reports success. */
+  private settleSync(file: Syncable, isFlushed: boolean): boolean {
+    const { node, seenErrors } = file;
+    if (!isFlushed && !this.storage.legacyErrors) node.syncErrors++;
+    file.seenErrors = node.syncErrors;
+    return isFlushed && seenErrors === node.syncErrors;
   }
 
   private update(node: Inode, record: InodeRecord): void {

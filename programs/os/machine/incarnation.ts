@@ -121,6 +121,7 @@ export class Incarnation implements Host {
       disk: ctx.disk,
       paths: new Map(),
       foundDamage: (path, isTorn) => this.observer?.foundDamage(path, isTorn),
+      legacyErrors: cluster.settings.legacyTiming,
       writesBack: !cluster.world.legacyPrograms,
       wait: (op, done) => this.wait(op, done),
       block: (op, done) => this.block(op, done),

@@ -93,12 +93,7 @@ function dataCalls(fs: FileSystem): Calls {
     fd_tell: (fd: number, result: number) => memory.setU64(result, fs.file(fd, 'ESPIPE').file.position),
     fd_advise: (fd: number) => (fs.file(fd, 'ESPIPE'), 0),
     fd_allocate(fd: number, offset: bigint, length: bigint) {
-      const file = fs.file(fd, 'ESPIPE');
-      const size = offsetOf(offset) + offsetOf(length);
-      if (!file.file.isWritable) fail('EBADF');
-      if (size <= file.file.node.content.size) return 0;
-      if (fs.calls.volume.isFull()) fail('ENOSPC');
-      file.truncate(size);
+      fs.file(fd, 'ESPIPE').allocate(offsetOf(offset), offsetOf(length));
       return 0;
     },
     fd_filestat_set_size: (fd: number, size: bigint) => (fs.file(fd, 'EINVAL').truncate(offsetOf(size)), 0),

@@ -5,6 +5,7 @@ import { fail } from '../../os/files/errno.ts';
 import { Directory, pathOf, type Inode } from '../../os/files/inode.ts';
 import { childPath } from '../../os/files/names.ts';
 import { SystemCalls } from '../../os/files/system-calls.ts';
+import type { Syncable } from '../../os/files/volume.ts';
 import { ERRNO, FileType } from '../abi.ts';
 import type { Descriptor, WasiContext } from '../descriptor.ts';
 import { FileDescriptor } from './open-file.ts';
@@ -86,15 +87,15 @@ export class FileSystem {
     return Buffer.from(name[0] === '/' ? name : childPath(entry === undefined ? '/' : pathOf(entry), name), 'latin1');
   }
 
-  /** Stops the process until the inode is durable, and returns the result of the call. */
-  sync(node: Inode): number {
+  /** Stops the process until the file is durable, and returns the result of the call. */
+  sync(file: Syncable): number {
     const { volume } = this.calls;
     if (!this.canWait) {
-      volume.syncNow(node);
+      volume.syncNow(file);
       return 0;
     }
     let result: number | undefined;
-    volume.sync(node, (succeeded) => (result = succeeded ? 0 : ERRNO.EIO));
+    volume.sync(file, (succeeded) => (result = succeeded ? 0 : ERRNO.EIO));
     return this.context.wait(
       () => result !== undefined,
       () => result as number,
@@ -103,7 +104,7 @@ export class FileSystem {
 
   /** Completes a write that has succeeded. */
   written(descriptor: Descriptor): number {
-    return descriptor instanceof FileDescriptor && descriptor.syncs ? this.sync(descriptor.file.node) : 0;
+    return descriptor instanceof FileDescriptor && descriptor.syncs ? this.sync(descriptor.file) : 0;
   }
 
   /** The times are in nanoseconds, and `flags` says which of them to set. */

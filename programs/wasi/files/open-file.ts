@@ -2,6 +2,7 @@
 import type { Descriptors, OpenFile } from '../../os/files/descriptors.ts';
 import { attempt, Errno } from '../../os/files/errno.ts';
 import { Type, type Inode } from '../../os/files/inode.ts';
+import type { Syncable } from '../../os/files/volume.ts';
 import { ERRNO, FileType, Flag } from '../abi.ts';
 import type { Descriptor } from '../descriptor.ts';
 import type { Memory } from '../memory.ts';
@@ -65,7 +66,11 @@ export class FileDescriptor implements Descriptor {
     this.table.truncate(this.fd, size);
   }
 
-  syncable(): Inode {
+  allocate(at: number, length: number): void {
+    this.table.allocate(this.fd, at, length);
+  }
+
+  syncable(): Syncable {
     return this.table.syncable(this.fd);
   }
 

@@ -8,13 +8,11 @@ import { Aggregate, catchError, RedisError, type Reply } from '../protocol/reply
 import type { Blocked } from './blocking.ts';
 import type { Command } from './command.ts';
 import { removeFrom, type Database } from './database.ts';
+import { OutputLimit } from './output-limit.ts';
 import type { RedisServer } from './server.ts';
 
 /** `replay` reads the AOF, `primary` is a replica's link to its primary, and `reader` is the handle. */
 export type ClientKind = 'normal' | 'replica' | 'script' | 'replay' | 'primary' | 'reader';
-
-/** The hard limit of `client-output-buffer-limit pubsub`. */
-const MAX_SUBSCRIBER_BACKLOG = 32 * 1024 * 1024;
 
 export class Client {
   readonly id: number;
@@ -45,6 +43,7 @@ export class Client {
   /** The command that waits for the end of CLIENT PAUSE. */
   postponed: readonly string[] | undefined;
   isClosed = false;
+  readonly outputLimit: OutputLimit;
   private closesAfterReply = false;
   private readonly server: RedisServer;
   private readonly parser = new RequestParser();
@@ -59,6 +58,7 @@ export class Client {
     this.id = id;
     this.kind = kind;
     this.socket = socket;
+    this.outputLimit = new OutputLimit(server, this);
     this.createdAt = this.activeAt = server.now;
     this.isReported = socket !== undefined;
     this.session = socket === undefined ? kind : server.host.sessionOf(socket);
@@ -67,6 +67,11 @@ export class Client {
   get isSubscribed(): boolean {
     const { channel, pattern, shard } = this.subscriptions;
     return channel.size + pattern.size + shard.size > 0;
+  }
+
+  /** The number of bytes of output that the kernel has not accepted yet. */
+  get backlog(): number {
+    return this.output.length + (this.socket?.writableLength ?? 0);
   }
 
   receive(bytes: string): void {
@@ -129,10 +134,12 @@ export class Client {
   write(text: string): void {
     if (text === '' || this.socket === undefined || this.isClosed) return;
     this.output += text;
+    this.outputLimit.queued += text.length;
     this.server.unflushed.add(this);
   }
 
   flush(): void {
+    this.outputLimit.enforce();
     const { socket, output } = this;
     this.output = '';
     if (socket === undefined || this.isClosed) return;
@@ -140,7 +147,7 @@ export class Client {
     if (this.closesAfterReply) {
       this.release();
       socket.destroySoon();
-    } else if (this.isSubscribed && socket.writableLength > MAX_SUBSCRIBER_BACKLOG) this.close();
+    }
   }
 
   closeAfterReply(): void {

@@ -7,7 +7,13 @@ export interface Setting {
   /** The default. */
   readonly value: string;
   /** A function returns the normal form of a value, or throws a `RedisError`. */
-  readonly kind: 'integer' | 'memory' | 'boolean' | 'text' | readonly string[] | ((value: string) => string);
+  readonly kind:
+    | 'integer'
+    | 'memory'
+    | 'boolean'
+    | 'text'
+    | readonly string[]
+    | ((value: string, current: string) => string);
   /** The range of an integer. It is from 0 to 2^31 - 1 by default. */
   readonly range?: readonly [number, number];
   readonly isImmutable?: boolean;
@@ -26,6 +32,24 @@ function eventFlags(value: string): string {
   const all = value.replaceAll('A', EVENT_CLASSES);
   const flags = [...`${EVENT_CLASSES}nKEm`].filter((flag) => all.includes(flag)).join('');
   return flags.replace(EVENT_CLASSES, 'A');
+}
+
+const OUTPUT_LIMITS = 'normal 0 0 0 slave 268435456 67108864 60 pubsub 33554432 8388608 60';
+
+/** Each class of clients has a hard limit, a soft limit and a number of seconds. Classes that are omitted keep theirs. */
+function outputLimits(value: string, current: string): string {
+  const given = value === '' ? [] : value.toLowerCase().split(' ');
+  const limits = current.split(' ');
+  if (given.length % 4 !== 0) fail('Wrong number of arguments in buffer limit configuration.');
+  while (given.length > 0) {
+    const [name = '', hard = '', soft = '', seconds = ''] = given.splice(0, 4);
+    const at = limits.indexOf(name === 'replica' ? 'slave' : name);
+    if (at % 4 !== 0) fail('Invalid client class specified in buffer limit configuration.');
+    if (!MEMORY.test(hard) || !MEMORY.test(soft) || !/^\d+$/.test(seconds))
+      fail('Error in hard, soft or soft_seconds setting in buffer limit configuration.');
+    limits.splice(at + 1, 3, parseMemory(hard), parseMemory(soft), String(Number(seconds)));
+  }
+  return limits.join(' ');
 }
 
 /** Settings as `name=default`, by kind. Those that tune Redis' implementation are stored and have no effect. */
@@ -62,6 +86,7 @@ const defaultSettings = (): ReadonlyMap<string, Setting> =>
     ['maxmemory-samples', { value: '5', kind: 'integer', range: [1, MAX_INT] }],
     ['maxclients', { value: '10000', kind: 'integer', range: [1, 2 ** 32 - 1] }],
     ['notify-keyspace-events', { value: '', kind: eventFlags }],
+    ['client-output-buffer-limit', { value: OUTPUT_LIMITS, kind: outputLimits }],
     ['appendfsync', { value: 'everysec', kind: ['everysec', 'always', 'no'] }],
     ['loglevel', { value: 'notice', kind: ['debug', 'verbose', 'notice', 'warning'] }],
     ['list-max-listpack-size', { value: '-2', kind: 'integer', range: [-MAX_INT - 1, MAX_INT] }],
@@ -76,16 +101,19 @@ const canonical = (name: string): string =>
   name === 'lua-time-limit' ? 'busy-reply-threshold' : name.replace('ziplist', 'listpack').replace('slave', 'replica');
 
 const UNITS = { b: 1, k: 1e3, kb: 2 ** 10, m: 1e6, mb: 2 ** 20, g: 1e9, gb: 2 ** 30 };
+const MEMORY = /^(\d{1,19})(b|[kmg]b?)?$/;
 
-function normalise({ kind, range: [min, max] = [0, MAX_INT] }: Setting, value: string): string {
-  if (typeof kind === 'function') return kind(value);
+function parseMemory(text: string): string {
+  const [, digits, unit = 'b'] = MEMORY.exec(text) ?? fail('argument must be a memory value');
+  return String(BigInt(digits as string) * BigInt(UNITS[unit as keyof typeof UNITS]));
+}
+
+function normalise({ kind, range: [min, max] = [0, MAX_INT] }: Setting, value: string, current: string): string {
+  if (typeof kind === 'function') return kind(value, current);
   if (kind === 'text') return value;
   const lower = value.toLowerCase();
   if (kind === 'boolean') return lower === 'yes' || lower === 'no' ? lower : fail("argument must be 'yes' or 'no'");
-  if (kind === 'memory') {
-    const [, digits, unit = 'b'] = /^(\d{1,19})(b|[kmg]b?)?$/.exec(lower) ?? fail('argument must be a memory value');
-    return String(BigInt(digits as string) * BigInt(UNITS[unit as keyof typeof UNITS]));
-  }
+  if (kind === 'memory') return parseMemory(lower);
   if (kind !== 'integer')
     return kind.includes(lower) ? lower : fail(`argument(s) must be one of the following: ${kind.join(', ')}`);
   if (!isInteger(value)) fail("argument couldn't be parsed into an integer");
@@ -96,7 +124,7 @@ function normalise({ kind, range: [min, max] = [0, MAX_INT] }: Setting, value: s
 /** Returns what is wrong with a setting, or undefined if it is valid. */
 export function configProblem(name: string, value: string): string | undefined {
   const setting = defaultSettings().get(canonical(name.toLowerCase()));
-  const result = setting && catchError(() => normalise(setting, value));
+  const result = setting && catchError(() => normalise(setting, value, setting.value));
   return result instanceof RedisError ? result.message : result === undefined ? 'the setting is unknown' : undefined;
 }
 
@@ -147,7 +175,7 @@ export class Config {
 
   /** Returns the normal form of a value, or throws a `RedisError`. */
   check(name: string, value: string): string {
-    return normalise(this.find(name) ?? fail('the setting is unknown'), value);
+    return normalise(this.find(name) ?? fail('the setting is unknown'), value, this.get(name));
   }
 
   set(name: string, value: string): void {

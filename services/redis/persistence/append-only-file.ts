@@ -134,7 +134,13 @@ export class AppendOnlyFile {
   private write(fd: number): void {
     if (this.buffer === '') return;
     this.postponedSince = undefined;
-    this.writeError = errorCodeOf(() => this.folder.fs.writeSync(fd, this.buffer, null, 'latin1'));
+    const { fs } = this.folder;
+    let count = 0;
+    this.writeError = errorCodeOf(() => {
+      while (count < this.buffer.length) count += fs.writeSync(fd, this.buffer.slice(count), null, 'latin1');
+    });
+    // The next attempt repeats the whole buffer, so the part that has fitted is removed.
+    if (this.writeError !== undefined && count > 0) fs.ftruncateSync(fd, fs.fstatSync(fd).size - count);
     if (this.writeError === undefined) [this.buffer, this.written] = ['', this.appended];
   }
 

@@ -41,6 +41,7 @@ export class Persistence {
   private failedAt: number | undefined;
   /** The error code of the last attempt to start the AOF. Writes are rejected meanwhile, because no file has them. */
   private startError: string | undefined;
+  private rewriteError: string | undefined;
   private abandonSave: (() => void) | undefined;
   private cancelCheck: (() => void) | undefined;
 
@@ -77,6 +78,7 @@ export class Persistence {
   /**
    * Loads the AOF or else the last snapshot. Real Redis refuses to start with a damaged file. This server does what its
    * operator would then do: it cuts the AOF at the damage, as `redis-check-aof --fix` does, or discards the snapshot.
+   * With `aof-load-truncated no`, it exits instead of cutting the AOF.
    */
   recover(): Position | undefined {
     const { server } = this;
@@ -84,6 +86,12 @@ export class Persistence {
     const text = this.setup.folder.read(file) ?? '';
     const { position, length } = load(server, text);
     this.saved = server.stats.changes;
+    const isStrict = file === AOF && !server.config.isOn('aof-load-truncated') && !server.host.legacyTiming;
+    if (length < text.length && isStrict) {
+      server.host.log(`Unexpected end of file reading the append only file ${AOF}, and aof-load-truncated is off`);
+      this.setup.exit(1);
+      return undefined;
+    }
     if (length < text.length) server.host.log(`${file}: discarded ${text.length - length} incomplete or damaged bytes`);
     if (file !== AOF) return position;
     if (length > 0) this.aof.open(length);
@@ -172,7 +180,9 @@ export class Persistence {
     };
     const rewrite = (): Reply => {
       server.effects.commit();
-      if (aof.isOpen) aof.rewrite(this.snapshot());
+      this.rewriteError = aof.isOpen ? aof.rewrite(this.snapshot()) : undefined;
+      if (this.rewriteError !== undefined)
+        fail("ERR Can't execute an AOF background rewriting. Please check the server logs for more information.");
       return new Status('Background append only file rewriting started');
     };
     const reload = (text: string | undefined): Reply => (load(server, text ?? this.snapshot()), OK);
@@ -199,7 +209,7 @@ export class Persistence {
       aof_enabled: Number(this.server.config.isOn('appendonly')),
       aof_rewrite_in_progress: 0,
       aof_rewrite_scheduled: 0,
-      aof_last_bgrewrite_status: 'ok',
+      aof_last_bgrewrite_status: status(this.startError ?? this.rewriteError),
       aof_last_write_status: status(this.startError ?? this.aof.error),
     };
   }

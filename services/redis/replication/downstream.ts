@@ -108,6 +108,7 @@ export class Downstream {
     };
     const start = (text: string): void => {
       client.write(text);
+      client.outputLimit.queued = 0;
       [replica.isOnline, replica.ackedAt] = [true, server.now];
     };
     const startFully = (): void => {

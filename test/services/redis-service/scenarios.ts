@@ -20,6 +20,11 @@ export const [none, rdb, everysec, always] = ['none', 'rdb', 'aof-everysec', 'ao
   scenario({ persistence, node }, twoWrites),
 );
 
+/** The second write needs a new page of the AOF. */
+export const [largeEverysec, largeAlways] = ['aof-everysec', 'aof-always'].map((persistence) =>
+  scenario({ persistence, node }, twoWrites.with(1, [2.1, 'cache', `MSET k 2 padding ${'x'.repeat(4096)}`])),
+);
+
 export const savePoint = scenario({ config: { save: '1 1' }, node }, twoWrites.slice(0, 1).concat([twoWrites[3]]));
 
 export const torn = scenario({ persistence: 'aof-everysec', node: { disk: { crashKeeps: 'torn' } } }, [
