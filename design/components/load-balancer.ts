@@ -9,9 +9,9 @@ import { requestKey } from '../../models/balancer/request-key.ts';
 import { roundRobin } from '../../models/balancer/round-robin.ts';
 import { smoothWeightedRoundRobin } from '../../models/balancer/smooth-weighted-round-robin.ts';
 import type { ComponentProtocol } from '../../models/base/component-request.ts';
-import type { Values } from '../core/design.ts';
+import type { Design, Values } from '../core/design.ts';
 import { field, givenValue, isSet, valueOf, type Field } from '../core/field.ts';
-import { MAX_DURATION } from '../core/limits.ts';
+import { LIMITS, MAX_DURATION } from '../core/limits.ts';
 import { either, mapped, record, yesForDefaults } from '../core/record-types.ts';
 import { ABSENT, never, none, unlimited } from '../core/special-values.ts';
 import { term } from '../core/terms.ts';
@@ -20,10 +20,11 @@ import { PREFER } from '../framework/call-fields.ts';
 import { CALL_TIMEOUT, RETRIES } from '../framework/calls.ts';
 import { isControlled } from '../framework/controller.ts';
 import { distancesTo, localityWarnings, missingLocation } from '../framework/locality.ts';
+import { groupSize } from '../framework/replication.ts';
 import { COST, INSTANCES, MTBF, timeoutField } from '../framework/standard-fields.ts';
-import type { Component, ComponentType } from '../framework/component-type.ts';
+import type { Component, ComponentType, Usage } from '../framework/component-type.ts';
 import { asNode, componentName, defined, refsOf, type Site } from '../framework/site.ts';
-import { pathTo, problemIf, type Inconsistency, type Validation } from '../framework/validation.ts';
+import { noEffectIf, pathTo, problemIf, type Inconsistency, type Validation } from '../framework/validation.ts';
 import { hasLocalSessions } from './server.ts';
 
 const POLICY = field(
@@ -83,7 +84,7 @@ const PANIC = field(
 const SLOW_START = field(
   'slow start',
   period,
-  "The time over which a returning or new backend gets its full share of the requests, as in Envoy's slow start mode.",
+  "The time over which a returning or new backend gets its full share of the requests. Its weight follows Envoy's formula.",
   {
     absent: 'none',
   },
@@ -111,19 +112,43 @@ const CONSECUTIVE_ERRORS = field(
 const EJECTION_TIME = field(
   'ejection time',
   period,
-  'The length of the first ejection. It is multiplied by the number of ejections, up to 5m.',
+  'The length of the first ejection. It is multiplied by the number of ejections, up to 5m, and extended to the end of an `interval`.',
   { default: '30s', limit: MAX_DURATION },
 );
 const MAX_EJECTED = field(
   'max ejected',
   percent,
-  'The percentage of backends that can be ejected at once. One can always be.',
+  'The percentage of backends that can be ejected at once. With 10%, none of fewer than ten backends can be.',
   { default: '10%' },
+);
+const ALWAYS_EJECT_ONE = field(
+  'always eject one',
+  yesOrNo,
+  'Whether one backend can be ejected regardless of `max ejected`.',
+  { default: 'no', synonyms: ['always eject one host'] },
+);
+const SUCCESS_RATE = field(
+  'success rate',
+  yesOrNo,
+  'Whether a success rate 1.9 standard deviations below the mean ejects a backend. It takes five backends with 100 requests each in one `interval`.',
+  { default: 'yes' },
+);
+const SWEEP_INTERVAL = field(
+  'interval',
+  period,
+  'The interval at which success rates are compared and ejected backends return.',
+  { default: '10s', limit: MAX_DURATION },
+);
+const ENDS_EJECTION = field(
+  'health check ends ejection',
+  yesOrNo,
+  'Whether a passed `health check` brings an ejected backend back at once, even if its requests still fail.',
+  { default: 'yes' },
 );
 const OUTLIER_DETECTION = field(
   'outlier detection',
   record(
-    [CONSECUTIVE_ERRORS, EJECTION_TIME, MAX_EJECTED],
+    [CONSECUTIVE_ERRORS, EJECTION_TIME, MAX_EJECTED, ALWAYS_EJECT_ONE, SUCCESS_RATE, SWEEP_INTERVAL, ENDS_EJECTION],
     either<Values>(
       yesForDefaults,
       mapped(oneOf('no', 'false', 'off', 'none'), () => ({ isOff: true })),
@@ -133,12 +158,16 @@ const OUTLIER_DETECTION = field(
   { absent: '3 timeouts or resets eject a backend for 5s', keywords: {} },
 );
 
-function passiveOptions(component: Component, backends: number): Pick<LoadBalancerOptions<never, never>, 'passive'> {
+const NO_HEALTH_CHECKS = 'the load balancer makes no health checks; set `health check: every 5s`';
+
+const isOff = (values: Values): boolean => values['isOff'] === true && Object.keys(values).length === 1;
+
+function passiveOptions(component: Component): Pick<LoadBalancerOptions<never, never>, 'passive'> {
   const values = valueOf(component, OUTLIER_DETECTION);
   // The preferred backends may be the majority, and traffic leaves them only if they can all be ejected.
   if (values === undefined)
     return isSet(component, PREFER) || isSet(component, BACKUP) ? { passive: { maxEjected: 1 } } : {};
-  if (values['isOff'] === true && Object.keys(values).length === 1) return { passive: false };
+  if (isOff(values)) return { passive: false };
   const ejectFor = valueOf({ values }, EJECTION_TIME);
   return {
     passive: {
@@ -146,17 +175,59 @@ function passiveOptions(component: Component, backends: number): Pick<LoadBalanc
       countRejections: true,
       ejectFor,
       maxEjectFor: Math.max(ejectFor, s(300)),
-      maxEjected: Math.min(1, Math.max(valueOf({ values }, MAX_EJECTED), 1.01 / backends)),
+      maxEjected: valueOf({ values }, MAX_EJECTED),
+      alwaysEjectOne: valueOf({ values }, ALWAYS_EJECT_ONE),
+      interval: valueOf({ values }, SWEEP_INTERVAL),
+      likeEnvoy: true,
+      ...(valueOf({ values }, SUCCESS_RATE) ? { successRate: {} } : {}),
     },
   };
+}
+
+function outlierWarnings(component: Component, design: Validation): readonly Inconsistency[] {
+  const values = valueOf(component, OUTLIER_DETECTION);
+  if (values === undefined || isOff(values)) return [];
+  const path = pathTo(component, OUTLIER_DETECTION);
+  const callees = component.calls.flatMap(({ to }) => design.components.get(to) ?? []);
+  const backends = callees.reduce((sum, one) => sum + groupSize(one), 0);
+  const ejectsNone =
+    backends > 0 && 1 / backends > valueOf({ values }, MAX_EJECTED) && !valueOf({ values }, ALWAYS_EJECT_ONE);
+  const message = `no backend is ever ejected, because 1 of ${backends} exceeds \`max ejected\`; raise it, or set \`always eject one: yes\``;
+  return [
+    ...(ejectsNone ? [{ path, message, isWarning: true as const }] : []),
+    ...noEffectIf(
+      givenValue({ values }, SUCCESS_RATE) === true && backends < 5,
+      `${path}.${SUCCESS_RATE.key}`,
+      'success rates are compared only among five or more backends; add instances',
+    ),
+    ...noEffectIf(
+      isSet({ values }, ENDS_EJECTION) && design.valuesOf(component, HEALTH_CHECK).length === 0,
+      `${path}.${ENDS_EJECTION.key}`,
+      NO_HEALTH_CHECKS,
+    ),
+  ];
+}
+
+function usage(component: Component, { run }: Design): readonly Usage[] {
+  const values = valueOf(component, OUTLIER_DETECTION);
+  if (values === undefined || isOff(values) || !valueOf({ values }, SUCCESS_RATE)) return [];
+  const amount = (run / valueOf({ values }, SWEEP_INTERVAL)) * valueOf(component, INSTANCES);
+  return [
+    {
+      quantity: 'periodic events (duration ÷ interval)',
+      limit: LIMITS.ticks,
+      path: pathTo(component, OUTLIER_DETECTION),
+      amount,
+    },
+  ];
 }
 
 function activeOptions(component: Component): Pick<LoadBalancerOptions<never, never>, 'active'> {
   const interval = valueOf(component, HEALTH_CHECK);
   if (interval === undefined) return {};
   const thresholds = defined({ down: givenValue(component, UNHEALTHY), up: givenValue(component, HEALTHY) });
-  // An instance that fails requests often passes its health checks.
-  const ejection = isSet(component, OUTLIER_DETECTION) ? { endsEjection: false } : {};
+  const values = valueOf(component, OUTLIER_DETECTION) ?? {};
+  const ejection = valueOf({ values }, ENDS_EJECTION) ? {} : { endsEjection: false };
   return { active: { interval, timeout: valueOf(component, CHECK_TIMEOUT) ?? interval, ...thresholds, ...ejection } };
 }
 
@@ -237,7 +308,9 @@ export const LOAD_BALANCER: ComponentType = {
   calls: { count: 'at least one' },
   picksOneCallee: true,
   probes: { needs: () => true, failsOver: true },
+  usage,
   validate: (component, design) => [
+    ...outlierWarnings(component, design),
     ...localityProblems(component, design),
     ...backupProblems(component, design),
     ...[COST, MTBF].flatMap((one) =>
@@ -253,7 +326,7 @@ export const LOAD_BALANCER: ComponentType = {
           design.valuesOf(component, HEALTH_CHECK).length === 0 &&
           !design.isUnparsed(component, HEALTH_CHECK),
         pathTo(component, one),
-        'the load balancer makes no health checks; set `health check: every 5s`',
+        NO_HEALTH_CHECKS,
       ),
     ),
   ],
@@ -286,7 +359,7 @@ export const LOAD_BALANCER: ComponentType = {
         timeout: settingOf(component, TIMEOUT, CALL_TIMEOUT),
         ...(retries === undefined ? {} : { attempts: 1 + retries }),
         ...activeOptions(component),
-        ...passiveOptions(component, backends.length),
+        ...passiveOptions(component),
         ...defined({
           discovery: callees.some(isControlled) || undefined,
           priorities:

@@ -6,7 +6,7 @@ import { versionedServerNode, type InstanceProtocol } from '../../models/deploym
 import type { Policy } from '../../models/resilience/policy.ts';
 import { serverNode } from '../../models/server/server.ts';
 import type { Design, Values } from '../core/design.ts';
-import { field, isSet, valueOf } from '../core/field.ts';
+import { field, givenValue, isSet, valueOf } from '../core/field.ts';
 import { LIMITS } from '../core/limits.ts';
 import { term } from '../core/terms.ts';
 import { oneOf } from '../core/value-types.ts';
@@ -19,6 +19,7 @@ import {
   controllerInterval,
   DRAIN,
   ENDPOINT_DELAY,
+  FIRST_RESTART,
   firstScalingDecision,
   GRACE_PERIOD,
   LIFECYCLE_FIELDS,
@@ -116,9 +117,10 @@ export const SERVER: ComponentType = {
     const node = hasLifecycle
       ? buildInstance(component, site, index, sessions)
       : asNode(use.serverNode(serverOptions(component, site, sessions)));
-    if (!isSet(component, LIVENESS) && !isSet(component, MEMORY_PER_REQUEST)) return node;
+    if (!isControlled(component) && !isSet(component, MEMORY_PER_REQUEST)) return node;
     const first = valueOf(component, RESTART_BACKOFF);
-    return { ...node, supervisor: { first, max: Math.max(first, MAX_BACKOFF) } };
+    const immediate = valueOf(component, FIRST_RESTART) === 'immediate';
+    return { ...node, supervisor: { immediate, first, max: Math.max(first, MAX_BACKOFF) } };
   },
 };
 
@@ -177,6 +179,8 @@ function buildController(component: Component, site: Site): AnyNodeOptions {
       endpointDelay: valueOf(component, ENDPOINT_DELAY),
       ...(release && surgeLimits(release)),
       ...defined({
+        drain: valueOf(component, DRAIN),
+        grace: givenValue(component, GRACE_PERIOD),
         autoscale: autoscaleOptions(component),
         readiness: probeSchedule(valueOf(component, READINESS)),
         liveness: probeSchedule(valueOf(component, LIVENESS)),

@@ -10,6 +10,7 @@ import {
   anyText,
   breakerRule,
   count,
+  countFromZero,
   distribution,
   NUMBER,
   oneOf,
@@ -74,13 +75,31 @@ export const CIRCUIT_BREAKER = field(
   },
 );
 
+export const CONCURRENT_RETRIES = field(
+  'concurrent',
+  percent,
+  'The limit on retries in progress, as a percentage of the attempts in progress.',
+  { default: '20%', synonyms: ['budget percent'] },
+);
+export const MIN_CONCURRENT_RETRIES = field(
+  'min concurrent',
+  countFromZero,
+  'The number of retries in progress that is always allowed.',
+  { default: '3', synonyms: ['min retry concurrency'] },
+);
+
+const tokenBucket = phrase('`token bucket 10%`', `token bucket (${NUMBER} ?%)`, ([text]) => percent.parse(text));
+
 export const RETRY_BUDGET = field(
   'retry budget',
-  either(
-    percent,
-    mapped(yesForDefaults, () => 0.2),
+  record(
+    [CONCURRENT_RETRIES, MIN_CONCURRENT_RETRIES],
+    either<Values>(
+      yesForDefaults,
+      mapped(either(tokenBucket, percent), (tokens) => ({ tokens })),
+    ),
   ),
-  'Limits the retries of each caller to this percentage of its calls, plus a reserve of at most 10. `yes` is 20%, as in Envoy.',
+  "`yes` and a map limit each caller's retries in progress, as in Envoy. `token bucket 10%`, or just `10%`, limits its retries to that percentage of its calls, plus a reserve of at most 10.",
   { absent: 'none', keywords: { ...OFF, ...unlimited(ABSENT) } },
 );
 

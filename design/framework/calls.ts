@@ -9,7 +9,6 @@ import { hedge } from '../../models/resilience/hedge.ts';
 import { lastGoodResponse } from '../../models/resilience/last-good-response.ts';
 import { nextAddress } from '../../models/resilience/next-address.ts';
 import type { Policy } from '../../models/resilience/policy.ts';
-import type { RetryBudgetOptions } from '../../models/resilience/retry-budget.ts';
 import { retryPolicy } from '../../models/resilience/retry-policy.ts';
 import type { TripRule } from '../../models/resilience/trip-rule.ts';
 import type { DownstreamCall, PoolOptions } from '../../models/server/call-options.ts';
@@ -40,6 +39,8 @@ import {
   POOL_TIMEOUT,
   PREFER,
   RETRY_BUDGET,
+  CONCURRENT_RETRIES,
+  MIN_CONCURRENT_RETRIES,
   ROUTING,
   SHARE,
   TIMES,
@@ -187,14 +188,22 @@ function attemptPolicies(call: CallDesign, site: Site): readonly Policy[] {
   ] as readonly Policy[];
 }
 
-/** The balance of a retry budget is capped, so that a long healthy period does not pay for a retry storm. */
+/** The balance of a token bucket is capped, so that a long healthy period does not pay for a retry storm. */
 const RETRY_RESERVE = 10;
 
-function budgetOf(call: CallDesign): { readonly budget?: RetryBudgetOptions } {
-  const share = valueOf(call, RETRY_BUDGET);
-  return share === undefined
-    ? {}
-    : { budget: { share: Math.round(share * 1000) / 1000, initial: RETRY_RESERVE, max: RETRY_RESERVE } };
+function budgetOf(call: CallDesign): Pick<ClientOptions<never>, 'budget' | 'retryConcurrency'> {
+  const values = valueOf(call, RETRY_BUDGET);
+  if (values === undefined) return {};
+  // A design that release 0.3.0 parsed holds only the percentage.
+  const tokens = typeof values === 'number' ? values : (values['tokens'] as number | undefined);
+  if (tokens !== undefined && ![CONCURRENT_RETRIES, MIN_CONCURRENT_RETRIES].some((one) => isSet({ values }, one)))
+    return { budget: { share: Math.round(tokens * 1000) / 1000, initial: RETRY_RESERVE, max: RETRY_RESERVE } };
+  return {
+    retryConcurrency: {
+      share: valueOf({ values }, CONCURRENT_RETRIES),
+      min: valueOf({ values }, MIN_CONCURRENT_RETRIES),
+    },
+  };
 }
 
 const sendsDeadline = (call: CallDesign): boolean => valueOf(call, DEADLINE_PROPAGATION) || valueOf(call, CANCELLATION);
@@ -209,7 +218,10 @@ function cancelsHedges(call: CallDesign, { components }: Site): boolean {
 export function clientCallOptions(
   call: CallDesign,
   site: Site,
-): Pick<ClientOptions<never>, 'timeout' | 'retry' | 'budget' | 'policies' | 'propagates' | 'cancels'> {
+): Pick<
+  ClientOptions<never>,
+  'timeout' | 'retry' | 'budget' | 'retryConcurrency' | 'policies' | 'propagates' | 'cancels'
+> {
   const limit = valueOf(call, POOL);
   const pool =
     limit &&

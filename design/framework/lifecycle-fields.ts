@@ -9,7 +9,19 @@ import { MAX_DURATION, upTo } from '../core/limits.ts';
 import { either, record, valueAs, yesForDefaults } from '../core/record-types.ts';
 import { ABSENT, FOREVER, noLimit, none } from '../core/special-values.ts';
 import { suggestName } from '../core/suggestions.ts';
-import { count, duration, every, nameList, NUMBER, period, phrase, span, SPAN, yesOrNo } from '../core/value-types.ts';
+import {
+  count,
+  duration,
+  every,
+  nameList,
+  NUMBER,
+  oneOf,
+  period,
+  phrase,
+  span,
+  SPAN,
+  yesOrNo,
+} from '../core/value-types.ts';
 import { OFF, positivePercent } from './call-fields.ts';
 import type { Component, ScheduledEvent } from './component-type.ts';
 import { componentName, defined, refOf, type Site } from './site.ts';
@@ -50,7 +62,7 @@ export const DRAIN = field(
 export const GRACE_PERIOD = field(
   'grace period',
   duration,
-  'The time after draining in which requests in progress can finish. The others then fail.',
+  'The time after draining in which requests in progress can finish. The others then fail. A hung instance that fails its liveness probe is killed after this time.',
   {
     default: '30s',
     synonyms: ['termination grace period'],
@@ -61,8 +73,14 @@ export const GRACE_PERIOD = field(
 export const RESTART_BACKOFF = field(
   'restart backoff',
   duration,
-  'The delay before an instance restarts after an OOM kill or a failed liveness probe. It doubles each time, up to 5m (CrashLoopBackOff).',
+  'The delay before an instance restarts after its second OOM kill or failed liveness probe. It doubles each time, up to 5m (CrashLoopBackOff).',
   { default: '10s', limit: MAX_DURATION },
+);
+export const FIRST_RESTART = field(
+  'first restart',
+  oneOf('immediate', 'after backoff'),
+  'Whether the first restart, and the first after 10m of uptime, skips the `restart backoff`, as in Kubernetes.',
+  { default: 'immediate' },
 );
 export const ENDPOINT_DELAY = field(
   'endpoint delay',
@@ -89,24 +107,39 @@ const SCALE_CPU = field('cpu', positivePercent, 'The target CPU utilisation.', {
 const SCALE_CONCURRENCY = field('concurrency', count, 'The target number of requests in progress per instance.', {
   absent: 'none',
 });
-export const SCALE_EVERY = field('every', every, 'The interval between scaling decisions.', {
+const SCALE_EVERY = field('every', every, 'The interval between scaling decisions.', {
   default: '15s',
   synonyms: ['interval'],
   keywords: {},
 });
-export const STABILISATION = field(
+const STABILISATION = field(
   'stabilisation window',
   duration,
-  'Scaling in keeps the highest count that was recommended within this time.',
+  'The autoscaler follows the highest count that was recommended within this time.',
   {
     default: '5m',
     synonyms: ['stabilization window', 'cooldown'],
   },
 );
+const SCALE_UP_STEP = field(
+  'scale up step',
+  count,
+  'The number of instances that one decision may add if doubling adds fewer. Use 4 for a Horizontal Pod Autoscaler that has a `behavior` section.',
+  { absent: 'the count can double or rise to 4', limit: MAX_INSTANCES },
+);
+const REPLACE_DOWN = field(
+  'replace down instances',
+  yesOrNo,
+  'Whether an instance is added for each one that is down, which a Horizontal Pod Autoscaler does not do.',
+  { default: 'no' },
+);
+
+/** The fields of `autoscale` that do not depend on the metric. */
+export const SCALING_RULES: readonly Field[] = [SCALE_EVERY, STABILISATION, SCALE_UP_STEP, REPLACE_DOWN];
 
 export const AUTOSCALE = field(
   'autoscale',
-  record([SCALE_MIN, SCALE_MAX, SCALE_CPU, SCALE_CONCURRENCY, SCALE_EVERY, STABILISATION]),
+  record([SCALE_MIN, SCALE_MAX, SCALE_CPU, SCALE_CONCURRENCY, ...SCALING_RULES]),
   'Scales the instances like a Horizontal Pod Autoscaler. `instances` is the number at the start, and is kept between `min` and `max`.',
   { absent: 'none', synonyms: ['autoscaling', 'hpa'], keywords: OFF },
 );
@@ -167,6 +200,7 @@ export const LIVENESS = field('liveness probe', probeType, 'An instance that fai
 
 export const LIFECYCLE_FIELDS: readonly Field[] = [
   RESTART_BACKOFF,
+  FIRST_RESTART,
   STARTUP_TIME,
   WARM_UP_TIME,
   DRAIN,
@@ -185,7 +219,12 @@ export function autoscaleOptions(component: Component): AutoscaleOptions | undef
     max: valueOf({ values }, SCALE_MAX),
     every: valueOf({ values }, SCALE_EVERY),
     stabilise: valueOf({ values }, STABILISATION),
-    ...defined({ cpu: valueOf({ values }, SCALE_CPU), concurrency: valueOf({ values }, SCALE_CONCURRENCY) }),
+    ...defined({
+      cpu: valueOf({ values }, SCALE_CPU),
+      concurrency: valueOf({ values }, SCALE_CONCURRENCY),
+      step: valueOf({ values }, SCALE_UP_STEP),
+      replaceDown: valueOf({ values }, REPLACE_DOWN) || undefined,
+    }),
   };
 }
 

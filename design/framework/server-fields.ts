@@ -75,13 +75,13 @@ const SERVER_ENDPOINTS = field(
 const MAX_QUEUE = field(
   'max queue',
   countFromZero,
-  "The number of requests that can wait for a core or a thread in each instance, like Envoy's `max_pending_requests`. Further requests are rejected.",
+  'The number of requests that can wait for a core or a thread in each instance. Further requests are rejected.',
   { absent: 'no limit', synonyms: ['queue size', 'queue limit', 'max pending requests'] },
 );
 const DISCIPLINE = field(
   'queue discipline',
   oneOf('fifo', 'lifo', 'adaptive lifo', 'codel', 'priority'),
-  "The order of the queue. `adaptive lifo` is LIFO while more than 10 requests wait. `codel` is Facebook's variant: once the queue has not emptied for 100ms, requests may wait only 5ms.",
+  "The order of the queue. `adaptive lifo` is LIFO while more than 10 requests wait. `codel` is the variant in Facebook's “Fail at Scale”: once the queue has not emptied for 100ms, requests may wait only 5ms.",
   { default: 'fifo', synonyms: ['queue order', 'queue policy'] },
 );
 const QUEUE_TIMEOUT = field(

@@ -16,9 +16,8 @@ import {
   autoscaleOptions,
   autoscaleProblems,
   controllerInterval,
-  SCALE_EVERY,
   SCALE_MAX,
-  STABILISATION,
+  SCALING_RULES,
 } from './lifecycle-fields.ts';
 import { consumedBy } from './routes.ts';
 import { asNode, defined, refOf, refsOf, type AnyNodeOptions, type Site } from './site.ts';
@@ -43,7 +42,7 @@ const QUEUE_DEPTH = field(
 );
 const AUTOSCALE_BY_QUEUE = field(
   AUTOSCALE.name,
-  record([MIN, SCALE_MAX, QUEUE_DEPTH, SCALE_EVERY, STABILISATION]),
+  record([MIN, SCALE_MAX, QUEUE_DEPTH, ...SCALING_RULES]),
   'Scales the instances with the depth of their queue, like KEDA. `instances` is the number at the start, and is kept between `min` and `max`.',
   { absent: 'none', synonyms: ['autoscaling', 'keda'], keywords: OFF },
 );

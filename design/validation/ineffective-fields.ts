@@ -144,7 +144,7 @@ const RULES: readonly Rule[] = [
   },
   {
     types: [types.SERVER],
-    fields: ['restart backoff'],
+    fields: ['restart backoff', 'first restart'],
     when: lacks('liveness probe', 'memory per request'),
     because:
       'it follows only a kill by a `liveness probe` or for lack of `memory`; use `for` to set the downtime of a crash',
@@ -159,8 +159,10 @@ const RULES: readonly Rule[] = [
     types: [types.SERVER],
     fields: ['drain', 'grace period'],
     when: (one, all) =>
-      lacks('autoscale')(one) && actionsOn(one, SCALE).length === 0 && releaseOf(one, all.values()) === undefined,
-    because: 'no instance is stopped gracefully; add a release, `autoscale` or a `scale` action',
+      lacks('autoscale', 'liveness probe')(one) &&
+      actionsOn(one, SCALE).length === 0 &&
+      releaseOf(one, all.values()) === undefined,
+    because: 'no instance is stopped gracefully; add a release, `autoscale`, a `liveness probe` or a `scale` action',
   },
   {
     fields: ['sessions'],

@@ -13,7 +13,7 @@ components:
     instances: 2
     memory: 512Mi
     memory per request: 6Mi
-    startup time: 5s
+    startup time: 15s
     max concurrency: unlimited | 60
     calls: { db: { timeout: 5s } }
   db: { type: kv store, cores: 2, service time: exponential 5ms }

@@ -54,10 +54,21 @@ export interface PassiveHealth {
   readonly longest?: Duration;
   /**
    * The maximum fraction of backends that are ejected at once, from 0 to 1. If this is less than one backend, none is
-   * ever ejected.
+   * ever ejected without `alwaysEjectOne`.
    * @defaultValue `0.5` (Envoy uses 0.1).
    */
   readonly maxEjected?: number;
+  /**
+   * Whether one backend can be ejected regardless of `maxEjected`.
+   * @defaultValue `false`
+   */
+  readonly alwaysEjectOne?: boolean;
+  /**
+   * Whether ejections follow Envoy in detail: they end only at the end of an `interval`, failures during one do not count
+   * towards the next, and `maxEjected` counts only the backends that service discovery lists.
+   * @defaultValue `false`
+   */
+  readonly likeEnvoy?: boolean;
   /**
    * The analysis interval, at the end of which success rates are compared. Must be positive.
    * @defaultValue `'10s'`
@@ -131,6 +142,8 @@ const PASSIVE_OPTIONS: OptionFields<PassiveHealth> = {
   maxEjectFor: true,
   longest: renamedTo('maxEjectFor'),
   maxEjected: true,
+  alwaysEjectOne: true,
+  likeEnvoy: true,
   interval: true,
   successRate: true,
 };
@@ -174,12 +187,12 @@ export interface PassiveRules {
   readonly interval: Micros;
   readonly comparesRates: boolean;
   /** Records a failure and returns whether the backend should be ejected. */
-  failed(backend: BackendState): boolean;
+  failed(backend: BackendState, now: Micros): boolean;
   succeeded(backend: BackendState): void;
   /** Ejects the backend unless too many are already ejected. Returns whether it did. */
   eject(backend: BackendState, all: readonly BackendState[], now: Micros): boolean;
   /** Ends an interval and returns the backends whose success rate was an outlier. */
-  outliers(all: readonly BackendState[]): readonly BackendState[];
+  outliers(all: readonly BackendState[], now: Micros): readonly BackendState[];
 }
 
 export const freshBackend = ({ index, id, weight }: BackendIdentity): BackendState => ({
@@ -210,17 +223,17 @@ export function passiveRules(given: PassiveHealth): PassiveRules {
   const ejectFor = parsePeriod(options.ejectFor ?? '5s', `${field}.ejectFor`);
   const longest = parseDuration(options.maxEjectFor ?? '60s', `${field}.maxEjectFor`);
   const interval = parsePeriod(options.interval ?? '10s', `${field}.interval`);
-  const { maxEjected = 0.5, countRejections = false, successRate } = options;
+  const { maxEjected = 0.5, alwaysEjectOne = false, likeEnvoy = false, countRejections = false, successRate } = options;
   checkFraction(maxEjected, `${field}.maxEjected`);
   const isOutlier = successRate === undefined ? () => [] : rateOutliers(successRate);
   return {
     refusals: countRejections,
     interval,
     comparesRates: successRate !== undefined,
-    failed(backend) {
+    failed(backend, now) {
       backend.ended++;
       backend.failed++;
-      backend.failures++;
+      if (!likeEnvoy || backend.ejectedUntil <= now) backend.failures++;
       return backend.failures >= failures;
     },
     succeeded(backend) {
@@ -230,16 +243,22 @@ export function passiveRules(given: PassiveHealth): PassiveRules {
     eject(backend, all, now) {
       backend.failures = 0;
       if (backend.ejectedUntil > now) return false;
-      const out = all.filter(({ ejectedUntil }) => ejectedUntil > now).length;
-      if (out + 1 > maxEjected * all.length) return false;
+      const members = likeEnvoy ? all.filter(({ isWithdrawn }) => isWithdrawn !== true) : all;
+      if (!members.includes(backend)) return false;
+      const out = members.filter(({ ejectedUntil }) => ejectedUntil > now).length;
+      if ((out + 1) / members.length > maxEjected && !(alwaysEjectOne && out === 0)) return false;
       const quiet = Math.floor((now - backend.ejectedUntil) / interval);
-      backend.ejections = Math.max(0, backend.ejections - quiet) + 1;
-      backend.ejectedUntil = now + Math.min(longest, ejectFor * backend.ejections);
+      // The count stops growing at the longest ejection, so that it also decays in a bounded time.
+      backend.ejections = Math.min(Math.max(0, backend.ejections - quiet), Math.ceil(longest / ejectFor)) + 1;
+      const end = now + Math.min(longest, ejectFor * backend.ejections);
+      backend.ejectedUntil = likeEnvoy ? Math.ceil(end / interval) * interval : end;
       backend.backAt = backend.ejectedUntil;
       return true;
     },
-    outliers(all) {
-      const found = isOutlier(all);
+    outliers(all, now) {
+      const found = isOutlier(
+        all.filter(({ ejectedUntil, isWithdrawn }) => ejectedUntil <= now && isWithdrawn !== true),
+      );
       for (const backend of all) backend.ended = backend.failed = 0;
       return found;
     },

@@ -98,7 +98,8 @@ export function loadBalancer<P, S>(given: LoadBalancerOptions<P, S>): Actor<Load
       },
       compareRates(state, ctx) {
         ctx.setTimer('compareRates', passive?.interval ?? 0);
-        for (const backend of passive?.outliers(state.backends) ?? []) behaviour.eject(state, backend, ctx);
+        for (const backend of passive?.outliers(state.backends, ctx.clock.monotonic) ?? [])
+          behaviour.eject(state, backend, ctx);
       },
       vrrpAdvertise: (_state, ctx) => router?.advertise(ctx as Context<never>),
       vrrpMasterDown(state, ctx) {
@@ -387,7 +388,7 @@ class BalancerBehaviour<P, S> {
       }
       if (passive === undefined) return;
       if (error === undefined) passive.succeeded(backend);
-      else if ((!refused || passive.refusals) && passive.failed(backend)) this.eject(state, backend, ctx);
+      else if ((!refused || passive.refusals) && passive.failed(backend, now)) this.eject(state, backend, ctx);
     });
   }
 

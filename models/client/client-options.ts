@@ -5,6 +5,7 @@ import type { ClientState, ScheduledOperation } from './client-state.ts';
 import type { Routing } from './routing.ts';
 import type { Policy } from '../resilience/policy.ts';
 import type { RetryBudgetOptions } from '../resilience/retry-budget.ts';
+import type { RetryConcurrencyOptions } from '../resilience/retry-concurrency.ts';
 import type { TargetLocator } from './target-locator.ts';
 import type { Workload } from './workload.ts';
 
@@ -104,6 +105,11 @@ export interface ClientOptions<P> {
    */
   readonly budget?: RetryBudgetOptions;
   /**
+   * Limits the retries in progress, like Envoy's retry budget.
+   * @defaultValue No limit.
+   */
+  readonly retryConcurrency?: RetryConcurrencyOptions;
+  /**
    * Whether to record the history. Set it to false for runs with millions of operations, which then keep only metrics.
    * @defaultValue `true`
    */
@@ -136,6 +142,7 @@ export const CLIENT_OPTIONS: OptionFields<ClientOptions<never>> = {
   propagates: true,
   cancels: true,
   budget: true,
+  retryConcurrency: true,
   record: true,
   warmUp: true,
   role: true,

@@ -1,8 +1,9 @@
 /** The state of a client, which is lost in a crash. */
 import type { Micros } from '../../sim/index.ts';
 import type { PolicyStates } from '../resilience/chain.ts';
+import type { RetriesInProgress } from '../resilience/retry-concurrency.ts';
 
-export interface ClientState {
+export interface ClientState extends RetriesInProgress {
   /** The number of the next operation. */
   next: number;
   /** The number of operations that may still start. */

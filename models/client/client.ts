@@ -38,6 +38,7 @@ import { PolicyChain, type PolicyStates } from '../resilience/chain.ts';
 import type { CallScope } from '../resilience/policy.ts';
 import { targetedCall } from '../resilience/targeted-call.ts';
 import { retryBudget } from '../resilience/retry-budget.ts';
+import { addInProgress, retryLimit, type RetryLimit } from '../resilience/retry-concurrency.ts';
 import { CLIENT_OPTIONS, type ClientOptions, type RequestOf } from './client-options.ts';
 
 export type { ClientOptions, OperationOutcome, OperationSource, RequestOf } from './client-options.ts';
@@ -159,6 +160,15 @@ function deposit(budget: ReturnType<typeof retryBudget>, ctx: ClientContext): vo
   ctx.update((state) => (state.budget = budget.deposit(state.budget)));
 }
 
+/** Returns false if the budget is exhausted. */
+function withdraw(budget: ReturnType<typeof retryBudget>, ctx: ClientContext): boolean {
+  return ctx.update((state) => {
+    const level = budget.withdraw(state.budget);
+    if (level !== undefined) state.budget = level;
+    return level !== undefined;
+  });
+}
+
 /** Runs the client's operations. Holds configuration only, no simulation state. */
 class OperationRunner<P> {
   readonly budget: ReturnType<typeof retryBudget> | undefined;
@@ -166,6 +176,7 @@ class OperationRunner<P> {
   readonly locator: TargetLocator<P> | undefined;
   private readonly options: ClientOptions<P>;
   private readonly targets: readonly NodeRef<P>[];
+  private readonly retryLimit: RetryLimit | undefined;
   private readonly timeout: Micros;
   private readonly overall: Micros;
   private readonly warmUp: Micros;
@@ -186,6 +197,7 @@ class OperationRunner<P> {
       options.overallTimeout === undefined ? Infinity : parsePeriod(options.overallTimeout, 'client.overallTimeout');
     this.warmUp = parseDuration(options.warmUp ?? 0, 'client.warmUp');
     this.budget = options.budget && retryBudget(options.budget);
+    this.retryLimit = options.retryConcurrency && retryLimit(options.retryConcurrency, 'client.retryConcurrency');
     const { policies, propagates, cancels } = options;
     const isGuarded =
       options.routing === 'failover' || policies !== undefined || propagates === true || cancels === true;
@@ -290,6 +302,7 @@ class OperationRunner<P> {
     const operation = this.open(ctx, intended, session);
     for (;;) {
       ctx.count('attempts');
+      if (this.retryLimit !== undefined) addInProgress(ctx, 1, 0);
       let failure: unknown;
       try {
         const targets = this.locator === undefined ? this.targets : yield* this.locator.locate(ctx, intended.n);
@@ -339,8 +352,13 @@ class OperationRunner<P> {
       : this.guarded(this.chain, ctx, operation, targets, target, timeout);
   }
 
+  private endAttempt(ctx: ClientContext, { attempt }: OpenOperation<P>): void {
+    if (this.retryLimit !== undefined) addInProgress(ctx, -1, attempt > 1 ? -1 : 0);
+  }
+
   /** Prepares a retry and returns the pause before it, or completes the operation and returns −1. */
   private afterFailure(ctx: ClientContext, operation: OpenOperation<P>, error: CallError): Micros {
+    this.endAttempt(ctx, operation);
     if (!error.definite) operation.indefinite = true;
     operation.wait = this.nextWait(ctx, error, operation.attempt, operation.wait);
     const pause = operation.wait + (this.options.retry?.told?.(error) ?? 0);
@@ -351,6 +369,7 @@ class OperationRunner<P> {
     operation.target = this.options.redirect?.(error);
     operation.attempt++;
     ctx.count('retries');
+    if (this.retryLimit !== undefined) addInProgress(ctx, 0, 1);
     return Math.max(0, pause);
   }
 
@@ -410,17 +429,9 @@ class OperationRunner<P> {
   private nextWait(ctx: ClientContext, error: CallError, attempt: number, before: Micros): Micros {
     const { retry } = this.options;
     if (retry === undefined || attempt >= retry.attempts || retry.retryable?.(error) === false) return -1;
-    const { budget } = this;
-    if (budget !== undefined) {
-      const paid = ctx.update((state) => {
-        const level = budget.withdraw(state.budget);
-        if (level !== undefined) state.budget = level;
-        return level !== undefined;
-      });
-      if (!paid) {
-        ctx.count('budget-exhausted');
-        return -1;
-      }
+    if (this.retryLimit?.(ctx.state) === false || (this.budget !== undefined && !withdraw(this.budget, ctx))) {
+      ctx.count('budget-exhausted');
+      return -1;
     }
     return retry.delay(attempt, before, ctx.random);
   }
@@ -430,6 +441,7 @@ class OperationRunner<P> {
     const target = operation.target as NodeRef<P>;
     if (this.targets.length > 1) learnTarget(this.options.routing, this.targets, ctx, target);
     const { outcome, output } = this.options.outcome?.(reply, request) ?? { outcome: 'ok', output: reply };
+    this.endAttempt(ctx, operation);
     ctx.count(outcome);
     if (outcome === 'ok' && at >= this.warmUp) ctx.observe('latency', ctx.clock.monotonic - at);
     if (id >= 0) ctx.completed(id, outcome, output, target as NodeRef);

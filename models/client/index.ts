@@ -38,6 +38,7 @@ export {
 } from './rate-shape.ts';
 export { parseRecording, replayTrace, type RecordedRequest, type ReplayOptions } from './trace-replay.ts';
 export { retryBudget, type RetryBudget, type RetryBudgetOptions } from '../resilience/retry-budget.ts';
+export type { RetryConcurrencyOptions } from '../resilience/retry-concurrency.ts';
 export type { Routing } from './routing.ts';
 export type { TargetLocator } from './target-locator.ts';
 export { closedLoop, openLoop, type ClosedLoopOptions, type OpenLoopOptions, type Workload } from './workload.ts';

@@ -1,11 +1,11 @@
 /**
  * The decisions of Kubernetes' Horizontal Pod Autoscaler, with its defaults: it evaluates every 15 s, ignores deviations
- * of up to 10%, at most doubles the count or adds four instances at a time, and scales down only to the highest
- * recommendation of the last five minutes.
+ * of up to 10%, follows the highest recommendation of the last five minutes, and at most doubles the count or raises it
+ * to four at a time. Instances without metrics damp a change in either direction.
  */
 import { checkOptions, ConfigError, numberWithin, parseDuration, parsePeriod, wholeNumber } from '../../sim/index.ts';
 import type { Duration, Micros, OptionFields } from '../../sim/index.ts';
-import { desiredReplicas } from './desired-replicas.ts';
+import { desiredReplicas, isWithinTolerance } from './desired-replicas.ts';
 
 export interface AutoscaleOptions {
   /**
@@ -35,6 +35,17 @@ export interface AutoscaleOptions {
    * @defaultValue `'5m'`
    */
   readonly stabilise?: Duration;
+  /**
+   * The number of instances that one evaluation may add if doubling adds fewer. Only the current load then scales up. An
+   * autoscaler with a `behavior` section has 4.
+   * @defaultValue The count can double or rise to four.
+   */
+  readonly step?: number;
+  /**
+   * Whether to add an instance for each one that is down, which Kubernetes does not do.
+   * @defaultValue `false`
+   */
+  readonly replaceDown?: boolean;
 }
 
 const OPTIONS: OptionFields<AutoscaleOptions> = {
@@ -44,6 +55,8 @@ const OPTIONS: OptionFields<AutoscaleOptions> = {
   concurrency: true,
   every: true,
   stabilise: true,
+  step: true,
+  replaceDown: true,
 };
 
 /** The mean load of one interval, summed over all instances. */
@@ -53,12 +66,38 @@ export interface ServiceLoad {
   readonly inFlight: number;
   /** The number of instances that do not respond, and so carry no load. */
   readonly down: number;
+  /** The number of instances that reported the load. It is absent if the load is measured outside them. */
+  readonly measured?: number;
+  /** The number of instances that have not finished starting. */
+  readonly starting?: number;
 }
 
 /** Recent recommendations with decreasing counts, so that the first is the highest. */
 export type Recommendations = { at: Micros; instances: number }[];
 
-const SCALE_UP_STEP = 4;
+const MIN_SCALE_UP_LIMIT = 4;
+
+/**
+ * Returns the count that one metric recommends. Above the target, instances that are down or starting count as idle.
+ * Below it, each instance that is down counts as `busy`. Neither assumption may reverse the direction.
+ */
+function recommend(current: number, load: ServiceLoad, total: number, target: number, busy: number): number {
+  const { measured, down, starting = 0 } = load;
+  if (measured === undefined) return countFor(total, current, target);
+  if (measured === 0) return current;
+  const isHigh = total >= target * measured;
+  const counted = measured + down + (isHigh ? starting : 0);
+  const ratio = (total + (isHigh ? 0 : down * busy)) / (target * counted);
+  if (isWithinTolerance(ratio) || ratio > 1 !== isHigh) return current;
+  const wanted = desiredReplicas(counted, ratio, 1);
+  if (counted === measured) return wanted;
+  return isHigh ? Math.max(current, wanted) : Math.min(current, wanted);
+}
+
+function countFor(total: number, instances: number, target: number): number {
+  const count = Math.max(1, instances);
+  return desiredReplicas(count, total / count, target);
+}
 
 /** Holds configuration only, no simulation state. */
 export class HorizontalAutoscaler {
@@ -68,6 +107,8 @@ export class HorizontalAutoscaler {
   private readonly cpu: number | undefined;
   private readonly concurrency: number | undefined;
   private readonly stabilise: Micros;
+  private readonly step: number | undefined;
+  private readonly replaceDown: boolean;
 
   /**
    * `lowest` is the smallest valid `min`. It can be 0 only if the load is measured outside the instances.
@@ -86,22 +127,28 @@ export class HorizontalAutoscaler {
     this.cpu = cpu === undefined ? undefined : numberWithin(cpu, `${where}.cpu`, { above: 0, max: 1 });
     this.concurrency =
       concurrency === undefined ? undefined : numberWithin(concurrency, `${where}.concurrency`, { above: 0 });
+    this.step = options.step === undefined ? undefined : wholeNumber(options.step, `${where}.step`);
+    this.replaceDown = options.replaceDown === true;
     this.every = parsePeriod(options.every ?? '15s', `${where}.every`);
     this.stabilise = parseDuration(options.stabilise ?? '5m', `${where}.stabilise`);
   }
 
   /** Returns the next number of instances, and adds the recommendation to `recent`. `floor` raises both bounds. */
   decide(current: number, load: ServiceLoad, floor: number, recent: Recommendations, now: Micros): number {
-    const working = Math.max(1, current - load.down);
-    const needed = (total: number, target: number | undefined): number =>
-      target === undefined ? 0 : desiredReplicas(working, total / working, target);
-    const byLoad =
-      load.down + Math.max(Math.min(1, this.min), needed(load.cpu, this.cpu), needed(load.inFlight, this.concurrency));
-    const limit = Math.min(this.max, Math.max(2 * current, current + SCALE_UP_STEP));
-    const instances = Math.max(this.min, floor, Math.min(limit, byLoad));
+    const needed = (total: number, target: number | undefined, busy?: number): number => {
+      if (target === undefined) return 0;
+      if (!this.replaceDown) return recommend(current, load, total, target, busy ?? target);
+      return load.down + Math.max(Math.min(1, this.min), countFor(total, current - load.down, target));
+    };
+    const byLoad = Math.max(needed(load.cpu, this.cpu, 1), needed(load.inFlight, this.concurrency));
+    const instances = Math.max(this.min, Math.min(this.max, byLoad));
     while ((recent.at(-1)?.instances ?? Infinity) <= instances) recent.pop();
     while ((recent[0]?.at ?? Infinity) <= now - this.stabilise) recent.shift();
     recent.push({ at: now, instances });
-    return instances >= current ? instances : Math.min(current, recent[0]?.instances ?? instances);
+    const highest = recent[0]?.instances ?? instances;
+    const { step } = this;
+    const wanted = step === undefined ? highest : Math.max(instances, Math.min(current, highest));
+    const limit = Math.max(2 * current, step === undefined ? MIN_SCALE_UP_LIMIT : current + step);
+    return Math.max(this.min, floor, Math.min(limit, this.max, wanted));
   }
 }

@@ -48,6 +48,16 @@ export interface ServiceControllerOptions extends SurgeOptions {
    */
   readonly liveness?: ProbeOptions;
   /**
+   * The time before the grace period of a process that hangs or fails its liveness probe, like a `preStop` sleep.
+   * @defaultValue `0`
+   */
+  readonly drain?: Duration;
+  /**
+   * The time after which a process that has not exited when asked is killed. It gets at least 2 s, as in Kubernetes.
+   * @defaultValue `'30s'`
+   */
+  readonly grace?: Duration;
+  /**
    * The time until callers learn that an instance has joined or left.
    * @defaultValue `'1s'`
    */
@@ -62,6 +72,8 @@ const OPTIONS: OptionFields<ServiceControllerOptions> = {
   autoscale: true,
   readiness: true,
   liveness: true,
+  drain: true,
+  grace: true,
   endpointDelay: true,
 };
 const PROBE: OptionFields<ProbeOptions> = { every: true, timeout: true, failures: true };
@@ -77,6 +89,8 @@ export interface ControllerSettings extends Pick<ServiceControllerOptions, 'serv
   readonly autoscaler: HorizontalAutoscaler | undefined;
   readonly readiness: ProbeSchedule | undefined;
   readonly liveness: ProbeSchedule | undefined;
+  readonly drain: Micros;
+  readonly grace: Micros;
   readonly endpointDelay: Micros;
 }
 
@@ -107,6 +121,8 @@ export function controllerSettings(options: ServiceControllerOptions): Controlle
     autoscaler,
     readiness: options.readiness && scheduleOf(options.readiness, `${where}.readiness`),
     liveness: options.liveness && scheduleOf(options.liveness, `${where}.liveness`),
+    drain: parseDuration(options.drain ?? 0, `${where}.drain`),
+    grace: parseDuration(options.grace ?? '30s', `${where}.grace`),
     endpointDelay: parseDuration(options.endpointDelay ?? '1s', `${where}.endpointDelay`),
   };
 }

@@ -4,11 +4,13 @@
  * service as it is.
  *
  * An instance that stops leaves the endpoints only after `endpointDelay`, and fails requests until then unless it drains
- * for that long. An instance that is down is not replaced, but the autoscaler does not count on its capacity. If no server
- * responds at all, the controller assumes that it is cut off, and changes nothing.
+ * for that long. An instance that is down is not replaced. If no server responds at all, the controller assumes that it is
+ * cut off, and acts only on processes that hang. The kubelet runs on the instance's machine, so it can tell those from a
+ * network failure, and kill them.
  */
 import { CallError, defineActor, ms, reject, s } from '../../sim/index.ts';
 import type { Actor, Context, Flow, Measured, Micros, NodeRef, Op } from '../../sim/index.ts';
+import { succeeds } from '../base/attempt.ts';
 import { readDurable, writeDurable, writeDurableWithRetry } from './durable-value.ts';
 import type { HorizontalAutoscaler, Recommendations } from './horizontal-autoscaler.ts';
 import { rollingUpdate, type VersionCount } from './rolling-update.ts';
@@ -62,11 +64,13 @@ export interface ServiceControllerState {
 }
 
 type ControllerContext = Context<ServiceControllerState>;
+type Process = ReturnType<Context['processOf']>;
 
 const FILE = 'goal';
 const TIMEOUT = s(1);
 const STEADY_POLL = s(1);
 const BUSY_POLL = ms(100);
+const MIN_GRACE = s(2);
 
 /**
  * Creates a controller that keeps a number of `versionedServer` instances running, probes them, scales them with the load,
@@ -161,7 +165,7 @@ class Controller {
       ctx.update((state) => void state.polls++);
       const orders = isCutOff(ctx.state) ? [] : this.orders(ctx.state);
       yield* ctx.all(orders.map(([i, version]) => this.order(i, version, ctx)));
-      this.announce(ctx);
+      if (!isCutOff(ctx.state)) this.announce(ctx);
       const isChanging = ctx.state.servers.some(
         (one) => one.responds && one.version !== '' && (one.isLeaving || !one.hasStarted),
       );
@@ -206,10 +210,7 @@ class Controller {
     const next = this.nextCounts(goal, countOf(old), countOf(fresh));
     // Instances that are not ready stop first, and then those that started last.
     const surplus = (some: readonly number[], keep: number): number[] =>
-      some
-        .toSorted((a, b) => Number(isReady(b)) - Number(isReady(a)))
-        .slice(keep)
-        .filter((i) => servers[i]?.responds);
+      some.toSorted((a, b) => Number(isReady(b)) - Number(isReady(a))).slice(keep);
     const spare = where((one) => one.responds && one.version === '');
     const oldVersion = servers[old[0] ?? -1]?.version ?? '';
     const starts = [
@@ -237,18 +238,25 @@ class Controller {
 
   private *order(i: number, version: string, ctx: ControllerContext): Flow {
     const [server, options] = [this.server(i), { timeout: TIMEOUT }];
-    const call =
-      version === '' ? ctx.call(server, 'stop', {}, options) : ctx.call(server, 'deploy', { version }, options);
-    if ((yield* outcomeOf(call)) instanceof CallError) return;
+    // An instance that does not respond leaves all the same. It gets the order when it responds again.
+    if (ctx.state.servers[i]?.responds === true) {
+      const call =
+        version === '' ? ctx.call(server, 'stop', {}, options) : ctx.call(server, 'deploy', { version }, options);
+      if (!(yield* succeeds(call))) return;
+    } else if (ctx.processOf(server).status() === 'paused') ctx.spawn(this.killIfHung(ctx.processOf(server), ctx));
     ctx.update(
       (state) => void Object.assign(state.servers[i] as Instance, version === '' ? { isLeaving: true } : { version }),
     );
   }
 
+  private *killIfHung(process: Process, ctx: ControllerContext): Flow {
+    yield* ctx.sleep(this.settings.drain + Math.max(MIN_GRACE, this.settings.grace));
+    if (process.status() === 'paused') process.kill('the grace period ended');
+  }
+
   /** Publishes the ready instances after the propagation delay, if they have changed. */
   private announce(ctx: ControllerContext): void {
     const { servers, announced } = ctx.state;
-    if (isCutOff(ctx.state)) return;
     const ready = [...servers.keys()].filter((i) => this.isReady(servers[i] as Instance));
     ctx.gauge('instances', servers.filter(isActive).length);
     ctx.gauge('ready', ready.length);
@@ -270,24 +278,46 @@ class Controller {
   *probe(i: number, message: 'health' | 'alive', schedule: ProbeSchedule, ctx: ControllerContext): Flow {
     const { every, timeout } = schedule;
     let due = ctx.clock.monotonic + Math.round((every * (i + 1)) / this.settings.servers.length);
+    let process = ctx.processOf(this.server(i));
+    let isStopping = false;
     for (let failures = 0; ; due = Math.max(due + every, ctx.clock.monotonic)) {
       yield* ctx.sleep(Math.max(0, due - ctx.clock.monotonic));
-      if (!isActive(ctx.state.servers[i] as Instance)) {
+      if (process.status() === 'ended') [process, failures, isStopping] = [ctx.processOf(this.server(i)), 0, false];
+      if (isStopping || !isActive(ctx.state.servers[i] as Instance)) {
         failures = 0;
         continue;
       }
       const result = yield* outcomeOf(ctx.call(this.server(i), message, {}, { timeout }));
       const isFailure = result instanceof CallError;
+      const isReachable = message === 'health' ? !isCutOff(ctx.state) : ctx.state.servers[i]?.responds === true;
       // A process that is down needs no restart, and is withdrawn by the next poll.
-      failures = isFailure && result.kind !== 'reset' && !isCutOff(ctx.state) ? failures + 1 : 0;
+      failures =
+        isFailure && result.kind !== 'reset' && (isReachable || process.status() === 'paused') ? failures + 1 : 0;
       const hasFailed = failures >= schedule.failures;
       if (message === 'health' && (hasFailed || !isFailure)) this.setPasses(i, !isFailure, ctx);
       if (message === 'health' || !hasFailed) continue;
       failures = 0;
-      ctx.count('killed');
-      ctx.note(`kills ${this.server(i).id}: the liveness probe failed`);
-      ctx.send(this.server(i), 'kill', {});
+      // The last poll may predate a network failure, which the kubelet's probes would not have crossed.
+      const isInDoubt = isFailure && result.kind === 'timeout' && process.status() === 'up';
+      if (isInDoubt && !(yield* succeeds(ctx.call(this.server(i), 'report', {}, { timeout })))) continue;
+      isStopping = process.status() !== 'ended';
+      if (isStopping) ctx.spawn(this.terminate(i, process, ctx));
     }
+  }
+
+  /** Stops a process as the kubelet does: the `preStop` hook, SIGTERM, and SIGKILL after the grace period. */
+  private *terminate(i: number, process: Process, ctx: ControllerContext): Flow {
+    const { drain, grace } = this.settings;
+    ctx.count('killed');
+    ctx.note(`kills ${this.server(i).id}: the liveness probe failed`);
+    if (drain > 0) yield* ctx.sleep(drain);
+    if (process.status() === 'ended') return;
+    if (process.status() === 'paused') {
+      // The process handles this message if it resumes in time.
+      ctx.send(this.server(i), 'kill', {});
+      yield* ctx.sleep(Math.max(MIN_GRACE, grace));
+    }
+    process.kill('the liveness probe failed');
   }
 
   private setPasses(i: number, passes: boolean, ctx: ControllerContext): void {
@@ -307,8 +337,11 @@ class Controller {
       const { instances, floor } = ctx.state.goal;
       if (now <= since || ctx.state.polls === 0 || isCutOff(ctx.state)) continue;
       const next = ctx.update((state) => {
-        const down = state.servers.filter((one) => isActive(one) && !one.responds).length;
-        const load = { cpu: (used * s(1)) / (now - since), inFlight: state.inFlight / state.polls, down };
+        const active = state.servers.filter(isActive);
+        const down = active.filter(({ responds }) => !responds).length;
+        const measured = active.filter(({ responds, hasStarted }) => responds && hasStarted).length;
+        const counts = { measured, down, starting: active.length - measured - down };
+        const load = { cpu: (used * s(1)) / (now - since), inFlight: state.inFlight / state.polls, ...counts };
         state.polls = state.inFlight = 0;
         return (state.goal.instances = autoscaler.decide(instances, load, floor, state.recommendations, now));
       });

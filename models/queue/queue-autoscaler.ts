@@ -19,7 +19,10 @@ import { succeeds } from '../base/attempt.ts';
 import type { QueueDepthProtocol, QueueProtocol } from './queue-protocol.ts';
 import type { ScalableWorkerProtocol } from './scalable-worker.ts';
 
-export interface QueueAutoscalerOptions extends Pick<AutoscaleOptions, 'max' | 'every' | 'stabilise'> {
+export interface QueueAutoscalerOptions extends Pick<
+  AutoscaleOptions,
+  'max' | 'every' | 'stabilise' | 'step' | 'replaceDown'
+> {
   /** The `workQueue` that the workers consume. */
   readonly queue: NodeRef<QueueProtocol>;
   /** One `scalableWorker` for each instance that can run, at least `max`. They are started in this order. */
@@ -47,6 +50,8 @@ const OPTIONS: OptionFields<QueueAutoscalerOptions> = {
   depth: true,
   every: true,
   stabilise: true,
+  step: true,
+  replaceDown: true,
 };
 
 export interface QueueAutoscalerState {

@@ -5,9 +5,15 @@
  * at each of k layers cause r^k calls at the bottom.
  */
 import { CallError, checkOptions, checkMethods, type OptionFields } from '../../sim/index.ts';
-import type { Micros, RetryPolicy } from '../../sim/index.ts';
+import type { Flow, Micros, Op, RetryPolicy } from '../../sim/index.ts';
 import { retryBudget, type RetryBudgetOptions } from './retry-budget.ts';
-import type { Policy } from './policy.ts';
+import {
+  addInProgress,
+  retryLimit,
+  type RetriesInProgress,
+  type RetryConcurrencyOptions,
+} from './retry-concurrency.ts';
+import type { Policy, PolicyHost } from './policy.ts';
 
 export interface RetryPolicyOptions {
   /** The number of attempts, the delays and the retryable errors, such as `fullJitter({ attempts: 3 })`. */
@@ -18,6 +24,11 @@ export interface RetryPolicyOptions {
    */
   readonly budget?: RetryBudgetOptions;
   /**
+   * Limits the retries in progress, like Envoy's retry budget.
+   * @defaultValue No limit.
+   */
+  readonly retryConcurrency?: RetryConcurrencyOptions;
+  /**
    * The name of the policy, which prefixes its metrics.
    * @defaultValue `'retry'`
    */
@@ -27,10 +38,11 @@ export interface RetryPolicyOptions {
 const OPTIONS: OptionFields<RetryPolicyOptions> = {
   backoff: 'a retry policy, such as fullJitter({ attempts: 3 })',
   budget: true,
+  retryConcurrency: true,
   name: true,
 };
 
-export interface RetryState {
+export interface RetryState extends RetriesInProgress {
   /** The balance of the retry budget, in thousandths of a token. */
   budget: number;
 }
@@ -45,21 +57,26 @@ export function retryPolicy(options: RetryPolicyOptions): Policy<RetryState> {
   const { backoff, name = 'retry' } = options;
   checkMethods(backoff, ['delay'], `${name}.backoff`, 'a retry policy, such as fullJitter({ attempts: 3 })');
   const budget = options.budget && retryBudget(options.budget);
+  const limit = options.retryConcurrency && retryLimit(options.retryConcurrency, `${name}.retryConcurrency`);
   return {
     name,
     init: () => ({ budget: budget?.initial ?? 0 }),
-    *around(call, scope, { ctx, update, named }) {
+    *around(call, scope, host) {
+      const { ctx, update, named } = host;
       if (budget !== undefined) update((state) => (state.budget = budget.deposit(state.budget)));
       ctx.count('retry.calls');
       let [wait, pause]: [Micros, Micros] = [0, 0];
       for (let n = 1; ; n++) {
         try {
-          return yield* call({ ...scope, attempt: scope.attempt + n - 1 });
+          const attempt = call({ ...scope, attempt: scope.attempt + n - 1 });
+          return yield* limit === undefined ? attempt : inProgress(attempt, host, 1, Number(n > 1));
         } catch (error) {
           if (!(error instanceof CallError) || n >= backoff.attempts || backoff.retryable?.(error) === false)
             throw error;
           if (ctx.clock.monotonic >= scope.expires) throw error;
-          const paid = budget === undefined || update((state) => withdrawn(state, budget.withdraw(state.budget)));
+          const paid =
+            limit?.(host.read()) !== false &&
+            (budget === undefined || update((state) => withdrawn(state, budget.withdraw(state.budget))));
           if (!paid) {
             ctx.count(named('budget-exhausted'));
             throw error;
@@ -70,10 +87,25 @@ export function retryPolicy(options: RetryPolicyOptions): Policy<RetryState> {
         }
         ctx.count(named(''));
         ctx.count('retry.retries');
-        if (pause > 0) yield* ctx.sleep(pause);
+        if (pause > 0) yield* limit === undefined ? ctx.sleep(pause) : inProgress(ctx.sleep(pause), host, 0, 1);
       }
     },
   };
+}
+
+/** Counts an attempt or a backoff until it ends or is cancelled. */
+function* inProgress<T>(
+  work: Flow<T> | Op<T>,
+  host: PolicyHost<RetryState>,
+  attempts: number,
+  retries: number,
+): Flow<T> {
+  addInProgress(host, attempts, retries);
+  try {
+    return yield* work;
+  } finally {
+    addInProgress(host, -attempts, -retries);
+  }
 }
 
 function withdrawn(state: RetryState, level: number | undefined): boolean {

@@ -17,7 +17,7 @@ import type { Disk } from './disk.ts';
 import { Endpoints, refusedCall } from './endpoints.ts';
 import { EventKind } from './event-kind.ts';
 import { FlowOp } from './flow.ts';
-import { exit } from './process.ts';
+import { exit, processOf, type ProcessHandle } from './process.ts';
 import type { Load } from './load.ts';
 import type { LogBatch, LogPosition } from './logs.ts';
 import type { Measured, Meters } from './meters.ts';
@@ -278,6 +278,14 @@ export class Context<S = unknown> {
    */
   exit(why: string): void {
     this.#world.later(this.#node, () => exit(this.#world, this.#node, why));
+  }
+
+  /**
+   * Returns the current process of another node, for a model of an agent on that machine, such as the kubelet.
+   * @internal
+   */
+  processOf({ index }: NodeRef): ProcessHandle {
+    return processOf(this.#world, this.#world.nodes[index] as Node);
   }
 
   /** Starts a background flow when the current handler returns. */

@@ -20,6 +20,22 @@ export function signal(world: World, node: Node, name: Signal): boolean {
   return true;
 }
 
+/** One process as an agent on its machine sees it, without the network. */
+export interface ProcessHandle {
+  /** Returns `ended` once this process is gone, even if another has replaced it. */
+  status(): 'up' | 'paused' | 'ended';
+  /** Ends the process even if it is paused. The node's supervisor, if any, restarts it. */
+  kill(why: string): void;
+}
+
+/** Returns the current process of a node whose actor does not model the machine separately. */
+export function processOf(world: World, node: Node): ProcessHandle {
+  const { life } = node;
+  const status: ProcessHandle['status'] = () =>
+    node.life === life && (node.status === 'up' || node.status === 'paused') ? node.status : 'ended';
+  return { status, kill: (why) => void world.after(0, { fire: () => status() !== 'ended' && exit(world, node, why) }) };
+}
+
 /** Starts a process that has exited, or a machine that is down, after the node's boot time. */
 export function restartProcess(world: World, node: Node): void {
   const { process } = node.actor.spec;

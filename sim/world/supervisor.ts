@@ -14,6 +14,11 @@ export interface SupervisorOptions {
    */
   readonly first?: Duration;
   /**
+   * Whether one restart without a delay precedes the backoff, as in Kubernetes. `forgetAfter` allows another.
+   * @defaultValue `false`
+   */
+  readonly immediate?: boolean;
+  /**
    * The factor by which each delay grows, at least 1.
    * @defaultValue `2`
    */
@@ -34,6 +39,7 @@ export interface SupervisorOptions {
 
 const SUPERVISOR: OptionFields<SupervisorOptions> = {
   first: true,
+  immediate: true,
   factor: true,
   max: true,
   most: renamedTo('max'),
@@ -45,7 +51,9 @@ export class Supervisor {
   private readonly factor: number;
   private readonly max: Micros;
   private readonly forgetAfter: Micros;
-  private next: Micros;
+  private readonly immediate: boolean;
+  /** The next delay, or undefined before the first exit. */
+  private next: Micros | undefined;
   private runsSince: Micros = 0;
 
   /** @throws ConfigError for `field` if an option is invalid. */
@@ -58,7 +66,7 @@ export class Supervisor {
     if (!(this.factor >= 1 && this.factor < Infinity))
       throw new ConfigError(`${field}.factor`, options.factor, 'a number of at least 1');
     if (this.max < this.first) throw new ConfigError(`${field}.max`, options.max, 'at least `first`');
-    this.next = this.first;
+    this.immediate = options.immediate === true;
   }
 
   /** Records that the process has started. */
@@ -68,7 +76,10 @@ export class Supervisor {
 
   /** Records that the process has exited, and returns the delay before its restart. */
   exited(now: Micros): Micros {
-    if (now - this.runsSince >= this.forgetAfter) this.next = this.first;
+    if (this.next === undefined || now - this.runsSince >= this.forgetAfter) {
+      this.next = this.first;
+      if (this.immediate) return 0;
+    }
     const wait = this.next;
     this.next = Math.min(this.max, Math.round(wait * this.factor));
     return wait;

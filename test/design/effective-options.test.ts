@@ -72,7 +72,7 @@ test.each([
 ])('with all backends ejected and `%s`, the success rate is %d', (fields, expected) => {
   const parts = [
     'users: { type: clients, rate: 40/s, calls: lb }',
-    `lb: { type: lb, outlier detection: { ejection time: 4s, max ejected: 100% }, calls: api, ${fields} }`,
+    `lb: { type: lb, outlier detection: { ejection time: 4s, interval: 100ms, max ejected: 100% }, calls: api, ${fields} }`,
     'api: { type: server, instances: 2 }',
   ];
   const result = runDesign({ parts, faults: ['crash: api, at: 1s, for: 1s'], seconds: 8 });

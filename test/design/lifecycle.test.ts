@@ -188,7 +188,7 @@ test('outlier detection ejects an instance that returns errors, and slow start b
   const result = runDesign({
     parts: [
       'users: { type: clients, rate: 100/s, calls: lb }',
-      'lb: { type: lb, retries: 0, outlier detection: { ejection time: 4s }, slow start: 1m, calls: api }',
+      'lb: { type: lb, retries: 0, outlier detection: { ejection time: 4s, interval: 100ms, always eject one: yes }, slow start: 1m, calls: api }',
       'api: { type: server, instances: 2 }',
     ],
     faults: ['brownout: api.1, probability: 100%, at: 0s, for: 3s'],

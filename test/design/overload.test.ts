@@ -106,7 +106,8 @@ test('cancellation frees the core at the deadline, also in the servers further d
 });
 
 test('an instance that runs out of memory is killed, and serves again after the backoff and its start-up', () => {
-  const fields = 'service time: 5ms, memory: 100Mi, memory per request: 5Mi, restart backoff: 2s, startup time: 1s';
+  const fields =
+    'service time: 5ms, memory: 100Mi, memory per request: 5Mi, restart backoff: 2s, first restart: after backoff, startup time: 1s';
   const faults = ['slow: api, by: 100x, at: 2s, for: 500ms'];
   const result = single(fields, { faults });
   expect(counterOf(result, 'api', 'out-of-memory')).toBe(1);

@@ -31,13 +31,16 @@ test.each([
   expect([result.status, instances(result, 'max'), instances(result, 'value')]).toEqual([status, peak, last]);
 });
 
-test('another instance makes up for one that is down', () => {
+test.each([
+  ['yes', 'held'],
+  ['no', 'violated'],
+])('with `replace down instances: %s`, the checks are %s after a crash', (replaces, status) => {
   const result = runWith({
-    scaling: 'max: 3, queue depth: 1000',
+    scaling: `max: 3, queue depth: 1000, replace down instances: ${replaces}`,
     fields: 'queue: jobs, concurrency: 8',
     more: 'faults: [{ crash: crew.1, at: 2s }]',
   });
-  expect(result.status).toBe('held');
+  expect(result.status).toBe(status);
 });
 
 test('a recorded run has the same digest', () => {

@@ -52,11 +52,11 @@ components:
 ${more}`);
 
   test.each([
-    ['memory', 'memory: 100MB, memory per request: 10MB', { outOfMemory: 1, liveness: 0 }],
+    ['memory', 'memory: 100MB, memory per request: 10MB', { outOfMemory: 2, liveness: 0 }],
     [
       'liveness probe',
       'liveness probe: { every: 500ms, timeout: 200ms, failure threshold: 1 }',
-      { outOfMemory: 0, liveness: 1 },
+      { outOfMemory: 0, liveness: 2 },
     ],
   ])('are the bottleneck if their %s caused the errors', (resource, fields, counts) => {
     const summary = overloaded(fields);
@@ -74,7 +74,7 @@ ${more}`);
 duration: 12s
 components:
   users: { type: clients, rate: [20/s, 100/s from 10.5s], calls: api }
-  api: { type: server, service time: 40ms, memory: 100MB, memory per request: 10MB }
+  api: { type: server, service time: 40ms, memory: 100MB, memory per request: 10MB, first restart: after backoff }
 faults: [{ crash: api, at: 1s, for: 7s }]`);
     expect(component(summary, 'api').kills?.outOfMemory).toBe(1);
     expect(summary.bottleneck?.kills).toBeUndefined();

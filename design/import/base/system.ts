@@ -17,6 +17,8 @@ export interface Autoscaler {
   readonly cores?: number | undefined;
   /** The stabilisation window for scaling down, in seconds. */
   readonly window?: number | undefined;
+  /** The number of instances that one decision may add if doubling adds fewer. */
+  readonly step?: number | undefined;
 }
 
 /** The size and lifecycle of a workload. CPU is in cores, memory in bytes and time in seconds. */

@@ -210,6 +210,9 @@ function probeOf(probe: unknown, where: string): Probe | undefined {
   };
 }
 
+/** Any `behavior` section brings the default scaling policies with it. */
+const DEFAULT_SCALE_UP_PODS = 4;
+
 function autoscalerOf(target: KubernetesObject, objects: Objects, guesses: string[]): Autoscaler | undefined {
   const scaler = objects.ofKind('HorizontalPodAutoscaler').find(({ data, namespace }) => {
     const kind = textAt(data, 'spec.scaleTargetRef.kind') || target.kind;
@@ -229,6 +232,8 @@ function autoscalerOf(target: KubernetesObject, objects: Objects, guesses: strin
   const cores = quantityOf(at(cpu, 'target.averageValue'), QUANTITIES, `${scaler.where}: averageValue`, '500m');
   if (cpu === undefined && listAt(spec, 'metrics').length > 0)
     guesses.push('it scales on CPU; its autoscaler uses other metrics');
+  if (['scaleUp', 'scaleDown.policies', 'scaleDown.selectPolicy'].some((path) => at(spec, `behavior.${path}`)))
+    guesses.push('it scales at the default rates; its autoscaler has its own policies');
   const min = count(spec, 'minReplicas') || 1;
   return {
     min,
@@ -236,5 +241,6 @@ function autoscalerOf(target: KubernetesObject, objects: Objects, guesses: strin
     utilisation: (percent || 80) / 100,
     cores,
     window: count(spec, 'behavior.scaleDown.stabilizationWindowSeconds'),
+    step: (at(spec, 'behavior') ?? undefined) === undefined ? undefined : DEFAULT_SCALE_UP_PODS,
   };
 }

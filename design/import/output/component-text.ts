@@ -136,6 +136,7 @@ function serverFields({ workload, role }: Service, size: Size, isBalanced: boole
           max: size.maxInstances,
           cpu: formatPercent(size.cpuTarget),
           'stabilisation window': formatSeconds(autoscaler.window),
+          'scale up step': autoscaler.step,
         });
   const isConverted = autoscaler !== undefined && size.cpuTarget !== autoscaler.utilisation;
   const mebibytes = memory && Math.min(2 ** 20, Math.ceil(memory / MEBIBYTE));

@@ -87,6 +87,15 @@ test('resources, probes, hooks and autoscalers carry over', () => {
   });
 });
 
+test.each([
+  [undefined, undefined],
+  [{ scaleDown: { stabilizationWindowSeconds: 60 } }, 4],
+])('an autoscaler with the behavior %j has the step %s', (behavior, step) => {
+  const spec = { scaleTargetRef: { name: 'web' }, maxReplicas: 9, behavior };
+  const { components } = imported(manifests(deployment('web'), object('HorizontalPodAutoscaler', 'h', { spec })));
+  expect(components.web.autoscale['scale up step']).toBe(step);
+});
+
 test('sidecars, jobs, test hooks and owned pods are not components', () => {
   const containers = [
     { name: 'logs', image: 'fluent/fluent-bit', ...env({ ES_HOST: 'db' }) },

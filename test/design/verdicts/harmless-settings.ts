@@ -4,6 +4,7 @@ export type Fields = Record<string, unknown>;
 /** At most one entry of each group is used. */
 export type Groups = readonly (readonly Fields[])[];
 
+const SCALING = { 'scale up step': 4, 'replace down instances': true };
 const probe = { every: '1s', timeout: '500ms', 'failure threshold': 2, 'initial delay': '1s', queued: 'no' };
 const connections = [{ 'max connections': 500 }];
 
@@ -17,10 +18,10 @@ export const COMPONENT_SETTINGS: Readonly<Record<string, Groups>> = {
     [{ 'load shedding': 200 }, { 'load shedding': 'yes' }],
     [{ latency: 'exponential 2ms' }, { 'error rate': '0%' }],
     [{ parallel: 'yes' }],
-    [{ memory: '1Gi', 'memory per request': '1Mi', 'restart backoff': '1s' }],
+    [{ memory: '1Gi', 'memory per request': '1Mi', 'restart backoff': '1s', 'first restart': 'after backoff' }],
     [{ 'startup time': '200ms' }, { 'warm up': '2x for 1s' }],
     [
-      { autoscale: { min: 2, max: 4, cpu: '1%', every: '1s' } },
+      { autoscale: { min: 2, max: 4, cpu: '1%', every: '1s', ...SCALING } },
       {
         autoscale: { max: 3, concurrency: 5, every: '1s', 'stabilisation window': '1s' },
         drain: '1s',
@@ -38,7 +39,17 @@ export const COMPONENT_SETTINGS: Readonly<Record<string, Groups>> = {
     ],
     [
       { 'outlier detection': 'no' },
-      { 'outlier detection': { 'consecutive errors': 3, 'ejection time': '1s', 'max ejected': '50%' } },
+      {
+        'outlier detection': {
+          'consecutive errors': 3,
+          'ejection time': '1s',
+          'max ejected': '50%',
+          'always eject one': true,
+          'success rate': false,
+          interval: '1s',
+          'health check ends ejection': false,
+        },
+      },
     ],
     [{ 'panic threshold': '50%' }, { 'slow start': '2s' }],
     [{ timeout: '2s' }, { retries: 1 }],
@@ -82,7 +93,7 @@ export const COMPONENT_SETTINGS: Readonly<Record<string, Groups>> = {
 export const CONSUMER_SETTINGS: Groups = [
   [
     {
-      autoscale: { min: 2, max: 3, 'queue depth': 1, every: '1s', 'stabilisation window': '1s' },
+      autoscale: { min: 2, max: 3, 'queue depth': 1, ...SCALING, every: '1s', 'stabilisation window': '1s' },
       'startup time': '200ms',
     },
   ],
@@ -90,7 +101,10 @@ export const CONSUMER_SETTINGS: Groups = [
 
 /** The options that clients and servers can both set on a call. */
 export const CALL_SETTINGS: Groups = [
-  [{ retries: 2, 'retry budget': '10%' }],
+  [
+    { retries: 2, 'retry budget': '10%' },
+    { retries: 2, 'retry budget': { concurrent: '10%', 'min concurrent': 5 } },
+  ],
   [{ hedge: '3ms' }, { hedge: 'p90' }],
   [{ pool: 4 }, { pool: 20, 'pool timeout': '500ms' }],
   [{ bulkhead: 100 }],

@@ -31,6 +31,7 @@ describe('[A13a] a rolling update matches Kubernetes', () => {
   test.each([
     [of(10), of(0), 8],
     [of(10, 8), of(0), 8],
+    [of(10, 9), of(0), 8],
     [of(8), of(2, 0), 8],
   ])('%j and %j leave %d old instances, with 2 unavailable allowed', (old, fresh, expected) => {
     expect(missing.left(old, fresh)).toBe(expected);
