@@ -1,7 +1,10 @@
 /** The fault of each case of probes/tcp-client.mjs, in the simulation and on real hosts. */
 import type { ChildProcess } from 'node:child_process';
+import { testAuthority } from '../../programs/os/tls/authority.ts';
 import { crash, kill, loss, partitionOneWay, type Fault } from '../../sim/index.ts';
 import type { TwoHosts } from './two-hosts.ts';
+
+export const env = { IDENTITY: JSON.stringify(testAuthority().issue('server')) };
 
 interface TcpCase {
   readonly simulated?: (at: number) => Fault;

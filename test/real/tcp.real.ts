@@ -3,18 +3,18 @@ import { release } from 'node:os';
 import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import { expectRecorded, parseObservations, realTest, type Observations } from './recording.ts';
-import { TCP_CASES } from './tcp-cases.ts';
+import { env, TCP_CASES } from './tcp-cases.ts';
 import { ADDRESSES, canCreateHosts, TwoHosts } from './two-hosts.ts';
 
-const cwd = fileURLToPath(new URL('probes', import.meta.url));
+const options = { cwd: fileURLToPath(new URL('probes', import.meta.url)), env: { ...process.env, ...env } };
 
 async function observe(name: string): Promise<Observations> {
   const hosts = await TwoHosts.start();
   try {
-    const server = hosts.spawn('server', process.execPath, ['tcp-server.mjs'], { cwd });
+    const server = hosts.spawn('server', process.execPath, ['tcp-server.mjs'], options);
     await once(server.stdout, 'data');
     const client = hosts.spawn('client', process.execPath, ['tcp-client.mjs', ADDRESSES.server, name], {
-      cwd,
+      ...options,
       stdio: ['ignore', 'pipe', 'inherit', 'ipc'],
       timeout: 60_000,
     });

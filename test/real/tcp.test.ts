@@ -2,10 +2,13 @@ import { expect, test } from '@jest/globals';
 import { parseRepro, replayOptionsOf, reproOf } from '../../sim/index.ts';
 import { simulate } from '../programs/simulate.ts';
 import { parseObservations, recorded } from './recording.ts';
-import { TCP_CASES } from './tcp-cases.ts';
+import { env, TCP_CASES } from './tcp-cases.ts';
 
 function probe(name: string, options = {}) {
-  const programs = { server: { main: 'tcp-server.mjs' }, client: { main: 'tcp-client.mjs', args: ['server', name] } };
+  const programs = {
+    server: { main: 'tcp-server.mjs', env },
+    client: { main: 'tcp-client.mjs', env, args: ['server', name] },
+  };
   const faults = [20e6, 40e6, 60e6, 80e6].flatMap((at) => TCP_CASES[name].simulated?.(at) ?? []);
   return simulate('test/real/probes', programs, { faults, duration: '100s', ...options });
 }

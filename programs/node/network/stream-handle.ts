@@ -107,6 +107,9 @@ export abstract class StreamHandle extends Handle {
     return status;
   }
 
+  /** Makes the next write count as part of the last one, so that Nagle's algorithm does not hold it back. */
+  joinWrites(): void {}
+
   /** Closes the sending side. `done` is called as for `send`. */
   sendEnd(done: Completion = ignore): void {
     const status = this.doShutdown(done);

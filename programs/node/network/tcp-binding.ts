@@ -133,6 +133,9 @@ class TCP extends SocketHandle<Connection> {
     this.stream?.setNoDelay(isEnabled);
     return 0;
   }
+  override joinWrites(): void {
+    this.stream?.joinWrites();
+  }
   setTypeOfService(value: number): number {
     this.#typeOfService = value;
     return 0;

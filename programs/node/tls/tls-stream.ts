@@ -124,7 +124,13 @@ export class TlsStream extends StreamHandle {
     this.#isDecoding = true;
     this.#mayRunTicks = mayRunTicks;
     try {
-      for (let record; (record = this.#reader.next()) !== undefined;) this.decodeRecord(record);
+      let followsHandshake = false;
+      for (let record; (record = this.#reader.next()) !== undefined;) {
+        // Node decodes a whole read at once, so its handshake messages and its first response leave in one write.
+        if (followsHandshake) this.#below.joinWrites();
+        followsHandshake = !this.#writer.isEstablished;
+        this.decodeRecord(record);
+      }
     } finally {
       this.#isDecoding = this.#mayRunTicks = false;
     }

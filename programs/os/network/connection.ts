@@ -212,6 +212,11 @@ export class Connection implements Ends, ByteStream, Probed, Sender {
     this.network.flush();
   }
 
+  /** Exempts the next write from Nagle's algorithm. */
+  joinWrites(): void {
+    this.partialSeq = 0;
+  }
+
   /** TCP_USER_TIMEOUT: how long data may stay unacknowledged or unsent, in microseconds. 0 restores the default. */
   setUserTimeout(timeout: number): void {
     this.userTimeout = timeout;

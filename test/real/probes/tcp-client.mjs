@@ -2,6 +2,7 @@
 import { once } from 'node:events';
 import net from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
+import tls from 'node:tls';
 
 const [host, name] = process.argv.slice(2);
 const [ECHO, SENTENCES, CLOSES, RESETS, NEVER_READS, HALF_CLOSES, WATCHED, REPORT, CLOSED] = Array.from(
@@ -98,6 +99,12 @@ const cases = {
       });
       show(`two writes and ${method}() stall`, time > 35);
     }
+    const secure = await fastest(30, async () => {
+      const socket = tls.connect({ host, port: 7443, servername: 'server', ca: JSON.parse(process.env.IDENTITY).ca });
+      await once(socket, 'secureConnect');
+      return request(socket, '.');
+    });
+    show('the first request over TLS stalls', secure > 35);
     await import('./tcp-server.mjs');
     await sleep(10);
     show('two writes on loopback stall', await stalls({ host: '127.0.0.1' }, 'a', '.'));
