@@ -58,6 +58,10 @@ export function layoutOf<P extends object>(
         ...origin,
         name: key,
         saved: origin.saved?.get(key),
+        legacyTiming: world.legacyTiming,
+        environments: Object.values(given).map((other) => ({
+          ...(other as { readonly env?: object } | undefined)?.env,
+        })),
         now: () => world.now,
         isRunning: (id: string) => isRunning(world, id),
         isResponsive: (id: string) => isResponsive(world, id),

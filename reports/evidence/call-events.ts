@@ -67,6 +67,7 @@ export function callEvent(graph: CallGraph, call: ProgramCall, remarks: readonly
   const notes = [
     ...serverNotes(call, request),
     ...locks.map((wait) => waitText(wait) + (wait.holders ? ` held by ${wait.holders.join(', ')}` : '')),
+    ...(request?.rare === undefined ? [] : [`allowed but rare: ${request.rare}`]),
     ...remarks,
   ];
   return {

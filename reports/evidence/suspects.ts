@@ -58,7 +58,16 @@ export function suspectsOf(scope: Scope): readonly Suspect[] {
     ...(isAboutData ? [...repeatedWrites(scope), ...racingWrites(scope), ...writesOfCheckedKeys(scope)] : []),
   ];
   if (found.length === 0 && isAboutData) found.push(...lastResort(scope));
-  return found.sort((a, b) => b.weight - a.weight);
+  return [...found, ...rareResponses(scope)].sort((a, b) => b.weight - a.weight);
+}
+
+/** Returns the latest call with each rare behaviour of a service. Without a fault, it is a likely cause. */
+function rareResponses({ graph, calls, faults, until }: Scope): Suspect[] {
+  const requests = (graph.result.serviceRequests?.requests ?? []).filter(({ at, rare }) => rare && at <= until);
+  return [...indexBy(requests.reverse(), ({ rare }) => rare?.replace(/\d+/g, '')).values()].flatMap(([request]) => {
+    const call = calls.findLast(({ session, at }) => session === request.session && at <= request.at);
+    return call === undefined ? [] : { call, weight: faults.length === 0 ? 85 : 71 };
+  });
 }
 
 /** Calls of the user's code weigh more than a package's housekeeping. Generated load that never arrived is a mere symptom. */

@@ -1,14 +1,18 @@
 /** The services `s3`, `sqs` and `aws`: one machine that serves one of the two APIs, or both. */
 import { checkOptions, type OptionFields } from '../../sim/index.ts';
+import { signingSecretsOf } from '../../programs/os/base/signing-secrets.ts';
 import { normalizeName } from '../../programs/os/network/names.ts';
 import { isDnsName } from '../../programs/os/network/options.ts';
 import type { ServiceHost } from '../base/host.ts';
+import { rareBehaviourFrom, sampleRare } from '../base/rare.ts';
 import type { Service, ServiceNodeOptions } from '../base/service.ts';
+import { RARE_BEHAVIOURS, type Environment } from './http/api.ts';
 import { listFrom } from './http/options.ts';
 import { listen } from './http/server.ts';
 import { s3Api } from './s3/api.ts';
 import { s3Handle, type S3Handle } from './s3/handle.ts';
 import { S3_SETTINGS, storeFactory, type S3Settings } from './s3/options.ts';
+import { Signatures } from './s3/signatures.ts';
 import { restoreState, saveState } from './saved-state.ts';
 import { sqsApi } from './sqs/api.ts';
 import { sqsHandle, type SqsHandle } from './sqs/handle.ts';
@@ -25,6 +29,11 @@ export interface AwsEndpointOptions {
    * @defaultValue `[]`
    */
   readonly hosts?: readonly string[];
+  /**
+   * The probability of each behaviour that AWS allows but seldom shows, such as a short batch or page. 0 turns them off.
+   * @defaultValue From 0.02 to 0.25, depending on the behaviour.
+   */
+  readonly rareBehaviour?: number;
   /** The zone and other settings of the machine. With `throttles: false`, search generates fewer API errors. */
   readonly node?: ServiceNodeOptions;
 }
@@ -33,7 +42,7 @@ export interface S3Options extends S3Settings, AwsEndpointOptions {}
 export interface SqsOptions extends SqsSettings, AwsEndpointOptions {}
 export interface AwsOptions extends S3Options, SqsOptions {}
 
-const ENDPOINT: OptionFields<AwsEndpointOptions> = { ports: true, hosts: true, node: true };
+const ENDPOINT: OptionFields<AwsEndpointOptions> = { ports: true, hosts: true, rareBehaviour: true, node: true };
 
 /** The ports of AWS and LocalStack. */
 const PORTS = [80, 443, 4566];
@@ -59,6 +68,7 @@ function service<H extends object>(
     typeof name === 'string' && !name.includes('*') && isDnsName(normalizeName(name));
   listFrom(ports, `${product}.ports`, isPort, 'a list of integers from 1 to 65535');
   listFrom(hosts, `${product}.hosts`, isHost, "a list of host names, such as ['storage.internal']");
+  const rare = rareBehaviourFrom(options.rareBehaviour, product);
   const allPorts = [...new Set([...PORTS, ...apis.map((api) => APIS[api].port), ...ports])];
   const createStore = apis.includes('s3') ? storeFactory(options, product) : undefined;
   const createBroker = apis.includes('sqs') ? brokerFactory(options, product) : undefined;
@@ -73,10 +83,23 @@ function service<H extends object>(
           ? [createStore?.(epoch), createBroker?.(epoch)]
           : restoreState(place.saved as Uint8Array);
       const domains = [name, ...hosts].map(normalizeName).sort((a, b) => b.length - a.length);
+      let signatures: Signatures | undefined;
       const start = (host: ServiceHost): void => {
         for (const api of apis) host.thread.machine.uses(api, `API ${APIS[api].version}`);
-        const env = { host, now, fault: () => host.ctx.requestFault() };
-        listen(env, { s3: store && s3Api(env, store, domains), sqs: broker && sqsApi(env, broker) }, allPorts);
+        const env: Environment = {
+          host,
+          now,
+          fault: () => host.ctx.requestFault(),
+          occurs: (behaviour) => !place.isSetup && sampleRare(host, rare ?? RARE_BEHAVIOURS[behaviour]),
+        };
+        const { settings } = host.thread.machine;
+        if (!host.legacyTiming)
+          signatures ??= new Signatures(place.environments ?? [], () => signingSecretsOf(settings));
+        listen(
+          env,
+          { s3: store && s3Api(env, store, domains, signatures), sqs: broker && sqsApi(env, broker) },
+          allPorts,
+        );
       };
       const names = [
         ...apis.flatMap((api) => APIS[api].names.map((prefix) => `${prefix}.amazonaws.com`)),

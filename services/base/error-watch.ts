@@ -35,7 +35,8 @@ const RULES: Readonly<Record<string, Rules>> = {
   },
   kafka: {
     setUp: /^(ApiVersions|Sasl\w+|Metadata|DescribeCluster|FindCoordinator|InitProducerId) /,
-    routine: /^ApiVersions |\b(TOPIC_ALREADY_EXISTS|LEADER_NOT_AVAILABLE|COORDINATOR_LOAD_IN_PROGRESS)\b/,
+    routine:
+      /^ApiVersions |^FindCoordinator .*COORDINATOR_NOT_AVAILABLE|\b(TOPIC_ALREADY_EXISTS|LEADER_NOT_AVAILABLE|COORDINATOR_LOAD_IN_PROGRESS)\b/,
   },
   s3: AWS,
   sqs: AWS,

@@ -9,7 +9,8 @@ export interface ServiceRequest {
   waits(reason: string, holders?: readonly string[]): void;
   /** Reports that the request is no longer blocked. `ends` implies it. */
   resumes(): void;
-  ends(result: Description, isError?: boolean): void;
+  /** `rare` describes an allowed but rare behaviour that the response shows, such as a short page. */
+  ends(result: Description, isError?: boolean, rare?: string): void;
 }
 
 /** The part of a host that a real machine also has, so that a server can be compared with the original on a real port. */

@@ -44,9 +44,9 @@ export function watchedRequest(request: ServiceRequest, text: Description, watch
   return {
     waits: (reason, holders) => request.waits(reason, holders),
     resumes: () => request.resumes(),
-    ends(result, isError = false) {
+    ends(result, isError = false, rare) {
       watch.answered(decoded(text, MAX_TEXT), decoded(result, MAX_RESULT), isError);
-      request.ends(result, isError);
+      request.ends(result, isError, rare);
     },
   };
 }
@@ -85,7 +85,7 @@ class MeasuredRequest implements ServiceRequest {
     this.#logged?.resumes();
   }
 
-  ends(result: Description, isError = false): void {
+  ends(result: Description, isError = false, rare?: string): void {
     if (this.#hasEnded) return;
     this.resumes();
     this.#hasEnded = true;
@@ -93,7 +93,7 @@ class MeasuredRequest implements ServiceRequest {
     this.#ctx.count('served');
     if (isError) this.#ctx.count('service.errors');
     this.#ctx.observe('service.latency', this.#ctx.trueTime - this.#start);
-    this.#logged?.ends(result, isError);
+    this.#logged?.ends(result, isError, rare);
   }
 }
 
@@ -129,10 +129,10 @@ class LoggedRequest {
     if (this.#wait !== undefined) this.#wait.until = this.#ctx.trueTime;
   }
 
-  ends(describe: Description, isError: boolean): void {
+  ends(describe: Description, isError: boolean, rare: string | undefined): void {
     const { log, note, isStreamed } = this.#recording;
     const result = decoded(describe, MAX_RESULT);
-    Object.assign(this.#entry, { endedAt: this.#ctx.trueTime, result }, isError && { isError });
+    Object.assign(this.#entry, { endedAt: this.#ctx.trueTime, result }, isError && { isError }, rare && { rare });
     log.characters += result.length;
     note(`${this.#entry.session} → ${isStreamed ? decoded(describe, Infinity) : result}`, 'response');
   }

@@ -31,6 +31,10 @@ export interface ServicePlace {
   readonly isSetup?: boolean;
   /** The result of `save` after the last set-up step. Runs share it, so it must not be changed. */
   readonly saved?: unknown;
+  /** Whether the run repeats one of version 0.3.0 or earlier. */
+  readonly legacyTiming?: boolean | undefined;
+  /** The environment variables of each program. */
+  readonly environments?: readonly Readonly<Record<string, unknown>>[];
   /** Returns the time of the run in microseconds. */
   now(): number;
   /** Whether one of the service's machines is up and its process is running. */

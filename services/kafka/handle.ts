@@ -2,7 +2,14 @@
 import { ConfigError, oneOf } from '../../sim/index.ts';
 import { reportRead, StateUnavailable } from '../base/final-state.ts';
 import type { Cluster } from './cluster/cluster.ts';
-import { isInternal, keyOf, OFFSETS_TOPIC, partitionFor, TRANSACTIONS_TOPIC } from './cluster/metadata.ts';
+import {
+  allowsUncleanElection,
+  isInternal,
+  keyOf,
+  OFFSETS_TOPIC,
+  partitionFor,
+  TRANSACTIONS_TOPIC,
+} from './cluster/metadata.ts';
 import type { PartitionState, TopicState } from './cluster/metadata.ts';
 import { GroupStore } from './coordinators/group-store.ts';
 import { entriesOf } from './coordinators/journal.ts';
@@ -74,6 +81,11 @@ class CommittedState {
     return this.log(topic, index).toReversed().filter(isVisible).reverse();
   }
 
+  /** Whether a partition has lost all its committed batches. Its empty log is then an observation. */
+  hasLost(topic: TopicState, index: number): boolean {
+    return this.cluster.committed.has(keyOf(topic, index)) && this.log(topic, index).length === 0;
+  }
+
   groups(group: string): GroupStore {
     const store = new GroupStore();
     const topic = this.topic(OFFSETS_TOPIC);
@@ -94,12 +106,14 @@ class CommittedState {
     );
   }
 
-  /** Returns the committed part of the leader's log. Without a leader, it is the most recent one that any replica has. */
+  /** Returns the committed part of the leader's log. Without a leader, it is the most recent one that can be elected. */
   private log(topic: TopicState, index: number): readonly Batch[] {
     const key = keyOf(topic, index);
-    const { leader, replicas } = topic.partitions[index] as PartitionState;
+    const { leader, replicas, isr } = topic.partitions[index] as PartitionState;
+    const { settings } = this.cluster;
+    const candidates = settings.eligibleLeaderReplicas || allowsUncleanElection(settings, topic) ? replicas : isr;
     const ends = this.cluster.committed.get(key);
-    const logs = replicas.map((id) => {
+    const logs = candidates.map((id) => {
       const { batches, isServing } = this.replica(id, key);
       const committed = batches.slice(0, batches.findLastIndex(({ epoch, end }) => end <= (ends?.get(epoch) ?? 0)) + 1);
       const { epoch = -1, end = 0 } = committed.at(-1) ?? {};
@@ -127,7 +141,7 @@ export function handleOf(service: string, cluster: Cluster, replica: ReadReplica
       start,
       batches: state.visible(topic, index),
     }));
-    const hasRecords = all?.some(({ batches }) => batches.length > 0);
+    const hasRecords = all?.some((one) => one.batches.length > 0 || state.hasLost(one.topic, one.index));
     reportRead(
       hasRecords ? undefined : `${service} has no ${topic ? 'committed records in the ' : ''}topic ${name}`,
       name,
@@ -183,5 +197,5 @@ export function handleOf(service: string, cluster: Cluster, replica: ReadReplica
 }
 
 function unreadable(topic: string, { codec }: Batch): never {
-  throw new StateUnavailable(`the records of ${topic} are compressed with ${codec}, and only gzip can be read`);
+  throw new StateUnavailable(`the records of ${topic} are compressed with ${codec}, which needs Node 22.15 or later`);
 }

@@ -44,7 +44,10 @@ function deploy(plan: Plan, place: ServicePlace, node: KafkaOptions['node']): De
   const controller = plan.brokers === 1 ? undefined : { host: `${name}-controller`, port: peerPort };
   // With several brokers, the service's name stands for all of them, so the first one advertises another name.
   const brokers = slots.map((_, i) => ({ host: controller ? `${name}-${i + 1}` : name, port, peerPort }));
-  const cluster = newCluster({ ...plan.settings, brokers, controller }, plan.topics);
+  const settings = { ...plan.settings, brokers, controller };
+  if (place.legacyTiming) settings.eligibleLeaderReplicas = true;
+  if (place.isSetup) settings.rareBehaviour = 0;
+  const cluster = newCluster(settings, plan.topics);
   if (saved !== undefined) restoreState(cluster, saved);
   const machines: Record<string, ServiceMachine> = Object.fromEntries(
     slots.map((slot, i) => [

@@ -1,6 +1,7 @@
 /** The options of `kafka()`. */
 import { checkOptions, ConfigError, nearest, parseDuration, parsePeriod, wholeNumber } from '../../sim/index.ts';
 import type { Duration, OptionFields } from '../../sim/index.ts';
+import { rareBehaviourFrom } from '../base/rare.ts';
 import type { ServiceNodeOptions } from '../base/service.ts';
 import { isInternal, type ClusterSettings } from './cluster/metadata.ts';
 import { MAX_PARTITIONS, type NewTopic } from './cluster/topic-changes.ts';
@@ -77,6 +78,17 @@ export interface KafkaOptions extends KafkaTopicOptions {
    * @defaultValue `'3s'`
    */
   readonly initialRebalanceDelay?: Duration;
+  /**
+   * Whether the controller tracks eligible leader replicas (KIP-966), which Kafka 3.9 does not. If none is left, it
+   * elects the longest log.
+   * @defaultValue `false`
+   */
+  readonly eligibleLeaderReplicas?: boolean;
+  /**
+   * The probability that a new coordinator takes up to 2 s to load, and returns `COORDINATOR_LOAD_IN_PROGRESS`.
+   * @defaultValue `0.25`
+   */
+  readonly rareBehaviour?: number;
   /** The clock, disk, zone and other settings of the machines. */
   readonly node?: ServiceNodeOptions;
 }
@@ -99,6 +111,8 @@ const OPTIONS: OptionFields<KafkaOptions> = {
   brokerSessionTimeout: true,
   replicaLagTime: true,
   initialRebalanceDelay: true,
+  eligibleLeaderReplicas: true,
+  rareBehaviour: true,
   node: true,
 };
 
@@ -136,6 +150,8 @@ export function planFrom(given: KafkaOptions): Plan {
     ...size,
     topicDefaults: { ...TOPIC_DEFAULTS, ...config },
     autoCreateTopics: flag(given.autoCreateTopics, 'kafka.autoCreateTopics') ?? true,
+    eligibleLeaderReplicas: flag(given.eligibleLeaderReplicas, 'kafka.eligibleLeaderReplicas') ?? false,
+    rareBehaviour: rareBehaviourFrom(given.rareBehaviour, 'kafka') ?? 0.25,
     brokerSessionTimeout: parsePeriod(given.brokerSessionTimeout ?? '9s', 'kafka.brokerSessionTimeout'),
     replicaLagTime: parsePeriod(given.replicaLagTime ?? '30s', 'kafka.replicaLagTime'),
     initialRebalanceDelay: parseDuration(given.initialRebalanceDelay ?? '3s', 'kafka.initialRebalanceDelay'),

@@ -32,6 +32,8 @@ export interface RecordedRequest {
   readonly result?: string;
   /** Set if the response was an error, such as a unique violation. */
   readonly isError?: true;
+  /** The allowed but rare behaviour that the response shows, such as a short page. */
+  readonly rare?: string;
   readonly waits?: readonly RequestWait[];
 }
 

@@ -47,7 +47,7 @@ test('kafkajs: loses records at a failover with acks=1, and none with acks=all',
   expect((await written('acksOne', faults)).length).toBeLessThan(20);
   expect([...new Set(await written('acksAll', faults))]).toEqual(upTo(20));
   const two = [crash('kafka', '2s'), crash('kafka-2', '2s', 'kill'), crash('kafka-3', '2s')];
-  expect(await written('idempotent', two)).toEqual(upTo(20));
+  expect(await written('eligible', two)).toEqual(upTo(20));
 });
 
 test('kafkajs: duplicates a retry after a failover, unless the producer is idempotent', async () => {

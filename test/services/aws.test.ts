@@ -1,6 +1,8 @@
 import { expect, test } from '@jest/globals';
 import { aws, s3, sqs } from '../../programs/index.ts';
+import { evidenceOf } from '../../reports/evidence/select.ts';
 import { simulate } from '../programs/simulate.ts';
+import { parseObservations } from '../real/recording.ts';
 
 const run = (name, options) => simulate('test/services/aws', `scenarios.ts#${name}`, options);
 const second = { node: 'cloud', at: '1500ms', for: '1s' };
@@ -49,8 +51,41 @@ test.each([
   [() => sqs({ queues: { q: { maxReceiveCount: 3 } } }), 'sqs.queues.q.deadLetterQueue'],
   [() => sqs({ queues: { 'q.fifo': { deadLetterQueue: 'dead' } } }), 'sqs.queues.q.fifo.deadLetterQueue'],
   [() => sqs({ duplicates: 2 }), 'sqs.duplicates'],
+  [() => s3({ rareBehaviour: false }), 's3.rareBehaviour'],
   [() => aws({ ports: ['80'] }), 'aws.ports'],
   [() => aws({ hosts: ['http://a'] }), 'aws.hosts'],
 ])('an invalid option is rejected (%#)', (create, field) => {
   expect(create).toThrow(expect.objectContaining({ name: 'ConfigError', field }));
+});
+
+test.each([
+  ['alwaysRare', false, true],
+  ['neverRare', false, false],
+  ['alwaysRare', true, false],
+])('rare behaviour follows its option: %s, legacyTiming %s @slow', async (name, legacyTiming, occurs) => {
+  const { lines } = await run(name, { duration: '90s', legacyTiming });
+  const behaviours = ['short batch', 'empty poll', 'aborted poll', 'slow purge', 'short page'];
+  expect(parseObservations(lines('app'))).toEqual({
+    ...Object.fromEntries(behaviours.map((behaviour) => [behaviour, String(occurs)])),
+    messages: '10',
+    redelivered: '1',
+    'after the purge': '1',
+    keys: 'a,b,c,d',
+    conflict: '409 ConditionalRequestConflict',
+    'same upload again': legacyTiming ? '200' : '404 NoSuchUpload',
+  });
+});
+
+test('the evidence of a violation names rare behaviour, and recording does not change it @slow', async () => {
+  const result = await run('alwaysRare', { duration: '90s', explain: true, record: 'full' });
+  const notes = evidenceOf(result)
+    .events.flatMap((event) => event.notes ?? [])
+    .join();
+  for (const word of ['short batch', 'aborted', 'purge', 'short page']) expect(notes).toContain(word);
+  expect((await run('alwaysRare', { duration: '90s' })).digest).toBe(result.digest);
+});
+
+test('a wrong signature is rejected if the secret is known, and a gap otherwise', async () => {
+  expect((await run('knownSecret')).lines('app')).toEqual(['403']);
+  expect((await run('unknownSecret')).verdicts.at(-1)).toMatchObject({ status: 'undecided', gap: expect.anything() });
 });

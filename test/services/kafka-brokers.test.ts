@@ -31,7 +31,12 @@ function start(options = {}) {
       return () => timers.delete(timer);
     },
   };
-  const { settings, topics } = planFrom({ initialRebalanceDelay: '0s', topics: { t: {} }, ...options });
+  const { settings, topics } = planFrom({
+    initialRebalanceDelay: '0s',
+    rareBehaviour: 0,
+    topics: { t: {} },
+    ...options,
+  });
   const cluster = newCluster({ ...settings, brokers: [{ host: 'kafka', port: 1, peerPort: 2 }] }, topics);
   startBroker({ host, disk: { read: nothing, log: () => [], append: nothing, truncate: nothing } }, cluster, 1);
 
@@ -78,6 +83,7 @@ async function startGroup() {
   const send = (name, { generation, memberId }, instanceId, more) =>
     call(name, { group: 'g', generation, memberId, instanceId, ...more });
   await call('FindCoordinator', { keys: ['g'] });
+  await settle();
   const a = await join('a');
   await send('SyncGroup', a, 'a', { assignments: [{ memberId: a.memberId, assignment: Buffer.from('mine') }] });
   return { call, pass, join, send, a };
@@ -113,6 +119,8 @@ test('leaving an unknown group is an error of each member', async () => {
 
 test('a batch with a known sequence number is dropped, and reported if its records are new', async () => {
   const { call, lines } = start();
+  await call('InitProducerId', {});
+  await settle();
   const producer = await call('InitProducerId', {});
   const produce = async (value, sequence) => {
     const { bytes } = buildBatch([{ key: null, value: Buffer.from(value), headers: [] }], 0, { producer, sequence });
@@ -130,6 +138,7 @@ test('a batch with a known sequence number is dropped, and reported if its recor
 test('the transaction log never has unclean elections', async () => {
   const { call } = start({ uncleanLeaderElection: true });
   await call('FindCoordinator', { keyType: 1, keys: ['id'] });
+  await settle();
   const wanted = ['t', '__transaction_state'].map((name) => ({
     type: 2,
     name,

@@ -1,9 +1,11 @@
+import zlib from 'node:zlib';
 import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { kafka } from '../../services/kafka/kafka.ts';
 import { APIS } from '../../services/kafka/protocol/apis.ts';
 import { buildBatch, isIntact, placeBatch, recordsOf, splitBatches } from '../../services/kafka/protocol/batch.ts';
 import { MalformedMessage, Reader, Writer } from '../../services/kafka/protocol/bytes.ts';
+import { decompress } from '../../services/kafka/protocol/compression.ts';
 import { ERROR_CODES } from '../../services/kafka/protocol/errors.ts';
 import { FrameReader, MAX_FRAME } from '../../services/kafka/protocol/frames.ts';
 import { decode, encode } from '../../services/kafka/protocol/schema.ts';
@@ -108,4 +110,35 @@ test.each([
   [{ replicaLagTime: '1ms' }, 'kafka.replicaLagTime'],
 ])('kafka(%j) is rejected', (options, text) => {
   expect(() => kafka(options)).toThrow(text);
+});
+
+const TEXT = `${Array.from({ length: 30 }, (_, n) => n)} ${'ab'.repeat(200)} 10,11,12 and the end`;
+// The codecs of @platformatic/kafka have compressed these two.
+const SNAPPY = Buffer.from(
+  '9QPwVTAsMSwyLDMsNCw1LDYsNyw4LDksMTAsMTEsMTIsMTMsMTQsMTUsMTYsMTcsMTgsMTksMjAsMjEsMjIsMjMsMjQsMjUsMjYsMjcsMjgsMjkgYWJhYmFi/gYA/gYA/gYA/gYA/gYA/gYAGQYAIDHNLCBhbmQgdGhlIGVuZA==',
+  'base64',
+);
+const LZ4 = Buffer.from(
+  'BCJNGGBAgmkAAAD/QzAsMSwyLDMsNCw1LDYsNyw4LDksMTAsMTEsMTIsMTMsMTQsMTUsMTYsMTcsMTgsMTksMjAsMjEsMjIsMjMsMjQsMjUsMjYsMjcsMjgsMjkgYWICAP98FCDNAcAgYW5kIHRoZSBlbmQAAAAA',
+  'base64',
+);
+const XERIAL = new Writer().bytes(Buffer.from('\x82SNAPPY\0', 'latin1')).int(4, 1).int(4, 1);
+for (const block of [SNAPPY, SNAPPY]) XERIAL.int(4, block.length).bytes(block);
+
+test.each([
+  ['snappy', SNAPPY, 1],
+  ['snappy', XERIAL.finish(), 2],
+  ['lz4', LZ4, 1],
+  ['gzip', zlib.gzipSync(TEXT), 1],
+  ...(zlib.zstdCompressSync ? [['zstd', zlib.zstdCompressSync(TEXT), 1]] : []),
+])('%s is decompressed, and rejected without its first bytes (%#)', (codec, body, count) => {
+  expect(String(decompress(codec, body))).toBe(TEXT.repeat(count));
+  expect(() => decompress(codec, body.subarray(3))).toThrow(MalformedMessage);
+});
+
+test('the records of a snappy batch can be read', () => {
+  const plain = buildBatch([{ key: null, value: Buffer.from('paid'), headers: [] }], 0);
+  const body = plain.bytes.subarray(61);
+  const packed = Buffer.concat([plain.bytes.subarray(0, 61), Buffer.of(body.length, (body.length - 1) << 2), body]);
+  expect(recordsOf({ ...plain, codec: 'snappy', bytes: packed })).toEqual(recordsOf(plain));
 });

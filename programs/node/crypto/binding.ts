@@ -2,6 +2,7 @@
  * Replaces `internalBinding('crypto')`. Deterministic operations stay in OpenSSL. Operations that would use its random
  * numbers take them from the machine's seeded stream instead, and no job uses the thread pool.
  */
+import { noteHmacKey } from '../../os/base/signing-secrets.ts';
 import type { Thread } from '../runtime/thread.ts';
 import { refusal } from '../runtime/unsupported.ts';
 import { arrayBufferOf, bytesOf, integerOf, viewOf, type Bytes } from './integers.ts';
@@ -63,12 +64,22 @@ function clearErrors(): void {
   }
 }
 
+/** Lets S3 learn the secrets with which it verifies presigned URLs. */
+const hmacClass = ({ machine }: Thread): unknown =>
+  class Hmac extends (native() as unknown as { Hmac: new () => { init(...args: unknown[]): void } }).Hmac {
+    override init(...args: unknown[]): void {
+      noteHmacKey(machine.settings, args[1]);
+      super.init(...args);
+    }
+  };
+
 export function cryptoBinding(thread: Thread): Record<string, unknown> {
   seedKeyExports();
   clearErrors();
   const binding: Record<string, unknown> = {
     ...native(),
     ...agreementClasses(thread),
+    Hmac: hmacClass(thread),
     Sign: signClass(thread),
     publicEncrypt: publicEncrypt(thread),
     secureBuffer: (size: number) => new Uint8Array(size),

@@ -6,12 +6,23 @@ export const SECOND = 1_000_000;
 export const ACCOUNT = '000000000000';
 export const DEFAULT_REGION = 'us-east-1';
 
+/** The default probability of each behaviour that AWS allows, at each opportunity. */
+export const RARE_BEHAVIOURS = {
+  shortBatch: 0.25,
+  abortedPoll: 0.25,
+  slowPurge: 0.25,
+  emptyPoll: 0.02,
+  shortPage: 0.05,
+};
+
 export interface Environment {
   readonly host: ServerHost;
   /** Returns the true time since 1970. A managed service is not affected by faults of its machine's wall clock. */
   now(): number;
   /** Samples the faults for one request. */
   fault(): 'rejected' | 'failed' | undefined;
+  /** Samples whether a rare behaviour occurs. */
+  occurs(behaviour: keyof typeof RARE_BEHAVIOURS): boolean;
 }
 
 export type HeaderValues = Readonly<Record<string, string | undefined>>;
@@ -45,6 +56,8 @@ export interface ApiResponse {
   readonly body?: Buffer | string;
   /** The result as reports show it. The default is the status. */
   readonly summary?: () => string;
+  /** The rare behaviour that the response shows. */
+  readonly rare?: string | undefined;
 }
 
 /** A decoded request. */

@@ -94,7 +94,7 @@ async function respond(env: Environment, apis: Apis, request: ApiRequest, sessio
   const fault = env.fault();
   try {
     const response = await runUnder(fault, call, api, env, (reason) => report.waits(reason));
-    report.ends(response.summary ?? (() => String(response.status)));
+    report.ends(response.summary ?? (() => String(response.status)), false, response.rare);
     return response;
   } catch (caught) {
     if (!(caught instanceof AwsError)) throw caught;

@@ -18,6 +18,7 @@ import { abortUpload, completeUpload, copyPart, createUpload, listParts, uploadP
 import { getNotifications, notificationSender, putNotifications } from './notifications.ts';
 import { percentDecoded, type Address, type Operation, type S3Request } from './operation.ts';
 import { getAttributes, getObject, getTags } from './reads.ts';
+import type { Signatures } from './signatures.ts';
 import type { Store } from './store.ts';
 import { copyObject, deleteObject, deleteObjects, putObject, setTags } from './writes.ts';
 
@@ -134,7 +135,6 @@ const withId = (response: ApiResponse, { id }: ApiRequest): ApiResponse => ({
 });
 
 function perform(operation: Operation, request: S3Request): ReturnType<Operation> {
-  checkRequestTime(request);
   if (request.bucketName === '' || operation === buckets.createBucket)
     return (operation as typeof buckets.createBucket)(request);
   const bucket = request.store.bucket(request.bucketName);
@@ -143,7 +143,7 @@ function perform(operation: Operation, request: S3Request): ReturnType<Operation
 }
 
 /** `domains` are the server's own host names, longest first. */
-export function s3Api(env: Environment, store: Store, domains: readonly string[]): Api {
+export function s3Api(env: Environment, store: Store, domains: readonly string[], signatures?: Signatures): Api {
   const sendNotifications = notificationSender(env.host, store);
   sendNotifications();
   return {
@@ -156,7 +156,17 @@ export function s3Api(env: Environment, store: Store, domains: readonly string[]
         isBatch: operation === deleteObjects,
         async run(failsEntry) {
           const [bucketName, key] = [percentDecoded(address.bucketName), percentDecoded(address.key)];
-          const response = await perform(operation, { ...request, bucketName, key, env, store, failsEntry });
+          checkRequestTime(given);
+          signatures?.checkRequest(given);
+          const response = await perform(operation, {
+            ...request,
+            bucketName,
+            key,
+            env,
+            store,
+            signatures,
+            failsEntry,
+          });
           sendNotifications();
           return withId(response, request);
         },

@@ -60,7 +60,6 @@ export async function conditionally<T>(request: S3Request, bucket: Bucket, commi
 const signedAt = (text = ''): number =>
   Date.parse(text.replace(/^(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)Z$/, '$1-$2-$3T$4:$5:$6Z')) * 1_000;
 
-/** Signatures are not verified, but their times are. */
 export function checkRequestTime({ query, headers, startedAt }: ApiRequest): void {
   const expires = query.get('X-Amz-Expires');
   let end = query.has('Signature') ? Number(query.get('Expires')) * SECOND : Infinity;

@@ -79,7 +79,11 @@ function list<T extends Item>(
   if (encoding !== undefined && encoding !== 'url')
     throw s3Error('InvalidArgument', 'Invalid Encoding Method specified in Request');
   const most = integerIn(request, `max-${limit.toLowerCase()}`, MAX_PAGE);
-  const page = pageOf(keys, { prefix, delimiter, after, most: Math.min(most, MAX_PAGE) }, itemsOf);
+  const pageUpTo = (size: number): Page<T> => pageOf(keys, { prefix, delimiter, after, most: size }, itemsOf);
+  const full = pageUpTo(Math.min(most, MAX_PAGE));
+  const size = full.items.length + full.prefixes.length;
+  const isShort = size > 1 && request.env.occurs('shortPage');
+  const page = isShort ? pageUpTo(1 + Math.floor(request.env.host.random() * (size - 1))) : full;
   const encode: Listing<T>['encode'] = (text) =>
     encoding && text ? percentEncoded(text).replaceAll('%20', '+') : text;
   const respond: Listing<T>['respond'] = (root, fields) => ({
@@ -94,6 +98,7 @@ function list<T extends Item>(
       CommonPrefixes: page.prefixes.map((common) => ({ Prefix: encode(common) })),
     }),
     summary: () => plural(page.items.length + page.prefixes.length, 'result') + (page.next ? ', truncated' : ''),
+    rare: isShort ? 'a short page, with IsTruncated set' : undefined,
   });
   return { ...page, encode, respond };
 }

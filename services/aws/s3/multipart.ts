@@ -1,5 +1,5 @@
 /** Multipart uploads. */
-import { md5, type ApiResponse } from '../http/api.ts';
+import { AwsError, md5, type ApiResponse } from '../http/api.ts';
 import { elementsAt, textAt, type XmlElement } from '../http/xml.ts';
 import { checksumField, checksumFields, checksumHeaders, checksumOf, type Checksum } from './checksums.ts';
 import { conditionally, unquoted } from './conditions.ts';
@@ -111,6 +111,9 @@ export function completeUpload(request: S3Request, bucket: Bucket): ApiResponse 
   const upload = uploadOf(request, bucket);
   const parts = chosenParts(upload, elementsAt(documentOf(request.body), 'Part'));
   const body = Buffer.concat(parts.map((part) => part.body));
+  const { legacyTiming } = request.env.host;
+  if (!legacyTiming && Number(request.headers['x-amz-mp-object-size'] ?? body.length) !== body.length)
+    throw s3Error('InvalidRequest', `The provided 'x-amz-mp-object-size' does not match the size ${body.length}.`);
   const digests = Buffer.from(parts.map(({ etag }) => unquoted(etag)).join(''), 'hex');
   const data = {
     body,
@@ -123,6 +126,11 @@ export function completeUpload(request: S3Request, bucket: Bucket): ApiResponse 
   return conditionally(request, bucket, () => {
     bucket.uploads.delete(uploadOf(request, bucket).id);
     return completed(create(request, bucket, 'CompleteMultipartUpload', data));
+  }).catch((error: unknown) => {
+    // After a conflict, the client must start a new upload.
+    if (!legacyTiming && error instanceof AwsError && error.status === 409 && bucket.uploads.delete(upload.id))
+      bucket.aborted.set(upload.id, upload.key);
+    throw error;
   });
 }
 

@@ -20,6 +20,7 @@ export interface Address {
 export interface S3Request extends ApiRequest, Address {
   readonly env: Environment;
   readonly store: Store;
+  readonly signatures: { checkForm(fields: HeaderValues): void } | undefined;
   /** Samples whether a fault fails the next entry of a batch. */
   failsEntry(): boolean;
 }

@@ -12,6 +12,7 @@ import { addressed, checkNotArchived, checkVersionId, versionOf } from './reads.
 import { etagOf, MAX_KEY_BYTES, type Bucket, type ObjectData, type StoredVersion, type Version } from './store.ts';
 
 const MAX_DELETES = 1_000;
+const DEFAULT_CHECKSUM = 'crc64nvme';
 
 function changed(request: S3Request, bucket: Bucket, event: string, version: Version): Version {
   request.store.isWritten = true;
@@ -27,7 +28,14 @@ export function checkKey(key: string): void {
 /** Stores an object under the request's key. `event` is the last part of the event's name. */
 export function create(request: S3Request, bucket: Bucket, event: string, data: ObjectData): Version {
   checkKey(request.key);
-  return changed(request, bucket, `ObjectCreated:${event}`, bucket.add(request.key, data, request.env.now()));
+  const checksum =
+    data.checksum ?? (request.env.host.legacyTiming ? undefined : computedChecksum(DEFAULT_CHECKSUM, data.body));
+  return changed(
+    request,
+    bucket,
+    `ObjectCreated:${event}`,
+    bucket.add(request.key, { ...data, checksum }, request.env.now()),
+  );
 }
 
 export function createdResponse(bucket: Bucket, version: Version): ApiResponse {

@@ -91,6 +91,7 @@ export function sqsApi(env: Environment, broker: Broker): Api {
           if (action === undefined)
             throw sqsError('InvalidAction', `The action ${name} is not valid for this endpoint.`);
           const notes: (() => string)[] = [];
+          let rare: string | undefined;
           const result = await action(input, {
             http,
             env,
@@ -98,12 +99,14 @@ export function sqsApi(env: Environment, broker: Broker): Api {
             failsEntry,
             waits,
             note: (text) => notes.push(text),
+            noteRare: (text) => (rare = text),
           });
           const body = isJson(http) ? JSON.stringify(result) : formatQueryResult(name, result, http.id);
           return {
             status: 200,
             headers: headersOf(http),
             body,
+            rare,
             summary: () => notes.map((text) => text()).join(', ') || 'OK',
           };
         },

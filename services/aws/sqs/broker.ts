@@ -73,6 +73,8 @@ export interface SqsRequest {
   waits(reason: string): void;
   /** Adds a phrase to the result that reports show. */
   note(text: () => string): void;
+  /** Reports that the request shows a rare behaviour. */
+  noteRare(text: string): void;
 }
 
 export type Action = (input: Input, request: SqsRequest) => XmlFields | Promise<XmlFields>;

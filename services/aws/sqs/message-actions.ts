@@ -6,7 +6,7 @@ import { MAX_MESSAGE_BYTES, RANGES } from './attributes.ts';
 import { arnOf, queueOf, type Action, type SqsRequest } from './broker.ts';
 import { internalError, invalid, missing, sqsError } from './errors.ts';
 import { entriesIn, namesIn, optionalInteger, optionalText, requiredText, type Input } from './input.ts';
-import { contentFrom, digestOf, sizeOf } from './message.ts';
+import { bodySizeOf, contentFrom, digestOf, entrySizeOf, sizeOf } from './message.ts';
 import type { Delivery, Message, Queue } from './queue.ts';
 
 const MAX_BATCH = 10;
@@ -24,7 +24,7 @@ function tokenIn(input: Input, name: string): string | undefined {
   throw invalid(name, value, `${name} can only include alphanumeric and punctuation characters. 1 to 128 in length`);
 }
 
-const send: EntryAction = (queue, input, { env, broker, note }) => {
+const send: EntryAction = (queue, input, { env, broker, note, noteRare }) => {
   const content = contentFrom(input);
   const [limit, delay] = [
     queue.number('MaximumMessageSize'),
@@ -54,6 +54,10 @@ const send: EntryAction = (queue, input, { env, broker, note }) => {
     queue.isFifo ? undefined : delay,
   );
   broker.isUsed = true;
+  if (isNew && env.now() < queue.purgeEndsAt) {
+    queue.delete(message);
+    noteRare('a purge that is still in progress deletes the new message');
+  }
   note(() => shortId(message.id) + (isNew ? '' : ' (deduplicated)'));
   return {
     MessageId: message.id,
@@ -170,6 +174,19 @@ function repeated(queue: Queue, attemptId: string, visibility: number, now: numb
   return earlier.map(([delivery]) => delivery);
 }
 
+/** Samples a short batch, at most once for a request. A short poll of a standard queue can also miss all messages. */
+function earlyEnd({ env, noteRare }: SqsRequest, most: number, mayMiss: boolean): (count: number) => boolean {
+  let limit: number | undefined;
+  return (count) => {
+    // Small sizes are the most likely, so that a queue with few messages has short batches too.
+    if (count > 0) limit ??= env.occurs('shortBatch') ? 1 + Math.floor(env.host.random() ** 3 * (most - 1)) : most;
+    const ends = count === 0 ? mayMiss && env.occurs('emptyPoll') : count >= (limit ?? most);
+    if (ends)
+      noteRare(count === 0 ? 'the short poll misses the visible messages' : 'a short batch: more messages are visible');
+    return ends;
+  };
+}
+
 async function receive(input: Input, request: SqsRequest): Promise<XmlFields> {
   const { env, broker, http } = request;
   const queue = queueOf(input, request);
@@ -179,11 +196,13 @@ async function receive(input: Input, request: SqsRequest): Promise<XmlFields> {
   const wait = optionalInteger(input, 'WaitTimeSeconds', 0, 20) ?? queue.number('ReceiveMessageWaitTimeSeconds');
   const attemptId = queue.isFifo ? tokenIn(input, 'ReceiveRequestAttemptId') : undefined;
   const end = env.now() + wait * SECOND;
-  const settings = { ...broker.disorder, most, visibility, random: env.host.random };
+  const endsEarly = earlyEnd(request, most, wait === 0 && !queue.isFifo);
+  const settings = { ...broker.disorder, most, endsEarly, visibility, random: env.host.random };
   const take = (): readonly Delivery[] =>
     queue.receive({ ...settings, deadLetters: broker.deadLettersOf(queueOf(input, request)) }, env.now());
   let deliveries = (attemptId && repeated(queue, attemptId, visibility, env.now())) || take();
   if (deliveries.length === 0 && wait > 0) request.waits('a message');
+  let outlivesClient = false;
   while (deliveries.length === 0 && env.now() < end) {
     await new Promise<void>((resolve) => {
       const wake = (): void => {
@@ -194,11 +213,12 @@ async function receive(input: Input, request: SqsRequest): Promise<XmlFields> {
       const cancel = env.host.after(Math.min(end, queue.nextAt()) - env.now(), wake);
       queue.waiters.add(wake);
     });
-    if (http.isClosed()) break;
+    if (http.isClosed() && !(outlivesClient ||= env.occurs('abortedPoll'))) break;
     deliveries = take();
   }
   request.note(() => deliveries.map(describeDelivery).join(', ') || 'no message');
   if (deliveries.length === 0) return {};
+  if (outlivesClient) request.noteRare(`the aborted long poll takes a message, and hides it for ${visibility} s`);
   broker.isUsed = true;
   if (attemptId)
     queue.attempts.set(
@@ -212,7 +232,7 @@ async function receive(input: Input, request: SqsRequest): Promise<XmlFields> {
 const describeDelivery = ({ message, attempt }: Delivery): string =>
   `${shortId(message.id)} ${shortBody(message.body)}${attempt === 1 ? '' : attempt === 0 ? ' (duplicate)' : ` (delivery ${attempt})`}`;
 
-function checkBatch(entries: readonly Input[]): void {
+function checkBatch(entries: readonly Input[], measure: (entry: Input) => number): void {
   if (entries.length === 0) throw sqsError('EmptyBatchRequest', 'There should be at least one entry in the request.');
   if (entries.length > MAX_BATCH)
     throw sqsError(
@@ -227,7 +247,7 @@ function checkBatch(entries: readonly Input[]): void {
     );
   if (new Set(ids).size < ids.length)
     throw sqsError('BatchEntryIdsNotDistinct', 'Two or more batch entries have the same Id.');
-  const size = entries.reduce((sum, entry) => sum + Buffer.byteLength(optionalText(entry, 'MessageBody') ?? ''), 0);
+  const size = entries.reduce((sum, entry) => sum + measure(entry), 0);
   if (size > MAX_MESSAGE_BYTES)
     throw sqsError(
       'BatchRequestTooLong',
@@ -244,7 +264,7 @@ const batch =
   (act: EntryAction): Action =>
   (input, request) => {
     const [queue, entries] = [queueOf(input, request), entriesIn(input)];
-    checkBatch(entries);
+    checkBatch(entries, act === send && !request.env.host.legacyTiming ? entrySizeOf : bodySizeOf);
     const [Successful, Failed]: [XmlFields[], XmlFields[]] = [[], []];
     let hasFailed = false;
     for (const entry of entries) {

@@ -1,5 +1,5 @@
 /** The content of a message: its validation, its size and its digests. */
-import { md5 } from '../http/api.ts';
+import { AwsError, md5 } from '../http/api.ts';
 import { sqsError } from './errors.ts';
 import { optionalText, recordIn, requiredText, type Input } from './input.ts';
 
@@ -68,6 +68,18 @@ export const sizeOf = ({ body, attributes }: MessageContent): number =>
     (size, [name, value]) => size + name.length + value.DataType.length + bytesOf(value).length,
     Buffer.byteLength(body),
   );
+
+/** Returns the size of a batch entry. Of an invalid one, which fails on its own, only the body counts. */
+export function entrySizeOf(entry: Input): number {
+  try {
+    return sizeOf(contentFrom(entry));
+  } catch (error) {
+    if (error instanceof AwsError) return bodySizeOf(entry);
+    throw error;
+  }
+}
+
+export const bodySizeOf = (entry: Input): number => Buffer.byteLength(optionalText(entry, 'MessageBody') ?? '');
 
 function withLength(bytes: Buffer): readonly Buffer[] {
   const length = Buffer.alloc(4);

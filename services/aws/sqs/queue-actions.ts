@@ -177,14 +177,17 @@ export const QUEUE_ACTIONS: Readonly<Record<string, Action>> = {
     broker.configure(queue, textsIn(input, 'Attributes'));
     queue.modified = env.now();
   }),
-  PurgeQueue: changing((queue, _input, { env }) => {
+  PurgeQueue: changing((queue, _input, { env, noteRare }) => {
     if (env.now() < queue.purgedAt + COOL_DOWN)
       throw sqsError(
         'PurgeQueueInProgress',
         `Only one PurgeQueue operation on ${queue.name} is allowed every 60 seconds.`,
         403,
       );
-    queue.purge(env.now());
+    if (!env.occurs('slowPurge')) return queue.purge(env.now());
+    const seconds = Math.ceil((env.host.random() * COOL_DOWN) / SECOND);
+    queue.purgeSlowly(env.now(), seconds * SECOND);
+    noteRare(`the purge takes ${seconds} s`);
   }),
   DeleteQueue: changing((queue, _input, { broker, env }) => {
     broker.queues.delete(queue.name);

@@ -19,6 +19,8 @@ export interface Message extends MessageContent {
   firstReceivedAt?: number | undefined;
   /** The time of the latest delivery from this queue. */
   receivedAt?: number | undefined;
+  /** The time at which a purge in progress deletes the message. */
+  purgeAt?: number | undefined;
   /** The queue that has dead-lettered the message. */
   readonly source?: string | undefined;
 }
@@ -37,6 +39,8 @@ export interface Disorder {
 
 export interface Receive extends Disorder {
   readonly most: number;
+  /** Samples whether the batch ends although another group is available. */
+  endsEarly?(count: number): boolean;
   readonly visibility: number;
   readonly deadLetters: Queue | undefined;
   random(): number;
@@ -74,6 +78,7 @@ export class Queue {
   readonly tags = new Map<string, string>();
   redrive: { readonly queue: string; readonly maxReceiveCount: number } | undefined = undefined;
   purgedAt = -Infinity;
+  purgeEndsAt = -Infinity;
   /** The deliveries of recent receive requests, with the times at which they become visible, by attempt id. */
   readonly attempts = new Recent<readonly (readonly [Delivery, number])[]>();
   /** The long polls, which are called once when a message may have become available. They end with the process. */
@@ -140,6 +145,7 @@ export class Queue {
     const overtaken: (Group | Message)[] = [];
     const served: Group[] = [];
     while (deliveries.length < request.most) {
+      if ((overtaken.length > 0 || this.nextAt() <= now) && request.endsEarly?.(deliveries.length)) break;
       const due = this.due.take(now);
       if (due !== undefined && !this.isFifo && request.random() < request.reorder) {
         overtaken.push(due);
@@ -168,7 +174,13 @@ export class Queue {
         this.unlink(message);
         // Only a FIFO queue restarts the retention period, and replaces the deduplication id.
         const moved = { ...message, ...(this.isFifo && { sentAt: now, deduplicationId: message.id }) };
-        request.deadLetters.add({ ...moved, visibleAt: now, receivedAt: undefined, source: this.name });
+        request.deadLetters.add({
+          ...moved,
+          visibleAt: now,
+          receivedAt: undefined,
+          purgeAt: undefined,
+          source: this.name,
+        });
       } else {
         message.firstReceivedAt ??= now;
         message.receivedAt = now;
@@ -194,6 +206,13 @@ export class Queue {
     this.groups.clear();
     this.due = new Timetable();
     this.purgedAt = now;
+  }
+
+  /** The messages can still be received until the purge ends. */
+  purgeSlowly(now: number, duration: number): void {
+    this.purgedAt = now;
+    this.purgeEndsAt = now + duration;
+    for (const message of this.messages.values()) message.purgeAt ??= this.purgeEndsAt;
   }
 
   wake(): void {
@@ -233,8 +252,8 @@ export class Queue {
     return this.isFifo ? (groupId as string) : id;
   }
 
-  private hasExpired({ sentAt }: Message, now: number): boolean {
-    return now >= sentAt + this.number('MessageRetentionPeriod') * SECOND;
+  private hasExpired({ sentAt, purgeAt = Infinity }: Message, now: number): boolean {
+    return now >= purgeAt || now >= sentAt + this.number('MessageRetentionPeriod') * SECOND;
   }
 }
 

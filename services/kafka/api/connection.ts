@@ -6,6 +6,7 @@ import { API_NAMES, APIS, MISSING_APIS, type ApiName } from '../protocol/apis.ts
 import { MalformedMessage, Reader, Writer } from '../protocol/bytes.ts';
 import { FrameReader, withLength } from '../protocol/frames.ts';
 import { decode, encode, skipTaggedFields, text, type Api, type Format } from '../protocol/schema.ts';
+import { SECOND, type Cancel } from '../runtime/scheduler.ts';
 import type { Call, Handlers } from './call.ts';
 import { CONFIGS } from './configs.ts';
 import { describe, hasError } from './describe.ts';
@@ -18,6 +19,8 @@ import { TRANSACTIONS } from './transactions.ts';
 
 const FIRST_VERSION: Format = { version: 0, isFlexible: false };
 const TLS_HANDSHAKE = 0x16;
+/** Kafka's `connections.max.idle.ms`. */
+const MAX_IDLE = 600 * SECOND;
 const MECHANISMS = ['PLAIN', 'OAUTHBEARER'];
 
 const advertised = () => [
@@ -50,6 +53,8 @@ export class Connection {
   private readonly clientHost: string;
   private readonly frames = new FrameReader();
   private isBusy = false;
+  private activeAt: number;
+  private cancelIdleCheck: Cancel | undefined;
 
   constructor(broker: Broker, coordinators: Coordinators, socket: Socket) {
     this.broker = broker;
@@ -57,16 +62,27 @@ export class Connection {
     this.socket = socket;
     this.session = broker.scheduler.host.sessionOf(socket);
     this.clientHost = `/${socket.remoteAddress?.replace(/^::ffff:/, '')}`;
+    this.activeAt = broker.scheduler.host.monotonic();
+    if (!broker.scheduler.host.legacyTiming) this.closeIfIdle();
+    socket.on('close', () => this.cancelIdleCheck?.());
     socket.once('data', (chunk: Buffer) => {
       if (chunk[0] === TLS_HANDSHAKE) this.gap("the brokers do not support TLS. Turn off the client's ssl option");
     });
     socket.on('data', (chunk: Buffer) => {
+      this.activeAt = broker.scheduler.host.monotonic();
       this.frames.add(chunk);
       if (!this.isBusy) void this.drain();
     });
   }
 
   private readonly gap = (reason: string): void => this.broker.scheduler.host.gap(`Kafka: ${reason}`);
+
+  private closeIfIdle(): void {
+    const { scheduler } = this.broker;
+    const left = this.activeAt + MAX_IDLE - scheduler.host.monotonic();
+    if (left > 0) this.cancelIdleCheck = scheduler.after(left, () => this.closeIfIdle());
+    else this.socket.destroy();
+  }
 
   private async drain(): Promise<void> {
     const { broker, frames } = this;
@@ -110,7 +126,9 @@ export class Connection {
     const response = await HANDLERS[name](request as never, call);
     if (broker.scheduler.isStopped) return false;
     const isError = hasError(response);
-    report.ends(() => describe(api.response, response) || 'OK', isError);
+    const result = (): string => describe(api.response, response) || 'OK';
+    const isLoading = isError && coordinators.isLoading() && result().includes('COORDINATOR_LOAD_IN_PROGRESS');
+    report.ends(result, isError, isLoading ? 'the coordinator is still loading' : undefined);
     // A producer that expects no response learns of an error from the closed connection.
     if (name === 'Produce' && (request as { readonly acks: number }).acks === 0) return !isError;
     return this.respond(name, correlationId, format, response);
@@ -120,6 +138,7 @@ export class Connection {
     const writer = new Writer().int(4, 0).int(4, correlationId);
     if (format.isFlexible && name !== 'ApiVersions') writer.unsignedVarint(0);
     encode(APIS[name].response, response, writer, format);
+    this.activeAt = this.broker.scheduler.host.monotonic();
     if (this.socket.writable) this.socket.write(withLength(writer.finish()));
     return true;
   }

@@ -64,6 +64,8 @@ function locate({ name }: Wanted, wanted: Wanted['partitions'][number], call: Ca
   if (name === '' && call.version >= 13) return 'UNKNOWN_TOPIC_ID';
   const partition = call.broker.leaderOf(name, wanted.index, wanted.currentEpoch);
   if (typeof partition === 'string') return partition;
+  if (wanted.lastEpoch >= 0 && partition.log.endOfEpoch(wanted.lastEpoch).end < wanted.offset)
+    call.gap('a Fetch response cannot report a diverging epoch. Detect log truncation with OffsetForLeaderEpoch');
   return wanted.offset < partition.state.start || wanted.offset > partition.log.end ? 'OFFSET_OUT_OF_RANGE' : partition;
 }
 
@@ -145,6 +147,8 @@ function firstRecordFrom(
   if (fits(first)) return first;
   const records = recordsOf(batch);
   if (records === undefined)
-    call.gap(`a timestamp cannot be found inside a batch that is compressed with ${batch.codec}. Use gzip`);
+    call.gap(
+      `a timestamp cannot be found inside a batch that is compressed with ${batch.codec}. Use Node 22.15 or later`,
+    );
   return records?.find(fits);
 }

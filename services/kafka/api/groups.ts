@@ -16,7 +16,11 @@ function groupOf(id: string, { coordinators }: Call): Group | ErrorName {
 async function findCoordinator(key: string, keyType: number, { broker, coordinators }: Call) {
   const topic = [OFFSETS_TOPIC, TRANSACTIONS_TOPIC][keyType];
   if (topic === undefined) return { key, error: 'INVALID_REQUEST' } as const;
-  if (!broker.topics.has(topic)) await autoCreate(broker, topic);
+  if (!broker.topics.has(topic)) {
+    // Kafka does not wait for the topic, so the first request finds no coordinator.
+    const creation = autoCreate(broker, topic);
+    if (broker.scheduler.host.legacyTiming) await creation;
+  }
   const id = coordinators.leaderOf(topic, coordinators.indexOf(topic, key));
   const address = broker.cluster.settings.brokers[id - 1];
   if (address === undefined) return { key, error: 'COORDINATOR_NOT_AVAILABLE' } as const;
@@ -55,11 +59,13 @@ export const GROUPS: Handlers<Names> = {
 
   SyncGroup(request, call) {
     const group = groupOf(request.group, call);
+    if (group === 'COORDINATOR_LOAD_IN_PROGRESS') return { error: 'REBALANCE_IN_PROGRESS' };
     return typeof group === 'string' ? { error: group } : group.sync(request);
   },
 
   Heartbeat(request, call) {
     const group = groupOf(request.group, call);
+    if (group === 'COORDINATOR_LOAD_IN_PROGRESS') return { error: 'NONE' };
     return { error: typeof group === 'string' ? group : group.heartbeat(request) };
   },
 
@@ -88,6 +94,7 @@ export const GROUPS: Handlers<Names> = {
   }),
 
   ListGroups({ states, types }, { coordinators }) {
+    if (coordinators.isLoading(OFFSETS_TOPIC)) return { error: 'COORDINATOR_LOAD_IN_PROGRESS' };
     const passes = (filter: readonly string[], value: string): boolean =>
       filter.length === 0 || filter.some((one) => one.toLowerCase() === value.toLowerCase());
     const groups = [...coordinators.groups.values()]

@@ -21,7 +21,10 @@ async function inShard(
 export const TRANSACTIONS: Handlers<'InitProducerId' | 'AddPartitionsToTxn' | 'AddOffsetsToTxn' | 'EndTxn'> = {
   async InitProducerId(request, call) {
     const { transactionalId } = request;
-    if (transactionalId === null) return { producerId: call.broker.cluster.nextProducerId++, producerEpoch: 0 };
+    if (transactionalId === null) {
+      const producerId = call.broker.newProducerId();
+      return producerId === undefined ? { error: 'COORDINATOR_LOAD_IN_PROGRESS' } : { producerId, producerEpoch: 0 };
+    }
     const shard = transactionalId === '' ? 'INVALID_REQUEST' : call.coordinators.transactionShard(transactionalId);
     if (typeof shard === 'string') return { error: shard };
     const response = await shard.init(transactionalId, request);

@@ -52,6 +52,7 @@ export class Broker implements PartitionOwner, ReplicationMethods {
   private readonly fetchers: readonly (() => void)[];
   private readonly cleanAfter: number | undefined;
   private isStopping = false;
+  private hasProducerIds = false;
 
   constructor(machine: BrokerMachine, cluster: Cluster, id: number) {
     const { settings } = cluster;
@@ -109,6 +110,15 @@ export class Broker implements PartitionOwner, ReplicationMethods {
     const { version, ...outcome } = response;
     await this.scheduler.until(() => this.metadata.version >= version, PEER_TIMEOUT);
     return outcome;
+  }
+
+  /** Returns undefined until the broker has a block of ids. The first call requests one from the controller. */
+  newProducerId(): number | undefined {
+    if (this.hasProducerIds || this.scheduler.host.legacyTiming) return this.cluster.nextProducerId++;
+    void this.controller
+      .call('allocateProducerIds', {}, PEER_TIMEOUT)
+      .then((block) => (this.hasProducerIds ||= block !== undefined));
+    return undefined;
   }
 
   sync(files: readonly string[]): void {

@@ -1,16 +1,16 @@
 /**
  * The controller: it tracks the brokers' sessions, elects leaders and commits changes of the ISR, as KRaft's does
- * (KIP-631), with eligible leader replicas (KIP-966).
+ * (KIP-631) in Kafka 3.9.
  *
- * Guarantee: without unclean elections, a new leader has every committed record, unless every replica in the ISR and
- * every eligible replica has restarted after an unclean shutdown. In that case the longest log of a live replica wins.
+ * Guarantee: without unclean elections, a new leader has every committed record, unless it was the last member of the
+ * ISR and has lost its page cache. With eligible leader replicas (KIP-966), all of those must have restarted after an
+ * unclean shutdown too, and the longest log of a live replica then wins.
  *
- * Simplification: one process stands for the quorum, and its metadata survives every fault. A restarted broker is
- * registered at once, although its previous session has not expired.
+ * Simplification: one process stands for the quorum, and its metadata survives every fault.
  */
 import type { Outcome } from '../protocol/errors.ts';
 import { SECOND, type Cancel, type Scheduler } from '../runtime/scheduler.ts';
-import { isAlive, keyOf, minIsrOf, NO_LEADER, settingOf } from './metadata.ts';
+import { allowsUncleanElection, isAlive, keyOf, minIsrOf, NO_LEADER } from './metadata.ts';
 import type { BrokerState, ClusterSettings, Metadata, PartitionState, TopicState } from './metadata.ts';
 import { changeTopic, type TopicChange } from './topic-changes.ts';
 
@@ -52,6 +52,8 @@ export interface ControllerMethods {
   /** A long poll for newer metadata. */
   heartbeat(request: Heartbeat): Promise<{ readonly metadata?: Metadata }>;
   change(request: TopicChange): Promise<Outcome & { readonly version: number }>;
+  /** Grants a block of producer ids. The ids themselves come from the cluster's counter. */
+  allocateProducerIds(request: object): Promise<object>;
 }
 
 export const heartbeatIntervalOf = ({ controller, brokerSessionTimeout }: ClusterSettings): number =>
@@ -70,15 +72,25 @@ export class Controller implements ControllerMethods {
     this.scheduler = scheduler;
     this.settings = settings;
     this.metadata = metadata;
-    if (settings.controller === undefined) return;
-    for (const broker of metadata.brokers) this.extendSession(broker);
-    this.restorePreferredLeaders();
+    // A new controller gives each registered broker a full session, even the broker that has died with it.
+    for (const broker of metadata.brokers)
+      if (settings.controller !== undefined || this.hasSession(broker)) this.extendSession(broker);
+    if (settings.controller !== undefined) this.restorePreferredLeaders();
+  }
+
+  async allocateProducerIds(): Promise<object> {
+    return {};
   }
 
   async heartbeat(request: Heartbeat): Promise<{ readonly metadata?: Metadata }> {
     const { metadata } = this;
     const broker = metadata.brokers[request.id - 1] as BrokerState;
     if (request.incarnation < broker.incarnation) return {};
+    if (request.incarnation > broker.incarnation && this.hasSession(broker)) {
+      this.scheduler.host.log(`broker ${broker.id} cannot register until its previous session expires`);
+      await this.scheduler.until(() => !broker.isAlive, heartbeatIntervalOf(this.settings));
+      return {};
+    }
     if (request.incarnation > broker.incarnation) this.register(broker, request);
     this.heartbeats.set(broker.id, request);
     if (request.isStopping) this.fence(broker, 'it is shutting down');
@@ -109,6 +121,11 @@ export class Controller implements ControllerMethods {
     return { ...outcome, version };
   }
 
+  /** Whether a broker's session blocks the registration of its next incarnation. */
+  private hasSession(broker: BrokerState): boolean {
+    return broker.incarnation > 0 && broker.isAlive && !this.scheduler.host.legacyTiming;
+  }
+
   private register(broker: BrokerState, { incarnation, cleanAfter }: Heartbeat): void {
     if (broker.incarnation > 0) {
       this.fence(broker, 'it has restarted');
@@ -132,7 +149,8 @@ export class Controller implements ControllerMethods {
     this.forEach((partition, topic) => {
       if (!partition.isr.includes(broker.id)) return;
       const others = partition.isr.filter((id) => id !== broker.id);
-      this.setIsr(partition, topic, others);
+      // The last member stays in the ISR, and so is the only candidate, whatever it has lost.
+      this.setIsr(partition, topic, others.length > 0 || this.settings.eligibleLeaderReplicas ? others : partition.isr);
       if (partition.leader !== broker.id) return;
       partition.leader = NO_LEADER;
       partition.epoch++;
@@ -162,6 +180,7 @@ export class Controller implements ControllerMethods {
 
   /** The high watermark stands still while the ISR is below its minimum, so replicas that leave it stay complete. */
   private updateEligible(partition: PartitionState, topic: TopicState, formerIsr: readonly number[]): void {
+    if (!this.settings.eligibleLeaderReplicas) return;
     const { isr, eligible } = partition;
     const isEnough = isr.length >= minIsrOf(this.settings, topic, partition);
     partition.eligible = isEnough ? [] : [...eligible, ...formerIsr].filter((id) => !isr.includes(id));
@@ -173,17 +192,18 @@ export class Controller implements ControllerMethods {
       const live = partition.replicas.filter((id) => isAlive(this.metadata, id));
       const complete = partition.isr.length > 0 ? partition.isr : partition.eligible;
       const clean = live.find((id) => complete.includes(id));
-      const mayLose = settingOf(this.settings, topic, 'unclean.leader.election.enable').toLowerCase() === 'true';
+      const mayLose = allowsUncleanElection(this.settings, topic);
       const leader = clean ?? (mayLose ? live[0] : this.longestLog(partition, keyOf(topic, index), live));
       if (leader === undefined) return;
       if (clean === undefined) partition.eligible = [];
-      if (partition.isr.length === 0) this.setIsr(partition, topic, [leader]);
+      if (!partition.isr.includes(leader)) this.setIsr(partition, topic, [leader]);
       this.setLeader(partition, `${topic.name}[${index}]`, leader, clean === undefined ? ', and may lack records' : '');
     });
   }
 
   /** Returns undefined while an eligible replica or the last leader can still return, or a report is missing. */
   private longestLog(partition: PartitionState, key: string, live: readonly number[]): number | undefined {
+    if (!this.settings.eligibleLeaderReplicas) return undefined;
     if (partition.eligible.length > 0 || !live.includes(partition.lastLeader)) return undefined;
     const reports = live.flatMap((id) => {
       const report = this.heartbeats.get(id)?.logs[key];

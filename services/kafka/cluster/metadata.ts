@@ -18,6 +18,9 @@ export interface ClusterSettings {
   readonly replicationFactor: number;
   readonly topicDefaults: TopicConfig;
   readonly autoCreateTopics: boolean;
+  readonly eligibleLeaderReplicas: boolean;
+  /** The probability that a new coordinator loads slowly. */
+  readonly rareBehaviour: number;
   readonly brokerSessionTimeout: number;
   readonly replicaLagTime: number;
   readonly initialRebalanceDelay: number;
@@ -69,6 +72,9 @@ export const keyOf = (topic: TopicState, index: number): string => `${topic.name
 
 export const settingOf = ({ topicDefaults }: ClusterSettings, topic: TopicState, name: string): string =>
   (topic.config[name] ?? topicDefaults[name] ?? '').trim();
+
+export const allowsUncleanElection = (settings: ClusterSettings, topic: TopicState): boolean =>
+  settingOf(settings, topic, 'unclean.leader.election.enable').toLowerCase() === 'true';
 
 /** As in Kafka, the replication factor limits `min.insync.replicas`. */
 export const minIsrOf = (settings: ClusterSettings, topic: TopicState, { replicas }: PartitionState): number =>

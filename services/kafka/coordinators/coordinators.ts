@@ -1,13 +1,17 @@
 /** The coordinators of one broker. It coordinates the groups and transactions whose internal partitions it leads. */
+import { sampleRare } from '../../base/rare.ts';
 import { PEER_TIMEOUT, type Broker } from '../broker/broker.ts';
 import type { Partition } from '../broker/partition.ts';
-import { NO_LEADER, OFFSETS_TOPIC, partitionFor, TRANSACTIONS_TOPIC } from '../cluster/metadata.ts';
+import { isInternal, NO_LEADER, OFFSETS_TOPIC, partitionFor, TRANSACTIONS_TOPIC } from '../cluster/metadata.ts';
 import { buildMarker, type Marker } from '../protocol/batch.ts';
 import type { ErrorName, Outcome } from '../protocol/errors.ts';
 import { localPeer, type Peer } from '../runtime/peers.ts';
+import { SECOND } from '../runtime/scheduler.ts';
 import { GroupShard } from './group-shard.ts';
 import { Journal } from './journal.ts';
 import { TransactionShard, type TopicPartition, type TransactionalProducer } from './transaction-shard.ts';
+
+const MAX_LOAD_TIME = 2 * SECOND;
 
 export interface TransactionMethods {
   marker(request: TopicPartition & Marker): Promise<Outcome>;
@@ -25,6 +29,8 @@ export class Coordinators {
     },
   };
   private readonly transactions = new Map<number, TransactionShard>();
+  /** The partitions that are still loading, with their leader epochs. */
+  private readonly loading = new Map<Partition, number>();
   private readonly broker: Broker;
   private readonly peers: readonly Peer<TransactionMethods>[];
 
@@ -37,11 +43,19 @@ export class Coordinators {
   }
 
   groupShard(group: string): GroupShard | ErrorName {
-    return this.groups.get(this.indexOf(OFFSETS_TOPIC, group)) ?? 'NOT_COORDINATOR';
+    return this.groups.get(this.indexOf(OFFSETS_TOPIC, group)) ?? this.errorFor(OFFSETS_TOPIC, group);
   }
 
   transactionShard(transactionalId: string): TransactionShard | ErrorName {
-    return this.transactions.get(this.indexOf(TRANSACTIONS_TOPIC, transactionalId)) ?? 'NOT_COORDINATOR';
+    return (
+      this.transactions.get(this.indexOf(TRANSACTIONS_TOPIC, transactionalId)) ??
+      this.errorFor(TRANSACTIONS_TOPIC, transactionalId)
+    );
+  }
+
+  /** Whether a partition of one internal topic, or of any, is still loading. */
+  isLoading(name?: string): boolean {
+    return [...this.loading.keys()].some(({ topic }) => name === undefined || topic.name === name);
   }
 
   /** Returns the partition of an internal topic for a key, or -1 if the topic does not exist yet. */
@@ -66,7 +80,8 @@ export class Coordinators {
     const request = { transactionalId, producerId, producerEpoch, topic: topic.name, index };
     const response = await this.peers[coordinator - 1]?.call('verify', request, PEER_TIMEOUT);
     if (partition.leaderEpoch !== leaderEpoch) return 'NOT_LEADER_OR_FOLLOWER';
-    if (response === undefined || response.error === 'NOT_COORDINATOR') return 'COORDINATOR_NOT_AVAILABLE';
+    if (response === undefined || ['NOT_COORDINATOR', 'COORDINATOR_LOAD_IN_PROGRESS'].includes(response.error))
+      return 'COORDINATOR_NOT_AVAILABLE';
     return (log.producers.get(producerId)?.decisions.size ?? 0) === markers ? response.error : 'INVALID_TXN_STATE';
   }
 
@@ -74,21 +89,38 @@ export class Coordinators {
     const { cluster, scheduler, partitions } = this.broker;
     for (const [index, shard] of this.groups) if (!shard.journal.isActive && this.groups.delete(index)) shard.unload();
     for (const [index, shard] of this.transactions) if (!shard.journal.isActive) this.transactions.delete(index);
-    const services = {
-      newProducerId: () => cluster.nextProducerId++,
-      writeMarker: (partition: TopicPartition, marker: Marker) => this.sendMarker(partition, marker),
-    };
+    for (const [partition, epoch] of this.loading) if (partition.leaderEpoch !== epoch) this.loading.delete(partition);
     for (const partition of partitions.values()) {
       const { topic, index, leaderEpoch } = partition;
-      if (leaderEpoch === undefined) continue;
-      if (topic.name === OFFSETS_TOPIC && !this.groups.has(index))
-        this.groups.set(
-          index,
-          new GroupShard(new Journal(partition, scheduler), cluster.settings.initialRebalanceDelay),
+      if (leaderEpoch === undefined || !isInternal(topic.name) || this.loading.has(partition)) continue;
+      if ((topic.name === OFFSETS_TOPIC ? this.groups : this.transactions).has(index)) continue;
+      if (sampleRare(scheduler.host, cluster.settings.rareBehaviour)) {
+        this.loading.set(partition, leaderEpoch);
+        scheduler.after(
+          scheduler.host.random() * MAX_LOAD_TIME,
+          () => partition.leaderEpoch === leaderEpoch && this.open(partition),
         );
-      if (topic.name === TRANSACTIONS_TOPIC && !this.transactions.has(index))
-        this.transactions.set(index, new TransactionShard(new Journal(partition, scheduler), services));
+      } else this.open(partition);
     }
+  }
+
+  private open(partition: Partition): void {
+    const { cluster, scheduler } = this.broker;
+    const { topic, index } = partition;
+    const services = {
+      newProducerId: () => this.broker.newProducerId(),
+      writeMarker: (target: TopicPartition, marker: Marker) => this.sendMarker(target, marker),
+    };
+    this.loading.delete(partition);
+    if (topic.name === OFFSETS_TOPIC)
+      this.groups.set(index, new GroupShard(new Journal(partition, scheduler), cluster.settings.initialRebalanceDelay));
+    else this.transactions.set(index, new TransactionShard(new Journal(partition, scheduler), services));
+  }
+
+  /** Returns the reason why this broker has no shard for a key. */
+  private errorFor(name: string, key: string): ErrorName {
+    const partition = this.broker.leaderOf(name, this.indexOf(name, key));
+    return typeof partition === 'string' ? 'NOT_COORDINATOR' : 'COORDINATOR_LOAD_IN_PROGRESS';
   }
 
   private async sendMarker({ topic, index }: TopicPartition, marker: Marker): Promise<boolean> {

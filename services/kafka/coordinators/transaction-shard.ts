@@ -35,7 +35,8 @@ export interface TransactionEntry extends TransactionalProducer {
 
 /** What a transaction coordinator needs of its broker. */
 export interface TransactionServices {
-  newProducerId(): number;
+  /** Returns undefined while the broker waits for a block of ids. */
+  newProducerId(): number | undefined;
   /** Returns whether the marker is committed. */
   writeMarker(partition: TopicPartition, marker: Marker): Promise<boolean>;
 }
@@ -74,8 +75,9 @@ export class TransactionShard {
     }
     const producer =
       known === undefined || known.producerEpoch >= MAX_EPOCH
-        ? { producerId: this.services.newProducerId(), producerEpoch: 0 }
+        ? { producerId: this.services.newProducerId() ?? -1, producerEpoch: 0 }
         : { producerId: known.producerId, producerEpoch: known.producerEpoch + 1 };
+    if (producer.producerId < 0) return { error: 'COORDINATOR_LOAD_IN_PROGRESS' };
     const idle = { state: 'Empty', isCommit: false, decision: '', partitions: [], startedAtMs: 0 } as const;
     const error = await this.commit(this.put({ transactionalId, ...producer, renewedEpoch, timeoutMs, ...idle }));
     return error === 'NONE' ? producer : { error };

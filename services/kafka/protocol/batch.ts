@@ -1,8 +1,6 @@
 /** Record batches (message format 2), which are the same on the wire and in the log. */
-import { gunzipSync } from 'node:zlib';
 import { MalformedMessage, Reader, Writer } from './bytes.ts';
-import { MAX_FRAME } from './frames.ts';
-import { asHost } from '../../../programs/os/base/as-host.ts';
+import { decompress } from './compression.ts';
 
 /** The positions of the header's fields. The checksum covers everything from the attributes on. */
 const AT = { length: 8, epoch: 12, magic: 16, checksum: 17, attributes: 21, maxTimestamp: 35, records: 61 } as const;
@@ -108,24 +106,16 @@ export function placeBatch(batch: Batch, offset: number, epoch: number, appendTi
 }
 
 /**
- * Returns undefined if the batch is compressed with another codec than gzip.
+ * Returns undefined if this version of Node lacks the batch's codec.
  * @throws MalformedMessage
  */
 export function recordsOf(batch: Batch): LogRecord[] | undefined {
-  if (batch.codec !== 'none' && batch.codec !== 'gzip') return undefined;
-  const body = batch.bytes.subarray(AT.records);
-  const reader = new Reader(batch.codec === 'gzip' ? gunzip(body) : body);
+  const body = decompress(batch.codec, batch.bytes.subarray(AT.records));
+  if (body === undefined) return undefined;
+  const reader = new Reader(body);
   const records: LogRecord[] = [];
   while (reader.remaining > 0) records.push(readRecord(new Reader(reader.bytes(reader.varint())), batch));
   return records;
-}
-
-function gunzip(body: Buffer): Buffer {
-  try {
-    return asHost(() => gunzipSync(body, { maxOutputLength: MAX_FRAME }));
-  } catch {
-    throw new MalformedMessage('the records cannot be decompressed');
-  }
 }
 
 function readRecord(reader: Reader, batch: Batch): LogRecord {

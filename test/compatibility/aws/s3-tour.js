@@ -141,6 +141,8 @@ const put = await getSignedUrl(s3, new PutObjectCommand(at('signed')), { expires
 assert.equal((await fetch(put, { method: 'PUT', body: 'by URL' })).status, 200);
 const get = await getSignedUrl(s3, new GetObjectCommand(at('signed')), { expiresIn: 2 });
 assert.equal(await (await fetch(get)).text(), 'by URL');
+assert.equal((await fetch(get.replace('/signed?', '/v?'))).status, 403);
+assert.equal((await fetch(get, { method: 'DELETE' })).status, 403);
 await sleep(2_100);
 assert.equal((await fetch(get)).status, 403);
 console.log('presigned');

@@ -4,14 +4,14 @@ const env = { AWS_REGION: 'eu-west-1', AWS_ACCESS_KEY_ID: 'test', AWS_SECRET_ACC
 
 export const s3Tour = () => ({
   programs: {
-    storage: s3({ buckets: { files: { objects: { 'seed.txt': 'seed' } } } }),
+    storage: s3({ buckets: { files: { objects: { 'seed.txt': 'seed' } } }, rareBehaviour: 0 }),
     app: { main: 's3-tour.js', env },
   },
 });
 
 export const sqsTour = () => ({
   programs: {
-    queue: sqs({ queues: { seeded: { messages: ['seed'] } }, duplicates: 0 }),
+    queue: sqs({ queues: { seeded: { messages: ['seed'] } }, duplicates: 0, rareBehaviour: 0 }),
     app: { main: 'sqs-tour.js', env },
   },
 });

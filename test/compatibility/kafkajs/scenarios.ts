@@ -44,6 +44,7 @@ export const singleWithFsync = writing({ ...FAST, fsync: true }, {});
 export const acksOne = writing({ ...FAST, brokers: 3 }, { acks: 1 });
 export const acksAll = writing(REPLICATED, {});
 export const idempotent = writing(REPLICATED, { idempotent: true });
+export const eligible = writing({ ...REPLICATED, eligibleLeaderReplicas: true }, { idempotent: true });
 export const clean = writing({ ...FAST, brokers: 2 }, {});
 export const unclean = writing({ ...FAST, brokers: 2, uncleanLeaderElection: true }, {});
 export const acls = scenario(FAST, { app: { main: 'acls.cjs' } });

@@ -1,0 +1,12 @@
+/** Behaviour that a real service allows but seldom shows. It is sampled from the seed, so searches find it and repros repeat it. */
+import { ConfigError } from '../../sim/index.ts';
+import type { ServerHost } from './host.ts';
+
+/** @throws ConfigError unless the option `rareBehaviour` is absent or a probability. */
+export function rareBehaviourFrom(given: unknown, product: string): number | undefined {
+  if (given === undefined || (typeof given === 'number' && given >= 0 && given <= 1)) return given;
+  throw new ConfigError(`${product}.rareBehaviour`, given, 'a probability from 0 to 1; 0 turns it off');
+}
+
+export const sampleRare = (host: ServerHost, probability: number): boolean =>
+  !host.legacyTiming && probability > 0 && host.random() < probability;
