@@ -1,7 +1,9 @@
 /** Recorded observations of real systems. The simulation and the real system are both compared with them. */
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { expect, test } from '@jest/globals';
+import { expect } from '@jest/globals';
+
+export { realTest } from '../support/real-test.ts';
 
 export type Observations = Record<string, unknown>;
 
@@ -31,11 +33,4 @@ export function expectRecorded(name: string, system: string, observations: Obser
 /** Returns whether a command exists and exits with 0. */
 export function succeeds(command: string, ...args: string[]): boolean {
   return spawnSync(command, args, { stdio: 'ignore', timeout: 30_000 }).status === 0;
-}
-
-/** Declares a test of a real system. If one of `needs` is false, the test is skipped, and its title names what is missing. */
-export function realTest(title: string, needs: Record<string, boolean>, body: () => void | Promise<void>): void {
-  const missing = Object.keys(needs).filter((need) => !needs[need]);
-  if (missing.length === 0) test(title, body, 180_000);
-  else test.skip(`${title} (needs ${missing.join(' and ')})`, body);
 }
