@@ -49,7 +49,7 @@ export function leadingVerdict(result: RunResult): Verdict | undefined {
 /** Two lines of a terminal or a report. */
 const MAX_SENTENCE = 190;
 
-/** Shortens a check's message if evidence follows it. A custom check can return a whole stack trace. */
+/** Shortens a check's message if evidence with a source line follows it. A custom check can return a whole stack trace. */
 export const brief = (sentence: string, hasEvidence: boolean): string =>
   hasEvidence && sentence.length > MAX_SENTENCE
     ? `${sentence.slice(0, MAX_SENTENCE).replace(/\s+\S*$/, '')} …`
@@ -72,7 +72,7 @@ export const headline = memoize((result: RunResult): Headline => {
     verdict,
     sentence: brief(
       witness?.sentence ?? verdict.message,
-      result.evidence !== undefined && verdict.status === 'violated',
+      result.evidence?.focus !== undefined && verdict.status === 'violated',
     ),
     ...(witness === undefined ? {} : { at: loss?.at ?? violationTime(verdict, result) ?? witness.at }),
     ...(acknowledged === undefined ? {} : { acknowledged }),

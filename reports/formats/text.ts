@@ -124,7 +124,7 @@ function checkRows({ result }: RunEntry, paint: Paint): Row[] {
           printable(
             brief(
               verdict.witness?.sentence ?? verdict.message,
-              result.evidence !== undefined && verdict.status === 'violated',
+              result.evidence?.focus !== undefined && verdict.status === 'violated',
             ),
           ),
         ),

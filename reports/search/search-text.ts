@@ -78,7 +78,14 @@ function findingLines(
     momentText(finding),
   ];
   const lines = [`${paint.bad('✗')} ${head.join('  ')}  ${paint.dim(`in ${counted(count, 'schedule')}`)}`];
-  lines.push(`    ${printable(brief(message, evidence.length > 0))}`);
+  lines.push(
+    `    ${printable(
+      brief(
+        message,
+        evidence.some(([label]) => label === 'source'),
+      ),
+    )}`,
+  );
   const width = Math.max(0, ...necessity.map(({ id, text }) => printable(`${id} ${text}`).length));
   const shrink = shrinkText(finding);
   for (const [i, fault] of necessity.entries()) {

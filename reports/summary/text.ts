@@ -88,7 +88,7 @@ export function checkLines({ verdicts, notApplicable = [], evidence }: RunResult
     // The message covers every scope, and the witness only one.
     const reason =
       scopes === undefined
-        ? brief(witness?.sentence ?? message, evidence !== undefined && status === 'violated')
+        ? brief(witness?.sentence ?? message, evidence?.focus !== undefined && status === 'violated')
         : message;
     const explanation = status === 'held' && measured !== undefined ? '' : withUnits(reason);
     // A message may already give the pending count.
