@@ -2,7 +2,7 @@
 import type { Micros } from '../base/time.ts';
 import { clientNodeOf, userRequests } from '../history/client-groups.ts';
 import type { Operation } from '../history/operation.ts';
-import { isInClass, isWhole, type RequestClass } from '../history/request-classes.ts';
+import { asServed, isInClass, isWhole, type RequestClass } from '../history/request-classes.ts';
 import type { FaultlessRun, RunView } from './core/check.ts';
 import type { RecoverySpan } from './recovery-steps.ts';
 import { measureRecovery, RecoveryMeter, type Recovery } from './recovery-time.ts';
@@ -15,9 +15,10 @@ export const isAnswerable = (request: Operation, view: RunView): boolean =>
 /** Returns the user requests of a class that are answerable. */
 export function answerableRequests({ nodes, operations }: FaultlessRun, of: RequestClass): readonly Operation[] {
   const paused = new Set(nodes.filter(({ status }) => status === 'paused').map(({ id }) => id));
-  return userRequests(operations).filter(
+  const requests = userRequests(operations).filter(
     (one) => isInClass(one, of) && (one.outcome !== 'pending' || !paused.has(clientNodeOf(one))),
   );
+  return isWhole(of) ? requests : requests.map(asServed);
 }
 
 export class ClassRecovery {

@@ -51,3 +51,10 @@ export interface Operation {
   /** Set for an operation after the end of the load, such as a final read. Throughput does not include it. */
   readonly afterLoad?: true;
 }
+
+/** The error code of a compare-and-set that was rejected because the value differed. */
+export const PRECONDITION_FAILED = 'precondition-failed';
+
+/** Returns whether the server rejected a compare-and-set because the register held a different value. */
+export const isRejectedCas = (operation: Operation): boolean =>
+  operation.outcome === 'fail' && (operation.output === PRECONDITION_FAILED || operation.error === PRECONDITION_FAILED);

@@ -1,5 +1,5 @@
 /** Splits requests by endpoint and into reads and writes, so that a healthy majority cannot hide a failing minority. */
-import type { Operation } from './operation.ts';
+import { isRejectedCas, type Operation } from './operation.ts';
 
 /** The requests to one endpoint, of one kind, or both. Without either field, it has all requests. */
 export interface RequestClass {
@@ -28,6 +28,13 @@ export const covers = (outer: RequestClass, inner: RequestClass): boolean =>
 export const isInClass = (request: Operation, { endpoint, kind }: RequestClass): boolean =>
   (endpoint === undefined || endpoint === request.endpoint) && (kind === undefined || kind === kindOf(request));
 
+/**
+ * Within a class, a rejected compare-and-set counts as served. How many are rejected depends on the stored values, and
+ * in a small class all of them can be while the system is healthy.
+ */
+export const asServed = (request: Operation): Operation =>
+  isRejectedCas(request) ? { ...request, outcome: 'ok' } : request;
+
 interface Entry<S> {
   readonly of: RequestClass;
   readonly sink: S;
@@ -53,12 +60,14 @@ export class ByRequestClass<S extends { add(request: Operation): void }> {
   }
 
   add(request: Operation): void {
-    if (request.afterLoad === true) return this.whole.add(request);
+    this.whole.add(request);
+    if (request.afterLoad === true) return;
+    const served = asServed(request);
     const { endpoint } = request;
     const kind = kindOf(request);
     let byKind = this.sinks.get(endpoint);
     if (byKind === undefined) this.sinks.set(endpoint, (byKind = {}));
-    for (const sink of (byKind[kind] ??= this.sinksOf(endpoint, kind))) sink.add(request);
+    for (const sink of (byKind[kind] ??= this.sinksOf(endpoint, kind))) sink.add(served);
   }
 
   get(of: RequestClass): S | undefined {
@@ -76,6 +85,7 @@ export class ByRequestClass<S extends { add(request: Operation): void }> {
     return [...distinct.values()].slice(1);
   }
 
+  /** Returns the sinks other than `whole`. */
   private sinksOf(endpoint: string | undefined, kind: Kind): readonly S[] {
     const classes: RequestClass[] = [
       {},
@@ -85,7 +95,7 @@ export class ByRequestClass<S extends { add(request: Operation): void }> {
     const entries = classes.map((of) => this.entryOf(of));
     for (const { members } of entries) members.push(this.combinations);
     this.combinations++;
-    return entries.map(({ sink }) => sink);
+    return entries.slice(1).map(({ sink }) => sink);
   }
 
   private entryOf(of: RequestClass): Entry<S> {

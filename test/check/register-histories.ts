@@ -1,7 +1,6 @@
 /** Generates random register histories: small ones for comparison with brute force, and large ones for benchmarks. */
 import { NEVER } from '../../sim/base/time.ts';
-import type { Operation, Outcome } from '../../sim/history/operation.ts';
-import { PRECONDITION_FAILED } from '../../sim/check/linearizability/register-step.ts';
+import { PRECONDITION_FAILED, type Operation, type Outcome } from '../../sim/history/operation.ts';
 
 /** Creates a small generator of random integers below a bound (mulberry32). */
 export function numbers(seed: number): (bound: number) => number {

@@ -1,8 +1,7 @@
 /** Compares a register's verdict and witness with brute force. */
 import { checkRegister } from '../../sim/check/linearizability/linearizable-register.ts';
 import type { LinearizabilityResult } from '../../sim/check/linearizability/per-object.ts';
-import { isRejectedCas } from '../../sim/check/linearizability/register-step.ts';
-import type { Operation } from '../../sim/history/operation.ts';
+import { isRejectedCas, type Operation } from '../../sim/history/operation.ts';
 import { explainable, registerSpec } from './brute-force.ts';
 import { numbers, randomHistory } from './register-histories.ts';
 import type { Shape } from './register-histories.ts';

@@ -2,9 +2,9 @@ import { describe, expect, test } from '@jest/globals';
 import { NEVER } from '../../sim/base/time.ts';
 import { searchRegister } from '../../sim/check/linearizability/guided-search.ts';
 import { checkRegister } from '../../sim/check/linearizability/linearizable-register.ts';
-import { PRECONDITION_FAILED, registerSteps, ValueNumbers } from '../../sim/check/linearizability/register-step.ts';
+import { registerSteps, ValueNumbers } from '../../sim/check/linearizability/register-step.ts';
 import { checkUniqueRegister } from '../../sim/check/linearizability/unique-register.ts';
-import type { Operation } from '../../sim/history/operation.ts';
+import { PRECONDITION_FAILED, type Operation } from '../../sim/history/operation.ts';
 import { randomHistory } from './register-histories.ts';
 import { judge, smallHistory } from './register-oracle.ts';
 

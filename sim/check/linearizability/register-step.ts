@@ -4,15 +4,13 @@
  */
 import { canonicalJson } from '../../base/json.ts';
 import { ConfigError } from '../../base/errors.ts';
-import type { Operation } from '../../history/operation.ts';
+import { isRejectedCas, type Operation } from '../../history/operation.ts';
 import { spanOf, type Span } from './span.ts';
 
 /** The `from` of a step that observes nothing, and the `to` of a step that writes nothing. */
 export const NOTHING = -1;
 /** The number of the register's initial value. */
 export const INITIAL = 0;
-/** The error code of a compare-and-set that was rejected because the value differed. */
-export const PRECONDITION_FAILED = 'precondition-failed';
 
 /** The kind of a step. A `mismatch` is a rejected compare-and-set, which observed that the value was not `from`. */
 export type StepKind = 'read' | 'write' | 'cas' | 'mismatch';
@@ -68,10 +66,6 @@ export function casArguments({ id, input }: Pick<Operation, 'input'> & { id?: nu
   if (Array.isArray(input) && input.length === 2) return input as [unknown, unknown];
   throw new ConfigError(`${id === undefined ? '' : `operation ${id}: `}input of cas`, input, 'a pair [from, to]');
 }
-
-/** Returns whether the server rejected a compare-and-set because the register held a different value. */
-export const isRejectedCas = (operation: Operation): boolean =>
-  operation.outcome === 'fail' && (operation.output === PRECONDITION_FAILED || operation.error === PRECONDITION_FAILED);
 
 /**
  * Returns the steps of one register's operations, in invocation order.
