@@ -22,6 +22,7 @@ jobs:
           - go-1.24
           - manual package
           - fleet compatibility
+          - real
           - validate
           - browser
           - node-22 node-24
