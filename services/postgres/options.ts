@@ -180,7 +180,9 @@ function checkSettings(given: NonNullable<PostgresOptions['settings']>): Record<
       field,
       value,
       !isTimeout(name) || normalTimeout(name, String(value)) !== undefined,
-      "milliseconds, or a time such as '2s' or '5min'",
+      name === 'tcp_keepalives_count'
+        ? 'a number of probes, such as 3'
+        : `${name.startsWith('tcp_keepalives') ? 'seconds' : 'milliseconds'}, or a time such as '2s' or '5min'`,
     );
     return [name, String(value)];
   });

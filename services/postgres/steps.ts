@@ -1,4 +1,5 @@
 /** Names the statements in PostgreSQL's protocol. The login, and the preparation of a statement, are not steps. */
+import { TypeTracker, type Types } from './engine/statement-types.ts';
 import { Cursor } from './engine/wire.ts';
 import { integerAt, Unread, type Call, type Decoder, type Messages } from '../../programs/os/protocols/decoder.ts';
 import { queryText } from './server/report.ts';
@@ -14,8 +15,8 @@ type Statement = SqlName & Pick<Call, 'statement' | 'describe'>;
 
 const statementOf = (statement: string): Statement => ({ ...sqlName(statement), statement });
 
-const bound = (prepared: Statement | undefined, bind: Buffer): Statement | undefined =>
-  prepared && { ...prepared, describe: () => queryText(prepared.statement ?? '', bind, true) };
+const bound = (prepared: Statement | undefined, bind: Buffer, types: Types | undefined): Statement | undefined =>
+  prepared && { ...prepared, describe: () => queryText({ sql: prepared.statement ?? '', bind, types }, true) };
 
 /** Splits one direction into messages. The first messages of a client have no type. */
 class MessageReader {
@@ -39,6 +40,7 @@ export class PostgresDecoder implements Decoder {
   private readonly messages: Messages;
   private readonly requests = new MessageReader();
   private readonly responses = new MessageReader();
+  private readonly types = new TypeTracker();
   private readonly statements = new Map<string, Statement>();
   private readonly portals = new Map<string, Statement | undefined>();
   /** The calls that each ReadyForQuery will end, and those since the last Sync. */
@@ -63,7 +65,7 @@ export class PostgresDecoder implements Decoder {
         this.isNegotiating = integerAt(body, 0, 2) === SPECIAL;
         this.hasStarted = !this.isNegotiating;
         if (this.hasStarted) this.sync();
-      } else if ('QPBE'.includes(type)) this.read(type, Buffer.from(header + body, 'latin1'));
+      } else if ('QPBEDCSF'.includes(type)) this.read(type, Buffer.from(header + body, 'latin1'));
       if (type === 'Q' || type === 'S') this.sync();
     }
   }
@@ -72,7 +74,8 @@ export class PostgresDecoder implements Decoder {
     this.responses.unread.text += this.isNegotiating ? bytes.slice(1) : bytes;
     this.isNegotiating = false;
     for (let message; (message = this.responses.next(true)) !== undefined;) {
-      const { type } = message;
+      const { type, header, body } = message;
+      if ('tTnZG'.includes(type)) this.types.fromServer(Buffer.from(header + body, 'latin1'));
       this.hasFailed ||= type === 'E';
       // A cursor fetches its rows without a Sync.
       const calls = type === 'Z' ? this.synced.shift() : type === 's' && this.synced.length === 0 && this.unsynced;
@@ -82,10 +85,13 @@ export class PostgresDecoder implements Decoder {
   }
 
   private read(type: string, message: Buffer): void {
+    this.types.fromClient(message);
+    if (!'QPBE'.includes(type)) return;
     const cursor = new Cursor(message);
     const first = cursor.string();
     if (type === 'P') this.statements.set(first, statementOf(cursor.string()));
-    else if (type === 'B') this.portals.set(first, bound(this.statements.get(cursor.string()), message));
+    else if (type === 'B')
+      this.portals.set(first, bound(this.statements.get(cursor.string()), message, this.types.ofPortal(first)));
     else this.execute(type === 'Q' ? statementOf(first) : this.portals.get(first));
   }
 

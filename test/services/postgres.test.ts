@@ -171,3 +171,22 @@ withServer(
   async () => expect((await run('settings')).lines('app')).toEqual(Array(6).fill('false true')),
   TIMEOUT,
 );
+
+withServer(
+  'a computation is a gap only if it outlasts its timeout @slow',
+  async () => {
+    expect((await run('overTimeout')).verdicts).toMatchObject([{ gap: expect.stringContaining('statement_timeout') }]);
+    expect((await run('withinTimeout')).verdicts).toEqual([]);
+  },
+  TIMEOUT,
+);
+
+withServer(
+  'a full disk rejects inserts with PGlite too, and drops the connections in a repro of 0.3.0 @slow',
+  async () => {
+    const faults = [{ kind: 'disk-full', node: 'db', at: '80ms', for: '200ms' }];
+    expect((await run('growingEmbedded', { faults })).lines('app')).toEqual(['CREATE', '53100', 'SELECT', 'INSERT']);
+    expect((await run('growing', { faults, legacyTiming: true })).lines('app')[1]).toBe('closed');
+  },
+  TIMEOUT,
+);

@@ -1,4 +1,5 @@
 /** A connection to a real backend. */
+import { readFileSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
 import type { Awaited, Login } from '../engine/engine.ts';
 import {
@@ -10,8 +11,7 @@ import {
   MessageReader,
   textRows,
   typeOf,
-  Cursor,
-  int16,
+  mapRow,
 } from '../engine/wire.ts';
 import { CLUSTER_FOLDER, SHOWN_FOLDER } from '../sql/settings.ts';
 
@@ -32,12 +32,7 @@ function withShownFolder(one: Buffer): Buffer {
         .split('\0')
         .map(shown),
     );
-  if (type !== 'D') return one;
-  const values = new Cursor(one).values().map((value) => {
-    const bytes = value && Buffer.from(shown(value.toString('latin1')), 'latin1');
-    return bytes ? Buffer.concat([int32(bytes.length), bytes]) : int32(-1);
-  });
-  return message(type, int16(values.length), ...values);
+  return type === 'D' ? mapRow(one, shown) : one;
 }
 
 export class Backend {
@@ -64,6 +59,17 @@ export class Backend {
 
   get isRunning(): boolean {
     return this.state === 'running';
+  }
+
+  /** Returns the CPU time of the process in milliseconds. Outside Linux, it returns the real time. */
+  cpuTime(): number {
+    if (process.platform !== 'linux') return performance.now();
+    try {
+      const fields = readFileSync(`/proc/${this.pid}/stat`, 'latin1').split(' ');
+      return (Number(fields[13]) + Number(fields[14])) * 10;
+    } catch {
+      return NaN;
+    }
   }
 
   send(input: Uint8Array, awaited: Awaited): void {

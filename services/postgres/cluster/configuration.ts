@@ -22,7 +22,7 @@ const FIXED: Readonly<Record<string, string | number>> = {
   synchronize_seqscans: 'off',
   checkpoint_timeout: '1d',
   bgwriter_lru_maxpages: 0,
-  wal_level: 'minimal',
+  wal_level: 'replica',
   max_wal_senders: 0,
   archive_mode: 'off',
   synchronous_standby_names: '',
@@ -34,7 +34,6 @@ const FIXED: Readonly<Record<string, string | number>> = {
   log_min_messages: 'fatal',
   log_min_error_statement: 'panic',
   lc_messages: 'C',
-  client_connection_check_interval: 0,
   superuser_reserved_connections: 0,
 };
 

@@ -190,12 +190,17 @@ class ServerEngine implements Engine {
     backend.state = 'running';
   }
 
-  /** Waits until a backend has stopped running. `cancelled` identifies a wait that it is about to leave. */
-  async #settle(backend: Backend, cancelled?: string): Promise<void> {
+  /**
+   * Waits until a backend has stopped running, and returns its CPU time after the first few milliseconds. `cancelled`
+   * identifies a wait that it is about to leave.
+   */
+  async #settle(backend: Backend, cancelled?: string): Promise<number> {
+    let cpuBefore: number | undefined;
     const deadline = performance.now() + MAX_STATEMENT_SECONDS * 1_000;
     for (let ms = 2; backend.isRunning; ms = Math.min(2 * ms, MAX_POLL_MS)) {
       await backend.change(ms);
-      if (!backend.isRunning) return;
+      if (!backend.isRunning) break;
+      if (ms >= 4) cpuBefore ??= backend.cpuTime();
       if (performance.now() > deadline)
         throw new Error(
           `a statement ran for ${MAX_STATEMENT_SECONDS} s of real time without waiting for a lock. Use less data`,
@@ -212,11 +217,12 @@ class ServerEngine implements Engine {
       await nextPoll();
       await nextPoll();
     }
+    return cpuBefore === undefined ? 0 : backend.cpuTime() - cpuBefore;
   }
 
   async #step(pid: number, cancelled?: string): Promise<Step> {
     const backend = this.#backend(pid);
-    await this.#settle(backend, cancelled);
+    const cpuMs = await this.#settle(backend, cancelled);
     const output = backend.takeOutput().map((one) => this.#withVirtualPids(one));
     const state = backend.state as Step['state'];
     if (state === 'closed') {
@@ -224,7 +230,14 @@ class ServerEngine implements Engine {
       if (errorIn(output) === undefined) throw new Error('the PostgreSQL process has ended unexpectedly');
     }
     const hasCommitted = (state !== 'idle' || output.some(endsTransaction)) && (await this.#control.hasCommitted());
-    return { output: Buffer.concat(output), state, call: backend.call, hasCommitted, waits: await this.#waits() };
+    return {
+      output: Buffer.concat(output),
+      state,
+      call: backend.call,
+      hasCommitted,
+      cpuMs,
+      waits: await this.#waits(),
+    };
   }
 
   /** PostgreSQL itself reports the deadlock of two sessions that upgrade the same lock, without a wait. */

@@ -1,7 +1,7 @@
 /** The SQL that turns the result of initdb into a cluster for the simulation. */
 import type { EngineConfig } from '../engine/engine.ts';
 import { SESSION_SQL } from '../sql/session-sql.ts';
-import { customName, TIMEOUTS } from '../sql/settings.ts';
+import { CLIENT_TIMEOUTS, customName, SESSION_TIMEOUTS } from '../sql/settings.ts';
 import { VIRTUAL_SQL } from '../virtual/install.ts';
 import { Backend, CALL_STATE } from './backend.ts';
 import { PIDS_FILE } from './cluster.ts';
@@ -26,6 +26,12 @@ end $$;
 create function pg_catalog.orrery_pid(int) returns int stable strict security definer
 return substring(pg_read_file('${PIDS_FILE}') from '(?n)^' || $1 || ' ([0-9]+)$')::int;`;
 
+/** Lets every role store the custom settings with ALTER ROLE. The inserted rows have low OIDs, as with `reserveOid`. */
+const GRANTS = `
+grant set on parameter ${SESSION_TIMEOUTS.map(customName).join()} to public;
+insert into pg_parameter_acl select 16000 + n, name, (select paracl from pg_parameter_acl limit 1)
+from unnest('{${CLIENT_TIMEOUTS.map(customName).join()}}'::text[]) with ordinality as names(name, n)`;
+
 async function runAsAdmin(socket: string, database: string, statements: readonly string[]): Promise<void> {
   const parameters = { user: ADMIN, database, allow_system_table_mods: 'on', default_transaction_read_only: 'off' };
   const backend = new Backend(socket, { parameters, password: undefined });
@@ -39,7 +45,7 @@ export async function installFunctions(socket: string, major: number): Promise<v
   await runAsAdmin(socket, 'postgres', [
     `create database ${CONTROL_DATABASE} is_template true`,
     'alter database template0 allow_connections true',
-    ...(major >= 15 ? [`grant set on parameter ${TIMEOUTS.map(customName).join()} to public`] : []),
+    ...(major >= 15 ? [GRANTS] : []),
   ]);
   for (const database of ['template0', 'template1', 'postgres'])
     await runAsAdmin(socket, database, [VIRTUAL_SQL + ENGINE_SQL + SESSION_SQL]);

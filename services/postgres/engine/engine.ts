@@ -63,6 +63,8 @@ export interface Step {
   readonly call?: string;
   /** Whether the step committed a transaction that had a transaction id. */
   readonly hasCommitted: boolean;
+  /** A lower bound on the step's CPU time on the host, in milliseconds. It may only be used to report a gap. */
+  readonly cpuMs?: number;
   /** The waits of all backends after the step. A blocked backend that is not listed has got its lock. */
   readonly waits: readonly LockWait[];
 }

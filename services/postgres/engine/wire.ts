@@ -173,6 +173,15 @@ export function statementMessages(sql: string, values: readonly (string | null)[
 /** The number of messages that complete those of `statementMessages`. */
 export const STATEMENT_REPLIES = 8;
 
+/** Changes each value of a DataRow, as a string with one character for each byte. */
+export function mapRow(row: Buffer, change: (value: string) => string): Buffer {
+  const values = new Cursor(row).values().map((value) => {
+    const bytes = value && Buffer.from(change(value.toString('latin1')), 'latin1');
+    return bytes ? Buffer.concat([int32(bytes.length), bytes]) : int32(-1);
+  });
+  return message('D', int16(values.length), ...values);
+}
+
 /** Returns the values of all DataRow messages as text. */
 export const textRows = (messages: readonly Buffer[]): (string | null)[][] =>
   messages

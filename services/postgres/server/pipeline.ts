@@ -1,14 +1,18 @@
 /** Cuts a client's messages into batches of at most one statement, so that the server knows which statement waits. */
 import type { Awaited } from '../engine/engine.ts';
-import { Cursor, FLUSH, message, ProtocolError, typeOf } from '../engine/wire.ts';
+import { TypeTracker, type Types } from '../engine/statement-types.ts';
+import { Cursor, FLUSH, message, messagesOf, ProtocolError, statementMessages, typeOf } from '../engine/wire.ts';
+import { CHECK_SPACE, COUNT_ROWS, mayNeedSpace } from '../sql/disk-space.ts';
 import { rewrite, type Rewritten } from '../sql/rewrite.ts';
 import { standbySql } from '../sql/standby.ts';
+import { statementsOf } from '../sql/statements.ts';
 
 export interface Query {
   /** The client's own text. */
   readonly sql: string;
   readonly rewritten: Rewritten;
   readonly bind?: Buffer;
+  readonly types?: Types | undefined;
 }
 
 export interface Batch {
@@ -27,9 +31,11 @@ export interface PipelineState {
   /** After an error in the extended protocol, everything up to Sync is ignored. */
   readonly isSkipping: boolean;
   readonly probes: 'always' | 'on change';
+  isDiskFull(): boolean;
 }
 
 export class Pipeline {
+  readonly types: TypeTracker = new TypeTracker();
   #queue: Buffer[] = [];
   #head = 0;
   #pending: Buffer[] = [];
@@ -72,42 +78,51 @@ export class Pipeline {
     return type === 'd' ? undefined : this.#finish('copy', copying === 'simple' ? 'ready' : 1);
   }
 
-  #add(one: Buffer, { isSkipping, probes }: PipelineState): Batch | undefined {
+  #add(one: Buffer, state: PipelineState): Batch | undefined {
     const type = typeOf(one);
     if (!'QPBDECSHFXdcf'.includes(type)) throw new ProtocolError(`invalid frontend message type ${one[0]}`);
     if (type === 'X') return this.#finish('terminate', 0);
-    if ('dcf'.includes(type) || (isSkipping && type !== 'S')) return undefined;
+    if ('dcf'.includes(type) || (state.isSkipping && type !== 'S')) return undefined;
     if (type === 'H') return this.#finish('prepare', this.#pending.length);
-    this.#pending.push(this.#inspect(one, probes));
+    this.#pending.push(this.#inspect(one, state));
     if (type === 'Q') return this.#finish('simple', 'ready');
     if (type === 'S' || type === 'F') return this.#finish('prepare', 'ready');
     if (type !== 'E') return undefined;
+    if (state.isDiskFull()) this.#checkSpace();
     const following = this.#queue[this.#head];
     if (following === undefined || typeOf(following) !== 'S')
       return this.#finish('execute', this.#pending.length, false);
-    this.#pending.push(following);
+    this.#pending.push(this.#inspect(following, state));
     this.#head++;
     return this.#finish('execute', 'ready');
   }
 
+  /** Surrounds the pending Execute with the checks for space. Only data may follow that of a COPY. */
+  #checkSpace(): void {
+    const [statement] = statementsOf(this.#query?.sql ?? '');
+    if (statement === undefined || statement.words[0] === 'copy' || !mayNeedSpace(statement)) return;
+    this.#pending.splice(-1, 0, ...messagesOf(statementMessages(COUNT_ROWS)));
+    this.#pending.push(...messagesOf(statementMessages(CHECK_SPACE)));
+  }
+
   /** Follows statements and portals, and returns the message with its SQL rewritten. */
-  #inspect(one: Buffer, probes: PipelineState['probes']): Buffer {
+  #inspect(one: Buffer, state: PipelineState): Buffer {
+    this.types.fromClient(one);
     const type = typeOf(one);
     const cursor = new Cursor(one);
     if (type === 'Q' || type === 'P') {
       const name = type === 'P' ? [cursor.string()] : [];
       const sql = cursor.string();
-      const { rewritten } = (this.#query = {
-        sql,
-        rewritten: rewrite(this.#isStandby ? standbySql(sql) : sql, type === 'Q' ? probes : 'never'),
-      });
+      const text = this.#isStandby ? standbySql(sql) : sql;
+      const rewritten = type === 'Q' ? rewrite(text, state.probes, state.isDiskFull()) : rewrite(text, 'never');
+      this.#query = { sql, rewritten };
       if (name[0] !== undefined) this.#statements.set(name[0], this.#query);
       return rewritten.sql === sql ? one : message(type, ...name, rewritten.sql, cursor.bytes());
     }
     if (type === 'B') {
       const portal = cursor.string();
       const statement = this.#statements.get(cursor.string());
-      this.#query = statement && { ...statement, bind: one };
+      this.#query = statement && { ...statement, bind: one, types: this.types.ofPortal(portal) };
       if (this.#query !== undefined) this.#portals.set(portal, this.#query);
     } else if (type === 'E') this.#query = this.#portals.get(cursor.string());
     else if (type === 'C') {

@@ -1,12 +1,35 @@
 /** The texts with which reports show queries, results and lock waits. */
+import { Buffer } from 'node:buffer';
+import { decodeBinary } from '../engine/binary-values.ts';
 import type { LockWait } from '../engine/engine.ts';
+import type { Types } from '../engine/statement-types.ts';
 import { Cursor, fieldsOf, typeOf } from '../engine/wire.ts';
 
 const MAX_VALUE = 120;
 const SHOWN_ROWS = 3;
 
-function valueText(value: Buffer | null, isBinary: boolean, isWhole: boolean): string {
+/** A statement, with its Bind message if it has one. */
+interface Bound {
+  readonly sql: string;
+  readonly bind?: Buffer;
+  readonly types?: Types | undefined;
+}
+
+function readBind(bind: Buffer): { formats: number[]; values: (Buffer | null)[]; resultFormats: number[] } {
+  const cursor = new Cursor(bind);
+  const formats = (): number[] => cursor.list(() => cursor.uint16());
+  cursor.string();
+  cursor.string();
+  return { formats: formats(), values: cursor.values(), resultFormats: formats() };
+}
+
+const isBinaryAt = (formats: readonly number[], i: number): boolean => (formats[i] ?? formats[0]) === 1;
+
+/** `type` is given for a value in the binary format. */
+function valueText(value: Buffer | null, isBinary: boolean, isWhole: boolean, type?: number): string {
   if (value === null) return 'NULL';
+  const decoded = type === undefined ? undefined : decodeBinary(value, type);
+  if (decoded !== undefined) return valueText(Buffer.from(decoded), false, isWhole);
   const max = isWhole ? value.length : isBinary ? MAX_VALUE / 2 : MAX_VALUE;
   const text = isBinary ? `\\x${value.toString('hex', 0, max)}` : value.toString('utf8', 0, max);
   const clipped = value.length > max ? `${text}…` : text;
@@ -14,17 +37,15 @@ function valueText(value: Buffer | null, isBinary: boolean, isWhole: boolean): s
 }
 
 /** Returns the SQL on one line, followed by the parameters of a Bind message. */
-export function queryText(sql: string, bind: Buffer | undefined, isWhole = false): string {
+export function queryText({ sql, bind, types }: Bound, isWhole = false): string {
   const line = sql.replace(/\s+/g, ' ').trim();
   if (bind === undefined) return line;
   try {
-    const cursor = new Cursor(bind);
-    cursor.string();
-    cursor.string();
-    const formats = cursor.list(() => cursor.uint16());
-    const values = cursor
-      .values()
-      .map((value, i) => `$${i + 1} = ${valueText(value, (formats[i] ?? formats[0]) === 1, isWhole)}`);
+    const { formats, values: given } = readBind(bind);
+    const values = given.map((value, i) => {
+      const isBinary = isBinaryAt(formats, i);
+      return `$${i + 1} = ${valueText(value, isBinary, isWhole, isBinary ? types?.parameters[i] : undefined)}`;
+    });
     // Reports clip long texts, and the values matter more than the end of the SQL.
     return values.length === 0
       ? line
@@ -52,20 +73,17 @@ export class Outcome {
     else if (type === 'D' && this.#rowCount++ < SHOWN_ROWS) this.#rows.push(one);
   }
 
-  text(isWhole = false): string {
+  text(query: Bound | undefined, isWhole = false): string {
     if (this.#error !== undefined) {
       const { S, C, M } = fieldsOf(this.#error);
       return `${S} ${C}: ${M}`;
     }
     const tag = this.#tag === undefined ? 'OK' : new Cursor(this.#tag).string();
     const isBinary = (value: Buffer | null): boolean => value?.subarray(0, MAX_VALUE).some((byte) => byte < 9) === true;
-    const rows = this.#rows.map(
-      (row) =>
-        `(${new Cursor(row)
-          .values()
-          .map((value) => valueText(value, isBinary(value), isWhole))
-          .join(', ')})`,
-    );
+    const formats = query?.bind === undefined ? [] : readBind(query.bind).resultFormats;
+    const shown = (value: Buffer | null, i: number): string =>
+      valueText(value, isBinary(value), isWhole, isBinaryAt(formats, i) ? query?.types?.columns[i] : undefined);
+    const rows = this.#rows.map((row) => `(${new Cursor(row).values().map(shown).join(', ')})`);
     return rows.length === 0 ? tag : `${tag}: ${rows.join(', ')}${this.#rowCount > SHOWN_ROWS ? ', …' : ''}`;
   }
 }

@@ -20,9 +20,10 @@ const RESERVED_CONNECTIONS = 3;
 /** Three times the default of wal_writer_delay. */
 const ASYNC_COMMIT_WINDOW = 600_000;
 const RECOVERY_RETRY = 1_000_000;
-/** Linux's default of tcp_keepalive_time, in seconds. */
-const KEEPALIVE_IDLE = 7_200;
+/** How long a restarted server listens without admitting clients: after a clean shutdown, and with crash recovery. */
+const START_UP = { clean: 20_000, recovery: 200_000 };
 
+const STARTING = fatal('57P03', 'the database system is starting up');
 const SHUTTING_DOWN = fatal('57P03', 'the database system is shutting down');
 const RECOVERING = fatal('57P03', 'the database system is in recovery mode');
 const RESERVED = fatal('53300', 'remaining connection slots are reserved for non-replication superuser connections');
@@ -55,8 +56,7 @@ export class Server implements Postmaster, Listener {
   start(): void {
     const { host, database } = this;
     const net = host.require<typeof Net>('net');
-    const keepAliveInitialDelay = (Number(database.config.settings['tcp_keepalives_idle']) || KEEPALIVE_IDLE) * 1_000;
-    const options = { allowHalfOpen: true, noDelay: true, keepAlive: true, keepAliveInitialDelay };
+    const options = { allowHalfOpen: true, noDelay: true, keepAlive: true };
     net.createServer(options, (socket) => this.#accept(socket)).listen(PORT);
     // The Docker image's stop signal requests a fast shutdown.
     for (const signal of ['SIGTERM', 'SIGINT'])
@@ -65,12 +65,20 @@ export class Server implements Postmaster, Listener {
         this.event(() => this.#shutDown()),
       );
     this.event(() => {
+      const isImmediate = database.memberOf(host) === undefined || host.legacyTiming === true;
+      const delay = database.restart === 'shutdown' ? START_UP.clean : START_UP.recovery;
       database.boot(host);
       if (database.config.kind === 'pglite')
         host.log('PGlite has one session. Install PostgreSQL to test concurrent transactions');
       this.#assumeRole();
       this.#wal = new Wal(host, database.memberOf(host));
-      this.#recover();
+      this.#unavailable = STARTING;
+      if (isImmediate) this.#recover();
+      else
+        host.after(
+          delay,
+          this.event(() => this.#recover()),
+        );
       if (database.failover !== undefined) this.#watch(database.failover);
     })();
   }
@@ -170,7 +178,7 @@ export class Server implements Postmaster, Listener {
   #shutDown(): void {
     if (this.#unavailable === SHUTTING_DOWN) return;
     const exit = (): never => this.host.thread.exit(0);
-    if (this.#unavailable === RECOVERING) return void this.host.after(0, exit);
+    if (this.#unavailable !== undefined) return void this.host.after(0, exit);
     this.#unavailable = SHUTTING_DOWN;
     this.host.log('received fast shutdown request');
     for (const session of this.sessions.values()) session.close(TERMINATED);

@@ -23,6 +23,7 @@ import { TIMEOUTS, TRACKED, withCustomNames } from '../sql/settings.ts';
 import { isStandbyLogin, replicationUse, standbyStatus } from '../sql/standby.ts';
 import { seedSql } from '../virtual/install.ts';
 import { hostDependence } from '../virtual/rewrite.ts';
+import { activityOf, identityOf } from './activity.ts';
 import { definesListener, type Database } from './database.ts';
 import {
   CANCELED,
@@ -36,8 +37,10 @@ import {
 } from './errors.ts';
 import { Pipeline, type Batch, type Query } from './pipeline.ts';
 import { Outcome, queryText, waitText } from './report.ts';
-import { clientDescription, clientError, isRealTimeout } from './responses.ts';
+import { clientDescription, clientError, clientRow, isRealTimeout } from './responses.ts';
+import { SpaceFilter } from './space-filter.ts';
 import { Timers } from './timers.ts';
+import { isOutOfSpace } from './wal.ts';
 
 /** What a session can use of its server. */
 export interface Postmaster {
@@ -89,6 +92,7 @@ export class Session {
   readonly #server: Postmaster;
   readonly #socket: Socket;
   readonly #pipeline: Pipeline;
+  readonly #spaceFilter = new SpaceFilter();
   readonly #timers: Timers;
   /** The wall-clock times of the login, the transaction, the statement and the last change of state. */
   readonly #times: { started: number; began: number | undefined; asked: number; changed: number };
@@ -111,7 +115,7 @@ export class Session {
     this.pid = database.newPid();
     this.key = Math.floor(host.random() * 2 ** 31);
     this.name = host.sessionOf(socket);
-    this.#timers = new Timers(host);
+    this.#timers = new Timers(host, socket);
     const now = this.#now();
     this.#times = { started: now, began: undefined, asked: now, changed: now };
   }
@@ -119,7 +123,7 @@ export class Session {
   /** Logs in. `admit` can still reject the user. */
   open(admit: (isSuperuser: boolean) => Fields | undefined): boolean {
     const { host, database } = this.#server;
-    const parameters = { ...withCustomNames(this.login.parameters), 'orrery.pid': String(this.pid) };
+    const parameters = { ...withCustomNames(this.login.parameters), ...identityOf(this.pid, this.#socket) };
     const step = this.#server.observe(
       database.engine.call('open', this.pid, { ...this.login, parameters }, this.#clock()),
     );
@@ -153,6 +157,7 @@ export class Session {
         copying: this.#running?.kind,
         isSkipping: this.#isSkipping,
         probes: this.#mayHaveNewSettings || this.#timers.limit('statement_timeout') > 0 ? 'always' : 'on change',
+        isDiskFull: () => isOutOfSpace(this.#server.host),
       });
       if (batch?.kind === 'terminate') this.close();
       else if (batch?.awaited === 0) this.#flush();
@@ -214,28 +219,7 @@ export class Session {
 
   /** Returns the session's row of pg_stat_activity. */
   activity(): object {
-    const idle = { I: 'idle', T: 'idle in transaction', E: 'idle in transaction (aborted)' }[this.#status];
-    const events = {
-      blocked: ['Lock', this.wait?.type],
-      sleeping: ['Timeout', 'PgSleep'],
-      syncing: ['IO', 'WALSync'],
-      running: [],
-    } as Record<string, readonly (string | undefined)[]>;
-    const [type, event] = events[this.phase] ?? ['Client', 'ClientRead'];
-    const { user: usename, database: datname } = this.login.parameters;
-    const { remoteAddress, remotePort } = this.#socket;
-    return {
-      pid: this.pid,
-      usename,
-      datname,
-      ...this.#times,
-      query: this.lastSql.slice(0, 1_023),
-      client_addr: remoteAddress?.replace(/^::ffff:/, ''),
-      client_port: remotePort,
-      wait_event_type: type,
-      wait_event: event,
-      state: this.phase === 'idle' && this.#isSynced ? idle : 'active',
-    };
+    return { ...activityOf(this, this.#socket, this.#isSynced ? this.#status : undefined), ...this.#times };
   }
 
   #send({ input, awaited, query, kind, flushes }: Batch): void {
@@ -270,6 +254,7 @@ export class Session {
       'statement_timeout',
       server.event(() => this.interrupt(STATEMENT_TIMEOUT)),
     );
+    this.#timers.watchClient(server.event(() => this.close()));
     this.#startTransactionTimer();
   }
 
@@ -293,6 +278,7 @@ export class Session {
       this.phase = 'running';
       if (this.#server.observe(step).hasCommitted && this.#noteCommit()) running.needsSync = true;
       for (const one of messagesOf(step.output)) this.#forward(one, running);
+      this.#timers.checkComputation(this.lastSql, step.cpuMs);
       if (running.cause !== undefined && running.cause['C'] !== '57014')
         this.#server.host.gap(
           'a function has caught a lock timeout or a deadlock as query_canceled. Handle these errors in the application',
@@ -316,17 +302,20 @@ export class Session {
   #forward(one: Buffer, running: Running): void {
     const type = typeOf(one);
     const rewritten = running.query?.rewritten;
+    if (this.#spaceFilter.hides(one, this.#output, running.kind === 'execute')) return;
     if (running.hidden > 0 && 'TDC'.includes(type)) {
       if (type === 'D') running.probe.push(one);
       if (running.probe.length === TRACKED.length && type === 'D') {
-        this.#timers.values = textRows(running.probe).flat();
+        this.#timers.update(textRows(running.probe).flat());
         this.#startStatementTimers();
       }
       if (type === 'C') running.hidden--;
       return;
     }
+    this.#pipeline.types.fromServer(one);
     let shown = type === 'T' ? clientDescription(one, rewritten) : one;
     if (type === 'C') this.#commandCompleted(one, running);
+    else if (type === 'D') shown = clientRow(one, this.lastSql);
     else if (type === 'G') this.phase = 'copying';
     else if (type === 'N') running.flushes = true;
     else if (type === 'E') shown = this.#failed(one, running);
@@ -384,10 +373,12 @@ export class Session {
     const [action = ''] = call.split(' ', 1);
     const argument = call.slice(action.length + 1);
     if (action === 'sessions') return server.activity();
+    if (action === 'space') return isOutOfSpace(server.host) ? '' : 'free';
     if (action === 'gap') server.host.gap(argument);
-    else if (action === 'settings')
-      [this.#timers.values, this.#mayHaveNewSettings] = [JSON.parse(argument) as string[], true];
-    else if (action === 'sleep' && Number(argument) > 0) {
+    else if (action === 'settings') {
+      this.#timers.update(JSON.parse(argument) as string[]);
+      this.#mayHaveNewSettings = true;
+    } else if (action === 'sleep' && Number(argument) > 0) {
       this.phase = 'sleeping';
       this.#request(running).waits('pg_sleep');
       this.#timers.after(
@@ -411,7 +402,7 @@ export class Session {
       this.#server.wake(this);
       return this.#flush();
     }
-    this.#timers.stop('statement_timeout');
+    this.#timers.stop('statement_timeout', 'client_connection_check_interval');
     const canProbe = this.#isSynced ? this.#status !== 'E' : !this.#isSkipping && running.kind === 'execute';
     if (this.#mayHaveNewSettings && canProbe) this.#probe();
     this.#startTransactionTimer();
@@ -420,7 +411,7 @@ export class Session {
       const { outcome } = running;
       this.#running = undefined;
       if (running.request !== undefined || outcome.isError)
-        this.#request(running).ends((isWhole) => outcome.text(isWhole), outcome.isError);
+        this.#request(running).ends((isWhole) => outcome.text(running.query, isWhole), outcome.isError);
       this.#becomeIdle(running.flushes || this.#isClosed);
     };
     if (running.needsSync !== true) return finish();
@@ -451,9 +442,8 @@ export class Session {
   /** Reads the tracked settings. A change lasts at most until the end of its transaction. */
   #probe(more: Buffer = Buffer.alloc(0)): void {
     const input = Buffer.concat([PROBE, more, this.#isSynced ? SYNC : FLUSH]);
-    this.#timers.values = textRows(
-      this.#runHidden(input, this.#isSynced ? 'ready' : TRACKED.length * STATEMENT_REPLIES),
-    ).flat();
+    const awaited = this.#isSynced ? 'ready' : TRACKED.length * STATEMENT_REPLIES;
+    this.#timers.update(textRows(this.#runHidden(input, awaited)).flat());
     if (this.#isSynced && this.#status === 'I') this.#mayHaveNewSettings = false;
   }
 
@@ -473,7 +463,7 @@ export class Session {
   #request(running: Running): ServiceRequest {
     const { query } = running;
     return (running.request ??= this.#server.host.request(this.name, (isWhole) =>
-      query ? queryText(query.sql, query.bind, isWhole) : 'Sync',
+      query ? queryText(query, isWhole) : 'Sync',
     ));
   }
 

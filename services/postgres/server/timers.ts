@@ -1,25 +1,81 @@
 /** The timeouts of one session, in virtual time. */
+import type { Socket } from 'node:net';
+import type { Connection } from '../../../programs/os/network/connection.ts';
 import type { ServerHost } from '../../base/host.ts';
-import { parseTimeout, TIMEOUTS, type Timeout } from '../sql/settings.ts';
+import { parseTimeout, SOCKET_OPTIONS, TIMEOUTS, type Timeout } from '../sql/settings.ts';
+import { statementsOf } from '../sql/statements.ts';
+
+/** Less CPU time than this can be the cost of cold caches or of Orrery's own functions. */
+const MIN_COMPUTATION_MS = 50;
 
 export class Timers {
   /** The values of the settings in TRACKED. */
-  values: readonly (string | null | undefined)[] = [];
+  #values: readonly (string | null | undefined)[] = [];
   readonly #host: ServerHost;
+  readonly #socket: Socket;
+  #socketOptions: string;
   readonly #running = new Map<Timeout | 'sleep', () => void>();
 
-  constructor(host: ServerHost) {
+  constructor(host: ServerHost, socket: Socket) {
     this.#host = host;
+    this.#socket = socket;
+    this.#socketOptions = this.#readSocketOptions().join();
+  }
+
+  /** Takes the values of the settings in TRACKED, and passes those for TCP to the kernel. */
+  update(values: readonly (string | null | undefined)[]): void {
+    this.#values = values;
+    const options = this.#readSocketOptions();
+    if (options.join() === this.#socketOptions) return;
+    this.#socketOptions = options.join();
+    const [idle, interval, probes, userTimeout] = options;
+    // Node has no methods for most of these options.
+    const connection = (this.#socket as { _handle?: { stream?: Connection } })._handle?.stream;
+    connection?.setKeepAlive(true, idle, { interval: interval * 1_000_000, probes });
+    connection?.setUserTimeout(userTimeout);
+  }
+
+  /** Calls `lost` if a periodic check finds that the connection has ended. */
+  watchClient(lost: () => void): void {
+    const socket = this.#socket;
+    this.start('client_connection_check_interval', () =>
+      socket.readableEnded || socket.destroyed ? lost() : this.watchClient(lost),
+    );
+  }
+
+  /** Computation takes no virtual time, so a timeout that it would have reached is a gap. */
+  checkComputation(sql: string, cpuMs = 0): void {
+    if (cpuMs < MIN_COMPUTATION_MS) return;
+    for (const name of ['statement_timeout', 'transaction_timeout'] as const) {
+      const limit = this.#amount(name);
+      if (limit > 0 && cpuMs > limit * statementsOf(sql).length)
+        this.#host.gap(
+          `a statement computed for longer than its ${name} of ${limit} ms, but computation takes no virtual time. Use pg_sleep() for a slow statement, or less data`,
+        );
+    }
   }
 
   get isCommitSynchronous(): boolean {
-    return this.values[TIMEOUTS.length] !== 'off';
+    return this.#values[TIMEOUTS.length] !== 'off';
   }
 
   /** Returns a timeout in microseconds, or 0 if it is off. */
   limit(name: Timeout): number {
-    const value = this.values[TIMEOUTS.indexOf(name)] ?? '0';
-    return value === '0' ? 0 : (parseTimeout(value) ?? 0) * 1_000;
+    return this.#amount(name) * 1_000;
+  }
+
+  #amount(name: Timeout): number {
+    const value = this.#values[TIMEOUTS.indexOf(name)] ?? '0';
+    return value === '0' ? (SOCKET_OPTIONS[name]?.fallback ?? 0) : (parseTimeout(name, value) ?? 0);
+  }
+
+  #readSocketOptions(): [idle: number, interval: number, probes: number, userTimeout: number] {
+    return [
+      this.#amount('tcp_keepalives_idle'),
+      this.#amount('tcp_keepalives_interval'),
+      this.#amount('tcp_keepalives_count'),
+      this.limit('tcp_user_timeout'),
+    ];
   }
 
   /** Starts or restarts a timeout, unless it is off. */

@@ -3,11 +3,16 @@
  * to take the disk's time, to meet its errors and to notice that it has lost synced data.
  */
 import type * as Fs from 'node:fs';
+import { deviceOf, type Storage } from '../../../programs/os/files/storage.ts';
 import type { ServiceHost } from '../../base/host.ts';
 import type { Member } from './database.ts';
 
 const FILE = '/tmp/pg_wal';
 const RECORD = 'c';
+
+/** In a repro of 0.3.0, a full disk fails the WAL instead of the tables. */
+export const isOutOfSpace = ({ legacyTiming, ctx }: ServiceHost): boolean =>
+  legacyTiming !== true && deviceOf({ disk: ctx.disk } as Storage).isFull();
 
 export class Wal {
   readonly #fs: typeof Fs;
@@ -44,9 +49,11 @@ export class Wal {
 
   /** Calls `done` in a later event, when a commit is durable or the disk has failed. */
   commit(done: (error: Error | null) => void): void {
-    const length = ++this.#length;
+    // PostgreSQL allocates its WAL files in advance, so a commit needs no space.
+    const grows = !isOutOfSpace(this.#member.host);
+    const length = grows ? ++this.#length : this.#length;
     try {
-      this.#fs.writeSync(this.#fd as number, RECORD, length - 1);
+      if (grows) this.#fs.writeSync(this.#fd as number, RECORD, length - 1);
     } catch (error) {
       return queueMicrotask(() => done(error as Error));
     }

@@ -1,6 +1,7 @@
 /** Rewrites a client's SQL so that it uses virtual time and virtual timeouts. */
 import { contentOf, type Token } from '../virtual/lexer.ts';
 import { virtualEdits, type Edit } from '../virtual/rewrite.ts';
+import { CHECK_SPACE, COUNT_ROWS, mayNeedSpace } from './disk-space.ts';
 import { customName, FLUSH_SETTING, isTimeout, normalTimeout, TIMEOUTS, TRACKED, type Timeout } from './settings.ts';
 import { statementsOf, type Statement } from './statements.ts';
 
@@ -24,14 +25,17 @@ const DYNAMIC_SET = new RegExp(`(?<=\\b(?:set|reset|show|local|session)\\s{1,9}"
 
 /**
  * `probes` says when to reveal the settings and the progress between the statements of a simple query: always, only if
- * it may change a setting, or never.
+ * it may change a setting, or never. `isDiskFull` adds the checks for space.
  */
-export function rewrite(original: string, probes: 'always' | 'on change' | 'never'): Rewritten {
+export function rewrite(original: string, probes: 'always' | 'on change' | 'never', isDiskFull = false): Rewritten {
   const changesSettings = MENTION.test(original);
-  const statements = changesSettings || probes === 'always' ? statementsOf(original) : [];
+  const statements = changesSettings || isDiskFull || probes === 'always' ? statementsOf(original) : [];
   const hasProbes = probes !== 'never' && statements.length > 1;
   const own = statements.flatMap((statement, i) => [
     ...(changesSettings ? settingEdits(original, statement) : []),
+    ...(isDiskFull && mayNeedSpace(statement)
+      ? [insertion(statement.start, `${COUNT_ROWS};`), insertion(statement.end, `;${CHECK_SPACE}`)]
+      : []),
     ...(hasProbes && i < statements.length - 1 ? [insertion(statement.end, PROBE)] : []),
   ]);
   own.sort((a, b) => a.start - b.start);
@@ -111,7 +115,7 @@ function bodyEdits(sql: string, body: Token, isSql: boolean, hasClause: boolean)
   const edits: Edit[] = statements.flatMap(({ tokens, words }) =>
     tokens.flatMap(({ kind, start }, i) => {
       const word = words[i] as string;
-      if (kind !== 'string' || !/^(\w?'|\$\w*\$)\s*(re)?set\b/i.test(word)) return [];
+      if (kind !== 'string' || !/^(\w?'|\$\w*\$)\s*((re)?set|alter\s+(role|user|database))\b/i.test(word)) return [];
       return [...word.matchAll(DYNAMIC_SET)].map((found) => renameAt(start + found.index, found[0]));
     }),
   );

@@ -2,20 +2,29 @@
  * The SQL that makes process ids, sleeps and timeouts virtual. Each engine defines the two functions on which it builds:
  * `orrery_call`, which asks the simulated server, and `orrery_pid`, which translates a process id.
  */
-import { replace } from '../virtual/install.ts';
-import { CLUSTER_FOLDER, SHOWN_FOLDER, TIMEOUTS, TRACKED } from './settings.ts';
+import { replace, reserveOid } from '../virtual/install.ts';
+import { SPACE_SQL } from './disk-space.ts';
+import { CLUSTER_FOLDER, SHOWN_FOLDER, SOCKET_OPTIONS, TIMEOUTS, TRACKED } from './settings.ts';
 
 const quoted = (names: readonly string[]): string => names.map((name) => `'${name}'`).join();
 
 const shown = (value: string): string => `regexp_replace(${value}, '${CLUSTER_FOLDER}', '${SHOWN_FOLDER}')`;
 
+// The call of now() fixes the start of a procedure's transaction before time passes.
 const SLEEP = `
-${replace('pg_sleep', 'float8', "void strict language plpgsql as $$ begin perform orrery_call('sleep ' || $1); end $$")}
+${replace('pg_sleep', 'float8', "void strict language plpgsql as $$ begin perform now(); perform orrery_call('sleep ' || $1); end $$")}
 ${replace('pg_sleep_for', 'interval', "void strict language sql as 'select pg_sleep(extract(epoch from $1))'")}
 ${replace('pg_sleep_until', 'timestamptz', "void strict language sql as 'select pg_sleep_for($1 - clock_timestamp())'")}`;
 
 // The original set_config validates and normalises a timeout, and is undone before PostgreSQL can start a timer.
+// `orrery_amount` converts a value to a number in the unit of its setting.
 const SETTINGS = `
+${reserveOid('orrery_amount', 'textcat(text, text)')}
+create or replace function pg_catalog.orrery_amount(text, text) returns text stable strict language plpgsql as $$
+declare socket json := json '${JSON.stringify(SOCKET_OPTIONS)}' -> $1;
+begin return coalesce(nullif(round(case when $2 ~ '[a-z] *$'
+then extract(epoch from $2::interval) * 1000 / coalesce((socket ->> 'unit')::int, 1) else $2::numeric end), 0)::text,
+socket ->> 'fallback', '0'); end $$;
 create function pg_catalog.orrery_setting(text) returns text immutable return case
 when lower($1) in (${quoted([...TIMEOUTS, 'max_connections'])}) then regexp_replace($1, '_(?=[^_]*$)', '.') else $1 end;
 create function pg_catalog.orrery_report() returns text
@@ -26,12 +35,13 @@ ${replace(
   'set_config',
   'text, text, bool',
   `text language plpgsql as $$
-declare result text; original text; proxy text := replace(lower($1), 'transaction_timeout', 'lock_timeout');
+declare result text; original text; proxy text := regexp_replace(lower($1), '^(transaction|client)_.*', 'lock_timeout');
 begin
 if lower($1) in (${quoted(TIMEOUTS)}) then
 original := orrery_host_current_setting(proxy);
 if $2 is not null then result := orrery_host_set_config(proxy, $2, true); end if;
 perform orrery_host_set_config(proxy, original, true);
+if proxy ~ '^tcp' then result := orrery_amount(proxy, $2); end if;
 result := orrery_host_set_config(orrery_setting($1), result, $3);
 else
 result := orrery_host_set_config($1, $2, $3);
@@ -46,7 +56,8 @@ ${replace('pg_reload_conf', '', "bool return orrery_gap('pg_reload_conf() is not
 // A TOASTed rule would take an OID, and so change those of the user's tables, which are part of digests.
 const VIEWS = `
 alter table pg_rewrite alter ev_action set storage main;
-create or replace view pg_catalog.pg_settings as select name, ${shown('setting')} as setting, unit, category, short_desc,
+create or replace view pg_catalog.pg_settings as select name, case when orrery_setting(name) = name then ${shown('setting')}
+else orrery_amount(name, current_setting(name)) end as setting, unit, category, short_desc,
 extra_desc, context, vartype, source, min_val, max_val, enumvals, boot_val, ${shown('reset_val')} as reset_val,
 ${shown('sourcefile')} as sourcefile, sourceline, pending_restart from pg_show_all_settings();
 alter table pg_rewrite alter ev_action set storage extended;
@@ -89,6 +100,17 @@ ${replace(
 unnest(orrery_host_pg_blocking_pids(l.pid)) blocker where not granted and orrery_pid(l.pid) = $1 order by 1)`,
 )}`;
 
+const ADDRESSES = ['inet_client_addr', 'inet_client_port', 'inet_server_addr', 'inet_server_port']
+  .map((name, i) => {
+    const type = name.endsWith('addr') ? 'inet' : 'int';
+    return `
+alter function pg_catalog.${name}() rename to orrery_host_${name};
+${reserveOid(name, `orrery_host_${name}()`)}
+create or replace function pg_catalog.${name}() returns ${type} stable
+return nullif(split_part(current_setting('orrery.ends', true), ',', ${i + 1}), '')::${type};`;
+  })
+  .join('');
+
 /** `orrery_tables` lists the user's tables that this transaction has read. */
 const READS = `
 create function pg_catalog.orrery_tables(out name text, out has_rows bool) returns setof record language plpgsql as $$
@@ -101,4 +123,4 @@ end loop;
 end $$;`;
 
 /** A superuser runs this once after VIRTUAL_SQL, with `allow_system_table_mods`. */
-export const SESSION_SQL: string = SLEEP + SETTINGS + VIEWS + PIDS + READS;
+export const SESSION_SQL: string = SLEEP + SETTINGS + VIEWS + PIDS + ADDRESSES + SPACE_SQL + READS;

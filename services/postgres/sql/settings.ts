@@ -3,7 +3,7 @@
  * `lock.timeout` for `lock_timeout`, which PostgreSQL scopes and rolls back like the original but does not act on.
  */
 
-export const TIMEOUTS = [
+export const SESSION_TIMEOUTS = [
   'statement_timeout',
   'lock_timeout',
   'deadlock_timeout',
@@ -12,7 +12,26 @@ export const TIMEOUTS = [
   'transaction_timeout',
 ] as const;
 
-export type Timeout = (typeof TIMEOUTS)[number];
+/** SHOW prints a socket option without a unit, and Linux's default in place of 0. `unit` is in milliseconds. */
+export const SOCKET_OPTIONS: Readonly<Record<string, { readonly unit: number; readonly fallback: number }>> = {
+  tcp_keepalives_idle: { unit: 1_000, fallback: 7_200 },
+  tcp_keepalives_interval: { unit: 1_000, fallback: 75 },
+  tcp_keepalives_count: { unit: 1, fallback: 9 },
+  tcp_user_timeout: { unit: 1, fallback: 0 },
+};
+
+/** The settings that decide when the server notices that a client has gone. */
+export const CLIENT_TIMEOUTS = [
+  'client_connection_check_interval',
+  'tcp_keepalives_idle',
+  'tcp_keepalives_interval',
+  'tcp_keepalives_count',
+  'tcp_user_timeout',
+] as const;
+
+export type Timeout = (typeof SESSION_TIMEOUTS | typeof CLIENT_TIMEOUTS)[number];
+
+export const TIMEOUTS: readonly Timeout[] = [...SESSION_TIMEOUTS, ...CLIENT_TIMEOUTS];
 
 export const isTimeout = (name: string): name is Timeout => (TIMEOUTS as readonly string[]).includes(name);
 
@@ -27,17 +46,20 @@ export const FLUSH_SETTING = 'orrery.flush';
 
 const UNITS = { d: 86_400_000, h: 3_600_000, min: 60_000, s: 1_000, ms: 1, us: 0.001 };
 
-/** Returns the milliseconds of a value such as `1.5s`, or undefined if PostgreSQL rejects it. */
-export function parseTimeout(text: string): number | undefined {
-  const [, amount, unit = 'ms'] =
+/** Returns a value such as `1.5s` in the unit of its setting, or undefined if PostgreSQL rejects it. */
+export function parseTimeout(name: Timeout, text: string): number | undefined {
+  const [, amount, unit] =
     /^\+?((?:\d+(?:\.\d*)?|\.\d+)(?:[eE][-+]?\d+)?)\s*(d|h|min|s|ms|us)?$/.exec(text.trim()) ?? [];
-  const ms = Math.round(Number(amount) * UNITS[unit as keyof typeof UNITS]);
-  return ms < 2 ** 31 ? ms : undefined;
+  if (unit !== undefined && name === 'tcp_keepalives_count') return undefined;
+  const { unit: base = 1, fallback = 0 } = SOCKET_OPTIONS[name] ?? {};
+  const value = Math.round((Number(amount) * (UNITS[unit as keyof typeof UNITS] ?? base)) / base);
+  return value < 2 ** 31 ? value || fallback : undefined;
 }
 
 /** Returns a value as SHOW prints it, or undefined if PostgreSQL rejects it. */
 export function normalTimeout(name: Timeout, text: string): string | undefined {
-  const ms = parseTimeout(text);
+  const ms = parseTimeout(name, text);
+  if (name in SOCKET_OPTIONS) return ms?.toString();
   if (ms === 0) return name === 'deadlock_timeout' ? undefined : '0';
   const unit = Object.entries(UNITS).find(([, size]) => ms !== undefined && ms % size === 0);
   return unit && `${(ms as number) / unit[1]}${unit[0]}`;
@@ -68,7 +90,7 @@ export const serverSettings = (
   given: Readonly<Record<string, string>>,
   maxConnections: number,
 ): Record<string, string> => ({
-  ...Object.fromEntries(TIMEOUTS.map((name) => [customName(name), name === 'deadlock_timeout' ? '1s' : '0'])),
+  ...Object.fromEntries(TIMEOUTS.map((name) => [customName(name), normalTimeout(name, '0') ?? '1s'])),
   'max.connections': String(maxConnections),
   [FLUSH_SETTING]: '-'.repeat(8_200),
   ...withCustomNames(given),

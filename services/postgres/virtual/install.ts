@@ -23,6 +23,14 @@ alter function pg_catalog.${name}(${types}) rename to orrery_host_${name};
 create function pg_catalog.${name}(${parameters}) returns ${definition};
 end if; end $do$;`;
 
+/**
+ * Declares a function with the signature of `like`, for CREATE OR REPLACE to define. Its OID is in the system's range,
+ * which leaves the OIDs of the user's tables alone. Those are part of digests.
+ */
+export const reserveOid = (name: string, like: string): string => `
+insert into pg_proc select (jsonb_populate_record(p, jsonb_build_object('proname', '${name}', 'oid',
+(select max(oid)::int + 1 from pg_proc where oid < 16384)))).* from pg_proc p where oid = 'pg_catalog.${like}'::regprocedure;`;
+
 const keyword = (name: string, type: string): string => `
 create function pg_catalog."${name}"() returns ${type} stable return now()::${type};
 create function pg_catalog."${name}"(int) returns ${type} stable return pg_catalog."${type}"(now()::${type}, least($1, 6));`;
@@ -35,11 +43,16 @@ const hostTime = (name: string, types = ''): string =>
   );
 
 // clock_timestamp() advances by a microsecond per call within a transaction, because applications order rows by it.
+// A transaction that is younger than its statement follows a COMMIT in a procedure. It keeps the first time that it reads.
 const TIME = `
 create function pg_catalog.orrery_gap(reason text) returns text language plpgsql as $$
 begin perform pg_catalog.orrery_call('gap ' || reason); raise feature_not_supported using message = reason; end $$;
 create function pg_catalog.orrery_clock(field int) returns int8 stable security definer language plpgsql as $$
-begin return pg_catalog.pg_read_file('${CLOCK_FILE}', field * ${DIGITS}, ${DIGITS})::int8; end $$;
+begin
+if field = 0 and pg_catalog.orrery_host_now() > pg_catalog.orrery_host_statement_timestamp() then
+return coalesce(nullif(current_setting('orrery.began', true), ''), set_config('orrery.began', orrery_clock(2)::text, true));
+end if;
+return pg_catalog.pg_read_file('${CLOCK_FILE}', field * ${DIGITS}, ${DIGITS})::int8; end $$;
 create function pg_catalog.orrery_time(int8) returns timestamptz stable
 return to_timestamp(0) + $1 * interval '1 microsecond';
 ${replace('now', '', 'timestamptz stable return orrery_time(orrery_clock(0))')}

@@ -117,15 +117,43 @@ const isStatement = (sql: string, token: Token): boolean => STATEMENT.test(conte
 const HOST_STATISTICS =
   /^pg_stat(?:io)?_(?:(?:all|user|sys)_\w+|database|bgwriter|checkpointer|wal|io|slru|archiver|statements|file)$/;
 
+/** These views also have the names and OIDs of relations, which do not depend on the host. */
+const RELATION_STATISTICS = /_(?:tables|indexes|sequences)$/;
+const COUNTER =
+  /^(?:(?:seq|idx)_(?:scan|tup_\w+)|n_\w*(?:tup|since)\w*|last_\w+_scan|\w*(?:vacuum|analyze)(?:_count|_time)?|\w*blks_(?:read|hit))$/;
+const AFTER_TABLE =
+  /^(?:\W?|where|on|using|join|inner|left|right|full|cross|group|order|limit|union|except|intersect)$/;
+
+/** Whether a query may read a counter of the view at `at`: by its name, with `*`, or as part of a whole row. */
+function readsCounters(names: readonly string[], at: number): boolean {
+  const start = names[at - 1] === '.' ? at - 2 : at;
+  const next = names[at + 1] === 'as' ? at + 2 : at + 1;
+  const end = AFTER_TABLE.test(names[next] ?? '') ? at : next;
+  if (names[start - 1] === 'table' || names[end + 1] === '(' || names.includes('natural')) return true;
+  return names.some((name, i) => {
+    if (name === '*') return /^(?:select|distinct|all|returning|[,)])$/.test(names[i - 1] ?? '');
+    if (name !== names[end] || i === end) return COUNTER.test(name);
+    return names[i + 1] === '.' ? names[i + 2] === '*' : !/^(?:from|join|as)$/.test(names[i - 1] ?? '');
+  });
+}
+
 /** The functions and views that show the host's files, installation or memory. */
 const HOST_OBJECT =
-  /\b(?:pg_(?:read_(?:binary_)?file|ls_\w*dir|config|control_(?:system|checkpoint)|(?:get_)?backend_memory_contexts)|lo_(?:im|ex)port)\b/i;
+  /\b(?:pg_(?:read_(?:binary_)?file|ls_\w*dir|config|current_wal_\w*lsn|control_(?:system|checkpoint)|(?:get_)?backend_memory_contexts)|lo_(?:im|ex)port)\b/i;
 
 /** Returns the reason for a gap if the result of `sql` would show the host's timing or files, and otherwise undefined. */
 export function hostDependence(sql: string): string | undefined {
   if (!/pg_stat|explain|copy/i.test(sql) && !HOST_OBJECT.test(sql)) return undefined;
-  const { words, partners } = sourceOf(sql);
-  const view = words.find((word) => HOST_STATISTICS.test(word));
+  const { tokens, words, partners } = sourceOf(sql);
+  const names = tokens.map(({ kind, start, end }, i) =>
+    kind === 'identifier' ? sql.slice(start + 1, end - 1) : (words[i] as string),
+  );
+  const view = names.find(
+    (name, i) =>
+      HOST_STATISTICS.test(name) &&
+      names[i + 1] !== '.' &&
+      (!RELATION_STATISTICS.test(name) || readsCounters(names, i)),
+  );
   if (view !== undefined) return `${view} depends on the host's clock. Turn off the code that reads it`;
   const isUsed = (i: number): boolean =>
     words[i + 1] === '(' || /^(?:from|join|table)$/.test(words[i - 1] ?? '') || words[i - 2] === 'pg_catalog';

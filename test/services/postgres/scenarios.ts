@@ -64,3 +64,14 @@ export const contention = () => ({
 });
 
 export const settings = () => ({ programs: { db: postgres(), app: { main: 'settings.cjs' } } });
+
+const running = (args, engine?) => () => ({
+  programs: { db: postgres({ engine }), app: { main: 'statements.cjs', args } },
+});
+const HEAVY = 'select sum(length(md5(n::text))) from generate_series(1, 1000000) n';
+const GROWING = ['create table t (n int)', 'insert into t values (1)', 'select from t', 'insert into t values (2)'];
+
+export const overTimeout = running(['set statement_timeout = 1', HEAVY]);
+export const withinTimeout = running(["set statement_timeout = '1h'", HEAVY]);
+export const growing = running(GROWING);
+export const growingEmbedded = running(GROWING, 'pglite');
