@@ -128,16 +128,24 @@ export const span = (fallback: Duration, doc = ''): Param<Micros> => ({
  * Declares a parameter that is one of a fixed set of strings, with a default value. `const` keeps the type from
  * widening to `string`.
  */
-export const choice = <const T extends string>(fallback: T, values: readonly T[], doc = ''): Param<T> => ({
-  kind: 'choice',
-  default: fallback,
-  doc: `${doc} (${values.join(' | ')})`.trim(),
-  choices: values,
-  parse(value, field) {
-    if (values.includes(value as T)) return value as T;
-    throw new ConfigError(field, value, `one of ${values.join(', ')}`);
-  },
-});
+export const choice = <const T extends string>(fallback: T, values: readonly T[], doc = ''): Param<T> => {
+  if (!Array.isArray(values))
+    throw new ConfigError(
+      'choice',
+      fallback,
+      "the default and then a list of all values, as in choice('a', ['a', 'b'])",
+    );
+  return {
+    kind: 'choice',
+    default: fallback,
+    doc: `${doc} (${values.join(' | ')})`.trim(),
+    choices: values,
+    parse(value, field) {
+      if (values.includes(value as T)) return value as T;
+      throw new ConfigError(field, value, `one of ${values.join(', ')}`);
+    },
+  };
+};
 
 /** Parameters that a scenario accepts without declaring them, such as every field of a YAML design. They have no defaults. */
 export interface OpenParams {

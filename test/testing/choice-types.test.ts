@@ -52,3 +52,10 @@ describe('a choice parameter', () => {
     expect(known).toBe('fast');
   });
 });
+
+test.each([[[['x', 'y']]], [[['x', 'y'], 'x']], [['x', 'y']]])(
+  'choice with the arguments %j shows the right call',
+  (args) => {
+    expect(() => Reflect.apply(choice, undefined, args)).toThrow("choice('a', ['a', 'b'])");
+  },
+);
