@@ -17,12 +17,21 @@ export interface Sample {
 const SAMPLES = { min: 3, max: 50, apartMs: 20 };
 const MAX_WAIT_MS = 5_000;
 
-/** Returns text such as ` on api at 1.5000 s, in app.js:3`, with the parts that are known. `base` is the folder of paths. */
-export async function locate(threadId: number, base: string): Promise<string> {
+/** The outermost frame of a goroutine. */
+const GO_LOOP = 'wasm_pc_f_loop';
+
+/**
+ * Returns text such as ` on api at 1.5000 s, in app.js:3`, with the parts that are known, and whether the code is Go.
+ * `base` is the folder of paths.
+ */
+export async function locate(threadId: number, base: string): Promise<{ place: string; isGo: boolean }> {
   const { node, at, stack } = await sampleOf(threadId, base);
-  const goFunction = /at (?:\S+\.)?(main\.\S+) \(wasm:/.exec(stack)?.[1];
-  const place = placeIn(stack, base) ?? goFunction ?? placeIn(stack, base, { packages: true });
-  return `${node ? ` on ${node}` : ''}${at ? ` at ${at}` : ''}${place ? `, in ${place}` : ''}`;
+  const frames = [...stack.matchAll(/at (\S+) \(wasm:/g)].map(([, name]) => name as string);
+  const loop = frames.findIndex((name) => name.endsWith(GO_LOOP));
+  const goFunction = frames.find((name) => name.startsWith('main.')) ?? frames[loop - 1];
+  const code = goFunction ?? placeIn(stack, base) ?? placeIn(stack, base, { packages: true });
+  const place = `${node ? ` on ${node}` : ''}${at ? ` at ${at}` : ''}${code ? `, in ${code}` : ''}`;
+  return { place, isGo: goFunction !== undefined };
 }
 
 async function sampleOf(threadId: number, base: string): Promise<Sample> {

@@ -121,13 +121,15 @@ export class Heartbeat {
   }
 }
 
+const BUSY_GOROUTINE = ': a goroutine never blocks';
+
 /** Thrown when a task's worker dies or hangs. */
 export class LostWorker extends Error {
   /** The number of schedules that the worker had started in the task. */
   readonly begun: number;
   /** The faults of the last one, if they are known. */
   readonly schedule: ScheduleJson | undefined;
-  /** Whether the run exceeded its timeout although its code still yielded. */
+  /** Whether the run exceeded its timeout although its code still yielded, or would have been preempted. */
   readonly isSlow: boolean;
 
   constructor(why: string, begun: number, schedule?: ScheduleJson, isSlow = false) {
@@ -142,7 +144,20 @@ export class LostWorker extends Error {
   toExit(scenario?: string): Exit {
     const message = `${scenario === undefined ? '' : `${scenario}: `}the run ${this.message}`;
     if (!this.isSlow) return new Exit(ExitCode.usage, message);
-    return new Exit(ExitCode.undecided, `${message}; use --timeout to allow more time`);
+    return new Exit(ExitCode.undecided, message + this.advice);
+  }
+
+  /** Continues the message of a slow run. */
+  get advice(): string {
+    if (!this.isSlow) return '';
+    return this.message.includes(BUSY_GOROUTINE)
+      ? '; Orrery cannot preempt its loop, so make it block or call runtime.Gosched()'
+      : '; use --timeout to allow more time';
+  }
+
+  /** Returns the loss for a goroutine that never yields. It is no finding, because Linux would run the others. */
+  inGoroutine(place: string): LostWorker {
+    return new LostWorker(this.message + BUSY_GOROUTINE + place, this.begun, this.schedule, true);
   }
 
   /** Returns the same loss for a task in which the schedule has another position. */

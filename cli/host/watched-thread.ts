@@ -50,12 +50,13 @@ export class WatchedThread {
     if (busy.add(pulse).size === 1) process.on('exit', haltAll);
     const stop = watch(pulse, timeout, (lost) => this.#settle?.(lost));
     const response = await new Promise<Response | Error>((resolve) => (this.#settle = resolve));
-    const lost = stop();
+    let lost = stop();
     if (busy.delete(pulse) && busy.size === 0) process.off('exit', haltAll);
     if (lost !== undefined && !this.isDead) {
       if (response instanceof LostWorker && !pulse.halt(HALT_MS)) {
-        const place = await locate(this.#worker.threadId, base);
-        lost.message += lost.isSlow ? place && ` and was stopped${place}` : `: its code never yields${place}`;
+        const { place, isGo } = await locate(this.#worker.threadId, base);
+        if (isGo && !lost.isSlow) lost = lost.inGoroutine(place);
+        else lost.message += lost.isSlow ? place && ` and was stopped${place}` : `: its code never yields${place}`;
       }
       void this.end();
       throw lost;

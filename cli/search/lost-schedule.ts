@@ -15,6 +15,7 @@ import { causesOf } from '../../sim/search/signature.ts';
 import { outcomeFrom } from '../../sim/search/search.ts';
 import { sourceOf } from '../../sim/search/strategy.ts';
 import { ENDS_WITHOUT_ERROR } from '../../sim/search/trial.ts';
+import type { LostWorker } from '../host/watchdog.ts';
 import type { Investigation, ScheduleJson } from './search-task.ts';
 
 export interface Lost {
@@ -41,9 +42,13 @@ export function lostSchedule(space: SearchSpace, index: number, { message: why, 
 }
 
 /** Returns the outcome of a schedule that was too slow. That depends on the host, so it is no finding. */
-export function slowSchedule(space: SearchSpace, index: number, { message, schedule }: Loss): SearchOutcome {
+export function slowSchedule(
+  space: SearchSpace,
+  index: number,
+  { message, advice, schedule }: LostWorker,
+): SearchOutcome {
   const outcome = outcomeFrom(index, trialOf(space, index, schedule), {}, space.safetyOnly);
-  const reasons = [{ text: `the run ${message}; use --timeout to allow more time`, runs: 1 }];
+  const reasons = [{ text: `the run ${message}${advice}`, runs: 1 }];
   const coverage = { ...outcome.coverage, reasons };
   return { ...outcome, status: 'undecided', violated: [], ways: [], undecided: [ENDS_WITHOUT_ERROR], coverage };
 }

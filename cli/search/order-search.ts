@@ -94,12 +94,11 @@ export class OrderSearch implements Interruptible {
     return this.pool.end();
   }
 
-  private lost({ message, isSlow }: LostWorker): Exit {
+  private lost({ message, isSlow, advice }: LostWorker): Exit {
     const { one, keep } = this.plan;
     const [runs = 0, , findings = 0] = this.counters;
     const kept = findings === 0 ? '' : `; earlier findings are in ${keep.path}-*.repro.json`;
     const code = this.interrupted ? ExitCode.interrupted : isSlow ? ExitCode.undecided : ExitCode.usage;
-    const advice = isSlow ? '; use --timeout to allow more time' : '';
     return new Exit(code, `${one.scenario.name}: after ${runs} orders a run ${message}${advice}${kept}`);
   }
 

@@ -70,7 +70,7 @@ const streamsOf = ({ schemaVersion, streams }: Pick<Repro, 'schemaVersion' | 'st
 
 /** Returns the options that the engine version of a repro of programs implies. */
 function legacyOf({ engine, uses }: Repro): { legacyPrograms?: true; legacyTiming?: true } {
-  if (uses?.['Node'] === undefined) return {};
+  if (!Object.keys(uses ?? {}).some((name) => /^(Node$|Go\b)/.test(name))) return {};
   if (engine === '0.2.0') return { legacyPrograms: true };
   return engine === '0.3.0' ? { legacyTiming: true } : {};
 }

@@ -159,14 +159,22 @@ describe('a failed build names its cause', () => {
       /wasip1.*example\.com\/dep v1\.2\.3.*lacks syscall\.Setsid/,
     ],
     [
-      'a dependency for Linux only',
-      { ...DEPENDENT, 'dep/a_linux.go': 'package dep\nfunc Open() {}\n' },
-      /wasip1.*example\.com\/dep v1\.2\.3.*no files/,
+      'a dependency for Windows only',
+      { ...DEPENDENT, 'dep/a_windows.go': 'package dep\nfunc Open() {}\n' },
+      /wasip1.*example\.com\/dep v1\.2\.3.*no files.*a_windows\.go/,
     ],
     [
-      'a function for Linux only',
-      { 'main.go': main('tune()'), 'tune_linux.go': 'package main\nfunc tune() {}\n' },
-      /wasip1.*lacks tune/,
+      'a method for macOS only',
+      {
+        'main.go': main('T{}.tune()', 'type T struct{}'),
+        'tune.go': '//go:build darwin\npackage main\nfunc (T) tune() {}\n',
+      },
+      /wasip1.*lacks tune.*tune\.go.*go:build darwin/,
+    ],
+    [
+      'a file for Linux that needs its kernel',
+      { ...DEPENDENT, 'dep/a_linux.go': 'package dep\nimport "syscall"\nfunc Open() { syscall.EpollCreate1(0) }\n' },
+      /lacks syscall\.EpollCreate1.*a_linux\.go.*a_linux\.go:3/s,
     ],
   ])(
     '%s',
@@ -184,6 +192,32 @@ describe('a failed build names its cause', () => {
     expect(failureOf(path, fake('go1.99.0'))).toMatch(/internals.*go1\.99\.0/);
   });
 });
+
+withGo(
+  'files for Linux supply what wasip1 lacks, with their own imports, and fallbacks stay',
+  () => {
+    const folder = project({
+      'app/go.mod': `${MODULE}require (\nexample.com/jobs v1.0.0\ngolang.org/x/sys v0.1.0\n)\nreplace example.com/jobs => ../modules/jobs\nreplace golang.org/x/sys => ../modules/sys\n`,
+      'app/main.go': main('jobs.Pool{}.Drain(); jobs.Watch(); tune()', 'import "example.com/jobs"'),
+      'app/tune_linux.go': 'package main\nimport "example.com/app/knob"\nfunc tune() { println(knob.Name) }\n',
+      'app/knob/knob.go': '//go:build unix\npackage knob\nconst Name = "knob-one"\n',
+      'modules/jobs/go.mod': 'module example.com/jobs\n',
+      'modules/jobs/pool.go': 'package jobs\ntype Pool struct{}\n',
+      'modules/jobs/drain.go':
+        '//go:build freebsd || linux\npackage jobs\nimport "golang.org/x/sys/unix"\nfunc (Pool) Drain() { println("for-unix", unix.Signal(unix.SIGTSTP), unix.O_DSYNC) }\n',
+      'modules/jobs/drain_windows.go': 'package jobs\nfunc (Pool) Drain() {}\n',
+      'modules/jobs/watch_linux.go': 'package jobs\nimport "syscall"\nfunc Watch() { syscall.InotifyInit() }\n',
+      'modules/jobs/watch.go': '//go:build !linux\npackage jobs\nfunc Watch() { println("for-others") }\n',
+      'modules/sys/go.mod': 'module golang.org/x/sys\n',
+      'modules/sys/unix/map_linux.go': 'package unix\nfunc Mmap() {}\n',
+    });
+    const built = () => build(join(folder, 'app'), { GOMODCACHE: join(folder, 'modules') });
+    for (const text of ['for-unix', 'for-others', 'knob-one']) expect(has(built(), text)).toBe(true);
+    writeFileSync(join(folder, 'app/knob/knob.go'), 'package knob\nconst Name = "knob-two"\n');
+    expect(has(built(), 'knob-two')).toBe(true);
+  },
+  SLOW,
+);
 
 withGo.each(['module', 'workspace'])(
   'a dependency in the module cache gets its additions, in a %s',

@@ -56,10 +56,16 @@ export class Machine implements Platform {
 
   /** Starts a new process. */
   start(): void {
-    const pid = this.process === undefined ? FIRST_PID : this.process.pid + 1;
-    this.process = this.host.runtime.createProcess(this, this.program, pid);
+    this.process = this.host.runtime.createProcess(this, this.program, this.nextPid());
     this.process.start();
     this.wake();
+  }
+
+  /** No two machines share a process id, because programs derive unique ids and seeds from it. */
+  private nextPid(): number {
+    const { name, addresses, settings } = this.host;
+    const names = settings.legacyTiming === true ? [name] : Object.keys(addresses);
+    return this.process === undefined ? FIRST_PID + names.indexOf(name) : this.process.pid + names.length;
   }
 
   receive(segment: Segment): void {

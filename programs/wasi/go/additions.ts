@@ -11,20 +11,32 @@ interface Addition {
   readonly source: string;
 }
 
-const UNIX = `import "syscall"
+/** Declares names as those of the package syscall. */
+const aliases = (keyword: string, prefix: string, names: string): string =>
+  names.replaceAll(/(\w+) ?/g, `${keyword} ${prefix}$1 = syscall.${prefix}$1\n`);
 
-const (
-${'LOCK_SH LOCK_EX LOCK_NB LOCK_UN PROT_NONE PROT_READ PROT_WRITE MAP_SHARED MAP_PRIVATE MAP_ANON MAP_ANONYMOUS MADV_NORMAL MADV_RANDOM MADV_SEQUENTIAL MADV_WILLNEED EAGAIN EWOULDBLOCK EINTR ENOSYS SIGHUP SIGINT SIGQUIT SIGTERM'
-  .split(' ')
-  .map((name) => `\t${name} = syscall.${name}`)
-  .join('\n')}
-)
-
-var (
-${['Mmap', 'Munmap', 'Madvise', 'Mlock', 'Munlock', 'Flock', 'Fsync', 'Fdatasync']
-  .map((name) => `\t${name} = syscall.${name}`)
-  .join('\n')}
-)`;
+const UNIX = [
+  'import "syscall"\n',
+  aliases('type', '', 'Signal Errno Linger Rlimit Sockaddr SockaddrInet4 SockaddrInet6 SockaddrUnix'),
+  aliases('const', 'LOCK_', 'SH EX NB UN'),
+  aliases('const', 'PROT_', 'NONE READ WRITE'),
+  aliases('const', 'MAP_', 'SHARED PRIVATE ANON ANONYMOUS'),
+  aliases('const', 'MADV_', 'NORMAL RANDOM SEQUENTIAL WILLNEED'),
+  aliases('const', 'O_', 'RDONLY WRONLY RDWR CREAT TRUNC APPEND EXCL SYNC DSYNC RSYNC'),
+  aliases('const', 'O_', 'DIRECTORY NOFOLLOW CLOEXEC NONBLOCK NOCTTY'),
+  aliases('const', 'SIG', 'HUP INT QUIT ILL TRAP ABRT BUS FPE KILL USR1 SEGV USR2 PIPE ALRM TERM CHLD CONT STOP'),
+  aliases('const', 'SIG', 'TSTP TTIN TTOU URG XCPU XFSZ PROF WINCH POLL IO IOT CLD PWR SYS'),
+  aliases('const', 'E', 'AGAIN WOULDBLOCK INTR NOSYS PERM ACCES NOENT EXIST INVAL IO BADF BUSY NOMEM NOSPC DQUOT'),
+  aliases('const', 'E', 'ROFS NODEV NOTDIR ISDIR NOTEMPTY XDEV MFILE NFILE NOTSUP OPNOTSUPP SRCH PIPE TIMEDOUT'),
+  aliases('const', 'E', 'CONNRESET CONNREFUSED CONNABORTED ADDRINUSE ADDRNOTAVAIL HOSTUNREACH NETUNREACH NOTCONN'),
+  aliases('const', 'SO_', 'REUSEADDR REUSEPORT KEEPALIVE LINGER SNDBUF RCVBUF ERROR'),
+  aliases('const', 'TCP_', 'NODELAY KEEPIDLE KEEPINTVL KEEPCNT'),
+  aliases('const', '', 'SOL_SOCKET SOL_TCP IPPROTO_TCP RLIMIT_NOFILE'),
+  aliases('var', '', 'Mmap Munmap Madvise Mlock Munlock Flock Fsync Fdatasync Ftruncate'),
+  aliases('var', '', 'Open Close Read Write Pread Pwrite Seek Rename Unlink Mkdir Rmdir Umask'),
+  aliases('var', '', 'Kill Getpid Getppid Getuid Geteuid Getgid Getegid Getpagesize Getrlimit'),
+  aliases('var', '', 'GetsockoptInt SetsockoptInt SetsockoptLinger SetNonblock'),
+].join('');
 
 export const ADDITIONS: readonly Addition[] = [
   { path: /^golang\.org\/x\/sys\/unix$/, missing: 'Mmap', source: UNIX },

@@ -17,6 +17,7 @@ import { cachePath, pruneCache, withLock } from './cache.ts';
 import { dependencyOverlay, type Overlay } from './dependencies.ts';
 import { diagnose, notAProgram } from './diagnosis.ts';
 import { areUnchanged, inputsOf, type Input } from './inputs.ts';
+import { withLinuxFiles } from './linux-files.ts';
 import { withMemoryMaps } from './memory-maps.ts';
 import { overlayFiles } from './overlay.ts';
 import { listPackages } from './packages.ts';
@@ -121,18 +122,29 @@ function recordedIn(record: string): Build | undefined {
   }
 }
 
-function compile({ folder, args }: Target, toolchain: Toolchain, library: Overlay): Build {
-  const began = Date.now();
-  const packages = listPackages(toolchain, folder, args);
+function compile(
+  target: Target,
+  toolchain: Toolchain,
+  library: Overlay,
+  began = Date.now(),
+  packages = listPackages(toolchain, target.folder, target.args),
+): Build {
+  const { folder, args } = target;
   const problem = notAProgram(packages);
   if (problem !== undefined) throw new GoError(problem);
   const inputs = inputsOf(toolchain, folder, packages, began);
   const scratch = mkdtempSync(cachePath('build-'));
   try {
-    const overlay = writeOverlay({ ...library, ...dependencyOverlay(toolchain, folder, packages) }, scratch);
+    const files = { ...library, ...dependencyOverlay(toolchain, folder, packages) };
+    const overlay = writeOverlay(files, scratch);
     const output = join(scratch, 'main.wasm');
     const { ok, stderr } = runGo(toolchain, folder, ['build', '-overlay', overlay, '-o', output, ...args]);
-    if (!ok) throw new GoError(diagnose(stderr, packages, folder));
+    if (!ok) {
+      const extended = withLinuxFiles(toolchain, target, packages, stderr);
+      if (extended === undefined)
+        throw new GoError(diagnose(withOriginalPaths(stderr, files, scratch), packages, folder));
+      return compile(target, toolchain, library, began, extended);
+    }
     if (packages.length === 0) throw new GoError('a package that "go list" can load, so that changes are noticed');
     const binary = cachePath(`${hashOf(readFileSync(output))}.wasm`);
     renameSync(output, binary);
@@ -140,6 +152,13 @@ function compile({ folder, args }: Target, toolchain: Toolchain, library: Overla
   } finally {
     rmSync(scratch, { recursive: true, force: true });
   }
+}
+
+/** The compiler's errors name the numbered files that `writeOverlay` has written. */
+function withOriginalPaths(stderr: string, overlay: Overlay, folder: string): string {
+  const paths = Object.keys(overlay);
+  const written = new RegExp(`^.*?${basename(folder)}[/\\\\](\\d+)`, 'gm');
+  return stderr.replace(written, (_, index: string) => paths[Number(index)] as string);
 }
 
 /** Returns the path of the file for `go build -overlay`. */

@@ -5,6 +5,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { additionsTo } from './additions.ts';
+import { unconstrainedFiles } from './linux-files.ts';
 import type { GoModule, GoPackage } from './packages.ts';
 import { GoError, isInModuleCache, runGo, type Toolchain } from './toolchain.ts';
 
@@ -20,13 +21,13 @@ export function dependencyOverlay(toolchain: Toolchain, cwd: string, packages: r
   const overlay: Overlay = {};
   const edits = new Set<string>();
   for (const one of packages) {
-    const additions = Object.entries(additionsTo(one));
+    const additions = Object.entries({ ...additionsTo(one), ...unconstrainedFiles(one) });
     let folder = one.Dir;
     if (folder === undefined || additions.length === 0) continue;
     if (one.Module?.Dir !== undefined && isInModuleCache(folder, toolchain.settings)) {
       const { Path, Version, Dir } = one.Module;
       const root = join(dirname(manifest), MOVED_MODULES, Path);
-      Object.assign(overlay, filesOf(one.Module, Dir, root));
+      if (!(join(root, 'go.mod') in overlay)) Object.assign(overlay, filesOf(one.Module, Dir, root));
       edits.add(`-replace=${Path}@${Version}=./${MOVED_MODULES}/${Path}`);
       folder = join(root, relative(Dir, folder));
     }

@@ -1,7 +1,7 @@
 /** Turns the output of a failed build into its cause and a remedy. Each text continues "expected …". */
-import { readFileSync } from 'node:fs';
-import { isAbsolute, join, relative, resolve } from 'node:path';
+import { isAbsolute, relative, resolve } from 'node:path';
 import { MOVED_MODULES } from './dependencies.ts';
+import { declares, missingSymbols, RENAMED, sourceOf } from './linux-files.ts';
 import type { GoPackage } from './packages.ts';
 
 const MAX_LINES = 12;
@@ -19,14 +19,14 @@ export function notAProgram(packages: readonly GoPackage[]): string | undefined 
 }
 
 export function diagnose(stderr: string, packages: readonly GoPackage[], folder: string): string {
-  const output = excerpt(stderr, folder);
+  const output = excerpt(stderr.replaceAll(RENAMED, '.go'), folder);
   if (NO_MODULE.test(stderr))
     return `a package in a Go module, but there is no go.mod in or above ${folder}. Run "go mod init" there, or give a single .go file`;
   if (MISSING_MODULE.test(stderr))
     return `a package whose modules are available. Run "go mod tidy" or "go mod download" in ${folder}, or "go mod vendor" if it has a vendor folder:\n${output}`;
   const culprit = culpritOf(stderr, packages);
   if (culprit === undefined) return `a package that "go build" accepts:\n${output}`;
-  const symbols = [...new Set([...stderr.matchAll(/undefined: ([\w.]+)/g)].map(([, name]) => name as string))];
+  const symbols = missingSymbols(stderr);
   const cgo = cgoPackageOf(culprit, symbols, packages);
   if (cgo !== undefined)
     return `a program without cgo, which WebAssembly does not support, but ${describe(cgo, packages)} imports "C". Use a pure Go alternative, or replace that code in ${OTHER_FILE}:\n${output}`;
@@ -34,11 +34,11 @@ export function diagnose(stderr: string, packages: readonly GoPackage[], folder:
   const isOwn = culprit.Module?.Main === true || culprit.DepOnly !== true;
   const isOfPlatform = isExcluded || symbols.some((name) => isPlatformSymbol(name, culprit));
   if (isOwn && !isOfPlatform) return `a Go package that compiles:\n${output}`;
-  const lack = symbols.length > 0 ? `lacks ${symbols.slice(0, 4).join(', ')} there` : 'does not';
+  const lack = symbols.length > 0 ? `lacks ${symbols.slice(0, 4).join(', ')} there` : 'has compile errors there';
   const remedy = isOwn
     ? `Provide that code in ${OTHER_FILE}, and exclude the original with "//go:build !wasip1"`
     : `Upgrade the module, keep its import out of this build with "//go:build !wasip1", or point a replace directive at a copy that you adapt`;
-  return `code that compiles for GOOS=wasip1, but ${describe(culprit, packages)} ${isExcluded ? 'has no files for it' : lack}. ${remedy}:\n${output}`;
+  return `code that compiles for GOOS=wasip1, but ${describe(culprit, packages)} ${isExcluded ? 'has no files for it' : lack}. ${constraintsOf(culprit, symbols, stderr)}${remedy}:\n${output}`;
 }
 
 function culpritOf(stderr: string, packages: readonly GoPackage[]): GoPackage | undefined {
@@ -50,11 +50,23 @@ function culpritOf(stderr: string, packages: readonly GoPackage[]): GoPackage | 
     : packages.find(({ ImportPath }) => ImportPath === failed);
 }
 
-const ignoredTexts = ({ Dir = '', IgnoredGoFiles = [] }: GoPackage): string[] =>
-  IgnoredGoFiles.filter((name) => !name.endsWith('_test.go')).map((name) => readFileSync(join(Dir, name), 'utf8'));
+const ignoredFiles = ({ IgnoredGoFiles = [] }: GoPackage): string[] =>
+  IgnoredGoFiles.filter((name) => !name.endsWith('_test.go'));
 
-const declares = (text: string, name: string): boolean =>
-  new RegExp(`^(func |var |const |type |\\t)${name}(\\(|\\[| +[=\\w])`, 'm').test(text);
+const ignoredTexts = (one: GoPackage): string[] => ignoredFiles(one).map((name) => sourceOf(one, name));
+
+/** Names the files for other systems that have what is missing, or that were added and do not compile. */
+function constraintsOf(one: GoPackage, symbols: readonly string[], stderr: string): string {
+  const isRelevant = (file: string): boolean =>
+    one.linuxFiles?.includes(file)
+      ? stderr.replaceAll(RENAMED, '.go').includes(`${file}:`)
+      : one.Error !== undefined || symbols.some((name) => !name.includes('.') && declares(sourceOf(one, file), name));
+  const sentenceOf = (file: string): string => {
+    const constraint = /^\/\/go:build .*/m.exec(sourceOf(one, file))?.[0];
+    return `${file} is restricted by ${constraint === undefined ? 'its name' : `"${constraint}"`}. `;
+  };
+  return ignoredFiles(one).filter(isRelevant).slice(0, 3).map(sentenceOf).join('');
+}
 
 const isPlatformSymbol = (name: string, one: GoPackage): boolean =>
   /^(syscall|unix)\./.test(name) || ignoredTexts(one).some((text) => declares(text, name));

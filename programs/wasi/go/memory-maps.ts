@@ -7,12 +7,49 @@
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { MEMORY } from '../../os/base/system.ts';
 import type { Toolchain } from './toolchain.ts';
 
 /** The functions that are renamed so that SOURCE can wrap them, by file. */
 const WRAPPED = { 'fs_wasip1.go': ['Write', 'Pwrite', 'Ftruncate', 'Close'], 'syscall_wasip1.go': ['Syscall'] };
 
+/** The memory that large mappings leave to the heap, in bytes. */
+const HEAP_RESERVE = 128 << 20;
+
+/** Large mappings are outside the heap, where a failed allocation is fatal and their size would delay collections. */
+const ALLOCATOR = `package runtime
+
+import "unsafe"
+
+//go:linkname allocateRegion syscall.allocateRegion
+func allocateRegion(n uintptr) unsafe.Pointer {
+	var p uintptr
+	systemstack(func() {
+		lock(&memlock)
+		if p = uintptr(memAllocNoGrow(n)); p == 0 && bloc+n <= ${MEMORY.total - HEAP_RESERVE} {
+			p = uintptr(sbrk(n))
+		}
+		unlock(&memlock)
+	})
+	return unsafe.Pointer(p)
+}
+
+//go:linkname freeRegion syscall.freeRegion
+func freeRegion(p unsafe.Pointer, n uintptr) { sysFreeOS(p, memRound(n)) }
+`;
+
 const SOURCE = `package syscall
+
+import "unsafe"
+
+//go:linkname allocateRegion
+func allocateRegion(n uintptr) unsafe.Pointer
+
+//go:linkname freeRegion
+func freeRegion(p unsafe.Pointer, n uintptr)
+
+//go:wasmimport orrery mapping_rejected
+func reportMapping(length int64) uint32
 
 const (
 	EWOULDBLOCK = EAGAIN
@@ -41,7 +78,22 @@ type fileLock struct {
 var (
 	fileMappings []*fileMapping
 	fileLocks    []fileLock
+	regions      [][]byte
 )
+
+func allocateMapping(length int) ([]byte, error) {
+	if length < 32<<20 {
+		return make([]byte, length), nil
+	}
+	start := allocateRegion(uintptr(length))
+	if start == nil {
+		reportMapping(int64(length))
+		return nil, ENOMEM
+	}
+	data := unsafe.Slice((*byte)(start), length)
+	regions = append(regions, data)
+	return data, nil
+}
 
 func identify(fd int) (fileIdentity, error) {
 	var stat Stat_t
@@ -84,11 +136,8 @@ func Mmap(fd int, offset int64, length int, prot int, flags int) ([]byte, error)
 	if length <= 0 || offset < 0 || offset%4096 != 0 {
 		return nil, EINVAL
 	}
-	if length > 1<<31 {
-		return nil, ENOMEM
-	}
 	if flags&MAP_ANON != 0 {
-		return make([]byte, length), nil
+		return allocateMapping(length)
 	}
 	file, err := identify(fd)
 	if err != nil {
@@ -98,10 +147,15 @@ func Mmap(fd int, offset int64, length int, prot int, flags int) ([]byte, error)
 	if isShared && prot&PROT_WRITE != 0 {
 		return nil, ENODEV
 	}
-	m := &fileMapping{file: file, offset: offset, data: make([]byte, length)}
+	data, err := allocateMapping(length)
+	if err != nil {
+		return nil, err
+	}
+	m := &fileMapping{file: file, offset: offset, data: data}
 	for m.filled < int64(length) {
 		n, err := Pread(fd, m.data[m.filled:], offset+m.filled)
 		if err != nil {
+			Munmap(data)
 			return nil, err
 		}
 		if n == 0 {
@@ -120,6 +174,12 @@ func Munmap(b []byte) error {
 		return EINVAL
 	}
 	fileMappings = without(fileMappings, func(m *fileMapping) bool { return &m.data[0] == &b[0] })
+	for _, region := range regions {
+		if &region[0] == &b[0] {
+			regions = without(regions, func(one []byte) bool { return &one[0] == &b[0] })
+			freeRegion(unsafe.Pointer(&region[0]), uintptr(len(region)))
+		}
+	}
 	return nil
 }
 
@@ -212,7 +272,11 @@ export function withMemoryMaps(
   { goroot, version }: Toolchain,
 ): Record<string, string> {
   const folder = join(goroot, 'src', 'syscall');
-  const files = { ...overlay, [join(folder, 'orrery_mmap_wasip1.go')]: SOURCE };
+  const files = {
+    ...overlay,
+    [join(folder, 'orrery_mmap_wasip1.go')]: SOURCE,
+    [join(goroot, 'src', 'runtime', 'orrery_mmap_wasip1.go')]: ALLOCATOR,
+  };
   for (const [base, names] of Object.entries(WRAPPED)) {
     const file = join(folder, base);
     let text = overlay[file] ?? readFileSync(file, 'utf8');

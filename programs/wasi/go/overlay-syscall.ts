@@ -62,6 +62,13 @@ ${hostImport('sock_set_option', 'fd, level, name, value int32')}
 ${hostImport('sock_recv_from', 'fd int32, data unsafe.Pointer, size, flags int32, from, length unsafe.Pointer')}
 ${hostImport('sock_send_to', 'fd int32, data unsafe.Pointer, size int32, to, length unsafe.Pointer')}
 ${hostImport('host_name', 'data unsafe.Pointer, size int32, length unsafe.Pointer')}
+${hostImport('process_id', '', 'int32')}
+
+// Names that code for Linux uses. As on Linux, O_NONBLOCK and O_NOCTTY have no effect on a regular file.
+const (
+	O_DSYNC, O_RSYNC, O_NONBLOCK, O_NOCTTY = O_SYNC, O_SYNC, 04000, 0
+	SIGIO, SIGIOT, SIGCLD                  = SIGPOLL, SIGABRT, SIGCHLD
+)
 
 // A blocking read would stop every goroutine. The package os sees the flag and uses the poller.
 func init() { SetNonblock(Stdin, true) }

@@ -9,6 +9,7 @@ import { DEFAULT_SERVER } from '../../os/network/name-server.ts';
 import { APP, USER } from '../../os/base/system.ts';
 import { testAuthority } from '../../os/tls/authority.ts';
 import { NET, SIGNALS } from './overlay-library.ts';
+import { ATOMICS, COST, POLL_WHILE_BUSY, PREEMPTION, PREEMPTION_POINT, wrapAtomics } from './overlay-runtime.ts';
 import { DATAGRAM_CALLS, LINUX_MESSAGES, SOCKET_CALLS, SOCKET_TYPES } from './overlay-syscall.ts';
 
 const SUPPORTED = 'Go 1.24 to 1.26';
@@ -48,14 +49,12 @@ const trustTestAuthority: Change = (text) =>
     `$&; roots.AppendCertsFromPEM([]byte(${JSON.stringify(testAuthority().cert)}))`,
   )(text);
 
-/** Without a monitor thread, Go polls only when it is idle, so a loop around `runtime.Gosched` would block all I/O. */
-const POLL_WHILE_BUSY = `	if schedulerRounds++; schedulerRounds%251 == 0 && netpollinited() && netpollAnyWaiters() {
-		if list, delta := netpoll(0); !list.empty() {
-			injectglist(&list)
-			netpollAdjustWaiters(delta)
-		}
-	}
-`;
+/** Adds a statement at the start of a function. Line numbers do not change. */
+const prepend = (name: string, statement: string): Change =>
+  edit(new RegExp(`^func ${name}\\(.*\\{$`, 'm'), `$& ${statement}`);
+
+const preemptIn = (file: string, cost: number, ...names: string[]): (readonly [string, Change])[] =>
+  names.map((name) => [file, prepend(name, `preemptionPoint(${cost})`)]);
 
 const EXECUTABLE = `package os
 
@@ -84,6 +83,7 @@ const CHANGES: readonly (readonly [file: string, change: Change])[] = [
     'syscall/syscall_wasip1.go',
     edit(/ProcExit\(128 \+ int32\(signum\)\)/, 'if signum != 0 && !DeliverSignal(signum) { $& }'),
   ],
+  ['syscall/syscall_wasip1.go', edit(/(func Getpid\(\) int \{\s+return) 3/, '$1 int(process_id())')],
   ['internal/syscall/unix/net_wasip1.go', replace('func RecvfromInet4(', DATAGRAM_CALLS)],
   ['internal/poll/sockopt.go', include],
   ['os/executable_wasm.go', replace('func executable(', EXECUTABLE)],
@@ -107,7 +107,20 @@ const CHANGES: readonly (readonly [file: string, change: Change])[] = [
   ['net/http/transport_default_wasm.go', edit(/^\treturn nil$/m, '\treturn dialer.DialContext')],
   ['crypto/x509/root_unix.go', trustTestAuthority],
   ['runtime/proc.go', edit(/^\t\/\/ Check the global runnable queue once in a while/m, `${POLL_WHILE_BUSY}$&`)],
-  ['runtime/lock_wasip1.go', edit(/^func checkTimeouts\(\)/m, 'var schedulerRounds uint32\n\n$&')],
+  ['runtime/proc.go', prepend('execute', 'sliceLeft = max(sliceLeft, timeSlice)')],
+  ['runtime/lock_wasip1.go', prepend('beforeIdle', 'sliceLeft = max(sliceLeft, sliceAfterIdle)')],
+  ['runtime/lock_wasip1.go', edit(/^package runtime$/m, '$&; import _ "unsafe"')],
+  ['runtime/lock_wasip1.go', (text) => text + PREEMPTION],
+  ...preemptIn('runtime/time.go', COST.hostCall, 'time_runtimeNow', 'time_runtimeNano'),
+  ...preemptIn('runtime/time.go', COST.channel, 'timeSleep'),
+  ...preemptIn('runtime/chan.go', COST.channel, 'chansend', 'chanrecv', 'chanlen'),
+  ...preemptIn('runtime/select.go', COST.channel, 'selectgo'),
+  ...preemptIn('syscall/fs_wasip1.go', COST.hostCall, 'preparePath'),
+  ['syscall/fs_wasip1.go', (text) => text + PREEMPTION_POINT],
+  ['sync/atomic/asm.s', edit(new RegExp(`^TEXT ·(${ATOMICS})\\(`, 'gm'), 'TEXT ·plain$1(')],
+  ['sync/atomic/doc_64.go', wrapAtomics],
+  ['sync/atomic/doc.go', wrapAtomics],
+  ['sync/atomic/doc.go', (text) => text + PREEMPTION_POINT],
 ];
 
 /** Returns the new text of each file by its absolute path. Throws if the standard library is not as expected. */

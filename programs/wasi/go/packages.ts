@@ -20,7 +20,9 @@ export interface GoPackage {
   readonly IgnoredGoFiles?: readonly string[];
   readonly EmbedFiles?: readonly string[];
   readonly Imports?: readonly string[];
-  readonly Error?: { readonly Err: string };
+  readonly Error?: { readonly Err: string } | undefined;
+  /** The ignored files that Orrery adds to the build. */
+  readonly linuxFiles?: readonly string[];
 }
 
 const FIELDS = 'ImportPath,Name,Dir,Standard,DepOnly,Module,GoFiles,IgnoredGoFiles,EmbedFiles,Imports,Error';

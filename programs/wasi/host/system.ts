@@ -28,6 +28,7 @@ import { refusalText } from '../../os/base/refusals.ts';
 export interface Owner extends Pick<WasiContext, 'machine' | 'network' | 'loop' | 'onEnd'> {
   readonly program: Program;
   readonly files: Files;
+  readonly pid: number;
   write(fd: 1 | 2, text: string): void;
   /** Reports a call that has failed because Orrery does not simulate it. */
   refused(what: string, instead: string): void;
@@ -44,6 +45,8 @@ export type Ending =
 const WAITING = -1;
 /** A program that cannot pause is considered to be busy-waiting once its pauses would add up to this. */
 const MAX_SPIN = 60_000_000;
+/** The process id that Go's own library returns on wasip1. */
+const STOCK_GO_PID = 3;
 const ASYNCIFY = 'make the binary resumable with wasm-opt -O2 --asyncify';
 
 const never = (): boolean => false;
@@ -182,8 +185,18 @@ export class System implements WasiContext {
         return this.signals.deliver(name) ? 0 : this.end({ kind: 'signal', name });
       },
     };
+    const isLegacy = owner.machine.settings.legacyTiming === true;
     const orrery = {
       ...this.signals.calls(this),
+      process_id: () => (isLegacy ? STOCK_GO_PID : owner.pid),
+      may_preempt: () => Number(!isLegacy),
+      mapping_rejected: (length: bigint) => {
+        const what = `a memory map of ${length >> 20n} MiB`;
+        owner.machine.refused(
+          refusalText(what, "configure a smaller one, because its whole length counts towards the program's 2 GB"),
+        );
+        return 0;
+      },
       child_rejected: (path: number, length: number) => {
         const what = `the child process \`${this.memory.range(path, length).toString()}\``;
         owner.machine.refused(refusalText(what, 'run that program on a machine of its own'));
