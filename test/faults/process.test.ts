@@ -1,5 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { defineActor, defineScenario, holds, kill, nemesisOf, profileNamed, run, terminate } from '../../sim/index.ts';
+import { REPLICATED } from '../../sim/faults/core/replicated.ts';
+import { generateSchedule, scheduleStream } from '../../sim/faults/index.ts';
 
 const PROCESS_FAULTS = ['kill', 'terminate', 'rolling-restart'];
 const handlers = { signal: (_state, signal, ctx) => ctx.exit(signal), start: () => undefined };
@@ -58,3 +60,18 @@ test.each([kill, terminate])(
     ]);
   },
 );
+
+test('a search draws failovers only for a replicated service whose machines may all crash', () => {
+  const member = { ...program, [REPLICATED]: { members: ['n0', 'n1'], primary: 'n0', failOver() {} } };
+  const profile = profileNamed('crashes');
+  const failovers = (actor, limits) => {
+    const { topology } = nemesisOf(scenarioOf(actor, actor, program));
+    const faults = Array.from({ length: 40 }, (_, k) =>
+      generateSchedule(topology, profile, limits, scheduleStream('1', profile, k)),
+    );
+    return new Set(faults.flat().flatMap(({ kind, node, mode }) => (kind === 'failover' ? `${node} ${mode}` : [])));
+  };
+  expect(failovers(member, {})).toEqual(new Set(['n0 crash', 'n0 terminate', 'n0 pause']));
+  expect(failovers(member, { spare: ['n1'] }).size).toBe(0);
+  expect(failovers(program, {}).size).toBe(0);
+});

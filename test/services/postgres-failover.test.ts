@@ -89,3 +89,34 @@ test.each([1, null, [], { ttl: '1s' }, { dnsTtl: 'soon' }, { downAfter: -1 }].ma
     expect(() => postgres({ standby })).toThrow('postgres.standby');
   },
 );
+
+withServer(
+  'a pool that keeps read-only connections fails, and one that discards them holds @slow',
+  async () => {
+    const options = { duration: '10s', record: true, faults: [fault('failover')] };
+    const run = (name, more) => simulate('test/services/failover', `scenarios.ts#${name}`, { ...options, ...more });
+    const lateSuccesses = ({ operations }) =>
+      new Set(
+        operations.filter(({ invokedAt }) => invokedAt > 4e6 && invokedAt < 9e6).map(({ outcome }) => outcome === 'ok'),
+      );
+    const kept = await run('keeps', { evidence: true });
+    expect([kept.verdicts[0].status, lateSuccesses(kept)]).toEqual(['violated', new Set([false])]);
+    expect(JSON.stringify(kept.evidence)).toMatch(/db-standby.*25006/);
+    const discarded = await run('discards');
+    expect([discarded.verdicts[0].status, lateSuccesses(discarded)]).toEqual(['held', new Set([true])]);
+  },
+  TIMEOUT,
+);
+
+withServer.each([
+  ['conflict', [], 'undecided'],
+  ['conflict', [{ kind: 'crash', node: 'db-standby', at: '1s' }], 'held'],
+  ['lag', [], 'undecided'],
+])(
+  'only behaviour that needs real replication withholds the verdict: %s %j @slow',
+  async (name, faults, status) => {
+    const { verdicts } = await simulate('test/services/failover', `scenarios.ts#${name}`, { faults });
+    expect([verdicts[0].status, verdicts[0].gap === undefined]).toEqual([status, status === 'held']);
+  },
+  TIMEOUT,
+);
