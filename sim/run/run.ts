@@ -437,7 +437,9 @@ function answerOf(
   world: World,
   { params, verdicts, readers, isBaseline, notApplicable }: Finished,
 ): Pick<RunResult, 'recovery' | 'baseline' | 'notApplicable' | 'status' | 'verdicts' | 'expectation'> {
-  const recoveries = world.isScreening ? [] : readers.recoveries();
+  // A search classifies a missed SLO by its recovery.
+  const missesSlo = verdicts.some(({ kind, status }) => kind === 'slo' && status === 'violated');
+  const recoveries = world.isScreening && !missesSlo ? [] : readers.recoveries();
   const expected = isBaseline ? holds() : guarded('expect', () => scenario.expect(params));
   return {
     ...(recoveries.length === 0 ? {} : { recovery: recoveries }),

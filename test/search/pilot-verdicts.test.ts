@@ -155,3 +155,10 @@ describe('a reactive search', () => {
     expect(differences).toBe(leak);
   });
 });
+
+test('a search without digests still tells that a system has not recovered @slow', () => {
+  const space = spaceOf(scenarios.find(({ name }) => name === 'retry-storm'));
+  const index = [1, 2, 3, 4, 5, 6, 7, 8].find((i) => space.outcome(i).ways.includes('not recovered'));
+  expect(index).toBeDefined();
+  expect(space.evaluate(index, { needsDigest: false }).ways).toContain('not recovered');
+});
