@@ -54,6 +54,7 @@ export function suspectsOf(scope: Scope): readonly Suspect[] {
     ...damagedWrites(scope),
     ...ofOperations(scope),
     ...perSite(unanswered(scope), 88),
+    ...lastingErrors(scope),
     ...scope.faults.flatMap((fault) => hitBy(fault, scope)),
     ...(isAboutData ? [...repeatedWrites(scope), ...racingWrites(scope), ...writesOfCheckedKeys(scope)] : []),
   ];
@@ -138,6 +139,25 @@ const unanswered = ({ graph, calls, faults }: Scope): readonly ProgramCall[] =>
     const request = graph.requestOf(call);
     return request === undefined ? graph.result.engine.reached - call.at > 4 * SLOW : isStuck(request);
   });
+
+/** Finds a statement that worked before the faults, and that a server keeps rejecting long after they have healed. */
+function lastingErrors({ graph, calls, faults, verdict }: Scope): Suspect[] {
+  const { healedAt = NEVER } = graph.result;
+  const began = faults[0]?.at ?? 0;
+  if (verdict.kind !== 'slo' && verdict.kind !== 'eventually') return [];
+  return [...indexBy(calls, siteOf).values()]
+    .flatMap((own): Suspect[] => {
+      const errors = own.filter(({ outcome }) => outcome === 'error');
+      const last = errors.at(-1);
+      if (last === undefined || last.at - 4 * SLOW < healedAt || graph.requestOf(last) === undefined) return [];
+      const [call = last, ...others] = errors.filter(({ result }) => result === last.result);
+      const isRecent = own.slice(-3).includes(last);
+      if (!isRecent || others.length < 2 || call.at < began || own[0].at >= began) return [];
+      const note = `and ${counted(others.length, 'more time')} until ${instant(last.at)}, after the faults have healed`;
+      return [{ call, weight: 89 + bonus(call), note }];
+    })
+    .slice(0, MAX_SITES);
+}
 
 /** Returns the calls that a fault broke or delayed, and the last ones of its machines before it. */
 function hitBy(fault: FaultOutcome, { graph, calls, verdict, operations }: Scope): Suspect[] {

@@ -99,7 +99,7 @@ withServer(
       new Set(
         operations.filter(({ invokedAt }) => invokedAt > 4e6 && invokedAt < 9e6).map(({ outcome }) => outcome === 'ok'),
       );
-    const kept = await run('keeps', { evidence: true });
+    const kept = await run('keeps', { evidence: true, explain: true });
     expect([kept.verdicts[0].status, lateSuccesses(kept)]).toEqual(['violated', new Set([false])]);
     expect(JSON.stringify(kept.evidence)).toMatch(/db-standby.*25006/);
     const discarded = await run('discards');
@@ -116,7 +116,7 @@ withServer.each([
   'only behaviour that needs real replication withholds the verdict: %s %j @slow',
   async (name, faults, status) => {
     const { verdicts } = await simulate('test/services/failover', `scenarios.ts#${name}`, { faults });
-    expect([verdicts[0].status, verdicts[0].gap === undefined]).toEqual([status, status === 'held']);
+    expect([verdicts[0].status, verdicts.every(({ gap }) => gap === undefined)]).toEqual([status, status === 'held']);
   },
   TIMEOUT,
 );
