@@ -173,7 +173,7 @@ export class Backend {
       this.#failure = needsServer(`A statement slept ${MAX_CALLS} times, and PGlite has one session`);
     else if (verb === 'sleep')
       this.setClock({ ...this.#clock, now: this.#clock.now + Math.max(0, Number(argument) * 1e6) });
-    else if (verb !== 'settings')
+    else if (verb !== 'settings' && verb !== 'space')
       this.#failure = needsServer('PGlite has one session, and cannot list or signal others');
     // A negative time makes orrery_call cancel the statement.
     if (this.#failure !== undefined) this.setClock({ ...this.#clock, now: -1 });

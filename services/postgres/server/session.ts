@@ -373,7 +373,7 @@ export class Session {
     const [action = ''] = call.split(' ', 1);
     const argument = call.slice(action.length + 1);
     if (action === 'sessions') return server.activity();
-    if (action === 'space') return isOutOfSpace(server.host) ? '' : 'free';
+    if (action === 'space') return isOutOfSpace(server.host) ? 'full' : 'free';
     if (action === 'gap') server.host.gap(argument);
     else if (action === 'settings') {
       this.#timers.update(JSON.parse(argument) as string[]);
