@@ -24,7 +24,10 @@ export class TypeTracker {
     const [type, cursor, targets] = [typeOf(one), new Cursor(one), this.#targets];
     if (type === 'P') {
       const [name] = [cursor.string(), cursor.string()];
-      targets.set(`S${name}`, { parameters: cursor.list(() => cursor.int32()), columns: [] });
+      // The count is ignored, so that it is left to the server to reject a wrong one.
+      const oids = cursor.bytes().subarray(2);
+      const parameters = Array.from({ length: oids.length >> 2 }, (_, i) => oids.readInt32BE(4 * i));
+      targets.set(`S${name}`, { parameters, columns: [] });
     } else if (type === 'B') targets.set(`P${cursor.string()}`, targets.get(`S${cursor.string()}`) ?? unknownTypes());
     else if (type === 'C') targets.delete(cursor.string());
     else if (type === 'D') this.#awaited.push(targets.get(cursor.string()) ?? unknownTypes());
