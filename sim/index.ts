@@ -96,6 +96,7 @@ export type { Invocation } from './history/history.ts';
 export { runWithSpans } from './spans/run-with-spans.ts';
 export { TRACE_KINDS, type StatePatch, type TraceData, type TraceKind, type TraceOptions } from './trace/trace.ts';
 export { REPLICA_GROUP } from './faults/nemesis/topology.ts';
+export { REPLICATED, type Replicated } from './faults/core/replicated.ts';
 export { SERVICE_NAME, type RecordedRequest, type RequestLog, type RequestWait } from './trace/service-requests.ts';
 export { Digest, textDigest } from './trace/digest.ts';
 export { Histogram, type Summary } from './metrics/histogram.ts';

@@ -1,5 +1,6 @@
 /** Runs the server of a service as the program of a machine. */
 import {
+  REPLICATED,
   SIMULATION_GAP,
   type Context,
   type ReportsGaps,
@@ -7,7 +8,6 @@ import {
   SET_UP_PROBLEMS,
   type ReportsSetUp,
 } from '../../sim/index.ts';
-import { REPLICATED } from '../../sim/faults/core/replicated.ts';
 import { builtInProgram, withContext, type Placement } from '../../programs/clients/load/placement.ts';
 import type { ProgramState } from '../../programs/os/machine/state.ts';
 import type { Thread } from '../../programs/node/runtime/thread.ts';

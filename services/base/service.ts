@@ -1,6 +1,5 @@
 /** The interface between `machines()` and a service, such as `redis()`, which consists of one or more machines. */
-import type { NodeOptions } from '../../sim/index.ts';
-import type { Replicated } from '../../sim/faults/core/replicated.ts';
+import type { NodeOptions, Replicated } from '../../sim/index.ts';
 import type { ProgramProtocol, ProgramState } from '../../programs/os/machine/state.ts';
 import type { ServiceHost } from './host.ts';
 
@@ -63,7 +62,10 @@ export interface ServiceMachine {
   readonly successor?: (() => string) | undefined;
   /** Returns the microseconds for which a client may cache that address. */
   readonly ttl?: (() => number) | undefined;
-  /** Lets a `failover` fault find the service's primary. */
+  /**
+   * Lets a `failover` fault find the service's primary.
+   * @internal
+   */
   readonly replicated?: Replicated | undefined;
   readonly node?: ServiceNodeOptions | undefined;
 }

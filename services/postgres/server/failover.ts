@@ -2,8 +2,7 @@
  * Decides which of two machines is the primary, as the control plane of a managed service does. It cannot fail itself,
  * and it fences the old primary. Replication is synchronous and takes no time, because both machines use one engine.
  */
-import { durationText } from '../../../sim/base/time.ts';
-import type { Replicated } from '../../../sim/faults/core/replicated.ts';
+import { durationText, type Replicated } from '../../../sim/index.ts';
 import type { ServiceHost } from '../../base/host.ts';
 import type { ServicePlace } from '../../base/service.ts';
 

@@ -3,7 +3,9 @@ import type { Node } from '../../world/node.ts';
 
 /** The machines of a service, of which one is the primary at any time. */
 export interface Replicated {
+  /** The names of the machines. The first one is the service's name. */
   readonly members: readonly string[];
+  /** The name of the current primary. */
   readonly primary: string;
   /** Promotes another member, if one can take over. */
   failOver(): void;
