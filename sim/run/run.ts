@@ -55,13 +55,14 @@ import { measureFigures } from '../world/node-metrics.ts';
 import type { Node } from '../world/node.ts';
 import type { World } from '../world/world.ts';
 import { worldOf } from './world-of.ts';
+import type { WorldOptions } from '../world/world-options.ts';
 import type { ChosenOrder, Director } from '../world/director.ts';
 import { runDirected } from '../world/directed-run.ts';
 import type { TrafficOptions } from '../world/traffic.ts';
 import type { OperationLimits } from '../world/operation-limits.ts';
 
 /** The options of `run`. */
-export interface RunOptions {
+export interface RunOptions extends Pick<WorldOptions, 'legacyPrograms' | 'legacyTiming'> {
   /** The seed from which all randomness derives. It is required, because a run never uses the host's randomness. */
   readonly seed: string;
   /**
@@ -134,18 +135,6 @@ export interface RunOptions {
    * @defaultValue `2`
    */
   readonly streams?: Streams;
-  /**
-   * Runs Node programs as Orrery 0.2.0 documented, to repeat runs that it recorded: a program keeps running when its
-   * event loop is empty, a crash can lose unsynced data of any age, and `connection-reset` does not affect its sockets.
-   * @defaultValue `false`
-   */
-  readonly legacyPrograms?: boolean;
-  /**
-   * Gives programs and services the timing and random choices of Orrery 0.3.0, to repeat runs that it recorded. For
-   * example, TCP has no Nagle's algorithm or fast retransmit. `legacyPrograms` implies it.
-   * @defaultValue `false`
-   */
-  readonly legacyTiming?: boolean;
 }
 
 const RUN_OPTIONS: OptionFields<RunOptions> = {

@@ -32,12 +32,14 @@ export interface WorldOptions {
    */
   readonly traffic?: boolean | TrafficOptions | undefined;
   /**
-   * Whether Node programs run as version 0.2.0 documented.
+   * Runs Node programs as Orrery 0.2.0 documented, to repeat runs that it recorded: a program keeps running when its
+   * event loop is empty, a crash can lose unsynced data of any age, and `connection-reset` does not affect its sockets.
    * @defaultValue `false`
    */
   readonly legacyPrograms?: boolean | undefined;
   /**
-   * Gives programs and services the timing and random choices of version 0.3.0. `legacyPrograms` implies it.
+   * Gives programs and services the timing and random choices of Orrery 0.3.0, to repeat runs that it recorded. For
+   * example, TCP has no Nagle's algorithm or fast retransmit. `legacyPrograms` implies it.
    * @defaultValue `false`
    */
   readonly legacyTiming?: boolean | undefined;

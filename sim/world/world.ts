@@ -127,11 +127,8 @@ export class World {
     this.legacyTiming = this.legacyPrograms || options.legacyTiming === true;
     this.queue = new EventQueue(options.maxPending === undefined ? {} : { maxPending: options.maxPending });
     this.metrics = new Metrics(this.queue);
-    const nominal = options.noise === 'nominal' ? nominalLatencies() : undefined;
-    this.network = new Network(this, (from, to) => {
-      const law = this.topology.law(from, to);
-      return nominal === undefined ? law : nominal(law);
-    });
+    const withNoise = options.noise === 'nominal' ? nominalLatencies() : <T>(law: T): T => law;
+    this.network = new Network(this, (from, to) => withNoise(this.topology.law(from, to)));
     this.withholding = options.operations && new Withholding(options.operations);
     this.traffic = trafficCounts(options.traffic, this.queue, this.nodes);
     if (options.trace !== undefined) {
