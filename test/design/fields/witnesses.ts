@@ -184,8 +184,8 @@ export const COMPONENT_WITNESSES: Witnesses = {
       '.health check ends ejection': [SWITCH, 'it: { health check: 100ms }'],
       '.success rate': [
         SWITCH,
-        'users: { rate: 600/s }, it-next: { instances: 5, service time: 1ms }',
-        'it: { outlier detection: { consecutive errors: 999, interval: 1500ms } }',
+        'duration: 4s, users: { rate: 600/s }, it-next: { instances: 5, service time: 1ms }',
+        'it: { outlier detection: { consecutive errors: 999, interval: 2500ms } }',
         fault('crash: it-next.1'),
       ],
     },
@@ -272,6 +272,12 @@ export const COMPONENT_WITNESSES: Witnesses = {
     LONG,
     BUSY,
     'it: { autoscale: { max: 6, every: 500ms, queue depth: 1 } }',
+  ],
+  'workers: autoscale.replace down instances': [
+    SWITCH,
+    LONG,
+    'it: { autoscale: { max: 6, every: 500ms, queue depth: 1000 } }',
+    fault('crash: it.1', '4s'),
   ],
   'autoscale.queue depth': ['1, 1000', LONG, BUSY, 'it: { autoscale: { max: 6, every: 500ms } }'],
   ...probe('readiness probe'),
