@@ -85,7 +85,8 @@ export class OutageMeter {
       if (isCaused || (degradedFor > 0 && this.longest === 0))
         this.longest = Math.max(this.longest, uncertain.until - uncertain.from);
     }
-    this.longest ||= degradedFor;
+    // Without a failure, a shorter dip is only a few slow requests.
+    if (degradedFor >= MIN_GAP || this.usual.failed > this.baseline.failed) this.longest ||= degradedFor;
     return this.hasFailedFromStart && this.usual.ok === 0 ? undefined : Math.round(this.longest);
   }
 
