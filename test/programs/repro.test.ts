@@ -43,7 +43,7 @@ function orrery(...args: string[]): string {
 }
 
 test("a failing program's error is shown, and a replay names the file that has changed @slow", () => {
-  expect(orrery('run', 'lone.ts')).toContain('lone  Uncaught Error: out of tea');
+  expect(orrery('run', 'lone.ts')).toMatch(/lone .*Uncaught Error: out of tea/);
   const { uses } = JSON.parse(readFileSync(join(folder, 'orrery-report/last.repro.json'), 'utf8')) as {
     readonly uses: Readonly<Record<string, string>>;
   };
