@@ -65,7 +65,12 @@ export class TwoHosts {
   async #kill(host: Host): Promise<void> {
     for (const [child, place] of this.#running) {
       if (place !== host) continue;
-      process.kill(-(child.pid as number), 'SIGKILL');
+      try {
+        process.kill(-(child.pid as number), 'SIGKILL');
+      } catch (error) {
+        // The process has ended, and its exit event is still to come.
+        if ((error as NodeJS.ErrnoException).code !== 'ESRCH') throw error;
+      }
       await once(child, 'exit');
     }
   }
