@@ -123,3 +123,7 @@ goTest('names rotate, change after their TTL, and have reverse and service recor
     expect.stringContaining('127.0.0.1'),
   ]);
 });
+
+goTest('a connection has TCP_NODELAY until the program clears it', async () => {
+  expect((await run({ app: go('nagle') })).lines()).toEqual(['0', '40']);
+});

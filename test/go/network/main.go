@@ -30,7 +30,7 @@ func seconds() int { return int(time.Since(started).Seconds()) }
 func main() {
 	roles := map[string]func(){
 		"local": local, "serve": serve, "get": get, "dial": dial, "hold": hold, "names": names, "redis": redis,
-		"echo": echo, "ping": ping, "get2": getHTTP2,
+		"echo": echo, "ping": ping, "get2": getHTTP2, "nagle": nagle,
 	}
 	roles[os.Args[1]]()
 }
@@ -135,4 +135,25 @@ func ping() {
 		n, from, err := socket.ReadFrom(buffer)
 		show(string(buffer[:n]), from, err)
 	}
+}
+
+// nagle prints the milliseconds that a request in two writes takes, by default and without TCP_NODELAY.
+func nagle() {
+	listener := must(net.Listen("tcp", "127.0.0.1:0"))
+	client := must(net.Dial("tcp", listener.Addr().String()))
+	server := must(listener.Accept())
+	request := func() int64 {
+		start := time.Now()
+		client.Write([]byte("a"))
+		client.Write([]byte("b"))
+		io.ReadFull(server, make([]byte, 2))
+		server.Write([]byte("!"))
+		client.Read(make([]byte, 1))
+		return time.Since(start).Round(10 * time.Millisecond).Milliseconds()
+	}
+	request()
+	fmt.Println(request())
+	client.(*net.TCPConn).SetNoDelay(false)
+	request()
+	fmt.Println(request())
 }
