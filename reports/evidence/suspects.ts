@@ -181,9 +181,14 @@ function hitBy(fault: FaultOutcome, { graph, calls, verdict, operations }: Scope
   const files = own.filter(
     ({ kind, at, from }) => kind === 'file' && at <= fault.at && fault.lostWritesOn?.includes(from),
   );
+  // The check misses an acknowledged operation whose file was not synced before the crash.
+  const unsynced = files
+    .slice(files.findLastIndex(({ name }) => /^f(data)?sync/.test(name)) + 1)
+    .filter(({ operation }) => operations.some(({ id, outcome }) => id === operation && outcome === 'ok'));
   const onlyDelays = broken.length === 0 && delayed.length > 0;
   const isOpen = ({ parent }: ProgramCall): boolean => (graph.get(parent)?.repliedAt ?? NEVER) > fault.at;
   return [
+    ...unsynced.slice(-1).map((call) => ({ call, weight: 90, isCause: true as const })),
     ...perSite(files.reverse(), 78),
     ...unfinishedHandlers(fault, own, graph),
     ...perSite(followUps, 88),
