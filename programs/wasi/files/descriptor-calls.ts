@@ -63,7 +63,7 @@ function statusCalls(fs: FileSystem): Calls {
   };
 }
 
-function dataCalls(fs: FileSystem): Calls {
+function dataCalls(fs: FileSystem, transferred: () => void): Calls {
   const { memory } = fs.context;
   const sync = (fd: number): number => fs.sync(fs.file(fd, 'EINVAL').syncable());
   return {
@@ -74,6 +74,7 @@ function dataCalls(fs: FileSystem): Calls {
       const done = scatter(memory, vectors, count, (bytes, at, length) =>
         file.read(bytes, at, length, offsetOf(offset)),
       );
+      if (done > 0) transferred();
       return done < 0 ? -done : memory.setU32(result, done);
     },
     fd_pwrite(fd: number, vectors: number, count: number, offset: bigint, result: number) {
@@ -81,6 +82,7 @@ function dataCalls(fs: FileSystem): Calls {
       const done = gather(memory, vectors, count, (bytes, at, length) =>
         file.write(bytes, at, length, offsetOf(offset)),
       );
+      if (done > 0) transferred();
       return done < 0 ? -done : memory.setU32(result, done) || fs.written(file);
     },
     fd_seek(fd: number, offset: bigint, whence: number, result: number) {
@@ -130,8 +132,9 @@ function readDirectory(fs: FileSystem, fd: number, at: number, length: number, c
   return memory.setU32(result, done);
 }
 
-export const descriptorCalls = (fs: FileSystem): Calls => ({
+/** `transferred` is called after data has been read or written. */
+export const descriptorCalls = (fs: FileSystem, transferred: () => void): Calls => ({
   ...statusCalls(fs),
-  ...dataCalls(fs),
+  ...dataCalls(fs, transferred),
   fd_readdir: readDirectory.bind(undefined, fs),
 });

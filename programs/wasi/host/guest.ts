@@ -2,7 +2,7 @@
 import type { Binary } from '../../os/base/program.ts';
 import { HOST } from '../binary/binary.ts';
 import { engine, PAGE, type Exports, type LinearMemory } from '../binary/engine.ts';
-import { GO_LOOP, goStubOf } from '../binary/go.ts';
+import { GO_LOOP, GO_STACK_POINTER, goStubOf } from '../binary/go.ts';
 import type { Call } from '../descriptor.ts';
 
 /** The space for the call stack of an asyncified program. */
@@ -29,6 +29,11 @@ export class Guest {
     this.suspension = suspension;
     this.stubs = suspension === 'go' ? calls.map((_, i) => this.exports[goStubOf(i)] as Exports[string]) : [];
     this.saved = suspension === 'asyncify' ? this.memory.grow(STACK_PAGES) * PAGE : 0;
+  }
+
+  /** The stack pointer of the running goroutine, in a Go program. */
+  get stackPointer(): number | undefined {
+    return (this.exports[GO_STACK_POINTER] as { readonly value?: number } | undefined)?.value;
   }
 
   /** Runs the program until it stops or ends, and returns whether it has ended. If it had stopped, it repeats that call. */

@@ -15,7 +15,7 @@ import { FileSystem, Preopen } from '../files/file-system.ts';
 import { pathCalls } from '../files/path-calls.ts';
 import { Guest } from './guest.ts';
 import { BAD_ADDRESS, Memory } from '../memory.ts';
-import { Pacer } from '../pacer.ts';
+import { callKindOf, Pacer, type CallKind } from '../pacer.ts';
 import { InputPipe, OutputPipe } from '../pipes.ts';
 import { pollCall } from '../poll.ts';
 import { signalNameOf, Signals } from '../signals.ts';
@@ -63,7 +63,7 @@ export class System implements WasiContext {
   private readonly owner: Owner;
   private readonly binary: Binary;
   private readonly clock: Clock;
-  private readonly pacer = new Pacer();
+  private readonly pacer: Pacer;
   private readonly stdin: InputPipe;
   private guest: Guest | undefined;
   private ending: Ending | undefined;
@@ -80,6 +80,7 @@ export class System implements WasiContext {
     ({ machine: this.machine, network: this.network, loop: this.loop, program: this.program } = owner);
     this.binary = binary;
     this.clock = new Clock(owner.machine, binary.suspension === 'go');
+    this.pacer = new Pacer(owner.machine.settings.legacyTiming === true);
     this.signals = new Signals(binary.suspension === 'go');
     this.stdin = new InputPipe(owner.program.hasInput === true);
     this.descriptors.add(this.stdin);
@@ -159,7 +160,7 @@ export class System implements WasiContext {
       // Only WASI's functions are known to return an error number.
       const missing = (): number =>
         module === WASI ? this.unsupported(what, instead) : this.end({ kind: 'unsupported', what, instead });
-      return this.link((call ?? missing) as (...args: unknown[]) => number, index);
+      return this.link((call ?? missing) as (...args: unknown[]) => number, index, callKindOf(name));
     });
     this.guest = new Guest(this.binary, calls);
     this.memory.attach(this.guest.memory);
@@ -170,11 +171,12 @@ export class System implements WasiContext {
     const { owner, clock, pacer } = this;
     const devices = { print: (fd: 1 | 2, text: string) => owner.write(fd, text), random: () => owner.machine.random() };
     const fs = new FileSystem(this, owner.files, devices, this.binary.suspension !== 'none');
+    const isLegacy = owner.machine.settings.legacyTiming === true;
     const wasi = {
       ...environmentCalls(this, owner.program),
       ...clock.calls(this.memory),
       ...streamCalls(this, { transferred: () => pacer.transferred(), written: (descriptor) => fs.written(descriptor) }),
-      ...descriptorCalls(fs),
+      ...descriptorCalls(fs, isLegacy ? doNothing : () => pacer.transferred()),
       ...pathCalls(fs),
       poll_oneoff: pollCall(this, clock),
       sched_yield: () => 0,
@@ -185,11 +187,13 @@ export class System implements WasiContext {
         return this.signals.deliver(name) ? 0 : this.end({ kind: 'signal', name });
       },
     };
-    const isLegacy = owner.machine.settings.legacyTiming === true;
     const orrery = {
       ...this.signals.calls(this),
       process_id: () => (isLegacy ? STOCK_GO_PID : owner.pid),
-      may_preempt: () => Number(!isLegacy),
+      may_preempt: () => {
+        pacer.preempted(this.guest?.stackPointer ?? 0);
+        return Number(!isLegacy);
+      },
       mapping_rejected: (length: bigint) => {
         const what = `a memory map of ${length >> 20n} MiB`;
         owner.machine.refused(
@@ -207,14 +211,14 @@ export class System implements WasiContext {
   }
 
   /** Returns the function that the program imports for a call. */
-  private link(call: (...args: unknown[]) => number, index: number): Call {
+  private link(call: (...args: unknown[]) => number, index: number, kind: CallKind): Call {
     const later = (args: unknown[]) => () => call(...args);
     return (...args: unknown[]): number => {
       const { resume } = this;
       let result: number;
       try {
         if (resume === undefined) {
-          const pause = this.pacer.charge();
+          const pause = this.pacer.charge(kind);
           result = pause > 0 && this.canPause() ? this.pause(pause, later(args)) : call(...args);
         } else {
           this.resume = undefined;

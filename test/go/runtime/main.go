@@ -27,7 +27,7 @@ func poll(how string) {
 	ready, never, closed, start := make(chan int, 1), make(chan int), make(chan int), time.Now()
 	close(closed)
 	listener, _ := net.Listen("tcp", ":80")
-	time.AfterFunc(200*time.Millisecond, func() { net.Dial("tcp", "127.0.0.1:80") })
+	time.AfterFunc(20*time.Millisecond, func() { net.Dial("tcp", "127.0.0.1:80") })
 	go func() {
 		listener.Accept()
 		mutex.Lock()
@@ -72,6 +72,31 @@ func poll(how string) {
 	fmt.Println("done")
 }
 
+// compute repeats an operation, and prints the nanoseconds that one took.
+func compute(how, times string) {
+	count, _ := strconv.Atoi(times)
+	buffered, handoff, data := make(chan int, 1), make(chan int), []byte{1}
+	file, _ := os.Create("rows")
+	go func() {
+		for range handoff {
+		}
+	}()
+	operation := map[string]func(){
+		"now":     func() { time.Now() },
+		"mutex":   func() { mutex.Lock(); mutex.Unlock() },
+		"atomic":  func() { flag.Load() },
+		"channel": func() { buffered <- 1; <-buffered },
+		"handoff": func() { handoff <- 1 },
+		"stat":    func() { os.Stat("rows") },
+		"file":    func() { file.WriteAt(data, 0); file.ReadAt(data, 0) },
+	}[how]
+	start := time.Now()
+	for range count {
+		operation()
+	}
+	fmt.Println(int(time.Since(start)) / count)
+}
+
 func mapTwice(mebibytes int) {
 	file, _ := os.Create("data")
 	for range 2 {
@@ -99,10 +124,21 @@ func main() {
 			runtime.Gosched()
 		}
 	case "compute":
-		for range 1_000_000 {
-			mutex.Lock()
-			mutex.Unlock()
+		compute(os.Args[2], os.Args[3])
+	case "beside":
+		go func() {
+			for !flag.Load() {
+			}
+		}()
+		time.Sleep(5 * time.Second)
+		compute(os.Args[2], os.Args[3])
+		time.Sleep(5 * time.Second)
+		fmt.Println("done")
+	case "after":
+		time.AfterFunc(5*time.Second, func() { flag.Store(true) })
+		for !flag.Load() {
 		}
+		compute(os.Args[2], os.Args[3])
 		fmt.Println("done")
 	default:
 		poll(how)
