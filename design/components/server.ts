@@ -184,6 +184,7 @@ function buildController(component: Component, site: Site): AnyNodeOptions {
         autoscale: autoscaleOptions(component),
         readiness: probeSchedule(valueOf(component, READINESS)),
         liveness: probeSchedule(valueOf(component, LIVENESS)),
+        livenessDelay: probeHandling(valueOf(component, LIVENESS), component, site)?.initialDelay || undefined,
       }),
     }),
   });

@@ -159,9 +159,14 @@ const FAILURE_THRESHOLD = field(
   'The number of consecutive failures that triggers the action.',
   { default: '3' },
 );
-const INITIAL_DELAY = field('initial delay', duration, 'The time from the start of an instance to its first probe.', {
-  default: '0',
-});
+const INITIAL_DELAY = field(
+  'initial delay',
+  duration,
+  'The time from the start of a new or restarted instance to its first probe. The initial instances count as long-running, so they have no delay.',
+  {
+    default: '0',
+  },
+);
 const THROUGH = field(
   'through',
   nameList,

@@ -48,6 +48,11 @@ export interface ServiceControllerOptions extends SurgeOptions {
    */
   readonly liveness?: ProbeOptions;
   /**
+   * The servers' `liveness.initialDelay`, which a server that hangs cannot apply itself.
+   * @defaultValue `0`
+   */
+  readonly livenessDelay?: Duration;
+  /**
    * The time before the grace period of a process that hangs or fails its liveness probe, like a `preStop` sleep.
    * @defaultValue `0`
    */
@@ -72,6 +77,7 @@ const OPTIONS: OptionFields<ServiceControllerOptions> = {
   autoscale: true,
   readiness: true,
   liveness: true,
+  livenessDelay: true,
   drain: true,
   grace: true,
   endpointDelay: true,
@@ -89,6 +95,7 @@ export interface ControllerSettings extends Pick<ServiceControllerOptions, 'serv
   readonly autoscaler: HorizontalAutoscaler | undefined;
   readonly readiness: ProbeSchedule | undefined;
   readonly liveness: ProbeSchedule | undefined;
+  readonly livenessDelay: Micros;
   readonly drain: Micros;
   readonly grace: Micros;
   readonly endpointDelay: Micros;
@@ -121,6 +128,7 @@ export function controllerSettings(options: ServiceControllerOptions): Controlle
     autoscaler,
     readiness: options.readiness && scheduleOf(options.readiness, `${where}.readiness`),
     liveness: options.liveness && scheduleOf(options.liveness, `${where}.liveness`),
+    livenessDelay: parseDuration(options.livenessDelay ?? 0, `${where}.livenessDelay`),
     drain: parseDuration(options.drain ?? 0, `${where}.drain`),
     grace: parseDuration(options.grace ?? '30s', `${where}.grace`),
     endpointDelay: parseDuration(options.endpointDelay ?? '1s', `${where}.endpointDelay`),

@@ -280,10 +280,14 @@ class Controller {
     let due = ctx.clock.monotonic + Math.round((every * (i + 1)) / this.settings.servers.length);
     let process = ctx.processOf(this.server(i));
     let isStopping = false;
+    let [version, delayedUntil] = [ctx.state.servers[i]?.version, 0];
     for (let failures = 0; ; due = Math.max(due + every, ctx.clock.monotonic)) {
       yield* ctx.sleep(Math.max(0, due - ctx.clock.monotonic));
+      if (process.status() === 'ended' || version !== ctx.state.servers[i]?.version)
+        [version, delayedUntil] = [ctx.state.servers[i]?.version, due + this.settings.livenessDelay];
       if (process.status() === 'ended') [process, failures, isStopping] = [ctx.processOf(this.server(i)), 0, false];
-      if (isStopping || !isActive(ctx.state.servers[i] as Instance)) {
+      const isDelayed = message === 'alive' && due < delayedUntil && process.status() === 'paused';
+      if (isStopping || isDelayed || !isActive(ctx.state.servers[i] as Instance)) {
         failures = 0;
         continue;
       }

@@ -118,6 +118,7 @@ export interface ProbeHandling {
   readonly through?: readonly NodeRef[];
   /**
    * The time after a start during which the check is not made. Readiness then counts as failed, and liveness as passed.
+   * A server that runs from the beginning has no delay.
    * @defaultValue `0`
    */
   readonly initialDelay?: Duration;

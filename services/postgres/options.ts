@@ -4,7 +4,7 @@ import type { ServiceNodeOptions } from '../base/service.ts';
 import { ADMIN, RESERVED_SETTINGS } from './cluster/configuration.ts';
 import type { EngineConfig } from './engine/engine.ts';
 import type { FailoverTimes } from './server/failover.ts';
-import { isTimeout, normalTimeout, serverSettings } from './sql/settings.ts';
+import { exceedsKernelLimit, isTimeout, normalTimeout, serverSettings } from './sql/settings.ts';
 
 export interface PostgresOptions {
   /**
@@ -179,7 +179,7 @@ function checkSettings(given: NonNullable<PostgresOptions['settings']>): Record<
     expect(
       field,
       value,
-      !isTimeout(name) || normalTimeout(name, String(value)) !== undefined,
+      !isTimeout(name) || exceedsKernelLimit(name, String(value)) || normalTimeout(name, String(value)) !== undefined,
       name === 'tcp_keepalives_count'
         ? 'a number of probes, such as 3'
         : `${name.startsWith('tcp_keepalives') ? 'seconds' : 'milliseconds'}, or a time such as '2s' or '5min'`,

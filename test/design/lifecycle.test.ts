@@ -115,6 +115,19 @@ describe('probes', () => {
     expect(counterOf(result, 'api.controller', 'killed') > 0).toBe(isKilled);
   });
 
+  test.each([
+    ['a restarted instance within its initial delay', ['restart: api, at: 1s'], '30s', 0],
+    ['a restarted instance after its initial delay', ['restart: api, at: 1s'], '8s', 1],
+    ['an initial instance, which has no delay', [], '30s', 1],
+  ])('a liveness probe and a hang of %s', (_, before, delay, kills) => {
+    const result = service(`liveness probe: { every: 1s, initial delay: ${delay} }`, {
+      faults: [...before, 'pause: api, at: 5s, for: 14s'],
+      rate: '2/s',
+      seconds: 20,
+    });
+    expect(counterOf(result, 'api.controller', 'killed')).toBe(kills);
+  });
+
   test('a liveness probe that starts before the instance is up causes a crash loop', () => {
     const recovered = (delay) =>
       successRate(

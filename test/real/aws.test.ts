@@ -7,6 +7,9 @@ const DOCUMENTED = {
   s3: {
     // The list of error codes gives AccessDenied the status 403.
     'presigned, unsigned metadata': '403 AccessDenied',
+    // Query-string authentication requires all six parameters. MinIO rejects these two with other codes.
+    'presigned, escaped for HTML': '400 AuthorizationQueryParametersError',
+    'presigned, cut': '400 AuthorizationQueryParametersError',
     // The user guide on conditional writes.
     'If-Match without an object': '404 NoSuchKey',
     // HeadObject, ChecksumCRC64NVME.

@@ -14,6 +14,9 @@ interface Signed {
   text(): string;
 }
 
+/** Also matches what is left of a parameter after its separator has been escaped, as in `&amp;X-Amz-Signature`. */
+const PRESIGNED = /X-Amz-(Algorithm|Credential|SignedHeaders|Signature)$/i;
+
 const keyIdOf = ({ credential }: Signed): string => credential.split('/').slice(0, -4).join('/');
 const scopeOf = (credential: string): string[] => credential.split('/').slice(-4);
 
@@ -69,8 +72,11 @@ export class Signatures {
       signature,
       text: () => stringToSign({ method, path, query, headers, hostname }, credential, names),
     });
+    const version2 = ['AWSAccessKeyId', 'Signature', 'Expires'].map((name) => query.has(name));
+    if ((version2[0] || version2[1]) && version2.includes(false))
+      throw s3Error('AccessDenied', 'A parameter of the query-string authentication is missing.');
     const parts = ['Credential', 'SignedHeaders', 'Signature'].map((name) => query.get(`X-Amz-${name}`));
-    if (parts.every((part) => part === undefined)) {
+    if (![...query.keys()].some((name) => PRESIGNED.test(name))) {
       const header = /Credential=([^,]+), ?SignedHeaders=([^,]+), ?Signature=(\w+)/.exec(
         headers['authorization'] ?? '',
       );
@@ -78,7 +84,7 @@ export class Signatures {
       if (sample) this.samples.set(keyIdOf(sample), sample);
       return;
     }
-    if (parts.includes(undefined))
+    if (parts.includes(undefined) || ['Algorithm', 'Date', 'Expires'].some((name) => !query.has(`X-Amz-${name}`)))
       throw s3Error('AuthorizationQueryParametersError', 'A parameter of the query-string authentication is missing.');
     const names = parts[1]?.split(';') ?? [];
     if (Object.keys(headers).some((name) => /^x-amz-(?!content-sha256)/.test(name) && !names.includes(name)))

@@ -32,7 +32,9 @@ create function pg_catalog.orrery_set(settings json) returns int8
 return (select count(set_config(one ->> 0, one ->> 1, false)) from json_array_elements(settings) one);
 create function pg_catalog.orrery_state(custom json) returns json return json_build_object(
 'settings', array(
-select json_build_array(name, setting) from pg_settings where source = 'session'
+select json_build_array(name, case name when 'default_transaction_read_only'
+then (select h.setting from pg_show_all_settings() h where h.name = pg_settings.name) else setting end)
+from pg_settings where source = 'session'
 and name not in ('transaction_isolation', 'transaction_read_only', 'transaction_deferrable')
 union all select json_build_array(name, current_setting(name)) from json_array_elements_text(custom) name
 where current_setting(name, true) is not null),

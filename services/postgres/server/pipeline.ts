@@ -2,7 +2,7 @@
 import type { Awaited } from '../engine/engine.ts';
 import { TypeTracker, type Types } from '../engine/statement-types.ts';
 import { Cursor, FLUSH, message, messagesOf, ProtocolError, statementMessages, typeOf } from '../engine/wire.ts';
-import { CHECK_SPACE, COUNT_ROWS, mayNeedSpace } from '../sql/disk-space.ts';
+import { COUNT_ROWS, spaceCheckOf } from '../sql/disk-space.ts';
 import { rewrite, type Rewritten } from '../sql/rewrite.ts';
 import { standbySql } from '../sql/standby.ts';
 import { statementsOf } from '../sql/statements.ts';
@@ -100,9 +100,10 @@ export class Pipeline {
   /** Surrounds the pending Execute with the checks for space. Only data may follow that of a COPY. */
   #checkSpace(): void {
     const [statement] = statementsOf(this.#query?.sql ?? '');
-    if (statement === undefined || statement.words[0] === 'copy' || !mayNeedSpace(statement)) return;
+    const check = statement && spaceCheckOf(statement);
+    if (check === undefined || statement?.words[0] === 'copy') return;
     this.#pending.splice(-1, 0, ...messagesOf(statementMessages(COUNT_ROWS)));
-    this.#pending.push(...messagesOf(statementMessages(CHECK_SPACE)));
+    this.#pending.push(...messagesOf(statementMessages(check)));
   }
 
   /** Follows statements and portals, and returns the message with its SQL rewritten. */

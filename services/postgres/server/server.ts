@@ -277,7 +277,9 @@ export class Server implements Postmaster, Listener {
         'lock conflicts between the primary and the standby are not simulated. Run DDL in migrations or set-up steps',
       );
     if (hasCommitted && this.#isStandby)
-      host.gap('a session on the standby has left read-only mode unnoticed. Change that mode only with SET or BEGIN');
+      host.gap(
+        'the standby has accepted a write that PostgreSQL rejects, such as one to a large object. Send writes to the primary',
+      );
   }
 
   syncCommit(done: (isDurable: boolean) => void): void {

@@ -38,6 +38,8 @@ import {
 import { Pipeline, type Batch, type Query } from './pipeline.ts';
 import { Outcome, queryText, waitText } from './report.ts';
 import { clientDescription, clientError, clientRow, isRealTimeout } from './responses.ts';
+import type { Running } from './running.ts';
+import { SettingScopes } from './setting-scopes.ts';
 import { SpaceFilter } from './space-filter.ts';
 import { Timers } from './timers.ts';
 import { isOutOfSpace } from './wal.ts';
@@ -63,21 +65,6 @@ export interface Postmaster {
   remove(session: Session): void;
 }
 
-/** The statement in progress. */
-interface Running {
-  readonly query: Query | undefined;
-  readonly kind: Batch['kind'];
-  readonly outcome: Outcome;
-  flushes: boolean;
-  request?: ServiceRequest;
-  /** The error that replaces that of a cancellation. */
-  cause?: Fields | undefined;
-  needsSync?: boolean;
-  /** The rows of the probe that follows a statement of a simple query, and the number of its results still to come. */
-  probe: Buffer[];
-  hidden: number;
-}
-
 const PROBE = Buffer.concat(TRACKED.map((name) => statementMessages(`SHOW ${name}`)));
 
 export class Session {
@@ -94,6 +81,7 @@ export class Session {
   readonly #pipeline: Pipeline;
   readonly #spaceFilter = new SpaceFilter();
   readonly #timers: Timers;
+  readonly #settings = new SettingScopes((values) => this.#timers.update(values));
   /** The wall-clock times of the login, the transaction, the statement and the last change of state. */
   readonly #times: { started: number; began: number | undefined; asked: number; changed: number };
   #output: Buffer[] = [];
@@ -239,6 +227,7 @@ export class Session {
 
   #announce({ sql, rewritten }: Query, running: Running): void {
     this.lastSql = sql;
+    this.#settings.startQuery(sql);
     if (running.kind === 'prepare') return;
     this.#request(running);
     this.#mayHaveNewSettings ||= rewritten.changesSettings;
@@ -299,14 +288,15 @@ export class Session {
     return this.#timers.isCommitSynchronous;
   }
 
-  #forward(one: Buffer, running: Running): void {
+  #forward(given: Buffer, running: Running): void {
+    const one = this.#spaceFilter.failureOf(given, this.lastSql, this.#server.host) ?? given;
     const type = typeOf(one);
     const rewritten = running.query?.rewritten;
     if (this.#spaceFilter.hides(one, this.#output, running.kind === 'execute')) return;
     if (running.hidden > 0 && 'TDC'.includes(type)) {
       if (type === 'D') running.probe.push(one);
       if (running.probe.length === TRACKED.length && type === 'D') {
-        this.#timers.update(textRows(running.probe).flat());
+        this.#settings.update(textRows(running.probe).flat());
         this.#startStatementTimers();
       }
       if (type === 'C') running.hidden--;
@@ -321,7 +311,10 @@ export class Session {
     else if (type === 'E') shown = this.#failed(one, running);
     else if (type === 'Z') {
       [this.#status, this.#isSynced, this.#isSkipping] = [one.toString('latin1', 5), true, false];
-      if (this.#status === 'I') this.#times.began = undefined;
+      if (this.#status === 'I') {
+        this.#times.began = undefined;
+        this.#settings.endTransaction();
+      }
     }
     running.outcome.add(shown);
     this.#output.push(shown);
@@ -330,11 +323,13 @@ export class Session {
   #commandCompleted(one: Buffer, running: Running): void {
     if (running.query?.rewritten.hasProbes === true) [running.probe, running.hidden] = [[], PROBE_RESULTS];
     const tag = one.toString('latin1', 5);
+    this.#settings.complete(tag);
     if (/^(CREATE|ALTER|DO)\b/.test(tag)) this.#server.database.hasSchemaChanges = true;
     if (tag.startsWith('COMMIT')) this.#times.began = this.#now();
   }
 
   #failed(one: Buffer, running: Running): Buffer {
+    this.#settings.fail();
     if (isRealTimeout(one))
       this.#server.host.gap(
         'a timeout ran in real time, because Orrery did not see how it was set. Use SET or set_config()',
@@ -376,7 +371,7 @@ export class Session {
     if (action === 'space') return isOutOfSpace(server.host) ? 'full' : 'free';
     if (action === 'gap') server.host.gap(argument);
     else if (action === 'settings') {
-      this.#timers.update(JSON.parse(argument) as string[]);
+      this.#settings.update(JSON.parse(argument) as string[], true);
       this.#mayHaveNewSettings = true;
     } else if (action === 'sleep' && Number(argument) > 0) {
       this.phase = 'sleeping';
@@ -403,6 +398,8 @@ export class Session {
       return this.#flush();
     }
     this.#timers.stop('statement_timeout', 'client_connection_check_interval');
+    const cleanUp = this.#isSynced && this.#spaceFilter.takeCleanUp();
+    if (cleanUp) this.#probe(statementMessages(cleanUp));
     const canProbe = this.#isSynced ? this.#status !== 'E' : !this.#isSkipping && running.kind === 'execute';
     if (this.#mayHaveNewSettings && canProbe) this.#probe();
     this.#startTransactionTimer();
@@ -443,7 +440,7 @@ export class Session {
   #probe(more: Buffer = Buffer.alloc(0)): void {
     const input = Buffer.concat([PROBE, more, this.#isSynced ? SYNC : FLUSH]);
     const awaited = this.#isSynced ? 'ready' : TRACKED.length * STATEMENT_REPLIES;
-    this.#timers.update(textRows(this.#runHidden(input, awaited)).flat());
+    this.#settings.update(textRows(this.#runHidden(input, awaited)).flat());
     if (this.#isSynced && this.#status === 'I') this.#mayHaveNewSettings = false;
   }
 

@@ -2,15 +2,17 @@
 import type { Socket } from 'node:net';
 import type { Connection } from '../../../programs/os/network/connection.ts';
 import type { ServerHost } from '../../base/host.ts';
-import { parseTimeout, SOCKET_OPTIONS, TIMEOUTS, type Timeout } from '../sql/settings.ts';
+import { exceedsKernelLimit, parseTimeout, SOCKET_OPTIONS, TIMEOUTS, type Timeout } from '../sql/settings.ts';
 import { statementsOf } from '../sql/statements.ts';
 
 /** Less CPU time than this can be the cost of cold caches or of Orrery's own functions. */
 const MIN_COMPUTATION_MS = 50;
 
+/** The values of the settings in TRACKED. */
+export type SettingValues = readonly (string | null | undefined)[];
+
 export class Timers {
-  /** The values of the settings in TRACKED. */
-  #values: readonly (string | null | undefined)[] = [];
+  #values: SettingValues = [];
   readonly #host: ServerHost;
   readonly #socket: Socket;
   #socketOptions: string;
@@ -23,8 +25,10 @@ export class Timers {
   }
 
   /** Takes the values of the settings in TRACKED, and passes those for TCP to the kernel. */
-  update(values: readonly (string | null | undefined)[]): void {
-    this.#values = values;
+  update(values: SettingValues): void {
+    this.#values = values.map((value, i) =>
+      value !== this.#values[i] && exceedsKernelLimit(TIMEOUTS[i] as Timeout, value ?? '0') ? this.#values[i] : value,
+    );
     const options = this.#readSocketOptions();
     if (options.join() === this.#socketOptions) return;
     this.#socketOptions = options.join();

@@ -1,7 +1,7 @@
 /** Rewrites a client's SQL so that it uses virtual time and virtual timeouts. */
 import { contentOf, type Token } from '../virtual/lexer.ts';
 import { virtualEdits, type Edit } from '../virtual/rewrite.ts';
-import { CHECK_SPACE, COUNT_ROWS, mayNeedSpace } from './disk-space.ts';
+import { COUNT_ROWS, spaceCheckOf } from './disk-space.ts';
 import { customName, FLUSH_SETTING, isTimeout, normalTimeout, TIMEOUTS, TRACKED, type Timeout } from './settings.ts';
 import { statementsOf, type Statement } from './statements.ts';
 
@@ -33,8 +33,8 @@ export function rewrite(original: string, probes: 'always' | 'on change' | 'neve
   const hasProbes = probes !== 'never' && statements.length > 1;
   const own = statements.flatMap((statement, i) => [
     ...(changesSettings ? settingEdits(original, statement) : []),
-    ...(isDiskFull && mayNeedSpace(statement)
-      ? [insertion(statement.start, `${COUNT_ROWS};`), insertion(statement.end, `;${CHECK_SPACE}`)]
+    ...(isDiskFull && spaceCheckOf(statement) !== undefined
+      ? [insertion(statement.start, `${COUNT_ROWS};`), insertion(statement.end, `;${spaceCheckOf(statement)}`)]
       : []),
     ...(hasProbes && i < statements.length - 1 ? [insertion(statement.end, PROBE)] : []),
   ]);

@@ -41,7 +41,9 @@ if lower($1) in (${quoted(TIMEOUTS)}) then
 original := orrery_host_current_setting(proxy);
 if $2 is not null then result := orrery_host_set_config(proxy, $2, true); end if;
 perform orrery_host_set_config(proxy, original, true);
-if proxy ~ '^tcp' then result := orrery_amount(proxy, $2); end if;
+if proxy ~ '^tcp' then result := orrery_amount(proxy, $2);
+if result::int > (json '${JSON.stringify(SOCKET_OPTIONS)}' -> proxy ->> 'max')::int then return current_setting(proxy); end if;
+end if;
 result := orrery_host_set_config(orrery_setting($1), result, $3);
 else
 result := orrery_host_set_config($1, $2, $3);
@@ -56,7 +58,9 @@ ${replace('pg_reload_conf', '', "bool return orrery_gap('pg_reload_conf() is not
 // A TOASTed rule would take an OID, and so change those of the user's tables, which are part of digests.
 const VIEWS = `
 alter table pg_rewrite alter ev_action set storage main;
-create or replace view pg_catalog.pg_settings as select name, case when orrery_setting(name) = name then ${shown('setting')}
+create or replace view pg_catalog.pg_settings as select name, case when name ~ '^(in_hot_standby|default_transaction_read_only)$'
+then coalesce(nullif(orrery_host_current_setting(regexp_replace(name, '_(?=[^_]*$)', '.'), true), ''), setting)
+when orrery_setting(name) = name then ${shown('setting')}
 else orrery_amount(name, current_setting(name)) end as setting, unit, category, short_desc,
 extra_desc, context, vartype, source, min_val, max_val, enumvals, boot_val, ${shown('reset_val')} as reset_val,
 ${shown('sourcefile')} as sourcefile, sourceline, pending_restart from pg_show_all_settings();

@@ -13,10 +13,12 @@ export const SESSION_TIMEOUTS = [
 ] as const;
 
 /** SHOW prints a socket option without a unit, and Linux's default in place of 0. `unit` is in milliseconds. */
-export const SOCKET_OPTIONS: Readonly<Record<string, { readonly unit: number; readonly fallback: number }>> = {
-  tcp_keepalives_idle: { unit: 1_000, fallback: 7_200 },
-  tcp_keepalives_interval: { unit: 1_000, fallback: 75 },
-  tcp_keepalives_count: { unit: 1, fallback: 9 },
+export const SOCKET_OPTIONS: Readonly<
+  Record<string, { readonly unit: number; readonly fallback: number; readonly max?: number }>
+> = {
+  tcp_keepalives_idle: { unit: 1_000, fallback: 7_200, max: 32_767 },
+  tcp_keepalives_interval: { unit: 1_000, fallback: 75, max: 32_767 },
+  tcp_keepalives_count: { unit: 1, fallback: 9, max: 127 },
   tcp_user_timeout: { unit: 1, fallback: 0 },
 };
 
@@ -56,10 +58,16 @@ export function parseTimeout(name: Timeout, text: string): number | undefined {
   return value < 2 ** 31 ? value || fallback : undefined;
 }
 
-/** Returns a value as SHOW prints it, or undefined if PostgreSQL rejects it. */
+/** PostgreSQL accepts such a value, but Linux does not, so the socket keeps its previous one. */
+export function exceedsKernelLimit(name: Timeout, text: string): boolean {
+  const max = SOCKET_OPTIONS[name]?.max;
+  return max !== undefined && (parseTimeout(name, text) ?? 0) > max;
+}
+
+/** Returns a value as SHOW prints it, or undefined if PostgreSQL or Linux rejects it. */
 export function normalTimeout(name: Timeout, text: string): string | undefined {
   const ms = parseTimeout(name, text);
-  if (name in SOCKET_OPTIONS) return ms?.toString();
+  if (name in SOCKET_OPTIONS) return exceedsKernelLimit(name, text) ? undefined : ms?.toString();
   if (ms === 0) return name === 'deadlock_timeout' ? undefined : '0';
   const unit = Object.entries(UNITS).find(([, size]) => ms !== undefined && ms % size === 0);
   return unit && `${(ms as number) / unit[1]}${unit[0]}`;

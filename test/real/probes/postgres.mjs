@@ -28,6 +28,9 @@ const STATEMENTS = {
     from pg_settings where name in ('deadlock_timeout', 'lock_timeout', 'max_connections', 'tcp_keepalives_idle')`,
   'keep-alive of 0': 'set tcp_keepalives_interval = 0; show tcp_keepalives_interval',
   'keep-alive after a rollback': 'begin; set tcp_keepalives_count = 4; rollback; show tcp_keepalives_count',
+  'keep-alives that Linux rejects': `set tcp_keepalives_count = 127; set tcp_keepalives_count = 128;
+    set tcp_keepalives_idle = 60000; select current_setting('tcp_keepalives_count'), current_setting('tcp_keepalives_idle'),
+    set_config('tcp_keepalives_interval', '10h', false)`,
   'count with a unit': "set tcp_keepalives_count = '3s'",
   set_config: "select set_config('tcp_user_timeout', '1min', true), set_config('tcp_keepalives_idle', '2min', true)",
   'stored by a role': 'create role plain; set role plain; alter role plain set tcp_keepalives_idle = 9',
@@ -40,6 +43,25 @@ const STATEMENTS = {
   'now() in a procedure': `do $$ declare first timestamptz := now(); begin perform pg_sleep(0.1); assert now() = first;
     commit; perform pg_sleep(0.1); assert now() > first and clock_timestamp() - now() > '50ms'; end $$`,
 };
+
+// Each list of queries is followed by an error.
+const [ON, OFF] = [2000, 0].map((ms) => `idle_in_transaction_session_timeout = ${ms}`);
+const ABORTED = {
+  'SET LOCAL': ['begin', `set local ${ON}`],
+  'SET in the query of BEGIN': [`set ${ON}; begin`],
+  set_config: ['begin', "select set_config('idle_in_transaction_session_timeout', '2s', false)"],
+  'SET LOCAL to 0': [`set ${ON}`, 'begin', `set local ${OFF}`],
+  'a committed SET': [`begin; set ${ON}; set local ${OFF}; commit and chain`],
+  'a savepoint': [`begin; set local ${ON}; savepoint a; set local ${OFF}`],
+  'a released savepoint': ['begin', `set local ${ON}; savepoint A; savepoint b`, 'release "a"'],
+  'a rollback to a savepoint': [`begin; set ${ON}; savepoint a; set ${OFF}; savepoint b; rollback to a`],
+};
+
+async function afterError(queries) {
+  const sql = await connect();
+  for (const text of [...queries, 'select 1 / 0']) await sql(text);
+  return Promise.race([sql.ended, sleep(7000, 'open')]);
+}
 
 async function sessions(sql) {
   await sql('select pg_advisory_lock(1)');
@@ -64,6 +86,8 @@ async function sessions(sql) {
     eventually(() => isFree(100)),
   );
   await show('a statement ends without one', isFree(0));
+  const ends = Object.entries(ABORTED).map(([label, queries]) => [label, afterError(queries)]);
+  for (const [label, end] of ends) await show(`idle after ${label} and an error`, end);
 }
 
 async function restarts(sql) {
@@ -88,10 +112,31 @@ async function restarts(sql) {
   }
 }
 
+const MAINTENANCE = [
+  'vacuum full keyed',
+  'vacuum (analyze, full) keyed',
+  'vacuum (full false) keyed',
+  'vacuum full missing',
+  'reindex table keyed',
+  'reindex table flags',
+  'reindex schema public',
+  'cluster keyed using keyed_pkey',
+  'alter table keyed alter id type int8',
+  'alter table keyed add unique (id)',
+  'alter table keyed alter id set statistics 5',
+  'truncate keyed',
+  'create index concurrently if not exists keyed_pkey on keyed (id)',
+  'create index concurrently late on keyed (id)',
+  'select indexrelid::regclass, indisready from pg_index where not indisvalid',
+  'reindex index concurrently keyed_pkey',
+];
+
 async function disk(sql) {
   const grow = "insert into log select repeat('x', 1000) from generate_series(1, 30)";
   await sql(`create table log (line text); create table flags as select generate_series(1, 3) id, 0 n;
     create function grow() returns void language sql as $$ ${grow} $$`);
+  await sql('create table keyed (id int primary key); insert into keyed select generate_series(1, 500)');
+  await sql('vacuum keyed');
   console.log('> fill');
   await eventually(async () => (await sql(grow)) !== 'INSERT 30');
   const count = await sql('select count(*) from log');
@@ -112,6 +157,9 @@ async function disk(sql) {
   await show('other error', sql('select 1 / n from flags where id = $1', [3]));
   await show('results of two statements', (await sql.client.query('select 1; select 2 -- end')).length);
   await show('new connection', (await connect())('select count(*) from flags'));
+  for (const text of MAINTENANCE) await show(text, sql(text));
+  for (const text of ['vacuum full keyed', 'reindex table keyed'])
+    await show(`prepared ${text}`, sql.client.query({ text, name: text }).catch(codeOf));
   console.log('> free');
   await show(
     'inserts work again',

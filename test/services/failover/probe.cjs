@@ -9,6 +9,7 @@ const STATE = `select pg_is_in_recovery(), current_setting('in_hot_standby') a, 
 const CASES = [
   [STATE],
   ['show transaction_read_only', 'show in_hot_standby', 'show default_transaction_read_only'],
+  ["select setting from pg_settings where name in ('in_hot_standby', 'default_transaction_read_only') order by name"],
   ['select count(*) from items'],
   [WRITE, 'update items set id = 2', 'delete from items', 'truncate items'],
   ['select from items for update', "select nextval('items_id_seq')", 'create temp table t ()'],
