@@ -113,7 +113,10 @@ describe('a search', () => {
       const drawn = ['--schedules', String(schedules)];
       const { code, out, err } = search(`${name}.ts`, ...common, ...drawn, '--timeout', limit, '--out', name);
       expect(code).toBe(1);
-      const [, index, seed] = /beats, schedule (\d+) \(seed (x\/\d+)\): it /.exec(err) ?? [];
+      // Losses are announced as they happen, in any order, but the finding is that of the earliest schedule.
+      const [, announced] = /beats, schedule (\d+) \(seed x\/\1\): it /.exec(err) ?? [];
+      const { index, seed } = fileIn(name).findings.find(({ broken }) => broken);
+      expect(index).toBeLessThanOrEqual(Number(announced));
       expect(err).toMatch(new RegExp(`it ${why}, so its worker was terminated`));
       expect(out).toContain('✗ n1 is never down');
       expect(out).toContain('✗ the run ends without an error: it ');
