@@ -53,12 +53,16 @@ export const sizeOf = ({ data }: Segment): number => HEADERS + (data?.length ?? 
 export const toLatin1 = ({ buffer, byteOffset, byteLength }: Uint8Array): string =>
   Buffer.from(buffer, byteOffset, byteLength).toString('latin1');
 
-/** Below this length, a loop is faster than a call of native code. */
-const SHORT = 512;
+/** V8 keeps an array of up to this length on its heap, and would have to move it for native code. */
+const SHORT = 64;
+
+/** It accepts any Uint8Array, which saves creating a Buffer. */
+const latin1Write: (this: Uint8Array, text: string, at: number, length: number) => number =
+  Buffer.prototype.latin1Write;
 
 /** Converts the `data` of a segment to bytes, in `target` or in new memory. */
 export function fromLatin1(data: string, target: Uint8Array = new Uint8Array(data.length)): Uint8Array {
-  if (data.length >= SHORT) Buffer.from(target.buffer, target.byteOffset, target.length).write(data, 'latin1');
+  if (data.length > SHORT) latin1Write.call(target, data, 0, data.length);
   else for (let i = 0; i < data.length; i++) target[i] = data.charCodeAt(i);
   return target;
 }
