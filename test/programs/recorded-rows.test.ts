@@ -25,3 +25,16 @@ test('a client whose awaited operation is withheld keeps waiting', async () => {
   };
   expect([await exitWith(1), await exitWith(2)]).toEqual(['running', 0]);
 });
+
+test('an error leaves the outcome of an operation unknown, unless it is marked as a definite failure', async () => {
+  const folder = project({
+    'main.mjs': `const isDefiniteFailure = (error) => error.message === 'full';
+      const cases = [['full', { isDefiniteFailure }], ['late', { isDefiniteFailure }], ['full'], ['full', { definite: 1 }]];
+      for (const [text, options] of cases)
+        try { await orrery.operation({ f: 'write' }, () => Promise.reject(new Error(text)), options); }
+        catch (error) { console.log(error.message); }`,
+  });
+  const { operations, states } = await simulate(folder, { app: { main: 'main.mjs' } }, { duration: '1s' });
+  expect(operations.map(({ outcome }) => outcome)).toEqual(['fail', 'info', 'info']);
+  expect(states.app.output).toEqual(['full', 'late', 'full', expect.stringContaining('isDefiniteFailure')]);
+});

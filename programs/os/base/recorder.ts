@@ -2,7 +2,7 @@
  * Records the calls of client libraries as the history of a run, without changes to the program. See http-calls.ts,
  * redis-commands.ts and sql-queries.ts.
  */
-import type { Invocation } from '../../../sim/index.ts';
+import { checkOptions, ConfigError, type Invocation } from '../../../sim/index.ts';
 
 /** The outcome of an operation. `info` means that the request may or may not have taken effect. */
 export type Ending = 'ok' | 'fail' | 'info';
@@ -73,6 +73,25 @@ export async function recorded<T>(
     operation.end(ending(error), (error as Error | undefined)?.message);
     throw error;
   }
+}
+
+interface OperationOptions {
+  /** Whether an error means that the operation certainly had no effect. */
+  readonly isDefiniteFailure?: (error: unknown) => boolean;
+}
+
+/** Implements `orrery.operation`. */
+export function programOperation<T>(
+  recorder: Recorder,
+  invocation: Invocation,
+  work: () => Promise<T> | T,
+  options: OperationOptions = {},
+): Promise<T> {
+  checkOptions(options, { isDefiniteFailure: true }, 'orrery.operation');
+  const { isDefiniteFailure = () => false } = options;
+  if (typeof isDefiniteFailure !== 'function')
+    throw new ConfigError('orrery.operation: isDefiniteFailure', isDefiniteFailure, 'a function that takes the error');
+  return recorded(recorder, invocation, work, (error) => (isDefiniteFailure(error) === true ? 'fail' : 'info'));
 }
 
 /** Normalises a value for checks. A numeric string becomes a number, because Redis returns counters as strings. */

@@ -2,18 +2,9 @@
  * Connects a machine to its node, from one boot to the next crash. Segments are ordinary messages, the event loop is
  * one named timer, and files are records on the node's disk, so all faults, checks and searches apply.
  */
-import type {
-  Context,
-  Invocation,
-  NodeRef,
-  Op,
-  Signal,
-  SimulationGap,
-  World,
-  SetUpProblems,
-} from '../../../sim/index.ts';
+import type { Context, NodeRef, Op, Signal, SimulationGap, World, SetUpProblems } from '../../../sim/index.ts';
 import type { Storage } from '../files/storage.ts';
-import { recorded, type Recorder } from '../base/recorder.ts';
+import { programOperation, type Recorder } from '../base/recorder.ts';
 import type { TrafficWatcher } from '../network/network.ts';
 import { sizeOf, type Segment } from '../network/segment.ts';
 import { activityListeners } from '../base/activity.ts';
@@ -128,7 +119,7 @@ export class Incarnation implements Host {
     };
     this.api = {
       publish: (facts: Readonly<Record<string, unknown>>) => this.publish(facts),
-      operation: <T>(invocation: Invocation, work: () => Promise<T> | T) => recorded(this.recorder, invocation, work),
+      operation: programOperation.bind(undefined, this.recorder),
     };
     this.machine = new Machine(this, programs[this.name] as Program, (text, detail) => this.fold(text, detail));
   }
