@@ -12,6 +12,8 @@ import { native } from './native-stdlib.mjs';
 import { ROOT, SHORT } from './sources.mjs';
 
 const MODELS = { in: 'compat/models.ts', out: 'models/index' };
+/** Production code imports it, so it shares no chunk with the engine, and is also built as CommonJS. */
+const ASSERT = 'programs/assert/index.ts';
 const PRODUCT = [
   'sim/index.ts',
   'sim/testing/index.ts',
@@ -58,7 +60,7 @@ function subpaths() {
     ]);
   return [...new Map([...topics, ...listed])]
     .map(([out, source]) => ({ in: source, out }))
-    .filter((entry) => existsSync(join(ROOT, entry.in)) && entry.in !== MODELS.in && !PRODUCT.includes(entry.in));
+    .filter((entry) => existsSync(join(ROOT, entry.in)) && ![MODELS.in, ASSERT, ...PRODUCT].includes(entry.in));
 }
 
 /** Only the exported names of a subpath are needed, so only the files of its own folder are read. */
@@ -155,6 +157,8 @@ export async function buildEngine(folder) {
       plugins: [native, COMMANDS_TOGETHER],
     }),
     build({ ...shared, entryPoints: BENCH, chunkNames: join('bench', 'chunks', '[name]-[hash]'), plugins: [native] }),
+    build({ ...shared, entryPoints: [ASSERT] }),
+    build({ ...shared, entryPoints: [ASSERT], splitting: false, format: 'cjs', outExtension: { '.js': '.cjs' } }),
     writeSubpaths(folder),
   ]);
   return Object.keys(product.metafile.inputs);

@@ -3,7 +3,7 @@
  * and the type declarations. It does nothing if no source has changed since the last build. Usage: node
  * scripts/build.mjs
  */
-import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { copyFileSync, existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { spawn } from 'node:child_process';
 import { pathToFileURL } from 'node:url';
@@ -33,6 +33,7 @@ async function buildTypes(folder) {
   const { exports } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8'));
   const entries = Object.values(exports).flatMap((entry) => entry.types?.replace('./dist/types/', '') ?? []);
   pruneTypes(join(folder, 'types'), entries);
+  copyFileSync(join(folder, 'types/programs/assert/index.d.ts'), join(folder, 'types/programs/assert/index.d.cts'));
 }
 
 /**

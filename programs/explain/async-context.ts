@@ -6,7 +6,7 @@
 import { asyncInternals, type AsyncTracker } from '../node/realm/async-state.ts';
 import { AsyncStack } from './async-stack.ts';
 import type { LoggedCall } from './call-book.ts';
-import type { SourceFrames } from './source-frames.ts';
+import type { SourceFrames } from '../node/source-frames.ts';
 
 /** One execution of a callback, and the one that scheduled it. Ids increase. */
 export interface Activation {

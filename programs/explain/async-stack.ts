@@ -1,7 +1,7 @@
 /** A stack that continues across `await` and callbacks. Most are never read, so frames are resolved on demand. */
 import type { SourceFrame } from '../../sim/trace/call-log.ts';
 import { captureSites } from '../node/realm/stack-traces.ts';
-import type { SourceFrames } from './source-frames.ts';
+import type { SourceFrames } from '../node/source-frames.ts';
 
 const CAPTURED_FRAMES = 40;
 const KEPT_FRAMES = 16;

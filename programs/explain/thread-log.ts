@@ -8,7 +8,7 @@ import type { ObservedOperation, ThreadObserver } from '../os/base/observer.ts';
 import { AsyncContext, type Context } from './async-context.ts';
 import { isUsers, onlyOf, shortened, type CallBook, type LoggedCall } from './call-book.ts';
 import { Drivers } from './drivers.ts';
-import { SourceFrames } from './source-frames.ts';
+import { SourceFrames } from '../node/source-frames.ts';
 
 interface Incident {
   readonly event: ProcessEvent;
@@ -111,6 +111,13 @@ export class ThreadLog implements ThreadObserver {
       suspect.data.packageFrame = packageFrame;
     this.lastError = { event, suspect };
     this.book.addEvent(event, suspect);
+  }
+
+  assertionFailed(check: string, frames: readonly SourceFrame[]): () => void {
+    const context = this.async.capture();
+    const event = { ...this.eventOf('assertion', context, frames), check };
+    const suspect = this.suspectOf(context);
+    return () => this.book.addEvent(event, suspect);
   }
 
   exiting(): void {

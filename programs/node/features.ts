@@ -1,4 +1,5 @@
 /** Lists the features of a thread. They are installed in this order. */
+import { assertionsFeature } from './assertions.ts';
 import { cryptoFeature } from './crypto/feature.ts';
 import { filesFeature } from './files/feature.ts';
 import { http2Feature } from './http2/feature.ts';
@@ -22,6 +23,7 @@ const partsOf = (thread: Thread, { network, files }: Kernel): readonly Feature[]
   sqliteFeature(thread),
   http2Feature(thread),
   threadsFeature(thread),
+  assertionsFeature(thread),
   recordingFeature(thread),
   responsesFeature(thread),
   ...isolationFeatures(thread),

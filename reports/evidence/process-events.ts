@@ -25,11 +25,11 @@ const distinct = (events: readonly EvidenceEvent[]): EvidenceEvent[] =>
 const few = (events: readonly EvidenceEvent[]): EvidenceEvent[] =>
   distinct(events).filter((_, i, all) => i < MAX_EVENTS - 1 || i === all.length - 1);
 
-export function processEvents({ graph, until, faults }: Scope): readonly EvidenceEvent[] {
+export function processEvents({ graph, until, faults, verdict }: Scope): readonly EvidenceEvent[] {
   const logged = (graph.result.callLog?.events ?? []).filter(({ at }) => at <= until);
   const errors = logged.flatMap((event): EvidenceEvent[] => {
     const { kind, at, node, message = '', failedCall } = event;
-    if (kind === 'start' || kind === 'exit') return [];
+    if (kind === 'start' || kind === 'exit' || kind === 'assertion') return [];
     if (event.damage) return [{ at, kind: 'error', where: node, text: event.damage.text, isBad: true }];
     const [call, what] = [graph.get(failedCall), kind === 'unhandledRejection' ? 'rejection' : 'error'];
     const text = `nothing handled the ${what}: ${oneLine(message)}`;
@@ -61,7 +61,21 @@ export function processEvents({ graph, until, faults }: Scope): readonly Evidenc
     if (signal === undefined && (code !== 0 || at > (starts.get(node)?.at(-1)?.at ?? 0))) return [];
     return [{ at, kind, where: node, text: `exits with ${signal ?? 'code 0'}`, isKey: true }];
   });
-  return [errors, exits, stops, restarts].flatMap(few);
+  const assertions = logged.flatMap((event): EvidenceEvent[] => {
+    const { at, node, check } = event;
+    if (check !== verdict.check) return [];
+    return [
+      {
+        at,
+        kind: 'error',
+        where: node,
+        text: `violates ${oneLine(check)}`,
+        isBad: true,
+        frames: framesOf(graph, event),
+      },
+    ];
+  });
+  return [assertions, errors, exits, stops, restarts].flatMap(few);
 }
 
 /** Returns the error output nearest to `times`, unless one of `events` already has it. */

@@ -46,7 +46,10 @@ export function suspectsOf(scope: Scope): readonly Suspect[] {
     return received.slice(-1).map((call) => ({ call, weight: 90 }));
   }
   const errors = (graph.result.callLog?.events ?? []).filter(({ at, message }) => at <= until && message !== undefined);
-  const fatal = errors.flatMap(({ failedCall, previous, parent }) => graph.get(failedCall ?? previous ?? parent) ?? []);
+  const assertions = graph.result.callLog?.events.filter(({ check }) => check === verdict.check) ?? [];
+  const fatal = [...assertions, ...errors].flatMap(
+    ({ failedCall, previous, parent }) => graph.get(failedCall ?? previous ?? parent) ?? [],
+  );
   // An invariant that fails at an uncaught error, and an SLO, are not about data.
   const isAboutData = verdict.kind !== 'slo' && errors.at(-1)?.at !== until;
   const found = [

@@ -80,8 +80,8 @@ export function checkLines({ verdicts, notApplicable = [], evidence }: RunResult
   const margin = ' '.repeat(INDENT.length + nameWidth + 4);
   const marks = { held: paint.good('✓'), violated: paint.bad('✗'), undecided: paint.warn('?') };
   const skipped = notApplicable.map(
-    ({ check, idle }) =>
-      `${INDENT}– ${shorten(printable(check), 2 * MAX_CHECK_WIDTH).padEnd(nameWidth)}  ${idle === true ? 'skipped: it received no such requests' : 'does not apply without faults'}`,
+    ({ check, idle, unmet }) =>
+      `${INDENT}– ${shorten(printable(check), 2 * MAX_CHECK_WIDTH).padEnd(nameWidth)}  ${idle === true ? 'skipped: it received no such requests' : unmet ? 'not met in this run' : 'does not apply without faults'}`,
   );
   const evaluated = verdicts.flatMap((verdict) => {
     const { check, status, message, witness, measured, scopes } = verdict;

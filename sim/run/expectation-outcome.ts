@@ -1,6 +1,7 @@
 /** Compares the verdicts of a run with what its scenario expects. */
 import { ConfigError } from '../base/errors.ts';
 import { hint } from '../base/nearest.ts';
+import { isAssertionName } from '../check/core/assertions.ts';
 import { isCheckNamed } from '../check/core/check-id.ts';
 import { titleAndId } from '../check/core/built-in-ids.ts';
 import { GOODPUT_RECOVERS } from '../check/goodput.ts';
@@ -59,7 +60,9 @@ export function compareExpectation(
 function rejectUnknown(names: readonly string[], known: readonly Named[]): void {
   // The default recovery check exists only in runs whose faults heal, so naming it is never a mistake.
   const recovery = [GOODPUT_RECOVERS, titleAndId(GOODPUT_RECOVERS).id];
-  const unknown = names.find((name) => !recovery.includes(name) && matching(known, name).length === 0);
+  const unknown = names.find(
+    (name) => !recovery.includes(name) && !isAssertionName(name) && matching(known, name).length === 0,
+  );
   if (unknown === undefined) return;
   const titles = known.map(({ check }) => check);
   throw new ConfigError('expect', unknown, `the name of a check: ${titles.join(', ')}${hint(unknown, titles)}`);

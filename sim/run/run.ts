@@ -7,6 +7,7 @@ import { ConfigError, SimulationError } from '../base/errors.ts';
 import { guarded, isConfigOrInternalError } from '../base/guarded.ts';
 import { oneOf } from '../base/one-of.ts';
 import type { Micros } from '../base/time.ts';
+import { assertionsIn } from '../check/core/assertions.ts';
 import { undecidedAfterGaps } from '../check/core/gaps.ts';
 import { setUpVerdicts, setUpWarnings } from '../check/core/set-up-problems.ts';
 import { startUpVerdicts } from '../check/core/start-up.ts';
@@ -255,7 +256,8 @@ export function evaluate(scenario: Scenario, world: World, options: RunOptions, 
   const faults = planned.map((fault) => faultOutcome(fault, injector, world, known?.timings.get(fault.id)));
   const late = planned.filter(({ at, after }) => at >= engine.reached && after === undefined).map(({ id }) => id);
   const evaluated = board.finish(faults, () => faultless(scenario, options));
-  const finished = recovery.judged(withoutIdleComponents(evaluated, checks), requests);
+  const asserted = assertionsIn(world);
+  const finished = [...recovery.judged(withoutIdleComponents(evaluated, checks), requests), ...asserted.verdicts];
   const verdicts = withoutVacuousPasses(
     undecidedIfFaultsMissed(isBaseline ? withoutUnmetCoverage(finished) : finished, late),
     world,
@@ -265,7 +267,7 @@ export function evaluate(scenario: Scenario, world: World, options: RunOptions, 
   return conclude(scenario, world, options, {
     ...ended,
     faults,
-    notApplicable: skippedChecks(declared, verdicts),
+    notApplicable: [...skippedChecks(declared, verdicts), ...asserted.unmet],
     verdicts: undecidedAfterGaps(
       [
         ...undecidedIfStepsMissed(verdicts, known?.missed),

@@ -86,6 +86,7 @@ export function coverageOf(result: RunResult, unevaluated: readonly string[] = [
   for (const { check, kind, status } of result.verdicts) {
     if (kind === 'sometimes') sometimes[check] = { runs: 1, held: status === 'held' ? 1 : 0 };
   }
+  for (const { check, unmet } of result.notApplicable ?? []) if (unmet) sometimes[check] = { runs: 1, held: 0 };
   const families = new Set(planned.map(familyOf));
   const mix = FAULT_FAMILIES.filter((family) => families.has(family)).join('+');
   const ok = result.operations.filter(({ outcome }) => outcome === 'ok').length;

@@ -1,4 +1,5 @@
 /** Matchers for Jest, Vitest and other test runners with `expect.extend`: `expect(run(scenario, options)).toHold()`. */
+import { isAssertionName } from '../check/core/assertions.ts';
 import { isCheckNamed } from '../check/core/check-id.ts';
 import type { Verdict } from '../check/core/verdict.ts';
 import { ConfigError } from '../base/errors.ts';
@@ -54,7 +55,11 @@ function toHold(received: unknown, options: HoldOptions = {}): MatcherResult {
 function toViolate(received: unknown, check?: string, options: ReplayOptions = {}): MatcherResult {
   const result = resultFrom(received, 'toViolate');
   const names = result.verdicts.map((verdict) => verdict.check);
-  if (check !== undefined && !result.verdicts.some((verdict) => isCheckNamed(verdict, check))) {
+  if (
+    check !== undefined &&
+    !isAssertionName(check) &&
+    !result.verdicts.some((verdict) => isCheckNamed(verdict, check))
+  ) {
     throw new ConfigError('toViolate: check', check, `one of ${names.join(', ')}${hint(check, names)}`);
   }
   const asked =

@@ -67,9 +67,11 @@ export interface ProgramCall extends Origin {
   readonly reason?: string;
 }
 
-/** The start or the end of a process, an error that no code caught, or a file that is damaged after a boot. */
+/** The start or the end of a process, an error that no code caught, a failed assertion, or a file that is damaged after a boot. */
 export interface ProcessEvent extends Origin {
-  readonly kind: 'start' | 'exit' | 'uncaughtException' | 'unhandledRejection' | 'damage';
+  readonly kind: 'start' | 'exit' | 'uncaughtException' | 'unhandledRejection' | 'damage' | 'assertion';
+  /** The name of the failed assertion. */
+  readonly check?: string;
   readonly at: Micros;
   readonly node: string;
   /** The error, without its stack trace. An exit has it if an uncaught error ended the process. */

@@ -153,6 +153,11 @@ describe.each(ways)('installed from %s', (way, source) => {
     folder = project(way.replaceAll(' ', '-'), source(), 'fast-check@4');
   });
 
+  test('orrery/assert can be imported and required, and does nothing', () => {
+    const code = `require('orrery/assert').always(false, 'a'); import('orrery/assert').then((all) => console.log(all.unreachable('b')))`;
+    expect(command(folder, process.execPath, '--no-experimental-require-module', '-e', code)).toContain('undefined');
+  });
+
   test('its command runs a bundled scenario', () => {
     expect(command(folder, 'npx', 'orrery', 'run', 'split-brain')).toContain('✓ split-brain  EXPECTED FAILURE');
   });

@@ -37,6 +37,7 @@ export const SIM_LAYERS: readonly (readonly string[])[] = [
 /** The public entry points, whose exports are the package's API. */
 export const ENTRY_POINTS: readonly string[] = [
   'sim/index.ts',
+  'programs/assert/index.ts',
   'sim/testing/index.ts',
   'models/index.ts',
   'design/index.ts',
@@ -67,9 +68,10 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   'reports/workbench': ['reports/', 'sim/base/', 'sim/metrics/', 'sim/index.ts', 'sim/search/', 'design/'],
   programs: ['sim/index.ts', 'programs/', 'services/base/'],
   'programs/index.ts': ['programs/', 'services/'],
-  'programs/os': ['sim/index.ts'],
+  'programs/os': ['sim/index.ts', 'sim/check/core/assertions.ts'],
+  'programs/assert': [],
   'programs/wasi': ['sim/index.ts', 'programs/os/'],
-  'programs/node': ['sim/index.ts', 'sim/base/word-list.ts', 'programs/os/', 'programs/wasi/'],
+  'programs/node': ['sim/index.ts', 'programs/assert/', 'sim/base/word-list.ts', 'programs/os/', 'programs/wasi/'],
   'programs/clients': [
     'sim/index.ts',
     'sim/base/word-list.ts',
@@ -117,6 +119,7 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
 export const MAY_IMPORT_TYPES: Readonly<Record<string, readonly string[]>> = {
   reports: ['sim/', 'learn/predict/prediction.ts'],
   'programs/os': ['sim/trace/call-log.ts'],
+  'programs/node': ['sim/trace/call-log.ts'],
   programs: ['sim/trace/call-log.ts'],
   'reports/page': ['sim/'],
   'reports/workbench': ['sim/'],

@@ -18,6 +18,8 @@ export interface MachineServices {
   wall(): number;
   /** Returns a random number in [0, 1). */
   random(): number;
+  /** Runs an outgoing action, or defers it while the process is blocked. A crash discards deferred actions. */
+  out(act: () => void): void;
   /** Records the version or digest of something that the run depends on. */
   uses(name: string, version: string): void;
   /** Records the rejection of an addon or a child process, whose error the program may catch. */

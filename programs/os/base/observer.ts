@@ -1,4 +1,5 @@
 /** What a machine reports in the run that explains a failure. Other runs have no observer. Observing never changes a run. */
+import type { SourceFrame } from '../../../sim/trace/call-log.ts';
 
 export interface ObservedOperation {
   /** Reports that the code that follows is not part of the operation. Without this, only the next request is. */
@@ -12,6 +13,8 @@ export interface ThreadObserver {
   turnEnded(): void;
   /** `promise` is given for an unhandled rejection. */
   uncaught(error: unknown, promise?: object): void;
+  /** Returns the function that logs the failure, for when the process is not blocked. */
+  assertionFailed(check: string, frames: readonly SourceFrame[]): () => void;
   /** Called by `process.exit`. */
   exiting(): void;
 }

@@ -10,6 +10,8 @@ import {
   SET_UP_PROBLEMS,
   type ReportsSetUp,
 } from '../../../sim/index.ts';
+import { ASSERTIONS, type ReportsAssertions } from '../../../sim/check/core/assertions.ts';
+import { assertionLogOf } from '../base/assertion-log.ts';
 import { SEGMENT_KINDS, type Segment } from '../network/segment.ts';
 import { Incarnation, WAKE, type ProgramWorld } from './incarnation.ts';
 import type { ProgramProtocol, ProgramState } from './state.ts';
@@ -29,7 +31,7 @@ const fresh = (): ProgramState => ({
 export function programActor(
   cluster: ProgramWorld,
   machine: string,
-): Actor<ProgramState, ProgramProtocol> & ReportsStartUp & ReportsGaps & ReportsSetUp {
+): Actor<ProgramState, ProgramProtocol> & ReportsStartUp & ReportsGaps & ReportsSetUp & ReportsAssertions {
   const hosted = (ctx: Ctx): Incarnation => cluster.running.get(ctx.self.id) as Incarnation;
   const take = (state: ProgramState, segment: Segment, ctx: Ctx): void => {
     const life = hosted(ctx);
@@ -65,6 +67,7 @@ export function programActor(
   });
   return {
     ...actor,
+    [ASSERTIONS]: assertionLogOf(cluster.world),
     [START_UP_FAILURE]: (node, now) => cluster.running.get(node)?.startUps.failure(now),
     [SIMULATION_GAP]: () => cluster.running.get(machine)?.gap,
     [SET_UP_PROBLEMS]: () => cluster.running.get(machine)?.setUpProblems,

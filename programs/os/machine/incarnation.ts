@@ -346,8 +346,7 @@ export class Incarnation implements Host {
 
   // Waiting for the disk.
 
-  /** Runs an outgoing action, or defers it while the process is blocked. */
-  private out(act: () => void): void {
+  out(act: () => void): void {
     if (this.isBlocked) this.held.push(act);
     else act();
   }

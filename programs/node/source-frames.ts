@@ -3,12 +3,12 @@ import { readFileSync } from 'node:fs';
 import { SourceMap, type SourceMapPayload, type SourceMapping } from 'node:module';
 import { dirname, resolve } from 'node:path/posix';
 import type { SourceFrame } from '../../sim/trace/call-log.ts';
-import { fileOf } from '../node/modules/sources.ts';
-import { cached } from '../node/project/file-view.ts';
-import { isTypeScript } from '../node/project/tsconfig.ts';
-import { evaluatedText } from '../node/realm/assignments.ts';
-import { packageOf } from '../node/runtime/culprit.ts';
-import type { Thread } from '../node/runtime/thread.ts';
+import { fileOf } from './modules/sources.ts';
+import { cached } from './project/file-view.ts';
+import { isTypeScript } from './project/tsconfig.ts';
+import { evaluatedText } from './realm/assignments.ts';
+import { packageOf } from './runtime/culprit.ts';
+import type { Thread } from './runtime/thread.ts';
 import { asHost } from '../os/base/as-host.ts';
 import { ifReadable, pathFrom } from '../os/base/host-paths.ts';
 
