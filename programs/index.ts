@@ -34,6 +34,8 @@ export type { MachinesOptions } from './machines-options.ts';
 export type { SetupOptions } from './setup/options.ts';
 export type { MaelstromOptions } from './maelstrom/options.ts';
 export { maelstrom, maelstromIn } from './maelstrom/scenario.ts';
+export type { WorkloadOptions } from './workload-options.ts';
+export { workload, workloadIn } from './workload.ts';
 export type { ProgramProtocol, ProgramState } from './os/machine/state.ts';
 export type { DnsChange, DnsNameOptions } from './os/network/options.ts';
 export type { Segment, SegmentKind } from './os/network/segment.ts';

@@ -101,11 +101,12 @@ function unknownSubpathMessage(path: string): string {
   return `cannot resolve ${path}: ${hint}`;
 }
 
-/** Returns a module whose `machines` and `maelstrom` resolve program paths relative to `folder`. */
+/** Returns a module whose `machines`, `maelstrom` and `workload` resolve program paths relative to `folder`. */
 const programsSeenFrom = (folder: string): string => `
 export * from ${JSON.stringify(PROGRAMS.url)};
-import { machinesIn, maelstromIn } from ${JSON.stringify(PROGRAMS.url)};
+import { machinesIn, maelstromIn, workloadIn } from ${JSON.stringify(PROGRAMS.url)};
 export const maelstrom = /* @__PURE__ */ maelstromIn(${JSON.stringify(FOLDER + folder)});
+export const workload = /* @__PURE__ */ workloadIn(${JSON.stringify(FOLDER + folder)});
 export const machines = /* @__PURE__ */ machinesIn(${JSON.stringify(FOLDER + folder)});`;
 
 /** Marks the entry points as external, with the URLs from which this process loaded them. */

@@ -1,0 +1,132 @@
+/** Each workload holds for a correct adapter, and finds the bug of a broken one. */
+import { join } from 'node:path';
+import { expect, test } from '@jest/globals';
+import { redis, runFile, workload } from '../../programs/index.ts';
+import { crash, nemesisOf, pause, s } from '../../sim/index.ts';
+import { temporaryProjects } from './project.ts';
+
+const ADAPTER = `const { BUG } = process.env;
+const ask = (...words) => new Promise((resolve, reject) => {
+  const socket = require('net').connect(6379, 'cache').on('error', reject);
+  socket.once('data', (data) => {
+    socket.end();
+    resolve(/^[$*]-1/.test(data) ? null : String(data).trim().split('\\r\\n').at(-1).replace(/^[:+]/, ''));
+  }).write(words.join(' ') + '\\r\\n');
+});
+const poll = (next, run) => setInterval(async () => {
+  if (BUG === 'stall' && process.uptime() > 6) return;
+  const id = await next();
+  if (id === null || (BUG === 'drop' && id === '2' && !process.env.HOSTNAME.endsWith('ber-1'))) return;
+  await run(BUG === 'corrupt' && id === '2' ? 'x' : id);
+  if (BUG === 'twice') await run(id);
+}, 300);
+const push = async (id) => {
+  if (BUG === 'hang' && id > 2) await new Promise(() => {});
+  await ask('RPUSH', 'q', id);
+  if (id === 2 && (BUG === 'unknown' || BUG === 'definite')) throw new Error(BUG);
+};
+let cached, offset = 0;
+module.exports = BUG === 'empty' ? {} : {
+  isDefiniteFailure: (error) => error.message === 'definite',
+  enqueue: push,
+  handle: (run) => poll(() => ask('LPOP', 'q'), run),
+  publish: push,
+  subscribe: (run) => poll(() => ask('LINDEX', 'q', offset).then((id) => (id && offset++, id)), run),
+  acquire: () => ask('SET', 'lock', 1, 'NX', { short: 'PX 20', eternal: '' }[BUG] ?? 'PX 1000'),
+  release: (grant) => grant === 'OK' && BUG !== 'short' && ask('DEL', 'lock'),
+  add: async (n) => { await ask('INCRBY', 'x', n); if (BUG === 'twice') await ask('INCRBY', 'x', n); },
+  write: (value) => ask('SET', 'x', value),
+  read: () => (BUG === 'stale' ? (cached ??= ask('GET', 'x')) : ask('GET', 'x')),
+};`;
+
+const CASES = [
+  ['queue', 'none', { delivery: 'exactly-once' }, []],
+  ['queue', 'drop', {}, ['every accepted job is handled']],
+  ['queue', 'twice', {}, []],
+  ['queue', 'twice', { delivery: 'exactly-once' }, ['no job is handled twice']],
+  ['queue', 'stall', { instances: 1 }, ['jobs are handled after the drain']],
+  ['queue', 'hang', {}, ['operations succeed after the drain']],
+  ['queue', 'unknown', {}, []],
+  ['queue', 'definite', {}, ['no unexpected job is handled']],
+  ['pubsub', 'none', { delivery: 'exactly-once' }, []],
+  ['pubsub', 'drop', {}, []],
+  ['pubsub', 'drop', { delivery: 'at-least-once' }, ['every accepted message is received']],
+  ['pubsub', 'corrupt', {}, ['no unexpected message is received']],
+  ['pubsub', 'stall', {}, ['messages are received after the drain']],
+  ['lock', 'none', {}, []],
+  ['lock', 'eternal', {}, []],
+  ['lock', 'short', {}, ['at most one client holds the lock']],
+  ['lock', 'short', { lease: '19ms' }, []],
+  ['counter', 'none', {}, []],
+  ['counter', 'twice', {}, ['linearizable counter']],
+  ['register', 'none', {}, []],
+  ['register', 'stale', {}, ['linearizable register']],
+];
+
+const folder = temporaryProjects()({
+  'lib/adapter.cjs': ADAPTER,
+  'all.ts': `import { redis, workload } from 'orrery/programs';
+    const base = { adapter: 'lib/adapter.cjs', machines: { cache: redis({ persistence: 'aof-always' }) }, load: '4s', drain: '3s' };
+    const empty = workload({ ...base, name: 'empty', kind: 'queue', env: { BUG: 'empty' } });
+    export default [empty, ${CASES.map(([kind, BUG, options], i) => `workload({ ...base, ...${JSON.stringify({ name: `c${i}`, kind, env: { BUG }, ...options })} })`).join()}];`,
+});
+
+const runCase = (scenario, faults = []) => runFile(join(folder, 'all.ts'), { scenario, seed: '1', faults });
+const caseOf = (kind, bug) => `c${CASES.findIndex((one) => one[0] === kind && one[1] === bug)}`;
+const violatedIn = ({ verdicts }) => verdicts.filter(({ status }) => status === 'violated').map(({ check }) => check);
+
+test.each(CASES.map((one, i) => [...one, `c${i}`]))(
+  '%s with the bug %s and %j violates %j @slow',
+  async (_kind, _bug, _options, expected, name) => {
+    const result = await runCase(name);
+    expect(violatedIn(result)).toEqual(expected);
+    expect(result.status).toBe(expected.length === 0 ? 'held' : 'violated');
+  },
+);
+
+test.each([
+  ['a crash loses a job that was popped', 'queue', 'none', crash, ['every accepted job is handled']],
+  ['a lock passes on when its holder crashes', 'lock', 'none', crash, []],
+  ['a lock without a TTL stays taken', 'lock', 'eternal', crash, ['operations succeed after the drain']],
+  ['a paused holder outlives its TTL', 'lock', 'none', pause, ['at most one client holds the lock']],
+])('%s @slow', async (_, kind, bug, fault, expected) => {
+  const name = caseOf(kind, bug);
+  const { client, invokedAt } = (await runCase(name)).operations.find(({ background }) => background);
+  expect(violatedIn(await runCase(name, [fault({ node: client, at: invokedAt + 1_000, for: '2s' })]))).toEqual(
+    expected,
+  );
+});
+
+test('a fault that cuts the drain short leaves liveness undecided @slow', async () => {
+  const faults = [crash({ node: 'cache', at: '3s', for: '18900ms' })];
+  expect((await runCase(caseOf('counter', 'none'), faults)).status).toBe('undecided');
+});
+
+test('an adapter without the functions is undecided, and they are named @slow', async () => {
+  const { status, verdicts } = await runCase('empty');
+  expect(status).toBe('undecided');
+  expect(verdicts.find(({ check }) => check === 'producer starts').message).toContain('enqueue and handle');
+});
+
+const base = { kind: 'queue', adapter: join(folder, 'lib/adapter.cjs'), machines: { cache: redis() } };
+
+test('a search spares the load, and its faults end with the load phase', () => {
+  const { limits, topology } = nemesisOf(workload({ ...base, load: '9s', nemesis: { limits: { spare: ['cache'] } } }));
+  expect(limits.spare).toEqual(['cache', 'producer']);
+  expect(topology.end - limits.quietAfter).toBe(s(9));
+});
+
+test.each([
+  ['kind', { kind: 'stack' }],
+  ['adapter', { adapter: 'missing.js' }],
+  ['machines', { machines: { worker: redis() } }],
+  ['lease', { lease: '1s' }],
+  ['delivery', { delivery: 'once' }],
+  ['delivery', { kind: 'lock', delivery: 'exactly-once' }],
+  ['instances', { kind: 'lock', instances: 1 }],
+  ['load', { load: '1s' }],
+  ['interval', { interval: '1m' }],
+  ['nemesis.limits', { nemesis: { limits: { quietAfter: '1s' } } }],
+])('rejects an invalid %s', (field, options) => {
+  expect(() => nemesisOf(workload({ ...base, ...options }))).toThrow(`workload.${field}`);
+});
