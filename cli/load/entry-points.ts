@@ -49,6 +49,7 @@ export const ENTRY_POINTS: readonly EntryPoint[] = [
   entry('orrery/design', 'design/index'),
   entry('orrery/scenarios', 'scenarios/index'),
   entry('orrery/programs', 'programs/index'),
+  entry('orrery/assert', 'programs/assert/index', 'dist/programs/assert/index.js'),
 ];
 
 const PROGRAMS = ENTRY_POINTS.find(({ name }) => name === 'orrery/programs') as EntryPoint;

@@ -54,12 +54,11 @@ export async function followed<T>(listener: Listener, answer: T): Promise<Awaite
 export const silence = (): Promise<never> => new Promise(() => undefined);
 
 /** Runs `work` and records it as an operation. */
-export async function recorded<T>(
+async function recorded<T>(
   recorder: Recorder,
   invocation: Invocation,
   work: () => Promise<T> | T,
-  ending: (error: unknown) => Ending = () => 'info',
-  output: (result: T) => unknown = (result) => result,
+  ending: (error: unknown) => Ending,
 ): Promise<T> {
   const operation = recorder.begin(invocation);
   if (operation === undefined) return silence();
@@ -67,7 +66,7 @@ export async function recorded<T>(
     const started = work();
     operation.detach?.();
     const result = await started;
-    operation.end('ok', plain(output(result)));
+    operation.end('ok', plain(result));
     return result;
   } catch (error) {
     operation.end(ending(error), (error as Error | undefined)?.message);
