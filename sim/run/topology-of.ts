@@ -47,7 +47,7 @@ export function nemesisOf(scenario: Scenario, given?: Readonly<Record<string, un
     nodes: world.nodes.map(({ id, role, zone, region, actor, component, throttles }) => {
       const { versions, process } = actor.spec;
       const group = (actor.spec as { readonly [REPLICA_GROUP]?: string })[REPLICA_GROUP];
-      const members = replicatedOf({ actor })?.members;
+      const service = replicatedOf({ actor });
       return {
         id,
         role,
@@ -57,7 +57,8 @@ export function nemesisOf(scenario: Scenario, given?: Readonly<Record<string, un
         ...(versions === undefined ? {} : { versions }),
         ...(process && { hasProcess: true as const }),
         ...(group === undefined ? {} : { group }),
-        ...(members && { members }),
+        ...(service && { members: service.members, takeoverTime: service.takeoverTime }),
+        ...(service && !service.failOver && { elects: true as const }),
         ...(throttles && { throttles }),
       };
     }),

@@ -22,6 +22,7 @@ import type { Scenario } from '../run/scenario.ts';
 import { nemesisOf, type NemesisOf } from '../run/topology-of.ts';
 import type { World } from '../world/world.ts';
 import { coverageOf, NO_COVERAGE, type Coverage } from './coverage.ts';
+import { withProgramFaults } from './program-faults.ts';
 import { freezeOutsideCore } from './quorum-core.ts';
 import { reactorOf, type PilotProgress } from './reactive.ts';
 import { runSeedOf, SEARCH_STRATEGIES, sourceOf, type SearchStrategy } from './strategy.ts';
@@ -241,8 +242,10 @@ export class SearchSpace {
   }
 
   private drawn(seed: string, k: number): FaultSchedule {
-    const { profile } = this.options;
-    return this.frozen(this.nemesis.draw(profile, seed, k), new RandomStream(seed, `core/${profile.name}/${k}`));
+    const { profile, freeze = true } = this.options;
+    const stream = (name: string): RandomStream => new RandomStream(seed, `${name}/${profile.name}/${k}`);
+    const faults = this.frozen(this.nemesis.draw(profile, seed, k), stream('core'));
+    return withProgramFaults(faults, { ...this.nemesis, profile, freeze, recovery: this.scenario.recovery }, stream);
   }
 
   private frozen(faults: FaultSchedule, random: RandomStream): FaultSchedule {

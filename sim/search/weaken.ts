@@ -75,6 +75,8 @@ function otherKinds(fault: Fault, nodes: readonly string[]): Fault[] {
       const { afterEffect, ...rejecting } = fault;
       return afterEffect === true ? [rejecting] : [];
     }
+    case 'split-writes':
+      return fault.reset === true ? [{ ...common, kind: fault.kind, from: fault.from, to: fault.to }] : [];
     case 'jitter':
       return [];
     case 'clock-freeze':
@@ -137,6 +139,7 @@ export function fewerTargets(fault: Fault, nodes: readonly string[]): Fault[] {
     }
     case 'partition-one-way':
     case 'connection-reset':
+    case 'split-writes':
     case 'link-delay':
     case 'jitter':
     case 'loss':

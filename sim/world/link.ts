@@ -39,6 +39,13 @@ export type Disturbance =
   | { readonly kind: 'bandwidth'; readonly bytesPerSecond: number }
   | { readonly kind: 'shared-bandwidth'; readonly wire: Wire };
 
+/** Returns where a fault splits `length` bytes of TCP data between two nodes, and whether the connection breaks there. */
+export type Splitter = (
+  from: string,
+  to: string,
+  length: number,
+) => { readonly offset: number; readonly reset: boolean } | undefined;
+
 /** Bandwidth that several links share. It transmits one message at a time. */
 export interface Wire {
   readonly bytesPerSecond: number;

@@ -18,7 +18,7 @@ import { mix } from '../random/mix.ts';
 import { giveUpStream } from './broken-connection.ts';
 import { credit } from './effect.ts';
 import { EventKind } from './event-kind.ts';
-import { Link, type Condition, type LinkSettings, type Wire } from './link.ts';
+import { Link, type Condition, type LinkSettings, type Wire, type Splitter } from './link.ts';
 import { copiesOf, isLost } from './link-fate.ts';
 import { LinkTable } from './link-table.ts';
 import type { CallOp } from './call.ts';
@@ -57,6 +57,7 @@ export class Network {
   private readonly world: World;
   private readonly lawBetween: (from: Node, to: Node) => LinkSettings;
   conditions: Condition[] = [];
+  readonly splitters: Splitter[] = [];
   private version = 0;
   private readonly keys: PairKeys;
   private readonly table: LinkTable;

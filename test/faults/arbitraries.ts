@@ -86,6 +86,7 @@ const SHAPES: Record<FaultKind, Shape> = {
   isolate: { required: { node } },
   clog: { required: { from: nodesOrAll }, optional: { to: nodesOrAll } },
   'connection-reset': { optional: ends, instant: true },
+  'split-writes': { optional: { ...ends, reset: fc.boolean() } },
   'link-delay': {
     required: { extra: distribution },
     optional: { ...ends, factor: fc.double({ min: 1, max: 1e6, noNaN: true }) },

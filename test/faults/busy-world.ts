@@ -51,7 +51,7 @@ export function busyWorld({ idle = false, calls = true, seed = 'busy', links = {
   const actor = busyActor(world, peers, { idle, calls });
   for (const [i, ref] of peers.entries()) {
     world.node(ref, {
-      actor: { ...actor, [REPLICATED]: { members: ['a'], primary: 'a', failOver() {} } },
+      actor: { ...actor, [REPLICATED]: { members: ['a'], primary: 'a', canFailOver: () => true } },
       zone: i < 2 ? 'z1' : 'z2',
       bootTime: ms(5),
       disk: { fsync: { kind: 'constant', value: ms(1) } },

@@ -80,6 +80,27 @@ test('replicas and Sentinels are components that belong to the service', async (
   ]);
 });
 
+test.each(['crash', 'pause'])('the Sentinels replace a primary that stays down after a %s', async (mode) => {
+  const { read } = await run('replicated', [{ kind: 'failover', node: 'cache', mode, at: '1s', stays: true }], '6s');
+  expect(read[0]).toBe('cache-replica-1');
+});
+
+test('a second failover stops the promoted replica @slow', async () => {
+  const failover = { kind: 'failover', node: 'cache', mode: 'pause' };
+  const first = { ...failover, at: '1s', for: '5s' };
+  const { read, lines } = await run('replicated', [first, { ...failover, at: '30s', stays: true }], '36s');
+  expect(read[0]).toBe('cache');
+  expect(lines('cache-sentinel-1').filter((line) => line.includes('+switch-master'))).toHaveLength(2);
+});
+
+test.each([
+  ['its replica is down', { kind: 'crash', node: 'cache-replica-1', at: '1s' }],
+  ['a Sentinel is in TILT mode', { kind: 'pause', node: 'cache-sentinel-1', at: '1s', for: '2.5s' }],
+])('a primary does not stay down while %s', async (_, fault) => {
+  const { faults } = await run('replicated', [fault, { kind: 'failover', node: 'cache', at: '4s', stays: true }], '5s');
+  expect(faults[1].effects).toBe(0);
+});
+
 test('there is no failover without a majority of the Sentinels', async () => {
   const faults = ['cache', 'cache-sentinel-1', 'cache-sentinel-2'].map((node) => ({ kind: 'crash', node, at: '1s' }));
   expect((await run('replicated', faults, '10s')).read).toContain('no running primary');

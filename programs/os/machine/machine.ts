@@ -5,6 +5,7 @@
  * The simulation drives it. `start`, `receive` and `wake` return when no immediate work is left, and `due` is the time
  * of the next wake-up.
  */
+import type { World } from '../../../sim/index.ts';
 import { Files } from '../files/disk.ts';
 import type { Segment } from '../network/segment.ts';
 import { NetworkStack, type NetworkCard } from '../network/stack.ts';
@@ -42,6 +43,7 @@ export class Machine implements Platform {
       program,
       settings: host.settings,
       watcher: host.watcher,
+      splitters: (host.run as World).network.splitters,
       now: () => host.now(),
       send: (peer, segment) => host.send(peer, segment),
       lookupFailed: (name) => host.lookupFailed(name),

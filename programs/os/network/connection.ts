@@ -31,6 +31,8 @@ const ORPHANED = { first: 200_000, retries: 8 };
 const LONGEST_WAIT = 120_000_000;
 /** tcp_fin_timeout: how long a closed socket waits for the peer's FIN. */
 const FIN_WAIT = 60_000_000;
+/** The longest wait for the rest of a write that a fault has split. */
+const SPLIT_DELAY = 2_000;
 
 const lengthOf = (data: string | undefined): number => data?.length ?? 1;
 
@@ -95,6 +97,8 @@ export class Connection implements Ends, ByteStream, Probed, Sender {
   private expected = 0;
   private readonly early = new Map<number, Segment>();
   private readonly inbox = new ByteQueue();
+  /** The number of bytes at the end of `inbox` that a split withholds from the program. */
+  private withheld = 0;
   /** The end of the window that was last announced to the peer. */
   private receiveLimit = RECEIVE_BUFFER;
   private peerEnded = false;
@@ -129,6 +133,7 @@ export class Connection implements Ends, ByteStream, Probed, Sender {
   }
 
   get isReadable(): boolean {
+    if (this.withheld > 0) return this.inbox.size > this.withheld;
     return this.inbox.size > 0 || this.peerEnded || this.state === 'closed';
   }
 
@@ -147,7 +152,7 @@ export class Connection implements Ends, ByteStream, Probed, Sender {
       this.tap?.failed?.(error);
       return error;
     }
-    const bytes = this.inbox.take(limit);
+    const bytes = this.inbox.take(Math.min(limit, this.inbox.size - this.withheld));
     const announced = this.receiveLimit - this.expected;
     const growth = RECEIVE_BUFFER - this.inbox.size - announced;
     if (announced < RECEIVE_BUFFER / 2 && growth >= MAX_SEGMENT && !this.peerEnded) this.table.owing.add(this);
@@ -282,10 +287,30 @@ export class Connection implements Ends, ByteStream, Probed, Sender {
     if (seq > this.expected) return void this.early.set(seq, segment);
     for (let next: Segment | undefined = segment; next !== undefined; next = this.early.get(this.expected)) {
       this.early.delete(this.expected);
-      this.expected += lengthOf(next.data);
       if (next.data === undefined) this.peerEnded = true;
-      else this.inbox.push(next.data);
+      else if (!this.deliver(next.data)) return;
+      this.expected += lengthOf(next.data);
     }
+  }
+
+  /** Adds data to the inbox. Returns false if a fault breaks the connection inside it. */
+  private deliver(data: string): boolean {
+    const split = this.isLocal ? undefined : this.network.split(this.peer, data.length);
+    if (split?.reset === true) {
+      this.inbox.push(data.slice(0, split.offset));
+      this.send('reset', { seq: this.nextSeq, data: undefined });
+      this.injectReset();
+      return false;
+    }
+    this.inbox.push(data);
+    const rest = data.length - (split?.offset ?? data.length);
+    if (rest > 0 && this.withheld === 0)
+      this.network.loop.after(SPLIT_DELAY, () => {
+        this.withheld = 0;
+        this.onReady?.();
+      });
+    this.withheld = rest;
+    return true;
   }
 
   /** Only a single packet that arrives in order can wait for its acknowledgement. */

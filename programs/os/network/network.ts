@@ -40,6 +40,12 @@ export interface TrafficWatcher {
   datagram(verb: 'sends' | 'receives', peer: string, segment: Segment): void;
 }
 
+/** The byte at which a fault splits arriving data, and whether the connection breaks there. */
+export interface Split {
+  readonly offset: number;
+  readonly reset: boolean;
+}
+
 export interface Network {
   /** The kernel's timers. */
   readonly loop: EventLoop;
@@ -59,6 +65,8 @@ export interface Network {
   route(bound: string, target: string): Route | number;
   /** Sends a segment. A segment for this machine waits for `flush`. */
   transmit(peer: string, segment: Segment): void;
+  /** Returns how a fault splits `length` bytes that arrive from another machine, if one does. */
+  split(peer: string, length: number): Split | undefined;
   /** Delivers the segments that this machine has sent to itself. */
   flush(): void;
   /** Reports a likely mistake in the scenario, once per boot. */

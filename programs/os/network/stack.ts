@@ -1,4 +1,5 @@
 /** A machine's network stack. It is part of the kernel, so it keeps working when the process has ended. */
+import type { World } from '../../../sim/index.ts';
 import { uv } from '../base/linux.ts';
 import type { EventLoop } from '../base/event-loop.ts';
 import type { Program } from '../base/program.ts';
@@ -6,7 +7,7 @@ import type { Settings } from '../base/settings.ts';
 import { familyOf, isLoopback, isWildcard, LOOPBACK } from './address.ts';
 import { middleboxOf } from './middlebox.ts';
 import { Names } from './names.ts';
-import type { Network, Route, TrafficWatcher } from './network.ts';
+import type { Network, Route, Split, TrafficWatcher } from './network.ts';
 import { Poller } from './poller.ts';
 import type { Segment } from './segment.ts';
 import { Tcp } from './tcp.ts';
@@ -20,6 +21,8 @@ export interface NetworkCard {
   readonly addresses: Readonly<Record<string, string>>;
   readonly program: Program;
   readonly settings: Settings;
+  /** The active `split-writes` faults. */
+  readonly splitters: World['network']['splitters'];
   readonly watcher: TrafficWatcher | undefined;
   /** The kernel's timers. Their callbacks run outside any thread. */
   readonly loop: EventLoop;
@@ -123,6 +126,16 @@ export class NetworkStack implements Network {
     this.card.fold(data, Math.imul(from + 65_536 * to, 31) ^ Math.imul(seq, 8_191) ^ (ack << 3) ^ kind.length);
     if (kind === 'datagram') this.watcher?.datagram('sends', peer, segment);
     if (this.passesMiddlebox(peer, segment)) this.card.send(peer, segment);
+  }
+
+  split(peer: string, length: number): Split | undefined {
+    let first: Split | undefined;
+    for (const splitter of this.card.splitters) {
+      const split = splitter(this.nameOf(peer) as string, this.nameOf(this.address) as string, length);
+      if (split?.reset === true) return split;
+      first ??= split;
+    }
+    return first;
   }
 
   private passesMiddlebox(peer: string, segment: Segment): boolean {

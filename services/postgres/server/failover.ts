@@ -57,8 +57,16 @@ export class Failover implements Replicated {
     return (this.#moves.find(({ at }) => at > now)?.at ?? now + this.#times.dnsTtl) - now;
   }
 
+  get takeoverTime(): number {
+    return this.#times.dnsTtl;
+  }
+
+  canFailOver(): boolean {
+    return this.#place.isResponsive(this.standby);
+  }
+
   failOver(): void {
-    if (!this.#place.isResponsive(this.standby)) return;
+    if (!this.canFailOver()) return;
     this.primary = this.standby;
     this.#startedAt = this.#place.now();
     this.#downSince = undefined;

@@ -9,11 +9,13 @@ import type { Instance } from './instance.ts';
 
 const RECONFIGURATION_TIMEOUT = 10_000;
 
+const mayStart = (group: Group): boolean =>
+  group.failover === undefined && group.now - group.lastAttempt >= 2 * group.failoverTimeout;
+
 /** Runs at every tick. */
 export function superviseFailover(group: Group): void {
   checkQuorum(group);
-  const mayStart = group.failover === undefined && group.now - group.lastAttempt >= 2 * group.failoverTimeout;
-  const starts = group.isAgreedDown && mayStart;
+  const starts = group.isAgreedDown && mayStart(group);
   if (starts) startFailover(group, false);
   askSentinels(group, starts);
   const { failover } = group;
@@ -68,6 +70,13 @@ export function bestReplica({ primary, replicas, downAfter, now }: Group): Insta
     )
     .sort((a, b) => a.priority - b.priority || b.offset - a.offset || (a.runId < b.runId ? -1 : 1))[0];
 }
+
+/** Returns whether nothing would delay this Sentinel's part in a failover. */
+export const isReadyForFailover = (group: Group): boolean =>
+  group.tiltUntil === undefined &&
+  mayStart(group) &&
+  bestReplica(group) !== undefined &&
+  [group.primary, ...group.replicas, ...group.sentinels].every(({ isDown, link }) => !isDown && link !== undefined);
 
 function isElected(group: Group, { epoch }: Failover): boolean {
   const own = group.setup.self.runId;

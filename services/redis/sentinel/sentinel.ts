@@ -2,7 +2,7 @@
 import type { ServerHost } from '../../base/host.ts';
 import { createServer } from '../commands/all.ts';
 import { NO_KEYS, type Args, type CommandTable, type Handler } from '../core/command.ts';
-import type { RedisServer, ServerOptions } from '../core/server.ts';
+import type { ServerOptions } from '../core/server.ts';
 import { integer, integerOrUndefined } from '../protocol/numbers.ts';
 import { fail, map, NIL_ARRAY, OK, Status, type Reply } from '../protocol/reply.ts';
 import { bestReplica, startFailover } from './failover.ts';
@@ -20,7 +20,7 @@ const SETTINGS = {
 } as const;
 
 /** Returns the server, which does not listen yet. */
-export function startSentinel(host: ServerHost, version: ServerOptions['version'], setup: SentinelSetup): RedisServer {
+export function startSentinel(host: ServerHost, version: ServerOptions['version'], setup: SentinelSetup): Group {
   const server = createServer(host, { version });
   const group = new Group(server, setup);
   server.mode = 'sentinel';
@@ -38,7 +38,7 @@ export function startSentinel(host: ServerHost, version: ServerOptions['version'
     };
   });
   server.turn(() => monitor(group));
-  return server;
+  return group;
 }
 
 function commandsOf(group: Group): CommandTable {

@@ -1,5 +1,6 @@
 /** The machines of one Redis service in one run, and the endpoint that follows their primary. */
 import type { Socket } from 'node:net';
+import type { Replicated } from '../../../sim/index.ts';
 import { reportRead, StateUnavailable } from '../../base/final-state.ts';
 import type { ServerHost, ServiceHost, ServiceRequest } from '../../base/host.ts';
 import type { Deployment, ServiceMachine, ServicePlace } from '../../base/service.ts';
@@ -10,7 +11,8 @@ import { load } from '../persistence/format.ts';
 import { recoveryFile } from '../persistence/persistence.ts';
 import type { Reply } from '../protocol/reply.ts';
 import type { Address } from '../replication/link.ts';
-import type { Peer, Stored } from '../sentinel/group.ts';
+import { isReadyForFailover } from '../sentinel/failover.ts';
+import type { Group, Peer, Stored } from '../sentinel/group.ts';
 import { startSentinel } from '../sentinel/sentinel.ts';
 import { readerOf, type RedisHandle, type RedisReader } from './handle.ts';
 import { addressOf, readDataFile, resetClients } from './kernel.ts';
@@ -24,21 +26,23 @@ const UNREPORTED: ServiceRequest = { waits() {}, resumes() {}, ends() {} };
 interface Start {
   readonly host: ServiceHost;
   readonly server: RedisServer;
+  /** Present for a Sentinel. */
+  readonly group?: Group;
 }
 
-export class RedisDeployment implements Deployment<RedisHandle> {
+export class RedisDeployment implements Deployment<RedisHandle>, Replicated {
   readonly machines: Record<string, ServiceMachine> = {};
   readonly names: Record<string, readonly string[]> = {};
   readonly handle: RedisHandle;
   private readonly place: ServicePlace;
   private readonly settings: RedisSettings;
   private readonly port: number;
-  private readonly servers: readonly string[];
+  readonly members: readonly string[];
   private readonly sentinels: readonly string[];
   /** The latest process of each machine. */
   private readonly latest = new Map<string, Start>();
   /** The machine of the Sentinels' latest configuration, and that configuration's epoch. */
-  private primary: string;
+  primary: string;
   private epoch = 0;
   /** The addresses that have connected to a Sentinel. Their clients find the primary without the endpoint. */
   private readonly sentinelUsers = new Set<string>();
@@ -59,18 +63,33 @@ export class RedisDeployment implements Deployment<RedisHandle> {
     this.settings = settings;
     this.port = Number(config['port'] ?? 6379);
     this.primary = name;
-    this.servers = [name, ...numbered('replica', replicas)];
+    this.members = [name, ...numbered('replica', replicas)];
     this.sentinels = numbered('sentinel', sentinel.instances);
-    for (const machine of this.servers) {
+    const replicated = this.sentinels.length > 0 ? this : undefined;
+    for (const machine of this.members) {
       const successor = machine === name ? (): string => this.primary : undefined;
       const part = machine === name ? undefined : 'replica';
-      this.machines[machine] = { node, part, successor, start: (host) => this.startServer(host) };
+      this.machines[machine] = { node, part, successor, replicated, start: (host) => this.startServer(host) };
     }
     for (const machine of this.sentinels)
       this.machines[machine] = { node, part: 'sentinel', start: (host) => this.startSentinel(host) };
     if (this.sentinels.length > 0) this.names[`${name}-sentinel`] = this.sentinels;
     const db = (index: number): RedisReader => readerOf(name, (words) => this.read(index, words));
     this.handle = { ...db(0), db, primary: () => this.primary };
+  }
+
+  get takeoverTime(): number {
+    return this.settings.sentinel.downAfter * 1000;
+  }
+
+  canFailOver(): boolean {
+    return Object.keys(this.machines).every((name) => {
+      const start = this.latest.get(name);
+      if (start === undefined || !this.place.isResponsive(name)) return false;
+      const { group, server } = start;
+      if (group !== undefined) return group.configEpoch === this.epoch && isReadyForFailover(group);
+      return name === this.primary || server.info.get('replication')?.()['master_link_status'] === 'up';
+    });
   }
 
   save(): Pick<RedisSettings, 'config' | 'data'> {
@@ -89,7 +108,7 @@ export class RedisDeployment implements Deployment<RedisHandle> {
       data: this.unsavedData(host.name),
       onSeeded: () => this.seeded.add(host.name),
       primary: host.name === name ? undefined : this.addressOf(host, name),
-      streamId: isFresh && this.servers.length > 1 ? checksum(name) : undefined,
+      streamId: isFresh && this.members.length > 1 ? checksum(name) : undefined,
       uses: (used, version) => thread.machine.uses(used, version),
       exit: (code) => thread.exit(code),
     });
@@ -108,9 +127,9 @@ export class RedisDeployment implements Deployment<RedisHandle> {
     const { sentinel, version, config } = this.settings;
     const folder = new DataFolder(host, '/data');
     const peerOf = (name: string): Peer => ({ ip: addressOf(host, name), port: SENTINEL_PORT, runId: checksum(name) });
-    const [primary, ...replicas] = this.servers.map((name) => this.addressOf(host, name)) as [Address, ...Address[]];
+    const [primary, ...replicas] = this.members.map((name) => this.addressOf(host, name)) as [Address, ...Address[]];
     const initial: Stored = { ...sentinel, primary, replicas, currentEpoch: 0, configEpoch: 0, voteEpoch: 0 };
-    const server = startSentinel(this.withoutOwnTraffic(host), version, {
+    const group = startSentinel(this.withoutOwnTraffic(host), version, {
       name: sentinel.name,
       self: peerOf(host.name),
       others: this.sentinels.filter((name) => name !== host.name).map(peerOf),
@@ -119,12 +138,12 @@ export class RedisDeployment implements Deployment<RedisHandle> {
       store: (state) => void folder.replaceJson(SENTINEL_FILE, state),
       onPrimary: (address, epoch) => this.moveEndpoint(host, address, epoch),
     });
-    server
+    group.server
       .listen(SENTINEL_PORT)
       .on('connection', ({ remoteAddress = '' }: Socket) =>
         this.sentinelUsers.add(remoteAddress.replace(/^::ffff:/, '')),
       );
-    this.latest.set(host.name, { host, server });
+    this.latest.set(host.name, { host, server: group.server, group });
   }
 
   private unsavedData(machine: string): RedisSettings['data'] {
@@ -143,7 +162,7 @@ export class RedisDeployment implements Deployment<RedisHandle> {
   }
 
   private moveEndpoint(sentinel: ServiceHost, { ip }: Address, epoch: number): void {
-    const next = this.servers.find((name) => addressOf(sentinel, name) === ip);
+    const next = this.members.find((name) => addressOf(sentinel, name) === ip);
     if (next === undefined || epoch <= this.epoch) return;
     const old = next === this.primary ? undefined : this.latest.get(this.primary);
     [this.primary, this.epoch] = [next, epoch];
@@ -154,10 +173,10 @@ export class RedisDeployment implements Deployment<RedisHandle> {
   private read(db: number, words: readonly string[]): Reply {
     const { place } = this;
     // A program can also change the roles with REPLICAOF.
-    const candidates = this.latest.get(this.primary)?.server.isReplica ? this.servers : [this.primary];
+    const candidates = this.latest.get(this.primary)?.server.isReplica ? this.members : [this.primary];
     const running = candidates.find((name) => place.isRunning(name) && !this.latest.get(name)?.server.isReplica);
     const start = this.latest.get(running ?? this.primary);
-    if (start === undefined || (running === undefined && this.servers.length > 1))
+    if (start === undefined || (running === undefined && this.members.length > 1))
       throw new StateUnavailable(`${place.name} has no running primary`);
     reportRead(this.hasBeenWritten ? undefined : `no client has written to ${place.name}`, words[1]);
     const now = running === undefined ? place.epoch + place.now() : start.host.wall();

@@ -29,6 +29,23 @@ export const clog = (fault: ClogOptions): FaultOf<'clog'> => plan('clog', fault)
  */
 export const connectionReset = (fault: InstantOnLinks): FaultOf<'connection-reset'> => plan('connection-reset', fault);
 
+export interface SplitWritesOptions extends TimedOnLinks {
+  /**
+   * Breaks the connection at the first split on each link. The receiver reads the first part, and both ends get
+   * `ECONNRESET`.
+   * @defaultValue `false`
+   */
+  readonly reset?: boolean;
+}
+
+/**
+ * Splits and merges the TCP writes of programs at random bytes: `splitWrites({ at: '3s', for: '1s', from: 'db' })`.
+ *
+ * The receiver reads the first part of a write at once. The rest follows within 2 ms, merged with data that has arrived
+ * meanwhile. Datagrams and the messages of actors are not affected.
+ */
+export const splitWrites = (fault: SplitWritesOptions): FaultOf<'split-writes'> => plan('split-writes', fault);
+
 export interface LinkDelayOptions extends TimedOnLinks {
   /**
    * The latency to add: a duration, or a distribution that is sampled once per link and direction, so that it does not

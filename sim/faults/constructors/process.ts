@@ -63,6 +63,7 @@ export interface FailoverFaultOptions extends TimedOnNode {
  * Stops the current primary of a service and promotes its standby: `failover({ node: db, at: '4s', for: '1s' })`.
  *
  * `node` is a service such as `postgres({ standby: true })`. After `for`, the old primary returns as the standby. If the
- * standby is down, the primary only stops.
+ * standby is down, the primary only stops. In `redis({ replicas: 1 })`, the Sentinels must notice the failure and promote
+ * a replica. With `stays`, the fault has no effect if the service is not ready to fail over.
  */
 export const failover = (fault: FailoverFaultOptions): FaultOf<'failover'> => plan('failover', fault);

@@ -89,6 +89,8 @@ function textOf(fault: Fault, names: Names): string {
       return fault.nodes === undefined ? `clog ${way(fault)}` : `clog ${some(fault.nodes)}`;
     case 'connection-reset':
       return `reset connections ${some(fault.from)} ↔ ${some(fault.to)}`;
+    case 'split-writes':
+      return `${fault.reset === true ? 'reset inside a write' : 'split writes'} ${way(fault)}`;
     case 'link-delay':
       return `delay ${way(fault)} ${both(ifTimes(fault.factor), fault.extra && `+${law(fault.extra)}`)}`;
     case 'jitter':
@@ -131,6 +133,7 @@ type LinkFault = {
     | 'partition-one-way'
     | 'partition-partial'
     | 'connection-reset'
+    | 'split-writes'
     | 'node-bandwidth'
     | 'link-delay'
     | 'jitter'

@@ -7,8 +7,12 @@ export interface Replicated {
   readonly members: readonly string[];
   /** The name of the current primary. */
   readonly primary: string;
-  /** Promotes another member, if one can take over. */
-  failOver(): void;
+  /** The least time in microseconds from the loss of the primary until clients can find the next one. */
+  readonly takeoverTime: number;
+  /** Whether the service could replace its primary now. */
+  canFailOver(): boolean;
+  /** Promotes another member, if one can take over. Absent if the service's own machines elect one. */
+  failOver?(): void;
 }
 
 /** The key under which the actor of each member states its service. */

@@ -74,7 +74,11 @@ export class Injector {
         throw new ConfigError(`faults[${i}].zone`, fault.zone, `a zone of region ${fault.region}`);
       }
       if (fault.kind === 'failover' && replicatedOf(world.named(fault.node)) === undefined)
-        throw new ConfigError(`faults[${i}].node`, fault.node, 'a service such as postgres({ standby: true })');
+        throw new ConfigError(
+          `faults[${i}].node`,
+          fault.node,
+          'a service such as postgres({ standby: true }), or redis({ replicas: 1 }) with Sentinels',
+        );
       if (fault.kind === 'bad-version') checkVersion(fault, `faults[${i}]`, world.nodes);
     }
   }
@@ -185,6 +189,7 @@ export class Injector {
       case 'flapping':
       case 'clog':
       case 'connection-reset':
+      case 'split-writes':
       case 'link-delay':
       case 'jitter':
       case 'loss':

@@ -1,5 +1,7 @@
 /** Injects network faults, as conditions on the affected links. */
+import { valueAt } from '../../base/collections.ts';
 import { compile } from '../../random/sampler.ts';
+import { RandomStream } from '../../random/stream.ts';
 import { breakConnections } from '../../world/broken-connection.ts';
 import type { Condition, Disturbance } from '../../world/link.ts';
 import type { Node } from '../../world/node.ts';
@@ -99,7 +101,7 @@ const disturbanceOf = (fault: LinkFault): Disturbance => {
 type LinkFault = FaultOf<'link-delay' | 'jitter' | 'loss' | 'duplicate' | 'reorder' | 'bandwidth'>;
 type NetworkFault =
   | LinkFault
-  | FaultOf<'connection-reset' | 'node-bandwidth'>
+  | FaultOf<'connection-reset' | 'split-writes' | 'node-bandwidth'>
   | FaultOf<'partition' | 'partition-one-way' | 'partition-partial' | 'flapping' | 'clog'>;
 
 export function injectNetworkFault(fault: NetworkFault, force: ActiveFault): void {
@@ -124,12 +126,32 @@ export function injectNetworkFault(fault: NetworkFault, force: ActiveFault): voi
       force.effect.count += breakConnections(force.world, applies) + resetSockets(force.world, applies);
       return;
     }
+    case 'split-writes':
+      splitWrites(fault, force);
+      return;
     case 'node-bandwidth':
       shareWires(fault, force);
       return;
     default:
       impose(force, disturbanceOf(fault), between(fault.from, fault.to));
   }
+}
+
+function splitWrites({ from, to, reset = false }: FaultOf<'split-writes'>, force: ActiveFault): void {
+  const { world } = force;
+  const applies = between(from, to);
+  // Each link has its own stream, so shrinking to fewer links keeps the positions.
+  const streams = new Map<string, RandomStream>();
+  force.join(world.network.splitters, (sender, receiver, length) => {
+    const link = `fault/${force.id}/${sender}→${receiver}`;
+    if (!applies(world.named(sender), world.named(receiver)) || (reset && (length < 2 || streams.has(link))))
+      return undefined;
+    force.effect.count++;
+    const random = valueAt(streams, link, () => new RandomStream(world.seed, link));
+    // Half of the splits are near an end, where protocols have their length prefixes and delimiters.
+    const offset = random.between(reset ? 1 : 0, Math.min(length - 1, random.pick([8, length])));
+    return { offset: random.pick([offset, length - offset]), reset };
+  });
 }
 
 /** Creates one shared bandwidth limit for the node's outgoing traffic, and one for its incoming traffic. */

@@ -14,7 +14,9 @@ export function injectProcessFault(fault: ProcessFault, force: ActiveFault, outa
   if (fault.kind === 'failover') {
     const service = replicatedOf(world.named(fault.node)) as Replicated;
     const { primary } = service;
-    service.failOver();
+    // Liveness is required despite a fault that stays, so the service must be able to survive it.
+    if (fault.stays === true && !service.canFailOver()) return;
+    service.failOver?.();
     if (service.primary !== primary) force.effect.count++;
     if (fault.mode === 'terminate')
       injectProcessFault({ ...fault, kind: fault.mode, node: primary, grace: USUAL_GRACE }, force, outages);

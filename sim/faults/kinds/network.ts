@@ -45,6 +45,14 @@ export type ClogFault = Lasting & {
   readonly nodes?: readonly string[] | undefined;
 };
 
+/** The data of a `splitWrites` fault. */
+export type SplitWritesFault = Lasting &
+  OnLinks & {
+    readonly kind: 'split-writes';
+    /** Whether the connection breaks at the first split on each link. */
+    readonly reset?: boolean | undefined;
+  };
+
 /** The data of a `connectionReset` fault. */
 export type ConnectionResetFault = Momentary & OnLinks & { readonly kind: 'connection-reset' };
 
@@ -116,6 +124,7 @@ export type NetworkFault =
   | IsolateFault
   | ClogFault
   | ConnectionResetFault
+  | SplitWritesFault
   | LinkDelayFault
   | JitterFault
   | LossFault

@@ -43,12 +43,12 @@ export class Arena {
     return this.nodes.filter((node) => this.allows(node, family));
   }
 
-  /** Returns the services that may fail over. Any member can be the primary, so the limits must allow crashes of all. */
-  failoverTargets(): readonly NemesisNode[] {
-    if (this.limits.families?.includes('crash') === false) return [];
+  /** Returns the services that may fail over. Any member can be the primary, so the limits must allow the family on all. */
+  failoverTargets(family: FaultFamily = 'crash'): readonly NemesisNode[] {
+    if (this.limits.families?.includes(family) === false) return [];
     return this.nodes.filter(
       ({ id, members }) =>
-        members?.[0] === id && this.nodes.every((node) => !members.includes(node.id) || this.allows(node, 'crash')),
+        members?.[0] === id && this.nodes.every((node) => !members.includes(node.id) || this.allows(node, family)),
     );
   }
 

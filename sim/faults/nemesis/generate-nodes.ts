@@ -48,7 +48,7 @@ function pickTarget(
 
 /** Replaces some crashes with a failover. Many are short, so that the old primary returns while clients still use its address. */
 export function sometimesFailover({ arena, random, severity }: Omit<GeneratorContext, 'room'>): Fault[] | undefined {
-  const services = arena.failoverTargets();
+  const services = arena.failoverTargets().filter(({ elects }) => elects !== true);
   if (services.length === 0 || !random.chance(0.4)) return undefined;
   const node = random.pick(services);
   const window = arena.window(random, random.pick([0, severity]));

@@ -17,6 +17,10 @@ export interface NemesisNode {
   readonly group?: string;
   /** The machines of the node's service, if it can fail over. The first one has the service's name. */
   readonly members?: readonly string[];
+  /** The least time from the loss of that service's primary until clients can find the next one. */
+  readonly takeoverTime?: Micros;
+  /** Set if that service's own machines elect the next primary. */
+  readonly elects?: true;
   /** Set if the node has the option `throttles`. */
   readonly throttles?: true;
 }

@@ -61,6 +61,14 @@ const clog = v.pipe(
   }),
 );
 
+const splitWrites = v.strictObject({
+  kind: v.literal('split-writes'),
+  ...timed,
+  from: linkEnd,
+  to: linkEnd,
+  reset: v.optional(v.boolean('true or false')),
+});
+
 const connectionReset = v.strictObject({
   kind: v.literal('connection-reset'),
   ...named,
@@ -129,4 +137,5 @@ export const networkFaults = [
   reorder,
   bandwidth,
   nodeBandwidth,
+  splitWrites,
 ] as const;
