@@ -11,6 +11,7 @@ import { Arena } from '../faults/nemesis/arena.ts';
 import { idsOf } from '../faults/nemesis/generator.ts';
 import { allowsKinds, resolveLimits, type ResolvedLimits } from '../faults/nemesis/limits.ts';
 import type { NemesisProfile } from '../faults/nemesis/profile.ts';
+import type { NemesisNode, NemesisTopology } from '../faults/nemesis/topology.ts';
 import type { RandomStream } from '../random/stream.ts';
 import type { NemesisOf } from '../run/topology-of.ts';
 
@@ -40,35 +41,45 @@ export function withProgramFaults(
   if (!topology.nodes.some(({ hasProcess }) => hasProcess === true)) return planned;
   const resolved = resolveLimits(limits, topology, profile.unrestricted);
   const context = { ...options, resolved, arena: new Arena(topology, resolved, profile.unrestricted) };
-  const added = [...generateSplit(context, stream('split')), ...generateFailover(planned, context, stream('failover'))];
+  const added = [
+    ...generateSplit(context, stream('reset'), true),
+    ...generateSplit(context, stream('split'), false),
+    ...generateFailover(planned, context, stream('failover')),
+  ];
   const allowed = added.filter((fault) => allowsKinds(resolved, [fault]));
   const room = Math.min(profile.maxFaults, resolved.maxFaults ?? Infinity) - planned.length;
   return schedule([...planned, ...allowed.slice(0, Math.max(0, room))]);
 }
 
-function generateSplit({ arena, profile, resolved }: Context, random: RandomStream): Fault[] {
+function generateSplit({ arena, profile, resolved }: Context, random: RandomStream, reset: boolean): Fault[] {
   if (!profile.families.includes('loss') || !arena.offers('loss')) return [];
   const machines = idsOf(arena.targets('loss').filter(({ hasProcess }) => hasProcess === true));
   const window = arena.window(random, 1);
-  if (machines.length < 2 || window === undefined || random.chance(0.2)) return [];
-  const reset = random.chance(0.6) && allowsKinds(resolved, [{ kind: 'connection-reset' }]);
+  if (machines.length < 2 || window === undefined || !random.chance(reset ? 0.8 : 0.5)) return [];
+  if (reset && !allowsKinds(resolved, [{ kind: 'connection-reset' }])) return [];
   // A reset inside a request leaves no response to break, so some faults have only one sender.
   const from = reset && random.chance(0.5) ? [random.pick(machines)] : machines;
   return [splitWrites({ ...window, from, to: machines, ...(reset && { reset }) })];
 }
 
-/** Stops a primary after all other faults have healed: permanently, if the scenario leaves time for a takeover. */
+/** Returns the earliest start of a failover that the fault cannot hinder. */
+function clearOf(fault: Fault, { role, takeoverTime = 0 }: NemesisNode, { nodes, end }: NemesisTopology): Micros {
+  if ('node' in fault && nodes.some((node) => node.id === fault.node && node.role !== role)) return 0;
+  // A slowdown only has to end before the takeover.
+  return (healedAt([fault], end) ?? Infinity) + (fault.kind === 'slow' ? -Math.floor(takeoverTime / 2) : SETTLING_TIME);
+}
+
+/** Stops a primary after the service's other faults: permanently, if the scenario leaves time for a takeover. */
 function generateFailover(planned: FaultSchedule, context: Context, random: RandomStream): Fault[] {
   const { arena, profile, resolved, topology, limits, recovery } = context;
   const choices = (['crash', 'pause'] as const)
     .filter((mode) => profile.families.includes(mode))
     .flatMap((mode) => arena.failoverTargets(mode).map((node) => ({ mode, node })));
-  const healed = healedAt(planned, topology.end);
-  if (choices.length === 0 || healed === undefined || planned.some(({ stays }) => stays === true)) return [];
+  if (choices.length === 0 || planned.some(({ stays }) => stays === true)) return [];
   const { mode, node } = random.pick(choices);
-  const earliest = Math.max(resolved.begin, healed + SETTLING_TIME);
+  const earliest = Math.max(resolved.begin, ...planned.map((fault) => clearOf(fault, node, topology)));
   const latest = resolved.heal - resolved.minDuration;
-  if (earliest > latest || arena.mayBeDown(node.role) === 0 || random.chance(0.2)) return [];
+  if (earliest > latest || arena.mayBeDown(node.role) === 0) return [];
   const startBy = (time: Micros): Micros => arena.whole(random.between(earliest, Math.min(time, latest)), earliest);
   const { takeoverTime = Infinity } = node;
   const deadline = topology.end - takeoverTime - ELECTION_TIME;
