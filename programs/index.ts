@@ -30,6 +30,7 @@ export {
   type PlaceMachines,
   type ProgramOptions,
 } from './machines.ts';
+export type { DefaultChecksOptions } from './checks/options.ts';
 export type { MachinesOptions } from './machines-options.ts';
 export type { SetupOptions } from './setup/options.ts';
 export type { MaelstromOptions } from './maelstrom/options.ts';

@@ -1,6 +1,7 @@
 /** The options of `machines()` that apply to all its machines. */
 import { checkOptions, ConfigError, type Duration, type OptionFields } from '../sim/index.ts';
 import { idleTimeoutsFrom, namesFrom, type DnsNameOptions, type KnownMachines } from './os/network/options.ts';
+import type { DefaultChecksOptions } from './checks/options.ts';
 import { parseIsoDate } from './os/base/iso-date.ts';
 import type { Settings } from './os/base/settings.ts';
 import type { SetupOptions } from './setup/options.ts';
@@ -32,9 +33,21 @@ export interface MachinesOptions {
    * @defaultValue `[]`
    */
   readonly setup?: SetupOptions | readonly SetupOptions[];
+  /**
+   * The checks for crashes, hangs, leaks and lost progress. `true` makes their violations fail the run, `false` turns
+   * them off, and an object such as `{ leaks: false }` sets each one.
+   * @defaultValue They are checks if the scenario has none of its own, and otherwise warnings.
+   */
+  readonly defaultChecks?: boolean | DefaultChecksOptions;
 }
 
-const OPTIONS: OptionFields<MachinesOptions> = { startDate: true, names: true, idleTimeout: true, setup: true };
+const OPTIONS: OptionFields<MachinesOptions> = {
+  startDate: true,
+  names: true,
+  idleTimeout: true,
+  setup: true,
+  defaultChecks: true,
+};
 
 /** @throws ConfigError if an option is invalid. */
 export const epochFrom = (given: MachinesOptions): number =>

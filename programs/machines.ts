@@ -11,6 +11,8 @@ import {
   type WorldBuilder,
 } from '../sim/index.ts';
 import type { Recording } from './os/base/recorder.ts';
+import { defaultChecks } from './checks/default-checks.ts';
+import { checkSettingsFrom } from './checks/options.ts';
 import { layoutOf, type Entry, type Layout } from './layout.ts';
 import type { LoadGenerator } from './clients/load/options.ts';
 import {
@@ -141,8 +143,13 @@ function addMachines(
   };
   const refOf = (name: string): NodeRef<ProgramProtocol> => nodes[name] as NodeRef<ProgramProtocol>;
   const groupOf = groupsIn(layout);
+  const checks = defaultChecks(
+    world,
+    cluster,
+    checkSettingsFrom(layout.origin.isSetup !== true && options.defaultChecks),
+  );
   for (const { name, node, adapt } of placed) {
-    const actor = adapt(programActor(cluster, name));
+    const actor = { ...adapt(programActor(cluster, name)), ...(name === names[0] && checks) };
     const own = layout.origin.isSetup === true ? actor : inStartOrder(actor, name, layout, world);
     world.node(refOf(name), { ...componentOf(name, layout), ...node, actor: { ...own, ...groupOf(name) } });
     world.named(name).nameOfFile = (log, isExact) => {

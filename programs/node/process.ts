@@ -15,6 +15,12 @@ const IGNORED: ReadonlySet<string> = new Set(['SIGCHLD', 'SIGCONT', 'SIGURG', 'S
 /** The number of writes to stdout after which an abandoned program is considered to be in an endless loop. */
 const MAX_LATE_WRITES = 1_000;
 
+/** A timer in one of Node's circular lists, or the head of the list. */
+interface TimerLink {
+  readonly _idleNext: TimerLink;
+  readonly _idleStart: number;
+}
+
 export class ProgramProcess implements MachineProcess, ProcessServices {
   readonly program: Program;
   readonly pid: number;
@@ -96,6 +102,15 @@ export class ProgramProcess implements MachineProcess, ProcessServices {
   write(fd: 1 | 2, text: string): void {
     if (fd === 1 && this.program.isAbandoned?.() === true && ++this.lateWrites > MAX_LATE_WRITES) throw INTERRUPT;
     if (this.exitCode === undefined && this.lateWrites <= MAX_LATE_WRITES) this.output.write(fd, text);
+  }
+
+  timerAges(): readonly number[] {
+    const ages: number[] = [];
+    for (const { library, loop } of [this.main, ...this.workers])
+      for (const list of Object.values(library('internal/timers')['timerListMap'] as Record<string, TimerLink>))
+        for (let timer = list._idleNext; timer !== list; timer = timer._idleNext)
+          ages.push(loop.now - timer._idleStart * 1_000);
+    return ages;
   }
 
   onEnd(release: () => void): void {

@@ -8,6 +8,7 @@ import { guarded, isConfigOrInternalError } from '../base/guarded.ts';
 import { oneOf } from '../base/one-of.ts';
 import type { Micros } from '../base/time.ts';
 import { assertionsIn } from '../check/core/assertions.ts';
+import { defaultVerdicts } from '../check/core/default-checks.ts';
 import { undecidedAfterGaps } from '../check/core/gaps.ts';
 import { setUpVerdicts, setUpWarnings } from '../check/core/set-up-problems.ts';
 import { startUpVerdicts } from '../check/core/start-up.ts';
@@ -258,6 +259,7 @@ export function evaluate(scenario: Scenario, world: World, options: RunOptions, 
   const evaluated = board.finish(faults, () => faultless(scenario, options));
   const asserted = assertionsIn(world);
   const finished = [...recovery.judged(withoutIdleComponents(evaluated, checks), requests), ...asserted.verdicts];
+  finished.push(...defaultVerdicts(world, board.view, declared, () => faultless(scenario, options)));
   const verdicts = withoutVacuousPasses(
     undecidedIfFaultsMissed(isBaseline ? withoutUnmetCoverage(finished) : finished, late),
     world,

@@ -81,8 +81,11 @@ export interface ScenarioSpec<D extends ParamSpecs, T> {
    * @defaultValue No faults.
    */
   faults?(built: T & { readonly params: ParamsOf<D>; readonly duration: Micros }): readonly Fault[];
-  /** Returns the checks to evaluate. */
-  checks(built: T & { readonly params: ParamsOf<D>; readonly duration: Micros }): readonly Check[];
+  /**
+   * Returns the checks to evaluate.
+   * @defaultValue Only the default checks of programs.
+   */
+  checks?(built: T & { readonly params: ParamsOf<D>; readonly duration: Micros }): readonly Check[];
   /**
    * Returns warnings about the scenario itself, such as an option without effect. They are added to the result.
    * @defaultValue No warnings.
@@ -224,7 +227,7 @@ export function defineScenario<D extends ParamSpecs, T>(spec: ScenarioSpec<D, T>
     );
   if (typeof spec.build !== 'function')
     throw new ConfigError(`${where}: build`, spec.build, 'a function that adds the nodes to the world');
-  if (typeof spec.checks !== 'function')
+  if (spec.checks !== undefined && typeof spec.checks !== 'function')
     throw new ConfigError(`${where}: checks`, spec.checks, 'a function that returns the checks');
   if (typeof expect !== 'function' && (typeof expect !== 'object' || expect === null)) {
     throw new ConfigError(
@@ -247,7 +250,7 @@ export function defineScenario<D extends ParamSpecs, T>(spec: ScenarioSpec<D, T>
       parseDuration(typeof duration === 'function' ? duration(params as ParamsOf<D>) : duration, `${where}: duration`),
     build: (context) => spec.build(context as Parameters<typeof spec.build>[0]),
     faults: (built) => typed.faults?.(built as never) ?? [],
-    checks: (built) => typed.checks(built as never),
+    checks: (built) => (typed.checks === undefined ? [] : typed.checks(built as never)),
     warnings: (params) => spec.warnings?.(params as ParamsOf<D>) ?? [],
     expect: (params) =>
       expectationFrom(typeof expect === 'function' ? expect(params as ParamsOf<D>) : expect, `${where}: expect`),

@@ -30,7 +30,7 @@ function simulate({
     recovery: false,
     build({ world }) {
       ({ nodes } = built = world);
-      return machinesIn(folder)(world, programs, settings);
+      return machinesIn(folder)(world, programs, { defaultChecks: false, ...settings });
     },
     checks: (context) => (typeof checks === 'function' ? checks(context) : checks),
     expect: holds(),

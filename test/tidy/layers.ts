@@ -81,6 +81,7 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'programs/os/',
     'programs/node/',
   ],
+  'programs/checks': ['sim/index.ts', 'sim/check/core/default-checks.ts', 'programs/os/', 'services/base/'],
   'programs/maelstrom': ['sim/index.ts', 'programs/os/', 'programs/node/'],
   'programs/compose': [
     'sim/index.ts',

@@ -8,6 +8,9 @@ import type { Micros } from '../../../sim/index.ts';
 const KEPT = 20;
 
 export class ExitLog {
+  /** The first exit that an uncaught error or a panic caused. */
+  crash: { readonly at: Micros; readonly error: string | undefined } | undefined;
+  lastAt: Micros = -1;
   private readonly exits: string[] = [];
 
   /** reports/analysis/program-exits.ts parses the entries. */
@@ -15,7 +18,9 @@ export class ExitLog {
     return this.exits.length === 0 ? {} : { exits: [...this.exits] };
   }
 
-  add(at: Micros, code: number, error: string | undefined): void {
+  add(at: Micros, code: number, error: string | undefined, hasCrashed = false): void {
+    this.lastAt = at;
+    if (hasCrashed) this.crash ??= { at, error };
     const cause = code === 0 || error === undefined ? '' : `: ${error}`;
     this.exits[Math.min(this.exits.length, KEPT - 1)] = `${at}us code ${code}${cause}`;
   }

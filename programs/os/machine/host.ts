@@ -60,6 +60,8 @@ export interface MachineProcess {
   signal(name: string): void;
   /** Adds text to the standard input. */
   input(text: string): void;
+  /** Returns the microseconds since each pending timer of the program was started. */
+  timerAges?(): readonly number[];
   /** Frees the host's memory, when the machine has crashed or the run has ended. */
   release?(): void;
 }

@@ -63,6 +63,8 @@ export class Incarnation implements Host {
   readonly unknownHosts: UnknownHosts;
   /** The first death of a program on this node that was due to a feature that Orrery does not simulate. */
   gap: SimulationGap | undefined;
+  /** When the latest process started. */
+  startedAt = 0;
   private readonly cluster: ProgramWorld;
   private readonly ctx: Context<ProgramState>;
   private readonly sessions: Sessions;
@@ -139,6 +141,7 @@ export class Incarnation implements Host {
 
   /** Starts a process. */
   start(state: ProgramState): void {
+    this.startedAt = this.now();
     this.startUps.booted(this.now());
     this.refusals.started();
     this.observer?.started();
@@ -326,7 +329,7 @@ export class Incarnation implements Host {
     // A server is expected to run until a signal stops it.
     const isUnexpected = signal === undefined && (code !== 0 || (this.hasListened && !this.wasSignalled));
     this.out(() => {
-      if (isUnexpected) this.exits.add(this.now(), code, process?.cause.explain(this.now()));
+      if (isUnexpected) this.exits.add(this.now(), code, process?.cause.explain(this.now()), process?.hasCrashed);
       const state = this.state as ProgramState;
       if (signal === undefined) state.exitCode = code;
       else state.signal = signal;

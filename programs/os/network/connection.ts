@@ -13,6 +13,7 @@ import { KeepAlive, type Probed, type Probing } from './keep-alive.ts';
 import { LossRecovery, type Piece, type Sender } from './loss-recovery.ts';
 import type { ByteStream, Network, Tap } from './network.ts';
 import { MSS, type Draft, type Segment, type SegmentKind } from './segment.ts';
+import { ConnectionUsage } from './usage.ts';
 
 /** The maximum segment size, as with segmentation offload. */
 const MAX_SEGMENT = 64 * 1024;
@@ -60,6 +61,7 @@ export class Connection implements Ends, ByteStream, Probed, Sender {
   readonly isLocal: boolean;
   readonly tag: number;
   readonly tap: Tap | undefined;
+  readonly usage: ConnectionUsage;
   /** Absent until the peer has responded. */
   peerTag: number | undefined;
   state: 'connecting' | 'accepting' | 'open' | 'closed';
@@ -118,12 +120,22 @@ export class Connection implements Ends, ByteStream, Probed, Sender {
     this.isLocal = this.network.isOwn(ends.peer);
     this.tag = tag;
     this.peerTag = peerTag;
+    this.usage = new ConnectionUsage(peerTag === undefined, this.network.now());
     this.tap = this.isLocal ? undefined : this.network.watcher?.tap(this);
     this.state = peerTag === undefined ? 'connecting' : 'accepting';
     if (!this.isLocal && !this.network.legacyTiming) this.recovery = new LossRecovery(this.network.loop, this);
     this.usesNagle = !this.network.legacyTiming;
     this.retransmit();
     this.startTimer();
+  }
+
+  get isInUse(): boolean {
+    return this.state === 'open' && !this.isOrphan && !this.peerEnded;
+  }
+
+  /** Whether retransmission or keep-alive will notice that the peer is gone. */
+  get detectsDeadPeer(): boolean {
+    return !this.isIdle || this.keepAlive?.isPrompt === true;
   }
 
   // Calls from the program.
@@ -163,6 +175,7 @@ export class Connection implements Ends, ByteStream, Probed, Sender {
     if (this.state === 'closed' || this.fin !== 'no') return this.takeError() || uv('EPIPE');
     const accepted = bytes.slice(0, this.sendSpace);
     this.unsent.push(accepted);
+    this.usage.wrote(accepted, this.network.now());
     this.pump();
     this.network.flush();
     return accepted.length;
@@ -287,6 +300,7 @@ export class Connection implements Ends, ByteStream, Probed, Sender {
     if (seq > this.expected) return void this.early.set(seq, segment);
     for (let next: Segment | undefined = segment; next !== undefined; next = this.early.get(this.expected)) {
       this.early.delete(this.expected);
+      this.usage.received(this.network.now());
       if (next.data === undefined) this.peerEnded = true;
       else if (!this.deliver(next.data)) return;
       this.expected += lengthOf(next.data);

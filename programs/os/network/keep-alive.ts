@@ -33,6 +33,11 @@ export class KeepAlive {
     this.lastHeard = loop.now;
   }
 
+  /** Whether it probes sooner than after Linux's default of two hours. */
+  get isPrompt(): boolean {
+    return this.timer !== undefined && this.values.idle < LINUX_KEEP_ALIVE.idle;
+  }
+
   /** A delay of 0 keeps the previous values. */
   start(seconds: number, probing: Probing = LIBUV): void {
     if (seconds > 0) this.values = { ...probing, idle: seconds * SECOND };

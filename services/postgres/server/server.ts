@@ -12,6 +12,7 @@ import { CANCELED, DEADLOCK, fatal, TERMINATED, TOO_MANY_CLIENTS } from './error
 import { HEALTH_CHECK_INTERVAL, type Failover } from './failover.ts';
 import { Session, type Postmaster } from './session.ts';
 import { Connection, type Listener } from './startup.ts';
+import { idleSessions, type IdleSession } from '../../base/idle-sessions.ts';
 import { Wal } from './wal.ts';
 
 const PORT = 5432;
@@ -55,6 +56,7 @@ export class Server implements Postmaster, Listener {
 
   start(): void {
     const { host, database } = this;
+    idleSessions.set(host.thread.machine, () => this.#idleSessions());
     const net = host.require<typeof Net>('net');
     const options = { allowHalfOpen: true, noDelay: true, keepAlive: true };
     net.createServer(options, (socket) => this.#accept(socket)).listen(PORT);
@@ -81,6 +83,16 @@ export class Server implements Postmaster, Listener {
         );
       if (database.failover !== undefined) this.#watch(database.failover);
     })();
+  }
+
+  #idleSessions(): readonly IdleSession[] {
+    return [...this.sessions.values()].flatMap(({ name, pid, idle, lastSql }) => {
+      if (idle === undefined) return [];
+      const isOpen = idle.isInTransaction && !/advisory_xact_lock/i.test(lastSql);
+      const transaction = isOpen ? lastSql.replace(/\s+/g, ' ').trim().slice(0, 200) : undefined;
+      const isBlocking = this.#waits.some(({ holders }) => holders.includes(pid));
+      return { name, idleFor: idle.idleFor, transaction, isBlocking };
+    });
   }
 
   #assumeRole(): void {

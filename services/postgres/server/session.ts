@@ -93,6 +93,7 @@ export class Session {
   #mayHaveNewSettings = false;
   #listens = false;
   #isClosed = false;
+  #idleSince = 0;
 
   constructor(server: Postmaster, socket: Socket, login: Login) {
     const { host, database } = server;
@@ -203,6 +204,12 @@ export class Session {
     if (!mayListen || this.#status !== 'I' || !this.#isSynced) return;
     this.#runHidden(SYNC, 'ready');
     if (this.phase === 'idle') this.#flush();
+  }
+
+  /** Describes the session if it waits for its client without a timeout. */
+  get idle(): { readonly idleFor: number; readonly isInTransaction: boolean } | undefined {
+    if (this.phase !== 'idle' || this.#timers.willEndSession) return undefined;
+    return { idleFor: this.#server.host.monotonic() - this.#idleSince, isInTransaction: this.#status !== 'I' };
   }
 
   /** Returns the session's row of pg_stat_activity. */
@@ -419,6 +426,7 @@ export class Session {
   #becomeIdle(flushes: boolean): void {
     const server = this.#server;
     this.phase = 'idle';
+    this.#idleSince = server.host.monotonic();
     this.#times.changed = this.#now();
     if (flushes) this.#flush();
     if (this.#isClosed) return;

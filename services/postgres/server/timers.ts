@@ -93,6 +93,14 @@ export class Timers {
     this.#running.set(name, this.#host.after(delay, expire));
   }
 
+  get willEndSession(): boolean {
+    return (
+      this.has('idle_in_transaction_session_timeout') ||
+      this.has('transaction_timeout') ||
+      this.has('idle_session_timeout')
+    );
+  }
+
   has(name: Timeout): boolean {
     return this.#running.has(name);
   }

@@ -1,6 +1,7 @@
 /** Reports mistakes in a scenario's set-up, such as a missing table, that leave a part of the system untested. */
 import type { Micros } from '../../base/time.ts';
 import type { World } from '../../world/world.ts';
+import { defaultChecksIn } from './default-checks.ts';
 import { gapsIn } from './gaps.ts';
 import type { Verdict } from './verdict.ts';
 
@@ -33,8 +34,9 @@ const REACTION: Micros = 1_000_000;
 const problemsIn = ({ nodes }: World): readonly SetUpProblems[] =>
   nodes.flatMap(({ actor }) => (actor.spec as Partial<ReportsSetUp>)[SET_UP_PROBLEMS]?.() ?? []);
 
+/** Includes the violations of default checks that are only warnings. */
 export const setUpWarnings = (world: World): readonly string[] => [
-  ...new Set(problemsIn(world).flatMap(({ warnings = [] }) => warnings)),
+  ...new Set([...problemsIn(world), ...defaultChecksIn(world)].flatMap(({ warnings = [] }) => warnings)),
 ];
 
 /**

@@ -1,0 +1,43 @@
+/** The machines at the end of a run, as the default checks read them. */
+import type { Micros, Operation, RunView, World } from '../../sim/index.ts';
+import type { Incarnation, ProgramWorld } from '../os/machine/incarnation.ts';
+import type { Connection } from '../os/network/connection.ts';
+
+export interface EndedRun {
+  readonly world: World;
+  readonly cluster: ProgramWorld;
+  readonly view: RunView;
+  readonly within: Micros;
+  /** Repeats the run without faults. */
+  readonly faultless: () => { readonly operations: readonly Operation[] } | undefined;
+}
+
+export interface Problem {
+  /** It has no times or ports, so that a search prints the same warning only once. */
+  readonly sentence: string;
+  /** Distinguishes the findings of one check. */
+  readonly kind: string;
+  readonly at: Micros;
+  readonly nodes: readonly string[];
+  readonly operations?: readonly number[];
+}
+
+/** A violation, the message of a check that held, or undefined if the run shows neither. */
+export type Finding = Problem | string | undefined;
+
+/** Returns the machines that run the user's programs, as opposed to services and load generators. */
+export const programsOf = ({ cluster }: EndedRun): readonly Incarnation[] =>
+  [...cluster.running.values()].filter(({ name }) => cluster.programs[name]?.builtIn === undefined);
+
+export const isRunning = ({ world }: EndedRun, name: string): boolean =>
+  world.named(name).status === 'up' && !world.named(name).hasExited;
+
+/** Returns the connections to other machines that a running program has opened and not closed, oldest first. */
+export function outgoingOf(run: EndedRun, name: string): readonly Connection[] {
+  const life = run.cluster.running.get(name);
+  if (life === undefined || !isRunning(run, name)) return [];
+  return [...life.machine.network.tcp.connections].filter((one) => one.usage.isClient && !one.isLocal && one.isInUse);
+}
+
+/** Whether the faults healed at least `within` before the end. */
+export const hasSettled = ({ view, within }: EndedRun): boolean => view.now - (view.healedAt ?? Infinity) >= within;

@@ -1,0 +1,63 @@
+/** The option `defaultChecks` of `machines()`. */
+import {
+  checkOptions,
+  ConfigError,
+  parseDuration,
+  type Duration,
+  type Micros,
+  type OptionFields,
+} from '../../sim/index.ts';
+
+/** For each default check, `true` makes a violation fail the run, and `false` turns the check off. */
+export interface DefaultChecksOptions {
+  /**
+   * No program dies of an uncaught error, even if a supervisor restarts it.
+   * @defaultValue A check if the scenario has none, otherwise a warning.
+   */
+  readonly crashes?: boolean;
+  /**
+   * No call waits forever on a half-open connection.
+   * @defaultValue As for `crashes`.
+   */
+  readonly hangs?: boolean;
+  /**
+   * No transaction or lock is left behind, and connections do not keep growing.
+   * @defaultValue As for `crashes`.
+   */
+  readonly leaks?: boolean;
+  /**
+   * Programs and clients that worked before the faults work again.
+   * @defaultValue As for `crashes`.
+   */
+  readonly progress?: boolean;
+  /**
+   * How long a hang, a leak or an outage must last after the faults to count.
+   * @defaultValue `'10s'`
+   */
+  readonly within?: Duration;
+}
+
+const OPTIONS: OptionFields<DefaultChecksOptions> = {
+  crashes: true,
+  hangs: true,
+  leaks: true,
+  progress: true,
+  within: true,
+};
+const WHERE = 'machines.options.defaultChecks';
+
+export type CheckSettings = Omit<DefaultChecksOptions, 'within'> & { readonly within: Micros };
+
+export function checkSettingsFrom(given: boolean | DefaultChecksOptions = {}): CheckSettings {
+  if (typeof given === 'boolean')
+    return checkSettingsFrom({ crashes: given, hangs: given, leaks: given, progress: given });
+  if (typeof given !== 'object' || given === null)
+    throw new ConfigError(WHERE, given, 'true, false, or an object such as { leaks: false }');
+  const { within = '10s', ...switches } = checkOptions(given, OPTIONS, WHERE);
+  for (const [name, value] of Object.entries(switches))
+    if (value !== undefined && typeof value !== 'boolean')
+      throw new ConfigError(`${WHERE}.${name}`, value, 'true or false');
+  const limit = parseDuration(within, `${WHERE}.within`);
+  if (limit === 0) throw new ConfigError(`${WHERE}.within`, within, "a positive duration, such as '10s'");
+  return { ...switches, within: limit };
+}

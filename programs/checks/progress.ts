@@ -1,0 +1,83 @@
+/** Finds programs and clients that worked before the faults, and no longer do. */
+import { clientNodeOf, type Micros, type Operation, type World } from '../../sim/index.ts';
+import { hasSettled, programsOf, type EndedRun, type Finding, type Problem } from './ended-run.ts';
+import { awaitsTimeout } from './hangs.ts';
+
+/** TCP's longest retransmission timeout. */
+const MAX_BACKOFF: Micros = 120_000_000;
+/** These operations fail or wait for as long as another client wins. */
+const CONTENDED: ReadonlySet<string> = new Set(['acquire', 'lock', 'cas']);
+
+interface Client {
+  firstOk: Micros;
+  lastOk: Micros;
+  last: Operation;
+}
+
+/** Returns a function that summarises each client's operations, even if the run has dropped its history. */
+export function followClients({ history }: World): () => ReadonlyMap<string, Client> {
+  const clients = new Map<string, Client>();
+  const add = (operation: Operation): void => {
+    const name = clientNodeOf(operation);
+    const client = clients.get(name) ?? { firstOk: Infinity, lastOk: -1, last: operation };
+    clients.set(name, client);
+    client.last = operation;
+    if (operation.outcome !== 'ok') return;
+    client.firstOk = Math.min(client.firstOk, operation.completedAt);
+    client.lastOk = Math.max(client.lastOk, operation.completedAt);
+  };
+  history.follow(add);
+  return () => {
+    if (!history.isDropped) history.operations.forEach(add);
+    return clients;
+  };
+}
+
+function stoppedProgram(run: EndedRun, firstFaultAt: Micros): Problem | undefined {
+  for (const { name, gap, exits, machine } of programsOf(run)) {
+    const code = machine.process?.exitCode;
+    const isStopped = Boolean(code) && machine.process?.hasCrashed !== true && !run.world.named(name).awaitsRestart;
+    if (!isStopped || gap !== undefined || exits.lastAt < firstFaultAt) continue;
+    const sentence = `the program on ${name} exited with code ${code}, and has no supervisor to restart it`;
+    return { sentence, kind: 'not restarted', at: exits.lastAt, nodes: [name] };
+  }
+  return undefined;
+}
+
+/** Returns the time from which progress is required. Exponential backoff can outlast an outage by the outage's length. */
+function requiredFrom(run: EndedRun, healedAt: Micros): Micros {
+  const lives = [...run.cluster.running.values()];
+  if (lives.some(({ name }) => run.world.named(name).awaitsRestart) || awaitsTimeout(run)) return Infinity;
+  let [start, end, longest] = [0, -1, 0];
+  for (const { at, until } of run.view.faults) {
+    if (at > end) start = at;
+    // An instantaneous fault has no end of its own.
+    end = Math.max(end, until > healedAt ? at : until);
+    longest = Math.max(longest, end - start);
+  }
+  return Math.max(healedAt + Math.min(longest, MAX_BACKOFF), ...lives.map(({ startedAt }) => startedAt));
+}
+
+export function findStall(run: EndedRun, clients: () => ReadonlyMap<string, Client>): Finding {
+  const { firstFaultAt, healedAt, now } = run.view;
+  if (firstFaultAt === undefined || healedAt === undefined || !hasSettled(run)) return undefined;
+  const stopped = stoppedProgram(run, firstFaultAt);
+  if (stopped !== undefined) return stopped;
+  const active = [...clients()].filter(([, { firstOk }]) => firstOk < firstFaultAt);
+  const from = requiredFrom(run, healedAt);
+  let baseline: readonly Operation[] | undefined;
+  for (const [name, { lastOk, last }] of active) {
+    const due = from + run.within;
+    const triedUntil = last.outcome === 'pending' ? now : last.invokedAt;
+    if (lastOk >= from || triedUntil < due || CONTENDED.has(last.f)) continue;
+    // The work may have run out, as when a product is sold out or a queue is empty.
+    baseline ??= run.faultless()?.operations ?? [];
+    const isLateSuccess = (one: Operation): boolean => one.outcome === 'ok' && one.completedAt >= due;
+    if (!baseline.some((one) => isLateSuccess(one) && clientNodeOf(one) === name)) continue;
+    const sentence = `the operations of ${name} succeeded before the faults, but no longer do after they have healed`;
+    run.view.cite?.([last]);
+    return { sentence, kind: 'no progress', at: triedUntil, nodes: [name], operations: [last.id] };
+  }
+  const hasResumed = active.length > 0 && active.every(([, { lastOk }]) => lastOk > healedAt);
+  return hasResumed ? `operations of ${active.map(([name]) => name).join(', ')} succeeded after the faults` : undefined;
+}

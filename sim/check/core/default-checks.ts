@@ -1,0 +1,35 @@
+/** Lets an actor supply checks that the scenario does not list. */
+import type { World } from '../../world/world.ts';
+import type { Check, FaultlessRun, RunView } from './check.ts';
+import type { Verdict } from './verdict.ts';
+
+/** The key under which the actors of programs supply their default checks. */
+export const DEFAULT_CHECKS: unique symbol = Symbol.for('orrery.defaultChecks');
+
+interface DefaultChecks {
+  /** Called when the run ends. A violation that must not fail the run is added to `warnings` instead. */
+  finish(view: RunView, hasOwnChecks: boolean, faultless: () => FaultlessRun | undefined): readonly Verdict[];
+  readonly warnings: readonly string[];
+}
+
+/** An actor that supplies default checks. */
+export interface HasDefaultChecks {
+  readonly [DEFAULT_CHECKS]: DefaultChecks;
+}
+
+export const defaultChecksIn = ({ nodes }: World): readonly DefaultChecks[] =>
+  nodes.flatMap(({ actor }) => (actor.spec as Partial<HasDefaultChecks>)[DEFAULT_CHECKS] ?? []);
+
+/** Returns one verdict per name. A scenario's own check replaces the default check of the same name. */
+export function defaultVerdicts(
+  world: World,
+  view: RunView,
+  own: readonly Check[],
+  faultless: () => FaultlessRun | undefined,
+): Iterable<Verdict> {
+  const verdicts = new Map<string, Verdict>();
+  for (const verdict of defaultChecksIn(world).flatMap((one) => one.finish(view, own.length > 0, faultless)))
+    if (verdicts.get(verdict.check)?.status !== 'violated') verdicts.set(verdict.check, verdict);
+  for (const { name } of own) verdicts.delete(name);
+  return verdicts.values();
+}
