@@ -66,6 +66,11 @@ export interface WorkloadOptions<M extends Servers = Servers>
    */
   readonly checks?: (machines: { readonly [N in keyof M]: PlacedMachine<M[N]> }) => readonly Check[];
   /**
+   * Turns the default checks of programs on or off, as for `machines`.
+   * @defaultValue Crashes, hangs and leaks fail the run. The workload's own checks replace `progress`.
+   */
+  readonly defaultChecks?: MachinesOptions['defaultChecks'];
+  /**
    * Restricts the faults of a search, as in `defineScenario`.
    * @defaultValue Every profile whose faults heal.
    */
@@ -88,6 +93,7 @@ const OPTIONS: OptionFields<WorkloadOptions> = {
   env: true,
   alias: true,
   setup: true,
+  defaultChecks: true,
 };
 
 function oneOf(value: string, field: string, allowed: readonly string[]): void {

@@ -86,7 +86,9 @@ export const workloadIn =
   <M extends Servers>(given: WorkloadOptions<M>): Scenario => {
     const options = given as unknown as WorkloadOptions;
     const plan = planOf(options);
-    const { name = plan.kind, setup = [] } = options;
+    const { name = plan.kind, setup = [], defaultChecks: chosen = {} } = options;
+    const defaultChecks =
+      typeof chosen === 'object' ? { crashes: true, hangs: true, leaks: true, progress: false, ...chosen } : chosen;
     const { question, pool, checks } = KINDS[plan.kind];
     const members = Array.from({ length: plan.instances }, (_, i) =>
       plan.instances === 1 ? pool.name : `${pool.name}-${i + 1}`,
@@ -96,7 +98,8 @@ export const workloadIn =
       question,
       duration: plan.end,
       recovery: false,
-      build: ({ world }) => machinesIn(folder)(world, programsOf(options, plan, folder, world as World), { setup }),
+      build: ({ world }) =>
+        machinesIn(folder)(world, programsOf(options, plan, folder, world as World), { setup, defaultChecks }),
       checks: (built) => [...checks(plan, members), ...(options.checks?.(built as never) ?? [])],
       expect: holds(),
       nemesis: { ...options.nemesis, limits: limitsOf(options, plan, members) },

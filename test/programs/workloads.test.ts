@@ -25,6 +25,7 @@ const push = async (id) => {
   await ask('RPUSH', 'q', id);
   if (id === 2 && (BUG === 'unknown' || BUG === 'definite')) throw new Error(BUG);
 };
+if (BUG === 'dies') setTimeout(() => { throw new Error(BUG); }, 18_000);
 let cached, offset = 0;
 module.exports = BUG === 'empty' ? {} : {
   isDefiniteFailure: (error) => error.message === 'definite',
@@ -59,6 +60,8 @@ const CASES = [
   ['lock', 'short', { lease: '19ms' }, []],
   ['counter', 'none', {}, []],
   ['counter', 'twice', {}, ['linearizable counter']],
+  ['counter', 'dies', {}, ['no program dies of an uncaught error']],
+  ['counter', 'dies', { defaultChecks: { crashes: false } }, []],
   ['register', 'none', {}, []],
   ['register', 'stale', {}, ['linearizable register']],
 ];
