@@ -7,6 +7,7 @@ import {
   wholeNumber,
   type Check,
   type Duration,
+  type Fault,
   type NemesisLimits,
   type OptionFields,
 } from '../sim/index.ts';
@@ -30,6 +31,16 @@ export interface WorkloadOptions<M extends Servers = Servers>
    * @defaultValue The kind.
    */
   readonly name?: string;
+  /**
+   * The seed of a run that does not specify one.
+   * @defaultValue The scenario's name.
+   */
+  readonly seed?: string;
+  /**
+   * Returns the faults to inject, such as those of a finding's regression test.
+   * @defaultValue No faults.
+   */
+  readonly faults?: () => readonly Fault[];
   /**
    * The number of workers, subscribers or clients. A lock needs at least two.
    * @defaultValue `2`
@@ -82,6 +93,8 @@ const OPTIONS: OptionFields<WorkloadOptions> = {
   adapter: "the path of a module, such as 'adapter.js'",
   machines: 'an object such as { cache: redis() }',
   name: true,
+  seed: true,
+  faults: true,
   instances: true,
   load: true,
   interval: true,

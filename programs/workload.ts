@@ -86,7 +86,7 @@ export const workloadIn =
   <M extends Servers>(given: WorkloadOptions<M>): Scenario => {
     const options = given as unknown as WorkloadOptions;
     const plan = planOf(options);
-    const { name = plan.kind, setup = [], defaultChecks: chosen = {} } = options;
+    const { name = plan.kind, seed, faults, setup = [], defaultChecks: chosen = {} } = options;
     const defaultChecks =
       typeof chosen === 'object' ? { crashes: true, hangs: true, leaks: true, progress: false, ...chosen } : chosen;
     const { question, pool, checks } = KINDS[plan.kind];
@@ -96,6 +96,8 @@ export const workloadIn =
     return defineScenario({
       name,
       question,
+      ...(seed !== undefined && { seed }),
+      ...(faults !== undefined && { faults }),
       duration: plan.end,
       recovery: false,
       build: ({ world }) =>

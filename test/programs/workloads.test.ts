@@ -69,9 +69,11 @@ const CASES = [
 const folder = temporaryProjects()({
   'lib/adapter.cjs': ADAPTER,
   'all.ts': `import { redis, workload } from 'orrery/programs';
+    import { pause } from 'orrery';
     const base = { adapter: 'lib/adapter.cjs', machines: { cache: redis({ persistence: 'aof-always' }) }, load: '4s', drain: '3s' };
     const empty = workload({ ...base, name: 'empty', kind: 'queue', env: { BUG: 'empty' } });
-    export default [empty, ${CASES.map(([kind, BUG, options], i) => `workload({ ...base, ...${JSON.stringify({ name: `c${i}`, kind, env: { BUG }, ...options })} })`).join()}];`,
+    const pasted = workload({ ...base, name: 'pasted', kind: 'counter', seed: '1/7', faults: () => [pause({ node: 'cache', at: '3s', for: '1s' })] });
+    export default [empty, pasted, ${CASES.map(([kind, BUG, options], i) => `workload({ ...base, ...${JSON.stringify({ name: `c${i}`, kind, env: { BUG }, ...options })} })`).join()}];`,
 });
 
 const runCase = (scenario, faults = []) => runFile(join(folder, 'all.ts'), { scenario, seed: '1', faults });
@@ -98,6 +100,11 @@ test.each([
   expect(violatedIn(await runCase(name, [fault({ node: client, at: invokedAt + 1_000, for: '2s' })]))).toEqual(
     expected,
   );
+});
+
+test("a workload takes the seed and faults of a finding's regression test @slow", async () => {
+  const result = await runFile(join(folder, 'all.ts'), { scenario: 'pasted' });
+  expect(result).toMatchObject({ seed: '1/7', schedule: [{ kind: 'pause' }] });
 });
 
 test('a fault that cuts the drain short leaves liveness undecided @slow', async () => {
