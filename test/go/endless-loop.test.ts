@@ -1,7 +1,6 @@
+import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
-import { Worker } from 'node:worker_threads';
 import { expect } from '@jest/globals';
-import { WatchedThread } from '../../cli/host/watched-thread.ts';
 import { goBinaryFor } from '../../programs/wasi/go/build.ts';
 import { temporaryProjects, withGo } from '../support/go.ts';
 
@@ -20,6 +19,15 @@ const WORKER = `import(${urlOf('../runner/register.mjs')})
     wasi.start(instance);
   }));`;
 
+// Only a main thread can inspect its workers, and the test itself may run on a worker.
+const MAIN = `import(${urlOf('../runner/register.mjs')})
+  .then(() => import(${urlOf('../../cli/host/watched-thread.ts')}))
+  .then(async ({ WatchedThread }) => {
+    const worker = new (require('node:worker_threads').Worker)(${JSON.stringify(WORKER)}, { eval: true });
+    const { code, message } = await new WatchedThread(worker).run(process.argv[1], () => 1).catch((lost) => lost.toExit());
+    console.log(JSON.stringify({ code, message }));
+  });`;
+
 withGo.each([
   ['func() { for !raft.IsLeader {} }', 'main.main.func1'],
   ['raft.Await', 'raft.Await'],
@@ -32,9 +40,8 @@ withGo.each([
       'raft/raft.go': 'package raft\nvar IsLeader bool\nfunc Await() { for !IsLeader {} }\n',
     });
     const binary = goBinaryFor(join(folder, 'main.go'), 'main');
-    const execArgv = ['--conditions=orrery-source', '--no-warnings'];
-    const thread = new WatchedThread(new Worker(WORKER, { eval: true, execArgv }));
-    const { code, message } = await thread.run(binary, () => 1).catch((lost) => lost.toExit());
+    const args = ['--conditions=orrery-source', '--no-warnings', '--eval', MAIN, binary];
+    const { code, message } = JSON.parse(execFileSync(process.execPath, args, { encoding: 'utf8', timeout: 200_000 }));
     expect([code, message]).toEqual([3, expect.stringContaining(name)]);
     expect(message).not.toContain('--timeout');
   },
