@@ -28,18 +28,19 @@ const FOLDERS = [
 ];
 const CONFIG_FILES = ['package.json', 'package-lock.json', 'tsconfig.json', 'tsconfig.build.json'];
 
+/** These folders run from their sources and do not affect the build. */
+const UNBUILT = /^scripts\/|^bench\/real-bugs$/;
+
+const filesIn = (folder) =>
+  readdirSync(join(ROOT, folder), { withFileTypes: true }).flatMap((entry) => {
+    const path = `${folder}/${entry.name}`;
+    if (entry.isFile()) return [path];
+    return entry.isDirectory() && !UNBUILT.test(path) ? filesIn(path) : [];
+  });
+
 /** @returns {Record<string, string>} The digests by path from the root, sorted. */
 export function sourceDigests() {
-  const files = FOLDERS.flatMap((folder) =>
-    // The subfolders of scripts/ generate documentation and do not affect the build.
-    readdirSync(join(ROOT, folder), { recursive: folder !== 'scripts', withFileTypes: true })
-      .filter((entry) => entry.isFile())
-      .map((entry) =>
-        join(entry.parentPath ?? entry.path, entry.name)
-          .slice(ROOT.length)
-          .replaceAll('\\', '/'),
-      ),
-  );
+  const files = FOLDERS.flatMap(filesIn);
   return Object.fromEntries(
     [...files, ...CONFIG_FILES].sort().map((file) => [
       file,

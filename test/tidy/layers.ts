@@ -182,6 +182,8 @@ export const ENTRIES: readonly string[] = [
   'bench/search-pool.ts',
   'bench/deep-bugs.ts',
   'bench/learn/main.ts',
+  'bench/real-bugs/main.ts',
+  'bench/real-bugs/scenario.ts',
   'bench/mutants.ts',
   'bench/mutants/search.ts',
   'bench/survival.ts',

@@ -1,0 +1,10 @@
+const Redis = require('ioredis');
+
+const store = new Redis({
+  name: 'mymaster',
+  sentinels: ['store-sentinel-1', 'store-sentinel-2', 'store-sentinel-3'].map((host) => ({ host, port: 26379 })),
+});
+const log = (error) => console.log(error.message);
+store.on('error', log);
+
+setInterval(() => orrery.operation({ f: 'heartbeat' }, () => store.set('seen', Date.now())).catch(log), 1000);

@@ -1,0 +1,63 @@
+/** Runs a build's `orrery search` on a case, and measures it. */
+import { spawnSync } from 'node:child_process';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { SearchSummary } from '../../sim/index.ts';
+import type { Case } from './cases.ts';
+
+export interface Search {
+  /** The root folder of a built copy of Orrery. */
+  readonly build: string;
+  readonly version: 'affected' | 'fixed';
+  readonly seed: string;
+  readonly most: number;
+}
+
+export interface Measurement {
+  readonly schedules: number;
+  /** The processor time of the whole command, including its start-up and report. */
+  readonly seconds: number;
+  /** The finding that is the case's bug, in the affected version. */
+  readonly found?: string | undefined;
+  readonly others: readonly string[];
+}
+
+/** Node cannot read the processor time of a child process, but the shell can. */
+const TIMED = '"$@"; code=$?; times >&3; exit $code';
+
+const secondsIn = (times: string): number =>
+  [...times.matchAll(/(\d+)m([\d.]+)s/g)].reduce((sum, [, min, sec]) => sum + 60 * Number(min) + Number(sec), 0);
+
+function searchOnce(bug: Case, { build, version, seed, most }: Search, only: 'all' | 'symptom'): Measurement {
+  const out = mkdtempSync(join(tmpdir(), 'orrery-real-bugs-'));
+  const command = [process.execPath, join(build, 'dist/cli/orrery.js'), 'search', 'scenario.mjs', '--json'];
+  command.push(`--seed=${seed}`, `--schedules=${most}`, '--jobs=1', '--no-shrink', '--pages=quick', `--out=${out}`);
+  command.push('-p', `version=${version}`, '-p', `findings=${only}`, ...(version === 'affected' ? ['--bail'] : []));
+  const { status, stdout, stderr, output } = spawnSync('sh', ['-c', TIMED, 'sh', ...command], {
+    cwd: bug.folder,
+    encoding: 'utf8',
+    maxBuffer: Infinity,
+    stdio: ['ignore', 'pipe', 'pipe', 'pipe'],
+  });
+  rmSync(out, { recursive: true });
+  const summary = stdout.startsWith('{') ? (JSON.parse(stdout) as Partial<SearchSummary>) : {};
+  const { schedules = 0, findings = [] } = summary;
+  if (schedules < most && (findings.length === 0 || version === 'fixed'))
+    throw new Error(`${bug.name}: the search ended after ${schedules} schedules with code ${status}\n${stderr}`);
+  const texts = findings.map(({ property, message, seed: run, drawn }) => ({
+    isBug: version === 'affected' && new RegExp(bug.symptom).test(`${property}: ${message}`),
+    text: `${property}: ${message}\n    --seed ${run} --faults '${JSON.stringify(drawn)}'`,
+  }));
+  const found = texts.find(({ isBug }) => isBug)?.text;
+  const others = found === undefined ? texts.map(({ text }) => text) : [];
+  return { schedules, seconds: secondsIn(output[3] ?? ''), found, others };
+}
+
+/** If another failure of the affected version comes first, the search is repeated for the symptom alone. */
+export function measure(bug: Case, search: Search): Measurement {
+  const first = searchOnce(bug, search, 'all');
+  if (search.version === 'fixed' || first.others.length === 0) return first;
+  const second = searchOnce(bug, search, 'symptom');
+  return { ...second, others: [...new Set([...first.others, ...second.others])] };
+}
