@@ -65,6 +65,7 @@ export class ConnectionLog {
       read: (bytes) => {
         tap.read(bytes);
         const isPartial = actions.length === 0 && this.pending.size === 1;
+        if (isPartial) for (const { data } of this.pending) data.hasPartialResponse = true;
         this.resume(isPartial ? [...this.pending] : this.take(actions).map((call) => this.answer(call)));
       },
       failed: (error) => {
@@ -150,6 +151,7 @@ export class ConnectionLog {
     for (const one of call.data.name.startsWith('TCP ') ? this.pending : [call]) {
       if (one.data.id > call.data.id) break;
       this.pending.delete(one);
+      delete one.data.hasPartialResponse;
       this.client.end(one, this.rejected.has(one) ? 'error' : 'answered');
     }
     return call;

@@ -29,8 +29,8 @@ export function framesOf({ result }: CallGraph, origin: Origin, depth = 0): read
 }
 
 /** Returns in a few words why a call has failed. */
-export function failureOf({ outcome, reason, kind }: ProgramCall): string {
-  if (outcome === 'unanswered') return 'never answered';
+export function failureOf({ outcome, reason, kind, hasPartialResponse }: ProgramCall): string {
+  if (outcome === 'unanswered') return hasPartialResponse ? 'response not finished' : 'never answered';
   if (outcome === 'abandoned') return reason === 'closed' ? 'the caller gave up' : `cut off by the caller's ${reason}`;
   if (outcome === 'error') return 'error';
   return kind === 'connect' ? (reason ?? 'failed') : `connection lost${reason === undefined ? '' : `: ${reason}`}`;
@@ -38,7 +38,7 @@ export function failureOf({ outcome, reason, kind }: ProgramCall): string {
 
 function outcomeOf(call: ProgramCall, { result }: CallGraph): string {
   const elapsed = Math.min(endOf(call), result.engine.reached) - call.at;
-  if (call.outcome === 'unanswered') return `never answered, still waiting after ${length(elapsed)}`;
+  if (call.outcome === 'unanswered') return `${failureOf(call)}, still waiting after ${length(elapsed)}`;
   const response = call.outcome === 'answered' ? call.result || 'ok' : call.outcome === 'error' && call.result;
   return oneLine(response || failureOf(call)) + (elapsed >= SLOW ? ` after ${length(elapsed)}` : '');
 }

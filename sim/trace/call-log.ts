@@ -61,6 +61,8 @@ export interface ProgramCall extends Origin {
   /** The frame in the user's files that wrote the response. */
   readonly replyFrame?: number;
   readonly outcome: CallOutcome;
+  /** Whether the caller read data but no complete response, as with a stream of events. */
+  readonly hasPartialResponse?: boolean;
   /** Absent if the call is unanswered. */
   readonly endedAt?: Micros;
   /** Why the call was reset or abandoned: `ECONNRESET`, `ECONNREFUSED`, `ETIMEDOUT`, `EOF`, `closed`, `exit` or `crash`. */

@@ -1,6 +1,7 @@
 /** The causes, source lines and outcomes that the run that explains a failure records. */
 import { expect, test } from '@jest/globals';
 import { transformSync } from 'esbuild';
+import { failureOf } from '../../reports/evidence/call-events.ts';
 import { crash } from '../../sim/index.ts';
 import { simulate } from './simulate.ts';
 
@@ -62,6 +63,14 @@ test('an exit has its line, and the failed call only if that caused it @slow', a
     drops: { outcome: 'abandoned', reason: 'exit' },
     waits: { outcome: 'unanswered', receivedAt: expect.any(Number) },
     crashes: { outcome: 'abandoned', reason: 'crash', endedAt: 1_000_000 },
+  });
+}, 120_000);
+
+test('an open stream differs from a call without a response @slow', async () => {
+  const { calls } = await explained({ echo, streams: failing('streams'), waits: failing('waits') });
+  expect(Object.fromEntries(calls.map((one) => [one.from, failureOf(one)]))).toEqual({
+    streams: 'response not finished',
+    waits: 'never answered',
   });
 }, 120_000);
 

@@ -1,6 +1,7 @@
 require('node:http')
   .createServer((request, response) => {
     if (request.url === '/reset') request.socket.resetAndDestroy();
+    else if (request.url === '/stream') response.write('first');
     else if (request.url !== '/hang') response.end('ok');
   })
   .listen(80);

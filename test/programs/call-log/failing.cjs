@@ -22,6 +22,7 @@ const mistakes = {
     }, 100);
   },
   idles: () => require('node:net').connect(8, 'echo').resume(),
+  streams: () => get('/stream'),
   waits: () => get('/hang'),
 };
 setTimeout(mistakes[process.argv[2]], 100);
