@@ -20,14 +20,31 @@ import type { Plan } from './workloads/plan.ts';
 
 const ENTRY = '.workload.cjs';
 
-/** The entry file exists only on the machine, next to the adapter. `driving` supplies `exports.drive`. */
+/** A source map without mappings keeps the entry file out of the evidence. */
+const NO_SOURCE = btoa(JSON.stringify({ version: 3, sources: [], names: [], mappings: '' }));
+
+/** The entry file exists only on the machine, next to the adapter. `driving` supplies `exports.drive` and `exports.mayRetry`. */
 const entryText = (adapter: string): string => `const { setTimeout: sleep } = require('node:timers/promises');
-import(${JSON.stringify(`./${encodeURIComponent(basename(adapter))}`)}).then((adapter) => exports.drive(adapter, sleep, Math.random));
+import(${JSON.stringify(`./${encodeURIComponent(basename(adapter))}`)})
+  .then((adapter) => exports.drive(adapter, sleep, Math.random))
+  .catch((error) => {
+    if (!exports.mayRetry()) throw error;
+    console.error('the adapter failed to start:', String(error));
+    process.exit(1);
+  });
+//# ${'sourceMappingURL'}=data:application/json;base64,${NO_SOURCE}
 `;
 
 const driving = ({ driver }: Role, run: Pick<Client, 'plan' | 'now' | 'unique'>): Recording => ({
   module(file, exports, recorder) {
     if (!file.endsWith(ENTRY)) return;
+    let isRestarting = run.now() > 0;
+    const begin: Client['begin'] = (invocation) => {
+      isRestarting = false;
+      return recorder.begin(invocation);
+    };
+    // A process that restarts during an outage cannot connect, which is not a bug of the system under test.
+    const mayRetry = (): boolean => isRestarting && run.now() < run.plan.finalFrom;
     const drive = (loaded: Adapter, sleep: Client['sleep'], random: Client['random']): Promise<void> => {
       const { functions } = KINDS[run.plan.kind];
       const adapter = [loaded['default'] as Adapter | undefined, loaded].find((one) =>
@@ -35,9 +52,9 @@ const driving = ({ driver }: Role, run: Pick<Client, 'plan' | 'now' | 'unique'>)
       );
       if (adapter === undefined)
         throw new TypeError(`a ${run.plan.kind} adapter must export the functions ${functions.join(' and ')}`);
-      return driver({ ...run, adapter, recorder, sleep, random });
+      return driver({ ...run, adapter, begin, sleep, random });
     };
-    Object.assign(exports as object, { drive });
+    Object.assign(exports as object, { drive, mayRetry });
   },
 });
 

@@ -9,7 +9,7 @@ export type Adapter = Readonly<Record<string, ((input?: unknown) => unknown) | u
 export interface Client {
   readonly plan: Plan;
   readonly adapter: Adapter;
-  readonly recorder: Recorder;
+  readonly begin: Recorder['begin'];
   /** Returns the time of the run, which restarts and clock faults do not affect. */
   now(): Micros;
   /** Returns an integer that is unique in the run. */
@@ -30,9 +30,9 @@ async function call(
   invocation: Invocation,
   argument = invocation.input,
 ): Promise<{ readonly result: unknown } | undefined> {
-  const { adapter, recorder, plan } = client;
+  const { adapter, plan } = client;
   const { f } = invocation;
-  const operation = recorder.begin({ essential: client.now() >= plan.finalFrom, ...invocation });
+  const operation = client.begin({ essential: client.now() >= plan.finalFrom, ...invocation });
   if (operation === undefined) return undefined;
   try {
     const started = adapter[f]?.(argument);
@@ -77,7 +77,7 @@ export const readAnd =
 
 /** Records work that the system has handed to this process. It ends early if the process dies. */
 async function work(client: Client, f: string, input: unknown): Promise<void> {
-  const operation = client.recorder.begin({ f, input, background: true, essential: true });
+  const operation = client.begin({ f, input, background: true, essential: true });
   operation?.detach?.();
   if (f !== 'receive') await client.sleep(WORK_MS);
   operation?.end('ok', null);

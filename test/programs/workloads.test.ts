@@ -1,5 +1,6 @@
 /** Each workload holds for a correct adapter, and finds the bug of a broken one. */
-import { join } from 'node:path';
+import { spawnSync } from 'node:child_process';
+import { join, resolve } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { redis, runFile, workload } from '../../programs/index.ts';
 import { crash, nemesisOf, pause, s } from '../../sim/index.ts';
@@ -68,6 +69,32 @@ const CASES = [
 
 const folder = temporaryProjects()({
   'lib/adapter.cjs': ADAPTER,
+  node_modules: { link: resolve('node_modules') },
+  'migrate.mjs': `import pg from 'pg';
+    const db = new pg.Pool({ host: 'db', user: 'postgres' });
+    await db.query('create table job (id int)');
+    await db.end();`,
+  'sql.mjs': `import pg from 'pg';
+    import { appendFileSync, existsSync } from 'node:fs';
+    const { CONNECT } = process.env;
+    const db = new pg.Pool({ host: 'db', user: 'postgres' }).on('error', () => {});
+    if (CONNECT === 'import') await db.query('select 1');
+    if (CONNECT === 'once' && existsSync('/tmp/pid')) throw new Error('already running');
+    appendFileSync('/tmp/pid', '1');
+    export const enqueue = (id) => db.query('insert into job values ($1)', [id]);
+    export async function handle(run) {
+      if (CONNECT === 'handle') await db.query('select 1');
+      setInterval(() => db.query('delete from job returning id').then(({ rows }) => rows.forEach(({ id }) => run(id)), () => {}), 1000);
+    }`,
+  'sql.ts': `import { postgres, workload } from 'orrery/programs';
+    const base = { kind: 'queue', adapter: 'sql.mjs', machines: { db: postgres() }, setup: { main: 'migrate.mjs' }, load: '6s', drain: '3s' };
+    export default ['import', 'handle', 'once'].map((name) => workload({ ...base, name, env: { CONNECT: name } }));`,
+  'idle.mjs': `import Redis from 'ioredis';
+    const cache = new Redis('redis://cache');
+    export const enqueue = (id) => cache.rpush('q', id);
+    export const handle = () => {};`,
+  'idle.ts': `import { redis, workload } from 'orrery/programs';
+    export default workload({ kind: 'queue', adapter: 'idle.mjs', machines: { cache: redis() }, load: '3s', drain: '1s' });`,
   'all.ts': `import { redis, workload } from 'orrery/programs';
     import { pause } from 'orrery';
     const base = { adapter: 'lib/adapter.cjs', machines: { cache: redis({ persistence: 'aof-always' }) }, load: '4s', drain: '3s' };
@@ -117,6 +144,31 @@ test('an adapter without the functions is undecided, and they are named @slow', 
   expect(status).toBe('undecided');
   expect(verdicts.find(({ check }) => check === 'producer starts').message).toContain('enqueue and handle');
 });
+
+test.each([
+  ['import', []],
+  ['handle', []],
+  ['once', ['no program dies of an uncaught error']],
+])(
+  'a worker that restarts while PostgreSQL is down, and connects on %s, violates %j @slow',
+  async (scenario, expected) => {
+    const faults = [
+      { kind: 'terminate', node: 'db', at: '2.4s', for: '3s' },
+      { kind: 'terminate', node: 'worker-1', at: '2.5s', for: '500ms' },
+    ];
+    const result = await runFile(join(folder, 'sql.ts'), { scenario, seed: '1', faults });
+    expect(violatedIn(result)).toEqual(expected);
+    expect(result.status).toBe(expected.length === 0 ? 'held' : 'violated');
+  },
+  120_000,
+);
+
+test('the evidence shows frames of the adapter, and none of the generated entry file @slow', () => {
+  const args = [resolve('dist/cli/orrery.js'), 'run', 'idle.ts'];
+  const { stdout } = spawnSync(process.execPath, args, { cwd: folder, encoding: 'utf8' });
+  expect(stdout).toContain('idle.mjs:3');
+  expect(stdout).not.toContain('.workload.cjs');
+}, 60_000);
 
 const base = { kind: 'queue', adapter: join(folder, 'lib/adapter.cjs'), machines: { cache: redis() } };
 
