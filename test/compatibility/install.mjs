@@ -6,10 +6,15 @@ import { fileURLToPath } from 'node:url';
 const pathOf = (name) => fileURLToPath(new URL(name, import.meta.url));
 const packagesIn = (name) => (existsSync(pathOf(name)) ? JSON.parse(readFileSync(pathOf(name), 'utf8')).packages : {});
 
-export default function install() {
-  const installed = packagesIn('node_modules/.package-lock.json');
-  const isCurrent = Object.entries(packagesIn('package-lock.json')).every(
+function installIn(folder) {
+  const installed = packagesIn(`${folder}/node_modules/.package-lock.json`);
+  const isCurrent = Object.entries(packagesIn(`${folder}/package-lock.json`)).every(
     ([path, { version, optional }]) => path === '' || (installed[path]?.version ?? (optional && version)) === version,
   );
-  if (!isCurrent) execFileSync('npm', ['ci', '--ignore-scripts'], { cwd: pathOf('.'), stdio: ['ignore', 2, 2] });
+  if (!isCurrent) execFileSync('npm', ['ci', '--ignore-scripts'], { cwd: pathOf(folder), stdio: ['ignore', 2, 2] });
+}
+
+export default function install() {
+  installIn('.');
+  installIn('../../bench/real-bugs');
 }

@@ -6,5 +6,7 @@ const store = new Redis({
 });
 const log = (error) => console.log(error.message);
 store.on('error', log);
+// This avoids a different bug: the client ends permanently if a failover is announced while it reconnects.
+store.on('end', () => store.connect().catch(log));
 
 setInterval(() => orrery.operation({ f: 'heartbeat' }, () => store.set('seen', Date.now())).catch(log), 1000);

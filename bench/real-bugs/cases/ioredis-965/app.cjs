@@ -1,10 +1,14 @@
 const Redis = require('ioredis');
 
-const store = new Redis('redis://store').on('error', (error) => console.log(error.message));
-const countHit = () => store.multi().incr('hits').expire('hits', 60).exec();
+const log = (error) => console.log(error.message);
+const store = new Redis('redis://store').on('error', log);
 
-function report({ message }) {
-  if (message.includes('without MULTI')) orrery.publish({ wrong: message });
-  else console.log(message);
+let last = 0;
+async function signIn() {
+  const user = `user-${++last}`;
+  const replies = await store.pipeline().hset(user, 'name', user).expire(user, 60).hget(user, 'name').exec();
+  const [error, name] = replies[2];
+  if (error) throw error;
+  if (name !== user) orrery.publish({ wrong: `the name of ${user} is ${name}` });
 }
-setInterval(() => orrery.operation({ f: 'hit' }, countHit).catch(report), 500);
+setInterval(() => orrery.operation({ f: 'sign-in' }, signIn).catch(log), 500);

@@ -3,6 +3,8 @@ import realBug from '../../scenario.ts';
 import bug from './case.json' with { type: 'json' };
 
 export default realBug(bug, {
-  tested: ['app'],
-  build: ({ world, alias, options }) => machines(world, { store: redis(), app: { main: 'app.cjs', alias } }, options),
+  tested: ['app', 'proxy'],
+  progress: ['app'],
+  build: ({ world, alias, options }) =>
+    machines(world, { store: redis(), proxy: { main: 'proxy.cjs' }, app: { main: 'app.cjs', alias } }, options),
 });
