@@ -12,6 +12,7 @@ import {
 } from '../sim/index.ts';
 import type { Recording } from './os/base/recorder.ts';
 import { defaultChecks } from './checks/default-checks.ts';
+import { trackingCalls } from './checks/open-calls.ts';
 import { checkSettingsFrom } from './checks/options.ts';
 import { layoutOf, type Entry, type Layout } from './layout.ts';
 import type { LoadGenerator } from './clients/load/options.ts';
@@ -127,9 +128,11 @@ function addMachines(
   const names = [...layout.machines.keys()];
   const nodes = Object.fromEntries(names.map((name) => [name, world.ref<ProgramProtocol>(name)]));
   const addresses = Object.fromEntries(names.map((name, i) => [name, addressOf(i)]));
+  const programs = Object.fromEntries(placed.map(({ name, program }) => [name, program]));
+  const watcherOf = callLogWatchers(world as World, addresses) ?? trafficWatchers(world, addresses);
   const cluster: ProgramWorld = {
     world,
-    programs: Object.fromEntries(placed.map(({ name, program }) => [name, program])),
+    programs,
     addresses,
     nodes,
     settings: {
@@ -139,7 +142,7 @@ function addMachines(
     },
     runtime,
     running: new Map(),
-    watcherOf: callLogWatchers(world as World, addresses) ?? trafficWatchers(world, addresses),
+    watcherOf: trackingCalls(world, { programs, addresses, watcherOf }),
   };
   const refOf = (name: string): NodeRef<ProgramProtocol> => nodes[name] as NodeRef<ProgramProtocol>;
   const groupOf = groupsIn(layout);

@@ -2,12 +2,13 @@
 import { DEFAULT_CHECKS, type HasDefaultChecks } from '../../sim/check/core/default-checks.ts';
 import type { Verdict, World } from '../../sim/index.ts';
 import type { ProgramWorld } from '../os/machine/incarnation.ts';
+import { followClients } from './clients.ts';
 import { findCrash } from './crashes.ts';
 import type { Problem } from './ended-run.ts';
 import { findHang } from './hangs.ts';
 import { findLeak } from './leaks.ts';
 import type { CheckSettings } from './options.ts';
-import { findStall, followClients } from './progress.ts';
+import { findStall } from './progress.ts';
 
 const CHECKS = [
   { option: 'crashes', check: 'no program dies of an uncaught error', kind: 'always', find: findCrash },
@@ -31,7 +32,7 @@ export function defaultChecks(world: World, cluster: ProgramWorld, settings: Che
       finish: (view, hasOwnChecks, faultless) =>
         CHECKS.flatMap(({ option, check, kind, find }): Verdict[] => {
           if (settings[option] === false) return [];
-          const finding = find({ world, cluster, view, within: settings.within, faultless }, clients);
+          const finding = find({ world, cluster, view, within: settings.within, faultless, clients });
           if (finding === undefined) return [];
           // A repro of 0.3.0 or earlier keeps its verdicts.
           if (settings[option] ?? !(hasOwnChecks || world.legacyTiming))

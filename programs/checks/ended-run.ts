@@ -2,12 +2,14 @@
 import type { Micros, Operation, RunView, World } from '../../sim/index.ts';
 import type { Incarnation, ProgramWorld } from '../os/machine/incarnation.ts';
 import type { Connection } from '../os/network/connection.ts';
+import type { Client } from './clients.ts';
 
 export interface EndedRun {
   readonly world: World;
   readonly cluster: ProgramWorld;
   readonly view: RunView;
   readonly within: Micros;
+  readonly clients: () => ReadonlyMap<string, Client>;
   /** Repeats the run without faults. */
   readonly faultless: () => { readonly operations: readonly Operation[] } | undefined;
 }

@@ -1,66 +1,99 @@
 /** Finds calls that wait on a half-open connection, where neither TCP nor a timer of the program will end the wait. */
+import type { Micros, Operation } from '../../sim/index.ts';
+import type { TimeoutState } from '../os/base/timeout.ts';
 import type { Incarnation } from '../os/machine/incarnation.ts';
 import type { Connection } from '../os/network/connection.ts';
-import { HTTP_REQUEST } from '../os/protocols/http.ts';
-import { maskedRoute } from '../os/protocols/masks.ts';
 import { hasSettled, outgoingOf, programsOf, type EndedRun, type Finding } from './ended-run.ts';
+import { trackerOf } from './open-calls.ts';
 
-/** A timer that was started within this many microseconds of a call may be its timeout. */
-const NEAR = 1_000_000;
+/** An operation accounts for a write that follows its invocation within this time. */
+const NEAR: Micros = 100_000;
 
-/** Names a write that needs a response. In an unknown protocol, a write can be a one-way message. */
-function callName(bytes: string, role: string): string | undefined {
-  const command = /^\*\d+\r\n\$\d+\r\n(\w+)/.exec(bytes)?.[1];
-  if (command !== undefined) return command.toUpperCase();
-  if (!HTTP_REQUEST.test(bytes)) return role === 'postgres' || role === 'redis' ? 'a request' : undefined;
-  const [method, target = ''] = bytes.split(' ', 2);
-  return `${method} ${maskedRoute(target)}`;
-}
-
-interface LostCall {
+interface Outgoing {
   readonly life: Incarnation;
   readonly connection: Connection;
   readonly peer: string;
-  readonly call: string;
 }
 
-/** Returns the unanswered calls whose server no longer has the connection. */
-function lostCalls(run: EndedRun): readonly LostCall[] {
+interface Waiting {
+  /** Absent if the program may expect no response, as after a one-way message or in a stream. */
+  readonly name?: string;
+  readonly at: Micros;
+}
+
+const isClientHello = (bytes: string): boolean => bytes.startsWith('\x16\x03') && bytes[5] === '\x01';
+
+const pendingOperation = (run: EndedRun, { name }: Incarnation, at: Micros): Operation | undefined =>
+  run
+    .clients()
+    .get(name)
+    ?.pending.find(({ invokedAt }) => invokedAt <= at && at - invokedAt <= NEAR);
+
+function waitsOn(run: EndedRun, { life, connection, peer }: Outgoing): readonly Waiting[] {
+  const { isWaiting, request, requestedAt: at, usedAt } = connection.usage;
+  // The response may be among the data that the program has not read.
+  if (connection.isReadable) return [{ at: usedAt }];
+  if (isWaiting && isClientHello(request)) return [{ name: 'a TLS handshake', at }];
+  const calls = trackerOf(connection)?.calls();
+  if (calls === undefined) {
+    const operation = isWaiting ? pendingOperation(run, life, at) : undefined;
+    return [operation === undefined ? { at: usedAt } : { name: operation.f, at }];
+  }
+  if (calls.length > 0) return calls.map((call) => (call.isStream ? { at: usedAt } : call));
+  // The decoders have no calls for a login, the preparation of a statement or a queued command.
+  return isWaiting && /^(postgres|redis)$/.test(run.world.named(peer).role) ? [{ name: 'a request', at }] : [];
+}
+
+const allOutgoing = (run: EndedRun): readonly Outgoing[] =>
+  programsOf(run).flatMap((life) =>
+    outgoingOf(run, life.name).flatMap((connection) => {
+      const peer = life.machine.network.nameOf(connection.peer);
+      return peer === undefined ? [] : { life, connection, peer };
+    }),
+  );
+
+/** Returns the waits on connections that their server no longer has. */
+function lostWaits(run: EndedRun): readonly (Outgoing & Waiting)[] {
   const ends = new Set<string>();
   for (const { name, machine } of run.cluster.running.values())
     if (run.world.named(name).status !== 'crashed')
       for (const { peer, peerTag } of machine.network.tcp.connections) ends.add(`${name} ${peer} ${peerTag}`);
-  return programsOf(run).flatMap((life) =>
-    outgoingOf(run, life.name).flatMap((connection) => {
-      const { usage, address, tag } = connection;
-      const peer = life.machine.network.nameOf(connection.peer);
-      if (!usage.isWaiting || peer === undefined || ends.has(`${peer} ${address} ${tag}`)) return [];
-      const call = callName(usage.request, run.world.named(peer).role);
-      return call === undefined ? [] : { life, connection, peer, call };
-    }),
-  );
+  return allOutgoing(run)
+    .filter(({ peer, connection }) => !ends.has(`${peer} ${connection.address} ${connection.tag}`))
+    .flatMap((one) => waitsOn(run, one).map((wait) => ({ ...one, ...wait })));
 }
 
-function mayTimeOut({ life, connection }: LostCall): boolean {
-  if (connection.detectsDeadPeer) return true;
-  const ages = life.machine.process?.timerAges?.();
-  if (ages === undefined) return true;
-  const { requestedAt, openedAt, hasReceived } = connection.usage;
-  const [from, until] = [(hasReceived ? requestedAt : openedAt) - NEAR, requestedAt + NEAR];
-  return ages.some((age) => life.now() - age >= from && life.now() - age <= until);
+function timeoutOf(run: EndedRun, { life, connection, at }: Outgoing & Waiting): TimeoutState {
+  if (connection.detectsDeadPeer) return 'pending';
+  const { openedAt, usedAt, hasReceived } = connection.usage;
+  // A timeout can also start before connecting, and an idle timeout restarts with every byte.
+  const states = [at, hasReceived ? usedAt : openedAt].map(
+    (since) =>
+      life.machine.process?.timeoutOf?.({ age: life.now() - since, connectionAge: life.now() - openedAt }) ?? 'unknown',
+  );
+  if (states.includes('pending') || states.includes('unknown')) return 'pending';
+  return states.includes('expired') && pendingOperation(run, life, at) === undefined ? 'expired' : 'none';
 }
 
 /** Whether a call that cannot be answered is still waiting for its timeout. */
-export const awaitsTimeout = (run: EndedRun): boolean => lostCalls(run).some(mayTimeOut);
+export const awaitsTimeout = (run: EndedRun): boolean =>
+  lostWaits(run).some(
+    (one) => (one.name !== undefined || one.connection.usage.isWaiting) && timeoutOf(run, one) === 'pending',
+  );
 
 export function findHang(run: EndedRun): Finding {
   if (run.view.firstFaultAt === undefined || !hasSettled(run)) return undefined;
-  const lost = lostCalls(run);
-  const stuck = lost.find((one) => run.view.now - one.connection.usage.requestedAt >= run.within && !mayTimeOut(one));
-  if (stuck === undefined) return lost.length === 0 ? 'no call waits on a half-open connection' : undefined;
-  const { life, call, peer } = stuck;
+  const isOld = ({ at }: Waiting): boolean => run.view.now - at >= run.within;
+  const lost = lostWaits(run);
+  const stuck = lost.find((one) => one.name !== undefined && isOld(one) && timeoutOf(run, one) === 'none');
+  if (stuck === undefined) {
+    // On a live connection, a long poll looks like a request that the server has forgotten.
+    const isUnclear = lost.length > 0 || allOutgoing(run).some((one) => waitsOn(run, one).some(isOld));
+    return isUnclear ? undefined : 'no call waits on a half-open connection';
+  }
+  const { life, name, peer } = stuck;
   return {
-    sentence: `${life.name} still waits for the response to ${call} on a half-open connection to ${peer}; it needs a timeout or TCP keep-alive`,
+    sentence: `${life.name} still waits for the response to ${name} on a half-open connection to ${peer}; it needs a timeout or TCP keep-alive`,
     kind: 'half-open connection',
     at: run.view.now,
     nodes: [life.name, peer],

@@ -1,5 +1,5 @@
 /** Finds programs and clients that worked before the faults, and no longer do. */
-import { clientNodeOf, type Micros, type Operation, type World } from '../../sim/index.ts';
+import { clientNodeOf, type Micros, type Operation } from '../../sim/index.ts';
 import { hasSettled, programsOf, type EndedRun, type Finding, type Problem } from './ended-run.ts';
 import { awaitsTimeout } from './hangs.ts';
 
@@ -7,31 +7,6 @@ import { awaitsTimeout } from './hangs.ts';
 const MAX_BACKOFF: Micros = 120_000_000;
 /** These operations fail or wait for as long as another client wins. */
 const CONTENDED: ReadonlySet<string> = new Set(['acquire', 'lock', 'cas']);
-
-interface Client {
-  firstOk: Micros;
-  lastOk: Micros;
-  last: Operation;
-}
-
-/** Returns a function that summarises each client's operations, even if the run has dropped its history. */
-export function followClients({ history }: World): () => ReadonlyMap<string, Client> {
-  const clients = new Map<string, Client>();
-  const add = (operation: Operation): void => {
-    const name = clientNodeOf(operation);
-    const client = clients.get(name) ?? { firstOk: Infinity, lastOk: -1, last: operation };
-    clients.set(name, client);
-    client.last = operation;
-    if (operation.outcome !== 'ok') return;
-    client.firstOk = Math.min(client.firstOk, operation.completedAt);
-    client.lastOk = Math.max(client.lastOk, operation.completedAt);
-  };
-  history.follow(add);
-  return () => {
-    if (!history.isDropped) history.operations.forEach(add);
-    return clients;
-  };
-}
 
 function stoppedProgram(run: EndedRun, firstFaultAt: Micros): Problem | undefined {
   for (const { name, gap, exits, machine } of programsOf(run)) {
@@ -58,12 +33,12 @@ function requiredFrom(run: EndedRun, healedAt: Micros): Micros {
   return Math.max(healedAt + Math.min(longest, MAX_BACKOFF), ...lives.map(({ startedAt }) => startedAt));
 }
 
-export function findStall(run: EndedRun, clients: () => ReadonlyMap<string, Client>): Finding {
+export function findStall(run: EndedRun): Finding {
   const { firstFaultAt, healedAt, now } = run.view;
   if (firstFaultAt === undefined || healedAt === undefined || !hasSettled(run)) return undefined;
   const stopped = stoppedProgram(run, firstFaultAt);
   if (stopped !== undefined) return stopped;
-  const active = [...clients()].filter(([, { firstOk }]) => firstOk < firstFaultAt);
+  const active = [...run.clients()].filter(([, { firstOk }]) => firstOk < firstFaultAt);
   const from = requiredFrom(run, healedAt);
   let baseline: readonly Operation[] | undefined;
   for (const [name, { lastOk, last }] of active) {

@@ -1,6 +1,8 @@
 /** A simulated Node process: its threads, its output and the signals that it receives. */
 import { inspect } from 'node:util';
 import type { Program } from '../os/base/program.ts';
+import type { TimeoutState, Wait } from '../os/base/timeout.ts';
+import { timeoutIn } from './process/timeouts.ts';
 import { SourceLines } from './runtime/source-lines.ts';
 import type { ProcessServices, StandardInput, Thread, ThreadStart } from './runtime/thread.ts';
 import { ExitCause } from '../os/machine/exit-cause.ts';
@@ -14,12 +16,6 @@ const IGNORED: ReadonlySet<string> = new Set(['SIGCHLD', 'SIGCONT', 'SIGURG', 'S
 
 /** The number of writes to stdout after which an abandoned program is considered to be in an endless loop. */
 const MAX_LATE_WRITES = 1_000;
-
-/** A timer in one of Node's circular lists, or the head of the list. */
-interface TimerLink {
-  readonly _idleNext: TimerLink;
-  readonly _idleStart: number;
-}
 
 export class ProgramProcess implements MachineProcess, ProcessServices {
   readonly program: Program;
@@ -104,13 +100,9 @@ export class ProgramProcess implements MachineProcess, ProcessServices {
     if (this.exitCode === undefined && this.lateWrites <= MAX_LATE_WRITES) this.output.write(fd, text);
   }
 
-  timerAges(): readonly number[] {
-    const ages: number[] = [];
-    for (const { library, loop } of [this.main, ...this.workers])
-      for (const list of Object.values(library('internal/timers')['timerListMap'] as Record<string, TimerLink>))
-        for (let timer = list._idleNext; timer !== list; timer = timer._idleNext)
-          ages.push(loop.now - timer._idleStart * 1_000);
-    return ages;
+  timeoutOf(wait: Wait): TimeoutState {
+    const states = new Set([this.main, ...this.workers].map((thread) => timeoutIn(thread, wait)));
+    return states.has('pending') ? 'pending' : states.has('expired') ? 'expired' : 'none';
   }
 
   onEnd(release: () => void): void {

@@ -26,9 +26,11 @@ export function kafkaDecoder(messages: Messages): Decoder {
         const isFlexible = version >= APIS.Produce.flexible;
         decode(text, reader, { version: 0, isFlexible: false });
         if (isFlexible) skipTaggedFields(reader);
-        const { topics } = decode(APIS.Produce.request, reader, { version, isFlexible });
+        const { topics, acks } = decode(APIS.Produce.request, reader, { version, isFlexible });
         const patterns = topics.map((topic) => maskedKey(topic.name)).sort();
-        pending.set(correlationId, messages.request(`Produce ${listed(patterns)}`));
+        const call = messages.request(`Produce ${listed(patterns)}`);
+        if (acks === 0) messages.expects?.(call, 'nothing');
+        else pending.set(correlationId, call);
       }
     },
     fromServer(bytes) {

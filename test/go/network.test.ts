@@ -97,6 +97,18 @@ for (const [title, fault, timeout, expected] of [
     expect(lines('client')).toEqual([expect.stringMatching(expected)]);
   });
 
+for (const [role, status] of [
+  [['getWithin', '0'], 'violated'],
+  [['getWithin', '1m'], undefined],
+  [['get'], 'held'],
+])
+  goTest(`the default check of a call whose server crashes: ${role.join(' ')}`, async () => {
+    const programs = { server: go('serve'), client: go(...role, 'http://server/200/1h') };
+    const faults = [crash({ ...server, for: '1s' })];
+    const { verdicts } = await run(programs, { faults, duration: '40s', settings: { defaultChecks: true } });
+    expect(verdicts.find(({ check }) => check === 'no call waits forever')?.status).toBe(status);
+  });
+
 goTest('datagrams reach a machine or a multicast group', async () => {
   const { lines } = await run({ echo: go('echo'), client: go('ping', 'echo:7', '224.0.0.251:7', 'echo:8') });
   expect(lines('client')).toEqual([

@@ -7,12 +7,13 @@ import { simulate } from './simulate.ts';
 const project = temporaryProjects();
 const from = (file) => JSON.stringify(resolve(file));
 
-function run(code, { others = '', restart, checks = '', defaultChecks, ...options } = {}) {
+function run(code, { others = '', server = '', restart, checks = '', defaultChecks, ...options } = {}) {
   const app = { main: 'app.cjs', node: restart && { supervisor: { first: restart } } };
   const folder = project({
     'app.cjs': `const net = require('net'), http = require('http'); ${code}`,
+    'server.cjs': server,
     'slow.cjs': `require('http').createServer((_, r) => setTimeout(() => r.end(), 12_000)).listen(80);`,
-    'set-up.mjs': `import { httpLoad, postgres, redis } from ${from('programs/index.ts')};
+    'set-up.mjs': `import { httpLoad, kafka, postgres, redis, testAuthority } from ${from('programs/index.ts')};
       import { always } from ${from('sim/index.ts')};
       export const all = () => ({ programs: { ${others} app: ${JSON.stringify(app)} }, checks: [${checks}] });`,
   });
@@ -49,6 +50,7 @@ const REDIS = `const send = (...words) => {
   socket.write(['*' + words.length, ...words.flatMap((word) => ['$' + word.length, word]), ''].join('\\r\\n'));
   return socket;
 };`;
+const POP_BYTES = JSON.stringify('*3\r\n$5\r\nBLPOP\r\n$1\r\nq\r\n$1\r\n0\r\n');
 const POP = "send('BLPOP', 'jobs', '0')";
 
 test.each([
@@ -56,6 +58,23 @@ test.each([
   ['a live long poll', POP, 'app', []],
   ['keep-alive', `${POP}.setKeepAlive(true, 60_000)`, 'cache', []],
   ['a pending timeout', `${POP}.setTimeout(60_000, () => process.exit())`, 'cache', []],
+  ['an expired timeout', `${POP}; setTimeout(() => console.log('timed out'), 5000)`, 'cache', []],
+  ['an unrelated interval', `${POP}; setInterval(() => {}, 1000)`, 'cache', ['half-open connection']],
+  ['a long poll in an HTTP server', `${POP}; http.createServer().listen(80)`, 'cache', ['half-open connection']],
+  ['a pipelined long poll', `send('ECHO', 'x'.repeat(100_000)).write(${POP_BYTES})`, 'cache', ['half-open connection']],
+  [
+    'a heartbeat that is not due yet',
+    `const s = send('PING'); setInterval(() => s.write('PING\\r\\n'), 30_000); setTimeout(() => s.write(${POP_BYTES}), 1500)`,
+    'cache',
+    [],
+  ],
+  ['replies that are turned off', "send('CLIENT', 'REPLY', 'OFF')", 'cache', []],
+  [
+    'connections with an idle timeout',
+    "setInterval(() => { const s = send('PING').setTimeout(30_000, () => s.end()); }, 1000)",
+    'app',
+    [],
+  ],
   ['a subscription', "send('SUBSCRIBE', 'news')", 'cache', []],
   ['a connection per call', "setInterval(() => send('PING'), 1000)", 'app', ['growing connections']],
   ['closed connections', "setInterval(() => send('PING').end(), 1000)", 'app', []],
@@ -63,6 +82,63 @@ test.each([
   ['a pool that starts full', "for (let i = 0; i < 20; i++) setTimeout(() => send('PING'), i * 20)", 'app', []],
 ])('Redis: %s @slow', async (_, code, node, kinds) => {
   expect(kindsOf(await run(REDIS + code, { others: 'cache: redis(),', faults: crash(node) }))).toEqual(kinds);
+});
+
+const hangsOf = ({ verdicts }) =>
+  verdicts.find(({ check }) => check === 'no call waits forever')?.status ?? 'no verdict';
+const API = {
+  others: "api: { main: 'server.cjs', env: { TLS: JSON.stringify(testAuthority().issue('api')) } },",
+  server: `require('net').createServer((socket) => socket.resume()).listen(7);
+    require('http2').createSecureServer({ ...JSON.parse(process.env.TLS), allowHTTP1: true }, ({ url }, response) => {
+      if (url === '/part') response.setHeader('content-length', 9);
+      if (url !== '/never') response[url === '/done' ? 'end' : 'write']('x');
+    }).listen(443);`,
+};
+const https = (path) => `require('https').get('https://api/${path}', { agent: false }, (r) => r.resume())`;
+const http2 = (path) => `require('http2').connect('https://api').request({ ':path': '/${path}' }).resume()`;
+const RAW = "net.connect(7, 'api').write('hello')";
+
+test.each([
+  ['an HTTPS request', https('never'), 'violated'],
+  ['half of a response', https('part'), 'violated'],
+  ['a streamed response', https('stream'), 'no verdict'],
+  ['an HTTP/2 request', http2('never'), 'violated'],
+  ['a finished HTTP/2 request', http2('done'), 'held'],
+  ['a cancelled HTTP/2 request', `const s = ${http2('never')}; setTimeout(() => s.close(8), 500)`, 'held'],
+  ['an HTTP/2 stream', http2('stream'), 'no verdict'],
+  ['a TLS handshake', "require('tls').connect(7, 'api')", 'violated'],
+  ['a write in an unknown protocol', RAW, 'no verdict'],
+  [
+    'an operation in an unknown protocol',
+    `orrery.operation({ f: 'ask' }, () => new Promise(() => ${RAW}))`,
+    'violated',
+  ],
+])('the server crashes after %s @slow', async (_, code, status) => {
+  expect(hangsOf(await run(`setTimeout(() => { ${code} }, 500)`, { ...API, faults: crash('api') }))).toBe(status);
+});
+
+test('a request that a live server has not answered has no verdict @slow', async () => {
+  expect(hangsOf(await run(`setTimeout(() => ${https('never')}, 500)`, { ...API, faults: crash('app') }))).toBe(
+    'no verdict',
+  );
+});
+
+test('more and more streams over TLS are no leak @slow', async () => {
+  expect(kindsOf(await run(`setInterval(() => ${https('stream')}, 1000)`, API))).toEqual([]);
+});
+
+const FETCH =
+  '00000036 0001 0004 00000001 ffff ffffffff 0000ffff 00000001 0000ffff 00 00000001 0001 74 00000001 00000000 0000000000000000 0000ffff';
+const PRODUCE = '00000016 0000 0003 00000001 ffff ffff 0000 00001000 00000000';
+
+test.each([
+  ['a long Fetch', FETCH, 'violated'],
+  ['a Produce with acks=0', PRODUCE, 'held'],
+])('Kafka crashes after %s @slow', async (_, hex, status) => {
+  const code = `setTimeout(() => net.connect(9092, 'broker').resume().write('${hex.replaceAll(' ', '')}', 'hex'), 1500)`;
+  expect(hangsOf(await run(code, { others: 'broker: kafka({ topics: { t: {} } }),', faults: crash('broker') }))).toBe(
+    status,
+  );
 });
 
 test('a pool that fills up under load is no leak', async () => {
@@ -74,6 +150,7 @@ const SQL = `const framed = (text) => Buffer.from('\\0\\0\\0' + String.fromCharC
 const query = (sql) => {
   const socket = net.connect(5432, 'db').once('data', () => socket.write('Q') && socket.write(framed(sql + '\\0')));
   socket.write(framed('\\0\\x03\\0\\0user\\0postgres\\0\\0'));
+  return socket;
 };`;
 
 test.each([
@@ -86,6 +163,15 @@ test.each([
 ])('PostgreSQL: %s, with the faults %j @slow', async (sql, faults, kinds) => {
   const code = `${SQL} setTimeout(() => query(${JSON.stringify(sql)}), 500);`;
   expect(kindsOf(await run(code, { others: 'db: postgres(),', faults }))).toEqual(kinds);
+});
+
+test.each([
+  ['a timer', 60_000, []],
+  ['a retransmission', 1500, [{ kind: 'isolate', node: 'db', at: '1s', for: '15s' }]],
+])('a transaction whose commit waits for %s is no leak @slow', async (_, delay, faults) => {
+  const code = `${SQL} setTimeout(() => { const s = query('begin');
+    setTimeout(() => s.write('Q') && s.write(framed('commit\\0')), ${delay}); }, 500);`;
+  expect(kindsOf(await run(code, { others: 'db: postgres(),', faults, duration: '27s' }))).toEqual([]);
 });
 
 const serves = (isOk) => `const isFirst = Date.now() % 60_000 < 1000;

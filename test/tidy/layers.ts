@@ -81,7 +81,13 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
     'programs/os/',
     'programs/node/',
   ],
-  'programs/checks': ['sim/index.ts', 'sim/check/core/default-checks.ts', 'programs/os/', 'services/base/'],
+  'programs/checks': [
+    'sim/index.ts',
+    'sim/check/core/default-checks.ts',
+    'programs/os/',
+    'programs/clients/steps/conversation.ts',
+    'services/base/',
+  ],
   'programs/maelstrom': ['sim/index.ts', 'programs/os/', 'programs/node/'],
   'programs/compose': [
     'sim/index.ts',

@@ -23,6 +23,17 @@ const protocols: Protocol[] = [];
 /** Called when a service's module loads, so that programs that speak its protocol, such as proxies, are decoded too. */
 export const addProtocol = (protocol: Protocol): void => void protocols.push(protocol);
 
+/** Recognises the protocol by the client's first write. */
+export function decoderFor(messages: Messages, bytes: string, server: Node): Decoder | undefined {
+  if (bytes.startsWith(PREFACE)) return http2Decoder(messages);
+  for (const protocol of protocols) {
+    const decoder = protocol(messages, bytes, server);
+    if (decoder !== undefined) return decoder;
+  }
+  if (!HTTP_REQUEST.test(bytes)) return undefined;
+  return httpDecoder(messages, ({ method, target }) => `${method} ${maskedRoute(target)}`);
+}
+
 /** One direction of the connection. */
 interface Direction {
   readonly from: Node;
@@ -102,7 +113,8 @@ export class Conversation implements Messages {
     // An HTTP/2 server can send its settings before the client has written anything.
     if (this.decoder === undefined && !isClient && bytes.startsWith('\x04\0\0\0\0\0', 3) && bytes[0] === '\0')
       this.decoder = http2Decoder(this);
-    const decoder = (this.decoder ??= (isClient && this.decoderFor(bytes)) || new OpaqueDecoder(this, this.port));
+    const decoder = (this.decoder ??=
+      (isClient && decoderFor(this, bytes, this.requests.to)) || new OpaqueDecoder(this, this.port));
     try {
       if (isClient) decoder.fromClient(bytes);
       else decoder.fromServer(bytes);
@@ -110,16 +122,5 @@ export class Conversation implements Messages {
       this.upgraded();
       this.decode(isClient, bytes);
     }
-  }
-
-  /** Recognises the protocol by the client's first write. */
-  private decoderFor(bytes: string): Decoder | undefined {
-    if (bytes.startsWith(PREFACE)) return http2Decoder(this);
-    for (const protocol of protocols) {
-      const decoder = protocol(this, bytes, this.requests.to);
-      if (decoder !== undefined) return decoder;
-    }
-    if (!HTTP_REQUEST.test(bytes)) return undefined;
-    return httpDecoder(this, ({ method, target }) => `${method} ${maskedRoute(target)}`);
   }
 }

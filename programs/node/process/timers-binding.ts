@@ -3,6 +3,7 @@ import type { Task } from '../../os/base/event-loop.ts';
 import { bindingOf } from '../realm/internals.ts';
 import { attempt } from '../realm/turn.ts';
 import type { Thread } from '../runtime/thread.ts';
+import { recordExpiries } from './timeouts.ts';
 
 export interface TimerCallbacks {
   processTimers(now: number): number;
@@ -79,5 +80,11 @@ export function timersBinding(thread: Thread): TimersBinding {
     toggleTimerRef: (isReferenced: boolean) => loop.hold(timeoutInfo, isReferenced),
     toggleImmediateRef: wantImmediate,
   };
-  return { binding, start: (own) => (callbacks = own) };
+  return {
+    binding,
+    start(own) {
+      callbacks = own;
+      recordExpiries(thread);
+    },
+  };
 }

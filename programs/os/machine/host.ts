@@ -1,4 +1,5 @@
 /** The services that the simulated world provides to a machine. */
+import type { TimeoutState, Wait } from '../base/timeout.ts';
 import type { Storage } from '../files/storage.ts';
 import type { TrafficWatcher } from '../network/network.ts';
 import type { Segment } from '../network/segment.ts';
@@ -60,8 +61,7 @@ export interface MachineProcess {
   signal(name: string): void;
   /** Adds text to the standard input. */
   input(text: string): void;
-  /** Returns the microseconds since each pending timer of the program was started. */
-  timerAges?(): readonly number[];
+  timeoutOf?(wait: Wait): TimeoutState;
   /** Frees the host's memory, when the machine has crashed or the run has ended. */
   release?(): void;
 }

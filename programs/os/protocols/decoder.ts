@@ -16,11 +16,16 @@ export interface Call extends CallContent {
   readonly detail?: string | undefined;
 }
 
+/** A stream can be silent for any time. A cancelled or one-way request expects nothing. */
+export type Expected = 'response' | 'stream' | 'nothing';
+
 /** Receives the messages that a write has completed. */
 export interface Messages {
   request(name: string, detail?: string, content?: CallContent): Call;
   /** `isServerError` is given for HTTP: whether the status is 5xx, or a gRPC status that corresponds to it. */
   response(call: Call, isError: boolean, isServerError?: boolean): void;
+  /** Reports a change in what the client waits for. At first, it is a response. */
+  expects?(call: Call, expected: Expected): void;
   /** Reports a message that gets no response. */
   message(name: string): void;
   /** Reports that the rest of the connection has another protocol. */

@@ -118,10 +118,11 @@ export function httpDecoder(messages: Messages, nameOf: (request: HttpRequest) =
       const isUpgrade = status === 101 || (method === 'CONNECT' && status < 300);
       if (!isUpgrade && (status < 200 || status === 204 || status === 304 || method === 'HEAD')) return 0;
       const framing = isUpgrade ? undefined : framingOf(head);
-      if (framing !== undefined) return framing;
-      respond(status);
+      const call = pending[0]?.call;
+      if (framing === undefined) respond(status);
+      if (call !== undefined && typeof framing !== 'number') messages.expects?.(call, 'stream');
       if (isUpgrade) messages.upgraded();
-      return Infinity;
+      return framing ?? Infinity;
     },
     ({ words }) => (Number(words[1]) >= 200 ? respond(Number(words[1])) : undefined),
   );

@@ -2,15 +2,16 @@
 import { FLAG, HEADER_SIZE, MAX_31_BITS, PREFACE, TYPE } from './http2/frames.ts';
 import { Decoder as HeaderDecoder } from './http2/hpack.ts';
 import { isServerError } from '../network/status.ts';
-import { integerAt, Unread, type Call, type Decoder, type Messages } from './decoder.ts';
+import { integerAt, Unread, type Call, type Decoder, type Expected, type Messages } from './decoder.ts';
 import { maskedRoute } from './masks.ts';
 
-/** A DATA frame or a complete header block. */
+/** A DATA frame, a reset or a complete header block. */
 interface Part {
   readonly id: number;
   readonly isLast: boolean;
   readonly headers?: ReadonlyMap<string, string>;
   readonly hasData: boolean;
+  readonly isReset?: boolean;
 }
 
 /** Reads one direction of a connection. */
@@ -41,6 +42,7 @@ class PartReader {
 
   private partOf(type: number, flags: number, id: number, payload: string): Part | undefined {
     if (type === TYPE.data) return { id, isLast: (flags & FLAG.endStream) !== 0, hasData: payload !== '' };
+    if (type === TYPE.reset) return { id, isLast: false, hasData: false, isReset: true };
     if (type === TYPE.continuation) this.block += payload;
     else if (type === TYPE.headers || type === TYPE.pushPromise) {
       const isPadded = (flags & FLAG.padded) !== 0;
@@ -63,6 +65,7 @@ interface Stream {
   call?: Call;
   isError?: boolean;
   isServerError?: boolean;
+  hasResponse?: boolean;
   hasResponseData?: boolean;
 }
 
@@ -77,11 +80,16 @@ export function http2Decoder(messages: Messages): Decoder {
   const [requests, responses] = [new PartReader(), new PartReader()];
   const streams = new Map<number, Stream>();
   let preface = PREFACE.length;
+  const reportExpected = (id: number, { call }: Stream, expected: Expected): void => {
+    if (messages.expects === undefined) return;
+    if (call !== undefined) messages.expects(call, expected);
+    if (expected === 'nothing') streams.delete(id);
+  };
   return {
     fromClient(bytes) {
       const frames = bytes.slice(preface);
       preface -= bytes.length - frames.length;
-      for (const { id, isLast, headers, hasData } of requests.read(frames)) {
+      for (const { id, isLast, headers, hasData, isReset } of requests.read(frames)) {
         if (headers?.has(':method') === true) streams.set(id, streamOf(headers));
         const stream = streams.get(id);
         if (stream === undefined) continue;
@@ -89,10 +97,11 @@ export function http2Decoder(messages: Messages): Decoder {
         if (stream.call === undefined && (isLast || isMessage))
           stream.call = messages.request(stream.name, undefined, { stream: id });
         else if (isMessage) messages.message(stream.name);
+        reportExpected(id, stream, isReset ? 'nothing' : isLast && !stream.hasResponse ? 'response' : 'stream');
       }
     },
     fromServer(bytes) {
-      for (const { id, isLast, headers, hasData } of responses.read(bytes)) {
+      for (const { id, isLast, headers, hasData, isReset } of responses.read(bytes)) {
         const stream = streams.get(id);
         if (stream === undefined) continue;
         const [status, grpcStatus] = [Number(headers?.get(':status')), Number(headers?.get('grpc-status'))];
@@ -100,6 +109,8 @@ export function http2Decoder(messages: Messages): Decoder {
         stream.isServerError ||= isServerError(status, grpcStatus);
         if (stream.isGrpc && hasData && stream.hasResponseData === true) messages.message(stream.name);
         stream.hasResponseData ||= hasData;
+        stream.hasResponse = true;
+        reportExpected(id, stream, isReset ? 'nothing' : 'stream');
         if (!isLast) continue;
         streams.delete(id);
         if (stream.call !== undefined) messages.response(stream.call, stream.isError, stream.isServerError);

@@ -1,4 +1,5 @@
 /** A simulated process that runs a WebAssembly program. */
+import type { TimeoutState, Wait } from '../../os/base/timeout.ts';
 import type { Files } from '../../os/files/disk.ts';
 import type { NetworkStack } from '../../os/network/stack.ts';
 import { EventLoop } from '../../os/base/event-loop.ts';
@@ -77,6 +78,10 @@ export class WasiProcess implements MachineProcess, Owner {
     if (this.system.signals.deliver(name)) return void this.loop.after(0, () => {});
     this.end({ kind: 'signal', name });
     this.network.settle();
+  }
+
+  timeoutOf(wait: Wait): TimeoutState {
+    return this.system.timeoutOf(wait);
   }
 
   release(): void {

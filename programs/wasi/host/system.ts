@@ -1,4 +1,5 @@
 /** The WASI preview 1 host of one process. It links the program's imports, and runs it whenever it can continue. */
+import type { TimeoutState, Wait } from '../../os/base/timeout.ts';
 import type { Files } from '../../os/files/disk.ts';
 import { Errno } from '../../os/files/errno.ts';
 import { bytesOf } from '../../os/files/names.ts';
@@ -71,6 +72,8 @@ export class System implements WasiContext {
   private isReady: () => boolean = () => true;
   private resume: (() => number) | undefined;
   private due = Infinity;
+  /** When a wait last reached its due time. */
+  private expiredAt = -Infinity;
   private timer: Task | undefined;
   /** Whether the wait is a pause that the program has not asked for. */
   private isPaused = false;
@@ -93,6 +96,12 @@ export class System implements WasiContext {
     return this.due <= this.loop.now || this.isReady();
   }
 
+  /** Only the program's earliest timer is visible, and not when it started. */
+  timeoutOf({ age }: Wait): TimeoutState {
+    if (this.due !== Infinity) return 'unknown';
+    return this.expiredAt > this.loop.now - age ? 'expired' : 'none';
+  }
+
   input(text: string): void {
     this.stdin.push(bytesOf(text));
   }
@@ -103,6 +112,7 @@ export class System implements WasiContext {
     const before = clock.now;
     clock.update();
     if (clock.now > before && !this.isPaused) this.pacer.rested();
+    if (this.due <= this.loop.now && !this.isPaused) this.expiredAt = this.due;
     this.isPaused = false;
     try {
       return (this.guest ?? this.instantiate()).run() ? { kind: 'exit', code: 0 } : undefined;

@@ -30,7 +30,7 @@ func seconds() int { return int(time.Since(started).Seconds()) }
 func main() {
 	roles := map[string]func(){
 		"local": local, "serve": serve, "get": get, "dial": dial, "hold": hold, "names": names, "redis": redis,
-		"echo": echo, "ping": ping, "get2": getHTTP2, "nagle": nagle,
+		"echo": echo, "ping": ping, "get2": getHTTP2, "nagle": nagle, "getWithin": getWithin,
 	}
 	roles[os.Args[1]]()
 }
@@ -63,6 +63,14 @@ func getHTTP2() {
 	transport := &http.Transport{Protocols: new(http.Protocols)}
 	transport.Protocols.SetUnencryptedHTTP2(true)
 	http.DefaultClient.Transport = transport
+	get()
+}
+
+// getWithin has no TCP keep-alive. Its first argument is a timeout, or 0 for none.
+func getWithin() {
+	http.DefaultClient.Transport = &http.Transport{DialContext: (&net.Dialer{KeepAlive: -1}).DialContext}
+	http.DefaultClient.Timeout = must(time.ParseDuration(os.Args[2]))
+	os.Args = os.Args[1:]
 	get()
 }
 

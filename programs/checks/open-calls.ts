@@ -1,0 +1,125 @@
+/** Finds the calls on a program's connection that have no complete response. It reads the cleartext, also under TLS. */
+import type { Micros, World } from '../../sim/index.ts';
+import { decoderFor } from '../clients/steps/conversation.ts';
+import { asHost } from '../os/base/as-host.ts';
+import type { ProgramWorld } from '../os/machine/incarnation.ts';
+import type { TappedEnd } from '../os/network/network.ts';
+import type { Call, Decoder, Expected, Messages } from '../os/protocols/decoder.ts';
+
+/** Most connections are never inspected, so decoding waits until about this many bytes are buffered. */
+const MAX_BUFFERED = 65_536;
+const CHUNK_OVERHEAD = 64;
+
+interface OpenCall extends Call {
+  readonly at: Micros;
+  isStream: boolean;
+}
+
+class CallTracker implements Messages {
+  hasSubscribed = false;
+  private readonly server: ReturnType<World['named']>;
+  private readonly buffered: { readonly side: keyof Decoder; readonly bytes: string; readonly at: Micros }[] = [];
+  private size = 0;
+  private decoder: Decoder | undefined;
+  private isOpaque = false;
+  /** The time of the chunk that is being decoded. */
+  private at: Micros = 0;
+  private readonly open = new Set<OpenCall>();
+
+  constructor(server: ReturnType<World['named']>) {
+    this.server = server;
+  }
+
+  /** Returns the open calls, oldest first, or undefined if the protocol is unknown. */
+  calls(): readonly OpenCall[] | undefined {
+    this.decode();
+    return this.isOpaque ? undefined : [...this.open];
+  }
+
+  add(side: keyof Decoder, bytes: string): void {
+    if (this.isOpaque || bytes === '') return;
+    this.buffered.push({ side, bytes, at: this.server.world.now });
+    // Decoding must not use the program's pool of buffers.
+    if ((this.size += bytes.length + CHUNK_OVERHEAD) > MAX_BUFFERED) asHost(() => this.decode());
+  }
+
+  request(name: string): Call {
+    const call = { name, at: this.at, isStream: false };
+    this.open.add(call);
+    this.hasSubscribed ||= /^([PS]?SUBSCRIBE|LISTEN)\b/.test(name);
+    // This command turns Redis's replies off.
+    if (name === 'CLIENT REPLY') this.upgraded();
+    return call;
+  }
+
+  response(call: Call): void {
+    this.open.delete(call as OpenCall);
+  }
+
+  expects(call: Call, expected: Expected): void {
+    if (expected === 'nothing') this.response(call);
+    else this.open.add(Object.assign(call as OpenCall, { isStream: expected === 'stream' }));
+  }
+
+  message(): void {}
+
+  upgraded(): void {
+    this.isOpaque = true;
+    this.buffered.length = 0;
+  }
+
+  private decode(): void {
+    const { buffered } = this;
+    if (buffered.length === 0) return;
+    this.decoder ??= decoderFor(this, buffered.find(({ side }) => side === 'fromClient')?.bytes ?? '', this.server);
+    if (this.decoder === undefined) return this.upgraded();
+    try {
+      for (const { side, bytes, at } of buffered) {
+        this.at = at;
+        this.decoder[side](bytes);
+      }
+    } catch {
+      this.upgraded();
+    }
+    this.size = buffered.length = 0;
+  }
+}
+
+const trackers = new WeakMap<TappedEnd, CallTracker>();
+
+export const trackerOf = (end: TappedEnd): Pick<CallTracker, 'calls' | 'hasSubscribed'> | undefined =>
+  trackers.get(end);
+
+/** Extends the watchers of the user's programs, so that their outgoing connections have trackers. */
+export function trackingCalls(
+  world: World,
+  { programs, addresses, watcherOf }: Pick<ProgramWorld, 'programs' | 'addresses' | 'watcherOf'>,
+): ProgramWorld['watcherOf'] {
+  const names = new Map(Object.entries(addresses).map(([name, address]) => [address, name]));
+  return (name, out) => {
+    const watcher = watcherOf(name, out);
+    if (programs[name]?.builtIn !== undefined) return watcher;
+    return {
+      datagram() {},
+      ...watcher,
+      tap(end) {
+        const [next, server] = [watcher?.tap(end), names.get(end.peer)];
+        if (server === undefined || end.peerTag !== undefined) return next;
+        const tracker = new CallTracker(world.named(server));
+        trackers.set(end, tracker);
+        return {
+          closed() {},
+          ...next,
+          wrote(bytes, handle) {
+            tracker.add('fromClient', bytes);
+            next?.wrote(bytes, handle);
+          },
+          read(bytes) {
+            tracker.add('fromServer', bytes);
+            next?.read(bytes);
+          },
+        };
+      },
+    };
+  };
+}

@@ -1,0 +1,11 @@
+/** How the default checks ask a process whether one of its timers limits a wait. */
+
+export interface Wait {
+  /** The microseconds since the wait began. */
+  readonly age: number;
+  /** The age of the connection, if its heartbeat would end the wait too. */
+  readonly connectionAge?: number;
+}
+
+/** Whether a timer may still end a wait, or may have ended it already. */
+export type TimeoutState = 'pending' | 'expired' | 'none' | 'unknown';
