@@ -15,7 +15,6 @@ import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { ConfigError } from '../../sim/base/errors.ts';
-import { wholeNumber } from '../../sim/base/numbers.ts';
 import { oneOf } from '../../sim/base/one-of.ts';
 import { HALVES, readCases, type Case } from './cases.ts';
 import { measureOrReuse } from './results.ts';
@@ -46,7 +45,7 @@ function readOptions(): Options {
   for (const part of parts) oneOf(part, PARTS, '--parts');
   if (parts.includes('base') && (base === undefined || !existsSync(join(base, 'dist/cli/orrery.js'))))
     throw new ConfigError('--base', base, 'the folder of a built copy of Orrery');
-  wholeNumber(Number(most), '--most');
+  if (!/^[1-9]\d*$/.test(most)) throw new ConfigError('--most', most, 'a positive integer');
   const cases = all.filter(({ name, half }) => names.length === 0 || names.includes(name) || names.includes(half));
   return { cases, seeds: seeds.split(','), parts, most: Number(most), base: resolve(base ?? ''), results };
 }

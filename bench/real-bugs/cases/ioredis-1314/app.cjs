@@ -2,6 +2,8 @@ const Redis = require('ioredis');
 
 const store = new Redis({
   name: 'mymaster',
+  // The default of 60 s is longer than the run.
+  sentinelReconnectStrategy: () => 500,
   sentinels: ['store-sentinel-1', 'store-sentinel-2', 'store-sentinel-3'].map((host) => ({ host, port: 26379 })),
 });
 const log = (error) => console.log(error.message);
