@@ -2,7 +2,7 @@
 import { modulesBelow } from '../realm/internals.ts';
 import { drainer } from '../realm/turn.ts';
 import { lazyGlobal, type Feature, type Thread } from '../runtime/thread.ts';
-import { ABORT_MODULE, delegateAbortSignalAny } from './abort-signal.ts';
+import { ABORT_MODULE, delegateAbortSignalAny, ownWebidl, WEBIDL_MODULE } from './abort-signal.ts';
 import { childProcessFeature } from './child-process.ts';
 import { consoleFeature } from './console.ts';
 import { flagsFeature } from './flags.ts';
@@ -44,6 +44,7 @@ function timersFeature(thread: Thread): Feature {
   delegateAbortSignalAny();
   return {
     fresh: ['timers', 'internal/timers', 'timers/promises', ABORT_MODULE],
+    modules: { [WEBIDL_MODULE]: ownWebidl },
     bindings: { timers: () => timers.binding },
     install() {
       const { globals, library } = thread;
