@@ -211,7 +211,7 @@ function isWhole({ outcomes }: Schedules, indices: readonly number[], { seed, st
       if (one.violated.length > 0) parseSchedule(one.schedule);
       return (
         one.index === indices[i] &&
-        one.seed === runSeedOf(seed, strategy, one.index) &&
+        [false, true].some((hasPrograms) => one.seed === runSeedOf(seed, strategy, one.index, hasPrograms)) &&
         one.ways.length === one.violated.length
       );
     })

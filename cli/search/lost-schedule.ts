@@ -13,7 +13,6 @@ import {
 import type { Wanted } from '../../sim/search/findings.ts';
 import { causesOf } from '../../sim/search/signature.ts';
 import { outcomeFrom } from '../../sim/search/search.ts';
-import { sourceOf } from '../../sim/search/strategy.ts';
 import { ENDS_WITHOUT_ERROR } from '../../sim/search/trial.ts';
 import type { LostWorker } from '../host/watchdog.ts';
 import type { Investigation, ScheduleJson } from './search-task.ts';
@@ -78,7 +77,7 @@ function trialOf(space: SearchSpace, index: number, known: ScheduleJson | undefi
   const run = { seed: space.seedAt(index), params: space.params };
   if (known !== undefined) return { ...run, faults: parseSchedule(known) };
   const { strategy = 'alternate' } = space.options;
-  const needsPilot = strategy === 'systematic' || sourceOf(strategy, index).isReactive;
+  const needsPilot = strategy === 'systematic' || space.turnAt(index).source !== 'random';
   return needsPilot ? { ...run, faults: [], faultsUnknown: true } : space.trial(index);
 }
 

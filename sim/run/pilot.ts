@@ -24,6 +24,8 @@ export interface Pilot {
   /** Called after boot, before the first step is reported. */
   begin?(live: LiveFaults, world: World): void;
   step(step: NodeStep, live: LiveFaults): void;
+  /** Called when nothing more happens before `next`. Returns true if it has added a fault. */
+  idle?(next: Micros, live: LiveFaults): boolean;
   /** Called just before a fault starts, or ends early. */
   beforeFault?(world: World): void;
 }
@@ -83,7 +85,7 @@ export function pilotRun(
         waiting = 0;
         isPilotActing = false;
         if (pilot.isDone === true) throw DONE;
-        if (!faults.popUntil(until)) return;
+        while (!faults.popUntil(until)) if (!pilot.idle?.(world.queue.peekTime(), faults)) return;
         pilot.beforeFault?.(world);
         dispatch();
       }

@@ -3,9 +3,10 @@ import { valueAt } from '../base/collections.ts';
 import { movesOf, type Move } from '../faults/nemesis/moves.ts';
 import type { NemesisProfile } from '../faults/nemesis/profile.ts';
 import type { Scenario } from '../run/scenario.ts';
+import { drillTurns } from './drills.ts';
 import type { PilotProgress } from './reactive.ts';
 import { SearchSpace, type SearchOptions, type SearchOutcome } from './search.ts';
-import { sourceOf } from './strategy.ts';
+import type { Turn } from './strategy.ts';
 import { combinedProfile } from './systematic.ts';
 
 export interface MixedSearchOptions extends Pick<SearchOptions, 'seed' | 'params' | 'strategy'> {
@@ -15,23 +16,25 @@ export interface MixedSearchOptions extends Pick<SearchOptions, 'seed' | 'params
 export class MixedSearch {
   private readonly scenario: Scenario;
   private readonly options: MixedSearchOptions;
-  private readonly reactive: readonly NemesisProfile[];
+  private readonly turns: Readonly<Record<Turn['source'], readonly NemesisProfile[]>>;
   private readonly spaces = new Map<NemesisProfile, SearchSpace>();
 
   constructor(scenario: Scenario, options: MixedSearchOptions) {
     this.scenario = scenario;
     this.options =
       options.strategy === 'systematic' ? { ...options, profiles: [combinedProfile(options.profiles)] } : options;
-    this.reactive = reactiveTurns(options.profiles);
+    const { profiles } = this.options;
+    this.turns = { random: profiles, reactive: reactiveTurns(profiles), drill: drillTurns(profiles) };
   }
 
   /** Returns the space of the profile whose turn it is at this index. */
   spaceAt(index: number): SearchSpace {
     const { profiles, ...rest } = this.options;
-    const { isReactive, k } = sourceOf(rest.strategy ?? 'alternate', index);
-    const turns = isReactive ? this.reactive : profiles;
-    const profile = turns[k % turns.length] as NemesisProfile;
-    return valueAt(this.spaces, profile, () => new SearchSpace(this.scenario, { ...rest, profile }));
+    const spaceOf = (profile: NemesisProfile): SearchSpace =>
+      valueAt(this.spaces, profile, () => new SearchSpace(this.scenario, { ...rest, profile }));
+    const { source, k } = spaceOf(profiles[0] as NemesisProfile).turnAt(index);
+    const turns = this.turns[source];
+    return spaceOf(turns[k % turns.length] as NemesisProfile);
   }
 
   outcome(index: number, progress?: PilotProgress): SearchOutcome {

@@ -39,7 +39,7 @@ export interface ObservedCall extends Omit<CallCoverage, 'failures'> {
 /** The number of occurrences that are kept before, within and after the time for faults. */
 const KEPT = 50;
 
-const serviceOf = ({ actor }: Node): string | undefined =>
+export const serviceOf = ({ actor }: Node): string | undefined =>
   (actor.spec as { readonly [SERVICE_NAME]?: string })[SERVICE_NAME];
 
 /** Returns the name that a node shares with those that run the same code. */

@@ -12,20 +12,23 @@ import { canonicalJson } from '../base/json.ts';
 import { oneOf } from '../base/one-of.ts';
 import type { Micros } from '../base/time.ts';
 import { schedule, scheduleJson, type FaultSchedule } from '../faults/core/schedule.ts';
+import { resolveLimits } from '../faults/nemesis/limits.ts';
 import type { NemesisProfile } from '../faults/nemesis/profile.ts';
-import type { Reactor } from '../faults/nemesis/reactor.ts';
 import { readParams } from '../run/params.ts';
 import { evaluatedPilotRun } from '../run/pilot-verdicts.ts';
-import { pilotRun } from '../run/pilot.ts';
+import { pilotRun, type Pilot } from '../run/pilot.ts';
 import { RandomStream } from '../random/stream.ts';
 import type { Scenario } from '../run/scenario.ts';
 import { nemesisOf, type NemesisOf } from '../run/topology-of.ts';
 import type { World } from '../world/world.ts';
 import { coverageOf, NO_COVERAGE, type Coverage } from './coverage.ts';
+import { DrillPilot } from './drill-pilot.ts';
+import { drillAt } from './drills.ts';
 import { withProgramFaults } from './program-faults.ts';
 import { freezeOutsideCore } from './quorum-core.ts';
 import { reactorOf, type PilotProgress } from './reactive.ts';
-import { runSeedOf, SEARCH_STRATEGIES, sourceOf, type SearchStrategy } from './strategy.ts';
+import { hasPrograms } from './shrink-budget.ts';
+import { runSeedOf, SEARCH_STRATEGIES, turnOf, type SearchStrategy, type Turn } from './strategy.ts';
 import { SystematicPlan } from './systematic.ts';
 import { attempt, failuresOf, undecidedIn, unevaluatedIn, type Attempt, type Trial } from './trial.ts';
 import { reasonsOf } from './undecided-reasons.ts';
@@ -39,7 +42,7 @@ export interface SearchOptions {
   readonly profile: NemesisProfile;
   /**
    * How schedules are generated: `random` without looking at the run, `reactive` just after rare steps of the run, or
-   * each in turn. With `random`, a seed gives the schedules of versions before 0.3.0. `systematic` fails each distinct
+   * each in turn, with drills for programs. With `random`, a seed gives the schedules of versions before 0.3.0. `systematic` fails each distinct
    * call once in each way that the profile's families allow, and then ends.
    * @defaultValue `'alternate'`
    */
@@ -129,6 +132,12 @@ interface Evaluating {
   readonly confirm?: (trial: Trial) => Attempt;
 }
 
+/** A pilot, and the function that turns its faults into a schedule. */
+interface Piloting {
+  readonly reactor: (Pilot & { readonly most: number }) | undefined;
+  readonly complete: (target: FaultSchedule) => FaultSchedule;
+}
+
 const screening = (scenario: Scenario): Scenario => ({
   ...scenario,
   build(context) {
@@ -168,7 +177,12 @@ export class SearchSpace {
   /** Returns the seed of the run with this index, such as `<seed>/k` for random schedule k. */
   seedAt(index: number): string {
     const { seed, strategy = 'alternate' } = this.options;
-    return runSeedOf(seed, strategy, index);
+    return runSeedOf(seed, strategy, index, hasPrograms(this.nemesis.topology));
+  }
+
+  /** @internal */
+  turnAt(index: number): Turn {
+    return turnOf(this.options.strategy ?? 'alternate', index, hasPrograms(this.nemesis.topology));
   }
 
   /**
@@ -177,8 +191,7 @@ export class SearchSpace {
    * @throws ConfigError if the index is not below `size`.
    */
   trial(index: number, progress?: PilotProgress): Trial {
-    const { seed, strategy = 'alternate' } = this.options;
-    const { isReactive, k } = sourceOf(strategy, index);
+    const { source, k } = this.turnAt(index);
     const run = { seed: this.seedAt(index), params: this.params };
     if (this.plan !== undefined) {
       const faults = this.plan.faultsAt(index, progress);
@@ -186,8 +199,8 @@ export class SearchSpace {
         throw new ConfigError('index', index, `an integer below ${this.size}, the search's size`);
       return { ...run, faults };
     }
-    if (!isReactive) return { ...run, faults: this.drawn(seed, k) };
-    const { reactor, complete } = this.reactive(k);
+    if (source === 'random') return { ...run, faults: this.drawn(this.options.seed, k) };
+    const { reactor, complete } = this[source](k);
     return { ...run, faults: complete(reactor ? schedule(pilotRun(this.scenario, run, reactor, progress)) : []) };
   }
 
@@ -201,11 +214,11 @@ export class SearchSpace {
    * @internal
    */
   evaluate(index: number, { progress, needsDigest, diverged, confirm }: Evaluating): SearchOutcome {
-    const { isReactive, k } = sourceOf(this.options.strategy ?? 'alternate', index);
+    const { source, k } = this.turnAt(index);
     const isSampled = k % SAMPLE_PERIOD === 0;
     const scenario = needsDigest || isSampled ? this.scenario : screening(this.scenario);
     const run = { seed: this.seedAt(index), params: this.params };
-    const pilot = isReactive ? this.reactive(k) : undefined;
+    const pilot = source === 'random' ? undefined : this[source](k);
     const piloted = pilot?.reactor && evaluatedPilotRun(scenario, run, pilot.reactor, pilot.complete, progress);
     const trial = piloted === undefined ? this.trial(index, progress) : { ...run, faults: piloted.faults };
     progress?.(trial.faults);
@@ -218,8 +231,27 @@ export class SearchSpace {
     return this.plan?.complete(outcome) ?? outcome;
   }
 
-  /** Returns the pilot of reactive schedule k, and the function that turns its faults into that schedule. */
-  private reactive(k: number): { reactor: Reactor | undefined; complete: (target: FaultSchedule) => FaultSchedule } {
+  private drill(k: number): Piloting {
+    const { seed, profile, freeze = true } = this.options;
+    const { topology, limits } = this.nemesis;
+    const random = new RandomStream(seed, `drill/${profile.name}/${k}`);
+    const setting = { topology, profile, limits: resolveLimits(limits, topology, profile.unrestricted) };
+    const drill = drillAt(k, setting, random);
+    const complete = (target: FaultSchedule): FaultSchedule =>
+      target.length > 0 ? target : this.drawn(`${seed}/d`, k);
+    if (typeof drill !== 'string')
+      return { reactor: drill.stages.length > 0 ? new DrillPilot(setting, drill, random) : undefined, complete };
+    const options = {
+      topology,
+      limits,
+      freeze,
+      profile: { ...profile, families: [drill] },
+      recovery: this.scenario.recovery,
+    };
+    return { reactor: undefined, complete: () => complete(withProgramFaults([], options, () => random)) };
+  }
+
+  private reactive(k: number): Piloting {
     const { seed, profile } = this.options;
     const random = new RandomStream(seed, `reactive/${profile.name}/${k}`);
     const complete = (target: FaultSchedule): FaultSchedule => {

@@ -41,7 +41,7 @@ function simulate({
     new SearchSpace(scenario, {
       seed: '1',
       profile: profileNamed(generated.profile),
-      strategy: 'random',
+      strategy: generated.strategy ?? 'random',
       freeze: false,
     });
   const pilot = watch && watched(scenario, options);
@@ -53,6 +53,7 @@ function simulate({
   return {
     ...(evidence ? withEvidence(result, scenario) : result),
     pilot,
+    outcome: generated?.strategy && space.evaluate(generated.index, { needsDigest: true }),
     trail: trailOf(built),
     states: Object.fromEntries(nodes.map(({ id, state }) => [id, state])),
   };

@@ -34,7 +34,7 @@ function ask({ thread = 0, ...request }) {
 /**
  * Runs `machines(world, programs, settings)` with paths relative to `folder`. The other options are those of `run`,
  * `duration`, `spans` (uses `runWithSpans`), `explain` (records `callLog`), `thread` (the number of the worker thread), and `generated: { profile, index, limits }`, which runs a
- * schedule of a search.
+ * schedule of a search. If that has a `strategy`, `outcome` is the search's own result.
  * With `watch`, a pilot run comes first: `pilot.steps` are its steps, and `pilot.trail` should equal `trail`.
  * The result also has `states`, the last state of each machine, and `lines(node)`, its output.
  */

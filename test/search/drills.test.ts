@@ -1,0 +1,51 @@
+import { expect, test } from '@jest/globals';
+import { parseSchedule, s } from '../../sim/index.ts';
+import { runSeedOf } from '../../sim/search/strategy.ts';
+import { simulate } from '../programs/simulate.ts';
+
+async function drill(index, { limits = {}, profile = 'mixed', roles = ['echo', 'call'] } = {}) {
+  const [server, client] = roles.map((role) => ({ main: 'app.cjs', args: [role] }));
+  const generated = { strategy: 'alternate', profile, index, limits };
+  const { outcome, digest, states } = await simulate(
+    'test/search/drills',
+    { server, client },
+    { duration: '10s', generated },
+  );
+  expect(outcome.digest).toBe(digest);
+  return { faults: parseSchedule(outcome.schedule), facts: states.client.facts };
+}
+
+test('only programs get drills, and they still get every random and reactive schedule', () => {
+  const seeds = (hasPrograms) => Array.from({ length: 42 }, (_, i) => runSeedOf('1', 'alternate', i, hasPrograms));
+  expect(seeds(false).slice(0, 4)).toEqual(['1/0', '1/r0', '1/1', '1/r1']);
+  expect(seeds(true).filter((seed) => !seed.includes('d'))).toEqual(seeds(false).slice(0, 20));
+  expect(new Set(seeds(true)).size).toBe(42);
+});
+
+test('the first drills break the handshake of a reconnection and outlast a retry budget @slow', async () => {
+  expect((await drill(0)).facts.lostGreeting).toBe(true);
+  expect((await drill(2)).facts.outOfRetries).toBe(true);
+});
+
+test('a client that only listens gets faults without making a call @slow', async () => {
+  const { faults } = await drill(2, { roles: ['stream', 'listen'] });
+  expect(faults).toMatchObject([{ kind: 'kill', node: 'server' }]);
+});
+
+test.each([
+  [{ limits: { spare: ['client'] } }, (fault) => !JSON.stringify(fault).includes('client')],
+  [{ limits: { kinds: ['pause'] } }, ({ kind }) => kind === 'pause'],
+  [{ profile: 'network' }, ({ node }) => node === undefined],
+  [{ limits: { maxConcurrentDown: 0 } }, ({ kind }) => !['crash', 'kill', 'terminate', 'pause'].includes(kind)],
+  [{ limits: { maxFaults: 2, maxDuration: '1s' } }, (fault, i) => i < 2 && (fault.for ?? 0) <= s(1)],
+  [
+    { limits: { quietBefore: '3s', quietAfter: '6s' } },
+    (fault) => fault.at >= s(3) && fault.at + (fault.for ?? 0) <= s(4),
+  ],
+])('drills stay within %j @slow', async (options, isAllowed) => {
+  for (const index of [0, 1, 7, 14]) {
+    const { faults } = await drill(index, options);
+    if (index < 2) expect(faults).not.toEqual([]);
+    expect(faults.filter(isAllowed)).toEqual(faults);
+  }
+});
