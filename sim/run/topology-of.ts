@@ -56,6 +56,7 @@ export function nemesisOf(scenario: Scenario, given?: Readonly<Record<string, un
         ...(component && { component: component.name }),
         ...(versions === undefined ? {} : { versions }),
         ...(process && { hasProcess: true as const }),
+        ...(process?.resetConnections && { hasSockets: true as const }),
         ...(group === undefined ? {} : { group }),
         ...(service && { members: service.members, takeoverTime: service.takeoverTime }),
         ...(service && !service.failOver && { elects: true as const }),

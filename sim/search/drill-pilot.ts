@@ -177,7 +177,7 @@ export class DrillPilot implements Pilot {
         point.server === previous.server &&
         random.chance(point.faults === 0 ? 0.9 : 0.5)
       );
-    return point === wanted;
+    return point === wanted || this.isNearEnd(now);
   }
 
   /** Skips the stages that the limits allow on none of the calls so far. */
@@ -237,7 +237,11 @@ export class DrillPilot implements Pilot {
     this.choice = undefined;
     this.stages.shift();
     const [next] = this.stages;
-    this.readyAt = at + (move.overlaps ? 0 : (fault.for ?? 0)) + 1 + (next?.follows === undefined ? this.gap() : 0);
+    this.readyAt =
+      at +
+      (move.overlaps ? 0 : (fault.for ?? 0)) +
+      1 +
+      (next?.follows === undefined && !this.isNearEnd(at + length) ? this.gap() : 0);
     this.deadline = this.readyAt + this.silence;
     if (next?.follows === 'end' && live.faults.length < this.most && this.allows(CALL_MOVES[next.move], point))
       this.inject(CALL_MOVES[next.move], point, this.readyAt, live);
@@ -265,6 +269,11 @@ export class DrillPilot implements Pilot {
     const isDown = (one: Node): boolean => one.status === 'restarting' || one.isStopping;
     const others = node.world.nodes.filter((one) => one !== node && one.role === node.role && isDown(one));
     return others.length < this.arena.mayBeDown(node.role);
+  }
+
+  /** Near the end of the time for faults, a stage that waits might never start. */
+  private isNearEnd(time: Micros): boolean {
+    return time >= this.until - 3 * this.silence;
   }
 
   private isLoad({ client }: Point): boolean {

@@ -52,6 +52,7 @@ const drills = (): readonly Drill[] => [
   ],
   [{ move: 'killServer', share: 1 }],
   times(8, { move: 'killClient' }),
+  [{ move: 'crashServer', share: 0.3 }],
   times(7, { move: 'breakResponse', share: 0.1 }),
   times(4, { move: 'loseResponse' }, { move: 'loseRequest' }),
   [

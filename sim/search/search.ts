@@ -27,7 +27,6 @@ import { drillAt } from './drills.ts';
 import { withProgramFaults } from './program-faults.ts';
 import { freezeOutsideCore } from './quorum-core.ts';
 import { reactorOf, type PilotProgress } from './reactive.ts';
-import { hasPrograms } from './shrink-budget.ts';
 import { runSeedOf, SEARCH_STRATEGIES, turnOf, type SearchStrategy, type Turn } from './strategy.ts';
 import { SystematicPlan } from './systematic.ts';
 import { attempt, failuresOf, undecidedIn, unevaluatedIn, type Attempt, type Trial } from './trial.ts';
@@ -177,12 +176,12 @@ export class SearchSpace {
   /** Returns the seed of the run with this index, such as `<seed>/k` for random schedule k. */
   seedAt(index: number): string {
     const { seed, strategy = 'alternate' } = this.options;
-    return runSeedOf(seed, strategy, index, hasPrograms(this.nemesis.topology));
+    return runSeedOf(seed, strategy, index, this.hasDrills);
   }
 
   /** @internal */
   turnAt(index: number): Turn {
-    return turnOf(this.options.strategy ?? 'alternate', index, hasPrograms(this.nemesis.topology));
+    return turnOf(this.options.strategy ?? 'alternate', index, this.hasDrills);
   }
 
   /**
@@ -229,6 +228,10 @@ export class SearchSpace {
     const outcome = first === undefined || scenario === this.scenario ? second : { ...second, digest: first.digest };
     if (first !== undefined && canonicalJson(first) !== canonicalJson(outcome)) diverged?.();
     return this.plan?.complete(outcome) ?? outcome;
+  }
+
+  private get hasDrills(): boolean {
+    return this.nemesis.topology.nodes.some(({ hasSockets }) => hasSockets === true);
   }
 
   private drill(k: number): Piloting {

@@ -21,11 +21,11 @@ export interface Turn {
 /** A search of programs starts with this many drills. After them, every third schedule is one. */
 const OPENING_DRILLS = 12;
 
-export function turnOf(strategy: SearchStrategy, index: number, hasPrograms: boolean): Turn {
+export function turnOf(strategy: SearchStrategy, index: number, hasDrills: boolean): Turn {
   if (strategy !== 'alternate') return { source: strategy === 'reactive' ? strategy : 'random', k: index };
-  const opening = hasPrograms ? OPENING_DRILLS : 0;
+  const opening = hasDrills ? OPENING_DRILLS : 0;
   if (index < opening) return { source: 'drill', k: index };
-  const period = hasPrograms ? 3 : 2;
+  const period = hasDrills ? 3 : 2;
   const [k, place] = [Math.floor((index - opening) / period), (index - opening) % period];
   return place === 2 ? { source: 'drill', k: opening + k } : { source: place === 0 ? 'random' : 'reactive', k };
 }
@@ -34,8 +34,8 @@ export function turnOf(strategy: SearchStrategy, index: number, hasPrograms: boo
  * Returns the seed of the run with this index: `<seed>/k` for random schedule k, `<seed>/rk` for reactive schedule k,
  * `<seed>/dk` for drill k, and `<seed>/s` for every systematic schedule.
  */
-export function runSeedOf(seed: string, strategy: SearchStrategy, index: number, hasPrograms: boolean): string {
+export function runSeedOf(seed: string, strategy: SearchStrategy, index: number, hasDrills: boolean): string {
   if (strategy === 'systematic') return `${seed}/s`;
-  const { source, k } = turnOf(strategy, index, hasPrograms);
+  const { source, k } = turnOf(strategy, index, hasDrills);
   return `${seed}/${{ random: '', reactive: 'r', drill: 'd' }[source]}${k}`;
 }

@@ -13,6 +13,8 @@ export interface NemesisNode {
   readonly versions?: readonly string[];
   /** Set if the node's process can end while its machine keeps running, as a program's can. */
   readonly hasProcess?: true;
+  /** Set if that process uses TCP, which a Maelstrom node does not. */
+  readonly hasSockets?: true;
   /** The nodes that can stand in for this one, if they are not all those of its role. */
   readonly group?: string;
   /** The machines of the node's service, if it can fail over. The first one has the service's name. */
