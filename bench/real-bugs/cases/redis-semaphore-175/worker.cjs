@@ -7,7 +7,7 @@ const { Mutex } = require('redis-semaphore');
 const SAVE = "return redis.call('get', KEYS[1]) == ARGV[1] and redis.call('set', KEYS[2], ARGV[2])";
 const [workMs, idleMs] = process.argv.slice(2).map(Number);
 const log = (error) => console.log(error.message);
-const redis = new Redis('redis://store', { maxRetriesPerRequest: null }).on('error', log);
+const redis = new Redis('redis://store', { maxRetriesPerRequest: null, keepAlive: 5000 }).on('error', log);
 
 async function append(entry) {
   const mutex = new Mutex(redis, 'report', { lockTimeout: 2000, retryInterval: 250, onLockLost: log });
