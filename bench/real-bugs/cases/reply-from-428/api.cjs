@@ -1,0 +1,3 @@
+const { createServer } = require('node:http');
+
+createServer((_request, response) => setTimeout(() => response.end(JSON.stringify({ price: 42 })), 20)).listen(80);
