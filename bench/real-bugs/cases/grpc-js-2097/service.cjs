@@ -1,0 +1,12 @@
+const serialize = (message) => Buffer.from(JSON.stringify(message));
+const deserialize = (bytes) => JSON.parse(bytes.toString());
+
+exports.watch = {
+  path: '/Prices/Watch',
+  requestStream: false,
+  responseStream: true,
+  requestSerialize: serialize,
+  requestDeserialize: deserialize,
+  responseSerialize: serialize,
+  responseDeserialize: deserialize,
+};
