@@ -8,7 +8,7 @@ import {
   type RunView,
   type Verdict,
 } from '../../sim/index.ts';
-import type { Plan } from './plan.ts';
+import { NO_GRANT, type Plan } from './plan.ts';
 
 type Outcome = Omit<Verdict, 'check' | 'kind'>;
 
@@ -181,9 +181,10 @@ export const mutualExclusion = ({ lease }: Plan): Check =>
       if (one.f !== 'hold') continue;
       const until = Math.min(one.completedAt, expiries.get(clientNodeOf(one)) ?? Infinity);
       if (until <= one.invokedAt) continue;
+      const hint = one.input === NO_GRANT ? `; ${NO_GRANT}, which counts as a grant (return false to refuse)` : '';
       if (last !== undefined && one.invokedAt < last.until)
         return violated(
-          `the lock was acquired ${placeOf(last.hold)}, and ${placeOf(one)} while it was still held`,
+          `the lock was acquired ${placeOf(last.hold)}, and ${placeOf(one)} while it was still held${hint}`,
           one.invokedAt,
           [last.hold, one],
         );

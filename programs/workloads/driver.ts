@@ -1,7 +1,7 @@
 /** Calls the adapter of a workload inside a program's process, and records the calls as operations. */
 import { s, type Invocation, type Micros } from '../../sim/index.ts';
 import { plain, type Recorder } from '../os/base/recorder.ts';
-import type { Plan } from './plan.ts';
+import { NO_GRANT, type Plan } from './plan.ts';
 
 export type Adapter = Readonly<Record<string, ((input?: unknown) => unknown) | undefined>>;
 
@@ -23,6 +23,8 @@ export type Driver = (client: Client) => Promise<void>;
 const LOAD_FROM = s(1);
 /** A job and a critical section take this long, so that faults can interrupt them. */
 const WORK_MS = 200;
+/** SETNX and Lua scripts refuse with 0. `undefined` is a grant, because a blocking `acquire` need not return anything. */
+const REFUSALS: ReadonlySet<unknown> = new Set([false, null, 0]);
 
 /** Calls and records the adapter's function `f`. Returns undefined unless it succeeded. */
 async function call(
@@ -38,7 +40,7 @@ async function call(
     const started = adapter[f]?.(argument);
     operation.detach?.();
     const result = await started;
-    if (f === 'acquire' && (result === false || result === null)) return void operation.end('fail', 'lock is taken');
+    if (f === 'acquire' && REFUSALS.has(result)) return void operation.end('fail', 'lock is taken');
     operation.end('ok', f === 'read' ? plain(result) : null);
     return { result };
   } catch (error) {
@@ -94,6 +96,6 @@ export const contend: Driver = (client) =>
   repeat(client, async () => {
     const granted = await call(client, { f: 'acquire' });
     if (granted === undefined) return;
-    await work(client, 'hold', undefined);
+    await work(client, 'hold', granted.result === undefined ? NO_GRANT : undefined);
     await call(client, { f: 'release', essential: true }, granted.result);
   });

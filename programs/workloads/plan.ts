@@ -13,3 +13,6 @@ export interface Plan {
   readonly finalUntil: Micros;
   readonly end: Micros;
 }
+
+/** The input of a `hold` operation whose `acquire` may have meant a refusal. */
+export const NO_GRANT = 'acquire returned undefined';

@@ -34,7 +34,8 @@ module.exports = BUG === 'empty' ? {} : {
   handle: (run) => poll(() => ask('LPOP', 'q'), run),
   publish: push,
   subscribe: (run) => poll(() => ask('LINDEX', 'q', offset).then((id) => (id && offset++, id)), run),
-  acquire: () => ask('SET', 'lock', 1, 'NX', { short: 'PX 20', eternal: '' }[BUG] ?? 'PX 1000'),
+  acquire: () => ask('SET', 'lock', 1, 'NX', { short: 'PX 20', eternal: '' }[BUG] ?? 'PX 1000')
+    .then((grant) => grant ?? (BUG === 'zero' ? 0 : BUG === 'void' ? undefined : null)),
   release: (grant) => grant === 'OK' && BUG !== 'short' && ask('DEL', 'lock'),
   add: async (n) => { await ask('INCRBY', 'x', n); if (BUG === 'twice') await ask('INCRBY', 'x', n); },
   write: (value) => ask('SET', 'x', value),
@@ -57,6 +58,8 @@ const CASES = [
   ['pubsub', 'stall', {}, ['messages are received after the drain']],
   ['lock', 'none', {}, []],
   ['lock', 'eternal', {}, []],
+  ['lock', 'zero', {}, []],
+  ['lock', 'void', {}, ['at most one client holds the lock']],
   ['lock', 'short', {}, ['at most one client holds the lock']],
   ['lock', 'short', { lease: '19ms' }, []],
   ['counter', 'none', {}, []],
@@ -127,6 +130,14 @@ test.each([
   expect(violatedIn(await runCase(name, [fault({ node: client, at: invokedAt + 1_000, for: '2s' })]))).toEqual(
     expected,
   );
+});
+
+test.each([
+  ['void', true],
+  ['short', false],
+])('two holders with the bug %s mention an undefined grant: %s @slow', async (bug, expected) => {
+  const { verdicts } = await runCase(caseOf('lock', bug));
+  expect(verdicts.some(({ message }) => message.includes('undefined'))).toBe(expected);
 });
 
 test("a workload takes the seed and faults of a finding's regression test @slow", async () => {
